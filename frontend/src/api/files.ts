@@ -2,6 +2,7 @@
 // has the system's dialogs and reads by Go, a browser has its own inputs and downloads.
 import { useEffect, useSyncExternalStore } from 'react'
 import { call } from './http'
+import { writeJSON } from './json'
 import { textOf } from './text'
 import type { AppInfo, Picked, PickedFile as Held, Saved, Saving, ShellInfo, SkippedFile } from './types'
 
@@ -107,7 +108,7 @@ export async function saveFile(name: string, what: Blob | SaveRequest, title?: s
   if (what instanceof Blob) return window ? savePieces(name, what, title) : saveInBrowser(name, what)
   if (!window) return saveInBrowser(name, await fetchWhole(what))
   const { headers, path, method = 'GET', body } = what
-  const request = { path: '/api/' + path, method, ...(body === undefined ? {} : { body: JSON.stringify(body) }) }
+  const request = { path: '/api/' + path, method, ...(body === undefined ? {} : { body: writeJSON(body) }) }
   const saved = await call<Saved | undefined>('shell/download', { method: 'POST', body: { name, title, request }, ...(headers ? { headers } : {}) })
   return saved?.path
 }

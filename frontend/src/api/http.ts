@@ -1,5 +1,6 @@
 // The one way to the server: fetch below /api, answers as JSON, refusals as ApiError.
 import { t } from '../text'
+import { readJSON, writeJSON } from './json'
 import { isObject } from './pointer'
 import type { Problem } from './types'
 
@@ -42,7 +43,7 @@ export async function send(path: string, { method = 'GET', body, raw, headers, s
   const init: RequestInit = { method, headers: { Accept: 'application/json', ...headers } }
   if (signal) init.signal = signal
   if (body !== undefined) {
-    init.body = JSON.stringify(body)
+    init.body = writeJSON(body)
     init.headers = { ...init.headers, 'Content-Type': 'application/json' }
   }
   if (raw) {
@@ -62,7 +63,7 @@ export async function send(path: string, { method = 'GET', body, raw, headers, s
 
 function parse(text: string): unknown {
   try {
-    return text === '' ? undefined : JSON.parse(text)
+    return text === '' ? undefined : readJSON(text)
   } catch {
     return undefined
   }

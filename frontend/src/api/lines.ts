@@ -1,5 +1,6 @@
 // Answers that are read while they come: line by line, a JSON value each, or as bytes that are counted.
 import { call, send } from './http'
+import { readJSON } from './json'
 
 interface Post {
   headers?: Record<string, string>
@@ -15,7 +16,7 @@ async function post(path: string, body: unknown, how: Post): Promise<ReadableStr
 export async function postLines<T>(path: string, body: unknown, { each, ...how }: Post & { each: (line: T) => void }): Promise<void> {
   const stream = await post(path, body, how)
   const rest = await readLines(stream.pipeThrough(new TextDecoderStream()).getReader(), each)
-  if (rest.trim() !== '') each(JSON.parse(rest) as T)
+  if (rest.trim() !== '') each(readJSON(rest) as T)
 }
 
 async function readLines<T>(reader: ReadableStreamDefaultReader<string>, each: (line: T) => void): Promise<string> {
@@ -25,7 +26,7 @@ async function readLines<T>(reader: ReadableStreamDefaultReader<string>, each: (
     if (done) return rest
     const lines = (rest + value).split('\n')
     rest = lines.pop() ?? ''
-    for (const line of lines) if (line.trim() !== '') each(JSON.parse(line) as T)
+    for (const line of lines) if (line.trim() !== '') each(readJSON(line) as T)
   }
 }
 

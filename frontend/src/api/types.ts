@@ -1530,7 +1530,7 @@ export interface Span {
 
 /** Resend has messages sent again, each under a new correlation id. */
 export interface Resend {
-  /** at most 1000 */
+  /** at most 1000; a correlation id stands for what failed of it */
   ids?: string[];
   /** all that it selects, the oldest first, in the place of ids; limit and after are those of one request */
   query?: MessageQuery;

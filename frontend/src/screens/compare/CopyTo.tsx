@@ -3,8 +3,8 @@
 import { Button, PasswordInput, Select, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
-import { stringify } from 'yaml'
 import { problemOf } from '../../api/http'
+import { writeJSON } from '../../api/json'
 import { admin, useKinds } from '../../api/queries'
 import { confirmed } from '../../api/role'
 import type { Applied, Cluster, Deployed, Kind, Plan, ServiceVersion } from '../../api/types'
@@ -18,6 +18,7 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading } from '../../shared/ui/states'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { useSettled } from '../../shared/ui/useSettled'
+import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
 import { Code, CodeDone } from './Code'
 import { type Copied, copies, firstChoice, type Replacement, type Row, type SecretChoice, type SecretPlace, secretPlaces, telling, withoutClear } from './compare'
@@ -126,8 +127,8 @@ function Secrets({ secrets, choices, to, onChange }: SecretsProps) {
   )
 }
 
-const asDocuments = (copied: readonly Copied[]) => copied.map((one) => ({ name: one.name, text: JSON.stringify({ kind: one.kind, name: one.object, spec: one.spec }) }))
-const asYAML = (copied: readonly Copied[]) => copied.map((one) => stringify({ kind: one.kind, name: one.object, spec: one.spec }, { lineWidth: 0 })).join('---\n')
+const asDocuments = (copied: readonly Copied[]) => copied.map((one) => ({ name: one.name, text: writeJSON({ kind: one.kind, name: one.object, spec: one.spec }) }))
+const asYAML = (copied: readonly Copied[]) => copied.map((one) => toYAML(one.kind, one.object, one.spec)).join('---\n')
 
 interface PlannedProps {
   copied: Copied[]

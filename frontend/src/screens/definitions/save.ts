@@ -1,5 +1,6 @@
 // Writing a definition: what is asked of the server, and where its faults belong.
 import { ApiError } from '../../api/http'
+import { writeJSON } from '../../api/json'
 import { admin, definitionPath } from '../../api/queries'
 import type { Cluster, Definition, Plan, Problem, Written } from '../../api/types'
 import type { Fault } from '../../shared/form/check'
@@ -14,7 +15,7 @@ export interface Wanted {
 
 /** Asks what the change would be and every fault in it; changes nothing. */
 export async function dryRun(cluster: Cluster, wanted: Wanted): Promise<Plan> {
-  const text = JSON.stringify({ kind: wanted.kind, name: wanted.name, spec: wanted.spec })
+  const text = writeJSON({ kind: wanted.kind, name: wanted.name, spec: wanted.spec })
   return admin<Plan>(cluster.id, 'plan', { method: 'POST', body: { documents: [{ name: 'draft.json', text }] } })
 }
 

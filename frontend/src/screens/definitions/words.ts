@@ -1,4 +1,5 @@
 // The words of `signalbox set` that make a spec what a draft says.
+import { writeJSON } from '../../api/json'
 import { getAt, parsePointer, pointerOf } from '../../api/pointer'
 import type { Field } from '../../shared/form/model'
 import { clearBelow, secretPaths, veiled } from '../../shared/form/secrets'
@@ -45,5 +46,5 @@ function assign(field: string, value: unknown): string {
   if (isSecretRef(value) && /^(env|file|cred):/.test(value.ref)) return `${field}=${value.ref}`
   if (typeof value === 'number' || typeof value === 'boolean') return `${field}=${value}`
   if (typeof value === 'string' && value !== '' && !/^[@-]/.test(value)) return `${field}=${value}`
-  return `${field}:=${JSON.stringify(value)}`
+  return `${field}:=${writeJSON(value)}`
 }

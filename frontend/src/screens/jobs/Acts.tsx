@@ -2,6 +2,7 @@
 import { Select, Textarea, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
+import { readJSON, writeJSON } from '../../api/json'
 import { getAt } from '../../api/pointer'
 import { useDefinition } from '../../api/queries'
 import type { Cluster, Job, Run } from '../../api/types'
@@ -55,9 +56,9 @@ function RunNow({ cluster, job, onClose }: Of) {
   const definition = useDefinition(cluster.id, 'job', job.job)
   const own = getAt(definition.data?.spec, ['payload'])
   const [typed, setTyped] = useState<string>()
-  const text = typed ?? (own === undefined ? '' : JSON.stringify(own, null, 2))
+  const text = typed ?? (own === undefined ? '' : writeJSON(own, 2))
   const payload = parsed(text)
-  const changed = typed !== undefined && !('fault' in payload) && JSON.stringify(payload.value) !== JSON.stringify(own)
+  const changed = typed !== undefined && !('fault' in payload) && writeJSON(payload.value) !== writeJSON(own)
   const act = useAct(cluster, () => runJob(cluster, job.job, changed && !('fault' in payload) ? { payload: payload.value } : {}), (run) => {
     go(href(['c', cluster.id, 'jobs', job.job], { run: run.id }))
     onClose()
@@ -80,7 +81,7 @@ function RunNow({ cluster, job, onClose }: Of) {
 /** The value of a text; nothing when it is empty. */
 function parsed(text: string): { value: unknown } | { fault: string } {
   try {
-    return { value: text.trim() === '' ? undefined : (JSON.parse(text) as unknown) }
+    return { value: text.trim() === '' ? undefined : readJSON(text) }
   } catch (error) {
     return { fault: error instanceof Error ? error.message : String(error) }
   }

@@ -1,6 +1,7 @@
 // All that the ledger knows of a run.
 import { Button } from '@mantine/core'
 import { type ReactNode, useEffect, useRef } from 'react'
+import { writeJSON } from '../../api/json'
 import { may } from '../../api/role'
 import type { Cluster, Run } from '../../api/types'
 import { href, replace } from '../../shared/router/router'
@@ -28,7 +29,7 @@ export function RunBox({ cluster, id, ask, close }: { cluster: Cluster; id: stri
               <Button variant="default" onClick={() => replace(close)}>{t('action.close')}</Button>
             </div>
             <Facts cluster={cluster} run={one} />
-            <Text title={t('jobs.payload')} text={one.payload === undefined || one.payload === null ? '' : JSON.stringify(one.payload, null, 2)} />
+            <Text title={t('jobs.payload')} text={one.payload === undefined || one.payload === null ? '' : writeJSON(one.payload, 2)} />
             <Text title={t('jobs.output', { size: number(one.output_size ?? 0) })} text={one.output ?? ''} />
           </>
         )}

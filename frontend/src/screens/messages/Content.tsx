@@ -2,6 +2,7 @@
 // entry of the audit log, so it is shown when somebody asks.
 import { Button } from '@mantine/core'
 import { useState } from 'react'
+import { readJSON, writeJSON } from '../../api/json'
 import { sees } from '../../api/role'
 import type { Cluster, Message, Role, Content as Text } from '../../api/types'
 import { copyText } from '../../shared/ui/copy'
@@ -42,7 +43,7 @@ function Part({ title, of }: { title: string; of: Text | undefined }) {
 function pretty({ type, text }: Text): string | undefined {
   if (text === undefined || !type.includes('json')) return text
   try {
-    return JSON.stringify(JSON.parse(text), null, 2)
+    return writeJSON(readJSON(text), 2)
   } catch {
     return text
   }

@@ -1,5 +1,6 @@
 // How a call went: its answer or its fault, its time and id, and how that compares with before.
 import { problemOf } from '../../api/http'
+import { writeJSON } from '../../api/json'
 import type { Problem } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import { Cid } from '../../shared/ui/Cid'
@@ -29,7 +30,7 @@ export function Answer({ called, problem, before, named, cut = false }: Props) {
       </div>
       {fault ? <Fault fault={fault} /> : cut
         ? <p className="quiet">{t('invoke.cut')}</p>
-        : <pre className="yaml answer" tabIndex={0} aria-label={t('invoke.answer')}>{called.text ?? (called.answer === undefined ? t('invoke.nothing') : JSON.stringify(called.answer, null, 2))}</pre>}
+        : <pre className="yaml answer" tabIndex={0} aria-label={t('invoke.answer')}>{called.text ?? (called.answer === undefined ? t('invoke.nothing') : writeJSON(called.answer, 2))}</pre>}
       {named !== undefined && <Compared called={called} before={before} named={named} />}
     </section>
   )
@@ -41,7 +42,7 @@ function Fault({ fault }: { fault: Problem }) {
     <div className="box bad" role="alert">
       <div><code>{fault.code}</code> <strong>{fault.detail}</strong></div>
       {fault.errors && fault.errors.length > 0 && <ul>{fault.errors.map((one) => <li key={one.pointer + one.message}>{one.pointer && <code>{one.pointer}</code>} {one.message}</li>)}</ul>}
-      {fault.details !== undefined && fault.details !== null && <pre className="fault-text" tabIndex={0} aria-label={t('invoke.details')}>{JSON.stringify(fault.details, null, 2)}</pre>}
+      {fault.details !== undefined && fault.details !== null && <pre className="fault-text" tabIndex={0} aria-label={t('invoke.details')}>{writeJSON(fault.details, 2)}</pre>}
       {fault.cause && <p><span className="quiet">{t('invoke.cause')}</span> {fault.cause}</p>}
       {fault.stack && <pre className="fault-text" tabIndex={0} aria-label={t('invoke.stack')}>{fault.stack}</pre>}
     </div>

@@ -1,6 +1,7 @@
 // What a service is called with: typed into the form of its input schema, or as JSON.
 import { SegmentedControl } from '@mantine/core'
 import { useMemo, useState } from 'react'
+import { readJSON, writeJSON } from '../../api/json'
 import { isObject, setAt } from '../../api/pointer'
 import type { Service } from '../../api/types'
 import { CodeEditor } from '../../shared/code/CodeEditor'
@@ -20,13 +21,13 @@ export function useCallInput(service: Service) {
   // What is kept on this machine, and what a command shows, has no secret in it.
   const plain = 'fault' in typed ? undefined : withoutSecrets(fields, typed.value)
   const put = (value: unknown) => {
-    setText(value === undefined ? '' : JSON.stringify(value, null, 2))
+    setText(value === undefined ? '' : writeJSON(value, 2))
     setInput(isObject(value) ? value : {})
   }
   /** False: it is shown so already, or cannot be read as what it would be shown as. */
   const show = (next: 'form' | 'json') => {
     if (next === view || 'fault' in typed) return false
-    if (next === 'json') setText(JSON.stringify(typed.value ?? null, null, 2))
+    if (next === 'json') setText(writeJSON(typed.value ?? null, 2))
     else setInput(isObject(typed.value) ? typed.value : {})
     setView(next)
     return true
@@ -62,7 +63,7 @@ export function CallInput({ of: { fields, input, setInput, view, text, setText, 
 function parsed(text: string): { value: unknown } | { fault: string } {
   if (text.trim() === '') return { value: undefined }
   try {
-    return { value: JSON.parse(text) as unknown }
+    return { value: readJSON(text) }
   } catch (error) {
     return { fault: t('invoke.notJSON', { why: error instanceof Error ? error.message : '' }) }
   }

@@ -3,6 +3,7 @@ import { Button, Checkbox } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
+import { writeJSON } from '../../api/json'
 import type { Cluster, Service } from '../../api/types'
 import { check, type Fault } from '../../shared/form/check'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -40,7 +41,7 @@ export function Invoke({ cluster, service }: { cluster: Cluster; service: Servic
     if (found.length > 0) return
     const same = cases.find((one) => one.name === chosen)
     if (later) started.mutate(typed.value)
-    else run.mutate({ body: typed.value, name: same && JSON.stringify(same.input ?? null) === JSON.stringify(plain ?? null) ? same.name : undefined })
+    else run.mutate({ body: typed.value, name: same && writeJSON(same.input ?? null) === writeJSON(plain ?? null) ? same.name : undefined })
     ;(later ? run : started).reset()
   }
   const take = (one: Case) => {
@@ -58,7 +59,7 @@ export function Invoke({ cluster, service }: { cluster: Cluster; service: Servic
           <Button loading={run.isPending || started.isPending} disabled={'fault' in typed} onClick={go}>{t('invoke.go')}</Button>
           <Checkbox label={t('invoke.later')} checked={later} onChange={(event) => setLater(event.currentTarget.checked)} />
           <span className="grow" />
-          <CopyCommand cluster={cluster} words={['invoke', service.name, ...('fault' in typed || typed.value === undefined ? [] : ['-d', plain === typed.value ? JSON.stringify(plain) : '-']), later && '--async']} />
+          <CopyCommand cluster={cluster} words={['invoke', service.name, ...('fault' in typed || typed.value === undefined ? [] : ['-d', plain === typed.value ? writeJSON(plain) : '-']), later && '--async']} />
         </div>
         {started.isError && <Failed error={started.error} />}
         {started.data && <Later cluster={cluster.id} cid={started.data.cid} />}

@@ -3,6 +3,7 @@ import { Button, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
+import { writeJSON } from '../../api/json'
 import { may } from '../../api/role'
 import type { Cluster, KeyValue } from '../../api/types'
 import { CodeEditor } from '../../shared/code/CodeEditor'
@@ -42,7 +43,7 @@ export function EntryScreen({ cluster, name }: { cluster: Cluster; name: string 
 }
 
 function Edit({ cluster, entry, again }: { cluster: Cluster; entry: KeyValue; again: () => void }) {
-  const stored = JSON.stringify(entry.value, null, 2) ?? ''
+  const stored = writeJSON(entry.value, 2) ?? ''
   const [text, setText] = useState(stored)
   const [expires, setExpires] = useState<string>()
   const queries = useQueryClient()

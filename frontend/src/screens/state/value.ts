@@ -1,10 +1,11 @@
 // A value as it is typed: JSON.
+import { readJSON } from '../../api/json'
 
 export type Typed = { value: unknown } | { fault: string }
 
 export function parsed(text: string): Typed {
   try {
-    return { value: JSON.parse(text) as unknown }
+    return { value: readJSON(text) }
   } catch (error) {
     return { fault: error instanceof Error ? error.message : String(error) }
   }

@@ -1,4 +1,5 @@
 // Differences as a table of before and after. What is secret is never shown.
+import { writeJSON } from '../../api/json'
 import { t } from '../../text'
 import { veiled } from '../form/secrets'
 import { unsealed } from '../values/diff'
@@ -35,5 +36,5 @@ export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), 
 export function show(value: unknown): string {
   if (value === undefined) return t('diff.unset')
   if (typeof value === 'string') return value === '' ? '""' : value
-  return JSON.stringify(unsealed(value), null, 1)
+  return writeJSON(unsealed(value), 1)
 }

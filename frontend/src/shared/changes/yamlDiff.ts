@@ -1,5 +1,5 @@
 // What changed in a definition as lines of YAML: before with -, after with +, and the places around.
-import { stringify } from 'yaml'
+import { writeYAML } from '../values/yaml'
 import { parsePointer } from '../../api/pointer'
 import type { FieldDiff } from '../../api/types'
 import { unsealed } from '../values/diff'
@@ -46,9 +46,9 @@ const label = (key: string) => (/^\d+$/.test(key) ? `[${key}]` : key)
 function entry(sign: '-' | '+', key: string, value: unknown, depth: number): Line[] {
   if (value === undefined) return []
   const name = label(key)
-  const text = name === key ? stringify({ [key]: unsealed(value) }, { lineWidth: 0 }) : `${name}: ${stringify(unsealed(value), { lineWidth: 0 })}`
+  const text = name === key ? writeYAML({ [key]: unsealed(value) }) : `${name}: ${writeYAML(unsealed(value))}`
   return text.trimEnd().split('\n').map((line) => ({ sign, text: '  '.repeat(depth) + line }))
 }
 
 const whole = (sign: '-' | '+', value: unknown): Line[] =>
-  value === undefined ? [] : stringify(unsealed(value), { lineWidth: 0 }).trimEnd().split('\n').map((text) => ({ sign, text }))
+  value === undefined ? [] : writeYAML(unsealed(value)).trimEnd().split('\n').map((text) => ({ sign, text }))

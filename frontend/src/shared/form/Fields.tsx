@@ -1,5 +1,6 @@
 // The fields of a form, made from the model alone.
 import type { ReactNode } from 'react'
+import { shown, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
@@ -69,5 +70,5 @@ export function Faults({ at }: { at: Path }) {
 }
 
 function brief(value: unknown): string {
-  return typeof value === 'string' ? value : JSON.stringify(value)
+  return typeof value === 'string' ? shown(value) : writeJSON(value)
 }

@@ -1,6 +1,7 @@
 // Inputs of single values. What is not set shows its default as a hint and stays unset.
 import { Autocomplete, Select, Switch, Textarea, TextInput } from '@mantine/core'
 import { useMemo, useState } from 'react'
+import { readJSON, readNumber, shown as textOf, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
@@ -56,7 +57,7 @@ function Text(props: InputProps) {
   const { field, at } = props
   const { spec, faults, readOnly, change } = useForm()
   const value = getAt(spec, at)
-  const shown = value === undefined ? '' : typeof value === 'object' ? JSON.stringify(value) : String(value)
+  const shown = value === undefined ? '' : typeof value === 'object' ? writeJSON(value) : textOf(value)
   const numeric = field.type === 'integer' || field.type === 'number'
   const more = {
     ...common(props, faults.has(pointerOf(at))),
@@ -66,7 +67,7 @@ function Text(props: InputProps) {
     onChange: (event: { currentTarget: { value: string } }) => {
       const text = event.currentTarget.value
       if (text === '') change(at, at.length > 0 && typeof at[at.length - 1] === 'number' ? '' : undefined)
-      else change(at, numeric && text.trim() !== '' && !Number.isNaN(Number(text)) ? Number(text) : text)
+      else change(at, numeric && text.trim() !== '' && !Number.isNaN(Number(text)) ? readNumber(text) : text)
     },
   }
   if (field.multiline) return <Textarea {...more} minRows={2} maxRows={14} className="grow" />
@@ -126,7 +127,7 @@ function Reference(props: InputProps) {
   )
 }
 
-const written = (value: unknown) => (value === undefined ? '' : JSON.stringify(value, null, 2))
+const written = (value: unknown) => (value === undefined ? '' : writeJSON(value, 2))
 
 /** A value without a form of its own, as JSON. What cannot be read yet stays as it is typed, and holds up a save. */
 function JsonInput(props: InputProps) {
@@ -137,7 +138,7 @@ function JsonInput(props: InputProps) {
   if (!same(held.value, value)) setHeld({ text: written(value), value }) // it was changed elsewhere
   const type = (text: string) => {
     try {
-      const next = text.trim() === '' ? undefined : (JSON.parse(text) as unknown)
+      const next = text.trim() === '' ? undefined : readJSON(text)
       setHeld({ text, value: next })
       change(at, next)
     } catch (error) {

@@ -1,6 +1,7 @@
 // Lists, which keep their order, and maps of texts.
 import { Button, TextInput } from '@mantine/core'
 import { useState } from 'react'
+import { writeJSON } from '../../api/json'
 import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { useForm } from './context'
@@ -24,7 +25,7 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
   }
   return (
     <div className="items">
-      {!set && <div className="quiet small">{field.default !== undefined ? t('form.default.is', { value: JSON.stringify(field.default) }) : t('form.none')}</div>}
+      {!set && <div className="quiet small">{field.default !== undefined ? t('form.default.is', { value: writeJSON(field.default) }) : t('form.none')}</div>}
       {items.map((_, i) => (
         <div key={i}>
           <div className="item">

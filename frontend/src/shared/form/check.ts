@@ -1,5 +1,6 @@
 // What a form can say before the server is asked. The server checks everything again, and
 // its faults come to the same places.
+import { shown } from '../../api/json'
 import { isObject, type Path, pointerOf } from '../../api/pointer'
 import { applies, type Field } from './model'
 
@@ -29,7 +30,7 @@ function checkValue(field: Field, value: unknown, say: Say, at: Path): Fault[] {
   }
   if (typeof value === 'string' && field.pattern && !field.pattern.test(value)) return fault(say('check.pattern', { example: exampleFor(field) }))
   if (field.type !== 'integer' && field.type !== 'number') return []
-  const number = Number(value)
+  const number = Number(shown(value))
   if (Number.isNaN(number) || (field.type === 'integer' && !Number.isInteger(number))) return fault(say('check.integer'))
   if (field.min !== undefined && number < field.min) return fault(say('check.min', { min: field.min }))
   if (field.max !== undefined && number > field.max) return fault(say('check.max', { max: field.max }))

@@ -1,6 +1,7 @@
 // Definitions as YAML.
 import { stringify } from 'yaml'
+import { shown } from '../../api/json'
 
-export function toYAML(kind: string, name: string, spec: unknown): string {
-  return stringify({ kind, name, spec }, { lineWidth: 0, sortMapEntries: false })
-}
+export const writeYAML = (value: unknown): string => shown(stringify(value, { lineWidth: 0 }))
+
+export const toYAML = (kind: string, name: string, spec: unknown): string => writeYAML({ kind, name, spec })
