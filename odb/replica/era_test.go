@@ -109,3 +109,35 @@ func TestSilentMember(t *testing.T) {
 	three.open(t)
 	testkit.Eventually(t, "three voters", func() bool { v, _ := voting(t, one); return v == 3 })
 }
+
+// TestVotersComeTogether has a group of one grow to three: with two voters in between it would
+// stop when either of them does.
+func TestVotersComeTogether(t *testing.T) {
+	t.Parallel()
+	var all []*box
+	for _, id := range []string{"one", "two", "three"} {
+		b := newBox(t, id)
+		must(t, b.Close())
+		b.cfg.Pace = time.Hour // nobody but the test has them elect
+		b.open(t)
+		all = append(all, b)
+	}
+	one := all[0]
+	must(t, one.Begin(t.Context(), one.address))
+	for _, b := range all[1:] {
+		must(t, one.Add(t.Context(), b.cfg.ID, b.address))
+	}
+	testkit.Eventually(t, "three voters", func() bool {
+		must(t, one.elect(t.Context(), one.life))
+		v, _ := voting(t, one)
+		if v == 2 {
+			t.Fatal("two of three vote")
+		}
+		return v == 3
+	})
+	must(t, one.Remove(t.Context(), "three"))
+	must(t, one.elect(t.Context(), one.life))
+	if v, n := voting(t, one); v != 1 || n != 2 {
+		t.Errorf("%d of %d vote", v, n)
+	}
+}

@@ -74,9 +74,9 @@ func (s *Store) hastenAlone(ctx context.Context, l *life) {
 
 // How often a replica looks after itself, in paces.
 const (
-	tryAgainEvery = 5  // after it has stopped
-	tidyEvery     = 60 // packages
-	saveEvery     = 300
+	tryAgainEvery = 5   // after it has stopped
+	tidyEvery     = 60  // packages
+	saveEvery     = 300 // the state, to the disk
 )
 
 // keep looks after the replica until ctx ends: it begins anew after a fault of the

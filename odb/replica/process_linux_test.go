@@ -146,7 +146,7 @@ func TestKilledAndFrozen(t *testing.T) {
 	t.Parallel()
 	f := &fleet{TB: t, folder: t.TempDir(), processes: make([]*exec.Cmd, 3)}
 	for range f.processes {
-		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.1.1:0") // connections of others come from 127.0.0.1, and take no port here while a box is down
 		must(t, err)
 		f.addresses = append(f.addresses, l.Addr().String())
 		must(t, l.Close())
