@@ -80,6 +80,9 @@ func fillRest(t testing.TB, db *DB) {
 			switch c.kind {
 			case "INT":
 				args[i] = int64(1)<<62 + rand.Int64N(1000)
+				if tab.seeded { // a counter is behind all that it has counted
+					args[i] = int64(1)<<62 + 1000
+				}
 			case "FLAG":
 				args[i] = 1
 			case "DOC":
