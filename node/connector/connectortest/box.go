@@ -235,4 +235,7 @@ func (b *Box) Becomes(name string, want outgoing.State) {
 }
 
 // Quote writes s as a JSON string.
-func Quote(s string) string { return string(connector.AppendString(nil, s)) }
+func Quote(s string) string {
+	text, _ := json.Marshal(s) //nolint:errcheck // every text can be JSON
+	return string(text)
+}

@@ -19,6 +19,7 @@ import (
 
 	"signalbox.internal/node/connector"
 	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/library/ordered"
 )
 
 // errTooLarge marks an answer that passes the definition's limit.
@@ -67,8 +68,8 @@ func (r response) encode() []byte {
 		if name == "Set-Cookie" {
 			glue = "\n"
 		}
-		b = append(connector.AppendString(b, strings.ToLower(name)), ':')
-		b = connector.AppendString(b, strings.Join(r.Header[name], glue))
+		b = append(ordered.AppendText(b, strings.ToLower(name)), ':')
+		b = ordered.AppendText(b, strings.Join(r.Header[name], glue))
 	}
 	b = append(b, `},`...)
 	return append(r.appendBody(b), '}')
@@ -92,7 +93,7 @@ func (r response) appendBody(b []byte) []byte {
 	isXML := kind == "application/xml" || strings.HasSuffix(kind, "+xml")
 	if isJSON || isXML || strings.HasPrefix(kind, "text/") || kind == "application/x-www-form-urlencoded" {
 		if text, ok := decodeText(r.Body, params["charset"]); ok && r.Header.Get("Content-Encoding") == "" {
-			return connector.AppendString(append(b, `"text":`...), text)
+			return ordered.AppendText(append(b, `"text":`...), text)
 		}
 	}
 	b = base64.StdEncoding.AppendEncode(append(b, `"base64":"`...), r.Body)

@@ -18,6 +18,7 @@ import (
 const (
 	maxRedirects     = 10
 	maxAnswerHeaders = 256 << 10
+	mostConnections  = 256         // to one host
 	fairTime         = time.Second // a caller that leaves the far side less time proves nothing
 )
 
@@ -72,7 +73,8 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	h.pool = &http.Transport{
 		// No Proxy: the environment of the process decides nothing.
 		DialContext: host.Dial, TLSClientConfig: tlsConfig, TLSHandshakeTimeout: spec.ConnectTimeout.Std(),
-		ForceAttemptHTTP2: true, MaxConnsPerHost: 256, MaxIdleConnsPerHost: 32, MaxIdleConns: 64,
+		// As many wait for the next call as were used: to open one costs more than a call.
+		ForceAttemptHTTP2: true, MaxConnsPerHost: mostConnections, MaxIdleConnsPerHost: mostConnections,
 		IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: maxAnswerHeaders,
 		HTTP2: signsOfLife(spec),
 	}

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -379,5 +380,39 @@ func TestRedirects(t *testing.T) {
 	b.Refused("http.request", `{"connection":"crm","path":"/loop","retry":false}`, service.CodeOutgoing, "redirected more than 10 times")
 	if n := elsewhere.Load(); n != 0 {
 		t.Errorf("another host was asked %d times", n)
+	}
+}
+
+// TestConnectionsStayOpen: calls that come together again and again need no more connections
+// than the first time.
+func TestConnectionsStayOpen(t *testing.T) {
+	t.Parallel()
+	const together = 60
+	var opened atomic.Int32
+	var there sync.WaitGroup // of one round: each is answered when all have come
+	far := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		there.Done()
+		there.Wait()
+		_, _ = io.WriteString(w, "here")
+	}))
+	far.Config.ConnState = func(_ net.Conn, state http.ConnState) {
+		if state == http.StateNew {
+			opened.Add(1)
+		}
+	}
+	far.Start()
+	t.Cleanup(far.Close)
+	b := httpBox(t, far.URL, `,"ping_every":"0s"`)
+	t.Cleanup(func() { b.Close() })
+	for range 4 {
+		there.Add(together)
+		var calls sync.WaitGroup
+		for range together {
+			calls.Go(func() { b.request(``) })
+		}
+		calls.Wait()
+	}
+	if n := opened.Load(); n != together {
+		t.Errorf("%d connections for %d calls at a time", n, together)
 	}
 }

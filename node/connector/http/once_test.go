@@ -10,7 +10,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
@@ -20,36 +19,6 @@ import (
 	"signalbox.internal/node/connector/connectortest"
 	"signalbox.internal/node/service"
 )
-
-// serveConns hands each connection to serve until the test ends, over TLS when conf is set.
-func serveConns(t *testing.T, conf *tls.Config, serve func(net.Conn)) (address string) {
-	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	address = l.Addr().String()
-	if conf != nil {
-		l = tls.NewListener(l, conf)
-	}
-	var conns sync.WaitGroup
-	ended, end := context.WithCancel(context.Background())
-	conns.Go(func() {
-		for {
-			c, err := l.Accept()
-			if err != nil {
-				return
-			}
-			conns.Go(func() {
-				defer context.AfterFunc(ended, func() { c.Close() })()
-				defer c.Close()
-				serve(c)
-			})
-		}
-	})
-	t.Cleanup(func() { l.Close(); end(); conns.Wait() })
-	return address
-}
 
 // serverTLS is what a server with a certificate of its own shows; clients skip verification.
 func serverTLS(t *testing.T, protocol string) *tls.Config {
@@ -86,7 +55,7 @@ func TestEachAttemptIsOneRequest(t *testing.T) {
 				if scheme == "https" {
 					conf = serverTLS(t, "http/1.1")
 				}
-				address := serveConns(t, conf, func(c net.Conn) {
+				address := connectortest.ServeConns(t, conf, func(c net.Conn) {
 					for r := bufio.NewReader(c); ; {
 						req, err := http.ReadRequest(r)
 						if err != nil {
@@ -185,7 +154,7 @@ func TestHTTP2SendsNothingAgainByItself(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var asked atomic.Int32
-			b := httpBox(t, "https://"+serveConns(t, serverTLS(t, "h2"), refuser(t, &asked, tc.refuse)), `,"retries":2,"tls":{"skip_verify":true}`)
+			b := httpBox(t, "https://"+connectortest.ServeConns(t, serverTLS(t, "h2"), refuser(t, &asked, tc.refuse)), `,"retries":2,"tls":{"skip_verify":true}`)
 			t.Cleanup(func() { b.Close() })
 			b.request(``)
 			err := b.Refused("http.request", `{"connection":"crm"`+tc.args+`}`, service.CodeOutgoing, "")
@@ -194,39 +163,6 @@ func TestHTTP2SendsNothingAgainByItself(t *testing.T) {
 			}
 		})
 	}
-}
-
-// forgetful is a proxy that, once told, forgets its connections without a word: it
-// closes none, passes nothing on, and serves new ones.
-type forgetful struct {
-	target string
-	era    atomic.Int32
-	conns  atomic.Int32
-}
-
-func (p *forgetful) serve(c net.Conn) {
-	p.conns.Add(1)
-	born := p.era.Load()
-	far, err := net.Dial("tcp", p.target)
-	if err != nil {
-		return
-	}
-	defer far.Close()
-	pass := func(to, from net.Conn) {
-		defer to.Close()
-		b := make([]byte, 4096)
-		for {
-			n, err := from.Read(b)
-			if err != nil {
-				return
-			}
-			if p.era.Load() == born {
-				to.Write(b[:n])
-			}
-		}
-	}
-	go pass(far, c)
-	pass(c, far)
 }
 
 // A balancer, a NAT box or a VPN that loses its state must not take a partner down
@@ -241,13 +177,13 @@ func TestForgottenConnectionsAreGivenUp(t *testing.T) {
 				far = connectortest.Peer(t, func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, "over "+r.Proto) })
 			}
 			scheme, target, _ := strings.Cut(far.URL, "://")
-			proxy := &forgetful{target: target}
-			b := httpBox(t, scheme+"://"+serveConns(t, nil, proxy.serve), `,"retries":0,"timeout":"500ms","connect_timeout":"300ms","tls":{"skip_verify":true}`)
+			proxy := connectortest.NewForgetful(t, target)
+			b := httpBox(t, scheme+"://"+proxy.Address, `,"retries":0,"timeout":"500ms","connect_timeout":"300ms","tls":{"skip_verify":true}`)
 			t.Cleanup(func() { b.Close() })
 			if got := b.request(``); !strings.Contains(got, protocol) {
 				t.Fatalf("answer = %s", got)
 			}
-			proxy.era.Add(1)
+			proxy.Forget()
 			b.Refused("http.request", `{"connection":"crm"}`, service.CodeTimeout, "no answer")
 			failed := 1
 			connectortest.Eventually(t, func() error {
@@ -258,8 +194,8 @@ func TestForgottenConnectionsAreGivenUp(t *testing.T) {
 				}
 				return nil
 			})
-			if failed > 4 || proxy.conns.Load() != 2 {
-				t.Errorf("%d calls failed, %d connections", failed, proxy.conns.Load())
+			if failed > 4 || proxy.Served() != 2 {
+				t.Errorf("%d calls failed, %d connections", failed, proxy.Served())
 			}
 		})
 	}

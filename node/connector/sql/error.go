@@ -113,3 +113,8 @@ func ended(ctx context.Context) bool {
 	}
 	return ctx.Err() != nil
 }
+
+// late reports whether the time of ctx is over, other than by somebody's wish.
+func late(ctx context.Context) bool {
+	return ended(ctx) && errors.Is(ctx.Err(), context.DeadlineExceeded)
+}

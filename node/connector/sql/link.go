@@ -110,7 +110,7 @@ func (s *link) Ping(ctx context.Context) error {
 	}
 	s.closeUnused()
 	if err := s.db.PingContext(ctx); err != nil {
-		if f, _ := s.dialect.fault(err); f.stale {
+		if f, _ := s.dialect.fault(err); f.stale || late(ctx) {
 			s.leaveIdle()
 		}
 		e, _ := s.failure(ctx, err)

@@ -2,6 +2,7 @@ package sql_test
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -108,5 +109,23 @@ func mariadbSessions(t *testing.T, _ *box, s *testservers.Server) {
 			t.Errorf("%s everywhere: status %d, health %+v", name, err.Status, h)
 		}
 		b.Must("sql.exec", `{"connection":"db","sql":"delete from worn"}`)
+	}
+}
+
+// mariadbZone: a connection whose sessions have a zone of their own writes and reads the same
+// instants as others.
+func mariadbZone(t *testing.T, s *testservers.Server) {
+	b := newBox(t)
+	b.Vault["PW"] = s.Password
+	b.Put(connectortest.Specs{"db": serverSpec("mysql", s, ``), "east": serverSpec("mysql", s, `,"options":{"time_zone":"+05:30"}`)})
+	b.Must("sql.exec", `{"connection":"db","sql":"create table zoned (id int primary key, at timestamp(1) null, day datetime(1) null)"}`)
+	for i, by := range []string{"db", "east"} {
+		b.Must("sql.exec", fmt.Sprintf(`{"connection":%q,"sql":"insert into zoned values (:id, :at, :at)","params":{"id":%d,"at":%s}}`, by, i, berlin))
+		for _, with := range []string{"db", "east"} {
+			got := b.Must("sql.one", fmt.Sprintf(`{"connection":%q,"sql":"select at, day from zoned where id = %d and at = :at","params":{"at":%s}}`, with, i, zulu))
+			if want := `{"at":` + zulu + `,"day":` + zulu + `}`; got != want {
+				t.Errorf("written by %s, read by %s: %s, want %s", by, with, got, want)
+			}
+		}
 	}
 }

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/go-sql-driver/mysql"
+
+	"signalbox.internal/node/library/dates"
 )
 
 // usualMode is the sql_mode of a session when the definition sets none: strict,
@@ -56,7 +58,7 @@ func openMySQL(cfg sqlConfig) (connectFunc, dialect, error) {
 			return nil, err
 		}
 		return newMySQLSession(conn)
-	}, mysqlDialect(options["sql_mode"]), nil
+	}, mysqlDialect(options["sql_mode"], mysqlZone(options["time_zone"])), nil
 }
 
 func quoteMySQL(text string) string { return "'" + text + "'" }
@@ -84,7 +86,7 @@ func (l mysqlLog) Print(v ...any) {
 	l.log.Debug("mysql driver remarks", slog.String("remark", fmt.Sprint(v...)))
 }
 
-func mysqlDialect(mode string) dialect {
+func mysqlDialect(mode string, zone *time.Location) dialect {
 	modes := strings.Split(strings.ToUpper(strings.ReplaceAll(mode, " ", "")), ",")
 	has := func(names ...string) bool {
 		return slices.ContainsFunc(names, func(n string) bool { return slices.Contains(modes, n) })
@@ -102,25 +104,47 @@ func mysqlDialect(mode string) dialect {
 		bind:   bindMySQL,
 		fit: &fitter{
 			lexis: lex, columns: columns + "database()", columnsOf: columns + "?", known: newKept[[]string](nil),
-			wanted: func(t timeText) bool { return !t.plain }, form: mysqlTime, refused: mysqlRefusedTime,
+			wanted: func(t timeText) bool { return !t.plain }, form: mysqlTime(zone), refused: mysqlRefusedTime,
 		},
-		value: mysqlValue,
+		value: mysqlValue(zone),
 		fault: mysqlFault,
 	}
 }
 
-// mysqlTime writes a time as a column takes it. DATETIME and TIMESTAMP get the
-// instant in UTC, DATE and TIME the day and the clock as they were written.
-func mysqlTime(t timeText, typeName string) any {
-	switch typeName {
-	case "datetime", "timestamp":
-		return t.at.UTC().Format(mysqlFormat)
-	case "date":
-		return t.at.Format(time.DateOnly)
-	case "time":
-		return t.at.Format("15:04:05.999999")
+// mysqlZone returns the zone in which a session has its TIMESTAMPs. One that only the server
+// knows (SYSTEM) is taken for UTC.
+func mysqlZone(name string) *time.Location {
+	if zone, err := dates.Zone(name); err == nil {
+		return zone
 	}
-	return t.text
+	return time.UTC
+}
+
+// mysqlTime writes a time as a column takes it. DATETIME gets the instant in UTC, TIMESTAMP in
+// the session's zone, DATE and TIME the day and the clock as they were written.
+func mysqlTime(zone *time.Location) func(t timeText, typeName string) any {
+	return func(t timeText, typeName string) any {
+		switch typeName {
+		case "datetime":
+			return t.at.UTC().Format(mysqlFormat)
+		case "timestamp":
+			return t.at.In(zone).Format(mysqlFormat)
+		case "date":
+			return t.at.Format(time.DateOnly)
+		case "time":
+			return t.at.Format("15:04:05.999999")
+		}
+		return t.text
+	}
+}
+
+// mysqlInstant reads a TIMESTAMP of a session, with as many digits as it has.
+func mysqlInstant(text string, zone *time.Location) string {
+	if at, err := time.ParseInLocation(time.DateTime, text, zone); err == nil && zone != time.UTC {
+		_, fraction, _ := strings.Cut(text, ".")
+		text = strings.TrimSuffix(at.UTC().Format(time.DateTime)+"."+fraction, ".")
+	}
+	return strings.Replace(text, " ", "T", 1) + "Z"
 }
 
 const mysqlFormat = "2006-01-02 15:04:05.999999"
@@ -150,23 +174,27 @@ func bindMySQL(v any) (any, error) {
 	return v, nil
 }
 
-func mysqlValue(v any, typeName string) (any, error) {
-	switch v := v.(type) {
-	case float32:
-		return shortest(v), nil
-	case []byte:
-		switch {
-		case typeName == "JSON":
-			return jsonOrText(v), nil
-		case typeName == "DATETIME" || typeName == "TIMESTAMP":
-			return strings.Replace(string(v), " ", "T", 1) + "Z", nil
-		case strings.HasSuffix(typeName, "BLOB") || strings.HasSuffix(typeName, "BINARY"),
-			typeName == "BIT", typeName == "GEOMETRY", typeName == "VECTOR":
-			return v, nil
+func mysqlValue(zone *time.Location) func(v any, typeName string) (any, error) {
+	return func(v any, typeName string) (any, error) {
+		switch v := v.(type) {
+		case float32:
+			return shortest(v), nil
+		case []byte:
+			switch {
+			case typeName == "JSON":
+				return jsonOrText(v), nil
+			case typeName == "DATETIME":
+				return mysqlInstant(string(v), time.UTC), nil
+			case typeName == "TIMESTAMP":
+				return mysqlInstant(string(v), zone), nil
+			case strings.HasSuffix(typeName, "BLOB") || strings.HasSuffix(typeName, "BINARY"),
+				typeName == "BIT", typeName == "GEOMETRY", typeName == "VECTOR":
+				return v, nil
+			}
+			return string(v), nil
 		}
-		return string(v), nil
+		return v, nil
 	}
-	return v, nil
 }
 
 func mysqlFault(err error) (dbFault, bool) {

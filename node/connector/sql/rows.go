@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/connector"
+	"signalbox.internal/node/library/ordered"
 )
 
 // maxResult is the largest result of a query, in bytes of values.
@@ -38,7 +39,7 @@ func (r resultSet) json() json.RawMessage {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		b = connector.AppendString(b, name)
+		b = ordered.AppendText(b, name)
 	}
 	b = append(b, `],"rows":[`...)
 	for i, row := range r.Rows {
@@ -54,7 +55,7 @@ func (r resultSet) json() json.RawMessage {
 func (r resultSet) keys() [][]byte {
 	keys := make([][]byte, len(r.Columns))
 	for i, name := range r.Columns {
-		keys[i] = append(connector.AppendString(make([]byte, 0, len(name)+3), name), ':')
+		keys[i] = append(ordered.AppendText(make([]byte, 0, len(name)+3), name), ':')
 	}
 	return keys
 }
@@ -90,7 +91,7 @@ func appendValue(b []byte, v any) []byte {
 		if !utf8.ValidString(v) {
 			return appendBytes(b, []byte(v))
 		}
-		return connector.AppendString(b, v)
+		return ordered.AppendText(b, v)
 	case []byte:
 		return appendBytes(b, v)
 	case json.RawMessage:

@@ -174,6 +174,29 @@ func cancels(t *testing.T, driver, slow string, s *testservers.Server) {
 	})
 }
 
+// forgotten has a NAT box forget the connections of a pool. One call waits in vain, not one for
+// each of them.
+func forgotten(t *testing.T, driver, slow string, s *testservers.Server) {
+	b := newBox(t)
+	b.Vault["PW"] = s.Password
+	proxy := connectortest.NewForgetful(t, fmt.Sprintf("%s:%d", s.Host, s.Port))
+	spec := serverSpec(driver, s, `,"query_timeout":"1s"`)
+	b.Put(connectortest.Specs{"db": strings.ReplaceAll(spec, fmt.Sprintf(`"port":%d`, s.Port), `"port":`+proxy.Address[strings.LastIndex(proxy.Address, ":")+1:])})
+	var together sync.WaitGroup
+	for range 6 {
+		together.Go(func() { b.Must("sql.query", `{"connection":"db","sql":`+connectortest.Quote(slow)+`}`) })
+	}
+	together.Wait()
+	if n := proxy.Served(); n < 6 {
+		t.Fatalf("the pool has %d connections", n)
+	}
+	proxy.Forget()
+	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeTimeout, "db did not answer in time")
+	for range 6 {
+		b.Must("sql.query", `{"connection":"db","sql":"select 1"}`)
+	}
+}
+
 func TestPostgres(t *testing.T) {
 	t.Parallel()
 	s := testservers.Postgres(t)
@@ -192,6 +215,7 @@ func TestPostgres(t *testing.T) {
 	t.Run("secrecy", func(t *testing.T) { secrecy(t, "postgres", s) })
 	t.Run("changes", func(t *testing.T) { changes(t, "postgres", "select pg_sleep(0.3)", s) })
 	t.Run("cancels", func(t *testing.T) { cancels(t, "postgres", "select pg_sleep(20)", s) })
+	t.Run("forgotten", func(t *testing.T) { forgotten(t, "postgres", "select pg_sleep(0.3)", s) })
 	t.Run("commit", func(t *testing.T) { lostCommit(t, b, s) })
 	t.Run("outages", func(t *testing.T) { outages(t, "postgres", s) })
 }
@@ -302,6 +326,7 @@ func mysqlServer(t *testing.T, s *testservers.Server) {
 	t.Run("statements", func(t *testing.T) { mariadbStatements(t, b) })
 	t.Run("times", func(t *testing.T) { roundTrips(t, b, mariadbTimes()) })
 	t.Run("times in statements", func(t *testing.T) { mariadbTimesMeet(t, b) })
+	t.Run("times of a zone", func(t *testing.T) { mariadbZone(t, s) })
 	t.Run("numbers", func(t *testing.T) { roundTrips(t, b, mariadbNumbers()) })
 	t.Run("schema", func(t *testing.T) { schemaGrows(t, "mysql", b, s) })
 	t.Run("procedures", func(t *testing.T) { mariadbProcedures(t, b) })
@@ -310,6 +335,7 @@ func mysqlServer(t *testing.T, s *testservers.Server) {
 	t.Run("secrecy", func(t *testing.T) { secrecy(t, "mysql", s) })
 	t.Run("changes", func(t *testing.T) { changes(t, "mysql", "select sleep(0.3)", s) })
 	t.Run("cancels", func(t *testing.T) { cancels(t, "mysql", "select sleep(20)", s) })
+	t.Run("forgotten", func(t *testing.T) { forgotten(t, "mysql", "select sleep(0.3)", s) })
 	t.Run("outages", func(t *testing.T) { outages(t, "mysql", s) })
 }
 

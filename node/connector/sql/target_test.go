@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 )
 
 func TestTargetsOfParameters(t *testing.T) {
@@ -21,7 +22,7 @@ func TestTargetsOfParameters(t *testing.T) {
 		"call proc(:p, /* a = */ :q) -- b = :r":                            ", ",
 		"select 'a = :p', :q":                                              "",
 	} {
-		low, _ := tokensOf(text, mysqlDialect(usualMode).lexis)
+		low, _ := tokensOf(text, mysqlDialect(usualMode, time.UTC).lexis)
 		var got []string
 		for _, x := range targetsOf(low) {
 			switch {
@@ -50,7 +51,7 @@ func TestTablesOfStatements(t *testing.T) {
 		"insert into t values (1) on duplicate key update a = 2":            {{name: "t", alias: "values"}},
 		"select 1": nil,
 	} {
-		low, written := tokensOf(text, mysqlDialect(usualMode).lexis)
+		low, written := tokensOf(text, mysqlDialect(usualMode, time.UTC).lexis)
 		if got := tablesOf(low, written); !slices.Equal(got, want) {
 			t.Errorf("%s: %+v, want %+v", text, got, want)
 		}
@@ -62,7 +63,7 @@ func FuzzTargets(f *testing.F) {
 	f.Add("insert into t (a) values (:p)")
 	f.Add("select * from s.t as x where :p = x.a or b between :q and (:r)")
 	f.Add("update t set a=:p,b=( :q, )")
-	lex := mysqlDialect(usualMode).lexis
+	lex := mysqlDialect(usualMode, time.UTC).lexis
 	f.Fuzz(func(t *testing.T, text string) {
 		parsed, err := parseSQL(text, lex)
 		if err != nil {
@@ -70,7 +71,7 @@ func FuzzTargets(f *testing.F) {
 		}
 		low, written := tokensOf(text, lex)
 		tablesOf(low, written)
-		if got, want := len(targetsOf(low)), len(shapeOf(parsed, mysqlDialect(usualMode).mark, false).names); got != want {
+		if got, want := len(targetsOf(low)), len(shapeOf(parsed, mysqlDialect(usualMode, time.UTC).mark, false).names); got != want {
 			t.Errorf("%d targets of %d parameters in %q", got, want, text)
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	sqlite "github.com/ncruces/go-sqlite3/driver"
 
@@ -14,7 +15,7 @@ import (
 
 func dialects() map[string]dialect {
 	return map[string]dialect{
-		"sqlite": sqliteDialect(), "postgres": postgresDialect(true), "mysql": mysqlDialect(usualMode), "oracle": oracleDialect(),
+		"sqlite": sqliteDialect(), "postgres": postgresDialect(true), "mysql": mysqlDialect(usualMode, time.UTC), "oracle": oracleDialect(),
 	}
 }
 
@@ -177,7 +178,7 @@ func TestModesChangeHowMySQLIsRead(t *testing.T) {
 		"ANSI_QUOTES": 0, // "\" is a name, then :a, then an open quote
 		"STRICT_ALL_TABLES, NO_BACKSLASH_ESCAPES": 0,
 	} {
-		_, err := parseSQL(`select "\":a"`, mysqlDialect(mode).lexis)
+		_, err := parseSQL(`select "\":a"`, mysqlDialect(mode, time.UTC).lexis)
 		if ok := err == nil; ok != (want == 1) {
 			t.Errorf("%s: %v", mode, err)
 		}

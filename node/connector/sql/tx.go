@@ -104,8 +104,12 @@ func (s *link) twice(ctx context.Context, bounds []bound, do func() error) error
 	return err
 }
 
-// report makes err one that services see.
+// report makes err one that services see. After a silence the connections that nobody uses are
+// left, since a NAT box may have forgotten all of them: it closes none.
 func (s *link) report(ctx context.Context, err error) error {
+	if late(ctx) {
+		s.leaveIdle()
+	}
 	e, down := s.failure(ctx, err)
 	if down || e.Code == service.CodeSQL || e.Code == service.CodeTooLarge {
 		return &connector.Seen{Down: down, Err: e}
