@@ -68,6 +68,7 @@ func (x *Exporter) newTarget(d odb.Named[*odb.MonitoringSpec]) (*target, error) 
 		Transport: &http.Transport{ // no Proxy: the environment of the process decides nothing
 			DialContext:     (&net.Dialer{Timeout: callTimeout, Control: netguard.Control(allow)}).DialContext,
 			TLSClientConfig: conf, ForceAttemptHTTP2: true, MaxIdleConnsPerHost: 1, IdleConnTimeout: time.Minute,
+			HTTP2: &http.HTTP2Config{SendPingTimeout: 5 * time.Second, PingTimeout: 3 * time.Second}, // a connection that a NAT box has forgotten closes by nothing else
 		},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }, // the headers are for this collector
 	}
