@@ -1,6 +1,7 @@
 package deploy_test
 
 import (
+	"encoding/json"
 	"strings"
 	"testing"
 
@@ -57,5 +58,27 @@ func TestUTF8KeepsItsHash(t *testing.T) {
 	src.Files["b.txt"] = []byte("\xff\xfea\x00")
 	if _, err := src.Check(); err != nil || string(src.Files["b.txt"]) != "a" {
 		t.Errorf("a text in UTF-16 became %q, %v", src.Files["b.txt"], err)
+	}
+}
+
+// TestSettingsKeepNumbers: what a package's settings say of numbers reaches its services whole.
+func TestSettingsKeepNumbers(t *testing.T) {
+	t.Parallel()
+	src := deploy.Source{Name: "a", Files: map[string][]byte{"a.ts": nil, "signalbox.yaml": []byte(`settings:
+  amount: 90071992547409.937
+  id: 7205759403792793601
+  list: [0.1000000000000000055, {rate: 1.5}, &r 12.25, *r]
+  text: "90071992547409.937"
+  version: 1.2.3
+  none: .5
+`)}}
+	settings, err := src.Check()
+	if err != nil {
+		t.Fatal(err)
+	}
+	got, err := json.Marshal(settings)
+	const want = `{"amount":90071992547409.937,"id":7205759403792793601,"list":[0.1000000000000000055,{"rate":1.5},12.25,12.25],"none":0.5,"text":"90071992547409.937","version":"1.2.3"}`
+	if err != nil || string(got) != want {
+		t.Errorf("the settings are %s, %v\nwant %s", got, err, want)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -118,7 +119,38 @@ func (s *Source) settings() (packageFile, error) {
 	if err != nil {
 		text = string(raw)
 	}
-	return file, yaml.UnmarshalWithOptions([]byte(textfile.Lines(text)), &file, yaml.Strict())
+	text = textfile.Lines(text)
+	if err := yaml.UnmarshalWithOptions([]byte(text), &file, yaml.Strict()); err != nil || len(file.Settings) == 0 {
+		return file, err
+	}
+	if whole, err := odb.ParseYAML(text, 0); err == nil { // else its numbers stay as they are
+		if fields, ok := whole.(map[string]any); ok {
+			withDigits(file.Settings, fields["settings"])
+		}
+	}
+	return file, nil
+}
+
+// withDigits puts the digits that as has in the place of fractions within value, since a 64-bit
+// float does not hold all of them. It returns what takes the place of value itself.
+func withDigits(value, as any) any {
+	switch v := value.(type) {
+	case float64:
+		if n, ok := as.(json.Number); ok {
+			return n
+		}
+	case map[string]any:
+		from, _ := as.(map[string]any)
+		for name, one := range v {
+			v[name] = withDigits(one, from[name])
+		}
+	case []any:
+		from, _ := as.([]any)
+		for i, one := range v[:min(len(v), len(from))] {
+			v[i] = withDigits(one, from[i])
+		}
+	}
+	return value
 }
 
 func (s *Source) invalid(format string, args ...any) error {
