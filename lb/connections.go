@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"signalbox.internal/lb/socket"
 )
 
 const (
@@ -113,7 +115,7 @@ func (l *boundListener) Accept() (net.Conn, error) {
 		c.tell("the port cannot take one", err)
 		c.closeIdle(closeAtOnce)
 	}
-	return conn, err
+	return socket.Quick(conn), err
 }
 
 func (c *Connections) full() bool { return c.cfg.Most > 0 && c.count.Load() >= int64(c.cfg.Most) }

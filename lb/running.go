@@ -7,12 +7,10 @@ import (
 )
 
 // running are the requests that somebody listens to and that have not ended. They are kept
-// in so many lists that few have more than one, each in memory that processors hand to each
-// other in one piece: so requests rarely wait for each other.
-type running [256]struct {
+// in several lists, so that requests rarely wait for each other.
+type running [16]struct {
 	mu    sync.Mutex
 	first *witness
-	_     [48]byte
 }
 
 func (k *running) of(t *witness) (mu *sync.Mutex, first **witness) {

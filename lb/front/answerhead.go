@@ -213,7 +213,7 @@ func (x *exchange) writeField(f field) {
 		if !only(v, isText) {
 			v = oneLine.Replace(v)
 		}
-		x.c.writeString(f.name, ": ", trim(v), "\r\n")
+		x.c.writeString(f.name, ": ", strings.Trim(v, " \t\r\n"), "\r\n")
 	}
 }
 

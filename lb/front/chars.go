@@ -47,14 +47,3 @@ func all(s string, class uint8) bool {
 
 // only reports whether s has only bytes of the class; it may be empty.
 func only(s string, class uint8) bool { return s == "" || all(s, class) }
-
-// trim takes spaces and tabs off both ends of a value, where there are mostly none.
-func trim(s string) string {
-	for s != "" && (s[0] == ' ' || s[0] == '\t') {
-		s = s[1:]
-	}
-	for s != "" && (s[len(s)-1] == ' ' || s[len(s)-1] == '\t') {
-		s = s[:len(s)-1]
-	}
-	return s
-}

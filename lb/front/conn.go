@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"sync"
 	"sync/atomic"
@@ -139,6 +140,9 @@ func (c *conn) requests() {
 
 // await waits for the first bytes of a request; false when there is nothing left to do here.
 func (c *conn) await() bool {
+	if c.served {
+		runtime.Gosched() // while others work, the next request may come: then nothing has to wait for it
+	}
 	err := c.hear(min(keepFor, c.patience()), func() error { return c.in.more(c.net) })
 	switch {
 	case err == nil:

@@ -46,7 +46,7 @@ func parseField(line string) (name, value string, f *fault) {
 		}
 		return "", "", faultName
 	}
-	value = trim(line[colon+1:])
+	value = strings.Trim(line[colon+1:], " \t")
 	if !only(value, isText) {
 		return "", "", faultValue
 	}

@@ -10,7 +10,7 @@ const (
 	stageSize  = 2048     // an answer that is not longer gets its length from us
 	outputSize = 4 << 10  // what is sent at a time at least, unless it is flushed
 	pieceSize  = 64 << 10 // what a client must take within Limits.AnswerIdle
-	joinedSize = 32 << 10 // a head and a body that fit into it are sent by one call
+	joinedSize = 32 << 10 // an answer that fits into it is sent by one call
 	longestInt = 20       // as text
 )
 
@@ -19,14 +19,23 @@ const (
 type output struct {
 	stage  [stageSize]byte // the beginning of a body, or of its next chunk
 	staged int
-	buf    [outputSize]byte
-	n      int
-	fields []field   // of the answer's header, sorted
-	err    error     // why nothing can be sent any more
-	now    time.Time // when the head was written, until something is sent; zero: long ago
+	buf    []byte // first, or joined while there is more
+	n      int    // bytes of buf
+	first  [outputSize]byte
+	joined *[joinedSize]byte // nil: not needed
+	fields []field           // of the answer's header, sorted
+	err    error             // why nothing can be sent any more
+	now    time.Time         // when the head was written, until something is sent; zero: long ago
 }
 
-var outputs = sync.Pool{New: func() any { return new(output) }}
+var (
+	outputs = sync.Pool{New: func() any {
+		o := new(output)
+		o.buf = o.first[:]
+		return o
+	}}
+	joineds = sync.Pool{New: func() any { return new([joinedSize]byte) }}
+)
 
 // output returns what is written to.
 func (c *conn) output() *output {
@@ -40,22 +49,40 @@ func (c *conn) output() *output {
 func (c *conn) releaseOutput() {
 	if o := c.out; o != nil {
 		c.out = nil
+		o.narrow()
 		o.staged, o.n, o.err, o.now = 0, 0, nil, noTime
 		clear(o.fields[:cap(o.fields)])
 		outputs.Put(o)
 	}
 }
 
+// widen makes room for a whole answer: to copy it costs less than another call of the
+// system, and another record of TLS.
+func (o *output) widen() {
+	if o.joined == nil {
+		o.joined = joineds.Get().(*[joinedSize]byte)
+		copy(o.joined[:], o.buf[:o.n])
+		o.buf = o.joined[:]
+	}
+}
+
+// narrow gives that room back. Nothing may be buffered.
+func (o *output) narrow() {
+	if o.joined != nil {
+		joineds.Put(o.joined)
+		o.joined, o.buf = nil, o.first[:]
+	}
+}
+
 // write buffers p, or sends it when it does not fit.
 func (c *conn) write(p []byte) {
 	o := c.out
+	if o.n > 0 && len(p) > len(o.buf)-o.n && o.n+len(p) <= joinedSize {
+		o.widen()
+	}
 	for len(p) > len(o.buf)-o.n && o.err == nil {
-		switch {
-		case o.n == 0:
+		if o.n == 0 {
 			c.send(p)
-			return
-		case o.n+len(p) <= joinedSize:
-			c.sendJoined(p)
 			return
 		}
 		n := copy(o.buf[o.n:], p)
@@ -93,20 +120,9 @@ func (c *conn) flush() error {
 		n := o.n
 		o.n = 0
 		c.send(o.buf[:n])
+		o.narrow()
 	}
 	return o.err
-}
-
-var joined = sync.Pool{New: func() any { return new([joinedSize]byte) }}
-
-// sendJoined sends what is buffered together with p: to copy it costs less than another
-// call of the system, and another record of TLS.
-func (c *conn) sendJoined(p []byte) {
-	all, o := joined.Get().(*[joinedSize]byte), c.out
-	n := copy(all[:], o.buf[:o.n])
-	o.n = 0
-	c.send(all[:n+copy(all[n:], p)])
-	joined.Put(all)
 }
 
 // send sends p at once, in pieces that even a slow client can take in time.

@@ -1,6 +1,10 @@
 package front_test
 
 import (
+	"bufio"
+	"context"
+	"io"
+	"net"
 	"net/http"
 	"slices"
 	"testing"
@@ -72,4 +76,54 @@ func TestAfterFuncLate(t *testing.T) {
 	c.say(get + "\r\n")
 	_ = c.Close()
 	<-called
+}
+
+// TestContextsEnd: a request's context and what is derived from it end with the request, for
+// who asks before and for who asks after, and when the port itself ends.
+func TestContextsEnd(t *testing.T) {
+	t.Parallel()
+	type value struct{}
+	for name, ends := range map[string]bool{"port for ever": false, "port that can end": true} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			contexts := make(chan []context.Context, 1)
+			s := &front.Server{Handler: http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+				all := []context.Context{r.Context()}
+				for range 3 {
+					one, cancel := context.WithTimeout(context.WithValue(r.Context(), value{}, "mine"), time.Hour)
+					context.AfterFunc(t.Context(), cancel) // not before the request has ended
+					all = append(all, one)
+				}
+				for i, one := range all {
+					if one.Err() != nil || context.Cause(one) != nil {
+						t.Errorf("context %d has ended in the handler: %v", i, one.Err())
+					}
+				}
+				contexts <- all
+			})}
+			ctx := t.Context()
+			if !ends {
+				ctx = context.WithoutCancel(ctx)
+			}
+			near, far := net.Pipe()
+			go s.ServeConn(ctx, far)
+			go func() { _, _ = io.WriteString(near, get+"\r\n") }()
+			res, err := http.ReadResponse(bufio.NewReader(near), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_ = res.Body.Close()
+			for i, one := range <-contexts {
+				select {
+				case <-one.Done():
+				case <-time.After(patience):
+					t.Fatalf("context %d goes on after the request", i)
+				}
+				if one.Err() != context.Canceled || context.Cause(one) != context.Canceled { //nolint:errorlint // the very value
+					t.Errorf("context %d: %v, because of %v", i, one.Err(), context.Cause(one))
+				}
+			}
+			_ = near.Close()
+		})
+	}
 }

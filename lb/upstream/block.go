@@ -50,7 +50,7 @@ func parseField(line string) (name, value string, err error) {
 	if !ok {
 		return "", "", fmt.Errorf("%w: a header cannot be called %.40q", ErrAnswer, line[:colon])
 	}
-	value = trim(line[colon+1:])
+	value = strings.Trim(line[colon+1:], " \t")
 	if !httpguts.ValidHeaderFieldValue(value) {
 		return "", "", fmt.Errorf("%w: the header %s has a control character", ErrAnswer, name)
 	}

@@ -53,14 +53,3 @@ func noTrailer(name string) bool {
 	}
 	return hopByHop(name) || strings.HasPrefix(name, "If-") || strings.HasPrefix(name, "X-Forwarded-")
 }
-
-// trim takes spaces and tabs off both ends of a value, where there are mostly none.
-func trim(s string) string {
-	for s != "" && (s[0] == ' ' || s[0] == '\t') {
-		s = s[1:]
-	}
-	for s != "" && (s[len(s)-1] == ' ' || s[len(s)-1] == '\t') {
-		s = s[:len(s)-1]
-	}
-	return s
-}

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb/front"
+	"signalbox.internal/lb/socket"
 	"signalbox.internal/lb/trunk"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
@@ -87,14 +88,15 @@ func (m *Mesh) serve(conn *tls.Conn) {
 
 // dial connects to the balancer of another node, and reports whether the connection is a trunk.
 func (m *Mesh) dial(ctx context.Context, to way) (net.Conn, bool, error) {
-	d := tls.Dialer{NetDialer: &net.Dialer{Timeout: connectTimeout}, Config: m.cfg.Trust.ClientTLS(to.id, m.protocols()...)}
-	nc, err := d.DialContext(ctx, "tcp", to.control)
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	nc, err := new(net.Dialer).DialContext(ctx, "tcp", to.control)
 	if err != nil {
 		return nil, false, err
 	}
-	conn, ok := nc.(*tls.Conn)
-	if !ok {
-		return nil, false, errors.Join(fmt.Errorf("connect to %s: no TLS", to.control), nc.Close())
+	conn := tls.Client(socket.Quick(nc), m.cfg.Trust.ClientTLS(to.id, m.protocols()...))
+	if err := conn.HandshakeContext(ctx); err != nil {
+		return nil, false, errors.Join(fmt.Errorf("connect to %s: %w", to.control, err), nc.Close())
 	}
 	protocol := conn.ConnectionState().NegotiatedProtocol
 	if !isPlain(protocol) {
