@@ -12,7 +12,12 @@ import (
 // each leaves unread, by the encryption, by the compression and by the SHA-256 of its
 // part. It stops when ctx ends, or with the error of each.
 func Read(ctx context.Context, src io.Reader, passphrase string, each func(name string, content io.Reader) error) (Summary, error) {
-	r, err := NewReader(contextReader{ctx, src}, passphrase)
+	return NewOpener(passphrase).Read(ctx, src, each)
+}
+
+// Read is [Read] with the passphrase of the opener.
+func (o *Opener) Read(ctx context.Context, src io.Reader, each func(name string, content io.Reader) error) (Summary, error) {
+	r, err := o.NewReader(contextReader{ctx, src})
 	if err != nil {
 		return Summary{}, err
 	}

@@ -28,8 +28,13 @@ type Reader struct {
 // NewReader opens a backup and reads its manifest. The error is one of
 // [ErrForeign], [ErrPassphrase], [ErrDamaged] and [ErrNewer], or src's own.
 func NewReader(src io.Reader, passphrase string) (*Reader, error) {
+	return NewOpener(passphrase).NewReader(src)
+}
+
+// NewReader is [NewReader] with the passphrase of the opener.
+func (o *Opener) NewReader(src io.Reader) (*Reader, error) {
 	s := &source{r: src}
-	in, err := open(s, passphrase)
+	in, err := o.open(s)
 	if err != nil {
 		return nil, s.judge(err)
 	}

@@ -60,44 +60,6 @@ type opened struct {
 	age *bufio.Reader
 }
 
-// identitiesOf returns what a passphrase may open: a file made with it, or one made
-// with a byte-order mark before it, which once was taken for a part of a passphrase
-// that was read from a file.
-func identitiesOf(passphrase string) ([]age.Identity, error) {
-	var all []age.Identity
-	for _, text := range []string{passphrase, "\ufeff" + passphrase} {
-		identity, err := age.NewScryptIdentity(text)
-		if err != nil || passphrase == "" {
-			return nil, errors.New("the passphrase is empty")
-		}
-		identity.SetMaxWorkFactor(maxWork)
-		all = append(all, identity)
-	}
-	return all, nil
-}
-
-func open(src io.Reader, passphrase string) (*opened, error) {
-	in := bufio.NewReaderSize(src, maxFrame)
-	if err := checkHead(in); err != nil {
-		return nil, err
-	}
-	identities, err := identitiesOf(passphrase)
-	if err != nil {
-		return nil, ErrPassphrase
-	}
-	plain, err := age.Decrypt(in, identities...)
-	if noMatch, ok := errors.AsType[*age.NoIdentityMatchError](err); ok {
-		if len(noMatch.StanzaTypes) == 1 && noMatch.StanzaTypes[0] == "scrypt" {
-			return nil, ErrPassphrase
-		}
-		return nil, fmt.Errorf("%w: it is encrypted to keys, not to a passphrase", ErrForeign)
-	}
-	if err != nil {
-		return nil, err
-	}
-	return unzip(plain)
-}
-
 // unzip opens what was decrypted.
 func unzip(plain io.Reader) (*opened, error) {
 	o := &opened{age: bufio.NewReaderSize(plain, maxFrame)}

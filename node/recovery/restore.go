@@ -45,7 +45,7 @@ type Restored struct {
 // checked before anything is made. What an error leaves is as if nothing had been
 // done; after a kill the same Restore goes on, or says what to remove.
 func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
-	r := &restorer{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default())}
+	r := &restorer{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()), opener: backup.NewOpener(cfg.Passphrase)}
 	if err := r.check(ctx); err != nil {
 		return Restored{}, err
 	}
@@ -62,6 +62,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 type restorer struct {
 	cfg      RestoreConfig
 	log      *slog.Logger
+	opener   *backup.Opener
 	sum      backup.Summary // of the first pass
 	missing  []odb.Package  // code that the backup lacks
 	keys     keyFiles
@@ -121,7 +122,7 @@ func (r *restorer) pass(ctx context.Context, number int64, each func(string, io.
 	if r.cfg.Progress != nil {
 		read.Tell = func(n int64) { r.cfg.Progress(n, 2*info.Size()) }
 	}
-	return backup.Read(ctx, io.TeeReader(f, &read), r.cfg.Passphrase, each)
+	return r.opener.Read(ctx, io.TeeReader(f, &read), each)
 }
 
 // settle decides the settings: those of the backup, under those that were given.
