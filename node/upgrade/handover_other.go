@@ -5,6 +5,8 @@ package upgrade
 import (
 	"context"
 	"errors"
+	"os"
+	"syscall"
 	"time"
 
 	"signalbox.internal/node/admin/client"
@@ -20,6 +22,7 @@ type (
 
 func (p *Process) launch(client.Upgrade) (*successor, error) { return nil, errors.ErrUnsupported }
 func (p *Process) inherit(string) error                      { return errors.ErrUnsupported }
+func keepOpen(syscall.Conn, string) (*os.File, error)        { return nil, errors.ErrUnsupported }
 
 func (*successor) pid() int                                       { return 0 }
 func (*successor) takesOver(context.Context, time.Duration) error { return errors.ErrUnsupported }

@@ -16,6 +16,8 @@ import (
 	"syscall"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/supervise"
 )
@@ -93,6 +95,23 @@ func (p *Process) launch(u client.Upgrade) (*successor, error) {
 		close(s.ended)
 	}()
 	return s, nil
+}
+
+// keepOpen returns another descriptor of a socket, for this program or another one. Unlike
+// that of [net.TCPListener.File] it stays one that nobody waits in: both programs use the
+// socket at a time, and what waits for a connection in the system cannot be ended.
+func keepOpen(c syscall.Conn, name string) (*os.File, error) {
+	raw, err := c.SyscallConn()
+	if err != nil {
+		return nil, err
+	}
+	var copied int
+	var fault error
+	err = raw.Control(func(fd uintptr) { copied, fault = unix.FcntlInt(fd, unix.F_DUPFD_CLOEXEC, 0) })
+	if err = errors.Join(err, os.NewSyscallError("fcntl", fault)); err != nil {
+		return nil, err
+	}
+	return os.NewFile(uintptr(copied), name), nil //nolint:gosec // a descriptor is not negative
 }
 
 // startFree starts a program that goes on when this process ends.

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"sync"
+	"syscall"
 
 	"signalbox.internal/node/ports"
 )
@@ -17,13 +18,10 @@ type socket struct {
 	Address string `json:"address"` // as the node is set up, not as it turned out
 }
 
-// filer is what net's listeners and packet connections are.
-type filer interface{ File() (*os.File, error) }
-
 // sockets are those that a node has open, and those that it has from the one before it.
 type sockets struct {
 	mu   sync.Mutex
-	open map[socket]filer
+	open map[socket]syscall.Conn
 	held map[socket]*os.File // open though no node uses them
 }
 
@@ -38,16 +36,16 @@ func (s *sockets) take(of socket) *os.File {
 
 // use notes a socket that the node has opened, or has taken.
 func (s *sockets) use(of socket, l any) {
-	f, ok := l.(filer)
+	c, ok := l.(syscall.Conn)
 	if !ok { // nil: the node does without
 		return
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.open == nil {
-		s.open = map[socket]filer{}
+		s.open = map[socket]syscall.Conn{}
 	}
-	s.open[of] = f
+	s.open[of] = c
 }
 
 // hold keeps the sockets of the node open when it closes them: all or none.
@@ -55,8 +53,8 @@ func (s *sockets) hold() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	held := map[socket]*os.File{}
-	for of, l := range s.open {
-		f, err := l.File()
+	for of, c := range s.open {
+		f, err := keepOpen(c, of.Name)
 		if err != nil {
 			return errors.Join(fmt.Errorf("keep the %s port open: %w", of.Name, err), closeAll(held))
 		}

@@ -115,6 +115,33 @@ func TestOldProgramServesOn(t *testing.T) {
 	})
 }
 
+// The old program ends also when somebody connected to it while the new one started, and
+// nobody does any more. The end of the box waits for it.
+func TestOldProgramEnds(t *testing.T) {
+	t.Parallel()
+	b := start(t)
+	begun, goOn := filepath.Join(b.tmp, "begun"), filepath.Join(b.tmp, "go-on")
+	fresh := b.program(`case "$*" in version*|*--try*) ;; *) touch ` + begun + `; while [ ! -e ` + goOn + ` ]; do sleep 0.01; done;; esac; exec "$REAL" "$@"`)
+	changed := make(chan string, 1)
+	go func() {
+		code, said := b.upgrade(fresh)
+		changed <- fmt.Sprintf("%d %s", code, said)
+	}()
+	testkit.Eventually(t, "the new program starts", func() bool { _, err := os.Stat(begun); return err == nil })
+	for range 3 {
+		c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+		if err := hello(t.Context(), c, b.Traffic, strings.NewReader(`{"name":"Ada"}`)); err != nil {
+			t.Error(err)
+		}
+	}
+	if err := os.WriteFile(goOn, nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if said := <-changed; !strings.HasPrefix(said, "0 ") {
+		t.Fatal(said)
+	}
+}
+
 // When the old program is killed while the new one starts, that goes on alone.
 func TestOldProgramKilled(t *testing.T) {
 	t.Parallel()
