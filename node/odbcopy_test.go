@@ -27,7 +27,21 @@ type busy struct {
 	g      errgroup.Group
 	calls  atomic.Int64
 	writes atomic.Int64
+	failed atomic.Pointer[error] // the first that did not go well, and ended its kind
 	prefix string
+}
+
+// do repeats something until it fails or the node is to be left alone.
+func (b *busy) do(ctx context.Context, once func(n int64) error) {
+	b.g.Go(func() error {
+		for n := int64(1); ctx.Err() == nil; n++ {
+			if err := once(n); err != nil {
+				b.failed.CompareAndSwap(nil, &err)
+				return err
+			}
+		}
+		return nil
+	})
 }
 
 func makeBusy(t *testing.T, n *nodetest.Node, prefix string) *busy {
@@ -35,26 +49,22 @@ func makeBusy(t *testing.T, n *nodetest.Node, prefix string) *busy {
 	ctx, stop := context.WithCancel(t.Context())
 	b := &busy{Node: n, stop: stop, prefix: prefix}
 	for range 3 {
-		b.g.Go(func() error {
-			for ctx.Err() == nil {
-				a, err := nodetest.TryDo(t.Context(), http.MethodPost, n.Traffic+"/hello", `{"name":"Ada"}`)
-				if err != nil || a.Status != http.StatusOK {
-					return fmt.Errorf("a request was answered %d %s, %w", a.Status, a.Body, err)
-				}
-				b.calls.Add(1)
+		b.do(ctx, func(int64) error {
+			a, err := nodetest.TryDo(t.Context(), http.MethodPost, n.Traffic+"/hello", `{"name":"Ada"}`)
+			if err != nil || a.Status != http.StatusOK {
+				return fmt.Errorf("a request was answered %d %s, %w", a.Status, a.Body, err)
 			}
+			b.calls.Add(1)
 			return nil
 		})
 	}
-	b.g.Go(func() error {
-		for i := int64(1); ctx.Err() == nil; i++ {
-			name := fmt.Sprintf("%s-%d", prefix, i)
-			text := fmt.Sprintf("kind: channel\nname: %s\nspec: {path: /%s, service: hello.say}\n", name, name)
-			if _, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}}); err != nil {
-				return fmt.Errorf("change %s: %w", name, err)
-			}
-			b.writes.Store(i)
+	b.do(ctx, func(i int64) error {
+		name := fmt.Sprintf("%s-%d", prefix, i)
+		text := fmt.Sprintf("kind: channel\nname: %s\nspec: {path: /%s, service: hello.say}\n", name, name)
+		if _, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}}); err != nil {
+			return fmt.Errorf("change %s: %w", name, err)
 		}
+		b.writes.Store(i)
 		return nil
 	})
 	return b
@@ -65,6 +75,9 @@ func (b *busy) more(t *testing.T) {
 	t.Helper()
 	calls, writes := b.calls.Load(), b.writes.Load()
 	nodetest.Eventually(t, func() error {
+		if err := b.failed.Load(); err != nil {
+			t.Fatal(*err)
+		}
 		if b.calls.Load() < calls+20 || b.writes.Load() < writes+3 {
 			return fmt.Errorf("%d calls, %d changes", b.calls.Load()-calls, b.writes.Load()-writes)
 		}

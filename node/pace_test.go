@@ -102,8 +102,8 @@ func TestPaceOfChanges(t *testing.T) {
 		p50, p99 time.Duration // generous: this machine does other things too
 		wanted   time.Duration
 	}{
-		"by hint": {false, 60, 600 * time.Millisecond, 10 * time.Second, 300 * time.Millisecond}, // by poll p50 is a second
-		"by poll": {true, 4, 4 * time.Second, 10 * time.Second, 2 * time.Second},
+		"by hint": {false, 60, 600 * time.Millisecond, 3 * time.Second, 300 * time.Millisecond}, // by poll p50 is a second
+		"by poll": {true, 4, 4 * time.Second, 5 * time.Second, 2 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -183,14 +183,16 @@ func (n *Node) drain() {
 	defer cancel()
 	var runs sync.WaitGroup
 	runs.Go(func() { n.schedule.Leave(ctx, n.cfg.DrainTimeout) })
-	defer runs.Wait()
 	n.mesh.Leave(context.Background())
 	n.floating.Leave(ctx)
 	if err := n.balancer.Drain(ctx); err != nil {
 		n.log.Warn("requests were cut off at the end of the drain time-out", "in_flight", n.balancer.InFlight(), "error", err)
 	}
 	n.redis.Leave(ctx) // after the requests, which use it
-	n.group.Leave(ctx)
+	runs.Wait()
+	last, end := context.WithTimeout(context.Background(), n.cfg.DrainTimeout) // runs may have used up the other
+	defer end()
+	n.group.Leave(last) // at the end: the other parts write to the ODB as they leave, which only its group can
 }
 
 // trafficServer is what clients talk to.

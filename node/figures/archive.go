@@ -57,6 +57,7 @@ type Archive struct {
 	size    int64 // of what waits
 	lost    Lost
 	away    bool            // Redis did not take the last one
+	ending  bool            // what it does not take any more is on disk
 	last    []Minute        // what waited when Run ended
 	adopted map[string]bool // files of earlier processes whose minutes wait
 
@@ -206,6 +207,9 @@ func (a *Archive) writeAll(ctx context.Context) {
 			defer cancel()
 			a.EndMinute()
 			a.keep()
+			a.mu.Lock()
+			a.ending = a.cfg.Dir != ""
+			a.mu.Unlock()
 			a.Flush(last)
 			return
 		case <-a.news:
@@ -231,7 +235,7 @@ func (a *Archive) Flush(ctx context.Context) {
 		a.mu.Unlock()
 		err := a.writeMinute(ctx, m)
 		a.mu.Lock()
-		if a.away != (err != nil) && ctx.Err() == nil {
+		if a.away != (err != nil) && ctx.Err() == nil && !a.ending {
 			if a.away = err != nil; a.away {
 				a.log.WarnContext(ctx, "figures wait in memory: they cannot be written to Redis", "error", err)
 			} else {

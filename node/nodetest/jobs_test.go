@@ -1,6 +1,7 @@
 package nodetest_test
 
 import (
+	"context"
 	"fmt"
 	"math/rand/v2"
 	"net/url"
@@ -42,7 +43,7 @@ type plant struct {
 	t     *testing.T
 	rng   *rand.Rand
 	net   *nodetest.Net
-	store *sqldb.DB // of the test itself
+	store *sqldb.DB // of the test itself; nil: the nodes keep the ODB, and are asked
 	frees bool      // that server ends the transaction of a node that hangs
 	made  time.Time // the jobs
 	over  time.Time // they were disabled
@@ -64,22 +65,30 @@ func newPlant(t *testing.T, server *testservers.Server, scheme string) *plant {
 	}
 	near := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
 	far := near
-	if server != nil {
+	switch {
+	case scheme == "replicated":
+		far = scheme
+	case server != nil:
 		near, far = dsn(server.Host, server.Port), dsn(p.net.ODB(), p.net.Forward(fmt.Sprintf("%s:%d", server.Host, server.Port)))
 	}
 	p.Fleet = nodetest.NewFleet(t, nodetest.FleetConfig{
-		Binary: builder.Binary(t), Nodes: 3, Net: p.net, ODB: far, Settings: map[string]string{"file_roots": p.log, "log_level": "info"},
+		Binary: builder.Binary(t), Nodes: 3, Net: p.net, ODB: far, Fixed: far == "replicated", Settings: map[string]string{"file_roots": p.log, "log_level": "info"},
 	})
-	var err error
-	if p.store, err = sqldb.Open(t.Context(), sqldb.Config{DSN: near}); err != nil {
-		t.Fatal(err)
+	if far != "replicated" {
+		var err error
+		if p.store, err = sqldb.Open(t.Context(), sqldb.Config{DSN: near}); err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = p.store.Close() })
 	}
-	t.Cleanup(func() { _ = p.store.Close() })
 	pkg := client.NewPackage("log", map[string][]byte{"main.ts": []byte(noteCode)})
 	if _, err := p.Boxes[0].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
 		t.Fatal(err)
 	}
 	reach(t, "the leader to know that it is not alone, so that others do not wait a minute for it", func() bool {
+		if p.store == nil {
+			return p.leader(nil) != nil && p.bearsLoss()
+		}
 		l, err := p.store.ReadLease(t.Context(), "scheduler")
 		return err == nil && l.Left > 0 && l.Left <= 5*time.Second
 	})
@@ -107,17 +116,43 @@ func (p *plant) apply(yaml string) {
 
 // leader returns the box that has the lease; nil when none has, or only one that does not count.
 func (p *plant) leader(except *nodetest.Box) *nodetest.Box {
-	l, err := p.store.ReadLease(p.t.Context(), "scheduler")
-	if err != nil || l.Left == 0 {
-		return nil
+	var name string
+	if p.store == nil {
+		name = p.leaderByNodes(except)
+	} else if l, err := p.store.ReadLease(p.t.Context(), "scheduler"); err == nil && l.Left > 0 {
+		name, _, _ = strings.Cut(l.Holder, " ")
 	}
-	name, _, _ := strings.Cut(l.Holder, " ")
 	for _, b := range p.Boxes {
 		if b.Name == name && b != except {
 			return b
 		}
 	}
 	return nil
+}
+
+// leaderByNodes is the leader's name as another box than one tells it.
+func (p *plant) leaderByNodes(than *nodetest.Box) string {
+	for _, b := range p.Boxes {
+		if b == than || !b.Up() {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(p.t.Context(), time.Second)
+		s, err := b.API.Schedule(ctx)
+		cancel()
+		if err == nil && s.Leader != "" {
+			return s.Leader
+		}
+	}
+	return ""
+}
+
+// bearsLoss says whether the ODB stays when any box goes; three that keep it bear that of one.
+func (p *plant) bearsLoss() bool {
+	if p.store != nil {
+		return true
+	}
+	g, err := p.Boxes[0].API.ODBGroup(p.t.Context())
+	return err == nil && g.Spare > 0
 }
 
 // taken waits until another node leads, which must not take longer than it may.
@@ -143,7 +178,7 @@ func (p *plant) restart(b *nodetest.Box) {
 func (p *plant) round(trouble int) {
 	p.t.Helper()
 	var b *nodetest.Box
-	reach(p.t, "a leader", func() bool { b = p.leader(nil); return b != nil && b.Up() })
+	reach(p.t, "a leader, whom the others can do without", func() bool { b = p.leader(nil); return b != nil && b.Up() && p.bearsLoss() })
 	wait(p.t, time.Duration(p.rng.Int64N(int64(jobInterval/2))))
 	clock := testclock.Start()
 	switch trouble % 5 {
@@ -200,20 +235,16 @@ func (p *plant) rest() {
 	p.net.Heal()
 	p.over = time.Now() // from here on one more firing of each job may come, or none
 	p.apply(jobsYAML(false))
-	var open []odb.Run
+	var unsettled []odb.Run
 	var schedule client.Schedule
 	defer func() {
 		if p.t.Failed() {
-			p.t.Logf("%d open: %+v\nschedule %+v", len(open), open, schedule)
+			p.t.Logf("%d open: %+v\nschedule %+v", len(unsettled), unsettled, schedule)
 		}
 	}()
 	reach(p.t, "all is written down", func() bool {
-		last, err := p.store.ListRuns(p.t.Context(), odb.RunQuery{Own: new(bool), Limit: jobsOfPlant})
-		if err != nil || len(last) < jobsOfPlant {
-			return false
-		}
-		open, err = p.store.ListRuns(p.t.Context(), odb.RunQuery{States: []odb.RunState{odb.RunPlanned, odb.RunClaimed, odb.RunStarted}})
-		if err != nil || len(open) > 0 {
+		last, open, err := p.newest()
+		if unsettled = open; err != nil || len(last) < jobsOfPlant || len(open) > 0 {
 			return false
 		}
 		newest := slices.MaxFunc(last, func(a, b odb.Run) int { return a.Planned.Compare(b.Planned) }).Planned
@@ -229,9 +260,13 @@ func TestJobsWithoutTheirLeader(t *testing.T) {
 	t.Parallel()
 	rounds := 10
 	if long() {
-		rounds = 200
+		rounds = 270
 	}
-	for i, database := range []string{"sqlite", "postgres", "mysql"} {
+	databases := []string{"sqlite", "postgres", "mysql"}
+	if long() {
+		databases = append(databases, "replicated")
+	}
+	for i, database := range databases {
 		t.Run(database, func(t *testing.T) {
 			t.Parallel()
 			var server *testservers.Server
@@ -242,7 +277,7 @@ func TestJobsWithoutTheirLeader(t *testing.T) {
 				server = testservers.MariaDB(t)
 			}
 			p := newPlant(t, server, database)
-			for n := i; n < rounds; n += 3 {
+			for n := i; n < rounds; n += len(databases) {
 				p.round(n)
 			}
 			p.rest()

@@ -3,6 +3,7 @@ package nodetest_test
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"time"
 
@@ -21,7 +22,7 @@ func (p *plant) check() {
 	}
 	firings, again := 0, 0
 	for _, job := range jobs {
-		runs := p.runs(job.ID)
+		runs := p.runs(job)
 		log := p.entries(job.Name)
 		if len(runs) == 0 {
 			p.t.Fatalf("%s was never called", job.Name)
@@ -52,9 +53,17 @@ func (p *plant) check() {
 }
 
 // runs returns the rows of a job, oldest first.
-func (p *plant) runs(job string) (all []odb.Run) {
+func (p *plant) runs(job odb.Definition) (all []odb.Run) {
 	p.t.Helper()
-	q := odb.RunQuery{Job: job, Oldest: true, Limit: 1000}
+	if p.store == nil {
+		all, err := p.askRuns(client.RunQuery{Job: job.Name, Limit: 1000})
+		if err != nil {
+			p.t.Fatal(err)
+		}
+		slices.Reverse(all)
+		return all
+	}
+	q := odb.RunQuery{Job: job.ID, Oldest: true, Limit: 1000}
 	for {
 		page, err := p.store.ListRuns(p.t.Context(), q)
 		if err != nil {
@@ -65,6 +74,45 @@ func (p *plant) runs(job string) (all []odb.Run) {
 			return all
 		}
 		q.Before = page[len(page)-1].ID
+	}
+}
+
+// newest returns the last runs of the jobs, and those that are not over.
+func (p *plant) newest() (last, open []odb.Run, err error) {
+	states := []odb.RunState{odb.RunPlanned, odb.RunClaimed, odb.RunStarted}
+	if p.store != nil {
+		last, err = p.store.ListRuns(p.t.Context(), odb.RunQuery{Own: new(bool), Limit: jobsOfPlant})
+		if err == nil {
+			open, err = p.store.ListRuns(p.t.Context(), odb.RunQuery{States: states})
+		}
+		return last, open, err
+	}
+	words := make([]string, len(states))
+	for i, s := range states {
+		words[i] = string(s)
+	}
+	last, err = p.askRuns(client.RunQuery{Own: new(bool), Limit: jobsOfPlant, From: p.over.Add(-2 * jobInterval)})
+	if err == nil {
+		open, err = p.askRuns(client.RunQuery{States: words})
+	}
+	return last, open, err
+}
+
+// askRuns has a node read the ledger, page by page, the newest first.
+func (p *plant) askRuns(q client.RunQuery) (all []odb.Run, err error) {
+	for {
+		page, err := p.Boxes[0].API.Runs(p.t.Context(), q)
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range page.Items {
+			all = append(all, odb.Run{
+				ID: r.ID, Name: r.Job, Planned: r.Planned, State: odb.RunState(r.State), Reason: r.Reason, Finished: r.Finished, Term: r.Term, Attempt: r.Attempt,
+			})
+		}
+		if q.Before = page.Next; q.Before == "" {
+			return all, nil
+		}
 	}
 }
 

@@ -51,6 +51,7 @@ type Schedule struct {
 	scheduler *scheduler.Scheduler
 	retired   chan struct{} // closed when this node shall lead no more
 	retire    func()
+	left      chan struct{} // closed when it has led for the last time, and another node can
 	watch     watch
 	figures   figures
 }
@@ -62,7 +63,7 @@ func New(cfg Config) (*Schedule, error) {
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
 	}
-	s := &Schedule{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "schedule"), retired: make(chan struct{})}
+	s := &Schedule{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "schedule"), retired: make(chan struct{}), left: make(chan struct{})}
 	s.retire = sync.OnceFunc(func() { close(s.retired) })
 	takes := func() error {
 		if !cfg.Takes() {
@@ -99,6 +100,7 @@ func (s *Schedule) Run(ctx context.Context) error {
 
 // lead schedules while this node is the leader, until it retires or ctx ends.
 func (s *Schedule) lead(ctx context.Context) error {
+	defer close(s.left)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	go func() {
@@ -118,14 +120,22 @@ func (s *Schedule) ODBTime() (time.Time, bool) { return s.scheduler.ODBTime() }
 func (s *Schedule) InHand() int64 { return int64(s.worker.InHand()) }
 
 // Leave ends what the node does for the schedule: another one leads, if one can, and this
-// one takes no more runs. It returns when the last one has ended and a leader knows, after
-// so much time at most.
+// one takes no more runs. It returns when another one can lead, and the last run has ended and
+// a leader knows, after so much time at most.
 func (s *Schedule) Leave(ctx context.Context, within time.Duration) {
+	over, givesUp := time.After(within), false
 	if slices.ContainsFunc(s.cfg.Peers.Views(), func(v member.View) bool { return !v.Local && v.Meta.Ready && s.mayLead(v) }) {
+		givesUp = s.scheduler.Status().Leads
 		s.retire()
 	}
 	if err := s.worker.Leave(ctx, within); err != nil {
 		s.log.WarnContext(ctx, "node stops with runs of jobs", "error", err)
+	}
+	if givesUp {
+		select {
+		case <-s.left:
+		case <-over:
+		}
 	}
 }
 
