@@ -49,9 +49,18 @@ func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.R
 		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key has %d bytes; at most 100 are allowed", len(in.Key))
 	}
 	out := client.ResentMessages{Items: []client.Resent{}}
+	until := time.Now().Add(longestResend)
 	orders := make([]order, 0, len(in.IDs))
 	for _, id := range in.IDs {
-		orders = append(orders, order{ID: id})
+		if time.Now().After(until) { // it waits, as all do that no time is left for
+			orders = append(orders, order{ID: id})
+			continue
+		}
+		named, err := l.named(ctx, id)
+		if err != nil {
+			return out, err
+		}
+		orders = append(orders, named...)
 	}
 	if in.Query != nil {
 		found, err := l.selected(ctx, *in.Query)
@@ -59,16 +68,8 @@ func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.R
 			return out, err
 		}
 		out.Next, out.Coverage = found.Next, found.Coverage
-		for _, m := range found.Items {
-			if m.Resent != "" { // the first one stands for all that repeat it
-				continue
-			}
-			if m.Attempt == 0 || !l.triedAgain(ctx, m) {
-				orders = append(orders, order{ID: m.ID, Once: true})
-			}
-		}
+		orders = l.unsent(ctx, found.Items)
 	}
-	until := time.Now().Add(longestResend)
 	for i, o := range orders {
 		if ctx.Err() != nil || time.Now().After(until) {
 			for _, rest := range orders[i:] {
@@ -85,6 +86,46 @@ func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.R
 		out.Coverage = l.coverage()
 	}
 	return out, nil
+}
+
+// named returns what to send for a name: the message of that id, or those that failed of that
+// correlation id.
+func (l *Log) named(ctx context.Context, id string) ([]order, error) {
+	if _, tag, err := parseID(id); err == nil && l.isOfNode(tag) {
+		return []order{{ID: id}}, nil
+	}
+	found, err := l.selected(ctx, client.MessageQuery{CID: id})
+	if err != nil {
+		return nil, err
+	}
+	if orders := l.unsent(ctx, found.Items); len(orders) > 0 {
+		return orders, nil
+	}
+	return []order{{ID: id}}, nil // which tells that there is none
+}
+
+// isOfNode reports whether a node of the cluster has messages whose ids end so. Some
+// correlation ids look like ids.
+func (l *Log) isOfNode(tag string) bool {
+	for _, v := range l.cfg.Nodes.Views() {
+		if newTag(v.ID) == tag {
+			return true
+		}
+	}
+	return tag == l.tag
+}
+
+// unsent leaves out what was sent again already, or tried again by its source.
+func (l *Log) unsent(ctx context.Context, found []client.Message) (orders []order) {
+	for _, m := range found {
+		if m.Resent != "" { // the first one stands for all that repeat it
+			continue
+		}
+		if m.Attempt == 0 || !l.triedAgain(ctx, m) {
+			orders = append(orders, order{ID: m.ID, Once: true})
+		}
+	}
+	return orders
 }
 
 // coverage tells which nodes can be asked.
@@ -153,7 +194,7 @@ type answer struct {
 func (l *Log) order(ctx context.Context, o order) answer {
 	_, tag, err := parseID(o.ID)
 	if err != nil {
-		return orSkipped(answer{}, o, err)
+		return orSkipped(answer{}, o, odb.Errorf(odb.NotFound, "find message", o.ID, "that is no id of a message, nor the correlation id of one that failed and was not sent again"))
 	}
 	if tag == l.tag {
 		out, err := l.ownResend(ctx, o)

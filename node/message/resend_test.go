@@ -72,6 +72,24 @@ func TestSentOnce(t *testing.T) {
 	}
 }
 
+// A correlation id stands for its messages that failed, also one that looks like an id.
+func TestResendByCorrelationID(t *testing.T) {
+	t.Parallel()
+	one := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
+	for _, cid := range []string{"7090d8db391b84d7739b33f3f84e143d", "order-4711"} {
+		before := one.called()
+		one.pass(cid, fail)
+		one.clock.add(time.Second)
+		one.settled(t)
+		if got := one.resend(t, client.Resend{IDs: []string{cid}, Key: "click " + cid}); !slices.Equal(got, []string{"done"}) || one.called() != before+1 {
+			t.Errorf("%s: %q, and the service was called %d times", cid, got, one.called()-before)
+		}
+	}
+	if got := one.resend(t, client.Resend{IDs: []string{"nothing"}}); len(got) != 1 || !strings.Contains(got[0], "no id of a message") {
+		t.Errorf("an unknown one: %q", got)
+	}
+}
+
 // All of a filter: the oldest first, each one once, and what fails again is not sent for ever.
 func TestResendFilter(t *testing.T) {
 	t.Parallel()

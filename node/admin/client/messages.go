@@ -111,7 +111,7 @@ type Span struct {
 
 // Resend has messages sent again, each under a new correlation id.
 type Resend struct {
-	IDs     []string      `json:"ids,omitempty" jsonschema:"at most 1000"`
+	IDs     []string      `json:"ids,omitempty" jsonschema:"at most 1000; a correlation id stands for what failed of it"`
 	Query   *MessageQuery `json:"query,omitempty" jsonschema:"all that it selects, the oldest first, in the place of ids; limit and after are those of one request"`
 	Key     string        `json:"key,omitempty" jsonschema:"chosen by the caller: whatever is repeated, under one key no message is sent twice. Without one a message is sent again once"`
 	Version string        `json:"version,omitempty" jsonschema:"now (the usual) or then: which code does it"`

@@ -133,7 +133,7 @@ func problemAdvice(p *client.Problem) string {
 	case p.RetryAfter > 0:
 		return fmt.Sprintf("again in %s", p.RetryAfter)
 	case p.Code == client.CodeInternal && p.CID != "":
-		return "look for " + p.CID + " in the log of the node that answered (journalctl -u signalbox, or what it writes to standard error)"
+		return "signalbox trace " + p.CID + ", or signalbox logs --cid " + p.CID
 	}
 	return ""
 }

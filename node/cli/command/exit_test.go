@@ -80,7 +80,7 @@ func TestReport(t *testing.T) {
 		},
 		"internal": {
 			&client.Problem{Status: 500, Code: client.CodeInternal, Detail: "it broke", CID: "abc"},
-			"error: it broke\ntry: look for abc in the log of the node that answered (journalctl -u signalbox, or what it writes to standard error)\n",
+			"error: it broke\ntry: signalbox trace abc, or signalbox logs --cid abc\n",
 		},
 		"unknown authority": {
 			&client.Unreachable{URL: "https://x", Err: errors.New("x509: certificate signed by unknown authority")},

@@ -19,11 +19,13 @@ func newResend(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "resend [ID…]", Short: "Send messages again, each with a new correlation id",
 		Long: `Calls the services of messages again with what went into them, one after the other, the oldest
-first, and says what became of each. Without ids, flags select the messages; of those that failed,
+first, and says what became of each. An ID is that of a message, or a correlation id, for those of
+its messages that failed. Without ids, flags select the messages; of those that failed,
 unless --outcome says otherwise, each that was not sent again with success since.
 
 They go to the services as they are now; with --then to the code that had worked on them.`,
 		Example: `  signalbox messages resend 1k2m3n4p5q6r-a1b2c3
+  signalbox messages resend 7090d8db391b84d7739b33f3f84e143d
   signalbox messages resend --service orders.save --since 2h --dry-run
   signalbox messages resend --service orders.save --since 2h --most 500`,
 		Args: command.Args(0, 1000, "ID…"),

@@ -16,14 +16,15 @@ import (
 )
 
 func newLB(a *app) *cobra.Command {
-	return command.Parent(&cobra.Command{
+	show := newLBShow(a)
+	return command.Alone(command.Parent(&cobra.Command{
 		Use: "lb", Short: "How requests are spread over the nodes, and what became of them",
 		Long: `Every node takes requests for the whole cluster: it answers them itself while it has a
-processor core free, and hands on the others. These commands show how that goes. What is
-special about it is said by the balancer definition.`,
-		Example: `  signalbox lb show
+processor core free, and hands on the others. These commands show how that goes; without any
+of them it is show. The balancer definition says what is special.`,
+		Example: `  signalbox lb
   signalbox set balancer main policy=least_requests`,
-	}, newLBShow(a), newLBSessions(a), newLBErrors(a), newLBWhy(a), newHAProxy(a))
+	}, show, newLBSessions(a), newLBErrors(a), newLBWhy(a), newHAProxy(a)), show.RunE)
 }
 
 func newLBShow(a *app) *cobra.Command {

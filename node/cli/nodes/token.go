@@ -15,10 +15,11 @@ import (
 
 func newToken(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "token", Short: "Join tokens: they let a box into the cluster",
+		Use: "token", Aliases: []string{"join-token", "join-tokens"}, Short: "Join tokens: they let a box into the cluster",
 		Long: `Makes, lists and revokes join tokens. A join token says where the cluster is and
 how to know it, and has a secret that lets so many boxes in for so long. It is of no
-use to sign in with; for that there is "signalbox access".
+use to sign in with; for that there is "signalbox access". This command is also called
+join-token.
 
 A box sends nothing of the token before the cluster has proved itself.`,
 		Example: `  signalbox token create
