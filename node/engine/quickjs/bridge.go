@@ -12,16 +12,7 @@ import (
 
 // operate runs an operation on its arguments as JSON. The result is JSON, or a fault behind faultMark.
 func (m *machine) operate(op, args string) string {
-	result, err := m.settle(op, m.digits.out([]byte(args)))
-	if err != nil {
-		return encodeFault(err)
-	}
-	return m.answer(op, result)
-}
-
-func (m *machine) answer(op string, result []byte) string {
-	found, _ := ordered.Inspect(result, len(result)+1) //nolint:errcheck // nothing is nested deeper than it is long
-	return m.digits.in(op, result, found)
+	return m.answer(op, []byte(args), nil)
 }
 
 // query runs sql.one, or sql.query, of whose result the rows are enough; the JSON of its
@@ -33,19 +24,25 @@ func (m *machine) query(one bool, connection, sql, params string) string {
 	if params != "" {
 		args = append(append(args, `,"params":`...), params...)
 	}
-	args = m.digits.out(append(args, '}'))
+	args = append(args, '}')
 	if one {
-		result, err := m.settle("sql.one", args)
-		if err != nil {
-			return encodeFault(err)
-		}
-		return m.answer("sql.one", result)
+		return m.answer("sql.one", args, nil)
 	}
-	result, err := m.settle("sql.query", args)
+	return m.answer("sql.query", args, rowsOf)
+}
+
+// answer runs an operation, and makes text for the script of its result, or of the part that
+// is wanted.
+func (m *machine) answer(op string, args []byte, wanted func(result []byte) []byte) string {
+	result, err := m.settle(op, m.digits.out(args))
 	if err != nil {
 		return encodeFault(err)
 	}
-	return m.answer("sql.query", rowsOf(result))
+	if wanted != nil {
+		result = wanted(result)
+	}
+	found, _ := ordered.Inspect(result, len(result)+1) //nolint:errcheck // nothing is nested deeper than it is long
+	return m.digits.in(op, result, found)
 }
 
 // rowsOf takes the rows, the last field, out of the result of sql.query. A column's name
@@ -55,15 +52,12 @@ func rowsOf(result []byte) []byte {
 	return bytes.TrimSuffix(rows, []byte("}"))
 }
 
-// calculations are the operations of [library.Calculate] by the SDK's numbers for them.
-var calculations = [...]string{"decimal.add", "decimal.sub", "decimal.mul", "decimal.div"}
-
 // calculate is [library.Calculate]; scale comes as the script has it.
-func calculate(op int, a, b string, scale any) string {
+func calculate(op, a, b string, scale any) string {
 	places, whole := scale.(int)
 	if !whole {
 		return ""
 	}
-	result, _ := library.Calculate(calculations[op], a, b, places)
+	result, _ := library.Calculate(op, a, b, places)
 	return result
 }

@@ -172,11 +172,6 @@ func (m *module) hold(ctx context.Context, input int) (leave func(), err error) 
 // enter waits for a place; false when ctx ends before.
 func enter(ctx context.Context, slots chan struct{}) bool {
 	select {
-	case slots <- struct{}{}: // looking at one channel alone costs a fifth
-		return true
-	default:
-	}
-	select {
 	case slots <- struct{}{}:
 		return true
 	case <-ctx.Done():

@@ -31,24 +31,19 @@ function lines(host: Host): Log {
   return { debug: line("debug"), info: line("info"), warn: line("warn"), error: line("error") };
 }
 
-/** What a call has asked for or made once. */
-interface Seen {
-  log?: Log;
-  kv?: KeyValues;
-  user?: User | null;
-  http?: HttpInfo | null;
-  message?: MessageInfo | null;
-  job?: JobInfo | null;
-}
-
-/** A call of a service: every effect goes through its host. Each of its fields costs every call. */
+/** A call of a service: every effect goes through its host. */
 export class CallContext implements Ctx {
   readonly cid: string;
   readonly service: string;
   readonly channel: string;
   #host: Host;
   #conn: Connections | undefined;
-  #seen: Seen | undefined;
+  #log: Log | undefined;
+  #kv: KeyValues | undefined;
+  #user: User | null | undefined;
+  #http: HttpInfo | null | undefined;
+  #message: MessageInfo | null | undefined;
+  #job: JobInfo | null | undefined;
 
   /** Without `conn` the call has connections of its own. */
   constructor(cid: string, service: string, channel: string, host: Host, conn?: Connections) {
@@ -64,31 +59,27 @@ export class CallContext implements Ctx {
   }
 
   get log(): Log {
-    return ((this.#seen ??= {}).log ??= lines(this.#host));
+    return (this.#log ??= lines(this.#host));
   }
 
   get user(): User | null {
-    const seen = (this.#seen ??= {});
-    if (seen.user === undefined) seen.user = this.#host("call.user", {}) as User | null;
-    return seen.user;
+    if (this.#user === undefined) this.#user = this.#host("call.user", {}) as User | null;
+    return this.#user;
   }
 
   get http(): HttpInfo | null {
-    const seen = (this.#seen ??= {});
-    if (seen.http === undefined) seen.http = this.#host("call.http", {}) as HttpInfo | null;
-    return seen.http;
+    if (this.#http === undefined) this.#http = this.#host("call.http", {}) as HttpInfo | null;
+    return this.#http;
   }
 
   get message(): MessageInfo | null {
-    const seen = (this.#seen ??= {});
-    if (seen.message === undefined) seen.message = this.#host("call.message", {}) as MessageInfo | null;
-    return seen.message;
+    if (this.#message === undefined) this.#message = this.#host("call.message", {}) as MessageInfo | null;
+    return this.#message;
   }
 
   get job(): JobInfo | null {
-    const seen = (this.#seen ??= {});
-    if (seen.job === undefined) seen.job = this.#host("call.job", {}) as JobInfo | null;
-    return seen.job;
+    if (this.#job === undefined) this.#job = this.#host("call.job", {}) as JobInfo | null;
+    return this.#job;
   }
 
   get settings(): Settings {
@@ -96,7 +87,7 @@ export class CallContext implements Ctx {
   }
 
   get kv(): KeyValues {
-    return ((this.#seen ??= {}).kv ??= keyValues(this.#host));
+    return (this.#kv ??= keyValues(this.#host));
   }
 
   cache(name: string): Cache {
@@ -166,7 +157,7 @@ class Response implements HttpResponse {
 /** An outgoing connection by its name. */
 class Outgoing {
   protected readonly connection: string;
-  readonly run: <Op extends keyof Arguments>(op: Op, args: Arguments[Op]) => unknown;
+  protected readonly run: <Op extends keyof Arguments>(op: Op, args: Arguments[Op]) => unknown;
 
   constructor(connection: string, host: Host) {
     this.connection = connection;
@@ -215,19 +206,12 @@ interface RawChange {
 
 const change = (raw: RawChange): SqlChange => ({ affected: raw.affected, lastId: raw.last_id ?? null });
 
-class SqlOutgoing implements SqlConnection {
-  private readonly connection: string;
-  private readonly run: Outgoing["run"];
+class SqlOutgoing extends Outgoing implements SqlConnection {
   private readonly ask: Ask;
 
-  constructor(connection: string, host: Host, ask: Ask) { // not an Outgoing: two constructors cost each call more than the queries' arguments
-    this.connection = connection;
-    this.run = host;
+  constructor(connection: string, host: Host, ask: Ask) {
+    super(connection, host);
     this.ask = ask;
-  }
-
-  ping(): Health {
-    return this.run("outgoing.ping", { connection: this.connection }) as Health;
   }
 
   query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[] {

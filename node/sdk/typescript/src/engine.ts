@@ -8,7 +8,7 @@ import { type Ask, askOf, CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
 import { type Host, host, nodeHost, nodeQuery } from "./host";
-import { LongNumber, marks, read } from "./number";
+import { LongNumber, read } from "./number";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
 
@@ -94,13 +94,10 @@ export function seal(): void {
   sealBuiltIns();
 }
 
-// oxlint-disable-next-line typescript/unbound-method -- neither looks at its this
-const { parse, stringify } = JSON;
-
 let settledAs = "";
 
 function answer(value: unknown): string {
-  return stringify(value) ?? "null";
+  return JSON.stringify(value) ?? "null";
 }
 
 /** Runs a body and makes text of its outcome; "" when that is still to come: see `settled`. */
@@ -128,8 +125,8 @@ function later(result: PromiseLike<unknown>): void {
 export function run(name: string, cid: string, channel: string, input: string): string {
   settledAs = "";
   try {
-    const result = (services.get(name) as Service).def.handle(new CallContext(cid, name, channel, callHost, conn), input > marks ? parse(input) : read(input));
-    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return stringify(result) ?? "null";
+    const result = (services.get(name) as Service).def.handle(new CallContext(cid, name, channel, callHost, conn), read(input));
+    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return JSON.stringify(result) ?? "null";
     later(result as PromiseLike<unknown>);
     return "";
   } catch (error) {

@@ -1,5 +1,5 @@
 import { causeOf, ServiceError } from "./error";
-import { marks, parseExact, read } from "./number";
+import { parseExact, read } from "./number";
 
 /**
  * The entries into the node. Making JSON costs a script more than a calculation does, so queries and calculations hand
@@ -11,11 +11,8 @@ interface Bridge {
   /** Runs sql.one, or sql.query and gives its rows only, with the JSON of the parameters or ""; the result is like that of `__signalbox_host`. */
   __signalbox_query?: (one: boolean, connection: string, sql: string, params: string) => string;
   /** Calculates with two decimal numbers; "" means that the operation must be run in the usual way, which also tells what is wrong. */
-  __signalbox_calculate?: (op: Calculation, a: string, b: string, scale: number) => string;
+  __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
 }
-
-/** What is calculated by the short way: a + b, a − b, a × b or a ÷ b. */
-export type Calculation = 0 | 1 | 2 | 3;
 
 /** How an operation is run: by the node, or by a fake in a test. */
 export type Host = (op: string, args: object) => unknown;
@@ -30,9 +27,6 @@ interface Fault {
 
 /** The first character of a fault; JSON never starts with it. */
 export const faultMark = "\u0001";
-
-// oxlint-disable-next-line typescript/unbound-method -- neither looks at its this
-const { parse, stringify } = JSON;
 
 const globals = globalThis as Bridge;
 const { __signalbox_host: bridge, __signalbox_query: ask, __signalbox_calculate: reckon } = globals;
@@ -55,17 +49,14 @@ const open = (answer: string): unknown => (answer.startsWith(faultMark) ? raise(
 /** Runs an operation in the node. */
 export const nodeHost = (op: string, args: unknown): unknown => {
   if (bridge === undefined) throw new Error("this code runs outside of Signalbox: use `signalbox test`, or a fake for " + op);
-  const answer = bridge(op, stringify(args) ?? "null");
-  return answer > marks ? parse(answer) : open(answer);
+  return open(bridge(op, JSON.stringify(args) ?? "null"));
 };
 
 let current: Host = nodeHost;
 
 /** Runs sql.one in the node and gives its row or null, or sql.query and gives its rows. */
-export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown => {
-  const answer = ask!(one, connection, sql, params === undefined ? "" : stringify(params) ?? "");
-  return answer > marks ? parse(answer) : open(answer);
-};
+export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown =>
+  open(ask!(one, connection, sql, params === undefined ? "" : JSON.stringify(params) ?? ""));
 
 /** Calculates in the node; undefined while another host is behind the library. */
 export let calculate = reckon;

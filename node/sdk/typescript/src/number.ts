@@ -8,15 +8,12 @@
 /** The first character of JSON that has such numbers; JSON never starts with it. */
 const longMark = 2;
 
-/** What begins with a mark comes before this text, all JSON after it. Who waits for JSON looks at this first, since each call of a function costs. */
-export const marks = "\u0003";
-
 /** Whole numbers of more digits are kept as text: a bigint of them costs more than it is worth. */
 const mostDigits = 400;
 
 interface RawJson {
   rawJSON(text: string): unknown;
-  parse(text: string, reviver?: (this: unknown, key: string, value: unknown, context: { source?: string }) => unknown): unknown;
+  parse(text: string, reviver: (this: unknown, key: string, value: unknown, context: { source?: string }) => unknown): unknown;
 }
 // oxlint-disable-next-line typescript/unbound-method -- neither looks at its this
 const { rawJSON, parse } = JSON as unknown as RawJson;
@@ -78,4 +75,4 @@ function revive(_key: string, value: unknown, context: { source?: string }): unk
 export const parseExact = (text: string): unknown => parse(text, revive);
 
 /** Reads JSON of the node, which marks what has long numbers in it: all else goes the fast way. */
-export const read = (text: string): unknown => (text.charCodeAt(0) === longMark ? parseExact(text.slice(1)) : parse(text));
+export const read = (text: string): unknown => (text.charCodeAt(0) === longMark ? parseExact(text.slice(1)) : JSON.parse(text));

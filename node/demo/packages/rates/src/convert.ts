@@ -22,14 +22,14 @@ export const convert = service({
 
     const rows = db.query<{ currency: string; rate: string }>(
       "SELECT currency, rate FROM rate WHERE day = :date AND currency IN (:from, :to)", { date, from, to });
-    const perEuro = new Map(rows.map((r) => [r.currency, r.rate])).set("EUR", "1");
+    const perEuro = (currency: string) => (currency === "EUR" ? "1" : rows.find((r) => r.currency === currency)?.rate);
+    const fromRate = perEuro(from), toRate = perEuro(to);
 
-    const unknown = [...new Set([from, to])].filter((currency) => !perEuro.has(currency));
-    if (unknown.length > 0) {
+    if (!fromRate || !toRate) {
+      const unknown = [...new Set([from, to])].filter((currency) => !perEuro(currency));
       throw new ServiceError("rates.unknown_currency",
         `there is no reference rate of ${unknown.join(" and ")} for ${date}`, 422, { currencies: unknown, date });
     }
-    const [fromRate, toRate] = [perEuro.get(from)!, perEuro.get(to)!];
     return {
       from, to, amount, date,
       rate: decimal.div(toRate, fromRate, 6),

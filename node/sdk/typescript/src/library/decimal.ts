@@ -20,21 +20,21 @@ export interface DecimalFormat {
 
 const cmp = (a: Decimal, b: Decimal): -1 | 0 | 1 => host<-1 | 0 | 1>("decimal.cmp", { a, b });
 
-// Two texts go the short way, which gives "" when it does not lead to the end.
+/** The short way for two texts; "" when it does not lead there. */
+const short = (op: string, a: Decimal, b: Decimal, scale: number): string =>
+  (typeof a === "string" && typeof b === "string" && calculate?.(op, a, b, scale)) || "";
+
 /** Exact decimal arithmetic, for money. Results are texts. */
 export const decimal = {
   /** a + b, exact. */
-  add: (a: Decimal, b: Decimal): string =>
-    (typeof a === "string" && typeof b === "string" && calculate?.(0, a, b, 0)) || host<string>("decimal.add", { a, b }),
+  add: (a: Decimal, b: Decimal): string => short("decimal.add", a, b, 0) || host<string>("decimal.add", { a, b }),
   /** a − b, exact. */
-  sub: (a: Decimal, b: Decimal): string =>
-    (typeof a === "string" && typeof b === "string" && calculate?.(1, a, b, 0)) || host<string>("decimal.sub", { a, b }),
+  sub: (a: Decimal, b: Decimal): string => short("decimal.sub", a, b, 0) || host<string>("decimal.sub", { a, b }),
   /** a × b, exact. */
-  mul: (a: Decimal, b: Decimal): string =>
-    (typeof a === "string" && typeof b === "string" && calculate?.(2, a, b, 0)) || host<string>("decimal.mul", { a, b }),
+  mul: (a: Decimal, b: Decimal): string => short("decimal.mul", a, b, 0) || host<string>("decimal.mul", { a, b }),
   /** a ÷ b with exactly `scale` places. */
   div: (a: Decimal, b: Decimal, scale: number, mode: Rounding = "half_even"): string =>
-    (mode === "half_even" && typeof a === "string" && typeof b === "string" && calculate?.(3, a, b, scale)) || host<string>("decimal.div", { a, b, scale, mode }),
+    (mode === "half_even" && short("decimal.div", a, b, scale)) || host<string>("decimal.div", { a, b, scale, mode }),
   /** The value with exactly `scale` places. */
   round: (value: Decimal, scale: number, mode: Rounding = "half_even"): string =>
     host<string>("decimal.round", { value, scale, mode }),
