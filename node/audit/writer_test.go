@@ -251,19 +251,34 @@ func TestSpoolIsBounded(t *testing.T) {
 	}
 	w2 := r.open(size)
 	r.run(w2)
-	w2.Write(did("x"))
+	w2.Write(did("x")) // may come when the drain is on its way with what was lost before
 	r.store.away.Store(false)
 	eventually(t, func() error {
-		got := r.entries()
-		if len(got) == 0 || got[len(got)-1].Action != "auditSpool" {
-			return errors.New("the log has " + actions(got))
+		if told := lostEntries(t, r.entries()); told != lost+1 {
+			return fmt.Errorf("the log tells of %d lost entries; want %d", told, lost+1)
 		}
 		return nil
 	})
-	got := r.entries()
-	if last := got[len(got)-1]; len(got) != kept+1 || last.Detail != fmt.Sprintf("%d entries lost: the spool was full or not readable", lost+1) || last.Outcome != odb.AuditFailed {
-		t.Errorf("%d entries, the last is %+v; want %d and %d lost", len(got), last, kept+1, lost+1)
+	if got := strings.Count(actions(r.entries()), "x"); got != kept {
+		t.Errorf("the log has %d entries of the spool; want %d", got, kept)
 	}
+}
+
+// lostEntries adds up what the log tells of lost entries.
+func lostEntries(t *testing.T, entries []odb.AuditEntry) int {
+	t.Helper()
+	sum := 0
+	for _, e := range entries {
+		if e.Action != "auditSpool" {
+			continue
+		}
+		var n int
+		if _, err := fmt.Sscanf(e.Detail, "%d entries lost: the spool was full or not readable", &n); err != nil || e.Outcome != odb.AuditFailed {
+			t.Fatalf("an entry is %+v, %v", e, err)
+		}
+		sum += n
+	}
+	return sum
 }
 
 // Whatever is in the spool's file, the node starts and nothing readable is lost.

@@ -10,6 +10,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -371,15 +372,22 @@ func TestEventsOfPages(t *testing.T) {
 		t.Fatal("a change is not told")
 	}
 	cursor = read[api.Changes](b, "/api/events?after=").Cursor
-	go func() { heard <- read[api.Changes](b, "/api/events?after="+cursor) }()
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		for after := cursor; t.Context().Err() == nil; { // what follows from the change may come first
+			c := read[api.Changes](b, "/api/events?after="+after)
+			if slices.ContainsFunc(c.Changes, func(one api.Change) bool { return one.Type == api.ChangeSignIn }) {
+				return
+			}
+			after = c.Cursor
+		}
+	}()
 	if err := n.API.DeleteAccount(t.Context(), "ann"); err != nil {
 		t.Fatal(err)
 	}
 	select {
-	case c := <-heard:
-		if len(c.Changes) != 1 || c.Changes[0].Type != api.ChangeSignIn {
-			t.Errorf("the end of the session is told as %+v to who waits", c)
-		}
+	case <-ended:
 	case <-time.After(20 * time.Second):
 		t.Fatal("the end of the session is not told to who waits")
 	}
