@@ -108,7 +108,7 @@ chaos: go ## Test for some minutes what holds when servers and nodes die (the or
 	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 ./node/floating
 	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/upgrade"
 	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 -v ./node/upgrade | grep -v '^=== '
-	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/nodetest (clusters of real processes, in network namespaces; 200 times the scheduler loses its leader; boxes that keep their ODB have every trouble)"
+	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/nodetest (clusters of real processes, in network namespaces; 270 times the scheduler loses its leader; boxes that keep their ODB have every trouble)"
 	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 -v -timeout 45m ./node/nodetest | grep -v '^=== '
 
 check: lint ## What must pass before a commit: make lint, other platforms, then make test
@@ -129,7 +129,7 @@ bench: go $(BENCHSTAT) ## Run the Go benchmarks, compare them with the run befor
 		echo "==> benchstat: the run before and this one"; \
 		$(BENCHSTAT) build/dev/bench-before.txt build/dev/bench.txt; \
 	fi
-	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent postgresql mariadb-server
+	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server
 	@echo "==> go run ./build/bench"
 	@go run ./build/bench
 

@@ -79,11 +79,11 @@ func (b *bench) convert(ctx context.Context) error {
 	if err := sameAnswers(ctx, http.MethodGet, ready.Traffic+question, theirs); err != nil {
 		return err
 	}
-	we, they, err := b.compare(ctx, ready.Traffic+question, theirs, "")
+	ratio, we, they, err := b.compare(ctx, ready.Traffic+question, theirs, "")
 	if err != nil {
 		return err
 	}
-	b.add("Two queries on SQLite and exact decimals against gunicorn and gevent", we >= they, "at least 100 %", "%.0f %% (%.0f/s against %.0f/s)", 100*we/they, we, they)
+	b.add("Two queries on SQLite and exact decimals against gunicorn and gevent", ratio >= 1, "at least 100 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, we, they)
 	return nil
 }
 

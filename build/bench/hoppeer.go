@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/front"
+	"signalbox.internal/lb/socket"
 	"signalbox.internal/lb/trunk"
 	"signalbox.internal/node/resources"
 )
@@ -32,6 +33,9 @@ func (p *ports) open(ctx context.Context, name string, keys *tls.Config, serve f
 	ln, err := lc.Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return err
+	}
+	if name != "bare" {
+		ln = lb.NewConnections(lb.ConnectionsConfig{Name: name}).Listen(ln) // as a node does
 	}
 	p.names[name] = "http://" + ln.Addr().String()
 	if keys != nil {
@@ -116,11 +120,16 @@ func nearNode(ctx context.Context, keysFile, hop, hopTLS string) error {
 	p := ports{map[string]string{}, make(chan error, 2)}
 	plain := trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
 		nc, err := new(net.Dialer).DialContext(ctx, "tcp", hop)
-		return nc, true, err
+		return socket.Quick(nc), true, err
 	}}
+	near := keys.Clone()
+	near.ServerName = "127.0.0.1"
 	secure := trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
-		nc, err := (&tls.Dialer{Config: keys}).DialContext(ctx, "tcp", hopTLS)
-		return nc, true, err
+		nc, err := new(net.Dialer).DialContext(ctx, "tcp", hopTLS)
+		if err != nil {
+			return nil, true, err
+		}
+		return tls.Client(socket.Quick(nc), near), true, nil
 	}}
 	err = errors.Join(handOn(ctx, &p, "plain", nil, plain.Dial), handOn(ctx, &p, "tls", keys, secure.Dial))
 	if err != nil {

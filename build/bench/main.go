@@ -47,7 +47,7 @@ func main() {
 		return
 	}
 	short := flag.Bool("short", false, "measure for a second each, to see that it works")
-	only := flag.String("only", "start,requests,typescript,noting,convert,deploy,odb,cluster,gossip,hop,figures", "measure only these groups of figures")
+	only := flag.String("only", "start,requests,typescript,noting,convert,outgoing,deploy,odb,cluster,gossip,hop,figures", "measure only these groups of figures")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -78,6 +78,7 @@ func run(ctx context.Context, short bool, only string) error {
 		{"typescript", b.typescript, false},
 		{"noting", b.noting, false},
 		{"convert", b.convert, true},
+		{"outgoing", b.outgoing, false},
 		{"deploy", b.deploy, false},
 		{"odb", b.odb, false},
 		{"cluster", b.cluster, true},

@@ -15,6 +15,15 @@ func median(xs []float64) float64 {
 	return xs[len(xs)/2]
 }
 
+// medianRatio is the median of what each x is of the y beside it.
+func medianRatio(x, y []float64) float64 {
+	of := make([]float64, len(x))
+	for i := range x {
+		of[i] = x[i] / y[i]
+	}
+	return median(of)
+}
+
 // start measures how long `up --demo` takes to its first 200, and its memory.
 func (b *bench) start(ctx context.Context) error {
 	rounds := 5
@@ -89,11 +98,11 @@ func (b *bench) requests(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	ours, plain, err := b.compare(ctx, ready.Traffic+"/bench", "http://127.0.0.1:"+port+"/bench", script)
+	ratio, ours, plain, err := b.compare(ctx, ready.Traffic+"/bench", "http://127.0.0.1:"+port+"/bench", script)
 	if err != nil {
 		return err
 	}
-	b.add("Go service, API key, validated, against bare net/http", ours/plain >= 0.6, "at least 60 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ours/plain, ours, plain)
+	b.add("Go service, API key, validated, against bare net/http", ratio >= 0.6, "at least 60 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, ours, plain)
 	return nil
 }
 
@@ -125,11 +134,11 @@ func (b *bench) typescript(ctx context.Context) error {
 	if err := sameAnswers(ctx, http.MethodPost, ready.Traffic+"/order", "http://127.0.0.1:"+port+"/order"); err != nil {
 		return err
 	}
-	ours, theirs, err := b.compare(ctx, ready.Traffic+"/order", "http://127.0.0.1:"+port+"/order", script)
+	ratio, ours, theirs, err := b.compare(ctx, ready.Traffic+"/order", "http://127.0.0.1:"+port+"/order", script)
 	if err != nil {
 		return err
 	}
-	b.add("TypeScript order service against gunicorn and gevent", ours >= theirs, "at least 100 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ours/theirs, ours, theirs)
+	b.add("TypeScript order service against gunicorn and gevent", ratio >= 1, "at least 100 %", "%.0f %% (%.0f/s against %.0f/s)", 100*ratio, ours, theirs)
 	return nil
 }
 

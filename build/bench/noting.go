@@ -2,38 +2,61 @@ package main
 
 import (
 	"context"
+	"fmt"
 	"path/filepath"
 )
 
+// noted is what one service makes in a node that notes all, and in one that notes nothing.
+type noted struct {
+	name, path, script string
+	on, off            contender
+}
+
 // noting measures what it costs that a node keeps messages, counts, and notes spans and
-// requests, as it does by default, beside one that does none of it.
+// requests, as it does by default, beside one that does none of it. Two processes of the same
+// program differ by more than that, so several pairs are measured.
 func (b *bench) noting(ctx context.Context) error {
-	seeing, all, err := startNode(ctx, b.self, "peer", "node", filepath.Join(b.dir, "seeing"))
+	const pairs = 5
+	all := []*noted{{name: "Go service", path: "/bench"}, {name: "TypeScript order service", path: "/order"}}
+	for i, request := range []string{goRequest, orderRequest()} {
+		script, err := b.script(fmt.Sprintf("noting%d.lua", i), request)
+		if err != nil {
+			return err
+		}
+		all[i].script = script
+	}
+	for i := range pairs {
+		if err := b.notingPair(ctx, filepath.Join(b.dir, fmt.Sprint("pair", i)), all); err != nil {
+			return err
+		}
+	}
+	for _, c := range all {
+		kept := medianRatio(c.on.requests, c.off.requests)
+		b.add(c.name+", all noted, against nothing noted: requests", kept >= 0.95, "at least 95 %", "%.1f %% (%.0f/s against %.0f/s)", 100*kept, median(c.on.requests), median(c.off.requests))
+	}
+	return nil
+}
+
+// notingPair adds the rounds of two new nodes.
+func (b *bench) notingPair(ctx context.Context, dir string, all []*noted) error {
+	seeing, seen, err := startNode(ctx, b.self, "peer", "node", filepath.Join(dir, "seeing"))
 	if err != nil {
 		return err
 	}
 	defer seeing.stop()
-	blind, none, err := startNode(ctx, b.self, "peer", "blind", filepath.Join(b.dir, "blind"))
+	blind, unseen, err := startNode(ctx, b.self, "peer", "blind", filepath.Join(dir, "blind"))
 	if err != nil {
 		return err
 	}
 	defer blind.stop()
-	for _, c := range []struct{ name, path, request string }{
-		{"Go service", "/bench", goRequest},
-		{"TypeScript order service", "/order", orderRequest()},
-	} {
-		script, err := b.script("noting.lua", c.request)
-		if err != nil {
-			return err
-		}
-		on, off := contender{url: all.Traffic, program: seeing}, contender{url: none.Traffic, program: blind}
-		load := hopLoad{few.connections, c.path, script}
-		for _, turns := range [][]*contender{{&on, &off}, {&off, &on}, {&on, &off}} { // rounds scatter by more than what is looked for
+	for _, c := range all {
+		c.on.url, c.on.program, c.off.url, c.off.program = seen.Traffic, seeing, unseen.Traffic, blind
+		load := hopLoad{few.connections, c.path, c.script}
+		for _, turns := range [][]*contender{{&c.on, &c.off}, {&c.off, &c.on}} { // the first of two has it easier
 			if err := b.rounds(ctx, load, turns...); err != nil {
 				return err
 			}
 		}
-		b.beside(c.name+", all noted, against nothing noted", 0.95, &on, &off)
 	}
 	return nil
 }

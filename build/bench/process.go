@@ -151,17 +151,8 @@ var (
 	wrkBad  = regexp.MustCompile(`(Non-2xx or 3xx responses|Socket errors): .*`)
 )
 
-// load drives url with wrk, 64 connections, and returns the requests per second.
-// Any answer but 2xx is an error.
-func (b *bench) load(ctx context.Context, url, script string) (float64, error) {
-	seconds := 5
-	if b.short {
-		seconds = 1
-	}
-	return wrk(ctx, 64, seconds, url, script)
-}
-
-// wrk is load with so many connections for so many seconds.
+// wrk drives url with so many connections for so many seconds and returns the requests per
+// second. Any answer but 2xx is an error.
 func wrk(ctx context.Context, connections, seconds int, url, script string) (float64, error) {
 	args := []string{"-t2", fmt.Sprintf("-c%d", connections), fmt.Sprintf("-d%ds", seconds), "--timeout", "10s"}
 	if script != "" {
@@ -185,23 +176,25 @@ func wrk(ctx context.Context, connections, seconds int, url, script string) (flo
 	return rate, err
 }
 
-// compare loads two addresses in turns and returns the median rate of each.
-func (b *bench) compare(ctx context.Context, x, y, script string) (mx, my float64, err error) {
-	rounds := 3
+// compare loads two addresses in turns. It returns the median of what x makes of y's requests
+// in the same moment, since the machine's speed changes by more than what is looked for, and
+// the median rate of each.
+func (b *bench) compare(ctx context.Context, x, y, script string) (ratio, mx, my float64, err error) {
+	rounds := 25
 	if b.short {
 		rounds = 1
 	}
 	var xs, ys []float64
 	for range rounds {
-		rx, err := b.load(ctx, x, script)
+		rx, err := wrk(ctx, 64, 1, x, script)
 		if err != nil {
-			return 0, 0, err
+			return 0, 0, 0, err
 		}
-		ry, err := b.load(ctx, y, script)
+		ry, err := wrk(ctx, 64, 1, y, script)
 		if err != nil {
-			return 0, 0, err
+			return 0, 0, 0, err
 		}
 		xs, ys = append(xs, rx), append(ys, ry)
 	}
-	return median(xs), median(ys), nil
+	return medianRatio(xs, ys), median(xs), median(ys), nil
 }
