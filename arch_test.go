@@ -196,7 +196,7 @@ var table = map[string]row{
 	"node/supervise": {},
 	"node/systemd":   {},
 	"node/logwriter": {},
-	"node/nodetest":  {tests: []string{"odb", "odb/sqldb"}, may: []string{"node", "node/bootstrap", "node/config", "node/folder", "node/joining", "node/admin/client", "node/service"}},
+	"node/nodetest":  {tests: []string{"odb", "odb/sqldb"}, may: []string{"build/testkit", "node", "node/bootstrap", "node/config", "node/folder", "node/joining", "node/admin/client", "node/service"}},
 
 	// The command line: a room for each heading of its help, and what the rooms share. Only
 	// what starts nodes knows node.
@@ -234,11 +234,11 @@ var table = map[string]row{
 	"build/icons":        {},
 	"build":              {},
 	"build/inventory":    {},
-	"build/ownnet":       {},
+	"build/ownnet":       {may: []string{"build/testkit"}},
 	"build/released":     {may: []string{"..."}},
 	"build/testclock":    {},
 	"build/testkit":      {},
-	"build/testservers":  {},
+	"build/testservers":  {may: []string{"build/testkit"}},
 
 	// The desktop app.
 	"app": {design: true, may: []string{

@@ -3,7 +3,7 @@
 //
 // It offers [Inside] and the script ownnet.sh, which does the same for any command. It
 // needs Linux, util-linux and iproute2, and root or the right to make user namespaces.
-// It imports no other package of this module.
+// It imports only build/testkit of this module.
 package ownnet
 
 import (
@@ -14,6 +14,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // Address is the address in the namespace that is not on loopback.
@@ -26,18 +28,16 @@ const mark = "SIGNALBOX_TEST_OWNNET"
 
 // Inside reports whether the test runs in a namespace of its own. Where it does not yet,
 // Inside runs this one test again in one, hands on how it ended, and returns false: the
-// caller has nothing left to do. Where no namespace can be made the test is skipped, or
-// fails when root is told by SIGNALBOX_TEST_REQUIRE=1 to test everything.
+// caller has nothing left to do. The test belongs to the integration tier, and
+// ends with [testkit.Missing] where no namespace can be created.
 func Inside(t *testing.T) bool {
 	t.Helper()
+	testkit.Needs(t, testkit.Integration)
 	if os.Getenv(mark) == "1" {
 		return true
 	}
 	if out, err := command("true").CombinedOutput(); err != nil {
-		if os.Geteuid() == 0 && os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" {
-			t.Fatalf("make a network namespace: %v: %s", err, out)
-		}
-		t.Skipf("NOT TESTED: it would speak to the real network, and no namespace can be made here: %v: %s", err, out)
+		testkit.Missing(t, "cannot create a network namespace: %v: %s", err, out)
 	}
 	args := []string{os.Args[0], "-test.run=" + only(t.Name()), "-test.v", "-test.count=1"}
 	if end, ok := t.Deadline(); ok {

@@ -1,10 +1,11 @@
-// Package testkit has what tests of many packages need: waiting for a fact, text that
-// several goroutines write, certificates, and the go command.
+// Package testkit has what tests of many packages need: tiers, seeds, reserved ports, waiting
+// for a condition, a concurrent text buffer, certificates, and the go command.
 //
 // It imports no other package of this module.
 package testkit
 
 import (
+	"errors"
 	"strings"
 	"sync"
 	"testing"
@@ -18,16 +19,26 @@ const Patience = time.Minute
 // Eventually waits until a fact holds and ends the test when it does not come.
 func Eventually(tb testing.TB, fact string, holds func() bool) {
 	tb.Helper()
-	late := time.NewTimer(Patience)
-	defer late.Stop()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !holds() {
-		select {
-		case <-tick.C:
-		case <-late.C:
-			tb.Fatalf("not within %s: %s", Patience, fact)
+	unmet := errors.New(fact)
+	Succeeds(tb, func() error {
+		if holds() {
+			return nil
 		}
+		return unmet
+	})
+}
+
+// Succeeds polls check until it returns nil. After [Patience] it ends the test with the last error.
+func Succeeds(tb testing.TB, check func() error) {
+	tb.Helper()
+	deadline := time.Now().Add(Patience)
+	tick := time.NewTicker(10 * time.Millisecond)
+	defer tick.Stop()
+	for err := check(); err != nil; err = check() {
+		if time.Now().After(deadline) {
+			tb.Fatalf("not within %s: %v", Patience, err)
+		}
+		<-tick.C
 	}
 }
 

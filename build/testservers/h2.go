@@ -22,6 +22,7 @@ var bridgeSource []byte
 // in memory. It ends with the test.
 func H2(t testing.TB) (address string) {
 	t.Helper()
+	integration(t)
 	const packages = "default-jdk-headless and libh2-java"
 	java, err := find("java", "/usr/lib/jvm/*/bin/java")
 	if err != nil {

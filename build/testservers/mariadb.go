@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	_ "github.com/go-sql-driver/mysql" // the driver by which readiness is asked
+
+	"signalbox.internal/build/testkit"
 )
 
 // MariaDB starts a MariaDB server. It has no TLS, wants a password, and gives
@@ -15,6 +17,7 @@ import (
 // with Database.
 func MariaDB(t testing.TB) *Server {
 	t.Helper()
+	integration(t)
 	program, err := find("mariadbd", "/usr/sbin/mariadbd")
 	if err != nil {
 		missing(t, "mariadb-server", err)
@@ -29,7 +32,7 @@ func MariaDB(t testing.TB) *Server {
 	setup(t, creds, dir, install, "--no-defaults", "--datadir="+data, "--auth-root-authentication-method=normal", "--skip-test-db",
 		"--innodb-log-file-size=4M", "--innodb-flush-method=nosync", "--skip-name-resolve", "--tmpdir="+dir)
 	s := &Server{
-		Host: "127.0.0.1", Port: freePort(t), User: "signalbox", Password: "s3cret/my:word", Database: "signalbox",
+		Host: "127.0.0.1", Port: testkit.Port(t), User: "signalbox", Password: "s3cret/my:word", Database: "signalbox",
 		t: t, program: program, driver: "mysql", creds: creds, soft: syscall.SIGTERM, hard: syscall.SIGKILL,
 	}
 	s.dsn = fmt.Sprintf("%s:%s@tcp(%s:%d)/%s", s.User, s.Password, s.Host, s.Port, s.Database)

@@ -5,14 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"syscall"
 	"testing"
 
 	_ "github.com/go-sql-driver/mysql" // the driver by which readiness is asked
+
+	"signalbox.internal/build/testkit"
 )
 
 // MySQL starts a MySQL server: the newest that build/setup.sh has brought, or the version
@@ -20,6 +20,7 @@ import (
 // [MariaDB] holds for it.
 func MySQL(t testing.TB) *Server {
 	t.Helper()
+	integration(t)
 	program := mysqlProgram(t)
 	dir := folder(t, credential{})
 	data := filepath.Join(dir, "data")
@@ -27,7 +28,7 @@ func MySQL(t testing.TB) *Server {
 		t.Fatal(err)
 	}
 	s := &Server{
-		Host: "127.0.0.1", Port: freePort(t), User: "signalbox", Password: "s3cret/my:word", Database: "signalbox",
+		Host: "127.0.0.1", Port: testkit.Port(t), User: "signalbox", Password: "s3cret/my:word", Database: "signalbox",
 		t: t, program: program, driver: "mysql", soft: syscall.SIGTERM, hard: syscall.SIGKILL,
 	}
 	s.dsn = fmt.Sprintf("%s:%s@tcp(%s:%d)/%s", s.User, s.Password, s.Host, s.Port, s.Database)
@@ -63,11 +64,7 @@ func mysqlProgram(t testing.TB) string {
 		}
 		dir = filepath.Dir(dir)
 	}
-	_, err = exec.LookPath("micromamba")
-	if can := err == nil && runtime.GOARCH == "amd64"; can && required() {
-		t.Fatal("there is no MySQL in .tools; build/setup.sh brings it, see the Makefile")
-	}
-	t.Skip("NOT TESTED: there is no MySQL in .tools; build/setup.sh brings it where micromamba is installed")
+	testkit.Missing(t, "there is no MySQL in .tools; make test-integration installs it where micromamba is available")
 	return ""
 }
 

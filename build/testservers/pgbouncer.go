@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // PgBouncer starts a pooler with two sessions before a PostgreSQL server, in transaction mode: who
@@ -14,6 +16,7 @@ import (
 // refuses all others but a few.
 func PgBouncer(t testing.TB, server *Server, accept string) *Server {
 	t.Helper()
+	integration(t)
 	program, err := find("pgbouncer", "/usr/sbin/pgbouncer")
 	if err != nil {
 		missing(t, "pgbouncer", err)
@@ -21,7 +24,7 @@ func PgBouncer(t testing.TB, server *Server, accept string) *Server {
 	creds := unprivileged(t, "postgres")
 	dir := folder(t, creds)
 	s := &Server{
-		Host: "127.0.0.1", Port: freePort(t), User: server.User, Database: server.Database,
+		Host: "127.0.0.1", Port: testkit.Port(t), User: server.User, Database: server.Database,
 		t: t, program: program, driver: "pgx", creds: creds, soft: os.Interrupt, hard: syscall.SIGTERM,
 	}
 	s.dsn = fmt.Sprintf("host=%s port=%d user=%s dbname=%s sslmode=disable", s.Host, s.Port, s.User, s.Database)

@@ -8,13 +8,16 @@ import (
 	"testing"
 
 	_ "github.com/jackc/pgx/v5/stdlib" // the driver by which readiness is asked
+
+	"signalbox.internal/build/testkit"
 )
 
 // Postgres starts a PostgreSQL server. It has no TLS, wants a password
 // (SCRAM), and gives durability up for speed.
 func Postgres(t testing.TB) *Server {
 	t.Helper()
-	initdb, err := find("initdb", "/usr/lib/postgresql/*/bin/initdb")
+	integration(t)
+	initdb, err := find("initdb", "/usr/lib/postgresql/*/bin/initdb", "/usr/pgsql-*/bin/initdb", "/opt/homebrew/opt/postgresql*/bin/initdb")
 	if err != nil {
 		missing(t, "postgresql", err)
 	}
@@ -24,7 +27,7 @@ func Postgres(t testing.TB) *Server {
 	creds := unprivileged(t, "postgres")
 	dir := folder(t, creds)
 	s := &Server{
-		Host: "127.0.0.1", Port: freePort(t), User: "signalbox", Password: "s3cret/pg:word", Database: "postgres",
+		Host: "127.0.0.1", Port: testkit.Port(t), User: "signalbox", Password: "s3cret/pg:word", Database: "postgres",
 		t: t, program: filepath.Join(filepath.Dir(initdb), "postgres"), driver: "pgx", creds: creds,
 		soft: os.Interrupt, hard: syscall.SIGQUIT,
 	}

@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // Redis starts a Redis server, which keeps nothing on disk. It gets further arguments, in
@@ -28,11 +30,12 @@ func Redis(t testing.TB, args ...string) *Server {
 
 func newRedis(t testing.TB) *Server {
 	t.Helper()
+	integration(t)
 	program, err := find("redis-server")
 	if err != nil {
 		missing(t, "redis-server", err)
 	}
-	s := &Server{Host: "127.0.0.1", Port: freePort(t), t: t, program: program, soft: syscall.SIGTERM, hard: syscall.SIGKILL}
+	s := &Server{Host: "127.0.0.1", Port: testkit.Port(t), t: t, program: program, soft: syscall.SIGTERM, hard: syscall.SIGKILL}
 	s.ready = func() error {
 		conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(t.Context(), "tcp", s.Address())
 		if err == nil {
@@ -65,7 +68,7 @@ func RedisCluster(t testing.TB) []*Server {
 	t.Helper()
 	var all []*Server
 	for i, slots := range []string{"0 5461", "5462 10922", "10923 16383"} {
-		bus := strconv.Itoa(freePort(t))
+		bus := strconv.Itoa(testkit.Port(t))
 		s := Redis(t, "--cluster-enabled", "yes", "--cluster-port", bus, "--cluster-node-timeout", "2000")
 		all = append(all, s)
 		s.Say("CLUSTER ADDSLOTSRANGE " + slots)

@@ -1,16 +1,15 @@
 // Package testservers starts private database servers for tests: PostgreSQL,
-// MariaDB, MySQL and Redis, each in a folder of its own, and H2 in its Oracle mode, on a free
+// MariaDB, MySQL and Redis, each in a folder of its own, and H2 in its Oracle mode, on a reserved
 // port of the loopback interface, and stopped when the test ends.
 //
 // It offers [Postgres], [PgBouncer] before it, [MariaDB], [MySQL], [Redis], also with a [Sentinel] or as a [RedisCluster], and [H2], [Program] for others' programs, and
 // [Outside] for programs that are no tests. They need the programs of the Debian packages postgresql, mariadb-server,
 // pgbouncer, redis-server, default-jdk-headless and libh2-java (build/setup.sh installs them), nothing
 // running, and no rights: as root, PostgreSQL is started as another user, since
-// it refuses root. A test without the programs is skipped with a clear word, or
-// fails where SIGNALBOX_TEST_REQUIRE is 1; for MySQL, which Debian does not have, only
-// where build/setup.sh can bring it.
+// it refuses root. A test that asks for a server belongs to the integration tier; without the
+// programs it ends with [testkit.Missing].
 //
-// It knows nothing of what is tested and imports no other package of this module.
+// It knows nothing of what is tested and imports only build/testkit of this module.
 package testservers
 
 import (
@@ -18,7 +17,6 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -27,6 +25,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 const (
@@ -181,17 +181,6 @@ func folder(t testing.TB, creds credential) string {
 	return dir
 }
 
-// freePort returns a port that nobody listened on a moment ago.
-func freePort(t testing.TB) int {
-	t.Helper()
-	l, err := (&net.ListenConfig{}).Listen(t.Context(), "tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = l.Close() }() // to make room
-	return l.Addr().(*net.TCPAddr).Port
-}
-
 // find returns the program's path: from PATH, or from where Debian keeps it.
 func find(name string, patterns ...string) (string, error) {
 	if path, err := exec.LookPath(name); err == nil {
@@ -213,6 +202,7 @@ func find(name string, patterns ...string) (string, error) {
 // as one without its server.
 func Program(t testing.TB, name, debian string) string {
 	t.Helper()
+	integration(t)
 	path, err := find(name, "/usr/sbin/"+name)
 	if err != nil {
 		missing(t, debian, err)
@@ -220,17 +210,19 @@ func Program(t testing.TB, name, debian string) string {
 	return path
 }
 
+// integration keeps tests that start a server out of the unit tier.
+func integration(t testing.TB) {
+	t.Helper()
+	if _, ok := t.(*outside); !ok {
+		testkit.Needs(t, testkit.Integration)
+	}
+}
+
 // missing ends a test that has no server.
 func missing(t testing.TB, debian string, err error) {
 	t.Helper()
-	if required() {
-		t.Fatalf("%v; install the Debian package %s", err, debian)
-	}
-	t.Skipf("NOT TESTED: %v; install the Debian package %s", err, debian)
+	testkit.Missing(t, "%v; install the Debian package %s", err, debian)
 }
-
-// required says whether a server that is missing is an error.
-func required() bool { return os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" }
 
 // setup runs a program that prepares the server's folder.
 func setup(t testing.TB, creds credential, dir, program string, args ...string) {

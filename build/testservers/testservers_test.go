@@ -72,7 +72,7 @@ func TestH2EndsWithItsTest(t *testing.T) {
 		}
 	})
 	if address == "" {
-		t.Skip("NOT TESTED: there is no H2")
+		return // the subtest has reported why
 	}
 	if err := dial(t, address); err == nil {
 		t.Error("the bridge answers after its end")

@@ -1,0 +1,79 @@
+package testkit
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	"time"
+)
+
+// Tier is a group of tests with its own make target, requirements and time budget.
+type Tier string
+
+// The tiers. Each runs the tests of Unit; Chaos and Bench also run those of Integration.
+const (
+	Unit        Tier = "unit"        // make test, and plain go test
+	Integration Tier = "integration" // make test-integration
+	Chaos       Tier = "chaos"       // make chaos
+	Bench       Tier = "bench"       // make bench
+)
+
+// Environment variables that build/tiers sets.
+const (
+	TierVariable    = "SIGNALBOX_TEST_TIER"
+	RequireVariable = "SIGNALBOX_TEST_REQUIRE" // 1: a missing prerequisite fails the test
+)
+
+// Markers in test output that build/tiers recognises.
+const (
+	OtherTierMarker = "runs in another tier: "
+	MissingMarker   = "NOT TESTED: "
+	NoRerunMarker   = "data integrity test: a failure is never rerun"
+)
+
+// In reports whether one of the tiers is running.
+func In(tiers ...Tier) bool {
+	return slices.Contains(tiers, cmp.Or(Tier(os.Getenv(TierVariable)), Unit))
+}
+
+// Needs skips the test unless the running tier includes the given one.
+func Needs(tb testing.TB, tier Tier) {
+	tb.Helper()
+	if tier == Unit || In(tier) || tier == Integration && In(Chaos, Bench) {
+		return
+	}
+	tb.Skipf("%s%s=%s", OtherTierMarker, TierVariable, tier)
+}
+
+// Missing ends a test whose prerequisite is unavailable. It skips the test, or fails it
+// when [RequireVariable] is 1, as in CI.
+func Missing(tb testing.TB, format string, args ...any) {
+	tb.Helper()
+	reason := fmt.Sprintf(format, args...)
+	if os.Getenv(RequireVariable) == "1" {
+		tb.Fatalf("missing prerequisite: %s", reason)
+	}
+	tb.Skipf("%s%s", MissingMarker, reason)
+}
+
+// Within checks a speed target. Only the bench tier enforces it, because the result
+// depends on the machine and its load.
+func Within(tb testing.TB, what string, took, limit time.Duration) {
+	tb.Helper()
+	switch {
+	case !In(Bench):
+	case took > limit:
+		tb.Errorf("%s took %s, want at most %s", what, took, limit)
+	default:
+		tb.Logf("%s took %s (limit %s)", what, took, limit)
+	}
+}
+
+// NoRerun marks a test that checks for lost or duplicated data. One failure of such a
+// test is a defect even if a second run would pass. Call it before anything can fail.
+func NoRerun(tb testing.TB) {
+	tb.Helper()
+	tb.Log(NoRerunMarker)
+}
