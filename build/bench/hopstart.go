@@ -97,7 +97,7 @@ func (b *bench) startHop(ctx context.Context) (p *hopPeers, err error) {
 func (b *bench) startOther(ctx context.Context, p *hopPeers, config string, values map[string]string, command ...string) (*process, error) {
 	name := command[0]
 	for _, port := range []string{"Plain", "TLS"} {
-		free, err := freePort(ctx)
+		free, err := b.reservePort(ctx)
 		if err != nil {
 			return nil, err
 		}

@@ -36,6 +36,7 @@ type bench struct {
 	self    string // this binary, for the peers
 	short   bool
 	figures []figure
+	ports   []func() // releases the reserved ports; the references also keep their locks open
 }
 
 func main() {
@@ -68,6 +69,7 @@ func run(ctx context.Context, short bool, only string) error {
 		return err
 	}
 	b := &bench{dir: dir, binary: filepath.Join(dir, "signalbox"), self: self, short: short}
+	defer b.releasePorts()
 	groups := []struct {
 		name   string
 		f      func(context.Context) error
@@ -104,6 +106,12 @@ func run(ctx context.Context, short bool, only string) error {
 		fmt.Fprintf(os.Stderr, "measured %s in %.0f s\n", g.name, time.Since(began).Seconds())
 	}
 	return b.print()
+}
+
+func (b *bench) releasePorts() {
+	for _, release := range b.ports {
+		release()
+	}
 }
 
 // build makes the signalbox binary.

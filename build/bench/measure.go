@@ -80,7 +80,7 @@ func (b *bench) firstAnswer(ctx context.Context, dir string) (took time.Duration
 // requests measures a Go service behind the whole traffic port, authenticated
 // and validated, beside a bare handler that answers the same bytes.
 func (b *bench) requests(ctx context.Context) error {
-	port, err := freePort(ctx)
+	port, err := b.reservePort(ctx)
 	if err != nil {
 		return err
 	}
@@ -108,7 +108,7 @@ func (b *bench) requests(ctx context.Context) error {
 
 // typescript measures the order service against gunicorn with gevent.
 func (b *bench) typescript(ctx context.Context) error {
-	port, err := freePort(ctx)
+	port, err := b.reservePort(ctx)
 	if err != nil {
 		return err
 	}

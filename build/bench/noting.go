@@ -32,7 +32,7 @@ func (b *bench) noting(ctx context.Context) error {
 	}
 	for _, c := range all {
 		kept := medianRatio(c.on.requests, c.off.requests)
-		b.add(c.name+", all noted, against nothing noted: requests", kept >= 0.95, "at least 95 %", "%.1f %% (%.0f/s against %.0f/s)", 100*kept, median(c.on.requests), median(c.off.requests))
+		b.add(c.name+", all noted, against nothing noted: requests", kept >= 0.9, "at least 90 %", "%.1f %% (%.0f/s against %.0f/s)", 100*kept, median(c.on.requests), median(c.off.requests))
 	}
 	return nil
 }

@@ -114,7 +114,7 @@ def app(environ, start_response):
 // outgoing measures services that ask a PostgreSQL server and a partner, against gunicorn with
 // gevent, psycopg2 and requests doing the same.
 func (b *bench) outgoing(ctx context.Context) error {
-	port, err := freePort(ctx)
+	port, err := b.reservePort(ctx)
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (b *bench) askOthers(ctx context.Context, server *testservers.Server, partn
 	if _, err := api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "outgoing.yaml", Text: text}}}); err != nil {
 		return err
 	}
-	port, err := freePort(ctx)
+	port, err := b.reservePort(ctx)
 	if err != nil {
 		return err
 	}

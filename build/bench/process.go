@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -16,6 +15,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // process is a peer or a node that runs while it is measured.
@@ -93,16 +94,14 @@ func startPeer(ctx context.Context, url, name string, args ...string) (*process,
 	}
 }
 
-// freePort returns a port that was free a moment ago.
-func freePort(ctx context.Context) (string, error) {
-	var lc net.ListenConfig
-	l, err := lc.Listen(ctx, "tcp", "127.0.0.1:0")
+// reservePort returns a port that stays reserved until the measurements end.
+func (b *bench) reservePort(ctx context.Context) (string, error) {
+	port, release, err := testkit.ReservePort(ctx)
 	if err != nil {
 		return "", err
 	}
-	defer func() { _ = l.Close() }()
-	_, port, err := net.SplitHostPort(l.Addr().String())
-	return port, err
+	b.ports = append(b.ports, release)
+	return strconv.Itoa(port), nil
 }
 
 // rss returns the resident memory of a process in MB.
