@@ -19,5 +19,11 @@ export default defineConfig({
     // One window and one set of modules a worker: making these anew for each file took most of the time.
     isolate: false,
     include: ['src/**/*.test.{ts,tsx}'],
+    // These limits only end a test that hangs; speed targets are in src/testkit.ts.
+    testTimeout: 120_000,
+    hookTimeout: 120_000,
+    // Files share a worker's modules, so their order and their worker must not depend on timing.
+    fileParallelism: false,
+    sequence: { shuffle: { files: true }, seed: Number(process.env.SIGNALBOX_TEST_SEED || 1) },
   },
 })

@@ -30,7 +30,7 @@ export default async function clusters(kit) {
     const fingerprint = new URL(second.link).searchParams.get('ca')
     const card = page.getByRole('article').filter({ hasText: fingerprint })
     for (let i = 0; i < 5 && !(await card.count()); i++) {
-      await button('Look again').click({ timeout: 20_000 })
+      await button('Look again').click()
       await page.getByText('Listening for two seconds').waitFor({ state: 'detached' })
     }
     await card.waitFor()
@@ -98,11 +98,11 @@ export default async function clusters(kit) {
     await page.getByText('answers, and shows the right authority').waitFor()
     await look('addresses')
     await app(`clusters/${other}`, { method: 'PUT', body: saved(mine, [theirs.urls[0]]) })
-    await page.getByText('The authority has changed').first().waitFor({ timeout: 30_000 })
+    await page.getByText('The authority has changed').first().waitFor()
     assert.ok(await button('Trust the new authority').isDisabled())
     await look('foreign-authority')
     await app(`clusters/${other}`, { method: 'PUT', body: saved(mine, mine.urls) })
-    await page.getByText('The authority has changed').first().waitFor({ state: 'detached', timeout: 30_000 })
+    await page.getByText('The authority has changed').first().waitFor({ state: 'detached' })
   })
 
   await step('nodes that are not saved are offered, and one is added by a click', async () => {
@@ -189,7 +189,7 @@ export default async function clusters(kit) {
     await go(page, `#/c/${other}`)
     await heading('Second bench')
     await second.stop()
-    await page.getByText('Not reachable').waitFor({ timeout: 30_000 })
+    await page.getByText('Not reachable').waitFor()
     await page.reload()
     await page.getByText('Not reachable').waitFor()
     await page.getByRole('link', { name: /1 up, 0 down, 0 unknown/ }).waitFor()
@@ -324,9 +324,8 @@ async function dead(kit) {
         made.push(saved.body.id)
       }
       const took = await reloaded('hole 16')
-      process.stdout.write(`     home of 20 clusters, 17 black holes: ${took} ms after a reload, ${few} ms without these\n`)
-      assert.ok(took < Math.max(2000, 4 * few), `home took ${took} ms, ${few} ms without black holes`) // the second on a busy machine
-      await page.getByRole('row', { name: /hole 16.*down/ }).waitFor({ timeout: 30_000 })
+      kit.within('home with 17 unresponsive clusters', took, Math.max(2000, 4 * few))
+      await page.getByRole('row', { name: /hole 16.*down/ }).waitFor()
       await look('home-dead')
       await page.getByRole('button', { name: /^\d+ down$/ }).click()
       await page.getByRole('row', { name: /Test bench/ }).waitFor({ state: 'detached' })

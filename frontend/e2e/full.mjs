@@ -41,12 +41,12 @@ export default async function full(kit) {
     const channels = Array.from({ length: 200 }, (_, i) => ({ kind: 'channel', name: `many.c${i}`, spec: { path: `/many/${i}`, service: `many.s${i}`, security: [`many.key${i % 100}`] } }))
     const made = await api('apply', { method: 'POST', body: { documents: [{ name: 'many.json', text: JSON.stringify([...security, ...outgoing, ...channels]) }] } })
     assert.equal(made.status, 200, JSON.stringify(made.body).slice(0, 300))
-    process.stdout.write(`     made in ${((performance.now() - began) / 1000).toFixed(1)} s\n`)
+    kit.say(`     made in ${((performance.now() - began) / 1000).toFixed(1)} s\n`)
   })
   await step('every screen on a full cluster', () => everyPlace('full'))
   await step('a list of thousands is found at once and scrolls smoothly', async () => {
     await at('/d/outgoing')
-    await page.getByText(/4,70\d in all/).waitFor({ timeout: 20_000 })
+    await page.getByText(/4,70\d in all/).waitFor()
     const rows = await page.locator('.tr.body').count()
     assert.ok(rows < 80, `${rows} rows are in the page`)
     const frames = await page.locator('.scroll').evaluate(async (box) => {
@@ -60,12 +60,11 @@ export default async function full(kit) {
       }
       return times.sort((a, b) => a - b)
     })
-    process.stdout.write(`     ${frames[60].toFixed(1)} ms a frame (median), ${frames[114].toFixed(1)} ms (95 of 100)\n`)
-    assert.ok(frames[30] < 100, 'where the machine has time for them, frames come within 100 ms') // others have its processors, too
+    kit.within('median frame', frames[60], 100)
     const began = performance.now()
     await page.getByPlaceholder('Search').fill('many.4699')
     await page.getByText('1 of 4,70').waitFor()
-    process.stdout.write(`     found after ${(performance.now() - began).toFixed(0)} ms\n`)
+    kit.say(`     found after ${(performance.now() - began).toFixed(0)} ms\n`)
     await page.getByPlaceholder('Search').fill('')
     await page.getByLabel('Select all').click()
     await page.getByText(/4,70\d selected/).waitFor()
@@ -81,9 +80,8 @@ export default async function full(kit) {
   await step('the first paint is soon', async () => {
     await page.reload()
     await heading('many.c199')
-    const paint = await page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime ?? 0)
-    process.stdout.write(`     first paint after ${paint.toFixed(0)} ms\n`)
-    assert.ok(paint > 0 && paint < 2000)
+    const paint = await kit.until(() => page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime), 'the first paint')
+    kit.within('first paint', paint, 2000)
   })
   await step('4K, twice as large, and a small window show the same', async () => {
     await at('/d/outgoing')

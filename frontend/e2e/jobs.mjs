@@ -1,5 +1,6 @@
 // A nightly job as a new administrator meets it: made, seen, run, broken, and the reason found.
 import assert from 'node:assert/strict'
+import { until } from './kit.mjs'
 
 const code = (line) => `import { service } from '@signalbox/sdk'\nexport const nightly = service({ name: 'e2e.nightly', handle(ctx, input: { day: number }) { ${line} } })\n`
 
@@ -13,6 +14,7 @@ export default async function jobs(kit) {
   await make(kit)
   await run(kit)
   await pause(kit)
+  await longNumbers(kit)
   await lists(kit)
 }
 
@@ -92,6 +94,25 @@ async function pause({ page, step, look, button }) {
     await look('job-paused')
     await button('Resume').click()
     await page.getByText('This job is paused').waitFor({ state: 'detached' })
+  })
+}
+
+async function longNumbers({ page, step, at, api, button, field, heading, id }) {
+  await step('saving a job preserves a long number in a field that was not edited', async () => {
+    const body = '{"name":"long","spec":{"service":"e2e.nightly","cron":"30 2 1 1 *","payload":{"id":7205759403792793601}}}'
+    assert.equal((await api('definitions/job', { method: 'POST', body })).status, 201)
+    await at('/d/job/long')
+    await heading('long')
+    await field('/cron').fill('45 3 1 1 *')
+    await button('Review and save').click()
+    await page.getByText('it can be saved').waitFor()
+    await button('Save').click()
+    const stored = await until(async () => {
+      const text = await page.evaluate(async (path) => (await fetch(path)).text(), `/api/clusters/${id}/v1/definitions/job/long`)
+      return text.includes('45 3 1 1 *') && text
+    }, 'the job is saved')
+    assert.match(stored, /"id":\s*7205759403792793601\b/)
+    assert.equal((await api('definitions/job/long', { method: 'DELETE', headers: { 'If-Match': `"${JSON.parse(stored).version}"` } })).status, 200)
   })
 }
 

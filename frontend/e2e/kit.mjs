@@ -6,6 +6,10 @@
 //   api(path, init)   calls the cluster's admin API as the page does: {status, body}
 //   app(path, init)   calls the desktop's own API below /api
 //   heading(text), button(text), field(pointer), row(text)
+//   until(holds, what) polls until holds returns a truthy value, and returns it
+//   within(what, ms, limit)
+//                     a speed target, which only `make bench` enforces
+//   say(text)         adds to the output of the area
 //   area              the name of what runs
 //   id                the cluster that at and api mean: three nodes with the demo, claimed by admin
 //   up                that cluster: {link, control, traffic, dir, nodes:[{name, pid, dir, …}], stop()}
@@ -21,20 +25,25 @@ import { rig as makeRig } from './rig.mjs'
 
 export const password = 'correct horse battery'
 const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
+/** How long a condition is awaited, in milliseconds. It allows for a heavily loaded machine. */
+export const patience = 60_000
 const sizes = [[1024, 768], [1440, 900]]
 
-export async function makeKit({ node, console: bin, ui, shots, short = false }) {
+export async function makeKit({ node, console: bin, ui, shots, short = false, say = (text) => process.stdout.write(text) }) {
   if (shots) mkdirSync(shots, { recursive: true })
   const rig = await makeRig({ node, console: bin, ui })
-  const [up, desktop] = await Promise.all([rig.cluster({ nodes: 3 }), rig.desktop()])
+  const [up, desktop] = await Promise.all([rig.cluster({ nodes: 3 }), rig.desktop()]).catch(async (error) => {
+    await rig.stop()
+    throw error
+  })
   const context = await rig.browser.newContext({ viewport: { width: 1024, height: 768 }, locale: 'en-US', permissions: ['clipboard-read', 'clipboard-write'] })
   const page = await context.newPage()
-  page.setDefaultTimeout(30_000)
+  context.setDefaultTimeout(patience)
   const broken = []
   watch(page, broken)
 
   const kit = {
-    node, rig, up, desktop, context, page, browser: rig.browser, shots, short, looks: 0, broken, area: 'start', id: '', cluster: rig.cluster, stop: rig.stop,
+    node, rig, up, desktop, context, page, browser: rig.browser, shots, short, say, until, looks: 0, broken, area: 'start', id: '', cluster: rig.cluster, stop: rig.stop,
     heading: (name) => page.getByRole('heading', { name, level: 1 }).waitFor(),
     button: (name) => page.getByRole('button', { name, exact: true }),
     field: (pointer) => page.locator(`[id="f${pointer}"]`),
@@ -63,16 +72,22 @@ export async function makeKit({ node, console: bin, ui, shots, short = false }) 
         kit.id = before
       }
     },
-    /** Waits until a condition holds, for what no text on the screen tells for sure. */
-    async until(holds, what = 'the condition') {
-      for (let i = 0; i < 200; i++) {
-        if (await holds()) return
-        await new Promise((done) => setTimeout(done, 50))
-      }
-      throw new Error(`${what} does not hold within 10 s`)
+    within(what, ms, limit) {
+      say(`     ${what}: ${ms.toFixed(1)} ms (limit ${limit.toFixed(0)} ms)\n`)
+      if (process.env.SIGNALBOX_TEST_TIER === 'bench') assert.ok(ms < limit, `${what} took ${ms} ms, want less than ${limit}`)
     },
   }
   return kit
+}
+
+export async function until(holds, what = 'the condition') {
+  const deadline = performance.now() + patience
+  for (;;) {
+    const value = await holds()
+    if (value) return value
+    assert.ok(performance.now() < deadline, `not within ${patience / 1000} s: ${what}`)
+    await new Promise((done) => setTimeout(done, 100))
+  }
 }
 
 /** Keeps what a page has to say of its own faults. */
@@ -93,12 +108,12 @@ function fetchJSON(page, path, init = {}) {
   }, [path, text === undefined ? rest : { ...rest, body: text }])
 }
 
-async function step({ page, shots, broken, area }, what, act) {
+async function step({ page, shots, broken, area, say }, what, act) {
   const began = performance.now()
   try {
     await act()
     assert.deepEqual(broken, [], 'the page has no errors')
-    process.stdout.write(`ok   ${area}: ${what} (${((performance.now() - began) / 1000).toFixed(1)} s)\n`)
+    say(`ok   ${area}: ${what} (${((performance.now() - began) / 1000).toFixed(1)} s)\n`)
   } catch (error) {
     if (shots) await page.screenshot({ path: join(shots, `failed-${area}.png`) }).catch(() => undefined)
     throw new Error(`${area}: ${what}: ${error.message}\n     at ${page.url()}`, { cause: error })

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { request } from 'node:http'
 import { join } from 'node:path'
+import { until } from './kit.mjs'
 
 /** Begins a request that runs on a node until it is ended. */
 function slowRequest(traffic) {
@@ -16,16 +17,6 @@ function slowRequest(traffic) {
   }))
   one.write('{"customer":')
   return { end: () => { one.end('"Ada","items":[]}'); return answered } }
-}
-
-async function until(what, ok, seconds = 60) {
-  const deadline = Date.now() + seconds * 1000
-  for (;;) {
-    const got = await ok()
-    if (got) return got
-    assert.ok(Date.now() < deadline, `never: ${what}`)
-    await new Promise((done) => setTimeout(done, 200))
-  }
 }
 
 export default async function nodes(kit) {
@@ -75,7 +66,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
   const [first, second] = others
   await step('a node drains: what stops is said, what runs falls, and it comes back', async () => {
     const slow = slowRequest(up.nodes.find((node) => node.name === first).traffic)
-    await until('the request runs', async () => (await nodeOf(first)).in_flight > 0)
+    await until(async () => (await nodeOf(first)).in_flight > 0, 'the request runs')
     await page.getByRole('button', { name: `Actions on ${first}` }).click()
     await page.getByRole('menuitem', { name: 'Drain' }).click()
     const dialog = page.getByRole('dialog')
@@ -94,7 +85,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await progress.getByText('Nothing runs on it any more').waitFor()
     await progress.getByRole('button', { name: /Put online/ }).click()
     await progress.waitFor({ state: 'detached' })
-    await until('it takes requests', async () => (await nodeOf(first)).ready)
+    await until(async () => (await nodeOf(first)).ready, 'it takes requests')
   })
   await step('several nodes at once, and the warning that nobody is left', async () => {
     await page.getByRole('tab', { name: 'Table' }).click()
@@ -120,8 +111,8 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     const voter = await nodeOf(first)
     process.kill(before.pid, 'SIGSTOP')
     try {
-      await page.locator(`.node-card[data-node="${second}"][data-state="unknown"]`).waitFor({ timeout: 60_000 })
-      await page.getByText('does not answer and did not say that it stops').waitFor({ timeout: 30_000 })
+      await page.locator(`.node-card[data-node="${second}"][data-state="unknown"]`).waitFor()
+      await page.getByText('does not answer and did not say that it stops').waitFor()
       assert.match(await card(second).innerText(), /unknown\s+for \d+ s/)
       await look('nodes-unknown')
       await at('/odb')
@@ -130,12 +121,12 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       await page.getByRole('link', { name: 'No node may fail' }).waitFor()
       await look('nodes-odb-missing')
       process.kill(voter.pid, 'SIGSTOP')
-      await page.getByRole('alert').getByText('No majority answers: changes wait.').waitFor({ timeout: 60_000 })
+      await page.getByRole('alert').getByText('No majority answers: changes wait.').waitFor()
       await page.getByRole('link', { name: 'Changes wait' }).waitFor()
       await page.getByText('signalbox odb rescue --dir').waitFor()
       await look('nodes-odb-lost')
       process.kill(voter.pid, 'SIGCONT')
-      await page.getByText(`${second} is missing. When one of`).waitFor({ timeout: 60_000 })
+      await page.getByText(`${second} is missing. When one of`).waitFor()
       await at('/nodes')
       await page.getByRole('tab', { name: 'Table' }).click()
       await page.getByRole('row', { name: new RegExp(`${second}.*unknown for`) }).waitFor()
@@ -147,14 +138,14 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       process.kill(before.pid, 'SIGKILL')
     }
     await at('/nodes')
-    await page.locator(`.node-card[data-node="${second}"][data-state="up"]:not([data-stale])`).waitFor({ timeout: 60_000 })
-    await until('all are ready again', async () => (await api('nodes')).body.items.every((one) => one.ready))
+    await page.locator(`.node-card[data-node="${second}"][data-state="up"]:not([data-stale])`).waitFor()
+    await until(async () => (await api('nodes')).body.items.every((one) => one.ready), 'all are ready again')
     assert.notEqual((await nodeOf(second)).pid, before.pid)
   })
   const restartIs = (state, seconds = 120) => page.locator(`[data-restart="${state}"]`).waitFor({ timeout: seconds * 1000 })
   await step('a rolling restart: the checks, the order, and its end by abort', async () => {
     const slow = slowRequest(up.nodes.find((node) => node.name === first).traffic)
-    await until('the request runs', async () => (await nodeOf(first)).in_flight > 0)
+    await until(async () => (await nodeOf(first)).in_flight > 0, 'the request runs')
     await at('/nodes')
     await page.getByRole('link', { name: 'Rolling restart' }).click()
     await heading('Rolling restart')
@@ -183,14 +174,14 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.getByRole('dialog').getByRole('button', { name: 'Restart 3 nodes' }).click()
     await page.locator(`[data-step="${first}"][data-now]`).waitFor()
     await page.reload()
-    await page.locator(`[data-step="${second}"][data-now]`).waitFor({ timeout: 60_000 })
+    await page.locator(`[data-step="${second}"][data-now]`).waitFor()
     await restartIs('done')
     await page.getByText('all 3 nodes restarted').waitFor()
     await look('restart-done')
-    const after = await until('all answer again', async () => {
+    const after = await until(async () => {
       const { status, body } = await api('nodes')
       return status === 200 && body.items.every((one) => one.ready) && body.items
-    })
+    }, 'all respond again')
     for (const one of after) assert.notEqual(one.started, before.get(one.name), `${one.name} was restarted`)
   })
   await joins(kit, up, { page, step, look, at, button, heading, api })
@@ -230,7 +221,7 @@ async function joins(kit, up, { page, step, look, at, button, heading, api }) {
     const waiting = page.locator('[data-box="extra"]')
     await waiting.waitFor()
     const code = (await waiting.locator('.join-code').innerText()).trim()
-    await until('the box shows its code', async () => said.includes(code))
+    await until(async () => said.includes(code), 'the box shows its code')
     await look('join-waiting')
     await waiting.getByRole('button', { name: /Let it in/ }).click()
     await page.getByRole('dialog').getByText('Does the screen of the box show this code?').waitFor()
@@ -238,7 +229,7 @@ async function joins(kit, up, { page, step, look, at, button, heading, api }) {
     assert.equal(await joined, 0, said)
     const node = spawn(kit.node, ['run', '--dir', dir], { stdio: 'ignore' })
     try {
-      await page.locator('[data-came="extra"] li[data-done]').nth(3).waitFor({ timeout: 60_000 })
+      await page.locator('[data-came="extra"] li[data-done]').nth(3).waitFor()
       await look('join-came')
       await at('/nodes')
       await page.locator('.node-card').nth(3).waitFor()

@@ -2,14 +2,14 @@
 // the browser's own, and nobody else's page gets in.
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
-import { password, watch } from './kit.mjs'
+import { password, patience, watch } from './kit.mjs'
 
 export default async function nodeui(kit) {
   const { step, look } = kit
   const up = await kit.cluster()
   const browser = await kit.browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1024, height: 768 }, locale: 'en-US' })
   const page = await browser.newPage()
-  page.setDefaultTimeout(30_000)
+  browser.setDefaultTimeout(patience)
   watch(page, kit.broken)
   const before = kit.page
   kit.page = page
@@ -67,7 +67,7 @@ export default async function nodeui(kit) {
       assert.equal(body.items[0].source, 'browser')
     })
     await step('a partner that is down is told in the header, in the list and on its own page', async () => {
-      await page.locator('.bar').getByText('node.partner is down').waitFor({ timeout: 30_000 })
+      await page.locator('.bar').getByText('node.partner is down').waitFor()
       await page.locator('.main .box.bad').getByText('seen from').waitFor()
       await look('node-partner-down')
       await go(`#/c/${id}/d/outgoing`)
@@ -210,7 +210,7 @@ export default async function nodeui(kit) {
     })
     await step('a node that went away is said to be, and nothing is in the way', async () => {
       await up.stop()
-      await page.getByText('does not answer').or(page.locator('.strip[data-state=down]')).first().waitFor({ timeout: 40_000 })
+      await page.getByText('does not answer').or(page.locator('.strip[data-state=down]')).first().waitFor()
       await look('node-away')
     })
   } finally {

@@ -1,6 +1,6 @@
 // Real nodes, the real handler of the desktop and a real browser, all of this run's own.
 import { spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -13,11 +13,20 @@ const flags = [
   '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
 ]
 
+function findChromium() {
+  const dirs = (process.env.PATH ?? '').split(delimiter)
+  return process.env.CHROMIUM ?? ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) => dirs.map((dir) => join(dir, name))).find(existsSync)
+}
+
 /** Starts a program and answers with the first line of JSON that it prints. */
-async function start(stops, bin, args, env = {}) {
+async function start({ stops, panics }, bin, args, env = {}) {
   const child = spawn(bin, args, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...env } })
   let log = ''
-  child.stderr.on('data', (text) => { log = (log + text).slice(-4000) })
+  child.stderr.on('data', (text) => {
+    log = (log + text).slice(-4000)
+    const panic = /^(panic|fatal error): [^]*/m.exec(text)
+    if (panic) panics.push(panic[0].slice(0, 4000))
+  })
   const stop = () => new Promise((done) => {
     if (child.exitCode !== null || child.signalCode !== null) return done()
     child.once('exit', done)
@@ -35,10 +44,11 @@ async function start(stops, bin, args, env = {}) {
  * Answers with cluster({nodes, demo, odb}), which starts one more cluster of real nodes (one whose
  * control address is not on loopback announces itself, see build/ownnet), with
  * console({ui}), which starts one more desktop in a folder of its own or in the one given,
- * with the browser, and with stop, which ends all of them.
+ * with the browser, with the panics of these programs, and with stop, which ends all of them.
  */
 export async function rig({ node, console: bin, ui }) {
   const stops = []
+  const panics = []
   const dir = mkdtempSync(join(tmpdir(), 'signalbox-e2e-'))
   let count = 0
   const stop = async () => {
@@ -51,14 +61,14 @@ export async function rig({ node, console: bin, ui }) {
     if (demo) args.push('--demo')
     if (odb) args.push('--odb', odb)
     if (nodes > 1) args.push('--nodes', String(nodes))
-    return { ...await start(stops, program, args), dir: at }
+    return { ...await start({ stops, panics }, program, args), dir: at }
   }
   const desktop = (at = join(dir, `app-${++count}`)) =>
-    start(stops, bin, ['-dir', at, '-ui', ui], { HOME: dir, XDG_CONFIG_HOME: dir, PATH: compiler + delimiter + process.env.PATH }).then((one) => ({ ...one, dir: at }))
+    start({ stops, panics }, bin, ['-dir', at, '-ui', ui], { HOME: dir, XDG_CONFIG_HOME: dir, PATH: compiler + delimiter + process.env.PATH }).then((one) => ({ ...one, dir: at }))
   try {
-    const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', args: flags })
+    const browser = await chromium.launch({ executablePath: findChromium(), args: flags })
     stops.push(() => browser.close())
-    return { cluster, desktop, browser, dir, stop }
+    return { cluster, desktop, browser, dir, panics, stop }
   } catch (error) {
     await stop()
     throw error

@@ -1,55 +1,74 @@
 // Drives the user interface in real browsers against real clusters of three nodes.
 //
-//   node e2e/run.mjs NODE-BINARY CONSOLE-BINARY [--short] [--shots FOLDER] [AREA…]
+//   node e2e/run.mjs NODE-BINARY CONSOLE-BINARY [--short] [--json] [--shots FOLDER] [AREA…]
 //
 // Every area is a file here that exports one function, which takes the kit (kit.mjs). Two
-// benches, each with a browser and a cluster of its own that the start adds and claims, do
-// them side by side: the next area goes to the bench that is free, so each holds by itself.
+// lanes run side by side, each with its own browser and cluster. An area must also pass
+// alone. With --json the output is the events of `go test -json`, one test per area.
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
+import { parseArgs } from 'node:util'
 import { makeKit } from './kit.mjs'
 import start from './start.mjs'
 
-/** In this order: what kills nodes and clusters comes last. */
-const areas = ['screens', 'definitions', 'kinds', 'jobs', 'monitoring', 'safety', 'services', 'configuration', 'security', 'system', 'clusters', 'nodeui', 'nodes', 'full', 'away']
+/** Fixed, so that an area always finds the same state. What fills or stops a cluster comes last. */
+const lanes = [
+  ['screens', 'kinds', 'monitoring', 'services', 'security', 'clusters', 'nodeui', 'full'],
+  ['definitions', 'jobs', 'safety', 'configuration', 'system', 'nodes', 'away'],
+]
 
-const [node, console, ...rest] = process.argv.slice(2)
+/** Areas that check that no edit is lost. build/tiers recognises the marker (testkit.NoRerunMarker). */
+const integrity = ['safety', 'jobs']
+const noRerun = 'data integrity test: a failure is never rerun\n'
+
+const { values: { short, json, shots }, positionals: [node, console, ...chosen] } = parseArgs({
+  allowPositionals: true, options: { short: { type: 'boolean' }, json: { type: 'boolean' }, shots: { type: 'string' } },
+})
 assert.ok(node && console, 'the binaries of the node and of the console are needed')
-const short = rest[0] === '--short' && rest.shift() !== undefined
-const shots = rest[0] === '--shots' ? rest.splice(0, 2)[1] : undefined
-for (const one of rest) assert.ok(areas.includes(one), `there is no area ${one}; there are ${areas.join(', ')}`)
+for (const one of chosen) assert.ok(lanes.flat().includes(one), `there is no area ${one}; there are ${lanes.flat().join(', ')}`)
 
-const left = areas.filter((area) => rest.length === 0 || rest.includes(area))
-const began = performance.now()
-const kits = []
+const seconds = (since) => Math.round((performance.now() - since) / 1000)
 
-async function bench(first) {
-  const kit = await makeKit({ node, console, ui: join(import.meta.dirname, '../dist'), shots, short })
-  kits.push(kit)
-  await start(kit, first)
-  for (let area = left.shift(); area; area = left.shift()) {
-    kit.area = area
-    const at = performance.now()
-    await kit.home()
-    await kit.page.reload() // what the area before has told is no answer to this one
-    await (await import(`./${area}.mjs`)).default(kit)
-    process.stdout.write(`==> ${area} holds, in ${((performance.now() - at) / 1000).toFixed(0)} s\n`)
+function report(Action, Test, { Output, Elapsed }) {
+  if (json) process.stdout.write(JSON.stringify({ Action, Package: 'frontend/e2e', Test, Output, Elapsed }) + '\n')
+  else if (Output) process.stdout.write(Output)
+  if (Elapsed !== undefined && (Test || !json)) process.stdout.write(`      ${Action} ${Test ?? 'e2e'} (${Elapsed}s)\n`)
+}
+
+/** Runs areas in order and returns whether all passed. The area after a failure gets a new kit. */
+async function lane(areas) {
+  let kit, current
+  let passed = true
+  const say = (Output) => report('output', current, { Output })
+  for (current of areas) {
+    const began = performance.now()
+    try {
+      if (!kit) {
+        kit = await makeKit({ node, console, ui: join(import.meta.dirname, '../dist'), shots, short, say })
+        await start(kit, current === 'screens')
+      }
+      if (json && integrity.includes(current)) say(noRerun)
+      kit.area = current
+      await kit.home()
+      await kit.page.reload() // discards the notices of the previous area
+      await (await import(`./${current}.mjs`)).default(kit)
+      assert.equal(kit.rig.panics.length, 0, 'a program crashed')
+      report('pass', current, { Elapsed: seconds(began) })
+    } catch (error) {
+      say([`FAILED ${error.message}`, ...kit?.rig.panics ?? [], ''].join('\n'))
+      report('fail', current, { Elapsed: seconds(began) })
+      passed = false
+      await kit?.stop()
+      kit = undefined
+    }
   }
+  await kit?.stop()
+  return passed
 }
 
-const stop = () => Promise.all(kits.map((kit) => kit.stop()))
-const looked = left.includes('screens')
-const benches = left.length > 1 ? [bench(looked), bench(false)] : [bench(looked)]
-try {
-  await Promise.all(benches)
-  process.stdout.write(`all steps hold, in ${((performance.now() - began) / 1000).toFixed(0)} s\n`)
-} catch (error) {
-  process.stderr.write(`FAILED ${error.message}\n`)
-  process.exitCode = 1
-  left.length = 0
-  await stop() // what the other bench does fails by that
-  await Promise.race([Promise.allSettled(benches), new Promise((done) => setTimeout(done, 20_000))])
-} finally {
-  await stop()
-  process.exit() // whatever a step that was broken off still waits for
-}
+const began = performance.now()
+const passed = (await Promise.all(lanes.map((areas) => lane(areas.filter((area) => chosen.length === 0 || chosen.includes(area)))))).every(Boolean)
+if (!passed) report('output', undefined, { Output: 'FAIL\n' })
+report(passed ? 'pass' : 'fail', undefined, { Elapsed: seconds(began) })
+// A step that failed may have left a timer or a socket behind.
+process.stdout.write('', () => process.exit(passed ? 0 : 1))

@@ -105,7 +105,7 @@ export default async function security(kit) {
     const before = (await api('gossip-keys')).body.items[0].keys
     await button('Change the gossip key').click()
     await dialog().getByRole('button', { name: 'Change the gossip key' }).click()
-    await page.getByText(/Gossip is encrypted with the key/).waitFor({ timeout: 60_000 })
+    await page.getByText(/Gossip is encrypted with the key/).waitFor()
     const after = (await api('gossip-keys')).body.items
     assert.equal(after.length, kit.up.nodes.length)
     assert.ok(after.every((node) => node.keys.length === 1 && node.keys[0] !== before[0]), JSON.stringify(after))

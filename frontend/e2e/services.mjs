@@ -38,7 +38,7 @@ export default async function services(kit) {
     await button('Deploy…').click()
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('button', { name: 'Deploy', exact: true }).click()
-    await dialog.getByText(/runs on all 3 nodes/).waitFor({ timeout: 60_000 })
+    await dialog.getByText(/runs on all 3 nodes/).waitFor()
     return dialog
   }
 
@@ -89,7 +89,7 @@ export default async function services(kit) {
   })
   await step('the compiler of this machine finds faults of types, which stop nothing', async () => {
     await write('src/price.ts', code(5).replace('const rate', 'const wrong: string = input.count;\n    const rate'))
-    await page.getByText(/not assignable to type 'string'/).first().waitFor({ timeout: 30_000 })
+    await page.getByText(/not assignable to type 'string'/).first().waitFor()
     await page.locator('.cm-lint-marker-warning').waitFor()
     await page.getByText('It compiles and loads on the cluster').waitFor()
     await look('package-types')
@@ -116,7 +116,7 @@ export default async function services(kit) {
     await look('package-deploy')
     await dialog.getByLabel(/Reason/).fill('first prices')
     await dialog.getByRole('button', { name: 'Deploy', exact: true }).click()
-    await dialog.getByText(/runs on all 3 nodes/).waitFor({ timeout: 60_000 })
+    await dialog.getByText(/runs on all 3 nodes/).waitFor()
     await look('package-deployed')
     await dialog.getByRole('button', { name: 'Close' }).last().click()
     const { body } = await api('services/e2e.price')
@@ -236,7 +236,7 @@ export default async function services(kit) {
     const made = await api('deploy', { method: 'POST', body: { packages: [{ name: 'many', files: { 'many.ts': { text: `import { service } from "@signalbox/sdk";\n${lines.join('\n')}\n` } } }] } })
     assert.equal(made.status, 200, JSON.stringify(made.body).slice(0, 300))
     await at('/services')
-    await page.getByText(/2\d\d in all/).waitFor({ timeout: 20_000 })
+    await page.getByText(/2\d\d in all/).waitFor()
     await look('services-full')
     assert.ok(await page.locator('.tr.body').count() < 80)
     await page.getByPlaceholder('Search').fill('many.199')

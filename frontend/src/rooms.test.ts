@@ -8,7 +8,7 @@ import { expect, it } from 'vitest'
  * is a room, and no screen knows another.
  */
 const order = [
-  ['text', 'theme'],
+  ['text', 'theme', 'testkit', 'testkit.ts'],
   ['api'],
   ['shared/router', 'shared/values'],
   ['shared/ui'],

@@ -6,6 +6,7 @@ import { afterEach, expect, it, vi } from 'vitest'
 import type { AppInfo, Cluster } from '../api/types'
 import { App } from './App'
 import { type Place, places } from './places'
+import { eventually } from '../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
 
@@ -40,7 +41,7 @@ async function open(address: string) {
   ends.push(() => act(() => root.unmount()), () => queries.clear(), () => box.remove())
   await act(async () => root.render(<MantineProvider><QueryClientProvider client={queries}><App /></QueryClientProvider></MantineProvider>))
   const main = () => box.querySelector('main')?.textContent
-  const until = (holds: () => void) => act(() => vi.waitFor(holds, { timeout: 10_000 }))
+  const until = (holds: () => void) => act(() => eventually(holds))
   return { box, main, until }
 }
 

@@ -5,6 +5,7 @@ import { createRoot } from 'react-dom/client'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Backend, Balancer, Cluster } from '../../api/types'
 import BalancerScreen from './Balancer'
+import { eventually } from '../../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
 
@@ -38,7 +39,7 @@ async function open(role: string, balancer: Partial<Balancer>) {
   await act(async () => root.render(
     <MantineProvider env="test"><QueryClientProvider client={queries}><BalancerScreen cluster={{ ...cluster, role }} route={{ path: ['c', 'bench', 'balancer'], query: {} }} /></QueryClientProvider></MantineProvider>,
   ))
-  await vi.waitFor(() => act(async () => expect(box.querySelector('.backends, .blank h2')).not.toBeNull()))
+  await eventually(() => act(async () => expect(box.querySelector('.backends, .blank h2')).not.toBeNull()))
   return { box, asked }
 }
 

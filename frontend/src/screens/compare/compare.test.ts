@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Definition } from '../../api/types'
 import { compareStates, copies, masked, maskedDiff, replaced, sealedIn, type SecretChoice, secretPlaces, telling, withoutClear } from './compare'
+import { within } from '../../testkit'
 
 const at = '2026-01-01T00:00:00Z'
 const one = (name: string, spec: unknown, kind = 'outgoing'): Definition => ({ id: kind + name, kind, name, version: 1, revision: 1, spec, updated: at })
@@ -23,9 +24,7 @@ describe('two clusters', () => {
   })
   it('of 5,000 definitions each are compared without a wait', () => {
     const many = (x: string) => Array.from({ length: 5000 }, (_, i) => one(`n${i}`, { url: `http://${x}/${i}`, password: sealed(x) }))
-    const begin = performance.now()
-    expect(compareStates(many('a'), many('b')).length).toBe(5000)
-    expect(performance.now() - begin).toBeLessThan(5000)
+    expect(within(5000, () => compareStates(many('a'), many('b'))).length).toBe(5000)
   })
 })
 

@@ -5,6 +5,7 @@ import { createRoot } from 'react-dom/client'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { Cluster, Job, Run, Schedule } from '../../api/types'
 import JobsScreen from './Jobs'
+import { eventually } from '../../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
 
@@ -39,7 +40,7 @@ async function open(answers: Record<string, unknown>, { path = [], query = {}, r
   await act(async () => root.render(
     <MantineProvider env="test"><QueryClientProvider client={queries}><JobsScreen cluster={{ ...cluster, role }} route={route} /></QueryClientProvider></MantineProvider>,
   ))
-  const until = (holds: () => void) => vi.waitFor(() => act(async () => holds()))
+  const until = (holds: () => void) => eventually(() => act(async () => holds()))
   const press = (text: string) => act(async () => {
     const button = [...(document.querySelector('[role=dialog]') ?? document).querySelectorAll('button')].find((one) => one.textContent === text)
     expect(button, text).toBeDefined()

@@ -6,6 +6,7 @@ import { afterEach, expect, it, vi } from 'vitest'
 import type { Cluster, Message, Trace } from '../../api/types'
 import { parseHash } from '../../shared/router/router'
 import MessagesScreen from './Messages'
+import { eventually } from '../../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
 
@@ -39,7 +40,7 @@ async function open(address: string, answers: Record<string, unknown>, role = 'o
   await act(async () => root.render(
     <MantineProvider env="test"><QueryClientProvider client={queries}><MessagesScreen cluster={{ ...cluster, role }} route={parseHash('#/c/bench/messages' + address)} /></QueryClientProvider></MantineProvider>,
   ))
-  const until = (text: string) => vi.waitFor(() => act(async () => expect(box.textContent).toContain(text)))
+  const until = (text: string) => eventually(() => act(async () => expect(box.textContent).toContain(text)))
   return { box, asked, until }
 }
 

@@ -8,6 +8,7 @@ import type { Cluster, JobPreview, List, Planned } from '../../api/types'
 import type { Fault } from '../form/check'
 import { FormParts } from '../form/context'
 import When from './When'
+import { eventually } from '../../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
 
@@ -35,7 +36,7 @@ async function open(start: Record<string, unknown>, answer: JobPreview | List<Pl
   const queries = new QueryClient({ defaultOptions: { queries: { retry: false } } })
   ends.push(() => act(() => root.unmount()), () => queries.clear(), () => box.remove())
   await act(async () => root.render(<MantineProvider env="test"><QueryClientProvider client={queries}><Form /></QueryClientProvider></MantineProvider>))
-  const until = (holds: () => void) => vi.waitFor(() => act(async () => holds()))
+  const until = (holds: () => void) => eventually(() => act(async () => holds()))
   return { seen, box, until }
 }
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { best, fuzzy } from './fuzzy'
 import { between, type Column, csv, filterOf, nextSort, plainView, visibleRows } from './rows'
+import { within } from '../../testkit'
 
 interface Row { name: string; port?: number; on: string }
 const rows: Row[] = [{ name: 'b10', port: 2, on: 'yes' }, { name: 'b9', on: 'no' }, { name: 'A', port: 11, on: 'yes' }]
@@ -34,9 +35,8 @@ describe('a list', () => {
   })
   it('searches and sorts 5,000 rows in well under a second', () => {
     const many = Array.from({ length: 5000 }, (_, i) => ({ name: `n${(i * 7919) % 5000}`, on: 'yes' }))
-    const start = performance.now()
-    visibleRows(many, columns, { ...plainView, sort: 'name', search: 'n' }, (row) => row.name)
-    expect(performance.now() - start).toBeLessThan(500)
+    const rows = within(500, () => visibleRows(many, columns, { ...plainView, sort: 'name', search: 'n' }, (row) => row.name))
+    expect([rows.length, rows[0]?.name]).toEqual([5000, 'n0'])
   })
 })
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { diffLines, hunks, linesOf, mergeText } from './lines'
+import { within } from '../../testkit'
 
 const signs = (a: string, b: string) => diffLines(a, b).map((line) => line.sign + line.text).join('|')
 
@@ -30,9 +31,7 @@ describe('lines', () => {
   })
   it('is quick with two large texts that share nothing', () => {
     const text = (word: string) => Array.from({ length: 20_000 }, (_, i) => word + i).join('\n')
-    const began = performance.now()
-    expect(diffLines(text('a'), text('b'))).toHaveLength(40_000)
-    expect(performance.now() - began).toBeLessThan(3000)
+    expect(within(3000, () => diffLines(text('a'), text('b')))).toHaveLength(40_000)
   })
   it('shows a few lines around and where it leaves some out', () => {
     const text = Array.from({ length: 20 }, (_, i) => `line ${i}`)
