@@ -2,12 +2,18 @@
 # Installs what is missing of the named Debian packages; silent when nothing is.
 #
 #   build/setup.sh go gcc nodejs npm wrk python3-gevent mysql-server=9.6.0
+#   build/setup.sh --optional PACKAGE...   reports what it cannot install, and succeeds
+#   build/setup.sh --check PACKAGE...      installs nothing; fails if something is missing
 #
 # A package counts as present when what it is wanted for works, however it was
 # installed. "go" is only checked: Debian's own is too old, so it is never installed.
 # What has a version is no Debian package: it comes from conda-forge into .tools.
 set -eu
 cd "$(dirname "$0")/.."
+PATH=$PATH:/usr/sbin:/sbin # servers and iptables, which a user's PATH lacks on Debian
+
+mode=required
+case ${1:-} in --optional | --check) mode=${1#--} && shift ;; esac
 
 say() { printf '==> %s\n' "$*"; }
 die() {
@@ -38,12 +44,10 @@ library() {
 works() {
 	case $1 in
 	gcc) command -v gcc >/dev/null && echo '#include <stdlib.h>' | gcc -E - >/dev/null 2>&1 ;;
-	nodejs) command -v node >/dev/null ;;
-	postgresql) ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 ;;
-	haproxy) command -v haproxy >/dev/null || [ -x /usr/sbin/haproxy ] ;;
-	nginx) command -v nginx >/dev/null || [ -x /usr/sbin/nginx ] ;;
-	pgbouncer) command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] ;;
-	mariadb-server) command -v mariadbd >/dev/null || [ -x /usr/sbin/mariadbd ] ;;
+	nodejs) node -e 'const [a, b] = process.versions.node.split("."); process.exit(a * 100 + +b >= 2019 ? 0 : 1)' 2>/dev/null ;;
+	postgresql) command -v initdb >/dev/null || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 ;;
+	mariadb-server) command -v mariadbd >/dev/null ;;
+	chromium) command -v "${CHROMIUM:-chromium}" >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ;;
 	default-jdk-headless) command -v javac >/dev/null ;;
 	libh2-java) [ -f /usr/share/java/h2.jar ] ;;
 	nsis) command -v makensis >/dev/null ;;
@@ -61,22 +65,22 @@ works() {
 	esac
 }
 
-# install_missing installs the packages in "$@" as root, or says what to type.
+# install_missing installs the packages in "$@" as root. If it cannot, it says why and fails.
 install_missing() {
-	command -v apt-get >/dev/null || die "missing: $*; this is no Debian system, so install them with its own package manager"
+	if ! command -v apt-get >/dev/null; then
+		say "only Debian and Ubuntu packages are installed automatically; use this system's package manager"
+		return 1
+	fi
 	root=
 	if [ "$(id -u)" -ne 0 ]; then
-		command -v sudo >/dev/null || die "missing: $*; as root type: apt-get install $*"
+		if ! command -v sudo >/dev/null; then
+			say "installing packages requires root or sudo; as root, run: build/setup.sh $*"
+			return 1
+		fi
 		root=sudo
 	fi
-	# Servers are for tests, which start their own: a run level of 1 keeps the packages' scripts from it.
-	export DEBIAN_FRONTEND=noninteractive RUNLEVEL=1
-	if ! apt-get install --simulate --no-install-recommends "$@" >/dev/null 2>&1; then
-		say "apt-get update (the package lists are missing or old)"
-		$root apt-get update -qq
-	fi
 	say "apt-get install $*"
-	$root apt-get install -y -qq --no-install-recommends "$@" >/dev/null || die "apt-get could not install: $*"
+	$root build/apt-install.sh "$@"
 }
 
 # conda_forge brings package $1 (NAME=VERSION) into .tools/NAME-VERSION, where micromamba is
@@ -85,36 +89,48 @@ conda_forge() {
 	folder=.tools/${1%=*}-${1#*=}
 	[ ! -f "$folder/complete" ] || return 0
 	if ! command -v micromamba >/dev/null; then
-		say "the tests of ${1%=*} are left out: Debian has no such package; with micromamba (https://mamba.readthedocs.io) it would be installed from conda-forge"
+		say "the tests of ${1%=*} will be skipped: it is installed from conda-forge, which requires micromamba (https://mamba.readthedocs.io)"
 		return 0
 	fi
 	say "micromamba create $1 from conda-forge into .tools (once)"
 	rm -rf "$folder"
 	if micromamba create --yes --quiet --override-channels --channel conda-forge --prefix "$PWD/$folder" "$1" >/dev/null; then
 		touch "$folder/complete"
-	elif [ "$(uname -m)" = x86_64 ]; then
-		die "micromamba could not install $1"
 	else
-		say "the tests of ${1%=*} are left out: conda-forge does not have it for $(uname -m)"
+		say "the tests of ${1%=*} will be skipped: micromamba could not install $1"
 	fi
 }
 
-missing=
-for package; do
-	if [ "$package" = go ]; then
-		check_go
-	elif [ "${package#*=}" != "$package" ]; then
-		conda_forge "$package"
-	elif ! works "$package"; then
-		missing="$missing $package"
-		# The headers that gcc only recommends.
-		[ "$package" != gcc ] || missing="$missing libc6-dev"
-	fi
-done
-[ -z "$missing" ] && exit 0
+# find_missing sets $missing to those of the packages in "$@" that do not work.
+find_missing() {
+	missing=
+	for package; do
+		case $package in
+		go | *=*) ;;
+		*) works "$package" || missing="$missing $package" ;;
+		esac
+	done
+}
 
-# shellcheck disable=SC2086 # one word a package
-install_missing $missing
-for package in $missing; do
-	[ "$package" = libc6-dev ] || works "$package" || die "$package is installed, but still does not work here"
+for package; do
+	case $package in
+	go) check_go ;;
+	*=*) [ $mode = check ] || conda_forge "$package" ;;
+	esac
 done
+
+find_missing "$@"
+if [ -n "$missing" ] && [ $mode != check ]; then
+	case "$missing " in *" gcc "*) missing="$missing libc6-dev" ;; esac # gcc only recommends the headers
+	# shellcheck disable=SC2086 # one word per package
+	install_missing $missing || true
+	find_missing "$@"
+fi
+[ -n "$missing" ] || exit 0
+
+missing=$(echo "$missing" | sed 's/nodejs/nodejs (20.19 or newer)/')
+case $mode in
+check) echo "not installed:$missing" && exit 1 ;;
+optional) say "not installed, so their tests will be skipped:$missing" ;;
+*) die "not installed:$missing" ;;
+esac
