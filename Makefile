@@ -13,7 +13,7 @@ VULNCHECK_VERSION := v1.9.0
 NFPM_VERSION      := v2.45.1
 WINRES_VERSION    := v0.3.3
 H2SPEC_VERSION    := v2.2.1+incompatible
-# MySQL, which Debian does not have: the one of make test, and those that make chaos tries as well.
+# MySQL, which Debian does not have: the one of make test-integration, and those that make chaos tries as well.
 MYSQL_VERSION     := 9.6.0
 MYSQL_OLDER       := 8.0.33 8.4.2
 GOLANGCI  := $(CURDIR)/.tools/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
@@ -23,23 +23,23 @@ NFPM      := $(CURDIR)/.tools/nfpm-$(NFPM_VERSION)/nfpm
 WINRES    := $(CURDIR)/.tools/go-winres-$(WINRES_VERSION)/go-winres
 H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
-# The race detector watches all code but what only calculates, is not ours, and is up to 30 times
-# slower under it: QuickJS and SQLite, which a program translated from C, and the hashes of passphrases.
-RACE := -race $(foreach p,modernc.org github.com/ncruces/go-sqlite3-wasm golang.org/x/crypto,-gcflags=$(p)/...=-race=false)
+# What the integration, chaos and bench tiers install.
+SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables
+DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
-# The race detector would wait for a second at the end of each package.
-export GORACE := atexit_sleep_ms=0
-
-# These packages take minutes each: begun last, they would keep one processor waiting.
-LONGEST := ./odb/sqldb ./node ./node/cli ./node/nodetest ./odb/replica
+# Runs a tier with the binary that test-binary builds once for all packages.
+TEST_DIR := $(CURDIR)/build/dev/test
+TIER     := SIGNALBOX_TEST_BINARY="$(TEST_DIR)/signalbox" go run ./build/tiers
+# Names the desktop app only if test-servers could build it.
+WITH_DESKTOP := SIGNALBOX_TEST_DESKTOP="$$(ls "$(TEST_DIR)/signalbox-desktop" 2>/dev/null || true)"
 
 # One Go binary without cgo is what we ship; the race detector alone needs cgo, hence gcc.
 export CGO_ENABLED := 0
 
-.PHONY: help run desktop ui e2e screenshots lint test chaos check bench fmt audit icons dist distcheck clean go
+.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers chaos check bench fmt audit icons dist distcheck clean go
 
 help: ## List these targets
-	@grep -hE '^[a-z0-9]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-11s %s\n", $$1, $$2 }'
+	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
 
 run: go ## Build and run a box with the demo and its user interface in the foreground; its data stays in build/dev/demo
 	@if build/ui.sh fresh; then tags="-tags ui"; \
@@ -71,45 +71,27 @@ lint: go $(GOLANGCI) ## Look over all code: formatting, linters for Go and TypeS
 	@build/ui.sh lint
 	@build/typecheck.sh
 
-test: go $(H2SPEC) ## Test everything: architecture rules, all packages under -race in random order, the user interface's logic and the whole of it in Chromium, the desktop app's window
-	@build/setup.sh gcc curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables mysql-server=$(MYSQL_VERSION)
-	@build/ui.sh deps
-	@echo "==> go test . (architecture rules)"
-	@go test -vet=off .
-	@build/setup.sh xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
-	@build/desktop.sh build build/dev/signalbox-desktop
-	@go build -o build/dev/test/signalbox ./node/cmd/signalbox
-	@go test -c -vet=off -o build/dev/test/commands/signalbox ./node/cli
-	@echo "==> go test -race -shuffle=on -timeout 20m ./..."
-	@PATH="$(dir $(H2SPEC)):$$PATH" CGO_ENABLED=1 SIGNALBOX_TEST_REQUIRE=1 SIGNALBOX_TEST_BINARY=$(CURDIR)/build/dev/test/signalbox \
-		SIGNALBOX_TEST_COMMANDS=$(CURDIR)/build/dev/test/commands \
-		SIGNALBOX_TEST_DESKTOP=$(CURDIR)/build/dev/signalbox-desktop go test $(RACE) -vet=off -ldflags=-w -shuffle=on -timeout 20m $(LONGEST) \
-		$$(go list ./... | grep -vx signalbox.internal)
-	@echo "==> go run ./build/bench -short -only start,deploy,odb,hop (make bench measures all, for longer)"
-	@build/setup.sh wrk
-	@go run ./build/bench -short -only start,deploy,odb,hop
-	@build/ui.sh test
-	@build/ui.sh e2e --short
+test: test-binary ## Run the unit tier: all packages on SQLite and embedded Redis, and the UI's unit tests (no root, 5 minutes)
+	@$(TIER) unit
 
-chaos: go ## Test for some minutes what holds when servers and nodes die (the ordinary tests do it for seconds)
-	@build/setup.sh postgresql mariadb-server redis-server iproute2 iptables $(foreach v,$(MYSQL_OLDER) $(MYSQL_VERSION),mysql-server=$(v))
-	@build/plsql.sh
-	@for v in $(MYSQL_OLDER) $(MYSQL_VERSION); do \
-		echo "==> SIGNALBOX_TEST_MYSQL=$$v go test ./odb/sqldb ./node/connector/sql (everything on MySQL $$v)"; \
-		SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 SIGNALBOX_TEST_MYSQL=$$v go test -count 1 -run 'TestServers/^mysql$$|TestMySQL/^mysql$$' ./odb/sqldb ./node/connector/sql; \
-	done
-	@echo "==> SIGNALBOX_CHAOS=1 go test -run 'Away|Kill|Restarted|Without|Older|Missing|Damaged|SmallBox|Grammar' ./node ./odb/sqldb"
-	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 -v -run 'Away|Kill|Restarted|Without|Older|Missing|Damaged|SmallBox|Grammar' ./node ./odb/sqldb | grep -v '^=== '
-	@echo "==> SIGNALBOX_CHAOS=1 go test ./odb/timetable ./odb/replica ./scheduler (ten years in each of fifteen time zones; replicas killed and frozen; days in which leaders die)"
-	@SIGNALBOX_CHAOS=1 go test -count 1 -timeout 60m ./odb/timetable ./odb/replica ./scheduler
-	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/state (holders of a lock are killed and frozen 150 times)"
-	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 -timeout 20m ./node/state
-	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/floating (the box that has the floating address is cut off, one way and both, frozen, killed, left alone)"
-	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 ./node/floating
-	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/upgrade"
-	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 -v ./node/upgrade | grep -v '^=== '
-	@echo "==> SIGNALBOX_CHAOS=1 go test ./node/nodetest (clusters of real processes, in network namespaces; 270 times the scheduler loses its leader; boxes that keep their ODB have every trouble)"
-	@SIGNALBOX_CHAOS=1 SIGNALBOX_TEST_REQUIRE=1 go test -count 1 -v -timeout 45m ./node/nodetest | grep -v '^=== '
+test-integration: test-binary test-servers ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (15 minutes)
+	@go test -c -vet=off -o "$(TEST_DIR)/commands/signalbox" ./node/cli
+	@PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_COMMANDS="$(TEST_DIR)/commands" $(WITH_DESKTOP) $(TIER) integration
+
+chaos: test-binary test-servers ## Run the chaos tier: long fault runs with a random seed
+	@build/setup.sh --optional $(foreach v,$(MYSQL_OLDER),mysql-server=$(v))
+	@if build/setup.sh --check nodejs npm; then build/plsql.sh; fi
+	@$(TIER) chaos
+
+test-binary: go
+	@echo "==> go build ./node/cmd/signalbox"
+	@go build -o "$(TEST_DIR)/signalbox" ./node/cmd/signalbox
+
+test-servers: go $(H2SPEC)
+	@build/setup.sh --optional $(SERVERS) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION)
+	@rm -f "$(TEST_DIR)/signalbox-desktop"
+	@if build/setup.sh --check nodejs npm >/dev/null; then build/ui.sh deps; fi
+	@if build/setup.sh --check $(DESKTOP) >/dev/null; then build/desktop.sh build "$(TEST_DIR)/signalbox-desktop"; fi
 
 check: lint ## What must pass before a commit: make lint, other platforms, then make test
 	@for os in windows darwin; do \
@@ -119,10 +101,10 @@ check: lint ## What must pass before a commit: make lint, other platforms, then 
 	@build/desktop.sh windows
 	@$(MAKE) test
 
-bench: go $(BENCHSTAT) ## Run the Go benchmarks, compare them with the run before, then print the figures
+bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmarks against the previous run, then every speed target
 	@mkdir -p build/dev
 	@echo "==> go test -bench . ./... (into build/dev/bench.txt)"
-	@go test -run '^$$' -bench . -benchmem -count 6 -benchtime 200ms ./... | tee build/dev/bench.tmp
+	@SIGNALBOX_TEST_TIER=bench go test -run '^$$' -bench . -benchmem -count 6 -benchtime 200ms ./... | tee build/dev/bench.tmp
 	@if [ -f build/dev/bench.txt ]; then mv build/dev/bench.txt build/dev/bench-before.txt; fi
 	@mv build/dev/bench.tmp build/dev/bench.txt
 	@if [ -f build/dev/bench-before.txt ]; then \
@@ -130,8 +112,7 @@ bench: go $(BENCHSTAT) ## Run the Go benchmarks, compare them with the run befor
 		$(BENCHSTAT) build/dev/bench-before.txt build/dev/bench.txt; \
 	fi
 	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server
-	@echo "==> go run ./build/bench"
-	@go run ./build/bench
+	@$(WITH_DESKTOP) $(TIER) bench
 
 fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports)
 	@$(GOLANGCI) fmt

@@ -236,7 +236,7 @@ var table = map[string]row{
 	"build/inventory":    {},
 	"build/ownnet":       {may: []string{"build/testkit"}},
 	"build/released":     {may: []string{"..."}},
-	"build/testclock":    {},
+	"build/tiers":        {may: []string{"build/testkit"}},
 	"build/testkit":      {},
 	"build/testservers":  {may: []string{"build/testkit"}},
 
@@ -377,6 +377,7 @@ var rules = map[string]func(file) []string{
 	"no linkname":                noLinkname,
 	"Wails is at home":           wailsAtHome,
 	"no sleep in tests":          noSleepInTest,
+	"tests are repeatable":       seededTests,
 	"nothing is left unfinished": noUnfinished,
 	"long conditions have names": shortConditions,
 }
@@ -466,7 +467,7 @@ func mayImport(f file, r row, target string) bool {
 			return true
 		}
 		allowed = append(slices.Clone(allowed), r.tests...)
-		allowed = append(allowed, "build/testclock", "build/testkit") // of the standard library alone
+		allowed = append(allowed, "build/testkit") // of the standard library alone
 		if slices.Contains(r.may, "odb") {
 			allowed = append(allowed, "odb/sqldb", "odb/odbtest")
 		}
@@ -567,6 +568,25 @@ func noSleepInTest(f file) []string {
 		return "time.Sleep in a test waits for a time, not for a fact: wait on a channel, poll the condition with a ticker and a deadline, or use testing/synctest"
 	})
 }
+
+// seededTests rejects the unseeded functions of math/rand/v2, whose failures cannot be repeated.
+func seededTests(f file) []string {
+	if !f.isGo() || !f.isTest() || !f.imports("math/rand/v2") {
+		return nil
+	}
+	return faultyCode(f, func(n ast.Node) string {
+		sel, ok := n.(*ast.SelectorExpr)
+		if !ok || !unseeded.MatchString(sel.Sel.Name) {
+			return ""
+		}
+		if x, ok := sel.X.(*ast.Ident); !ok || x.Name != "rand" {
+			return ""
+		}
+		return "rand." + sel.Sel.Name + " differs from run to run: use testkit.Rand(t)"
+	})
+}
+
+var unseeded = regexp.MustCompile(`^(N|Perm|Shuffle|(Int|Uint)(32|64)?N?|(Exp|Norm)?Float(32|64))$`)
 
 func noLinkname(f file) []string {
 	if !f.isGo() {
@@ -857,6 +877,11 @@ func TestRulesCatch(t *testing.T) {
 			"beside one":  {"lb/a_test.go", `package lb; import ("testing/synctest"; "time"); func f() { synctest.Test(nil, func() {}); time.Sleep(1) }`, bad},
 			"in code":     {"lb/a.go", `package lb; import "time"; func f() { time.Sleep(1) }`, ok},
 			"own Sleep":   {"lb/a_test.go", `package lb; func f(c clock) { c.Sleep(1) }`, ok},
+		},
+		"tests are repeatable": {
+			"unseeded": {"lb/a_test.go", `package lb; import "math/rand/v2"; var n = rand.IntN(3)`, bad},
+			"seeded":   {"lb/a_test.go", `package lb; import "math/rand/v2"; var n = rand.New(rand.NewPCG(1, 2)).IntN(3)`, ok},
+			"in code":  {"lb/a.go", `package lb; import "math/rand/v2"; var n = rand.IntN(3)`, ok},
 		},
 		"nothing is left unfinished": {
 			"in Go":         {"lb/a.go", "package lb // TODO: later", bad},

@@ -3,7 +3,8 @@
 #
 #   build/ui.sh deps|build|fresh|test|lint    fresh builds when something is newer than the last
 #       build; lint looks over all TypeScript of the repository, by .oxlintrc.json
-#   build/ui.sh e2e [--short] [FOLDER] [AREA…]
+#   build/ui.sh test --json                   prints events for build/tiers, as does e2e --json
+#   build/ui.sh e2e [--short] [--json] [FOLDER] [AREA…]
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
 #       slash in it; areas are the files of frontend/e2e (all without one). The short form
 #       looks at each screen in one look, light or dark, in place of both
@@ -45,7 +46,9 @@ build)
 	;;
 test)
 	echo "==> vitest run (frontend)"
-	node_modules/.bin/vitest run --reporter=dot
+	reporter=dot
+	[ "${2:-}" != --json ] || reporter=./reporter.ts
+	node_modules/.bin/vitest run --reporter=$reporter
 	;;
 lint)
 	echo "==> oxlint --type-aware (all TypeScript; .oxlintrc.json has the rules)"
@@ -59,13 +62,13 @@ e2e)
 	echo "==> go build the node and the console"
 	(cd .. && go build -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox && go build -o build/dev/e2e-console ./app/console)
 	shift
-	short=
-	if [ "${1:-}" = --short ]; then short=$1 && shift; fi
+	flags=
+	while [ "${1:-}" = --short ] || [ "${1:-}" = --json ]; do flags="$flags $1" && shift; done
 	case ${1:-} in
 	/*) folder=$1 && shift && set -- --shots "$folder" "$@" ;;
 	*/*) folder=$here/$1 && shift && set -- --shots "$folder" "$@" ;;
 	esac
-	set -- $short "$@"
+	set -- $flags "$@"
 	echo "==> node e2e/run.mjs $* (a real cluster, a real browser)"
 	../build/setup.sh iproute2 # clusters announce themselves, and no network may hear of these
 	../build/ownnet/ownnet.sh node e2e/run.mjs ../build/dev/e2e-node ../build/dev/e2e-console "$@"

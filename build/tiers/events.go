@@ -1,0 +1,149 @@
+package main
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/build/testkit"
+)
+
+// event is a line of `go test -json`; see `go doc cmd/test2json`.
+type event struct {
+	Action, Package, Test, Output string
+	Elapsed                       float64
+}
+
+// result is the outcome of a test, a subtest or, without a test name, a whole package.
+type result struct {
+	pkg, test string
+	status    string // pass, fail or skip; empty while it runs
+	output    []string
+}
+
+func (r *result) name() string {
+	return strings.TrimSpace(strings.TrimPrefix(r.pkg, "signalbox.internal/") + " " + r.test)
+}
+
+// isSubtest tells subtests from tests. Other suites than Go's may have a slash in a name,
+// but have spaces too, which Go replaces.
+func (r *result) isSubtest() bool {
+	return strings.Contains(r.test, "/") && !strings.Contains(r.test, " ")
+}
+
+func (r *result) failed() bool { return r.status == "fail" || r.status == "" }
+
+var logPrefix = regexp.MustCompile(`^\s*(\S+\.go:\d+: )?`)
+
+// skipReason returns the message of the skip, which is the last line that the test logged.
+func (r *result) skipReason() string {
+	for _, line := range slices.Backward(r.output) {
+		if _, reason, ok := strings.Cut(line, testkit.MissingMarker); ok {
+			return strings.TrimSpace(reason)
+		}
+	}
+	for _, line := range slices.Backward(r.output) {
+		if line = strings.TrimSpace(logPrefix.ReplaceAllString(line, "")); line != "" && !strings.HasPrefix(line, "--- SKIP") {
+			return line
+		}
+	}
+	return "no reason given"
+}
+
+// results are the outcomes of one command, in the order of their first event.
+type results []*result
+
+// readEvents reads events to the end. It copies other text to out, and prints a line there
+// as each package finishes or a test fails.
+func readEvents(in io.Reader, out io.Writer) results {
+	var all results
+	index := map[[2]string]*result{}
+	for lines := bufio.NewReader(in); ; {
+		line, err := lines.ReadBytes('\n')
+		var e event
+		switch {
+		case json.Unmarshal(line, &e) != nil || e.Action == "":
+			fmt.Fprintf(out, "%s", line)
+		case e.Package == "": // compiler output
+			fmt.Fprint(out, e.Output)
+		default:
+			key := [2]string{e.Package, e.Test}
+			if index[key] == nil {
+				index[key] = &result{pkg: e.Package, test: e.Test}
+				all = append(all, index[key])
+			}
+			index[key].apply(e, out)
+		}
+		if err != nil {
+			return all
+		}
+	}
+}
+
+func (r *result) apply(e event, out io.Writer) {
+	switch e.Action {
+	case "output":
+		if !strings.HasPrefix(e.Output, "=== ") {
+			r.output = append(r.output, e.Output)
+		}
+	case "pass", "fail", "skip":
+		r.status = e.Action
+		if e.Action == "fail" && !r.isSubtest() {
+			fmt.Fprintf(out, "fail  %s (%.1fs)\n", r.name(), e.Elapsed)
+		} else if e.Action == "pass" && r.test == "" {
+			fmt.Fprintf(out, "ok    %s (%.1fs)\n", r.name(), e.Elapsed)
+		}
+	}
+}
+
+// failureOutput returns the output of a failed test and of its failed subtests.
+func (all results) failureOutput(of *result) string {
+	var text strings.Builder
+	for _, r := range all {
+		if r == of || r.pkg == of.pkg && r.failed() && strings.HasPrefix(r.test, of.test+"/") {
+			text.WriteString(strings.Join(r.output, ""))
+		}
+	}
+	return text.String()
+}
+
+// aborted reports whether a package failed for another reason than its tests' assertions:
+// a build error, a crash, a timeout or a check in TestMain. A test binary that runs to its
+// end prints FAIL on a line of its own.
+func (all results) aborted(pkg *result) bool {
+	if !pkg.failed() {
+		return false
+	}
+	testFailed := slices.ContainsFunc(all, func(r *result) bool { return r.pkg == pkg.pkg && r.test != "" && r.status == "fail" })
+	return !testFailed || !slices.Contains(pkg.output, "FAIL\n")
+}
+
+// rerunVeto says why a failed test must not be rerun, or returns "".
+func (all results) rerunVeto(test *result) string {
+	output := all.failureOutput(test)
+	if strings.Contains(output, testkit.NoRerunMarker) {
+		return "it checks for lost or duplicated data"
+	}
+	aborted := false
+	for _, r := range all {
+		if r.pkg != test.pkg {
+			continue
+		}
+		// The race detector's report can appear in the output of any test that runs in parallel.
+		if slices.ContainsFunc(r.output, func(line string) bool { return strings.Contains(line, "WARNING: DATA RACE") }) {
+			return "data race"
+		}
+		aborted = aborted || r.test == "" && all.aborted(r)
+	}
+	switch {
+	case strings.Contains(output, "panic: "), strings.Contains(output, "fatal error: "):
+		return "panic"
+	case aborted:
+		return "the test binary did not finish"
+	}
+	return ""
+}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"time"
+)
+
+// entry is a failed or flaky test.
+type entry struct{ name, note, output string }
+
+// report is the outcome of a tier. Subtests count only when they are skipped.
+type report struct {
+	passed        int
+	elsewhere     int                 // skipped because they belong to another tier
+	skipped       map[string][]string // names by reason
+	failed, flaky []entry
+}
+
+func (r *report) fail(name, note, output string) {
+	r.failed = append(r.failed, entry{name, note, output})
+}
+
+func (r *report) skip(name, reason string) {
+	if r.skipped == nil {
+		r.skipped = map[string][]string{}
+	}
+	r.skipped[reason] = append(r.skipped[reason], name)
+}
+
+// print writes the output of flaky and failed tests, then the names, then the counts.
+func (r *report) print(out io.Writer, tier string, took time.Duration) {
+	for _, e := range r.flaky {
+		fmt.Fprintf(out, "\n=== FLAKY %s, output of the first run:\n%s", e.name, e.output)
+	}
+	for _, e := range r.failed {
+		if e.output != "" {
+			fmt.Fprintf(out, "\n=== FAILED %s:\n%s", e.name, e.output)
+		}
+	}
+	fmt.Fprintf(out, "\n==> %s tier finished in %s; %d tests and subtests belong to other tiers\n", tier, took.Round(time.Second), r.elsewhere)
+	skipped := 0
+	for _, reason := range slices.Sorted(maps.Keys(r.skipped)) {
+		fmt.Fprintf(out, "SKIPPED (%s)\n", reason)
+		for _, name := range r.skipped[reason] {
+			fmt.Fprintf(out, "        %s\n", name)
+			skipped++
+		}
+	}
+	for _, e := range r.flaky {
+		fmt.Fprintf(out, "FLAKY   %s (passed on the rerun; this is a defect of the test or the product)\n", e.name)
+	}
+	for _, e := range r.failed {
+		if e.note != "" {
+			e.note = " (" + e.note + ")"
+		}
+		fmt.Fprintf(out, "FAILED  %s%s\n", e.name, e.note)
+	}
+	fmt.Fprintf(out, "%s: %d passed, %d failed, %d skipped\n", tier, r.passed+len(r.flaky), len(r.failed), skipped)
+}

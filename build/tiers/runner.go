@@ -1,0 +1,126 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/build/testkit"
+)
+
+// maxReruns is how many tests of a suite may fail before the cause is taken to be the code.
+const maxReruns = 10
+
+// runner runs suites one after the other.
+type runner struct {
+	out     io.Writer
+	env     []string
+	rerun   bool // a failed test runs once more, alone
+	require bool // a suite that cannot run here is a failure
+	report  report
+}
+
+// run runs the suites, prints the report and returns whether the tier passed.
+func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
+	began := time.Now()
+	for _, s := range suites {
+		switch {
+		case ctx.Err() != nil:
+			r.report.fail(s.name, "interrupted", "")
+		case s.missing != "" && r.require:
+			r.report.fail(s.name, s.missing, "")
+		case s.missing != "":
+			r.report.skip(s.name, s.missing)
+		default:
+			fmt.Fprintf(r.out, "==> %s\n", s.name)
+			r.runSuite(ctx, s)
+		}
+	}
+	r.report.print(r.out, tier, time.Since(began))
+	return len(r.report.failed) == 0
+}
+
+func (r *runner) runSuite(ctx context.Context, s suite) {
+	all, err := r.execute(ctx, s, s.command)
+	var failed results
+	explained := false
+	for _, one := range all {
+		switch {
+		case one.test == "":
+			if all.aborted(one) {
+				r.report.fail(one.name(), "the package failed outside its tests", all.failureOutput(one))
+				explained = true
+			}
+		case one.status == "skip" && strings.Contains(one.skipReason(), testkit.OtherTierMarker):
+			r.report.elsewhere++
+		case one.status == "skip":
+			r.report.skip(one.name(), one.skipReason())
+		case one.isSubtest():
+		case one.failed():
+			failed, explained = append(failed, one), true
+		default:
+			r.report.passed++
+		}
+	}
+	for _, one := range failed {
+		r.settle(ctx, s, all, one, len(failed))
+	}
+	switch {
+	case err != nil && !explained:
+		r.report.fail(s.name, err.Error(), "")
+	case s.plain:
+		r.report.passed++
+	case len(all) == 0:
+		r.report.fail(s.name, "it reported no tests", "")
+	}
+}
+
+// settle records a failed test as failed, or as flaky if it may be rerun and then passes.
+func (r *runner) settle(ctx context.Context, s suite, all results, test *result, failures int) {
+	first := all.failureOutput(test)
+	if !r.rerun || s.alone == nil {
+		r.report.fail(test.name(), "", first)
+		return
+	}
+	veto := all.rerunVeto(test)
+	if veto == "" && failures > maxReruns {
+		veto = fmt.Sprintf("more than %d tests failed", maxReruns)
+	}
+	if veto != "" {
+		r.report.fail(test.name(), "not rerun: "+veto, first)
+		return
+	}
+	fmt.Fprintf(r.out, "==> rerun %s\n", test.name())
+	again, err := r.execute(ctx, s, s.alone(test.pkg, test.test))
+	i := slices.IndexFunc(again, func(one *result) bool { return one.test == test.test })
+	if err == nil && i >= 0 && again[i].status == "pass" {
+		r.report.flaky = append(r.report.flaky, entry{name: test.name(), output: first})
+		return
+	}
+	if i >= 0 {
+		first += "Output of the rerun:\n" + again.failureOutput(again[i])
+	}
+	r.report.fail(test.name(), "failed twice", first)
+}
+
+// execute runs a command of a suite and returns its results and how it exited.
+func (r *runner) execute(ctx context.Context, s suite, command []string) (results, error) {
+	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd.Env = slices.Concat(os.Environ(), r.env, s.env)
+	cmd.Stderr = os.Stderr
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // lets it stop its servers
+	stdout, err := cmd.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+	all := readEvents(stdout, r.out)
+	return all, cmd.Wait()
+}
