@@ -53,6 +53,8 @@ func Inside(t *testing.T) bool {
 		t.Skipf("%s", out)
 	case !strings.Contains(string(out), "--- PASS: "+t.Name()+" "):
 		t.Errorf("the test did not run in its namespace:\n%s", out)
+	case testkit.In(testkit.Chaos, testkit.Bench): // these tiers report seeds and measurements
+		t.Logf("%s", out)
 	}
 	return false
 }

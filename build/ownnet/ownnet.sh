@@ -6,6 +6,8 @@
 #
 # It needs util-linux and iproute2, and root or the right to make user namespaces.
 set -eu
+# ip, bridge and iptables are often outside the PATH of an ordinary user.
+export PATH="$PATH:/usr/local/sbin:/usr/sbin:/sbin"
 rights=
 [ "$(id -u)" = 0 ] || rights=--map-root-user
 exec unshare --net $rights -- sh -ec '
