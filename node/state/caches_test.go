@@ -116,7 +116,7 @@ func TestFetch(t *testing.T) {
 		})
 	}
 	wg.Wait()
-	if n := made.Load(); n < 4 || n > 4+2 {
+	if n := made.Load(); n != 4 {
 		t.Errorf("two caches had it made %d times, two of them in vain", n)
 	}
 }

@@ -34,6 +34,11 @@ func (c *cache) begin(ctx context.Context, call *service.Call, key string) (foun
 		m, mine := c.maker(call.Root(), key)
 		switch {
 		case mine:
+			// Another call may have stored the item since the lookup above.
+			if item, err := c.get(ctx, key); err == nil && item.Found {
+				c.end(key, m, item.Value)
+				return item, 0, nil
+			}
 			call.AtEnd(func() { c.end(key, m, nil) })
 			return found{}, m.token, nil
 		case m.root == call.Root():
