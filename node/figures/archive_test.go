@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/figures"
 	"signalbox.internal/node/kv"
 	"signalbox.internal/node/kv/embedded"
@@ -136,6 +137,7 @@ func ask(t *testing.T, nodes []*node, q figures.Query) figures.Range {
 // Whatever happens to Redis and to answers, and when a node is restarted, each call is
 // counted, and once.
 func TestEachCallOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r, dir := newRedis(t), t.TempDir()
@@ -219,6 +221,7 @@ func TestEachCallOnce(t *testing.T) {
 
 // Too much waits for Redis: the oldest minutes go, and the node says how much that was.
 func TestAwayForTooLong(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		r := newRedis(t)

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/figures"
 	"signalbox.internal/node/stats"
 )
@@ -39,8 +40,9 @@ func TestYearOfManyServices(t *testing.T) {
 		}
 		before := worked(t)
 		got := a.Range(t.Context(), figures.Query{Of: stats.Key{Scope: stats.Service}, From: from, To: to, Points: 60})
-		if took := worked(t) - before; took > slower*200*time.Millisecond || len(got.Sums) != services || got.Sums.Total(stats.Service).Count == 0 || len(got.Points) == 0 {
-			t.Errorf("%v to %v took %v for %d services and %d points", from, to, took, len(got.Sums), len(got.Points))
+		testkit.Within(t, "reading a range (CPU time)", worked(t)-before, 200*time.Millisecond)
+		if len(got.Sums) != services || got.Sums.Total(stats.Service).Count == 0 || len(got.Points) == 0 {
+			t.Errorf("%v to %v has %d services and %d points", from, to, len(got.Sums), len(got.Points))
 		}
 	}
 	whole := r.data.Size().Bytes

@@ -1,6 +1,7 @@
 package stats_test
 
 import (
+	"maps"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/stats"
 )
 
@@ -42,8 +44,8 @@ func TestQuantilesAgainstSorting(t *testing.T) {
 		},
 		"one time": func() float64 { return 12_345 },
 	}
-	for name, next := range spread {
-		r := recorder(t, nil)
+	for _, name := range slices.Sorted(maps.Keys(spread)) { // they share one generator
+		r, next := recorder(t, nil), spread[name]
 		var took []time.Duration
 		for range 20_000 {
 			d := time.Duration(next() * 1000)
@@ -66,6 +68,7 @@ func TestQuantilesAgainstSorting(t *testing.T) {
 }
 
 func TestCountsUnderConcurrency(t *testing.T) {
+	testkit.NoRerun(t)
 	r := recorder(t, nil)
 	var wg sync.WaitGroup
 	for range 8 {

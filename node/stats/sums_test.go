@@ -9,11 +9,13 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/stats"
 )
 
 // Each call is in what one Take returns, also of those that end meanwhile.
 func TestTakeLosesNothing(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := recorder(t, nil)
 	const callers, calls = 4, 20_000
