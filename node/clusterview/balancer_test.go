@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -53,8 +54,11 @@ func TestRequests(t *testing.T) {
 	if p, err := n.API.Failed(t.Context(), "nobody"); err != nil || p.Count != 0 || p.Items == nil {
 		t.Errorf("with an unknown correlation id: %+v, %v", p, err)
 	}
-	b, err := n.API.Balancer(t.Context())
-	if err != nil || len(b.Nodes) != 1 || b.Nodes[0].Name != n.Name || b.Nodes[0].State != "up" || b.Nodes[0].Requests < 2 || b.Nodes[0].P99MS <= 0 {
-		t.Errorf("the balancer tells %+v, %v", b, err)
-	}
+	testkit.Succeeds(t, func() error {
+		b, err := n.API.Balancer(t.Context())
+		if err == nil && (len(b.Nodes) != 1 || b.Nodes[0].Name != n.Name || b.Nodes[0].State != "up" || b.Nodes[0].Requests < 2 || b.Nodes[0].P99MS <= 0) {
+			err = fmt.Errorf("the balancer tells %+v", b)
+		}
+		return err
+	})
 }

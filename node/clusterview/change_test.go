@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
@@ -59,15 +59,21 @@ func TestDrain(t *testing.T) {
 	if a := second.Do("GET", "/signalbox/ping", ""); a.Status != http.StatusServiceUnavailable || a.Header.Get("Retry-After") == "" || !strings.Contains(a.Body, `"draining"`) {
 		t.Errorf("the drained node answers %d %s", a.Status, a.Body)
 	}
-	if a := second.Do("POST", "/hi", `{"name":"Ada"}`); a.Status != http.StatusOK || !strings.Contains(a.Body, "Hello, Ada") {
-		t.Errorf("a request that it hands on: %d %s", a.Status, a.Body)
-	}
+	testkit.Succeeds(t, func() error { // once the first node has passed its health checks
+		if a := second.Do("POST", "/hi", `{"name":"Ada"}`); a.Status != http.StatusOK || !strings.Contains(a.Body, "Hello, Ada") {
+			return fmt.Errorf("a request that it hands on: %d %s", a.Status, a.Body)
+		}
+		return nil
+	})
 	if a := first.Do("GET", "/signalbox/ping", ""); a.Status != http.StatusOK {
 		t.Errorf("the other node answers %d", a.Status)
 	}
-	if n := nodeNamed(t, first.API, "second"); n.InFlight != 1 || n.Ready || n.State != "up" {
-		t.Errorf("while it drains it is %+v", n)
-	}
+	testkit.Succeeds(t, func() error { // the forwarded request ends a moment after its response
+		if n := nodeNamed(t, first.API, "second"); n.InFlight != 1 || n.Ready || n.State != "up" {
+			return fmt.Errorf("while it drains it is %+v", n)
+		}
+		return nil
+	})
 	if a := end(); a.Status != http.StatusOK || !strings.Contains(a.Body, "Hello, Ada") {
 		t.Errorf("the request in flight: %d %s", a.Status, a.Body)
 	}
@@ -102,7 +108,8 @@ func TestDrain(t *testing.T) {
 func TestStopWithCallers(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	// If the node waited for its callers, it would wait for an hour.
+	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"drain_timeout": "1h"})
 	for _, n := range []*nodetest.Node{first, second} {
 		nodetest.Eventually(t, func() error {
 			nodes, err := n.API.Nodes(t.Context())
@@ -112,13 +119,12 @@ func TestStopWithCallers(t *testing.T) {
 			return err
 		})
 	}
-	begun := testclock.Start()
-	if err := second.Stop(); err != nil {
-		t.Error(err)
+	begun := time.Now()
+	go second.Stop() //nolint:errcheck // Ended returns the same error
+	if err := second.Ended(testkit.Patience); err != nil {
+		t.Fatal(err)
 	}
-	if took := begun.Elapsed(); took > 5*time.Second {
-		t.Errorf("it took %s", took)
-	}
+	testkit.Within(t, "stopping the node", time.Since(begun), 5*time.Second)
 }
 
 // A node that was removed is refused by the others, stops, and does not start again.
@@ -143,7 +149,7 @@ func TestRemoveNode(t *testing.T) {
 	defer as.Close()
 	ask := func() error {
 		as.Close() // a connection that is there is another matter
-		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 		defer cancel()
 		return as.Call(ctx, peer.Target{ID: nodeNamed(t, first.API, "test").ID, Control: first.ControlAddress()}, "/hello", nil, nil)
 	}
@@ -159,7 +165,7 @@ func TestRemoveNode(t *testing.T) {
 	if err := ask(); err == nil {
 		t.Error("its certificate is still taken")
 	}
-	if err := second.Ended(10 * time.Second); !errors.Is(err, node.ErrRemoved) {
+	if err := second.Ended(testkit.Patience); !errors.Is(err, node.ErrRemoved) {
 		t.Errorf("it ended with %v", err)
 	}
 	if _, err := nodetest.TryStart(t, nodetest.Options{Dir: second.Dir}); !errors.Is(err, node.ErrRemoved) {
@@ -178,10 +184,13 @@ func TestRestart(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
 	for _, name := range []string{"test", "second"} {
-		_, err := first.API.RestartNode(t.Context(), name)
-		if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "nothing would start it again") {
-			t.Errorf("restart %s: %v", name, err)
-		}
+		testkit.Succeeds(t, func() error { // once the first node sees the second as up
+			_, err := first.API.RestartNode(t.Context(), name)
+			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "nothing would start it again") {
+				return fmt.Errorf("restart %s: %w", name, err)
+			}
+			return nil
+		})
 	}
 	if err := second.Stop(); err != nil {
 		t.Fatal(err)
@@ -199,7 +208,7 @@ func TestRestart(t *testing.T) {
 	if !before.Supervised || before.Started.IsZero() || before.Name != "second" {
 		t.Errorf("it was %+v", before)
 	}
-	if err := second.Ended(10 * time.Second); !errors.Is(err, node.ErrRestart) {
+	if err := second.Ended(testkit.Patience); !errors.Is(err, node.ErrRestart) {
 		t.Errorf("it ended with %v", err)
 	}
 	nodetest.Start(t, nodetest.Options{Dir: second.Dir, Supervised: true})

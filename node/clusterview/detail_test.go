@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -26,13 +27,19 @@ func TestNodeDetail(t *testing.T) {
 		return err
 	})
 	second.Do("POST", "/hi", `{"name":"Ala"}`)
-	d, err := first.API.Node(t.Context(), "second")
-	if err != nil || d.Error != "" || d.Node.Local || d.MemoryBytes == 0 || d.GoVersion == "" || d.Node.CertificateEnds == nil || !d.Node.CertificateEnds.After(time.Now()) {
-		t.Errorf("the second node tells %+v, %v", d, err)
-	}
-	if len(d.Channels) != 1 || d.Channels[0].Count != 1 {
-		t.Errorf("its channels are %+v", d.Channels)
-	}
+	testkit.Succeeds(t, func() error { // a request is counted a moment after its response
+		d, err := first.API.Node(t.Context(), "second")
+		if err != nil {
+			return err
+		}
+		if d.Error != "" || d.Node.Local || d.MemoryBytes == 0 || d.GoVersion == "" || d.Node.CertificateEnds == nil || !d.Node.CertificateEnds.After(time.Now()) {
+			return fmt.Errorf("the second node tells %+v", d)
+		}
+		if len(d.Channels) != 1 || d.Channels[0].Count != 1 {
+			return fmt.Errorf("its channels are %+v", d.Channels)
+		}
+		return nil
+	})
 	if own, err := first.API.Node(t.Context(), "test"); err != nil || !own.Node.Local || len(own.Channels) > 0 && own.Channels[0].Count > 0 {
 		t.Errorf("the first node tells of itself %+v, %v", own, err)
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -14,6 +14,7 @@ import (
 // Any node tells the figures of all of them, and names those that are missing.
 func TestFiguresOfAllNodes(t *testing.T) {
 	t.Parallel()
+	started := time.Now().Truncate(time.Second)
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", nodetest.Hello)
 	first.Apply(nodetest.HelloAt("/hi"))
@@ -37,7 +38,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 		if r := s.Requests.Recent; r.Count != 13 || r.Refused != 1 || r.PerSecond <= 0 || r.P99MS <= 0 || r.Seconds <= 0 || !sameCoverage(s.Requests.Coverage, both) {
 			return fmt.Errorf("status says %+v", s.Requests)
 		}
-		if c := s.LastChange; c == nil || c.Revision != s.Revision || c.By == "" || time.Since(c.At) > time.Minute {
+		if c := s.LastChange; c == nil || c.Revision != s.Revision || c.By == "" || c.At.Before(started) {
 			return fmt.Errorf("the last change is %+v", c)
 		}
 		return nil
@@ -55,21 +56,27 @@ func TestFiguresOfAllNodes(t *testing.T) {
 			return nil
 		})
 	}
-	own, err := second.API.Stats(t.Context())
-	if err != nil || figuresOf(own.Services, "hello.say").Count != 7 || own.Coverage.Of != 1 {
-		t.Errorf("the second node says of itself: %+v, %v", own, err)
+	// A node forwards a request that arrives before the previous one has ended, so the split
+	// between the nodes can differ from what was sent to each.
+	var own [2]client.Stats
+	for i, n := range []*nodetest.Node{first, second} {
+		var err error
+		if own[i], err = n.API.Stats(t.Context()); err != nil || own[i].Coverage.Of != 1 {
+			t.Errorf("%s says of itself: %+v, %v", n.Name, own[i], err)
+		}
+	}
+	if a, b := figuresOf(own[0].Services, "hello.say").Count, figuresOf(own[1].Services, "hello.say").Count; a == 0 || b == 0 || a+b != 12 {
+		t.Errorf("the nodes counted %d and %d of 12 calls", a, b)
 	}
 	second.Stop()
 	nodetest.Eventually(t, func() error {
-		begun := testclock.Start()
+		begun := time.Now()
 		s, err := first.API.Status(t.Context())
 		if err != nil {
 			return err
 		}
-		if took := begun.Elapsed(); took > 2*time.Second {
-			t.Errorf("the status took %v", took)
-		}
-		if !sameCoverage(s.Requests.Coverage, client.Coverage{Nodes: 1, Of: 2, Missing: []string{"second"}}) || s.Requests.Recent.Count != 5 {
+		testkit.Within(t, "the status without the second node", time.Since(begun), 2*time.Second)
+		if !sameCoverage(s.Requests.Coverage, client.Coverage{Nodes: 1, Of: 2, Missing: []string{"second"}}) || s.Requests.Recent.Count != figuresOf(own[0].Channels, "hi").Count {
 			return fmt.Errorf("without the second node: %+v", s.Requests)
 		}
 		return nil
@@ -80,10 +87,12 @@ func TestFiguresOfAllNodes(t *testing.T) {
 // why; a call that was refused is no failure of the service.
 func TestStatusSaysWhatIsDown(t *testing.T) {
 	t.Parallel()
+	started := time.Now().Truncate(time.Second)
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", nodetest.Hello)
-	first.Apply(nodetest.HelloAt("/hi") + "---\nkind: outgoing\nname: gone\nspec: {url: 'http://127.0.0.1:9', allow: [127.0.0.0/8]}\n" +
-		"---\nkind: outgoing\nname: off\nspec: {url: 'http://127.0.0.1:9', allow: [127.0.0.0/8], enabled: false}\n")
+	dead := testkit.Address(t)
+	first.Apply(nodetest.HelloAt("/hi") + "---\nkind: outgoing\nname: gone\nspec: {url: 'http://" + dead + "', allow: [127.0.0.0/8]}\n" +
+		"---\nkind: outgoing\nname: off\nspec: {url: 'http://" + dead + "', allow: [127.0.0.0/8], enabled: false}\n")
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
 	second.Do("POST", "/hi", `{"name":5}`)
 	nodetest.Eventually(t, func() error {
@@ -94,7 +103,7 @@ func TestStatusSaysWhatIsDown(t *testing.T) {
 		if len(s.ConnectionsDown) != 1 {
 			return fmt.Errorf("down are %+v", s.ConnectionsDown)
 		}
-		if c := s.ConnectionsDown[0]; c.Name != "gone" || c.Error == "" || time.Since(c.Since) > time.Minute || len(c.DownOn) != 2 || !slices.Contains(c.DownOn, "second") {
+		if c := s.ConnectionsDown[0]; c.Name != "gone" || c.Error == "" || c.Since.Before(started) || len(c.DownOn) != 2 || !slices.Contains(c.DownOn, "second") {
 			return fmt.Errorf("it says %+v", c)
 		}
 		all, err := second.API.ConnectionsOfAll(t.Context())

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
@@ -63,13 +64,16 @@ func TestGather(t *testing.T) {
 	nodes[3].Off.Store(true)
 	nodes[1].Mux.HandleFunc("GET /requests", peer.Tell(func(context.Context) stats.Recent { return stats.Recent{Seconds: 60, Counts: stats.Counts{Count: 5}} }))
 	own := func(context.Context) stats.Recent { return stats.Recent{Counts: stats.Counts{Count: 2}} }
-	got, coverage := gather(t.Context(), nodes[0].Nodes, "/requests", own)
-	if len(got) != 2 || got[0].Count+got[1].Count != 7 {
-		t.Errorf("figures are %+v", got)
-	}
-	if want := (client.Coverage{Nodes: 2, Of: 4, Missing: []string{"three", "off"}}); !reflect.DeepEqual(coverage, want) {
-		t.Errorf("they cover %+v, want %+v", coverage, want)
-	}
+	testkit.Succeeds(t, func() error { // a slow node misses the deadline of one round
+		got, coverage := gather(t.Context(), nodes[0].Nodes, "/requests", own)
+		if len(got) != 2 || got[0].Count+got[1].Count != 7 {
+			return fmt.Errorf("figures are %+v", got)
+		}
+		if want := (client.Coverage{Nodes: 2, Of: 4, Missing: []string{"three", "off"}}); !reflect.DeepEqual(coverage, want) {
+			return fmt.Errorf("they cover %+v, want %+v", coverage, want)
+		}
+		return nil
+	})
 }
 
 // A node says itself whether its traffic port speaks TLS; the lease says who leads.

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
@@ -136,7 +135,7 @@ func TestGossipKeysBesideASilentNode(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "a silent one", "another", "back")
 	nodes[0].Mux.HandleFunc("GET /gossip-ring", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
-	back, stop := context.WithTimeout(t.Context(), 20*time.Second)
+	back, stop := context.WithTimeout(t.Context(), testkit.Patience)
 	defer stop()
 	newGossip := func(n *peertest.Node) (*keysync.Gossip, *cluster.GossipKeys) {
 		k, err := cluster.OpenGossipKeys(filepath.Join(t.TempDir(), "gossip.keys"))

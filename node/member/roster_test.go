@@ -50,7 +50,7 @@ func newStore(t *testing.T, ids ...int) *store {
 	}
 	t.Cleanup(func() { _ = db.Close() })
 	for _, id := range ids {
-		m := odb.Member{ID: nodeID(id), Name: fmt.Sprintf("node-%d", id), By: "test", MemberReport: odb.MemberReport{Control: "127.0.0.1:9", Gossip: "127.0.0.1:9"}}
+		m := odb.Member{ID: nodeID(id), Name: fmt.Sprintf("node-%d", id), By: "test", MemberReport: odb.MemberReport{Control: "127.0.0.1:9", Gossip: testkit.Address(t)}}
 		if err := errors.Join(db.EnrolMember(t.Context(), m), db.ReportMember(t.Context(), m.ID, m.MemberReport)); err != nil {
 			t.Fatal(err)
 		}
@@ -168,7 +168,7 @@ func TestRemovedNodeEnds(t *testing.T) {
 		if !errors.Is(err, member.ErrRemoved) {
 			t.Errorf("it ended with %v", err)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatal("it goes on")
 	}
 	again := run(t, s, nil)
@@ -268,7 +268,7 @@ func TestStrangersAreLookedUp(t *testing.T) {
 			t.Errorf("node %d joined and is not known", id)
 		}
 	}
-	before := s.reads.Load()
+	before, begun := s.reads.Load(), time.Now()
 	var g sync.WaitGroup
 	for i := range 300 {
 		g.Go(func() {
@@ -278,7 +278,8 @@ func TestStrangersAreLookedUp(t *testing.T) {
 		})
 	}
 	g.Wait()
-	if n := s.reads.Load() - before; n > 5 {
+	// Strangers cause one read per 200 ms, and the periodic refresh one per 2 s.
+	if n := s.reads.Load() - before; n > 4+int64(time.Since(begun)/(180*time.Millisecond)) {
 		t.Errorf("the list was read %d times for 300 strangers at once", n)
 	}
 }
@@ -298,13 +299,16 @@ func TestChangesAreTold(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	want := map[string]bool{"node-3 joined the cluster": true, "node-2 is given draining": true, "node-2 has the weight 50": true, "node-3 was removed from the cluster": true}
-	for _, s := range r.said {
-		delete(want, s)
-	}
-	if len(want) > 0 {
-		t.Errorf("never told: %v; told %q", want, r.said)
-	}
+	testkit.Succeeds(t, func() error { // a background refresh may be the one that reports a change
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		for _, s := range r.said {
+			delete(want, s)
+		}
+		if len(want) > 0 {
+			return fmt.Errorf("never told: %v; told %q", want, r.said)
+		}
+		return nil
+	})
 }

@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
 	"signalbox.internal/node/member"
@@ -96,7 +97,7 @@ func open(t *testing.T, n *peertest.Node, plain bool, speaks ...string) *box {
 		Refuse: func(w http.ResponseWriter, _ *http.Request, status int, code, _ string, _ time.Duration) {
 			http.Error(w, code, status)
 		},
-		Limits: func() *lb.Limits { return &lb.Limits{} },
+		Limits: func() *lb.Limits { return &lb.Limits{CheckTimeout: testkit.Patience} },
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -124,7 +125,7 @@ func open(t *testing.T, n *peertest.Node, plain bool, speaks ...string) *box {
 	go func() { ended <- control.Serve(tls.NewListener(tapped{ln, &b.heard}, control.TLSConfig)) }()
 	go func() { ended <- b.mesh.Run(t.Context()) }()
 	t.Cleanup(func() {
-		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
+		ctx, cancel := context.WithTimeout(context.Background(), testkit.Patience)
 		defer cancel()
 		if err := errors.Join(b.mesh.Shutdown(ctx), peers.Shutdown(ctx), control.Close()); err != nil {
 			t.Errorf("%s ends: %v", n.Name, err)
@@ -138,7 +139,7 @@ func open(t *testing.T, n *peertest.Node, plain bool, speaks ...string) *box {
 func (b *box) sees() []member.View {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return b.views
+	return slices.Clone(b.views) // tests change them while the mesh reads them
 }
 
 // see has a box see others, all of them up.
@@ -154,6 +155,15 @@ func (b *box) see(all ...*box) {
 	b.views = views
 	b.mu.Unlock()
 	b.mesh.Follow()
+}
+
+// connect puts two into rotation and then makes it known to one. In the other order, the first
+// health check can find two out of rotation.
+func connect(t *testing.T, one, two *box) {
+	t.Helper()
+	two.see(one, two)
+	two.mesh.Enter(t.Context())
+	one.see(one, two)
 }
 
 // ask sends a request to a box's traffic port, with a secret in it.
@@ -180,9 +190,7 @@ func TestHop(t *testing.T) {
 			t.Parallel()
 			nodes := peertest.New(t, "one", "two")
 			one, two := open(t, nodes[0], tc.first), open(t, nodes[1], tc.second)
-			one.see(one, two)
-			two.see(one, two)
-			two.mesh.Enter(t.Context())
+			connect(t, one, two)
 			if code, text := one.ask(t); code != http.StatusOK || text != "two for 192.0.2.7:999" {
 				t.Errorf("answered %d %s", code, text)
 			}
@@ -206,9 +214,7 @@ func TestHopToOlderNode(t *testing.T) {
 			t.Parallel()
 			nodes := peertest.New(t, "one", "two")
 			one, two := open(t, nodes[0], plain), open(t, nodes[1], plain, cluster.PlainHopProtocol, cluster.HopProtocol)
-			one.see(one, two)
-			two.see(one, two)
-			two.mesh.Enter(t.Context())
+			connect(t, one, two)
 			if code, text := one.ask(t); code != http.StatusOK || text != "two for 192.0.2.7:999" {
 				t.Errorf("answered %d %s", code, text)
 			}
@@ -227,10 +233,8 @@ func TestHopIsForMembers(t *testing.T) {
 			t.Parallel()
 			nodes, strangers := peertest.New(t, "one", "two"), peertest.New(t, "stranger")
 			one, two, stranger := open(t, nodes[0], plain), open(t, nodes[1], plain), open(t, strangers[0], plain)
-			one.see(one, two)
-			two.see(one, two)
+			connect(t, one, two)
 			stranger.see(stranger, two)
-			two.mesh.Enter(t.Context())
 			if code, text := stranger.ask(t); code != http.StatusServiceUnavailable {
 				t.Errorf("a stranger got %d %s", code, text)
 			}

@@ -2,10 +2,12 @@ package mesh_test
 
 import (
 	"context"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
 	"signalbox.internal/node/peer/peertest"
@@ -45,9 +47,10 @@ func TestWhoIsNoBackend(t *testing.T) {
 		}
 	}
 	one.see(one, two)
-	if code, text := one.ask(t); code != http.StatusOK {
-		t.Errorf("at last it answered %d %s", code, text)
-	}
+	testkit.Eventually(t, "the node gets requests again", func() bool { // health checks failed while it had no address
+		code, _ := one.ask(t)
+		return code == http.StatusOK
+	})
 }
 
 // A node enters the rotation when nobody is ahead of it; what changes later does not take
@@ -85,15 +88,21 @@ func TestLeave(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
 	one, two := open(t, nodes[0], false), open(t, nodes[1], false)
-	one.see(one, two)
-	two.see(one, two)
 	one.mesh.Enter(t.Context())
-	two.mesh.Enter(t.Context())
-	two.mesh.Leave(t.Context())
-	if f := one.balancer.Backends()[1]; f.State != lb.Draining {
-		t.Errorf("the other one holds it to be %s", f.State)
-	}
-	if code, text := two.ask(t); code != http.StatusOK || !strings.HasPrefix(text, "one") {
-		t.Errorf("a client that still comes to it gets %d %s", code, text)
-	}
+	connect(t, one, two)
+	// The notice has a deadline, and a health check would report the state as well, so the
+	// test looks for the reason that only the notice gives.
+	testkit.Succeeds(t, func() error {
+		two.mesh.Leave(t.Context())
+		if f := one.balancer.Backends()[1]; f.State != lb.Draining || !strings.Contains(f.Why, "stops") {
+			return fmt.Errorf("the other one holds it to be %s because %q", f.State, f.Why)
+		}
+		return nil
+	})
+	testkit.Succeeds(t, func() error {
+		if code, text := two.ask(t); code != http.StatusOK || !strings.HasPrefix(text, "one") {
+			return fmt.Errorf("a client that still comes to it gets %d %s", code, text)
+		}
+		return nil
+	})
 }

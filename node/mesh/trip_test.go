@@ -30,9 +30,7 @@ func TestTrip(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
 	one, two := open(t, nodes[0], false), open(t, nodes[1], false)
-	one.see(one, two)
-	two.see(one, two)
-	two.mesh.Enter(t.Context())
+	connect(t, one, two)
 	if code, text := one.ask(t); code != http.StatusOK {
 		t.Fatalf("answered %d %s", code, text)
 	}

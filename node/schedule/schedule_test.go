@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"log/slog"
 	"net/http"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -89,35 +91,27 @@ func openBoxes(t *testing.T, leaders int, names ...string) map[string]*box {
 	return boxes
 }
 
-// eventually waits until something is so.
-func eventually(t *testing.T, what string, is func() bool) {
-	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for end := time.Now().Add(30 * time.Second); !is(); <-tick.C {
-		if time.Now().After(end) {
-			t.Fatalf("never: %s", what)
-		}
-	}
-}
-
 func TestLeaderIsSeenAndFollowed(t *testing.T) {
 	t.Parallel()
+	started := time.Now()
 	boxes := openBoxes(t, 2, "a", "b", "c")
 	leader := func(of string) string { name, _ := boxes[of].Leader(); return name }
-	eventually(t, "all see the same leader", func() bool { return leader("a") != "" && leader("a") == leader("b") && leader("b") == leader("c") })
+	testkit.Eventually(t, "all see the same leader", func() bool { return leader("a") != "" && leader("a") == leader("b") && leader("b") == leader("c") })
 	first := leader("c")
 	next := map[string]string{"a": "b", "b": "a"}[first]
-	eventually(t, "the leader says how it stands", func() bool { return !boxes["c"].Schedule.Schedule(t.Context()).LastTick.IsZero() })
-	if s := boxes["c"].Schedule.Schedule(t.Context()); s.State != stateUp || s.Leader != first || s.Term != 1 || strings.Join(s.Candidates, " ") == "" {
-		t.Errorf("the schedule stands %+v", s)
-	}
-	if own := boxes["c"].Schedule.Schedule(t.Context()).Housekeeper; len(own) != 1 || own[0].Next.Before(time.Now()) {
-		t.Errorf("the product's own jobs are %+v", own)
-	}
+	testkit.Succeeds(t, func() error {
+		s := boxes["c"].Schedule.Schedule(t.Context())
+		if s.LastTick.IsZero() || s.State != stateUp || s.Leader != first || s.Term != 1 || strings.Join(s.Candidates, " ") == "" {
+			return fmt.Errorf("the schedule stands %+v", s)
+		}
+		if own := s.Housekeeper; len(own) != 1 || own[0].Next.Before(started) {
+			return fmt.Errorf("the product's own jobs are %+v", own)
+		}
+		return nil
+	})
 	begun := time.Now()
 	boxes[first].Leave(t.Context(), 10*time.Second)
-	eventually(t, "another node leads", func() bool { return leader("c") == next })
+	testkit.Eventually(t, "another node leads", func() bool { return leader("c") == next })
 	t.Logf("another node leads after %v", time.Since(begun).Round(time.Millisecond))
 	if _, term := boxes["c"].Leader(); term != 2 {
 		t.Errorf("the next term is %d", term)
@@ -136,11 +130,15 @@ func TestAskAnotherNode(t *testing.T) {
 	for _, run := range []string{"r1", "r2", "r3"} {
 		orders = append(orders, crew.Order{Attempt: crew.Attempt{Run: run, Attempt: 1}, Service: "s", Payload: large})
 	}
-	answer, err := boxes["a"].nodes.Ask(t.Context(), "b", crew.Ask{Term: 1, Number: 1, Orders: orders})
-	if err != nil || len(answer.Holds) != 3 {
-		t.Fatalf("%v, it holds %v", err, answer.Holds)
-	}
-	eventually(t, "all are called", func() bool { return boxes["b"].services.count() == 3 })
+	// The worker may not run yet, and a slow machine can miss the deadline. Orders are idempotent.
+	testkit.Succeeds(t, func() error {
+		answer, err := boxes["a"].nodes.Ask(t.Context(), "b", crew.Ask{Term: 1, Number: 1, Orders: orders})
+		if err == nil && len(answer.Holds) != 3 {
+			err = fmt.Errorf("it holds %v", answer.Holds)
+		}
+		return err
+	})
+	testkit.Eventually(t, "all are called", func() bool { return boxes["b"].services.count() == 3 })
 	if _, err := boxes["a"].nodes.Ask(t.Context(), "x", crew.Ask{Term: 1}); err == nil {
 		t.Error("a node that is none answers")
 	}
@@ -177,6 +175,11 @@ func TestTrouble(t *testing.T) {
 	if why := s.trouble(late); !strings.Contains(why, "has not looked for jobs") {
 		t.Errorf("a late tick is told as %q", why)
 	}
+	testkit.Eventually(t, "the node has started to watch for a leader", func() bool { // which sets alone
+		s.watch.mu.Lock()
+		defer s.watch.mu.Unlock()
+		return !s.watch.alone.IsZero()
+	})
 	s.watch.mu.Lock()
 	s.watch.alone = time.Now().Add(-time.Minute)
 	s.watch.mu.Unlock()
