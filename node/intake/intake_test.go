@@ -135,8 +135,10 @@ func (n *node) serve(disabled bool) {
 	}
 }
 
+// write waits until the nodes are idle, so that none of them sees the file before it has its text.
 func write(t *testing.T, path, text string) {
 	t.Helper()
+	synctest.Wait()
 	if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -145,6 +147,7 @@ func write(t *testing.T, path, text string) {
 // files lists the files below a folder; days are DAY.
 func files(t *testing.T, dir string) []string {
 	t.Helper()
+	synctest.Wait() // a node may be moving files at this instant
 	var all []string
 	err := filepath.WalkDir(dir, func(path string, d os.DirEntry, err error) error {
 		if err == nil && !d.IsDir() {
@@ -175,6 +178,7 @@ func wantCalls(t *testing.T, i *importer, want ...string) {
 
 // A file that is still being written is taken once and whole; others are left alone.
 func TestFilesAreTakenWhole(t *testing.T) {
+	testkit.NoRerun(t)
 	synctest.Test(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		start(t, "a", dir, i, `,"file":{"pattern":"ORD*.csv","settle":"5s","every":"1s"}`)
@@ -291,6 +295,7 @@ func TestLargeFiles(t *testing.T) {
 
 // A node that was killed finds the files that it had.
 func TestKilledNode(t *testing.T) {
+	testkit.NoRerun(t)
 	synctest.Test(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		write(t, filepath.Join(dir, "work/a/orders/x.csv"), "a\n1\n")
@@ -304,6 +309,7 @@ func TestKilledNode(t *testing.T) {
 
 // Two nodes share the files of one folder: each is taken once.
 func TestTwoNodes(t *testing.T) {
+	testkit.NoRerun(t)
 	synctest.Test(t, func(t *testing.T) {
 		dir, i := t.TempDir(), &importer{}
 		for _, name := range []string{"a", "b"} {
@@ -325,6 +331,7 @@ func TestTwoNodes(t *testing.T) {
 
 // A file whose name is still being worked on waits, and costs no more looks than others.
 func TestSameNameAgain(t *testing.T) {
+	testkit.NoRerun(t)
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(*service.Call) error { time.Sleep(30 * time.Second); return nil }}
@@ -368,6 +375,7 @@ func TestFilesWait(t *testing.T) {
 
 // A node that stops lets a call end, and puts back what waits for another attempt.
 func TestStop(t *testing.T) {
+	testkit.NoRerun(t)
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
 		i := &importer{do: func(c *service.Call) error {
@@ -397,6 +405,7 @@ func TestNotGivenBack(t *testing.T) {
 		n := start(t, "a", dir, &importer{do: func(*service.Call) error { return errors.New("broken") }}, `,"backoff":"1h","file":{"settle":"0s"}`)
 		write(t, filepath.Join(dir, "x.csv"), "a\n1\n")
 		time.Sleep(10 * time.Second)
+		synctest.Wait() // the node polls the folder at this instant
 		if err := os.RemoveAll(filepath.Join(dir, "work")); err != nil {
 			t.Fatal(err)
 		}
