@@ -17,6 +17,7 @@ import (
 // TestForgottenConnection: after a NAT silently drops the connection to the collector, the
 // exporter opens a new one.
 func TestForgottenConnection(t *testing.T) {
+	testkit.Needs(t, testkit.Integration) // waits 8 s for an HTTP/2 ping to time out
 	t.Parallel()
 	c := &collector{}
 	c.Server = httptest.NewUnstartedServer(c)

@@ -46,13 +46,12 @@ func (x *Exporter) deliver(ctx context.Context, notes []*note, spans int) {
 		}
 		last := ctx.Err() != nil
 		a := t.call(ctx, body)
+		x.went(a.trouble) // before the counters, so that a counted span implies an updated status
 		if a.trouble == "" || !a.again {
 			x.spans.WithLabelValues(refused).Add(float64(min(a.refused, spans)))
 			x.spans.WithLabelValues(sent).Add(float64(spans - min(a.refused, spans)))
-			x.went(a.trouble)
 			return
 		}
-		x.went(a.trouble)
 		if last || time.Since(began) > patience {
 			x.spans.WithLabelValues(lost).Add(float64(spans))
 			return
