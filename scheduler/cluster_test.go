@@ -338,6 +338,7 @@ func (c *cluster) pass(d time.Duration) {
 	c.mu.Lock()
 	c.mu.Unlock() //nolint:staticcheck // it only puts into order who reads and who writes
 	<-time.After(d)
+	synctest.Wait() // what is due at the same instant happens first
 	c.mu.Lock()
 	c.mu.Unlock() //nolint:staticcheck // as above
 }

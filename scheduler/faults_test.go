@@ -5,12 +5,14 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
 
 // TestMissed has the schedule stand still for some time.
 func TestMissed(t *testing.T) {
+	testkit.NoRerun(t)
 	for policy, want := range map[string][]string{
 		"skip": {
 			"00:10:00 job done",
@@ -44,6 +46,7 @@ func TestMissed(t *testing.T) {
 
 // TestLostNode kills a node that has a run in hand, and the leader with it.
 func TestLostNode(t *testing.T) {
+	testkit.NoRerun(t)
 	for name, x := range map[string]struct {
 		policy string
 		leads  bool // the node that is lost
@@ -87,6 +90,7 @@ func TestLostNode(t *testing.T) {
 // TestRestartedNode has a node begin anew between two asks: the numbers of its reports do, too,
 // and none is taken for one that was heard.
 func TestRestartedNode(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.leader()
 		c.boot("n2")
@@ -102,6 +106,7 @@ func TestRestartedNode(t *testing.T) {
 
 // TestBelated has a node that was cut off for a while tell what became of a run.
 func TestBelated(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.leader()
 		c.boot("n2")
@@ -120,6 +125,7 @@ func TestBelated(t *testing.T) {
 
 // TestDeposed cuts off a leader that works on: the next one finds its runs and doubles none.
 func TestDeposed(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		first := c.leader()
 		c.boot("n2")
@@ -137,6 +143,7 @@ func TestDeposed(t *testing.T) {
 
 // TestEdits changes jobs shortly before and after they are due.
 func TestEdits(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.job("moved", map[string]any{"cron": "10 0 * * *"})
 		c.job("off", map[string]any{"cron": "10 0 * * *"})
@@ -164,6 +171,7 @@ func TestEdits(t *testing.T) {
 
 // TestClockSet sets the ODB's clock forward and back.
 func TestClockSet(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.job("job", map[string]any{"cron": "*/2 * * * *"})
 		c.until("00:01:30")

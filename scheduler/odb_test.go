@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 	"signalbox.internal/scheduler/crew"
@@ -13,6 +14,7 @@ import (
 // TestODBAway has the ODB go away while a run is in hand: its outcome is not lost, and
 // nothing new is begun.
 func TestODBAway(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.service = takes(30 * time.Second)
 		c.job("job", map[string]any{"cron": "* * * * *", "overlap": "queue"})
@@ -38,6 +40,7 @@ func TestODBAway(t *testing.T) {
 // TestRestored starts on an ODB that was restored: what was planned since the backup is
 // listed and not run.
 func TestRestored(t *testing.T) {
+	testkit.NoRerun(t)
 	start(t, func(c *cluster) {
 		c.job("job", map[string]any{"cron": "*/10 * * * *", "missed": "all"})
 		c.until("00:45:00")

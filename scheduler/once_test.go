@@ -4,23 +4,19 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 	"signalbox.internal/scheduler/crew"
 )
 
-// long reports whether there is time for long tests.
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
-
 // TestManyMissed makes up for more calls than a leader keeps in memory.
 func TestManyMissed(t *testing.T) {
-	if !long() {
-		t.Skip("takes a minute; make chaos runs it")
-	}
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos) // takes a minute
 	start(t, func(c *cluster) {
 		const jobs, each = 250, 100
 		var set []odb.Change
@@ -53,21 +49,24 @@ func TestManyMissed(t *testing.T) {
 // moments. Then each firing that the timetables have must be in the ledger once and done, and
 // the services must agree.
 func TestExactlyOnce(t *testing.T) {
-	seeds, span := uint64(2), 15*time.Minute
-	if long() {
-		seeds, span = 6, 24*time.Hour
+	testkit.NoRerun(t)
+	rounds, span := 2, 15*time.Minute
+	if testkit.In(testkit.Chaos) {
+		rounds, span = 6, 24*time.Hour
 	}
-	for seed := range seeds {
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+	for round := range rounds {
+		t.Run(fmt.Sprint("round ", round), func(t *testing.T) {
 			t.Parallel()
-			start(t, func(c *cluster) { turmoil(c, rand.New(rand.NewPCG(seed, 0)), span) }, "n0", "n1", "n2")
+			dice := testkit.Rand(t)
+			start(t, func(c *cluster) { turmoil(c, dice, span) }, "n0", "n1", "n2")
 		})
 	}
 }
 
 func turmoil(c *cluster, dice *rand.Rand, span time.Duration) {
 	c.service = func(ctx context.Context, o crew.Order) crew.Outcome {
-		return takes(time.Duration(len(o.Run)*int(o.Run[25])%97)*100*time.Millisecond)(ctx, o)
+		// Up to 9.6 s, derived from the schedule because run ids are random.
+		return takes(time.Duration((o.Planned.Unix()+int64(len(o.Job)))*31%97)*100*time.Millisecond)(ctx, o)
 	}
 	rules := map[string]timetable.Rule{
 		"minutely": {Cron: "* * * * *"}, "odd": {Cron: "*/7 */2 * * * *"}, "quick": {Interval: "13s"}, "hourly": {Cron: "59 * * * *"},

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -98,15 +98,14 @@ func TestManyJobs(t *testing.T) {
 	}
 	snap, now := snapshot(t, defs), at(t, "2027-03-01 00:30")
 	o := outlook.New(snap, nil)
-	clock := testclock.Start()
+	began := time.Now()
 	if calls := o.Next(nil, now, now, 1000); len(calls) != 1000 || !slices.IsSortedFunc(calls, func(a, b outlook.Call) int { return a.At.Compare(b.At) }) {
 		t.Errorf("%d calls, or not in order", len(calls))
 	}
-	next := clock.Elapsed()
+	testkit.Within(t, "listing the next calls", time.Since(began), 500*time.Millisecond)
+	began = time.Now()
 	if _, err := o.Load(t.Context(), nil, now, 30*24); err != nil {
 		t.Error(err)
 	}
-	if load := clock.Elapsed() - next; next > 500*time.Millisecond || load > 5*time.Second {
-		t.Errorf("the next calls took %s, the load %s", next, load)
-	}
+	testkit.Within(t, "computing the load", time.Since(began), 5*time.Second)
 }
