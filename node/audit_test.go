@@ -19,9 +19,7 @@ func TestAuditOfTheNodeItself(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{Dir: dir, Demo: true})
 	file := filepath.Join(dir, "deploy", "hello.ts")
 	for _, step := range []struct{ code, report string }{{helloV1, ".deployed"}, {"export const x = 1 +;\n", ".failed"}} {
-		if err := os.WriteFile(file, []byte(step.code), 0o600); err != nil {
-			t.Fatal(err)
-		}
+		writeAtomically(t, file, step.code)
 		nodetest.Eventually(t, func() error {
 			_, err := os.Stat(file + step.report)
 			return err

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"math/rand/v2"
 	"net/http"
 	"net/url"
 	"os"
@@ -19,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/backup"
@@ -196,6 +196,7 @@ func sameCluster(t *testing.T, old, restored *nodetest.Node, revision int64, vie
 // A node is backed up under traffic and writes: what is restored is one moment of
 // it, and nobody has noticed.
 func TestBackupOfALiveNode(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var log logText
 	n, viewer := lived(t, nodetest.Options{Log: &log})
@@ -268,6 +269,8 @@ func inspectedBy(t *testing.T, n *nodetest.Node, file string, revision int64) {
 // From SQLite into servers: a stopped node's folder, restored there, exports the
 // same bytes; and from there back.
 func TestRestoreIntoServers(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var log logText
 	n, viewer := lived(t, nodetest.Options{Log: &log})
@@ -363,6 +366,7 @@ func missing(t *testing.T, dir string) {
 
 // Whatever is wrong with the file, its content or the folder: nothing is made.
 func TestRestoreRefuses(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, _ := lived(t, nodetest.Options{})
 	file, _ := backUp(t, n)
@@ -501,6 +505,8 @@ func restoreInto(t *testing.T, content []byte, passphrase, dir string, values ma
 // A restore is killed at random moments; the same command, typed again, ends with
 // a whole node, and until then there is none.
 func TestRestoreKilled(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	binary := builder.Binary(t)
 	n, viewer := lived(t, nodetest.Options{})
@@ -523,8 +529,7 @@ func TestRestoreKilled(t *testing.T) {
 		_, done := os.Stat(filepath.Join(dir, "node.toml"))
 		return marked == nil && done != nil
 	}
-	seed := rand.Uint64()
-	rng := rand.New(rand.NewPCG(seed, 1))
+	rng := testkit.Rand(t)
 	killed := 0
 	for try := 0; killed < 4 && try < 15; try++ {
 		again, cmd, ended := begun(), restore(dir), make(chan error, 1)
@@ -535,19 +540,25 @@ func TestRestoreKilled(t *testing.T) {
 		for len(ended) == 0 && !begun() {
 			<-time.After(time.Millisecond)
 		}
-		wait := time.Duration(rng.Int64N(int64(300 * time.Millisecond)))
+		var wait time.Duration // the first kill comes at once, so that a fast machine cannot finish before it
+		if killed > 0 {
+			wait = time.Duration(rng.Int64N(int64(300 * time.Millisecond)))
+		}
 		if again { // the file is read first
 			wait += 500 * time.Millisecond
 		}
 		<-time.After(wait)
 		_ = cmd.Process.Kill() // it may have ended
 		err := <-ended
-		if err == nil { // it was faster: the next one
+		if exit, ok := errors.AsType[*exec.ExitError](err); err != nil && (!ok || exit.Exited()) {
+			t.Fatalf("after %d kills: %v", killed, err)
+		}
+		if _, err := os.Stat(filepath.Join(dir, "node.toml")); err == nil { // it completed before the kill
+			if again {
+				break
+			}
 			dir = filepath.Join(t.TempDir(), "node")
 			continue
-		}
-		if exit, ok := errors.AsType[*exec.ExitError](err); !ok || exit.Exited() {
-			t.Fatalf("seed %d, after %d kills: %v", seed, killed, err)
 		}
 		if begun() {
 			killed++
@@ -557,10 +568,10 @@ func TestRestoreKilled(t *testing.T) {
 			}
 		}
 	}
-	t.Logf("seed %d, %d kills", seed, killed)
+	t.Logf("%d kills", killed)
 	if _, err := os.Stat(filepath.Join(dir, "node.toml")); err != nil {
 		if out, err := restore(dir).CombinedOutput(); err != nil {
-			t.Fatalf("seed %d, after %d kills: %v: %s", seed, killed, err, out)
+			t.Fatalf("after %d kills: %v: %s", killed, err, out)
 		}
 	}
 	if killed == 0 {
@@ -572,6 +583,8 @@ func TestRestoreKilled(t *testing.T) {
 // A restore into a database that stays when the folder is removed goes on where it
 // was killed, or says what to do.
 func TestRestoreGoesOn(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, viewer := lived(t, nodetest.Options{})
 	file, revision := backUp(t, n)

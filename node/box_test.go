@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -28,6 +29,7 @@ type box struct {
 // is skipped, and says so.
 func newBox(t *testing.T, memory int64) box {
 	t.Helper()
+	testkit.Needs(t, testkit.Integration)
 	name := fmt.Sprintf("signalbox-test-%d-%s", os.Getpid(), t.Name())
 	b, limit := box{"/sys/fs/cgroup/" + name, "memory.current"}, "memory.max"
 	if _, err := os.Stat("/sys/fs/cgroup/memory"); err == nil { // version 1
@@ -35,7 +37,7 @@ func newBox(t *testing.T, memory int64) box {
 	}
 	err := os.Mkdir(b.dir, 0o755)
 	if errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.EROFS) {
-		t.Skipf("NOT TESTED, though what a node does with little memory is what it is about: %v", err)
+		t.Skipf(testkit.MissingMarker+"cannot create a memory cgroup: %v", err)
 	}
 	if err == nil {
 		t.Cleanup(func() {
@@ -54,6 +56,8 @@ func (b box) program(t *testing.T, binary string, files int) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "boxed")
 	text := fmt.Sprintf("#!/bin/sh\necho $$ > '%s/cgroup.procs' && ulimit -n %d && exec '%s' \"$@\"\n", b.dir, files, binary)
+	syscall.ForkLock.RLock() // a child that inherits the open file would cause ETXTBSY
+	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -170,9 +174,7 @@ func TestSmallBoxLives(t *testing.T) {
 
 // The same for longer, and with all that hurts (make chaos).
 func TestSmallBoxLivesLong(t *testing.T) {
-	if !long() {
-		t.Skip("make chaos runs it")
-	}
+	testkit.Needs(t, testkit.Chaos)
 	b := startBoxed(t, 512<<20, 20_000)
 	before := b.inUse(t)
 	b.rush("/go", objects(1<<20-100), 30, 20)

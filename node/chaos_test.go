@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"sync"
@@ -14,16 +12,12 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/nodetest"
 )
-
-// long reports whether the tests shall run as long as what is promised says
-// (make chaos), and not only long enough to find a slip.
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
 
 // traffic keeps requests running until stop is called, which returns how many
 // there were and what went wrong with the first that failed.
@@ -144,9 +138,10 @@ func (w *writes) check(t *testing.T, api *client.Client) {
 // traffic and writes: no request fails, what was acknowledged is there, the rest
 // was refused with a reason, and the node catches up at once.
 func TestPostgresAwayUnderTraffic(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	away := 4 * time.Second
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		away = time.Minute
 	}
 	s := testservers.Postgres(t)
@@ -159,21 +154,21 @@ func TestPostgresAwayUnderTraffic(t *testing.T) {
 	var g sync.WaitGroup
 	ctx, cancel := context.WithCancel(t.Context())
 	g.Go(func() { w.run(ctx, n.API) })
-	reach(t, "20 writes", func() bool { a, _ := w.count(); return a >= 20 })
+	testkit.Eventually(t, "20 writes", func() bool { a, _ := w.count(); return a >= 20 })
 	s.Kill()
 	since := time.Now()
 	odbState(t, n, "down")
-	reach(t, "20 refusals", func() bool { _, r := w.count(); return r >= 20 })
+	testkit.Eventually(t, "20 refusals", func() bool { _, r := w.count(); return r >= 20 })
 	before, _ := w.count()
 	pause(t.Context(), away-time.Since(since))
 	if after, _ := w.count(); after != before {
 		t.Errorf("%d writes were acknowledged while the server was away", after-before)
 	}
 	s.Start()
-	back := testclock.Start()
-	reach(t, "the next write", func() bool { a, _ := w.count(); return a > before })
-	caughtUp := back.Elapsed()
-	reach(t, "20 more writes", func() bool { a, _ := w.count(); return a >= before+20 })
+	back := time.Now()
+	testkit.Eventually(t, "the next write", func() bool { a, _ := w.count(); return a > before })
+	caughtUp := time.Since(back)
+	testkit.Eventually(t, "20 more writes", func() bool { a, _ := w.count(); return a >= before+20 })
 	cancel()
 	g.Wait()
 	requests, err := stop()
@@ -182,9 +177,7 @@ func TestPostgresAwayUnderTraffic(t *testing.T) {
 	}
 	t.Logf("%d requests; %d writes acknowledged, %d refused, %d of unknown outcome; up %v after the server's return",
 		requests, len(w.acknowledged), len(w.refused), len(w.unknown), caughtUp.Round(time.Millisecond))
-	if caughtUp > 2*time.Second {
-		t.Errorf("the node took %v to follow the ODB again", caughtUp)
-	}
+	testkit.Within(t, "reconnecting to the ODB", caughtUp, 2*time.Second)
 	w.check(t, n.API)
 	if st := odbState(t, n, "up"); !st.Level {
 		t.Errorf("status %+v", st)
@@ -207,24 +200,13 @@ func grep(text string, words ...string) string {
 	return strings.Join(out, "")
 }
 
-// reach waits for a condition as long as a slow machine may need.
-func reach(t *testing.T, what string, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("never reached: %s", what)
-		}
-		pause(t.Context(), 5*time.Millisecond)
-	}
-}
-
 // MariaDB goes down in the middle of change sets of many definitions, again and
 // again: each is there whole or not at all, and what was acknowledged is there.
 func TestMariaDBRestartedInApplies(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	rounds, size := 5, 150
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		rounds, size = 25, 500
 	}
 	s := testservers.MariaDB(t)
@@ -232,9 +214,7 @@ func TestMariaDBRestartedInApplies(t *testing.T) {
 	n.Deploy("hello", helloV1)
 	n.Apply(helloChannel)
 	stop := traffic(t, n, 2)
-	seed := rand.Uint64()
-	rng := rand.New(rand.NewPCG(seed, 2))
-	t.Logf("seed %d", seed)
+	rng := testkit.Rand(t)
 	acknowledged := map[int]bool{}
 	took := applySet(t, n.API, 0, size, acknowledged)
 	for round := 1; round <= rounds; round++ {
@@ -292,10 +272,11 @@ func applySet(t *testing.T, api *client.Client, set, size int, acknowledged map[
 
 // The same as TestKillInTheMiddleOfApplies with the ODB on PostgreSQL.
 func TestKillInTheMiddleOfAppliesOnPostgres(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	applies := 150
-	if long() {
-		applies = 500
+	kills := 5
+	if testkit.In(testkit.Chaos) {
+		kills = 25
 	}
 	s := testservers.Postgres(t)
 	dir := filepath.Join(t.TempDir(), "node")
@@ -305,5 +286,5 @@ func TestKillInTheMiddleOfAppliesOnPostgres(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	killInApplies(t, dir, applies, 20)
+	killInApplies(t, dir, kills)
 }

@@ -75,6 +75,7 @@ func TestDeployIsPreparedEverywhere(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"service_memory": "4MiB"})
+	awaitMembers(t, first, second)
 	first.Deploy("hello", helloV1)
 	first.Apply(nodetest.HelloAt("/hi"))
 	both := func(want int) {

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -20,7 +20,9 @@ func trio(t *testing.T, settings map[string]string) []*nodetest.Node {
 	first.Deploy("hello", helloV1)
 	first.Apply(helloChannel)
 	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
-	return []*nodetest.Node{first, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
+	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
+	awaitMembers(t, nodes...)
+	return nodes
 }
 
 // serveAll waits until every node serves a path.
@@ -36,9 +38,36 @@ func serveAll(t *testing.T, nodes []*nodetest.Node, path string) {
 	})
 }
 
+// Three nodes with a replicated ODB serve changes made on any of them. They accept changes
+// while one is stopped, and that node catches up when it restarts.
+func TestThreeNodeCluster(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	nodes := trio(t, map[string]string{"odb": "replicated", "network": "bench", "control": testkit.Address(t), "gossip": testkit.Address(t)})
+	for i, n := range nodes {
+		whole(t, n)
+		path := fmt.Sprintf("/from%d", i)
+		n.Apply(nodetest.HelloAt(path))
+		serveAll(t, nodes, path)
+	}
+	if err := nodes[0].Stop(); err != nil {
+		t.Fatal(err)
+	}
+	change := client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: nodetest.HelloAt("/missed")}}}
+	testkit.Succeeds(t, func() error { // the remaining nodes may have to elect a leader first
+		_, err := nodes[1].API.Apply(t.Context(), change)
+		return err
+	})
+	nodes[0] = nodetest.Start(t, nodetest.Options{Dir: nodes[0].Dir})
+	for _, path := range []string{"/from0", "/from1", "/from2", "/missed"} {
+		serveAll(t, nodes, path)
+	}
+}
+
 // A cluster moves to another database while it serves and is changed: all nodes
 // follow, and none needs the old one again.
 func TestCopyODBOfACluster(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	server := testservers.Postgres(t)
 	old := filepath.Join(t.TempDir(), "old.sqlite")
@@ -104,9 +133,8 @@ func TestPackageFromAnotherNode(t *testing.T) {
 	if s := status(t, nodes[1]); s.ODB.State != "down" {
 		t.Errorf("status: %+v", s)
 	}
-	problems, err := nodes[1].API.Problems(t.Context())
-	if err != nil || slices.ContainsFunc(problems, func(p client.NodeProblem) bool { return p.Kind != "scheduler" }) { // nobody leads without an ODB
-		t.Errorf("problems %+v, %v", problems, err)
+	if problems := problemsExceptScheduler(t, nodes[1]); len(problems) > 0 {
+		t.Errorf("problems %+v", problems)
 	}
 	if strings.Contains(log.String(), server.Password) {
 		t.Error("the log shows a password")

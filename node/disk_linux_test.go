@@ -12,6 +12,7 @@ import (
 	"syscall"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -20,6 +21,7 @@ import (
 // reports whether this is that process.
 func ownMounts(t *testing.T) bool {
 	t.Helper()
+	testkit.Needs(t, testkit.Integration)
 	const inside = "SIGNALBOX_TEST_OWN_MOUNTS"
 	if os.Getenv(inside) == "1" {
 		return true
@@ -29,7 +31,7 @@ func ownMounts(t *testing.T) bool {
 		as = "-rm"
 	}
 	if out, err := exec.CommandContext(t.Context(), "unshare", as, "true").CombinedOutput(); err != nil {
-		t.Skipf("NOT TESTED: this user may not mount anything: %v %s", err, out)
+		testkit.Missing(t, "cannot create a mount namespace: %v %s", err, out)
 	}
 	cmd := exec.CommandContext(t.Context(), "unshare", as, os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v") //nolint:gosec // this program
 	cmd.Env = append(os.Environ(), inside+"=1")
@@ -94,11 +96,10 @@ func TestDiskWithoutRoom(t *testing.T) {
 		refusedNoRoom(t, n, filepath.Join(o.Dir, "odb.sqlite"), "tmpfs at "+disk, "bytes of 12.0 MiB are free", "make room")
 		greet(t, n)
 		nodetest.Eventually(t, func() error {
-			problems, err := n.API.Problems(t.Context())
-			if err == nil && (len(problems) != 1 || !strings.Contains(problems[0].Reason, "make room")) {
-				err = fmt.Errorf("problems %+v", problems)
+			if problems := problemsExceptScheduler(t, n); len(problems) != 1 || !strings.Contains(problems[0].Reason, "make room") {
+				return fmt.Errorf("problems %+v", problems)
 			}
-			return err
+			return nil
 		})
 	}
 	full("read-only")

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -62,12 +64,6 @@ func TestDeployFolder(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	file := filepath.Join(n.Dir, "deploy", "hello.ts")
-	write := func(code string) {
-		t.Helper()
-		if err := os.WriteFile(file, []byte(code), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
 	report := func(suffix, want string) {
 		t.Helper()
 		nodetest.Eventually(t, func() error {
@@ -78,13 +74,13 @@ func TestDeployFolder(t *testing.T) {
 			return err
 		})
 	}
-	write(helloV1)
+	writeAtomically(t, file, helloV1)
 	report(".deployed", "hello.say")
 	n.Apply(helloChannel)
 	if a := n.Do(http.MethodPost, "/hello", `{"name":"Ada"}`); a.Status != 200 {
 		t.Fatalf("got %d %s", a.Status, a.Body)
 	}
-	write("export const x = 1 +;\n")
+	writeAtomically(t, file, "export const x = 1 +;\n")
 	report(".failed", "hello.ts:1:21")
 	if _, err := os.Stat(file + ".deployed"); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("the old report is still there: %v", err)
@@ -176,7 +172,8 @@ func TestGracefulStop(t *testing.T) {
 		_, _ = w.Write([]byte(`{"ok":true}`))
 	})
 	partner := serveHTTP(t, slow)
-	n := nodetest.Start(t, nodetest.Options{})
+	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"traffic": testkit.Address(t)}})
+	n.Apply(echoChannel)
 	n.Deploy("slow", `import { service } from "@signalbox/sdk";
 export const s = service({ name: "slow.call", handle(ctx) { return ctx.conn.http("far").get("/").json; } });
 `)
@@ -200,7 +197,7 @@ spec: {method: GET, path: /slow, service: slow.call}
 	stopped := make(chan error, 1)
 	go func() { stopped <- n.Stop() }()
 	nodetest.Eventually(t, func() error {
-		a, err := nodetest.TryDo(t.Context(), http.MethodGet, n.Traffic+"/slow", "")
+		a, err := nodetest.TryDo(t.Context(), http.MethodGet, n.Traffic+"/echo", "") // /slow would block if it arrived before the stop
 		if err == nil && a.Status != http.StatusServiceUnavailable {
 			return errors.New("a new request got " + a.Body)
 		}
@@ -267,10 +264,13 @@ spec: {path: /echo, service: signalbox.echo, security: [partner]}
 	for range 3 {
 		n.Do(http.MethodGet, "/echo", "", "X-API-Key", "another-key")
 	}
-	metrics, err := n.API.Metrics(t.Context())
-	if err != nil || !strings.Contains(string(metrics), `signalbox_refused_total{part="channel",reason="unauthorized"} 3`) {
-		t.Errorf("metrics, %v:\n%s", err, metrics)
-	}
+	testkit.Succeeds(t, func() error {
+		metrics, err := n.API.Metrics(t.Context())
+		if err == nil && !strings.Contains(string(metrics), `signalbox_refused_total{part="channel",reason="unauthorized"} 3`) {
+			err = fmt.Errorf("three rejected requests are not counted:\n%s", metrics)
+		}
+		return err
+	})
 }
 
 func TestServiceIsNotRenamed(t *testing.T) {

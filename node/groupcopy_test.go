@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -48,6 +49,8 @@ func moveBusy(t *testing.T, nodes []*nodetest.Node, to, kind string, before func
 // The nodes of a cluster take the ODB over from a file, which is gone when one comes back,
 // and give it back.
 func TestCopyODBToNodes(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := t.TempDir()
 	old := filepath.Join(dir, "old.sqlite")

@@ -7,8 +7,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/member"
@@ -32,6 +32,8 @@ func whole(t *testing.T, n *nodetest.Node) client.ODBGroup {
 // Two of three nodes that keep the ODB are lost. The last one says so, serves on, and goes on
 // with what it has when it is told to; one that comes back with its old folder follows it.
 func TestLostMajority(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	nodes := trio(t, map[string]string{"network": "bench", "odb": "replicated"})
 	for _, n := range nodes {
@@ -83,7 +85,7 @@ func TestLostMajority(t *testing.T) {
 	if err := last.API.RemoveNode(t.Context(), back.Name); err != nil {
 		t.Fatal(err)
 	}
-	if err := back.Ended(time.Minute); !errors.Is(err, member.ErrRemoved) {
+	if err := back.Ended(testkit.Patience); !errors.Is(err, member.ErrRemoved) {
 		t.Errorf("a node that was removed ends with %v", err)
 	}
 }

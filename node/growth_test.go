@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -80,6 +81,7 @@ func grow(tb testing.TB, n int) grown {
 // Ten times the definitions cost about ten times the work; something quadratic
 // would show at this size already.
 func TestGrowthOfDefinitions(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
 	few, many := grow(t, 300), grow(t, 3000)
 	for what, cost := range map[string][2]time.Duration{
 		"apply": {few.apply, many.apply}, "restart": {few.restart, many.restart}, "check": {few.check, many.check},

@@ -4,16 +4,16 @@ import (
 	"context"
 	"strings"
 	"testing"
-	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
 // A node is alive as long as its port answers, and tells how it is in a line.
 func TestAlive(t *testing.T) {
 	t.Parallel()
-	n := nodetest.Start(t, nodetest.Options{})
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"traffic": testkit.Address(t)}})
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
 	if err := n.Alive(ctx); err != nil {
 		t.Errorf("a node that works: %v", err)

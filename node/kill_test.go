@@ -4,14 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
 	"strings"
-	"sync"
 	"testing"
+	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -28,53 +28,49 @@ func TestMain(m *testing.M) {
 // definitions in one change set; afterwards both or neither are there, every
 // acknowledged one is there, and the history has no holes.
 func TestKillInTheMiddleOfApplies(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	applies, least := 300, 20
-	if long() {
-		applies, least = 2000, 60
+	kills := 20
+	if testkit.In(testkit.Chaos) {
+		kills = 100
 	}
-	killInApplies(t, filepath.Join(t.TempDir(), "node"), applies, least)
+	killInApplies(t, filepath.Join(t.TempDir(), "node"), kills)
 }
 
-// killInApplies makes so many applies to the node of a folder, and kills it after
-// every few of them, at least after least.
-func killInApplies(t *testing.T, dir string, applies, least int) {
+// killInApplies starts the node in dir and kills it during a stream of applies, kills times.
+// Each round ends only when its kill has made an apply fail.
+func killInApplies(t *testing.T, dir string, kills int) {
 	t.Helper()
-	binary := builder.Binary(t)
-	seed := rand.Uint64()
-	rng := rand.New(rand.NewPCG(seed, 1))
-	t.Logf("seed %d", seed)
+	binary, rng := builder.Binary(t), testkit.Rand(t)
 	acknowledged := map[int]bool{}
-	next, kills := 0, 0
-	for next < applies {
+	next := 0
+	for round := range kills {
 		p := nodetest.Up(t, binary, dir)
-		killAfter := next + least + rng.IntN(2*least) // the kill comes while the applies go on
-		reached, over := make(chan struct{}), make(chan struct{})
-		kill := sync.OnceFunc(func() { close(reached) })
-		go func() {
-			defer close(over)
-			<-reached
-			p.Kill()
-		}()
-		for ; next < applies; next++ {
-			if next == killAfter {
-				kill()
-			}
+		var took time.Duration
+		for range 2 + rng.IntN(10) {
+			begun := time.Now()
 			if !applyPair(t, p.API, next) {
-				next++ // its outcome is not known
-				break
+				t.Fatalf("apply %d failed before kill %d:\n%s", next, round+1, p.Stderr())
 			}
+			acknowledged[next], took = true, time.Since(begun)
+			next++
+		}
+		killed := make(chan struct{})
+		timer := time.AfterFunc(time.Duration(rng.Float64()*float64(took)), func() { // at any phase of the next apply
+			defer close(killed)
+			p.Kill()
+		})
+		for ; applyPair(t, p.API, next); next++ {
 			acknowledged[next] = true
 		}
-		kill()
-		<-over
-		kills++
+		if timer.Stop() {
+			t.Fatalf("apply %d failed before kill %d:\n%s", next, round+1, p.Stderr())
+		}
+		<-killed
+		next++ // the outcome of the interrupted apply is unknown
 	}
-	t.Logf("%d kills, %d of %d acknowledged", kills, len(acknowledged), applies)
-	checkPairs(t, nodetest.Up(t, binary, dir).API, acknowledged, applies)
-	if kills == 0 { // how many there are depends on how fast the machine is
-		t.Errorf("the node was killed only %d times", kills)
-	}
+	t.Logf("%d kills, %d of %d applies acknowledged", kills, len(acknowledged), next)
+	checkPairs(t, nodetest.Up(t, binary, dir).API, acknowledged, next)
 }
 
 // applyPair makes an outgoing and a channel in one change set; false when the

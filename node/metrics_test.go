@@ -66,7 +66,10 @@ export const s = service({ name: "far.call", handle(ctx) { return ctx.conn.http(
 		if text, err = n.API.Metrics(t.Context()); err == nil && !bytes.Contains(text, []byte("signalbox_scheduler_runs_total{")) {
 			err = errors.New("no run is counted yet")
 		}
-		return err
+		if err != nil {
+			return err
+		}
+		return checkDashboard(t, string(text))
 	})
 	faults, err := promlint.New(bytes.NewReader(text)).Lint()
 	if err != nil {
@@ -77,11 +80,10 @@ export const s = service({ name: "far.call", handle(ctx) { return ctx.conn.http(
 			t.Errorf("%s: %s", f.Metric, f.Text)
 		}
 	}
-	checkDashboard(t, string(text))
 }
 
 // checkDashboard holds each query of the dashboard to what /metrics has.
-func checkDashboard(t *testing.T, metrics string) {
+func checkDashboard(t *testing.T, metrics string) (missing error) {
 	t.Helper()
 	there := map[string]bool{"instance": true, "le": true}
 	for _, m := range published.FindAllStringSubmatch(metrics, -1) {
@@ -119,14 +121,15 @@ func checkDashboard(t *testing.T, metrics string) {
 			}
 			for _, name := range names {
 				if !there[name] {
-					t.Errorf("the panel %q asks for %s, which /metrics does not have", p.Title, name)
+					missing = errors.Join(missing, fmt.Errorf("the panel %q asks for %s, which /metrics does not have", p.Title, name))
 				}
 			}
 		}
 	}
 	if queries < 20 {
-		t.Errorf("the dashboard has %d queries", queries)
+		t.Fatalf("the dashboard has %d queries", queries)
 	}
+	return missing
 }
 
 // TestSupportBundle plants secrets of every kind in the configuration and in what is logged,

@@ -15,6 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -136,6 +137,8 @@ func export(t *testing.T, n *nodetest.Node) []byte {
 }
 
 func TestCopyODBLive(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var log logText
 	o := nodetest.Options{Dir: filepath.Join(t.TempDir(), "node"), Log: &log}
@@ -224,6 +227,7 @@ func TestOldAddressIsFollowed(t *testing.T) {
 
 // Round all databases while the node serves and is changed.
 func TestCopyODBAround(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	dsn := func(scheme string, s *testservers.Server) string {
 		u := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}

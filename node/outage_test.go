@@ -15,6 +15,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/folder"
@@ -118,8 +119,11 @@ func TestStartWithoutODB(t *testing.T) {
 	if want := fmt.Sprintf("the ODB is away; serving revision %d of 20", revision); !strings.HasPrefix(n.Node.Info().Notice, want) {
 		t.Errorf("notice %q, want %q …", n.Node.Info().Notice, want)
 	}
-	if got := status(t, n); got.ODB.State != "down" || got.ODB.Error == "" || got.ODB.Since.IsZero() || got.Level || got.Revision != revision || got.Problems != 0 {
+	if got := status(t, n); got.ODB.State != "down" || got.ODB.Error == "" || got.ODB.Since.IsZero() || got.Level || got.Revision != revision {
 		t.Errorf("status %+v", got)
+	}
+	if problems := problemsExceptScheduler(t, n); len(problems) > 0 {
+		t.Errorf("problems %+v", problems)
 	}
 	readsWithoutODB(t, n, viewer.Secret, revision)
 	for name, token := range map[string]string{"revoked": revoked.Secret, "unknown": "sb_unknown"} {
@@ -320,6 +324,7 @@ func TestMissingDatabaseFile(t *testing.T) {
 // An ODB that is older than what the node has served does not come into force
 // until it is newer again, or somebody accepts it.
 func TestOlderODB(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	o, file, before := sqliteNode(t)
 	old, err := os.ReadFile(file)

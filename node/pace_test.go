@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/nodetest"
@@ -16,25 +16,23 @@ import (
 
 // A box without anything becomes a node that serves.
 func TestPaceOfJoining(t *testing.T) {
-	t.Parallel()
+	testkit.Needs(t, testkit.Bench)
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", helloV1)
 	first.Apply(helloChannel)
 	token := first.JoinToken(client.CreateJoinToken{Uses: 3})
 	var took []time.Duration
 	for i := range 3 {
-		begun := testclock.Start()
+		begun := time.Now()
 		n := nodetest.Join(t, fmt.Sprintf("box-%d", i), token.Token)
 		if a := n.Do("POST", "/hello", `{"name":"Ada"}`); a.Status != 200 {
 			t.Errorf("the new node answers %d", a.Status)
 		}
-		took = append(took, begun.Elapsed())
+		took = append(took, time.Since(begun))
 	}
 	slices.Sort(took)
 	t.Logf("from nothing to the first answer: %s, %s, %s", took[0], took[1], took[2])
-	if took[0] > 5*time.Second { // wanted: 2 s on a machine that does nothing else
-		t.Errorf("joining took %s at best", took[0])
-	}
+	testkit.Within(t, "the fastest join", took[0], 5*time.Second) // the target on an idle machine is 2 s
 }
 
 // spread measures how long changes take to be in force on all nodes, from the
@@ -56,7 +54,11 @@ func spread(t *testing.T, nodes []*nodetest.Node, changes int) []time.Duration {
 			wg.Go(func() {
 				tick := time.NewTicker(time.Millisecond)
 				defer tick.Stop()
-				for n.Health().Revision < out.Revision && time.Since(begun) < 30*time.Second {
+				for n.Health().Revision < out.Revision {
+					if time.Since(begun) > testkit.Patience {
+						t.Errorf("%s has not reached revision %d", n.Name, out.Revision)
+						return
+					}
 					<-tick.C
 				}
 				slowest[k] = time.Since(begun)
@@ -69,12 +71,12 @@ func spread(t *testing.T, nodes []*nodetest.Node, changes int) []time.Duration {
 	return took
 }
 
-// paceCluster starts five nodes with one ODB.
-func paceCluster(t *testing.T, deaf bool) []*nodetest.Node {
+// paceCluster starts size nodes with one ODB.
+func paceCluster(t *testing.T, size int, deaf bool) []*nodetest.Node {
 	t.Helper()
 	nodes := []*nodetest.Node{nodetest.Start(t, nodetest.Options{Settings: quick, Deaf: deaf})}
-	token := nodes[0].JoinToken(client.CreateJoinToken{Uses: 4})
-	for i := range 4 {
+	token := nodes[0].JoinToken(client.CreateJoinToken{Uses: size - 1})
+	for i := range size - 1 {
 		dir := filepath.Join(t.TempDir(), fmt.Sprint(i))
 		values := map[string]string{"name": fmt.Sprintf("n%d", i), "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
 		if _, err := joining.Join(t.Context(), joining.Config{Dir: dir, Values: values, Token: token.Token}); err != nil {
@@ -82,20 +84,33 @@ func paceCluster(t *testing.T, deaf bool) []*nodetest.Node {
 		}
 		nodes = append(nodes, nodetest.Start(t, nodetest.Options{Dir: dir, Deaf: deaf}))
 	}
-	for _, n := range nodes {
-		nodetest.Eventually(t, func() error {
-			if h := n.Health(); h.Up != len(nodes) {
-				return fmt.Errorf("%s sees %s", n.Name, h)
-			}
-			return nil
-		})
-	}
+	awaitMembers(t, nodes...)
 	return nodes
+}
+
+// Changes reach another node by polling when every hint is lost.
+func TestChangesSpreadWithoutHints(t *testing.T) {
+	t.Parallel()
+	spread(t, paceCluster(t, 2, true), 2)
+}
+
+// A node polls the ODB once a second, so only hints let it follow more changes, one at a
+// time, than there were polls.
+func TestChangesSpreadByHint(t *testing.T) {
+	t.Parallel()
+	nodes := paceCluster(t, 2, false)
+	begun, followed := time.Now(), 0
+	testkit.Eventually(t, "the second node follows more changes than polling allows", func() bool {
+		nodes[0].Apply(channelNamed(fmt.Sprint("change", followed)))
+		testkit.Eventually(t, "the second node has the change", func() bool { return nodes[1].Health().Revision >= nodes[0].Health().Revision })
+		followed++
+		return followed > int(time.Since(begun)/time.Second)+5
+	})
 }
 
 // A change reaches five nodes by hint, and by looking when every hint is lost.
 func TestPaceOfChanges(t *testing.T) {
-	t.Parallel()
+	testkit.Needs(t, testkit.Bench)
 	for name, tc := range map[string]struct {
 		deaf     bool
 		changes  int
@@ -106,8 +121,7 @@ func TestPaceOfChanges(t *testing.T) {
 		"by poll": {true, 4, 4 * time.Second, 5 * time.Second, 2 * time.Second},
 	} {
 		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			took := spread(t, paceCluster(t, tc.deaf), tc.changes)
+			took := spread(t, paceCluster(t, 5, tc.deaf), tc.changes)
 			p50, p99 := took[len(took)/2], took[len(took)*99/100]
 			t.Logf("on all five nodes after p50 %s, p99 %s (wanted %s)", p50, p99, tc.wanted)
 			if p50 > tc.p50 || p99 > tc.p99 {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -91,6 +92,7 @@ func (b *manualBox) kill() {
 // machine. Then one of them dies: the others serve and can be administered, and it
 // comes back level.
 func TestThreeBoxes(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	s := testservers.Postgres(t)
 	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/recovery"
 	"signalbox.internal/odb"
@@ -26,6 +27,8 @@ func localToken(t *testing.T, n *nodetest.Node) {
 // A lost ODB that is made anew by export, accept and apply gets its code back from
 // the node, so that a backup and what is restored from it are whole.
 func TestRebuiltODBHasItsCode(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	o, file, _ := sqliteNode(t)
 	if err := os.Truncate(file, 0); err != nil {

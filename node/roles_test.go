@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -22,7 +23,7 @@ func TestRoles(t *testing.T) {
 		if a := n.Do(http.MethodGet, "/echo", ""); a.Status != want.status {
 			t.Errorf("%s: answered %d %s, want %d", roles, a.Status, a.Body, want.status)
 		}
-		reach(t, "the schedule is known", func() bool {
+		testkit.Eventually(t, "the schedule is known", func() bool {
 			s, err := n.API.Schedule(t.Context())
 			return err == nil && slices.Contains(s.Candidates, "test") == want.leads && (s.Leader == "test") == want.leads
 		})

@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -112,6 +113,7 @@ spec: {method: GET, path: /far, service: far.call, security: [key000, key149]}
 // A node that is killed in the middle of a rotation loses no secret; the rotation
 // is taken up with the same key.
 func TestRotateKilled(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	binary := builder.Binary(t)
 	dir := filepath.Join(t.TempDir(), "node")

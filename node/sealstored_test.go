@@ -3,6 +3,7 @@ package node_test
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io/fs"
 	"net/http"
 	"net/http/httptest"
@@ -11,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -73,16 +75,19 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 	}
 	wants := func(authorization string) {
 		t.Helper()
-		if _, err := p.API.Ping(t.Context(), "far"); err != nil {
-			t.Fatal(err)
-		}
-		r := <-asked
-		for len(asked) > 0 { // the node has asked by itself, too
-			r = <-asked
-		}
-		if r.Header.Get("Authorization") != authorization || r.URL.RawQuery != "key=hush-old-03&token=hush-old-04&v=1" {
-			t.Errorf("the far side got %v %s", r.Header, r.URL)
-		}
+		testkit.Succeeds(t, func() error { // a ping that the node sent earlier may arrive after this one
+			if _, err := p.API.Ping(t.Context(), "far"); err != nil {
+				return err
+			}
+			r := <-asked
+			for len(asked) > 0 {
+				r = <-asked
+			}
+			if r.Header.Get("Authorization") != authorization || r.URL.RawQuery != "key=hush-old-03&token=hush-old-04&v=1" {
+				return fmt.Errorf("the remote system received %v %s", r.Header, r.URL)
+			}
+			return nil
+		})
 	}
 	wants("Bearer hush-old-02")
 	if _, err := p.API.Rollback(t.Context(), client.RollbackRequest{Revision: revisions[0]}); err != nil {

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -115,15 +115,11 @@ func odbUp(t *testing.T, n *nodetest.Node, kind, where string) {
 // odbIs waits until the node tells that its ODB is in a state and where it is.
 func odbIs(t *testing.T, n *nodetest.Node, state, kind, where string) {
 	t.Helper()
-	deadline := time.Now().Add(30 * time.Second)
-	for {
+	testkit.Succeeds(t, func() error {
 		s, err := n.API.Status(t.Context())
-		if err == nil && s.ODB.Kind == kind && s.ODB.Where == where && s.ODB.State == state {
-			return
+		if err == nil && (s.ODB.Kind != kind || s.ODB.Where != where || s.ODB.State != state) {
+			err = fmt.Errorf("the ODB is %+v, want %s at %s, %s", s.ODB, kind, where, state)
 		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the ODB is %+v, %v; want %s at %s, %s", s.ODB, err, kind, where, state)
-		}
-		<-time.After(20 * time.Millisecond)
-	}
+		return err
+	})
 }

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/joining"
@@ -110,11 +111,13 @@ func replaceKeys(t *testing.T, n *nodetest.Node, in client.ReplaceKeys) client.K
 
 // After one command the keys on a stolen box are worth nothing, while requests go on.
 func TestStolenBox(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Apply(withPartner)
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
 	third := nodetest.Join(t, "third", first.JoinToken(client.CreateJoinToken{}).Token)
+	awaitMembers(t, first, second, third)
 	robbed := steal(t, third, first.JoinToken(client.CreateJoinToken{}).Token)
 	program, err := first.API.CreateToken(t.Context(), client.CreateToken{Account: "admin", NoExpiry: true})
 	if err != nil {
@@ -235,6 +238,7 @@ func (s *thief) opensNothing(n *nodetest.Node) {
 // A node that does not answer is named before anything happens, and waited for when it stops
 // in the middle, until it is shut out.
 func TestReplaceKeysWithoutANode(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)

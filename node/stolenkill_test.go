@@ -2,13 +2,12 @@ package node_test
 
 import (
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"net/http"
 	"path/filepath"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/joining"
@@ -25,7 +24,11 @@ type boxes struct {
 
 func threeBoxes(t *testing.T) *boxes {
 	t.Helper()
-	binary, dir, control, gossip := builder.Binary(t), t.TempDir(), freeAddresses(t, 3), freeAddresses(t, 3)
+	binary, dir := builder.Binary(t), t.TempDir()
+	var control, gossip [3]string
+	for i := range 3 {
+		control[i], gossip[i] = testkit.Address(t), testkit.Address(t)
+	}
 	box := func(i int) string { return filepath.Join(dir, fmt.Sprintf("box%d", i)) }
 	values := func(i int) map[string]string {
 		return map[string]string{
@@ -68,6 +71,8 @@ func (*boxes) driver(now client.KeyReplacement) (i int) {
 // Nodes that keep their ODB themselves replace their keys though the one that drives it is
 // killed again and again.
 func TestReplaceKeysKilled(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := threeBoxes(t)
 	partner := client.Document{Name: "f", Text: withPartner}
@@ -80,15 +85,15 @@ func TestReplaceKeysKilled(t *testing.T) {
 		return err
 	})
 	kills := 2
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		kills = 20
 	}
-	begun, steps := now.ID, map[string]int{}
+	begun, steps, rng := now.ID, map[string]int{}, testkit.Rand(t)
 	for ; !now.Over(); kills-- {
 		driver := b.driver(now)
-		pause := time.NewTimer(rand.N(3 * time.Second)) // the kill meets any step
-		<-pause.C
+		pause(t.Context(), 100*time.Millisecond)
 		if kills > 0 {
+			pause(t.Context(), time.Duration(rng.Int64N(int64(3*time.Second)))) // the kill meets any step
 			steps[now.Step]++
 			b.running[driver].Kill()
 			b.running[driver] = b.up(driver)
@@ -124,18 +129,4 @@ func (b *boxes) areWhole(key string) {
 	if err != nil || len(secrets.Secrets) != 1 || secrets.Secrets[0].Key != key {
 		b.t.Errorf("the secrets are %+v, %v; the new key is %s", secrets, err, key)
 	}
-}
-
-// freeAddresses returns addresses on which nobody listened a moment ago.
-func freeAddresses(t *testing.T, n int) (out []string) {
-	t.Helper()
-	for range n {
-		l, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // a test's
-		if err != nil {
-			t.Fatal(err)
-		}
-		defer l.Close() //nolint:errcheck,revive // all are taken at once, so that no two are the same
-		out = append(out, l.Addr().String())
-	}
-	return out
 }

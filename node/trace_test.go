@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -25,7 +26,8 @@ export const price = service({
 func TestTraces(t *testing.T) {
 	t.Parallel()
 	const caller = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
-	parents, traces := make(chan string, 1), make(chan string, 10)
+	parents := make(chan string, 1)
+	var traces testkit.Buffer
 	far := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/stock" {
 			parents <- r.Header.Get("traceparent")
@@ -35,7 +37,7 @@ func TestTraces(t *testing.T) {
 		if err == nil {
 			var all []byte
 			all, err = io.ReadAll(text)
-			traces <- string(all)
+			_, _ = traces.Write(all)
 		}
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusBadRequest)
@@ -62,10 +64,7 @@ spec: {traces: {endpoint: "%[1]s/v1/traces", allow: [127.0.0.0/8]}}
 	if got := <-parents; len(got) != len(caller) || got[:36] != caller[:36] || got == caller {
 		t.Errorf("of the traceparent %s became %s", caller, got)
 	}
-	got := <-traces
 	for _, want := range []string{"service order", "http.request far", "service price", "sold out", "main.ts", "code.line.number"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("the collector is not told of %q", want)
-		}
+		testkit.Eventually(t, "the collector receives "+want, func() bool { return strings.Contains(traces.String(), want) })
 	}
 }
