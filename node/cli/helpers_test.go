@@ -8,11 +8,14 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"signalbox.internal/build/testkit"
 )
 
 // request sends JSON from a file, or nothing, to the traffic port; its answer is on stdout.
@@ -31,6 +34,16 @@ func request(ts *testscript.TestScript, _ bool, args []string) {
 	ts.Check(err)
 	_, err = io.Copy(ts.Stdout(), resp.Body)
 	ts.Check(errors.Join(err, resp.Body.Close()))
+}
+
+// needPrograms ends the test unless the programs are installed.
+func needPrograms(t *testing.T, names ...string) {
+	t.Helper()
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			testkit.Missing(t, "%v", err)
+		}
+	}
 }
 
 // transport trusts the CA of a node.

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -18,6 +19,7 @@ security:
     password: planted-basic-1
   - name: mobile
     type: apikey
+    username: phone
     password: planted-key-22
 groups:
   - name: both
@@ -36,10 +38,10 @@ channel_rest:
 // What was imported works: the path, its parameters, and the passwords that were in
 // the file, which nothing shows from then on.
 func TestImportedChannelAnswers(t *testing.T) {
-	var log strings.Builder
+	var log testkit.Buffer
 	n := nodetest.Start(t, nodetest.Options{Log: &log})
 	n.Deploy("shop", `import { service } from "@signalbox/sdk";
-export const show = service({ name: "shop.show", handle(ctx, input: any) { return { id: input?.id ?? null, user: ctx.auth?.user ?? null }; } });`)
+export const show = service({ name: "shop.show", handle(ctx, input: any) { return { id: input?.id ?? null, user: ctx.user?.name ?? null, security: ctx.user?.security ?? null }; } });`)
 	file := filepath.Join(t.TempDir(), "enmasse.yaml")
 	if err := os.WriteFile(file, []byte(migration), 0o600); err != nil {
 		t.Fatal(err)
@@ -57,11 +59,11 @@ export const show = service({ name: "shop.show", handle(ctx, input: any) { retur
 		status int
 		want   string
 	}{
-		"basic auth":     {"/orders/7", []string{"Authorization", basic("planted-basic-1")}, 200, `"id":"7"`},
-		"API key":        {"/orders/8", []string{"X-API-Key", "planted-key-22"}, 200, `"id":"8"`},
+		"basic auth":     {"/orders/7", []string{"Authorization", basic("planted-basic-1")}, 200, `{"id":"7","user":"acme","security":"partner"}`},
+		"API key":        {"/orders/8", []string{"X-API-Key", "planted-key-22"}, 200, `{"id":"8","user":"phone","security":"mobile"}`},
 		"wrong password": {"/orders/7", []string{"Authorization", basic("wrong")}, 401, ""},
 		"no credential":  {"/orders/7", nil, 401, ""},
-		"open channel":   {"/open?id=9", nil, 200, `"id":"9"`},
+		"open channel":   {"/open?id=9", nil, 200, `{"id":"9","user":null,"security":null}`},
 	} {
 		a := n.Do("GET", tc.path, "", tc.header...)
 		if a.Status != tc.status || !strings.Contains(a.Body, tc.want) {

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -27,11 +28,10 @@ func fullPipe(t *testing.T) (r, w *os.File) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = errors.Join(r.Close(), w.Close()) })
-	if err := w.SetWriteDeadline(time.Now().Add(50 * time.Millisecond)); err != nil {
-		t.Fatal(err)
-	}
 	for text := []byte(strings.Repeat("x", 4095) + "\n"); err == nil; {
-		_, err = w.Write(text)
+		if err = w.SetWriteDeadline(time.Now().Add(50 * time.Millisecond)); err == nil {
+			_, err = w.Write(text)
+		}
 	}
 	if !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Fatal(err)
@@ -59,7 +59,7 @@ func TestNobodyReadsTheLog(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { _ = cmd.Process.Kill() })
-			late := time.AfterFunc(40*time.Second, func() { _ = cmd.Process.Kill() })
+			late := time.AfterFunc(2*testkit.Patience, func() { _ = cmd.Process.Kill() })
 			var up upLine
 			line, err := bufio.NewReader(out).ReadBytes('\n')
 			if err == nil {
@@ -78,7 +78,7 @@ func TestNobodyReadsTheLog(t *testing.T) {
 			}
 			var log string
 			if nodes == 2 { // somebody reads it after all
-				if err := r.SetReadDeadline(time.Now().Add(10 * time.Second)); err != nil {
+				if err := r.SetReadDeadline(time.Now().Add(testkit.Patience)); err != nil {
 					t.Fatal(err)
 				}
 				for lines := bufio.NewScanner(r); !strings.Contains(log, "node ready") && lines.Scan(); {

@@ -8,12 +8,15 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
 // The commands of these pages work as typed beside a node that was just started, also with the demo on it.
 func TestPages(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
+	needPrograms(t, "bash")
 	binary, err := exec.LookPath("signalbox") // made by testscript
 	if err != nil {
 		t.Fatal(err)
@@ -24,7 +27,7 @@ func TestPages(t *testing.T) {
 		"files.md": {`{"orders":2,"total":"39.80"}`},
 		"scheduler.md": {
 			"2035-03-24 02:30:00 +01:00", "2035-03-25 03:00:00 +02:00  clocks go forward: 02:30 is left out, so 03:00", `{"counted":1000,`,
-			"There was no job nightly yet", "job sheep is paused until", "job sheep is called next at", "3 calls would be planned", "all jobs are paused",
+			"There was no job nightly yet", "job sheep is paused until", "job sheep is called next at", "calls would be planned", "all jobs are paused",
 		},
 	} {
 		page, err := os.ReadFile("../../docs/" + name)

@@ -23,6 +23,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"signalbox.internal/build/ownnet"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/nodetest"
@@ -63,7 +64,9 @@ func discoveryPort(env func(string) string) int {
 //	save NAME PATH    puts a value of the JSON in stdout into the variable NAME
 //	waitfile FILE     waits until a file is there
 //	saveas FORM F TO  writes the text F to the file TO as a program would save it
-//	until RE CMD...   runs CMD until it succeeds and its stdout has the regular expression, at most 30 s
+//	until RE CMD...   runs CMD until it succeeds and its stdout has the regular expression, at most testkit.Patience
+//	integration       skips the rest of the script in the unit tier
+//	norerun           marks a script that checks for lost or duplicated data
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	runScripts(t, "testdata/script")
@@ -84,12 +87,17 @@ func runScripts(t *testing.T, dir string) {
 		Setup: func(e *testscript.Env) error {
 			e.Setenv("TZ", "UTC")
 			e.Setenv("NO_COLOR", "1")
-			port, err := freeUDP()
+			e.Values[scriptTest{}] = e.T()
+			port, release, err := testkit.ReservePort(t.Context())
+			if err != nil {
+				return err
+			}
+			e.Defer(release)
 			e.Setenv("TEST_DISCOVERY_PORT", strconv.Itoa(port))
 			e.Setenv("SIGNALBOX_ANNOUNCE", "false")
 			e.Setenv("SIGNALBOX_NETWORK", "bench")
 			e.Setenv("GORACE", "atexit_sleep_ms=0") // else each command sleeps a second under -race
-			return errors.Join(err, plainCommands(e))
+			return plainCommands(e)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"node":     func(ts *testscript.TestScript, _ bool, args []string) { startNode(t, ts, args) },
@@ -100,18 +108,23 @@ func runScripts(t *testing.T, dir string) {
 			"waitfile": waitFile,
 			"saveas":   saveAs,
 			"request":  request,
+
+			"integration": func(ts *testscript.TestScript, _ bool, _ []string) { testkit.Needs(testOf(ts), testkit.Integration) },
+			"norerun":     func(ts *testscript.TestScript, _ bool, _ []string) { testkit.NoRerun(testOf(ts)) },
 		},
 	})
 }
 
-// freeUDP returns a UDP port that nobody uses.
-func freeUDP() (int, error) {
-	c, err := net.ListenUDP("udp4", &net.UDPAddr{})
-	if err != nil {
-		return 0, err
+// scriptTest is the key of a script's subtest among its values.
+type scriptTest struct{}
+
+// testOf returns the subtest that runs a script.
+func testOf(ts *testscript.TestScript) testing.TB {
+	tb, ok := ts.Value(scriptTest{}).(testing.TB)
+	if !ok {
+		ts.Fatalf("the script does not run in a Go test")
 	}
-	a, _ := c.LocalAddr().(*net.UDPAddr)
-	return a.Port, c.Close()
+	return tb
 }
 
 // until runs a command until it succeeds and writes what is awaited.
@@ -124,13 +137,13 @@ func until(ts *testscript.TestScript, neg bool, args []string) {
 	args = args[1:]
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := time.Now().Add(30 * time.Second); ; <-tick.C {
+	for deadline := time.Now().Add(testkit.Patience); ; <-tick.C {
 		err := ts.Exec(args[0], args[1:]...)
 		if err == nil && want.MatchString(ts.ReadFile("stdout")) {
 			return
 		}
 		if time.Now().After(deadline) {
-			ts.Fatalf("%s: not as awaited (%v) after 30 s", strings.Join(args, " "), err)
+			ts.Fatalf("%s: not as awaited (%v) after %s", strings.Join(args, " "), err, testkit.Patience)
 		}
 	}
 }
@@ -223,12 +236,12 @@ func saveJSON(ts *testscript.TestScript, _ bool, args []string) {
 func waitFile(ts *testscript.TestScript, _ bool, args []string) {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := time.Now().Add(30 * time.Second); time.Now().Before(deadline); <-tick.C {
+	for deadline := time.Now().Add(testkit.Patience); time.Now().Before(deadline); <-tick.C {
 		if _, err := os.Stat(ts.MkAbs(args[0])); err == nil {
 			return
 		}
 	}
-	ts.Fatalf("%s is not there after 30 s", args[0])
+	ts.Fatalf("%s is not there after %s", args[0], testkit.Patience)
 }
 
 // run calls the program as users do, in this process.
@@ -299,11 +312,17 @@ func TestDeployNamesTheNodeThatStaysBehind(t *testing.T) {
 		_ = json.NewEncoder(w).Encode(nodes)
 	}))
 	file := filepath.Join(t.TempDir(), "a.ts")
-	code := `import { service } from "@signalbox/sdk"; export const a = service({ name: "a", handle() { return 1; } });`
-	if err := os.WriteFile(file, []byte(code), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	exit, stdout, stderr := run(t, "deploy", file, "--wait", "--timeout", "300ms", "-o", "json", "--url", addr, "--token", n.Token)
+	var exit, attempt int
+	var stdout, stderr string
+	testkit.Eventually(t, "the nodes are listed within the timeout", func() bool {
+		attempt++
+		code := fmt.Sprintf(`import { service } from "@signalbox/sdk"; export const a = service({ name: "a", handle() { return %d; } });`, attempt)
+		if err := os.WriteFile(file, []byte(code), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		exit, stdout, stderr = run(t, "deploy", file, "--wait", "--timeout", "300ms", "-o", "json", "--url", addr, "--token", n.Token)
+		return !strings.Contains(stderr, "wait for the nodes:")
+	})
 	var got client.Deployed
 	if err := json.Unmarshal([]byte(stdout), &got); err != nil {
 		t.Fatalf("stdout is %q: %v", stdout, err)

@@ -57,7 +57,8 @@ func aged(t *testing.T, file string) {
 // proved as before, also at another place, and receipts get an honest answer.
 func TestStorage(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "box")
-	n := nodetest.Start(t, nodetest.Options{Dir: dir})
+	// Without the scheduler role, because the hourly retention job would free the same rows.
+	n := nodetest.Start(t, nodetest.Options{Dir: dir, Settings: map[string]string{"roles": "server"}})
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/config"
 )
 
@@ -58,11 +59,9 @@ func TestUnit(t *testing.T) {
 
 // systemd itself has nothing to say against the unit.
 func TestUnitVerifies(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	analyze, err := exec.LookPath("systemd-analyze")
-	if err != nil {
-		t.Skip("there is no systemd-analyze on this machine")
-	}
+	needPrograms(t, "systemd-analyze")
 	text, err := os.ReadFile(unitFile)
 	if err != nil {
 		t.Fatal(err)
@@ -75,7 +74,7 @@ func TestUnitVerifies(t *testing.T) {
 	if err := os.WriteFile(path, []byte(strings.ReplaceAll(string(text), "/usr/bin/signalbox", self)), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	out, err := exec.CommandContext(t.Context(), analyze, "verify", "--man=no", path).CombinedOutput()
+	out, err := exec.CommandContext(t.Context(), "systemd-analyze", "verify", "--man=no", path).CombinedOutput()
 	if err != nil || strings.Contains(string(out), "signalbox.service:") {
 		t.Errorf("systemd-analyze verify: %v\n%s", err, out)
 	}

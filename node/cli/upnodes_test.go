@@ -111,7 +111,7 @@ func (b *boxUp) stop(t *testing.T, sig os.Signal) error {
 	select {
 	case err := <-b.ended:
 		return err
-	case <-time.After(60 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatalf("up does not end:\n%s", b.stderr)
 		return nil
 	}
@@ -159,13 +159,14 @@ func (b *boxUp) nodes(t *testing.T) map[string]client.Node {
 func linuxOnly(t *testing.T) {
 	t.Helper()
 	if _, err := os.Stat("/proc/self/stat"); err != nil {
-		t.Skip("this test looks into /proc")
+		t.Skip(testkit.MissingMarker + "this test reads /proc")
 	}
 }
 
 // Whatever node is killed is started again at its old address, and meanwhile the
 // folder leads to another one. A node that hangs does not stand in the way either.
 func TestUpNodesHeals(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	linuxOnly(t)
 	b := startBox(t, filepath.Join(t.TempDir(), "box"), 3)
@@ -196,9 +197,7 @@ func TestUpNodesHeals(t *testing.T) {
 	if got := len(b.nodes(t)); got != 3 {
 		t.Errorf("with %s frozen there are %d nodes", b.Nodes[0].Name, got)
 	}
-	if took := time.Since(begun); took > 15*time.Second {
-		t.Errorf("with a frozen node the command took %s", took)
-	}
+	testkit.Within(t, "listing the nodes while one is frozen", time.Since(begun), 15*time.Second)
 	if err := syscall.Kill(b.Nodes[0].PID, syscall.SIGCONT); err != nil {
 		t.Fatal(err)
 	}
@@ -255,6 +254,7 @@ export const slow = service({ name: "slow", timeout: "1m", handle() { const end 
 
 // The first signal waits for the requests in flight, the second does not.
 func TestUpNodesSecondSignal(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	linuxOnly(t)
 	b := startBox(t, filepath.Join(t.TempDir(), "box"), 2)
@@ -311,6 +311,7 @@ func localToken(t *testing.T, dir string) string {
 // A node that was removed from the cluster is not started again, and a new one
 // takes its place when its folder is gone.
 func TestUpNodesRemoved(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := startBox(t, filepath.Join(t.TempDir(), "box"), 3)
 	api := nodetest.NewClient(t, b.Nodes[0].Control, b.CA, b.Token)

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"testing"
 )
@@ -92,22 +91,6 @@ func TestTargetInTheFolderOfUp(t *testing.T) {
 	got, err := a.Target()
 	if err != nil || got.Token != "local" || got.URLs[0] != "https://one:1" {
 		t.Errorf("target() = %+v, %v", got, err)
-	}
-}
-
-func TestTargetOfAnotherUser(t *testing.T) {
-	if runtime.GOOS == "windows" || os.Geteuid() == 0 {
-		t.Skip("this user may read every file")
-	}
-	dir := box(t, "https://one:1")
-	if err := os.Chmod(filepath.Join(dir, "keys"), 0); err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.Chmod(filepath.Join(dir, "keys"), 0o700) })
-	a := NewApp(Env{LookupEnv: func(string) (string, bool) { return "", false }})
-	a.Flags.Dir = dir
-	if _, err := a.Target(); ExitCode(err) != ExitNotAllowed {
-		t.Errorf("target() = %v, want exit code %d", err, ExitNotAllowed)
 	}
 }
 

@@ -8,13 +8,16 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // What root makes in a folder of the service's user must be readable to that user.
 func TestGiveToOwner(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("only root can give files away")
+		testkit.Missing(t, "changing the owner of a file requires root")
 	}
 	dir, outside := t.TempDir(), filepath.Join(t.TempDir(), "outside")
 	const user = 65534

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
 	"os"
@@ -33,6 +32,11 @@ func TestHAProxyTakesIt(t *testing.T) {
 	if out, err := check.CombinedOutput(); err != nil || strings.Contains(string(out), "WARNING") {
 		t.Errorf("haproxy -c: %v\n%s\n%s", err, out, text)
 	}
+}
+
+func TestHAProxyRejectsBadAddresses(t *testing.T) {
+	t.Parallel()
+	nodes := []client.Node{{Name: "box-1", Traffic: "http://10.0.0.1:11223"}}
 	if _, err := (haproxy{Bind: ":80\n  stats enable"}).write(nodes); err == nil {
 		t.Error("an address with a line end is taken")
 	}
@@ -90,15 +94,8 @@ func TestHAProxySpreads(t *testing.T) {
 		t.Cleanup(srv.Close)
 		return client.Node{Name: name, Traffic: srv.URL}
 	}
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	at := l.Addr().String()
+	at := testkit.Address(t)
 	text, err := haproxy{Bind: at, CA: "@system-ca", Ping: lb.PingPath}.write([]client.Node{node("a", 200), node("b", 200), node("drained", 503)})
-	if err := l.Close(); err != nil {
-		t.Fatal(err)
-	}
 	path := filepath.Join(t.TempDir(), "haproxy.cfg")
 	if err != nil || os.WriteFile(path, []byte(text), 0o600) != nil {
 		t.Fatal(err)
