@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // member is a node with a balancer, a server for its clients and one for other nodes.
@@ -47,7 +49,10 @@ func newCluster(t *testing.T, handler func(name string) http.Handler, names ...s
 			t.Fatal(err)
 		}
 		b.Local().SetState(Up)
-		m.Balancer, m.clients, m.hop = b, httptest.NewServer(b), httptest.NewServer(b.Member())
+		m.Balancer, m.clients, m.hop = b, httptest.NewServer(b), &httptest.Server{
+			Listener: reservedListener(t), Config: &http.Server{Handler: b.Member()},
+		}
+		m.hop.Start()
 		t.Cleanup(func() {
 			m.clients.Close()
 			b.SetRemotes(nil)
@@ -59,6 +64,16 @@ func newCluster(t *testing.T, handler func(name string) http.Handler, names ...s
 	}
 	meet(all)
 	return all
+}
+
+// reservedListener listens on a port that no other test can get, even after it is closed.
+func reservedListener(t *testing.T) net.Listener {
+	t.Helper()
+	ln, err := net.Listen("tcp", testkit.Address(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return ln
 }
 
 // meet tells each node of the others.

@@ -8,19 +8,27 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb"
 )
 
 // port is a server with bounded connections.
-func port(t *testing.T, most int, ln net.Listener, h http.HandlerFunc) (c *lb.Connections, log *syncedText) {
+func port(t *testing.T, most int, ln net.Listener, h http.HandlerFunc) (c *lb.Connections, log *syncedText, idled *atomic.Bool) {
 	t.Helper()
-	log = &syncedText{}
+	log, idled = &syncedText{}, new(atomic.Bool)
 	c = lb.NewConnections(lb.ConnectionsConfig{Name: "traffic", Most: most, Remedy: "raise it", Log: slog.New(slog.NewTextHandler(log, nil))})
-	srv := &http.Server{Handler: h, ConnState: c.Track} //nolint:gosec // a test's
+	track := func(conn net.Conn, state http.ConnState) {
+		c.Track(conn, state)
+		if state == http.StateIdle {
+			idled.Store(true)
+		}
+	}
+	srv := &http.Server{Handler: h, ConnState: track} //nolint:gosec // a test's
 	ended := make(chan error, 1)
 	go func() { ended <- srv.Serve(c.Listen(ln)) }()
 	t.Cleanup(func() {
@@ -29,7 +37,7 @@ func port(t *testing.T, most int, ln net.Listener, h http.HandlerFunc) (c *lb.Co
 			t.Errorf("the server ended with %v", err)
 		}
 	})
-	return c, log
+	return c, log, idled
 }
 
 func listen(t *testing.T) net.Listener {
@@ -49,7 +57,7 @@ func asked(t *testing.T, ln net.Listener, path string) *bufio.Reader {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	_ = c.SetDeadline(time.Now().Add(20 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(testkit.Patience))
 	if _, err := c.Write([]byte("GET " + path + " HTTP/1.1\r\nHost: x\r\n\r\n")); err != nil {
 		t.Fatal(err)
 	}
@@ -67,7 +75,7 @@ func asked(t *testing.T, ln net.Listener, path string) *bufio.Reader {
 func TestIdleConnectionsMakeRoom(t *testing.T) {
 	t.Parallel()
 	ln, begun, hold := listen(t), make(chan struct{}), make(chan struct{})
-	c, log := port(t, 4, ln, func(_ http.ResponseWriter, r *http.Request) {
+	c, log, idled := port(t, 4, ln, func(_ http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/long" {
 			close(begun)
 			<-hold
@@ -80,6 +88,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	}()
 	<-begun
 	first := asked(t, ln, "/")
+	testkit.Eventually(t, "the first connection is idle", idled.Load) // the response arrives before the state changes
 	for range 20 {
 		asked(t, ln, "/")
 	}
@@ -113,7 +122,7 @@ func (p *poor) Accept() (net.Conn, error) {
 func TestAcceptErrorsAreTold(t *testing.T) {
 	t.Parallel()
 	ln := listen(t)
-	_, log := port(t, 0, &poor{ln, 3}, func(http.ResponseWriter, *http.Request) {})
+	_, log, _ := port(t, 0, &poor{ln, 3}, func(http.ResponseWriter, *http.Request) {})
 	asked(t, ln, "/")
 	if text := log.String(); strings.Count(text, "level=WARN") != 1 || !strings.Contains(text, "too many open files") || !strings.Contains(text, "remedy") {
 		t.Errorf("the log says %q", text)

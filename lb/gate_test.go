@@ -256,6 +256,7 @@ func TestDrainUnderLoad(t *testing.T) {
 
 // Never more at a time than the limit, none forgotten in the queue.
 func TestGateHoldsUnderRace(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	const limit = 3
 	var now, most atomic.Int64

@@ -5,11 +5,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // What a node has that stands still goes to others as far as the budget allows. The rest
 // waits for it, and ends when it is gone for long, or for good.
 func TestRequestsOfALostNode(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		resumes, leaves bool

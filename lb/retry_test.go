@@ -10,6 +10,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // broken is another node that does something else with requests than answer them.
@@ -21,10 +23,7 @@ type broken struct {
 // newBroken starts a server that reads a request and calls end.
 func newBroken(t *testing.T, end func(net.Conn)) *broken {
 	t.Helper()
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
+	ln := reservedListener(t)
 	s := &broken{Listener: ln}
 	done := make(chan struct{})
 	go func() {
@@ -136,6 +135,7 @@ func TestSentAgainHere(t *testing.T) {
 
 // A node that was full, and fails a request that it then had wait, may have done it.
 func TestFailedWhileFull(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var asked atomic.Int64
 	b, _ := handsOn(t, newBroken(t, func(c net.Conn) {

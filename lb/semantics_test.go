@@ -1,10 +1,15 @@
 package lb
 
-import "testing"
+import (
+	"testing"
+
+	"signalbox.internal/build/testkit"
+)
 
 // TestSemantics proves what a balancer owes to clients and nodes. DESIGN.md says what the
 // numbers are about.
 func TestSemantics(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Run("21-connection-names-our-headers", connectionNamesOurs)
 	t.Run("22-forwarded-for", forwardedFor)
 	t.Run("23-forwarded", forwardedNeverBelieved)

@@ -3,12 +3,12 @@ package front_test
 import (
 	"net"
 	"net/http"
-	"os"
 	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb/front"
 )
 
@@ -23,13 +23,11 @@ var failedOfH2spec = regexp.MustCompile(`× \d+: (.*)`)
 
 // TestH2spec holds HTTP/2 to its definition.
 func TestH2spec(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	program, err := exec.LookPath("h2spec")
 	if err != nil {
-		if os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" {
-			t.Fatalf("%v; make test installs it", err)
-		}
-		t.Skipf("NOT TESTED: %v; make test installs it", err)
+		testkit.Missing(t, "%v; make test-integration installs it", err)
 	}
 	cfg, _ := certificate(t)
 	host, port, _ := net.SplitHostPort(start(t, &front.Server{Handler: http.HandlerFunc(whole), TLSConfig: cfg}))

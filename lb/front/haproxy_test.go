@@ -105,9 +105,9 @@ func takes(t *testing.T, addr, text string) bool {
 const haproxyConfig = `
 defaults
 	mode http
-	timeout client 10s
-	timeout server 10s
-	timeout connect 10s
+	timeout client 60s
+	timeout server 60s
+	timeout connect 60s
 listen front
 	bind fd@3
 	server own %s

@@ -12,11 +12,12 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb/front"
 )
 
 // patience is how long a client of a test waits for an answer that comes at once.
-const patience = 20 * time.Second
+const patience = testkit.Patience
 
 func startNetHTTP(t *testing.T, h http.Handler) string {
 	t.Helper()
@@ -29,7 +30,11 @@ func startNetHTTP(t *testing.T, h http.Handler) string {
 
 func start(t *testing.T, srv *front.Server) string {
 	t.Helper()
-	ln := listen(t)
+	return startOn(t, srv, listen(t))
+}
+
+func startOn(t *testing.T, srv *front.Server, ln net.Listener) string {
+	t.Helper()
 	ended := make(chan error, 1)
 	go func() { ended <- srv.Serve(ln) }()
 	t.Cleanup(func() {

@@ -12,6 +12,7 @@ import (
 	"net/netip"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"signalbox.internal/lb/front"
@@ -145,6 +146,21 @@ func halfClose(t *testing.T) {
 func phases(t *testing.T) {
 	cfg, _ := certificate(t)
 	const short = 50 * time.Millisecond
+	t.Run("head", func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) { // in real time, the timeout could expire before the first byte
+			near, far := net.Pipe()
+			defer func() { _ = near.Close() }()
+			srv := &front.Server{Handler: http.HandlerFunc(whole), Limits: front.Limits{ReadHeaderTimeout: short}}
+			go srv.ServeConn(t.Context(), far)
+			_ = near.SetDeadline(time.Now().Add(2 * short))
+			_, _ = io.WriteString(near, get)
+			c := &client{r: bufio.NewReader(near), t: t}
+			if got := c.answer(http.MethodGet); got.status != http.StatusRequestTimeout {
+				t.Errorf("got %+v, want 408", got)
+			}
+			c.wantEnd()
+		})
+	})
 	for name, tc := range map[string]struct {
 		limits front.Limits
 		tls    *tls.Config
@@ -153,7 +169,6 @@ func phases(t *testing.T) {
 	}{
 		"handshake":  {front.Limits{ReadHeaderTimeout: short}, cfg, "\x16", 0},
 		"no request": {front.Limits{ReadHeaderTimeout: short}, nil, "", 0},
-		"head":       {front.Limits{ReadHeaderTimeout: short}, nil, get, 408},
 		"body":       {front.Limits{BodyIdle: short}, nil, post + "Content-Length: 5\r\n\r\nhel", 400},
 		"idle":       {front.Limits{IdleTimeout: short}, nil, get + "\r\n", 200},
 	} {
@@ -188,7 +203,9 @@ func slowClients(t *testing.T) {
 			ended := make(chan struct{})
 			go func() {
 				defer close(ended)
-				_, _ = io.Copy(io.Discard, c.r)
+				if _, err := io.Copy(io.Discard, c.r); isLate(err) {
+					t.Error("the server did not close the connection")
+				}
 			}()
 			for tick := time.NewTicker(short / 10); ; {
 				select {

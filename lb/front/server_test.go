@@ -146,7 +146,11 @@ func gracefulEnd(t *testing.T) {
 		}
 		_, _ = io.WriteString(w, "done")
 	})}
-	addr := start(t, srv)
+	ln, err := net.Listen("tcp", testkit.Address(t)) // must refuse connections after the shutdown
+	if err != nil {
+		t.Fatal(err)
+	}
+	addr := startOn(t, srv, ln)
 	idle, busy := dial(t, addr), dial(t, addr)
 	idle.say("GET / HTTP/1.1\r\nHost: a\r\n\r\n")
 	idle.want(200, "done")

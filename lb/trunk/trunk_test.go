@@ -77,12 +77,13 @@ func TestStreamIsConn(t *testing.T) {
 func TestManyStreams(t *testing.T) {
 	t.Parallel()
 	d, made := connect(t, echo)
-	first := dial(t, d)
-	defer first.Close()
+	var streams []net.Conn
+	for range 50 { // before any traffic: a stalled exchange would make Dial open another connection
+		streams = append(streams, dial(t, d))
+	}
 	var all sync.WaitGroup
-	for i := range 50 {
+	for i, c := range streams {
 		all.Go(func() {
-			c := dial(t, d)
 			defer c.Close()
 			want := bytes.Repeat([]byte{byte(i), 'a', 'b'}, 1+i*i*100) // up to 3 windows
 			go func() {

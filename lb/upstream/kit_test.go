@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // wire is a connection that a server of a test has taken.
@@ -117,7 +119,7 @@ func (f *front) result(t *testing.T) Result {
 	select {
 	case res := <-f.results:
 		return res
-	case <-time.After(20 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatal("the exchange does not end")
 		return Result{}
 	}
@@ -137,7 +139,7 @@ func (f *front) dial(t *testing.T) *client {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	c.SetDeadline(time.Now().Add(20 * time.Second))
+	c.SetDeadline(time.Now().Add(testkit.Patience))
 	return &client{t, c, bufio.NewReader(c)}
 }
 

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 const fine = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"
@@ -423,12 +425,7 @@ func streamsAtOnce(t *testing.T) {
 
 // whatWasSent: the balancer knows what may be sent again.
 func whatWasSent(t *testing.T) {
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ln.Close() // nobody listens there now
-	f := newFront(t, newPool(t, ln.Addr().String()), Options{})
+	f := newFront(t, newPool(t, testkit.Address(t)), Options{})
 	f.ask(t, "POST", "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\nab")
 	var refused *net.OpError
 	if r := f.result(t); !errors.As(r.Err, &refused) || r.Sent || r.In != 0 {
