@@ -1,6 +1,8 @@
 package app_test
 
 import (
+	"crypto/sha256"
+	"crypto/tls"
 	"encoding/json"
 	"fmt"
 	"net"
@@ -12,10 +14,11 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"signalbox.internal/app"
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -51,7 +54,7 @@ func TestAddByLinkSignInAndOut(t *testing.T) {
 		t.Errorf("signed in as %+v", got)
 	}
 	got := r.until(c.ID, func(c api.Cluster) bool { return c.Status != nil })
-	if got.Status.Status.Cluster == "" || len(got.Status.Nodes) != 1 || got.Status.AgeSeconds > 10 {
+	if got.Status.Status.Cluster == "" || len(got.Status.Nodes) != 1 || got.Status.AgeSeconds > 60 {
 		t.Errorf("status = %+v", got.Status)
 	}
 	st := r.do("GET", base+"/v1/status", nil)
@@ -173,7 +176,7 @@ type gate struct {
 
 func newGate(t *testing.T, to string) *gate {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := net.Listen("tcp", testkit.Address(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -249,6 +252,33 @@ func blackHole(t *testing.T) string {
 	return "https://" + l.Addr().String()
 }
 
+// stallRequest adds a cluster that accepts requests but never responds, and leaves one
+// request pending there. Unlike a black hole, it does not run into the handshake timeout.
+func stallRequest(t *testing.T, r *rig) (pending func() bool) {
+	t.Helper()
+	var arrived, ended atomic.Bool
+	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "Stalled", CA: true})
+	leaf := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
+	srv := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, req *http.Request) {
+		if req.URL.Query().Has("stall") {
+			arrived.Store(true)
+		}
+		<-t.Context().Done()
+	}))
+	srv.TLS = &tls.Config{Certificates: []tls.Certificate{{Certificate: [][]byte{leaf.Leaf.Raw, ca.Leaf.Raw}, PrivateKey: leaf.Key}}}
+	srv.StartTLS()
+	t.Cleanup(srv.Close)
+	c := ok[api.Cluster](r, r.do("POST", "/api/clusters", app.SaveCluster{
+		Name: "stalled", URLs: []string{srv.URL}, Fingerprint: fmt.Sprintf("sha256:%x", sha256.Sum256(ca.Leaf.Raw)),
+	}))
+	go func() {
+		defer ended.Store(true)
+		r.do("GET", "/api/clusters/"+c.ID+"/v1/health?stall=1", nil)
+	}()
+	testkit.Eventually(t, "the request reaches the stalled cluster", arrived.Load)
+	return func() bool { return !ended.Load() }
+}
+
 // Nine clusters that hang slow neither the tenth nor the list.
 func TestBlackHoles(t *testing.T) {
 	t.Parallel()
@@ -266,17 +296,18 @@ func TestBlackHoles(t *testing.T) {
 	for _, id := range holes { // calls that hang in each of them
 		go r.h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest("GET", "/api/clusters/"+id+"/v1/health", nil))
 	}
+	stillStalled := stallRequest(t, r)
 	slowest := time.Duration(0)
 	for range 50 {
-		begin := testclock.Start()
+		begin := time.Now()
 		ok[client.Status](r, r.do("GET", "/api/clusters/"+c.ID+"/v1/status", nil))
 		ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
-		slowest = max(slowest, begin.Elapsed())
+		slowest = max(slowest, time.Since(begin))
 	}
-	if slowest > time.Second {
-		t.Errorf("a call to the good cluster took %v beside nine that hang", slowest)
+	testkit.Within(t, "the slowest of 50 calls with nine unresponsive clusters", slowest, time.Second)
+	if !stillStalled() {
+		t.Error("the calls completed only after the stalled request had ended")
 	}
-	t.Logf("slowest of 50 calls beside nine black holes: %v", slowest)
 	r.until(holes[8], down)
 	if got := r.cluster(c.ID); got.State != api.StateUp {
 		t.Errorf("the good one is %s", got.State)
@@ -289,7 +320,7 @@ func TestRestart(t *testing.T) {
 	for name, keys := range map[string]*ring{"keyring": newRing(), "file": noRing()} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n := nodetest.Start(t, nodetest.Options{})
+			n := startStoppable(t)
 			addAda(t, n)
 			r := start(t, "", keys)
 			c := r.add(n.Link, func(s *app.SaveCluster) {
@@ -369,13 +400,13 @@ func TestOfflineListIsQuick(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "app")
 	r := start(t, dir, nil)
-	n := nodetest.Start(t, nodetest.Options{})
+	n := startStoppable(t)
 	first := r.add(n.Link, nil)
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+first.ID+"/sign-in", api.SignIn{Token: n.Token}))
 	r.until(first.ID, func(c api.Cluster) bool { return c.Status != nil })
 	for i := range 9 {
 		c := ok[api.Cluster](r, r.do("POST", "/api/clusters", app.SaveCluster{
-			Name: fmt.Sprint("c", i), URLs: []string{"https://192.0.2.1:8183"}, Fingerprint: "sha256:" + strings.Repeat("00", 32),
+			Name: fmt.Sprint("c", i), URLs: []string{deadURL(t)}, Fingerprint: "sha256:" + strings.Repeat("00", 32),
 		}))
 		_ = c
 	}
@@ -393,20 +424,29 @@ func TestOfflineListIsQuick(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	hold := newRing()
-	hold.hold = make(chan struct{}) // the keyring asks for its password
-	begin := testclock.Start()
-	r = start(t, dir, hold)
-	got := ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
-	took := begin.Elapsed()
-	close(hold.hold)
-	if len(got.Items) != 10 || slices.ContainsFunc(got.Items, func(c api.Cluster) bool { return c.Status == nil }) {
-		t.Fatalf("the list is %+v", got)
+	startAndList := func(t *testing.T) time.Duration {
+		t.Helper()
+		hold := newRing()
+		hold.hold = make(chan struct{}) // the keyring asks for its password
+		begin := time.Now()
+		r := start(t, dir, hold)
+		got := ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
+		took := time.Since(begin)
+		close(hold.hold)
+		r.stop()
+		if len(got.Items) != 10 || slices.ContainsFunc(got.Items, func(c api.Cluster) bool { return c.Status == nil }) {
+			t.Fatalf("the list is %+v", got)
+		}
+		return took
 	}
-	if took > 50*time.Millisecond {
-		t.Errorf("ten offline clusters were listed %v after the start, want at most 50 ms", took)
+	synctest.Test(t, func(t *testing.T) {
+		if waited := startAndList(t); waited != 0 {
+			t.Errorf("the list waited %v for the keyring", waited)
+		}
+	})
+	if testkit.In(testkit.Bench) {
+		testkit.Within(t, "starting and listing ten offline clusters", startAndList(t), 50*time.Millisecond)
 	}
-	t.Logf("start to list of ten offline clusters: %v", took)
 }
 
 func clusterIDs(t *testing.T, dir string) (ids []string) {

@@ -14,24 +14,11 @@ import (
 
 	"signalbox.internal/app"
 	"signalbox.internal/build/ownnet"
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
-
-func freeUDP(t *testing.T) int {
-	t.Helper()
-	c, err := (&net.ListenConfig{}).ListenPacket(t.Context(), "udp4", "0.0.0.0:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := c.LocalAddr().(*net.UDPAddr).Port
-	if err := c.Close(); err != nil {
-		t.Fatal(err)
-	}
-	return port
-}
 
 // Clusters that announce themselves are found, each once, with all that a person compares;
 // one that is found is added by what was found.
@@ -40,7 +27,7 @@ func TestDiscover(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	port := freeUDP(t)
+	port := testkit.Port(t)
 	loud := map[string]string{"announce": "true", "control": net.JoinHostPort(ownnet.Address, "0")}
 	one := nodetest.Start(t, nodetest.Options{Settings: loud, DiscoveryPort: port})
 	two := nodetest.Start(t, nodetest.Options{Settings: loud, DiscoveryPort: port})
@@ -85,7 +72,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 		s.Name, s.Colour, s.Tag, s.Environment, s.Protected = "Zürich 1", "#1d6870", "west", "production", true
 	})
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+a.ID+"/sign-in", api.SignIn{Token: n.Token}))
-	other := app.SaveCluster{Name: "other", URLs: []string{"https://10.0.0.1:8183", "https://10.0.0.2:8183"}, Fingerprint: "sha256:" + strings.Repeat("cd", 32), ReadOnly: true}
+	other := app.SaveCluster{Name: "other", URLs: []string{deadURL(t), deadURL(t)}, Fingerprint: "sha256:" + strings.Repeat("cd", 32), ReadOnly: true}
 	b := ok[api.Cluster](r, r.do("POST", "/api/clusters", other))
 	all := r.do("GET", "/api/clusters/export", nil)
 	if strings.Contains(all.body, n.Token) || strings.Contains(all.body, a.ID) {
@@ -126,12 +113,13 @@ func TestImport(t *testing.T) {
 	t.Parallel()
 	r := start(t, "", nil)
 	print := func(digits string) string { return "sha256:" + strings.Repeat(digits, 32) }
-	saved := ok[api.Cluster](r, r.do("POST", "/api/clusters", app.SaveCluster{Name: "main", URLs: []string{"https://10.0.0.1:8183"}, Fingerprint: print("aa")}))
+	saved := ok[api.Cluster](r, r.do("POST", "/api/clusters", app.SaveCluster{Name: "main", URLs: []string{deadURL(t)}, Fingerprint: print("aa")}))
+	moved, other := deadURL(t), deadURL(t)
 	text := "# our clusters\n" +
-		"signalbox://connect?url=10.0.0.9&ca=" + print("aa") + "&cluster=main\n\n" + // differs: another address
-		"signalbox://connect?url=10.0.0.2&ca=" + print("bb") + "&cluster=main\n" + // new, its name is taken
-		"10.0.0.3\n" + // no authority
-		"signalbox://connect?url=10.0.0.2&ca=" + print("bb") + "&cluster=again\n"
+		"signalbox://connect?url=" + moved + "&ca=" + print("aa") + "&cluster=main\n\n" + // differs: another address
+		"signalbox://connect?url=" + other + "&ca=" + print("bb") + "&cluster=main\n" + // new, its name is taken
+		testkit.Address(t) + "\n" + // no authority
+		"signalbox://connect?url=" + other + "&ca=" + print("bb") + "&cluster=again\n"
 	plan := ok[app.Imported](r, r.do("POST", "/api/clusters/import", app.ImportClusters{Text: text, DryRun: true}))
 	if kindsOf(plan) != "differs new broken broken" || plan.Items[1].Cluster.Name != "main 2" || plan.Items[2].Error == "" {
 		t.Fatalf("plan = %+v", plan)
@@ -143,7 +131,7 @@ func TestImport(t *testing.T) {
 	if !got.Items[0].Taken || got.Items[1].Taken {
 		t.Errorf("taken = %+v", got)
 	}
-	if c := r.cluster(saved.ID); c.URLs[0] != "https://10.0.0.9:8183" {
+	if c := r.cluster(saved.ID); c.URLs[0] != moved {
 		t.Errorf("saved = %+v", c)
 	}
 	for name, text := range map[string]string{"nothing": " ", "comments": "# a", "other JSON": `{"a":1}`, "newer": `{"signalbox":"clusters/2","clusters":[{}]}`, "no text": "\xff\xfe"} {
@@ -214,11 +202,10 @@ func TestSweep(t *testing.T) {
 		}
 		return nil
 	})
-	keys.mu.Lock()
-	defer keys.mu.Unlock()
-	if _, there := keys.values[id]; there {
-		t.Error("the credential is still there")
-	}
+	testkit.Eventually(t, "the credential is deleted", func() bool {
+		_, err := keys.Get(id)
+		return err != nil
+	})
 }
 
 // Each address says what came of it, and what answers in place of the cluster is named.
@@ -226,10 +213,8 @@ func TestAddresses(t *testing.T) {
 	t.Parallel()
 	n, foreign := nodetest.Start(t, nodetest.Options{}), nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", nil)
-	closed := newGate(t, "127.0.0.1:1")
-	closed.close()
 	c := r.add(n.Link, func(s *app.SaveCluster) {
-		s.URLs = []string{"https://" + closed.addr(), foreign.Control, n.Control}
+		s.URLs = []string{deadURL(t), foreign.Control, n.Control}
 	})
 	got := r.until(c.ID, up)
 	if len(got.Addresses) != 3 || got.ForeignAuthority != "" {
@@ -344,6 +329,7 @@ func TestBrokenSettings(t *testing.T) {
 
 // Twenty clusters, nineteen of them black holes: the list is there at once, again and again.
 func TestNineteenBlackHoles(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	r := start(t, "", nil)
@@ -355,14 +341,11 @@ func TestNineteenBlackHoles(t *testing.T) {
 	r.add(n.Link, nil)
 	slowest := time.Duration(0)
 	for range 200 {
-		begin := testclock.Start()
+		begin := time.Now()
 		ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
-		slowest = max(slowest, begin.Elapsed())
+		slowest = max(slowest, time.Since(begin))
 	}
-	if slowest > 500*time.Millisecond {
-		t.Errorf("the list took %v beside nineteen that hang", slowest)
-	}
-	t.Logf("slowest of 200 lists of twenty clusters, nineteen black holes: %v", slowest)
+	testkit.Within(t, "the slowest of 200 lists with nineteen unresponsive clusters", slowest, 500*time.Millisecond)
 }
 
 func FuzzImport(f *testing.F) {

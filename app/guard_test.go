@@ -214,7 +214,9 @@ func TestConsole(t *testing.T) {
 	})
 	origin := "http://" + l.Addr().String()
 	jar, _ := cookiejar.New(nil)
-	inside, outside := &http.Client{Jar: jar}, &http.Client{}
+	transport := &http.Transport{} // closing any httptest server disrupts the default transport
+	t.Cleanup(transport.CloseIdleConnections)
+	inside, outside := &http.Client{Jar: jar, Transport: transport}, &http.Client{Transport: transport}
 	link := c.Link()
 	old := c.Link()
 	first, err := inside.Get(link)
@@ -331,7 +333,7 @@ func TestStreams(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	res, err := http.Post(srv.URL+"/api/clusters/"+c.ID+"/v1/backup", "application/json", bytes.NewReader(body))
+	res, err := srv.Client().Post(srv.URL+"/api/clusters/"+c.ID+"/v1/backup", "application/json", bytes.NewReader(body))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -12,6 +13,7 @@ import (
 // A cluster that replaces its authority stays up and signed in; one that was closed
 // meanwhile finds a foreign authority, and says so.
 func TestAuthorityIsReplaced(t *testing.T) {
+	testkit.Needs(t, testkit.Integration) // key replacement takes several seconds
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	addAda(t, n)

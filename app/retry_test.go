@@ -2,7 +2,6 @@ package app_test
 
 import (
 	"net/http"
-	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
@@ -15,11 +14,8 @@ import (
 // once when somebody wants it.
 func TestDownClusterTellsItsNextTry(t *testing.T) {
 	t.Parallel()
-	gone := httptest.NewTLSServer(http.NotFoundHandler())
-	url := gone.URL
-	gone.Close()
 	r := start(t, t.TempDir(), newRing())
-	saved := app.SaveCluster{Name: "Gone", URLs: []string{url}, Fingerprint: "sha256:" + strings.Repeat("ab", 32)}
+	saved := app.SaveCluster{Name: "Gone", URLs: []string{deadURL(t)}, Fingerprint: "sha256:" + strings.Repeat("ab", 32)}
 	c := ok[api.Cluster](r, r.do("POST", "/api/clusters", saved))
 	waits := func(c api.Cluster) bool {
 		return down(c) && c.NextTry != nil && c.NextTry.After(time.Now().Add(4*time.Second))
@@ -28,10 +24,9 @@ func TestDownClusterTellsItsNextTry(t *testing.T) {
 	if got := r.do("POST", "/api/clusters/"+c.ID+"/retry", nil); got.status != http.StatusNoContent {
 		t.Fatalf("answered %d %s", got.status, got.body)
 	}
-	asked := time.Now()
 	again := r.until(c.ID, func(c api.Cluster) bool { return c.NextTry != nil && !c.NextTry.Equal(*first.NextTry) })
-	if asked.After(*first.NextTry) {
-		t.Fatal("the machine is so slow that the cluster was asked by itself")
+	if time.Now().After(*first.NextTry) { // at least 30 s after the first attempt
+		t.Fatal("the retry did not happen before the scheduled attempt")
 	}
 	if !again.NextTry.After(*first.NextTry) {
 		t.Errorf("the next try is at %v, the one before was to be at %v", again.NextTry, first.NextTry)

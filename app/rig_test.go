@@ -3,6 +3,7 @@ package app_test
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"io/fs"
@@ -242,6 +243,9 @@ func (r *rig) nowhere(secrets ...string) {
 			return err
 		}
 		text, err := os.ReadFile(path)
+		if errors.Is(err, fs.ErrNotExist) { // a temporary file that the running app has renamed
+			return nil
+		}
 		if err != nil {
 			return err
 		}
@@ -271,4 +275,16 @@ func addAda(t *testing.T, n *nodetest.Node) {
 	if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "ada", Role: "admin", Password: password}); err != nil {
 		t.Fatal(err)
 	}
+}
+
+// startStoppable starts a node whose control port refuses connections once it has stopped.
+func startStoppable(t *testing.T) *nodetest.Node {
+	t.Helper()
+	return nodetest.Start(t, nodetest.Options{Settings: map[string]string{"control": testkit.Address(t)}})
+}
+
+// deadURL returns a control URL that refuses connections.
+func deadURL(t *testing.T) string {
+	t.Helper()
+	return "https://" + testkit.Address(t)
 }

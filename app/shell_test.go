@@ -314,7 +314,7 @@ func TestWindowRoutes(t *testing.T) {
 
 func TestAlert(t *testing.T) {
 	t.Parallel()
-	n := nodetest.Start(t, nodetest.Options{})
+	n := startStoppable(t)
 	p := &person{}
 	var later atomic.Int64
 	r := startWith(t, "", nil, func(cfg *app.Config) {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"signalbox.internal/app"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/frontend/page"
 )
@@ -174,7 +175,7 @@ func TestHandOver(t *testing.T) {
 	cancel()
 	select {
 	case <-done:
-	case <-time.After(10 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatal("receive does not end")
 	}
 }
@@ -213,16 +214,20 @@ func TestLoginPath(t *testing.T) {
 	shell := filepath.Join(t.TempDir(), "shell")
 	for script, want := range map[string]string{
 		"echo noise; PATH=$PATH:/of/profile; eval \"$3\"": "/a:/usr/bin:/bin:/of/profile",
-		"exit 1":        "",
-		"exec sleep 60": "", // a profile that waits for somebody
+		"exit 1":         "",
+		"exec sleep 120": "", // a profile that waits for somebody
 	} {
 		if err := os.WriteFile(shell, []byte("#!/bin/sh\n"+script+"\n"), 0o700); err != nil {
 			t.Fatal(err)
 		}
 		env := map[string]string{"SHELL": shell, "PATH": "/a:/usr/bin:/bin"}
+		timeout := testkit.Patience
+		if strings.Contains(script, "sleep") {
+			timeout = 50 * time.Millisecond
+		}
 		begun := time.Now()
-		got := loginPath(t.Context(), func(name string) string { return env[name] })
-		if want != "" && !strings.HasSuffix(got, ":/of/profile") || want == "" && got != "" || time.Since(begun) > 20*time.Second {
+		got := loginPath(t.Context(), func(name string) string { return env[name] }, timeout)
+		if want != "" && !strings.HasSuffix(got, ":/of/profile") || want == "" && got != "" || time.Since(begun) > testkit.Patience {
 			t.Errorf("%s: PATH %q after %s", script, got, time.Since(begun))
 		}
 	}

@@ -26,7 +26,7 @@ func environment(ctx context.Context, getenv func(string) string, log *slog.Logg
 			set["LC_ALL"] = locale
 		}
 		if getenv("TERM") == "" { // not from a terminal: the session's PATH may be short
-			if path := loginPath(ctx, getenv); path != "" {
+			if path := loginPath(ctx, getenv, shellTime); path != "" {
 				set["PATH"] = path
 			}
 		}
@@ -93,15 +93,15 @@ const shellTime = time.Second
 
 // loginPath returns PATH with what the user's login shell has beyond it: an app that was
 // started from a menu has only the session's.
-func loginPath(ctx context.Context, getenv func(string) string) string {
+func loginPath(ctx context.Context, getenv func(string) string, timeout time.Duration) string {
 	shell := getenv("SHELL")
 	if shell == "" || !filepath.IsAbs(shell) {
 		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, shellTime)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, shell, "-l", "-c", `printf '\n%s\n' "$PATH"`) //nolint:gosec // the user's own shell
-	cmd.WaitDelay = shellTime
+	cmd.WaitDelay = timeout
 	out, err := cmd.Output()
 	if err != nil {
 		return ""

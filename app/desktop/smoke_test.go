@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"image"
 	"image/png"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,11 +23,11 @@ import (
 	"signalbox.internal/build/testkit"
 )
 
-// program is the app as it is shipped; make test builds it and says where it is.
+// program is the app as it is shipped; make test-integration builds it and says where it is.
 const program = "SIGNALBOX_TEST_DESKTOP"
 
 // patience is for a busy machine; the figures are in the log.
-const patience = 60 * time.Second
+const patience = testkit.Patience
 
 // screen is an X server with a window manager and a session bus.
 type screen struct {
@@ -202,9 +203,14 @@ func offline(t *testing.T, dir string, n int) {
 	t.Helper()
 	var list []map[string]any
 	for i := range n {
-		url := "https://127.0.0.1:1"
+		address := testkit.Address(t)
+		url := "https://" + address
 		if i%2 == 1 {
-			url = fmt.Sprintf("https://192.0.2.%d:8183", i)
+			silent, err := net.Listen("tcp", address) // never accepts
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = silent.Close() })
 		}
 		list = append(list, map[string]any{
 			"id": strings.Repeat(string(rune('a'+i)), 26), "name": fmt.Sprintf("Plant %02d", i), "urls": []string{url}, "fingerprint": "sha256:" + strings.Repeat(fmt.Sprintf("%02x", i), 32), "colour": "#1d6870",
@@ -236,11 +242,9 @@ func remembers(dir string) (r remembered) {
 // TestWindow drives the program that is shipped: with twenty clusters of which none
 // answers, in the C locale that breaks WebKit's language.
 func TestWindow(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	if os.Getenv(program) == "" {
-		if os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" {
-			t.Fatalf("%s names no program; make test builds one", program)
-		}
-		t.Skipf("NOT TESTED: %s names no program; make test builds one", program)
+		testkit.Missing(t, "%s is not set; make test-integration builds the desktop app", program)
 	}
 	s, dir := newScreen(t), t.TempDir()
 	offline(t, dir, 20)
@@ -262,7 +266,7 @@ func TestWindow(t *testing.T) {
 		t.Errorf("the menu's texts came as %q", got)
 	}
 
-	second := s.start(dir, "signalbox://connect?url=https://127.0.0.1:1&ca=sha256:"+strings.Repeat("00", 32))
+	second := s.start(dir, "signalbox://connect?url=https://"+testkit.Address(t)+"&ca=sha256:"+strings.Repeat("00", 32))
 	second.ends(t)
 	a.says(t, `the page was told" component=app type=link`)
 	testkit.Eventually(t, "the page shows what the link is for", func() bool {

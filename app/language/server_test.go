@@ -13,27 +13,17 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 )
-
-// lacks skips the test on a machine without what it needs, or fails it where all is
-// required.
-func lacks(t *testing.T, what string) {
-	t.Helper()
-	if os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" {
-		t.Fatalf("this machine has no %s", what)
-	}
-	t.Skipf("NOT TESTED: this machine has no %s", what)
-}
 
 // program finds a program of this machine.
 func program(t *testing.T, name string) string {
 	t.Helper()
 	found, err := exec.LookPath(name)
 	if err != nil {
-		lacks(t, name)
+		testkit.Missing(t, "%s is not installed", name)
 	}
 	return found
 }
@@ -41,13 +31,14 @@ func program(t *testing.T, name string) string {
 // compiler finds the compiler that the user interface is checked with.
 func compiler(t *testing.T) []string {
 	t.Helper()
+	testkit.Needs(t, testkit.Integration)
 	program(t, "node")
 	tsc, err := filepath.Abs("../../frontend/node_modules/.bin/tsc")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(tsc); err != nil {
-		lacks(t, "TypeScript compiler: build/ui.sh deps installs one")
+		testkit.Missing(t, "the TypeScript compiler is not installed; run build/ui.sh deps")
 	}
 	return []string{tsc, "--lsp", "--stdio"}
 }
@@ -190,17 +181,24 @@ func TestLanguageServerThatFails(t *testing.T) {
 // A program that stops to read holds nobody up for longer than a question may take.
 func TestLanguageServerThatStopsReading(t *testing.T) {
 	t.Parallel()
-	l := serverOf(t, program(t, "sh"), "-c", `head -c 1 >/dev/null; printf 'Content-Length: 36\r\n\r\n{"jsonrpc":"2.0","id":1,"result":{}}'; exec sleep 30`)
+	l := serverOf(t, program(t, "sh"), "-c", `head -c 1 >/dev/null; printf 'Content-Length: 36\r\n\r\n{"jsonrpc":"2.0","id":1,"result":{}}'; exec sleep 120`)
+	l.look(t.Context())
+	var err error
+	if l.proc, err = startProcess(t.Context(), l.args, l.environ()); err != nil { // not subject to the short deadline
+		t.Fatal(err)
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), 500*time.Millisecond)
 	defer cancel()
-	begun := testclock.Start()
+	begun := time.Now()
 	q := api.LanguageAsk{Package: "p", Files: map[string]string{"a.ts": strings.Repeat("1;", 1<<19)}, Ask: "diagnostics"}
 	if _, err := l.Ask(ctx, q); err == nil || !strings.Contains(err.Error(), "does not answer") {
 		t.Errorf("error is %v", err)
 	}
-	if took := begun.Elapsed(); took > 15*time.Second {
-		t.Errorf("it took %v", took)
+	took := time.Since(begun)
+	if took > testkit.Patience {
+		t.Errorf("Ask waited %v for the server to exit", took)
 	}
+	testkit.Within(t, "a request to a server that stopped reading", took, 15*time.Second)
 }
 
 func TestLanguageAskIsChecked(t *testing.T) {
