@@ -261,6 +261,7 @@ func TestSignInForToken(t *testing.T) {
 func TestSignInGuessing(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.clock.freeze()
 	adm := r.as(t, odb.Admin)
 	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"}))(t)
 	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "off", Role: odb.Viewer, Password: "correct horse"}))(t)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -143,6 +144,7 @@ func TestAuditOfSessions(t *testing.T) {
 func TestAuditOfGuessing(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.clock.freeze()
 	const tries = 70
 	for range tries {
 		token, _ := admin.NewToken()
@@ -168,6 +170,7 @@ func TestAuditOfGuessing(t *testing.T) {
 // While the ODB is away requests are answered, and what was tried is in the log
 // when it is back.
 func TestAuditWithoutODB(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var store *awayAudit
 	r := newRigWith(t, func(cfg *admin.Config, _ *box) {
@@ -181,13 +184,7 @@ func TestAuditWithoutODB(t *testing.T) {
 		}
 	}
 	store.away.Store(false)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(20 * time.Second); len(r.audited(t)) < 3; <-tick.C {
-		if time.Now().After(deadline) {
-			t.Fatalf("the log has %v", r.audited(t))
-		}
-	}
+	testkit.Eventually(t, "the spooled entries are in the log", func() bool { return len(r.audited(t)) >= 3 })
 	for _, e := range r.audited(t) {
 		if e.Outcome != odb.AuditFailed || !strings.HasPrefix(e.Detail, "at ") || !strings.HasSuffix(e.Detail, "written late; 503: unavailable") {
 			t.Errorf("the entry is %s", told(e))

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -131,6 +132,7 @@ func TestApplyPrunesAndRefuses(t *testing.T) {
 
 // Many apply at the same time: each makes one whole revision or is told of a conflict.
 func TestApplySideBySide(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx := t.Context()

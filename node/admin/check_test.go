@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -119,13 +120,12 @@ func TestInvokeWithoutWaiting(t *testing.T) {
 	op := r.as(t, odb.Operator)
 	ended := func(c *client.Client, cid string) client.Invocation {
 		t.Helper()
-		for end := time.Now().Add(10 * time.Second); time.Now().Before(end); {
-			if seen := must2(c.Invocation(t.Context(), cid))(t); seen.State != "running" {
-				return seen
-			}
-		}
-		t.Fatal("the call does not end")
-		return client.Invocation{}
+		var seen client.Invocation
+		testkit.Eventually(t, "the call ends", func() bool {
+			seen = must2(c.Invocation(t.Context(), cid))(t)
+			return seen.State != "running"
+		})
+		return seen
 	}
 	must2(op.Start(t.Context(), "demo.echo", json.RawMessage(`{"a": 1}`), "later-0001"))(t)
 	good := ended(op, "later-0001")

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -72,6 +73,7 @@ func TestClaimCodeEnds(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t)
+			r.clock.freeze()
 			code := "AAAA-AAAA-AAAA"
 			if end != nil {
 				code = must2(r.api.NewClaimCode(t.Context()))(t).Code
@@ -92,6 +94,7 @@ func TestClaimCodeEnds(t *testing.T) {
 
 // Two nodes, each with its own code, claimed at once: one wins.
 func TestClaimsAtOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	code := must2(r.api.NewClaimCode(t.Context()))(t).Code

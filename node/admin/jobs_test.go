@@ -156,8 +156,8 @@ func TestNextCalls(t *testing.T) {
 	t.Parallel()
 	j := newJobRig(t)
 	ctx := t.Context()
-	next := must2(j.NextCalls(ctx, client.NextQuery{N: 30}))(t)
-	if len(next) != 30 || !slices.ContainsFunc(next, func(p client.Planned) bool { return p.Job == "nightly" && strings.Contains(p.Local, " 02:30:00 +0") }) {
+	next := must2(j.NextCalls(ctx, client.NextQuery{N: 60}))(t) // two nights: one may lack 02:30 when daylight saving starts
+	if len(next) != 60 || !slices.ContainsFunc(next, func(p client.Planned) bool { return p.Job == "nightly" && strings.Contains(p.Local, " 02:30:00 +0") }) {
 		t.Errorf("the next calls are %+v", next)
 	}
 	from := time.Now().Add(100 * 24 * time.Hour)
@@ -255,6 +255,7 @@ func TestWhyNot(t *testing.T) {
 	why("nightly", "2099-01-01 02:30", "It is still to come")
 	why("nightly", "2099-01-01 03:30", "Its rule (30 2 * * *) has no 2099-01-01 03:30")
 	why("off", "2099-01-01 02:00", "It is disabled, since")
+	j.clock.freeze()
 	j.clock.advance(48 * time.Hour)
 	now := j.clock.now().UTC().Truncate(time.Hour)
 	j.write(t, "hourly", odb.Run{Planned: now, State: odb.RunFailed, Reason: "no disk", Node: "node-1", CID: "cid-1", Started: now})

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -51,7 +52,8 @@ func TestLockout(t *testing.T) {
 	for _, name := range []string{"ann", "nobody"} {
 		for _, password := range []string{"wrong horse", "correct horse"} {
 			got := from(t, r.api, 20, name, password)
-			if got.status != http.StatusTooManyRequests || !strings.HasPrefix(got.header.Get("Retry-After"), "89") && got.header.Get("Retry-After") != "900" {
+			wait, _ := time.ParseDuration(got.header.Get("Retry-After") + "s")
+			if got.status != http.StatusTooManyRequests || wait > 15*time.Minute || wait < 15*time.Minute-testkit.Patience {
 				t.Errorf("%s, locked: %d, Retry-After %q", name, got.status, got.header.Get("Retry-After"))
 			}
 			texts[name] = append(texts[name], got.problem(t).Detail)

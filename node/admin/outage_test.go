@@ -193,6 +193,7 @@ func TestLogOfChanges(t *testing.T) {
 func TestLogOfRefusals(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.clock.freeze()
 	warnings := func() int {
 		return strings.Count(r.log.String(), `"level":"WARN","msg":"request refused"`)
 	}

@@ -55,10 +55,30 @@ type rig struct {
 }
 
 // clock is a time that tests move on.
-type clock struct{ offset atomic.Int64 }
+type clock struct {
+	offset atomic.Int64
+	frozen atomic.Pointer[time.Time]
+}
 
-func (c *clock) now() time.Time          { return time.Now().Add(time.Duration(c.offset.Load())) }
+func (c *clock) now() time.Time {
+	base := time.Now()
+	if at := c.frozen.Load(); at != nil {
+		base = *at
+	}
+	return base.Add(time.Duration(c.offset.Load()))
+}
+
 func (c *clock) advance(d time.Duration) { c.offset.Add(int64(d)) }
+
+// freeze stops real time from moving the clock, for tests of backoff delays and schedules.
+func (c *clock) freeze() { c.frozen.Store(new(time.Now())) }
+
+// patientAudits ignores the audit writer's deadlines, so that a slow disk does not look like an outage.
+type patientAudits struct{ odb.Audits }
+
+func (p *patientAudits) AppendAudit(ctx context.Context, entries []odb.AuditEntry) ([]odb.AuditEntry, error) {
+	return p.Audits.AppendAudit(context.WithoutCancel(ctx), entries)
+}
 
 var allRoles = []odb.Role{odb.Viewer, odb.Operator, odb.Developer, odb.Admin}
 
@@ -87,7 +107,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 		},
 		Events: r.events, Registerer: reg, Log: log, Now: r.clock.now, Backups: r.box,
 	}
-	store := &struct{ odb.Audits }{}
+	store := &patientAudits{}
 	writer, err := audit.Open(audit.Config{
 		Node: "node-1", Store: store, Spool: filepath.Join(t.TempDir(), "audit.spool"), Retry: 10 * time.Millisecond,
 		Registerer: reg, Log: log, Now: r.clock.now,

@@ -183,6 +183,7 @@ func TestLocalToken(t *testing.T) {
 func TestGuessingTokensIsSlowed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.clock.freeze()
 	must2(r.as(t, odb.Viewer).Me(t.Context()))(t)
 	wrong := func() reply {
 		token, _ := admin.NewToken()

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -170,6 +171,7 @@ func (m *meddler) Apply(ctx context.Context, set odb.ChangeSet) (odb.Revision, e
 }
 
 func TestRotateMeetsOtherChanges(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var store *meddler
 	r := newRigWith(t, func(cfg *admin.Config, _ *box) {

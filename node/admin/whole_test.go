@@ -152,6 +152,7 @@ func TestOwnPassword(t *testing.T) {
 func TestOwnPasswordIsGuessed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
+	r.clock.freeze()
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: must2(admin.HashPassword(firstSecret))(t)}))
 	ann := r.with(t, r.mint(t, "ann", odb.Viewer, time.Time{}))
 	for range 10 {

@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/testutil"
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -28,14 +29,18 @@ type outage struct {
 	odb.Audits
 	away    atomic.Bool
 	appends atomic.Int64
+	before  func(entries int) // if set, called before each append
 }
 
 func (o *outage) AppendAudit(ctx context.Context, entries []odb.AuditEntry) ([]odb.AuditEntry, error) {
 	if o.away.Load() {
 		return nil, odb.Errorf(odb.Unavailable, "append", "", "no route to host")
 	}
+	if o.before != nil {
+		o.before(len(entries))
+	}
 	o.appends.Add(1)
-	return o.Audits.AppendAudit(ctx, entries)
+	return o.Audits.AppendAudit(context.WithoutCancel(ctx), entries) // a slow disk must not look like an outage
 }
 
 type rig struct {
@@ -114,21 +119,8 @@ func actions(entries []odb.AuditEntry) string {
 	return strings.Join(out, " ")
 }
 
-// eventually waits for a fact.
-func eventually(t *testing.T, fact func() error) {
-	t.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	var err error
-	for deadline := time.Now().Add(20 * time.Second); time.Now().Before(deadline); <-tick.C {
-		if err = fact(); err == nil {
-			return
-		}
-	}
-	t.Fatal(err)
-}
-
 func TestWritesAtOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	w := r.open(0)
@@ -151,7 +143,7 @@ func TestWritesAtOnce(t *testing.T) {
 	// What comes after the end waits for the next start.
 	w.Write(did("after"))
 	r.run(r.open(0))
-	eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if got := actions(r.entries()); got != "a0 a1 a2 last after" {
 			return errors.New("the log has " + got)
 		}
@@ -161,32 +153,47 @@ func TestWritesAtOnce(t *testing.T) {
 
 // Those who write at the same time share transactions.
 func TestGroupCommit(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	w := r.open(0)
+	const writers = 200
+	var taken atomic.Int64
+	release := make(chan struct{})
+	r.store.before = func(entries int) {
+		taken.Add(int64(entries))
+		select {
+		case <-release:
+		case <-t.Context().Done():
+		}
+	}
 	r.run(w)
-	const writers, each = 50, 4
 	var g errgroup.Group
 	for range writers {
 		g.Go(func() error {
-			for range each {
-				w.Write(did("x"))
-			}
+			w.Write(did("x"))
 			return nil
 		})
 	}
+	testkit.Eventually(t, "all other writers queue behind the first transaction", func() bool {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		return int(taken.Load())+len(w.queue) == writers
+	})
+	close(release)
 	_ = g.Wait()
-	if got := len(r.entries()); got != writers*each {
-		t.Errorf("the log has %d entries, want %d", got, writers*each)
+	if got := len(r.entries()); got != writers {
+		t.Errorf("the log has %d entries, want %d", got, writers)
 	}
-	if n := r.store.appends.Load(); n > writers*each/2 {
-		t.Errorf("%d entries took %d transactions", writers*each, n)
+	if n := r.store.appends.Load(); n > 2 {
+		t.Errorf("%d entries took %d transactions", writers, n)
 	}
 }
 
 // While the ODB is away entries wait on disk; they come in order, with the times
 // at which they were made, also when the node was restarted in between.
 func TestSpool(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	w := r.open(0)
@@ -207,7 +214,7 @@ func TestSpool(t *testing.T) {
 	w2.Write(did("restarted"))
 	r.store.away.Store(false)
 	want := "before away0 away1 away2 away3 away4 restarted"
-	eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if got := actions(r.entries()); got != want {
 			return errors.New("the log has " + got)
 		}
@@ -217,7 +224,7 @@ func TestSpool(t *testing.T) {
 	if d := got[2].Detail; d != "at 2026-11-23T12:00:01Z, written late; 200" {
 		t.Errorf("the detail is %q", d)
 	}
-	eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if info, err := os.Stat(r.path); err != nil || info.Size() != headerLen {
 			return fmt.Errorf("the spool is not empty: %v, %w", info, err)
 		}
@@ -235,6 +242,7 @@ func TestSpool(t *testing.T) {
 
 // A full spool counts what it cannot take, over a restart, and the log tells it.
 func TestSpoolIsBounded(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	r.store.away.Store(true)
@@ -253,7 +261,7 @@ func TestSpoolIsBounded(t *testing.T) {
 	r.run(w2)
 	w2.Write(did("x")) // may come when the drain is on its way with what was lost before
 	r.store.away.Store(false)
-	eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if told := lostEntries(t, r.entries()); told != lost+1 {
 			return fmt.Errorf("the log tells of %d lost entries; want %d", told, lost+1)
 		}
@@ -283,6 +291,7 @@ func lostEntries(t *testing.T, entries []odb.AuditEntry) int {
 
 // Whatever is in the spool's file, the node starts and nothing readable is lost.
 func TestDamagedSpool(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	good := func() string {
 		return `{"at":"2026-11-23T12:00:00Z","entry":{"seq":0,"at":"0001-01-01T00:00:00Z","action":"good","outcome":"done","hash":""}}` + "\n"
@@ -311,7 +320,7 @@ func TestDamagedSpool(t *testing.T) {
 				t.Fatal(err)
 			}
 			stop := r.run(r.open(0))
-			eventually(t, func() error {
+			testkit.Succeeds(t, func() error {
 				if got := actions(r.entries()); got != tc.want {
 					return fmt.Errorf("the log has %q, want %q", got, tc.want)
 				}
@@ -327,6 +336,7 @@ func TestDamagedSpool(t *testing.T) {
 
 // A writer that never runs keeps what it was handed.
 func TestCloseWithoutRun(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	w := r.open(0)
@@ -335,7 +345,7 @@ func TestCloseWithoutRun(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.run(r.open(0))
-	eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if got := actions(r.entries()); got != "early" {
 			return errors.New("the log has " + got)
 		}
@@ -356,6 +366,7 @@ func TestOpenRefuses(t *testing.T) {
 // While the spool cannot be written, from the beginning or from some time on, entries
 // wait in memory, after those in the file.
 func TestSpoolWithoutDisk(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	for name, want := range map[string]string{"never": "1 2 3", "no more": "1 2 3", "at the end": ""} {
 		t.Run(name, func(t *testing.T) {
@@ -394,7 +405,7 @@ func TestSpoolWithoutDisk(t *testing.T) {
 				return
 			}
 			r.store.away.Store(false)
-			eventually(t, func() error {
+			testkit.Succeeds(t, func() error {
 				if got := actions(r.entries()); got != want {
 					return errors.New("the log has " + got)
 				}

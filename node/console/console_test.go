@@ -16,6 +16,7 @@ import (
 	"testing/fstest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/console"
@@ -123,6 +124,20 @@ func (b *browser) one() api.Cluster {
 	return list.Items[0]
 }
 
+// status returns the status of c. The console omits what takes longer than a second to
+// collect, so it reloads the cluster until the status is complete.
+func (b *browser) status(c api.Cluster) *api.Known {
+	b.t.Helper()
+	testkit.Eventually(b.t, "the cluster has a status", func() bool {
+		if c.Status != nil && len(c.Status.Nodes) > 0 {
+			return true
+		}
+		c = b.one()
+		return false
+	})
+	return c.Status
+}
+
 const secret = "correct horse battery"
 
 // ann makes the account ann, a developer.
@@ -154,7 +169,7 @@ func TestProcessWithoutUserInterface(t *testing.T) {
 	if res := b.ask("POST", at+"/claim", `{"code":"`+p.Claim+`","password":"`+secret+`"}`); res.status != 200 {
 		t.Fatalf("claim: %d %s", res.status, res.body)
 	}
-	if c := b.one(); c.SignedInAs != "admin" || c.Status == nil {
+	if c := b.one(); c.SignedInAs != "admin" || len(b.status(c).Nodes) != 1 {
 		t.Errorf("the cluster is %+v", c)
 	}
 	if res := b.ask("POST", at+"/v1/definitions/channel", `{"name":"x","spec":{"transport":"http","method":"GET","path":"/p","service":"signalbox.echo"}}`); res.status != 201 {
@@ -182,8 +197,11 @@ func TestOneClusterAndItsSession(t *testing.T) {
 		t.Errorf("a wrong password: %d %s", res.status, res.body)
 	}
 	res := b.ask("POST", at+"/sign-in", `{"account":"ann","password":"`+secret+`"}`)
-	if in := strict[api.Cluster](t, res.body); res.status != 200 || in.SignedInAs != "ann" || in.Role != "developer" || in.Expires == nil || in.ExpiresSoon || in.Status == nil || in.Status.Status.Nodes.Up != 1 || len(in.Status.Nodes) != 1 {
+	if in := strict[api.Cluster](t, res.body); res.status != 200 || in.SignedInAs != "ann" || in.Role != "developer" || in.Expires == nil || in.ExpiresSoon {
 		t.Fatalf("signed in: %d %s", res.status, res.body)
+	}
+	if known := b.status(strict[api.Cluster](t, res.body)); known.Status.Nodes.Up != 1 || len(known.Nodes) != 1 {
+		t.Errorf("the status is %+v", known)
 	}
 	cookie := res.header.Get("Set-Cookie")
 	for _, want := range []string{"__Host-signalbox=", "Path=/", "HttpOnly", "Secure", "SameSite=Strict"} {
@@ -368,7 +386,7 @@ func TestEventsOfPages(t *testing.T) {
 		if len(c.Changes) == 0 || c.Changes[0].Cluster != id || c.Changes[0].Type != api.ChangeCluster {
 			t.Errorf("a change is told as %+v", c)
 		}
-	case <-time.After(20 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatal("a change is not told")
 	}
 	cursor = read[api.Changes](b, "/api/events?after=").Cursor
@@ -388,7 +406,7 @@ func TestEventsOfPages(t *testing.T) {
 	}
 	select {
 	case <-ended:
-	case <-time.After(20 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatal("the end of the session is not told to who waits")
 	}
 	if c := read[api.Changes](b, "/api/events?after="+cursor); len(c.Changes) != 1 || c.Changes[0].Type != api.ChangeSignIn {

@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -35,6 +36,11 @@ func start(t *testing.T, handle http.HandlerFunc) *node {
 		handle(w, r)
 	}))
 	n.Config.ErrorLog = slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
+	_ = n.Listener.Close()
+	var err error
+	if n.Listener, err = net.Listen("tcp", testkit.Address(t)); err != nil { // must refuse connections once closed
+		t.Fatal(err)
+	}
 	n.StartTLS()
 	t.Cleanup(n.Close)
 	return n
@@ -57,12 +63,7 @@ func dial(t *testing.T, trust *node, urls ...string) *Client {
 // refused is an address where nobody listens.
 func refused(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	l.Close()
-	return "https://" + l.Addr().String()
+	return "https://" + testkit.Address(t)
 }
 
 func TestNewRefuses(t *testing.T) {
@@ -210,6 +211,7 @@ func TestNextAddress(t *testing.T) {
 
 // A write that may have arrived is not sent to another node a second time.
 func TestWriteIsNotRepeated(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	cut := start(t, func(w http.ResponseWriter, _ *http.Request) {
 		conn, _, err := http.NewResponseController(w).Hijack()
