@@ -6,9 +6,11 @@ import (
 	"errors"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/service"
 )
 
@@ -197,12 +199,14 @@ func TestServiceErrors(t *testing.T) {
 
 func TestTimeoutAndClientGone(t *testing.T) {
 	t.Parallel()
+	var started atomic.Bool
 	gone := make(chan error, 1)
 	wait := svc{name: "wait", handle: func(ctx context.Context, _ *service.Call) ([]byte, error) {
 		<-ctx.Done()
 		return nil, ctx.Err()
 	}}
 	tell := svc{name: "tell", handle: func(ctx context.Context, _ *service.Call) ([]byte, error) {
+		started.Store(true)
 		<-ctx.Done()
 		gone <- ctx.Err()
 		return nil, ctx.Err()
@@ -223,35 +227,22 @@ func TestTimeoutAndClientGone(t *testing.T) {
 		done := make(chan struct{})
 		go func() {
 			defer close(done)
-			if resp, err := http.DefaultTransport.RoundTrip(req); err == nil {
+			if resp, err := r.transport.RoundTrip(req); err == nil {
 				_ = resp.Body.Close()
 			}
 		}()
-		deadline := time.After(10 * time.Second)
-		for r.balancer.InFlight() == 0 {
-			select {
-			case <-deadline:
-				t.Fatal("the request never arrived")
-			case <-time.After(time.Millisecond):
-			}
-		}
+		testkit.Eventually(t, "the service is called", func() bool { return started.Swap(false) })
 		cancel()
 		select {
 		case err := <-gone:
 			if !errors.Is(err, context.Canceled) {
 				t.Errorf("body %q: the service's context ends with %v", body, err)
 			}
-		case <-deadline:
+		case <-time.After(testkit.Patience):
 			t.Fatalf("body %q: the service never learned that the client went away", body)
 		}
 		<-done
-		for r.balancer.InFlight() != 0 {
-			select {
-			case <-deadline:
-				t.Fatal("the request never ended")
-			case <-time.After(time.Millisecond):
-			}
-		}
+		testkit.Eventually(t, "the request ends", func() bool { return r.balancer.InFlight() == 0 })
 	}
 	if n := r.channels.Refused()["canceled"]; n != 2 {
 		t.Errorf("counted %d, want 2", n)
@@ -267,7 +258,5 @@ func TestPanicIsContained(t *testing.T) {
 	if a.status != 500 || a.code() != "internal" || strings.Contains(a.body, "boom") {
 		t.Errorf("got %d %s", a.status, a.body)
 	}
-	if n := r.balancer.InFlight(); n != 0 {
-		t.Errorf("in flight %d", n)
-	}
+	testkit.Eventually(t, "no request is in flight", func() bool { return r.balancer.InFlight() == 0 })
 }

@@ -14,6 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/channel"
 	"signalbox.internal/node/security"
 	"signalbox.internal/node/service"
@@ -234,7 +235,7 @@ func (r *rig) raw(send string) (a answer, closes bool) {
 		r.tb.Fatal(err)
 	}
 	defer c.Close()
-	_ = c.SetDeadline(time.Now().Add(10 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(testkit.Patience))
 	if _, err := io.WriteString(c, send); err != nil {
 		r.tb.Fatal(err)
 	}
@@ -251,7 +252,8 @@ func TestBodiesThatAreNotSent(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, []service.Service{input},
 		define("security", "partner", `{"type":"basic","username":"ann","password":{"ref":"env:PW"}}`),
-		ch("a", `"method":"POST","path":"/a","service":"input","max_body":"100","timeout":"100ms"`),
+		ch("a", `"method":"POST","path":"/a","service":"input","max_body":"100"`),
+		ch("short", `"method":"POST","path":"/short","service":"input","timeout":"100ms"`),
 		ch("b", `"method":"POST","path":"/b","service":"input","security":["partner"]`),
 		ch("none", `"method":"POST","path":"/none","service":"input","body":"none"`),
 	)
@@ -273,8 +275,8 @@ func TestBodiesThatAreNotSent(t *testing.T) {
 		"chunked where none may":   {head("/none", "Transfer-Encoding: chunked\r\n") + chunk(1) + "0\r\n\r\n", 400, "body_not_allowed", true},
 		"empty chunked":            {head("/none", "Transfer-Encoding: chunked\r\n") + "0\r\n\r\n", 200, "", false},
 		"chunked":                  {head("/a", "Transfer-Encoding: chunked\r\n") + chunk(60) + "0\r\n\r\n", 200, "", false},
-		"never comes":              {head("/a", "Content-Length: 5\r\n") + "1", 408, "body_timeout", true},
-		"chunk never comes":        {head("/a", "Transfer-Encoding: chunked\r\n") + "5\r\n1", 408, "body_timeout", true},
+		"never comes":              {head("/short", "Content-Length: 5\r\n") + "1", 408, "body_timeout", true},
+		"chunk never comes":        {head("/short", "Transfer-Encoding: chunked\r\n") + "5\r\n1", 408, "body_timeout", true},
 		"bad chunk":                {head("/a", "Transfer-Encoding: chunked\r\n") + "x\r\n", 400, "invalid_body", true},
 		"compressed":               {head("/a", "Content-Length: 1\r\nContent-Encoding: gzip\r\n") + "1", 415, "unsupported_media_type", false},
 		"identity":                 {head("/a", "Content-Length: 1\r\nContent-Encoding: identity\r\n") + "1", 200, "", false},
@@ -297,28 +299,27 @@ func TestBodiesThatAreNotSent(t *testing.T) {
 // deadline must not end the request.
 func TestDeadlineOfBodyEndsWithIt(t *testing.T) {
 	t.Parallel()
-	r := newRig(t, []service.Service{input}, ch("a", `"method":"POST","path":"/a","service":"input","timeout":"100ms"`))
-	c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", strings.TrimPrefix(r.url, "http://"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	in := bufio.NewReader(c)
-	for range 3 {
-		<-time.After(110 * time.Millisecond) // longer than the deadline that the request before had
-		if _, err := io.WriteString(c, "POST /a HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 1\r\n\r\n1"); err != nil {
-			t.Fatal(err)
+	synctest.Test(t, func(t *testing.T) {
+		_, ln := servePipes(t, newChain(t, service.Compiled("test", input), ch("a", `"method":"POST","path":"/a","service":"input","timeout":"100ms"`)))
+		c := ln.dial()
+		defer c.Close()
+		in := bufio.NewReader(c)
+		for range 3 {
+			time.Sleep(110 * time.Millisecond) // longer than the deadline that the request before had
+			if _, err := io.WriteString(c, "POST /a HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 1\r\n\r\n1"); err != nil {
+				t.Fatal(err)
+			}
+			resp, err := http.ReadResponse(in, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_, _ = io.Copy(io.Discard, resp.Body)
+			_ = resp.Body.Close()
+			if resp.StatusCode != 200 {
+				t.Errorf("status %d", resp.StatusCode)
+			}
 		}
-		resp, err := http.ReadResponse(in, nil)
-		if err != nil {
-			t.Fatal(err)
-		}
-		_, _ = io.Copy(io.Discard, resp.Body)
-		_ = resp.Body.Close()
-		if resp.StatusCode != 200 {
-			t.Errorf("status %d", resp.StatusCode)
-		}
-	}
+	})
 }
 
 // panicking is an authenticator with a fault.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -68,8 +69,9 @@ type seen struct {
 // rig is a chain behind a real server.
 type rig struct {
 	*chain
-	url string
-	tb  testing.TB
+	url       string
+	transport http.RoundTripper // not the default one, which closing any httptest server disrupts
+	tb        testing.TB
 }
 
 func newRig(tb testing.TB, services []service.Service, defs ...odb.Definition) *rig {
@@ -93,7 +95,45 @@ func serveChain(tb testing.TB, c *chain) *rig {
 	tb.Helper()
 	srv := httptest.NewServer(c.balancer)
 	tb.Cleanup(srv.Close)
-	return &rig{chain: c, url: srv.URL, tb: tb}
+	return &rig{chain: c, url: srv.URL, transport: srv.Client().Transport, tb: tb}
+}
+
+// pipes is an in-memory listener.
+type pipes struct {
+	conns chan net.Conn
+	done  <-chan struct{}
+}
+
+func (p pipes) Accept() (net.Conn, error) {
+	select {
+	case c := <-p.conns:
+		return c, nil
+	case <-p.done:
+		return nil, net.ErrClosed
+	}
+}
+
+func (pipes) Close() error   { return nil }
+func (pipes) Addr() net.Addr { return &net.TCPAddr{} }
+
+func (p pipes) dial() net.Conn {
+	near, far := net.Pipe()
+	p.conns <- far
+	return near
+}
+
+// servePipes is serveChain for a synctest bubble, where timeouts do not depend on machine speed.
+func servePipes(t *testing.T, c *chain) (*rig, pipes) {
+	t.Helper()
+	ln := pipes{make(chan net.Conn), t.Context().Done()}
+	srv := &http.Server{Handler: c.balancer}
+	go func() { _ = srv.Serve(ln) }()
+	transport := &http.Transport{DialContext: func(context.Context, string, string) (net.Conn, error) { return ln.dial(), nil }}
+	t.Cleanup(func() {
+		transport.CloseIdleConnections()
+		_ = srv.Close()
+	})
+	return &rig{chain: c, url: "http://pipe", transport: transport, tb: t}, ln
 }
 
 // ch defines a channel; spec is the inside of its JSON object.
@@ -126,7 +166,7 @@ func (r *rig) do(method, path, body string, headers ...string) answer {
 	for i := 0; i < len(headers); i += 2 {
 		req.Header.Add(headers[i], headers[i+1])
 	}
-	resp, err := http.DefaultTransport.RoundTrip(req)
+	resp, err := r.transport.RoundTrip(req)
 	if err != nil {
 		r.tb.Fatal(err)
 	}

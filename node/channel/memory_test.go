@@ -10,8 +10,10 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/channel"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -32,7 +34,7 @@ func (r *rig) dial() net.Conn {
 		r.tb.Fatal(err)
 	}
 	r.tb.Cleanup(func() { _ = c.Close() })
-	_ = c.SetDeadline(time.Now().Add(30 * time.Second))
+	_ = c.SetDeadline(time.Now().Add(testkit.Patience))
 	return c
 }
 
@@ -102,31 +104,34 @@ func TestRefusalReachesWhoSendsFirst(t *testing.T) {
 // never pass is refused before it is read.
 func TestBodiesShareMemory(t *testing.T) {
 	t.Parallel()
-	var log strings.Builder // written while the channel is put into force, and read after it
-	c, _ := newChainWith(t, channel.Config{BodyMemory: 4 << 20, Log: slog.New(slog.NewTextHandler(&log, nil))}, service.Compiled("test", input),
-		ch("a", `"method":"POST","path":"/a","service":"input","max_body":"50MiB"`))
-	if text := log.String(); !strings.Contains(text, "more than this node has memory for") {
-		t.Errorf("a max_body that is too large is not told: %q", text)
-	}
-	r := serveChain(t, c)
-	body := `"` + strings.Repeat("x", 200<<10) + `"` // five fill the memory
-	var all sync.WaitGroup
-	for range 20 {
-		all.Go(func() {
-			if a := r.do("POST", "/a", body, "Content-Type", "application/json"); a.status != 200 || a.body != body {
-				t.Errorf("%d with %d bytes", a.status, len(a.body))
-			}
-		})
-	}
-	all.Wait()
-	largest := `"` + strings.Repeat("x", 2<<20-2) + `"`
-	if a := r.do("POST", "/a", largest, "Content-Type", "application/json"); a.status != 200 {
-		t.Errorf("the largest body that may pass: %d %s", a.status, a.body)
-	}
-	a := r.do("POST", "/a", largest+" ", "Content-Type", "application/json")
-	if a.status != 413 || !strings.Contains(a.body, "2097152 bytes that the service behind this channel has memory for") {
-		t.Errorf("one that cannot: %d %s", a.status, a.body)
-	}
+	synctest.Test(t, func(t *testing.T) {
+		var log strings.Builder // written while the channel is put into force, and read after it
+		c, _ := newChainWith(t, channel.Config{BodyMemory: 4 << 20, Log: slog.New(slog.NewTextHandler(&log, nil))}, service.Compiled("test", input),
+			ch("a", `"method":"POST","path":"/a","service":"input","max_body":"50MiB"`))
+		if text := log.String(); !strings.Contains(text, "more than this node has memory for") {
+			t.Errorf("a max_body that is too large is not told: %q", text)
+		}
+		t.Cleanup(func() { time.Sleep(time.Second) }) // net/http lingers after rejecting a body
+		r, _ := servePipes(t, c)
+		body := `"` + strings.Repeat("x", 200<<10) + `"` // five fill the memory
+		var all sync.WaitGroup
+		for range 20 {
+			all.Go(func() {
+				if a := r.do("POST", "/a", body, "Content-Type", "application/json"); a.status != 200 || a.body != body {
+					t.Errorf("%d with %d bytes", a.status, len(a.body))
+				}
+			})
+		}
+		all.Wait()
+		largest := `"` + strings.Repeat("x", 2<<20-2) + `"`
+		if a := r.do("POST", "/a", largest, "Content-Type", "application/json"); a.status != 200 {
+			t.Errorf("the largest body that may pass: %d %s", a.status, a.body)
+		}
+		a := r.do("POST", "/a", largest+" ", "Content-Type", "application/json")
+		if a.status != 413 || !strings.Contains(a.body, "2097152 bytes that the service behind this channel has memory for") {
+			t.Errorf("one that cannot: %d %s", a.status, a.body)
+		}
+	})
 }
 
 // Clients that send slowly do not keep the others out for long, and only as many of them

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/odb"
 )
@@ -153,9 +154,15 @@ test("quick", () => {});
 test("endless", () => { for (;;) {} });
 test("never", () => {});
 `
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Second)
-	defer cancel()
-	report, err = w.deployer.Test(ctx, pack("a", "a.ts", said, "a.test.ts", endless), "", time.Hour)
+	// The deadline must fall within the endless test, so it doubles until the quick test has finished.
+	for limit := 100 * time.Millisecond; limit < testkit.Patience; limit *= 2 {
+		ctx, cancel := context.WithTimeout(t.Context(), limit)
+		report, err = w.deployer.Test(ctx, pack("a", "a.ts", said, "a.test.ts", endless), "", time.Hour)
+		cancel()
+		if report.Passed > 0 {
+			break
+		}
+	}
 	if !errors.Is(err, context.DeadlineExceeded) || report.Passed != 1 || len(report.Tests) > 2 {
 		t.Errorf("when the time is over: %+v (%v)", report, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/service"
@@ -30,7 +31,7 @@ func newWorld(t testing.TB, compiled ...service.Module) *world {
 	if err != nil {
 		t.Fatal(err)
 	}
-	engine, err := quickjs.New(quickjs.Config{})
+	engine, err := quickjs.New(quickjs.Config{LoadTimeout: testkit.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -238,6 +239,7 @@ func TestLostPackageKeepsTheLastGoodVersion(t *testing.T) {
 }
 
 func TestConcurrentDeployments(t *testing.T) {
+	testkit.NoRerun(t)
 	w := newWorld(t)
 	errs := make(chan error, 4)
 	for i := range 4 {

@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/deploy/distribute"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/odb/transfer"
@@ -32,7 +32,7 @@ func TestFetchLeavesALostNode(t *testing.T) {
 	nodes[2].Mux.HandleFunc("GET /packages/{hash}", func(w http.ResponseWriter, r *http.Request) {
 		transfer.Serve(w, r, kept, r.PathValue("hash"))
 	})
-	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
 	dir := t.TempDir()
 	if err := transfer.NewFolder(dir, 100).Fetch(ctx, hash, distribute.New(nodes[0].Nodes, nil).Holders(hash)...); err != nil {

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/service"
 )
 
@@ -84,7 +85,7 @@ func FuzzLoad(f *testing.F) {
 	f.Cleanup(e.Close)
 	f.Fuzz(func(t *testing.T, text string) {
 		src := Source{Name: "fuzz", Files: map[string][]byte{"src/a.ts": []byte(text), "src/x.json": []byte(`{}`)}}
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Second)
+		ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 		defer cancel()
 		m, err := e.Load(ctx, src)
 		if err == nil {

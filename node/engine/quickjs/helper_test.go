@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/service"
 )
@@ -27,6 +28,9 @@ func newEngine(tb testing.TB, cfg quickjs.Config) *quickjs.Engine {
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
+	if cfg.LoadTimeout == 0 {
+		cfg.LoadTimeout = testkit.Patience
+	}
 	e, err := quickjs.New(cfg)
 	if err != nil {
 		tb.Fatal(err)
@@ -37,7 +41,7 @@ func newEngine(tb testing.TB, cfg quickjs.Config) *quickjs.Engine {
 
 // sharedEngine serves the tests that need nothing special of theirs.
 var sharedEngine = sync.OnceValues(func() (*quickjs.Engine, error) {
-	return quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler)})
+	return quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler), LoadTimeout: testkit.Patience})
 })
 
 // source makes a package of one file src/index.ts, or of pairs of name and text.
@@ -95,7 +99,7 @@ func newNode(tb testing.TB, cfg quickjs.Config, ops map[string]service.Operation
 		cfg.Log = slog.New(slog.DiscardHandler)
 	}
 	n := &node{tb: tb, engine: e, registry: service.NewRegistry()}
-	n.invoker = service.NewInvoker(service.Config{Registry: n.registry, Host: host, Log: cfg.Log})
+	n.invoker = service.NewInvoker(service.Config{Registry: n.registry, Host: host, Log: cfg.Log, Timeout: testkit.Patience})
 	tb.Cleanup(n.registry.Close)
 	return n
 }
@@ -125,7 +129,7 @@ func (n *node) deploy(sources ...quickjs.Source) {
 
 // call invokes a service as a channel would.
 func (n *node) call(name, input string) (string, *service.Error) {
-	return n.callWithin(name, input, 5*time.Second)
+	return n.callWithin(name, input, testkit.Patience)
 }
 
 func (n *node) callWithin(name, input string, limit time.Duration) (string, *service.Error) {

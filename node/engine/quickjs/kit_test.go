@@ -16,7 +16,7 @@ import (
 func TestTestdata(t *testing.T) {
 	e := newEngine(t, quickjs.Config{})
 	for _, name := range []string{"orders", "kit", "state"} {
-		report, err := e.Test(t.Context(), folder(t, name), quickjs.TestOptions{})
+		report, err := e.Test(t.Context(), folder(t, name), quickjs.TestOptions{Timeout: testkit.Patience})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -174,9 +174,14 @@ func TestBuildErrors(t *testing.T) {
 			[]string{"circular reference"},
 		},
 	}
-	e := newEngine(t, quickjs.Config{LoadTimeout: 3 * time.Second, MemoryPerVM: 4 << 20}) // the endless loop takes all of it
+	e := newEngine(t, quickjs.Config{MemoryPerVM: 4 << 20})
+	impatient := newEngine(t, quickjs.Config{LoadTimeout: time.Second})
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
+			e := e
+			if name == "endless loop at load" {
+				e = impatient
+			}
 			_, err := e.Load(t.Context(), source(tc.files...))
 			b, ok := errors.AsType[*quickjs.BuildError](err)
 			if !ok {
@@ -195,7 +200,7 @@ func TestBuildErrors(t *testing.T) {
 			}
 		})
 	}
-	testkit.Eventually(t, "all machines are closed", func() bool { return e.Stats().VMs == 0 })
+	testkit.Eventually(t, "all machines are closed", func() bool { return e.Stats().VMs+impatient.Stats().VMs == 0 })
 }
 
 // TestSources: what may be in a package, and which files services are looked for in.

@@ -45,12 +45,13 @@ export const fetchAndCatch = service({ name: "fetchAndCatch", handle(ctx) { try 
 // TestCallsShareMemory: calls whose inputs need much memory wait for each other, small
 // ones run beside them.
 func TestCallsShareMemory(t *testing.T) {
-	var at, most atomic.Int64
+	var at atomic.Int64
+	var exceeded atomic.Bool
 	open := make(chan struct{})
 	n := newNode(t, quickjs.Config{MemoryPerVM: 8 << 20, Memory: 20 << 20}, map[string]service.Operation{
 		"http.request": func(context.Context, *service.Call, json.RawMessage) (any, error) {
-			if now := at.Add(1); now > most.Load() {
-				most.Store(now)
+			if at.Add(1) > 2 {
+				exceeded.Store(true)
 			}
 			defer at.Add(-1)
 			<-open
@@ -67,8 +68,8 @@ export const quick = service({ name: "quick", handle: () => 2 });`))
 	testkit.Eventually(t, "two calls are under way", func() bool { return at.Load() == 2 })
 	close(open)
 	g.Wait()
-	if most.Load() != 2 {
-		t.Errorf("%d calls of 8 MiB were under way at a time, with 20 MiB", most.Load())
+	if exceeded.Load() {
+		t.Error("more than two calls of 8 MiB ran concurrently within 20 MiB")
 	}
 	n.want("quick", "1", "2")
 }

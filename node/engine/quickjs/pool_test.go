@@ -122,7 +122,7 @@ func TestAdmission(t *testing.T) {
 func TestFan(t *testing.T) {
 	n := newNode(t, quickjs.Config{MaxVMs: 2, MaxVMsNode: 4}, nil)
 	n.deploy(waitingPackage("a"))
-	out, err := n.callWithin("a.fan", "2", 20*time.Second)
+	out, err := n.call("a.fan", "2")
 	if err != nil {
 		t.Fatal(err)
 	}

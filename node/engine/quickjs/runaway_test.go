@@ -1,6 +1,8 @@
 package quickjs_test
 
 import (
+	"context"
+	"encoding/json"
 	"os"
 	"runtime"
 	"runtime/debug"
@@ -9,7 +11,6 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/service"
@@ -88,7 +89,7 @@ export const good = service({ name: "good", handle: (_ctx, input) => ({ got: inp
 // TestRunaway: whatever a service does, its call ends as an error in time, the
 // next call works, and the memory comes back.
 func TestRunaway(t *testing.T) {
-	cfg, within := quickjs.Config{StuckAfter: 30 * time.Second}, 5*time.Second
+	cfg, within := quickjs.Config{StuckAfter: testkit.Patience}, 5*time.Second
 	if raced {
 		cfg.MemoryPerVM, cfg.StackSize, within = 4<<20, 500, 20*time.Second
 	}
@@ -105,23 +106,29 @@ func TestRunaway(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			n.deploy(source(runaway(tc.body)))
-			began := testclock.Start()
-			limit := within
+			limit := testkit.Patience
 			if strings.HasPrefix(tc.codes, "timeout") {
 				limit = 100 * time.Millisecond
 			}
+			needsStack := strings.HasPrefix(name, "endless loop") || strings.HasPrefix(name, "loop in")
+			began := time.Now()
 			out, err := n.callWithin("bad", "1", limit)
+			for err != nil && (err.Code == service.CodeBusy || needsStack && err.Stack == "") && limit < testkit.Patience/4 {
+				limit *= 2 // the deadline passed before the script reached its loop
+				out, err = n.callWithin("bad", "1", limit)
+			}
 			if err == nil {
 				t.Fatalf("the call answered %.200s", out)
 			}
 			if !strings.Contains(tc.codes, err.Code) {
 				t.Errorf("the call ended as %v, want %s\n%s", err, tc.codes, err.Stack)
 			}
-			if took := began.Elapsed(); took > 2*within {
-				t.Errorf("it took %v", took)
+			testkit.Within(t, "the call", time.Since(began), 2*within)
+			if n.engine.Stats().Stuck != 0 {
+				t.Error("the script could not be interrupted")
 			}
 			n.want("good", "1", `{"got":1}`)
-			if err.Code == service.CodeTimeout && err.Stack == "" && (strings.HasPrefix(name, "endless loop") || strings.HasPrefix(name, "loop in")) {
+			if err.Code == service.CodeTimeout && err.Stack == "" && needsStack {
 				t.Error("the timeout does not say where")
 			}
 			if err.Code == service.CodeTimeout && err.Stack != "" && !strings.Contains(err.Stack, "src/index.ts:2:") {
@@ -138,9 +145,55 @@ func TestRunaway(t *testing.T) {
 	t.Logf("memory: %d MiB before, %d MiB after", before, rss(t))
 }
 
+// expiring is a context whose deadline passes when the test closes done.
+type expiring struct {
+	context.Context //nolint:containedctx // it is a context
+	done            chan struct{}
+}
+
+func (c expiring) Done() <-chan struct{} { return c.done }
+
+func (c expiring) Err() error {
+	select {
+	case <-c.done:
+		return context.DeadlineExceeded
+	default:
+		return nil
+	}
+}
+
+// TestStuckInHost is TestStuck with a host operation that ignores its context, so that the
+// test controls how long the machine is stuck.
+func TestStuckInHost(t *testing.T) {
+	ctx := expiring{context.Background(), make(chan struct{})}
+	blocked, release := context.WithTimeout(t.Context(), testkit.Patience)
+	defer release()
+	n := newNode(t, quickjs.Config{StuckAfter: 50 * time.Millisecond, MaxVMs: 1, MaxVMsNode: 2}, map[string]service.Operation{
+		"http.request": func(context.Context, *service.Call, json.RawMessage) (any, error) {
+			close(ctx.done)
+			<-blocked.Done()
+			return json.RawMessage(`{"status":200,"headers":{}}`), nil
+		},
+	})
+	n.deploy(source(runaway(`ctx.conn.http("x").get("/"); ctx.respond({ status: 202 }); return 1`)))
+	if _, err := n.callIn(ctx, "bad", "1"); err == nil || err.Code != service.CodeTimeout {
+		t.Fatalf("the call ended as %v, want a timeout", err)
+	}
+	if s := n.engine.Stats(); s.Stuck != 1 {
+		t.Fatalf("the engine counts %+v, want one stuck machine", s)
+	}
+	if _, err := n.callWithin("good", "1", 20*time.Millisecond); err == nil || err.Code != service.CodeBusy {
+		t.Fatalf("a call while the machine is stuck ended as %v, want service_busy", err)
+	}
+	release()
+	testkit.Eventually(t, "the stuck machine is closed", func() bool { return n.engine.Stats().Stuck == 0 })
+	n.want("good", "1", `{"got":1}`)
+}
+
 // TestStuck: a loop inside of the engine cannot be interrupted. Its caller gets
 // an answer all the same; the machine is left behind until the loop ends.
 func TestStuck(t *testing.T) {
+	testkit.Needs(t, testkit.Bench) // the loop must start within the deadline and outlast it
 	n := newNode(t, quickjs.Config{StuckAfter: 50 * time.Millisecond, MaxVMs: 1, MaxVMsNode: 2}, nil)
 	length := "5e7"
 	if raced {
@@ -148,14 +201,12 @@ func TestStuck(t *testing.T) {
 	}
 	n.deploy(source(runaway(`const a: unknown[] = []; a[` + length + `] = 1; a.map((x) => x); ctx.respond({ status: 202 }); return 1`)))
 	n.want("good", "1", `{"got":1}`) // boots the machine
-	began := testclock.Start()
+	began := time.Now()
 	_, err := n.callWithin("bad", "1", 50*time.Millisecond)
 	if err == nil || err.Code != service.CodeTimeout {
 		t.Fatalf("the call ended as %v, want a timeout", err)
 	}
-	if took := began.Elapsed(); took > 2*time.Second {
-		t.Errorf("the caller waited for %v", took)
-	}
+	testkit.Within(t, "the call", time.Since(began), 2*time.Second)
 	if s := n.engine.Stats(); s.Stuck != 1 {
 		t.Fatalf("the engine counts %+v, want one stuck machine", s)
 	}
