@@ -14,6 +14,7 @@ import (
 
 	"filippo.io/age"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/backup"
 )
 
@@ -77,6 +78,7 @@ func file(t testing.TB) []byte {
 }
 
 func TestRoundTrip(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var b bytes.Buffer
 	want := write(t, &b)
@@ -335,6 +337,7 @@ func TestWriterRefuses(t *testing.T) {
 // What a part holds passes through: memory does not grow with it.
 func TestMemoryStaysFlat(t *testing.T) {
 	const size = 96 << 20
+	runtime.GC() // resets the heap goal, which an earlier test may have raised
 	r, w := io.Pipe()
 	go func() {
 		bw, err := backup.NewWriter(w, backup.WriterConfig{Passphrase: passphrase, Manifest: manifest("big"), WorkFactor: cheap})

@@ -75,8 +75,9 @@ func TestTickets(t *testing.T) {
 			return [][32]byte{key}
 		}
 	}
+	now := time.Now() // fixed, so that the ticket period cannot change during the test
 	node := func(secret string, ahead time.Duration) *Manager {
-		return open(t, Config{Cert: file, Key: file, TicketKeys: derive(secret), Now: func() time.Time { return time.Now().Add(ahead) }})
+		return open(t, Config{Cert: file, Key: file, TicketKeys: derive(secret), Now: func() time.Time { return now.Add(ahead) }})
 	}
 	first := node("ours", 0)
 	for name, tc := range map[string]struct {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -30,6 +31,7 @@ func logTo(b *Book) *slog.Logger {
 // TestAnotherLife opens the book again after the process was killed and its file damaged:
 // what was written is there as far as it can be read, and numbers go on above the old ones.
 func TestAnotherLife(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "logs")
 	b := Open(dir)
@@ -63,6 +65,7 @@ func TestAnotherLife(t *testing.T) {
 
 // TestRoom logs more than the room on the disk: the newest lines are there, without a gap.
 func TestRoom(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	b := Open(filepath.Join(t.TempDir(), "logs"))
 	b.shelf.room.Store(2 << 20)

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/peer/peertest"
 )
@@ -65,6 +66,7 @@ func messages(page client.LogLines) []string {
 // TestPages reads the log of three nodes forth and back in small pages: each line comes
 // once, in the order of time.
 func TestPages(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := boxes(t, "one", "two", "three")
 	var want []string
@@ -98,6 +100,7 @@ func TestPages(t *testing.T) {
 // TestFollow follows the log while a node is away for a time: what it logged meanwhile comes
 // when it is back.
 func TestFollow(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := boxes(t, "one", "two")
 	all[1].Off.Store(true)

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/trace"
@@ -104,6 +104,7 @@ func BenchmarkMillion(b *testing.B) {
 
 // The short form: a hundredth of the messages.
 func TestFast(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
 	const n = 10_000
 	snap, dir := snapshotOf(t, roomy), t.TempDir()
 	if err := fill(dir, snap, n); err != nil {
@@ -113,11 +114,9 @@ func TestFast(t *testing.T) {
 	r.settled(t)
 	for name, q := range lookups(n) {
 		r.list(t, q) // the first look opens what the others use
-		clock := testclock.Start()
+		start := time.Now()
 		r.list(t, q)
-		if took := clock.Elapsed(); took > 30*time.Millisecond {
-			t.Errorf("by %s it takes %s", name, took)
-		}
+		testkit.Within(t, "a lookup by "+name, time.Since(start), 30*time.Millisecond)
 	}
 }
 

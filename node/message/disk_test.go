@@ -116,6 +116,7 @@ func TestDamagedFile(t *testing.T) {
 
 // A disk that takes nothing stops nothing, is told, and is used again when it can be.
 func TestNoDisk(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "messages")
 	if err := os.WriteFile(dir, []byte("a file where the folder should be"), 0o600); err != nil {
@@ -145,6 +146,7 @@ func TestNoDisk(t *testing.T) {
 
 // What a node has written is there after a kill, which leaves the files as they are.
 func TestKilled(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	snap := snapshotOf(t, `{}`)
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snap)

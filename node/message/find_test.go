@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/trace"
@@ -45,6 +46,7 @@ func three(t *testing.T) (rigs []*rig, cids []string, start time.Time) {
 // Whichever node is asked has the messages of all, and pages of any length neither lose nor
 // repeat one.
 func TestPagesOfAllNodes(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	rigs, cids, _ := three(t)
 	want := slices.Clone(cids)

@@ -35,7 +35,7 @@ func TestWhatIsKept(t *testing.T) {
 			r.clock.add(time.Millisecond)
 			r.pass("failed", fail)
 			r.clock.add(time.Millisecond)
-			r.pass("slow", func(e *trace.Exchange) { e.At = e.At.Add(-2 * time.Second) })
+			r.pass("slow", func(e *trace.Exchange) { e.At, e.Took = e.At.Add(-2*time.Second), 2*time.Second })
 			r.clock.add(time.Millisecond)
 			r.pass("missing", func(e *trace.Exchange) { e.Status = 404 })
 			r.settled(t)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/service"
@@ -37,6 +38,7 @@ func idsOf(all []client.Message) (ids []string) {
 
 // However often and from wherever it is asked, under one key a message is sent once.
 func TestSentOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
 	snap := snapshotOf(t, `{}`)
@@ -92,6 +94,7 @@ func TestResendByCorrelationID(t *testing.T) {
 
 // All of a filter: the oldest first, each one once, and what fails again is not sent for ever.
 func TestResendFilter(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"messages":{"keep":"all"}}`))
 	for _, cid := range []string{"a", "b", "c", "d"} {
@@ -174,6 +177,7 @@ func TestNotSentAgain(t *testing.T) {
 
 // Of several attempts at one message of a connection only the last is sent again.
 func TestLastAttempt(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
 	for attempt := 1; attempt <= 3; attempt++ {

@@ -138,6 +138,7 @@ func (r *rig) pass(cid string, change func(*trace.Exchange)) {
 	e.Transport, e.Channel, e.Service, e.Method, e.Path = "http", "channel-0", "orders", "POST", "/orders"
 	e.Status, e.Input, e.Output = http.StatusOK, []byte(`{"name":"Ada","iban":"DE1"}`), []byte(`{"id":1}`)
 	e.End(e.BeginService(trace.Root, time.Now(), "orders", "abc"), trace.Fault{})
+	e.Took = time.Millisecond // otherwise real time decides whether the message is slow
 	if change != nil {
 		change(e)
 	}

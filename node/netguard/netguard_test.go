@@ -6,7 +6,8 @@ import (
 	"net"
 	"net/netip"
 	"testing"
-	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 func prefixes(tb testing.TB, texts ...string) []netip.Prefix {
@@ -145,7 +146,7 @@ func TestControlInDialer(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer ln.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
 
 	_, port, _ := net.SplitHostPort(ln.Addr().String())

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 func newRing(tb testing.TB) *Keyring {
@@ -181,6 +183,7 @@ func TestRotateFailsWhole(t *testing.T) {
 }
 
 func TestKeyringConcurrently(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	k := newRing(t)
 	var wg sync.WaitGroup

@@ -14,7 +14,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -205,11 +205,13 @@ func TestMonstrousNumbersAreRefused(t *testing.T) {
 		`{"n":` + strings.Repeat("9", 100_000) + `}`: false, `{"n":0.` + strings.Repeat("1", 100_000) + `}`: false,
 		`{"n":3e2}`: true, `{"n":300, "s":"1e999999999"}`: true, `{"n":1.5e400}`: true,
 	} {
-		start := testclock.Start()
+		start := time.Now()
 		_, err := inv.Invoke(t.Context(), call("s", input))
-		if (err == nil) != ok || start.Elapsed() > time.Second {
-			t.Errorf("%.40s: %v after %v, want good: %v", input, err, start.Elapsed(), ok)
+		took := time.Since(start)
+		if (err == nil) != ok || took > testkit.Patience {
+			t.Errorf("%.40s: %v after %v, want good: %v", input, err, took, ok)
 		}
+		testkit.Within(t, "validation", took, time.Second)
 	}
 }
 

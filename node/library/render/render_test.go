@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 )
@@ -238,7 +238,7 @@ func FuzzTemplate(f *testing.F) {
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
-		start := testclock.Start()
+		start := time.Now()
 		for _, render := range []func(context.Context, string, any, Options) (string, error){Text, HTML} {
 			out, err := render(ctx, tmpl, v, Options{})
 			if err != nil && fault.Code(err) == "" {
@@ -248,7 +248,7 @@ func FuzzTemplate(f *testing.F) {
 				t.Fatalf("%d bytes", len(out))
 			}
 		}
-		if took := start.Elapsed(); took > 20*time.Second {
+		if took := time.Since(start); took > testkit.Patience {
 			t.Fatalf("took %v", took)
 		}
 	})

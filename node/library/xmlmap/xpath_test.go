@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/library/fault"
 )
 
@@ -159,7 +159,7 @@ func TestXPathBounds(t *testing.T) {
 			if _, err := evaluate(t.Context(), tc.doc, tc.expr, ParseOptions{}, 200_000); fault.Code(err) != "xml.limit" {
 				t.Errorf("got %v, want xml.limit", err)
 			}
-			ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
+			ctx, cancel := context.WithTimeout(t.Context(), 0) // first checked after thousands of steps
 			defer cancel()
 			if _, err := XPath(ctx, tc.doc, tc.expr, ParseOptions{}); !errors.Is(err, context.DeadlineExceeded) {
 				t.Errorf("with a deadline: %v", err)
@@ -198,7 +198,7 @@ func FuzzXPath(f *testing.F) {
 	}
 	doc := []byte(`<o xmlns:c="urn:c"><c:l n="1"><c:id>7</c:id></c:l>x<a>1<b n="2"/></a><a/><b><id>3</id></b></o>`)
 	f.Fuzz(func(t *testing.T, expr string) {
-		start := testclock.Start()
+		start := time.Now()
 		for _, o := range []ParseOptions{{}, {Strip: true}, {Namespaces: map[string]string{"c": "urn:c"}}} {
 			v, err := XPath(t.Context(), doc, expr, o)
 			if err != nil && fault.Code(err) == "" {
@@ -208,7 +208,7 @@ func FuzzXPath(f *testing.F) {
 				jsonOf(t, v)
 			}
 		}
-		if took := start.Elapsed(); took > 20*time.Second {
+		if took := time.Since(start); took > testkit.Patience {
 			t.Fatalf("took %v", took)
 		}
 	})
