@@ -36,7 +36,10 @@ func newBox(t *testing.T, memory int64) box {
 		b, limit = box{"/sys/fs/cgroup/memory/" + name, "memory.usage_in_bytes"}, "memory.limit_in_bytes"
 	}
 	err := os.Mkdir(b.dir, 0o755)
-	if errors.Is(err, fs.ErrPermission) || errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.EROFS) {
+	if errors.Is(err, fs.ErrPermission) {
+		testkit.Missing(t, "cannot create a memory cgroup: %v", err)
+	}
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.EROFS) {
 		t.Skipf(testkit.MissingMarker+"cannot create a memory cgroup: %v", err)
 	}
 	if err == nil {
