@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/engine/quickjs"
 )
 
@@ -18,7 +19,7 @@ func TestPackagesTests(t *testing.T) {
 	for _, src := range sources(t) {
 		t.Run(src.Name, func(t *testing.T) {
 			t.Parallel()
-			report, err := engine.Test(t.Context(), src, quickjs.TestOptions{})
+			report, err := engine.Test(t.Context(), src, quickjs.TestOptions{Timeout: testkit.Patience})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -10,6 +10,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 const goodShipment = `{"reference":"PO-1","ship_to":{"name":"A","street":"B 1","city":"C","postcode":"1","country":"DE"},"items":[{"sku":"X","quantity":"2.5"}]}`
@@ -129,6 +131,7 @@ func TestPartnerForgets(t *testing.T) {
 
 // Over a real socket, by many at once: one reference is one shipment.
 func TestPartnerBooksOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	srv := httptest.NewServer(NewPartner())
 	defer srv.Close()

@@ -16,6 +16,8 @@ import (
 // One of three nodes changes its program, and each has the others answer their part of the
 // requests: neither its own clients notice anything, nor those of another node.
 func TestClientsOfAnotherNode(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := startBy(t, "up --nodes 3")
 	b.Apply("kind: balancer\nname: balancer\nspec: {local_first: false, check_timeout: 5s}\n")
@@ -42,6 +44,7 @@ func TestClientsOfAnotherNode(t *testing.T) {
 // The supervisor of several nodes starts one that died with the program that signalbox
 // upgrade has named, also when a link has led to another one before.
 func TestSupervisorsNextStart(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := startBy(t, "up --nodes 2")
 	mark := filepath.Join(b.tmp, "mark")

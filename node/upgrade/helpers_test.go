@@ -12,6 +12,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -34,9 +35,6 @@ func TestMain(m *testing.M) {
 	_ = os.RemoveAll(next.dir)
 	os.Exit(code)
 }
-
-// long reports whether tests may take minutes.
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
 
 // box is a node that was started by hand, and whichever program runs it now.
 type box struct {
@@ -71,7 +69,9 @@ func startBy(t *testing.T, command string, env ...string) *box {
 			t.Fatalf("signalbox init: %v\n%s", err, text)
 		}
 	}
-	b.cmd = exec.Command(b.link, append(strings.Fields(command), "--dir", b.dir, "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0")...)
+	// The command's own flags come last, so that they override these.
+	args := slices.Insert(strings.Fields(command), 1, "--dir", b.dir, "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0")
+	b.cmd = exec.Command(b.link, args...)
 	b.cmd.Stdout, b.cmd.Stderr = out, out // no pipe: another program may have them longer
 	b.cmd.Env = append(append(os.Environ(), "SIGNALBOX_ANNOUNCE=false"), env...)
 	if err := b.cmd.Start(); err != nil {
@@ -150,6 +150,8 @@ func (b *box) program(script string) string {
 	b.T.Helper()
 	path := filepath.Join(b.tmp, fmt.Sprintf("new%d", time.Now().UnixNano()))
 	text := "#!/bin/sh\nREAL='" + builder.Binary(b.T) + "'\n" + script + "\n"
+	syscall.ForkLock.RLock() // a child that inherits the open file would cause ETXTBSY
+	defer syscall.ForkLock.RUnlock()
 	if err := os.WriteFile(path, []byte(text), 0o700); err != nil { //nolint:gosec // it is to be run
 		b.T.Fatal(err)
 	}
@@ -189,7 +191,7 @@ func hello(ctx context.Context, c *http.Client, traffic string, body io.Reader) 
 func (b *box) load() (end func()) {
 	const clients = 16
 	pause := 80 * time.Millisecond // 200 requests a second
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		pause = 8 * time.Millisecond
 	}
 	ctx, stop := context.WithCancel(b.T.Context())
@@ -200,7 +202,7 @@ func (b *box) load() (end func()) {
 		all.Go(func() {
 			tr := &http.Transport{DisableKeepAlives: i%2 == 0} // half of them connect anew each time
 			defer tr.CloseIdleConnections()
-			c := &http.Client{Transport: tr, Timeout: 20 * time.Second}
+			c := &http.Client{Transport: tr, Timeout: testkit.Patience}
 			tick := time.NewTicker(pause)
 			defer tick.Stop()
 			for ctx.Err() == nil {

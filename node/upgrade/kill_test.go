@@ -3,7 +3,6 @@
 package upgrade_test
 
 import (
-	"math/rand/v2"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -18,14 +17,14 @@ import (
 
 // Whichever of the two programs is killed, and whenever, one works on.
 func TestKillAtAnyTime(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	rounds := 1
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		rounds = 40
 	}
-	seed := rand.Uint64()
-	rng := rand.New(rand.NewPCG(seed, 1))
-	t.Logf("seed %d", seed)
+	rng := testkit.Rand(t)
 	b := startBy(t, "up --nodes 2")
 	pidFile := filepath.Join(b.tmp, "pid")
 	file := b.program(`case "$*" in version*|*--try*) ;; *) echo $$ >` + pidFile + `;; esac; exec "$REAL" "$@"`)

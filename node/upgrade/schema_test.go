@@ -25,9 +25,7 @@ type laterProgram struct {
 
 func (l *laterProgram) program(t *testing.T) string {
 	t.Helper()
-	if !long() {
-		t.Skip("it builds another program: make chaos")
-	}
+	testkit.Needs(t, testkit.Chaos) // it builds a second binary
 	l.once.Do(func() { l.build(t) })
 	if l.dir == "" {
 		t.Fatal("there is no later program")

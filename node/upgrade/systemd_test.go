@@ -11,10 +11,13 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // systemd follows the new program, and the old one ends when that is so.
 func TestSystemdFollows(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	tmp, err := os.MkdirTemp("", "s") // short: a socket's path has at most about 100 characters
 	if err != nil {
@@ -44,12 +47,12 @@ func TestSystemdFollows(t *testing.T) {
 		if pid != b.PID || pid == b.cmd.Process.Pid {
 			t.Errorf("systemd follows %d; the node is %d, and was %d", pid, b.PID, b.cmd.Process.Pid)
 		}
-	case <-time.After(time.Minute):
+	case <-time.After(testkit.Patience):
 		t.Fatal("systemd is told of no other process")
 	}
 	select {
 	case <-b.ended:
-	case <-time.After(time.Minute):
+	case <-time.After(testkit.Patience):
 		t.Error("the old program does not end")
 	}
 	if err := syscall.Kill(b.PID, 0); err != nil {

@@ -22,10 +22,12 @@ import (
 // Clients notice nothing of two changes of the program, not even those whose request has
 // begun before and ends after.
 func TestUpgradeUnderLoad(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	b := start(t)
+	b := startBy(t, "up", "SIGNALBOX_BODY_TIMEOUT=10m", "SIGNALBOX_DRAIN_TIMEOUT=10m") // for the request that spans both upgrades
 	end := b.load()
 	body, write := io.Pipe()
+	defer write.Close()
 	slow, traffic := make(chan error, 1), b.Traffic
 	go func() { slow <- hello(t.Context(), http.DefaultClient, traffic, body) }()
 	if _, err := io.WriteString(write, `{"name":`); err != nil {
@@ -84,13 +86,13 @@ func TestRefusedPrograms(t *testing.T) {
 func TestOldProgramServesOn(t *testing.T) {
 	t.Parallel()
 	const runs = `case "$*" in version*|*--try*) exec "$REAL" "$@";; esac; `
-	b := start(t)
+	b := startBy(t, "up --traffic "+testkit.Address(t))
 	end := b.load()
 	before := b.PID
 	for name, c := range map[string]struct{ script, want string }{
 		"ends":          {`exit 3`, "it ended (exit status 3)"},
 		"hangs":         {`sleep 60`, "it took longer than 1s"},
-		"says why":      {`exec "$REAL" "$@" --control 192.0.2.1:1`, "listen on the control port 192.0.2.1:1"},
+		"says why":      {`exec "$REAL" "$@" --control 203.0.113.1:1`, "listen on the control port 203.0.113.1:1"},
 		"dies at start": {`kill -9 $$`, "it ended (signal: killed)"},
 	} {
 		code, said := b.upgrade(b.program(runs+c.script), "--timeout", map[bool]string{true: "1s", false: "30s"}[name == "hangs"])
