@@ -10,6 +10,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // A supervisor that is killed leaves nothing behind, not even a process that
@@ -40,7 +42,7 @@ func TestNoOrphans(t *testing.T) {
 	_ = cmd.Wait()
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
-	for deadline := time.Now().Add(10 * time.Second); ; <-tick.C {
+	for deadline := time.Now().Add(testkit.Patience); ; <-tick.C {
 		text, err := os.ReadFile("/proc/" + strconv.Itoa(pid) + "/stat")
 		if errors.Is(err, os.ErrNotExist) || strings.Contains(string(text), ") Z ") {
 			return

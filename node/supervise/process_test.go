@@ -17,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/supervise"
 )
 
@@ -28,7 +29,7 @@ func TestMain(m *testing.M) {
 	case "stubborn": // neither the pipe nor a signal ends it
 		signal.Ignore(os.Interrupt, syscall.SIGTERM)
 		fmt.Println("up", os.Getpid())
-		select {}
+		<-time.After(time.Hour) // without cgo, the runtime ends an empty select as a deadlock
 	case "parent": // supervises a stubborn one until it is killed
 		p, err := supervise.New(config("stubborn", func(line []byte) { fmt.Println(string(line)) }))
 		if err == nil {
@@ -52,7 +53,7 @@ func TestMain(m *testing.M) {
 
 func config(role string, out func([]byte)) supervise.Config {
 	return supervise.Config{
-		Name: "child", Stdout: out, Log: slog.New(slog.DiscardHandler),
+		Name: "child", Stdout: out, Stop: time.Hour, Log: slog.New(slog.DiscardHandler),
 		Command: func() *exec.Cmd {
 			cmd := exec.Command(os.Args[0])
 			cmd.Env = append(os.Environ(), "SUPERVISE_TEST="+role, "GORACE=atexit_sleep_ms=0")
@@ -93,8 +94,8 @@ func (r *runner) line(t *testing.T) string {
 	select {
 	case l := <-r.out:
 		return l
-	case <-time.After(30 * time.Second):
-		t.Fatal("the process says nothing for 30 s")
+	case <-time.After(testkit.Patience):
+		t.Fatal("the process printed nothing")
 		return ""
 	}
 }
@@ -104,8 +105,8 @@ func (r *runner) end(t *testing.T) error {
 	select {
 	case err := <-r.done:
 		return err
-	case <-time.After(30 * time.Second):
-		t.Fatal("Run does not end within 30 s")
+	case <-time.After(testkit.Patience):
+		t.Fatal("Run did not return")
 		return nil
 	}
 }
@@ -178,7 +179,7 @@ func TestAgainAtOnce(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var r *runner
-			made := make(chan struct{})
+			begun, made := time.Now(), make(chan struct{})
 			r = start(t, strconv.Itoa(supervise.AgainStatus), func(c *supervise.Config) {
 				out := c.Stdout
 				c.Stdout = func(line []byte) {
@@ -190,7 +191,6 @@ func TestAgainAtOnce(t *testing.T) {
 				}
 			})
 			close(made)
-			begun := time.Now()
 			for range 4 {
 				r.line(t)
 			}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -19,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/systemd"
 )
 
@@ -40,7 +42,7 @@ func manager(t *testing.T) (*net.UnixConn, string) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { c.Close() })
-	if err := c.SetReadDeadline(time.Now().Add(30 * time.Second)); err != nil {
+	if err := c.SetReadDeadline(time.Now().Add(testkit.Patience)); err != nil {
 		t.Fatal(err)
 	}
 	return c, path
@@ -83,7 +85,7 @@ func TestTell(t *testing.T) {
 func TestAbstractSocket(t *testing.T) {
 	t.Parallel()
 	if _, err := os.Stat("/proc/self/ns"); err != nil {
-		t.Skip("only Linux has abstract sockets")
+		t.Skip(testkit.MissingMarker + "only Linux has abstract sockets")
 	}
 	name := fmt.Sprintf("signalbox-test-%d", os.Getpid())
 	c, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "\x00" + name, Net: "unixgram"})
@@ -121,60 +123,36 @@ func TestFollow(t *testing.T) {
 	c, path := manager(t)
 	n := systemd.NewNotifier(env(map[string]string{"NOTIFY_SOCKET": path, "WATCHDOG_USEC": "30000"}))
 	ctx, stop := context.WithCancel(t.Context())
-	var dead atomic.Bool
-	asked := make(chan struct{}, 1000)
+	defer stop()
+	const healthy = 5 // checks that pass; all messages must fit into the socket's queue
+	var checks, polls atomic.Int64
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
 		n.Follow(ctx, systemd.FollowConfig{
 			Alive: func(context.Context) error {
-				if !dead.Load() {
+				if checks.Add(1) <= healthy {
 					return nil
 				}
-				asked <- struct{}{}
 				return errors.New("stuck")
 			},
-			Status: func() string { return "revision 7,\n3 of 3 nodes up" },
+			Status: func() string { polls.Add(1); return "revision 7,\n3 of 3 nodes up" },
 			Every:  time.Millisecond, Log: slog.New(slog.DiscardHandler),
 		})
 	}()
-	statuses, fed := 0, 0
-	for fed < 5 || statuses == 0 {
-		switch got := read(t, c); got {
-		case "WATCHDOG=1":
-			fed++
-		case "STATUS=revision 7, 3 of 3 nodes up":
-			statuses++
-		default:
-			t.Fatalf("the manager read %q", got)
-		}
-	}
-	if statuses != 1 {
-		t.Errorf("the same status was told %d times", statuses)
-	}
-	dead.Store(true)
-	for range 3 {
-		<-asked
-	}
-	if err := c.SetReadDeadline(time.Now().Add(time.Millisecond)); err != nil { // what was sent before
-		t.Fatal(err)
-	}
-	for b := make([]byte, 100); ; {
-		if _, err := c.Read(b); err != nil {
-			break
-		}
-	}
-	for range 3 {
-		<-asked
-	}
-	if err := c.SetReadDeadline(time.Now().Add(20 * time.Millisecond)); err != nil {
-		t.Fatal(err)
-	}
-	if n, err := c.Read(make([]byte, 100)); err == nil {
-		t.Errorf("%d bytes were told of a process that is stuck", n)
-	}
+	testkit.Eventually(t, "several checks have failed", func() bool { return checks.Load() > healthy+3 && polls.Load() > 3 })
 	stop()
 	<-done
+	if err := n.Tell(t.Context(), "STOPPING=1"); err != nil {
+		t.Fatal(err)
+	}
+	got := map[string]int{}
+	for message := read(t, c); message != "STOPPING=1"; message = read(t, c) {
+		got[message]++
+	}
+	if want := map[string]int{"WATCHDOG=1": healthy, "STATUS=revision 7, 3 of 3 nodes up": 1}; !maps.Equal(got, want) {
+		t.Errorf("the manager read %v, want %v", got, want)
+	}
 }
 
 func TestJournal(t *testing.T) {
