@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -52,7 +53,7 @@ func copying(from sqldb.Source, to *sqldb.DB, dsn string) sqldb.CopyConfig {
 // adopt moves an ODB into a new group of one.
 func adopt(t testing.TB, from sqldb.Source) *box {
 	t.Helper()
-	b := &box{address: "127.0.0.1:0", cfg: Config{ID: "one", Folder: filepath.Join(t.TempDir(), "one"), Dial: dial, Pace: testPace, patience: testPatience, Log: testLog(t)}}
+	b := &box{address: testkit.Address(t), cfg: Config{ID: "one", Folder: filepath.Join(t.TempDir(), "one"), Dial: dial, Pace: testPace, patience: testPatience, Log: testLog(t)}}
 	b.cfg.Address = func(id string) string { return map[string]string{"one": b.address}[id] }
 	a, err := Adopt(t.Context(), b.cfg, "one")
 	must(t, err)
@@ -66,6 +67,7 @@ func adopt(t testing.TB, from sqldb.Source) *box {
 
 // TestMoveIntoGroup has a group begin with all of another ODB, which who joins gets, too.
 func TestMoveIntoGroup(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	old, _ := newDatabase(t)
 	p := furnish(t, old)
@@ -108,8 +110,9 @@ func isMoved(err error) bool {
 // TestMoveOutOfGroup moves the ODB of a group into a database while it is written to: what
 // was acknowledged is there, and each member says where it is.
 func TestMoveOutOfGroup(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	all := newGroup(t)
+	all := newGroup(t, steady)
 	furnish(t, all[0])
 	fresh, dsn := newDatabase(t)
 	ctx, stop := context.WithCancel(t.Context())
@@ -118,12 +121,13 @@ func TestMoveOutOfGroup(t *testing.T) {
 	var writer errgroup.Group
 	writer.Go(func() error {
 		for {
+			copied := ctx.Err() != nil
 			_, err := all[1].AppendAudit(t.Context(), []odb.AuditEntry{{Action: "write", Outcome: odb.AuditDone}})
 			if err != nil {
 				return err
 			}
 			acknowledged++
-			if ctx.Err() != nil {
+			if copied {
 				return errors.New("it takes changes to the end")
 			}
 		}
@@ -149,6 +153,7 @@ func TestMoveOutOfGroup(t *testing.T) {
 
 // TestMoveFails leaves the group as it was when the new database cannot be filled.
 func TestMoveFails(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one := newBox(t, "one")
 	must(t, one.Begin(t.Context(), one.address))
@@ -166,6 +171,7 @@ func TestMoveFails(t *testing.T) {
 // TestMoveGoesNowhere leaves the old ODB in use when the group cannot begin, and a group
 // when whoever froze it has gone.
 func TestMoveGoesNowhere(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	old, _ := newDatabase(t)
 	furnish(t, old)
@@ -195,6 +201,7 @@ func TestMoveGoesNowhere(t *testing.T) {
 	if _, frozen := errors.AsType[*odb.Frozen](one.SetMark(t.Context(), "m", "early")); !frozen {
 		t.Error("it takes changes while it is copied")
 	}
+	one.Store.cfg.patience = testPatience
 	ahead.Store(int64(time.Minute))
 	must(t, one.SetMark(t.Context(), "m", "on"))
 	file := "sqlite:" + filepath.Join(one.cfg.Folder, "state.sqlite")

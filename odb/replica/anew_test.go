@@ -36,6 +36,8 @@ func (b *box) restart(t testing.TB) {
 // TestOldImage has a box come back with an old image, while the only other one that runs
 // lacks what the two had promised a third: they are no majority, and nothing is lost.
 func TestOldImage(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	all := newGroup(t)
 	old, late, third := all[0], all[1], all[2]
@@ -51,7 +53,7 @@ func TestOldImage(t *testing.T) {
 	old.restore(t, image)
 	late.open(t)
 	testkit.Eventually(t, "the old image to be recognised", func() bool {
-		_, err := old.enter()
+		_, err := old.present()
 		_, is := errors.AsType[*forgotten](err)
 		return is
 	})
@@ -88,6 +90,7 @@ func (b *box) knows(other *box) bool {
 // TestImageOfRunningBox has the image be one of the last opening: only what the box had
 // acknowledged since tells it.
 func TestImageOfRunningBox(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	for name, leads := range map[string]bool{"follower": false, "leader": true} {
 		t.Run(name, func(t *testing.T) {
@@ -101,15 +104,14 @@ func TestImageOfRunningBox(t *testing.T) {
 			must(t, b.SetMark(t.Context(), "m", "1"))
 			image := b.image(t)
 			must(t, b.SetMark(t.Context(), "m", "2"))
-			l, err := all[leaderOf(t, all)].enter()
-			must(t, err)
 			testkit.Eventually(t, "a heartbeat", func() bool {
+				leader := all[leaderOf(t, all)]
+				l := leader.life
 				l.met.mu.Lock()
 				defer l.met.mu.Unlock()
 				last, err := b.life.journal.LastIndex()
-				return leads || err == nil && l.met.get(b.cfg.ID).Last == last
+				return leader == b || err == nil && l.met.get(b.cfg.ID).Last == last
 			})
-			l.leave()
 			count := b.openings.Count
 			b.restore(t, image)
 			testkit.Eventually(t, "it to begin anew", func() bool { return b.SetMark(t.Context(), "m", "3") == nil && b.count() > count+1 })
@@ -130,6 +132,7 @@ func (s *Store) count() uint64 {
 // TestAllRestart restarts all at once in another order, and then with one missing: nobody
 // is held to be old.
 func TestAllRestart(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "1"))
@@ -156,6 +159,7 @@ func TestAllRestart(t *testing.T) {
 
 // TestLostDisk has a box come back with an empty one: it follows, and votes when it is level.
 func TestLostDisk(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "1"))

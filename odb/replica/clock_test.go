@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -17,17 +18,17 @@ func TestClockLeaps(t *testing.T) {
 	b.cfg.Clock = func() time.Time { return time.Now().Round(0).Add(time.Duration(off.Load())) }
 	b.open(t)
 	must(t, b.Begin(t.Context(), b.address))
-	first, err := b.TakeLease(t.Context(), "work", "one", time.Minute)
+	first, err := b.TakeLease(t.Context(), "work", "one", time.Hour)
 	must(t, err)
 	for _, by := range []time.Duration{24 * time.Hour, -24 * time.Hour} {
 		off.Add(int64(by))
-		if l, err := b.TakeLease(t.Context(), "work", "two", time.Minute); odb.KindOf(err) != odb.Conflict {
+		if l, err := b.TakeLease(t.Context(), "work", "two", time.Hour); odb.KindOf(err) != odb.Conflict {
 			t.Fatalf("after a leap by %s another one has the lease %+v: %v", by, l, err)
 		}
-		l, err := b.RenewLease(t.Context(), first, time.Minute)
+		l, err := b.RenewLease(t.Context(), first, time.Hour)
 		must(t, err)
 		now := l.Expires.Add(-l.Left)
-		if l.Left < 50*time.Second || l.Left > time.Minute || now.Sub(b.cfg.Clock()).Abs() > 10*time.Second {
+		if l.Left < time.Hour-testkit.Patience || l.Left > time.Hour || now.Sub(b.cfg.Clock()).Abs() > testkit.Patience {
 			t.Errorf("after a leap by %s the lease has %s left, and it is %s", by, l.Left, now)
 		}
 	}

@@ -17,7 +17,7 @@ func TestConformance(t *testing.T) {
 	odbtest.Run(t, odbtest.Config{
 		Random: 30,
 		Open: func(t testing.TB) odb.Store {
-			all := newGroup(t)
+			all := newGroup(t, steady)
 			leader := leaderOf(t, all)
 			all[0], all[leader] = all[leader], all[0]
 			groups.Store(all[1].Store, all)

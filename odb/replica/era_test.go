@@ -22,14 +22,21 @@ func reads(b *box, want string) func() bool {
 // old folders: together they are a majority of what the group was. They follow as soon as
 // they are asked to, and what they had is kept in a file.
 func TestLostOnesReturn(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "common"))
 	for _, b := range all {
 		testkit.Eventually(t, b.cfg.ID+" to have it", reads(b, "common"))
 	}
-	must(t, all[leaderOf(t, all)].HandOver(t.Context())) // the log ends with what is no command
-	testkit.Eventually(t, "the entry of the next leader", func() bool { return all[0].life.raft.LastIndex() > all[0].life.machine.reached })
+	testkit.Succeeds(t, func() error { return all[leaderOf(t, all)].HandOver(t.Context()) }) // the log ends with what is no command
+	testkit.Eventually(t, "the entry of the next leader", func() bool {
+		l := all[0].life
+		last := l.raft.LastIndex()
+		l.machine.writing.Lock()
+		defer l.machine.writing.Unlock()
+		return last > l.machine.reached
+	})
 	must(t, all[1].Close())
 	must(t, all[2].Close())
 	saved, err := all[0].Alone(t.Context(), all[0].address)
@@ -69,6 +76,7 @@ func TestLostOnesReturn(t *testing.T) {
 
 // TestAloneAfterPowerCut has the power fail after a replica began to go on alone.
 func TestAloneAfterPowerCut(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "common"))
@@ -116,19 +124,17 @@ func TestVotersComeTogether(t *testing.T) {
 	t.Parallel()
 	var all []*box
 	for _, id := range []string{"one", "two", "three"} {
-		b := newBox(t, id)
-		must(t, b.Close())
-		b.cfg.Pace = time.Hour // nobody but the test has them elect
-		b.open(t)
-		all = append(all, b)
+		all = append(all, newBox(t, id, func(c *Config) { c.Pace = time.Hour })) // only the test calls elect
 	}
 	one := all[0]
 	must(t, one.Begin(t.Context(), one.address))
 	for _, b := range all[1:] {
 		must(t, one.Add(t.Context(), b.cfg.ID, b.address))
 	}
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience) // elect waits up to one pace for a follower
+	defer cancel()
 	testkit.Eventually(t, "three voters", func() bool {
-		must(t, one.elect(t.Context(), one.life))
+		must(t, one.elect(ctx, one.life))
 		v, _ := voting(t, one)
 		if v == 2 {
 			t.Fatal("two of three vote")
@@ -136,7 +142,7 @@ func TestVotersComeTogether(t *testing.T) {
 		return v == 3
 	})
 	must(t, one.Remove(t.Context(), "three"))
-	must(t, one.elect(t.Context(), one.life))
+	must(t, one.elect(ctx, one.life))
 	if v, n := voting(t, one); v != 1 || n != 2 {
 		t.Errorf("%d of %d vote", v, n)
 	}

@@ -20,8 +20,12 @@ import (
 // What lets a busy machine keep its leader, and its calls wait for the next one.
 const (
 	testPace     = 400 * time.Millisecond
-	testPatience = 20 * time.Second
+	testPatience = testkit.Patience
 )
+
+// steadyPace is for tests that assume no unplanned election. At testPace a leader steps down
+// when the process stalls for 200 ms.
+const steadyPace = 20 * time.Second
 
 // box is a member of a test's group, which can be closed and opened again.
 type box struct {
@@ -52,11 +56,36 @@ func folder(t testing.TB) string {
 }
 
 // newBox opens a replica that belongs to no group.
-func newBox(t testing.TB, id string) *box {
+func newBox(t testing.TB, id string, options ...func(*Config)) *box {
 	t.Helper()
-	b := &box{address: "127.0.0.1:0", cfg: Config{ID: id, Folder: filepath.Join(folder(t), id), Dial: dial, Pace: testPace, patience: testPatience, Log: testLog(t)}}
+	b := &box{address: testkit.Address(t), cfg: Config{ID: id, Folder: filepath.Join(folder(t), id), Dial: dial, Pace: testPace, patience: testPatience, Log: testLog(t)}}
+	for _, option := range options {
+		option(&b.cfg)
+	}
 	b.open(t)
 	return b
+}
+
+// steady selects steadyPace. The leader then changes only by a handover or [box.takeLead].
+func steady(c *Config) { c.Pace = steadyPace }
+
+// takeLead makes the replica the leader. Its log must be up to date.
+func (b *box) takeLead(t testing.TB) {
+	t.Helper()
+	if b.life.raft.State() != raft.Leader {
+		must(t, b.life.hasten())
+	}
+	leaderOf(t, []*box{b})
+}
+
+// listen binds the replica's address. It retries because a child process that another test is
+// starting holds a copy of the previous listener until it calls exec.
+func (b *box) listen(t testing.TB) {
+	t.Helper()
+	testkit.Succeeds(t, func() (err error) {
+		b.cfg.Listener, err = new(net.ListenConfig).Listen(t.Context(), "tcp", b.address)
+		return err
+	})
 }
 
 // present returns the life of a store, which may end at any time.
@@ -77,14 +106,11 @@ func testLog(t testing.TB) *slog.Logger {
 
 func (b *box) open(t testing.TB) {
 	t.Helper()
-	var err error
-	if b.cfg.Listener, err = new(net.ListenConfig).Listen(t.Context(), "tcp", b.address); err != nil {
-		t.Fatal(err)
-	}
-	b.address = b.cfg.Listener.Addr().String()
+	b.listen(t)
 	if b.thin != nil {
 		b.cfg.Listener = b.thin(b.cfg.Listener)
 	}
+	var err error
 	if b.Store, err = Open(t.Context(), b.cfg); err != nil {
 		t.Fatal(err)
 	}
@@ -97,12 +123,12 @@ func (b *box) open(t testing.TB) {
 }
 
 // newGroup opens a group of three, in which all vote from the start.
-func newGroup(t testing.TB) []*box {
+func newGroup(t testing.TB, options ...func(*Config)) []*box {
 	t.Helper()
 	var all []*box
 	var c raft.Configuration
 	for i := range 3 {
-		b := newBox(t, fmt.Sprint("box", i))
+		b := newBox(t, fmt.Sprint("box", i), options...)
 		all = append(all, b)
 		c.Servers = append(c.Servers, raft.Server{ID: raft.ServerID(b.cfg.ID), Address: raft.ServerAddress(b.address)})
 	}

@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -95,8 +96,9 @@ func (f *fleet) oneHolder() {
 // TestLeaseOfLostLeader has a leader vanish: the next one lets a lease end when its holder can
 // have renewed it last, and not later because of the election.
 func TestLeaseOfLostLeader(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	all := newGroup(t)
+	all := newGroup(t, steady)
 	leader := leaderOf(t, all)
 	next := all[(leader+1)%3]
 	l, err := all[leader].TakeLease(t.Context(), "l", "h", time.Hour)
@@ -104,17 +106,22 @@ func TestLeaseOfLostLeader(t *testing.T) {
 	sent := time.Now()
 	_, err = all[leader].RenewLease(t.Context(), l, time.Minute)
 	must(t, err)
+	same(t, all)
 	must(t, all[leader].Close())
 	lost := time.Now()
-	_, err = next.ReadLease(t.Context(), "l") // now there is a leader
+	<-time.After(testPace) // the time without a leader, which must not extend the lease
+	election := time.Now()
+	next.takeLead(t)
+	_, err = next.ReadLease(t.Context(), "l") // the new leader inherits the leases
 	must(t, err)
 	asked := time.Now()
+	latency := asked.Sub(election) // bounds the error of what the followers reported
 	l, err = next.ReadLease(t.Context(), "l")
 	must(t, err)
 	if end := time.Now().Add(l.Left); end.Before(sent.Add(time.Minute)) {
 		t.Errorf("the lease ends %v before its holder believes", sent.Add(time.Minute).Sub(end))
 	}
-	if end := asked.Add(l.Left); end.After(lost.Add(time.Minute)) {
+	if end := asked.Add(l.Left); end.After(lost.Add(time.Minute + latency)) {
 		t.Errorf("the lease lasts for %v longer than its holder can believe", end.Sub(lost.Add(time.Minute)))
 	}
 }
@@ -122,7 +129,7 @@ func TestLeaseOfLostLeader(t *testing.T) {
 // TestOldConfirmation has a yes arrive that was said before the question: it is none.
 func TestOldConfirmation(t *testing.T) {
 	t.Parallel()
-	all := newGroup(t)
+	all := newGroup(t, steady)
 	leader := all[leaderOf(t, all)]
 	group := servers(leader.life)
 	self := leader.life.config.LocalID

@@ -26,7 +26,7 @@ func testPackage(size int) odb.Package {
 // TestPackages has a package reach a majority before the log, and all others after it.
 func TestPackages(t *testing.T) {
 	t.Parallel()
-	all := newGroup(t)
+	all := newGroup(t, steady)
 	p := testPackage(1 << 20)
 	must(t, all[0].PutPackages(t.Context(), []odb.Package{p}))
 	have := 0

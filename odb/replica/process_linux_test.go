@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
@@ -40,9 +39,6 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 }
-
-// long reports whether the test is to last for minutes.
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
 
 func memberConfig(folder, place string) Config {
 	return Config{ID: place, Folder: filepath.Join(folder, place), Dial: dial, Pace: testPace, patience: testPatience, Log: slog.New(slog.DiscardHandler)}
@@ -92,7 +88,7 @@ type fleet struct {
 	folder    string
 	addresses []string
 	processes []*exec.Cmd
-	readers   sync.WaitGroup
+	readers   [3]sync.WaitGroup // of the output of each process
 
 	mu    sync.Mutex
 	acked []string
@@ -108,7 +104,7 @@ func (f *fleet) start(place int) {
 	must(f, err)
 	must(f, cmd.Start())
 	f.processes[place] = cmd
-	f.readers.Go(func() {
+	f.readers[place].Go(func() {
 		for lines := bufio.NewScanner(out); lines.Scan(); {
 			f.mu.Lock()
 			if s, ok := spanOf(lines.Text()); ok {
@@ -124,6 +120,7 @@ func (f *fleet) start(place int) {
 func (f *fleet) kill(place int) {
 	f.Helper()
 	must(f, f.processes[place].Process.Kill())
+	f.readers[place].Wait()       // Cmd.Wait closes the pipe, which could truncate a line
 	_ = f.processes[place].Wait() // it was killed
 }
 
@@ -143,23 +140,20 @@ func (f *fleet) goesOn() {
 // TestKilledAndFrozen kills and freezes members at random while all of them write: every
 // write that was acknowledged is there, and none is there twice. One lease never has two holders.
 func TestKilledAndFrozen(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	f := &fleet{TB: t, folder: t.TempDir(), processes: make([]*exec.Cmd, 3)}
 	for range f.processes {
-		l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.1.1:0") // connections of others come from 127.0.0.1, and take no port here while a box is down
-		must(t, err)
-		f.addresses = append(f.addresses, l.Addr().String())
-		must(t, l.Close())
+		f.addresses = append(f.addresses, testkit.Address(t))
 	}
 	for i := range f.processes {
 		f.start(i)
 	}
 	f.goesOn()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rnd := rand.New(rand.NewPCG(seed, 0))
+	testkit.Eventually(t, "a first holder of the lease", func() bool { return len(f.terms()) > 0 })
+	rnd := testkit.Rand(t)
 	end := time.Now()
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		end = end.Add(3 * time.Minute)
 	}
 	for round := 0; round < 3 || time.Now().Before(end); round++ {
@@ -169,7 +163,6 @@ func TestKilledAndFrozen(t *testing.T) {
 	for i := range f.processes {
 		f.kill(i)
 	}
-	f.readers.Wait()
 	f.check()
 	f.oneHolder()
 }

@@ -34,6 +34,7 @@ func voting(t testing.TB, b *box) (voters, members int) {
 
 // TestLifeOfAGroup begins a group with one, lets it grow and shrink, and loses all but one.
 func TestLifeOfAGroup(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one, two, three := newBox(t, "one"), newBox(t, "two"), newBox(t, "three")
 	must(t, one.Begin(t.Context(), one.address))
@@ -53,6 +54,9 @@ func TestLifeOfAGroup(t *testing.T) {
 	testkit.Eventually(t, "one voter", votes(one, 1))
 	if err := one.Remove(t.Context(), "three"); odb.KindOf(err) != odb.NotFound || err == nil {
 		t.Errorf("removed twice: %v", err)
+	}
+	if leaderOf(t, []*box{one, two}) == 1 { // an election while three voted made two the remaining voter
+		one, two = two, one
 	}
 	must(t, three.Close())
 	must(t, two.SetMark(t.Context(), "m", "before"))
@@ -83,8 +87,9 @@ func TestLifeOfAGroup(t *testing.T) {
 // TestRepeatedCommand has a command written twice: it counts once, also when another
 // member is asked the second time.
 func TestRepeatedCommand(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	all := newGroup(t)
+	all := newGroup(t, steady)
 	ctx := WithID(t.Context(), odb.NewID())
 	first, err := all[0].AppendAudit(ctx, []odb.AuditEntry{{Action: "once", Outcome: odb.AuditDone}})
 	must(t, err)
@@ -101,6 +106,7 @@ func TestRepeatedCommand(t *testing.T) {
 // TestFullDisk has the disk of a follower and then that of all refuse writes: who has no
 // room stops, says so, and goes on when it can.
 func TestFullDisk(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var full [3]atomic.Bool
 	errFull := errors.New("no space left on device")
@@ -141,6 +147,7 @@ func TestFullDisk(t *testing.T) {
 	if err := other.SetMark(t.Context(), "m", "3"); odb.KindOf(err) != odb.Unavailable {
 		t.Errorf("written to full disks: %v", err)
 	}
+	other.Store.cfg.patience = testPatience
 	for i := range full {
 		full[i].Store(false)
 	}
@@ -156,7 +163,7 @@ func TestNewerCommand(t *testing.T) {
 	must(t, b.SetMark(t.Context(), "m", "1"))
 	l, err := b.enter()
 	must(t, err)
-	f := l.raft.Apply(encode(command{Format: format + 1, ID: "x", Name: "set mark", At: time.Now()}), time.Second)
+	f := l.raft.Apply(encode(command{Format: format + 1, ID: "x", Name: "set mark", At: time.Now()}), testkit.Patience)
 	_ = f.Error() // it depends on how far the stop has come
 	l.leave()
 	if _, err := b.Mark(t.Context(), "m"); odb.KindOf(err) != odb.Unavailable || !errors.Is(err, errNewer) {
@@ -185,7 +192,7 @@ func commands(t testing.TB, b *box) (n int) {
 // is read, as nodes do all the time.
 func TestIdle(t *testing.T) {
 	t.Parallel()
-	all := newGroup(t)
+	all := newGroup(t, steady)
 	must(t, all[0].EnrolMember(t.Context(), odb.Member{ID: odb.NewID(), Name: "box"}))
 	members, err := all[0].ListMembers(t.Context())
 	must(t, err)
@@ -215,12 +222,13 @@ func TestIdle(t *testing.T) {
 // TestLeaseOutlivesLeader has the leader die: the lease goes on at the length that it had
 // last, and its terms grow.
 func TestLeaseOutlivesLeader(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := newGroup(t)
 	leader := leaderOf(t, all)
 	left := []*box{all[(leader+1)%3], all[(leader+2)%3]}
-	const ttl = 3 * time.Second
-	mine, err := left[0].TakeLease(t.Context(), "l", "h1", time.Minute)
+	const ttl = 10 * time.Minute
+	mine, err := left[0].TakeLease(t.Context(), "l", "h1", time.Hour)
 	must(t, err)
 	mine, err = left[0].RenewLease(t.Context(), mine, ttl)
 	must(t, err)
@@ -245,8 +253,9 @@ func TestLeaseOutlivesLeader(t *testing.T) {
 
 // TestLeaderRemoved removes the leader of a group in which nobody else votes.
 func TestLeaderRemoved(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	one, two := newBox(t, "one"), newBox(t, "two")
+	one, two := newBox(t, "one", steady), newBox(t, "two", steady)
 	must(t, one.Begin(t.Context(), one.address))
 	must(t, one.SetMark(t.Context(), "m", "1"))
 	must(t, one.Add(t.Context(), "two", two.address))

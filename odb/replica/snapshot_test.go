@@ -3,7 +3,6 @@ package replica
 import (
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -29,6 +29,7 @@ func (b *box) saved(t testing.TB) {
 // TestSnapshot has a new member take what the log does not have any more, and a member
 // begin without the end of its state, as after a power cut.
 func TestSnapshot(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one, two := newBox(t, "one"), newBox(t, "two")
 	must(t, one.Begin(t.Context(), one.address))
@@ -60,6 +61,7 @@ func TestSnapshot(t *testing.T) {
 
 // TestLargeState has a member take a state of which no copy is kept.
 func TestLargeState(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one, two := newBox(t, "one"), newBox(t, "two")
 	one.cfg.small = 1
@@ -80,9 +82,10 @@ func TestLargeState(t *testing.T) {
 		}
 	}
 	same(t, []*box{one, two})
-	if left, err := filepath.Glob(filepath.Join(one.cfg.Folder, "*.copy")); err != nil || len(left) > 0 {
-		t.Errorf("%v is left, %v", left, err)
-	}
+	testkit.Eventually(t, "the leader removes the copy that it sent", func() bool {
+		left, err := filepath.Glob(filepath.Join(one.cfg.Folder, "*.copy"))
+		return err == nil && len(left) == 0
+	})
 	if _, err := one.Alone(t.Context(), one.address); err != nil {
 		t.Fatal(err)
 	}
@@ -98,8 +101,7 @@ func TestLargeState(t *testing.T) {
 	for _, f := range files {
 		must(t, os.Remove(f))
 	}
-	one.cfg.Listener, err = new(net.ListenConfig).Listen(t.Context(), "tcp", one.address)
-	must(t, err)
+	one.listen(t)
 	if _, err := Open(t.Context(), one.cfg); err == nil || !strings.Contains(err.Error(), "an empty folder") {
 		t.Errorf("without its state it opens: %v", err)
 	}

@@ -18,7 +18,7 @@ func TestStanding(t *testing.T) {
 	next, last := all[(leader+1)%3], all[(leader+2)%3]
 	must(t, next.SetMark(t.Context(), "m", "1"))
 	healthy := func(g Standing) bool {
-		return g.Majority && g.Spare == 1 && g.Leader == all[leader].cfg.ID && !g.Since.IsZero() && g.Term > 0 && len(g.Members) == 3 &&
+		return g.Majority && g.Spare == 1 && g.Leader == all[leaderOf(t, all)].cfg.ID && !g.Since.IsZero() && g.Term > 0 && len(g.Members) == 3 &&
 			!slices.ContainsFunc(g.Members, func(c Condition) bool {
 				return !c.Voter || !c.Answers || c.Heard.IsZero() || c.Stopped != StopNone || c.Behind > 0 || c.Leader != (c.ID == g.Leader)
 			})

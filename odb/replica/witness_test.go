@@ -9,6 +9,7 @@ import (
 // TestWitness has two boxes and a witness: all vote, the witness does not go on leading,
 // and with a third node it only follows.
 func TestWitness(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one, two, witness, three := newBox(t, "one"), newBox(t, "two"), newBox(t, "witness"), newBox(t, "three")
 	where := map[string]string{"witness": witness.address}
@@ -46,7 +47,9 @@ func TestWitness(t *testing.T) {
 			return n == len(ids)
 		}
 	}
-	testkit.Eventually(t, "all three to vote", votes(one, "one", "two", "witness"))
+	for _, b := range []*box{one, two, witness} { // the leader lists a voter before the others have that entry
+		testkit.Eventually(t, b.cfg.ID+" to see three voters", votes(b, "one", "two", "witness"))
+	}
 	must(t, one.Close())
 	must(t, two.SetMark(t.Context(), "m", "1"))
 	testkit.Eventually(t, "the node to lead", func() bool { return leaderOf(t, []*box{two, witness}) == 0 })
