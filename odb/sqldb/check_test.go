@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -39,11 +40,15 @@ func TestCheck(t *testing.T) {
 	if r.Worst() == odb.FindingFault || r.Revision != 22 || r.Schema != SchemaVersion() || r.Latency <= 0 || r.ClockAway.Abs() > farClock || r.Version == "" || len(r.Tables) != len(tables()) {
 		t.Errorf("%+v", r)
 	}
-	for _, check := range []string{"reach", "version", "journal mode", "synchronous", "integrity", "schema", "latency", "clock", "open", "change log", "definitions", "references", "audit log", "packages"} {
+	for _, check := range []string{"reach", "version", "journal mode", "synchronous", "integrity", "schema", "clock", "open", "change log", "definitions", "references", "audit log", "packages"} {
 		if f := finding(r, check); f.Level != odb.FindingOK {
 			t.Errorf("%s: %+v", check, f)
 		}
 	}
+	if f := finding(r, "latency"); (f.Level == odb.FindingOK) != (r.Latency <= slowLatency) {
+		t.Errorf("a latency of %s is reported as %+v", r.Latency, f)
+	}
+	testkit.Within(t, "reading the revision", r.Latency, slowLatency)
 }
 
 // What somebody did to the database shows.
@@ -103,7 +108,7 @@ func TestCheckBeforeThereIsAnything(t *testing.T) {
 	if r := checkAt(t, "sqlite:"+empty); r.Worst() != odb.FindingWarning || finding(r, "schema").Level != odb.FindingWarning || r.Schema != 0 {
 		t.Errorf("%+v", r)
 	}
-	r := checkAt(t, "postgres://me:planted-secret@127.0.0.1:1/x")
+	r := checkAt(t, "postgres://me:planted-secret@"+testkit.Address(t)+"/x")
 	if f := finding(r, "reach"); f.Level != odb.FindingFault || strings.Contains(f.Message, "planted") {
 		t.Errorf("%+v", f)
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math/rand/v2"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,6 +15,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -87,6 +87,7 @@ func closed[E error](t *testing.T, db *DB) {
 }
 
 func TestCopy(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+path)
@@ -139,6 +140,7 @@ func TestCopy(t *testing.T) {
 // again on the new database.
 func copyUnderWrites(t *testing.T, from, to *DB, dsn string) {
 	fill(t, from)
+	from.patience = testkit.Patience // writers wait for the whole copy
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	var g errgroup.Group
@@ -165,9 +167,7 @@ func copyUnderWrites(t *testing.T, from, to *DB, dsn string) {
 		}
 		return nil
 	})
-	for acknowledged[0].Load() < 5 && ctx.Err() == nil {
-		<-time.After(time.Millisecond)
-	}
+	testkit.Eventually(t, "five writes are acknowledged", func() bool { return acknowledged[0].Load() >= 5 })
 	res := mustCopy(t, from, to, dsn)
 	cancel()
 	if err := g.Wait(); err != nil {
@@ -193,12 +193,14 @@ func copyUnderWrites(t *testing.T, from, to *DB, dsn string) {
 }
 
 func TestCopyUnderWrites(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)
 	copyUnderWrites(t, openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+path), "sqlite:"+path)
 }
 
 func serverCopies(t *testing.T, s *testServer) {
+	testkit.NoRerun(t)
 	dsn := s.fresh(t)
 	server := openDSN(t, dsn)
 	copyUnderWrites(t, openDSN(t, "sqlite:"+newFile(t)), server, dsn)
@@ -243,6 +245,7 @@ func TestCopyRefuses(t *testing.T) {
 // A copy that is ended in any phase leaves the old database open and as it was,
 // and the new one empty.
 func TestCopyEnded(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	for _, phase := range []CopyPhase{CopyFreeze, CopyRows, CopyVerify, CopySwitch} {
 		from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
@@ -268,6 +271,7 @@ func TestCopyEnded(t *testing.T) {
 
 // A freeze whose owner is gone ends by itself; one that is lost cannot commit.
 func TestFreezeIsLost(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	fill(t, from)
@@ -287,7 +291,7 @@ func TestFreezeIsLost(t *testing.T) {
 	if err := from.renew(t.Context(), "gone"); odb.KindOf(err) != odb.Conflict {
 		t.Errorf("a lost freeze was renewed: %v", err)
 	}
-	from.freezeFor = usualFreeze
+	from.freezeFor = time.Hour // no renewal during the test
 	cfg := copyConfig(t, from, to, "sqlite:x")
 	cfg.Progress = func(p CopyPhase, _ Progress) {
 		if p != CopySwitch {
@@ -326,12 +330,13 @@ func copyOnce(db *DB) error {
 }
 
 func TestKillCopy(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
+	rnd := testkit.Rand(t)
 	var whole time.Duration
 	for round := range lives(10) {
 		path := filepath.Join(t.TempDir(), fmt.Sprint(round))
 		from := openDSN(t, "sqlite:"+path)
-		from.freezeFor = 200 * time.Millisecond
 		if round == 0 {
 			fill(t, from)
 			began := time.Now()
@@ -352,7 +357,7 @@ func TestKillCopy(t *testing.T) {
 		if _, err := out.Read(make([]byte, 1)); err != nil {
 			t.Fatal(err)
 		}
-		<-time.After(time.Duration(rand.Int64N(int64(whole) * 3 / 2)))
+		<-time.After(time.Duration(rnd.Float64() * 1.5 * float64(whole)))
 		if err := cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
 			t.Fatal(err)
 		}
@@ -378,6 +383,7 @@ func TestKillCopy(t *testing.T) {
 
 // A dump of a frozen or moved database is one of an open one.
 func TestDumpOfMoved(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	from, to, third := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	fill(t, from)

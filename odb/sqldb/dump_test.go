@@ -5,12 +5,12 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -79,8 +79,8 @@ func fillRest(t testing.TB, db *DB) {
 		for i, c := range tab.columns {
 			switch c.kind {
 			case "INT":
-				args[i] = int64(1)<<62 + rand.Int64N(1000)
-				if tab.seeded { // a counter is behind all that it has counted
+				args[i] = int64(1)<<62 + int64(i) // differs by column, to detect swapped columns
+				if tab.seeded {                   // a counter exceeds every generated key, so the keys it issues are unused
 					args[i] = int64(1)<<62 + 1000
 				}
 			case "FLAG":
@@ -180,6 +180,7 @@ func same(t *testing.T, from, to *DB) {
 }
 
 func TestDumpAndRestore(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	fill(t, from)
@@ -353,6 +354,7 @@ func TestRestoreRefuses(t *testing.T) {
 
 // A dump of before a table and a column were made is read all the same.
 func TestRestoreOlder(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	upTo := slices.IndexFunc(steps(), func(s step) bool { return s.name == "change set chain" })
 	all := tables()

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/odb"
 )
@@ -23,6 +24,13 @@ func (s *testServer) through(t *testing.T) (*gate, *DB) {
 		dsn += "&tls=false" // a gate understands no more
 	}
 	db := openDSN(t, dsn)
+	fillPools(t, db)
+	return g, db
+}
+
+// fillPools opens every connection that the store may have and leaves them idle.
+func fillPools(t *testing.T, db *DB) {
+	t.Helper()
 	for _, p := range []*sql.DB{db.write.db, db.read.db} {
 		for _, c := range conns(t, p) {
 			if err := c.Close(); err != nil {
@@ -33,7 +41,6 @@ func (s *testServer) through(t *testing.T) (*gate, *DB) {
 	if _, err := db.Poll(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	return g, db
 }
 
 func changes(ctx context.Context, db *DB, name string) error {
@@ -44,7 +51,7 @@ func changes(ctx context.Context, db *DB, name string) error {
 // goesOn makes a change and reads it, without waiting for sessions that are of no use.
 func goesOn(t *testing.T, db *DB, name string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
 	rev, err := db.Apply(ctx, odb.ChangeSet{Changes: []odb.Change{{Op: odb.Create, Kind: "service", Name: name, Spec: []byte(`{"engine":"go"}`)}}})
 	if err != nil {
@@ -60,6 +67,7 @@ func goesOn(t *testing.T, db *DB, name string) {
 
 // Sessions that live on and are of no use are left at once, all of them.
 func serverFailsOver(t *testing.T, s *testServer) {
+	testkit.NoRerun(t)
 	t.Run("silence", func(t *testing.T) {
 		g, db := s.through(t)
 		g.spoil(silent)
@@ -70,17 +78,17 @@ func serverFailsOver(t *testing.T, s *testServer) {
 		}
 		db.Reconnect()
 		goesOn(t, db, "silence")
+		fillPools(t, db) // otherwise a call opens a new connection, which works
 		g.spoil(silent)
 		ended := make(chan error, 3)
 		go func() { ended <- changes(t.Context(), db, "lost") }()
 		go func() { _, err := db.Load(t.Context()); ended <- err }()
 		go func() { _, err := db.Revision(t.Context()); ended <- err }()
-		for running := 0; running < 3; {
-			<-time.After(time.Millisecond)
+		testkit.Eventually(t, "three calls are running", func() bool {
 			db.sessions.mu.Lock()
-			running = len(db.sessions.running)
-			db.sessions.mu.Unlock()
-		}
+			defer db.sessions.mu.Unlock()
+			return len(db.sessions.running) >= 3
+		})
 		db.Abandon()
 		for range 3 {
 			select {
@@ -88,7 +96,7 @@ func serverFailsOver(t *testing.T, s *testServer) {
 				if odb.KindOf(err) != odb.Unavailable || err == nil || !strings.Contains(err.Error(), "fell silent") {
 					t.Errorf("a call that was cut ends with %v", err)
 				}
-			case <-time.After(5 * time.Second):
+			case <-time.After(testkit.Patience):
 				t.Fatal("a call hangs on a silent server")
 			}
 		}

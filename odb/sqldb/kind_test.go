@@ -9,6 +9,7 @@ import (
 
 // TestAddedKind runs TestBeacon with the kind that odb/testkind.go adds.
 func TestAddedKind(t *testing.T) {
+	testkit.Needs(t, testkit.Integration) // compiles a test binary
 	t.Parallel()
 	out, err := testkit.Go(t, "test", "-tags", "testkind", "-run", "^TestBeacon$", "-v", ".").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "--- PASS: TestBeacon ") {

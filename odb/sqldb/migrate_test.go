@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -98,6 +99,7 @@ func worksAt(t *testing.T, dsn string) {
 }
 
 func TestMigrateAfterCrash(t *testing.T) {
+	testkit.NoRerun(t)
 	for place, set := range crashes() {
 		for mode, d := range map[string]func() *dialect{"in a transaction": sqliteDialect, "step by step": inSteps} {
 			t.Run(mode+" "+place, func(t *testing.T) {
@@ -163,7 +165,11 @@ func deadlySteps(d *dialect) []int {
 
 func TestMigrateWithManyAtOnce(t *testing.T) {
 	t.Parallel()
-	for range 5 {
+	rounds := 5
+	if testkit.In(testkit.Unit) {
+		rounds = 2
+	}
+	for range rounds {
 		path := newFile(t)
 		var g errgroup.Group
 		for range 8 {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/sijms/go-ora/v2/network"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/oraconn"
 )
@@ -95,6 +96,9 @@ func tns(kind byte, body string) string {
 func TestOracleStrangePeers(t *testing.T) {
 	t.Parallel()
 	const text = "(DESCRIPTION=(TMP=)(VSNNUM=0)(ERR=12514)(ERROR_STACK=(ERROR=(CODE=12514)(EMFI=4))))"
+	port, second := testkit.Port(t), testkit.Address(t) // nothing listens on either
+	first := fmt.Sprint("127.0.0.1:", port)
+	redirect := fmt.Sprintf("(ADDRESS=(PROTOCOL=tcp)(HOST=127.0.0.1)(PORT=%d))\x00", port)
 	for name, tc := range map[string]struct{ answer, options, want string }{
 		"closes":          {"", "", "is this an Oracle listener?"},
 		"HTTP":            {"HTTP/1.1 400 Bad Request\r\n\r\n", "?connect_timeout=1", "not connected within 1s"},
@@ -104,7 +108,7 @@ func TestOracleStrangePeers(t *testing.T) {
 		"broken refusal":  {tns(4, "\x22\x00"), "", "the driver broke down"},
 		"broken ACCEPT":   {tns(2, "\x01\x36"), "", "the driver broke down"},
 		"empty ACCEPT":    {tns(2, ""), "", "the driver broke down"},
-		"redirect":        {tns(5, "\x00\x32(ADDRESS=(PROTOCOL=tcp)(HOST=127.0.0.1)(PORT=1))\x00"), "", "127.0.0.1:1"},
+		"redirect":        {tns(5, string([]byte{0, byte(len(redirect) + 1)})+redirect), "", first},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -117,8 +121,8 @@ func TestOracleStrangePeers(t *testing.T) {
 			}
 		})
 	}
-	_, err := Open(t.Context(), Config{DSN: "oracle://scott:planted@127.0.0.1:1,127.0.0.1:2/XE"})
-	if odb.KindOf(err) != odb.Unavailable || strings.Contains(err.Error(), "planted") || !strings.Contains(err.Error(), "127.0.0.1:2") {
+	_, err := Open(t.Context(), Config{DSN: "oracle://scott:planted@" + first + "," + second + "/XE"})
+	if odb.KindOf(err) != odb.Unavailable || strings.Contains(err.Error(), "planted") || !strings.Contains(err.Error(), second) {
 		t.Errorf("Open() = %v, want an error of kind unavailable about both hosts", err)
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/odb"
 )
@@ -24,16 +25,16 @@ import (
 // PL/SQL; empty for nothing. build/plsql.sh fetches the grammar.
 func parsePLSQL(t *testing.T, texts []string) []string {
 	t.Helper()
+	if !*update {
+		testkit.Needs(t, testkit.Integration)
+	}
 	modules, err := filepath.Abs("../../.tools/plsql-1.1.0/node_modules")
 	if err == nil {
 		_, err = os.Stat(filepath.Join(modules, "antlr4ts-sql"))
 	}
 	node, nodeErr := exec.LookPath("node")
 	if err := errors.Join(err, nodeErr); err != nil {
-		if os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" {
-			t.Fatalf("%v; run build/plsql.sh", err)
-		}
-		t.Skipf("NOT TESTED: %v; run build/plsql.sh", err)
+		testkit.Missing(t, "%v; run build/plsql.sh", err)
 	}
 	input, err := json.Marshal(texts)
 	if err != nil {
@@ -75,7 +76,7 @@ func grammarFaults(t *testing.T, texts []string) []string {
 		known[sum] = fault
 	}
 	sum := func(text string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(text)))[:16] }
-	all := *update || chaos()
+	all := *update || testkit.In(testkit.Chaos)
 	var asked []string
 	for _, text := range texts {
 		if _, ok := known[sum(text)]; !ok || all {

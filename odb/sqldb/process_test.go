@@ -5,12 +5,12 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"os"
 	"os/exec"
 	"strconv"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -87,8 +87,10 @@ func writeForever(db *DB) error {
 }
 
 func TestKillWriter(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)
+	rnd := testkit.Rand(t)
 	acknowledged := int64(0)
 	for range lives(8) {
 		cmd := child(t, "write", path)
@@ -100,7 +102,7 @@ func TestKillWriter(t *testing.T) {
 			t.Fatal(err)
 		}
 		lines := bufio.NewScanner(out)
-		for range 1 + rand.IntN(12) {
+		for range 1 + rnd.IntN(12) {
 			if !lines.Scan() {
 				t.Fatalf("the writer ended by itself: %v", cmd.Wait())
 			}
@@ -121,9 +123,12 @@ func TestKillWriter(t *testing.T) {
 	t.Logf("%d revisions were acknowledged", acknowledged)
 }
 
-// lives is how many processes a test kills, which is more in make chaos.
+// lives is how many processes a test kills, which is fewer in the unit tier and more in make chaos.
 func lives(n int) int {
-	if chaos() {
+	switch {
+	case testkit.In(testkit.Unit):
+		return n / 2
+	case testkit.In(testkit.Chaos):
 		return 5 * n
 	}
 	return n
@@ -198,6 +203,7 @@ func addFifty(db *DB) error {
 }
 
 func TestManyProcessesOnOneFile(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)
 	run := func(role string, n int) {

@@ -7,16 +7,21 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
+
+// clockReadings makes every reading of a replica's own clock differ.
+var clockReadings atomic.Int64
 
 func openReplica(t testing.TB, path string) *Replica {
 	t.Helper()
 	// Its own clock must not count: it is another one for each.
-	r, err := OpenReplica(t.Context(), path, func() time.Time { return time.Unix(rand.Int64N(1<<32), 0) }, nil)
+	r, err := OpenReplica(t.Context(), path, func() time.Time { return time.Unix(clockReadings.Add(1_000_003)%(1<<32), 0) }, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,10 +72,9 @@ func someOperation(rnd *rand.Rand) func(ctx context.Context, db *DB) (any, error
 // TestReplay replays random operations in two replicas: in one each by itself, in the
 // other many at once, some twice, and with restarts.
 func TestReplay(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rnd := rand.New(rand.NewPCG(seed, 0))
+	rnd := testkit.Rand(t)
 	folder := t.TempDir()
 	one, many := openReplica(t, filepath.Join(folder, "one")), openReplica(t, filepath.Join(folder, "many"))
 	var log []Operation
@@ -135,6 +139,7 @@ func sameContent(t testing.TB, a, b *Replica) {
 
 // TestReplayStops has the machine fail in the middle of operations: then none happened.
 func TestReplayStops(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := openReplica(t, filepath.Join(t.TempDir(), "odb"))
 	set := func(position uint64, value string) Operation {
@@ -166,6 +171,7 @@ func TestReplayStops(t *testing.T) {
 
 // TestReplicaSaved opens what a replica has saved: it goes on from the same position.
 func TestReplicaSaved(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	folder := t.TempDir()
 	r := openReplica(t, filepath.Join(folder, "odb"))

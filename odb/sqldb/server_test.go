@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/odbtest"
 )
@@ -47,6 +48,7 @@ func serverTests() []serverTest {
 // TestServers holds one private server of each kind to everything; the tests that
 // end it are last. That of Oracle is H2 in its Oracle mode.
 func TestServers(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for _, name := range []string{"postgres", "mariadb", "mysql", "oracle"} {
 		t.Run(name, func(t *testing.T) {
@@ -57,7 +59,7 @@ func TestServers(t *testing.T) {
 				tests = append(tests, serverTest{"check", serverChecks}, serverTest{"credentials", serverRefusesCredentials}, serverTest{"fails over", serverFailsOver}, serverTest{"goes away", serverGoesAway}, serverTest{"unfit", serverIsUnfit})
 			}
 			for _, test := range tests {
-				if name == "mysql" && !chaos() && !slices.Contains([]string{"conformance", "opening", "deadlock", "faults", "hanging"}, test.name) {
+				if name == "mysql" && !testkit.In(testkit.Chaos) && !slices.Contains([]string{"conformance", "opening", "deadlock", "faults", "hanging"}, test.name) {
 					continue // MariaDB, which is much like it, has them all
 				}
 				t.Run(test.name, func(t *testing.T) { test.run(t, s) })
@@ -66,20 +68,18 @@ func TestServers(t *testing.T) {
 	}
 }
 
-// chaos says whether make chaos runs, which has more time.
-func chaos() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
-
 // TestUserServers does the same on servers of yours, see CONTRIBUTING.md.
 func TestUserServers(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"ODB_POSTGRES", "ODB_MYSQL", "ODB_ORACLE"} {
-		dsn := os.Getenv(name)
-		if dsn == "" {
-			continue
-		}
+	names := slices.DeleteFunc([]string{"ODB_POSTGRES", "ODB_MYSQL", "ODB_ORACLE"}, func(name string) bool { return os.Getenv(name) == "" })
+	if len(names) == 0 { // with a DSN the test runs in any tier
+		testkit.Needs(t, testkit.Integration)
+		t.Skip(testkit.MissingMarker + "none of ODB_POSTGRES, ODB_MYSQL and ODB_ORACLE is set") // not testkit.Missing: CI has no user's server
+	}
+	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			s := userServer(t, dsn, true)
+			s := userServer(t, os.Getenv(name), true)
 			for _, test := range serverTests() {
 				t.Run(test.name, func(t *testing.T) { test.run(t, s) })
 			}
@@ -196,6 +196,7 @@ func serverRefusesNewerSchema(t *testing.T, s *testServer) {
 // A store lives through the end of its server, says so, and goes on with all
 // that was acknowledged.
 func serverGoesAway(t *testing.T, s *testServer) {
+	testkit.NoRerun(t)
 	dsn := s.fresh(t)
 	db := openDSN(t, dsn)
 	add := func(name string) error {
@@ -232,7 +233,7 @@ func serverRefusesCredentials(t *testing.T, s *testServer) {
 		"wrong password":   s.kind + "://" + s.User + ":planted-secret@" + host + "/" + s.Database,
 		"no such user":     s.kind + "://nobody:planted-secret@" + host + "/" + s.Database,
 		"no such database": s.dsn("nowhere"),
-		"wrong port":       s.kind + "://" + s.User + ":planted-secret@127.0.0.1:1/" + s.Database,
+		"wrong port":       s.kind + "://" + s.User + ":planted-secret@" + testkit.Address(t) + "/" + s.Database,
 	} {
 		_, err := Open(t.Context(), testConfig(dsn))
 		if odb.KindOf(err) != odb.Unavailable || err == nil {
@@ -382,7 +383,7 @@ func serverDeadlock(t *testing.T, s *testServer) {
 			t.Fatal(err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
 	var attempts atomic.Int64
 	met := make(chan struct{}, 2)
@@ -407,13 +408,15 @@ func serverDeadlock(t *testing.T, s *testServer) {
 			})
 		})
 	}
-	if err := g.Wait(); err != nil || attempts.Load() != 3 {
-		t.Errorf("%v after %d attempts, want success after 3", err, attempts.Load())
+	// A retry that overtakes the surviving transaction deadlocks again.
+	if err := g.Wait(); err != nil || attempts.Load() < 3 {
+		t.Errorf("%v after %d attempts, want success after at least 3", err, attempts.Load())
 	}
 }
 
 // Everything goes from a file to the server and back, and is the same.
 func serverDumps(t *testing.T, s *testServer) {
+	testkit.NoRerun(t)
 	first, last := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	fill(t, first)
 	server := s.store(t)

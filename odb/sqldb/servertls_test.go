@@ -32,13 +32,13 @@ func TestServerCertificateByClock(t *testing.T) {
 		dsn, options string
 		asks         int // bytes that the client sends before TLS; it is answered with an S
 	}{
-		"Oracle":     {"oracle://u:p@", "?tls=true&connect_timeout=5&tls_ca=" + file, 0},
-		"PostgreSQL": {"postgres://u:p@", "?sslmode=verify-full&connect_timeout=5&sslrootcert=" + file, 8},
+		"Oracle":     {"oracle://u:p@", "?tls=true&connect_timeout=60&tls_ca=" + file, 0},
+		"PostgreSQL": {"postgres://u:p@", "?sslmode=verify-full&connect_timeout=60&sslrootcert=" + file, 8},
 	} {
 		for by, clock := range map[string]func() time.Time{"the system": nil, "the node": func() time.Time { return later }} {
 			t.Run(name+" by "+by, func(t *testing.T) {
 				t.Parallel()
-				l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+				l, err := new(net.ListenConfig).Listen(t.Context(), "tcp", testkit.Address(t))
 				if err != nil {
 					t.Fatal(err)
 				}

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"log/slog"
 	"testing"
-	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -98,14 +98,14 @@ func serverFreesLocks(t *testing.T, s *testServer) {
 		"mysql":    {`SELECT @@wait_timeout`, "60"},
 	}[s.name]
 	if !ok {
-		t.Skip("NOT TESTED: there is no Oracle")
+		t.Skip(testkit.MissingMarker + "there is no Oracle")
 	}
 	var got string
 	db := s.store(t)
 	if err := db.write.db.QueryRowContext(t.Context(), asked[0]).Scan(&got); err != nil || got != asked[1] {
 		t.Errorf("it does so after %s, %v; want %s", got, err, asked[1])
 	}
-	if !chaos() {
+	if !testkit.In(testkit.Chaos) {
 		return
 	}
 	soon := map[string]string{
@@ -123,7 +123,7 @@ func serverFreesLocks(t *testing.T, s *testServer) {
 			t.Fatal(err)
 		}
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
 	defer cancel()
 	if err := changes(ctx, db, "next"); err != nil {
 		t.Errorf("others wait for a node that hangs: %v", err)

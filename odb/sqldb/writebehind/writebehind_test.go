@@ -2,15 +2,18 @@ package writebehind
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
-	"time"
 
 	"github.com/ncruces/go-sqlite3"
 	"github.com/ncruces/go-sqlite3/util/vfsutil"
 	"github.com/ncruces/go-sqlite3/vfs"
+
+	"signalbox.internal/build/testkit"
 )
 
 // disk is a file system whose power can be cut at any moment: of what was written since the
@@ -61,7 +64,8 @@ func (d *disk) Delete(name string, syncDir bool) error {
 // cut writes what is left after a power cut into a folder.
 func (d *disk) cut(t testing.TB, to string, rnd *rand.Rand) {
 	t.Helper()
-	for name, m := range d.files {
+	for _, name := range slices.Sorted(maps.Keys(d.files)) { // a fixed order keeps the seed reproducible
+		m := d.files[name]
 		b := append([]byte{}, m.synced...)
 		first, some, last := rnd.IntN(len(m.since)+1), rnd.IntN(3), rnd.IntN(len(m.since)+1)
 		for i, c := range m.since {
@@ -161,10 +165,9 @@ func inspect(t testing.TB, path string) int {
 // TestPowerCut cuts the power at random moments, with readers that hold checkpoints up, and
 // transactions that make the database larger and smaller.
 func TestPowerCut(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rnd := rand.New(rand.NewPCG(seed, 0))
+	rnd := testkit.Rand(t)
 	d := &disk{VFS: vfs.Find(""), files: map[string]*medium{}, each: func() {}}
 	f := New(t.Name())
 	defer f.Close()
@@ -177,7 +180,7 @@ func TestPowerCut(t *testing.T) {
 	reader := open(t, path, f.Name())
 	defer reader.Close()
 	cuts, saved, reads, rare, turns := 0, 0, false, 60, 80
-	if os.Getenv("SIGNALBOX_CHAOS") == "1" {
+	if testkit.In(testkit.Chaos) {
 		rare, turns = 20, 1000
 	}
 	d.each = func() {
