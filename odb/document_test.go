@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -204,7 +204,7 @@ func TestParseDocumentsIsBounded(t *testing.T) {
 		"tags":                head + strings.Repeat("!a ", 5000) + "x",
 	} {
 		t.Run(name, func(t *testing.T) {
-			began := testclock.Start()
+			began := time.Now()
 			_, err := odb.ParseDocuments("f.yaml", []byte(text))
 			if odb.KindOf(err) != odb.Invalid {
 				t.Errorf("ParseDocuments() = %.200v, want an error of kind invalid", err)
@@ -212,9 +212,11 @@ func TestParseDocumentsIsBounded(t *testing.T) {
 			if err != nil && len(err.Error()) > 500 {
 				t.Errorf("the error has %d characters: %.500v", len(err.Error()), err)
 			}
-			if d := began.Elapsed(); d > time.Minute { // what grows with the square takes hours
-				t.Errorf("it took %v", d)
+			took := time.Since(began)
+			if took > 5*testkit.Patience { // quadratic work takes hours
+				t.Errorf("parsing took %v", took)
 			}
+			testkit.Within(t, "parsing", took, time.Minute)
 		})
 	}
 }
@@ -266,9 +268,7 @@ func randomText(rnd *rand.Rand) string {
 
 // Whatever is exported is read back as it was.
 func TestFormatDocumentsRoundTrip(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	rnd := rand.New(rand.NewPCG(seed, 0))
+	rnd := testkit.Rand(t)
 	check := func(tree map[string]any) {
 		t.Helper()
 		spec, err := json.Marshal(tree)

@@ -6,14 +6,14 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"testing"
-	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // An export that is read back plans no change, and exported again it has the
 // same bytes: for every kind, whatever is in it.
 func TestExportPlansNoChange(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testkit.Seed(t)
 	var defs []Definition
 	for _, k := range Kinds() {
 		for i := range 200 {

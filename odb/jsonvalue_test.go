@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -81,8 +82,7 @@ func anyValue(r *rand.Rand, depth int) any {
 // What a payload holds comes back from a file as it was.
 func TestPayloadInFiles(t *testing.T) {
 	t.Parallel()
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
+	seed := testkit.Seed(t)
 	for i := range 300 {
 		payload := anyValue(rand.New(rand.NewPCG(seed, uint64(i))), 0)
 		raw, err := json.Marshal(map[string]any{"service": "s", "interval": "1h", "payload": payload})

@@ -7,9 +7,10 @@ import (
 	"reflect"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
+
+	"signalbox.internal/build/testkit"
 )
 
 func compiled(t *testing.T, k Kind) *jsonschema.Schema {
@@ -154,8 +155,7 @@ func (g guesser) scalar(f Field, bad bool) any {
 // What the schema takes the decoder takes, and the other way round, but for
 // what only Validate knows.
 func TestSchemaAgreesWithDecode(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testkit.Seed(t)
 	for _, k := range Kinds() {
 		s := compiled(t, k)
 		good, bad := 0, 0
@@ -190,8 +190,7 @@ func TestSchemaAgreesWithDecode(t *testing.T) {
 // Every spec that can be decoded is written so that it is read back the same,
 // written again the same, and good for the schema.
 func TestEncodeRoundTrip(t *testing.T) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
+	seed := testkit.Seed(t)
 	for _, k := range Kinds() {
 		s := compiled(t, k)
 		n := 0

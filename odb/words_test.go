@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"math/rand/v2"
 	"strings"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -84,8 +84,9 @@ func TestQuantities(t *testing.T) {
 			t.Errorf("ParseSize(%q) = %v, %v; want %s", text, s, err, want)
 		}
 	}
+	rnd := testkit.Rand(t)
 	for range 10_000 {
-		n := rand.Int64() >> rand.IntN(63)
+		n := rnd.Int64() >> rnd.IntN(63)
 		if d, err := odb.ParseDuration(odb.Duration(n).String()); err != nil || d != odb.Duration(n) {
 			t.Fatalf("the duration %d was written as %s and read as %d, %v", n, odb.Duration(n), d, err)
 		}

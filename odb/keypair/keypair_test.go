@@ -182,10 +182,11 @@ func TestRefuses(t *testing.T) {
 
 // A key with a passphrase says what to do, and that works.
 func TestPassphrase(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	openssl, err := exec.LookPath("openssl")
 	if err != nil {
-		t.Skip("openssl is not installed")
+		testkit.Missing(t, "openssl is not installed")
 	}
 	leaf := newFamily(t, true).leaf
 	dir := t.TempDir()

@@ -12,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 	"signalbox.internal/odb/sqldb"
@@ -45,6 +46,7 @@ func (p *party) pass(d time.Duration) {
 	p.mu.Lock()
 	p.mu.Unlock() //nolint:staticcheck // it only puts into order who reads and who writes
 	<-time.After(d)
+	synctest.Wait() // what is due at the same instant happens first
 	p.mu.Lock()
 	p.mu.Unlock() //nolint:staticcheck // as above
 }
@@ -135,6 +137,7 @@ func (c *cable) ReleaseLease(ctx context.Context, l odb.Lease) error {
 }
 
 func TestHandOver(t *testing.T) {
+	testkit.NoRerun(t)
 	for name, c := range map[string]struct {
 		leave func(stop context.CancelFunc, c *cable)
 		most  time.Duration // until another one works
@@ -216,6 +219,7 @@ func TestAlone(t *testing.T) {
 // The answer to the renewal that makes the lease short gets lost: its holder stops in time all
 // the same.
 func TestShortened(t *testing.T) {
+	testkit.NoRerun(t)
 	meet(t, func(p *party) {
 		ctx, end := context.WithCancel(p.Context())
 		defer end()
@@ -289,6 +293,7 @@ func TestWorkThatEnds(t *testing.T) {
 
 // TestManyTurns has keepers come, stop and be cut off without an order, and never two work.
 func TestManyTurns(t *testing.T) {
+	testkit.NoRerun(t)
 	meet(t, func(p *party) {
 		for turn := range 40 {
 			ctx, stop := context.WithCancel(p.Context())

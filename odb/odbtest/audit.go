@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -93,7 +94,8 @@ func auditChain(_ *testing.T, w *world) {
 }
 
 // auditByMany has ten append at once, from two processes as it were: no fork, no hole.
-func auditByMany(_ *testing.T, w *world) {
+func auditByMany(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	const writers, rounds = 10, 8
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
 	g, ctx := errgroup.WithContext(w.ctx())

@@ -2,7 +2,7 @@
 // must do, whatever it is.
 //
 // It offers [Run], which a test of each store calls. It knows nothing of how a
-// store is opened or migrated, and imports of this module only odb.
+// store is opened or migrated, and imports of this module only odb and build/testkit.
 package odbtest
 
 import (

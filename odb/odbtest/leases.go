@@ -11,16 +11,17 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 func leaseTerms(_ *testing.T, w *world) {
-	const ttl = time.Minute
+	const ttl = time.Hour
 	first, err := w.TakeLease(w.ctx(), "scheduler", "n1", ttl)
-	if err != nil || first.Term != 1 || first.Holder != "n1" || first.Name != "scheduler" || first.Left > ttl || first.Left < ttl-10*time.Second {
+	if err != nil || first.Term != 1 || first.Holder != "n1" || first.Name != "scheduler" || first.Left > ttl || first.Left < ttl-testkit.Patience {
 		w.Fatalf("the first take: %+v, %v", first, err)
 	}
-	if d := time.Until(first.Expires); d > 2*ttl || d < -ttl {
+	if d := time.Until(first.Expires); (d - ttl).Abs() > 2*time.Minute {
 		w.Errorf("it expires in %v", d)
 	}
 	for _, holder := range []string{"n2", "n1"} { // a holder is unique for each attempt
@@ -80,7 +81,8 @@ func leasesRefused(_ *testing.T, w *world) {
 	w.refused(err, odb.Conflict, "lost")
 }
 
-func firstTakeByMany(_ *testing.T, w *world) {
+func firstTakeByMany(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
 	var mu sync.Mutex
 	var taken []odb.Lease
@@ -115,16 +117,24 @@ type reign struct {
 // contendersAndZombies has 20 contenders take a short lease, hold it for some
 // renewals and then die, release it, or come back as a zombie that believes it
 // still holds it.
-func contendersAndZombies(_ *testing.T, w *world) {
+func contendersAndZombies(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	const contenders = 20
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
-	ctx, stop := context.WithTimeout(w.ctx(), 1500*time.Millisecond)
+	ctx, stop := context.WithTimeout(w.ctx(), testkit.Patience)
 	defer stop()
+	// Run for at least 1.5 s and until each of the three endings has occurred.
+	earliest := time.Now().Add(1500 * time.Millisecond)
+	taken := func(l odb.Lease) {
+		if l.Term >= 3 && time.Now().After(earliest) {
+			stop()
+		}
+	}
 	var mu sync.Mutex
 	var reigns []reign
 	g := new(errgroup.Group)
 	for i := range contenders {
-		c := contender{store: stores[i%2], number: i}
+		c := contender{store: stores[i%2], number: i, taken: taken}
 		g.Go(func() error {
 			mine, err := c.contend(ctx)
 			mu.Lock()
@@ -153,6 +163,7 @@ func contendersAndZombies(_ *testing.T, w *world) {
 type contender struct {
 	store  odb.Store
 	number int
+	taken  func(odb.Lease) // called at the start of each term
 }
 
 const shortTTL = 100 * time.Millisecond
@@ -172,6 +183,7 @@ func (c contender) contend(ctx context.Context) ([]reign, error) {
 		l, err := c.store.TakeLease(calls, "l", fmt.Sprintf("h%d.%d", c.number, n), shortTTL)
 		switch {
 		case err == nil:
+			c.taken(l)
 			r, err := c.reign(calls, l, tick)
 			if reigns = append(reigns, r); err != nil {
 				return reigns, err

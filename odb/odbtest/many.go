@@ -5,16 +5,17 @@ import (
 	"fmt"
 	"sync"
 	"testing"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // optimisticUpdates has ten writers add one to ten counters ten times each: no
 // update is lost, though they all work from versions that go stale.
-func optimisticUpdates(_ *testing.T, w *world) {
+func optimisticUpdates(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	const writers, counters, rounds = 10, 10, 10
 	var set []odb.Change
 	for i := range counters {
@@ -68,7 +69,8 @@ func addOne(ctx context.Context, s odb.Store, name string) error {
 
 // revisionsWithoutHoles reads the log while six writers write: what a reader
 // has seen up to a revision is all there ever is up to it.
-func revisionsWithoutHoles(_ *testing.T, w *world) {
+func revisionsWithoutHoles(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	const writers, each = 6, 20
 	second := w.again(w.TB, w.Store)
 	var wg sync.WaitGroup
@@ -132,10 +134,11 @@ func (w *world) follow(s odb.Store, done <-chan struct{}) (last int64) {
 }
 
 // snapshotsDoNotMove reads while two definitions are always changed together.
-func snapshotsDoNotMove(_ *testing.T, w *world) {
+func snapshotsDoNotMove(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	w.must(create("service", "a", `{"engine":"go","max_in_flight":1}`), create("service", "b", `{"engine":"go","max_in_flight":1}`))
 	second := w.again(w.TB, w.Store)
-	ctx, stop := context.WithTimeout(w.ctx(), 30*time.Second)
+	ctx, stop := context.WithCancel(w.ctx())
 	defer stop()
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error {

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -40,7 +41,8 @@ func markLife(_ *testing.T, w *world) {
 }
 
 // Many set a mark that is not there yet: each succeeds, one value stays.
-func firstMarkByMany(_ *testing.T, w *world) {
+func firstMarkByMany(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	var wg sync.WaitGroup
 	for i := range 10 {
 		wg.Go(func() {

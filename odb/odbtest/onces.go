@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -18,18 +19,6 @@ func (w *world) begin(key, holder string, ttl time.Duration, again bool) odb.Onc
 		w.Fatalf("BeginOnce(%s, %s): %v", key, holder, err)
 	}
 	return o
-}
-
-// eventually waits until a fact holds.
-func (w *world) eventually(fact string, holds func() bool) {
-	w.Helper()
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for begun := time.Now(); !holds(); <-tick.C {
-		if time.Since(begun) > time.Minute {
-			w.Fatalf("not within a minute: %s", fact)
-		}
-	}
 }
 
 func onceLife(_ *testing.T, w *world) {
@@ -73,7 +62,7 @@ func onceLife(_ *testing.T, w *world) {
 	if err := w.EndOnce(w.ctx(), other, time.Millisecond); err != nil {
 		w.Error(err)
 	}
-	w.eventually("forgotten work can be begun", func() bool {
+	testkit.Eventually(w, "forgotten work can be begun", func() bool {
 		o := w.begin("other", "h5", time.Minute, false)
 		return o.Holder == "h5" && o.Attempt == 1 && o.Answer == nil
 	})
@@ -81,14 +70,14 @@ func onceLife(_ *testing.T, w *world) {
 
 func onceLost(_ *testing.T, w *world) {
 	gone := w.begin("k", "gone", time.Millisecond, false)
-	w.eventually("its holder is lost", func() bool { return w.begin("k", "h2", time.Minute, false).State == odb.OnceLost })
+	testkit.Eventually(w, "its holder is lost", func() bool { return w.begin("k", "h2", time.Minute, false).State == odb.OnceLost })
 	if o := w.begin("k", "h2", time.Minute, false); o.Holder != "gone" {
 		w.Errorf("lost work was given away unasked: %+v", o)
 	}
 	if err := w.RenewOnce(w.ctx(), gone, time.Millisecond); err != nil {
 		w.Errorf("a holder that comes back before anybody else: %v", err)
 	}
-	w.eventually("it is begun again", func() bool { return w.begin("k", "h3", time.Minute, true).Holder == "h3" })
+	testkit.Eventually(w, "it is begun again", func() bool { return w.begin("k", "h3", time.Minute, true).Holder == "h3" })
 	if o := w.begin("k", "h3", time.Minute, true); o.Attempt != 2 {
 		w.Errorf("begun again: %+v", o)
 	}
@@ -115,7 +104,8 @@ func oncesRefused(_ *testing.T, w *world) {
 }
 
 // Of many who begin one piece of work at the same time, one has it.
-func onceByMany(_ *testing.T, w *world) {
+func onceByMany(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
 	var mu sync.Mutex
 	holders := map[string]int{}

@@ -9,17 +9,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // randomHistories makes random changes from a small world of names, so that
 // they collide in every way, and holds every state to what the log says.
 func randomHistories(t *testing.T, w *world) {
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	h := &history{world: w, rnd: rand.New(rand.NewPCG(seed, 0)), now: map[string]odb.Definition{}}
+	h := &history{world: w, rnd: testkit.Rand(t), now: map[string]odb.Definition{}}
 	h.states = append(h.states, maps.Clone(h.now))
 	const most = 1500
 	for tried := 0; len(h.states) <= w.random; tried++ {

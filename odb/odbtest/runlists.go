@@ -8,12 +8,14 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // leadersAtOnce has leaders who believe in leases that they lost write at the same time:
 // the ledger has no gap, no firing twice, and no term after a later one.
-func leadersAtOnce(_ *testing.T, w *world) {
+func leadersAtOnce(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	const firings = 60
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
 	g, ctx := errgroup.WithContext(w.ctx())
@@ -22,14 +24,16 @@ func leadersAtOnce(_ *testing.T, w *world) {
 		g.Go(func() error {
 			tick := time.NewTicker(5 * time.Millisecond)
 			defer tick.Stop()
+			ttl := shortTTL
 			for range tick.C {
-				l, err := s.TakeLease(ctx, "scheduler", odb.NewID(), shortTTL)
+				l, err := s.TakeLease(ctx, "scheduler", odb.NewID(), ttl)
 				if odb.KindOf(err) == odb.Conflict && err != nil {
 					continue
 				}
 				if err != nil {
 					return err
 				}
+				ttl *= 2         // on a slow store a term can expire before its first write
 				for err == nil { // until it is told that it is no leader any more
 					var p odb.Progress
 					if p, err = s.Progress(ctx); err != nil {
@@ -42,6 +46,9 @@ func leadersAtOnce(_ *testing.T, w *world) {
 					r := claimed("a", next)
 					r.Term = l.Term
 					err = s.WriteRuns(ctx, l, odb.RunSet{New: []odb.Run{r}, Progress: &odb.Progress{Until: next, Revision: p.Revision + 1}})
+					if err == nil {
+						ttl = shortTTL
+					}
 				}
 				if odb.KindOf(err) != odb.Conflict {
 					return err

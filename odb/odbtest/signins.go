@@ -7,6 +7,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -36,6 +37,7 @@ func oneClaim(_ *testing.T, w *world) {
 }
 
 func claimsAtOnce(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
 	var g errgroup.Group
 	won := make(chan string, 20)
@@ -115,12 +117,10 @@ func lockOut(_ *testing.T, w *world) {
 // unlocked waits for the end of an account's lock.
 func (w *world) unlocked(account string) {
 	w.Helper()
-	for deadline := time.Now().Add(10 * time.Second); time.Now().Before(deadline); {
-		if l, err := w.Lockout(w.ctx(), account); err != nil || l.Left == 0 {
-			return
-		}
-	}
-	w.Fatalf("%s is still locked", account)
+	testkit.Eventually(w, "the lock of "+account+" expires", func() bool {
+		l, err := w.Lockout(w.ctx(), account)
+		return err != nil || l.Left == 0
+	})
 }
 
 // pass waits until the database's clock has gone on by d.
@@ -149,6 +149,7 @@ func strangersLockNothing(_ *testing.T, w *world) {
 }
 
 func guessesAtOnce(t *testing.T, w *world) {
+	testkit.NoRerun(t)
 	w.account(odb.Account{Name: "bob", Role: odb.Admin, Password: phc})
 	stores := []odb.Store{w.Store, w.again(w.TB, w.Store)}
 	rule := odb.LockoutRule{Failures: 20, Within: time.Hour, Lock: time.Hour}

@@ -13,10 +13,13 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	ora "github.com/sijms/go-ora/v2"
 	"github.com/sijms/go-ora/v2/network"
+
+	"signalbox.internal/build/testkit"
 )
 
 func TestURL(t *testing.T) {
@@ -105,13 +108,12 @@ func TestHostsAreTriedInOrder(t *testing.T) {
 	t.Parallel()
 	closes, closed := peer(t, "")
 	unknown, asked := peer(t, refusal(12514))
-	silent, waited := peer(t, "silent")
-	c := Config{Hosts: []string{closes, silent, unknown}, Service: "x", User: "u", Password: "planted", Timeout: 300 * time.Millisecond}
+	c := Config{Hosts: []string{closes, unknown}, Service: "x", User: "u", Password: "planted", Timeout: testkit.Patience}
 	_, err := c.Connect(t.Context())
-	if err == nil || Code(err) != 12514 || closed() != 1 || asked() != 1 || waited() != 1 {
-		t.Fatalf("Connect() = %v after %d, %d and %d connections", err, closed(), waited(), asked())
+	if err == nil || Code(err) != 12514 || closed() != 1 || asked() != 1 {
+		t.Fatalf("Connect() = %v after %d and %d connections", err, closed(), asked())
 	}
-	for _, want := range []string{closes + ": " + closes + " closed the connection: is this an Oracle listener?", silent + ": not connected within 300ms", unknown + ": ORA-12514"} {
+	for _, want := range []string{closes + ": " + closes + " closed the connection: is this an Oracle listener?", unknown + ": ORA-12514"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("Connect() = %v, want %q in it", err, want)
 		}
@@ -123,6 +125,23 @@ func TestHostsAreTriedInOrder(t *testing.T) {
 	c.Hosts = []string{refuses, unknown}
 	if _, err := c.Connect(t.Context()); Code(err) != 1017 || tried() != 1 || asked() != 1 {
 		t.Errorf("a refused password: %v after %d and %d connections, want one try", err, tried(), asked())
+	}
+}
+
+// TestSilentHostIsSkipped: the timeout applies to each host separately.
+func TestSilentHostIsSkipped(t *testing.T) {
+	t.Parallel()
+	silent, _ := peer(t, "silent")
+	unknown, _ := peer(t, refusal(12514))
+	c := Config{Hosts: []string{silent, unknown}, Service: "x", User: "u", Password: "planted", Timeout: 300 * time.Millisecond}
+	var err error
+	// On a slow machine the second host can time out too.
+	testkit.Eventually(t, "the second host responds", func() bool {
+		_, err = c.Connect(t.Context())
+		return Code(err) == 12514
+	})
+	if want := silent + ": not connected within 300ms"; !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "planted") {
+		t.Errorf("Connect() = %v, want %q and no password", err, want)
 	}
 }
 
@@ -155,27 +174,29 @@ func (s stuck) Close() error { return nil }
 
 func TestCallsEndWithTheirContextByClosingTheConnection(t *testing.T) {
 	t.Parallel()
-	var made []chan struct{}
-	db := sql.OpenDB(connectorFunc(Guard(func(context.Context) (driver.Conn, error) {
-		cut := make(chan struct{})
-		made = append(made, cut)
-		return &cutConn{Conn: stuck{cut: cut}, cut: func() {
-			select {
-			case <-cut:
-			default:
-				close(cut)
+	synctest.Test(t, func(t *testing.T) {
+		var made []chan struct{}
+		db := sql.OpenDB(connectorFunc(Guard(func(context.Context) (driver.Conn, error) {
+			cut := make(chan struct{})
+			made = append(made, cut)
+			return &cutConn{Conn: stuck{cut: cut}, cut: func() {
+				select {
+				case <-cut:
+				default:
+					close(cut)
+				}
+			}}, nil
+		})))
+		defer db.Close()
+		for n := range 2 {
+			ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
+			_, err := db.ExecContext(ctx, "x")
+			cancel()
+			if !errors.Is(err, context.DeadlineExceeded) || len(made) != n+1 {
+				t.Errorf("call %d: %v on connection %d", n+1, err, len(made))
 			}
-		}}, nil
-	})))
-	defer db.Close()
-	for n := range 2 {
-		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
-		_, err := db.ExecContext(ctx, "x")
-		cancel()
-		if !errors.Is(err, context.DeadlineExceeded) || len(made) != n+1 {
-			t.Errorf("call %d: %v on connection %d", n+1, err, len(made))
 		}
-	}
+	})
 }
 
 // What the driver makes of our numbers: there and back, without an exponent.

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 )
 
 // FuzzNew reads any text as each kind of rule: what is taken is due at instants that go on,
@@ -20,7 +20,7 @@ func FuzzNew(f *testing.F) {
 	f.Fuzz(func(t *testing.T, text, zone string) {
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		clock := testclock.Start()
+		began := time.Now()
 		for _, r := range []Rule{
 			{Cron: text, Zone: zone},
 			{Interval: text, Gap: "later", Fold: "both"},
@@ -43,9 +43,11 @@ func FuzzNew(f *testing.F) {
 			}
 		}
 		runtime.ReadMemStats(&after)
-		if took := clock.Elapsed(); took > 5*time.Second {
-			t.Errorf("%q takes %s", text, took)
+		elapsed := time.Since(began)
+		if elapsed > testkit.Patience {
+			t.Errorf("%q takes %s", text, elapsed)
 		}
+		testkit.Within(t, "evaluating the rules", elapsed, 5*time.Second)
 		if took := after.TotalAlloc - before.TotalAlloc; took > 8<<20+100*uint64(len(text)) {
 			t.Errorf("%q takes %d bytes", text, took)
 		}

@@ -4,6 +4,8 @@ import (
 	"math/rand/v2"
 	"testing"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // With days left out, a start, an end and a shift, the same is due as without them, less what
@@ -12,7 +14,7 @@ func TestRestrictions(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(3, 0)) //nolint:gosec // any numbers will do
 	rounds := 40
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		rounds = 400
 	}
 	zones := []string{"UTC", "Europe/Warsaw", "America/Havana", "Australia/Lord_Howe", "Africa/Casablanca", "Pacific/Apia"}

@@ -3,17 +3,14 @@ package timetable
 import (
 	"fmt"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb/timezone"
 )
-
-// long says that `make chaos` runs the tests: ten years a zone, and many more rules.
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
 
 // walk is what the clocks of a zone show at each unit of time (a second or a minute) from the
 // unit number first on. Wall times are counted in units, too.
@@ -214,7 +211,7 @@ func TestReference(t *testing.T) {
 		t.Run(zone, func(t *testing.T) {
 			t.Parallel()
 			years, rules := 1, 2
-			if long() {
+			if testkit.In(testkit.Chaos) {
 				years, rules = 10, 4
 			}
 			w := walkZone(t, zone, time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC), time.Duration(years)*366*24*time.Hour, time.Minute)
@@ -232,7 +229,7 @@ func TestReferenceSeconds(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(2, 0))
 	rules := 5
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		rules = 200
 	}
 	for zone, change := range map[string]time.Time{

@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // sender has one file, which it sends over a link that breaks.
@@ -85,6 +87,7 @@ func arrived(t *testing.T, dir string, s *sender) {
 // TestBrokenLink breaks the link again and again, in the middle of pieces: each byte is
 // sent once.
 func TestBrokenLink(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	s := newSender(t, 3<<20+17)
 	s.breaks = 100_000
@@ -101,6 +104,7 @@ func TestBrokenLink(t *testing.T) {
 // TestRestart goes on after a restart, with a file whose end a power cut has taken, and
 // from another box.
 func TestRestart(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	s := newSender(t, 2<<20)
 	s.breaks = 1<<20 + 1000
