@@ -13,6 +13,7 @@ import (
 // TestAddedProtocol adds a protocol to the sources, as CONTRIBUTING.md says, and runs
 // testdata/tide_test.go with it: nothing else has to change.
 func TestAddedProtocol(t *testing.T) {
+	testkit.Needs(t, testkit.Integration) // compiles two binaries
 	t.Parallel()
 	root, err := filepath.Abs("../../..")
 	if err != nil {

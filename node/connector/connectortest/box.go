@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
@@ -205,28 +204,10 @@ func (b *Box) HealthOf(name string) outgoing.Health {
 	return outgoing.Health{}
 }
 
-// Eventually polls until check is content; it fails with the last error.
-func Eventually(t testing.TB, check func() error) {
-	t.Helper()
-	deadline, tick := time.After(testkit.Patience), time.NewTicker(5*time.Millisecond)
-	defer tick.Stop()
-	for {
-		err := check()
-		if err == nil {
-			return
-		}
-		select {
-		case <-deadline:
-			t.Fatal(err)
-		case <-tick.C:
-		}
-	}
-}
-
 // Becomes waits for a state of a connection.
 func (b *Box) Becomes(name string, want outgoing.State) {
 	b.T.Helper()
-	Eventually(b.T, func() error {
+	testkit.Succeeds(b.T, func() error {
 		if h := b.HealthOf(name); h.State != want {
 			return fmt.Errorf("%s is %s (%s), want %s", name, h.State, h.LastError, want)
 		}

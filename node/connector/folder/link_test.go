@@ -13,6 +13,7 @@ import (
 	"syscall"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/connector/connectortest"
 	"signalbox.internal/node/connector/folder"
 	"signalbox.internal/node/outgoing"
@@ -194,6 +195,7 @@ func TestMissingFolder(t *testing.T) {
 
 // Whoever reads while others write finds one text or the other, never half of one.
 func TestFilesAreWhole(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	b := newBox(t)
 	write := func(letter string) {

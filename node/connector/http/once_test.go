@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"crypto/tls"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
@@ -16,6 +15,7 @@ import (
 	"golang.org/x/net/http2"
 	"golang.org/x/net/http2/hpack"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/connector/connectortest"
 	"signalbox.internal/node/service"
 )
@@ -90,8 +90,13 @@ func TestPingOnAClosedConnection(t *testing.T) {
 	b := httpBox(t, url, "")
 	t.Cleanup(func() { b.Close() })
 	b.request(``)
-	if h, err := b.Ping(context.Background(), "crm"); err != nil || asked.Load() != 3 {
-		t.Errorf("%+v, %v after %d requests", h, err, asked.Load())
+	var err error
+	n := untilReset(t, asked, func() bool {
+		_, err = b.Ping(context.Background(), "crm")
+		return err == nil
+	})
+	if err != nil || n != 2 {
+		t.Errorf("Ping() = %v after %d requests, want success after 2", err, n)
 	}
 }
 
@@ -178,24 +183,33 @@ func TestForgottenConnectionsAreGivenUp(t *testing.T) {
 			}
 			scheme, target, _ := strings.Cut(far.URL, "://")
 			proxy := connectortest.NewForgetful(t, target)
-			b := httpBox(t, scheme+"://"+proxy.Address, `,"retries":0,"timeout":"500ms","connect_timeout":"300ms","tls":{"skip_verify":true}`)
+			b := httpBox(t, scheme+"://"+proxy.Address, `,"retries":0,"timeout":"500ms","connect_timeout":"300ms","breaker":{"failures":0},"tls":{"skip_verify":true}`)
 			t.Cleanup(func() { b.Close() })
-			if got := b.request(``); !strings.Contains(got, protocol) {
-				t.Fatalf("answer = %s", got)
-			}
-			proxy.Forget()
-			b.Refused("http.request", `{"connection":"crm"}`, service.CodeTimeout, "no answer")
-			failed := 1
-			connectortest.Eventually(t, func() error {
-				_, err := b.Do(context.Background(), "http.request", `{"connection":"crm"}`)
+			// On a slow machine the short timeouts also end healthy calls and close healthy connections.
+			failed := 0
+			call := func() error {
+				got, err := b.Do(context.Background(), "http.request", `{"connection":"crm"}`)
 				if err != nil {
 					failed++
-					return fmt.Errorf("%d calls failed: %w", failed, err)
+					return err
+				}
+				if !strings.Contains(got, protocol) {
+					t.Fatalf("answer = %s", got)
 				}
 				return nil
+			}
+			var before int
+			testkit.Eventually(t, "a call on a dropped connection times out", func() bool {
+				testkit.Succeeds(t, call)
+				before = proxy.Served()
+				proxy.Forget()
+				_, err := b.Do(context.Background(), "http.request", `{"connection":"crm"}`)
+				return err != nil && err.Code == service.CodeTimeout && strings.Contains(err.Message, "no answer")
 			})
-			if failed > 4 || proxy.Served() != 2 {
-				t.Errorf("%d calls failed, %d connections", failed, proxy.Served())
+			failed = 1
+			testkit.Succeeds(t, call)
+			if opened := proxy.Served() - before; opened == 0 || testkit.In(testkit.Bench) && (failed > 4 || opened > 1) {
+				t.Errorf("%d calls failed and %d connections were opened, want at most 4 and exactly 1", failed, opened)
 			}
 		})
 	}

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/connector/connectortest"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/service"
@@ -93,7 +94,11 @@ func TestOracleAgainstStrangePeers(t *testing.T) {
 			port, open := listener(t, tc.answer, tc.silent)
 			b := newBox(t)
 			b.Vault["PW"] = "tiger+s3cret"
-			b.Put(connectortest.Specs{"db": fmt.Sprintf(`{"type":"sql","driver":"oracle","host":"127.0.0.1","port":%d,"database":"XE","username":"scott","password":{"ref":"env:PW"},"allow":["127.0.0.0/8"],"connect_timeout":"300ms"}`, port)})
+			timeout := "1m"
+			if tc.silent || name == "HTTP" { // only the timeout ends these
+				timeout = "300ms"
+			}
+			b.Put(connectortest.Specs{"db": fmt.Sprintf(`{"type":"sql","driver":"oracle","host":"127.0.0.1","port":%d,"database":"XE","username":"scott","password":{"ref":"env:PW"},"allow":["127.0.0.0/8"],"connect_timeout":%q}`, port, timeout)})
 			err := b.Refused("sql.query", `{"connection":"db","sql":"select 1 from dual"}`, tc.code, tc.want)
 			if all := err.Error() + b.Log.String(); strings.Contains(all, "s3cret") {
 				t.Errorf("the password is in %s", all)
@@ -101,7 +106,7 @@ func TestOracleAgainstStrangePeers(t *testing.T) {
 			if h := b.HealthOf("db"); h.State != outgoing.Down {
 				t.Errorf("health = %+v", h)
 			}
-			connectortest.Eventually(t, func() error {
+			testkit.Succeeds(t, func() error {
 				if n := open(); n != 0 {
 					return fmt.Errorf("%d sockets are left open", n)
 				}

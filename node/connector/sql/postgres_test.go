@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/connector/connectortest"
 	"signalbox.internal/node/service"
@@ -67,7 +68,7 @@ func postgresBouncer(t *testing.T, s *testservers.Server) {
 	b.Vault["PW"] = s.Password
 	pooler := testservers.PgBouncer(t, s, "extra_float_digits")
 	b.Put(connectortest.Specs{"db": serverSpec("postgres", pooler, `,"options":{"prepare":"false"}`)})
-	connectortest.Eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if _, err := b.Do(context.Background(), "sql.one", `{"connection":"db","sql":"select 1 as a"}`); err != nil {
 			return err
 		}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/connector/connectortest"
 	"signalbox.internal/node/outgoing"
@@ -57,7 +58,7 @@ func outages(t *testing.T, driver string, s *testservers.Server) {
 	b := newBox(t)
 	b.Vault["PW"] = s.Password
 	s.Kill()
-	b.Put(connectortest.Specs{"db": serverSpec(driver, s, `,"ping_every":"200ms","connect_timeout":"2s","init":["create table if not exists heal (n integer)"]`)})
+	b.Put(connectortest.Specs{"db": serverSpec(driver, s, `,"ping_every":"200ms","connect_timeout":"1m","init":["create table if not exists heal (n integer)"]`)})
 	if h := b.HealthOf("db"); h.State != outgoing.Unknown || h.Since.IsZero() {
 		t.Errorf("before the first contact: %+v", h)
 	}
@@ -83,11 +84,9 @@ func outages(t *testing.T, driver string, s *testservers.Server) {
 	if fail == nil || fail.Code != service.CodeOutgoing {
 		t.Errorf("a query while the server is dead: %v", fail)
 	}
-	if h := b.HealthOf("db"); h.State != outgoing.Down {
-		t.Errorf("health while the server is dead: %+v", h)
-	}
+	b.Becomes("db", outgoing.Down) // the result of a ping from before the kill can arrive late
 	s.Start()
-	connectortest.Eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if _, err := b.Do(context.Background(), "sql.query", `{"connection":"db","sql":"select n from heal"}`); err != nil {
 			return err
 		}
@@ -131,15 +130,16 @@ func guarded(t *testing.T, driver string, s *testservers.Server) {
 
 // changes checks that a changed definition gets a new pool while the old one
 // finishes what it is doing.
-func changes(t *testing.T, driver, slow string, s *testservers.Server) {
+func changes(t *testing.T, driver string, s *testservers.Server) {
 	b := newBox(t)
 	b.Vault["PW"] = s.Password
 	b.Put(connectortest.Specs{"db": serverSpec(driver, s, ``)})
+	release := lockRow(t, driver, s, "changes")
 	var wg sync.WaitGroup
 	for range 3 {
-		wg.Go(func() { b.Must("sql.query", `{"connection":"db","sql":`+connectortest.Quote(slow)+`}`) })
+		wg.Go(func() { b.Must("sql.query", `{"connection":"db","sql":"select n from changes for update"}`) })
 	}
-	connectortest.Eventually(t, func() error {
+	testkit.Succeeds(t, func() error {
 		if n := b.HealthOf("db").InFlight; n != 3 {
 			return fmt.Errorf("%d in flight", n)
 		}
@@ -152,7 +152,35 @@ func changes(t *testing.T, driver, slow string, s *testservers.Server) {
 	}
 	b.Put(connectortest.Specs{})
 	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeNoOut, "no outgoing connection")
+	release()
 	wg.Wait()
+}
+
+// lockRow creates a table with one row and locks the row until release is called.
+func lockRow(t *testing.T, driver string, s *testservers.Server, table string) (release func()) {
+	t.Helper()
+	db, err := sql.Open(map[string]string{"postgres": "pgx", "mysql": "mysql"}[driver], s.DSN())
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { db.Close() })
+	for _, text := range []string{"create table " + table + " (n integer primary key)", "insert into " + table + " values (1)"} {
+		if _, err := db.ExecContext(t.Context(), text); err != nil {
+			t.Fatal(err)
+		}
+	}
+	tx, err := db.BeginTx(t.Context(), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := tx.ExecContext(t.Context(), "delete from "+table); err != nil {
+		t.Fatal(err)
+	}
+	return func() {
+		if err := tx.Rollback(); err != nil {
+			t.Error(err)
+		}
+	}
 }
 
 // cancels checks that a call ends with its caller, and that time-outs name us.
@@ -166,7 +194,7 @@ func cancels(t *testing.T, driver, slow string, s *testservers.Server) {
 	if _, err := b.Do(ctx, "sql.query", `{"connection":"patient","sql":`+connectortest.Quote(slow)+`}`); err == nil || err.Code != service.CodeCanceled {
 		t.Errorf("a canceled query: %v", err)
 	}
-	connectortest.Eventually(t, func() error { // a new connection takes time, too
+	testkit.Succeeds(t, func() error { // a new connection takes time, too
 		if _, err := b.Do(context.Background(), "sql.query", `{"connection":"db","sql":"select 1"}`); err != nil {
 			return err
 		}
@@ -176,23 +204,29 @@ func cancels(t *testing.T, driver, slow string, s *testservers.Server) {
 
 // forgotten has a NAT box forget the connections of a pool. One call waits in vain, not one for
 // each of them.
-func forgotten(t *testing.T, driver, slow string, s *testservers.Server) {
+func forgotten(t *testing.T, driver string, s *testservers.Server) {
+	const connections = 6
 	b := newBox(t)
 	b.Vault["PW"] = s.Password
-	proxy := connectortest.NewForgetful(t, fmt.Sprintf("%s:%d", s.Host, s.Port))
-	spec := serverSpec(driver, s, `,"query_timeout":"1s"`)
-	b.Put(connectortest.Specs{"db": strings.ReplaceAll(spec, fmt.Sprintf(`"port":%d`, s.Port), `"port":`+proxy.Address[strings.LastIndex(proxy.Address, ":")+1:])})
+	proxy := connectortest.NewForgetful(t, s.Address())
+	_, port, _ := strings.Cut(proxy.Address, ":")
+	b.Put(connectortest.Specs{"db": strings.ReplaceAll(serverSpec(driver, s, ``), fmt.Sprintf(`"port":%d`, s.Port), `"port":`+port)})
+	release := lockRow(t, driver, s, "forgotten")
 	var together sync.WaitGroup
-	for range 6 {
-		together.Go(func() { b.Must("sql.query", `{"connection":"db","sql":`+connectortest.Quote(slow)+`}`) })
+	for range connections {
+		together.Go(func() { b.Must("sql.query", `{"connection":"db","sql":"select n from forgotten for update"}`) })
 	}
+	testkit.Eventually(t, "each blocked query has a connection", func() bool { return proxy.Served() >= connections })
+	release()
 	together.Wait()
-	if n := proxy.Served(); n < 6 {
-		t.Fatalf("the pool has %d connections", n)
-	}
 	proxy.Forget()
-	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeTimeout, "db did not answer in time")
-	for range 6 {
+	// The short deadline is the caller's, so it does not apply to the calls that must succeed.
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	if _, err := b.Do(ctx, "sql.query", `{"connection":"db","sql":"select 1"}`); err == nil || err.Code != service.CodeTimeout {
+		t.Fatalf("a query on a dropped connection: %v, want %s", err, service.CodeTimeout)
+	}
+	for range connections {
 		b.Must("sql.query", `{"connection":"db","sql":"select 1"}`)
 	}
 }
@@ -213,9 +247,9 @@ func TestPostgres(t *testing.T) {
 	t.Run("bouncer", func(t *testing.T) { postgresBouncer(t, s) })
 	t.Run("guarded", func(t *testing.T) { guarded(t, "postgres", s) })
 	t.Run("secrecy", func(t *testing.T) { secrecy(t, "postgres", s) })
-	t.Run("changes", func(t *testing.T) { changes(t, "postgres", "select pg_sleep(0.3)", s) })
+	t.Run("changes", func(t *testing.T) { changes(t, "postgres", s) })
 	t.Run("cancels", func(t *testing.T) { cancels(t, "postgres", "select pg_sleep(20)", s) })
-	t.Run("forgotten", func(t *testing.T) { forgotten(t, "postgres", "select pg_sleep(0.3)", s) })
+	t.Run("forgotten", func(t *testing.T) { forgotten(t, "postgres", s) })
 	t.Run("commit", func(t *testing.T) { lostCommit(t, b, s) })
 	t.Run("outages", func(t *testing.T) { outages(t, "postgres", s) })
 }
@@ -290,6 +324,7 @@ func postgresStatements(t *testing.T, b *box) {
 
 // lostCommit kills the session from a deferred trigger: the commit's fate is unknown.
 func lostCommit(t *testing.T, b *box, s *testservers.Server) {
+	testkit.NoRerun(t)
 	b.Must("sql.exec", `{"connection":"db","sql":"create table d (a integer)"}`)
 	b.Must("sql.exec", `{"connection":"db","sql":"create function die() returns trigger language plpgsql as $$ begin perform pg_terminate_backend(pg_backend_pid()); return null; end $$"}`)
 	b.Must("sql.exec", `{"connection":"db","sql":"create constraint trigger late after insert on d deferrable initially deferred for each row execute function die()"}`)
@@ -309,6 +344,7 @@ func lostCommit(t *testing.T, b *box, s *testservers.Server) {
 }
 
 func TestMySQL(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for name, start := range map[string]func(testing.TB) *testservers.Server{"mariadb": testservers.MariaDB, "mysql": testservers.MySQL} {
 		t.Run(name, func(t *testing.T) {
@@ -333,9 +369,9 @@ func mysqlServer(t *testing.T, s *testservers.Server) {
 	t.Run("sessions", func(t *testing.T) { mariadbSessions(t, b, s) })
 	t.Run("guarded", func(t *testing.T) { guarded(t, "mysql", s) })
 	t.Run("secrecy", func(t *testing.T) { secrecy(t, "mysql", s) })
-	t.Run("changes", func(t *testing.T) { changes(t, "mysql", "select sleep(0.3)", s) })
+	t.Run("changes", func(t *testing.T) { changes(t, "mysql", s) })
 	t.Run("cancels", func(t *testing.T) { cancels(t, "mysql", "select sleep(20)", s) })
-	t.Run("forgotten", func(t *testing.T) { forgotten(t, "mysql", "select sleep(0.3)", s) })
+	t.Run("forgotten", func(t *testing.T) { forgotten(t, "mysql", s) })
 	t.Run("outages", func(t *testing.T) { outages(t, "mysql", s) })
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/connector/connectortest"
 	connector "signalbox.internal/node/connector/sql"
 	"signalbox.internal/node/outgoing"
@@ -143,6 +144,7 @@ func TestSQLiteRefusals(t *testing.T) {
 }
 
 func TestTransactionIsAllOrNothing(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	b := sqliteBox(t, `,"init":["create table if not exists t (a integer unique)"]`)
 	for name, second := range map[string]string{
@@ -161,6 +163,7 @@ func TestTransactionIsAllOrNothing(t *testing.T) {
 }
 
 func TestSQLiteWritersWait(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	b := sqliteBox(t, `,"init":["create table if not exists t (a integer)","insert into t select 0 where not exists (select 1 from t)"]`)
 	var wg sync.WaitGroup
