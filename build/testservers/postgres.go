@@ -17,13 +17,7 @@ import (
 func Postgres(t testing.TB) *Server {
 	t.Helper()
 	integration(t)
-	initdb, err := find("initdb", "/usr/lib/postgresql/*/bin/initdb", "/usr/pgsql-*/bin/initdb", "/opt/homebrew/opt/postgresql*/bin/initdb")
-	if err != nil {
-		missing(t, "postgresql", err)
-	}
-	if initdb, err = filepath.EvalSymlinks(initdb); err != nil {
-		t.Fatal(err)
-	}
+	initdb := findInitdb(t)
 	creds := unprivileged(t, "postgres")
 	dir := folder(t, creds)
 	s := &Server{
@@ -44,4 +38,17 @@ func Postgres(t testing.TB) *Server {
 	t.Cleanup(s.Kill)
 	s.Start()
 	return s
+}
+
+// findInitdb returns the path of initdb, which is in the same directory as the server.
+func findInitdb(t testing.TB) string {
+	t.Helper()
+	initdb, err := find("initdb", "/usr/lib/postgresql/*/bin/initdb", "/usr/pgsql-*/bin/initdb", "/opt/homebrew/opt/postgresql*/bin/initdb")
+	if err != nil {
+		missing(t, "postgresql", err)
+	}
+	if initdb, err = filepath.EvalSymlinks(initdb); err != nil {
+		t.Fatal(err)
+	}
+	return initdb
 }

@@ -92,7 +92,7 @@ func RedisCluster(t testing.TB) []*Server {
 // first part of the answer as it comes.
 func (s *Server) Say(command string) string {
 	s.t.Helper()
-	conn, err := (&net.Dialer{Timeout: time.Second}).DialContext(s.t.Context(), "tcp", s.Address())
+	conn, err := (&net.Dialer{Timeout: startTime}).DialContext(s.t.Context(), "tcp", s.Address())
 	if err != nil {
 		s.t.Fatal(err)
 	}

@@ -31,7 +31,7 @@ import (
 
 const (
 	startTime = 60 * time.Second // a slow machine under load
-	stopTime  = 20 * time.Second
+	stopTime  = 60 * time.Second
 )
 
 // Server is a database server of one test.

@@ -8,9 +8,13 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 func TestServersStopAndStart(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	for name, start := range map[string]func(testing.TB) *Server{"postgres": Postgres, "mariadb": MariaDB, "mysql": MySQL} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -26,7 +30,43 @@ func TestServersStopAndStart(t *testing.T) {
 	}
 }
 
+// needsPostgres does for a test what [Outside] cannot: it checks the tier and the prerequisite.
+func needsPostgres(t *testing.T) {
+	t.Helper()
+	integration(t)
+	findInitdb(t)
+}
+
+// TestOutsideFatal: Fatal ends the work, and the cleanups run in reverse order.
+func TestOutsideFatal(t *testing.T) {
+	t.Parallel()
+	var cleaned []int
+	err := Outside(t.Context(), func(tb testing.TB) error {
+		for i := range 2 {
+			tb.Cleanup(func() { cleaned = append(cleaned, i) })
+		}
+		tb.Fatal("no server")
+		return errors.New("the work continued")
+	})
+	if err == nil || err.Error() != "no server" || !slices.Equal(cleaned, []int{1, 0}) {
+		t.Errorf("Outside() = %v after the cleanups %v, want the fatal error after [1 0]", err, cleaned)
+	}
+}
+
+// TestOutsideMissingProgram: a missing program is an error that names its package, in any tier.
+func TestOutsideMissingProgram(t *testing.T) {
+	t.Parallel()
+	err := Outside(t.Context(), func(tb testing.TB) error {
+		Program(tb, "signalbox-no-such-program", "some-package")
+		return nil
+	})
+	if err == nil || !strings.Contains(err.Error(), "install the Debian package some-package") {
+		t.Errorf("Outside() = %v, want the name of the package", err)
+	}
+}
+
 func TestOutside(t *testing.T) {
+	needsPostgres(t)
 	t.Parallel()
 	var s *Server
 	theirs := errors.New("of the work")
@@ -49,6 +89,7 @@ func TestOutside(t *testing.T) {
 }
 
 func TestOutsideWithoutServer(t *testing.T) {
+	needsPostgres(t)
 	t.Parallel()
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -63,27 +104,24 @@ func TestOutsideWithoutServer(t *testing.T) {
 
 // The bridge takes connections while the test runs, and is gone after it.
 func TestH2EndsWithItsTest(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	var address string
+	// The test holds a connection: after the bridge exits, another process can get its port.
+	var conn net.Conn
 	t.Run("while the test runs", func(t *testing.T) {
-		address = H2(t)
-		if err := dial(t, address); err != nil {
+		var err error
+		if conn, err = new(net.Dialer).DialContext(t.Context(), "tcp", H2(t)); err != nil {
 			t.Error(err)
 		}
 	})
-	if address == "" {
+	if conn == nil {
 		return // the subtest has reported why
 	}
-	if err := dial(t, address); err == nil {
-		t.Error("the bridge answers after its end")
+	defer conn.Close() //nolint:errcheck // nothing was written
+	if err := conn.SetReadDeadline(time.Now().Add(testkit.Patience)); err != nil {
+		t.Fatal(err)
 	}
-}
-
-func dial(t *testing.T, address string) error {
-	t.Helper()
-	c, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", address)
-	if err != nil {
-		return err
+	if _, err := conn.Read(make([]byte, 1)); err == nil || errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Errorf("Read() = %v, want a connection closed by the bridge's exit", err)
 	}
-	return c.Close()
 }
