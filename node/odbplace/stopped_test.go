@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/folder"
@@ -17,6 +18,7 @@ import (
 // settings where they name it, and beside them where the address comes from elsewhere,
 // even when the old database is gone.
 func TestStoppedMoves(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
 	err := errors.Join(folder.Make(dir), config.WriteTemplate(dir, map[string]string{"name": "a", "cluster": "c"}))
