@@ -14,10 +14,11 @@ import (
 
 // Reserved ports lie below the ephemeral ranges of Linux (32768) and of macOS and Windows
 // (49152), so the kernel never assigns one to another socket. A listener on port+portCount
-// is the lock: it works across processes and users, and ends with its process.
+// is the lock: it works across processes and users, and ends with its process. Both ranges
+// end below 20000, where `signalbox up --nodes` starts to look for free ports.
 const (
-	firstPort = 20000
-	portCount = 5000
+	firstPort = 12000
+	portCount = 4000
 )
 
 // portsTried spreads reservations, so that a released port is not reused soon.

@@ -81,7 +81,7 @@ func TestPort(t *testing.T) {
 			t.Fatal(err)
 		}
 		l.Close()
-		if lock, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+5000)); err == nil {
+		if lock, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port+4000)); err == nil {
 			lock.Close()
 			t.Errorf("another process could reserve port %d", port)
 		}
