@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -84,13 +85,13 @@ func takeOrders(t *testing.T, f *nodetest.Fleet, more string) *far {
 	if _, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "orders.yaml", Text: text}}}); err != nil {
 		t.Fatal(err)
 	}
-	f.Level("the definitions")
+	level(f, "the definitions")
 	return there
 }
 
 // rate is how many requests a second clients send.
 func rate() int {
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		return 2000
 	}
 	return 100
@@ -100,10 +101,12 @@ func rate() int {
 // restarted under their requests: no GET fails, and no POST is done twice, or lost without
 // an error.
 func TestNodesGoUnderLoad(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3})
 	patience := "5s" // the usual one is for nodes that have a processor
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		patience = "500ms"
 	}
 	there := takeOrders(t, f, fmt.Sprintf(everyNode, patience))
@@ -133,7 +136,7 @@ func TestNodesGoUnderLoad(t *testing.T) {
 			}
 			b.Start()
 		})
-		if !long() {
+		if !testkit.In(testkit.Chaos) {
 			break
 		}
 	}

@@ -14,9 +14,12 @@ import (
 // wake up in 1970, and all become one cluster again.
 func TestWakeUpIn1970(t *testing.T) {
 	t.Parallel()
+	if !isolated(t) {
+		return
+	}
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3, Net: nodetest.NewNet(t, 3), ODB: "replicated", Fixed: true})
 	f.Change(f.Boxes[0])
-	f.Level("the start")
+	level(f, "the start")
 	for _, b := range f.Boxes {
 		b.Kill()
 	}
@@ -25,9 +28,9 @@ func TestWakeUpIn1970(t *testing.T) {
 		f.Boxes[i].Env = []string{clock.TestVariable + "=" + shows}
 	}
 	f.Start(f.Boxes...)
-	f.Level("two months without power")
+	level(f, "two months without power")
 	f.Change(f.Boxes[0])
-	f.Level("a change by a box that woke up in 1970")
+	level(f, "a change by a box that woke up in 1970")
 	s, err := f.Boxes[0].API.Status(t.Context())
 	if err != nil || s.LastChange == nil || s.LastChange.At.Sub(today).Abs() > time.Hour {
 		t.Errorf("the change was made at %+v, want about %s: %v", s.LastChange, today, err)

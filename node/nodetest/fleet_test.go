@@ -1,14 +1,18 @@
 package nodetest_test
 
 import (
+	"context"
 	"flag"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/odb/sqldb"
 )
 
 var builder nodetest.Builder
@@ -23,9 +27,14 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// long reports whether the tests shall run as long as what is promised says
-// (make chaos), and not only long enough to find a slip.
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
+// level waits until the fleet is in sync. Only the bench tier enforces the time limit of
+// [nodetest.Fleet.Level].
+func level(f *nodetest.Fleet, after string) time.Duration {
+	f.T.Helper()
+	took := nodetest.LevelWithin(f, after, testkit.Patience)
+	testkit.Within(f.T, "convergence after "+after, took, nodetest.HealWithin)
+	return took
+}
 
 // drill is a fleet under requests that has trouble made for it.
 type drill struct {
@@ -38,12 +47,10 @@ type drill struct {
 
 func newDrill(t *testing.T, cfg nodetest.FleetConfig) *drill {
 	t.Helper()
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
 	cfg.Binary = builder.Binary(t)
-	d := &drill{Fleet: nodetest.NewFleet(t, cfg), t: t, rng: rand.New(rand.NewPCG(seed, 3))}
+	d := &drill{Fleet: nodetest.NewFleet(t, cfg), t: t, rng: testkit.Rand(t)}
 	d.Change(d.Boxes[0])
-	d.Level("the start")
+	level(d.Fleet, "the start")
 	d.load = d.Load()
 	return d
 }
@@ -55,7 +62,7 @@ func (d *drill) step(name string, trouble func(t *testing.T)) {
 	if !d.t.Run(name, trouble) {
 		d.t.FailNow()
 	}
-	d.slow = max(d.slow, d.Level(name))
+	d.slow = max(d.slow, level(d.Fleet, name))
 	if wrong := d.load.Wrong(); len(wrong) > 0 {
 		d.t.Fatalf("%s: requests were answered wrongly: %q", name, wrong)
 	}
@@ -94,11 +101,57 @@ func wait(t *testing.T, d time.Duration) {
 	}
 }
 
+// Three processes form a cluster, and a node that was killed or stopped catches up with the
+// changes that it missed.
+func TestThreeNodeCluster(t *testing.T) {
+	t.Parallel()
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3})
+	f.Change(f.Boxes[0])
+	level(f, "the start")
+	f.Boxes[0].Kill()
+	level(f, "a kill")
+	f.Change(f.Boxes[1])
+	f.Boxes[0].Start()
+	level(f, "the restart of the killed node")
+	if err := f.Boxes[2].Stop(); err != nil {
+		t.Errorf("%s exited with %v\n%s", f.Boxes[2].Name, err, f.Boxes[2].Stderr())
+	}
+	level(f, "a stop")
+	f.Change(f.Boxes[0])
+	f.Boxes[2].Start()
+	level(f, "the restart of the stopped node")
+}
+
+// freeze stops a node for a while. A process that is stopped inside a SQLite write
+// transaction blocks every other writer, so in that case it resumes the node and tries again.
+func (d *drill) freeze(t *testing.T, b *nodetest.Box, dsn string, duration time.Duration) {
+	t.Helper()
+	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: dsn})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close() //nolint:errcheck // only a probe
+	testkit.Succeeds(t, func() error {
+		b.Freeze()
+		wait(t, duration)
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		_, err := db.TakeLease(ctx, "write-probe", "test", time.Second)
+		if err != nil {
+			b.Thaw()
+			level(d.Fleet, "a freeze inside a transaction")
+		}
+		return err
+	})
+}
+
 // Five nodes on loopback with the ODB in a file go through starts in any order
 // with new ports each time, kills and freezes.
 func TestFleetOnLoopback(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	d := newDrill(t, nodetest.FleetConfig{Nodes: 5})
+	dsn := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
+	d := newDrill(t, nodetest.FleetConfig{Nodes: 5, ODB: dsn})
 	d.step("killed each in turn", func(*testing.T) {
 		for _, b := range d.shuffled() {
 			b.Kill()
@@ -124,8 +177,7 @@ func TestFleetOnLoopback(t *testing.T) {
 	})
 	d.step("frozen and thawed", func(t *testing.T) {
 		b := d.Boxes[d.rng.IntN(5)]
-		b.Freeze()
-		wait(t, 6*time.Second)
+		d.freeze(t, b, dsn, 6*time.Second)
 		d.Change(d.others(b)[0])
 		b.Thaw()
 	})

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -56,9 +56,7 @@ type plant struct {
 // network, so that a node can be cut off from it.
 func newPlant(t *testing.T, server *testservers.Server, scheme string) *plant {
 	t.Helper()
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	p := &plant{t: t, rng: rand.New(rand.NewPCG(seed, 4)), net: nodetest.NewNet(t, 3), frees: scheme == "postgres", log: t.TempDir(), worst: map[string]time.Duration{}}
+	p := &plant{t: t, rng: testkit.Rand(t), net: nodetest.NewNet(t, 3), frees: scheme == "postgres", log: t.TempDir(), worst: map[string]time.Duration{}}
 	dsn := func(host string, port int) string {
 		u := url.URL{Scheme: scheme, User: url.UserPassword(server.User, server.Password), Host: fmt.Sprintf("%s:%d", host, port), Path: server.Database}
 		return u.String()
@@ -92,8 +90,8 @@ func newPlant(t *testing.T, server *testservers.Server, scheme string) *plant {
 		l, err := p.store.ReadLease(t.Context(), "scheduler")
 		return err == nil && l.Left > 0 && l.Left <= 5*time.Second
 	})
-	p.made = time.Now()
 	p.apply(fmt.Sprintf("kind: outgoing\nname: log\nspec: {type: folder, folder: {root: %q}}\n", p.log) + jobsYAML(true))
+	p.made = time.Now()
 	return p
 }
 
@@ -155,16 +153,13 @@ func (p *plant) bearsLoss() bool {
 	return err == nil && g.Spare > 0
 }
 
-// taken waits until another node leads, which must not take longer than it may.
-func (p *plant) taken(what string, from *nodetest.Box, clock testclock.Clock, most time.Duration) {
+// taken waits until another node leads. The bench tier limits how long that may take.
+func (p *plant) taken(what string, from *nodetest.Box, begun time.Time, most time.Duration) {
 	p.t.Helper()
-	begun := time.Now()
 	reach(p.t, "another leader after one was "+what, func() bool { return p.leader(from) != nil })
 	took := time.Since(begun)
 	p.worst[what] = max(p.worst[what], took.Round(time.Millisecond))
-	if clock.Elapsed() > most {
-		p.t.Errorf("a leader was %s, and nobody led for %v, more than %v", what, took.Round(time.Millisecond), most)
-	}
+	testkit.Within(p.t, "failover after the leader was "+what, took, most)
 }
 
 // restart starts a box again and keeps what its process before has said.
@@ -180,23 +175,23 @@ func (p *plant) round(trouble int) {
 	var b *nodetest.Box
 	reach(p.t, "a leader, whom the others can do without", func() bool { b = p.leader(nil); return b != nil && b.Up() && p.bearsLoss() })
 	wait(p.t, time.Duration(p.rng.Int64N(int64(jobInterval/2))))
-	clock := testclock.Start()
+	begun := time.Now()
 	switch trouble % 5 {
 	case 0:
 		b.Kill()
-		p.taken("killed", b, clock, deadLeader)
+		p.taken("killed", b, begun, deadLeader)
 		p.restart(b)
 	case 1:
 		b.Freeze()
 		if p.frees { // elsewhere whoever is frozen as it writes keeps all others from it
-			p.taken("frozen", b, clock, deadLeader)
+			p.taken("frozen", b, begun, deadLeader)
 		}
 		wait(p.t, time.Duration(p.rng.Int64N(int64(5*time.Second))))
 		b.Thaw()
 	case 2:
 		p.net.Split([]int{b.Index}, false)
 		if p.frees { // as above
-			p.taken("cut off", b, clock, deadLeader)
+			p.taken("cut off", b, begun, deadLeader)
 		}
 		wait(p.t, time.Duration(p.rng.Int64N(int64(2*time.Second))))
 		p.net.Heal()
@@ -205,7 +200,7 @@ func (p *plant) round(trouble int) {
 	case 4:
 		ended := make(chan error, 1)
 		go func() { ended <- b.Stop() }()
-		p.taken("stopped", b, clock, leavingLeader)
+		p.taken("stopped", b, begun, leavingLeader)
 		if err := <-ended; err != nil {
 			p.t.Errorf("%s ended with %v", b.Name, err)
 		}
@@ -234,6 +229,10 @@ func (p *plant) rest() {
 	p.t.Helper()
 	p.net.Heal()
 	p.over = time.Now() // from here on one more firing of each job may come, or none
+	reach(p.t, "all firings that are due are in the ledger", func() bool {
+		s, err := p.Boxes[0].API.Schedule(p.t.Context())
+		return err == nil && !s.Until.Before(p.over)
+	})
 	p.apply(jobsYAML(false))
 	var unsettled []odb.Run
 	var schedule client.Schedule
@@ -257,18 +256,24 @@ func (p *plant) rest() {
 // Whatever befalls the leaders, each firing of each job has exactly one row in the ledger and
 // its service was called, which the services' own log confirms.
 func TestJobsWithoutTheirLeader(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	rounds := 10
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		rounds = 270
 	}
 	databases := []string{"sqlite", "postgres", "mysql"}
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		databases = append(databases, "replicated")
 	}
 	for i, database := range databases {
 		t.Run(database, func(t *testing.T) {
+			testkit.NoRerun(t)
 			t.Parallel()
+			if !isolated(t) {
+				return
+			}
 			var server *testservers.Server
 			switch database {
 			case "postgres":

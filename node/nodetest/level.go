@@ -22,6 +22,12 @@ const healWithin = 15 * time.Second
 // when that takes longer than promised, and returns how long it took.
 func (f *Fleet) Level(after string) time.Duration {
 	f.T.Helper()
+	return f.levelWithin(after, healWithin)
+}
+
+// levelWithin is [Fleet.Level] with a given time limit.
+func (f *Fleet) levelWithin(after string, limit time.Duration) time.Duration {
+	f.T.Helper()
 	begun := time.Now()
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -32,8 +38,8 @@ func (f *Fleet) Level(after string) time.Duration {
 			f.T.Logf("after %s: equal in %v", after, took.Round(10*time.Millisecond))
 			return took
 		}
-		if took > healWithin {
-			f.T.Errorf("after %s: not equal within %v: %v", after, healWithin, err)
+		if took > limit {
+			f.T.Errorf("after %s: not equal within %v: %v", after, limit, err)
 			f.TellLogs()
 			f.T.FailNow()
 		}

@@ -5,15 +5,18 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"math/rand/v2"
 	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // netPrefix begins the name of everything that tests make in the kernel.
@@ -25,14 +28,15 @@ const netPrefix = "sbxt"
 type Net struct {
 	t      testing.TB
 	name   string
-	subnet string // its first three numbers
+	subnet string       // its first three numbers
+	lock   net.Listener // reserves the subnet
 	boxes  int
 	slow   []*os.File // the ends of slow links
 }
 
 // required reports whether a missing program is a fault: root can install it.
 func required() bool {
-	return os.Geteuid() == 0 && os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" //nolint:forbidigo // how all tests are told
+	return os.Geteuid() == 0 && os.Getenv(testkit.RequireVariable) == "1" //nolint:forbidigo // how all tests are told
 }
 
 var errNotAllowed = errors.New("network namespaces are not allowed here")
@@ -41,17 +45,17 @@ var errNotAllowed = errors.New("network namespaces are not allowed here")
 // so; where only the programs are missing and SIGNALBOX_TEST_REQUIRE is 1, it fails.
 func NewNet(t testing.TB, boxes int) *Net {
 	t.Helper()
-	for _, program := range []string{"ip", "iptables"} {
-		if _, err := exec.LookPath(program); err != nil && required() {
+	for _, name := range []string{"ip", "iptables"} {
+		if _, err := exec.LookPath(program(name)); err != nil && required() {
 			t.Fatalf("%v; install the Debian packages iproute2 and iptables", err)
 		} else if err != nil {
-			t.Skipf("NOT TESTED, though partitions and lost packets are what it is about: %v; install the Debian packages iproute2 and iptables", err)
+			t.Skipf("%s%v; install the Debian packages iproute2 and iptables", testkit.MissingMarker, err)
 		}
 	}
 	n := &Net{t: t, boxes: boxes}
 	t.Cleanup(n.remove)
 	if err := n.make(); errors.Is(err, errNotAllowed) {
-		t.Skipf("NOT TESTED, though partitions and lost packets are what it is about: %v", err)
+		t.Skipf("%s%v", testkit.MissingMarker, err)
 	} else if err != nil {
 		t.Fatalf("make a network: %v", err)
 	}
@@ -64,19 +68,11 @@ func (n *Net) make() error {
 	if os.Geteuid() != 0 {
 		return fmt.Errorf("%w: only root may make them", errNotAllowed)
 	}
-	// Several networks of one or of many test programs; and the kernel takes the
-	// parts of one that was removed away a little later, so not the same name again.
-	for i := 1 + rand.IntN(90); ; i++ { //nolint:gosec // no secret
-		n.name = fmt.Sprintf("%s%dx%d", netPrefix, os.Getpid()%1_000_000, i)
-		n.subnet = fmt.Sprintf("198.18.%d", (os.Getpid()*8+i)%256)
-		out, err := exec.Command("ip", "link", "add", n.name, "type", "bridge").CombinedOutput() //nolint:noctx,gosec // at once
-		if err == nil {
-			break
-		}
-		if !strings.Contains(string(out), "exists") || i > 98 {
-			n.name = ""
-			return fmt.Errorf("%w: %s", errNotAllowed, strings.TrimSpace(string(out)))
-		}
+	if err := n.reserveSubnet(); err != nil {
+		return err
+	}
+	if err := n.addBridge(); err != nil {
+		return err
 	}
 	err := errors.Join(
 		ip("addr", "add", n.Test()+"/24", "dev", n.name), ip("addr", "add", n.ODB()+"/24", "dev", n.name),
@@ -84,7 +80,7 @@ func (n *Net) make() error {
 	)
 	for i := range n.boxes {
 		ns, veth := n.space(i), fmt.Sprintf("%sv%d", n.name, i)
-		if out, err := exec.Command("ip", "netns", "add", ns).CombinedOutput(); err != nil { //nolint:noctx,gosec // at once
+		if out, err := exec.Command(program("ip"), "netns", "add", ns).CombinedOutput(); err != nil { //nolint:noctx,gosec // at once
 			return fmt.Errorf("%w: %s", errNotAllowed, strings.TrimSpace(string(out)))
 		}
 		err = errors.Join(
@@ -97,9 +93,61 @@ func (n *Net) make() error {
 	return err
 }
 
+// Counters that keep a process from reusing a subnet or a name soon: the kernel removes
+// the devices of a deleted namespace asynchronously.
+var subnetsTried, namesTried atomic.Int64
+
+// reserveSubnet picks an unused /24 of 198.18.0.0/16. The lock is an abstract Unix socket:
+// like the subnet it is scoped to the network namespace, and it ends with its process.
+func (n *Net) reserveSubnet() error {
+	addresses, err := net.InterfaceAddrs()
+	if err != nil {
+		return err
+	}
+	for range 256 {
+		subnet := fmt.Sprintf("198.18.%d", (int64(os.Getpid())*8+subnetsTried.Add(1))%256)
+		if slices.ContainsFunc(addresses, func(a net.Addr) bool { return strings.HasPrefix(a.String(), subnet+".") }) {
+			continue
+		}
+		if lock, err := net.Listen("unix", "@"+netPrefix+"-"+subnet); err == nil { //nolint:noctx // closed by remove
+			n.subnet, n.lock = subnet, lock
+			return nil
+		}
+	}
+	return errors.New("no subnet of 198.18.0.0/16 is free")
+}
+
+// addBridge creates the bridge, whose name is also the prefix of the namespaces.
+func (n *Net) addBridge() error {
+	const names = 99 // an interface name has at most 15 characters
+	for try := 1; ; try++ {
+		name := fmt.Sprintf("%s%dx%d", netPrefix, os.Getpid()%1_000_000, 1+namesTried.Add(1)%names)
+		err := ip("link", "add", name, "type", "bridge")
+		if err == nil {
+			n.name = name
+			return nil
+		}
+		if !strings.Contains(err.Error(), "exists") || try == names {
+			return fmt.Errorf("%w: %w", errNotAllowed, err)
+		}
+	}
+}
+
+// program returns name if it is in PATH or not installed, and otherwise its path in one of
+// the sbin directories, which are often outside PATH.
+func program(name string) string {
+	for _, dir := range []string{"", "/usr/local/sbin", "/usr/sbin", "/sbin"} {
+		path := filepath.Join(dir, name)
+		if _, err := exec.LookPath(path); err == nil {
+			return path
+		}
+	}
+	return name
+}
+
 // ip runs the program of that name.
 func ip(args ...string) error {
-	out, err := exec.Command("ip", args...).CombinedOutput() //nolint:noctx,gosec // at once
+	out, err := exec.Command(program("ip"), args...).CombinedOutput() //nolint:noctx,gosec // at once
 	if err != nil {
 		return fmt.Errorf("ip %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(string(out)))
 	}
@@ -118,11 +166,10 @@ func (n *Net) ODB() string { return n.subnet + ".2" }
 func (n *Net) Address(i int) string { return fmt.Sprintf("%s.%d", n.subnet, 11+i) }
 
 // In returns what to put before a command that shall run on box i.
-func (n *Net) In(i int) []string { return []string{"ip", "netns", "exec", n.space(i)} }
+func (n *Net) In(i int) []string { return []string{program("ip"), "netns", "exec", n.space(i)} }
 
-func (n *Net) in(i int, args ...string) error {
-	all := append(n.In(i)[1:], args...)
-	return ip(all...)
+func (n *Net) in(i int, name string, args ...string) error {
+	return ip(slices.Concat(n.In(i)[1:], []string{program(name)}, args)...)
 }
 
 func (n *Net) must(errs ...error) {
@@ -199,6 +246,9 @@ func (n *Net) Heal() {
 
 // remove takes everything away; processes in it have ended.
 func (n *Net) remove() {
+	if n.lock != nil {
+		defer n.lock.Close() //nolint:errcheck // only a lock
+	}
 	if n.name == "" {
 		return
 	}

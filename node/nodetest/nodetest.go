@@ -2,8 +2,8 @@
 // ([Start]) or as real processes of the built binary ([Process]), each in a
 // folder of its own and on free ports.
 //
-// It belongs in tests only. It imports node, node/config, node/service and the
-// admin client.
+// It belongs in tests only. It imports node, node/config, node/service, the
+// admin client and build/testkit.
 package nodetest
 
 import (
@@ -20,6 +20,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/bootstrap"
@@ -220,17 +221,5 @@ func TryDo(ctx context.Context, method, url, body string, headers ...string) (An
 // error after a minute: a busy machine is slow, and waiting costs nothing when all is well.
 func Eventually(t testing.TB, check func() error) {
 	t.Helper()
-	deadline := time.Now().Add(time.Minute)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		err := check()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("after a minute: %v", err)
-		}
-		<-tick.C
-	}
+	testkit.Succeeds(t, check)
 }

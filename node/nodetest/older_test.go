@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 )
@@ -30,7 +31,7 @@ func olderProgram(t *testing.T, commit string) string {
 		return nil
 	}
 	if err := run("../..", "git cat-file -e "+commit+"^{commit}"); err != nil {
-		t.Skipf("NOT TESTED: an older program is needed, and this clone has not its code: %v", err)
+		testkit.Missing(t, "this clone lacks the commit of the older binary: %v", err)
 	}
 	if err := run("../..", "git archive "+commit+" | tar -x -C "+dir); err != nil {
 		t.Fatal(err)
@@ -46,9 +47,8 @@ func olderProgram(t *testing.T, commit string) string {
 // clients call the others: nothing fails, and the new ones do not take the old ones for
 // broken.
 func TestOlderClusterIsUpgraded(t *testing.T) {
-	if !long() {
-		t.Skip("it builds an older program, which takes minutes: make chaos")
-	}
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: olderProgram(t, beforeBalancing), Older: true, Nodes: 3})
 	there := takeOrders(t, f, "")

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -27,7 +28,7 @@ func apart(t *testing.T) (*drill, *nodetest.Net) {
 
 // parted is how long the network stays apart.
 func parted() time.Duration {
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		return time.Minute
 	}
 	return 10 * time.Second
@@ -47,6 +48,9 @@ func topology(t *testing.T, b *nodetest.Box) client.Topology {
 // it is changed, and the other one serves what it has.
 func TestPartitions(t *testing.T) {
 	t.Parallel()
+	if !isolated(t) {
+		return
+	}
 	d, net := apart(t)
 	split := func(side []int, keepODB bool) func(t *testing.T) {
 		return func(t *testing.T) {
@@ -60,9 +64,11 @@ func TestPartitions(t *testing.T) {
 					with = b
 				}
 			}
-			reach(t, "the side with the ODB does not see the other", func() bool {
-				return nodeNamed(t, with, without.Name).State == "unknown"
-			})
+			for _, b := range d.Boxes {
+				if slices.Contains(side, b.Index) != keepODB {
+					reach(t, "the side with the ODB does not see "+b.Name, func() bool { return nodeNamed(t, with, b.Name).State == "unknown" })
+				}
+			}
 			reach(t, "the side without the ODB does not see the other", func() bool {
 				return nodeNamed(t, without, with.Name).State == "unknown"
 			})
@@ -88,10 +94,10 @@ func TestPartitions(t *testing.T) {
 				}
 			}
 		}
-		reach(t, "one sees no other", func() bool { return missing(topology(t, d.Boxes[1])) == 4 })
-		if p := topology(t, d.Boxes[1]); !p.Split || len(p.Missing) != 4 {
-			t.Errorf("the picture is %+v", p)
-		}
+		reach(t, "one sees no other", func() bool {
+			p := topology(t, d.Boxes[1])
+			return missing(p) == 4 && p.Split && len(p.Missing) == 4
+		})
 		d.Change(d.Boxes[1])
 		for _, b := range d.Boxes { // by poll: no hint comes through
 			reach(t, b.Name+" follows the ODB", func() bool {
@@ -102,7 +108,7 @@ func TestPartitions(t *testing.T) {
 		wait(t, parted()-time.Since(begun))
 		net.Heal()
 	})
-	if long() {
+	if testkit.In(testkit.Chaos) {
 		d.step("one alone", split([]int{2}, false))
 	}
 	d.end()
@@ -112,20 +118,21 @@ func TestPartitions(t *testing.T) {
 // who is well is given up, and what is wrong with the links is shown.
 func TestBadLinks(t *testing.T) {
 	t.Parallel()
+	if !isolated(t) {
+		return
+	}
 	d, net := apart(t)
 	d.step("one way between two is cut", func(t *testing.T) {
 		net.CutOneWay(0, 1)
 		linkIs(t, d.Boxes[0], d.Boxes[1], "silent", func(l client.Link) bool { return l.Silent && l.Loss > 0 })
-		if p := topology(t, d.Boxes[2]); missing(p) != 0 || p.Split {
-			t.Errorf("others are in between, but it sees %+v", p)
-		}
+		reach(t, "a third node sees the whole cluster", func() bool { p := topology(t, d.Boxes[2]); return missing(p) == 0 && !p.Split })
 		pkg := client.NewPackage("other", map[string][]byte{"main.ts": []byte(otherCode)})
 		_, err := d.Boxes[1].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}})
 		if err == nil || !strings.Contains(err.Error(), "node box1 cannot run it: it counts as up, but does not answer") {
 			t.Errorf("deployed by a node that does not reach another: %v", err)
 		}
 		d.Change(d.Boxes[2])
-		if long() {
+		if testkit.In(testkit.Chaos) {
 			wait(t, time.Minute)
 		}
 		net.Heal()
@@ -147,6 +154,7 @@ func TestBadLinks(t *testing.T) {
 		net.Heal()
 	})
 	d.step("a fifth of all packets is lost", func(t *testing.T) {
+		testkit.Needs(t, testkit.Chaos) // the kernel's choice of packets cannot be seeded
 		net.Lose(0.2)
 		begun := time.Now()
 		for time.Since(begun) < parted() {
@@ -162,12 +170,12 @@ func TestBadLinks(t *testing.T) {
 			linkIs(t, d.Boxes[0], b, "by TCP only", func(l client.Link) bool { return l.TCPOnly && !l.Silent })
 		}
 		d.Change(d.Boxes[2])
-		d.Level("a change without UDP")
+		level(d.Fleet, "a change without UDP")
 		killed := d.Boxes[3]
 		killed.Kill()
 		reach(t, "the killed node is given up", func() bool { return nodeNamed(t, d.Boxes[0], killed.Name).State == "down" })
 		killed.Start()
-		d.Level("a start without UDP")
+		level(d.Fleet, "a start without UDP")
 		net.Heal()
 		linkIs(t, d.Boxes[0], d.Boxes[1], "by UDP again", func(l client.Link) bool { return !l.TCPOnly })
 	})

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -44,7 +45,7 @@ func boundProcessor(t *testing.T, boxes []*nodetest.Box) {
 			}
 		}
 		if err != nil {
-			t.Skipf("NOT TESTED: a process cannot be given a part of a processor here: %v", err)
+			t.Skipf("%scannot set a CPU quota: %v", testkit.MissingMarker, err)
 		}
 	}
 }
@@ -86,9 +87,7 @@ func throughput(t *testing.T, b *nodetest.Box, clients int, d time.Duration) flo
 // All clients call one of three nodes that have a part of a processor each: the work
 // spreads, and no other way to choose a node does more of it.
 func TestShareSpreadsWork(t *testing.T) {
-	if !long() {
-		t.Skip("it measures for a minute: make chaos")
-	}
+	testkit.Needs(t, testkit.Bench)
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3})
 	by := f.Boxes[0]
 	pkg := client.NewPackage("work", map[string][]byte{"main.ts": []byte(workCode)})
@@ -102,7 +101,7 @@ func TestShareSpreadsWork(t *testing.T) {
 		}
 	}
 	apply(workAt)
-	f.Level("the definitions")
+	level(f, "the definitions")
 	boundProcessor(t, f.Boxes)
 	rules := map[string]struct {
 		balancer string

@@ -34,9 +34,7 @@ func redisAt(t *testing.T, boxes []*nodetest.Box) (holder *nodetest.Box) {
 // Whoever has the data of Redis stops, and the next one is killed.
 func TestRedisGoesOn(t *testing.T) {
 	t.Parallel()
-	if !long() {
-		t.Skip("node/kv/shared has the short form")
-	}
+	testkit.Needs(t, testkit.Chaos)
 	d := newDrill(t, nodetest.FleetConfig{Nodes: 3})
 	first := redisAt(t, d.Boxes)
 	began := time.Now()

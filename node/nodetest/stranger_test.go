@@ -1,11 +1,11 @@
 package nodetest_test
 
 import (
-	"crypto/rand"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"log/slog"
+	"math/rand/v2"
 	"net"
 	"os"
 	"path/filepath"
@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/joining"
@@ -184,8 +185,9 @@ func TestStrangers(t *testing.T) {
 		}
 	}
 	stranger := gossipStranger(t, cluster.Fingerprint(theirs), id.ID(), self[0].Gossip)
+	rng := testkit.Rand(t)
 	for range 200 {
-		shout(t, self[0].Gossip)
+		shout(t, rng, self[0].Gossip)
 	}
 	wait(t, 3*time.Second) // its tries to join, once a second
 	for _, m := range stranger.Members() {
@@ -223,10 +225,12 @@ func gossipStranger(t *testing.T, name, id, seed string) *cluster.Gossip {
 }
 
 // shout sends noise to a gossip port by UDP and TCP.
-func shout(t *testing.T, address string) {
+func shout(t *testing.T, rng *rand.Rand, address string) {
 	t.Helper()
 	noise := make([]byte, 300)
-	_, _ = rand.Read(noise)
+	for i := range noise {
+		noise[i] = byte(rng.Uint32())
+	}
 	for _, network := range []string{"udp", "tcp"} {
 		c, err := net.Dial(network, address)
 		if err != nil {

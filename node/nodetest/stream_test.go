@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -44,7 +45,7 @@ func startStream(t *testing.T, to *nodetest.Box, there *far, rate int) *stream {
 	t.Helper()
 	tr := &http.Transport{MaxIdleConnsPerHost: 1000}
 	ctx, stop := context.WithCancel(t.Context())
-	s := &stream{t: t, far: there, client: &http.Client{Transport: tr, Timeout: 20 * time.Second}, stop: stop, orders: map[string]bool{}, places: make(chan struct{}, 5*rate)}
+	s := &stream{t: t, far: there, client: &http.Client{Transport: tr, Timeout: testkit.Patience}, stop: stop, orders: map[string]bool{}, places: make(chan struct{}, 5*rate)}
 	s.call(to)
 	t.Cleanup(func() { stop(); s.g.Wait(); tr.CloseIdleConnections() })
 	s.g.Go(func() {

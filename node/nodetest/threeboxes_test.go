@@ -7,13 +7,18 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
 // Three boxes that keep their ODB themselves lose one of them, all of them and the network
 // between them, while changes and requests come by every box.
 func TestThreeBoxes(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
+	if !isolated(t) {
+		return
+	}
 	net := nodetest.NewNet(t, 3)
 	d := newDrill(t, nodetest.FleetConfig{Nodes: 3, Net: net, ODB: "replicated", Fixed: true})
 	a := newTally(d)
@@ -67,11 +72,14 @@ func (d *drill) leader(t *testing.T) (leader *nodetest.Box) {
 // TestManyTroubles has boxes that keep their ODB themselves go through everything that
 // happens in the field, in any order.
 func TestManyTroubles(t *testing.T) {
-	if !long() {
-		t.Skip("it takes minutes: make chaos")
-	}
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
 	for _, boxes := range []int{3, 5} {
 		t.Run(fmt.Sprint(boxes, " boxes"), func(t *testing.T) {
+			testkit.NoRerun(t)
+			if !isolated(t) {
+				return
+			}
 			net := nodetest.NewNet(t, boxes)
 			d := newDrill(t, nodetest.FleetConfig{Nodes: boxes, Net: net, ODB: "replicated", Fixed: true, Disk: "64m"})
 			a := newTally(d)
@@ -90,8 +98,10 @@ func TestManyTroubles(t *testing.T) {
 
 // TestSlowLinks has each packet take 300 ms, and loses one in a hundred.
 func TestSlowLinks(t *testing.T) {
-	if !long() {
-		t.Skip("it takes a minute: make chaos")
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
+	if !isolated(t) {
+		return
 	}
 	net := nodetest.NewNet(t, 3)
 	d := newDrill(t, nodetest.FleetConfig{Nodes: 3, Net: net, ODB: "replicated", Fixed: true, Settings: map[string]string{"network": "radio"}})

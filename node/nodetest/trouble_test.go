@@ -12,20 +12,21 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
 
-// reach waits for a condition as long as a slow machine may need.
+// reach is [testkit.Eventually] with a longer pause, because most conditions here query every node.
 func reach(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(30 * time.Second)
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("never reached: %s", what)
+	testkit.Eventually(t, what, func() bool {
+		if ok() {
+			return true
 		}
 		wait(t, 50*time.Millisecond)
-	}
+		return false
+	})
 }
 
 // nodeNamed returns how a box sees a node.
@@ -47,7 +48,7 @@ func nodeNamed(t *testing.T, by *nodetest.Box, name string) client.Node {
 // endsWith wants a process to end by itself with an error that says why.
 func endsWith(t *testing.T, p *nodetest.Process, why string) {
 	t.Helper()
-	err := p.Ended(15 * time.Second)
+	err := p.Ended(testkit.Patience)
 	if _, ended := errors.AsType[*exec.ExitError](err); !ended {
 		t.Fatalf("it ended with %v, want an error\n%s", err, p.Stderr())
 	}
@@ -62,10 +63,11 @@ func endsWith(t *testing.T, p *nodetest.Process, why string) {
 func clone(t *testing.T, d *drill) {
 	t.Helper()
 	b := d.Boxes[2]
-	dir := filepath.Join(t.TempDir(), "clone")
-	if err := os.CopyFS(dir, os.DirFS(b.Dir)); err != nil {
-		t.Fatal(err)
-	}
+	var dir string
+	testkit.Succeeds(t, func() error { // a temporary file of the running node can vanish during the copy
+		dir = filepath.Join(t.TempDir(), "clone")
+		return os.CopyFS(dir, os.DirFS(b.Dir))
+	})
 	private(t, filepath.Join(dir, "keys"))
 	p, err := d.Run(b.Index, "run", "--dir", dir, "-o", "json")
 	if err != nil {
