@@ -36,7 +36,7 @@ const (
 func TestBox(t *testing.T) {
 	words := strings.Fields(os.Getenv(boxOf))
 	if len(words) != 3 {
-		t.SkipNow()
+		return
 	}
 	dir, name, own := words[0], words[1], ownAddress(t)
 	n := peertest.OpenAt(t, dir, name, own+":8183")

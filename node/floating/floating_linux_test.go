@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/ownnet"
-	"signalbox.internal/build/testclock"
+	"signalbox.internal/build/testkit"
 )
 
 const (
@@ -29,8 +29,6 @@ type blow struct {
 	blow  func(*network, *box)
 	after func(*network, *box)
 }
-
-func long() bool { return os.Getenv("SIGNALBOX_CHAOS") == "1" }
 
 func blows() []blow {
 	signal := func(s syscall.Signal) func(*network, *box) {
@@ -85,26 +83,28 @@ func (n *network) unsilence(b *box) {
 // strike has the box that answers suffer a blow, and another one answer after it.
 func (n *network) strike(b blow) {
 	n.Helper()
-	holder, begun, busy := n.answers(), time.Now(), testclock.Start()
+	holder, begun := n.answers(), time.Now()
 	b.blow(n, holder)
 	next := n.answers(holder)
-	gap, waited := n.gap(begun), time.Since(begun)-busy.Elapsed()
+	gap := n.gap(begun)
 	n.Logf("%s was %s: %s answered after %s", holder.name, b.name, next.name, gap.Round(time.Millisecond))
-	if gap-waited > b.most {
-		n.Errorf("that is more than %s", b.most)
+	testkit.Within(n, "the outage after the holder was "+b.name, gap, b.most)
+	if b.name == "drained" { // a planned move does not wait for the lease to expire
+		testkit.Eventually(n, "the drained node releases its lease", func() bool { return n.leases.released.Load() > 0 })
 	}
 	b.after(n, holder)
 }
 
 // Whatever happens to the box that has the address, another one has it soon, and never both.
 func TestMoves(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	if !ownnet.Inside(t) {
 		return
 	}
 	n := newNetwork(t, "10.0.0.100/24")
 	for _, b := range blows() {
-		if long() || !b.rare {
+		if testkit.In(testkit.Chaos) || !b.rare {
 			n.strike(b)
 		}
 	}
@@ -114,16 +114,18 @@ func TestMoves(t *testing.T) {
 // While no box has the ODB, the address stays where it is; when that box dies, another one
 // has it, and keeps it when the ODB comes back.
 func TestWithoutODB(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	if !ownnet.Inside(t) {
 		return
 	}
 	n := newNetwork(t, "fd00::64/64")
-	holder, begun, busy := n.answers(), time.Now(), testclock.Start()
+	holder, begun := n.answers(), time.Now()
 	n.closeODB()
 	n.lasts(6 * time.Second)
-	if gap, waited := n.gap(begun), time.Since(begun)-busy.Elapsed(); gap-waited > soon || n.answers() != holder {
-		t.Errorf("without the ODB nobody answered for %s, or another box than before", gap)
+	testkit.Within(t, "the outage without the ODB", n.gap(begun), soon)
+	if now := n.answers(); now != holder {
+		t.Errorf("without the ODB the address moved from %s to %s", holder.name, now.name)
 	}
 	begun = time.Now()
 	_ = holder.cmd.Process.Kill()
@@ -132,8 +134,9 @@ func TestWithoutODB(t *testing.T) {
 	begun = time.Now()
 	n.openODB()
 	n.lasts(5 * time.Second)
-	if gap := n.gap(begun); gap > soon || n.answers() != next {
-		t.Errorf("when the ODB came back nobody answered for %s, or another box than before", gap)
+	testkit.Within(t, "the outage when the ODB returned", n.gap(begun), soon)
+	if now := n.answers(); now != next {
+		t.Errorf("when the ODB returned the address moved from %s to %s", next.name, now.name)
 	}
 	n.neverTwo(0)
 }
@@ -141,9 +144,8 @@ func TestWithoutODB(t *testing.T) {
 // A box that is left alone without the ODB gives the address up, as others may have it, and
 // takes it when clients look for it and nobody answers.
 func TestLastBox(t *testing.T) {
-	if !long() {
-		t.Skip("make chaos runs it: it takes half a minute")
-	}
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
 	if !ownnet.Inside(t) {
 		return

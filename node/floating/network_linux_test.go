@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -21,6 +22,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/cluster"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -30,11 +32,22 @@ type network struct {
 	*testing.T
 	dir, address string // floating, without its prefix
 	boxes        []*box
-	leases       odb.Leases
+	leases       *countedLeases
 	odb          *http.Server
 
 	mu    sync.Mutex
 	asked []reply
+}
+
+// countedLeases counts the leases that were released.
+type countedLeases struct {
+	odb.Leases
+	released atomic.Int64
+}
+
+func (c *countedLeases) ReleaseLease(ctx context.Context, l odb.Lease) error {
+	c.released.Add(1)
+	return c.Leases.ReleaseLease(ctx, l)
 }
 
 // reply is what the client got at the floating address.
@@ -63,10 +76,7 @@ func newNetwork(t *testing.T, floating string) *network {
 	n := &network{T: t, dir: t.TempDir()}
 	n.address, _, _ = strings.Cut(floating, "/")
 	if out, err := exec.CommandContext(t.Context(), "ip", "link", "add", "br0", "type", "bridge").CombinedOutput(); err != nil {
-		if os.Getenv("SIGNALBOX_TEST_REQUIRE") == "1" {
-			t.Fatalf("make a bridge: %v: %s", err, out)
-		}
-		t.Skipf("NOT TESTED: no bridge can be made here: %v: %s", err, out)
+		testkit.Missing(t, "cannot create a bridge: %v: %s", err, out)
 	}
 	n.ip("link", "set", "br0", "up")
 	n.ip("link", "add", "v0", "type", "veth", "peer", "name", "client")
@@ -77,12 +87,16 @@ func newNetwork(t *testing.T, floating string) *network {
 	if err := os.Mkdir(filepath.Join(n.dir, "ca"), 0o700); err != nil {
 		t.Fatal(err)
 	}
+	// Nodes that start at the same time would each create a CA of their own.
+	if _, err := cluster.OpenAuthority(filepath.Join(n.dir, "ca"), "test"); err != nil {
+		t.Fatal(err)
+	}
 	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(n.dir, "odb"), Log: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	n.leases = db
+	n.leases = &countedLeases{Leases: db}
 	n.openODB()
 	t.Cleanup(n.closeODB)
 	for i, name := range []string{"n1", "n2", "n3"} {
@@ -156,6 +170,9 @@ func (b *box) watch(ctx context.Context, pid, address string) {
 	tick := time.NewTicker(5 * time.Millisecond)
 	defer tick.Stop()
 	for ctx.Err() == nil {
+		// A span starts after its first sample and ends before its last one, so that a pause
+		// of this thread cannot extend it.
+		before := time.Now()
 		all, _ := net.InterfaceAddrs() //nolint:errcheck // then it has none
 		has := slices.ContainsFunc(all, func(a net.Addr) bool { return strings.HasPrefix(a.String(), address+"/") })
 		now := time.Now()
@@ -164,7 +181,7 @@ func (b *box) watch(ctx context.Context, pid, address string) {
 			b.had = append(b.had, span{from: now})
 		}
 		if has {
-			b.had[len(b.had)-1].to = now
+			b.had[len(b.had)-1].to = before
 		}
 		b.has = has
 		b.mu.Unlock()
@@ -234,6 +251,9 @@ func (n *network) lasts(d time.Duration) {
 // neverTwo fails when two boxes had the address at the same time for longer than that.
 func (n *network) neverTwo(most time.Duration) {
 	n.Helper()
+	if !slices.ContainsFunc(n.boxes, func(b *box) bool { b.mu.Lock(); defer b.mu.Unlock(); return len(b.had) > 0 }) {
+		n.Error("the address was never observed on any node")
+	}
 	for i, a := range n.boxes {
 		for _, b := range n.boxes[i+1:] {
 			a.mu.Lock()

@@ -1,26 +1,23 @@
 package floating_test
 
 import (
-	"math/rand/v2"
 	"testing"
 	"time"
 
 	"signalbox.internal/build/ownnet"
+	"signalbox.internal/build/testkit"
 )
 
 // Boxes and the ODB come and go at random for two minutes: never do two boxes have the address for
 // longer than its lifetime, and when all is well again, one has it soon.
 func TestStorm(t *testing.T) {
-	if !long() {
-		t.Skip("make chaos runs it: it takes two minutes")
-	}
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
 	if !ownnet.Inside(t) {
 		return
 	}
-	seed := rand.Uint64()
-	t.Logf("seed %d", seed)
-	rng := rand.New(rand.NewPCG(seed, 0)) //nolint:gosec // no secret
+	rng := testkit.Rand(t)
 	n := newNetwork(t, "10.0.0.100/24")
 	all := blows()
 	all = all[:len(all)-1] // who is killed does not come back
