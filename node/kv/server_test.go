@@ -14,7 +14,6 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/build/testclock"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/kv"
@@ -90,6 +89,7 @@ func TestServer(t *testing.T) {
 
 // What services kept before there was a server is on the server then, with its time to live.
 func TestMoveToServer(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	s := store(t, "test", nil)
 	list := kv.Command{Name: "RPUSH", Key: "list"}
@@ -102,6 +102,9 @@ func TestMoveToServer(t *testing.T) {
 		{Name: "HSET", Key: "hash", Args: []any{"f", "v"}},
 		{Name: "ZADD", Key: "zset", Args: []any{1.5, "m"}},
 		{Name: "SET", Key: "there", Args: []any{"old"}},
+		// Keys move in order, each deleted after it is copied. When this one is on the server,
+		// all others are deleted.
+		{Name: "SET", Key: "zz", Args: []any{"last"}},
 	}
 	if _, err := s.Do(t.Context(), before...); err != nil {
 		t.Fatal(err)
@@ -109,19 +112,19 @@ func TestMoveToServer(t *testing.T) {
 	server := testservers.Redis(t)
 	server.Say("SET test:there new")
 	use(t, s, fmt.Sprintf(`{"addresses":[%q]}`, server.Address()))
-	look := []kv.Command{{Name: "GET", Key: "text"}, {Name: "LINDEX", Key: "list", Args: []any{2499}}, {Name: "HGET", Key: "hash", Args: []any{"f"}}, {Name: "ZSCORE", Key: "zset", Args: []any{"m"}}, {Name: "GET", Key: "there"}}
+	look := []kv.Command{{Name: "GET", Key: "text"}, {Name: "LINDEX", Key: "list", Args: []any{2499}}, {Name: "HGET", Key: "hash", Args: []any{"f"}}, {Name: "ZSCORE", Key: "zset", Args: []any{"m"}}, {Name: "GET", Key: "there"}, {Name: "GET", Key: "zz"}}
 	var got []any
 	testkit.Eventually(t, "all is on the server", func() bool {
 		got, _ = s.Do(t.Context(), look...)
-		return fmt.Sprint(got) == "[1 2499 v 1.5 new]"
+		return fmt.Sprint(got) == "[1 2499 v 1.5 new last]"
 	})
 	if ttl, err := s.Do(t.Context(), kv.Command{Name: "TTL", Key: "text"}); err != nil || ttl[0].(int64) < 900 {
 		t.Errorf("text expires in %v, %v", ttl, err)
 	}
 	apply(t, s, "")
-	testkit.Eventually(t, "the embedded one is empty", func() bool {
+	testkit.Eventually(t, "the moved keys are gone from the embedded one", func() bool {
 		keys, _, err := s.Keys(t.Context(), "", "", 10)
-		return err == nil && len(keys) == 0
+		return err == nil && (len(keys) == 0 || slices.Equal(keys, []string{"zz"}))
 	})
 }
 
@@ -145,19 +148,27 @@ func TestServerThatIsFrozenOrKilled(t *testing.T) {
 	server := testservers.Redis(t)
 	s := store(t, "test", nil)
 	use(t, s, fmt.Sprintf(`{"addresses":[%q]}`, server.Address()))
-	server.Freeze()
-	if err := set(t.Context(), s, "a", "1"); !errors.Is(err, kv.ErrUnknown) {
-		t.Errorf("a write to a frozen server ends with %v", err)
-	}
-	began := testclock.Start()
+	testkit.Succeeds(t, func() error {
+		server.Freeze()
+		err := set(t.Context(), s, "a", "1")
+		if errors.Is(err, kv.ErrUnknown) {
+			return nil
+		}
+		// A connection that was idle for a second is pinged first, and then the write is never sent.
+		server.Thaw()
+		answers(t, s)
+		return fmt.Errorf("a write to a frozen server ends with %w", err)
+	})
+	began := time.Now()
 	for range 1000 {
 		if err := set(t.Context(), s, "a", "2"); !errors.Is(err, kv.ErrAway) {
 			t.Fatalf("a later one ends with %v", err)
 		}
+		if time.Since(began) > testkit.Patience {
+			t.Fatal("later writes wait for the frozen server")
+		}
 	}
-	if took := began.Elapsed(); took > time.Second {
-		t.Errorf("1000 later ones took %s", took)
-	}
+	testkit.Within(t, "1000 writes to a frozen server", time.Since(began), time.Second)
 	server.Thaw()
 	answers(t, s)
 	server.Kill()
@@ -170,6 +181,7 @@ func TestServerThatIsFrozenOrKilled(t *testing.T) {
 
 // Sentinels choose another server when theirs dies, or when they are told to.
 func TestSentinel(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	master := testservers.Redis(t)
 	replica := testservers.Redis(t, "--replicaof", fmt.Sprint("127.0.0.1 ", master.Port))
@@ -177,7 +189,7 @@ func TestSentinel(t *testing.T) {
 	sentinel := testservers.Sentinel(t, master)
 	testkit.Eventually(t, "the Sentinel knows the replica", func() bool { return strings.Contains(sentinel.Say("INFO sentinel"), "slaves=1") })
 	s := store(t, "test", nil)
-	use(t, s, fmt.Sprintf(`{"type":"sentinel","master":"mymaster","addresses":["127.0.0.1:1",%q]}`, sentinel.Address()))
+	use(t, s, fmt.Sprintf(`{"type":"sentinel","master":"mymaster","addresses":[%q,%q]}`, testkit.Address(t), sentinel.Address()))
 	if err := set(t.Context(), s, "k", "1"); err != nil {
 		t.Fatal(err)
 	}
@@ -195,7 +207,7 @@ func TestRedisCluster(t *testing.T) {
 	t.Parallel()
 	servers := testservers.RedisCluster(t)
 	s := store(t, "test", nil)
-	use(t, s, fmt.Sprintf(`{"type":"cluster","addresses":["127.0.0.1:1",%q]}`, servers[1].Address()))
+	use(t, s, fmt.Sprintf(`{"type":"cluster","addresses":[%q,%q]}`, testkit.Address(t), servers[1].Address()))
 	var commands []kv.Command
 	for i := range 200 {
 		commands = append(commands, kv.Command{Name: "SET", Key: fmt.Sprint("k", i), Args: []any{i}})

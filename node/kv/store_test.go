@@ -91,6 +91,7 @@ func apply(t *testing.T, s *kv.Store, spec string) {
 }
 
 func TestStore(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "redis.log")
 	s, stop := storeIn(t, path, "test", nil)

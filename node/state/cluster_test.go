@@ -92,17 +92,16 @@ func TestNodesForget(t *testing.T) {
 // A node that missed a change forgets everything when it hears of the next one.
 func TestNodeThatMissedAChange(t *testing.T) {
 	t.Parallel()
-	rigs, nodes := newCluster(t, "a", "b")
+	rigs, nodes := newCluster(t, "a", "b", "c")
 	set := func(key string) { rigs[0].do(func(c *sdk.Ctx) { good(c.Cache("node").Set(key, "new", 0))(t) }) }
 	rigs[1].fetch("node", "first", "x")
 	set("first")
 	testkit.Eventually(t, "it hears", func() bool { return rigs[1].has("node", "first") == "" })
 	rigs[1].fetch("node", "k", "old")
+	rigs[2].fetch("node", "k", "old")
 	nodes[1].Off.Store(true)
 	set("k")
-	rigs[0].do(func(c *sdk.Ctx) { // what was told in the meantime has gone out
-		good(c.Cache("node").Set("x", 1, 0))(t)
-	})
+	testkit.Eventually(t, "the change reaches the third node", func() bool { return rigs[2].has("node", "k") == "" })
 	if v := rigs[1].has("node", "k"); v != "old" {
 		t.Errorf("a node that is not reached has %q", v)
 	}

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"net/url"
 	"os"
 	"os/exec"
@@ -31,7 +30,7 @@ const holderEnv = "SIGNALBOX_TEST_HOLDER"
 func TestHolder(t *testing.T) {
 	dsn := os.Getenv(holderEnv)
 	if dsn == "" {
-		t.Skip("it is started by TestKilledHolders")
+		return
 	}
 	log := slog.New(slog.DiscardHandler)
 	store := good(sqldb.Open(t.Context(), sqldb.Config{DSN: dsn, Log: log}))(t)
@@ -96,9 +95,10 @@ func (g *guarded) hear(t *testing.T, from int, line string) {
 // TestKilledHolders has three processes take one lock while they are killed and frozen: no
 // number is taken from two of them, and no work is done twice.
 func TestKilledHolders(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	blows := 5
-	if os.Getenv("SIGNALBOX_CHAOS") == "1" {
+	if testkit.In(testkit.Chaos) {
 		blows = 150
 	}
 	server := testservers.Postgres(t) // a process that hangs in SQLite's file would hold up the others
@@ -131,11 +131,12 @@ func TestKilledHolders(t *testing.T) {
 		before := heard()
 		testkit.Eventually(t, "somebody has the lock next", func() bool { return heard() > before+2 })
 	}
+	rng := testkit.Rand(t)
 	all := []*exec.Cmd{start(), start(), start()}
 	for range blows {
 		goesOn()
-		i := rand.IntN(len(all)) //nolint:gosec // no secret
-		if rand.IntN(2) == 0 {   //nolint:gosec // no secret
+		i := rng.IntN(len(all))
+		if rng.IntN(2) == 0 {
 			_ = all[i].Process.Kill()
 			_ = all[i].Wait()
 			all[i] = start()

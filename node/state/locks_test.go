@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/sdk"
 )
 
@@ -45,6 +46,7 @@ func TestLock(t *testing.T) {
 }
 
 func TestLockByMany(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t, "")
 	var inside atomic.Int64

@@ -8,10 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/sdk"
 )
 
 func TestOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t, "")
 	var done atomic.Int64
@@ -48,7 +50,7 @@ func TestOnceThatFails(t *testing.T) {
 		if _, err := do("b", sdk.OnceOptions{}, sdk.Errorf(504, "timeout", "no answer")); code(err) != "timeout" {
 			t.Errorf("the error is %v", err)
 		}
-		if _, err := do("b", sdk.OnceOptions{Wait: time.Millisecond}, nil); code(err) != "once.lost" {
+		if _, err := do("b", sdk.OnceOptions{Wait: testkit.Patience}, nil); code(err) != "once.lost" {
 			t.Errorf("when nobody knows: %v", err)
 		}
 		if v := good(do("b", sdk.OnceOptions{Again: true}, nil))(t); v != "done" {

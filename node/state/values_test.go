@@ -2,7 +2,7 @@ package state_test
 
 import (
 	"encoding/json"
-	"os"
+	"fmt"
 	"strings"
 	"sync"
 	"testing"
@@ -58,12 +58,15 @@ func TestCountAndExpire(t *testing.T) {
 		if n := good(kv.Increment("n", -1, 0))(t); n != 9007199254740992 {
 			t.Errorf("counted %d", n)
 		}
-		if n := good(kv.Increment("short", 1, 30*time.Millisecond))(t) + good(kv.Increment("short", 1, time.Hour))(t); n != 3 {
-			t.Errorf("counted to %d", n)
-		}
+		short, attempt := "", 0
+		testkit.Eventually(t, "a number is incremented again before it expires", func() bool {
+			attempt++
+			short = fmt.Sprint("short", attempt)
+			return good(kv.Increment(short, 1, 30*time.Millisecond))(t)+good(kv.Increment(short, 1, time.Hour))(t) == 3
+		})
 		var n int
-		testkit.Eventually(t, "the number ends by its first time", func() bool { return !good(kv.Get("short", &n))(t) })
-		if err := kv.Set("text", "five", 20*time.Millisecond); err != nil {
+		testkit.Eventually(t, "the number ends by its first time", func() bool { return !good(kv.Get(short, &n))(t) })
+		if err := kv.Set("text", "five", time.Hour); err != nil {
 			t.Error(err)
 		}
 		if _, err := kv.Increment("text", 1, 0); code(err) != "kv.number" {
@@ -144,9 +147,7 @@ func TestLimits(t *testing.T) {
 // long where races are looked for.
 func TestReadTooMuch(t *testing.T) {
 	t.Parallel()
-	if os.Getenv("SIGNALBOX_CHAOS") != "1" {
-		t.Skip("make chaos runs it")
-	}
+	testkit.Needs(t, testkit.Chaos)
 	r := newRig(t, "")
 	r.do(func(c *sdk.Ctx) {
 		kv := c.KV()
@@ -166,6 +167,7 @@ func TestReadTooMuch(t *testing.T) {
 
 // Of many who swap the same value at once, each change counts.
 func TestSwapByMany(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t, "")
 	const callers, each = 8, 20

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
+	"testing/synctest"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/kv/embedded"
@@ -13,20 +14,23 @@ import (
 
 // A full disk stops nothing, is told, and gets all when it has room again.
 func TestFullDisk(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "redis.log")
 	if err := os.Symlink("/dev/full", path+".new"); err != nil {
 		t.Fatal(err)
 	}
-	d, at := open(t, embedded.Config{File: path})
-	stop := running(t, d)
-	expect(t, d, "SET a 1", "OK")
-	testkit.Eventually(t, "the full disk is told", func() bool { return errors.Is(d.Unkept(), syscall.ENOSPC) })
-	expect(t, d, "INCR a", int64(2))
-	testkit.Eventually(t, "all is on disk", func() bool { return d.Unkept() == nil })
-	stop()
-	after, _ := openAt(t, embedded.Config{File: path}, at)
-	expect(t, after, "GET a", "2")
+	synctest.Test(t, func(t *testing.T) { // the error lasts only until the retry a second later
+		d, at := open(t, embedded.Config{File: path})
+		stop := running(t, d)
+		expect(t, d, "SET a 1", "OK")
+		testkit.Eventually(t, "the full disk is told", func() bool { return errors.Is(d.Unkept(), syscall.ENOSPC) })
+		expect(t, d, "INCR a", int64(2))
+		testkit.Eventually(t, "all is on disk", func() bool { return d.Unkept() == nil })
+		stop()
+		after, _ := openAt(t, embedded.Config{File: path}, at)
+		expect(t, after, "GET a", "2")
+	})
 }
 
 // A file that another version of the program wrote stays as it is.

@@ -88,6 +88,7 @@ func running(t *testing.T, d *embedded.Data) (stop func()) {
 }
 
 func TestWhatIsOnDiskIsWhatWasThere(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "redis.log")
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -116,6 +117,7 @@ func TestWhatIsOnDiskIsWhatWasThere(t *testing.T) {
 
 // What has been there for a second survives the end of the process at any moment.
 func TestKilled(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "redis.log")
 	d, at := open(t, embedded.Config{File: path})
@@ -143,6 +145,7 @@ func TestKilled(t *testing.T) {
 }
 
 func TestFollow(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	rng := rand.New(rand.NewPCG(3, 4))
 	leader, at := open(t, embedded.Config{})

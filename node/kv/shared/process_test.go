@@ -27,9 +27,10 @@ const memberOf = "SIGNALBOX_TEST_MEMBER"
 func TestMember(t *testing.T) {
 	dir, name, is := strings.Cut(os.Getenv(memberOf), " ")
 	if !is {
-		t.SkipNow()
+		return
 	}
-	s, _ := join(t, dir, name, 3)
+	s, data := join(t, dir, name, 3)
+	go func() { _ = data.Run(t.Context()) }() // writes the file, in which the parent sees what was replicated
 	if err := s.Run(t.Context()); err != nil {
 		t.Error(err)
 	}
@@ -62,9 +63,12 @@ func join(t *testing.T, dir, name string, all int) (*shared.Shared, *embedded.Da
 	return s, data
 }
 
-// The process of the node that has the data is killed while another one writes. What is lost
-// was written last, in less than a second.
+// The process of the node that has the data is killed while another one writes. What was
+// replicated survives, and only the last writes can be lost: less than a second of them, as the
+// bench tier checks.
 func TestKilledHolder(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := t.TempDir()
 	s, data := join(t, dir, "n3", 3)
@@ -85,8 +89,9 @@ func TestKilledHolder(t *testing.T) {
 		}
 	})
 	t.Cleanup(running.Wait)
+	const replicated = "replicated-before-the-kill"
 	var holder string
-	testkit.Eventually(t, "another process has the data, and this one a copy", func() bool {
+	testkit.Eventually(t, "another process has the data, and both others a replica", func() bool {
 		if s.Holds() {
 			s.Leave(t.Context())
 		}
@@ -95,45 +100,58 @@ func TestKilledHolder(t *testing.T) {
 		if processes[holder] == nil || h.Err != nil {
 			return false
 		}
-		_, err := s.Do(t.Context(), []string{"SET", "before", "1"})
-		return err == nil && data.Do("GET", "before") == "1"
+		if _, err := s.Do(t.Context(), []string{"SET", replicated, "1"}); err != nil {
+			return false
+		}
+		follower := map[string]string{"n1": "n2", "n2": "n1"}[holder]
+		file, err := os.ReadFile(filepath.Join(dir, follower+".log"))
+		return err == nil && strings.Contains(string(file), replicated) && data.Do("GET", replicated) == "1"
 	})
-	answered := writeUntilKilled(t, s, processes[holder])
-	killed := time.Now()
+	answered, killed := writeUntilKilled(t, s, processes[holder])
 	testkit.Eventually(t, "another node has the data", func() bool {
 		_, err := s.Do(t.Context(), []string{"SET", "after", "1"})
 		return err == nil
 	})
 	took := time.Since(killed)
+	if replies, err := s.Do(t.Context(), []string{"GET", replicated}); err != nil || replies[0] != "1" {
+		t.Errorf("after the failover a replicated key is %v, %v", replies, err)
+	}
 	lost := 0
 	for i, at := range answered {
 		replies, err := s.Do(t.Context(), []string{"GET", strconv.Itoa(i)})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if replies[0] != nil {
-			continue
-		}
-		if lost++; killed.Sub(at) > time.Second {
-			t.Fatalf("write %d of %d is lost, though it was answered %s before the kill", i, len(answered), killed.Sub(at))
+		switch {
+		case replies[0] == nil && lost == 0:
+			testkit.Within(t, "the window of lost writes", killed.Sub(at), time.Second)
+			lost++
+		case replies[0] == nil:
+			lost++
+		case lost > 0:
+			t.Fatalf("write %d of %d survived, but %d earlier writes are lost", i, len(answered), lost)
 		}
 	}
 	t.Logf("writes went on after %s; of %d that were answered %d are lost", took, len(answered), lost)
 }
 
-// writeUntilKilled writes for half a second, kills the process that has the data, and returns
-// when each write was answered.
-func writeUntilKilled(t *testing.T, s *shared.Shared, holder *exec.Cmd) (answered []time.Time) {
+// writeUntilKilled writes for half a second and kills the process that has the data while it
+// still writes. It returns when each write was acknowledged, and when the kill was sent.
+func writeUntilKilled(t *testing.T, s *shared.Shared, holder *exec.Cmd) (answered []time.Time, killed time.Time) {
 	t.Helper()
-	kill := time.AfterFunc(500*time.Millisecond, func() { _ = holder.Process.Kill() })
-	defer kill.Stop()
+	dead := make(chan time.Time, 1)
+	time.AfterFunc(500*time.Millisecond, func() {
+		at := time.Now()
+		_ = holder.Process.Kill()
+		_ = holder.Wait()
+		dead <- at
+	})
 	for i := 0; ; i++ {
-		_, err := s.Do(t.Context(), []string{"SET", strconv.Itoa(i), "1"})
-		if errors.Is(err, remote.ErrUnknown) || errors.Is(err, remote.ErrAway) {
-			return answered
-		}
-		if err != nil {
-			t.Fatal(err)
+		if _, err := s.Do(t.Context(), []string{"SET", strconv.Itoa(i), "1"}); err != nil {
+			if !errors.Is(err, remote.ErrUnknown) && !errors.Is(err, remote.ErrAway) {
+				t.Error(err)
+			}
+			return answered, <-dead
 		}
 		answered = append(answered, time.Now())
 	}

@@ -136,12 +136,16 @@ func (n *node) get(t *testing.T, key string) any {
 // A node that stops while all write hands over what was written: each write that was
 // answered is there, and each that ended with ErrAway is not.
 func TestHandOver(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	all := nodes(t, "n1", "n2", "n3")
 	first := holder(t, all)
 	others := slices.DeleteFunc(slices.Clone(all), func(n *node) bool { return n == first })
 	var writers sync.WaitGroup
+	var acknowledged atomic.Int64
 	done := make(chan struct{})
+	stop := sync.OnceFunc(func() { close(done); writers.Wait() })
+	defer stop()
 	wrote := make([]map[int]error, len(others))
 	for i, n := range others {
 		wrote[i] = map[int]error{}
@@ -149,6 +153,9 @@ func TestHandOver(t *testing.T) {
 			for j := 0; ; j++ {
 				_, err := n.Do(t.Context(), []string{"SET", fmt.Sprint(i, ":", j), strconv.Itoa(j)})
 				wrote[i][j] = err
+				if err == nil {
+					acknowledged.Add(1)
+				}
 				select {
 				case <-done:
 					return
@@ -157,13 +164,18 @@ func TestHandOver(t *testing.T) {
 			}
 		})
 	}
+	writesContinue := func() {
+		t.Helper()
+		before := acknowledged.Load()
+		testkit.Eventually(t, "ten more writes are acknowledged", func() bool { return acknowledged.Load() >= before+10 })
+	}
+	writesContinue()
 	began := time.Now()
 	first.stop()
 	second := holder(t, others)
 	took := time.Since(began)
-	close(done)
-	writers.Wait()
-	answered := 0
+	writesContinue()
+	stop()
 	for i := range wrote {
 		for j, err := range wrote[i] {
 			value := others[1-i].get(t, fmt.Sprint(i, ":", j))
@@ -172,15 +184,11 @@ func TestHandOver(t *testing.T) {
 				t.Errorf("%d of writer %d was written and is %v", j, i, value)
 			case errors.Is(err, remote.ErrAway) && value != nil:
 				t.Errorf("%d of writer %d was surely not written and is %v", j, i, value)
-			case err == nil:
-				answered++
 			}
 		}
 	}
-	t.Logf("%s to %s in %s; %d writes", first.Name, second.Name, took, answered)
-	if answered < 10 || took > 5*time.Second {
-		t.Errorf("%d writes were answered, and it took %s", answered, took)
-	}
+	t.Logf("%s to %s in %s; %d writes", first.Name, second.Name, took, acknowledged.Load())
+	testkit.Within(t, "the handover", took, 5*time.Second)
 }
 
 func TestKeysAndScriptsFromAnotherNode(t *testing.T) {
@@ -206,6 +214,7 @@ func TestKeysAndScriptsFromAnotherNode(t *testing.T) {
 // While the ODB is away the node that has the data goes on, until one of the others does not
 // follow any more: that one might reach the ODB.
 func TestODBAway(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	all, way := nodesOn(t, "n1", "n2", "n3")
 	first := holder(t, all)
