@@ -9,10 +9,10 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/hashicorp/memberlist"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 )
 
@@ -55,8 +55,9 @@ func (l deafListener) Accept() (net.Conn, error) {
 // A node that hears nobody and is heard is given up, though what it has to tell
 // of itself changes all the time; none of those whom it accuses is.
 func TestDeafNodeIsGivenUp(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	key := make([]byte, 32)
+	key := cluster.NewGossipKey()
 	var deaf deafness
 	var boxes []*box
 	for id := 1; id <= 4; id++ {
@@ -75,16 +76,16 @@ func TestDeafNodeIsGivenUp(t *testing.T) {
 	deaf.on.Store(true)
 	load := 0
 	for _, b := range boxes[:3] {
-		eventually(t, "the deaf node is given up", 20*time.Second, func() bool {
+		testkit.Eventually(t, "the deaf node is given up", func() bool {
 			load++
 			boxes[3].SetMeta(cluster.Meta{Name: "node-4", Control: "127.0.0.1:1", Load: load})
 			return b.sees(cluster.Unknown) == "4"
 		})
 	}
-	eventually(t, "the deaf node sees nobody", 20*time.Second, func() bool { return boxes[3].sees(cluster.Unknown) == "1 2 3" })
+	testkit.Eventually(t, "the deaf node sees nobody", func() bool { return boxes[3].sees(cluster.Unknown) == "1 2 3" })
 	deaf.on.Store(false)
 	allSee(t, "1 2 3 4", boxes...)
-	eventually(t, "what it has to tell is heard in the end", time.Minute, func() bool { return boxes[0].Members()[3].Meta.Load == load })
+	testkit.Eventually(t, "what it has to tell is heard in the end", func() bool { return boxes[0].Members()[3].Meta.Load == load })
 	for i, b := range boxes[:3] {
 		for id := 1; id <= 3; id++ {
 			if b.has(cluster.Silent, id) {
@@ -97,7 +98,7 @@ func TestDeafNodeIsGivenUp(t *testing.T) {
 // Somebody says that a node is dead which is well: it is asked, not given up.
 func TestAccusedIsAsked(t *testing.T) {
 	t.Parallel()
-	key := make([]byte, 32)
+	key := cluster.NewGossipKey()
 	a := start(t, 1, key, nil)
 	b := start(t, 2, key, []string{a.Address()})
 	allSee(t, "1 2", a, b)
@@ -111,7 +112,7 @@ func TestAccusedIsAsked(t *testing.T) {
 	for n := range uint32(20) {
 		before := a.told(2)
 		accuse((n + 1) * 1000)
-		eventually(t, "the lie was heard and objected to", 20*time.Second, func() bool { return a.told(2) > before })
+		testkit.Eventually(t, "the lie was heard and objected to", func() bool { return a.told(2) > before })
 	}
 	if a.has(cluster.Silent, 2) || a.sees(cluster.Up) != "1 2" {
 		t.Error("a node that is well was given up because of what another said")
@@ -120,7 +121,7 @@ func TestAccusedIsAsked(t *testing.T) {
 		t.Error(err)
 	}
 	accuse(1 << 30)
-	eventually(t, "who does not answer is given up", 20*time.Second, func() bool { return a.has(cluster.Silent, 2) })
+	testkit.Eventually(t, "who does not answer is given up", func() bool { return a.has(cluster.Silent, 2) })
 }
 
 // told counts what a box was told of a node being up.

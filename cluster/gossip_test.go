@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 )
 
@@ -44,22 +45,14 @@ func gossipKeys(t *testing.T, keys ...[]byte) *cluster.GossipKeys {
 	return k
 }
 
-// sockets binds a free port by TCP and UDP.
-func sockets(t *testing.T, addr string) (net.Listener, net.PacketConn) {
+// sockets binds a reserved port by TCP and UDP: members keep calling it after it is closed.
+func sockets(t *testing.T) (net.Listener, net.PacketConn) {
 	t.Helper()
-	for range 20 {
-		tcp, err := net.Listen("tcp", addr)
-		if err != nil {
-			t.Fatal(err)
-		}
-		udp, err := net.ListenPacket("udp", tcp.Addr().String())
-		if err == nil {
-			return tcp, udp
-		}
-		_ = tcp.Close()
+	tcp, udp, err := cluster.Listen(t.Context(), testkit.Address(t), true, false)
+	if err != nil {
+		t.Fatal(err)
 	}
-	t.Fatal("no port is free by TCP and UDP")
-	return nil, nil
+	return tcp, udp
 }
 
 // start runs a box; alter may change its configuration.
@@ -75,7 +68,7 @@ func start(t *testing.T, id int, key []byte, seeds []string, alter ...func(*clus
 			b.events = append(b.events, e)
 		},
 	}
-	b.cfg.Listener, b.cfg.Packets = sockets(t, "127.0.0.1:0")
+	b.cfg.Listener, b.cfg.Packets = sockets(t)
 	for _, f := range alter {
 		f(&b.cfg)
 	}
@@ -122,23 +115,9 @@ func (b *box) sees(state cluster.State) string {
 	return strings.Join(ids, " ")
 }
 
-// eventually waits for a condition.
-func eventually(t *testing.T, what string, within time.Duration, ok func() bool) {
-	t.Helper()
-	deadline := time.Now().Add(within)
-	tick := time.NewTicker(5 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		if time.Now().After(deadline) {
-			t.Fatalf("not within %s: %s", within, what)
-		}
-		<-tick.C
-	}
-}
-
 func allSee(t *testing.T, want string, boxes ...*box) {
 	t.Helper()
-	eventually(t, "all see "+want, 20*time.Second, func() bool {
+	testkit.Eventually(t, "all see "+want, func() bool {
 		for _, b := range boxes {
 			if b.sees(cluster.Up) != want {
 				return false
@@ -155,14 +134,14 @@ func TestMembersFindEachOther(t *testing.T) {
 	b := start(t, 2, key, []string{a.Address()})
 	c := start(t, 3, key, []string{b.Address()})
 	allSee(t, "1 2 3", a, b, c)
-	eventually(t, "a is told of c with its meta", 5*time.Second, func() bool { return a.has(cluster.Joined, 3) })
+	testkit.Eventually(t, "a is told of c with its meta", func() bool { return a.has(cluster.Joined, 3) })
 	for _, m := range a.Members() {
 		if m.ID == nodeID(3) && (m.Meta.Name != "node-3" || m.Address != c.Address() || m.Local || m.TCPOnly) {
 			t.Errorf("a sees %+v", m)
 		}
 	}
 	b.SetMeta(cluster.Meta{Name: "node-2", Revision: 7, Ready: true, Problems: 3})
-	eventually(t, "meta spreads", 5*time.Second, func() bool {
+	testkit.Eventually(t, "meta spreads", func() bool {
 		return slices.ContainsFunc(c.Members(), func(m cluster.Member) bool {
 			return m.Meta.Revision == 7 && m.Meta.Ready && m.Meta.Problems == 3
 		})
@@ -171,7 +150,7 @@ func TestMembersFindEachOther(t *testing.T) {
 		t.Errorf("leave: %v", err)
 	}
 	allSee(t, "1 3", a, c)
-	eventually(t, "a goodbye is told of as such", 5*time.Second, func() bool { return a.has(cluster.Left, 2) && a.sees(cluster.Down) == "2" })
+	testkit.Eventually(t, "a goodbye is told of as such", func() bool { return a.has(cluster.Left, 2) && a.sees(cluster.Down) == "2" })
 }
 
 func TestHintReachesAll(t *testing.T) {
@@ -186,11 +165,11 @@ func TestHintReachesAll(t *testing.T) {
 	boxes[3].Hint(42)
 	for i, b := range boxes {
 		if i != 3 {
-			eventually(t, "the hint arrives", 2*time.Second, func() bool { return b.hinted(42) })
+			testkit.Eventually(t, "the hint arrives", func() bool { return b.hinted(42) })
 		}
 	}
 	late := start(t, 6, key, []string{boxes[1].Address()})
-	eventually(t, "one that joins later hears of it", 10*time.Second, func() bool { return late.hinted(42) })
+	testkit.Eventually(t, "one that joins later hears of it", func() bool { return late.hinted(42) })
 }
 
 // A node that dies and comes back at another address is a member at once, though
@@ -201,18 +180,21 @@ func TestBackFromAnotherAddress(t *testing.T) {
 	a := start(t, 1, key, nil)
 	b := start(t, 2, key, []string{a.Address()})
 	allSee(t, "1 2", a, b)
-	if err := b.Close(); err != nil { // without a goodbye, as a killed process
-		t.Fatal(err)
-	}
 	begun := time.Now()
-	again := start(t, 2, key, []string{a.Address()})
-	eventually(t, "the new address is known", 5*time.Second, func() bool {
+	// The old process dies only after the new one has written its keys, which can take longer
+	// than it takes to notice the death.
+	again := start(t, 2, key, []string{a.Address()}, func(*cluster.GossipConfig) {
+		if err := b.Close(); err != nil { // without a goodbye, as a killed process
+			t.Fatal(err)
+		}
+	})
+	testkit.Eventually(t, "the new address is known", func() bool {
 		return slices.ContainsFunc(a.Members(), func(m cluster.Member) bool {
 			return m.ID == nodeID(2) && m.State == cluster.Up && m.Address == again.Address()
 		})
 	})
 	t.Logf("back after %s", time.Since(begun))
-	eventually(t, "it is told of as restarted", 10*time.Second, func() bool { return a.has(cluster.Restarted, 2) })
+	testkit.Eventually(t, "it is told of as restarted", func() bool { return a.has(cluster.Restarted, 2) })
 	allSee(t, "1 2", a, again)
 	if a.has(cluster.Cloned, 2) || again.has(cluster.Cloned, 2) {
 		t.Error("a restart was taken for a clone")
@@ -232,13 +214,13 @@ func TestCloneIsRefused(t *testing.T) {
 	select {
 	case err = <-clone.ended:
 		clone.ended <- err
-	case <-time.After(20 * time.Second):
+	case <-time.After(testkit.Patience):
 		t.Fatal("the clone goes on")
 	}
 	if !errors.Is(err, cluster.ErrClone) {
 		t.Errorf("the clone ended with %v", err)
 	}
-	eventually(t, "the others say so", 10*time.Second, func() bool { return a.has(cluster.Cloned, 2) })
+	testkit.Eventually(t, "the others say so", func() bool { return a.has(cluster.Cloned, 2) })
 	for _, m := range a.Members() {
 		if m.ID == nodeID(2) && (m.Address != b.Address() || m.State != cluster.Up) {
 			t.Errorf("a sees %+v; want the first box", m)
@@ -259,10 +241,10 @@ func TestStrangersStayOut(t *testing.T) {
 	friend := start(t, 5, key, []string{a.Address()}, func(c *cluster.GossipConfig) {
 		c.Refused = func(id string) bool { return id == nodeID(4) }
 	})
-	eventually(t, "the friend is in", 10*time.Second, func() bool { return a.sees(cluster.Up) == "1 4 5" })
-	eventually(t, "the friend sees who let it in", 10*time.Second, func() bool { return strings.Contains(friend.sees(cluster.Up), "1") })
+	testkit.Eventually(t, "the friend is in", func() bool { return a.sees(cluster.Up) == "1 4 5" })
+	testkit.Eventually(t, "the friend sees who let it in", func() bool { return strings.Contains(friend.sees(cluster.Up), "1") })
 	a.Hint(9)
-	eventually(t, "the friend hears a hint", 10*time.Second, func() bool { return friend.hinted(9) })
+	testkit.Eventually(t, "the friend hears a hint", func() bool { return friend.hinted(9) })
 	if got := friend.sees(cluster.Up); got != "1 5" {
 		t.Errorf("who refuses 4 sees %s", got)
 	}
@@ -287,12 +269,12 @@ func TestWithoutUDP(t *testing.T) {
 	allSee(t, "1 2 3", a, b, c)
 	a.Hint(9)
 	for _, x := range []*box{b, c} {
-		eventually(t, "a hint by TCP", 2*time.Second, func() bool { return x.hinted(9) })
+		testkit.Eventually(t, "a hint by TCP", func() bool { return x.hinted(9) })
 	}
 	if !slices.ContainsFunc(a.Members(), func(m cluster.Member) bool { return !m.Local && m.TCPOnly }) {
 		t.Error("nothing says that UDP does not work")
 	}
-	eventually(t, "links are measured", 10*time.Second, func() bool { return len(a.Links()) == 2 && a.Links()[0].RTT > 0 })
+	testkit.Eventually(t, "links are measured", func() bool { return len(a.Links()) == 2 && a.Links()[0].RTT > 0 })
 }
 
 func TestLinksAreMeasured(t *testing.T) {
@@ -301,14 +283,14 @@ func TestLinksAreMeasured(t *testing.T) {
 	a := start(t, 1, key, nil)
 	b := start(t, 2, key, []string{a.Address()})
 	allSee(t, "1 2", a, b)
-	eventually(t, "a measures b", 15*time.Second, func() bool {
+	testkit.Eventually(t, "a measures b", func() bool {
 		l := a.Links()
 		return len(l) == 1 && l[0].ID == nodeID(2) && l[0].RTT > 0 && l[0].Sent >= 3 && l[0].Loss == 0 && l[0].Skew.Abs() < time.Second
 	})
 	if err := b.Close(); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "silence is told of", 30*time.Second, func() bool { return a.has(cluster.Silent, 2) && a.sees(cluster.Unknown) == "2" })
+	testkit.Eventually(t, "silence is told of", func() bool { return a.has(cluster.Silent, 2) && a.sees(cluster.Unknown) == "2" })
 }
 
 // Keys are changed while members gossip: install on all, use on all, remove on all.
@@ -334,7 +316,7 @@ func TestKeysRotate(t *testing.T) {
 		t.Errorf("keys are %v", got)
 	}
 	a.Hint(200)
-	eventually(t, "gossip goes on under the new key", 5*time.Second, func() bool { return b.hinted(200) })
+	testkit.Eventually(t, "gossip goes on under the new key", func() bool { return b.hinted(200) })
 	late := start(t, 3, next, []string{a.Address()})
 	allSee(t, "1 2 3", a, b, late)
 	old := start(t, 4, key, []string{a.Address()})

@@ -1,6 +1,7 @@
 package clock_test
 
 import (
+	"errors"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -33,7 +34,8 @@ func (b *box) open(t *testing.T) *clock.Clock {
 		System: func() time.Time { return time.Now().Round(0).Add(time.Duration(b.off.Load())) }, Grade: func() clock.Grade { return b.grade },
 		Floor: clock.Floor{File: file, Folders: []string{b.folder}, Write: func(content []byte) {
 			b.writes.Add(1)
-			if err := os.WriteFile(file, content, 0o600); err != nil {
+			// The floor reads modification times, so they must not be today's.
+			if err := errors.Join(os.WriteFile(file, content, 0o600), os.Chtimes(file, wakeUp, wakeUp)); err != nil {
 				t.Error(err)
 			}
 		}},

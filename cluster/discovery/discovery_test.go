@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/ownnet"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/discovery"
 )
 
@@ -63,16 +64,6 @@ func discover(t *testing.T, port int, targets []string, beacon discovery.Beacon)
 	return l
 }
 
-func freeUDP(t *testing.T) int {
-	t.Helper()
-	c, err := net.ListenPacket("udp4", "0.0.0.0:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close() //nolint:errcheck // only looked at
-	return c.LocalAddr().(*net.UDPAddr).Port
-}
-
 // A box that asks hears of the clusters that are there, though it comes right
 // after their first announcement.
 func TestDiscovery(t *testing.T) {
@@ -80,15 +71,36 @@ func TestDiscovery(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	memberPort, askerPort := freeUDP(t), freeUDP(t)
+	memberPort, askerPort := testkit.Port(t), testkit.Port(t)
 	at := func(port int) []string { return []string{fmt.Sprintf("127.0.0.1:%d", port)} }
 	discover(t, memberPort, at(askerPort), discovery.Beacon{Cluster: "field", CA: someCA, Node: "box-1", Control: []string{"10.0.0.1:8183"}})
 	asker := discover(t, askerPort, at(memberPort), discovery.Beacon{Ask: true})
-	eventually(t, "the asker finds the cluster", 10*time.Second, func() bool { return asker.clusters() == "field/box-1" })
+	testkit.Eventually(t, "the asker finds the cluster", func() bool { return asker.clusters() == "field/box-1" })
 	asker.mu.Lock()
 	defer asker.mu.Unlock()
 	if b := asker.found[0]; b.From == "" || b.CA != someCA || !reflect.DeepEqual(b.Control, []string{"10.0.0.1:8183"}) {
 		t.Errorf("found %+v", b)
+	}
+}
+
+func TestParse(t *testing.T) {
+	t.Parallel()
+	got, err := discovery.Parse([]byte(`SIGNALBOX1 {"cluster":"c","ca":"` + someCA + `","node":"n","control":["a:1"],"gossip":"a:2"}`))
+	if want := (discovery.Beacon{Cluster: "c", CA: someCA, Node: "n", Control: []string{"a:1"}, Gossip: "a:2"}); err != nil || !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, %v; want %+v", got, err, want)
+	}
+	for name, packet := range map[string]string{
+		"no prefix":          `{"ask":true}`,
+		"invalid JSON":       `SIGNALBOX1 {"ask":`,
+		"packet too long":    `SIGNALBOX1 {"ask":true}` + strings.Repeat(" ", 1024),
+		"name too long":      `SIGNALBOX1 {"node":"` + strings.Repeat("n", 201) + `"}`,
+		"control character":  `SIGNALBOX1 {"node":"\u001b"}`,
+		"cluster without CA": `SIGNALBOX1 {"cluster":"c"}`,
+		"too many addresses": `SIGNALBOX1 {"control":[` + strings.Repeat(`"a:1",`, 8) + `"a:1"]}`,
+	} {
+		if b, err := discovery.Parse([]byte(packet)); err == nil {
+			t.Errorf("%s: accepted as %+v", name, b)
+		}
 	}
 }
 
@@ -110,11 +122,11 @@ func TestDiscoverySharesThePort(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	port := freeUDP(t)
+	port := testkit.Port(t)
 	one := discover(t, port, nil, discovery.Beacon{Cluster: "field", CA: someCA, Node: "box-1", Control: []string{"127.0.0.1:1"}})
 	two := discover(t, port, nil, discovery.Beacon{Cluster: "field", CA: someCA, Node: "box-2", Control: []string{"127.0.0.1:2"}, Ask: true})
 	asker := discover(t, port, nil, discovery.Beacon{Ask: true})
-	eventually(t, "all hear of all", 10*time.Second, func() bool {
+	testkit.Eventually(t, "all hear of all", func() bool {
 		for _, l := range []*listener{one, two, asker} {
 			if c := l.clusters(); !strings.Contains(c, "box-1") || !strings.Contains(c, "box-2") {
 				return false
@@ -131,7 +143,8 @@ func TestDiscoveryIsNotLoud(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	port, askerPort := freeUDP(t), freeUDP(t)
+	port, askerPort := testkit.Port(t), testkit.Port(t)
+	begun := time.Now()
 	member := discover(t, port, []string{fmt.Sprintf("127.0.0.1:%d", askerPort)}, discovery.Beacon{Cluster: "field", CA: someCA, Node: "box-1"})
 	asker := discover(t, askerPort, nil, discovery.Beacon{Ask: true})
 	c, err := net.Dial("udp4", fmt.Sprintf("127.0.0.1:%d", port))
@@ -139,42 +152,25 @@ func TestDiscoveryIsNotLoud(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close() //nolint:errcheck // only written to
-	begun := time.Now()
-	tick := time.NewTicker(2 * time.Millisecond)
-	defer tick.Stop()
-	for time.Since(begun) < 2500*time.Millisecond {
+	// Each announcement goes to the asker once as a target of its own.
+	answers := 0
+	testkit.Eventually(t, "three answers arrive", func() bool {
 		if _, err := c.Write([]byte(`SIGNALBOX1 {"ask":true}`)); err != nil {
 			t.Fatal(err)
 		}
-		<-tick.C
-	}
-	// Each announcement goes to the asker once as a target of its own.
-	asker.mu.Lock()
-	defer asker.mu.Unlock()
-	if n := len(asker.found); n < 2 || n > 5 {
-		t.Errorf("%d answers in %s; 2 to 5 are right", n, time.Since(begun))
+		asker.mu.Lock()
+		defer asker.mu.Unlock()
+		answers = len(asker.found)
+		return answers >= 3
+	})
+	if took := time.Since(begun); answers > 1+int(took/time.Second) {
+		t.Errorf("%d answers in %s, want at most one per second", answers, took)
 	}
 	member.mu.Lock()
 	defer member.mu.Unlock()
 	for _, b := range member.found {
 		if b.Node != "box-1" {
 			t.Errorf("the one who only asks announced %+v", b)
-		}
-	}
-}
-
-// eventually waits for a condition.
-func eventually(t *testing.T, what string, within time.Duration, ok func() bool) {
-	t.Helper()
-	end := time.NewTimer(within)
-	defer end.Stop()
-	tick := time.NewTicker(20 * time.Millisecond)
-	defer tick.Stop()
-	for !ok() {
-		select {
-		case <-tick.C:
-		case <-end.C:
-			t.Fatalf("%s: not within %s", what, within)
 		}
 	}
 }
@@ -186,22 +182,25 @@ func TestAsk(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	port := freeUDP(t)
+	port := testkit.Port(t)
 	for _, name := range []string{"box-2", "box-1"} {
 		discover(t, port, nil, discovery.Beacon{Cluster: "field", CA: someCA, Node: name, Control: []string{"127.0.0.1:1"}})
 	}
 	discover(t, port, nil, discovery.Beacon{Cluster: "field", CA: someCA, Node: "no-address"})
-	found, err := discovery.Ask(t.Context(), discovery.AskConfig{For: 3 * time.Second, Port: port})
-	if err != nil {
-		t.Fatal(err)
-	}
-	var names []string
-	for _, b := range found {
-		names = append(names, b.Node)
-	}
-	if strings.Join(names, " ") != "box-1 box-2" || found[0].From == "" {
-		t.Errorf("found %+v", found)
-	}
+	testkit.Succeeds(t, func() error { // a slow node misses the deadline of one round
+		found, err := discovery.Ask(t.Context(), discovery.AskConfig{For: 3 * time.Second, Port: port})
+		if err != nil {
+			return err
+		}
+		var names []string
+		for _, b := range found {
+			names = append(names, b.Node)
+		}
+		if strings.Join(names, " ") != "box-1 box-2" || found[0].From == "" {
+			return fmt.Errorf("found %+v", found)
+		}
+		return nil
+	})
 }
 
 // Who floods the network fills no memory.
@@ -210,7 +209,7 @@ func TestAskIsBounded(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	port := freeUDP(t)
+	port := testkit.Port(t)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	flooded := make(chan struct{})
@@ -225,10 +224,13 @@ func TestAskIsBounded(t *testing.T) {
 			_, _ = fmt.Fprintf(c, `SIGNALBOX1 {"cluster":"c","ca":"%s","node":"n%d","control":["a:1"]}`, someCA, i)
 		}
 	}()
-	found, err := discovery.Ask(t.Context(), discovery.AskConfig{For: time.Second, Port: port})
+	testkit.Eventually(t, "the flood reaches the limit of 1000 nodes", func() bool {
+		found, err := discovery.Ask(t.Context(), discovery.AskConfig{For: time.Second, Port: port})
+		if err != nil || len(found) > 1000 {
+			t.Fatalf("found %d, %v", len(found), err)
+		}
+		return len(found) == 1000
+	})
 	stop()
 	<-flooded
-	if err != nil || len(found) == 0 || len(found) > 1000 {
-		t.Errorf("found %d, %v", len(found), err)
-	}
 }

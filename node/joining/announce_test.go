@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/ownnet"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/discovery"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/joining"
@@ -26,12 +27,7 @@ func TestNodesAnnounceThemselves(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	c, err := net.ListenUDP("udp4", &net.UDPAddr{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	port := c.LocalAddr().(*net.UDPAddr).Port
-	_ = c.Close()
+	port := testkit.Port(t)
 	any0 := net.JoinHostPort(ownnet.Address, "0")
 	loud := map[string]string{"network": "bench", "announce": "true", "control": any0, "gossip": any0}
 	first := nodetest.Start(t, nodetest.Options{Settings: loud, DiscoveryPort: port})
@@ -53,14 +49,14 @@ func TestNodesAnnounceThemselves(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodetest.Start(t, nodetest.Options{Dir: j.dir, DiscoveryPort: port})
-	found, err := joining.Discover(t.Context(), joining.DiscoverConfig{For: 2 * time.Second, Port: port})
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(found) != 2 || found[0].Node != "second" || found[1].Node != "test" || found[1].CA != first.Fingerprint() ||
-		len(found[1].Control) != 1 || found[1].Control[0] != first.ControlAddress() {
-		t.Errorf("found %+v", found)
-	}
+	testkit.Succeeds(t, func() error {
+		found, err := joining.Discover(t.Context(), joining.DiscoverConfig{For: 2 * time.Second, Port: port})
+		if err == nil && (len(found) != 2 || found[0].Node != "second" || found[1].Node != "test" || found[1].CA != first.Fingerprint() ||
+			len(found[1].Control) != 1 || found[1].Control[0] != first.ControlAddress()) {
+			err = fmt.Errorf("found %+v", found)
+		}
+		return err
+	})
 	own, foreign := listen(t, first.Fingerprint(), port), listen(t, "another", port)
 	nodetest.Eventually(t, func() error {
 		if _, err := joining.Discover(t.Context(), joining.DiscoverConfig{For: time.Second, Port: port}); err != nil { // who asks has all nodes announce themselves
@@ -102,13 +98,7 @@ func TestLoopbackNodeKeepsToItself(t *testing.T) {
 	if !ownnet.Inside(t) {
 		return
 	}
-	outside := func(settings map[string]string) []string {
-		n := nodetest.Start(t, nodetest.Options{Settings: settings})
-		defer func() {
-			if err := n.Stop(); err != nil {
-				t.Error(err)
-			}
-		}()
+	outside := func() []string {
 		var out []string
 		for _, a := range ownSockets(t) {
 			if host, _, err := net.SplitHostPort(a); err != nil || !net.ParseIP(host).IsLoopback() {
@@ -117,13 +107,16 @@ func TestLoopbackNodeKeepsToItself(t *testing.T) {
 		}
 		return out
 	}
-	if out := outside(map[string]string{"announce": "true"}); len(out) > 0 {
+	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"announce": "true"}})
+	if out := outside(); len(out) > 0 {
 		t.Errorf("sockets that others reach: %v", out)
 	}
-	public := map[string]string{"announce": "true", "control": net.JoinHostPort(ownnet.Address, "0")}
-	if out := outside(public); !slices.Contains(out, "0.0.0.0:7947") {
-		t.Errorf("a node that others reach hears no announcements: %v", out)
+	if err := n.Stop(); err != nil {
+		t.Error(err)
 	}
+	public := map[string]string{"announce": "true", "control": net.JoinHostPort(ownnet.Address, "0")}
+	nodetest.Start(t, nodetest.Options{Settings: public})
+	testkit.Eventually(t, "a node that others reach listens for announcements", func() bool { return slices.Contains(outside(), "0.0.0.0:7947") })
 }
 
 // ownSockets are the local addresses of all IP sockets of this process.

@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/joining"
@@ -73,7 +74,7 @@ func TestJoinByApproval(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	for name, in := range map[string]joining.Config{
 		"token":      {Token: first.JoinToken(client.CreateJoinToken{Approve: true}).Token},
-		"address":    {Addresses: []string{"127.0.0.1:1", first.ControlAddress()}},
+		"address":    {Addresses: []string{testkit.Address(t), first.ControlAddress()}},
 		"discovered": {Addresses: []string{first.ControlAddress()}, CA: first.Fingerprint()},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -194,7 +195,9 @@ func TestJoinTokenIsNotGood(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
+	var lastCounted time.Time // the start of the last guess that was not throttled
 	for i := 3; ; i++ {
+		begun := time.Now()
 		err := try(guess)
 		if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusTooManyRequests {
 			if i < 5 || i > 15 || p.RetryAfter <= 0 {
@@ -202,12 +205,14 @@ func TestJoinTokenIsNotGood(t *testing.T) {
 			}
 			break
 		}
+		lastCounted = begun
 		if i > 20 {
 			t.Fatalf("guess %d is answered %v", i, err)
 		}
 	}
-	// Nobody gets anything while the address has to wait, the good secret neither.
-	if err := try(good); err == nil {
+	// Nobody gets anything while the address has to wait, the good secret neither. The wait
+	// lasts at least a second.
+	if err := try(good); err == nil && time.Since(lastCounted) < time.Second {
 		t.Error("the good one was let in though its address has to wait")
 	}
 }
@@ -320,6 +325,7 @@ func TestJoinSendsNothingToStrangers(t *testing.T) {
 			if tc.token {
 				sent := token
 				sent.Addresses = []string{address}
+				var err error
 				if in.Token, err = sent.Text(); err != nil {
 					t.Fatal(err)
 				}

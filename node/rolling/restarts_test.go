@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
@@ -114,7 +115,7 @@ func await(t *testing.T, ended <-chan client.RollingRestart) client.RollingResta
 	select {
 	case r := <-ended:
 		return r
-	case <-time.After(time.Minute):
+	case <-time.After(testkit.Patience):
 		t.Fatal("the restart does not end")
 		return client.RollingRestart{}
 	}
