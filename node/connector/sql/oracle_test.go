@@ -78,15 +78,15 @@ func TestOracleAgainstStrangePeers(t *testing.T) {
 		answer, code, want, number string
 		silent                     bool
 	}{
-		"unknown service":  {answer: refusal(12514), code: service.CodeOutgoing, want: "ORA-12514"},
-		"unknown SID":      {answer: refusal(12505), code: service.CodeOutgoing, want: "12505"},
-		"broken refusal":   {answer: tns(4, "\x22\x00"), code: service.CodeOutgoing, want: "the driver broke down"},
-		"broken ACCEPT":    {answer: tns(2, "\x01\x36"), code: service.CodeOutgoing, want: "the driver broke down"},
-		"empty ACCEPT":     {answer: tns(2, ""), code: service.CodeOutgoing, want: "the driver broke down"},
-		"HTTP":             {answer: "HTTP/1.1 400 Bad Request\r\n\r\n", code: service.CodeOutgoing, want: "connect"},
-		"closes":           {answer: "", code: service.CodeOutgoing, want: "is this an Oracle listener?"},
-		"silent":           {silent: true, code: service.CodeOutgoing, want: "not connected within 300ms"},
-		"redirect to meta": {answer: tns(5, "\x00\x3b(ADDRESS=(PROTOCOL=tcp)(HOST=169.254.169.254)(PORT=1521))\x00"), code: service.CodeNotAllow, want: "169.254.169.254"},
+		"unknown service": {answer: refusal(12514), code: service.CodeOutgoing, want: "ORA-12514"},
+		"unknown SID":     {answer: refusal(12505), code: service.CodeOutgoing, want: "12505"},
+		"broken refusal":  {answer: tns(4, "\x22\x00"), code: service.CodeOutgoing, want: "the driver broke down"},
+		"broken ACCEPT":   {answer: tns(2, "\x01\x36"), code: service.CodeOutgoing, want: "the driver broke down"},
+		"empty ACCEPT":    {answer: tns(2, ""), code: service.CodeOutgoing, want: "the driver broke down"},
+		"HTTP":            {answer: "HTTP/1.1 400 Bad Request\r\n\r\n", code: service.CodeOutgoing, want: "connect"},
+		"closes":          {answer: "", code: service.CodeOutgoing, want: "is this an Oracle listener?"},
+		"silent":          {silent: true, code: service.CodeOutgoing, want: "not connected within 300ms"},
+		"denied redirect": {answer: tns(5, "\x00\x3b(ADDRESS=(PROTOCOL=tcp)(HOST=127.100.100.100)(PORT=1521))\x00"), code: service.CodeNotAllow, want: "127.100.100.100"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +98,7 @@ func TestOracleAgainstStrangePeers(t *testing.T) {
 			if tc.silent || name == "HTTP" { // only the timeout ends these
 				timeout = "300ms"
 			}
-			b.Put(connectortest.Specs{"db": fmt.Sprintf(`{"type":"sql","driver":"oracle","host":"127.0.0.1","port":%d,"database":"XE","username":"scott","password":{"ref":"env:PW"},"allow":["127.0.0.0/8"],"connect_timeout":%q}`, port, timeout)})
+			b.Put(connectortest.Specs{"db": fmt.Sprintf(`{"type":"sql","driver":"oracle","host":"127.0.0.1","port":%d,"database":"XE","username":"scott","password":{"ref":"env:PW"},"allow":["127.0.0.1/32"],"connect_timeout":%q}`, port, timeout)})
 			err := b.Refused("sql.query", `{"connection":"db","sql":"select 1 from dual"}`, tc.code, tc.want)
 			if all := err.Error() + b.Log.String(); strings.Contains(all, "s3cret") {
 				t.Errorf("the password is in %s", all)
