@@ -59,7 +59,7 @@ var table = map[string]row{
 	"odb/oraconn":           {},
 	"odb/sqldb/volume":      {},
 	"odb/sqldb/writebehind": {},
-	"odb/odbtest":           {may: []string{"odb"}},
+	"odb/odbtest":           {may: []string{"odb", "build/testkit"}},
 	"cluster":               {design: true, may: []string{"cluster/clock"}},
 	"cluster/clock":         {design: true},
 	// Announcements are heard by the desktop app too, which must not know the rest of cluster.

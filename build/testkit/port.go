@@ -43,20 +43,58 @@ func Address(tb testing.TB) string {
 	return loopback(Port(tb))
 }
 
+// ClusterFlags returns the address flags for `signalbox up --nodes` with up to five nodes,
+// and reserves the ports that it derives from them: ten higher for each further node. With
+// port 0 that command probes ports first and binds them later.
+func ClusterFlags(tb testing.TB) []string {
+	tb.Helper()
+	var flags []string
+	for _, name := range []string{"--traffic", "--control", "--gossip"} {
+		port, release, err := reserve(tb.Context(), 0, 10, 20, 30, 40)
+		if err != nil {
+			tb.Fatal(err)
+		}
+		tb.Cleanup(release)
+		flags = append(flags, name, loopback(port))
+	}
+	return flags
+}
+
 // ReservePort is [Port] for programs that are not tests.
-func ReservePort(ctx context.Context) (port int, release func(), err error) {
-	for range portCount {
-		port = firstPort + int((int64(os.Getpid())*61+portsTried.Add(1))%portCount)
-		var lock net.Listener
-		if lock, err = new(net.ListenConfig).Listen(ctx, "tcp", loopback(port+portCount)); err != nil {
-			continue
+func ReservePort(ctx context.Context) (port int, release func(), err error) { return reserve(ctx, 0) }
+
+// reserve finds a port for which port+offset can be reserved for each of the ascending offsets.
+func reserve(ctx context.Context, offsets ...int) (port int, release func(), err error) {
+	choices := int64(portCount - offsets[len(offsets)-1])
+	for range choices {
+		port = firstPort + int((int64(os.Getpid())*61+portsTried.Add(1))%choices)
+		if release, err = lock(ctx, port, offsets); err == nil {
+			return port, release, nil
 		}
-		if err = unused(ctx, port); err == nil {
-			return port, func() { _ = lock.Close() }, nil
-		}
-		_ = lock.Close()
 	}
 	return 0, nil, fmt.Errorf("reserve a port from %d to %d: %w", firstPort, firstPort+portCount-1, err)
+}
+
+// lock reserves all of the ports or none.
+func lock(ctx context.Context, port int, offsets []int) (release func(), err error) {
+	var locks []net.Listener
+	release = func() {
+		for _, l := range locks {
+			_ = l.Close()
+		}
+	}
+	for _, offset := range offsets {
+		l, err := new(net.ListenConfig).Listen(ctx, "tcp", loopback(port+offset+portCount))
+		if err == nil {
+			locks = append(locks, l)
+			err = unused(ctx, port+offset)
+		}
+		if err != nil {
+			release()
+			return nil, err
+		}
+	}
+	return release, nil
 }
 
 // unused checks that no other program listens on the port. It holds the fork lock because a

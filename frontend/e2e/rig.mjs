@@ -13,6 +13,9 @@ const flags = [
   '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
 ]
 
+/** Clusters start one at a time, because `up --nodes` probes its ports before it binds them. */
+let starting = Promise.resolve()
+
 function findChromium() {
   const dirs = (process.env.PATH ?? '').split(delimiter)
   return process.env.CHROMIUM ?? ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) => dirs.map((dir) => join(dir, name))).find(existsSync)
@@ -61,7 +64,9 @@ export async function rig({ node, console: bin, ui }) {
     if (demo) args.push('--demo')
     if (odb) args.push('--odb', odb)
     if (nodes > 1) args.push('--nodes', String(nodes))
-    return { ...await start({ stops, panics }, program, args), dir: at }
+    const started = starting.then(() => start({ stops, panics }, program, args))
+    starting = started.catch(() => undefined)
+    return { ...await started, dir: at }
   }
   const desktop = (at = join(dir, `app-${++count}`)) =>
     start({ stops, panics }, bin, ['-dir', at, '-ui', ui], { HOME: dir, XDG_CONFIG_HOME: dir, PATH: compiler + delimiter + process.env.PATH }).then((one) => ({ ...one, dir: at }))

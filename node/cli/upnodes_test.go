@@ -62,7 +62,7 @@ func program(t *testing.T, args ...string) *exec.Cmd {
 func startBox(t *testing.T, dir string, nodes int, args ...string) *boxUp {
 	t.Helper()
 	b := &boxUp{dir: dir, ended: make(chan error, 1), stderr: &testkit.Buffer{}}
-	args = append([]string{"up", "--dir", dir, "--nodes", strconv.Itoa(nodes), "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "-o", "json"}, args...)
+	args = slices.Concat([]string{"up", "--dir", dir, "--nodes", strconv.Itoa(nodes), "-o", "json"}, testkit.ClusterFlags(t), args)
 	b.cmd = program(t, args...)
 	b.cmd.Stderr = b.stderr
 	out, err := b.cmd.StdoutPipe()

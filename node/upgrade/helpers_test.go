@@ -69,8 +69,12 @@ func startBy(t *testing.T, command string, env ...string) *box {
 			t.Fatalf("signalbox init: %v\n%s", err, text)
 		}
 	}
+	addresses := []string{"--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0"}
+	if strings.Contains(command, "--nodes") {
+		addresses = testkit.ClusterFlags(t)
+	}
 	// The command's own flags come last, so that they override these.
-	args := slices.Insert(strings.Fields(command), 1, "--dir", b.dir, "--traffic", "127.0.0.1:0", "--control", "127.0.0.1:0", "--gossip", "127.0.0.1:0")
+	args := slices.Insert(strings.Fields(command), 1, append(addresses, "--dir", b.dir)...)
 	b.cmd = exec.Command(b.link, args...)
 	b.cmd.Stdout, b.cmd.Stderr = out, out // no pipe: another program may have them longer
 	b.cmd.Env = append(append(os.Environ(), "SIGNALBOX_ANNOUNCE=false"), env...)
