@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -61,42 +63,33 @@ func TestCommands(t *testing.T) {
 	}
 }
 
-// TestInterfaces: every released field of a kind, route, field of an answer and metric is there.
-func TestInterfaces(t *testing.T) {
+// TestKindsAndRoutes checks every released field of a kind, route and field of a response.
+func TestKindsAndRoutes(t *testing.T) {
 	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	openAPI, err := n.API.OpenAPI(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
 	for _, release := range releases(t) {
-		n := startBox(t, release)
-		works(t, n)
-		for _, kind := range []string{"balancer", "channel", "outgoing", "security", "service"} {
+		files, err := filepath.Glob(filepath.Join(release, "kind-*.json"))
+		if err != nil || len(files) == 0 {
+			t.Errorf("%s has no kinds: %v", release, err)
+		}
+		for _, file := range files {
+			kind := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "kind-"), ".json")
 			text, code := signalbox(t, "kinds", kind, "-o", "json", "--url", n.Control, "--ca", n.CA, "--token", n.Token)
 			if code != 0 {
 				t.Errorf("%s: kinds %s: %s", release, kind, text)
 				continue
 			}
-			c := comparison{old: read(t, filepath.Join(release, "kind-"+kind+".json")), now: parse(t, text), sent: true}
-			c.schema("kind "+kind, c.old, c.now)
+			c := comparison{old: read(t, file), now: parse(t, text)}
+			c.kind(kind)
 			c.report(t, release)
 		}
-		text, err := n.API.OpenAPI(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		c := comparison{old: read(t, filepath.Join(release, "openapi.json")), now: parse(t, string(text))}
+		c := comparison{old: read(t, filepath.Join(release, "openapi.json")), now: parse(t, string(openAPI))}
 		c.routes()
 		c.report(t, release)
-		if _, err := nodetest.NewClient(t, n.Control, n.CA, "").Status(t.Context()); err == nil {
-			t.Error("the status is shown without a token")
-		}
-		metrics, err := n.API.Metrics(t.Context())
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, line := range lines(t, release, "metrics.txt") {
-			// Errors of connections have no figure before there is one.
-			if strings.HasPrefix(line, "# TYPE signalbox") && !strings.Contains(line, "outgoing_errors") && !strings.Contains(string(metrics), line+"\n") {
-				t.Errorf("%s: the metric %s is gone", release, line)
-			}
-		}
 	}
 }
 
@@ -147,6 +140,15 @@ func at(v any, path ...string) object {
 	}
 	o, _ := v.(object)
 	return o
+}
+
+// kind compares two outputs of "signalbox kinds NAME -o json".
+func (c *comparison) kind(name string) {
+	if len(at(c.old, "schema", "properties")) == 0 {
+		c.fault("the released kind %s has no fields", name)
+	}
+	c.sent, c.seen = true, map[string]bool{}
+	c.schema("kind "+name, at(c.old, "schema"), at(c.now, "schema"))
 }
 
 // routes compares the operations of two OpenAPI documents.
@@ -226,7 +228,7 @@ func (c *comparison) schema(name string, was, is object) {
 			}
 		}
 	}
-	c.required(name, asList(was["required"]), asList(is["required"]))
+	c.required(name, requiredByDefault(was), requiredByDefault(is))
 	for field, s := range at(was, "properties") {
 		now, there := at(is, "properties")[field]
 		if !there {
@@ -240,6 +242,51 @@ func (c *comparison) schema(name string, was, is object) {
 	for _, inner := range []string{"items", "additionalProperties"} {
 		if at(was, inner) != nil {
 			c.schema(name+"[]", at(was, inner), at(is, inner))
+		}
+	}
+	c.alternatives(name, was, is)
+	c.variants(name, was, is)
+}
+
+// alternatives requires a compatible "anyOf" alternative for each released one.
+func (c *comparison) alternatives(name string, was, is object) {
+	current := asList(is["anyOf"])
+	if len(current) == 0 {
+		current = []any{is}
+	}
+	for _, old := range asList(was["anyOf"]) {
+		var closest []string // the shortest list of differences
+		for i, now := range current {
+			trial := comparison{old: c.old, now: c.now, sent: c.sent, seen: maps.Clone(c.seen)}
+			trial.schema(name, at(old), at(now))
+			if i == 0 || len(trial.faults) < len(closest) {
+				closest = trial.faults
+			}
+			if len(closest) == 0 {
+				break
+			}
+		}
+		c.faults = append(c.faults, closest...)
+	}
+}
+
+// variants compares the rules that depend on a field's value, such as a channel's transport.
+// A released variant must not require a new field or forbid one that it allowed.
+func (c *comparison) variants(name string, was, is object) {
+	for _, old := range asList(was["allOf"]) {
+		for _, now := range asList(is["allOf"]) {
+			condition := at(old, "if", "properties")
+			if !reflect.DeepEqual(condition, at(now, "if", "properties")) {
+				continue
+			}
+			variant := fmt.Sprintf("%s with %v", name, condition)
+			required := slices.Concat(asList(was["required"]), asList(at(old, "then")["required"]))
+			c.required(variant, required, slices.Concat(asList(is["required"]), asList(at(now, "then")["required"])))
+			for field := range at(was, "properties") {
+				if at(now, "then", "properties")[field] == false && at(old, "then", "properties")[field] != false {
+					c.fault("%s: the field %s is no longer allowed", variant, field)
+				}
+			}
 		}
 	}
 }
@@ -259,6 +306,18 @@ func (c *comparison) required(name string, was, is []any) {
 			c.fault("%s: the field %v is no longer always there", name, field)
 		}
 	}
+}
+
+// requiredByDefault returns the required fields of a schema and of its default variants, which
+// are those that apply when the field in their condition is absent.
+func requiredByDefault(schema object) []any {
+	required := asList(schema["required"])
+	for _, variant := range asList(schema["allOf"]) {
+		if at(variant, "if")["required"] == nil {
+			required = slices.Concat(required, asList(at(variant, "then")["required"]))
+		}
+	}
+	return required
 }
 
 func asList(v any) []any {
@@ -297,6 +356,29 @@ func TestComparison(t *testing.T) {
 		c.routes()
 		if got := strings.Join(c.faults, "\n"); !strings.Contains(got, want) || (want == "") != (got == "") {
 			t.Errorf("%s: %q, want %q", change, got, want)
+		}
+	}
+}
+
+// TestKindComparison checks that breaking edits to a released kind are reported.
+func TestKindComparison(t *testing.T) {
+	t.Parallel()
+	const file = "ed36227/kind-security.json"
+	basic := func(schema object) object { return at(asList(schema["allOf"])[0], "then") }
+	for want, edit := range map[string]func(schema object){
+		"the field realm is gone":              func(s object) { delete(at(s, "properties"), "realm") },
+		"the field realm has become required":  func(s object) { basic(s)["required"] = []any{"password", "realm"} },
+		"the field realm is no longer allowed": func(s object) { at(basic(s), "properties")["realm"] = false },
+		"key was of type string": func(s object) {
+			key := at(s, "properties", "key")
+			key["anyOf"] = asList(key["anyOf"])[1:]
+		},
+	} {
+		c := comparison{old: read(t, file), now: read(t, file)}
+		edit(at(c.now, "schema"))
+		c.kind("security")
+		if !strings.Contains(strings.Join(c.faults, "\n"), want) {
+			t.Errorf("reported %q, want %q", c.faults, want)
 		}
 	}
 }

@@ -22,4 +22,9 @@ func TestPage(t *testing.T) {
 			t.Errorf("docs/compatibility.md has no row that begins with %q", row)
 		}
 	}
+	for _, pattern := range publicPackages {
+		if !strings.Contains(string(page), "`"+pattern+"`") {
+			t.Errorf("docs/compatibility.md does not list the public package %s", pattern)
+		}
+	}
 }

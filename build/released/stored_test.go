@@ -1,168 +1,438 @@
-// Package released_test opens what released versions stored, and looks for all that they
-// offered. A folder here is named after the commit that was released; docs/compatibility.md
-// says what is promised.
+// Package released_test checks that today's code opens the data of every release and still
+// provides its interfaces. Each folder is named after a released commit. See
+// docs/compatibility.md for the guarantees and for how to add a release.
 package released_test
 
 import (
-	"archive/tar"
-	"compress/gzip"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
+	"io/fs"
 	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
+	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/recovery"
+	"signalbox.internal/odb"
 )
 
-// releases are the folders here.
-func releases(t *testing.T) []string {
-	t.Helper()
-	found, err := filepath.Glob("*/box.tar.gz")
-	if err != nil || len(found) == 0 {
-		t.Fatalf("there are no releases here: %v", err)
-	}
-	for i := range found {
-		found[i] = filepath.Dir(found[i])
-	}
-	return found
-}
-
-// unpack unpacks an archive into dir.
-func unpack(t *testing.T, archive, dir string) {
-	t.Helper()
-	f, err := os.Open(archive)
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close() //nolint:errcheck // only read
-	z, err := gzip.NewReader(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	for r := tar.NewReader(z); ; {
-		h, err := r.Next()
-		if errors.Is(err, io.EOF) {
-			return
+// TestDataDirectories starts a node on each released data directory.
+func TestDataDirectories(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for _, release := range releases(t) {
+		archives := map[string]string{"sqlite": "box.tar.gz"}
+		if release != firstRelease {
+			archives["replicated"] = "box-replicated.tar.gz"
 		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		if h.Typeflag != tar.TypeReg {
-			continue
-		}
-		text, err := io.ReadAll(r)
-		if err != nil {
-			t.Fatal(err)
-		}
-		path := filepath.Join(dir, filepath.FromSlash(h.Name))
-		if err := errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, text, h.FileInfo().Mode().Perm())); err != nil {
-			t.Fatal(err)
+		for kind, archive := range archives {
+			t.Run(release+"/"+kind, func(t *testing.T) {
+				testkit.NoRerun(t)
+				t.Parallel()
+				n := startAtReleaseDate(t, release, nodetest.Options{Dir: unpack(t, release, archive), Demo: true})
+				awaitODB(t, n, kind)
+				checkDefinitions(t, n, release)
+				checkHistory(t, n, release)
+				checkServices(t, n)
+				checkDatabases(t, n)
+				if release != firstRelease {
+					checkStoredRun(t, n)
+					checkState(t, n, `{"per_day":500}`)
+					checkFileChannel(t, n)
+					checkResend(t, n)
+				}
+				checkIntegrity(t, n)
+				t.Run("scheduler and metrics", func(t *testing.T) {
+					if kind == "replicated" {
+						// The scheduler's lease from before the ODB was replicated has 55 s left.
+						testkit.Needs(t, testkit.Chaos)
+					}
+					if release != firstRelease {
+						checkNewRun(t, n)
+					}
+					checkMetrics(t, n, release)
+				})
+			})
 		}
 	}
 }
 
-// startBox starts the node that a release stored, on ports of its own.
-func startBox(t *testing.T, release string) *nodetest.Node {
+// TestBackup restores each released backup. A backup contains the ODB, but no messages,
+// Redis keys or databases of services.
+func TestBackup(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for _, release := range releases(t) {
+		t.Run(release, func(t *testing.T) {
+			testkit.NoRerun(t)
+			t.Parallel()
+			dir := filepath.Join(t.TempDir(), "node")
+			_, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
+				File: filepath.Join(release, "cluster.sbx"), Passphrase: "correct horse battery staple", Dir: dir,
+				Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			backdateRestore(t, dir, releaseDate(t, release))
+			n := startAtReleaseDate(t, release, nodetest.Options{Dir: dir})
+			checkDefinitions(t, n, release)
+			checkHistory(t, n, release)
+			checkServices(t, n)
+			if release != firstRelease {
+				checkStoredRun(t, n)
+				checkNewRun(t, n)
+				checkState(t, n, "")
+				checkFileChannel(t, n)
+				checkRedeploy(t, n, release)
+			}
+			checkIntegrity(t, n)
+		})
+	}
+}
+
+// TestCopy opens each released SQLite ODB at today's date and copies it to PostgreSQL and
+// from there to MariaDB. A node follows the clock of its database server, so this test checks
+// only data that never expires.
+func TestCopy(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for _, release := range releases(t) {
+		t.Run(release, func(t *testing.T) {
+			testkit.NoRerun(t)
+			t.Parallel()
+			n := startToday(t, release)
+			check := func(t *testing.T) {
+				checkDefinitions(t, n, release)
+				checkServices(t, n)
+				checkDatabases(t, n)
+				checkIntegrity(t, n)
+			}
+			check(t)
+			t.Run("servers", func(t *testing.T) {
+				testkit.Needs(t, testkit.Integration)
+				testkit.NoRerun(t)
+				for i, s := range []*testservers.Server{testservers.Postgres(t), testservers.MariaDB(t)} {
+					scheme := []string{"postgres", "mysql"}[i]
+					dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
+					if _, err := n.API.CopyODB(t.Context(), dsn.String(), nil); err != nil {
+						t.Fatalf("copy the ODB to %s: %v", scheme, err)
+					}
+					awaitODB(t, n, scheme)
+					check(t)
+				}
+				if err := n.Stop(); err != nil { // before its database server stops
+					t.Errorf("stop the node: %v", err)
+				}
+			})
+		})
+	}
+}
+
+func awaitODB(t *testing.T, n *nodetest.Node, kind string) {
 	t.Helper()
-	dir := t.TempDir()
-	unpack(t, filepath.Join(release, "box.tar.gz"), dir)
-	settings := filepath.Join(dir, "box", "node.toml")
-	text, err := os.ReadFile(settings)
+	testkit.Succeeds(t, func() error {
+		s, err := n.API.Status(t.Context())
+		if err == nil && (s.ODB.Kind != kind || s.ODB.State != "up") {
+			return fmt.Errorf("the ODB is %+v, want %s and up", s.ODB, kind)
+		}
+		return err
+	})
+}
+
+// checkDefinitions compares today's export with the released one.
+func checkDefinitions(t *testing.T, n *nodetest.Node, release string) {
+	t.Helper()
+	export, err := n.API.Export(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	own := "\ntraffic = \"127.0.0.1:0\"\ncontrol = \"127.0.0.1:0\"\ngossip = \"127.0.0.1:0\"\n"
-	if err := os.WriteFile(settings, append(text, own...), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return nodetest.Start(t, nodetest.Options{Dir: filepath.Join(dir, "box"), Demo: true})
-}
-
-// works calls every service that the released box or backup has, as its clients did.
-func works(t *testing.T, n *nodetest.Node) {
-	t.Helper()
-	const asJSON, basic = "application/json", "Basic YW5uOmNvcnJlY3QgaG9yc2UgYmF0dGVyeQ==" // ann:correct horse battery
-	for _, call := range []struct {
-		method, path, body string
-		headers            []string
-		status             int
-		want               string
-	}{
-		{"POST", "/keep/echo", `{"text":"ab"}`, []string{"Authorization", basic}, 200, `{"text":"abab"}`},
-		{"POST", "/keep/echo", `{"text":"ab","times":3}`, []string{"X-Keep", "key-0123456789abcdef"}, 200, `{"text":"ababab"}`},
-		{"POST", "/keep/echo", `{"text":"ab"}`, nil, 401, `"code":"unauthorized"`},
-		{"POST", "/keep/store/new", `{"amount":"12.50"}`, nil, 200, `{"id":"new","amount":"12.50"}`},
-	} {
-		a := n.Do(call.method, call.path, call.body, append(call.headers, "Content-Type", asJSON)...)
-		if a.Status != call.status || !strings.Contains(a.Body, call.want) {
-			t.Errorf("%s %s answered %d %s, want %d with %s", call.method, call.path, a.Status, a.Body, call.status, call.want)
+	current := definitions(t, export)
+	for key, want := range definitions(t, readFile(t, release, "export.yaml")) {
+		got := current[key]
+		if key == partnerKey && n.Partner != "" {
+			want["url"] = n.Partner // the demo listens on a new port after each start
+		}
+		if !reflect.DeepEqual(got, want) {
+			t.Errorf("%s is %v, want %v", key, got, want)
 		}
 	}
+}
+
+// definitions returns the specs of an export by kind/name.
+func definitions(t *testing.T, export []byte) map[string]object {
+	t.Helper()
+	documents, err := odb.ParseDocuments("export.yaml", export)
+	if err != nil || len(documents) == 0 {
+		t.Fatalf("the export has %d documents: %v", len(documents), err)
+	}
+	specs := map[string]object{}
+	for _, d := range documents {
+		specs[d.Kind+"/"+d.Name] = parse(t, string(d.Spec))
+	}
+	return specs
+}
+
+// checkHistory expects every released revision unchanged.
+func checkHistory(t *testing.T, n *nodetest.Node, release string) {
+	t.Helper()
+	want := history(t, release)
+	got, err := n.API.History(t.Context(), client.HistoryQuery{Before: want[0].Revision + 1})
+	if err != nil || !reflect.DeepEqual(got.Items, want) {
+		t.Errorf("the history is\n%+v, %v\nwant\n%+v", got.Items, err, want)
+	}
+}
+
+// expect sends a request and checks the status and a part of the response body. It retries
+// after a timeout, because the released services allow only 5 s.
+func expect(t *testing.T, n *nodetest.Node, request, body string, status int, want string, headers ...string) {
+	t.Helper()
+	method, path, _ := strings.Cut(request, " ")
+	var a nodetest.Answer
+	testkit.Eventually(t, request+" responds without a timeout", func() bool {
+		a = nodetest.Do(t, method, n.Traffic+path, body, append(headers, "Content-Type", "application/json")...)
+		return a.Status != http.StatusGatewayTimeout
+	})
+	if a.Status != status || !strings.Contains(a.Body, want) {
+		t.Errorf("%s returned %d %s, want %d with %s", request, a.Status, a.Body, status, want)
+	}
+}
+
+// checkServices calls the services of the package keep with the released credentials.
+func checkServices(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	const basic = "Basic YW5uOmNvcnJlY3QgaG9yc2UgYmF0dGVyeQ==" // ann:correct horse battery
+	expect(t, n, "POST /keep/echo", `{"text":"ab"}`, 200, `{"text":"abab"}`, "Authorization", basic)
+	expect(t, n, "POST /keep/echo", `{"text":"ab","times":3}`, 200, `{"text":"ababab"}`, "X-Keep", "key-0123456789abcdef")
+	expect(t, n, "POST /keep/echo", `{"text":"ab"}`, 401, `"code":"unauthorized"`)
+	expect(t, n, "POST /keep/store/new", `{"amount":"0.10"}`, 200, `{"id":"new","amount":"0.10"}`)
 	answer, err := n.API.Invoke(t.Context(), "keep.whoami", nil, "")
 	if err != nil || !strings.Contains(string(answer.Body), `"cid":"string"`) {
-		t.Errorf("keep.whoami answered %s, %v", answer.Body, err)
+		t.Errorf("keep.whoami returned %s, %v", answer.Body, err)
 	}
-	whole(t, n)
 }
 
-// whole holds the ODB against its own sums, and the node against its definitions.
-func whole(t *testing.T, n *nodetest.Node) {
+// checkDatabases reads the rows that the services stored in the data directory.
+func checkDatabases(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	expect(t, n, "POST /keep/store/new", `{"amount":"0.10"}`, 200, `{"id":"a1","amount":"12.50"}`)
+	expect(t, n, "GET /demo/convert?from=USD&to=PLN&amount=10", "", 200, `"36.79"`)
+}
+
+// The released job, and the output of each of its runs.
+const job, jobOutput = "keep-nightly", `{"text":"nn"}`
+
+func checkStoredRun(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	runs, err := n.API.Runs(t.Context(), client.RunQuery{Job: job, Origin: "hand"})
+	if err != nil || len(runs.Items) != 1 {
+		t.Fatalf("the manual runs of %s are %+v, %v, want one", job, runs.Items, err)
+	}
+	stored, err := n.API.Run(t.Context(), runs.Items[0].ID)
+	if err != nil || stored.State != "done" || stored.Service != "keep.echo" || stored.Output != jobOutput {
+		t.Errorf("the released run is %+v, %v", stored, err)
+	}
+}
+
+func checkNewRun(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	testkit.Succeeds(t, func() error {
+		s, err := n.API.Status(t.Context())
+		if err == nil && s.Leader == "" {
+			return fmt.Errorf("the scheduler has no leader: %+v", s)
+		}
+		return err
+	})
+	run, err := n.API.RunJob(t.Context(), job, nil)
+	if err != nil {
+		t.Fatalf("run %s: %v", job, err)
+	}
+	testkit.Succeeds(t, func() error {
+		got, err := n.API.Run(t.Context(), run.ID)
+		if err == nil && (got.State != "done" || got.Output != jobOutput) {
+			return fmt.Errorf("the new run is %+v", got)
+		}
+		return err
+	})
+}
+
+// awaitRedis waits until the embedded Redis has loaded its data and accepts commands.
+func awaitRedis(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	testkit.Succeeds(t, func() error {
+		_, err := n.API.KeyValues(t.Context(), client.KeyValueQuery{})
+		return err
+	})
+}
+
+// checkState reads the once record, the dictionary and the key keep:limit, whose expected
+// JSON value is limit, or empty if the key must not exist.
+func checkState(t *testing.T, n *nodetest.Node, limit string) {
+	t.Helper()
+	awaitRedis(t, n)
+	answer, err := n.API.Invoke(t.Context(), "keep.state", json.RawMessage(`{"mark":"x"}`), "")
+	if err != nil {
+		t.Fatalf("keep.state: %v", err)
+	}
+	got := parse(t, string(answer.Body))
+	want := object{"once": "first", "stored": nil, "country": "Poland", "cached": 7.0, "fence": true}
+	if limit != "" {
+		want["stored"] = parse(t, limit)
+	}
+	for field, value := range want {
+		if !reflect.DeepEqual(got[field], value) {
+			t.Errorf("keep.state returned %s, want %s to be %v", answer.Body, field, value)
+		}
+	}
+}
+
+// checkFileChannel delivers a CSV file to keep.rows, which stores the number of rows.
+func checkFileChannel(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	inbox := filepath.Join(n.Dir, "files", "inbox")
+	if err := os.MkdirAll(inbox, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	partial := filepath.Join(inbox, "rows.csv.part")
+	if err := os.WriteFile(partial, []byte("no,price\nA1,1\nA2,2\nA3,3\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Rename(partial, filepath.Join(inbox, "rows.csv")); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "rows.csv is in the folder done", func() bool {
+		done, _ := filepath.Glob(filepath.Join(inbox, "done", "*", "rows.csv"))
+		return len(done) == 1
+	})
+	if rows, err := n.API.KeyValue(t.Context(), "keep:rows"); err != nil || string(rows.Value) != "3" {
+		t.Errorf("keep:rows is %s, %v, want 3", rows.Value, err)
+	}
+}
+
+// checkResend finds the released failed message, removes the cause and resends it.
+func checkResend(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	var failed client.Message
+	testkit.Succeeds(t, func() error {
+		found, err := n.API.Messages(t.Context(), client.MessageQuery{Service: "keep.fails"})
+		if err != nil || len(found.Items) != 1 {
+			return fmt.Errorf("the messages of keep.fails are %+v, want one: %w", found.Items, err)
+		}
+		failed = found.Items[0]
+		return nil
+	})
+	if failed.Outcome != "failed" || !strings.Contains(failed.Error, "not fixed yet") {
+		t.Errorf("the released message is %+v", failed)
+	}
+	content, err := n.API.MessageContent(t.Context(), failed.ID)
+	if err != nil || content.Input == nil || int64(len(content.Input.Text)) != failed.BytesIn {
+		t.Errorf("its input is %+v, %v, want %d bytes", content.Input, err, failed.BytesIn)
+	}
+	if _, err := n.API.SetKeyValue(t.Context(), "keep:fixed", client.SetKeyValue{Value: json.RawMessage("true")}); err != nil {
+		t.Fatal(err)
+	}
+	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}})
+	if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
+		t.Errorf("resend returned %+v, %v", resent.Items, err)
+	}
+}
+
+// checkRedeploy deploys the released TypeScript sources with today's compiler and SDK.
+func checkRedeploy(t *testing.T, n *nodetest.Node, release string) {
+	t.Helper()
+	files := map[string][]byte{"src/new-version.ts": []byte("export {};\n")} // changes the package's hash
+	sources := os.DirFS(filepath.Join(release, "testdata", "keep"))
+	err := fs.WalkDir(sources, ".", func(name string, d fs.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			files[name], err = fs.ReadFile(sources, name)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage("keep", files)}}); err != nil {
+		t.Fatalf("deploy the released sources: %v", err)
+	}
+	checkServices(t, n)
+	checkState(t, n, "")
+}
+
+// processMetric exists only in a node that the command line started; TestGoServices checks it.
+const processMetric = "# TYPE signalbox_log_lost_lines_total counter"
+
+// checkMetrics expects every released metric with its type. Call it last: most metrics
+// appear only after the first request, job run or message.
+func checkMetrics(t *testing.T, n *nodetest.Node, release string) {
+	t.Helper()
+	_, err := adminClient(t, n, "", releaseDate(t, release)).Status(t.Context())
+	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnauthorized {
+		t.Errorf("status without a token: %v, want 401", err)
+	}
+	want := slices.DeleteFunc(lines(t, release, "metrics.txt"), func(line string) bool {
+		// No test makes an outgoing call fail.
+		return !strings.HasPrefix(line, "# TYPE signalbox") || strings.Contains(line, "outgoing_errors") || line == processMetric
+	})
+	testkit.Succeeds(t, func() error {
+		metrics, err := n.API.Metrics(t.Context())
+		missing := slices.DeleteFunc(slices.Clone(want), func(line string) bool { return strings.Contains(string(metrics), line+"\n") })
+		if err == nil && len(missing) > 0 {
+			return fmt.Errorf("released metrics are missing: %q", missing)
+		}
+		return err
+	})
+}
+
+// checkIntegrity verifies the checksums of the ODB and that the node reports no problem.
+func checkIntegrity(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	if report, err := n.API.CheckODB(t.Context()); err != nil || report.Worst() == "fault" {
-		t.Errorf("odb check says %+v, %v", report, err)
+		t.Errorf("odb check reports %+v, %v", report, err)
 	}
-	s, err := n.API.Status(t.Context())
-	if err != nil || s.Problems != 0 || s.Revision < 9 {
-		t.Errorf("status says %+v, %v", s, err)
-	}
+	testkit.Succeeds(t, func() error {
+		problems, err := n.API.Problems(t.Context())
+		if err == nil && len(problems) > 0 {
+			return fmt.Errorf("the node reports problems: %+v", problems)
+		}
+		return err
+	})
 }
 
-// TestBox opens a released node's folder with its SQLite ODB, and copies that to both
-// servers, one after the other.
-func TestBox(t *testing.T) {
+// TestGoServices builds the released Go services against today's code, runs their own test
+// and calls them in a running node.
+func TestGoServices(t *testing.T) {
 	t.Parallel()
 	for _, release := range releases(t) {
-		n := startBox(t, release)
-		works(t, n)
-		if a := n.Do(http.MethodGet, "/demo/convert?from=USD&to=PLN&amount=10", ""); a.Status != http.StatusOK || !strings.Contains(a.Body, "36.79") {
-			t.Errorf("the rates that were kept give %d %s", a.Status, a.Body)
+		if release == firstRelease {
+			continue
 		}
-		for scheme, start := range map[string]func(testing.TB) *testservers.Server{"postgres": testservers.Postgres, "mysql": testservers.MariaDB} {
-			s := start(t)
-			dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
-			if _, err := n.API.CopyODB(t.Context(), dsn.String(), nil); err != nil {
-				t.Fatalf("copy the released ODB to %s: %v", scheme, err)
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			dir, pkg := t.TempDir(), "./"+release+"/testdata/orders-go"
+			binary := filepath.Join(dir, "orders")
+			if out, err := testkit.Go(t, "test", "-ldflags=-s -w", "-v", pkg).CombinedOutput(); err != nil || !strings.Contains(string(out), "--- PASS") {
+				t.Errorf("go test: %v\n%s", err, out)
 			}
-			nodetest.Eventually(t, func() error {
-				if st, err := n.API.Status(t.Context()); err != nil || st.ODB.Kind != scheme || st.ODB.State != "up" {
-					return fmt.Errorf("status says %+v, %w", st.ODB, err)
-				}
-				return nil
-			})
-			works(t, n)
-		}
-	}
-}
-
-// TestBackup restores a released backup.
-func TestBackup(t *testing.T) {
-	t.Parallel()
-	for _, release := range releases(t) {
-		dir := filepath.Join(t.TempDir(), "node")
-		_, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
-			File: filepath.Join(release, "cluster.sbx"), Passphrase: "correct horse battery staple", Dir: dir,
-			Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
+			if out, err := testkit.Go(t, "build", "-ldflags=-s -w", "-o", binary, pkg).CombinedOutput(); err != nil {
+				t.Fatalf("go build: %v\n%s", err, out)
+			}
+			p := nodetest.Up(t, binary, filepath.Join(dir, "data"))
+			answer, err := p.API.Invoke(t.Context(), "orders.hello", json.RawMessage(`{"name":"Ada"}`), "")
+			if err != nil || !strings.Contains(string(answer.Body), `"Hello, Ada!"`) {
+				t.Errorf("orders.hello returned %s, %v", answer.Body, err)
+			}
+			if metrics, err := p.API.Metrics(t.Context()); err != nil || !strings.Contains(string(metrics), processMetric+"\n") {
+				t.Errorf("the released metric %q is missing: %v", processMetric, err)
+			}
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		works(t, nodetest.Start(t, nodetest.Options{Dir: dir}))
 	}
 }

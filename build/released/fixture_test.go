@@ -1,0 +1,260 @@
+package released_test
+
+import (
+	"archive/tar"
+	"compress/gzip"
+	"crypto/x509"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"os"
+	"path/filepath"
+	"regexp"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/cluster/clock"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/demo"
+	"signalbox.internal/node/nodetest"
+)
+
+// firstRelease has no replicated ODB, jobs, messages, shared state or Go API baseline. Every
+// other release must have all of them.
+const firstRelease = "ecc4c95"
+
+// releases returns the names of the release folders.
+func releases(t *testing.T) []string {
+	t.Helper()
+	found, err := filepath.Glob("*/box.tar.gz")
+	if err != nil || len(found) < 2 {
+		t.Fatalf("found the releases %q, want at least two: %v", found, err)
+	}
+	for i := range found {
+		found[i] = filepath.Dir(found[i])
+	}
+	return found
+}
+
+func readFile(t *testing.T, path ...string) []byte {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(path...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+// history returns the revisions of a release, the newest first.
+func history(t *testing.T, release string) []client.Revision {
+	t.Helper()
+	var revisions []client.Revision
+	if err := json.Unmarshal(readFile(t, release, "history.json"), &revisions); err != nil || len(revisions) == 0 {
+		t.Fatalf("history.json has %d revisions: %v", len(revisions), err)
+	}
+	return revisions
+}
+
+// unpack returns a temporary copy of a released data directory, set to listen on free ports.
+func unpack(t *testing.T, release, archive string) string {
+	t.Helper()
+	root := t.TempDir()
+	if err := extract(filepath.Join(release, archive), root); err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(root, "box")
+	const ports = "\ntraffic = \"127.0.0.1:0\"\ncontrol = \"127.0.0.1:0\"\ngossip = \"127.0.0.1:0\"\n"
+	if err := os.WriteFile(filepath.Join(dir, "node.toml"), append(readFile(t, dir, "node.toml"), ports...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	shiftMessages(t, dir, time.Since(history(t, release)[0].At)-time.Hour)
+	return dir
+}
+
+func extract(archive, dir string) error {
+	f, err := os.Open(archive)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	z, err := gzip.NewReader(f)
+	if err != nil {
+		return err
+	}
+	for r := tar.NewReader(z); ; {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		path, mode := filepath.Join(dir, filepath.FromSlash(h.Name)), h.FileInfo().Mode()
+		if mode.IsDir() {
+			if err := os.MkdirAll(path, mode.Perm()); err != nil {
+				return err
+			}
+			continue
+		}
+		content, err := io.ReadAll(r)
+		if err := errors.Join(err, os.WriteFile(path, content, mode.Perm())); err != nil {
+			return err
+		}
+	}
+}
+
+// shiftMessages moves the stored messages in time, so that they never expire. The message log
+// follows the system clock, which a test cannot set. In format 1 a message's only timestamp
+// is its id: microseconds times 2048, plus a counter.
+func shiftMessages(t *testing.T, dir string, by time.Duration) {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(dir, "data", "messages", "*.messages"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, file := range files {
+		execute(t, file, fmt.Sprintf(`
+			UPDATE message SET id = id + %[1]d;
+			UPDATE summary SET id = id + %[1]d;
+			UPDATE content SET id = id + %[1]d;
+			UPDATE resent SET message = message + %[1]d`, by.Microseconds()*2048))
+	}
+}
+
+// backdateRestore replaces the timestamps that a restore takes from the system clock, so that a
+// node with an earlier clock does not wait for them.
+func backdateRestore(t *testing.T, dir string, at time.Time) {
+	t.Helper()
+	execute(t, filepath.Join(dir, "odb.sqlite"), fmt.Sprintf(`
+		UPDATE odb_lease SET expires_us = 0;
+		UPDATE odb_meta SET value = json_set(value, '$.restored', '%s') WHERE name = 'schedule'`, at.Format(time.RFC3339)))
+}
+
+func execute(t *testing.T, file, statements string) {
+	t.Helper()
+	db, err := sqlite3.OpenFlags(file, sqlite3.OPEN_READWRITE)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(db.Exec("BEGIN;"+statements+"; COMMIT"), db.Close()); err != nil {
+		t.Fatalf("update %s: %v", file, err)
+	}
+}
+
+// backdateBinary makes the test binary older than the first release. A node rejects any clock
+// that is earlier than its build time, which for a test binary is the file's modification time.
+var backdateBinary = sync.OnceValue(func() error {
+	built := time.Date(2026, time.December, 1, 0, 0, 0, 0, time.UTC)
+	path, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	if err := os.Chtimes(path, time.Time{}, built); err != nil {
+		return err
+	}
+	if got := clock.Built(); !got.Equal(built) {
+		return fmt.Errorf("the build time is still %s: build the tests without -buildvcs=true", got)
+	}
+	return nil
+})
+
+// releaseDate returns a time at which the release's runs, once records, revisions and
+// certificates have not expired.
+func releaseDate(t *testing.T, release string) time.Time {
+	t.Helper()
+	// A node's clock never starts earlier than its files, except those that are over two days
+	// newer than data/clock.json. After three days, the time of unpacking has no effect.
+	return history(t, release)[0].At.Add(72 * time.Hour)
+}
+
+// startAtReleaseDate starts a node whose clock is set to [releaseDate].
+func startAtReleaseDate(t *testing.T, release string, o nodetest.Options) *nodetest.Node {
+	t.Helper()
+	now := releaseDate(t, release)
+	o.LookupEnv = func(name string) (string, bool) {
+		if name != clock.TestVariable {
+			return "", false
+		}
+		return now.Format(time.RFC3339), true
+	}
+	n := start(t, o)
+	n.API = adminClient(t, n, n.Token, now)
+	return n
+}
+
+// startToday starts a node on the released SQLite data directory with the system clock.
+func startToday(t *testing.T, release string) *nodetest.Node {
+	t.Helper()
+	dir := unpack(t, release, "box.tar.gz")
+	// A node that last ran over a year ago distrusts the system clock for a minute.
+	if err := os.RemoveAll(filepath.Join(dir, "data", "clock.json")); err != nil {
+		t.Fatal(err)
+	}
+	return start(t, nodetest.Options{Dir: dir, Demo: true})
+}
+
+func start(t *testing.T, o nodetest.Options) *nodetest.Node {
+	t.Helper()
+	if err := backdateBinary(); err != nil {
+		t.Fatalf("backdate the test binary: %v", err)
+	}
+	servePartners(t, o.Dir)
+	return nodetest.Start(t, o)
+}
+
+// adminClient returns a client that verifies the node's certificate at the given time.
+func adminClient(t *testing.T, n *nodetest.Node, token string, now time.Time) *client.Client {
+	t.Helper()
+	pool := x509.NewCertPool()
+	pool.AppendCertsFromPEM(readFile(t, n.CA))
+	c, err := client.New(client.Config{URLs: []string{n.Control}, Token: token, CAs: pool, Now: func() time.Time { return now }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(c.Close)
+	return c
+}
+
+// partnerKey names the only released definition that contains a network address.
+const partnerKey = "outgoing/demo.partner"
+
+var partnerURL = regexp.MustCompile(`"url":"http://(127\.0\.0\.1:\d+)`)
+
+// partners are the addresses that servePartners listens on, until the process exits.
+var partners = struct {
+	sync.Mutex
+	serving map[string]bool
+}{serving: map[string]bool{}}
+
+// servePartners serves the demo's partner API at the loopback addresses in a data directory's
+// ODB. A node pings its partner as soon as it starts, and the ping must not reach another
+// test's server.
+func servePartners(t *testing.T, dir string) {
+	t.Helper()
+	found := partnerURL.FindAllSubmatch(readFile(t, dir, "odb.sqlite"), -1)
+	if len(found) == 0 {
+		t.Fatalf("the ODB contains no address of %s", partnerKey)
+	}
+	partners.Lock()
+	defer partners.Unlock()
+	for _, match := range found {
+		address := string(match[1])
+		if partners.serving[address] {
+			continue
+		}
+		var l net.Listener
+		testkit.Succeeds(t, func() (err error) {
+			l, err = net.Listen("tcp", address)
+			return err
+		})
+		partners.serving[address] = true
+		go http.Serve(l, demo.NewPartner())
+	}
+}
