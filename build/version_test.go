@@ -7,11 +7,17 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // The version sorts as releases follow each other, for dpkg and rpm alike, and tells
 // which commit it is of.
 func TestVersion(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	if _, err := exec.LookPath("git"); err != nil {
+		testkit.Missing(t, "git: %v", err)
+	}
 	t.Parallel()
 	dir := t.TempDir()
 	command := func(name string, args ...string) string {

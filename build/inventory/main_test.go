@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 const mit = "Permission is hereby granted, free of charge, to any person\nobtaining a copy"
@@ -43,8 +45,18 @@ func write(t *testing.T, path, text string) {
 	}
 }
 
+// self returns the test binary. Its inventory needs the licence file of Go, which some
+// distributions move out of GOROOT.
 func self(t *testing.T) string {
 	t.Helper()
+	root, err := output(t.Context(), "go", "env", "GOROOT")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(filepath.Join(strings.TrimSpace(string(root)), "LICENSE")); err != nil {
+		testkit.Needs(t, testkit.Integration)
+		testkit.Missing(t, "a Go installation with its licence file, as from go.dev: %v", err)
+	}
 	path, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
