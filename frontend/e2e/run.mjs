@@ -13,8 +13,8 @@ import start from './start.mjs'
 
 /** Fixed, so that an area always finds the same state. What fills or stops a cluster comes last. */
 const lanes = [
-  ['screens', 'kinds', 'monitoring', 'services', 'security', 'clusters', 'nodeui', 'full'],
-  ['definitions', 'jobs', 'safety', 'configuration', 'system', 'nodes', 'away'],
+  ['screens', 'monitoring', 'services', 'security', 'clusters', 'full'],
+  ['definitions', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'nodeui', 'nodes', 'away'],
 ]
 
 /** Areas that check that no edit is lost. build/tiers recognises the marker (testkit.NoRerunMarker). */
