@@ -39,6 +39,10 @@ func (r *result) failed() bool { return r.status == "fail" || r.status == "" }
 
 var logPrefix = regexp.MustCompile(`^\s*(\S+\.go:\d+: )?`)
 
+func (r *result) logged(text string) bool {
+	return slices.ContainsFunc(r.output, func(line string) bool { return strings.Contains(line, text) })
+}
+
 // skipReason returns the message of the skip, which is the last line that the test logged.
 func (r *result) skipReason() string {
 	for _, line := range slices.Backward(r.output) {
@@ -134,7 +138,7 @@ func (all results) rerunVeto(test *result) string {
 			continue
 		}
 		// The race detector's report can appear in the output of any test that runs in parallel.
-		if slices.ContainsFunc(r.output, func(line string) bool { return strings.Contains(line, "WARNING: DATA RACE") }) {
+		if r.logged("WARNING: DATA RACE") {
 			return "data race"
 		}
 		aborted = aborted || r.test == "" && all.aborted(r)

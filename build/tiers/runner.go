@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -56,7 +55,7 @@ func (r *runner) runSuite(ctx context.Context, s suite) {
 				r.report.fail(one.name(), "the package failed outside its tests", all.failureOutput(one))
 				explained = true
 			}
-		case one.status == "skip" && strings.Contains(one.skipReason(), testkit.OtherTierMarker):
+		case one.status == "skip" && one.logged(testkit.OtherTierMarker):
 			r.report.elsewhere++
 		case one.status == "skip":
 			r.report.skip(one.name(), one.skipReason())
