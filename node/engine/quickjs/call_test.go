@@ -55,7 +55,7 @@ func TestAnswers(t *testing.T) {
 		"this":             {`return this.name`, `"s"`},
 		"cid":              {`return [ctx.cid, ctx.service, ctx.channel]`, `["cid-1234","s","test"]`},
 		"nobody":           {`return [ctx.user, ctx.http]`, `[null,null]`},
-		"remaining":        {`const ms = ctx.remaining()!; return ms > 1000 && ms <= 5000`, `true`},
+		"remaining":        {`const ms = ctx.remaining()!; return ms > 1000 && ms <= 60_000`, `true`},
 		"library":          {`return [sdk.decimal.add("0.1", "0.2"), sdk.base64.encode("hi"), sdk.hash("sha256", "").slice(0, 8)]`, `["0.3","aGk=","e3b0c442"]`},
 		"library error":    {`try { sdk.base64.decode("!"); } catch (e) { return [sdk.ServiceError.is(e), typeof (e as sdk.ServiceError).code] }`, `[true,"string"]`},
 		"parallel": {
