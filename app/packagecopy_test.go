@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"signalbox.internal/app"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/nodetest"
 )
@@ -17,6 +18,7 @@ export const bye = service({ name: "greet.bye", handle: () => "bye" });
 
 // The code of a service comes from one cluster and runs on another, byte by byte.
 func TestCopyPackages(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one, two := nodetest.Start(t, nodetest.Options{}), nodetest.Start(t, nodetest.Options{})
 	one.Deploy("greet", greets)

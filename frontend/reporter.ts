@@ -8,7 +8,7 @@ function emit(Action: string, Test?: string, Output?: string): void {
 }
 
 function emitErrors(test: string | undefined, errors: readonly SerializedError[]): void {
-  for (const error of errors) emit('output', test, [error.stack ?? error.message, error.diff, ''].filter((part) => part !== undefined).join('\n'))
+  for (const { stack, message, diff } of errors) emit('output', test, `${stack ?? message}\n${typeof diff === 'string' ? diff + '\n' : ''}`)
 }
 
 export default class EventReporter {

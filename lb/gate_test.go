@@ -196,6 +196,7 @@ func TestDrain(t *testing.T) {
 // Over real connections: drain while clients fire; nobody gets a broken answer, and
 // when Drain returns nothing is in flight.
 func TestDrainUnderLoad(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var inside atomic.Int64
 	b := newBalancer(t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -120,6 +121,7 @@ func TestDemoSecurity(t *testing.T) {
 // A second start finds everything there and changes nothing; what somebody has
 // changed stays.
 func TestDemoIsNotInstalledTwice(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "node")
 	first := nodetest.Start(t, nodetest.Options{Dir: dir, Demo: true})

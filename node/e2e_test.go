@@ -215,6 +215,7 @@ spec: {method: GET, path: /slow, service: slow.call}
 // While versions switch under load, no request fails and none is answered by
 // anything but one whole version.
 func TestRedeployUnderLoad(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	code := func(v string) string {

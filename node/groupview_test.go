@@ -16,17 +16,15 @@ import (
 )
 
 // whole waits until a node sees a group in which one more may fail.
-func whole(t *testing.T, n *nodetest.Node) client.ODBGroup {
+func whole(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	var g client.ODBGroup
-	nodetest.Eventually(t, func() (err error) {
-		g, err = n.API.ODBGroup(t.Context())
+	nodetest.Eventually(t, func() error {
+		g, err := n.API.ODBGroup(t.Context())
 		if err == nil && (!g.Majority || g.Spare != 1 || len(g.Members) != 3) {
 			err = fmt.Errorf("%s sees %+v", n.Name, g)
 		}
 		return err
 	})
-	return g
 }
 
 // Two of three nodes that keep the ODB are lost. The last one says so, serves on, and goes on

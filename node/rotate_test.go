@@ -34,6 +34,7 @@ func onePart(ctx context.Context, api *client.Client, key string) (client.Rotati
 // While keys are rotated under load, every request is let in by its sealed key,
 // and every call to the partner carries its sealed password.
 func TestRotateUnderLoad(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	var wrong atomic.Int64
 	partner := serveHTTP(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

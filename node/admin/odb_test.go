@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -70,6 +71,7 @@ func (b *box) CopyODB(_ context.Context, dsn, by string, progress func(client.Co
 }
 
 func TestCopyODB(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t)
 	c := r.as(t, odb.Admin)

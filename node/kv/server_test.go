@@ -144,6 +144,7 @@ func TestServerKnownAtTheStart(t *testing.T) {
 
 // A server that does not answer costs the first calls their time, and no others.
 func TestServerThatIsFrozenOrKilled(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	server := testservers.Redis(t)
 	s := store(t, "test", nil)

@@ -76,6 +76,7 @@ func TestSentOnce(t *testing.T) {
 
 // A correlation id stands for its messages that failed, also one that looks like an id.
 func TestResendByCorrelationID(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	one := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
 	for _, cid := range []string{"7090d8db391b84d7739b33f3f84e143d", "order-4711"} {

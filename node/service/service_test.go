@@ -290,6 +290,7 @@ func TestParallel(t *testing.T) {
 // Under constant switching no tree of calls mixes versions, and each version is
 // closed once, after its last call.
 func TestSwitchUnderLoad(t *testing.T) {
+	testkit.NoRerun(t)
 	reg := service.NewRegistry()
 	host, err := service.NewHost()
 	if err != nil {

@@ -35,6 +35,7 @@ func TestOnce(t *testing.T) {
 }
 
 func TestOnceThatFails(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	r := newRig(t, "")
 	r.do(func(c *sdk.Ctx) {

@@ -146,6 +146,7 @@ func TestOldProgramEnds(t *testing.T) {
 
 // When the old program is killed while the new one starts, that goes on alone.
 func TestOldProgramKilled(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	b := start(t)
 	before := b.PID

@@ -164,6 +164,7 @@ func deadlySteps(d *dialect) []int {
 }
 
 func TestMigrateWithManyAtOnce(t *testing.T) {
+	testkit.NoRerun(t)
 	t.Parallel()
 	rounds := 5
 	if testkit.In(testkit.Unit) {
