@@ -244,6 +244,7 @@ func TestAddresses(t *testing.T) {
 // The vault locks by itself when nobody is there, and by hand; then nothing opens it but
 // the passphrase, and nobody is forgotten.
 func TestVaultLocks(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	clock := newClock()

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"signalbox.internal/app"
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
@@ -263,6 +264,7 @@ func TestSavePieces(t *testing.T) {
 
 // A backup goes to the disk by Go alone, and is known to be whole.
 func TestDownloadBackup(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	p := &person{target: filepath.Join(t.TempDir(), "all.backup")}

@@ -197,6 +197,7 @@ func sameCluster(t *testing.T, old, restored *nodetest.Node, revision int64, vie
 // it, and nobody has noticed.
 func TestBackupOfALiveNode(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var log logText
 	n, viewer := lived(t, nodetest.Options{Log: &log})

@@ -29,6 +29,7 @@ func TestMain(m *testing.M) {
 // acknowledged one is there, and the history has no holes.
 func TestKillInTheMiddleOfApplies(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	kills := 20
 	if testkit.In(testkit.Chaos) {

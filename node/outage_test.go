@@ -325,6 +325,7 @@ func TestMissingDatabaseFile(t *testing.T) {
 // until it is newer again, or somebody accepts it.
 func TestOlderODB(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	o, file, before := sqliteNode(t)
 	old, err := os.ReadFile(file)

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -40,7 +41,8 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	shuffle := "-shuffle=" + seed
 	switch tier {
 	case testkit.Unit:
-		return []suite{goSuite("Go tests", []string{shuffle, "-timeout=20m"}, allPackages...), vitest()}, nil
+		packages := fmt.Sprint("-p=", runtime.GOMAXPROCS(0)+1) // one more than cores, because tests also wait
+		return []suite{goSuite("Go tests", []string{shuffle, packages, "-timeout=20m"}, allPackages...), vitest()}, nil
 	case testkit.Integration:
 		return append(raceSuites([]string{shuffle, "-timeout=30m"}), browser()), nil
 	case testkit.Chaos:

@@ -92,6 +92,7 @@ func lockedUntil(t *testing.T, c *client.Client, name string) *time.Time {
 
 // A good sign-in and a new password start the count anew.
 func TestLockoutCountsInARow(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	r := newRig(t)
 	adm := r.as(t, odb.Admin)

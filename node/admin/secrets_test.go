@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -13,6 +14,7 @@ import (
 // TestSecretsStayInside puts secrets in by every way there is and then looks for
 // them in every answer of every route and in the log.
 func TestSecretsStayInside(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	r := newRig(t)
 	ctx, adm := t.Context(), r.as(t, odb.Admin)

@@ -91,6 +91,7 @@ func (b *box) knows(other *box) bool {
 // acknowledged since tells it.
 func TestImageOfRunningBox(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for name, leads := range map[string]bool{"follower": false, "leader": true} {
 		t.Run(name, func(t *testing.T) {
@@ -133,6 +134,7 @@ func (s *Store) count() uint64 {
 // is held to be old.
 func TestAllRestart(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "1"))
@@ -160,6 +162,7 @@ func TestAllRestart(t *testing.T) {
 // TestLostDisk has a box come back with an empty one: it follows, and votes when it is level.
 func TestLostDisk(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "1"))

@@ -23,6 +23,7 @@ func reads(b *box, want string) func() bool {
 // they are asked to, and what they had is kept in a file.
 func TestLostOnesReturn(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	all := newGroup(t)
 	must(t, all[0].SetMark(t.Context(), "m", "common"))

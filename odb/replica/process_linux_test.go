@@ -141,6 +141,7 @@ func (f *fleet) goesOn() {
 // write that was acknowledged is there, and none is there twice. One lease never has two holders.
 func TestKilledAndFrozen(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	f := &fleet{TB: t, folder: t.TempDir(), processes: make([]*exec.Cmd, 3)}
 	for range f.processes {

@@ -107,6 +107,7 @@ func TestRepeatedCommand(t *testing.T) {
 // room stops, says so, and goes on when it can.
 func TestFullDisk(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	var full [3]atomic.Bool
 	errFull := errors.New("no space left on device")

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
@@ -19,6 +20,7 @@ const wearing = "REPLICA_TEST_WEARING"
 
 // TestWear counts what a member writes to its disk for a run of a job: cards wear out by it.
 func TestWear(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	if os.Getenv(wearing) == "" {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestWear$", "-test.v")

@@ -331,6 +331,7 @@ func copyOnce(db *DB) error {
 
 func TestKillCopy(t *testing.T) {
 	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	rnd := testkit.Rand(t)
 	var whole time.Duration
