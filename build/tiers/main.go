@@ -45,6 +45,8 @@ func run(args []string) (passed bool, err error) {
 		out:   os.Stdout,
 		env:   []string{testkit.TierVariable + "=" + string(tier), testkit.SeedVariable + "=" + seed},
 		rerun: tier == testkit.Integration,
+		// These tiers log their measurements.
+		verbose: tier == testkit.Chaos || tier == testkit.Bench,
 	}
 	if ci, _ := strconv.ParseBool(os.Getenv("CI")); ci || os.Getenv(testkit.RequireVariable) == "1" {
 		r.require = true

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -21,6 +22,7 @@ type runner struct {
 	env     []string
 	rerun   bool // a failed test runs once more, alone
 	require bool // a suite that cannot run here is a failure
+	verbose bool // the output of passing tests is printed too
 	report  report
 }
 
@@ -49,6 +51,9 @@ func (r *runner) runSuite(ctx context.Context, s suite) {
 	var failed results
 	explained := false
 	for _, one := range all {
+		if r.verbose && one.test != "" && one.status == "pass" && len(one.output) > 1 { // more than the verdict
+			fmt.Fprint(r.out, strings.Join(one.output, ""))
+		}
 		switch {
 		case one.test == "":
 			if all.aborted(one) {

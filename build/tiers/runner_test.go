@@ -19,6 +19,7 @@ func TestRunner(t *testing.T) {
 	for name, c := range map[string]struct {
 		suite          suite
 		rerun, require bool
+		verbose        bool
 		passes         bool
 		want, not      []string
 	}{
@@ -29,6 +30,9 @@ func TestRunner(t *testing.T) {
 				"1 tests and subtests belong to other tiers", "tier: 2 passed, 0 failed, 1 skipped\n",
 			},
 			not: []string{"output of a passing test"},
+		},
+		"measurements are printed": {
+			suite: sample("TestPasses"), verbose: true, passes: true, want: []string{"output of a passing test"},
 		},
 		"other tiers never rerun, and CI requires servers": {
 			suite: sample("TestFlaky", "TestNoServer"), require: true,
@@ -73,7 +77,7 @@ func TestRunner(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var out strings.Builder
-			r := &runner{out: &out, rerun: c.rerun, require: c.require, env: []string{
+			r := &runner{out: &out, rerun: c.rerun, require: c.require, verbose: c.verbose, env: []string{
 				"SAMPLE_STATE=" + t.TempDir(), testkit.TierVariable + "=unit", testkit.RequireVariable + "=" + map[bool]string{true: "1"}[c.require],
 			}}
 			if passed := r.run(t.Context(), "tier", []suite{c.suite}); passed != c.passes {
