@@ -41,6 +41,9 @@ func In(tiers ...Tier) bool {
 // Needs skips the test unless the running tier includes the given one.
 func Needs(tb testing.TB, tier Tier) {
 	tb.Helper()
+	if !In(Unit, Integration, Chaos, Bench) {
+		tb.Fatalf("%s must be unit, integration, chaos or bench, not %q", TierVariable, os.Getenv(TierVariable))
+	}
 	if tier == Unit || In(tier) || tier == Integration && In(Chaos, Bench) {
 		return
 	}

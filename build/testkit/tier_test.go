@@ -50,6 +50,14 @@ func TestTiers(t *testing.T) {
 	}
 }
 
+func TestUnknownTier(t *testing.T) {
+	t.Setenv(testkit.TierVariable, "integ")
+	r := &recorder{TB: t}
+	if testkit.Needs(r, testkit.Integration); !strings.HasPrefix(r.outcome, "fail: ") {
+		t.Errorf("an unknown tier gives %q", r.outcome)
+	}
+}
+
 func TestRand(t *testing.T) {
 	t.Setenv(testkit.SeedVariable, "")
 	first := testkit.Rand(t).Uint64()

@@ -68,14 +68,20 @@ func (r references) read(root fs.FS, name string) error {
 	if err != nil {
 		return err
 	}
+	kit := "testkit"
+	for _, spec := range file.Imports {
+		if spec.Name != nil && strings.HasSuffix(spec.Path.Value, `/build/testkit"`) {
+			kit = spec.Name.Name
+		}
+	}
 	ast.Inspect(file, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.FuncDecl:
-			r.add(n.Name.Name, n)
+			r.add(n.Name.Name, n, kit)
 			return false
 		case *ast.ValueSpec:
 			for _, id := range n.Names {
-				r.add(id.Name, n)
+				r.add(id.Name, n, kit)
 			}
 			return false
 		}
@@ -84,11 +90,12 @@ func (r references) read(root fs.FS, name string) error {
 	return nil
 }
 
-func (r references) add(name string, declaration ast.Node) {
+// add records what a declaration uses; kit is its file's name for package testkit.
+func (r references) add(name string, declaration ast.Node, kit string) {
 	ast.Inspect(declaration, func(n ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.SelectorExpr:
-			if x, ok := n.X.(*ast.Ident); ok && x.Name == "testkit" {
+			if x, ok := n.X.(*ast.Ident); ok && x.Name == kit {
 				r[name] = append(r[name], "testkit."+n.Sel.Name)
 			}
 		case *ast.Ident:

@@ -57,7 +57,7 @@ func (r *runner) runSuite(ctx context.Context, s suite) {
 		switch {
 		case one.test == "":
 			if all.aborted(one) {
-				r.report.fail(one.name(), "the package failed outside its tests", all.failureOutput(one))
+				r.report.fail(one.name(), "build error, crash, timeout or failed TestMain; some tests may not have run", all.failureOutput(one))
 				explained = true
 			}
 		case one.status == "skip" && one.logged(testkit.OtherTierMarker):
@@ -109,7 +109,7 @@ func (r *runner) settle(ctx context.Context, s suite, all results, test *result,
 	if i >= 0 {
 		first += "Output of the rerun:\n" + again.failureOutput(again[i])
 	}
-	r.report.fail(test.name(), "failed twice", first)
+	r.report.fail(test.name(), "the rerun did not pass either", first)
 }
 
 // execute runs a command of a suite and returns its results and how it exited.

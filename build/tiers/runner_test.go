@@ -42,7 +42,7 @@ func TestRunner(t *testing.T) {
 		"lost data and panics are final": {
 			suite: sample("TestAlwaysFails", "TestLedger", "TestChildPanics"), rerun: true,
 			want: []string{
-				"TestAlwaysFails (failed twice)", "TestLedger (not rerun: it checks for lost or duplicated data)", "a write was lost",
+				"TestAlwaysFails (the rerun did not pass either)", "TestLedger (not rerun: it checks for lost or duplicated data)", "a write was lost",
 				"TestChildPanics (not rerun: panic)", "0 passed, 3 failed",
 			},
 		},
@@ -109,10 +109,11 @@ func TestFindTests(t *testing.T) {
 			func TestTable() { for range cases {} }
 			func TestOther() { other.Within(); testkit.Seed() }`),
 		"a/two_test.go":        file(`func (r) measure() { bound() }; func bound() { testkit.In(testkit.Bench) }; var cases = []func(){bound}`),
+		"a/alias_test.go":      file(`import k "m/build/testkit"; func TestAlias() { k.Within() }`),
 		"a/testdata/x_test.go": file(`func TestSample() { testkit.Within() }`),
 		"b/one_test.go":        file(`func TestSameName() { bound() }; func bound() {}`),
 	}, "Within", "Bench")
-	if want := []string{"TestDirect", "TestMethod", "TestTable"}; err != nil || len(found) != 1 || found[0].dir != "a" || !slices.Equal(found[0].tests, want) {
+	if want := []string{"TestAlias", "TestDirect", "TestMethod", "TestTable"}; err != nil || len(found) != 1 || found[0].dir != "a" || !slices.Equal(found[0].tests, want) {
 		t.Errorf("found %v, %v; want %v in a", found, err, want)
 	}
 }
