@@ -12,7 +12,7 @@ import (
 )
 
 // Under the race detector a process begins ten times slower, and scripts run hundreds. So
-// make test also builds this test without it, as a program called signalbox in the folder
+// make test-integration also builds this test without it, as a program called signalbox in the folder
 // that plain names, and scripts run that one. Commands with goroutines of their own go on
 // as the program that watched names, which has the detector.
 const (

@@ -19,9 +19,9 @@ func newLB(a *app) *cobra.Command {
 	show := newLBShow(a)
 	return command.Alone(command.Parent(&cobra.Command{
 		Use: "lb", Short: "How requests are spread over the nodes, and what became of them",
-		Long: `Every node takes requests for the whole cluster: it answers them itself while it has a
-processor core free, and hands on the others. These commands show how that goes; without any
-of them it is show. The balancer definition says what is special.`,
+		Long: `Every node accepts requests for the whole cluster. It handles them itself while it has a
+free processor core, and forwards the rest. These commands show how requests are distributed;
+without a subcommand, lb runs show. The balancer definition holds the settings.`,
 		Example: `  signalbox lb
   signalbox set balancer main policy=least_requests`,
 	}, show, newLBSessions(a), newLBErrors(a), newLBWhy(a), newHAProxy(a)), show.RunE)
