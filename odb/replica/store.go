@@ -190,6 +190,14 @@ func (s *Store) enter() (*life, error) {
 	return s.life, nil
 }
 
+// closed reports whether Close was called. A call also sees errClosed when the replica
+// restarts internally, and must then retry.
+func (s *Store) closed() bool {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	return s.life == nil && errors.Is(s.why, errClosed)
+}
+
 func (l *life) leave() { l.users.RUnlock() }
 
 // patience is how long a call waits for a leader, in paces. While one is at work on it,
@@ -217,7 +225,7 @@ func (s *Store) persist(ctx context.Context, try func(ctx context.Context, l *li
 		if _, typed := errors.AsType[*odb.Error](err); err == nil || moved || typed && odb.KindOf(err) != odb.Unavailable {
 			return err
 		}
-		inVain := errors.Is(err, errClosed) || errors.Is(err, errNewer)
+		inVain := errors.Is(err, errClosed) && s.closed() || errors.Is(err, errNewer)
 		if inVain || waited > s.cfg.patience {
 			return &odb.Away{Since: began, Err: err}
 		}
