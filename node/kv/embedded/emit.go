@@ -30,10 +30,15 @@ func changed(command []string, reply any) bool {
 func (d *Data) emit(s *shard, at int64, fresh bool, commands ...[]string) {
 	d.last.Store(d.term.Load())
 	d.written.Add(1)
+	s.publish(record{Position: d.Position(), at: at, fresh: fresh, commands: commands})
+}
+
+// publish passes a record to the file and the followers. The caller holds the shard's lock.
+func (s *shard) publish(r record) {
 	if len(s.tails) == 0 {
 		return
 	}
-	s.frame = appendFrame(s.frame[:0], record{Position: d.Position(), at: at, fresh: fresh, commands: commands})
+	s.frame = appendFrame(s.frame[:0], r)
 	for _, t := range s.tails {
 		t.add(s.frame)
 	}
@@ -82,4 +87,5 @@ func (s *shard) apply(r record) {
 		s.dispatch(command...)
 		s.follow(e, r.at, key, command)
 	}
+	s.publish(r)
 }

@@ -124,15 +124,7 @@ func TestKilled(t *testing.T) {
 	defer running(t, d)()
 	for i := range 3 {
 		expect(t, d, fmt.Sprint("SET k ", i), "OK")
-		testkit.Eventually(t, "the value is on disk", func() bool {
-			copied := filepath.Join(t.TempDir(), "redis.log")
-			b, err := os.ReadFile(path)
-			if err != nil || os.WriteFile(copied, b, 0o600) != nil {
-				return false
-			}
-			after, _ := openAt(t, embedded.Config{File: copied}, at)
-			return after.Do("GET", "k") == strconv.Itoa(i)
-		})
+		awaitOnDisk(t, path, at, strconv.Itoa(i))
 	}
 	info, err := os.Stat(path)
 	if err != nil {
@@ -180,4 +172,38 @@ func TestFollow(t *testing.T) {
 	end()
 	<-ended
 	<-ended
+}
+
+// A follower's file receives the writes that arrive after its initial copy.
+func TestFollowerPersists(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "redis.log")
+	leader, at := open(t, embedded.Config{})
+	follower, _ := openAt(t, embedded.Config{File: path}, at)
+	defer running(t, follower)()
+	expect(t, leader, "SET k 0", "OK")
+	here, there := net.Pipe()
+	var replicating sync.WaitGroup
+	defer replicating.Wait()
+	defer here.Close()
+	replicating.Go(func() { _ = leader.Copy(t.Context(), embedded.Copier{Node: "n2", Conn: here}) })
+	replicating.Go(func() { _ = follower.Follow(there, there, func(bool) {}) })
+	awaitOnDisk(t, path, at, "0")
+	expect(t, leader, "INCR k", int64(1))
+	awaitOnDisk(t, path, at, "1")
+}
+
+// awaitOnDisk waits until a process that opened the file now would read this value of key k.
+func awaitOnDisk(t *testing.T, path string, at *clock, value string) {
+	t.Helper()
+	copied := filepath.Join(t.TempDir(), "redis.log")
+	testkit.Eventually(t, "the file has the value "+value, func() bool {
+		b, err := os.ReadFile(path)
+		if err != nil || os.WriteFile(copied, b, 0o600) != nil {
+			return false
+		}
+		after, _ := openAt(t, embedded.Config{File: copied}, at)
+		return after.Do("GET", "k") == value
+	})
 }
