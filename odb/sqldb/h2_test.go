@@ -178,7 +178,8 @@ func (c *h2Conn) value() (b []byte, null bool, err error) {
 func oracleErrorOf(h2 int64, words string) error {
 	code, ok := map[int64]int{
 		23505: 1, 23506: 2291, 23503: 2292, 40001: 60, 50200: 30006, 90131: 8177, 42101: 955, 42111: 955, 42121: 1430,
-		22001: 12899, 23502: 1400, 23513: 2290, 42102: 942, 42122: 904, 1453: 1453, 1456: 1456,
+		22001: 12899, 23502: 1400, 23513: 2290, 42122: 904, 1453: 1453, 1456: 1456,
+		42102: 942, 42103: 942, 42104: 942, // no such table: plain, with similar names, in an empty database
 	}[h2]
 	if !ok {
 		code = 900
