@@ -11,9 +11,10 @@ const (
 // queue has what waits to be sent. When it is full, the oldest go: what has just happened is
 // what people look for.
 type queue struct {
-	mu    sync.Mutex
-	notes []*note
-	spans int
+	mu     sync.Mutex
+	notes  []*note
+	spans  int
+	closed bool
 
 	some chan struct{} // it has something
 	much chan struct{} // it has enough for a call
@@ -26,6 +27,10 @@ func newQueue() queue {
 // add returns how many spans are lost for it.
 func (q *queue) add(n *note) (lost int) {
 	q.mu.Lock()
+	if q.closed {
+		q.mu.Unlock()
+		return n.size()
+	}
 	q.notes = append(q.notes, n)
 	q.spans += n.size()
 	for q.spans > mostWaiting {
@@ -40,6 +45,13 @@ func (q *queue) add(n *note) (lost int) {
 		signal(q.much)
 	}
 	return lost
+}
+
+// close makes add drop every further note.
+func (q *queue) close() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.closed = true
 }
 
 // take returns the oldest for one call, and how many spans they have.

@@ -83,13 +83,8 @@ type answer struct {
 	refused int           // spans that it did not take
 }
 
-// call sends the spans once. It does so also when ctx has ended: then for a short time.
+// call sends the spans once.
 func (t *target) call(ctx context.Context, body []byte) answer {
-	if ctx.Err() != nil {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), farewell)
-		defer cancel()
-	}
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.url, bytes.NewReader(body))
 	if err != nil {
 		return answer{trouble: err.Error(), refused: all}
