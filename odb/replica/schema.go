@@ -5,7 +5,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/odb"
@@ -15,13 +14,16 @@ import (
 // Plan tells at which schema the replica of a folder is, and which migrations this program
 // would make of it, whether or not a node runs there.
 func Plan(ctx context.Context, folder string) (schema int, steps []string, err error) {
-	files, err := filepath.Glob(filepath.Join(folder, "state*"))
-	files = slices.DeleteFunc(files, func(f string) bool { return strings.HasSuffix(f, "-wal") || strings.HasSuffix(f, "-shm") })
+	files, err := filepath.Glob(filepath.Join(folder, "state*.sqlite"))
 	if err != nil || len(files) == 0 {
 		return 0, nil, odb.Errorf(odb.NotFound, "plan migrations", folder, "there is no replica in it")
 	}
 	newest := slices.MaxFunc(files, func(a, b string) int { return changed(a).Compare(changed(b)) })
-	return sqldb.Plan(ctx, sqldb.Config{DSN: "sqlite:" + newest})
+	schema, steps, err = sqldb.PlanReplica(ctx, newest)
+	if schema == 0 { // a new replica whose tables are not on disk yet has nothing to migrate
+		steps = nil
+	}
+	return schema, steps, err
 }
 
 func changed(file string) time.Time {
@@ -41,7 +43,7 @@ func (m *machine) mayChange(ctx context.Context, path string) error {
 	if _, err := os.Stat(path); err != nil {
 		return nil //nolint:nilerr // it is made anew, whatever it was
 	}
-	_, steps, err := sqldb.Plan(ctx, sqldb.Config{DSN: "sqlite:" + path})
+	_, steps, err := sqldb.PlanReplica(ctx, path)
 	if err == nil && len(steps) > 0 {
 		err = odb.Errorf(odb.Unavailable, "open replica", path, "its tables are changed when the program before this one has ended")
 	}

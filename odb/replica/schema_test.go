@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -21,7 +22,7 @@ func TestStateOnTrial(t *testing.T) {
 	if err := trial.mayChange(t.Context(), path); err != nil {
 		t.Errorf("a state that is not there yet: %v", err)
 	}
-	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + path})
+	db, err := sqldb.OpenReplica(t.Context(), path, time.Now, testLog(t))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,6 +40,25 @@ func TestStateOnTrial(t *testing.T) {
 	}
 	if err := (&machine{}).mayChange(t.Context(), older); err != nil {
 		t.Errorf("when the program stays: %v", err)
+	}
+}
+
+// TestPlanOfRunningReplica follows an upgrade: the new binary plans while the replica runs,
+// then opens it on trial.
+func TestPlanOfRunningReplica(t *testing.T) {
+	t.Parallel()
+	b := newBox(t, "one", steady)
+	must(t, b.Begin(t.Context(), b.address))
+	must(t, b.SetMark(t.Context(), "m", "before"))
+	writeEmpty(t, filepath.Join(b.cfg.Folder, "state-1.copy")) // a snapshot in transit
+	if schema, steps, err := Plan(t.Context(), b.cfg.Folder); err != nil || schema != sqldb.SchemaVersion() || len(steps) > 0 {
+		t.Errorf("schema %d, steps %q, %v", schema, steps, err)
+	}
+	must(t, b.SetMark(t.Context(), "m", "after"))
+	b.cfg.AsItIs = func() bool { return true }
+	b.restart(t)
+	if m, err := b.Mark(t.Context(), "m"); err != nil || m.Value != "after" {
+		t.Errorf("on trial it reads %+v, %v", m, err)
 	}
 }
 

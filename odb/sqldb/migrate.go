@@ -227,7 +227,7 @@ func appliedSchema(ctx context.Context, db *sql.DB, d *dialect) (int, error) {
 // Plan returns the schema that a database is at and the names of the migrations
 // that [Open] would make. It changes nothing.
 func Plan(ctx context.Context, cfg Config) (schema int, open []string, err error) {
-	const op = "plan migrations"
+	const op = planOp
 	dsn, err := odb.ParseDSN(cfg.DSN)
 	if err != nil {
 		return 0, nil, odb.Errorf(odb.Invalid, op, "", "the DSN %w", err)
@@ -244,11 +244,19 @@ func Plan(ctx context.Context, cfg Config) (schema int, open []string, err error
 	if schema, err = appliedSchema(ctx, p.read, d); err != nil {
 		return 0, nil, err
 	}
+	open, err = stepsAfter(schema, dsn.Where())
+	return schema, open, err
+}
+
+const planOp = "plan migrations"
+
+// stepsAfter returns the names of the migrations that follow a schema.
+func stepsAfter(schema int, where string) (open []string, err error) {
 	if schema > SchemaVersion() {
-		return schema, nil, odb.Errorf(odb.Conflict, op, dsn.Where(), "the database is at schema %d and this program knows only %d; run a newer program", schema, SchemaVersion())
+		return nil, odb.Errorf(odb.Conflict, planOp, where, "the database is at schema %d and this program knows only %d; run a newer program", schema, SchemaVersion())
 	}
 	for _, s := range steps()[schema:] {
 		open = append(open, s.name)
 	}
-	return schema, open, nil
+	return open, nil
 }

@@ -80,7 +80,10 @@ func OpenReplica(ctx context.Context, path string, clock func() time.Time, log *
 		return nil, err
 	}
 	r.DB = db
-	if _, err := db.write.db.ExecContext(ctx, replayTables); err != nil {
+	if _, err = db.write.db.ExecContext(ctx, replayTables); err == nil {
+		err = r.files.Save() // PlanReplica reads the schema from the disk
+	}
+	if err != nil {
 		return nil, errors.Join(d.typed(ctx, "open replica", path, d.unwritable(path, err)), r.Close()) //nolint:contextcheck // it has none
 	}
 	return r, nil
