@@ -173,7 +173,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.intake, err = intake.New(intake.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
-		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2,
+		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})
 	if err != nil {
 		return err

@@ -32,6 +32,7 @@ func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error 
 			return f.settled(ctx, d, connector.Returned, nil)
 		}
 		message.Attempt = attempt
+		_, deployed := f.m.cfg.Services.Get(spec.Service)
 		answer, fault := f.attempt(calls, cid, message, d)
 		release()
 		if fault == nil {
@@ -40,7 +41,7 @@ func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error 
 		if calls.Err() != nil { // the node stops: the service did not fail
 			return f.settled(ctx, d, connector.Returned, nil)
 		}
-		next := judge(fault)
+		next := judge(fault, deployed)
 		if next == give || next == again && attempt >= spec.Attempts {
 			return f.bury(ctx, d, cid, fault, attempt)
 		}
@@ -172,7 +173,11 @@ const (
 	give                 // the service refuses it, and will the next time
 )
 
-func judge(e *service.Error) verdict {
+// judge classifies the error of a call; deployed is whether the channel's own service existed.
+func judge(e *service.Error, deployed bool) verdict {
+	if e.Code == service.CodeNotFound && deployed {
+		return again // a nested call: the name may come from this message, so waiting could block the channel forever
+	}
 	switch e.Code {
 	case service.CodeBusy, service.CodeDisabled, service.CodeNotFound:
 		return wait

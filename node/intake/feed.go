@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/connector"
@@ -35,6 +36,7 @@ type feed struct {
 	stop    context.CancelFunc
 	ended   chan struct{} // closed when it is done with all messages
 	buried  chan struct{} // a message has just died
+	stuck   atomic.Pointer[[]connector.Stuck]
 
 	mu      sync.Mutex
 	down    string // why no messages come; empty: they do
@@ -110,6 +112,9 @@ func (f *feed) session(ctx, calls context.Context) error {
 	defer end(nil)
 	if keeper, ok := source.(connector.Keeper); ok {
 		work.Go(func() { f.watch(ctx, keeper) })
+	}
+	if inspector, ok := source.(connector.Inspector); ok {
+		work.Go(func() { f.inspect(ctx, inspector) })
 	}
 	work.Go(func() {
 		for sleep(ctx, pauseEvery) {

@@ -45,7 +45,7 @@ type Observer interface {
 	ChannelEnd(channel string, status int, took time.Duration, in, out int64)
 }
 
-// Config is what a manager needs; all but Tracer, BodyMemory and Log is required.
+// Config is what a manager needs; all but Tracer, NodeUp, BodyMemory and Log is required.
 type Config struct {
 	Node        string // name of the node
 	Invoker     Invoker
@@ -55,7 +55,9 @@ type Config struct {
 	Tracer      *trace.Tracer // is told of every attempt; nil: nobody is
 	// Takes tells whether the node takes work now; while it does not, messages wait.
 	Takes func() bool
-	Drain time.Duration // how long calls in flight may go on when the node stops
+	// NodeUp reports whether another node is up; nil means that all are.
+	NodeUp func(name string) bool
+	Drain  time.Duration // how long calls in flight may go on when the node stops
 	// BodyMemory is how many bytes all messages that services work on may take together,
 	// what is made of their bodies included; 0 means that there is no bound.
 	BodyMemory int64
@@ -208,7 +210,7 @@ func (m *Manager) Running() int64 { return m.calls.Load() }
 func (m *Manager) Problems() []odb.Problem {
 	var all []odb.Problem
 	for _, f := range m.current() {
-		for _, reason := range f.reasons() {
+		for _, reason := range append(f.reasons(), f.stuckReasons()...) {
 			all = append(all, odb.Problem{Kind: "channel", Name: f.channel.Name, Reason: reason})
 		}
 	}

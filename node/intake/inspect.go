@@ -1,0 +1,33 @@
+package intake
+
+import (
+	"context"
+
+	"signalbox.internal/node/connector"
+)
+
+// inspect polls a source for stuck messages until ctx is canceled.
+func (f *feed) inspect(ctx context.Context, source connector.Inspector) {
+	defer f.stuck.Store(nil)
+	for {
+		stuck := source.Inspect(ctx)
+		f.stuck.Store(&stuck)
+		if !sleep(ctx, lookEvery) {
+			return
+		}
+	}
+}
+
+// stuckReasons describes the stuck messages of the last inspection.
+func (f *feed) stuckReasons() (reasons []string) {
+	stuck := f.stuck.Load()
+	if stuck == nil {
+		return nil
+	}
+	for _, s := range *stuck {
+		if s.Node == "" || f.m.cfg.NodeUp != nil && !f.m.cfg.NodeUp(s.Node) {
+			reasons = append(reasons, s.Reason)
+		}
+	}
+	return reasons
+}
