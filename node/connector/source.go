@@ -36,6 +36,10 @@ type Delivery struct {
 	Body    []byte         // of at most the channel's max_body
 	Meta    map[string]any // what else the service sees of it: JSON, such as the queue, headers, the file's name
 
+	// Redelivered reports that the source knows of an earlier delivery: the message was dead
+	// and has been put back, or a node left it unsettled.
+	Redelivered bool
+
 	// Fault says why no service can ever take the message, such as a body above the
 	// channel's max_body: it is dead at once. Nil: nothing is wrong with it.
 	Fault *service.Error

@@ -77,6 +77,11 @@ type Details struct {
 	Version   string // hash of its code
 	Resent    string // cid of the message that this one repeats
 
+	Identity    string // of the message that a resend repeats; the same for all its attempts
+	Retrying    bool   // the attempt failed, and its source will deliver the message again
+	Redelivered bool   // its source has delivered the message before
+	Call        any    // the root *service.Call, from which a sink copies what a resend needs; may be nil
+
 	Status  int // of the answer
 	Fault   Fault
 	Took    time.Duration // 0 until it has ended, unless whoever began it says more exactly
