@@ -87,7 +87,6 @@ func (n *Node) run(ctx context.Context) error {
 	}
 	n.log.Info("node stops", "restart", why != nil, "in_flight", n.balancer.InFlight(), "drain_timeout", n.cfg.DrainTimeout)
 	n.stopping.Store(true)
-	n.admin.Close() // ends the long polls, which would hold the servers up
 	n.console.Close()
 	over := time.Now().Add(n.cfg.DrainTimeout)
 	n.drain()                                                                                                 //nolint:contextcheck // what ends must not end with its context
@@ -121,13 +120,15 @@ func (n *Node) awaitEnd(ctx, work context.Context) error {
 // what is in force until another one does.
 func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.log.Info("node makes room for another program", "in_flight", n.balancer.InFlight())
+	calls, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
+	defer cancel()
+	n.admin.Drain(calls)
 	n.schedule.Leave(context.Background(), time.Second)
 	n.floating.Leave(context.Background())
 	n.mesh.Tell(context.Background())
 	n.redis.Leave(context.Background())
 	n.group.Leave(context.Background())
 	err := n.shutdownPeers(n.cfg.DrainTimeout) // first: clients of other nodes wait for answers
-	n.admin.Close()
 	n.console.Close()
 	err = errors.Join(err, ports.Shutdown(time.Second, control), endWork(), n.letGo())
 	n.opts.Upgrade.Leaves(upgrade.Rest{Door: n.door, End: func() error {
@@ -181,13 +182,15 @@ func (n *Node) announce(ctx context.Context) error {
 func (n *Node) drain() {
 	ctx, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
 	defer cancel()
-	var runs sync.WaitGroup
+	var runs, calls sync.WaitGroup
+	calls.Go(func() { n.admin.Drain(ctx) })
 	runs.Go(func() { n.schedule.Leave(ctx, n.cfg.DrainTimeout) })
 	n.mesh.Leave(context.Background())
 	n.floating.Leave(ctx)
 	if err := n.balancer.Drain(ctx); err != nil {
 		n.log.Warn("requests were cut off at the end of the drain time-out", "in_flight", n.balancer.InFlight(), "error", err)
 	}
+	calls.Wait()
 	n.redis.Leave(ctx) // after the requests, which use it
 	runs.Wait()
 	last, end := context.WithTimeout(context.Background(), n.cfg.DrainTimeout) // runs may have used up the other
@@ -199,7 +202,7 @@ func (n *Node) drain() {
 func (n *Node) trafficServer() *front.Server {
 	return &front.Server{
 		Handler: n.door.Handler(n.balancer), Refuse: refuse, ConnState: n.trafficConns.Track, Secure: n.certificates.Secure,
-		Proxied: n.cfg.Proxies(), Log: n.log.With("component", "http"), HalfClose: n.cfg.HalfClose,
+		Proxied: n.cfg.Proxies(), Log: n.log.With("component", "http"), HalfClose: n.cfg.HalfClose, FinishUnsafe: true,
 		Limits: front.Limits{
 			ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, IdleTimeout: n.cfg.IdleTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
 			BodyIdle: n.cfg.BodyTimeout, AnswerIdle: n.cfg.AnswerTimeout,

@@ -20,7 +20,7 @@ func (c *conn) answer(text string, err error) bool {
 		c.end() // the client went away
 		return false
 	}
-	c.beginWatch(&x.life, f == nil && request.ContentLength == 0)
+	c.beginWatch(&x.life, f == nil && request.ContentLength == 0, c.srv.detaches(request.Method))
 	c.tell(http.StateActive)
 	if c.ends {
 		x.life.share() // it can end by itself, and say why

@@ -104,6 +104,10 @@ func (s *Server) serve2(w http.ResponseWriter, r *http.Request) {
 		s.refuse(w, r, f)
 		return
 	}
+	if s.detaches(r.Method) {
+		s.serveDetached(w, r)
+		return
+	}
 	s.Handler.ServeHTTP(w, r)
 }
 

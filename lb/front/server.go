@@ -40,6 +40,10 @@ type Server struct {
 	// HalfClose says that a client that sends no more may still wait for its answer. Else it
 	// counts as gone, and its request's context ends.
 	HalfClose bool
+	// FinishUnsafe lets a request with an unsafe method (POST, PUT, PATCH, DELETE, …) run to its
+	// end when the client disconnects: only Close cancels its context, with the cause
+	// [http.ErrServerClosed]. Reading an incomplete body still fails.
+	FinishUnsafe bool
 	// ConnState is told what becomes of a connection, as with [http.Server].
 	ConnState func(net.Conn, http.ConnState)
 	Log       *slog.Logger // panics of handlers, and at debug level what clients do wrong; nil: none
@@ -53,6 +57,8 @@ type Server struct {
 	ended   bool
 	refused map[string]int64 // requests, by code
 	h2      http2
+
+	detached map[*http.Request]context.CancelCauseFunc // HTTP/2 requests under FinishUnsafe
 }
 
 // lastAccept is for how long a port that closes takes the connections that wait in the
@@ -192,7 +198,11 @@ func (s *Server) Close() error {
 	s.ended = true
 	err := s.closePorts(0)
 	for c := range s.open {
+		c.abort()
 		_ = c.net.Close() // its goroutine notices
+	}
+	for _, cancel := range s.detached {
+		cancel(http.ErrServerClosed)
 	}
 	s.mu.Unlock()
 	return errors.Join(err, s.h2.server(s).Close())
@@ -255,7 +265,7 @@ func (s *Server) remove(c *conn) {
 
 // noticeQuiet lets Shutdown return when nothing is open any more. The caller holds mu.
 func (s *Server) noticeQuiet() {
-	if s.quiet == nil || len(s.open)+len(s.ports) > 0 {
+	if s.quiet == nil || len(s.open)+len(s.ports)+len(s.detached) > 0 {
 		return
 	}
 	select {

@@ -14,13 +14,14 @@ const watchAfter = 200 * time.Millisecond
 
 // watcher looks for the end of a connection while a handler works. The connection's mu guards it.
 type watcher struct {
-	wanted  bool          // somebody wants to know when the client goes
-	free    bool          // the request's body has come, so that nothing else reads
-	reading chan struct{} // closed when the look ends; nil: nobody looks
-	life    *lifetime     // of the request; nil: it is over
-	timer   *time.Timer   // it is not stopped when a request ends, since the next one needs it
-	armed   bool          // the timer runs
-	old     bool          // the request had begun when it was set
+	wanted   bool          // somebody wants to know when the client goes
+	free     bool          // the request's body has come, so that nothing else reads
+	reading  chan struct{} // closed when the look ends; nil: nobody looks
+	life     *lifetime     // of the request; nil: it is over
+	timer    *time.Timer   // it is not stopped when a request ends, since the next one needs it
+	armed    bool          // the timer runs
+	detached bool          // the request continues when its client disconnects, so nobody looks
+	old      bool          // the request had begun when it was set
 }
 
 // lifetime is the context of a request: it ends with the handler, and when the client goes
@@ -31,7 +32,8 @@ type lifetime struct {
 
 	// The connection's mu guards these.
 	shared context.Context //nolint:containedctx // it is one: what others wait for; nil: nobody does
-	cancel context.CancelFunc
+	cancel context.CancelCauseFunc
+	cause  error // why it ended; nil means context.Canceled
 	over   bool
 	then   func() // called when it ends
 	full   bool   // then takes no further function
@@ -42,9 +44,9 @@ func (l *lifetime) share() context.Context {
 	l.c.mu.Lock()
 	defer l.c.mu.Unlock()
 	if l.shared == nil {
-		l.shared, l.cancel = context.WithCancel(l.c.ctx)
+		l.shared, l.cancel = context.WithCancelCause(l.c.ctx)
 		if l.over {
-			l.cancel()
+			l.cancel(l.cause)
 		}
 	}
 	return l.shared
@@ -94,7 +96,7 @@ func (l *lifetime) forgo() bool {
 func (l *lifetime) end() {
 	l.over, l.full = true, true
 	if l.cancel != nil {
-		l.cancel()
+		l.cancel(l.cause)
 	}
 	if l.then != nil {
 		go l.then()
@@ -122,7 +124,7 @@ func (c *conn) watch(wanted, free bool) {
 	defer c.mu.Unlock()
 	w := &c.watcher
 	isNew := wanted && !w.wanted || free && !w.free
-	if w.life == nil || !isNew { // nil: the request is over
+	if w.life == nil || w.detached || !isNew { // nil: the request is over
 		return
 	}
 	w.wanted, w.free = w.wanted || wanted, w.free || free
@@ -185,12 +187,12 @@ func (c *conn) look() {
 }
 
 // beginWatch begins the context of a request.
-func (c *conn) beginWatch(l *lifetime, free bool) {
+func (c *conn) beginWatch(l *lifetime, free, detached bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.idle, c.looking = false, false
 	w := &c.watcher
-	w.wanted, w.free, w.old, w.life = false, free, false, l
+	w.wanted, w.free, w.detached, w.old, w.life = false, free, detached, false, l
 }
 
 // unwatch ends the look and the deadlines that a handler has set, so that the connection can

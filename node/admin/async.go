@@ -26,15 +26,16 @@ const (
 // outcomes keeps the calls that were started without waiting for them, for whoever
 // asks how they ended. They live in this node's memory only.
 type outcomes struct {
-	now  func() time.Time
-	ctx  context.Context //nolint:containedctx // ends the calls with the API
-	end  context.CancelFunc
-	busy sync.WaitGroup
+	now    func() time.Time
+	ctx    context.Context //nolint:containedctx // ends the calls with the API
+	cancel func()          // of ctx
+	busy   sync.WaitGroup
 
-	mu    sync.Mutex
-	byCID map[string]*outcome
-	order []string // as they were started
-	under int
+	mu       sync.Mutex
+	byCID    map[string]*outcome
+	order    []string // as they were started
+	under    int
+	draining bool
 }
 
 type outcome struct {
@@ -43,25 +44,20 @@ type outcome struct {
 }
 
 func newOutcomes(now func() time.Time) *outcomes {
-	ctx, end := context.WithCancel(context.Background())
-	return &outcomes{now: now, ctx: ctx, end: end, byCID: map[string]*outcome{}}
+	ctx, end := context.WithCancelCause(context.Background())
+	return &outcomes{now: now, ctx: ctx, cancel: func() { end(http.ErrServerClosed) }, byCID: map[string]*outcome{}}
 }
 
 // close ends the calls under way and waits for them.
 func (o *outcomes) close() {
-	o.mu.Lock()
-	o.end()
-	o.mu.Unlock()
-	o.busy.Wait()
+	o.cancel()
+	o.wait()
 }
 
 // begin makes room for a call.
 func (o *outcomes) begin(cid, name, account string) (*outcome, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.ctx.Err() != nil {
-		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the node is ending")
-	}
 	if o.under >= maxUnderWay {
 		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%d calls are under way for which nobody waits, as many as the node takes", o.under)
 	}
@@ -73,7 +69,6 @@ func (o *outcomes) begin(cid, name, account string) (*outcome, error) {
 	o.byCID[cid] = one
 	o.order = append(o.order, cid)
 	o.under++
-	o.busy.Add(1)
 	return one, nil
 }
 
@@ -94,7 +89,6 @@ func (o *outcomes) forget() {
 
 // finish keeps how a call ended.
 func (o *outcomes) finish(one *outcome, answer raw, status int, err error) {
-	defer o.busy.Done()
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	o.under--
@@ -150,17 +144,19 @@ func (a *API) invokeLater(c *call, run *service.Call) (any, error) {
 	if _, ok := a.cfg.Services.Get(run.Service); !ok {
 		return nil, refuse(http.StatusNotFound, service.CodeNotFound, "there is no service %q", run.Service)
 	}
+	who, done, ok := a.outcomes.detach(c)
+	if !ok {
+		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the node is stopping; retry on another node")
+	}
 	one, err := a.outcomes.begin(run.CID, run.Service, c.who.account)
 	if err != nil {
+		done()
 		return nil, err
 	}
 	c.status = http.StatusAccepted
-	who := *c // the request ends before the call does
 	go func() {
-		ctx, cancel := context.WithTimeout(a.outcomes.ctx, c.route.timeout)
-		defer cancel()
-		who.Request = c.WithContext(ctx)
-		answer, status, err := a.run(&who, run)
+		defer done()
+		answer, status, err := a.run(who, run)
 		a.outcomes.finish(one, answer, status, err)
 	}()
 	return client.Started{CID: run.CID, Service: run.Service}, nil

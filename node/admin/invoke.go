@@ -34,6 +34,10 @@ func (a *API) invoke(c *call) (any, error) {
 	if later {
 		return a.invokeLater(c, run)
 	}
+	if detached, done, ok := a.outcomes.detach(c); ok { // otherwise the control port's shutdown bounds the call
+		defer done()
+		c = detached
+	}
 	answer, status, err := a.run(c, run)
 	if err != nil {
 		return nil, err

@@ -188,7 +188,7 @@ func requests() []setting {
 		},
 		{
 			key: "half_close", def: "false", shared: true,
-			help:  "Whether a client that ends its side of the connection after a request still gets the answer. Else it counts as gone, and what is done for it ends.",
+			help:  "Whether a client that closes its sending side after a GET, HEAD or OPTIONS request still gets the response. Otherwise the request is canceled. Other methods always run to their end.",
 			field: func(c *Config) value { return boolValue{&c.HalfClose} },
 		},
 		{

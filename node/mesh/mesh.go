@@ -60,7 +60,7 @@ type Mesh struct {
 // New returns a mesh; its balancer knows no other node yet, and its local backend is down.
 func New(cfg Config) *Mesh {
 	m := &Mesh{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "mesh"), stopping: map[string]time.Time{}}
-	m.server = front.Server{Handler: cfg.Balancer.Member(), Log: m.log, Limits: hopLimits(cfg.MaxHeader)}
+	m.server = front.Server{Handler: cfg.Balancer.Member(), Log: m.log, FinishUnsafe: true, Limits: hopLimits(cfg.MaxHeader)}
 	return m
 }
 

@@ -38,6 +38,9 @@ func Shutdown(d time.Duration, servers ...Server) error {
 		err := srv.Shutdown(ctx)
 		if errors.Is(err, context.DeadlineExceeded) {
 			err = srv.Close()
+			last, end := context.WithTimeout(context.Background(), time.Second)
+			_ = srv.Shutdown(last) // lets the canceled handlers record their outcome; Close has reported any error
+			end()
 		}
 		errs = append(errs, err)
 	}

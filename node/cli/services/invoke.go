@@ -23,7 +23,11 @@ the command line, from a file (@FILE) or from standard input (-); without any it
 null. No channel takes part: no security, no mapping of XML or forms.
 
 With --async the call is started and its correlation id is written; nobody waits. The
-node keeps its outcome for 15 minutes: "signalbox outcome ID" writes it.
+node keeps its outcome for 15 minutes: "signalbox outcome ID" writes it. The call is
+not durable: a clean stop waits for it for up to drain_timeout, but a crash loses it, and
+a restart loses its outcome. For work that must survive a crash, use a job.
+
+Interrupting this command does not cancel the call.
 
 A service that fails gives exit code 1 and on stderr its code, its message and,
 for developers, the cause and the place in its source.`,
@@ -55,7 +59,7 @@ for developers, the cause and the place in its source.`,
 		}),
 	}
 	cmd.Flags().StringVarP(&data, "data", "d", "", "input: JSON, @FILE, or - for standard input")
-	cmd.Flags().BoolVar(&later, "async", false, "start the call and write its correlation id; do not wait for the answer")
+	cmd.Flags().BoolVar(&later, "async", false, "start the call and write its correlation id; do not wait for the response (not durable)")
 	cmd.Flags().StringVar(&cid, "cid", "", "correlation id of the call; one is made when it is not given")
 	return cmd
 }

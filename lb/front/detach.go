@@ -1,0 +1,48 @@
+package front
+
+import (
+	"context"
+	"net/http"
+)
+
+// detaches reports whether a request with this method outlives its client's connection.
+func (s *Server) detaches(method string) bool {
+	switch method {
+	case http.MethodGet, http.MethodHead, http.MethodOptions, http.MethodTrace: // safe methods, RFC 9110 9.2.1
+		return false
+	}
+	return s.FinishUnsafe
+}
+
+// serveDetached serves an HTTP/2 request whose context survives a stream reset. Shutdown waits
+// for it even if its connection has closed.
+func (s *Server) serveDetached(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(r.Context()))
+	defer cancel(nil)
+	s.mu.Lock()
+	if s.ended {
+		cancel(http.ErrServerClosed)
+	}
+	if s.detached == nil {
+		s.detached = map[*http.Request]context.CancelCauseFunc{}
+	}
+	s.detached[r] = cancel
+	s.mu.Unlock()
+	defer func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		delete(s.detached, r)
+		s.noticeQuiet()
+	}()
+	s.Handler.ServeHTTP(w, r.WithContext(ctx))
+}
+
+// abort cancels the HTTP/1 request in progress, if any, because the server closes.
+func (c *conn) abort() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if l := c.watcher.life; l != nil && !l.over {
+		l.cause = http.ErrServerClosed
+		l.end()
+	}
+}

@@ -1,0 +1,35 @@
+package admin
+
+import "context"
+
+// Drain ends the long polls, rejects new asynchronous calls and waits for the service calls in
+// progress. It cancels those that are still running when ctx ends.
+func (a *API) Drain(ctx context.Context) {
+	a.cfg.Events.Close()
+	defer context.AfterFunc(ctx, a.outcomes.cancel)()
+	a.outcomes.wait()
+}
+
+// detach returns the request with a context that ends at the route's timeout or when the node
+// stops, but not when the client disconnects. Drain waits until done is called. The result is
+// false if the node is already stopping.
+func (o *outcomes) detach(c *call) (detached *call, done func(), ok bool) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.draining {
+		return nil, nil, false
+	}
+	o.busy.Add(1)
+	ctx, cancel := context.WithTimeout(o.ctx, c.route.timeout)
+	who := *c
+	who.Request = c.WithContext(ctx)
+	return &who, func() { cancel(); o.busy.Done() }, true
+}
+
+// wait rejects new calls and returns when none is running.
+func (o *outcomes) wait() {
+	o.mu.Lock()
+	o.draining = true
+	o.mu.Unlock()
+	o.busy.Wait()
+}
