@@ -49,7 +49,6 @@ var (
 	faultPlain   = &fault{http.StatusBadRequest, "tls_required", "this port speaks HTTPS, and the request came without TLS"}
 	faultSlow    = &fault{http.StatusRequestTimeout, "request_timeout", "the head of the request did not come in time"}
 	faultConnect = &fault{http.StatusMethodNotAllowed, "method_not_allowed", "the method CONNECT is not offered: nothing is tunnelled here"}
-	faultBody10  = &fault{http.StatusRequestEntityTooLarge, "body_not_allowed", "a body with this method needs HTTP/1.1"}
 	faultLong    = &fault{http.StatusRequestURITooLong, "target_too_long", "the request target is too long"}
 	faultExpect  = &fault{http.StatusExpectationFailed, "expectation_failed", "the one expectation that can be met is 100-continue"}
 	faultLarge   = &fault{http.StatusRequestHeaderFieldsTooLarge, "header_too_large", "the header is too long or has too many lines"}

@@ -11,7 +11,7 @@ const chunked = -1
 
 // framing says how long the body of a request is, by the one rule that all servers share.
 // In the header it leaves what a handler of net/http finds there.
-func framing(method string, minor int, h http.Header) (int64, *fault) {
+func framing(minor int, h http.Header) (int64, *fault) {
 	codings, coded := h["Transfer-Encoding"]
 	lengths, counted := h["Content-Length"]
 	switch {
@@ -28,9 +28,6 @@ func framing(method string, minor int, h http.Header) (int64, *fault) {
 	length, f := parseLength(lengths)
 	if f != nil {
 		return 0, f
-	}
-	if minor == 0 && length > 0 && isBare(method) {
-		return 0, faultBody10
 	}
 	h["Content-Length"] = lengths[:1]
 	if lengths[0][0] == '0' && len(lengths[0]) > 1 {

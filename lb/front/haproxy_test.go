@@ -28,6 +28,7 @@ var odd = slices.Concat(
 	[]string{
 		"\r\n" + get + "\r\n", "get / HTTP/1.1\r\nHost: a\r\n\r\n", "G!T / HTTP/1.1\r\nHost: a\r\n\r\n", "GET / HTTP/1.0\r\n\r\n", "OPTIONS * HTTP/1.1\r\nHost: a\r\n\r\n",
 		get + "Content-Length: 5\r\n\r\nhello", inChunks + "5\r\nhello\r\n0\r\nA: b\r\n\r\n", post + "Transfer-Encoding: Chunked\r\n\r\n0\r\n\r\n", "POST / HTTP/1.0\r\nContent-Length: 5\r\n\r\nhello",
+		"DELETE / HTTP/1.0\r\nContent-Length: 5\r\n\r\nhello",
 	},
 )
 
@@ -50,8 +51,9 @@ func mutants() []string {
 
 // moreThanHAProxy says why we take what HAProxy refuses.
 var moreThanHAProxy = map[string]string{
-	"GET /f\u00fcr/alle HTTP/1.1\r\nHost: a\r\n\r\n": "people type such paths, net/http took them, and UTF-8 has one reading",
-	"GET http://a?b HTTP/1.1\r\nHost: a\r\n\r\n":     "a URL may have a query and no path (RFC 3986, 3.3)",
+	"GET /f\u00fcr/alle HTTP/1.1\r\nHost: a\r\n\r\n":      "people type such paths, net/http took them, and UTF-8 has one reading",
+	"GET http://a?b HTTP/1.1\r\nHost: a\r\n\r\n":          "a URL may have a query and no path (RFC 3986, 3.3)",
+	"DELETE / HTTP/1.0\r\nContent-Length: 5\r\n\r\nhello": "nginx forwards in HTTP/1.0 by default, and the length frames the body (RFC 9112, 6.3)",
 }
 
 // TestHAProxy: what HAProxy refuses we do not take.

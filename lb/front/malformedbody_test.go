@@ -34,11 +34,10 @@ func whole(w http.ResponseWriter, r *http.Request) {
 
 // malformedStatus is the answer to what is refused for another reason than its form.
 var malformedStatus = map[string][]int{
-	"04-coding-is-chunked":                 {400, 501},
-	"15-version-is-known":                  {400, 505},
-	"16-old-clients-frame-no-bare-methods": {413},
-	"36-no-tunnels":                        {405},
-	"50-heads-have-limits":                 {414, 431},
+	"04-coding-is-chunked": {400, 501},
+	"15-version-is-known":  {400, 505},
+	"36-no-tunnels":        {405},
+	"50-heads-have-limits": {414, 431},
 }
 
 // refuses sends a malformed request and another one behind it, and wants one refusal and the

@@ -72,11 +72,6 @@ var malformedHeads = map[string][]string{
 	"15-version-is-known": each("GET /", "\r\nHost: a\r\n\r\n",
 		"", " ", " HTTP", " HTTP/", " HTTP/0.9", " HTTP/1", " HTTP/1.", " HTTP/1.1.", " HTTP/1.10", " HTTP/01.1", " HTTP/1,1", " HTTP/1.1x", " HTTP/ 1.1", " http/1.1", " Http/1.1", " HTTP/1.1 ", " HTTP/1.1\t",
 		" HTTP/-1.1", " HTTP/+1.1", " HTTP/1.+1", " HTTP/a.b", " HTTP/11", " HTTPS/1.1", " ICY/1.1", " RTSP/1.0", " HTTP/\u0661.1", " HTTP/1.1 HTTP/1.1", " HTTP/1.2", " HTTP/1.9", " HTTP/2.0", " HTTP/3.0", " HTTP/9.9"),
-	"16-old-clients-frame-no-bare-methods": {
-		"GET / HTTP/1.0\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello",
-		"HEAD / HTTP/1.0\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello",
-		"DELETE / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\nContent-Length: 5\r\n\r\nhello",
-	},
 	"36-no-tunnels": {"CONNECT a:443 HTTP/1.1\r\nHost: a:443\r\n\r\n", "CONNECT / HTTP/1.1\r\nHost: a\r\n\r\n", "CONNECT http://a/ HTTP/1.1\r\nHost: a\r\n\r\n"},
 	"50-heads-have-limits": {
 		get + strings.Repeat("a", 70_000) + ": b\r\n\r\n",

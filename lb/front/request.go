@@ -37,7 +37,7 @@ func (x *exchange) parse(r *http.Request, text string) *fault {
 		return f
 	}
 	delete(h, "Host")
-	if r.ContentLength, f = framing(r.Method, minor, h); f != nil {
+	if r.ContentLength, f = framing(minor, h); f != nil {
 		return f
 	}
 	return x.wishes(r)
@@ -50,7 +50,9 @@ func (x *exchange) wishes(r *http.Request) *fault {
 	connection := h["Connection"]
 	r.Close = httpguts.HeaderValuesContainsToken(connection, "close")
 	if r.ProtoMinor == 0 {
-		x.stays10 = httpguts.HeaderValuesContainsToken(connection, "keep-alive") && !r.Close
+		// An HTTP/1.0 intermediary may not expect a body with these methods, so nothing after one is trusted.
+		ambiguous := r.ContentLength > 0 && isBare(r.Method)
+		x.stays10 = httpguts.HeaderValuesContainsToken(connection, "keep-alive") && !r.Close && !ambiguous
 		r.Close = !x.stays10
 	}
 	x.closing = r.Close

@@ -21,6 +21,7 @@ func TestSemantics(t *testing.T) {
 	t.Run("11-long-names-arrive", longNames)
 	t.Run("13-the-target-names-the-host", targetNamesHost)
 	t.Run("16-body-with-any-method", bodyWithAnyMethod)
+	t.Run("16-http10-body-closes-the-connection", bodyInHTTP10)
 	t.Run("17-answers-in-order", answersInOrder)
 	t.Run("18-http2-becomes-no-other-request", http2Malformed)
 	t.Run("26-proxied", proxiedClients)
@@ -81,6 +82,17 @@ func bodyWithAnyMethod(t *testing.T) {
 		c.say(method + " / HTTP/1.1\r\nHost: a\r\nContent-Length: 5\r\n\r\nhello" + method + " / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n5\r\nhello\r\n0\r\n\r\n")
 		c.want(200, method+` a / 5 "hello" <nil>`)
 		c.want(200, method+` a / -1 "hello" <nil>`)
+	}
+}
+
+// bodyInHTTP10: nginx forwards in HTTP/1.0 by default, also a DELETE with a body.
+func bodyInHTTP10(t *testing.T) {
+	addr := start(t, &front.Server{Handler: http.HandlerFunc(told)})
+	for _, method := range []string{"GET", "DELETE"} {
+		c := dial(t, addr)
+		c.say(method + " / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\nContent-Length: 5\r\n\r\nhello" + get + "\r\n")
+		c.want(200, method+` a / 5 "hello" <nil>`)
+		c.wantEnd()
 	}
 }
 
