@@ -53,7 +53,7 @@ func (n *Node) Alive(ctx context.Context) error {
 	if idle := time.Since(n.rec.LastRound()); idle > stuckAfter {
 		return fmt.Errorf("the reconciler's last round began %s ago", idle.Round(time.Second))
 	}
-	if err := ports.Answers(ctx, n.reach.TrafficURL()+lb.PingPath); err != nil {
+	if err := ports.AnswersBehindProxy(ctx, n.reach.TrafficURL()+lb.PingPath, n.cfg.Proxies()); err != nil {
 		return fmt.Errorf("the traffic port does not answer: %w", err)
 	}
 	return nil

@@ -28,3 +28,14 @@ func TestAlive(t *testing.T) {
 		t.Errorf("a node that ended: %v", err)
 	}
 }
+
+// The watchdog's probe passes whether or not proxy_protocol covers the node's own address.
+func TestAliveWithProxyProtocol(t *testing.T) {
+	t.Parallel()
+	for _, proxies := range []string{"127.0.0.0/8", "192.0.2.1"} {
+		n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"proxy_protocol": proxies}})
+		if err := n.Alive(t.Context()); err != nil {
+			t.Errorf("with proxy_protocol = %s: %v", proxies, err)
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"time"
 )
 
@@ -49,14 +50,33 @@ func Shutdown(d time.Duration, servers ...Server) error {
 
 // Answers fails when a port of this process takes a request and does not answer it. Any
 // answer will do: one that refuses works.
-func Answers(ctx context.Context, url string) error {
+func Answers(ctx context.Context, url string) error { return AnswersBehindProxy(ctx, url, nil) }
+
+// proxyLocal is the PROXY protocol v2 header of a connection that has no client behind it.
+const proxyLocal = "\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00"
+
+// AnswersBehindProxy is [Answers] for a port that requires the PROXY protocol from the peers that
+// proxied reports. If the probe's own source address is one of them, it sends a LOCAL header.
+func AnswersBehindProxy(ctx context.Context, url string, proxied func(netip.Addr) bool) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return fmt.Errorf("ask %s: %w", url, err)
 	}
 	once := &http.Transport{ // a new connection each time: accepting is what is tried
 		DisableKeepAlives: true,
-		TLSClientConfig:   &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}, //nolint:gosec // it asks itself whether it answers, and tells nothing
+		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+			conn, err := new(net.Dialer).DialContext(ctx, network, address)
+			if err != nil || proxied == nil {
+				return conn, err
+			}
+			if source, ok := conn.LocalAddr().(*net.TCPAddr); ok && proxied(source.AddrPort().Addr().Unmap()) {
+				if _, err := io.WriteString(conn, proxyLocal); err != nil {
+					return nil, errors.Join(err, conn.Close())
+				}
+			}
+			return conn, nil
+		},
+		TLSClientConfig: &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12}, //nolint:gosec // it asks itself whether it answers, and tells nothing
 	}
 	res, err := once.RoundTrip(req)
 	if err != nil {
