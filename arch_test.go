@@ -134,7 +134,7 @@ var table = map[string]row{
 
 	"node/backup": {design: true, may: []string{"odb"}},
 	"node/recovery": {design: true, may: []string{
-		"odb", "odb/replica", "odb/sqldb", "cluster", "node/admin/client", "node/backup", "node/config", "node/deploy/...", "node/folder", "node/odbgroup", "node/security",
+		"odb", "odb/replica", "odb/sqldb", "cluster", "node/admin/client", "node/backup", "node/config", "node/deploy/...", "node/folder", "node/kv", "node/odbgroup", "node/security",
 	}},
 
 	// Who belongs to the cluster, and how its nodes speak to each other.

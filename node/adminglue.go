@@ -30,7 +30,7 @@ func (n *Node) openAdmin(context.Context) error {
 		LastAccess: n.lastAccess, Away: n.odbAway, AcceptODB: n.acceptODB,
 		LocalTokenHash: n.localHash, Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
 		Backups: recovery.Running{
-			Settings: n.cfg, Store: n.store, Version: n.opts.Version, Log: n.log,
+			Settings: n.cfg, Store: n.store, Redis: n.redis, Version: n.opts.Version, Log: n.log,
 			PutBack: func(ctx context.Context) error { return n.cache.PutBack(ctx, n.rec.Snapshot()) },
 		},
 	})

@@ -12,7 +12,7 @@ import (
 // openRedis builds what holds the state that changes fast.
 func (n *Node) openRedis(context.Context) (err error) {
 	n.redis, err = kv.New(kv.Config{ //nolint:contextcheck // it ends with its Close
-		Node: n.cfg.Name, Cluster: n.cfg.Cluster, Memory: n.opts.Memory.State(), File: filepath.Join(n.cfg.Dir, folder.Data, "redis.log"),
+		Node: n.cfg.Name, Cluster: n.cfg.Cluster, Memory: n.opts.Memory.State(), File: filepath.Join(n.cfg.Dir, folder.RedisLog),
 		Leases: n.store, Nodes: n.peers, Trust: n.trust, Begun: n.ready, Secrets: n.sealer, Log: n.log,
 	})
 	return err

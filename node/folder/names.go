@@ -38,6 +38,7 @@ const (
 	Seeds      = Data + "/seeds.json"   // members' addresses from the time of joining
 	AuditSpool = Data + "/audit.spool"  // entries of the audit log that wait for the ODB
 	Clock      = Data + "/clock.json"   // the newest time that the node has seen
+	RedisLog   = Data + "/redis.log"    // the data of the embedded Redis
 	Info       = Run + "/node.json"     // how to reach the node that runs
 	LastGood   = "snapshot.sealed"      // the last configuration that was in force, sealed
 	Restore    = "restore.unfinished"   // while a restore goes on, and after one that was killed

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/backup"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/folder"
+	"signalbox.internal/node/kv"
 	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -34,6 +35,7 @@ type Store interface {
 type backupJob struct {
 	cfg        config.Config
 	store      Store
+	keyValues  exporter
 	passphrase string
 	by         string // account; empty: made while the node was stopped
 	version    string // of this program
@@ -91,10 +93,14 @@ func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest
 	if err != nil {
 		return backup.Manifest{}, err
 	}
+	names := []string{partSettings, partODB}
+	if j.keyValues != nil {
+		names = append(names, partKV)
+	}
 	return backup.Manifest{
 		Cluster: j.cfg.Cluster, CA: ca.Fingerprint(), MadeAt: time.Now().UTC().Truncate(time.Millisecond), By: j.by,
 		Node: j.cfg.Name, Version: j.version, ODBKind: info.Kind, Schema: info.Schema,
-		Names: append([]string{partSettings, partODB}, keys.names()...),
+		Names: append(names, keys.names()...),
 	}, nil
 }
 
@@ -111,6 +117,9 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 		dump, err = j.store.Dump(ctx, w, nil)
 		return err
 	})
+	if err == nil && j.keyValues != nil {
+		err = out.Part(partKV, func(w io.Writer) error { return j.keyValues(ctx, w) })
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -195,6 +204,7 @@ func BackupStopped(ctx context.Context, cfg StoppedConfig, w io.Writer) (backup.
 	job := backupJob{
 		cfg: settings, store: store, passphrase: cfg.Passphrase, version: cfg.Version, log: cmp.Or(cfg.Log, slog.Default()),
 	}
+	job.keyValues = job.stoppedKeyValues(ctx)
 	sum, err := job.write(ctx, w)
 	if err == nil {
 		_, err = store.AppendAudit(ctx, []odb.AuditEntry{{
@@ -208,6 +218,7 @@ func BackupStopped(ctx context.Context, cfg StoppedConfig, w io.Writer) (backup.
 type Running struct {
 	Settings config.Config
 	Store    Store
+	Redis    *kv.Store
 	// PutBack gives the ODB the code that it lacks and a node has.
 	PutBack func(ctx context.Context) error
 	Version string // of this program
@@ -220,6 +231,9 @@ func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer)
 		n.Log.WarnContext(ctx, "the ODB lacks code and cannot be given it", "error", err)
 	}
 	job := backupJob{cfg: n.Settings, store: n.Store, passphrase: passphrase, by: by, version: n.Version, log: n.Log}
+	if n.Redis.Embedded() {
+		job.keyValues = n.Redis.Export
+	}
 	sum, err := job.write(ctx, w)
 	if err != nil {
 		return client.Backup{}, err

@@ -20,9 +20,10 @@ import (
 const (
 	partSettings = "settings"
 	partODB      = "odb"
+	partKV       = "kv" // optional
 )
 
-// maxSmallPart bounds every part but the ODB: they are kept in memory.
+// maxSmallPart bounds every part but the ODB and the key/value data: they are kept in memory.
 const maxSmallPart = 1 << 20
 
 // keyPart is a file of a node's folder that belongs to the cluster. All that a
@@ -100,10 +101,15 @@ type carriedSettings struct {
 	Cluster    string            `json:"cluster"`
 	Settings   map[string]string `json:"settings"`    // by key, as node.toml has them
 	TrafficTLS bool              `json:"traffic_tls"` // the node had a certificate of its own there, which is the box's
+	// FloatingAddress is reported but not restored: a test copy must not take over the address.
+	FloatingAddress string `json:"floating_address,omitempty"`
 }
 
 func carried(cfg config.Config) carriedSettings {
-	return carriedSettings{Cluster: cfg.Cluster, Settings: cfg.Shared(), TrafficTLS: cfg.TrafficTLSCert != "" || cfg.TrafficTLSFolder != ""}
+	return carriedSettings{
+		Cluster: cfg.Cluster, Settings: cfg.Shared(), TrafficTLS: cfg.TrafficTLSCert != "" || cfg.TrafficTLSFolder != "",
+		FloatingAddress: cfg.FloatingAddress,
+	}
 }
 
 // readCarried reads the part; a setting that this program does not carry is refused.
@@ -125,7 +131,7 @@ func readCarried(text []byte) (carriedSettings, error) {
 // checkParts refuses a backup that lacks something or has more than this program
 // can restore: half a restore is none.
 func checkParts(names []string) error {
-	known := []string{partSettings, partODB}
+	known := []string{partSettings, partODB, partKV}
 	for _, p := range keyParts() {
 		known = append(known, p.name)
 		if p.required && !slices.Contains(names, p.name) {

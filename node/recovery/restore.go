@@ -10,6 +10,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/backup"
@@ -38,6 +40,9 @@ type Restored struct {
 	CA         string        // path of the CA's certificate
 	TrafficTLS bool          // the node of the backup had a certificate of its own on its traffic port, which is not in it
 	Missing    []odb.Package // code that services need and the backup does not have: they do not run
+	KeyValues  bool          // the backup had the data of ctx.kv
+	// FloatingAddress is the floating_address of the backup's node. It is not set on this one.
+	FloatingAddress string
 }
 
 // Restore makes a node of a backup: folder, settings, certificate authority, key
@@ -54,7 +59,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 	}
 	return Restored{
 		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, folder.CACert), TrafficTLS: r.carried.TrafficTLS,
-		Missing: r.missing,
+		Missing: r.missing, KeyValues: slices.Contains(r.sum.Names, partKV), FloatingAddress: r.carried.FloatingAddress,
 	}, nil
 }
 
@@ -84,11 +89,13 @@ func (r *restorer) check(ctx context.Context) error {
 	}
 	small := keyFiles{}
 	r.sum, err = r.pass(ctx, 0, func(name string, content io.Reader) (err error) {
-		if name == partODB { // not kept
+		switch name {
+		case partODB: // not kept
 			r.missing, err = sqldb.MissingCode(content)
-			return err
+		case partKV:
+		default:
+			small[name], err = readSmall(content)
 		}
-		small[name], err = readSmall(content)
 		return err
 	})
 	if err == nil {
@@ -214,17 +221,23 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 		return nil
 	}
 	sum, err := r.pass(ctx, 1, func(name string, content io.Reader) error {
-		if name != partODB {
-			return nil
+		switch name {
+		case partODB:
+			_, err := store.Restore(ctx, content, nil)
+			return err
+		case partKV:
+			return r.restoreKeyValues(content)
 		}
-		_, err := store.Restore(ctx, content, nil)
-		return err
+		return nil
 	})
 	switch {
 	case err == nil && fmt.Sprint(sum) != fmt.Sprint(r.sum):
 		err = errors.New("the file was changed while it was read")
 	case odb.KindOf(err) == odb.Conflict && r.begun.again:
 		err = fmt.Errorf("%w. A restore was interrupted here and may have filled it: if so, remove its tables, or give another --odb", err)
+	}
+	if err == nil {
+		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, time.Now()))
 	}
 	if err == nil && !r.begun.group {
 		r.begun.Filled = true

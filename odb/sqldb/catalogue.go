@@ -150,6 +150,9 @@ var catalogue = [statements]sqlText{
 	raiseLocks:  {all: `UPDATE odb_lease SET term = ? WHERE name = 'lock/' AND term < ?`},
 	dropLock:    {all: `DELETE FROM odb_lease WHERE name = ? AND term = ? AND expires_us < {NOW} - ?`},
 
+	highestLock:  {all: `SELECT MAX(term) FROM odb_lease WHERE name LIKE 'lock/%'`},
+	advanceLocks: {all: `UPDATE odb_lease SET term = ? WHERE name LIKE 'lock/%'`},
+
 	lockAuditHead: {all: `UPDATE odb_audit_head SET seq = seq WHERE id = 1`},
 	readAuditHead: {all: `SELECT seq, hash, {NOW} FROM odb_audit_head WHERE id = 1`},
 	moveAuditHead: {all: `UPDATE odb_audit_head SET seq = ?, hash = ? WHERE id = 1`},

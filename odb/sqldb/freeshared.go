@@ -31,12 +31,8 @@ func (db *DB) freeLocks(ctx context.Context) error {
 		if err != nil || len(old) == 0 {
 			return 0, err
 		}
-		if _, known, err := t.lease(odb.LockPrefix); err != nil {
+		if err := t.seedLockFloor(); err != nil {
 			return 0, err
-		} else if !known {
-			if _, err := t.run(seedLease, odb.LockPrefix, 0); err != nil {
-				return 0, err
-			}
 		}
 		if _, err := t.run(raiseLocks, highest, highest); err != nil {
 			return 0, err

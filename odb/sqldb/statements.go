@@ -103,6 +103,8 @@ const (
 	releaseLock
 	oldLocks
 	raiseLocks
+	highestLock
+	advanceLocks
 	dropLock
 
 	lockAuditHead

@@ -38,9 +38,13 @@ A node that runs goes on serving and taking changes; the file holds one moment o
 it. That takes a token of the role admin, or --dir on the node's own box. Of a
 folder whose node is stopped the backup is made at once.
 
-Not in it: what services keep in databases and files of their own (DIR/data too),
-secrets that are references to the environment or to files, and what belongs to one
-box: its name, addresses, log settings and the certificate of its traffic port.
+The data of ctx.kv is included if the cluster uses the embedded Redis. Each key is
+read once while services keep running, so different keys can be of different moments.
+
+Not in it: the data of a Redis server, caches, statistics, stored messages, the
+databases and files of services (DIR/data too), secrets that are references to the
+environment or to files, and the settings of one host: its name, addresses, log
+settings and the certificate of its traffic port.
 
 When it is written, the file is read back and checked to its last byte. It gets its
 name only then: until that, and after a failure, there is no FILE. When it lacks the code

@@ -29,6 +29,9 @@ type restored struct {
 	CASHA256 string    `json:"ca_sha256"`
 
 	Missing []client.MissingPackage `json:"missing,omitempty"` // code that the backup does not have
+
+	KeyValues       bool   `json:"key_values"`                 // ctx.kv was restored
+	FloatingAddress string `json:"floating_address,omitempty"` // of the old cluster; not set on this node
 }
 
 func newRestore(a *app) *cobra.Command {
@@ -40,6 +43,10 @@ names an empty database of any kind, or is replicated: then the nodes of the new
 cluster keep it themselves. The folder must not have a node. Then "signalbox
 run" starts it, and it serves the same: the same configuration with its history, the
 same services, accounts, tokens, secrets and CA. It is a new node of that cluster.
+
+ctx.kv is restored if the cluster used the embedded Redis. Operations that ctx.once
+completed after the backup can run again. Lock fences jump ahead so that they keep
+growing. floating_address is reported, but not set.
 
 The whole file is checked before anything is made, and what the database holds is
 compared with it in the end. When something fails, nothing is left; when it is
@@ -84,7 +91,7 @@ func (a *app) showRestored(done recovery.Restored) error {
 	r := restored{
 		Dir: done.Config.Dir, Node: done.Config.Name, Cluster: done.Config.Cluster, Revision: done.Backup.Revision,
 		MadeAt: done.Backup.MadeAt, Config: filepath.Join(done.Config.Dir, config.FileName), CA: done.CA, CASHA256: done.Backup.CA,
-		Missing: client.NewMissing(done.Missing),
+		Missing: client.NewMissing(done.Missing), KeyValues: done.KeyValues, FloatingAddress: done.FloatingAddress,
 	}
 	if dsn, err := odb.ParseDSN(done.Config.ODB); err == nil {
 		r.ODB = dsn.Where()
@@ -111,7 +118,25 @@ func (a *app) showRestored(done recovery.Restored) error {
 			o.Line("and traffic_tls_key in the settings, or clients meet plain HTTP.")
 			o.Line("")
 		}
+		r.showConsequences(o)
 		o.Line("The old nodes and this one must not both run as the same cluster: stop those first.")
 		o.Line("Start it:  %s", command.StartCommand(r.Dir))
 	})
+}
+
+// showConsequences reports what a restore means for shared state and for clients.
+func (r restored) showConsequences(o *screen.Screen) {
+	if r.KeyValues {
+		o.Line("ctx.kv has the values that it had at the time of the backup.")
+	} else {
+		o.Line("The backup has no ctx.kv data: the cluster used a Redis server, or an earlier release.")
+	}
+	o.Line("Operations that ctx.once completed after the backup can run again.")
+	o.Line("Lock fences continue above those of the old cluster; store them as 64-bit integers.")
+	o.Line("")
+	if r.FloatingAddress != "" {
+		o.Line("The old cluster had the floating address %s. To use it here, set", screen.Clean(r.FloatingAddress))
+		o.Line("floating_address in the settings and run: signalbox config rights")
+		o.Line("")
+	}
 }

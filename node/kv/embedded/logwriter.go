@@ -1,0 +1,28 @@
+package embedded
+
+import (
+	"io"
+	"time"
+)
+
+// LogWriter writes keys in the format of [Config.File], so that [Open] can load them.
+type LogWriter struct {
+	to    io.Writer
+	keys  int64
+	frame []byte
+}
+
+// NewLogWriter starts a log on w.
+func NewLogWriter(w io.Writer) (*LogWriter, error) {
+	_, err := io.WriteString(w, magic)
+	return &LogWriter{to: w}, err
+}
+
+// Add writes the commands that create one key, whose value was read at the given time.
+// Each key advances the log's position, so a node without data never counts as up to date.
+func (w *LogWriter) Add(at time.Time, commands ...[]string) error {
+	w.keys++
+	w.frame = appendFrame(w.frame[:0], record{Position: Position{Number: w.keys}, at: at.UnixMilli(), fresh: true, commands: commands})
+	_, err := w.to.Write(w.frame)
+	return err
+}

@@ -1,0 +1,32 @@
+package sqldb
+
+import (
+	"context"
+
+	"signalbox.internal/odb"
+)
+
+// AdvanceFences makes the next term of every lock, known or not, exceed the highest term
+// of any lock by more than margin. No node may be using the database.
+func (db *DB) AdvanceFences(ctx context.Context, margin int64) error {
+	return db.change(ctx, "advance lock fences", "", func(t *tx) error {
+		if err := t.seedLockFloor(); err != nil {
+			return err
+		}
+		var highest int64
+		if err := t.one(highestLock, nil, &highest); err != nil {
+			return err
+		}
+		_, err := t.run(advanceLocks, highest+max(0, margin))
+		return err
+	})
+}
+
+// seedLockFloor creates the row whose term is the starting point of new locks.
+func (t *tx) seedLockFloor() error {
+	_, known, err := t.lease(odb.LockPrefix)
+	if err == nil && !known {
+		_, err = t.run(seedLease, odb.LockPrefix, 0)
+	}
+	return err
+}
