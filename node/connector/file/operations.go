@@ -68,13 +68,13 @@ func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, 
 	if len(all) > mostListed {
 		return nil, tooLarge(a.Connection, fmt.Sprintf("%s has %d files; at most %d are listed: name a pattern", folder, len(all), mostListed))
 	}
-	slices.SortFunc(all, func(x, y Info) int { return strings.Compare(x.Name, y.Name) })
+	slices.SortFunc(all, byName)
 	return append([]Info{}, all...), nil
 }
 
 // match reports whether a name fits a pattern of [path.Match], whatever its case.
 func match(pattern, name string) (bool, error) {
-	return path.Match(strings.ToLower(pattern), strings.ToLower(name))
+	return path.Match(strings.ToLower(DecodeName(pattern)), strings.ToLower(DecodeName(name)))
 }
 
 type pathArgs struct {
@@ -163,16 +163,14 @@ func move(ctx context.Context, s System, _ *service.Call, a *moveArgs) (Info, er
 	if err != nil {
 		return Info{}, err
 	}
-	if _, err := s.Stat(ctx, from); err != nil { // before folders are made for it
+	info, err := s.Stat(ctx, from) // first: a consumer may remove the file as soon as it has moved
+	if err != nil {
 		return Info{}, failure(ctx, a.Connection, "move", from, err)
 	}
 	if err := place(ctx, s, from, to, a.Replace); err != nil {
 		return Info{}, failure(ctx, a.Connection, "move "+from+" to", to, err)
 	}
-	info, err := s.Stat(ctx, to)
-	if err != nil {
-		return Info{}, failure(ctx, a.Connection, "look at", to, err)
-	}
+	info.Name, info.Path = path.Base(to), to
 	return info, nil
 }
 

@@ -8,7 +8,6 @@ import (
 	"maps"
 	"path"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -21,6 +20,8 @@ const (
 	workFolder   = "work"   // work/NODE/CHANNEL has the files that a service works on
 	doneFolder   = "done"   // done/DATE has those that it has taken
 	failedFolder = "failed" // has the others, each with the reason beside it
+
+	discardedFolder = "discarded" // discarded/DATE has failed files that an operator has discarded
 )
 
 // picker is the source of a channel that takes files. Whoever moves a file into a folder
@@ -35,8 +36,10 @@ type picker struct {
 	queue   []candidate         // so does it this
 	next    time.Time           // and this: when the folder is looked at again
 
-	mu   sync.Mutex
-	held map[string]bool // names of deliveries that are not settled
+	mu        sync.Mutex
+	held      map[string]bool      // names of deliveries that are not settled
+	skipped   map[string]error     // files that could not be taken, by name
+	unsettled map[string]unsettled // by name
 }
 
 // sighting is a file as it was seen first.
@@ -53,7 +56,10 @@ type candidate struct {
 
 // Receive begins to take files for a channel on the node of that name.
 func Receive(ctx context.Context, s System, node string, channel odb.Named[*odb.ChannelSpec]) (connector.Source, error) {
-	p := &picker{system: s, channel: channel.Name, spec: channel.S, work: path.Join(workFolder, node, channel.Name), held: map[string]bool{}}
+	p := &picker{
+		system: s, channel: channel.Name, spec: channel.S, work: path.Join(workFolder, node, channel.Name),
+		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
+	}
 	for _, folder := range []string{p.work, doneFolder, failedFolder} { // before a file is taken that could not go there
 		if err := s.MakeFolder(ctx, folder); err != nil {
 			return nil, fmt.Errorf("make the folder %s: %w", folder, err)
@@ -68,8 +74,16 @@ func (p *picker) Next(ctx context.Context) (*connector.Delivery, error) {
 		for len(p.queue) > 0 {
 			next := p.queue[0]
 			p.queue = p.queue[1:]
-			if d, err := p.take(ctx, next); d != nil || err != nil {
-				return d, err
+			d, err := p.take(ctx, next)
+			if err != nil && fatal(ctx, err) {
+				return nil, err
+			}
+			if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errNameInUse) {
+				err = nil // another node was faster, or the file waits for its namesake
+			}
+			p.noteTake(next.Name, err)
+			if d != nil {
+				return d, nil
 			}
 		}
 		timer := time.NewTimer(time.Until(p.next))
@@ -88,6 +102,7 @@ func (p *picker) Next(ctx context.Context) (*connector.Delivery, error) {
 // look queues the files that can be taken: those that an earlier life of the node had, and
 // those that have not changed for long enough. It says when the next look is due.
 func (p *picker) look(ctx context.Context) error {
+	p.retryUnsettled(ctx)
 	held := p.holding() // first: one that is settled during the look is not left over
 	left, err := p.files(ctx, p.work)
 	if err != nil {
@@ -119,6 +134,7 @@ func (p *picker) look(ctx context.Context) error {
 		p.queue = append(p.queue, candidate{f, false})
 	}
 	p.settled, p.next = seen, now.Add(wait)
+	p.forgetSkipped()
 	return nil
 }
 
@@ -129,56 +145,64 @@ func (p *picker) files(ctx context.Context, folder string) ([]Info, error) {
 		return nil, fmt.Errorf("look into the folder %s: %w", folder, err)
 	}
 	all = slices.DeleteFunc(all, func(i Info) bool { return i.Folder || i.Link })
-	slices.SortFunc(all, func(x, y Info) int { return strings.Compare(x.Name, y.Name) })
+	slices.SortFunc(all, byName)
 	return all, nil
 }
 
 // wants reports whether the channel takes files of that name.
 func (p *picker) wants(name string) bool {
-	lower := strings.ToLower(name)
-	for _, unfinished := range []string{halfEnd, ".tmp", ".filepart", ".crdownload"} {
-		if strings.HasSuffix(lower, unfinished) {
-			return false
-		}
-	}
 	fits, _ := match(p.spec.File.Pattern, name)
-	return fits && !strings.HasPrefix(name, ".")
+	return fits && !ignored(name)
 }
 
 // same reports whether a file has not changed.
 func same(x, y Info) bool { return x.Size == y.Size && x.Modified.Equal(y.Modified) }
 
+var errNameInUse = errors.New("a file with this name is being processed; try again when it is done")
+
 // take makes a file this node's and reads it; nil when it cannot be taken now.
-func (p *picker) take(ctx context.Context, c candidate) (*connector.Delivery, error) {
-	at := path.Join(p.work, c.Name)
+func (p *picker) take(ctx context.Context, c candidate) (d *connector.Delivery, err error) {
+	if !p.hold(c.Name) {
+		return nil, errNameInUse
+	}
+	defer func() {
+		if d == nil {
+			p.release(c.Name)
+		}
+	}()
 	if !c.claimed {
-		if p.holding()[c.Name] {
-			return nil, nil // one of that name is being worked on, or put away at this moment
-		}
-		if _, err := p.system.Stat(ctx, at); err == nil {
-			return nil, nil // one of that name could not be put away
-		}
-		err := p.system.Replace(ctx, c.Name, at)
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil, nil // another node was faster
-		}
-		if err != nil {
-			return nil, fmt.Errorf("take the file %s: %w", c.Name, err)
+		if err := p.moveToWork(ctx, c.Name, c.Name); err != nil {
+			return nil, err
 		}
 	}
-	d, err := p.deliver(ctx, c.Info, at)
+	c.Path = path.Join(p.work, c.Name)
+	taken := claim{Info: c.Info, id: messageID(c.Info), failedAs: c.Name}
+	if d, err = p.deliver(ctx, taken); err != nil {
+		return nil, fmt.Errorf("read %s: %w", c.Path, err)
+	}
+	now, err := p.system.Stat(ctx, c.Path)
 	if err != nil {
-		return nil, fmt.Errorf("read the file %s: %w", c.Name, err)
+		return nil, fmt.Errorf("stat %s: %w", c.Path, err)
 	}
-	now, err := p.system.Stat(ctx, at)
-	if err != nil {
-		return nil, fmt.Errorf("look at the file %s: %w", c.Name, err)
-	}
-	if !same(c.Info, now) && !c.claimed { // it was written on
+	if !same(c.Info, now) { // it was written on
 		return nil, p.giveBack(ctx, c.Name)
 	}
-	p.hold(c.Name)
+	recorded, _ := p.failedBefore(ctx, taken)
+	d.Redelivered = c.claimed || recorded
 	return d, nil
+}
+
+// moveToWork claims a file with an atomic rename, which succeeds on one node only. The
+// caller holds the name.
+func (p *picker) moveToWork(ctx context.Context, from, name string) error {
+	to := path.Join(p.work, name)
+	if _, err := p.system.Stat(ctx, to); err == nil {
+		return errNameInUse
+	}
+	if err := p.system.Replace(ctx, from, to); err != nil {
+		return fmt.Errorf("move to %s: %w", p.work, err)
+	}
+	return nil
 }
 
 // giveBack puts a file of the work folder back, unless there is another one of its name.
@@ -194,17 +218,25 @@ func (p *picker) giveBack(ctx context.Context, name string) error {
 func (p *picker) Close() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
+	processed := p.retryUnsettled(ctx)
 	left, err := p.files(ctx, p.work)
 	for _, f := range left {
+		if u, ok := processed[f.Name]; ok { // other nodes would process it again
+			err = errors.Join(err, fmt.Errorf("move the processed file %s: %w", f.Path, u.err))
+			continue
+		}
 		err = errors.Join(err, p.giveBack(ctx, f.Name))
 	}
 	return err
 }
 
-func (p *picker) hold(name string) {
+// hold reserves a name in the work folder; false if it is already reserved.
+func (p *picker) hold(name string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	free := !p.held[name]
 	p.held[name] = true
+	return free
 }
 
 func (p *picker) release(name string) {

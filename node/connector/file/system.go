@@ -9,9 +9,9 @@ import (
 )
 
 // System is a place with files. Names are relative to the connection's folder and have
-// slashes; "." is that folder. None leads out of it. Errors for what is missing or there
-// already are fs.ErrNotExist and fs.ErrExist; one that says that the connection cannot be
-// used at all is a [*connector.Seen].
+// slashes; "." is that folder. None leads out of it. Names are in the form of [EncodeName].
+// Errors for what is missing or there already are fs.ErrNotExist and fs.ErrExist; one that
+// says that the connection cannot be used at all is a [*connector.Seen].
 type System interface {
 	// List returns what is in a folder, without order.
 	List(ctx context.Context, folder string) ([]Info, error)
@@ -39,6 +39,8 @@ type Info struct {
 	Folder   bool      `json:"folder" help:"It is a folder."`
 	Link     bool      `json:"-"` // to the file; only List tells
 }
+
+func byName(x, y Info) int { return strings.Compare(x.Name, y.Name) }
 
 // clean returns a path as [System] has it; false when it leads out of the folder.
 func clean(name string) (string, bool) {

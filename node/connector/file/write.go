@@ -63,31 +63,33 @@ func write(ctx context.Context, s System, _ *service.Call, a *writeArgs) (Info, 
 	if err != nil {
 		return Info{}, connector.WrongArgs(opWrite, a.Connection, err)
 	}
-	if err := writeWhole(ctx, s, name, body, a.Replace); err != nil {
-		return Info{}, failure(ctx, a.Connection, "write", name, err)
-	}
-	info, err := s.Stat(ctx, name)
+	info, err := writeWhole(ctx, s, name, body, a.Replace)
 	if err != nil {
-		return Info{}, failure(ctx, a.Connection, "look at", name, err)
+		return Info{}, failure(ctx, a.Connection, "write", name, err)
 	}
 	return info, nil
 }
 
 // writeWhole writes a file, whole or not at all, and the folders above it. Without replace a
 // file that has the name is fs.ErrExist.
-func writeWhole(ctx context.Context, s System, name string, body []byte, replace bool) error {
+func writeWhole(ctx context.Context, s System, name string, body []byte, replace bool) (info Info, err error) {
 	half := path.Join(path.Dir(name), halfBegin+rand.Text()+halfEnd)
 	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
-		return err
+		return Info{}, err
 	}
-	err := s.Create(ctx, half, body)
+	err = s.Create(ctx, half, body)
+	if err == nil {
+		info, err = s.Stat(ctx, half) // first: a consumer may remove the file as soon as it is published
+	}
 	if err == nil {
 		err = place(ctx, s, half, name, replace)
 	}
 	if err != nil {
 		_ = s.Remove(context.WithoutCancel(ctx), half) // what could not be written may not be there
+		return Info{}, err
 	}
-	return err
+	info.Name, info.Path = path.Base(name), name
+	return info, nil
 }
 
 // Names of files that are being written begin and end so.

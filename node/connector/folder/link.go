@@ -98,12 +98,14 @@ func (l *link) Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpec])
 func (l *link) Close() error { return nil }
 
 func infoOf(name string, i fs.FileInfo) file.Info {
+	name = file.EncodeName(name)
 	return file.Info{Name: path.Base(name), Path: name, Size: i.Size(), Modified: i.ModTime().UTC(), Folder: i.IsDir()}
 }
 
 // List implements [file.System], as the methods below do. What is neither a file nor a
 // folder is left out, and so is a link out of the folder.
 func (l *link) List(ctx context.Context, folder string) (all []file.Info, err error) {
+	folder = file.DecodeName(folder)
 	err = l.use(ctx, func(r *os.Root) error {
 		dir, err := r.Open(folder)
 		if err != nil {
@@ -133,6 +135,7 @@ func (l *link) List(ctx context.Context, folder string) (all []file.Info, err er
 }
 
 func (l *link) Stat(ctx context.Context, name string) (info file.Info, err error) {
+	name = file.DecodeName(name)
 	err = l.use(ctx, func(r *os.Root) error {
 		i, err := r.Stat(name)
 		if err != nil {
@@ -145,6 +148,7 @@ func (l *link) Stat(ctx context.Context, name string) (info file.Info, err error
 }
 
 func (l *link) Read(ctx context.Context, name string, offset, length int64) (body []byte, err error) {
+	name = file.DecodeName(name)
 	err = l.use(ctx, func(r *os.Root) error {
 		if i, err := r.Stat(name); err != nil || !i.Mode().IsRegular() { // a pipe would wait for its other end
 			return errors.Join(err, errNoFile)
@@ -162,6 +166,7 @@ func (l *link) Read(ctx context.Context, name string, offset, length int64) (bod
 
 // Create writes a file that those may read and write who may do so with its folder.
 func (l *link) Create(ctx context.Context, name string, body []byte) error {
+	name = file.DecodeName(name)
 	return l.use(ctx, func(r *os.Root) error {
 		folder, err := r.Stat(path.Dir(name))
 		if err != nil {
@@ -171,6 +176,7 @@ func (l *link) Create(ctx context.Context, name string, body []byte) error {
 		if err != nil {
 			return err
 		}
+		inheritGroup(r, name, folder)
 		_ = f.Chmod(folder.Mode().Perm()&0o666 | 0o600) // some network disks have no such rights
 		_, err = f.Write(body)
 		if err == nil {
@@ -181,48 +187,45 @@ func (l *link) Create(ctx context.Context, name string, body []byte) error {
 }
 
 func (l *link) Rename(ctx context.Context, from, to string) error {
+	from, to = file.DecodeName(from), file.DecodeName(to)
 	return l.use(ctx, func(r *os.Root) error {
-		err := r.Link(from, to) // unlike a renaming it replaces nothing
-		switch {
-		case err == nil:
-			err = r.Remove(from)
-		case errors.Is(err, fs.ErrExist) || errors.Is(err, fs.ErrNotExist):
-			return err
-		default: // a folder, or a disk without links
-			if _, err := r.Lstat(to); err == nil {
-				return fs.ErrExist
-			}
-			err = r.Rename(from, to)
+		err := renameNoReplace(r, from, to)
+		if errors.Is(err, errors.ErrUnsupported) {
+			err = renameByLink(r, from, to)
 		}
-		return errors.Join(err, keep(r, to))
+		if err == nil {
+			syncParent(r, to)
+		}
+		return err
 	})
 }
 
 func (l *link) Replace(ctx context.Context, from, to string) error {
+	from, to = file.DecodeName(from), file.DecodeName(to)
 	return l.use(ctx, func(r *os.Root) error {
-		if err := r.Rename(from, to); err != nil {
-			return err
+		err := r.Rename(from, to)
+		if err == nil {
+			syncParent(r, to)
 		}
-		return keep(r, to)
+		return err
 	})
 }
 
-// keep brings the new name of a file to the disk, where the disk can do that.
-func keep(r *os.Root, name string) error {
-	folder, err := r.Open(path.Dir(name))
-	if err != nil {
-		return err
+// syncParent flushes the new name of a file to disk where possible. It reports no error,
+// because the file is already published and a retry would deliver it twice.
+func syncParent(r *os.Root, name string) {
+	if folder, err := r.Open(path.Dir(name)); err == nil {
+		_ = folder.Sync()
+		_ = folder.Close()
 	}
-	_ = folder.Sync() // not every file system has it for folders
-	return folder.Close()
 }
 
 func (l *link) Remove(ctx context.Context, name string) error {
-	return l.use(ctx, func(r *os.Root) error { return r.Remove(name) })
+	return l.use(ctx, func(r *os.Root) error { return r.Remove(file.DecodeName(name)) })
 }
 
 func (l *link) MakeFolder(ctx context.Context, name string) error {
-	return l.use(ctx, func(r *os.Root) error { return makeFolder(r, name) })
+	return l.use(ctx, func(r *os.Root) error { return makeFolder(r, file.DecodeName(name)) })
 }
 
 // makeFolder makes a folder with the rights of the one that it is in.
@@ -248,6 +251,7 @@ func makeFolder(r *os.Root, name string) error {
 	if err != nil {
 		return err
 	}
+	inheritGroup(r, name, above)
 	rights := above.Mode().Perm() | 0o700
 	if r.Chmod(name, rights|above.Mode()&fs.ModeSetgid) != nil { // systemd may forbid that bit
 		_ = r.Chmod(name, rights) // some network disks have no rights at all

@@ -1,0 +1,10 @@
+//go:build !linux
+
+package folder
+
+import (
+	"errors"
+	"os"
+)
+
+func renameNoReplace(*os.Root, string, string) error { return errors.ErrUnsupported }
