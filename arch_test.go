@@ -231,6 +231,7 @@ var table = map[string]row{
 
 	"node/cmd/signalbox": {may: []string{"node/cli"}},
 	"build/bench":        {may: []string{"..."}},
+	"build/drill":        {tests: []string{"build/ownnet", "build/testkit", "build/testservers", "node/admin/client", "node/nodetest"}},
 	"build/icons":        {},
 	"build":              {},
 	"build/inventory":    {},

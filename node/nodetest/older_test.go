@@ -1,10 +1,6 @@
 package nodetest_test
 
 import (
-	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -17,32 +13,6 @@ import (
 // beforeBalancing is the commit of the last program whose nodes answer only for themselves.
 const beforeBalancing = "8169e11"
 
-// olderProgram builds the program of a commit; a clone without its history skips the test.
-func olderProgram(t *testing.T, commit string) string {
-	t.Helper()
-	dir := t.TempDir()
-	run := func(in, command string) error {
-		cmd := exec.CommandContext(t.Context(), "sh", "-c", command) //nolint:gosec // our own
-		cmd.Dir = in
-		cmd.Env = append(os.Environ(), "CGO_ENABLED=0") //nolint:forbidigo // go build needs its whole environment
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("%s: %w\n%s", command, err, out)
-		}
-		return nil
-	}
-	if err := run("../..", "git cat-file -e "+commit+"^{commit}"); err != nil {
-		testkit.Missing(t, "this clone lacks the commit of the older binary: %v", err)
-	}
-	if err := run("../..", "git archive "+commit+" | tar -x -C "+dir); err != nil {
-		t.Fatal(err)
-	}
-	program := filepath.Join(dir, "signalbox-older")
-	if err := run(dir, "go build -trimpath -buildvcs=false -o "+program+" ./node/cmd/signalbox"); err != nil {
-		t.Fatal(err)
-	}
-	return program
-}
-
 // Three nodes that do not know of each other's balancers are upgraded one by one while
 // clients call the others: nothing fails, and the new ones do not take the old ones for
 // broken.
@@ -50,7 +20,7 @@ func TestOlderClusterIsUpgraded(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: olderProgram(t, beforeBalancing), Older: true, Nodes: 3})
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeBalancing), Older: true, Nodes: 3})
 	there := takeOrders(t, f, "")
 	f.Upgrade(builder.Binary(t))
 	s := startStream(t, f.Boxes[0], there, rate()/4) // an older node does all of it alone
