@@ -43,7 +43,11 @@ func Stopped(ctx context.Context, name string) *service.Error {
 		e = *service.AsError(ctx.Err())
 	}
 	e.Message = name + ": " + e.Message
-	e.Details = map[string]any{"connection": name}
+	details := map[string]any{"connection": name}
+	if e.Code == service.CodeOutDown { // interrupted by a shutdown; the code alone means "not sent"
+		details["outcome"] = "unknown"
+	}
+	e.Details = details
 	if e.Code == service.CodeTimeout {
 		e.Message = name + " did not answer in time"
 	}

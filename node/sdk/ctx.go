@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"runtime"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -124,11 +125,32 @@ func (c *Ctx) HTTPDo(connection string, r HTTPRequest) (*HTTPAnswer, error) {
 		HTTPRequest
 		TimeoutMS int64 `json:"timeout_ms,omitempty"`
 	}{connection, r, r.Timeout.Milliseconds()}
-	var a HTTPAnswer
+	var a struct {
+		HTTPAnswer
+		Headers map[string]headerValues `json:"headers"`
+	}
 	if err := c.Host("http.request", args, &a); err != nil {
 		return nil, err
 	}
-	return &a, nil
+	a.HTTPAnswer.Headers = make(map[string][]string, len(a.Headers))
+	for name, values := range a.Headers {
+		a.HTTPAnswer.Headers[name] = values
+	}
+	return &a.HTTPAnswer, nil
+}
+
+// headerValues decodes a response header: a node sends one string, with a line per cookie;
+// a fake may send a list.
+type headerValues []string
+
+// UnmarshalJSON implements [json.Unmarshaler].
+func (h *headerValues) UnmarshalJSON(data []byte) error {
+	var text string
+	if data[0] != '"' || json.Unmarshal(data, &text) != nil {
+		return json.Unmarshal(data, (*[]string)(h))
+	}
+	*h = strings.Split(text, "\n")
+	return nil
 }
 
 // Statement is one SQL statement with named parameters (:name). A parameter that is

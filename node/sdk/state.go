@@ -1,11 +1,8 @@
 package sdk
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -121,14 +118,17 @@ type OnceOptions struct {
 }
 
 // Once does work one time a key, whoever asks for it, and returns its answer to all. Work
-// that fails may be begun again, unless its error says that it may have been done.
+// that fails may run again only if it cannot have changed another system (see
+// [service.MayHaveEffect]); otherwise later calls get the error "once.lost". The node sees
+// what work does through c. For I/O of its own, return an [*Error] with the details
+// {"outcome": "unknown"}. A result that cannot be encoded is an error, and the work stays done.
 func Once[T any](c *Ctx, key string, o OnceOptions, work func() (T, error)) (T, error) {
 	var value T
 	var begun struct {
 		item
 		ID int64 `json:"id"`
 	}
-	args := within(map[string]any{"key": key}, "wait", o.Wait)
+	args := within(within(map[string]any{"key": key}, "wait", o.Wait), "keep", o.Keep)
 	if o.Again {
 		args["lost"] = "again"
 	}
@@ -145,8 +145,8 @@ func Once[T any](c *Ctx, key string, o OnceOptions, work func() (T, error)) (T, 
 	end := within(map[string]any{"id": begun.ID}, "keep", o.Keep)
 	switch {
 	case err == nil:
-		end["value"] = value
-	case mayBeDone(err):
+		return value, c.storeResult(key, end, value)
+	case service.OutcomeUnknown(err):
 		end["unknown"] = true
 	default:
 		end["failed"] = true
@@ -161,18 +161,18 @@ func firstOf(err, next error) error {
 	return next
 }
 
-// mayBeDone reports whether an error leaves open what became of what was tried.
-func mayBeDone(err error) bool {
-	e, ok := errors.AsType[*Error](err)
-	if !ok {
-		return errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled)
+// storeResult ends work that succeeded. If the result is rejected, it records the work as
+// done without one.
+func (c *Ctx) storeResult(key string, end map[string]any, value any) error {
+	text, err := json.Marshal(value)
+	if err != nil {
+		return firstOf(fmt.Errorf("encode result of %s: %w", key, err), c.Host("once.end", end, nil))
 	}
-	if e.Status == http.StatusGatewayTimeout || e.Code == service.CodeTimeout || e.Code == service.CodeCanceled {
-		return true
+	end["value"] = json.RawMessage(text)
+	err = c.Host("once.end", end, nil)
+	if err != nil && service.AsError(err).Code == service.CodeTooLarge {
+		delete(end, "value")
+		return firstOf(err, c.Host("once.end", end, nil))
 	}
-	var details struct {
-		Outcome string `json:"outcome"`
-	}
-	text, merr := json.Marshal(e.Details)
-	return merr == nil && json.Unmarshal(text, &details) == nil && details.Outcome == "unknown"
+	return err
 }

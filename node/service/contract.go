@@ -103,6 +103,8 @@ type Call struct {
 	begun bool
 	root  *Call
 	ends  []func()
+
+	effects *effects // nil unless this call or a calling one watches them
 }
 
 // Root returns the call that began the tree of calls; it is the same one for all of them.

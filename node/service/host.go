@@ -22,14 +22,16 @@ type Operation func(ctx context.Context, c *Call, args json.RawMessage) (any, er
 // Host is the table of operations that services may use. It is complete when
 // the node starts and never changes.
 type Host struct {
-	ops map[string]Operation
+	ops     map[string]Operation
+	library map[string]bool // the operations that only compute
 }
 
 // NewHost joins groups of operations; two of one name are an error. The
 // operations of node/library and those of the invoker are always there.
 func NewHost(groups ...map[string]Operation) (*Host, error) {
-	h := &Host{ops: map[string]Operation{}}
+	h := &Host{ops: map[string]Operation{}, library: map[string]bool{}}
 	for name, op := range library.Ops() {
+		h.library[name] = true
 		h.ops[name] = func(ctx context.Context, _ *Call, args json.RawMessage) (any, error) {
 			result, err := op(ctx, args)
 			return result, libraryError(err)
@@ -59,6 +61,10 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, AsError(err)
+	}
+	if c.effects != nil && !h.library[name] {
+		end := c.beginEffect(name)
+		defer func() { end(MayHaveEffect(name, args, result, err)) }()
 	}
 	defer func() {
 		if p := recover(); p != nil {

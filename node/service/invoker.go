@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -88,9 +89,13 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 	c := &Call{
 		CID: parent.CID, Service: name, Channel: "invoke", User: parent.User, Input: input,
 		Exchange: parent.Exchange, inv: i, table: parent.table, depth: parent.depth + 1, span: parent.span, root: parent.root,
+		effects: parent.effects,
 	}
 	out, err := i.run(ctx, c)
 	if err != nil {
+		if c.effects != nil && OutcomeUnknown(err) {
+			c.NoteEffect()
+		}
 		return nil, err
 	}
 	return out, nil
@@ -186,6 +191,9 @@ func handle(ctx context.Context, c *Call, e *entry) (out []byte, err *Error) {
 		failure = ctx.Err()
 	}
 	own := *AsError(failure) // a copy: services may return one error value to many callers
+	if own.Code == CodeCanceled && errors.Is(context.Cause(ctx), http.ErrServerClosed) {
+		own.Status, own.Message = http.StatusServiceUnavailable, "the node stopped before the call finished"
+	}
 	return nil, &own
 }
 

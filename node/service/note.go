@@ -15,6 +15,7 @@ func begin(t *trace.Tracer, c *Call) {
 		return
 	}
 	c.Exchange, e.Transport, e.In = e, c.Channel, int64(len(c.Input))
+	e.Call = c
 	if c.User != nil {
 		e.Security, e.User = c.User.Security, c.User.Name
 	}

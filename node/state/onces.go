@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/http"
@@ -26,12 +27,15 @@ type work struct {
 	odb.Once
 	root *service.Call      // of the tree that does it
 	end  context.CancelFunc // of its renewal
+
+	hadEffect func() bool // whether it may have changed another system
 }
 
 type onceArgs struct {
 	Key  string `json:"key"`
 	Wait string `json:"wait"` // for another one's work
 	Lost string `json:"lost"` // refuse or again; empty: refuse
+	Keep string `json:"keep"` // only validated, so that a mistake shows before the work runs
 }
 
 // onceAnswer has the answer of work that was done, or the number of work that is to be done.
@@ -45,6 +49,9 @@ type onceAnswer struct {
 func (s *onces) begin(ctx context.Context, c *service.Call, in onceArgs) (onceAnswer, error) {
 	wait, err := waitFor(in.Wait)
 	if err != nil {
+		return onceAnswer{}, err
+	}
+	if _, err := lifetime(in.Keep); err != nil {
 		return onceAnswer{}, err
 	}
 	if in.Lost != "" && in.Lost != "refuse" && in.Lost != "again" {
@@ -66,7 +73,7 @@ func (s *onces) begin(ctx context.Context, c *service.Call, in onceArgs) (onceAn
 	case err != nil:
 		return onceAnswer{}, storeFault("begin", in.Key, err)
 	case o.State == odb.OnceDone && o.Answer == nil:
-		return onceAnswer{}, fault(http.StatusConflict, "once.no_answer", "the work %s was done on node %s at %s; its answer was too long to be kept", in.Key, by, o.Begun.Format(time.RFC3339))
+		return onceAnswer{}, fault(http.StatusConflict, "once.no_answer", "the work %s was done on node %s at %s; its result was not stored, because it was too large or not valid as JSON", in.Key, by, o.Begun.Format(time.RFC3339))
 	case o.State == odb.OnceDone:
 		return onceAnswer{found: found{Found: true, Value: o.Answer}}, nil
 	case o.Holder == holder:
@@ -86,7 +93,7 @@ func (s *onces) does(root *service.Call, key string) bool {
 // of the work, the work counts as lost.
 func (s *onces) hold(ctx context.Context, c *service.Call, o odb.Once) onceAnswer {
 	renewing, end := context.WithCancel(context.WithoutCancel(ctx))
-	w := &work{Once: o, root: c.Root(), end: end}
+	w := &work{Once: o, root: c.Root(), end: end, hadEffect: c.WatchEffects()}
 	id := s.begun.add(w)
 	go renew(renewing, s.ttl, time.Now().Add(s.ttl), func(ctx context.Context) error { return s.store.RenewOnce(ctx, o, s.ttl) })
 	c.AtEnd(func() { s.leave(ctx, id) })
@@ -104,31 +111,29 @@ func (s *onces) take(id int64) *work {
 
 type onceEnd struct {
 	ID      int64    `json:"id"`
-	Value   jsonText `json:"value"`
+	Value   jsonText `json:"value"`   // empty: the work was done, but its result cannot be stored
 	Keep    string   `json:"keep"`    // how long the answer is kept; empty: as usual
-	Failed  bool     `json:"failed"`  // nothing was done: anybody may begin it
+	Failed  bool     `json:"failed"`  // it may run again, unless the host saw a possible effect
 	Unknown bool     `json:"unknown"` // nobody knows whether it was done
 }
 
 // usualKeep is how long answers are kept.
 const usualKeep = 7 * 24 * time.Hour
 
-// finish notes what came of work.
+// finish records the outcome of work.
 func (s *onces) finish(ctx context.Context, in onceEnd) error {
 	keep, err := lifetime(in.Keep)
 	if err != nil {
 		return err
 	}
-	if keep == 0 {
-		keep = usualKeep
-	}
-	if in.Unknown {
-		s.leave(ctx, in.ID)
-		return nil
-	}
 	w := s.take(in.ID)
 	if w == nil {
 		return fault(http.StatusInternalServerError, service.CodeArguments, "this call does no work of the number %d", in.ID)
+	}
+	// Dropping a later attempt would also erase the unknown outcome of the earlier one.
+	if in.Unknown || in.Failed && (w.hadEffect() || w.Attempt > 1) {
+		s.markLost(ctx, w)
+		return nil
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishWithin)
 	defer cancel()
@@ -138,14 +143,26 @@ func (s *onces) finish(ctx context.Context, in onceEnd) error {
 	if w.Answer = compacted(in.Value); len(w.Answer) > odb.MaxOnceAnswer {
 		w.Answer = nil
 	}
-	err = patiently(ctx, finishWithin, func() (bool, error) {
+	return s.storeResult(ctx, w, cmp.Or(keep, usualKeep))
+}
+
+// storeResult marks work as done, retrying while the ODB is unavailable.
+func (s *onces) storeResult(ctx context.Context, w *work, keep time.Duration) error {
+	var err error
+	_ = patiently(ctx, finishWithin, func() (bool, error) { // the outcome is that of the last attempt
 		err = s.store.EndOnce(ctx, w.Once, keep)
 		return odb.KindOf(err) != odb.Unavailable, nil
 	})
-	if err != nil && odb.KindOf(err) == odb.Conflict {
-		return fault(http.StatusConflict, "once.taken", "the work %s was done, but took so long without a word that another call has begun it, too", w.Key)
+	if err == nil {
+		return nil
 	}
-	return storeFault("note that it was done:", w.Key, err)
+	f := fault(http.StatusServiceUnavailable, codeODB, "the work %s was done, but the ODB did not confirm storing its result; later calls get the result or once.lost. Do not repeat it with lost: \"again\"", w.Key)
+	if odb.KindOf(err) == odb.Conflict {
+		f = fault(http.StatusConflict, "once.taken", "the work %s was done, but its claim expired and another call started it too; check the remote system for a duplicate", w.Key)
+	}
+	f.Details, f.Cause = map[string]string{"outcome": "unknown"}, err
+	s.log.ErrorContext(ctx, "once: the work was done, but its result was not stored", "key", w.Key, "cid", w.root.CID, "code", f.Code, "error", err)
+	return f
 }
 
 // finishWithin is how long an ODB that is away is waited for when work was done.
@@ -153,10 +170,14 @@ const finishWithin = 5 * time.Second
 
 // leave has work count as lost at once, unless what came of it is known.
 func (s *onces) leave(ctx context.Context, id int64) {
-	w := s.take(id)
-	if w == nil {
-		return
+	if w := s.take(id); w != nil {
+		s.markLost(ctx, w)
 	}
+}
+
+// markLost expires the claim on work, so that later calls get once.lost without waiting.
+func (s *onces) markLost(ctx context.Context, w *work) {
+	s.log.WarnContext(ctx, "once: the outcome of the work is unknown", "key", w.Key, "cid", w.root.CID)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseWithin)
 	defer cancel()
 	if err := s.store.RenewOnce(ctx, w.Once, time.Millisecond); err != nil {

@@ -66,6 +66,8 @@ type setting struct {
 	Expires string   `json:"expires"` // after so long; empty: never
 	Absent  bool     `json:"absent"`  // only if nothing is there
 	Was     jsonText `json:"was"`     // only if this is there
+
+	KeepExpiry bool `json:"keep_expiry"` // with Was and without Expires: the key expires as before
 }
 
 // set stores a value and reports whether it did: whether what the caller wanted was there.
@@ -96,17 +98,22 @@ func (v *values) set(ctx context.Context, in setting) (bool, error) {
 }
 
 const swapScript = `if redis.call("GET", KEYS[1]) ~= ARGV[1] then return 0 end
-if ARGV[3] == "0" then redis.call("SET", KEYS[1], ARGV[2]) else redis.call("SET", KEYS[1], ARGV[2], "PX", ARGV[3]) end
+if ARGV[3] == "keep" then redis.call("SET", KEYS[1], ARGV[2], "KEEPTTL")
+elseif ARGV[3] == "0" then redis.call("SET", KEYS[1], ARGV[2]) else redis.call("SET", KEYS[1], ARGV[2], "PX", ARGV[3]) end
 return 1`
 
 // swap stores a value if the one before it is there, however that was written.
 func (v *values) swap(ctx context.Context, in setting, text []byte, ttl time.Duration) (bool, error) {
+	var expiry any = ttl.Milliseconds()
+	if ttl == 0 && in.KeepExpiry {
+		expiry = "keep"
+	}
 	for {
 		now, err := v.get(ctx, in.Key)
 		if err != nil || !now.Found || !sameJSON(now.Value, in.Was) {
 			return false, err
 		}
-		reply, err := v.eval(ctx, "store", swapScript, in.Key, []byte(now.Value), text, ttl.Milliseconds())
+		reply, err := v.eval(ctx, "store", swapScript, in.Key, []byte(now.Value), text, expiry)
 		if err != nil || reply == int64(1) {
 			return err == nil, err
 		}

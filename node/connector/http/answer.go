@@ -30,6 +30,8 @@ type response struct {
 	Status int
 	Header http.Header
 	Body   []byte
+
+	redirected bool // it responds to a later request than the one that the service made
 }
 
 // read reads an answer up to the definition's limit; a larger one is an error.
@@ -37,7 +39,7 @@ type response struct {
 func (h *link) read(r *http.Response) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
 	tooLarge := fmt.Errorf("%w: more than %s", errTooLarge, h.spec.MaxAnswer)
-	answer := response{Status: r.StatusCode, Header: r.Header}
+	answer := response{Status: r.StatusCode, Header: r.Header, redirected: r.Request.Response != nil}
 	if r.ContentLength > limit && r.Request.Method != http.MethodHead {
 		return answer, tooLarge
 	}

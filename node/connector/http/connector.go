@@ -38,7 +38,7 @@ const requestOp = "http.request"
 
 func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
 	r := a.read
-	r.CID = c.CID
+	r.CID, r.NoteEffect = c.CID, c.NoteEffect
 	answer, err := l.do(ctx, r)
 	if err != nil {
 		return nil, err

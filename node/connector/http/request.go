@@ -42,6 +42,7 @@ type request struct {
 	Timeout     time.Duration     // of the whole call; 0 leaves it to ctx and the definition
 	Retry       retry
 	CID         string // sent on as X-Correlation-ID
+	NoteEffect  func() // see [service.Call.NoteEffect]; may be nil
 }
 
 // plan is a request that has been checked and can be sent many times.

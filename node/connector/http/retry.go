@@ -38,6 +38,9 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 		if n > 1 && now.refused {
 			break // the breaker opened by our own failures: those are what to tell
 		}
+		if sent || now.answer.redirected {
+			r.noteEarlier(p.method)
+		}
 		last = now
 		sent = sent || last.sent
 		wait, again := h.again(ctx, p, n, last)
@@ -51,6 +54,14 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 		return last.answer, nil
 	}
 	return response{}, h.failure(ctx, last, sent)
+}
+
+// noteEarlier reports a request that preceded the last one and may have changed the remote
+// system: the last response or error says nothing about it.
+func (r request) noteEarlier(method string) {
+	if r.NoteEffect != nil && !slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions}, method) {
+		r.NoteEffect()
+	}
 }
 
 // again decides whether another attempt is made, and after what wait.

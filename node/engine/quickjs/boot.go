@@ -18,7 +18,10 @@ func (m *machine) prepare(sdk []byte) error {
 	m.vm.SetMemoryLimit(uintptr(m.limits.memory))
 	m.vm.SetMaxStackSize(uintptr(m.limits.stack))
 	m.vm.SetCanBlock(false)
-	for name, f := range map[string]any{"__signalbox_host": m.operate, "__signalbox_query": m.query, "__signalbox_calculate": calculate} {
+	for name, f := range map[string]any{
+		"__signalbox_host": m.operate, "__signalbox_query": m.query, "__signalbox_calculate": calculate,
+		"__signalbox_rejections": m.rejections.count, "__signalbox_take_rejection": m.rejections.take,
+	} {
 		if err := m.vm.RegisterFunc(name, f, false); err != nil {
 			return fmt.Errorf("register host function: %w", err)
 		}
@@ -44,6 +47,7 @@ func (m *machine) seal() error {
 		return fmt.Errorf("find entry: %w", err)
 	}
 	m.sealed = true
+	m.rejections.reset() // those of the top level are not the first call's
 	return nil
 }
 
@@ -81,8 +85,10 @@ func (m *machine) drain() error {
 var errNeverSettled = errors.New("the promise is never settled: it awaits something that nothing resolves")
 
 // perform calls the script's entry and waits for an async outcome: host calls
-// block, so running the promise jobs settles all there is to settle.
+// block, so running the promise jobs settles all there is to settle. A rejection that
+// has no handler by then fails a call that did not fail otherwise.
 func (m *machine) perform(args ...any) (string, error) {
+	defer m.rejections.reset()
 	answer, err := callText(m.run, args...)
 	if err != nil {
 		return "", err
@@ -90,13 +96,19 @@ func (m *machine) perform(args ...any) (string, error) {
 	if err := m.drain(); err != nil {
 		return m.whereInterrupted(), err
 	}
-	if answer != "" {
-		return answer, nil
+	if answer == "" {
+		answer, err = callText(m.settled)
 	}
-	if answer, err = callText(m.settled); err == nil && answer == "" {
-		err = errNeverSettled
+	if err != nil || isFault(answer) {
+		return answer, err
 	}
-	return answer, err
+	if rejected, err := m.unhandledFault(); err != nil || rejected != "" {
+		return rejected, err
+	}
+	if answer == "" {
+		return "", errNeverSettled
+	}
+	return answer, nil
 }
 
 // whereInterrupted finds out where an async script was when its jobs were stopped:

@@ -288,12 +288,7 @@ func TestDeadlineInHost(t *testing.T) {
 	})
 	n.deploy(source(`import { service } from "@signalbox/sdk";
 export const s = service({ name: "s", timeout: "30ms", handle(ctx) { try { ctx.conn.http("x").get("/"); } catch {} return "late"; } });`))
-	var err *service.Error
-	testkit.Eventually(t, "the call is admitted before its deadline", func() bool {
-		_, err = n.call("s", "null")
-		return err == nil || err.Code != service.CodeBusy
-	})
-	if err == nil || err.Code != service.CodeTimeout {
+	if _, err := n.call("s", "null"); err == nil || err.Code != service.CodeTimeout {
 		t.Errorf("the call ended as %v, want a timeout", err)
 	}
 }

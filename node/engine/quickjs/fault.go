@@ -3,6 +3,7 @@ package quickjs
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 
@@ -20,6 +21,23 @@ type fault struct {
 	Cause   int             `json:"cause,omitempty"` // number of the cause that the task keeps
 	Stack   string          `json:"stack,omitempty"`
 	Causes  []string        `json:"causes,omitempty"`
+
+	Unhandled bool `json:"unhandled,omitempty"` // it is the reason of a promise rejection without a handler
+}
+
+// unhandledPrefix starts the text of a fault that is Unhandled.
+const unhandledPrefix = "unhandled promise rejection: "
+
+// text describes what was thrown, with its code and causes.
+func (f fault) text() string {
+	text := strings.Join(append([]string{f.Message}, f.Causes...), "; caused by ")
+	if f.Kind == "service" {
+		text = f.Code + ": " + text
+	}
+	if f.Unhandled {
+		text = unhandledPrefix + text
+	}
+	return text
 }
 
 // faultMark begins a fault; JSON never begins with it.
@@ -75,13 +93,19 @@ func (t *task) thrown(text string) *service.Error {
 		t.spoilt = true
 		return overflow(t.module.mapper.stack(f.Stack))
 	case "service":
-		return t.serviceError(f)
+		if !f.Unhandled { // otherwise it is a defect of the service, whatever the status says
+			return t.serviceError(f)
+		}
 	}
 	if strings.Contains(f.Message, "InternalError: out of memory") { // what a host operation gave did not fit in
 		t.spoilt = true
 		return t.outOfMemory(t.module.mapper.stack(f.Stack))
 	}
-	e := internal(errors.New(strings.Join(append([]string{f.Message}, f.Causes...), "; caused by ")))
+	cause := errors.New(f.text())
+	if f.Cause > 0 && f.Cause <= len(t.causes) {
+		cause = fmt.Errorf("%s (%w)", f.text(), t.causes[f.Cause-1])
+	}
+	e := internal(cause)
 	e.Stack = t.module.mapper.stack(f.Stack)
 	return e
 }

@@ -136,6 +136,7 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 	var (
 		code []byte
 		said string
+		left string // the fault of a rejection that the top level leaves unhandled
 		out  declarations
 	)
 	vm, err := e.newMachine()
@@ -158,6 +159,9 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 		if err := vm.drain(); err != nil {
 			return err
 		}
+		if left, err = vm.unhandledFault(); err != nil {
+			return err
+		}
 		described, err := vm.vm.Eval("__signalbox.describe()", quickjs.EvalGlobal)
 		said, _ = described.(string)
 		return err
@@ -171,10 +175,21 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 	if err != nil {
 		return nil, out, e.loadError(ctx, loadCtx, m, err)
 	}
+	m.warnUnhandled(left)
 	if err := json.Unmarshal([]byte(said), &out); err != nil {
 		return nil, out, buildError(m.name, Message{Text: "the services cannot be described: " + err.Error()})
 	}
 	return code, out, nil
+}
+
+// warnUnhandled adds a warning for the fault of a rejection at the top level, if there is one.
+// It is not an error, so that stored packages continue to load.
+func (m *module) warnUnhandled(text string) {
+	if f, ok := decodeFault(text); ok {
+		warning, _ := m.mapper.first(f.Stack)
+		warning.Text = f.text()
+		m.warnings = append(m.warnings, warning)
+	}
 }
 
 // loadError says why the top level of a package did not run to its end.

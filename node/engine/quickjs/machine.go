@@ -55,6 +55,8 @@ type machine struct {
 	sealed  bool          // run and settled are there
 	run     quickjs.Value // touched by jobs only
 	settled quickjs.Value // touched by jobs only
+
+	rejections *rejections
 }
 
 // start makes a machine; closed is called when its goroutine has ended, with the
@@ -65,6 +67,10 @@ func start(l limits, closed func(error)) (*machine, error) {
 	if err != nil {
 		closed(nil)
 		return nil, fmt.Errorf("start virtual machine: %w", err)
+	}
+	if m.rejections, err = trackRejections(vm); err != nil {
+		closed(vm.Close())
+		return nil, err
 	}
 	m.vm = vm
 	go func() {
@@ -82,6 +88,7 @@ func (m *machine) loop() error {
 		m.done <- guarded(job)
 	}
 	return guarded(func() error {
+		m.rejections.reset()
 		if m.sealed {
 			m.run.Free()
 			m.settled.Free()

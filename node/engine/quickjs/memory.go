@@ -24,7 +24,7 @@ func (e *Engine) holdMemory(ctx context.Context, input int) (leave func(), err e
 		return func() {}, nil
 	}
 	n := e.cfg.needs(input)
-	if err := e.memory.Acquire(ctx, n); err != nil {
+	if !e.memory.TryAcquire(n) && e.memory.Acquire(ctx, n) != nil { // Acquire alone fails on an ended ctx even with room
 		return nil, noRoom(ctx, "the memory of the node")
 	}
 	return func() { e.memory.Release(n) }, nil

@@ -90,6 +90,9 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 			leave()
 		}
 	}()
+	if ctx.Err() != nil { // running the script now would only cost a machine
+		return nil, t.ended()
+	}
 	m, err := s.module.take()
 	if err != nil {
 		return nil, err
@@ -169,8 +172,14 @@ func (m *module) hold(ctx context.Context, input int) (leave func(), err error) 
 	}, nil
 }
 
-// enter waits for a place; false when ctx ends before.
+// enter waits for a place; false when ctx ends before. A free place is taken even if ctx has
+// ended, so that only a lack of capacity is reported as service_busy.
 func enter(ctx context.Context, slots chan struct{}) bool {
+	select {
+	case slots <- struct{}{}:
+		return true
+	default:
+	}
 	select {
 	case slots <- struct{}{}:
 		return true

@@ -113,7 +113,7 @@ func TestRunaway(t *testing.T) {
 			needsStack := strings.HasPrefix(name, "endless loop") || strings.HasPrefix(name, "loop in")
 			began := time.Now()
 			out, err := n.callWithin("bad", "1", limit)
-			for err != nil && (err.Code == service.CodeBusy || needsStack && err.Stack == "") && limit < testkit.Patience/4 {
+			for err != nil && needsStack && err.Stack == "" && limit < testkit.Patience/4 {
 				limit *= 2 // the deadline passed before the script reached its loop
 				out, err = n.callWithin("bad", "1", limit)
 			}

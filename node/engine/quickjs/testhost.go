@@ -41,6 +41,8 @@ func (b *bench) host(op string, args []byte) ([]byte, error) {
 		return []byte("null"), nil
 	case "test.check":
 		return checkValue(b.ctx, args)
+	case "test.effect":
+		return judgeEffect(args)
 	}
 	if _, ok := b.engine.library[op]; !ok {
 		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a test cannot use %s: give its context a fake", op)
@@ -61,6 +63,23 @@ func (b *bench) log(args []byte) ([]byte, error) {
 		b.lines = append(b.lines, strings.TrimSpace(fmt.Sprintf("%s %s %s", line.Level, line.Message, line.Fields)))
 	}
 	return []byte("null"), nil
+}
+
+// judgeEffect applies [service.MayHaveEffect] to a faked operation.
+func judgeEffect(args []byte) ([]byte, error) {
+	var a struct {
+		Op           string
+		Args, Result json.RawMessage
+		Error        *service.Error
+	}
+	if err := service.DecodeArgs("test.effect", args, &a); err != nil {
+		return nil, err
+	}
+	var failure error
+	if a.Error != nil {
+		failure = a.Error
+	}
+	return json.Marshal(service.MayHaveEffect(a.Op, a.Args, a.Result, failure))
 }
 
 // maxTestLog bounds the lines that are kept of one test.

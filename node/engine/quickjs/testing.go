@@ -293,10 +293,9 @@ func (s *suite) judge(ctx context.Context, err error, said string) *TestError {
 	if !ok {
 		return &TestError{Message: "the test's fault is not readable"}
 	}
-	failure := &TestError{Message: strings.Join(append([]string{f.Message}, f.Causes...), "; caused by ")}
+	failure := &TestError{Message: f.text()}
 	switch f.Kind {
 	case "service":
-		failure.Message = f.Code + ": " + failure.Message
 		if len(f.Details) > 0 && string(f.Details) != "null" {
 			failure.Message += " " + string(f.Details)
 		}

@@ -4,9 +4,10 @@ import { ServiceError } from "./error";
 import type { Host } from "./host";
 import { operated } from "./operated";
 import type { Arguments } from "./operations";
+import { Response, type ResponseData } from "./response";
 import type { Service } from "./service";
 import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValues, lock, type Lock, once, type OnceOptions, type Span } from "./state";
-import { xml, type XmlOptions } from "./library/xml";
+import { xml } from "./library/xml";
 
 const nameOf = (target: Service | string): string => (typeof target === "string" ? target : target.name);
 
@@ -130,30 +131,6 @@ export class CallContext implements Ctx {
   }
 }
 
-class Response implements HttpResponse {
-  readonly status: number;
-  readonly headers: { readonly [name: string]: string };
-  readonly json?: any;
-  readonly text?: string;
-  readonly base64?: string;
-
-  constructor(answer: { status: number; headers: { [name: string]: string }; json?: unknown; text?: string; base64?: string }) {
-    this.status = answer.status;
-    this.headers = answer.headers;
-    if (answer.json !== undefined) this.json = answer.json;
-    if (answer.text !== undefined) this.text = answer.text;
-    if (answer.base64 !== undefined) this.base64 = answer.base64;
-  }
-
-  get ok(): boolean {
-    return this.status >= 200 && this.status < 300;
-  }
-
-  xml(options?: XmlOptions): any {
-    return xml.parse(this.base64 === undefined ? this.text ?? "" : { base64: this.base64 }, options);
-  }
-}
-
 /** An outgoing connection by its name. */
 class Outgoing {
   protected readonly connection: string;
@@ -175,7 +152,7 @@ class HttpOutgoing extends Outgoing implements HttpConnection {
     const args = tree === undefined
       ? { connection: this.connection, ...rest, content_type: contentType, timeout_ms: timeoutMs }
       : { connection: this.connection, ...rest, text: xml.format(tree, { declaration: true }), content_type: contentType ?? "application/xml", timeout_ms: timeoutMs };
-    return new Response(this.run("http.request", args) as ConstructorParameters<typeof Response>[0]);
+    return new Response(this.run("http.request", args) as ResponseData);
   }
 
   get(path: string, options?: HttpOptions): HttpResponse {

@@ -173,7 +173,8 @@ export interface Ctx {
 
   /**
    * Does work one time a key, whoever asks for it and how often: who comes later gets the answer of then. Work that throws
-   * may be done again by the next one, unless the error leaves open whether it was done, as a timeout does.
+   * may run again only if it cannot have changed another system; otherwise later calls get the error "once.lost".
+   * Every call, the first included, gets the result as it is stored in JSON.
    */
   once<T>(key: string, work: () => T, options?: OnceOptions): T;
 

@@ -4,7 +4,7 @@ import { perform, settled } from "./engine";
 import { useHost } from "./host";
 import { listed, runOne } from "./test/runner";
 
-export { sdk, seal } from "./engine";
+export { sdk, seal, unhandled } from "./engine";
 export { kit, settled };
 
 /** The declared tests, as JSON. */

@@ -7,10 +7,12 @@ import * as sdk from "../index";
 import { type Ask, askOf, CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
-import { type Host, host, nodeHost, nodeQuery } from "./host";
+import { type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
 import { LongNumber, read } from "./number";
+import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
+import { readsStored, resultText, withResponses } from "./stored";
 
 export { sdk };
 
@@ -75,7 +77,8 @@ const callHost: Host = (op, args) => {
       return nodeHost("invoke:" + service, input);
     }
   }
-  return nodeHost(op, args);
+  const text = nodeText(op, args);
+  return readsStored(op) && text.includes('"headers":') ? withResponses(open(text)) : open(text);
 };
 
 const askHost = askOf(callHost);
@@ -96,16 +99,12 @@ export function seal(): void {
 
 let settledAs = "";
 
-function answer(value: unknown): string {
-  return JSON.stringify(value) ?? "null";
-}
-
 /** Runs a body and makes text of its outcome; "" when that is still to come: see `settled`. */
 export function perform(body: () => unknown): string {
   settledAs = "";
   try {
     const result = body();
-    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return answer(result);
+    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return resultText(result);
     later(result as PromiseLike<unknown>);
     return "";
   } catch (error) {
@@ -115,7 +114,7 @@ export function perform(body: () => unknown): string {
 
 /** Keeps the outcome of a promise for `settled`. */
 function later(result: PromiseLike<unknown>): void {
-  Promise.resolve(result).then(answer).then(
+  Promise.resolve(result).then(resultText).then(
     (text) => { settledAs = text; },
     (error: unknown) => { settledAs = describeFault(error); },
   );
@@ -126,7 +125,7 @@ export function run(name: string, cid: string, channel: string, input: string): 
   settledAs = "";
   try {
     const result = (services.get(name) as Service).def.handle(new CallContext(cid, name, channel, callHost, conn), read(input));
-    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return JSON.stringify(result) ?? "null";
+    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return resultText(result);
     later(result as PromiseLike<unknown>);
     return "";
   } catch (error) {
@@ -137,6 +136,16 @@ export function run(name: string, cid: string, channel: string, input: string): 
 /** The outcome of an async handler; "" while its promise is not settled. */
 export function settled(): string {
   return settledAs;
+}
+
+/** The fault of the first promise rejection without a handler; "" when there is none. */
+export function unhandled(): string {
+  try {
+    throwUnhandled(0, nextRejection());
+    return "";
+  } catch (reason) {
+    return describeFault(reason, true);
+  }
 }
 
 installConsole((level, message) => { host("log", { level, message }); });

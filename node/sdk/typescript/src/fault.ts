@@ -14,6 +14,8 @@ interface Fault {
   cause?: number | undefined;
   stack?: string;
   causes?: string[];
+  /** It is the reason of a promise rejection without a handler. */
+  unhandled?: true | undefined;
 }
 
 const cut = (value: unknown, most: number): string => {
@@ -63,9 +65,9 @@ function faultOf(error: unknown): Fault {
 }
 
 /** Makes text of anything that was thrown. */
-export function describeFault(error: unknown): string {
+export function describeFault(error: unknown, unhandled?: true): string {
   try {
-    return faultMark + JSON.stringify(faultOf(error));
+    return faultMark + JSON.stringify({ ...faultOf(error), unhandled });
   } catch {
     return faultMark + '{"kind":"internal","message":"the thrown value cannot be described"}';
   }

@@ -44,13 +44,16 @@ function raise(text: string): never {
 }
 
 /** Reads what the node answers. */
-const open = (answer: string): unknown => (answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer));
+export const open = (answer: string): unknown => (answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer));
+
+/** Runs an operation in the node and returns the text for `open`. */
+export const nodeText = (op: string, args: unknown): string => {
+  if (bridge === undefined) throw new Error("this code runs outside of Signalbox: use `signalbox test`, or a fake for " + op);
+  return bridge(op, JSON.stringify(args) ?? "null");
+};
 
 /** Runs an operation in the node. */
-export const nodeHost = (op: string, args: unknown): unknown => {
-  if (bridge === undefined) throw new Error("this code runs outside of Signalbox: use `signalbox test`, or a fake for " + op);
-  return open(bridge(op, JSON.stringify(args) ?? "null"));
-};
+export const nodeHost = (op: string, args: unknown): unknown => open(nodeText(op, args));
 
 let current: Host = nodeHost;
 

@@ -1,5 +1,7 @@
 import type { ServiceError } from "./error";
 import type { Host } from "./host";
+import { nextRejection, throwUnhandled } from "./rejections";
+import { asStored, parseStored, storable } from "./stored";
 
 /** A length of time, such as "250ms", "10m" or "24h". */
 export type Span = string;
@@ -44,8 +46,9 @@ export interface KeyHash<T = any> {
 }
 
 /**
- * The key/value store that all services of the cluster share. A key has a value, a list or a hash. Values are anything
- * that encodes to JSON. Its errors have the codes "kv.away" (nothing was done), "kv.unknown" (it may have been done) and others.
+ * The key/value store that all services of the cluster share. A key has a value, a list or a hash. Values are stored as
+ * JSON; a Map, a Set, NaN, binary data or a promise in one is rejected.
+ * Its errors have the codes "kv.away" (nothing was done), "kv.unknown" (it may have been done) and others.
  */
 export interface KeyValues {
   /** The value; undefined when there is none. */
@@ -53,8 +56,12 @@ export interface KeyValues {
   get<T = any>(key: string): T | undefined;
   /** Stores a value and says whether it did: always, unless `absent` or `was` say when to. */
   set(key: string, value: unknown, options?: SetOptions): boolean;
-  /** Changes a value, whoever else does at the same time: `change` may be called again, with what is there then. */
+  /**
+   * Changes a value atomically: after a concurrent write, `change` is called again with the new value. The key keeps its
+   * expiry unless `expires` is set. With an async `change` the result is a promise.
+   */
   update<T = any>(key: string, change: (value: T | undefined) => T, options?: { expires?: Span }): T;
+  update<T = any>(key: string, change: (value: T | undefined) => Promise<T>, options?: { expires?: Span }): Promise<T>;
   /** Removes a key with all that it has, and says whether it was there. */
   delete(key: string): boolean;
   /** Adds to a whole number, which begins with 0, and returns it. `expires` counts from its beginning. */
@@ -120,42 +127,67 @@ interface Found {
 
 const valueOf = (answer: unknown): any => ((answer as Found).found ? (answer as Found).value : undefined);
 
-/** Calls `then` with the outcome of a body that may be async. */
-function settle(body: () => unknown, ended: (value: unknown) => void, failed: (error: unknown) => void): any {
+const isThenable = (value: unknown): value is PromiseLike<unknown> => typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function";
+
+/** Returns a stored result as `body` would: as a promise if that is an async function. */
+const asFrom = (body: () => unknown, value: unknown): any =>
+  Object.prototype.toString.call(body) === "[object AsyncFunction]" ? Promise.resolve(value) : value;
+
+/**
+ * Runs a body that may be async and returns what `ended` makes of its result. A body that starts async work and leaves
+ * its rejection unhandled has failed: its result must not be stored for later calls.
+ */
+function settle(body: () => unknown, ended: (value: unknown) => unknown, failed: (error: unknown) => void): any {
   const fail = (error: unknown): never => {
-    failed(error);
+    try {
+      failed(error);
+    } catch {
+      // The body's error matters more, and the node cleans up when the call ends.
+    }
     throw error;
   };
+  const from = nextRejection();
   let value: unknown;
   try {
     value = body();
   } catch (error) {
     fail(error);
   }
-  if (typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function") {
-    return (value as PromiseLike<unknown>).then((v) => { ended(v); return v; }, fail);
+  const to = nextRejection();
+  const end = (result: unknown): unknown => {
+    try {
+      throwUnhandled(from, to);
+    } catch (error) {
+      fail(error);
+    }
+    return ended(result);
+  };
+  return isThenable(value) ? value.then(end, fail) : end(value);
+}
+
+function update(host: Host, key: string, change: (value: any) => unknown, options?: { expires?: Span }): any {
+  for (;;) {
+    const now = host("kv.get", { key }) as Found;
+    // A copy, because `change` may modify its argument.
+    const expected = now.found ? { was: parseStored(JSON.stringify(now.value)), keep_expiry: true } : { absent: true };
+    const store = (value: unknown): boolean => host("kv.set", { ...options, ...expected, key, value: storable(value, key) }) as boolean;
+    const value = change(valueOf(now));
+    if (isThenable(value)) return value.then((v) => (store(v) ? v : update(host, key, change, options)));
+    if (store(value)) return value;
   }
-  ended(value);
-  return value;
 }
 
 export const keyValues = (host: Host): KeyValues => ({
   get: (key) => valueOf(host("kv.get", { key })),
-  set: (key, value, options) => host("kv.set", { ...options, key, value }) as boolean,
-  update(key, change, options) {
-    for (;;) {
-      const now = host("kv.get", { key }) as Found;
-      const value = change(valueOf(now));
-      if (this.set(key, value, { ...options, ...(now.found ? { was: now.value } : { absent: true }) })) return value;
-    }
-  },
+  set: (key, value, options) => host("kv.set", { ...options, key, value: storable(value, key) }) as boolean,
+  update: (key: string, change: (value: any) => unknown, options?: { expires?: Span }) => update(host, key, change, options),
   delete: (key) => host("kv.delete", { key }) as boolean,
   increment: (key, by, options) => host("kv.increment", { ...options, key, by }) as number,
   expire: (key, after) => host("kv.expire", { key, after }) as boolean,
   keys: (prefix, page) => host("kv.keys", { ...page, prefix }) as { keys: string[]; next?: string },
   list: (key) => ({
-    push: (...values) => host("kv.push", { key, values }) as number,
-    unshift: (...values) => host("kv.push", { key, values, first: true }) as number,
+    push: (...values) => host("kv.push", { key, values: storable(values, key) }) as number,
+    unshift: (...values) => host("kv.push", { key, values: storable(values, key), first: true }) as number,
     pop: () => valueOf(host("kv.pop", { key })),
     shift: () => valueOf(host("kv.pop", { key, first: true })),
     range: (from, to) => host("kv.range", { key, from, to }) as any[],
@@ -164,7 +196,7 @@ export const keyValues = (host: Host): KeyValues => ({
   }),
   hash: (key) => ({
     get: (field) => valueOf(host("kv.field", { key, field })),
-    set: (fields) => { host("kv.setFields", { key, fields }); },
+    set: (fields) => { host("kv.setFields", { key, fields: storable(fields, key) }); },
     delete: (field) => host("kv.deleteField", { key, field }) as boolean,
     all: () => host("kv.fields", { key }) as { [field: string]: any },
     increment: (field, by) => host("kv.incrementField", { key, field, by }) as number,
@@ -173,14 +205,23 @@ export const keyValues = (host: Host): KeyValues => ({
 
 export const cache = (host: Host, name: string): Cache => ({
   get: (key) => valueOf(host("cache.get", { cache: name, key })),
-  set: (key, value, options) => host("cache.set", { ...options, cache: name, key, value }) as boolean,
+  set: (key, value, options) => host("cache.set", { ...options, cache: name, key, value: storable(value, key) }) as boolean,
   delete: (key) => { host("cache.delete", { cache: name, key }); },
   clear: () => { host("cache.clear", { cache: name }); },
   fetch(key, make, options) {
     const begun = host("cache.begin", { cache: name, key }) as Found & { token?: number };
-    if (begun.found) return begun.value as any;
+    if (begun.found) return asFrom(make, begun.value);
     const end = (value?: unknown): void => { host("cache.made", { ...options, cache: name, key, token: begun.token, value }); };
-    return settle(make, end, () => { end(); });
+    const made = (value: unknown): unknown => {
+      let stored: unknown;
+      try {
+        stored = asStored(value, key);
+      } finally {
+        end(stored);
+      }
+      return stored;
+    };
+    return settle(make, made, () => { end(); });
   },
 });
 
@@ -194,17 +235,38 @@ export function lock(host: Host, name: string, options?: { wait?: Span }): Lock 
   return { name, fence, held: () => host("lock.held", { id }) as boolean, release: () => host("lock.release", { id }) as boolean };
 }
 
-/** Whether an error leaves open what became of what was tried. */
-function mayBeDone(error: unknown): boolean {
-  const { code, status, details } = error as Partial<ServiceError>;
-  return status === 504 || code === "timeout" || code === "canceled" || (details as { outcome?: unknown } | undefined)?.outcome === "unknown";
+/** Most causes of an error that are inspected; they may form a cycle. */
+const maxCauses = 16;
+
+/**
+ * Whether an error or one of its causes declares an unknown outcome. This is for errors that the service creates: the
+ * node tracks its own operations, whatever becomes of their errors.
+ */
+function outcomeUnknown(error: unknown, depth = 0): boolean {
+  if (typeof error !== "object" || error === null || depth > maxCauses) return false;
+  const { code, status, details, cause } = error as Partial<ServiceError>;
+  const { outcome, sent } = (details ?? {}) as { outcome?: unknown; sent?: unknown };
+  if (outcome === "unknown" || sent === true) return true;
+  return sent !== false && (status === 504 || code === "timeout" || code === "canceled" || outcomeUnknown(cause, depth + 1));
 }
 
 export function once(host: Host, key: string, work: () => unknown, options?: OnceOptions): any {
-  const { keep, ...begin } = options ?? {};
-  const begun = host("once.begin", { ...begin, key }) as Found & { id?: number };
-  if (begun.found) return begun.value;
-  return settle(work,
-    (value) => { host("once.end", { id: begun.id, keep, value: value ?? null }); },
-    (error) => { host("once.end", { id: begun.id, ...(mayBeDone(error) ? { unknown: true } : { failed: true }) }); });
+  const begun = host("once.begin", { ...options, key }) as Found & { id?: number };
+  if (begun.found) return asFrom(work, begun.value);
+  const end = (outcome: object): void => { host("once.end", { id: begun.id, keep: options?.keep, ...outcome }); };
+  const done = (result: unknown): unknown => {
+    try {
+      const value = asStored(result, `the result of the work ${key}, which is done,`) ?? null;
+      end({ value });
+      return value;
+    } catch (error) {
+      try {
+        end({}); // the result was rejected: the work is done without one
+      } catch {
+        // The node has ended the work already, or counts it as lost when the call ends.
+      }
+      throw error;
+    }
+  };
+  return settle(work, done, (error) => { end(outcomeUnknown(error) ? { unknown: true } : { failed: true }); });
 }

@@ -1,12 +1,15 @@
 import { CallContext } from "../call";
 import type { HttpRequest, Row, SqlChange, SqlParams } from "../connection";
 import type { Ctx, HttpInfo, JobInfo, LogFields, MessageInfo, Reply, User } from "../context";
+import { ServiceError } from "../error";
 import { type Host, nodeHost, useHost } from "../host";
 import { parseExact } from "../number";
 import { renamed } from "../operated";
 import { type Operated, operations as operatedNames } from "../operations";
+import { nextRejection, throwUnhandled } from "../rejections";
 import { isService, type Service } from "../service";
-import { type StateFakes, stateOps } from "./state";
+import { readsStored, resultText, withResponses } from "../stored";
+import { type Effects, type StateFakes, stateOps } from "./state";
 
 /** The answer of a faked system; status 200 when left out. */
 export interface HttpAnswer {
@@ -137,12 +140,31 @@ function operatedFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
   return table;
 }
 
+/** Runs a faked operation and, for ctx.once, has the node's own rules say whether it may have changed another system. */
+function watch(effects: Effects, op: string, args: unknown, run: () => unknown): unknown {
+  if (!effects.watched) return run();
+  const count = (outcome: object): void => {
+    if (nodeHost("test.effect", { op, ...outcome }) === true) effects.seen++;
+  };
+  const request = op.startsWith("http.") || op.startsWith("sql.") ? args : undefined;
+  let result: unknown;
+  try {
+    result = run();
+  } catch (e) {
+    count({ args: request, error: e instanceof ServiceError ? { code: e.code, status: e.status, details: e.details } : { code: "internal" } });
+    throw e;
+  }
+  count({ args: request, result: { status: (result as HttpAnswer | null | undefined)?.status } });
+  return result;
+}
+
 /** How a fake context answers each operation. */
 function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }, self: () => Ctx): Host {
+  const effects: Effects = { seen: 0, watched: false };
   const invoke = (name: string, input: unknown): unknown => {
     const target = fakes.invoke?.[name];
     if (target === undefined) missing(`the service ${name}`, `invoke: { "${name}": … }`);
-    return copy(settle(isService(target) ? target.def.handle(self(), input) : target(input)));
+    return watch(effects, "invoke", {}, () => parseExact(resultText(settle(isService(target) ? target.def.handle(self(), input) : target(input)))));
   };
   const sql = (a: { connection: string; sql: string; params?: SqlParams }): readonly Row[] | Partial<SqlChange> => {
     const fake = fakes.conn?.sql?.[a.connection];
@@ -189,13 +211,14 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
     "sql.transaction": (a: { connection: string; statements: { sql: string; params?: SqlParams; query?: boolean }[] }) =>
       a.statements.map((s) => (s.query === true ? { columns: [], rows: rows({ ...a, ...s }) } : changed({ ...a, ...s }))),
     ...operatedFakes(fakes),
-    ...stateOps(fakes),
+    ...stateOps(fakes, effects),
     ...fakes.host,
   };
   return (op, args) => {
     const fake = table[op];
     if (fake === undefined) missing(`the operation ${op}`, `host: { "${op}": … }`);
-    return fake(args) ?? null;
+    const result = watch(effects, op, args, () => fake(args)) ?? null;
+    return readsStored(op) ? withResponses(result) : result;
   };
 }
 
@@ -215,11 +238,16 @@ export function fakeCtx(fakes: Fakes = {}): FakeCtx {
 
 /**
  * Calls a service as the node does: checks the input against its schema, fills
- * in defaults, runs the handler, checks the answer. It waits for async handlers.
+ * in defaults, runs the handler, checks the answer. It waits for async handlers, and
+ * throws the reason of a promise rejection that the handler leaves unhandled.
  */
 export function call<I, O, G>(service: Service<I, O, G>, input: NoInfer<G>, ctx: Ctx = fakeCtx({ service: service.name })): O {
   const { name, def } = service;
   const checked = nodeHost("test.check", { service: name, schema: def.input?.json ?? null, value: input ?? null, side: "input" });
+  const from = nextRejection();
   const answer: unknown = settle(def.handle(ctx, checked as I));
+  nodeHost("test.drain", {});
+  throwUnhandled(from, nextRejection());
+  resultText(answer);
   return nodeHost("test.check", { service: name, schema: def.output?.json ?? null, value: answer ?? null, side: "output" }) as O;
 }

@@ -99,11 +99,11 @@ function valueOps(all: Entries): { [op: string]: (args: Args) => unknown } {
   const value = (key: string): string | undefined => (all.entry(key) === undefined ? undefined : all.of(key, ""));
   return {
     "kv.get": ({ key }) => found(value(key)),
-    "kv.set": ({ key, value: next, expires, absent, was }) => {
+    "kv.set": ({ key, value: next, expires, absent, was, keep_expiry }) => {
       const now = absent === true || was !== undefined ? value(key) : undefined;
       if (absent === true && all.entry(key) !== undefined) return false;
       if (was !== undefined && (now === undefined || canonical(parseExact(now)) !== canonical(was))) return false;
-      all.set(key, { value: text(next), ...until(expires) });
+      all.set(key, { ...(keep_expiry === true && all.entry(key)), value: text(next), ...until(expires) });
       return true;
     },
     "kv.delete": ({ key }) => all.delete(key),
@@ -196,12 +196,28 @@ function translate(tables: { [name: string]: string } | undefined, a: Args): unk
   return a.default === undefined ? refuse(422, "dictionary.code", `the dictionary ${a.dictionary} has no code of ${a.to} for "${a.code}" of ${a.from}`) : a.default;
 }
 
+/** Counts the operations of a test that may have changed another system. */
+export interface Effects {
+  seen: number;
+  /** Whether ctx.once has begun any work; until then nothing is counted. */
+  watched: boolean;
+}
+
+interface Work {
+  id: number;
+  /** The count of effects at its start. */
+  before: number;
+  /** An earlier attempt was lost. */
+  repeated: boolean;
+  state: "begun" | "done" | "lost";
+  value?: string | undefined;
+}
+
 /** The operations of locks and of work that is done once. The test is the only call there is. */
-function holderOps(): { [op: string]: (args: Args) => unknown } {
+function holderOps(effects: Effects): { [op: string]: (args: Args) => unknown } {
   let last = 0;
   const held = new Map<number, string>();
-  const works = new Map<string, { id: number; value?: string; lost?: boolean }>();
-  const byId = (id: number): [string, { id: number; value?: string; lost?: boolean }] => [...works].find(([, w]) => w.id === id)!;
+  const works = new Map<string, Work>();
   return {
     "lock.take": ({ name }) => {
       if ([...held.values()].includes(name)) refuse(500, "lock.own", `the lock ${name} is held by this call already, or by one that it belongs to`);
@@ -210,26 +226,33 @@ function holderOps(): { [op: string]: (args: Args) => unknown } {
     },
     "lock.held": ({ id }) => held.has(id),
     "lock.release": ({ id }) => held.delete(id),
-    "once.begin": ({ key, lost }) => {
+    "once.begin": ({ key, lost, keep }) => {
+      until(keep);
       const before = works.get(key);
       if (before?.value !== undefined) return found(before.value);
-      if (before?.lost === true && lost !== "again") refuse(409, "once.lost", `the work ${key} was begun and did not come to its end: nobody knows whether it was done`);
-      if (before !== undefined && before.lost !== true) refuse(500, "once.own", `the work ${key} is being done by this call itself, or by one that it belongs to`);
-      works.set(key, { id: ++last });
+      if (before?.state === "done") refuse(409, "once.no_answer", `the work ${key} was done; its result was not stored, because it was too large or not valid as JSON`);
+      if (before?.state === "lost" && lost !== "again") refuse(409, "once.lost", `the work ${key} was begun and did not come to its end: nobody knows whether it was done`);
+      if (before?.state === "begun") refuse(500, "once.own", `the work ${key} is being done by this call itself, or by one that it belongs to`);
+      effects.watched = true;
+      works.set(key, { id: ++last, before: effects.seen, repeated: before !== undefined, state: "begun" });
       return { found: false, id: last };
     },
     "once.end": ({ id, value, failed, unknown }) => {
-      const [key, work] = byId(id);
-      if (failed === true) works.delete(key);
-      else if (unknown === true) work.lost = true;
-      else work.value = text(value);
+      const [key, work] = [...works].find(([, w]) => w.id === id)!;
+      if (unknown === true || (failed === true && (effects.seen > work.before || work.repeated))) work.state = "lost";
+      else if (failed === true) works.delete(key);
+      else {
+        const result = JSON.stringify(value) as string | undefined;
+        work.state = "done";
+        work.value = result !== undefined && result.length <= 1 << 20 ? result : undefined;
+      }
     },
   };
 }
 
 /** The operations of the state, which behave as on a node that is alone. */
-export function stateOps(fakes: StateFakes): { [op: string]: (args: Args) => unknown } {
+export function stateOps(fakes: StateFakes, effects: Effects): { [op: string]: (args: Args) => unknown } {
   const entries = new Entries();
   for (const [key, value] of Object.entries(fakes.kv ?? {})) entries.set(key, { value: text(value) });
-  return { ...valueOps(entries), ...partOps(entries), ...cacheOps(), ...holderOps(), "dictionary.translate": (a) => translate(fakes.dictionaries, a) } satisfies { [op: string]: (args: Args) => ReturnType<Host> };
+  return { ...valueOps(entries), ...partOps(entries), ...cacheOps(), ...holderOps(effects), "dictionary.translate": (a) => translate(fakes.dictionaries, a) } satisfies { [op: string]: (args: Args) => ReturnType<Host> };
 }

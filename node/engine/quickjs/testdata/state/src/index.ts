@@ -9,6 +9,22 @@ function outcome(step: (ctx: Ctx) => unknown, ctx: Ctx): unknown {
   }
 }
 
+class Money {
+  cents = 5;
+  euros(): number { return this.cents / 100; }
+}
+
+/** Values that JSON would change. */
+const lossy: unknown[] = [new Map([["a", 1]]), new Set([1]), NaN, [Infinity], new Uint8Array(1), { a: new ArrayBuffer(1) }, { a: [Promise.resolve(1)] }];
+
+/** The distinct outcomes of storing each lossy value. */
+const storing = (store: (ctx: Ctx, value: any, key: string) => unknown) => (ctx: Ctx): unknown =>
+  [...new Set(lossy.map((value, i) => JSON.stringify(outcome(() => store(ctx, value, `lossy/${i}`), ctx))))].map((text) => JSON.parse(text));
+
+const rejected = [{ error: "invalid_arguments" }];
+
+const twice = (step: (ctx: Ctx) => unknown) => (ctx: Ctx): unknown => [outcome(step, ctx), outcome(step, ctx)];
+
 /** Each step with what it has to give, on a node as in the stand-in of the test kit. */
 const steps: readonly [step: (ctx: Ctx) => unknown, gives: unknown][] = [
   [({ kv }) => kv.get("a"), null],
@@ -44,6 +60,31 @@ const steps: readonly [step: (ctx: Ctx) => unknown, gives: unknown][] = [
   [(ctx) => ctx.once("late", () => { throw new ServiceError("timeout", "", 504); }), { error: "timeout" }],
   [(ctx) => ctx.once("late", () => 1, { wait: "1ms" }), { error: "once.lost" }],
   [(ctx) => ctx.once("late", () => 1, { lost: "again" }), 1],
+  [(ctx) => ctx.once("wrapped", () => { throw new ServiceError("bank", "", 504); }), { error: "bank" }],
+  [(ctx) => ctx.once("wrapped", () => { throw new ServiceError("no.money", ""); }, { lost: "again" }), { error: "no.money" }],
+  [(ctx) => ctx.once("wrapped", () => 1), { error: "once.lost" }],
+  [twice((ctx) => ctx.once("cause", () => { throw new Error("bank", { cause: new ServiceError("timeout", "", 504) }); })), [{ bug: "Error: bank" }, { error: "once.lost" }]],
+  [twice((ctx) => ctx.once("null", () => { throw null; })), [{ bug: "null" }, { bug: "null" }]],
+  [(ctx) => ctx.once("keep", () => ctx.kv.set("ran", 1), { keep: "soon" }), { error: "invalid_arguments" }],
+  [({ kv }) => kv.get("ran"), null],
+  [twice((ctx) => ctx.once("forgotten", () => { [1].forEach(async () => { throw new ServiceError("no.money", ""); }); })), [{ error: "no.money" }, { error: "no.money" }]],
+  [({ kv }) => [kv.set("u", { items: [1] }), kv.update("u", (v) => { v.items.push(2); return v; }), kv.get("u")], [true, { items: [1, 2] }, { items: [1, 2] }]],
+  [({ kv }) => kv.update<number>("raced", (n = 0) => { if (n < 2) kv.set("raced", n + 1); return n + 10; }), 12],
+  [storing(({ kv }, value, key) => kv.set(key, value)), rejected],
+  [storing(({ kv }, value, key) => kv.update(key, () => value)), rejected],
+  [storing(({ kv }, value, key) => kv.list(key).push(1, value)), rejected],
+  [storing(({ kv }, value, key) => kv.list(key).unshift(value)), rejected],
+  [storing(({ kv }, value, key) => kv.hash(key).set({ value })), rejected],
+  [({ kv }) => kv.keys("lossy/").keys, []],
+  [storing((ctx, value, key) => ctx.cache("rates").set(key, value)), rejected],
+  [storing((ctx, value, key) => ctx.cache("rates").fetch(key, () => value)), rejected],
+  [(ctx) => [ctx.cache("rates").fetch("lossy/0", () => 1), ctx.cache("rates").get("lossy/0")], [1, 1]],
+  [storing((ctx, value, key) => ctx.once(key, () => value)), rejected],
+  [storing((ctx, _value, key) => ctx.once(key, () => 1, { lost: "again" })), [{ error: "once.no_answer" }]],
+  [({ kv }) => [kv.set("ok", { u: undefined, d: new Date(0), m: new Money(), j: Object.assign(new Map(), { toJSON: () => 1 }) }), kv.get("ok")], [true, { d: "1970-01-01T00:00:00.000Z", m: { cents: 5 }, j: 1 }]],
+  [twice((ctx) => { const v = ctx.once("same", () => ({ d: new Date(0), m: new Money(), n: 2n ** 70n })); return [typeof v.d, typeof v.m.euros, typeof v.n].join(); }), ["string,undefined,bigint", "string,undefined,bigint"]],
+  [twice((ctx) => typeof ctx.cache("rates").fetch("same", () => new Date(0))), ["string", "string"]],
+  [twice((ctx) => [String(ctx.once("void", () => {})), String(ctx.cache("rates").fetch("void", () => {}))]), [["null", "undefined"], ["null", "undefined"]]],
 ];
 
 /** Makes all steps, and answers with those that gave something else. */
@@ -61,5 +102,17 @@ export const later = service({
   handle: async (ctx) => {
     const made = await ctx.cache("rates").fetch("later", async () => { await null; return 7; });
     return [made, ctx.cache("rates").get("later"), await ctx.once("later", async () => { await null; return 8; }), ctx.once("later", () => 9)];
+  },
+});
+
+/** With an async function, every call returns a promise, and updates store what it resolves to. */
+export const promised = service({
+  name: "state.promised",
+  handle: async (ctx) => {
+    const next = () => Promise.all([ctx.cache("rates").fetch("p", async () => 5).then((x) => x + 1), ctx.once("p", async () => 7).then((x) => x + 1)]);
+    ctx.kv.set("p", 40);
+    const add = () => ctx.kv.update<number>("p", async (n) => n! + 1);
+    await Promise.all([add(), add()]);
+    return [await next(), await next(), ctx.kv.get("p")];
   },
 });
