@@ -32,8 +32,12 @@ type Config struct {
 	// Memory is how many bytes the data of the embedded Redis may take; 0: not bounded.
 	Memory int64
 	// File is where the node keeps them on disk; empty: nowhere.
-	File    string
-	Leases  odb.Leases
+	File string
+	// Leases may be nil for a node that stays alone.
+	Leases interface {
+		odb.Leases
+		odb.Marks
+	}
 	Nodes   *peer.Nodes
 	Trust   cluster.PeerConfig
 	Begun   <-chan struct{} // is closed when it is known who the other nodes are
