@@ -17,13 +17,15 @@ const (
 	patience = 5 * beat // after which whoever says nothing is taken for gone
 )
 
+// unpersisted is what a follower acknowledges while its replica is not on disk.
+const unpersisted = -1
+
 // follower is another node with a copy.
 type follower struct {
 	node   string
 	most   int64 // bytes that it may hold; 0: not bounded
 	tail   *tail
-	has    Position
-	whole  bool
+	has    int64     // the number of the last write that it acknowledged, or unpersisted
 	relied time.Time // when it last said that it knows that it is relied on
 }
 
@@ -38,8 +40,7 @@ type Copier struct {
 // too slow or the connection breaks. The other node calls [Data.Follow].
 func (d *Data) Copy(ctx context.Context, by Copier) error {
 	to, t := by.Conn, newTail(d.mostWaiting())
-	f := &follower{node: by.Node, most: by.Memory}
-	f.tail = t
+	f := &follower{node: by.Node, most: by.Memory, tail: t, has: unpersisted}
 	parts := d.set()
 	defer func() {
 		for _, s := range parts {
@@ -61,7 +62,7 @@ func (d *Data) Copy(ctx context.Context, by Copier) error {
 	tick := time.NewTicker(beat)
 	defer tick.Stop()
 	for {
-		t.add(appendFrame(nil, record{Position: d.Position(), at: d.now(), fresh: d.relies.Load()}))
+		d.mark(t, d.relies.Load())
 		if err := t.send(to); err != nil {
 			return err
 		}
@@ -106,9 +107,12 @@ func (d *Data) hear(from net.Conn, f *follower) error {
 		if _, err := io.ReadFull(from, b[:]); err != nil {
 			return err
 		}
-		has := Position{Term: int64(binary.LittleEndian.Uint64(b[:])), Number: int64(binary.LittleEndian.Uint64(b[8:]))} //nolint:gosec // a follower got them of us
+		has := int64(binary.LittleEndian.Uint64(b[8:])) //nolint:gosec // tell converted it
 		d.followers(func(all []*follower) []*follower {
-			if f.has, f.whole = has, true; b[16] == 1 {
+			if f.has = has; has != unpersisted && slices.Contains(all, f) {
+				d.acknowledged[f.node] = max(has, d.acknowledged[f.node])
+			}
+			if b[16] == 1 {
 				f.relied = time.Now()
 			}
 			return all
@@ -158,37 +162,14 @@ func (d *Data) followers(change func([]*follower) []*follower) {
 	d.news = make(chan struct{})
 }
 
-// HandOver waits until all who keep a copy have all there is, or ctx ends. Nothing may be
-// written meanwhile. It returns how many have it.
-func (d *Data) HandOver(ctx context.Context) int {
-	for {
-		d.copies.Lock()
-		level, news := 0, d.news
-		for _, f := range d.copying {
-			if f.whole && !d.Position().After(f.has) {
-				level++
-			}
-		}
-		all := level == len(d.copying)
-		d.copies.Unlock()
-		if all {
-			return level
-		}
-		select {
-		case <-ctx.Done():
-			return level
-		case <-news:
-		}
-	}
-}
-
 // ErrTooLarge ends following a node that holds more than this one may.
 var ErrTooLarge = errors.New("this node has too little memory for a copy")
 
 // Follow takes the copy that another node gives by [Data.Copy], and then each change. What
 // was here counts until the copy is whole. from reads from conn. It calls level whenever all
 // is here that was there, with whether the other node relies on this one, and returns when
-// the connection breaks.
+// the connection breaks. It acknowledges writes only while the copy is on disk and the disk
+// accepts changes.
 func (d *Data) Follow(conn net.Conn, from io.Reader, level func(relied bool)) error {
 	parts, err := newShards()
 	if err != nil {
@@ -213,14 +194,16 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, level func(relied bool)) er
 			}
 			continue
 		}
+		d.heard.Store(r.at)
+		d.adopt(parts, r.Position)
+		level(r.fresh)
 		if !complete {
 			complete = true
-			d.replace(parts)
+			d.file.await(parts, beat) // a slower disk is acknowledged with a later heartbeat
 		}
-		d.heard.Store(r.at)
-		d.last.Store(r.Term)
-		d.written.Store(r.Number)
-		level(r.fresh)
+		if !d.file.has(parts) {
+			r.Position = Position{Term: unpersisted, Number: unpersisted}
+		}
 		if err := tell(conn, r.Position, r.fresh); err != nil {
 			return fmt.Errorf("follow: %w", err)
 		}
@@ -230,7 +213,7 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, level func(relied bool)) er
 // tell says what a follower has.
 func tell(conn net.Conn, p Position, relied bool) error {
 	var b [said]byte
-	binary.LittleEndian.PutUint64(b[:], uint64(p.Term))    //nolint:gosec // it is not negative
+	binary.LittleEndian.PutUint64(b[:], uint64(p.Term))    //nolint:gosec // hear converts it back
 	binary.LittleEndian.PutUint64(b[8:], uint64(p.Number)) //nolint:gosec // as above
 	if relied {
 		b[16] = 1
@@ -239,11 +222,13 @@ func tell(conn net.Conn, p Position, relied bool) error {
 	return err
 }
 
-// replace puts a copy in the place of what is here.
-func (d *Data) replace(parts *[shards]*shard) {
-	d.parts.Store(parts)
-	select {
-	case d.replaced <- struct{}{}:
-	default:
+// adopt makes parts the data of this node, at a position.
+func (d *Data) adopt(parts *[shards]*shard, p Position) {
+	d.order.Lock()
+	defer d.order.Unlock()
+	d.last.Store(p.Term)
+	d.written.Store(p.Number)
+	if d.parts.Swap(parts) != parts {
+		notify(d.replaced)
 	}
 }

@@ -41,10 +41,16 @@ type Data struct {
 	full                atomic.Int64 // commands that were refused for want of memory
 	heard               atomic.Int64 // what time it was at the node whose copy this is, in ms since 1970; 0: it is none
 
-	relies  atomic.Bool // those who follow must go on to
-	copies  sync.Mutex
-	copying []*follower
-	news    chan struct{} // is closed when a follower has more, or there are others
+	// order makes numbering a write and publishing it one step, so that a position never
+	// precedes one of its records in a file or on a connection.
+	order sync.Mutex
+
+	relies       atomic.Bool // those who follow must go on to
+	copies       sync.Mutex
+	copying      []*follower
+	news         chan struct{}    // is closed when a follower has more, or there are others
+	required     []string         // the nodes that must acknowledge a write
+	acknowledged map[string]int64 // by node, the last write that it acknowledged in this term
 }
 
 // Open returns the data that are in the file, or none. A file of a version that is not known
@@ -54,7 +60,7 @@ func Open(cfg Config) (*Data, error) {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.Default()).With("component", "redis")
-	d := &Data{cfg: cfg, seed: maphash.MakeSeed(), replaced: make(chan struct{}, 1), news: make(chan struct{})}
+	d := &Data{cfg: cfg, seed: maphash.MakeSeed(), replaced: make(chan struct{}, 1), news: make(chan struct{}), acknowledged: map[string]int64{}}
 	parts, err := newShards()
 	if err != nil {
 		return nil, err
@@ -64,7 +70,8 @@ func Open(cfg Config) (*Data, error) {
 	if cfg.File == "" {
 		return d, nil
 	}
-	d.file = &file{path: cfg.File, log: cfg.Log, tail: newTail(d.mostWaiting())}
+	d.file = &file{path: cfg.File, log: cfg.Log, tail: newTail(d.mostWaiting()), kept: make(chan struct{}, 1)}
+	d.file.parts.Store(parts)
 	if err := d.file.load(d); err != nil {
 		return nil, err
 	}
@@ -95,10 +102,24 @@ func (d *Data) in(parts *[shards]*shard, key string) *shard {
 
 func (d *Data) now() int64 { return d.cfg.Now().UnixMilli() }
 
-// Lead says that this is what counts from now on, under the term of a lease.
+// termKey is never set. Deleting it is the record that starts a term.
+const termKey = "signalbox:term"
+
+// Lead makes these data the primary under the term of a lease. A new term starts with a record,
+// so that the position of each replica shows whether it has reached that term.
 func (d *Data) Lead(term int64) {
-	d.term.Store(term)
+	d.copies.Lock()
+	clear(d.acknowledged)
+	d.copies.Unlock()
 	d.heard.Store(0)
+	last := d.last.Load()
+	d.term.Store(max(term, last)) // the terms of a restored ODB can be lower
+	if term > last {
+		s := d.in(d.set(), termKey)
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		d.emit(s, d.now(), false, []string{"DEL", termKey})
+	}
 }
 
 // Position tells how new the data are.
@@ -122,7 +143,9 @@ func (d *Data) apply(r record) {
 func (d *Data) Do(command ...string) any {
 	effect, err := EffectOf(command[0], len(command)-2)
 	if err == nil {
-		err = d.roomFor(effect, command)
+		if err = d.roomFor(effect, command); err != nil {
+			d.full.Add(1)
+		}
 	}
 	if err != nil {
 		return err
@@ -141,14 +164,16 @@ func (d *Data) Do(command ...string) any {
 // Eval runs a script of Lua on one key, which it finds in KEYS[1]; what else it gets is in
 // ARGV. Nothing else is done to the key meanwhile. A script must end by itself.
 func (d *Data) Eval(script, key string, args ...string) any {
-	if err := d.roomFor(Grows, args); err != nil {
-		return err
-	}
 	s := d.in(d.set(), key)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	at := d.now()
+	s.full, s.refused = d.roomFor(Grows, args), false
 	reply, fresh, effects := s.eval(at, script, key, args)
+	if _, failed := reply.(Error); failed && s.refused {
+		d.full.Add(1)
+		reply = s.full
+	}
 	if len(effects) > 0 {
 		d.emit(s, at, fresh, effects...)
 	}
@@ -168,7 +193,6 @@ func (d *Data) roomFor(effect Effect, command []string) error {
 	if need <= most {
 		return nil
 	}
-	d.full.Add(1)
 	return Error("OOM the embedded Redis is full: it may take " + sizeText(most) + ", as much as the smallest node allows; let keys expire, remove some, or use a Redis server")
 }
 

@@ -28,9 +28,18 @@ func changed(command []string, reply any) bool {
 // emit tells all who keep a copy what was written at a time. The caller holds the lock of
 // the key's shard.
 func (d *Data) emit(s *shard, at int64, fresh bool, commands ...[]string) {
+	d.order.Lock()
+	defer d.order.Unlock()
 	d.last.Store(d.term.Load())
 	d.written.Add(1)
 	s.publish(record{Position: d.Position(), at: at, fresh: fresh, commands: commands})
+}
+
+// mark passes the current position to t, after all records up to it.
+func (d *Data) mark(t *tail, relied bool) {
+	d.order.Lock()
+	defer d.order.Unlock()
+	t.add(appendFrame(nil, record{Position: d.Position(), at: d.now(), fresh: relied}))
 }
 
 // publish passes a record to the file and the followers. The caller holds the shard's lock.

@@ -7,21 +7,30 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"math"
 	"os"
 	"path/filepath"
+	"regexp"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 const (
-	// keepEvery is how often at most the disk gets what changed.
-	keepEvery = time.Second
+	// keepEvery is the interval between syncs. With the sync itself, a change is on disk within
+	// a second.
+	keepEvery = 800 * time.Millisecond
 	// retryFirst and retryMost are how long to wait before a disk that failed is tried again.
 	retryFirst, retryMost = time.Second, 5 * time.Minute
 	// smallFile is how long a file may get whatever is in it.
 	smallFile = 8 << 20
 	// magic begins each file, and names its format.
 	magic = "signalbox redis 1\n"
+)
+
+var (
+	anyMagic    = regexp.MustCompile(`^signalbox redis \d+\n?$`)
+	errReplaced = errors.New("a copy from another node replaced the data")
 )
 
 // file is where data are kept on disk: a log of what was written, made anew when it has
@@ -36,12 +45,19 @@ type file struct {
 	base   int64    // size when it was made anew
 	behind bool     // it has to be made anew
 
-	mu  sync.Mutex
-	why error // why the disk does not have all
+	parts atomic.Pointer[[shards]*shard] // the shards whose changes it records
+	kept  chan struct{}                  // signals each attempt to write
+
+	mu       sync.Mutex
+	why      error    // why the disk does not have all
+	damaged  bool     // the file at path is damaged
+	setAside []string // paths of the preserved damaged files
 }
 
-// load reads what the file has into d, and cuts off a torn end.
+// load reads what the file has into d, and cuts off a torn end. A damaged file is loaded up to the
+// damage and is not modified.
 func (k *file) load(d *Data) error {
+	k.findDamaged()
 	f, err := os.OpenFile(k.path, os.O_RDWR, 0)
 	readOnly := err != nil && !errors.Is(err, os.ErrNotExist)
 	if readOnly {
@@ -56,7 +72,11 @@ func (k *file) load(d *Data) error {
 	if err := k.read(d, f); err != nil {
 		return errors.Join(fmt.Errorf("read the data of Redis in %s: %w; move the file away to start without them", k.path, err), f.Close())
 	}
-	if readOnly || f.Truncate(k.size) != nil {
+	if k.damaged {
+		k.log.Error("the log of the embedded Redis is damaged; the records after the damage are not loaded", "file", k.path, "offset", k.size)
+		d.last.Store(0) // any intact replica is better, whatever position the loaded records claim
+	}
+	if readOnly || k.damaged || f.Truncate(k.size) != nil {
 		return f.Close() // it is made anew when the disk can be written
 	}
 	k.f = f
@@ -67,27 +87,32 @@ func (k *file) read(d *Data, f *os.File) error {
 	from := bufio.NewReaderSize(f, 1<<20)
 	head := make([]byte, len(magic))
 	n, err := io.ReadFull(from, head)
-	if string(head[:n]) != magic[:n] {
+	if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
+		return err
+	}
+	if k.damaged = string(head[:n]) != magic; k.damaged && anyMagic.Match(head[:n]) && n == len(magic) {
 		return errors.New("another version of the program wrote it")
 	}
-	if err != nil {
-		return nil // it was cut off at its beginning
-	}
-	k.size = int64(len(magic))
+	k.size = int64(n)
+	snapshot := true // every file starts with a complete snapshot, which ends with a position
 	for {
 		r, size, err := readFrame(from)
 		switch {
 		case errors.Is(err, io.EOF):
+			k.damaged = k.damaged || snapshot
 			return nil
 		case errors.Is(err, errTorn):
-			info, _ := f.Stat() //nolint:errcheck // it only tells how much is lost
-			k.log.Warn("the end of the data of Redis was not written whole, and is left out", "file", k.path, "bytes", info.Size()-k.size)
-			return nil
+			interrupted, err := interruptedWrite(io.NewSectionReader(f, k.size, math.MaxInt64-k.size))
+			if k.damaged = k.damaged || snapshot || !interrupted; !k.damaged {
+				k.log.Warn("the last write to the log of the embedded Redis was interrupted and is discarded", "file", k.path, "offset", k.size)
+			}
+			return err
 		case err != nil:
 			return err
 		}
 		d.apply(r)
 		k.size += size
+		snapshot = snapshot && len(r.commands) > 0
 	}
 }
 
@@ -95,40 +120,68 @@ func (k *file) read(d *Data, f *os.File) error {
 func (k *file) run(ctx context.Context, d *Data) {
 	var last time.Time
 	var pause time.Duration
-	for ; ; last = time.Now() {
+	for ctx.Err() == nil {
 		select {
 		case <-ctx.Done():
-			if err := errors.Join(k.keep(context.WithoutCancel(ctx), d), k.close()); err != nil {
-				k.log.Warn("the last changes of the data of Redis are not on the disk", "file", k.path, "error", err)
-			}
-			return
+		case <-d.replaced: // written at once: the follower acknowledges nothing before
 		case <-k.tail.more:
-		case <-d.replaced:
-			k.drop()
+			wait := time.NewTimer(max(pause, keepEvery-time.Since(last)))
+			select {
+			case <-ctx.Done():
+			case <-d.replaced:
+			case <-wait.C:
+			}
+			wait.Stop()
 		}
-		wait := time.NewTimer(max(pause, keepEvery-time.Since(last)))
-		select {
-		case <-ctx.Done():
-		case <-wait.C:
-		}
-		wait.Stop()
+		last = time.Now()
 		err := k.keep(ctx, d)
-		if ctx.Err() != nil {
+		if ctx.Err() != nil || errors.Is(err, errReplaced) {
 			continue
 		}
 		if pause = k.note(err, pause); pause > 0 {
 			k.tail.poke()
 		}
+		notify(k.kept)
+	}
+	if err := errors.Join(k.keep(context.WithoutCancel(ctx), d), k.close()); err != nil {
+		k.log.Warn("the last changes of the data of Redis are not on the disk", "file", k.path, "error", err)
 	}
 }
 
 // keep brings the file up to what there is.
 func (k *file) keep(ctx context.Context, d *Data) error {
 	err := k.flush()
+	if k.parts.Load() != d.set() {
+		k.drop()
+	}
 	if k.behind || k.f != nil && k.size > 2*k.base+smallFile {
 		return k.renew(ctx, d)
 	}
 	return err
+}
+
+// has reports whether the file contains these shards and accepts their changes. It is true for
+// data without a file.
+func (k *file) has(parts *[shards]*shard) bool {
+	if k == nil {
+		return true
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return k.why == nil && k.parts.Load() == parts
+}
+
+// await waits until the file has these shards, at most for timeout.
+func (k *file) await(parts *[shards]*shard, timeout time.Duration) {
+	limit := time.NewTimer(timeout)
+	defer limit.Stop()
+	for !k.has(parts) {
+		select {
+		case <-limit.C:
+			return
+		case <-k.kept:
+		}
+	}
 }
 
 // note remembers how the disk is, and returns how long to wait before it is tried again.
@@ -198,7 +251,8 @@ func (k *file) renew(ctx context.Context, d *Data) (err error) {
 		}
 	}()
 	next.rest = []byte(magic)
-	for _, s := range d.set() {
+	parts := d.set()
+	for _, s := range parts {
 		s.join(next.tail, d.now(), d.Position())
 		if err := errors.Join(next.flush(), ctx.Err()); err != nil {
 			return err
@@ -207,12 +261,17 @@ func (k *file) renew(ctx context.Context, d *Data) (err error) {
 			_ = k.flush() // it is about to go; until then it has what changes
 		}
 	}
-	next.tail.add(appendFrame(nil, record{Position: d.Position(), at: d.now()}))
+	if d.mark(next.tail, false); d.set() != parts {
+		return errReplaced
+	}
 	if err := next.flush(); err != nil {
 		return err
 	}
 	if next.behind {
 		return errors.New("the disk is too slow for what changes")
+	}
+	if err := k.preserve(d.cfg.Now()); err != nil {
+		return err
 	}
 	if err := os.Rename(path, k.path); err != nil {
 		return err
@@ -221,6 +280,7 @@ func (k *file) renew(ctx context.Context, d *Data) (err error) {
 	d.leave(k.tail)
 	_ = k.close()
 	k.f, k.tail, k.rest, k.behind, k.size, k.base = next.f, next.tail, nil, false, next.size, next.size
+	k.parts.Store(parts)
 	return nil
 }
 

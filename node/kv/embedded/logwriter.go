@@ -14,7 +14,7 @@ type LogWriter struct {
 
 // NewLogWriter starts a log on w.
 func NewLogWriter(w io.Writer) (*LogWriter, error) {
-	_, err := io.WriteString(w, magic)
+	_, err := w.Write(appendFrame([]byte(magic), record{})) // an empty snapshot; the keys follow as changes
 	return &LogWriter{to: w}, err
 }
 

@@ -34,6 +34,8 @@ type shard struct {
 
 	script  string // the key on which a script works; empty: none does
 	effects [][]string
+	full    error // why the script may not start with a command that needs memory; nil: it may
+	refused bool  // it tried to
 }
 
 func newShard() (*shard, error) {
@@ -66,6 +68,10 @@ func (s *shard) guard(c *server.Peer, name string, args ...string) bool {
 	case err != nil:
 	case len(args) == 0 || args[0] != s.script:
 		err = Error("ERR a script works on its own key only")
+	case effect == Grows && s.full != nil && len(s.effects) == 0: // as in Redis, a script that has written runs to its end
+		err, s.refused = s.full, true
+	case s.overflows(c, name, args):
+		err = errOverflow
 	case effect != Reads:
 		s.effects = append(s.effects, append([]string{name}, args...))
 	}
@@ -110,6 +116,9 @@ const between = time.Millisecond / 2
 func (s *shard) run(at int64, effect Effect, command ...string) (reply any, fresh bool) {
 	e := s.find(command[1], at)
 	s.prepare(e, at)
+	if s.overflows(s.peer, command[0], command[1:]) {
+		return errOverflow, false
+	}
 	reply = s.dispatch(command...)
 	if effect != Reads {
 		s.follow(e, at, command[1], command)

@@ -30,9 +30,12 @@ func (t *tail) add(frame []byte) {
 }
 
 // poke says that something waits.
-func (t *tail) poke() {
+func (t *tail) poke() { notify(t.more) }
+
+// notify signals a channel of capacity 1 without blocking.
+func notify(c chan<- struct{}) {
 	select {
-	case t.more <- struct{}{}:
+	case c <- struct{}{}:
 	default:
 	}
 }

@@ -40,6 +40,12 @@ type far struct {
 	end               context.CancelFunc
 }
 
+// line is the connection by which this node follows another.
+type line struct {
+	net.Conn
+	to string // the node's ID
+}
+
 // holder returns the other node that has the data.
 func (s *Shared) holder() (member.View, bool) {
 	seen := s.keeper.Seen()
@@ -61,6 +67,9 @@ func (s *Shared) find(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		v, there := s.holder()
+		if l := s.line.Load(); l != nil && there && l.to != v.ID {
+			_ = l.Close() // the previous holder may be frozen, and the new one waits for this node
+		}
 		now := s.far.Load()
 		if now != nil && (!there || now.id != v.ID || now.control != v.Control) {
 			s.far.Store(nil)
@@ -116,21 +125,22 @@ func (s *Shared) copyOf(ctx context.Context, v member.View) error {
 		return err
 	}
 	defer conn.Close() //nolint:errcheck // it is at its end
-	s.line.Store(&conn)
+	s.line.Store(&line{conn, v.ID})
 	defer s.line.Store(nil)
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
-	ask := appendReply(nil, []any{copyData, strconv.FormatInt(s.cfg.Data.Size().Most, 10)}) // an array of texts, as a command is
+	ask := appendReply(nil, []any{copyData, strconv.FormatInt(s.cfg.Data.Size().Most, 10), honoursSet}) // an array of texts, as a command is
 	if _, err := conn.Write(ask); err != nil {
 		return err
 	}
 	from := bufio.NewReaderSize(conn, 64<<10)
-	if line, err := from.ReadString('\n'); err != nil || line != copyBegins {
-		return errors.Join(fmt.Errorf("it answers %q", strings.TrimSpace(line)), err)
+	if reply, err := from.ReadString('\n'); err != nil || reply != copyBegins {
+		return errors.Join(fmt.Errorf("it answers %q", strings.TrimSpace(reply)), err)
 	}
 	return s.cfg.Data.Follow(conn, from, func(relied bool) {
 		now := time.Now()
 		s.level.Store(now.UnixNano())
+		s.live.Store(true)
 		if relied {
 			s.reliance.Store(&leader{v, now})
 		} else {
@@ -141,7 +151,7 @@ func (s *Shared) copyOf(ctx context.Context, v member.View) error {
 
 // cut ends the connection by which this node follows.
 func (s *Shared) cut() {
-	if conn := s.line.Load(); conn != nil {
-		_ = (*conn).Close()
+	if l := s.line.Load(); l != nil {
+		_ = l.Close()
 	}
 }

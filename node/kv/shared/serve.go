@@ -4,8 +4,10 @@ import (
 	"bufio"
 	"context"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -21,7 +23,16 @@ const (
 	position   = "SIGNALBOX.POSITION" // how new the copy is
 	copyData   = "SIGNALBOX.COPY"     // and how many bytes the other one may hold; from now on the connection has records
 	copyBegins = "+COPY\r\n"
+	// honoursSet is the last argument of both commands from a version that honours the in-sync
+	// set. Earlier versions ignore it.
+	honoursSet = "INSYNC"
 )
+
+// maxBatch is how many pipelined commands share one wait for acknowledgements.
+const maxBatch = 1000
+
+// errAway is the reply of a node that is not the holder.
+const errAway = embedded.Error(remote.Away + " this node does not have the data now")
 
 // recheck is how often it is looked whether who is connected is still a member.
 const recheck = 5 * time.Second
@@ -40,9 +51,8 @@ func (s *Shared) serve(conn *tls.Conn) {
 	}
 	defer s.callers.remove(conn)
 	from, checked := bufio.NewReaderSize(conn, 16<<10), time.Now()
-	var answer []byte
 	for {
-		command, err := readCommand(from)
+		batch, err := readBatch(from)
 		if err != nil {
 			return
 		}
@@ -52,13 +62,17 @@ func (s *Shared) serve(conn *tls.Conn) {
 			}
 			checked = time.Now()
 		}
-		if command[0] == copyData {
-			s.give(embedded.Copier{Node: id, Memory: memoryOf(command), Conn: conn})
+		if command := batch[0]; command[0] == copyData {
+			s.give(embedded.Copier{Node: id, Memory: memoryOf(command), Conn: conn}, slices.Contains(command, honoursSet))
 			return
 		}
-		answer = appendReply(answer, s.answer(command))
-		if from.Buffered() > 0 && len(answer) < 1<<20 {
-			continue // it sent more at once
+		replies, err := s.answer(batch)
+		if err != nil {
+			return // to the caller, a closed connection is an unknown outcome
+		}
+		var answer []byte
+		for _, reply := range replies {
+			answer = appendReply(answer, reply)
 		}
 		if err := conn.SetWriteDeadline(time.Now().Add(recheck)); err != nil {
 			return
@@ -66,28 +80,38 @@ func (s *Shared) serve(conn *tls.Conn) {
 		if _, err := conn.Write(answer); err != nil {
 			return
 		}
-		answer = answer[:0]
 	}
 }
 
-func (s *Shared) answer(command []string) any {
-	switch command[0] {
-	case "PING":
-		if s.Holds() {
-			return "PONG"
+// readBatch reads a command and those that were sent with it.
+func readBatch(from *bufio.Reader) (batch [][]string, err error) {
+	for len(batch) == 0 || from.Buffered() > 0 && len(batch) < maxBatch {
+		command, err := readCommand(from)
+		if err != nil {
+			return nil, err
 		}
-	case position:
-		p, holds := s.cfg.Data.Position(), int64(0)
-		if s.Holds() {
-			holds = 1
-		}
-		return []any{p.Term, p.Number, holds}
+		batch = append(batch, command)
+	}
+	return batch, nil
+}
+
+// answer returns a reply for each command, or an error if their outcome is unknown. PING and
+// position are never pipelined.
+func (s *Shared) answer(batch [][]string) ([]any, error) {
+	switch name := batch[0][0]; {
+	case name == position && len(batch) == 1:
+		return []any{s.describe(batch[0])}, nil
+	case !s.Holds():
+	case name == "PING" && len(batch) == 1:
+		return []any{"PONG"}, nil
 	default:
-		if replies, mine := s.own(command); mine {
-			return replies[0]
+		ctx, cancel := context.WithTimeout(context.Background(), recheck)
+		defer cancel()
+		if replies, err := s.route(ctx, batch); !errors.Is(err, remote.ErrAway) {
+			return replies, err
 		}
 	}
-	return embedded.Error(remote.Away + " this node does not have the data now")
+	return slices.Repeat([]any{errAway}, len(batch)), nil
 }
 
 // Holds reports whether this node has the data.
@@ -98,14 +122,16 @@ func (s *Shared) Holds() bool {
 }
 
 // give has another node follow until its connection ends.
-func (s *Shared) give(to embedded.Copier) {
+func (s *Shared) give(to embedded.Copier, honours bool) {
 	s.gate.RLock()
 	holds, reign := s.holds, s.reign
 	s.gate.RUnlock()
 	if !holds {
-		_, _ = to.Conn.Write([]byte("-" + remote.Away + " this node does not have the data now\r\n"))
+		_, _ = to.Conn.Write(appendReply(nil, errAway))
 		return
 	}
+	s.honours.Store(to.Node, honours)
+	defer context.AfterFunc(reign, func() { _ = to.Conn.Close() })() // no acknowledgement may reach a later reign
 	if _, err := to.Conn.Write([]byte(copyBegins)); err != nil {
 		return
 	}

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -26,15 +25,24 @@ const LeaseName = "redis"
 // lookEvery is how often a node looks who has the data, and whether it is alone.
 const lookEvery = 100 * time.Millisecond
 
+// ODB has the lease and the in-sync set. A node that is alone does not use it.
+type ODB interface {
+	odb.Leases
+	odb.Marks
+}
+
 // Config is what a Shared needs.
 type Config struct {
 	Node   string // its name
 	Data   *embedded.Data
-	Leases odb.Leases
+	Leases ODB
 	Nodes  *peer.Nodes
 	Trust  cluster.PeerConfig
 	Begun  <-chan struct{} // is closed when it is known who the other nodes are
 	Log    *slog.Logger    // nil means slog.Default()
+	// Route, if set, receives the commands of all nodes while this node is the holder, instead of
+	// [Shared.Local]. It is called without any lock.
+	Route func(ctx context.Context, commands ...[]string) ([]any, error)
 }
 
 // Shared does commands on the data of the cluster. Any number of goroutines may use it.
@@ -43,10 +51,18 @@ type Shared struct {
 	log     *slog.Logger
 	keeper  *lease.Keeper
 	callers callers
+	maxLag  time.Duration
 
 	gate  sync.RWMutex // whoever uses the data as their holder has it for reading
 	holds bool
-	since time.Time // of the present state
+	since time.Time   // of the present state
+	held  *lease.Held // the last lease; nil for a node that is alone
+
+	pending sync.WaitGroup           // calls that have run and may wait for acknowledgements
+	honours sync.Map                 // by ID of a node that has followed this one: whether its version honours the in-sync set
+	live    atomic.Bool              // this node has led or followed since it started
+	elected record                   // on which the keeper last decided whether to take the lease
+	missing atomic.Pointer[[]string] // the nodes without which it found that no node can take over
 
 	reign    context.Context //nolint:containedctx // ends when this node does not have the data any more
 	endReign context.CancelFunc
@@ -54,10 +70,10 @@ type Shared struct {
 	turn     sync.Mutex // who has it begins or ends to have the data
 	unleased bool       // this node has them without a lease
 
-	busy     sync.Mutex               // who has it leads or follows
-	line     atomic.Pointer[net.Conn] // by which this node follows
-	level    atomic.Int64             // when this node last had all that the holder had, in ns since 1970
-	reliance atomic.Pointer[leader]   // who relies on this node; nil: nobody did
+	busy     sync.Mutex             // who has it leads or follows
+	line     atomic.Pointer[line]   // by which this node follows
+	level    atomic.Int64           // when this node last had all that the holder had, in ns since 1970
+	reliance atomic.Pointer[leader] // who relies on this node; nil: nobody did
 
 	far   atomic.Pointer[far]
 	leave atomic.Pointer[context.CancelFunc]
@@ -66,10 +82,10 @@ type Shared struct {
 
 // New returns one that has no data before its Run.
 func New(cfg Config) *Shared {
-	s := &Shared{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), left: make(chan struct{}), since: time.Now()}
+	s := &Shared{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), left: make(chan struct{}), since: time.Now(), maxLag: maxLag}
 	s.keeper = lease.New(lease.Config{
 		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, Log: cfg.Log, Wants: s.wants, Succeeds: true, // it has the file of the data
-		Work: func(ctx context.Context, held *lease.Held) { s.hold(ctx, held.Lease().Term, true) },
+		Work: s.hold,
 	})
 	return s
 }
@@ -94,7 +110,7 @@ func (s *Shared) Run(ctx context.Context) error {
 		s.leave.Store(&leave)
 		for taking.Err() == nil {
 			if s.alone() {
-				s.hold(s.while(taking, s.alone), s.cfg.Data.Position().Term, false)
+				s.holdAlone(s.while(taking, s.alone))
 			} else if err := s.keeper.Run(s.while(taking, func() bool { return !s.alone() })); err != nil {
 				return err
 			}
@@ -148,38 +164,11 @@ func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", remote.ErrAway, err)
 	}
-	if replies, mine := s.own(commands...); mine {
-		return replies, nil
+	if s.Holds() {
+		return s.route(ctx, commands)
 	}
 	if to := s.far.Load(); to != nil {
 		return to.Do(ctx, commands...)
 	}
-	return nil, fmt.Errorf("%w: no node has its data now", remote.ErrAway)
-}
-
-// own does commands if this node has the data.
-func (s *Shared) own(commands ...[]string) (replies []any, mine bool) {
-	s.gate.RLock()
-	defer s.gate.RUnlock()
-	if !s.holds {
-		return nil, false
-	}
-	replies = make([]any, len(commands))
-	for i, c := range commands {
-		replies[i] = s.one(c)
-	}
-	return replies, true
-}
-
-func (s *Shared) one(c []string) any {
-	if c[0] == "EVAL" && len(c) > 3 {
-		return s.cfg.Data.Eval(c[1], c[3], c[4:]...)
-	}
-	if c[0] == remote.KeysFrom && len(c) == 4 {
-		return s.keys(c[1], c[2], c[3])
-	}
-	if len(c) < 2 {
-		return embedded.Error("ERR " + c[0] + " needs a key")
-	}
-	return s.cfg.Data.Do(c...)
+	return nil, s.noHolder()
 }

@@ -33,7 +33,7 @@ type node struct {
 
 // cable is the way of all nodes to the ODB, which can be cut.
 type cable struct {
-	odb.Leases
+	shared.ODB
 	cut atomic.Bool
 }
 
@@ -46,7 +46,7 @@ func (c *cable) broken() error {
 
 func (c *cable) ReadLease(ctx context.Context, name string) (l odb.Lease, err error) {
 	if err = c.broken(); err == nil {
-		l, err = c.Leases.ReadLease(ctx, name)
+		l, err = c.ODB.ReadLease(ctx, name)
 	}
 	return l, err
 }
@@ -55,7 +55,7 @@ func (c *cable) RenewLease(ctx context.Context, l odb.Lease, ttl time.Duration) 
 	if err := c.broken(); err != nil {
 		return l, err
 	}
-	return c.Leases.RenewLease(ctx, l, ttl)
+	return c.ODB.RenewLease(ctx, l, ttl)
 }
 
 // nodes starts the part of Redis of some nodes that share an ODB.
@@ -73,7 +73,7 @@ func nodesOn(t testing.TB, names ...string) ([]*node, *cable) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	begun, way := make(chan struct{}), &cable{Leases: db}
+	begun, way := make(chan struct{}), &cable{ODB: db}
 	close(begun)
 	var all []*node
 	for _, p := range peertest.New(t, names...) {

@@ -2,6 +2,7 @@ package shared
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"signalbox.internal/cluster"
@@ -32,12 +33,12 @@ func (s *Shared) relied() bool {
 	return to != nil && time.Since(to.heard) < takeAfter
 }
 
-// backed reports whether all nodes that are not down follow this one, and know that it relies
-// on them.
+// backed reports whether the in-sync set, which cannot shrink without the ODB, and all other
+// nodes that are not down follow this one, and know that it relies on them.
 func (s *Shared) backed() bool {
-	relied := s.cfg.Data.Relied(stopAfter)
+	relied, required := s.cfg.Data.Relied(stopAfter), s.cfg.Data.Required()
 	for _, v := range s.cfg.Nodes.Views() {
-		if !v.Local && v.State != cluster.Down && !relied[v.ID] {
+		if !v.Local && (v.State != cluster.Down || slices.Contains(required, v.ID)) && !relied[v.ID] {
 			return false
 		}
 	}
@@ -73,6 +74,6 @@ func (s *Shared) endUnleased(over bool) {
 	defer s.turn.Unlock()
 	if s.unleased {
 		s.unleased = false
-		s.close(over)
+		s.close(over, nil)
 	}
 }

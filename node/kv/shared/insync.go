@@ -1,0 +1,212 @@
+package shared
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/odb"
+)
+
+const (
+	// maxLag is how long a member of the in-sync set may take to acknowledge a write.
+	maxLag = time.Second
+	// maxFollowers keeps a record within the size of a mark.
+	maxFollowers = 30
+	// slots is how many marks the terms use in turn.
+	slots = 32
+	// odbTimeout limits reading or writing a record.
+	odbTimeout = 3 * time.Second
+)
+
+// record is the in-sync set in the ODB: the nodes that have every confirmed write.
+//
+// Marks have no conditional write, so a record is fenced as follows. Each term writes its own
+// mark, and the highest term counts. The holder relies on a change only after it has seen that
+// the lease still has its term, and a successor reads the record after it has taken the lease.
+// A write with an unknown outcome may still be applied later, so it is the last of its term.
+type record struct {
+	Term int64 `json:"term"`
+	// Members are node IDs, the holder's first. None means that acknowledgements are inactive.
+	Members []string `json:"members"`
+}
+
+func markName(term int64) string { return fmt.Sprintf("redis_in_sync_%d", term%slots) }
+
+// readRecord returns the newest record up to a term; the zero record if there is none.
+func (s *Shared) readRecord(ctx context.Context, term int64) (newest record, err error) {
+	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
+	defer cancel()
+	for t := term; t > max(newest.Term, term-slots); t-- {
+		mark, err := s.cfg.Leases.Mark(ctx, markName(t))
+		if odb.KindOf(err) == odb.NotFound {
+			continue
+		}
+		var r record
+		if err == nil {
+			err = json.Unmarshal([]byte(mark.Value), &r)
+		}
+		if err != nil {
+			return record{}, fmt.Errorf("read the in-sync set: %w", err)
+		}
+		if r.Term > newest.Term && r.Term <= term {
+			newest = r
+		}
+	}
+	return newest, nil
+}
+
+// inSync maintains the record during one term. One goroutine uses it.
+type inSync struct {
+	s         *Shared
+	term      int64
+	active    bool     // the record has members
+	followers []string // the members other than this node, sorted
+	failed    bool     // a write had an unknown outcome
+}
+
+// claim writes the first record of a term, if acknowledgements are active. It fails if the record
+// has changed since this node decided to take the lease.
+func (s *Shared) claim(ctx context.Context, term int64) (*inSync, error) {
+	last, err := s.readRecord(ctx, term-1)
+	if err != nil {
+		return nil, err
+	}
+	if last.Term != s.elected.Term || !slices.Equal(last.Members, s.elected.Members) {
+		return nil, fmt.Errorf("the in-sync set changed in term %d", last.Term)
+	}
+	set := &inSync{s: s, term: term}
+	if len(last.Members) == 0 {
+		return set, nil
+	}
+	var followers []string
+	if self := s.id(); slices.Contains(last.Members, self) { // the previous holder has stopped or failed
+		followers = slices.DeleteFunc(slices.Clone(last.Members[1:]), func(id string) bool { return id == self })
+	} else {
+		s.log.WarnContext(ctx, "this node takes over the embedded Redis although it was not in sync; recent writes may be lost", "in_sync", last.Members)
+	}
+	return set, set.write(ctx, true, followers)
+}
+
+// write replaces the record. Cancelling ctx does not interrupt it, which would leave its outcome
+// unknown.
+func (set *inSync) write(ctx context.Context, active bool, followers []string) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbTimeout)
+	defer cancel()
+	r := record{Term: set.term}
+	if active {
+		r.Members = append([]string{set.s.id()}, followers...)
+	}
+	text, err := json.Marshal(r)
+	if err == nil {
+		err = set.s.cfg.Leases.SetMark(ctx, markName(set.term), string(text))
+	}
+	var now odb.Lease
+	if err == nil {
+		now, err = set.s.cfg.Leases.ReadLease(ctx, LeaseName)
+	}
+	if err == nil && now.Term != set.term {
+		err = fmt.Errorf("the lease has passed from term %d to %d", set.term, now.Term)
+	}
+	if err != nil {
+		set.failed = true
+		return fmt.Errorf("record the in-sync set: %w", err)
+	}
+	set.active, set.followers = active, followers
+	set.s.log.InfoContext(ctx, "in-sync set of the embedded Redis recorded", "term", set.term, "members", r.Members)
+	return nil
+}
+
+// maintain adds the followers that have caught up and removes those that lag, until ctx ends.
+// After a failed write it returns as soon as the ODB responds, so that a new term can start.
+func (set *inSync) maintain(ctx context.Context) {
+	data := set.s.cfg.Data
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	wanted := set.followers // inherited members get maxLag to connect
+	recent, sampled := data.Position().Number, time.Now()
+	for {
+		if set.failed {
+			if _, err := set.s.cfg.Leases.ReadLease(ctx, LeaseName); err == nil {
+				return
+			}
+		} else if err := set.adjust(ctx, wanted); err != nil {
+			set.s.log.WarnContext(ctx, "the in-sync set of the embedded Redis cannot be changed in this term", "error", err)
+		}
+		if time.Since(sampled) > maxLag/2 {
+			recent, sampled = data.Position().Number, time.Now()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		connected := slices.DeleteFunc(data.Followers(0), func(id string) bool { return !slices.Contains(set.followers, id) })
+		wanted = union(connected, data.Followers(recent))
+	}
+}
+
+// adjust makes those of the wanted followers the set that acknowledge within maxLag. Writes wait
+// for a new member before it is recorded, and for a removed one until its removal is recorded.
+func (set *inSync) adjust(ctx context.Context, wanted []string) error {
+	data := set.s.cfg.Data
+	active := set.s.supported(set.active)
+	var current []string
+	if active {
+		wanted = wanted[:min(len(wanted), maxFollowers)]
+		data.Require(union(set.followers, wanted))
+		waiting, cancel := context.WithTimeout(ctx, set.s.maxLag)
+		current = data.Await(waiting, wanted)
+		cancel()
+	}
+	if ctx.Err() == nil && (active != set.active || !slices.Equal(current, set.followers)) {
+		if err := set.write(ctx, active, current); err != nil {
+			return err
+		}
+	}
+	data.Require(set.followers)
+	return nil
+}
+
+// finish adds the followers that have every write, so that they can take over. Nothing may be
+// written any more.
+func (set *inSync) finish(ctx context.Context) {
+	data := set.s.cfg.Data
+	all := union(set.followers, data.Followers(data.Position().Number))
+	if !set.active || set.failed || len(all) == len(set.followers) || len(all) > maxFollowers {
+		return
+	}
+	if err := set.write(ctx, true, all); err != nil {
+		set.s.log.WarnContext(ctx, "followers that have just caught up cannot take over the embedded Redis", "error", err)
+	}
+}
+
+// supported reports whether all members honour the in-sync set. A member that has not connected
+// to this holder does not change the current state.
+func (s *Shared) supported(active bool) bool {
+	for _, v := range s.cfg.Nodes.Views() {
+		said, known := s.honours.Load(v.ID)
+		if honours, _ := said.(bool); !v.Local && !honours && (known || !active) {
+			return false
+		}
+	}
+	return true
+}
+
+// id returns the ID of this node.
+func (s *Shared) id() string {
+	for _, v := range s.cfg.Nodes.Views() {
+		if v.Local {
+			return v.ID
+		}
+	}
+	return ""
+}
+
+func union(a, b []string) []string {
+	all := slices.Concat(a, b)
+	slices.Sort(all)
+	return slices.Compact(all)
+}
