@@ -140,6 +140,31 @@ function operatedFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
   return table;
 }
 
+/** The operations of faked SQL connections. */
+function sqlFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
+  const sql = (a: { connection: string; sql: string; params?: SqlParams }): readonly Row[] | Partial<SqlChange> => {
+    const fake = fakes.conn?.sql?.[a.connection];
+    if (fake === undefined) missing(`the SQL connection ${a.connection}`, `conn: { sql: { "${a.connection}": … } }`);
+    return fake(a.sql, a.params ?? {}) ?? {};
+  };
+  const rows = (a: { connection: string; sql: string; params?: SqlParams }): Row[] => {
+    const found = sql(a);
+    if (!Array.isArray(found)) throw new Error(`the fake of the SQL connection ${a.connection} must answer rows for a query`);
+    return copy(found);
+  };
+  const changed = (a: { connection: string; sql: string; params?: SqlParams }): unknown => {
+    const c = sql(a) as Partial<SqlChange>;
+    return { affected: c.affected ?? 0, last_id: c.lastId ?? null };
+  };
+  return {
+    "sql.query": (a) => ({ columns: [], rows: rows(a) }),
+    "sql.one": (a) => rows(a)[0] ?? null,
+    "sql.exec": changed,
+    "sql.transaction": (a: { connection: string; statements: { sql: string; params?: SqlParams; query?: boolean }[] }) =>
+      a.statements.map((s) => (s.query === true ? { columns: [], rows: rows({ ...a, ...s }) } : changed({ ...a, ...s }))),
+  };
+}
+
 /** Runs a faked operation and, for ctx.once, has the node's own rules say whether it may have changed another system. */
 function watch(effects: Effects, op: string, args: unknown, run: () => unknown): unknown {
   if (!effects.watched) return run();
@@ -166,20 +191,6 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
     if (target === undefined) missing(`the service ${name}`, `invoke: { "${name}": … }`);
     return watch(effects, "invoke", {}, () => parseExact(resultText(settle(isService(target) ? target.def.handle(self(), input) : target(input)))));
   };
-  const sql = (a: { connection: string; sql: string; params?: SqlParams }): readonly Row[] | Partial<SqlChange> => {
-    const fake = fakes.conn?.sql?.[a.connection];
-    if (fake === undefined) missing(`the SQL connection ${a.connection}`, `conn: { sql: { "${a.connection}": … } }`);
-    return fake(a.sql, a.params ?? {}) ?? {};
-  };
-  const rows = (a: { connection: string; sql: string; params?: SqlParams }): Row[] => {
-    const found = sql(a);
-    if (!Array.isArray(found)) throw new Error(`the fake of the SQL connection ${a.connection} must answer rows for a query`);
-    return copy(found);
-  };
-  const changed = (a: { connection: string; sql: string; params?: SqlParams }): unknown => {
-    const c = sql(a) as Partial<SqlChange>;
-    return { affected: c.affected ?? 0, last_id: c.lastId ?? null };
-  };
   const table: { [op: string]: (args: any) => unknown } = {
     "call.user": () => fakes.user ?? null,
     "call.http": () => (fakes.http === undefined ? null : { ...emptyRequest, ...fakes.http }),
@@ -205,11 +216,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
       const answer = fake({ ...rest, ...(content_type && { contentType: content_type }), ...(timeout_ms && { timeoutMs: timeout_ms }) });
       return copy({ status: 200, headers: {}, ...answer });
     },
-    "sql.query": (a) => ({ columns: [], rows: rows(a) }),
-    "sql.one": (a) => rows(a)[0] ?? null,
-    "sql.exec": changed,
-    "sql.transaction": (a: { connection: string; statements: { sql: string; params?: SqlParams; query?: boolean }[] }) =>
-      a.statements.map((s) => (s.query === true ? { columns: [], rows: rows({ ...a, ...s }) } : changed({ ...a, ...s }))),
+    ...sqlFakes(fakes),
     ...operatedFakes(fakes),
     ...stateOps(fakes, effects),
     ...fakes.host,
