@@ -117,8 +117,9 @@ func (n *Node) openServices(context.Context) (err error) {
 	if n.security, err = security.New(security.Config{Sealer: n.sealer, Now: n.clock.Now, Log: n.log}); err != nil {
 		return err
 	}
+	n.registry, n.tracer = service.NewRegistry(), trace.New()
 	n.outgoing, err = outgoing.New(outgoing.Config{
-		Secrets: n.sealer, Credentials: n.security, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
+		Secrets: n.sealer, Credentials: n.security, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
 			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, folder.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name,
 		}),
@@ -132,7 +133,6 @@ func (n *Node) openServices(context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.registry, n.tracer = service.NewRegistry(), trace.New()
 	n.traces, err = otlp.New(otlp.Config{
 		Node: n.cfg.Name, Cluster: n.cfg.Cluster, Version: n.opts.Version, Tracer: n.tracer, Open: n.sealer.Open, Now: n.clock.Now, Log: n.log,
 	})

@@ -77,6 +77,16 @@ export default async function definitions(kit) {
     await button('Ping now').click()
     await page.getByText(/No good answer after/).waitFor()
   })
+  await step('a connection that code uses is shown as used, also before it is deleted', async () => {
+    await at('/d/outgoing/demo.db')
+    await page.getByRole('tab', { name: 'Where used' }).click()
+    await page.getByRole('cell', { name: /\.ts:\d+$/ }).first().waitFor()
+    await button('Delete').click()
+    await page.getByRole('dialog').getByText(/in code, where calls will fail/).waitFor()
+    await page.getByRole('dialog').getByRole('link', { name: /^demo\./ }).first().waitFor()
+    await page.keyboard.press('Escape')
+    await page.getByRole('dialog').waitFor({ state: 'detached' })
+  })
   await step('the palette finds it, and the keys go places', async () => {
     await page.keyboard.press('Control+k')
     await page.keyboard.type('e2epartner')

@@ -4,10 +4,8 @@ import (
 	"cmp"
 	"encoding/base64"
 	"encoding/json"
-	"maps"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 
 	"signalbox.internal/node/admin/client"
@@ -201,21 +199,6 @@ func (a *API) showReferences(c *call) (any, error) {
 		return nil, err
 	}
 	return client.List[client.Reference]{Items: append(references(snap, def.Kind, def.Name), a.namedInCode(def.Kind, def.Name)...)}, nil
-}
-
-// namedInCode lists the services whose code names a cache or a dictionary.
-func (a *API) namedInCode(kind, name string) []client.Reference {
-	var items []client.Reference
-	if kind != "cache" && kind != "dictionary" {
-		return nil
-	}
-	users := a.cfg.Services.Users(kind, name)
-	for _, user := range slices.Sorted(maps.Keys(users)) {
-		for _, u := range users[user] {
-			items = append(items, client.Reference{Kind: "service", Name: user, Code: u.File + ":" + strconv.Itoa(u.Line)})
-		}
-	}
-	return items
 }
 
 // references lists what refers to a definition, with the places.

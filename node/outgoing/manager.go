@@ -38,6 +38,7 @@ type Config struct {
 	Log         *slog.Logger          // nil means slog.Default()
 	Registerer  prometheus.Registerer // nil publishes no metrics
 	Observer    Observer              // nil: nobody counts operations
+	Services    *service.Registry     // applied before this manager; nil: missing connections are not reported
 	Now         func() time.Time      // nil means time.Now; certificates are judged by it, and what is reported
 }
 
@@ -103,7 +104,8 @@ func cmpFunc(f, other func() time.Time) func() time.Time {
 // new and changed definitions (also when the security definition that they
 // present has changed), keeps the others as they are, and lets go of old pools,
 // which close when their last call has ended. It does not connect. What cannot
-// be applied is reported and stays as it was.
+// be applied is reported and stays as it was; so is a connection that code uses
+// and that is missing.
 func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	m.applying.Lock()
 	defer m.applying.Unlock()
@@ -131,7 +133,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		c.retire()
 	}
 	m.poke()
-	return problems
+	return append(problems, m.missing(snap)...)
 }
 
 // applyOne makes the definition's pool unless the one in force is the same.

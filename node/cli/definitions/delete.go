@@ -3,6 +3,7 @@ package definitions
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +19,10 @@ func newDelete(a *app) *cobra.Command {
 		Use: "delete KIND NAME", Short: "Delete a definition",
 		Long: `Deletes a definition. One that others refer to cannot be deleted: then the
 command says which do (exit code 4). "signalbox rollback" brings a deleted
-definition back.`,
+definition back.
+
+A definition that only the code of services uses is deleted with a warning. Check first
+with "signalbox references KIND NAME".`,
 		Example: `  signalbox delete channel hello
   signalbox delete security partners --reason "contract ended"`,
 		Args: command.Args(2, 2, "KIND and NAME"), ValidArgsFunction: a.CompleteDefinition,
@@ -35,23 +39,25 @@ func (a *app) delete(ctx context.Context, c *client.Client, kind, name, reason s
 	if err != nil {
 		return lookFor(fmt.Errorf("delete %s/%s: %w", kind, name, err), kind)
 	}
+	refs, _ := c.References(ctx, kind, name) // only for messages, so a failure must not block the deletion
 	applied, err := c.DeleteDefinition(ctx, d, reason)
 	if err != nil {
 		err = fmt.Errorf("delete %s: %w", d.Key(), err)
 		if command.ExitCode(err) == command.ExitConflict {
-			return withReferrers(ctx, c, kind, name, err)
+			return withReferrers(refs, kind, name, err)
 		}
 		return err
 	}
+	a.warnCodeUses(refs, kind, name)
 	return a.Show(applied, func(o *screen.Screen) {
 		o.Line("%s %s deleted (revision %d)", kind, screen.Clean(name), applied.Revision)
 	})
 }
 
 // withReferrers adds to a conflict who refers to the definition, when that is why.
-func withReferrers(ctx context.Context, c *client.Client, kind, name string, conflict error) error {
-	refs, err := c.References(ctx, kind, name)
-	if err != nil || len(refs) == 0 {
+func withReferrers(refs []client.Reference, kind, name string, conflict error) error {
+	refs = slices.DeleteFunc(refs, func(r client.Reference) bool { return r.Code != "" }) // code does not block a deletion
+	if len(refs) == 0 {
 		return conflict
 	}
 	var b strings.Builder

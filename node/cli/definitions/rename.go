@@ -17,7 +17,8 @@ func newRename(a *app) *cobra.Command {
 		Use: "rename KIND NAME NEWNAME", Short: "Give a definition another name",
 		Long: `Renames a definition. Everything that refers to it follows in the same
 revision, and its history stays with it. The name of a service is in its code:
-change it there and deploy.`,
+change it there and deploy. Code that names the definition does not follow either; the
+command warns of each such place.`,
 		Example: `  signalbox rename channel orders orders.create
   signalbox rename security partners "partners (old)"`,
 		Args: command.Args(3, 3, "KIND, NAME and NEWNAME"), ValidArgsFunction: a.CompleteDefinition,
@@ -27,9 +28,13 @@ change it there and deploy.`,
 			if err != nil {
 				return lookFor(fmt.Errorf("rename %s/%s: %w", kind, name, err), kind)
 			}
+			refs, _ := c.References(ctx, kind, name) // only for warnings
 			w, err := c.RenameDefinition(ctx, d, client.RenameDefinition{Name: to, Reason: reason})
 			if err != nil {
 				return fmt.Errorf("rename %s/%s: %w", kind, name, err)
+			}
+			if w.Name != d.Name {
+				a.warnCodeUses(refs, kind, name)
 			}
 			a.warnProblems(w.Problems)
 			return a.Show(w, func(o *screen.Screen) {

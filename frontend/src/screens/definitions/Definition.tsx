@@ -25,7 +25,7 @@ import { errandOf, forgetDraft, readDraft } from './draft'
 import { Editor } from './Editor'
 import { FromCode } from './FromCode'
 import { DefinitionHistory } from './History'
-import { StopsOf } from './Stops'
+import { CodeUses, StopsOf } from './Stops'
 import { offerUndo } from './undo'
 
 const tabs = ['form', 'yaml', 'history', 'references'] as const
@@ -156,6 +156,7 @@ function Delete({ cluster, definition, onClose }: { cluster: Cluster; definition
 
 function Rename({ cluster, definition, onClose }: { cluster: Cluster; definition: Definition; onClose: () => void }) {
   const [name, setName] = useState(definition.name)
+  const references = useReferences(cluster.id, definition.kind, definition.name)
   const queries = useQueryClient()
   const act = useMutation({
     mutationFn: () => admin<Written>(cluster.id, definitionPath(definition.kind, definition.name) + '/rename', { method: 'POST', body: { name }, headers: { 'If-Match': `"${definition.version}"` } }),
@@ -171,6 +172,7 @@ function Rename({ cluster, definition, onClose }: { cluster: Cluster; definition
   return (
     <Confirm title={t('definition.renameTitle', { name: definition.name })} action={t('definition.rename')} calm busy={act.isPending || name.trim() === '' || name === definition.name} aside={command} onConfirm={() => act.mutate()} onClose={onClose}>
       <p>{t('definition.renameHelp')}</p>
+      <CodeUses cluster={cluster} references={references.data} />
       {act.isError && <Failed error={act.error} />}
       <TextInput label={t('column.name')} value={name} data-autofocus onChange={(event) => setName(event.currentTarget.value)} />
     </Confirm>
@@ -188,9 +190,9 @@ function WhereUsed({ cluster, definition }: { cluster: Cluster; definition: Defi
             <><table className="diff">
               <thead><tr><th>{t('column.kind')}</th><th>{t('column.name')}</th><th>{t('diff.place')}</th></tr></thead>
               <tbody>
-                {list.slice(0, most).map((one) => (
-                  <tr key={one.kind + one.name + one.pointer}>
-                    <td>{one.kind}</td><td><a href={href(['c', cluster.id, 'd', one.kind, one.name])}>{one.name}</a></td><td>{one.pointer}</td>
+                {list.slice(0, most).map((one, i) => (
+                  <tr key={`${one.kind} ${one.name} ${i}`}>
+                    <td>{one.kind}</td><td><a href={href(['c', cluster.id, 'd', one.kind, one.name])}>{one.name}</a></td><td>{one.code ?? one.pointer}</td>
                   </tr>
                 ))}
               </tbody>

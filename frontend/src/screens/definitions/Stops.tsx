@@ -22,7 +22,7 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
     <div className="stops" tabIndex={0} role="region" aria-label={t('stops.title')}>
       <ul>
         {looked.map((one, i) => {
-          const users = answers[i]?.data ?? []
+          const users = (answers[i]?.data ?? []).filter((user) => !user.code)
           const figures = figuresOf(one, stats.data)
           return (
             <li key={one.name}>
@@ -35,12 +35,26 @@ export function StopsOf({ cluster, definitions }: { cluster: Cluster; definition
                   {users.length > 8 && ' …'}
                 </div>
               )}
+              <CodeUses cluster={cluster} references={answers[i]?.data} />
             </li>
           )
         })}
       </ul>
       {missing.length > 0 && <p className="quiet">{t('stops.missing', { nodes: missing.join(', ') })}</p>}
       {definitions.length > most && <p className="quiet">{t('bulk.more', { n: definitions.length - most })}</p>}
+    </div>
+  )
+}
+
+/** The source lines that name a definition. They neither block its deletion nor follow a rename. */
+export function CodeUses({ cluster, references = [] }: { cluster: Cluster; references?: Reference[] | undefined }) {
+  const uses = references.filter((one) => one.code)
+  if (uses.length === 0) return null
+  return (
+    <div>
+      <span style={{ color: 'var(--sb-down)' }}>{t('stops.code', { n: uses.length })}</span>{' '}
+      {uses.slice(0, 8).map((use, i) => <span key={`${use.name} ${use.code} ${i}`}>{i > 0 && ', '}<a href={href(['c', cluster.id, 'd', use.kind, use.name])}>{use.name}</a> ({use.code})</span>)}
+      {uses.length > 8 && ' …'}
     </div>
   )
 }

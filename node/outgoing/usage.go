@@ -1,0 +1,59 @@
+package outgoing
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// mostPlaces is how many source locations a problem lists.
+const mostPlaces = 5
+
+// missing returns one problem for each connection that the code of an enabled service names and
+// that does not exist, or has a type that the code cannot use.
+func (m *Manager) missing(snap *odb.Snapshot) []odb.Problem {
+	if m.cfg.Services == nil {
+		return nil
+	}
+	types := map[string][]string{} // by group of operations, such as "file"
+	for name, op := range m.operations {
+		group, _, _ := strings.Cut(name, ".")
+		types[group] = append(types[group], op.types...)
+	}
+	places := map[string][]string{} // by connection
+	for _, s := range m.cfg.Services.List() {
+		uses, _ := m.cfg.Services.Uses(s.Name)
+		for _, u := range uses {
+			if s.Settings.Disabled || u.Name == "" || types[u.Kind] == nil {
+				continue
+			}
+			if spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", u.Name); !ok || !slices.Contains(types[u.Kind], spec.Type) {
+				places[u.Name] = append(places[u.Name], place(s.Name, u))
+			}
+		}
+	}
+	var problems []odb.Problem
+	for _, name := range slices.Sorted(maps.Keys(places)) {
+		list := places[name]
+		if more := len(list) - mostPlaces; more > 0 {
+			list = append(list[:mostPlaces], fmt.Sprintf("and %d more", more))
+		}
+		reason := "the connection does not exist, but code uses it: " + strings.Join(list, ", ") + "; create it or change the code"
+		if spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name); ok {
+			reason = "the connection has the type " + spec.Type + ", but code uses it as another: " + strings.Join(list, ", ") + "; change its type or the code"
+		}
+		problems = append(problems, odb.Problem{Kind: "outgoing", Name: name, Reason: reason})
+	}
+	return problems
+}
+
+func place(name string, u service.Use) string {
+	if u.File == "" {
+		return fmt.Sprintf("service %s (conn.%s)", name, u.Kind)
+	}
+	return fmt.Sprintf("service %s (conn.%s at %s:%d)", name, u.Kind, u.File, u.Line)
+}
