@@ -14,10 +14,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// SessionCookie carries a session; the prefix makes browsers insist on Secure,
-// Path=/ and no Domain.
-const SessionCookie = "__Host-signalbox"
-
 const (
 	sessionLife   = 12 * time.Hour
 	sessionIdle   = time.Hour
@@ -241,7 +237,7 @@ func (a *API) signInBearer(c *call, in client.SignIn) (any, error) {
 func (a *API) openSession(c *call, s session) *session {
 	value, x := a.sessions.open(s)
 	http.SetCookie(c.w, &http.Cookie{
-		Name: SessionCookie, Value: value, Path: "/", Secure: true, HttpOnly: true,
+		Name: cookieName(c.Request), Value: value, Path: "/", Secure: true, HttpOnly: true,
 		SameSite: http.SameSiteStrictMode, MaxAge: int(sessionLife.Seconds()),
 	})
 	a.cfg.Log.InfoContext(c.Context(), "signed in", "cid", c.cid(), "account", x.account, "addr", c.addr())
@@ -337,9 +333,9 @@ func (a *API) signOut(c *call) (any, error) {
 	if c.who.session == nil {
 		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "there is nothing to sign out of on the node's own box")
 	}
-	if cookie, err := c.Cookie(SessionCookie); err == nil {
+	if cookie, err := sessionCookie(c.Request); err == nil {
 		a.sessions.end(cookie.Value)
+		http.SetCookie(c.w, &http.Cookie{Name: cookie.Name, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: -1})
 	}
-	http.SetCookie(c.w, &http.Cookie{Name: SessionCookie, Path: "/", Secure: true, HttpOnly: true, SameSite: http.SameSiteStrictMode, MaxAge: -1})
 	return nil, nil
 }

@@ -204,7 +204,7 @@ func TestOneClusterAndItsSession(t *testing.T) {
 		t.Errorf("the status is %+v", known)
 	}
 	cookie := res.header.Get("Set-Cookie")
-	for _, want := range []string{"__Host-signalbox=", "Path=/", "HttpOnly", "Secure", "SameSite=Strict"} {
+	for _, want := range []string{"__Host-signalbox-", "Path=/", "HttpOnly", "Secure", "SameSite=Strict"} {
 		if !strings.Contains(cookie, want) {
 			t.Errorf("the cookie %q lacks %s", cookie, want)
 		}

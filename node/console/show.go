@@ -28,7 +28,7 @@ func (c *Console) signedIn(r *http.Request) (client.Me, bool) {
 
 // session is who, or why the session has ended; both empty: there was none.
 func (c *Console) session(r *http.Request) (me client.Me, ended string, ok bool) {
-	if _, err := r.Cookie(admin.SessionCookie); err != nil {
+	if _, err := r.Cookie(admin.ConsoleCookie(r)); err != nil {
 		return me, "", false
 	}
 	got := c.ask(r.Context(), r, target{method: http.MethodGet, path: "/me"})
