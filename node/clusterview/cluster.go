@@ -83,6 +83,7 @@ type Config struct {
 type Cluster struct {
 	cfg     Config
 	figures asked
+	silent  silences
 }
 
 // New returns the cluster that a node belongs to.

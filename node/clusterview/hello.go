@@ -73,5 +73,14 @@ func (c *Cluster) floating() *client.Floating {
 func (c *Cluster) hellos(ctx context.Context) []peer.Reply[hello] {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
-	return peer.AskAll(ctx, c.cfg.Nodes, "/hello", nil, func(context.Context) (hello, error) { return c.hello(), nil })
+	return c.askHello(ctx, c.hello)
+}
+
+// askHello asks every node until ctx ends, and corrects the state of those that do not respond.
+func (c *Cluster) askHello(ctx context.Context, own func() hello) []peer.Reply[hello] {
+	all := peer.AskAll(ctx, c.cfg.Nodes, "/hello", nil, func(context.Context) (hello, error) { return own(), nil })
+	for i, r := range all {
+		all[i].Node = c.silent.correct(r.Node, r.Err)
+	}
+	return all
 }

@@ -58,6 +58,7 @@ func (c *Cluster) Look(ctx context.Context, id string) (client.Node, error) {
 		ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 		defer cancel()
 		r.Err = c.cfg.Nodes.Ask(ctx, v, "/hello", nil, &r.Answer)
+		r.Node = c.silent.correct(v, r.Err)
 	}
 	return c.describe(r), nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/peer"
 )
 
 // Status tells in short how the cluster is.
@@ -16,9 +17,11 @@ func (c *Cluster) Status(ctx context.Context) client.Status {
 	s.Redis = c.cfg.Redis()
 	s.Floating = c.floating()
 	s.ODB, s.Level = c.odbState(ctx, now.Revision)
-	nodes, problems, level := c.count(s.Revision)
-	s.Nodes, s.Problems, s.Level = nodes, s.Problems+problems, s.Level && level
 	var asked sync.WaitGroup
+	asked.Go(func() {
+		nodes, problems, level := count(c.hellos(ctx), s.Revision)
+		s.Nodes, s.Problems, s.Level = nodes, s.Problems+problems, s.Level && level
+	})
 	asked.Go(func() { s.ODBGroup = c.ODBGroup(ctx) })
 	asked.Go(func() { s.LastTick = c.cfg.LastTick(ctx) })
 	asked.Go(func() { s.ConnectionsDown = down(c.allConnections(ctx)) })
@@ -40,10 +43,10 @@ func (c *Cluster) Status(ctx context.Context) client.Status {
 
 // count counts nodes by state and what the others could not put into force, and
 // tells whether all that are up run a revision.
-func (c *Cluster) count(revision int64) (n client.NodeCounts, problems int, level bool) {
+func count(all []peer.Reply[hello], revision int64) (n client.NodeCounts, problems int, level bool) {
 	level = true
-	for _, v := range c.cfg.Nodes.Views() {
-		switch v.State {
+	for _, r := range all {
+		switch v := r.Node; v.State {
 		case cluster.Up:
 			n.Up++
 			if !v.Local {
