@@ -64,7 +64,7 @@ spec: {traces: {endpoint: "%[1]s/v1/traces", allow: [127.0.0.0/8]}}
 	if got := <-parents; len(got) != len(caller) || got[:36] != caller[:36] || got == caller {
 		t.Errorf("of the traceparent %s became %s", caller, got)
 	}
-	for _, want := range []string{"service order", "http.request far", "service price", "sold out", "main.ts", "code.line.number"} {
+	for _, want := range []string{"service order", "http.request far", "service price", "sold out", "main.ts", "code.line.number", "server.address", "server.port"} {
 		testkit.Eventually(t, "the collector receives "+want, func() bool { return strings.Contains(traces.String(), want) })
 	}
 }

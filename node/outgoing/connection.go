@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/connector"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
@@ -25,6 +26,7 @@ type connection struct {
 	name, typ   string
 	fingerprint string
 	link        connector.Link // nil while the definition is disabled
+	peer        *trace.Peer
 	tracker     *tracker
 	pingEvery   time.Duration
 	pingLimit   time.Duration
@@ -60,7 +62,7 @@ func fingerprint(snap *odb.Snapshot, def odb.Named[*odb.OutgoingSpec]) (string, 
 // open makes the connection of a definition. It does not connect.
 func (m *Manager) open(name string, spec *odb.OutgoingSpec, sum string) (*connection, error) {
 	c := &connection{
-		name: name, typ: spec.Type, fingerprint: sum, pingEvery: spec.PingEvery.Std(), closed: m.live.Done,
+		name: name, typ: spec.Type, peer: peerOf(spec), fingerprint: sum, pingEvery: spec.PingEvery.Std(), closed: m.live.Done,
 		tracker: newTracker(name, m.log, m.cfg.Now), pingLimit: maxPing,
 		took: sync.OnceValue(func() prometheus.Observer { return m.metrics.took.WithLabelValues(name) }),
 	}

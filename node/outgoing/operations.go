@@ -70,6 +70,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	c.tracker.begin()
 	defer c.tracker.end()
 	span := call.BeginOperation(name, op.name)
+	call.Exchange.SetPeer(span, c.peer)
 	start := m.metrics.begin(c)
 	result, err := op.Run(call.Exchange.Within(ctx, span), c.link, call, args)
 	if err == nil {

@@ -37,6 +37,8 @@ type Span struct {
 	Name      string
 	Version   string        // of a service: the hash of its code
 	Operation string        // of a connection: what was done, such as "sql.query"
+	Peer      *Peer         // of a connection; nil: unknown
+	Method    string        // of an outgoing HTTP request
 	Began     time.Duration // after the exchange
 	Took      time.Duration // 0 while it goes on
 	Fault     Fault

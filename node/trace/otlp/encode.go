@@ -82,9 +82,11 @@ func (n *note) appendTo(spans []*traces.Span) []*traces.Span {
 		if s.Kind == trace.Outgoing || s.Kind == trace.Hop {
 			kind = traces.Span_SPAN_KIND_CLIENT
 		}
+		peer := clientAttributes(s)
 		s.Name = strings.TrimSpace(titles[s.Kind] + s.Operation + " " + s.Name)
 		one := n.newSpan(n.ids[i], parent, kind, s)
 		one.Attributes = append(one.Attributes, attributes([][2]string{{"signalbox.service.version", s.Version}})...)
+		one.Attributes = append(one.Attributes, peer...)
 		spans = append(spans, one)
 	}
 	return spans

@@ -1,6 +1,7 @@
 package otlp_test
 
 import (
+	"cmp"
 	"compress/gzip"
 	"context"
 	"fmt"
@@ -214,17 +215,20 @@ func TestBadCollector(t *testing.T) {
 		trouble       string
 		wait          time.Duration // that was kept
 	}{
-		"busy":         {[]http.HandlerFunc{answer(429, pb, "", "Retry-After", "7"), answer(503, pb, "")}, 3, 0, "", 7 * time.Second},
-		"says a date":  {[]http.HandlerFunc{answer(503, pb, "", "Retry-After", "Wed, 21 Oct 2099 07:28:00 GMT")}, 3, 0, "", 5 * time.Minute},
-		"breaks off":   {[]http.HandlerFunc{func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }}, 3, 0, "", 0},
-		"no key":       {[]http.HandlerFunc{answer(401, pb, "")}, 0, 3, "401 Unauthorized", 0},
-		"its fault":    {[]http.HandlerFunc{answer(500, pb, "")}, 0, 3, "500 Internal", 0},
-		"elsewhere":    {[]http.HandlerFunc{answer(302, pb, "", "Location", "/x")}, 0, 3, "302 Found", 0},
-		"takes a part": {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08\x02\x12\x03old")}, 1, 2, "it refuses 2 spans: old", 0},
-		"warns":        {[]http.HandlerFunc{answer(200, pb, "\x0a\x05\x12\x03old")}, 3, 0, "", 0},
-		"cut":          {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08")}, 3, 0, "", 0},
-		"a web page":   {[]http.HandlerFunc{answer(200, "text/html", "<html>")}, 0, 3, "no collector", 0},
-		"JSON":         {[]http.HandlerFunc{answer(200, "application/json", "{}")}, 3, 0, "", 0},
+		"busy":           {[]http.HandlerFunc{answer(429, pb, "", "Retry-After", "7"), answer(503, pb, "")}, 3, 0, "", 7 * time.Second},
+		"says a date":    {[]http.HandlerFunc{answer(503, pb, "", "Retry-After", "Wed, 21 Oct 2099 07:28:00 GMT")}, 3, 0, "", 5 * time.Minute},
+		"breaks off":     {[]http.HandlerFunc{func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }}, 3, 0, "", 0},
+		"no key":         {[]http.HandlerFunc{answer(401, pb, "")}, 0, 3, "401 Unauthorized", 0},
+		"gives a reason": {[]http.HandlerFunc{answer(400, pb, "\x08\x03\x12\x09no tenant")}, 0, 3, "400 Bad Request: no tenant", 0},
+		"JSON reason":    {[]http.HandlerFunc{answer(400, "application/json", `{"code":3,"message":"no tenant"}`)}, 0, 3, "400 Bad Request: no tenant", 0},
+		"echoes the key": {[]http.HandlerFunc{answer(401, "text/plain", "bad key\n/traces/headers/Authorization")}, 0, 3, "401 Unauthorized: bad key ***}", 0},
+		"its fault":      {[]http.HandlerFunc{answer(500, pb, "")}, 0, 3, "500 Internal", 0},
+		"elsewhere":      {[]http.HandlerFunc{answer(302, pb, "", "Location", "/x")}, 0, 3, "302 Found", 0},
+		"takes a part":   {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08\x02\x12\x03old")}, 1, 2, "it refuses 2 spans: old", 0},
+		"warns":          {[]http.HandlerFunc{answer(200, pb, "\x0a\x05\x12\x03old")}, 3, 0, "", 0},
+		"cut":            {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08")}, 3, 0, "", 0},
+		"a web page":     {[]http.HandlerFunc{answer(200, "text/html", "<html>")}, 0, 3, "no collector", 0},
+		"JSON":           {[]http.HandlerFunc{answer(200, "application/json", "{}")}, 3, 0, "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -292,5 +296,31 @@ func TestWhoIsTold(t *testing.T) {
 	x.define(t, `{}`)
 	if p := x.Problems(); len(p) > 0 {
 		t.Errorf("switched off it has %v", p)
+	}
+}
+
+// TestClientAttributes: client spans identify the remote system, so that service maps show it.
+func TestClientAttributes(t *testing.T) {
+	t.Parallel()
+	c := collect(t)
+	x := start(t, fmt.Sprintf(anywhere, c.URL))
+	e := x.tracer.Begin("cid-0001", time.Now())
+	request := e.BeginOperation(trace.Root, "crm", "http.request")
+	e.SetPeer(request, &trace.Peer{Host: "crm.example", Port: 443})
+	trace.SetMethod(e.Within(t.Context(), request), http.MethodPut)
+	e.SetPeer(e.BeginOperation(trace.Root, "erp", "sql.query"), &trace.Peer{Host: "db", Driver: "postgres", Database: "orders"})
+	x.tracer.End(e)
+	testkit.Eventually(t, "the collector has the spans", func() bool { return len(c.got()) == 3 })
+	for i, want := range []string{
+		"peer.service=crm server.address=crm.example http.request.method=PUT server.port=443",
+		"peer.service=erp server.address=db db.system.name=postgresql db.namespace=orders",
+	} {
+		var got []string
+		for _, a := range c.got()[i+1].GetAttributes() {
+			got = append(got, a.GetKey()+"="+cmp.Or(a.GetValue().GetStringValue(), strconv.FormatInt(a.GetValue().GetIntValue(), 10)))
+		}
+		if strings.Join(got, " ") != want {
+			t.Errorf("the attributes are %q, want %s", got, want)
+		}
 	}
 }

@@ -34,6 +34,7 @@ type target struct {
 	spec    []byte
 	url     string
 	headers http.Header
+	secrets []string // what a collector must not echo into the log
 	client  *http.Client
 }
 
@@ -46,6 +47,12 @@ func (x *Exporter) newTarget(d odb.Named[*odb.MonitoringSpec]) (*target, error) 
 	t := &target{name: d.Name, spec: d.Spec, url: rules.Endpoint, headers: http.Header{}}
 	for name, value := range headers {
 		t.headers.Set(name, value)
+		t.remember(value)
+	}
+	if endpoint, err := url.Parse(t.url); err == nil {
+		for _, values := range endpoint.Query() {
+			t.remember(strings.Join(values, " "))
+		}
 	}
 	t.headers.Set("Content-Type", "application/x-protobuf")
 	t.headers.Set("Content-Encoding", "gzip")
@@ -99,16 +106,17 @@ func (t *target) call(ctx context.Context, body []byte) answer {
 	}
 	defer res.Body.Close()
 	text, err := io.ReadAll(io.LimitReader(res.Body, mostAnswer))
+	kind := res.Header.Get("Content-Type")
 	switch res.StatusCode {
 	case http.StatusOK, http.StatusAccepted, http.StatusNoContent:
-		return read(res.Header.Get("Content-Type"), text)
+		return read(kind, text)
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return answer{trouble: "it answers " + res.Status, again: true, after: pauseOf(res.Header.Get("Retry-After"))}
+		return answer{trouble: "it answers " + res.Status + t.reason(kind, text), again: true, after: pauseOf(res.Header.Get("Retry-After"))}
 	}
 	if err != nil {
 		return answer{trouble: "its answer broke off: " + err.Error(), again: true}
 	}
-	return answer{trouble: "it refuses them with " + res.Status, refused: all}
+	return answer{trouble: "it refuses them with " + res.Status + t.reason(kind, text), refused: all}
 }
 
 // all is more spans than there are in a call.

@@ -1,0 +1,32 @@
+package otlp
+
+import (
+	"cmp"
+
+	common "go.opentelemetry.io/proto/otlp/common/v1"
+
+	"signalbox.internal/node/trace"
+)
+
+// databaseSystems maps drivers to the values of db.system.name, where they differ.
+var databaseSystems = map[string]string{"postgres": "postgresql", "oracle": "oracle.db"}
+
+// clientAttributes returns the attributes by which OpenTelemetry's semantic conventions identify
+// the remote system of an outgoing call. Paths, queries and statements are never exported.
+func clientAttributes(s *trace.Span) []*common.KeyValue {
+	if s.Kind != trace.Outgoing {
+		return nil
+	}
+	p := cmp.Or(s.Peer, &trace.Peer{})
+	all := attributes([][2]string{
+		{"peer.service", s.Name},
+		{"server.address", p.Host},
+		{"http.request.method", cut(s.Method)},
+		{"db.system.name", cmp.Or(databaseSystems[p.Driver], p.Driver)},
+		{"db.namespace", p.Database},
+	})
+	if p.Port != 0 {
+		all = append(all, number("server.port", p.Port))
+	}
+	return all
+}
