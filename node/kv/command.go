@@ -21,8 +21,8 @@ type Command struct {
 type Error = embedded.Error
 
 // words returns what goes to a server: the name in capitals, the key, the arguments.
-func (c Command) words(prefix string) ([]string, error) {
-	words := append(make([]string, 0, 2+len(c.Args)), strings.ToUpper(c.Name), prefix+c.Key)
+func (c Command) words() ([]string, error) {
+	words := append(make([]string, 0, 2+len(c.Args)), strings.ToUpper(c.Name), c.Key)
 	for i, arg := range c.Args {
 		text, err := argument(arg)
 		if err != nil {

@@ -5,22 +5,68 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 
 	"signalbox.internal/node/kv/remote"
 	"signalbox.internal/node/tlsclient"
 	"signalbox.internal/odb"
 )
 
+// client is a connection to a server, with or without Sentinels, or to a Redis Cluster.
+type client interface {
+	way
+	Health() remote.Health
+	Run(ctx context.Context) error
+}
+
 // server is a Redis of its own, which a definition names.
 type server struct {
-	way
-	name        string // of the definition
-	options     remote.Options
-	kind, where string
-	prefix      string // of all keys, so that several clusters can share it
-	health      func() remote.Health
-	run         func(ctx context.Context) error
+	client client
+	settings
+	direct  atomic.Bool           // the embedded Redis has no keys left to move here
+	unmoved atomic.Pointer[error] // why the server rejects keys of the embedded Redis
+}
+
+// settings are a definition with its secrets opened. Equal settings share their connections.
+type settings struct {
+	name, kind string
+	options    remote.Options // without TLS, whose configuration cannot be compared
+	tls        *odb.TLSRules  // without the key; nil: no TLS
+	tlsKey     string
+}
+
+// Do runs commands with the cluster's prefix before their keys.
+func (s *server) Do(ctx context.Context, commands ...[]string) ([]any, error) {
+	prefixed := make([][]string, len(commands))
+	for i, c := range commands {
+		prefixed[i] = slices.Clone(c)
+		prefixed[i][keyIndex(c)] = s.options.Prefix + c[keyIndex(c)]
+	}
+	return s.client.Do(ctx, prefixed...)
+}
+
+// Keys lists keys without the cluster's prefix. A listing that began on the embedded Redis
+// starts again.
+func (s *server) Keys(ctx context.Context, prefix, after string, limit int) (keys []string, next string, err error) {
+	if strings.HasPrefix(after, prefix) && !remote.IsCursor(after) {
+		after = ""
+	}
+	keys, next, err = s.client.Keys(ctx, s.options.Prefix+prefix, after, limit)
+	for i, key := range keys {
+		keys[i] = key[len(s.options.Prefix):]
+	}
+	return keys, next, err
+}
+
+// keyIndex returns the position of the key in a command or a script.
+func keyIndex(command []string) int {
+	if command[0] == "EVAL" {
+		return 3
+	}
+	return 1
 }
 
 // Apply makes the server of the definition the one that is used; without a definition the
@@ -34,39 +80,45 @@ func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 		return nil
 	}
 	d := defs[0] // there is one at most
-	options, err := s.options(d.Name, d.S)
+	wanted, err := s.settingsOf(d.Name, d.S)
+	if err == nil && (now == nil || !reflect.DeepEqual(now.settings, wanted)) {
+		var next *server
+		if next, err = s.newServer(wanted); err == nil {
+			next.direct.Store(now != nil && now.direct.Load())
+			s.use(next)
+		}
+	}
 	if err != nil {
 		return []odb.Problem{{Kind: d.Kind, Name: d.Name, Reason: err.Error()}}
-	}
-	if now == nil || now.kind != d.S.Type || !reflect.DeepEqual(now.options, options) {
-		s.use(s.newServer(d.Name, d.S.Type, options))
 	}
 	return nil
 }
 
 // use has the next command go to another server.
 func (s *Store) use(next *server) {
+	s.switching.Lock()
 	s.server.Store(next)
+	s.switching.Unlock()
 	select {
 	case s.changed <- struct{}{}:
 	default:
 	}
 }
 
-func (s *Store) newServer(name, kind string, o remote.Options) *server {
-	next := &server{name: name, options: o, kind: kind, where: o.Where(), prefix: s.cfg.Cluster + ":"}
-	if kind == "cluster" {
-		c := remote.NewCluster(o)
-		next.way, next.health, next.run = c, c.Health, c.Run
-		return next
+func (s *Store) newServer(set settings) (_ *server, err error) {
+	o := set.options
+	if set.tls != nil {
+		if o.TLS, err = tlsclient.Config(*set.tls, s.cfg.Trust.Now, func(odb.Secret) (string, error) { return set.tlsKey, nil }); err != nil {
+			return nil, err
+		}
 	}
-	one := remote.NewSingle(o.Dial)
-	next.way, next.health, next.run = one, one.Health, one.Run
-	return next
+	if set.kind == "cluster" {
+		return &server{settings: set, client: remote.NewCluster(o)}, nil
+	}
+	return &server{settings: set, client: remote.NewServer(o)}, nil
 }
 
-// options are what a definition says, with its secrets.
-func (s *Store) options(name string, spec *odb.RedisSpec) (o remote.Options, err error) {
+func (s *Store) settingsOf(name string, spec *odb.RedisSpec) (set settings, err error) {
 	open := func(pointer string, secret odb.Secret) string {
 		if secret.IsZero() {
 			return ""
@@ -77,14 +129,17 @@ func (s *Store) options(name string, spec *odb.RedisSpec) (o remote.Options, err
 		}
 		return text
 	}
-	o = remote.Options{
+	set = settings{name: name, kind: spec.Type, options: remote.Options{
 		Addresses: spec.Hosts(), Master: spec.Master, User: spec.User, Password: open("/password", spec.Password), Database: spec.Database,
 		SentinelUser: spec.SentinelUser, SentinelPassword: open("/sentinel_password", spec.SentinelPassword), ConnectTimeout: spec.ConnectTimeout.Std(),
+		Prefix: s.cfg.Cluster + ":",
+	}}
+	if spec.Encryption == "tls" {
+		rules := spec.TLS
+		rules.Key = odb.Secret{} // its reference changes when it is re-encrypted
+		set.tls, set.tlsKey = &rules, open("/tls/key", spec.TLS.Key)
 	}
-	if spec.Encryption == "tls" && err == nil {
-		o.TLS, err = tlsclient.Config(spec.TLS, s.cfg.Trust.Now, func(key odb.Secret) (string, error) { return s.cfg.Secrets.Open("redis", name, "/tls/key", key) })
-	}
-	return o, err
+	return set, err
 }
 
 // runServers keeps the way to the present server, until ctx ends.
@@ -97,7 +152,7 @@ func (s *Store) runServers(ctx context.Context) error {
 			go func() {
 				var moving sync.WaitGroup
 				moving.Go(func() { s.move(used, now) })
-				err := now.run(used)
+				err := now.client.Run(used)
 				moving.Wait()
 				ended <- err
 			}()
@@ -122,9 +177,18 @@ func (s *Store) runServers(ctx context.Context) error {
 func (s *Store) Problems() []odb.Problem {
 	var all []odb.Problem
 	if now := s.server.Load(); now != nil {
-		if h := now.health(); h.Err != nil {
-			all = append(all, odb.Problem{Kind: "redis", Name: now.name, Reason: "it is away: " + h.Err.Error()})
+		if h := now.client.Health(); h.Err != nil {
+			all = append(all, odb.Problem{Kind: "redis", Name: now.name, Reason: "it is unavailable: " + h.Err.Error()})
 		}
+		if err := now.unmoved.Load(); err != nil {
+			all = append(all, odb.Problem{Kind: "redis", Name: now.name, Reason: "it rejects keys of the embedded Redis, which remain there and cannot be used: " + (*err).Error()})
+		}
+	}
+	if s.server.Load() == nil {
+		all = append(all, s.shared.Problems()...)
+	}
+	if err := s.own.Damaged(); err != nil {
+		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error()})
 	}
 	if err := s.own.Unkept(); err != nil {
 		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error() + "; what services and figures keep there is lost if the node ends now"})

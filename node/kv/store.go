@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -25,6 +26,9 @@ var (
 	// ErrUnknown says that the answer of Redis was lost: what was asked may have been done.
 	ErrUnknown = remote.ErrUnknown
 )
+
+// ErrCursor says that the after of [Store.Keys] does not come from an earlier page.
+const ErrCursor = remote.ErrCursor
 
 // Config is what a Store needs.
 type Config struct {
@@ -64,6 +68,10 @@ type Store struct {
 	shared  *shared.Shared
 	server  atomic.Pointer[server] // that of the definition; nil: there is none
 	changed chan struct{}          // holds one when server is another one
+	// switching is read-locked while a command runs on the embedded data, so that none does
+	// once a server is set.
+	switching sync.RWMutex
+	moving    chan struct{} // holds a token while keys are being moved to the server
 	counts
 }
 
@@ -74,10 +82,12 @@ func New(cfg Config) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Store{
-		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), own: own, changed: make(chan struct{}, 1), counts: newCounts(),
-		shared: shared.New(shared.Config{Node: cfg.Node, Data: own, Leases: cfg.Leases, Nodes: cfg.Nodes, Trust: cfg.Trust, Begun: cfg.Begun, Log: cfg.Log}),
-	}, nil
+	s := &Store{
+		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), own: own,
+		changed: make(chan struct{}, 1), moving: make(chan struct{}, 1), counts: newCounts(),
+	}
+	s.shared = shared.New(shared.Config{Node: cfg.Node, Data: own, Leases: cfg.Leases, Nodes: cfg.Nodes, Trust: cfg.Trust, Begun: cfg.Begun, Route: s.route, Log: cfg.Log})
+	return s, nil
 }
 
 // Run keeps the data, or the way to them, until ctx ends.
@@ -98,12 +108,52 @@ func (s *Store) Leave(ctx context.Context) { s.shared.Leave(ctx) }
 // Service answers the other nodes at the control port.
 func (s *Store) Service() peer.Service { return s.shared.Service() }
 
-// way returns how commands get to the data now, and what their keys begin with there.
-func (s *Store) way() (to way, prefix string) {
-	if server := s.server.Load(); server != nil {
-		return server.way, server.prefix
+// call runs f on the current way to the data. Its error wraps a context error only if ctx has
+// ended, so that callers can tell their own deadline from a timeout of Redis.
+func (s *Store) call(ctx context.Context, f func(way) error) error {
+	for {
+		current := s.server.Load()
+		to, err := s.wayTo(ctx, current)
+		if err == nil {
+			err = f(to)
+		}
+		if err == nil {
+			return nil
+		}
+		outcome := ErrAway
+		if errors.Is(err, ErrUnknown) {
+			outcome = ErrUnknown
+		}
+		switch ended := remote.Ended(ctx); {
+		case !errors.Is(err, outcome):
+			return err
+		case ended != nil && !errors.Is(err, ended):
+			return fmt.Errorf("%w: %w", err, ended)
+		case ended != nil:
+			return err
+		case errors.Is(outcome, ErrAway) && s.server.Load() != current:
+			continue // nothing was done, and the definition has changed meanwhile
+		}
+		return outcomeError{err.Error(), outcome}
 	}
-	return s.shared, ""
+}
+
+// outcomeError has the text of an error but wraps only ErrAway or ErrUnknown.
+type outcomeError struct {
+	text    string
+	outcome error
+}
+
+func (e outcomeError) Error() string { return e.text }
+func (e outcomeError) Unwrap() error { return e.outcome }
+
+func (s *Store) do(ctx context.Context, commands ...[]string) (replies []any, err error) {
+	err = s.call(ctx, func(to way) (err error) {
+		replies, err = to.Do(ctx, commands...)
+		return err
+	})
+	s.count(len(commands), replies, err)
+	return replies, err
 }
 
 // Do runs commands in their order, in one round trip where it can, and returns a reply
@@ -113,26 +163,22 @@ func (s *Store) Do(ctx context.Context, commands ...Command) ([]any, error) {
 	if len(commands) == 0 {
 		return nil, nil
 	}
-	to, prefix := s.way()
 	all := make([][]string, len(commands))
 	for i, c := range commands {
-		words, err := c.words(prefix)
+		words, err := c.words()
 		if err != nil {
 			return nil, err
 		}
 		all[i] = words
 	}
-	replies, err := to.Do(ctx, all...)
-	s.count(len(all), replies, err)
-	return replies, err
+	return s.do(ctx, all...)
 }
 
 // Eval runs a script of Lua on one key, KEYS[1]; args are in ARGV. Nothing else is done to
 // the key meanwhile. A script must end by itself. The reply is like one of [Store.Do]; an
 // [Error] is returned as err.
 func (s *Store) Eval(ctx context.Context, script, key string, args ...any) (any, error) {
-	to, prefix := s.way()
-	words := []string{"EVAL", script, "1", prefix + key}
+	words := []string{"EVAL", script, "1", key}
 	for i, arg := range args {
 		text, err := argument(arg)
 		if err != nil {
@@ -140,8 +186,7 @@ func (s *Store) Eval(ctx context.Context, script, key string, args ...any) (any,
 		}
 		words = append(words, text)
 	}
-	replies, err := to.Do(ctx, words)
-	s.count(1, replies, err)
+	replies, err := s.do(ctx, words)
 	if err != nil {
 		return nil, err
 	}
@@ -151,19 +196,18 @@ func (s *Store) Eval(ctx context.Context, script, key string, args ...any) (any,
 	return replies[0], nil
 }
 
-// Keys returns keys that begin with space, about limit of them, and what to give as after
+// Keys returns keys that begin with space, at most limit of them, and what to give as after
 // for more; next is empty when there are none. A key that is there all the while is
 // returned, by a server sometimes twice; only the embedded Redis has them in their order.
 func (s *Store) Keys(ctx context.Context, space, after string, limit int) (keys []string, next string, err error) {
 	if limit < 1 {
 		return nil, "", fmt.Errorf("list keys of %s: the limit is %d; at least 1 is needed", space, limit)
 	}
-	to, prefix := s.way()
-	keys, next, err = to.Keys(ctx, prefix+space, after, limit)
+	err = s.call(ctx, func(to way) (err error) {
+		keys, next, err = to.Keys(ctx, space, after, limit)
+		return err
+	})
 	s.count(1, nil, err)
-	for i, key := range keys {
-		keys[i] = key[len(prefix):]
-	}
 	return keys, next, err
 }
 
@@ -178,8 +222,8 @@ type State struct {
 // State tells how Redis is.
 func (s *Store) State() State {
 	if server := s.server.Load(); server != nil {
-		h := server.health()
-		return State{Kind: server.kind, Where: server.where, Since: h.Since, Err: h.Err}
+		h := server.client.Health()
+		return State{Kind: server.kind, Where: server.options.Where(), Since: h.Since, Err: h.Err}
 	}
 	where, h := s.shared.State()
 	return State{Kind: "embedded", Where: where, Since: h.Since, Err: h.Err}

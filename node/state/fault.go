@@ -49,14 +49,16 @@ func redisFault(what, key string, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, kv.ErrUnknown):
-		f = fault(http.StatusServiceUnavailable, codeUnknown, "%s %s: the connection to Redis broke before the answer came, so it may have been done or not", what, key)
+		f = fault(http.StatusServiceUnavailable, codeUnknown, "%s %s: Redis did not confirm the write, so it may or may not have been applied", what, key)
 		f.Details = map[string]string{"outcome": "unknown"}
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return err
+		return err // the caller's own context; kv.Store does not report its timeouts this way
 	case errors.Is(err, kv.ErrAway):
-		f = fault(http.StatusServiceUnavailable, codeAway, "%s %s: Redis cannot be reached now; nothing was done", what, key)
+		f = fault(http.StatusServiceUnavailable, codeAway, "%s %s: Redis is unavailable, so nothing was done; signalbox status shows why", what, key)
 	case !refused:
 		return err
+	case errors.Is(err, kv.ErrCursor):
+		f = fault(http.StatusInternalServerError, service.CodeArguments, "%s %s: after is not valid; pass the next of the previous page", what, key)
 	case strings.Contains(refusal.Error(), "WRONGTYPE"):
 		f = fault(http.StatusInternalServerError, codeType, "%s %s: something of another type is there; a key has either a value, a list or a hash", what, key)
 	case strings.Contains(refusal.Error(), "OOM"):

@@ -3,7 +3,10 @@ package remote
 import (
 	"context"
 	"errors"
-	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/gomodule/redigo/redis"
@@ -12,8 +15,17 @@ import (
 
 // Cluster speaks to a Redis Cluster. Any number of goroutines may use it.
 type Cluster struct {
-	nodes *redisc.Cluster
+	options Options
+	nodes   atomic.Pointer[redisc.Cluster]
+	layout  atomic.Pointer[layout]
 	health
+}
+
+// layout is what the last refresh reported.
+type layout struct {
+	addresses []string   // of masters and replicas
+	masters   []string   // sorted
+	probes    [][]string // for every master
 }
 
 const (
@@ -25,21 +37,75 @@ const (
 
 // NewCluster returns one that has no connection yet.
 func NewCluster(o Options) *Cluster {
-	return &Cluster{health: newHealth(), nodes: &redisc.Cluster{
-		StartupNodes: o.Addresses, DialOptions: o.dialOptions(), PoolWaitTime: patience,
-		CreatePool: func(address string, options ...redis.DialOption) (*redis.Pool, error) {
-			return newPool(func(ctx context.Context) (redis.Conn, error) {
-				return redis.DialContext(ctx, "tcp", address, options...)
-			}), nil
+	c := &Cluster{options: o, health: newHealth()}
+	c.layout.Store(&layout{})
+	c.nodes.Store(c.newNodes())
+	return c
+}
+
+// newNodes returns a client that starts from the configured addresses and the last known ones.
+func (c *Cluster) newNodes() *redisc.Cluster {
+	return &redisc.Cluster{
+		StartupNodes: slices.Concat(c.options.Addresses, c.layout.Load().addresses), PoolWaitTime: patience,
+		CreatePool: func(address string, _ ...redis.DialOption) (*redis.Pool, error) {
+			return newPool(func(ctx context.Context) (redis.Conn, error) { return c.options.dial(ctx, address) }), nil
 		},
-	}}
+		LayoutRefresh: func(_, slots [redisc.HashSlots][]string) { c.layout.Store(newLayout(c.options.Prefix, slots[:])) },
+	}
+}
+
+// newLayout takes the addresses of each slot, the master's first.
+func newLayout(prefix string, slots [][]string) *layout {
+	all, unprobed := map[string]bool{}, map[string]bool{}
+	for slot, nodes := range slots {
+		if slot > 0 && slices.Equal(nodes, slots[slot-1]) {
+			continue
+		}
+		for i, address := range nodes {
+			all[address] = true
+			if i == 0 {
+				unprobed[address] = true
+			}
+		}
+	}
+	l := &layout{addresses: slices.Collect(maps.Keys(all)), masters: slices.Sorted(maps.Keys(unprobed))}
+	for tag := 0; len(unprobed) > 0 && tag < 8*len(slots); tag++ {
+		key := probeKey(prefix, strconv.Itoa(tag))
+		if nodes := slots[redisc.Slot(key)]; len(nodes) > 0 && unprobed[nodes[0]] {
+			delete(unprobed, nodes[0])
+			l.probes = append(l.probes, probes(key)...)
+		}
+	}
+	return l
 }
 
 // Run asks the Cluster how it is while nobody uses it, until ctx ends. Then it ends the
 // connections.
 func (c *Cluster) Run(ctx context.Context) error {
-	c.watch(ctx, func(context.Context) error { return c.nodes.Refresh() }) //nolint:contextcheck // the library takes none; connections have time-outs
-	return c.nodes.Close()
+	c.watch(ctx, func(context.Context) error { return c.check(ctx) }) //nolint:contextcheck // the library ignores deadlines; connections have timeouts
+	return c.nodes.Load().Close()
+}
+
+// check refreshes the layout and probes every master.
+func (c *Cluster) check(ctx context.Context) error {
+	if c.nodes.Load().Refresh() != nil { //nolint:contextcheck // as above
+		// The library asks only the masters that it knew last, so it never finds a promoted replica.
+		fresh := c.newNodes()                   //nolint:contextcheck // as above
+		if err := fresh.Refresh(); err != nil { //nolint:contextcheck // as above
+			return errors.Join(err, fresh.Close())
+		}
+		_ = c.nodes.Swap(fresh).Close()
+	}
+	for _, command := range c.layout.Load().probes {
+		reply, _, err := c.one(ctx, command)
+		if err != nil {
+			return degradedError{err} // the other shards may work
+		}
+		if err := probeResult(reply); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // Do does commands one after the other, each on the node that has its key. Replies are like
@@ -50,47 +116,45 @@ func (c *Cluster) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	}
 	replies := make([]any, len(commands))
 	for i, command := range commands {
-		reply, err := c.one(ctx, command)
-		refusal, refused := errors.AsType[redis.Error](err)
-		switch {
-		case refused:
-			replies[i] = plain(refusal)
-		case err != nil && i > 0:
-			return nil, lost(commands, err)
-		case err != nil:
-			return nil, err
-		default:
-			replies[i] = plain(reply)
+		reply, sent, err := c.one(ctx, command)
+		if err == nil {
+			err = rejection(reply)
 		}
-	}
-	if err := refusedNow(replies); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrAway, err)
+		c.note(ctx, err)
+		switch {
+		case err == nil:
+			replies[i] = reply
+		case sent && reply == nil:
+			return nil, lost(commands[:i+1], err)
+		default:
+			return nil, lost(commands[:i], err)
+		}
 	}
 	return replies, nil
 }
 
-// one does a command. An error that is no [redis.Error] says what became of it.
-func (c *Cluster) one(ctx context.Context, command []string) (any, error) {
+// one runs a command. With an error, sent reports whether it may have reached its node.
+func (c *Cluster) one(ctx context.Context, command []string) (reply any, sent bool, err error) {
 	if err := ctx.Err(); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrAway, err)
+		return nil, false, err
 	}
-	conn := c.nodes.Get()
+	conn := c.nodes.Load().Get()
 	defer conn.Close() //nolint:errcheck // what is wrong with it, the next call finds out
 	if err := redisc.BindConn(conn, keyOf(command)); err != nil {
-		c.note(ctx, err)
-		return nil, fmt.Errorf("%w: %w", ErrAway, err)
+		return nil, false, err
 	}
 	following, err := redisc.RetryConn(conn, mostHops, hopsPause)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrAway, err)
+		return nil, false, err
 	}
-	reply, err := following.Do(command[0], redis.Args{}.AddFlat(command[1:])...)
-	if _, refused := errors.AsType[redis.Error](err); err == nil || refused {
-		c.note(ctx, nil)
-		return reply, err
+	reply, err = following.Do(command[0], redis.Args{}.AddFlat(command[1:])...)
+	if errors.As(err, new(connectError)) { // redirected to a node that is down
+		return nil, false, err
 	}
-	c.note(ctx, err)
-	return nil, lost([][]string{command}, err)
+	if text, is := errors.AsType[redis.Error](err); is {
+		reply, err = text, nil
+	}
+	return plain(reply), true, err
 }
 
 // keyOf returns the key of a command, or of a script.

@@ -3,7 +3,7 @@ package remote
 import (
 	"errors"
 	"fmt"
-	"slices"
+	"regexp"
 	"strings"
 
 	"github.com/gomodule/redigo/redis"
@@ -18,32 +18,67 @@ var (
 	ErrUnknown = errors.New("the answer of Redis was lost, so it may have been done or not")
 )
 
-// notNow are the words by which a server says that it does nothing at all now, such as one
-// that is no longer the master.
-var notNow = []string{"LOADING", "READONLY", "MASTERDOWN", "CLUSTERDOWN", "NOAUTH", "MISCONF", "NOREPLICAS", "BUSY", "TRYAGAIN", Away}
+// rejections are the error codes of a server that cannot run a valid command in its current
+// state, each with advice for the operator.
+var rejections = map[string]string{
+	"READONLY":    "it is a replica; use the address of the master, or type=sentinel",
+	"MASTERDOWN":  "it is a replica; use the address of the master, or type=sentinel",
+	"NOREPLICAS":  "too few of its replicas are in sync for min-replicas-to-write",
+	"MOVED":       "it is a node of a Redis Cluster; set type=cluster",
+	"ASK":         "it is a node of a Redis Cluster; set type=cluster",
+	"CLUSTERDOWN": "check the Redis Cluster with CLUSTER INFO",
+	"NOAUTH":      "set user and password",
+	"NOPERM":      "grant the user the missing ACL permission",
+	"MISCONF":     "check the server's disk",
+	"LOADING":     "it is starting",
+	"BUSY":        "a script of another client is blocking it",
+	"TRYAGAIN":    "its keys are being resharded",
+	Away:          "another node is taking over",
+}
 
 // KeysFrom is how nodes ask each other for keys: with a prefix, after which key, how many.
 const KeysFrom = "SIGNALBOX.KEYS"
 
+// Moved asks the holder of the embedded Redis whether all keys have moved to a server.
+const Moved = "SIGNALBOX.MOVED"
+
 // Away begins the refusal of a node that does not have the data.
 const Away = "AWAY"
 
-// refusedNow returns what a server said when it refused to do anything.
-func refusedNow(replies []any) error {
-	var last error
-	for _, r := range replies {
-		refusal, is := r.(embedded.Error)
-		if !is || !slices.Contains(notNow, firstWord(string(refusal))) {
-			return nil
-		}
-		last = refusal
+// scriptError matches what Redis 6.2 puts before the error of a command in a script.
+var scriptError = regexp.MustCompile(`^ERR Error running script \(call to \w+\): (@user_script: ?\d+: )+-?`)
+
+// rejection returns an error with advice if the reply is one of the rejections.
+func rejection(reply any) error {
+	text, is := reply.(embedded.Error)
+	if !is {
+		return nil
 	}
-	return last
+	message := scriptError.ReplaceAllString(string(text), "")
+	code, _, _ := strings.Cut(message, " ")
+	advice, known := rejections[code]
+	if !known {
+		return nil
+	}
+	return degradedError{fmt.Errorf("%s (%s)", strings.TrimSpace(message), advice)}
 }
 
-func firstWord(text string) string {
-	word, _, _ := strings.Cut(text, " ")
-	return word
+// rejected returns the first rejection among the replies, and the commands that were not rejected.
+func rejected(commands [][]string, replies []any) (ran [][]string, first error) {
+	for _, reply := range replies {
+		if first = rejection(reply); first != nil {
+			break
+		}
+	}
+	if first == nil {
+		return commands, nil
+	}
+	for i, reply := range replies {
+		if rejection(reply) == nil {
+			ran = append(ran, commands[i])
+		}
+	}
+	return ran, first
 }
 
 // lost is the error of a call whose connection broke or whose time ran out. What only reads
@@ -57,7 +92,7 @@ func lost(commands [][]string, why error) error {
 
 func onlyReads(commands [][]string) bool {
 	for _, c := range commands {
-		if c[0] == "SCAN" || c[0] == KeysFrom {
+		if c[0] == "SCAN" || c[0] == KeysFrom || c[0] == Moved {
 			continue
 		}
 		if effect, err := embedded.EffectOf(c[0], len(c)-2); err != nil || effect != embedded.Reads {

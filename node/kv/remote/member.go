@@ -10,7 +10,7 @@ import (
 
 // NewMember returns one for the data of another node of the cluster, to which dial connects.
 func NewMember(dial func(ctx context.Context) (net.Conn, error)) *Single {
-	return NewSingle(func(ctx context.Context) (redis.Conn, error) {
+	return newSingle(func(ctx context.Context) (redis.Conn, error) {
 		conn, err := dial(ctx)
 		if err != nil {
 			return nil, err

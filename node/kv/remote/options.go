@@ -22,11 +22,20 @@ type Options struct {
 	Database                       int
 	TLS                            *tls.Config // nil: none
 	ConnectTimeout                 time.Duration
+	Prefix                         string // of every key; health probes use it too
 }
 
-// dialOptions are those of the client's library.
-func (o Options) dialOptions() []redis.DialOption {
-	return append(o.common(), redis.DialUsername(o.User), redis.DialPassword(o.Password), redis.DialDatabase(o.Database), redis.DialClientName("signalbox"))
+// dial connects to one server.
+func (o Options) dial(ctx context.Context, address string) (redis.Conn, error) {
+	conn, err := redis.DialContext(ctx, "tcp", address, append(o.common(), redis.DialUsername(o.User), redis.DialPassword(o.Password), redis.DialDatabase(o.Database))...)
+	if err != nil {
+		return nil, connectError{address, err}
+	}
+	// The name is optional: some hosted servers forbid CLIENT.
+	if _, err := redis.DoContext(conn, ctx, "CLIENT", "SETNAME", "signalbox"); err != nil && !errors.As(err, new(redis.Error)) {
+		return nil, errors.Join(connectError{address, err}, conn.Close())
+	}
+	return conn, nil
 }
 
 func (o Options) common() []redis.DialOption {
@@ -36,60 +45,16 @@ func (o Options) common() []redis.DialOption {
 	}
 }
 
-// Dial connects to the server that takes writes.
-func (o Options) Dial(ctx context.Context) (redis.Conn, error) {
-	address := o.Addresses[0]
-	if o.Master != "" {
-		var err error
-		if address, err = o.askSentinels(ctx); err != nil {
-			return nil, err
-		}
-	}
-	conn, err := redis.DialContext(ctx, "tcp", address, o.dialOptions()...)
-	if err != nil {
-		return nil, fmt.Errorf("connect to Redis at %s: %w", address, err)
-	}
-	if o.Master == "" {
-		return conn, nil
-	}
-	role, err := redis.Values(redis.DoContext(conn, ctx, "ROLE"))
-	if err == nil && (len(role) == 0 || plain(role[0]) != "master") {
-		err = errors.New("it is no master any more; the Sentinels will choose one")
-	}
-	if err != nil {
-		return nil, errors.Join(fmt.Errorf("connect to Redis at %s: %w", address, err), conn.Close())
-	}
-	return conn, nil
+// connectError means that no command was sent.
+type connectError struct {
+	address string
+	cause   error
 }
 
-// askSentinels asks one Sentinel after the other where the server is that takes writes.
-func (o Options) askSentinels(ctx context.Context) (string, error) {
-	var failed []error
-	for _, sentinel := range o.Addresses {
-		address, err := o.askSentinel(ctx, sentinel)
-		if err == nil {
-			return address, nil
-		}
-		failed = append(failed, fmt.Errorf("ask the Sentinel at %s where %s is: %w", sentinel, o.Master, err))
-	}
-	return "", errors.Join(failed...)
+func (e connectError) Error() string {
+	return fmt.Sprintf("connect to Redis at %s: %v", e.address, e.cause)
 }
-
-func (o Options) askSentinel(ctx context.Context, sentinel string) (string, error) {
-	conn, err := redis.DialContext(ctx, "tcp", sentinel, append(o.common(), redis.DialUsername(o.SentinelUser), redis.DialPassword(o.SentinelPassword))...)
-	if err != nil {
-		return "", err
-	}
-	defer conn.Close() //nolint:errcheck // it was only asked
-	at, err := redis.Strings(redis.DoContext(conn, ctx, "SENTINEL", "get-master-addr-by-name", o.Master))
-	switch {
-	case errors.Is(err, redis.ErrNil) || err == nil && len(at) != 2:
-		return "", errors.New("it knows none of that name")
-	case err != nil:
-		return "", err
-	}
-	return net.JoinHostPort(at[0], at[1]), nil
-}
+func (e connectError) Unwrap() error { return e.cause }
 
 // Where tells people where the server is.
 func (o Options) Where() string {

@@ -1,0 +1,220 @@
+package remote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/gomodule/redigo/redis"
+)
+
+const (
+	// headStart is how long a Sentinel has to respond before the next one is asked too.
+	headStart = 200 * time.Millisecond
+	// longestPause limits how long connections wait for a failover whose end is never announced.
+	longestPause = 10 * time.Second
+)
+
+// The events of a failover. Sentinel selects a replica one tick before it promotes it, and
+// demotes the old master about ten seconds later. Writes to the old master in between are lost.
+const (
+	eventSelected = "+selected-slave"
+	eventPromoted = "+promoted-slave"
+	eventSwitched = "+switch-master"
+	eventAborted  = "-failover-abort-slave-timeout"
+)
+
+// sentinels finds the master through Sentinels and follows their failovers.
+type sentinels struct {
+	options Options
+	changed func() // called when open connections must not be used any more
+
+	mu     sync.Mutex
+	order  []string        // of the Sentinels; the last one that responded is first
+	master string          // the last address reported
+	paused <-chan struct{} // closed unless a replica is being promoted
+	resume context.CancelFunc
+}
+
+func newSentinels(o Options) *sentinels {
+	open := make(chan struct{})
+	close(open)
+	return &sentinels{options: o, order: slices.Clone(o.Addresses), paused: open, resume: func() {}}
+}
+
+// dial connects to the master. During a failover it waits for the new one.
+func (s *sentinels) dial(ctx context.Context) (redis.Conn, error) {
+	s.mu.Lock()
+	paused := s.paused
+	s.mu.Unlock()
+	select {
+	case <-paused:
+	case <-ctx.Done():
+		return nil, fmt.Errorf("wait for the failover of %s: %w", s.options.Master, ctx.Err())
+	}
+	address, sentinel, err := s.resolve(ctx)
+	if err != nil {
+		return nil, err
+	}
+	conn, err := s.dialMaster(ctx, address)
+	if err != nil { // this Sentinel may be out of date
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.order = append(s.without(sentinel), sentinel)
+	}
+	return conn, err
+}
+
+func (s *sentinels) dialMaster(ctx context.Context, address string) (redis.Conn, error) {
+	conn, err := s.options.dial(ctx, address)
+	if err != nil {
+		return nil, err
+	}
+	role, err := redis.Values(redis.DoContext(conn, ctx, "ROLE"))
+	if err == nil && (len(role) == 0 || plain(role[0]) != "master") {
+		err = errors.New("it is no longer the master; the Sentinels will choose one")
+	}
+	if err != nil {
+		return nil, errors.Join(connectError{address, err}, conn.Close())
+	}
+	return conn, nil
+}
+
+// without returns a copy of the order without one Sentinel. The caller holds mu.
+func (s *sentinels) without(sentinel string) []string {
+	return slices.DeleteFunc(slices.Clone(s.order), func(a string) bool { return a == sentinel })
+}
+
+// resolve returns the master's address and the Sentinel that reported it. If the address has
+// changed, it retires the connections to the previous one.
+func (s *sentinels) resolve(ctx context.Context) (address, sentinel string, err error) {
+	if address, sentinel, err = s.askAll(ctx); err != nil {
+		return "", "", err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.master != "" && s.master != address {
+		s.changed()
+	}
+	s.master, s.order = address, slices.Insert(s.without(sentinel), 0, sentinel)
+	return address, sentinel, nil
+}
+
+// askAll asks the Sentinels in order, each after the previous one failed or had its head
+// start, and returns the first address.
+func (s *sentinels) askAll(ctx context.Context) (address, sentinel string, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	s.mu.Lock()
+	order := s.order
+	s.mu.Unlock()
+	type result struct {
+		address, sentinel string
+		err               error
+	}
+	results := make(chan result, len(order))
+	var failed []error
+	for asked := 0; len(failed) < len(order); {
+		var next <-chan time.Time
+		if asked < len(order) {
+			go func(sentinel string) {
+				address, err := s.ask(ctx, sentinel)
+				results <- result{address, sentinel, err}
+			}(order[asked])
+			asked, next = asked+1, time.After(headStart)
+		}
+		select {
+		case <-next:
+		case r := <-results:
+			if r.err == nil {
+				return r.address, r.sentinel, nil
+			}
+			failed = append(failed, fmt.Errorf("ask the Sentinel at %s where %s is: %w", r.sentinel, s.options.Master, r.err))
+		}
+	}
+	return "", "", errors.Join(failed...)
+}
+
+func (s *sentinels) connect(ctx context.Context, sentinel string) (redis.Conn, error) {
+	o := s.options
+	return redis.DialContext(ctx, "tcp", sentinel, append(o.common(), redis.DialUsername(o.SentinelUser), redis.DialPassword(o.SentinelPassword))...)
+}
+
+func (s *sentinels) ask(ctx context.Context, sentinel string) (string, error) {
+	conn, err := s.connect(ctx, sentinel)
+	if err != nil {
+		return "", err
+	}
+	defer conn.Close() //nolint:errcheck // it was only asked
+	at, err := redis.Strings(redis.DoContext(conn, ctx, "SENTINEL", "get-master-addr-by-name", s.options.Master))
+	switch {
+	case errors.Is(err, redis.ErrNil) || err == nil && len(at) != 2:
+		return "", errors.New("it monitors no master of that name")
+	case err != nil:
+		return "", err
+	}
+	return net.JoinHostPort(at[0], at[1]), nil
+}
+
+// follow listens to every Sentinel until ctx ends, because only the one that leads a failover
+// announces its start.
+func (s *sentinels) follow(ctx context.Context) {
+	var listeners sync.WaitGroup
+	for _, sentinel := range s.options.Addresses {
+		listeners.Go(func() {
+			for ctx.Err() == nil {
+				s.listen(ctx, sentinel)
+				select {
+				case <-ctx.Done():
+				case <-time.After(askEvery):
+				}
+			}
+		})
+	}
+	listeners.Wait()
+}
+
+// listen handles the events of one Sentinel until its connection fails. If the Sentinel
+// forbids SUBSCRIBE, the repeated calls amount to polling.
+func (s *sentinels) listen(ctx context.Context, sentinel string) {
+	conn, err := s.connect(ctx, sentinel)
+	if err != nil {
+		return
+	}
+	defer conn.Close() //nolint:errcheck // it is finished
+	defer context.AfterFunc(ctx, func() { _ = conn.Close() })()
+	_, err = conn.Do("SUBSCRIBE", eventSelected, eventPromoted, eventSwitched, eventAborted)
+	if conn.Err() != nil {
+		return
+	}
+	_, _, _ = s.resolve(ctx) // detects a failover that happened while nothing listened
+	for err == nil {
+		switch m := (redis.PubSubConn{Conn: conn}).ReceiveWithTimeout(0).(type) { // TCP keepalive detects a dead peer
+		case error:
+			err = m
+		case redis.Message:
+			if slices.Contains(strings.Fields(string(m.Data)), s.options.Master) {
+				s.handle(ctx, sentinel, m.Channel)
+			}
+		}
+	}
+}
+
+// handle retires the open connections, and delays new ones while a replica is being promoted.
+func (s *sentinels) handle(ctx context.Context, sentinel, event string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.order = slices.Insert(s.without(sentinel), 0, sentinel) // it has the latest state
+	if event == eventSelected {
+		pause, resume := context.WithTimeout(ctx, longestPause)
+		s.paused, s.resume = pause.Done(), resume
+	} else {
+		s.resume()
+	}
+	s.changed()
+}
