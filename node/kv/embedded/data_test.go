@@ -3,6 +3,7 @@ package embedded_test
 import (
 	"fmt"
 	"log/slog"
+	"math"
 	"reflect"
 	"strings"
 	"sync"
@@ -160,4 +161,39 @@ func TestMemoryIsBounded(t *testing.T) {
 		t.Errorf("after all has expired there are %+v", size)
 	}
 	expect(t, d, "SET k "+value, "OK")
+}
+
+// As in Redis, full memory stops only a script whose first write needs more.
+func TestScriptsWhenFull(t *testing.T) {
+	t.Parallel()
+	d, _ := open(t, embedded.Config{Memory: 100})
+	expect(t, d, "RPUSH l a b", int64(2))
+	if got := d.Eval(`return redis.call("LRANGE", KEYS[1], 0, -1)`, "l"); !reflect.DeepEqual(got, []any{"a", "b"}) {
+		t.Errorf("reading returned %v", got)
+	}
+	if got := d.Eval(`return redis.call("RPUSH", KEYS[1], "c")`, "l"); !strings.HasPrefix(fmt.Sprint(got), "OOM ") {
+		t.Errorf("growing returned %v", got)
+	}
+	if got := d.Eval(`return redis.call("RPUSH", KEYS[1], redis.call("LPOP", KEYS[1]))`, "l"); got != int64(2) {
+		t.Errorf("rotating returned %v", got)
+	}
+	expect(t, d, "LRANGE l 0 -1", []any{"b", "a"})
+	if got := d.Size().Full; got != 1 {
+		t.Errorf("%d rejections are counted", got)
+	}
+}
+
+func TestHashIncrementOverflow(t *testing.T) {
+	t.Parallel()
+	d, _ := open(t, embedded.Config{})
+	const overflow = embedded.Error("ERR increment or decrement would overflow")
+	most, least := fmt.Sprint(math.MaxInt), fmt.Sprint(math.MinInt)
+	expect(t, d,
+		"HINCRBY h max "+most, int64(math.MaxInt), "HINCRBY h max 1", overflow,
+		"HINCRBY h min "+least, int64(math.MinInt), "HINCRBY h min -1", overflow,
+	)
+	if got := d.Eval(`return redis.call("HINCRBY", KEYS[1], "max", 1)`, "h"); !strings.Contains(fmt.Sprint(got), "would overflow") {
+		t.Errorf("the script returned %v", got)
+	}
+	expect(t, d, "HMGET h max min", []any{most, least}, "HINCRBY h max -1", int64(math.MaxInt-1))
 }

@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"signalbox.internal/build/testkit"
@@ -119,18 +120,24 @@ func TestWhatIsOnDiskIsWhatWasThere(t *testing.T) {
 func TestKilled(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
+	synctest.Test(t, testKilled)
+}
+
+func testKilled(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "redis.log")
 	d, at := open(t, embedded.Config{File: path})
 	defer running(t, d)()
 	for i := range 3 {
 		expect(t, d, fmt.Sprint("SET k ", i), "OK")
-		awaitOnDisk(t, path, at, strconv.Itoa(i))
+		<-time.After(time.Second)
+		expect(t, afterCrash(t, path, at), "GET k", strconv.Itoa(i))
 	}
 	info, err := os.Stat(path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	expect(t, d, "GET k", "2", "SET k 3 NX", nil, "DEL none", int64(0))
+	<-time.After(time.Second)
 	if now, err := os.Stat(path); err != nil || now.Size() != info.Size() {
 		t.Errorf("the file grew from %d to %d though nothing changed, %v", info.Size(), now.Size(), err)
 	}
@@ -139,6 +146,10 @@ func TestKilled(t *testing.T) {
 func TestFollow(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
+	synctest.Test(t, testFollow)
+}
+
+func testFollow(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	leader, at := open(t, embedded.Config{})
 	leader.Lead(7)
@@ -172,38 +183,4 @@ func TestFollow(t *testing.T) {
 	end()
 	<-ended
 	<-ended
-}
-
-// A follower's file receives the writes that arrive after its initial copy.
-func TestFollowerPersists(t *testing.T) {
-	testkit.NoRerun(t)
-	t.Parallel()
-	path := filepath.Join(t.TempDir(), "redis.log")
-	leader, at := open(t, embedded.Config{})
-	follower, _ := openAt(t, embedded.Config{File: path}, at)
-	defer running(t, follower)()
-	expect(t, leader, "SET k 0", "OK")
-	here, there := net.Pipe()
-	var replicating sync.WaitGroup
-	defer replicating.Wait()
-	defer here.Close()
-	replicating.Go(func() { _ = leader.Copy(t.Context(), embedded.Copier{Node: "n2", Conn: here}) })
-	replicating.Go(func() { _ = follower.Follow(there, there, func(bool) {}) })
-	awaitOnDisk(t, path, at, "0")
-	expect(t, leader, "INCR k", int64(1))
-	awaitOnDisk(t, path, at, "1")
-}
-
-// awaitOnDisk waits until a process that opened the file now would read this value of key k.
-func awaitOnDisk(t *testing.T, path string, at *clock, value string) {
-	t.Helper()
-	copied := filepath.Join(t.TempDir(), "redis.log")
-	testkit.Eventually(t, "the file has the value "+value, func() bool {
-		b, err := os.ReadFile(path)
-		if err != nil || os.WriteFile(copied, b, 0o600) != nil {
-			return false
-		}
-		after, _ := openAt(t, embedded.Config{File: copied}, at)
-		return after.Do("GET", "k") == value
-	})
 }

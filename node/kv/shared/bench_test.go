@@ -4,11 +4,8 @@ import "testing"
 
 // BenchmarkFromAnotherNode reads over the members' TLS, 16 at a time and one after the other.
 func BenchmarkFromAnotherNode(b *testing.B) {
-	all := nodes(b, "n1", "n2")
-	other := all[0]
-	if holder(b, all) == other {
-		other = all[1]
-	}
+	_, others := holder(b, nodes(b, patient, "n1", "n2")...)
+	other := others[0]
 	get := func() {
 		if _, err := other.Do(b.Context(), []string{"GET", "a"}); err != nil {
 			b.Error(err)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/cluster"
 	"signalbox.internal/odb"
 )
 
@@ -82,8 +83,11 @@ func (s *Shared) claim(ctx context.Context, term int64) (*inSync, error) {
 		return set, nil
 	}
 	var followers []string
-	if self := s.id(); slices.Contains(last.Members, self) { // the previous holder has stopped or failed
-		followers = slices.DeleteFunc(slices.Clone(last.Members[1:]), func(id string) bool { return id == self })
+	if slices.Contains(last.Members, s.id()) {
+		followers = slices.DeleteFunc(slices.Clone(last.Members[1:]), func(id string) bool { // without the previous holder
+			v, member := s.cfg.Nodes.View(id)
+			return !member || v.Local || v.State == cluster.Down
+		})
 	} else {
 		s.log.WarnContext(ctx, "this node takes over the embedded Redis although it was not in sync; recent writes may be lost", "in_sync", last.Members)
 	}

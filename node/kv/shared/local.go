@@ -49,11 +49,15 @@ func (s *Shared) Local(ctx context.Context, commands ...[]string) ([]any, error)
 	if s.cfg.Data.Confirm(ctx, number) {
 		return replies, nil
 	}
-	outcome := remote.ErrAway
+	return nil, fmt.Errorf("%w: the in-sync replicas did not acknowledge in time", outcome(commands))
+}
+
+// outcome is the error of commands that may have run but are not confirmed.
+func outcome(commands [][]string) error {
 	if slices.ContainsFunc(commands, writes) {
-		outcome = remote.ErrUnknown
+		return remote.ErrUnknown
 	}
-	return nil, fmt.Errorf("%w: the in-sync replicas did not acknowledge in time", outcome)
+	return remote.ErrAway
 }
 
 // execute runs commands and adds the call to s.pending. reign is nil if this node is not the holder.

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -29,15 +30,13 @@ func TestMember(t *testing.T) {
 	if !is {
 		return
 	}
-	s, data := join(t, dir, name, 3)
-	go func() { _ = data.Run(t.Context()) }() // writes the file, in which the parent sees what was replicated
-	if err := s.Run(t.Context()); err != nil {
+	if err := join(t, dir, name, 3).Run(t.Context()); err != nil {
 		t.Error(err)
 	}
 }
 
 // join opens a node of a folder, which begins when so many are open.
-func join(t *testing.T, dir, name string, all int) (*shared.Shared, *embedded.Data) {
+func join(t *testing.T, dir, name string, all int) *shared.Shared {
 	t.Helper()
 	log := slog.New(slog.DiscardHandler)
 	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(dir, "odb"), Log: log})
@@ -59,19 +58,21 @@ func join(t *testing.T, dir, name string, all int) (*shared.Shared, *embedded.Da
 		}
 	}()
 	s := shared.New(shared.Config{Node: name, Data: data, Leases: db, Nodes: n.Nodes, Trust: n.Trust, Begun: begun, Log: log})
+	s.SetMaxLag(patient)
 	n.ServeRedis(s.Service())
-	return s, data
+	var writing sync.WaitGroup
+	writing.Go(func() { _ = data.Run(t.Context()) })
+	t.Cleanup(writing.Wait)
+	return s
 }
 
-// The process of the node that has the data is killed while another one writes. What was
-// replicated survives, and only the last writes can be lost: less than a second of them, as the
-// bench tier checks.
+// The holder's process is killed during concurrent writes. No confirmed write is lost.
 func TestKilledHolder(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dir := t.TempDir()
-	s, data := join(t, dir, "n3", 3)
+	s := join(t, dir, "n3", 3)
 	processes := map[string]*exec.Cmd{}
 	for _, name := range []string{"n1", "n2"} {
 		p := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestMember$")
@@ -89,70 +90,56 @@ func TestKilledHolder(t *testing.T) {
 		}
 	})
 	t.Cleanup(running.Wait)
-	const replicated = "replicated-before-the-kill"
 	var holder string
-	testkit.Eventually(t, "another process has the data, and both others a replica", func() bool {
+	testkit.Eventually(t, "another process has the data, and all nodes are in sync", func() bool {
 		if s.Holds() {
 			s.Leave(t.Context())
 		}
 		var h remote.Health
 		holder, h = s.State()
-		if processes[holder] == nil || h.Err != nil {
-			return false
-		}
-		if _, err := s.Do(t.Context(), []string{"SET", replicated, "1"}); err != nil {
-			return false
-		}
-		follower := map[string]string{"n1": "n2", "n2": "n1"}[holder]
-		file, err := os.ReadFile(filepath.Join(dir, follower+".log"))
-		return err == nil && strings.Contains(string(file), replicated) && data.Do("GET", replicated) == "1"
+		return processes[holder] != nil && h.Err == nil && len(s.Recorded(t.Context())) == 3
 	})
-	answered, killed := writeUntilKilled(t, s, processes[holder])
-	testkit.Eventually(t, "another node has the data", func() bool {
-		_, err := s.Do(t.Context(), []string{"SET", "after", "1"})
-		return err == nil
-	})
-	took := time.Since(killed)
-	if replies, err := s.Do(t.Context(), []string{"GET", replicated}); err != nil || replies[0] != "1" {
-		t.Errorf("after the failover a replicated key is %v, %v", replies, err)
-	}
-	lost := 0
-	for i, at := range answered {
-		replies, err := s.Do(t.Context(), []string{"GET", strconv.Itoa(i)})
-		if err != nil {
-			t.Fatal(err)
-		}
-		switch {
-		case replies[0] == nil && lost == 0:
-			testkit.Within(t, "the window of lost writes", killed.Sub(at), time.Second)
-			lost++
-		case replies[0] == nil:
-			lost++
-		case lost > 0:
-			t.Fatalf("write %d of %d survived, but %d earlier writes are lost", i, len(answered), lost)
+	confirmed := writeUntilKilled(t, s, processes[holder])
+	killed := time.Now()
+	do(t, s, "SET", "after", "1")
+	testkit.Within(t, "the failover", time.Since(killed), 6*time.Second)
+	for _, key := range confirmed {
+		if do(t, s, "GET", key) != "1" {
+			t.Fatalf("write %s of %d confirmed ones is lost", key, len(confirmed))
 		}
 	}
-	t.Logf("writes went on after %s; of %d that were answered %d are lost", took, len(answered), lost)
 }
 
-// writeUntilKilled writes for half a second and kills the process that has the data while it
-// still writes. It returns when each write was acknowledged, and when the kill was sent.
-func writeUntilKilled(t *testing.T, s *shared.Shared, holder *exec.Cmd) (answered []time.Time, killed time.Time) {
+// writeUntilKilled kills the holder after 500 confirmed writes, while more are in flight. It
+// returns the keys of all confirmed writes.
+func writeUntilKilled(t *testing.T, s *shared.Shared, holder *exec.Cmd) (confirmed []string) {
 	t.Helper()
-	dead := make(chan time.Time, 1)
-	time.AfterFunc(500*time.Millisecond, func() {
-		at := time.Now()
-		_ = holder.Process.Kill()
-		_ = holder.Wait()
-		dead <- at
-	})
-	for i := 0; ; i++ {
-		if _, err := s.Do(t.Context(), []string{"SET", strconv.Itoa(i), "1"}); err != nil {
-			if !errors.Is(err, remote.ErrUnknown) && !errors.Is(err, remote.ErrAway) {
-				t.Error(err)
+	var mu sync.Mutex
+	var writers sync.WaitGroup
+	var next, count atomic.Int64
+	var dead atomic.Bool
+	stop := func() { dead.Store(true); writers.Wait() }
+	defer stop()
+	for range 8 {
+		writers.Go(func() {
+			for !dead.Load() {
+				key := strconv.FormatInt(next.Add(1), 10)
+				replies, err := s.Do(t.Context(), []string{"SET", key, "1"})
+				if err == nil && replies[0] == "OK" {
+					mu.Lock()
+					confirmed = append(confirmed, key)
+					mu.Unlock()
+					count.Add(1)
+				} else if err != nil && !errors.Is(err, remote.ErrUnknown) && !errors.Is(err, remote.ErrAway) {
+					t.Error(err)
+					return
+				}
 			}
-			return answered, <-dead
-		}
-		answered = append(answered, time.Now())
+		})
 	}
+	testkit.Eventually(t, "500 writes are confirmed", func() bool { return count.Load() >= 500 })
+	_ = holder.Process.Kill()
+	_ = holder.Wait()
+	stop()
+	return confirmed
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -168,7 +169,11 @@ func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 		return s.route(ctx, commands)
 	}
 	if to := s.far.Load(); to != nil {
-		return to.Do(ctx, commands...)
+		replies, err := to.Do(ctx, commands...)
+		if slices.ContainsFunc(replies, func(r any) bool { return r == errAway }) { // it ran only part of a long pipeline
+			return nil, fmt.Errorf("%w: %s stopped serving during the call", outcome(commands), to.name)
+		}
+		return replies, err
 	}
 	return nil, s.noHolder()
 }
