@@ -46,12 +46,15 @@ func (c *Cluster) Status(ctx context.Context) client.Status {
 func count(all []peer.Reply[hello], revision int64) (n client.NodeCounts, problems int, level bool) {
 	level = true
 	for _, r := range all {
-		switch v := r.Node; v.State {
+		v := r.Node
+		if !v.Local && (v.State == cluster.Up || v.Gossips && v.State == cluster.Unknown) { // a slow node still has to catch up
+			level = level && v.Meta.Revision >= revision
+		}
+		switch v.State {
 		case cluster.Up:
 			n.Up++
 			if !v.Local {
 				problems += v.Meta.Problems
-				level = level && v.Meta.Revision >= revision
 			}
 		case cluster.Down:
 			n.Down++

@@ -7,14 +7,12 @@ import (
 	"crypto/subtle"
 	"crypto/x509"
 	"encoding/hex"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
-	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
@@ -237,11 +235,8 @@ func (a *Admission) lost(ctx context.Context, id, name string) (string, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
-	switch err := a.cfg.Probe(ctx, v); {
-	case err == nil:
-		return "", odb.Errorf(odb.Conflict, op, name, "it is not lost: it answers; stop it first, or choose another name with --node")
-	case v.State == cluster.Up && !errors.Is(err, syscall.ECONNREFUSED): // a refused connection proves that gossip is stale
-		return "", odb.Errorf(odb.Conflict, op, name, "it does not respond (%v), but gossip still reports it as up; if it is lost, retry in a minute", err)
+	if err := checkLost(v, a.cfg.Probe(ctx, v)); err != nil {
+		return "", err
 	}
 	return v.ID, nil
 }

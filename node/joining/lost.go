@@ -1,0 +1,23 @@
+package joining
+
+import (
+	"errors"
+	"syscall"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/member"
+	"signalbox.internal/odb"
+)
+
+// checkLost fails unless a node may be replaced, given the result of a direct request to it. A
+// refused connection overrides gossip, which notices a failure only after several seconds.
+func checkLost(v member.View, probe error) error {
+	const op = "replace node"
+	switch {
+	case probe == nil:
+		return odb.Errorf(odb.Conflict, op, v.Name, "it is not lost: it answers; stop it first, or choose another name with --node")
+	case v.State == cluster.Up && !errors.Is(probe, syscall.ECONNREFUSED):
+		return odb.Errorf(odb.Conflict, op, v.Name, "it does not respond (%v), but gossip still reports it as up; if it is lost, retry in a minute", probe)
+	}
+	return nil
+}
