@@ -67,7 +67,7 @@ func (n *Node) openCluster(context.Context) error {
 	n.cluster = clusterview.New(clusterview.Config{
 		Name: n.cfg.Cluster, Self: clusterview.Self{
 			ID: n.identity.ID(), Name: n.cfg.Name, Version: n.opts.Version, Started: n.started, Supervised: n.opts.Supervised,
-			Traffic: n.reach.TrafficURL(), Control: n.reach.ControlURL(),
+			Traffic: n.reach.TrafficURL(), Control: n.reach.ControlURL(), ProxyProtocol: n.cfg.ProxyProtocol,
 		},
 		Condition: n.condition, Nodes: n.peers, Roster: n.roster, GossipKeys: n.gossipKeys,
 		Authority: n.authority.Certificate, Control: n.certs.Get, Traffic: n.certificates.Served, Store: n.store,

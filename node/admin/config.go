@@ -217,8 +217,6 @@ type Services interface {
 	Uses(name string) ([]service.Use, bool)
 	// Callers lists by service where code names a service.
 	Callers(name string) map[string][]service.Use
-	// Users lists by service where code names something else that it uses, by its kind.
-	Users(kind, name string) map[string][]service.Use
 }
 
 // Outgoings tells how the outgoing connections are.

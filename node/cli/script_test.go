@@ -154,6 +154,11 @@ func startNode(t *testing.T, ts *testscript.TestScript, args []string) {
 		o.Settings["announce"], o.DiscoveryPort = "true", discoveryPort(ts.Getenv)
 		o.Settings["control"] = net.JoinHostPort(ownnet.Address, "0")
 	}
+	for _, arg := range args {
+		if key, value, ok := strings.Cut(arg, "="); ok {
+			o.Settings[key] = value
+		}
+	}
 	n, err := nodetest.TryStart(t, o)
 	ts.Check(err)
 	ts.Defer(func() { ts.Check(n.Stop()) })

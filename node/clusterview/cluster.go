@@ -26,6 +26,7 @@ type Self struct {
 	Started           time.Time
 	Supervised        bool   // something starts it again when it ends to restart
 	Traffic, Control  string // URLs of its ports
+	ProxyProtocol     string // its setting of that name
 }
 
 // Condition is how this node is now.

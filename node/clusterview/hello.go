@@ -34,7 +34,8 @@ type hello struct {
 	Certificate time.Time      `json:"certificate"` // its end
 	Scheme      string         `json:"scheme"`      // that its traffic port speaks; empty in a program that does not say
 
-	Floating *client.Floating `json:"floating,omitempty"`
+	ProxyProtocol string           `json:"proxy_protocol,omitempty"`
+	Floating      *client.Floating `json:"floating,omitempty"`
 }
 
 // hello tells how this node is.
@@ -43,7 +44,7 @@ func (c *Cluster) hello() hello {
 	h := hello{
 		ID: self.ID, Name: self.Name, PID: os.Getpid(), Version: self.Version, Revision: now.Revision,
 		Ready: now.Ready, InFlight: now.InFlight, Problems: now.Problems, Links: c.cfg.Roster.Links(),
-		GossipKeys: c.cfg.GossipKeys.IDs(), ODB: odbUp, Started: self.Started.UTC(), Supervised: self.Supervised,
+		GossipKeys: c.cfg.GossipKeys.IDs(), ODB: odbUp, Started: self.Started.UTC(), Supervised: self.Supervised, ProxyProtocol: self.ProxyProtocol,
 	}
 	h.Scheme, _, _ = strings.Cut(self.Traffic, "://")
 	if control := c.cfg.Control(); control != nil {

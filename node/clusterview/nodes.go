@@ -99,7 +99,7 @@ func (c *Cluster) describe(r peer.Reply[hello]) client.Node {
 	switch {
 	case r.Err == nil:
 		n.Revision, n.Ready, n.InFlight, n.PID, n.Problems = h.Revision, h.Ready, h.InFlight, h.PID, len(h.Problems)
-		n.Started, n.Supervised, n.Floating = h.Started, h.Supervised, h.Floating
+		n.Started, n.Supervised, n.Floating, n.ProxyProtocol = h.Started, h.Supervised, h.Floating, h.ProxyProtocol
 		if !h.Certificate.IsZero() {
 			n.CertificateEnds = &h.Certificate
 		}

@@ -149,6 +149,8 @@ type Node struct {
 	CertificateEnds *time.Time `json:"certificate_ends,omitempty" jsonschema:"end of the certificate that it shows; absent: it does not answer"`
 	// Supervised says whether it may be told to restart.
 	Supervised bool `json:"supervised" jsonschema:"something starts it again when it ends to be restarted"`
+	// ProxyProtocol is the node's setting of that name.
+	ProxyProtocol string `json:"proxy_protocol,omitempty" jsonschema:"peers that must send the PROXY protocol to its traffic port; absent: none, or it does not respond"`
 	// Floating is told by the node itself: it has the address when that names it.
 	Floating *Floating `json:"floating,omitempty" jsonschema:"the floating address as this node knows it; absent: its settings name none, or it does not answer"`
 }

@@ -2,9 +2,9 @@ package nodes
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
-	"net/url"
 	"slices"
 	"strings"
 	"text/template"
@@ -22,27 +22,34 @@ import (
 type haproxy struct {
 	Bind, Crt, CA string
 	Ping          string
+	User          string // USER or USER:GROUP; empty: HAProxy does not drop privileges
+	ServerName    string // expected in the nodes' certificates; empty: taken from Certificates
+	Proxy         bool   // send the PROXY protocol
+	Certificates  []client.NodeCertificate
+	Warn          func(format string, args ...any) // nil: no warnings
 	Servers       []haproxyServer
 }
 
-type haproxyServer struct {
-	Name, Address string
-	TLS           bool
-}
-
-func newHAProxy(a *app) *cobra.Command {
-	cfg := haproxy{Ping: lb.PingPath}
-	cmd := &cobra.Command{
-		Use: "haproxy-config", Short: "Write a configuration for an HAProxy before the nodes",
-		Long: `Writes a configuration of HAProxy (2.4 or later) that spreads requests over all nodes
+const haproxyHelp = `Writes a configuration of HAProxy that spreads requests over all nodes
 of the cluster. Every node balances by itself, so this is for those who have an HAProxy
 already, or want one address before the boxes.
 
-HAProxy asks each node whether it takes requests, so drained nodes get none. Write the
-configuration again when a node has joined or was removed.
+It requires HAProxy 2.6 or later. HAProxy 2.4 works too, but needs --ca FILE for nodes that
+use TLS. HAProxy verifies that a node's certificate has the name that the node serves now.
 
-Name HAProxy's address in trusted_proxies of the balancer definition, or channels see it
-in place of the client's.`,
+HAProxy asks each node whether it takes requests, so drained nodes get none. Write the
+configuration again when a node has joined or was removed, or a certificate's names change.
+
+If the nodes have proxy_protocol set, HAProxy sends the PROXY protocol, and that setting must
+list its address. Otherwise name HAProxy's address in trusted_proxies of the balancer
+definition, or channels see it instead of the client's.`
+
+func newHAProxy(a *app) *cobra.Command {
+	cfg := haproxy{Ping: lb.PingPath, Warn: a.Warn}
+	var cmd *cobra.Command
+	cmd = &cobra.Command{
+		Use: "haproxy-config", Short: "Write a configuration for an HAProxy before the nodes",
+		Long: haproxyHelp,
 		Example: `  signalbox lb haproxy-config > /etc/haproxy/haproxy.cfg
   signalbox lb haproxy-config --bind :443 --crt /etc/haproxy/site.pem | haproxy -c -f /dev/stdin`,
 		Args: command.NoArgs,
@@ -59,6 +66,10 @@ in place of the client's.`,
 			if err != nil {
 				return err
 			}
+			cfg.Certificates = certificates.Nodes
+			if !cmd.Flags().Changed("proxy-protocol") {
+				cfg.Proxy = slices.ContainsFunc(nodes, func(n client.Node) bool { return n.ProxyProtocol != "" })
+			}
 			text, err := cfg.write(speaking(nodes, certificates.Nodes, only))
 			if err != nil {
 				return err
@@ -69,6 +80,9 @@ in place of the client's.`,
 	cmd.Flags().StringVar(&cfg.Bind, "bind", ":80", "address on which HAProxy listens")
 	cmd.Flags().StringVar(&cfg.Crt, "crt", "", "file with its certificate and key, for HTTPS")
 	cmd.Flags().StringVar(&cfg.CA, "ca", "@system-ca", "file with the authority of the nodes' certificates, where their traffic ports speak TLS")
+	cmd.Flags().StringVar(&cfg.ServerName, "server-name", "", "DNS name to verify in the nodes' certificates (default: from each node's certificate)")
+	cmd.Flags().StringVar(&cfg.User, "user", "haproxy", "USER or USER:GROUP that HAProxy runs as; empty if it is not started as root")
+	cmd.Flags().BoolVar(&cfg.Proxy, "proxy-protocol", false, "send the PROXY protocol v2 to the nodes (default: if a node has proxy_protocol set)")
 	return cmd
 }
 
@@ -111,23 +125,35 @@ func speaking(nodes []client.Node, certificates []client.NodeCertificate, only b
 
 // write returns the configuration for nodes.
 func (h haproxy) write(nodes []client.Node) (string, error) {
-	for flag, value := range map[string]string{"bind": h.Bind, "crt": h.Crt, "ca": h.CA} {
+	for flag, value := range map[string]string{"bind": h.Bind, "crt": h.Crt, "ca": h.CA, "user": h.User} {
 		if strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 			return "", command.Usagef("--%s has a control character", flag)
 		}
 	}
+	if h.ServerName != "" && !dnsName.MatchString(h.ServerName) {
+		return "", command.Usagef("--server-name is %q; a DNS name is required", h.ServerName)
+	}
 	for _, n := range nodes {
-		at, err := url.Parse(n.Traffic)
-		if err != nil || at.Host == "" {
-			return "", fmt.Errorf("write a server for node %s: its traffic address is not known: it has not been heard of", screen.Clean(n.Name))
+		s, err := h.server(n)
+		if err != nil {
+			return "", err
 		}
-		h.Servers = append(h.Servers, haproxyServer{Name: n.Name, Address: at.Host, TLS: at.Scheme == "https"})
+		if s.Guessed && h.Warn != nil {
+			h.Warn("no name is known for the certificate of node %s, so HAProxy expects %s; set another with --server-name", screen.Clean(n.Name), screen.Clean(s.VerifyHost))
+		}
+		h.Servers = append(h.Servers, s)
 	}
 	var out bytes.Buffer
 	if err := haproxyText.Execute(&out, h); err != nil {
 		return "", fmt.Errorf("write the configuration of HAProxy: %w", err)
 	}
 	return out.String(), nil
+}
+
+// haproxyAccount returns the directives by which HAProxy drops its privileges to USER[:GROUP].
+func haproxyAccount(account string) string {
+	user, group, _ := strings.Cut(account, ":")
+	return "user " + haproxyWord(user) + "\n    group " + haproxyWord(cmp.Or(group, user))
 }
 
 // haproxyWord quotes a word for HAProxy, which takes nothing in single quotes for its own.
@@ -143,11 +169,14 @@ func haproxyName(s string) string {
 	}, s)
 }
 
-var haproxyText = template.Must(template.New("haproxy").Funcs(template.FuncMap{"word": haproxyWord, "name": haproxyName}).Parse(
+var haproxyText = template.Must(template.New("haproxy").Funcs(template.FuncMap{"word": haproxyWord, "name": haproxyName, "account": haproxyAccount}).Parse(
 	`# Spreads requests over the nodes of a Signalbox cluster.
 # Written by: signalbox lb haproxy-config
 global
     log stdout format raw local0
+{{- if .User}}
+    {{account .User}}
+{{- end}}
 
 defaults
     mode http
@@ -183,6 +212,8 @@ backend nodes
     http-check expect status 200
     default-server check inter 1s fall 2 rise 2 slowstart 10s
 {{- range .Servers}}
-    server {{name .Name}} {{.Address}}{{if .TLS}} ssl verify required ca-file {{word $.CA}} alpn http/1.1{{end}}
+    server {{name .Name}} {{.Address}}{{if $.Proxy}} send-proxy-v2{{end}}
+{{- if .TLS}} ssl verify required ca-file {{word $.CA}} verifyhost {{word .VerifyHost}}
+{{- if .SNI}} sni str({{.VerifyHost}}) check-sni {{.VerifyHost}}{{end}} alpn http/1.1{{end}}
 {{- end}}
 `))

@@ -97,6 +97,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		p.header.Set("X-Correlation-Id", r.CID)
 	}
 	trace.Tell(ctx, p.header)
+	trace.SetMethod(ctx, p.method)
 	p.safe = slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	if r.Retry == retryKeyed && !p.safe {
 		if p.header.Get("Idempotency-Key") == "" && p.header.Get("X-Idempotency-Key") == "" {
