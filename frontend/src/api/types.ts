@@ -702,6 +702,8 @@ export interface Node {
   certificate_ends?: string;
   /** something starts it again when it ends to be restarted */
   supervised: boolean;
+  /** peers that must send the PROXY protocol to its traffic port; absent: none, or it does not respond */
+  proxy_protocol?: string;
   /** the floating address as this node knows it; absent: its settings name none, or it does not answer */
   floating?: Floating;
 }
