@@ -64,6 +64,7 @@ func rules() []rule {
 		{put, "/kv/*", changesIt, false},
 		{post, "/dictionaries/*/import", changesIt, true},
 		{post, "/messages/resend", changesIt, true},
+		{post, "/messages/discard", changesIt, false},
 
 		{post, "/apply", destructive, false}, // with prune it deletes
 		{post, "/rollback", destructive, true},

@@ -15,6 +15,7 @@ func (n *Node) openMessages(context.Context) error {
 		Node: n.cfg.Name, ID: n.identity.ID(), Dir: filepath.Join(n.cfg.Dir, folder.Messages), Nodes: n.peers, Sealer: n.keyring, Runs: n.store, Log: n.log,
 		Sender: &message.Sender{
 			Tracer: n.tracer, Invoker: n.invoker, Services: n.registry, Then: n.callThen, Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
+			Sources: func() message.Sources { return n.intake },
 		},
 	})
 	return nil

@@ -12,7 +12,7 @@ type messages struct{}
 
 func (messages) List(_ context.Context, q client.MessageQuery, content bool) (client.Messages, error) {
 	out := client.Messages{Items: []client.Message{}, Coverage: client.Coverage{Nodes: 1, Of: 1, Missing: []string{}}}
-	if content && q.Search == "name=Ada" || q.CID == "cid-known" {
+	if content && q.Search == "name=Ada" || q.CID == "cid-known" || q.Unresolved {
 		out.Items = append(out.Items, client.Message{ID: "known", CID: "cid-known", Outcome: "failed"})
 	}
 	return out, nil
@@ -33,6 +33,18 @@ func (messages) Resend(_ context.Context, in client.Resend, by string) (client.R
 	out := client.ResentMessages{Items: []client.Resent{}}
 	for _, id := range in.IDs {
 		out.Items = append(out.Items, client.Resent{ID: id, Outcome: "skipped", Error: by + " cannot send it"})
+	}
+	return out, nil
+}
+
+func (messages) Discard(_ context.Context, in client.Discard, _ string) (client.DiscardedMessages, error) {
+	out := client.DiscardedMessages{Items: []client.Discarded{}}
+	for _, id := range in.IDs {
+		d := client.Discarded{ID: id, Outcome: "skipped", Error: "no node has it"}
+		if id == "known" {
+			d = client.Discarded{ID: id, Outcome: "discarded"}
+		}
+		out.Items = append(out.Items, d)
 	}
 	return out, nil
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/admin/client"
@@ -20,6 +21,8 @@ type Messages interface {
 	Trace(ctx context.Context, cid string) (client.Trace, error)
 	// Resend sends messages again on behalf of an account.
 	Resend(ctx context.Context, in client.Resend, by string) (client.ResentMessages, error)
+	// Discard resolves failed messages on behalf of an account without processing them.
+	Discard(ctx context.Context, in client.Discard, by string) (client.DiscardedMessages, error)
 }
 
 // resendTime is how long a request may take that sends messages again.
@@ -30,7 +33,7 @@ func (a *API) messageRoutes() []route {
 	return []route{
 		{
 			method: get, path: "/messages", role: odb.Operator, id: "listMessages", answer: client.Messages{}, handle: a.listMessages,
-			summary: "What came through the cluster, page by page, the newest first.",
+			summary: "What came through the cluster, page by page, the newest first: one row per message, with its attempts.",
 			query: []param{
 				{"cid", "string", "only with this correlation id", false},
 				{"node", "string", "only on this node", false},
@@ -39,6 +42,7 @@ func (a *API) messageRoutes() []route {
 				{"service", "string", "only for this service", false},
 				{"outgoing", "string", "only those that called this connection", false},
 				{"outcome", "array", "done, failed, refused or slow; any of them when given several times", false},
+				{"unresolved", "boolean", "only failed messages that need a resend or a discard", false},
 				{"from", "string", "at this time (RFC 3339) or later", false},
 				{"to", "string", "before this time", false},
 				{"search", "string", "a text in the error or the path; FIELD=VALUE looks into the content that is kept, which takes the role that may read it", false},
@@ -58,6 +62,10 @@ func (a *API) messageRoutes() []route {
 			method: http.MethodPost, path: "/messages/resend", role: odb.Operator, id: "resendMessages", timeout: resendTime, body: client.Resend{}, answer: client.ResentMessages{}, handle: a.resendMessages,
 			summary: "Send messages again, each under a new correlation id, and wait for what becomes of them. Under one key no message is sent twice.",
 		},
+		{
+			method: http.MethodPost, path: "/messages/discard", role: odb.Operator, id: "discardMessages", timeout: resendTime, body: client.Discard{}, answer: client.DiscardedMessages{}, handle: a.discardMessages,
+			summary: "Resolve failed messages without processing them. A failed file moves to the folder discarded.",
+		},
 	}
 }
 
@@ -72,6 +80,9 @@ func (c *call) messageQuery() (q client.MessageQuery, err error) {
 		return q, err
 	}
 	if q.To, err = c.queryTime("to"); err != nil {
+		return q, err
+	}
+	if q.Unresolved, err = c.queryBool("unresolved"); err != nil {
 		return q, err
 	}
 	if q.Limit, err = c.limit(); err != nil {
@@ -150,13 +161,35 @@ func (a *API) resendMessages(c *call) (any, error) {
 	}
 	out, err := a.cfg.Messages.Resend(c.Context(), in, c.who.account)
 	if err == nil && !in.DryRun {
-		sent := 0
+		sent := map[string]bool{} // by cid, because several ids can name one message
 		for _, r := range out.Items {
 			if r.CID != "" {
-				sent++
+				sent[r.CID] = true
 			}
 		}
-		a.audit(c, "messages sent again", "sent", sent, "of", len(out.Items))
+		a.audit(c, "messages sent again", "sent", len(sent), "of", len(out.Items))
 	}
 	return out, err
+}
+
+// mostAuditedIDs is how many discarded messages one audit entry names.
+const mostAuditedIDs = 20
+
+func (a *API) discardMessages(c *call) (any, error) {
+	in, err := decode[client.Discard](c)
+	if err != nil {
+		return nil, err
+	}
+	out, err := a.cfg.Messages.Discard(c.Context(), in, c.who.account)
+	if err != nil {
+		return nil, err
+	}
+	var ids []string
+	for _, d := range out.Items {
+		if d.Outcome == client.ResolvedByDiscard {
+			ids = append(ids, d.ID)
+		}
+	}
+	a.audit(c, "messages discarded", "discarded", len(ids), "of", len(out.Items), "ids", strings.Join(ids[:min(len(ids), mostAuditedIDs)], " "))
+	return out, nil
 }

@@ -56,3 +56,22 @@ func TestBadQueriesOfMessages(t *testing.T) {
 	_, err := c.Resend(t.Context(), client.Resend{Query: &client.MessageQuery{Outcome: []string{"bad"}}})
 	problemOf(t, err, http.StatusBadRequest)
 }
+
+func TestDiscardIsAudited(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	in := client.Discard{IDs: []string{"known", "unknown"}}
+	_, err := r.as(t, odb.Viewer).Discard(t.Context(), in)
+	problemOf(t, err, http.StatusForbidden)
+	operator := r.as(t, odb.Operator)
+	if got := must2(operator.Messages(t.Context(), client.MessageQuery{Unresolved: true}))(t); len(got.Items) != 1 {
+		t.Errorf("unresolved messages: %+v, want one", got)
+	}
+	must2(operator.Discard(t.Context(), in))(t)
+	for _, e := range r.audited(t) {
+		if e.Action == "discardMessages" && e.Actor == "operator" && strings.HasSuffix(e.Detail, "discarded 1, of 2, ids known") {
+			return
+		}
+	}
+	t.Errorf("the audit log lacks the discard: %+v", r.audited(t))
+}

@@ -112,7 +112,7 @@ func TestRoleTable(t *testing.T) {
 	want := map[odb.Role][]string{
 		"": {"claim", "commitToJoin", "health", "join", "joinAsWitness", "signIn"},
 		odb.Operator: {
-			"abortRestart", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "failedRequests", "invoke", "listKeyValues", "listMessages", "logs", "messageContent", "pauseJob", "pauseSchedule", "ping", "putKeyValue",
+			"abortRestart", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "failedRequests", "invoke", "listKeyValues", "listMessages", "logs", "messageContent", "pauseJob", "pauseSchedule", "ping", "putKeyValue",
 			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "runningRequests", "setRotation", "setWeight", "showInvocation", "showKeyValue", "trace",
 		},
 		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testPackage"},

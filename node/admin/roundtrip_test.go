@@ -158,6 +158,9 @@ func messageCalls(t *testing.T, c *client.Client) {
 	if r := must2(c.Resend(ctx, client.Resend{IDs: []string{"none"}}))(t); len(r.Items) != 1 || r.Items[0].Outcome != "skipped" {
 		t.Errorf("a message that is not there was sent again: %+v", r)
 	}
+	if d := must2(c.Discard(ctx, client.Discard{IDs: []string{"none"}}))(t); len(d.Items) != 1 || d.Items[0].Outcome != "skipped" {
+		t.Errorf("a missing message was discarded: %+v", d)
+	}
 }
 
 // clusterCalls calls what concerns nodes and boxes that join.

@@ -36,6 +36,8 @@ type endpoint struct {
 	timeout  time.Duration
 	accepts  []string // media types that a body may have, for Accept
 
+	paramNames []string // of params
+
 	toldLarge atomic.Int64 // when the log last told of a body that is too large, in Unix seconds
 }
 
@@ -60,6 +62,7 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 	for i, s := range pattern.Segments {
 		if s.Param != "" {
 			e.params = append(e.params, param{name: s.Param, at: i, rest: s.Rest})
+			e.paramNames = append(e.paramNames, s.Param)
 		}
 	}
 	for name, value := range d.S.Headers {

@@ -54,7 +54,7 @@ func (x *exchange) note(now time.Time) {
 	if e == nil {
 		return
 	}
-	e.Route = x.e.spec.Path
+	e.Route, e.Call = x.e.spec.Path, &x.call
 	e.Channel, e.Security, e.User, e.Status = x.e.name, x.user.Security, x.user.Name, x.status
 	e.In, e.Out, e.Took = x.in, x.out, now.Sub(e.At)
 	x.m.tracer.End(e)

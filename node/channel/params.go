@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/library"
+	"signalbox.internal/node/payload"
 	"signalbox.internal/node/problem"
 )
 
@@ -67,40 +68,14 @@ func parseQuery(raw string) (q *query, fault string) {
 // merges reports whether parameters become fields of the input.
 func (x *exchange) merges() bool { return x.e.spec.Params == paramsMerge }
 
-// merge puts the parameters into the object: the path wins over the body, the body over
-// the query. Values are texts, made numbers, booleans and lists where the service's
-// schema has only those.
+// merge puts the query and path parameters into the object.
 func (x *exchange) merge(o *library.Object, q *query) {
-	if q != nil {
-		found := o
-		if o.Len() > 0 {
-			found = &library.Object{}
-		}
-		for _, name := range q.names {
-			if values := q.values[name]; len(values) == 1 {
-				found.Set(name, values[0])
-			} else {
-				found.Set(name, values)
-			}
-		}
-		x.shape().Fields(found)
-		if found != o {
-			for name, value := range found.All() {
-				if _, taken := o.Get(name); !taken {
-					o.Set(name, value)
-				}
-			}
-		}
-	}
-	if len(x.e.params) == 0 {
+	if q == nil && len(x.e.params) == 0 {
 		return
 	}
-	found := &library.Object{}
-	for _, p := range x.e.params {
-		found.Set(p.name, x.info.Params[p.name])
+	p := payload.Params{PathNames: x.e.paramNames, Path: x.info.Params}
+	if q != nil {
+		p.QueryNames, p.Query = q.names, q.values
 	}
-	x.shape().Fields(found)
-	for name, value := range found.All() {
-		o.Set(name, value)
-	}
+	p.Merge(o, x.shape())
 }

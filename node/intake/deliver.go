@@ -26,25 +26,36 @@ func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error 
 	message := &service.Message{ID: d.ID, Source: f.channel.Name, Time: time.Now(), Meta: d.Meta}
 	pause, attempt := spec.Backoff.Std(), max(d.Attempt, 1)
 	defer f.waits(d.ID, nil)
-	for {
+	if d.Redelivered {
+		defer f.deadChanged()
+	}
+	for repeated := d.Redelivered; ; repeated = true {
 		release, err := f.m.hold(ctx, len(d.Body))
 		if err != nil {
 			return f.settled(ctx, d, connector.Returned, nil)
 		}
 		message.Attempt = attempt
 		_, deployed := f.m.cfg.Services.Get(spec.Service)
-		answer, fault := f.attempt(calls, cid, message, d)
+		noted := f.m.cfg.Tracer.Begin(cid, time.Now())
+		answer, fault := f.attempt(calls, &service.Call{CID: cid, Service: spec.Service, Channel: spec.Transport, Message: message, Exchange: noted}, d)
 		release()
 		if fault == nil {
+			f.record(noted, repeated, false)
 			return f.settled(ctx, d, connector.Done, answer)
 		}
 		if calls.Err() != nil { // the node stops: the service did not fail
+			f.record(noted, repeated, true)
 			return f.settled(ctx, d, connector.Returned, nil)
 		}
 		next := judge(fault, deployed)
 		if next == give || next == again && attempt >= spec.Attempts {
-			return f.bury(ctx, d, cid, fault, attempt)
+			done := f.burying(d.ID)
+			f.record(noted, repeated, false)
+			err := f.bury(ctx, d, cid, fault, attempt)
+			done()
+			return err
 		}
+		f.record(noted, repeated, true)
 		f.log.Warn("message waits for another attempt", "message", d.ID, "cid", cid, "attempt", attempt, "error", fault)
 		if next == again {
 			attempt++
@@ -59,18 +70,26 @@ func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error 
 	}
 }
 
+// record ends the exchange of an attempt.
+func (f *feed) record(e *trace.Exchange, redelivered, retrying bool) {
+	if e != nil {
+		e.Redelivered, e.Retrying = redelivered, retrying
+		f.m.cfg.Tracer.End(e)
+	}
+}
+
 // attempt calls the service with a message once, if it is one that the channel takes.
-func (f *feed) attempt(ctx context.Context, cid string, message *service.Message, d *connector.Delivery) (answer []byte, fault *service.Error) {
-	spec, noted := f.channel.S, f.m.cfg.Tracer.Begin(cid, time.Now())
+func (f *feed) attempt(ctx context.Context, c *service.Call, d *connector.Delivery) (answer []byte, fault *service.Error) {
+	noted := c.Exchange
 	if noted != nil {
-		defer f.m.cfg.Tracer.End(noted)
-		noted.Transport, noted.Channel, noted.Source, noted.Attempt, noted.In = spec.Transport, f.channel.Name, d.ID, message.Attempt, int64(len(d.Body))
+		noted.Transport, noted.Channel, noted.Source, noted.Attempt, noted.In = c.Channel, f.channel.Name, d.ID, c.Message.Attempt, int64(len(d.Body))
+		noted.Call = c
 	}
 	span := noted.Begin(trace.Root, trace.Input, "")
-	input, fault := f.input(d) // each time: another version of the service may take another one
+	c.Input, fault = f.input(d, c.Service) // each time: another version of the service may take another one
 	noted.End(span, fault.Fault())
 	if fault == nil {
-		return f.call(ctx, &service.Call{CID: cid, Service: spec.Service, Channel: spec.Transport, Input: input, Message: message, Exchange: noted})
+		return f.call(ctx, c)
 	}
 	if noted != nil {
 		noted.Fault, noted.Status = fault.Fault(), fault.HTTPStatus()
@@ -80,7 +99,7 @@ func (f *feed) attempt(ctx context.Context, cid string, message *service.Message
 }
 
 // input makes the service's input of a message, as an HTTP channel would of a body.
-func (f *feed) input(d *connector.Delivery) ([]byte, *service.Error) {
+func (f *feed) input(d *connector.Delivery, serviceName string) ([]byte, *service.Error) {
 	setting := f.channel.S.Body
 	if d.Fault != nil || setting == payload.None {
 		return nil, d.Fault
@@ -94,7 +113,7 @@ func (f *feed) input(d *connector.Delivery) ([]byte, *service.Error) {
 	if len(d.Body) == 0 && m.Kind != payload.Text && m.Kind != payload.Binary {
 		return nil, nil
 	}
-	info, _ := f.m.cfg.Services.Get(f.channel.S.Service)
+	info, _ := f.m.cfg.Services.Get(serviceName)
 	input, err := f.rules.Input(d.Body, m, info.Input, nil)
 	if errors.Is(err, payload.ErrTooLarge) {
 		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "%v", err)
@@ -147,10 +166,7 @@ func (f *feed) bury(ctx context.Context, d *connector.Delivery, cid string, faul
 	if err := f.settled(ctx, d, connector.Dead, append(text, '\n')); err != nil {
 		return err
 	}
-	select {
-	case f.buried <- struct{}{}:
-	default:
-	}
+	f.deadChanged()
 	return nil
 }
 

@@ -35,10 +35,13 @@ type feed struct {
 	stopped context.Context // ends when another revision takes its place
 	stop    context.CancelFunc
 	ended   chan struct{} // closed when it is done with all messages
-	buried  chan struct{} // a message has just died
+	buried  chan struct{} // the dead messages have changed
 	stuck   atomic.Pointer[[]connector.Stuck]
+	dying   sync.Map   // ids of the messages that are being settled as dead
+	listing sync.Mutex // keeps an older list of dead messages from replacing a newer one
 
 	mu      sync.Mutex
+	loan    *loan  // nil while no source is open
 	down    string // why no messages come; empty: they do
 	since   time.Time
 	waiting map[string]string // by message: what its service lacks
@@ -105,6 +108,7 @@ func (f *feed) session(ctx, calls context.Context) error {
 			f.log.Warn("messages that were not settled could not be given back", "error", err)
 		}
 	}()
+	defer f.lend(source, calls.Done())()
 	f.isUp()
 	ctx, end := context.WithCancelCause(ctx)
 	var work sync.WaitGroup
@@ -149,12 +153,7 @@ func (f *feed) session(ctx, calls context.Context) error {
 // watch keeps up with the messages that are dead: people may take them away.
 func (f *feed) watch(ctx context.Context, k connector.Keeper) {
 	for {
-		dead, err := k.Failures(ctx, mostDead)
-		if err == nil {
-			f.mu.Lock()
-			f.dead, f.remedy = dead, k.Remedy()
-			f.mu.Unlock()
-		}
+		f.listDead(ctx, k)
 		timer := time.NewTimer(lookEvery)
 		select {
 		case <-ctx.Done():
@@ -164,6 +163,30 @@ func (f *feed) watch(ctx context.Context, k connector.Keeper) {
 		case <-timer.C:
 		}
 		timer.Stop()
+	}
+}
+
+func (f *feed) listDead(ctx context.Context, k connector.Keeper) {
+	f.listing.Lock()
+	defer f.listing.Unlock()
+	dead, err := k.Failures(ctx, mostDead)
+	if err != nil {
+		return
+	}
+	remedy := k.Remedy()
+	if _, ok := k.(connector.Reclaimer); ok {
+		remedy = fmt.Sprintf("resend or discard it (signalbox messages --unresolved --channel %s), or %s", f.channel.Name, remedy)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.dead, f.remedy = dead, remedy
+}
+
+// deadChanged has the dead messages listed again.
+func (f *feed) deadChanged() {
+	select {
+	case f.buried <- struct{}{}:
+	default:
 	}
 }
 

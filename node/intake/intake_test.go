@@ -259,7 +259,7 @@ func TestFailures(t *testing.T) {
 			t.Errorf("the reason is %s, %v", why, err)
 		}
 		problems := fmt.Sprint(n.Problems())
-		if !strings.Contains(problems, "3 failed") || !strings.Contains(problems, "orders") || !strings.Contains(problems, "; move it from the folder failed back to have it tried again") {
+		if !strings.Contains(problems, "3 failed") || !strings.Contains(problems, "orders") || !strings.Contains(problems, ", or move it from the folder failed back to have it tried again") {
 			t.Errorf("an administrator sees %s", problems)
 		}
 		i.answers(nil)
@@ -269,7 +269,7 @@ func TestFailures(t *testing.T) {
 			}
 		}
 		time.Sleep(time.Minute)
-		wantFiles(t, dir, "done/DAY/1.csv", "done/DAY/2.csv", "failed/1.csv.error.json", "failed/2.csv.error.json", "failed/3.csv", "failed/3.csv.error.json")
+		wantFiles(t, dir, "done/DAY/1.csv", "done/DAY/2.csv", "failed/3.csv", "failed/3.csv.error.json")
 		if problems := fmt.Sprint(n.Problems()); !strings.Contains(problems, "1 failed") {
 			t.Errorf("an administrator sees %s", problems)
 		}

@@ -23,6 +23,8 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/content", peer.Take(l.ownContent))
 	mux.Handle("POST /messages/trace", peer.Take(l.ownTrace))
 	mux.Handle("POST /messages/resend", peer.Take(l.ownResend))
+	mux.Handle("POST /messages/history", peer.Take(l.ownHistories))
+	mux.Handle("POST /messages/discard", peer.Take(l.ownDiscard))
 }
 
 // ask puts a question to all nodes.
@@ -49,7 +51,7 @@ func (l *Log) List(ctx context.Context, q client.MessageQuery, content bool) (cl
 			return client.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "the value of %s is looked for in content, which your role may not read", field)
 		}
 	}
-	return l.page(ctx, question{MessageQuery: q, Content: content})
+	return l.messages(ctx, question{MessageQuery: q, Content: content})
 }
 
 // page asks all nodes for their part of a page and brings it into one order.
@@ -67,7 +69,7 @@ func (l *Log) page(ctx context.Context, q question) (client.Messages, error) {
 		if q.Oldest {
 			sign = 1
 		}
-		return sign * cmp.Or(cmp.Compare(a.id, b.id), cmp.Compare(a.tag, b.tag))
+		return sign * a.compare(b)
 	}
 	var end *cursor // what all nodes have looked at
 	for _, r := range replies {
@@ -89,9 +91,16 @@ func (l *Log) page(ctx context.Context, q question) (client.Messages, error) {
 }
 
 // placeOf returns where a message stands in the list.
-func placeOf(m client.Message) cursor {
-	id, tag, _ := parseID(m.ID) // a node made it
+func placeOf(m client.Message) cursor { return placeOfID(m.ID) }
+
+func placeOfID(text string) cursor {
+	id, tag, _ := parseID(text) // a node made it
 	return cursor{id, tag}
+}
+
+// compare orders cursors by time.
+func (c cursor) compare(other cursor) int {
+	return cmp.Or(cmp.Compare(c.id, other.id), cmp.Compare(c.tag, other.tag))
 }
 
 // ownPage answers for this node.

@@ -21,6 +21,10 @@ CREATE TABLE summary(id INTEGER PRIMARY KEY, doc TEXT NOT NULL) STRICT;
 CREATE TABLE content(id INTEGER PRIMARY KEY, input TEXT NOT NULL, output TEXT NOT NULL) STRICT;
 CREATE TABLE resent(message INTEGER NOT NULL, key TEXT NOT NULL, doc TEXT NOT NULL, PRIMARY KEY(message, key)) STRICT, WITHOUT ROWID;
 PRAGMA user_version = 1;`
+
+	// attemptIndex finds the attempts at a message. It is optional in format 1: earlier releases
+	// neither create nor read it.
+	attemptIndex = `CREATE TABLE IF NOT EXISTS attempt(identity TEXT NOT NULL, id INTEGER NOT NULL, PRIMARY KEY(identity, id)) STRICT, WITHOUT ROWID;`
 )
 
 // pageSize is SQLite's usual one.
@@ -74,8 +78,8 @@ func openToRead(path string) (*sqlite3.Conn, error) {
 
 // writer adds messages to one file.
 type writer struct {
-	conn                              *sqlite3.Conn
-	message, summary, content, resent *sqlite3.Stmt
+	conn                                       *sqlite3.Conn
+	message, summary, content, resent, attempt *sqlite3.Stmt
 }
 
 // openWriter opens a file that shall have so many bytes, or makes it.
@@ -107,16 +111,20 @@ func (w *writer) prepare(size int64) error {
 	case err != nil:
 		return err
 	case version == 0:
-		if err := w.conn.Exec("BEGIN IMMEDIATE;" + schema + "COMMIT"); err != nil {
+		if err := w.conn.Exec("BEGIN IMMEDIATE;" + schema + attemptIndex + "COMMIT"); err != nil {
 			return err
 		}
 	case version != format:
 		return fmt.Errorf("its format is %d, this program knows %d: %w", version, format, sqlite3.NOTADB)
 	}
+	if err := w.conn.Exec(attemptIndex); err != nil {
+		return err
+	}
 	for into, text := range map[**sqlite3.Stmt]string{
 		&w.message: "INSERT OR IGNORE INTO message VALUES(?, ?, ?, ?, ?, ?)",
 		&w.summary: "INSERT OR IGNORE INTO summary VALUES(?, ?)",
 		&w.content: "INSERT OR IGNORE INTO content VALUES(?, ?, ?)",
+		&w.attempt: "INSERT OR IGNORE INTO attempt VALUES(?, ?)",
 		&w.resent:  "INSERT OR REPLACE INTO resent VALUES(?, ?, ?)",
 	} {
 		if *into, _, err = w.conn.Prepare(text); err != nil {
@@ -183,6 +191,9 @@ func (w *writer) add(all []*sealed) error {
 			if err == nil {
 				err = run(w.summary, r.id, s.encode())
 			}
+			if identity := s.sharedIdentity(); err == nil && identity != "" {
+				err = run(w.attempt, identity, r.id)
+			}
 			if err == nil && (r.in != "" || r.out != "") {
 				err = run(w.content, r.id, r.in, r.out)
 			}
@@ -197,7 +208,7 @@ func (w *writer) add(all []*sealed) error {
 // close ends the writing. A database with open statements would stay open.
 func (w *writer) close() error {
 	var errs []error
-	for _, s := range []*sqlite3.Stmt{w.message, w.summary, w.content, w.resent} {
+	for _, s := range []*sqlite3.Stmt{w.message, w.summary, w.content, w.resent, w.attempt} {
 		errs = append(errs, s.Close()) // also of none
 	}
 	return errors.Join(append(errs, w.conn.Close())...)

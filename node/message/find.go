@@ -3,9 +3,6 @@ package message
 import (
 	"context"
 	"encoding/json"
-	"errors"
-	"io/fs"
-	"os"
 	"slices"
 	"strings"
 	"time"
@@ -49,11 +46,7 @@ func (s *store) list(ctx context.Context, q question, m *matcher, each func(*rec
 	ctx, cancel := context.WithTimeout(ctx, longestLook)
 	defer cancel()
 	scans := s.scans(q)
-	defer func() {
-		for _, one := range scans {
-			one.close()
-		}
-	}()
+	defer func() { closeAll(scans) }()
 	for found := 0; ; {
 		one := first(scans, q.Oldest)
 		if one == nil {
@@ -61,7 +54,7 @@ func (s *store) list(ctx context.Context, q question, m *matcher, each func(*rec
 		}
 		if one.conn == nil {
 			if err := one.open(ctx, q, m); err != nil {
-				if _, gone := os.Stat(one.path); !errors.Is(gone, fs.ErrNotExist) {
+				if !isRemoved(one.path) {
 					return false, at, err
 				}
 				scans = slices.DeleteFunc(scans, func(o *scan) bool { return o == one }) // it was just removed
@@ -91,7 +84,7 @@ func (s *store) scans(q question) []*scan {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	var out []*scan
-	bad := len(q.Outcome) > 0 && !slices.Contains(q.Outcome, outcomes[done]) && !slices.Contains(q.Outcome, outcomes[refused])
+	bad := q.Unresolved || len(q.Outcome) > 0 && !slices.Contains(q.Outcome, outcomes[done]) && !slices.Contains(q.Outcome, outcomes[refused])
 	for _, f := range s.files {
 		outside := f.to == 0 || f.to < q.From || f.from >= q.To
 		if outside || bad && f.shelf == shelfOthers {
@@ -119,14 +112,29 @@ func first(scans []*scan, oldest bool) *scan {
 	return best
 }
 
+func closeAll(scans []*scan) {
+	for _, one := range scans {
+		one.close()
+	}
+}
+
 // open begins to read the file.
 func (s *scan) open(ctx context.Context, q question, m *matcher) error {
-	var err error
-	if s.conn, err = openToRead(s.path); err != nil {
+	if err := s.connect(ctx); err != nil {
 		return err
 	}
-	s.conn.SetInterrupt(ctx)
-	text, values := m.statement(q)
+	return s.query(m.statement(q))
+}
+
+func (s *scan) connect(ctx context.Context) (err error) {
+	if s.conn, err = openToRead(s.path); err == nil {
+		s.conn.SetInterrupt(ctx)
+	}
+	return err
+}
+
+// query runs a [matcher.selection] and goes to its first row.
+func (s *scan) query(text string, values []any) (err error) {
 	if s.stmt, _, err = s.conn.Prepare(text); err != nil {
 		return err
 	}
@@ -166,20 +174,25 @@ func (s *scan) close() {
 
 // read returns the message that the scan stands at; nil when it is not one that is looked for.
 func (s *scan) read(m *matcher) (*record, error) {
-	doc := s.stmt.ColumnRawText(6)
-	if !m.mayHave(doc) {
+	if !m.mayHave(s.stmt.ColumnRawText(6)) {
 		return nil, nil //nolint:nilnil // no message, no fault
 	}
+	r, err := s.record()
+	if err != nil || !m.matches(r, s.stmt) {
+		return nil, err
+	}
+	return r, nil
+}
+
+// record decodes the current row.
+func (s *scan) record() (*record, error) {
 	kind := s.stmt.ColumnInt64(2)
 	r := &record{id: s.next, cid: s.stmt.ColumnText(1), outcome: int(kind & kindOutcome), slow: kind&kindSlow != 0, handed: kind&kindHanded != 0}
-	r.at = time.UnixMicro(r.id / perTick)
-	if err := json.Unmarshal(doc, &r.summary); err != nil {
+	r.at, r.matters = time.UnixMicro(r.id/perTick), s.shelf == shelfMatters
+	if err := json.Unmarshal(s.stmt.ColumnRawText(6), &r.summary); err != nil {
 		return nil, err
 	}
 	r.summary.Transport, r.summary.Channel, r.summary.Service = s.stmt.ColumnText(3), s.stmt.ColumnText(4), s.stmt.ColumnText(5)
-	if !m.matches(r, s.stmt) {
-		return nil, nil //nolint:nilnil // no message, no fault
-	}
 	return r, nil
 }
 
@@ -235,8 +248,13 @@ func (m *matcher) statement(q question) (text string, values []any) {
 	if !q.Handed {
 		where = append(where, "m.kind < 8")
 	}
+	return m.selection(strings.Join(where, " AND "), q.Oldest), values
+}
+
+// selection returns the statement that reads the rows of a condition for a [scan].
+func (m *matcher) selection(where string, oldest bool) string {
 	order := "DESC"
-	if q.Oldest {
+	if oldest {
 		order = "ASC"
 	}
 	content, join := "'', ''", ""
@@ -244,7 +262,7 @@ func (m *matcher) statement(q question) (text string, values []any) {
 		content, join = "coalesce(c.input, ''), coalesce(c.output, '')", " LEFT JOIN content c ON c.id = m.id"
 	}
 	return "SELECT m.id, m.cid, m.kind, m.transport, m.channel, m.service, s.doc, " + content +
-		" FROM message m JOIN summary s ON s.id = m.id" + join + " WHERE " + strings.Join(where, " AND ") + " ORDER BY m.id " + order, values
+		" FROM message m JOIN summary s ON s.id = m.id" + join + " WHERE " + where + " ORDER BY m.id " + order
 }
 
 // mayHave reports cheaply whether a summary is worth to be read.

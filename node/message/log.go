@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/peer"
+	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb/volume"
@@ -57,6 +58,7 @@ type Log struct {
 	bytes   int64
 
 	refused    ring
+	busy       sync.Map // ids of the attempts that are being resent or discarded
 	kept, lost atomic.Int64
 	disk       trouble
 	ask        chan func() // what the writing goroutine does for others
@@ -99,8 +101,15 @@ func (l *Log) Take(e *trace.Exchange) {
 	one.matters = important
 	input, output := rule.holds(outcome, important)
 	one.redact = rule.redact
-	if input && !one.handed && int64(len(e.Input)) <= rule.most {
+	wasRead := e.Service != "" || e.InputType != ""
+	if input && wasRead && !one.handed && int64(len(e.Input)) <= rule.most {
 		one.input = append([]byte{}, e.Input...)
+	}
+	if call, ok := e.Call.(*service.Call); ok {
+		one.redactPath(call)
+		if one.input != nil {
+			one.keepContext(call, rule.most)
+		}
 	}
 	if output && !one.handed && int64(len(e.Output)) <= rule.most {
 		one.output = append([]byte{}, e.Output...)
@@ -192,6 +201,11 @@ func (l *Log) write(all []*record) error {
 		s := &sealed{record: r}
 		s.in, s.summary.HasIn = l.seal(r, r.input, r.summary.InType, "input")
 		s.out, s.summary.HasOut = l.seal(r, r.output, r.summary.OutType, "output")
+		if r.context != nil && s.summary.HasIn {
+			var err error
+			s.summary.Context, err = l.cfg.Sealer.Seal(r.context, place(r.cid, "context"))
+			s.summary.ContextLost = err != nil
+		}
 		shelf := shelfOthers
 		if r.matters {
 			shelf = shelfMatters

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
 
@@ -37,6 +38,7 @@ type record struct {
 	summary summary
 
 	input, output []byte // nil: not to be kept
+	context       []byte // a callContext as JSON; nil: none
 	redact        []string
 }
 
@@ -71,6 +73,11 @@ type summary struct {
 	Caller    string  `json:"ca,omitempty"`
 	Missing   int     `json:"n,omitempty"`
 	Spans     []event `json:"sp,omitempty"`
+
+	Identity    string `json:"id,omitempty"` // of a resend or a job's attempt; see sharedIdentity
+	Retrying    bool   `json:"rt,omitempty"` // its source will deliver it again
+	Context     string `json:"cx,omitempty"` // the encrypted callContext
+	ContextLost bool   `json:"cl,omitempty"` // the call had a context that could not be stored
 }
 
 // event is a span as files have it.
@@ -107,7 +114,10 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		Status: e.Status, Took: e.Took.Microseconds(), Code: e.Fault.Code, Error: cut(e.Fault.Message), Place: e.Fault.Place,
 		Security: e.Security, User: cut(e.User), Client: cut(e.Client), Method: cut(e.Method), Path: cut(e.Path),
 		In: max(e.In, int64(len(e.Input))), Out: max(e.Out, int64(len(e.Output))), InType: cut(e.InputType), OutType: cut(e.OutputType),
-		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]),
+		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying,
+	}
+	if call, ok := e.Call.(*service.Call); ok && call.Job != nil && e.Identity == "" {
+		r.summary.Identity = runPrefix + call.Job.Run
 	}
 	if e.Caller != [8]byte{} {
 		r.summary.Caller = hex.EncodeToString(e.Caller[:])
@@ -151,7 +161,7 @@ func cut(s string) string {
 
 // size is about how much memory a record takes.
 func (r *record) size() int64 {
-	n := 600 + len(r.input) + len(r.output) + len(r.summary.Error) + len(r.summary.Path)
+	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path)
 	for i := range r.summary.Spans {
 		n += 150 + len(r.summary.Spans[i].Error)
 	}
@@ -161,12 +171,17 @@ func (r *record) size() int64 {
 // shown returns a message as the API has it.
 func (r *record) shown(node, tag string) client.Message {
 	s := &r.summary
-	return client.Message{
+	m := client.Message{
 		ID: idOf(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Place,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent,
 	}
+	m.Identity = cmp.Or(s.sharedIdentity(), m.ID)
+	if s.Retrying {
+		m.State = client.MessageRetrying
+	}
+	return m
 }
 
 func millis(us int64) float64 { return float64(us) / 1000 }

@@ -3,6 +3,7 @@ package message
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -11,7 +12,6 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -78,7 +78,8 @@ func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.R
 			break
 		}
 		o.Key, o.Version, o.DryRun, o.By = in.Key, in.Version, in.DryRun, by
-		if one := l.order(ctx, o); !one.Before {
+		o.Once = o.Once || in.SkipResolved
+		if one := l.order(ctx, o); !one.Before || one.Resolved && in.Query == nil {
 			out.Items = append(out.Items, one.Resent)
 		}
 	}
@@ -94,10 +95,16 @@ func (l *Log) named(ctx context.Context, id string) ([]order, error) {
 	if _, tag, err := parseID(id); err == nil && l.isOfNode(tag) {
 		return []order{{ID: id}}, nil
 	}
-	found, err := l.selected(ctx, client.MessageQuery{CID: id})
+	if id == "" { // an empty filter would select every message
+		return []order{{}}, nil
+	}
+	found, err := l.selected(ctx, client.MessageQuery{CID: id, Outcome: []string{outcomes[failed], outcomes[refused]}})
 	if err != nil {
 		return nil, err
 	}
+	found.Items = slices.DeleteFunc(found.Items, func(m client.Message) bool {
+		return m.Outcome == outcomes[refused] && hasCaller(m.Transport) && m.Resent == ""
+	})
 	if orders := l.unsent(ctx, found.Items); len(orders) > 0 {
 		return orders, nil
 	}
@@ -115,13 +122,10 @@ func (l *Log) isOfNode(tag string) bool {
 	return tag == l.tag
 }
 
-// unsent leaves out what was sent again already, or tried again by its source.
+// unsent returns orders that resend each message unless it is resolved.
 func (l *Log) unsent(ctx context.Context, found []client.Message) (orders []order) {
 	for _, m := range found {
-		if m.Resent != "" { // the first one stands for all that repeat it
-			continue
-		}
-		if m.Attempt == 0 || !l.triedAgain(ctx, m) {
+		if m.Identity != m.ID || m.Resent == "" && !l.triedAgain(ctx, m) {
 			orders = append(orders, order{ID: m.ID, Once: true})
 		}
 	}
@@ -145,7 +149,7 @@ func (l *Log) coverage() client.Coverage {
 // selected lists what a query is for. What comes after its first page is not part of it, or
 // messages that fail again would never come to an end.
 func (l *Log) selected(ctx context.Context, q client.MessageQuery) (client.Messages, error) {
-	if len(q.Outcome) == 0 {
+	if len(q.Outcome) == 0 && !q.Unresolved {
 		q.Outcome = []string{outcomes[failed]}
 	}
 	after, end, _ := strings.Cut(q.After, "~")
@@ -155,126 +159,104 @@ func (l *Log) selected(ctx context.Context, q client.MessageQuery) (client.Messa
 		q.To = l.cfg.Now()
 	}
 	q.After = after
-	found, err := l.page(ctx, question{MessageQuery: q, Oldest: true, Content: true})
+	found, err := l.messages(ctx, question{MessageQuery: q, Oldest: true, Content: true})
 	if found.Next != "" {
 		found.Next += "~" + strconv.FormatInt(q.To.UnixMicro(), 36)
 	}
 	return found, err
 }
 
-// triedAgain reports whether there was another attempt after a message: that one counts.
+// triedAgain reports whether another attempt followed a job's message that an earlier release
+// stored without its run. The run has the correlation id of its last attempt.
 func (l *Log) triedAgain(ctx context.Context, m client.Message) bool {
-	if m.Transport == scheduled { // each attempt has its own correlation id, the run that of the last
-		runs, err := odb.RunsWithCID(ctx, l.cfg.Runs, m.CID)
-		return err == nil && len(runs) == 0
+	if m.Transport != scheduled || m.Attempt == 0 {
+		return false
 	}
-	replies, _ := ask(ctx, l, "/messages/trace", client.MessageQuery{CID: m.CID}, l.ownTrace)
-	return slices.ContainsFunc(replies, func(r peer.Reply[known]) bool {
-		return slices.ContainsFunc(r.Answer.Messages, func(o client.Message) bool { return o.Source == m.Source && o.Attempt > m.Attempt })
-	})
+	runs, err := odb.RunsWithCID(ctx, l.cfg.Runs, m.CID)
+	return err == nil && len(runs) == 0
 }
 
-// order tells the node that has a message to send it again.
+// order tells the node that has a message to resend or discard it.
 type order struct {
-	ID      string `json:"id"`
-	Key     string `json:"key"`
-	Once    bool   `json:"once"` // not if it went well under another key
-	Version string `json:"version"`
-	DryRun  bool   `json:"dry_run"`
-	By      string `json:"by"`
+	ID        string `json:"id"`
+	Key       string `json:"key"`
+	Once      bool   `json:"once"` // not if it is resolved
+	Version   string `json:"version"`
+	DryRun    bool   `json:"dry_run"`
+	By        string `json:"by"`
+	Forwarded bool   `json:"forwarded"` // ID is the subject of its message
 }
 
 // answer is what became of an order.
 type answer struct {
 	client.Resent
-	Before bool `json:"before"` // it had gone well under another key, and once was wanted
+	Before bool `json:"before"` // it was resolved, and once was wanted
 }
 
 // order has the node that keeps a message send it.
 func (l *Log) order(ctx context.Context, o order) answer {
-	_, tag, err := parseID(o.ID)
+	out, err := atOwner(ctx, l, "/messages/resend", o, l.ownResend)
 	if err != nil {
-		return orSkipped(answer{}, o, odb.Errorf(odb.NotFound, "find message", o.ID, "that is no id of a message, nor the correlation id of one that failed and was not sent again"))
+		out = answer{Resent: client.Resent{Outcome: skipped, Error: err.Error()}}
 	}
-	if tag == l.tag {
-		out, err := l.ownResend(ctx, o)
-		return orSkipped(out, o, err)
-	}
-	for _, v := range l.cfg.Nodes.Views() {
-		if newTag(v.ID) != tag {
-			continue
-		}
-		var out answer
-		if err := l.cfg.Nodes.Ask(ctx, v, "/messages/resend", o, &out); err != nil {
-			return orSkipped(out, o, fmt.Errorf("%s, which has the message, did not answer; whether it was sent again is not known: %w", v.Name, err))
-		}
-		return out
-	}
-	return orSkipped(answer{}, o, notFound(o.ID, nil))
-}
-
-func orSkipped(out answer, o order, err error) answer {
-	if err != nil {
-		return answer{Resent: client.Resent{ID: o.ID, Outcome: skipped, Error: err.Error()}}
-	}
+	out.ID = o.ID
 	return out
 }
 
-// ownResend sends a message of this node again, unless that was done before.
+// ownResend resends a message of which this node has an attempt, at most once per key.
 func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
-	r, input, _, err := l.get(ctx, o.ID)
+	out := answer{Resent: client.Resent{ID: o.ID, Outcome: skipped}}
+	t, err := l.target(ctx, o.ID)
 	if err != nil {
-		return answer{}, err
-	}
-	if r == nil {
-		return answer{}, notFound(o.ID, nil)
-	}
-	out := answer{Resent: client.Resent{ID: o.ID, Was: r.cid, Service: r.summary.Service, Outcome: skipped}}
-	if out.Error = whyNot(r, input); out.Error != "" {
+		out.Error = err.Error()
 		return out, nil
 	}
-	if o.DryRun {
-		before, err := l.before(r.id, o)
-		if before != nil {
-			return *before, err
-		}
-		out.Outcome = waiting
-		return out, err
+	if t.subject != o.ID && !o.Forwarded {
+		o.ID, o.Forwarded = t.subject, true
+		return l.order(ctx, o), nil
 	}
-	out.CID = trace.NewCID()
-	out.Error = "it was begun; signalbox trace " + out.CID + " tells what became of it"
-	var before *answer
-	err = l.do(ctx, func() (err error) {
-		if before, err = l.before(r.id, o); before == nil && err == nil {
-			err = l.remember(r.id, o.Key, out.Resent)
-		}
-		return err
-	})
+	earlier, unlock, err := l.lock(t)
+	defer unlock()
+	if same := earlier[o.Key]; same.CID != "" {
+		return answer{Resent: same.Resent}, nil
+	}
+	out.Was, out.Service, out.Resolved = t.cid, t.summary.Service, t.settled() != ""
 	switch {
 	case err != nil:
-		return out, fmt.Errorf("it was not sent, because that cannot be noted: %w", err)
-	case before != nil:
-		return *before, nil
+	case o.Once && t.message.Resolved:
+		out.Before, err = true, errors.New(t.settled())
+	default:
+		err = l.resendLocked(ctx, t, o, &out.Resent)
 	}
-	ctx = context.WithoutCancel(ctx) // what was begun is not broken off by who asked for it
-	l.cfg.Sender.send(ctx, r, input, o.Version == versionThen, &out.Resent)
-	if err := l.do(ctx, func() error { return l.remember(r.id, o.Key, out.Resent) }); err != nil {
-		l.cfg.Log.WarnContext(ctx, "what became of a message that was sent again cannot be noted", "cid", out.CID, "error", err)
+	if err != nil {
+		out.Outcome, out.CID, out.Error = skipped, "", err.Error()
 	}
 	return out, nil
 }
 
-// whyNot says why a message cannot be sent again; empty when it can.
-func whyNot(r *record, input []byte) string {
-	switch {
-	case r.handed:
-		return "another node worked on it, and has it"
-	case input == nil && r.summary.HasIn:
-		return "what went into it was sealed with a key that was forgotten"
-	case input == nil:
-		return "what went into it was not kept; the definition of the monitoring says of which messages it is"
-	case r.summary.Cut:
-		return "fields of it were left out when it was kept, as the settings want it; only its sender can send it again"
+// resendLocked fills out with the result of a resend. After an error the service was not called.
+func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *client.Resent) error {
+	r, err := l.prepare(ctx, t, trace.NewCID())
+	out.Warning = strings.Join(r.warnings, "; ")
+	if err != nil {
+		return err
 	}
-	return ""
+	if o.DryRun {
+		out.Outcome = waiting
+		return nil
+	}
+	out.CID = r.call.CID
+	out.Error = "it was begun; signalbox trace " + out.CID + " tells what became of it"
+	if err := l.mark(ctx, t.id, o.Key, o.By, *out); err != nil {
+		return fmt.Errorf("it was not sent, because that cannot be noted: %w", err)
+	}
+	ctx = context.WithoutCancel(ctx) // what was begun is not broken off by who asked for it
+	if err = l.cfg.Sender.send(ctx, r, o.Version == versionThen, out); err != nil {
+		out.CID, out.Error = "", err.Error() // frees the key
+	}
+	out.Warning = strings.Join(r.warnings, "; ")
+	if err := l.mark(ctx, t.id, o.Key, o.By, *out); err != nil {
+		l.cfg.Log.WarnContext(ctx, "what became of a message that was sent again cannot be noted", "cid", out.CID, "error", err)
+	}
+	return err
 }

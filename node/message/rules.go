@@ -82,12 +82,15 @@ func (r *rules) of(channel string) *rule {
 	return r.others
 }
 
-// matters reports whether people will ask for a message: it failed, was slow, or was refused
-// where nobody is there to see that.
+// matters reports whether people will ask for a message: it failed, was slow, was refused
+// where nobody is there to see that, or may resolve an earlier failure.
 func matters(e *trace.Exchange, outcome int, slow bool) bool {
-	seen := e.Transport == "http" || e.Transport == "admin"
-	return outcome == failed || slow || outcome == refused && !seen
+	repeated := e.Resent != "" || e.Attempt > 1 || e.Redelivered
+	return outcome == failed || slow || repeated || outcome == refused && !hasCaller(e.Transport)
 }
+
+// hasCaller reports whether the sender of a message receives its result.
+func hasCaller(transport string) bool { return transport == "http" || transport == "admin" }
 
 // keeps reports whether a message is kept.
 func (r *rule) keeps(outcome int, matters bool, now time.Time) bool {

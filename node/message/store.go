@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -90,6 +91,11 @@ func (f *file) look() error {
 		return err
 	}
 	f.to, err = number(c, "SELECT max(id) FROM message")
+	if f.to == 0 { // it may have marks, which are no older than the id in its name
+		_, created, _ := strings.Cut(strings.TrimSuffix(filepath.Base(f.path), suffix), "-")
+		f.from, _ = strconv.ParseInt(created, 10, 64)
+		f.to = f.from
+	}
 	f.measure()
 	return err
 }

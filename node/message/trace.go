@@ -18,6 +18,7 @@ func (l *Log) Trace(ctx context.Context, cid string) (client.Trace, error) {
 		out.Spans = append(out.Spans, r.Answer.Spans...)
 		out.Missing += r.Answer.Missing
 	}
+	l.describeAll(ctx, out.Messages, question{}, &out.Coverage)
 	slices.SortStableFunc(out.Messages, func(a, b client.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
 	slices.SortStableFunc(out.Spans, func(a, b client.Span) int { return a.Start.Compare(b.Start) })
 	there := map[string]bool{}

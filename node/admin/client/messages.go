@@ -35,6 +35,14 @@ type Message struct {
 	Input     bool      `json:"input,omitempty" jsonschema:"what went in is kept"`
 	Output    bool      `json:"output,omitempty" jsonschema:"what came out is kept"`
 	Resent    string    `json:"resent,omitempty" jsonschema:"cid of the message that it repeats"`
+
+	// The life cycle belongs to the message; the fields above describe one of its attempts.
+	Identity   string           `json:"identity,omitempty" jsonschema:"the same for all attempts at one message"`
+	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (it needs a resend or a discard) or resolved"`
+	Resolved   bool             `json:"resolved,omitempty" jsonschema:"it failed, and then succeeded or was discarded"`
+	Resolution *Resolution      `json:"resolution,omitempty"`
+	Attempts   int              `json:"attempts,omitempty" jsonschema:"number of stored attempts, including resends"`
+	History    []MessageAttempt `json:"history,omitempty" jsonschema:"its attempts if there are several, the oldest first; a long history omits older ones"`
 }
 
 // Phase is a part of the time that a message took.
@@ -58,6 +66,8 @@ type MessageQuery struct {
 	Search    string    `json:"search,omitempty" jsonschema:"a text in the error, the path or the content that is kept; FIELD=VALUE looks for a field"`
 	Limit     int       `json:"limit,omitempty" jsonschema:"1 to 1000; 100 when absent"`
 	After     string    `json:"after,omitempty" jsonschema:"next of the answer before"`
+
+	Unresolved bool `json:"unresolved,omitempty" jsonschema:"only failed messages that need a resend or a discard"`
 }
 
 // Messages are those of all nodes that answered, the newest first.
@@ -116,6 +126,8 @@ type Resend struct {
 	Key     string        `json:"key,omitempty" jsonschema:"chosen by the caller: whatever is repeated, under one key no message is sent twice. Without one a message is sent again once"`
 	Version string        `json:"version,omitempty" jsonschema:"now (the usual) or then: which code does it"`
 	DryRun  bool          `json:"dry_run,omitempty" jsonschema:"only say which would be sent"`
+
+	SkipResolved bool `json:"skip_resolved,omitempty" jsonschema:"skip ids of resolved messages instead of repeating them; a query always omits them"`
 }
 
 // Resent is what became of a message that was sent again.
@@ -127,6 +139,9 @@ type Resent struct {
 	Outcome string `json:"outcome" jsonschema:"done, failed, refused, skipped (it cannot be sent, as error says) or waiting (it was not its turn yet: ask again with the same key)"`
 	Status  int    `json:"status,omitempty"`
 	Error   string `json:"error,omitempty"`
+
+	Resolved bool   `json:"resolved,omitempty" jsonschema:"it had already succeeded or been discarded before this request"`
+	Warning  string `json:"warning,omitempty" jsonschema:"the resend repeats work, or differs from the first call"`
 }
 
 // ResentMessages is what became of the messages of one request.
@@ -150,6 +165,9 @@ func (c *Client) Messages(ctx context.Context, q MessageQuery) (Messages, error)
 	set(v, "search", q.Search)
 	setInt(v, "limit", q.Limit)
 	set(v, "after", q.After)
+	if q.Unresolved {
+		v.Set("unresolved", "true")
+	}
 	var m Messages
 	err := c.get(ctx, path("messages"), v, &m)
 	return m, err

@@ -1,5 +1,5 @@
 // Package messages has the commands that show what came through the cluster, open one message
-// as a tree of all that was done for it, and send messages again.
+// as a tree of all that was done for it, and resend or discard messages.
 package messages
 
 import (
@@ -30,7 +30,7 @@ func lineOfMissing(o *screen.Screen, c client.Coverage) {
 
 func outcomeStyle(outcome string) screen.Style {
 	switch outcome {
-	case "done":
+	case "done", client.ResolvedByDiscard:
 		return screen.Green
 	case "failed":
 		return screen.Red

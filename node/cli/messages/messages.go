@@ -29,6 +29,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.Node, "node", "", "only on this node")
 	flags.StringSliceVar(&f.Outcome, "outcome", nil, "only those that were: done, failed, refused, slow")
 	flags.BoolVar(&f.failed, "failed", false, "only those that failed: --outcome failed")
+	flags.BoolVar(&f.Unresolved, "unresolved", false, "only failed messages that need a resend or a discard")
 	flags.BoolVar(&f.slow, "slow", false, "only those that were slow: --outcome slow")
 	flags.StringVar(&f.since, "since", "", "only since then: a duration or a time")
 	flags.StringVar(&f.until, "until", "", "only before then")
@@ -68,8 +69,12 @@ func newMessages(a *app) *cobra.Command {
 failed or were slow are always there; of the others the monitoring definition says how many are
 kept. refused means that the sender was at fault.
 
+Each message has one row, however many attempts it had. STATE is retrying, unresolved, or how the
+message was resolved: resent, retried or discarded.
+
 signalbox trace with the correlation id of a message shows all that was done for it.`,
-		Example: `  signalbox messages --failed --since 1h
+		Example: `  signalbox messages --unresolved
+  signalbox messages --failed --since 1h
   signalbox messages --service orders.save --search customer=4711
   signalbox messages --failed -o json | jq -r '.[].error' | sort | uniq -c`,
 		Args: command.NoArgs,
@@ -81,7 +86,7 @@ signalbox trace with the correlation id of a message shows all that was done for
 			if q.Limit < 1 || q.Limit > 1000 {
 				return command.Usagef("--count is %d; a number from 1 to 1000 is needed", q.Limit)
 			}
-			page, err := c.Messages(ctx, q)
+			page, err := list(ctx, c, q)
 			if err != nil {
 				return fmt.Errorf("list messages: %w", err)
 			}
@@ -91,8 +96,37 @@ signalbox trace with the correlation id of a message shows all that was done for
 	f.flags(a, cmd)
 	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "at most so many, up to 1000")
 	cmd.Flags().StringVar(&f.After, "after", "", "the next page, as the page before says")
-	cmd.AddCommand(newShow(a), newResend(a))
+	cmd.AddCommand(newShow(a), newResend(a), newDiscard(a))
 	return cmd
+}
+
+// list returns one page. For unresolved messages it follows short pages, so that an empty result
+// means that there are none.
+func list(ctx context.Context, c *client.Client, q client.MessageQuery) (client.Messages, error) {
+	all, err := c.Messages(ctx, q)
+	for want := q.Limit; err == nil && q.Unresolved && all.Next != "" && len(all.Items) < want; {
+		var page client.Messages
+		q.After, q.Limit = all.Next, want-len(all.Items)
+		page, err = c.Messages(ctx, q)
+		all.Items, all.Next = append(all.Items, page.Items...), page.Next
+		if len(page.Coverage.Missing) > 0 {
+			all.Coverage = page.Coverage
+		}
+	}
+	return all, err
+}
+
+// state is the life cycle of a message for display; empty if it never needed action.
+func state(m client.Message) string {
+	switch {
+	case m.Resolution != nil:
+		return "resolved: " + m.Resolution.How
+	case m.State == client.MessageFailed:
+		return "unresolved"
+	case m.State == client.MessageRetrying:
+		return m.State
+	}
+	return ""
 }
 
 // wholeMessage has what scripts rely on also when it is empty.
@@ -103,12 +137,14 @@ type wholeMessage struct {
 	Status  int    `json:"status"`
 	Error   string `json:"error"`
 	Place   string `json:"place"`
+
+	Resolved bool `json:"resolved"`
 }
 
 func wholeMessages(all []client.Message) []wholeMessage {
 	out := make([]wholeMessage, len(all))
 	for i, m := range all {
-		out[i] = wholeMessage{m, m.Channel, m.Service, m.Status, m.Error, m.Place}
+		out[i] = wholeMessage{m, m.Channel, m.Service, m.Status, m.Error, m.Place, m.Resolved}
 	}
 	return out
 }
@@ -120,10 +156,12 @@ func messageTable(o *screen.Screen, page client.Messages) {
 	var rows [][]screen.Cell
 	for _, m := range page.Items {
 		took := screen.Styled(screen.StyleIf(m.Slow, screen.Yellow), screen.FormatMillis(m.TookMS))
-		rows = append(rows, screen.Row(m.At, screen.Styled(outcomeStyle(m.Outcome), m.Outcome), took, screen.OrDash(cmp.Or(m.Service, m.Path)), m.CID, why(m)))
+		rows = append(rows, screen.Row(
+			m.At, screen.Styled(outcomeStyle(m.Outcome), m.Outcome), took, screen.OrDash(cmp.Or(m.Service, m.Path)), m.CID, max(m.Attempts, 1), screen.OrDash(state(m)), why(m),
+		))
 	}
 	if len(rows) > 0 {
-		o.Table([]string{"AT", "OUTCOME", "TOOK", "SERVICE", "CORRELATION ID", "WHY"}, rows)
+		o.Table([]string{"AT", "OUTCOME", "TOOK", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "WHY"}, rows)
 	}
 	if page.Next != "" {
 		o.Line("older ones:  --after %s", page.Next)

@@ -15,13 +15,17 @@ import (
 func newResend(a *app) *cobra.Command {
 	var f filter
 	var in client.Resend
-	then, most := false, 0
+	then, yes, most := false, false, 0
 	cmd := &cobra.Command{
 		Use: "resend [ID…]", Short: "Send messages again, each with a new correlation id",
 		Long: `Calls the services of messages again with what went into them, one after the other, the oldest
 first, and says what became of each. An ID is that of a message, or a correlation id, for those of
 its messages that failed. Without ids, flags select the messages; of those that failed,
-unless --outcome says otherwise, each that was not sent again with success since.
+unless --outcome says otherwise, each that is not resolved.
+
+A service gets what the first call had: the file, path parameters, query, and headers without
+credentials. A success resolves the message and moves its file out of the folder failed. Naming a
+resolved message by its id repeats it, with a warning; on a terminal, after confirmation.
 
 They go to the services as they are now; with --then to the code that had worked on them.`,
 		Example: `  signalbox messages resend 1k2m3n4p5q6r-a1b2c3
@@ -49,6 +53,10 @@ They go to the services as they are now; with --then to the code that had worked
 			}
 			if isFiltered {
 				in.Query = &q
+			} else if !yes && !in.DryRun && command.IsTerminal(a.Env.Stdin) {
+				if err := a.confirmRepeats(ctx, c, in); err != nil {
+					return err
+				}
 			}
 			return a.resend(ctx, c, in, most)
 		}),
@@ -57,13 +65,34 @@ They go to the services as they are now; with --then to the code that had worked
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "only say which would be sent")
 	cmd.Flags().BoolVar(&then, "then", false, "to the code that had worked on them")
 	cmd.Flags().IntVar(&most, "most", 100, "at most so many")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "repeat resolved messages without asking")
 	return cmd
+}
+
+// confirmRepeats asks before resolved messages are processed again.
+func (a *app) confirmRepeats(ctx context.Context, c *client.Client, in client.Resend) error {
+	in.DryRun = true
+	preview, err := c.Resend(ctx, in)
+	if err != nil {
+		return fmt.Errorf("check messages: %w", err)
+	}
+	repeats := 0
+	for _, r := range preview.Items {
+		if r.Resolved && r.Outcome == "waiting" {
+			a.Warn("%s: %s", screen.Clean(r.ID), screen.Clean(r.Warning))
+			repeats++
+		}
+	}
+	if repeats == 0 {
+		return nil
+	}
+	return a.Confirm("repeat " + screen.Plural(repeats, "resolved message"))
 }
 
 // selects reports whether a query restricts anything.
 func selects(q client.MessageQuery) bool {
 	texts := q.CID + q.Node + q.Channel + q.Service + q.Outgoing + q.Search
-	return texts != "" || len(q.Outcome) > 0 || !q.From.IsZero() || !q.To.IsZero()
+	return texts != "" || q.Unresolved || len(q.Outcome) > 0 || !q.From.IsZero() || !q.To.IsZero()
 }
 
 // together is how many messages one request sends, so that people see how far it is.
@@ -83,6 +112,9 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 			return fmt.Errorf("send messages again (%d were): %w", len(all.Items), err)
 		}
 		for _, r := range part.Items {
+			if in.SkipResolved && r.Resolved && r.Outcome == "skipped" {
+				continue
+			}
 			if r.Outcome == "waiting" && !in.DryRun {
 				ids = append(ids, r.ID) // under the same key nothing is sent twice
 				continue
@@ -96,7 +128,7 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 		if over := in.Query == nil || part.Next == "" || len(all.Items) >= most; over && len(ids) == 0 {
 			break
 		} else if over {
-			in.Query = nil
+			in.Query, in.SkipResolved = nil, true // a query never repeats resolved messages
 		}
 		if len(all.Items) > 0 {
 			a.Note("%s so far", screen.Plural(len(all.Items), "message"))
@@ -128,7 +160,11 @@ func (a *app) resent(all client.ResentMessages, dry bool) error {
 		lineOfMissing(o, all.Coverage)
 	})
 	for _, r := range all.Items {
-		if r.Outcome == "done" || dry {
+		if r.Warning != "" {
+			a.Warn("%s: %s", screen.Clean(r.ID), screen.Clean(r.Warning))
+		}
+		needsNothing := r.Outcome == "skipped" && r.Resolved && r.Warning == "" // named by its correlation id
+		if r.Outcome == "done" || dry || needsNothing {
 			well++
 		}
 	}

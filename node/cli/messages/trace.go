@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -64,9 +65,29 @@ func show(o *screen.Screen, t client.Trace) {
 		o.Line("%s more than are kept", screen.Plural(t.Missing, "step"))
 	}
 	lineOfMissing(o, t.Coverage)
-	for _, m := range t.Messages {
-		if m.Outcome != "done" && m.Input {
+	shown := map[string]bool{}
+	for _, m := range slices.Backward(t.Messages) {
+		if identity := cmp.Or(m.Identity, m.ID); !shown[identity] {
+			shown[identity] = true
+			showNextStep(o, m)
+		}
+	}
+}
+
+// showNextStep says how a message was resolved, or how to resolve it.
+func showNextStep(o *screen.Screen, m client.Message) {
+	switch r := m.Resolution; {
+	case r != nil:
+		text := state(m) + screen.Pick(r.By == "", "", " by "+r.By) + screen.Pick(r.At.IsZero(), "", " at "+screen.LocalTime(r.At))
+		o.Line("%s", screen.Clean(text+screen.Pick(r.CID == "" || r.CID == m.CID, "", "; signalbox trace "+r.CID)))
+	case m.State == client.MessageRetrying:
+		o.Line("retrying: another attempt will follow")
+	case m.Outcome != "done":
+		if m.Input || m.Channel != "" && m.Source != "" {
 			o.Line("send it again:  signalbox messages resend %s", m.ID)
+		}
+		if m.State == client.MessageFailed {
+			o.Line("discard it:     signalbox messages discard %s", m.ID)
 		}
 	}
 }

@@ -1,0 +1,61 @@
+package messages
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+)
+
+func newDiscard(a *app) *cobra.Command {
+	return &cobra.Command{
+		Use: "discard ID…", Short: "Resolve failed messages without processing them",
+		Long: `Marks failed messages as resolved without calling their service. They leave the list of
+unresolved messages, and a resend by flags omits them. A failed file moves from the folder failed
+to the folder discarded; nothing is deleted.
+
+An ID is that of a message, or a correlation id, which stands for its failed messages.`,
+		Example: `  signalbox messages discard 1k2m3n4p5q6r-a1b2c3
+  signalbox messages --unresolved --service orders.save -o json | jq -r '.[].id' | xargs signalbox messages discard`,
+		Args: command.Args(1, 1000, "ID…"),
+		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			var all client.DiscardedMessages
+			for ids := range slices.Chunk(given, together) {
+				part, err := c.Discard(ctx, client.Discard{IDs: ids})
+				if err != nil {
+					return fmt.Errorf("discard messages (%d were handled): %w", len(all.Items), err)
+				}
+				all.Items, all.Coverage = append(all.Items, part.Items...), part.Coverage
+			}
+			return a.discarded(all)
+		}),
+	}
+}
+
+// discarded prints the results; a skipped message is a failure.
+func (a *app) discarded(all client.DiscardedMessages) error {
+	var rows [][]screen.Cell
+	skipped := 0
+	for _, d := range all.Items {
+		rows = append(rows, screen.Row(d.ID, screen.OrDash(d.Service), screen.Styled(outcomeStyle(d.Outcome), d.Outcome), screen.OrDash(d.Error)))
+		if d.Outcome != client.ResolvedByDiscard {
+			skipped++
+		}
+		if d.Warning != "" {
+			a.Warn("%s: %s", screen.Clean(d.ID), screen.Clean(d.Warning))
+		}
+	}
+	err := a.Show(all.Items, func(o *screen.Screen) {
+		o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "WHY"}, rows)
+		lineOfMissing(o, all.Coverage)
+	})
+	if err == nil && skipped > 0 {
+		err = command.Failf(command.ExitFailed, "%d of %s could not be discarded", skipped, screen.Plural(len(all.Items), "message"))
+	}
+	return err
+}

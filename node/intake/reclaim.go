@@ -1,0 +1,180 @@
+package intake
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/connector"
+	"signalbox.internal/node/service"
+)
+
+// borrowWait bounds the wait for a channel that is starting, or for a message that is being
+// settled as dead.
+const (
+	borrowWait = 5 * time.Second
+	borrowPoll = 10 * time.Millisecond
+)
+
+// loan is the open source of a feed, as resends and discards use it.
+type loan struct {
+	feed   *feed
+	source connector.Source
+	stop   <-chan struct{} // closed when calls in flight must be canceled
+	users  sync.WaitGroup
+}
+
+// lend makes a source available to resends. withdraw waits for those in progress, so that the
+// source is not closed under them.
+func (f *feed) lend(source connector.Source, stop <-chan struct{}) (withdraw func()) {
+	l := &loan{feed: f, source: source, stop: stop}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.loan = l
+	return func() {
+		f.mu.Lock()
+		f.loan = nil
+		f.mu.Unlock()
+		l.users.Wait()
+	}
+}
+
+// burying marks a message whose last attempt has failed and that its source does not yet list
+// as dead; done removes the mark.
+func (f *feed) burying(id string) (done func()) {
+	f.dying.Store(id, nil)
+	return func() { f.dying.Delete(id) }
+}
+
+// borrow returns the open source of a channel. The caller calls users.Done. The error is
+// [errors.ErrUnsupported] if the source cannot reclaim dead messages.
+func (m *Manager) borrow(ctx context.Context, channel, id string) (*loan, connector.Reclaimer, error) {
+	wait, cancel := context.WithTimeout(ctx, borrowWait)
+	defer cancel()
+	for {
+		l, err := m.tryBorrow(channel, id)
+		if err != nil {
+			return nil, nil, err
+		}
+		if l != nil {
+			if r, ok := l.source.(connector.Reclaimer); ok {
+				return l, r, nil
+			}
+			l.users.Done()
+			return nil, nil, errors.ErrUnsupported
+		}
+		if !sleep(wait, borrowPoll) {
+			return nil, nil, fmt.Errorf("channel %s is not ready on %s; try again", channel, m.cfg.Node)
+		}
+	}
+}
+
+// tryBorrow returns neither a loan nor an error while waiting can help.
+func (m *Manager) tryBorrow(channel, id string) (l *loan, err error) {
+	m.mu.Lock()
+	f := m.feeds[channel]
+	m.mu.Unlock()
+	switch {
+	case f == nil:
+		return nil, fmt.Errorf("channel %s is disabled or deleted; enable it and try again", channel)
+	case !m.cfg.Takes():
+		return nil, fmt.Errorf("channel %s is paused because %s accepts no work; try again when the node is online", channel, m.cfg.Node)
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.loan == nil && f.down != "" {
+		return nil, fmt.Errorf("the source of channel %s is unavailable on %s: %s", channel, m.cfg.Node, f.down)
+	}
+	if _, dying := f.dying.Load(id); f.loan != nil && !dying {
+		l = f.loan
+		l.users.Add(1)
+	}
+	return l, nil
+}
+
+// refresh updates the channel's problem after its dead messages have changed.
+func (l *loan) refresh(ctx context.Context) {
+	if keeper, ok := l.source.(connector.Keeper); ok {
+		l.feed.listDead(ctx, keeper)
+	}
+}
+
+// IsDead reports whether the source of a channel has the dead message with this id. The error is
+// [errors.ErrUnsupported] if the source does not store dead messages.
+func (m *Manager) IsDead(ctx context.Context, channel, id string) (bool, error) {
+	l, source, err := m.borrow(ctx, channel, id)
+	if err != nil {
+		return false, err
+	}
+	defer l.users.Done()
+	return source.IsDead(ctx, id)
+}
+
+// Discard removes a dead message from the source of a channel, and reports whether it was there.
+func (m *Manager) Discard(ctx context.Context, channel, id string) (bool, error) {
+	l, source, err := m.borrow(ctx, channel, id)
+	if err != nil {
+		return false, err
+	}
+	defer l.users.Done()
+	defer l.refresh(ctx)
+	if err = source.Discard(ctx, id); errors.Is(err, connector.ErrNotDead) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+// Resend reclaims the dead message c.Message, fills c with its input and metadata, calls run, and
+// settles the message by the result. invalid is set if the channel cannot read the message; run
+// must then return it without calling the service. If run was not called, the message is unchanged.
+func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error {
+	l, source, err := m.borrow(ctx, c.Message.Source, c.Message.ID)
+	if err != nil {
+		return err
+	}
+	defer l.users.Done()
+	d, err := source.Reclaim(ctx, c.Message.ID)
+	if err != nil {
+		return err
+	}
+	defer l.refresh(ctx)
+	return l.deliver(ctx, d, c, run)
+}
+
+func (l *loan) deliver(ctx context.Context, d *connector.Delivery, c *service.Call, run func(context.Context, error) ([]byte, error)) error {
+	f := l.feed
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		select {
+		case <-l.stop:
+			cancel()
+		case <-ctx.Done():
+		}
+	}()
+	release, err := f.m.hold(ctx, len(d.Body))
+	if err != nil {
+		return errors.Join(err, f.settled(ctx, d, connector.Returned, nil))
+	}
+	defer release()
+	f.m.calls.Add(1)
+	defer f.m.calls.Add(-1)
+	c.Service, c.Message.Meta = cmp.Or(c.Service, f.channel.S.Service), d.Meta
+	c.Deadline = time.Now().Add(f.channel.S.Timeout.Std())
+	var fault *service.Error
+	var invalid error
+	if c.Input, fault = f.input(d, c.Service); fault != nil {
+		invalid = fault
+	}
+	reply, err := run(ctx, invalid)
+	switch {
+	case err == nil:
+		return f.settled(ctx, d, connector.Done, reply)
+	case ctx.Err() != nil:
+		return f.settled(ctx, d, connector.Returned, nil)
+	}
+	return f.bury(ctx, d, c.CID, service.AsError(err), 1)
+}
