@@ -147,7 +147,7 @@ var table = map[string]row{
 	"node/clusterview":   {tests: []string{"node/peer/peertest"}, may: []string{"odb", "cluster", "lb", "node/accesslog", "node/admin/client", "node/certificates", "node/member", "node/peer", "node/figures", "node/outgoing", "node/stats"}},
 	"node/joining":       {design: true, may: []string{"odb", "odb/replica", "odb/sqldb", "cluster", "cluster/discovery", "node/admin/client", "node/config", "node/folder", "node/member"}},
 	// The Redis of the cluster.
-	"node/kv":          {design: true, tests: []string{"build/testkit", "build/testservers", "node/peer/peertest"}, may: []string{"odb", "cluster", "node/tlsclient", "node/kv/embedded", "node/kv/remote", "node/kv/shared", "node/peer"}},
+	"node/kv":          {design: true, tests: []string{"build/testkit", "build/testservers", "node/engine/quickjs", "node/peer/peertest", "node/sdk/sdktest", "node/service", "node/state", "odb/sqldb"}, may: []string{"odb", "cluster", "node/tlsclient", "node/kv/embedded", "node/kv/remote", "node/kv/shared", "node/peer"}},
 	"node/kv/embedded": {tests: []string{"build/testkit"}},
 	"node/kv/remote":   {may: []string{"node/kv/embedded"}},
 	"node/kv/shared":   {tests: []string{"build/testkit", "node/peer/peertest", "odb/sqldb"}, may: []string{"odb", "odb/lease", "cluster", "node/kv/embedded", "node/kv/remote", "node/member", "node/peer"}},
