@@ -184,7 +184,7 @@ func (s *Store) Problems() []odb.Problem {
 			all = append(all, odb.Problem{Kind: "redis", Name: now.name, Reason: "it rejects keys of the embedded Redis, which remain there and cannot be used: " + (*err).Error()})
 		}
 	}
-	if s.server.Load() == nil {
+	if now := s.server.Load(); now == nil || !now.direct.Load() && !s.empty() { // calls need the holder
 		all = append(all, s.shared.Problems()...)
 	}
 	if err := s.own.Damaged(); err != nil {
