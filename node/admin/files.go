@@ -23,11 +23,11 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	planned, err := a.planFiles(snap, in.Documents, in.Prune)
+	planned, warnings, err := a.planFiles(snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
-	return client.Plan{Revision: snap.Revision(), Changes: changesOf(planned)}, nil
+	return client.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings}, nil
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
@@ -48,12 +48,14 @@ func (a *API) applyFiles(c *call) (any, error) {
 		return nil, refuse(http.StatusConflict, client.CodeConflict,
 			"the ODB is at revision %d, the plan was made at revision %d: someone else changed something; plan again", snap.Revision(), in.Revision)
 	}
-	planned, err := a.planFiles(snap, in.Documents, in.Prune)
+	planned, warnings, err := a.planFiles(snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
 	if len(planned) == 0 {
-		return a.unchanged(snap), nil
+		out := a.unchanged(snap)
+		out.Warnings = warnings
+		return out, nil
 	}
 	return a.apply(c, reason, odb.Changes(planned))
 }
@@ -64,9 +66,9 @@ func (a *API) unchanged(snap *odb.Snapshot) client.Applied {
 }
 
 // planFiles reads the files and plans; the faults of all files come together.
-func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool) ([]odb.PlannedChange, error) {
+func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
 	if len(files) > maxFiles {
-		return nil, refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "there are %d files; at most %d are allowed", len(files), maxFiles)
+		return nil, nil, refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "there are %d files; at most %d are allowed", len(files), maxFiles)
 	}
 	var docs []odb.Document
 	var faults odb.Faults
@@ -85,9 +87,13 @@ func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool)
 		faults.Add("/documents", "there is no definition in it")
 	}
 	if err := faults.Err("plan", ""); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.cfg.Sealer.Seal})
+	for _, doc := range docs {
+		warnings = append(warnings, specWarnings(doc.Kind, doc.Name, doc.Spec)...)
+	}
+	planned, err = odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.cfg.Sealer.Seal})
+	return planned, warnings, err
 }
 
 func changesOf(planned []odb.PlannedChange) []client.Change {

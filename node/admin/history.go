@@ -188,7 +188,11 @@ func (a *API) rollback(c *call) (any, error) {
 	planned := odb.PlanTo(now, target)
 	switch {
 	case in.DryRun:
-		return client.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: a.lostSecrets(target, planned)}, nil
+		warnings := a.lostSecrets(target, planned)
+		for _, p := range planned {
+			warnings = append(warnings, specWarnings(p.Kind, p.Name, p.Spec)...)
+		}
+		return client.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:
 		return a.unchanged(now), nil
 	}

@@ -125,7 +125,7 @@ const (
 func jobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) client.Job {
 	out := client.Job{
 		Job: j.Name, ID: j.ID, Service: j.Spec.Service, When: j.When(), Zone: j.Spec.Zone, State: jobWaiting,
-		Failures: states[j.ID].Failures, Text: j.Spec.Description,
+		Failures: states[j.ID].Failures, Text: j.Spec.Description, Warning: j.Spec.Warning(),
 	}
 	for _, r := range open {
 		switch {
@@ -166,6 +166,7 @@ func calls(list []outlook.Call) client.List[client.Planned] {
 	for _, one := range list {
 		out.Items = append(out.Items, client.Planned{
 			Job: one.Job.Name, Planned: one.At, Local: one.At.In(one.Job.Zone()).Format("2006-01-02 15:04:05 -07:00"), Note: one.Job.Note(one.At),
+			Warning: one.Job.Spec.Warning(),
 		})
 	}
 	return out

@@ -19,6 +19,7 @@ func (a *API) health(c *call) (any, error) {
 func (a *API) status(c *call) (any, error) {
 	s := a.cfg.Cluster.Status(c.Context())
 	s.Warnings = append(s.Warnings, a.jobWarnings(c.Context())...)
+	s.Warnings = append(s.Warnings, storedWarnings(a.cfg.Snapshot())...)
 	return s, nil
 }
 

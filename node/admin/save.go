@@ -80,7 +80,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	}
 	if exists && bytes.Equal(def.Spec, after) {
 		c.w.Header().Set("ETag", etag(def.Version))
-		return client.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def)}, nil
+		return client.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
 	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
@@ -202,7 +202,7 @@ func (a *API) written(c *call, reason string, change odb.Change) (any, error) {
 		c.status = http.StatusCreated
 		c.w.Header().Set("Location", client.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
-	return client.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def)}, nil
+	return client.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
 }
 
 // apply applies changes and answers with what became of them.
@@ -215,6 +215,7 @@ func (a *API) apply(c *call, reason string, changes []odb.Change) (any, error) {
 	var touched []odb.Definition
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, changeOf(e))
+		out.Warnings = append(out.Warnings, specWarnings(e.Kind, e.Name, e.After)...)
 		touched = append(touched, odb.Definition{Kind: e.Kind, Name: e.Name})
 	}
 	out.Problems = a.problemsOf(touched...)

@@ -159,6 +159,9 @@ func (a *API) previewJob(c *call) (any, error) {
 		return nil, err
 	}
 	j := outlook.NewJob(odb.Definition{Kind: "job"}, spec.(*odb.JobSpec), snap) //nolint:errcheck // of that kind
+	if warning := j.Spec.Warning(); warning != "" {
+		out.Warnings = []string{warning}
+	}
 	for _, f := range j.Faults {
 		out.Faults.Add("/"+f.Field, "%s", f.Text)
 	}

@@ -44,6 +44,7 @@ type Change struct {
 type Plan struct {
 	Revision int64    `json:"revision" jsonschema:"the revision that was compared with"`
 	Changes  []Change `json:"changes"`
+	Warnings []string `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
 }
 
 // Applied says what changed.
@@ -53,7 +54,7 @@ type Applied struct {
 	DryRun   bool          `json:"dry_run,omitempty" jsonschema:"nothing was changed"`
 	Running  bool          `json:"running" jsonschema:"whether the node that answered runs the revision already"`
 	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot put into force"`
-	Warnings []string      `json:"warnings,omitempty" jsonschema:"of a dry run: what will not be as it was"`
+	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous; in a dry run also what cannot be restored"`
 }
 
 // Revision is one committed change set.

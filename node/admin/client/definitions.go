@@ -60,6 +60,7 @@ type Written struct {
 	Changed  bool          `json:"changed" jsonschema:"false when it was like this already; then there is no new revision"`
 	Running  bool          `json:"running" jsonschema:"whether the node that answered runs the revision already"`
 	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"why the node cannot put the definition into force"`
+	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
 }
 
 // Reference is a definition that refers to another.

@@ -58,6 +58,7 @@ type Job struct {
 	Failures int       `json:"failures" jsonschema:"in a row, up to now"`
 	Pause    *Pause    `json:"pause,omitempty"`
 	Text     string    `json:"description,omitempty"`
+	Warning  string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
 }
 
 // PauseJobs keeps jobs from being called by their schedule.
@@ -96,8 +97,9 @@ type PreviewJob struct {
 
 // JobPreview is when a job would be called, or what is wrong with it.
 type JobPreview struct {
-	Next   []Planned  `json:"next" jsonschema:"empty when it is never called by itself"`
-	Faults odb.Faults `json:"faults,omitempty" jsonschema:"what is wrong with the spec"`
+	Next     []Planned  `json:"next" jsonschema:"empty when it is never called by itself"`
+	Faults   odb.Faults `json:"faults,omitempty" jsonschema:"what is wrong with the spec"`
+	Warnings []string   `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
 }
 
 // Run is one planned call of a job and what became of it.
@@ -133,6 +135,7 @@ type Planned struct {
 	Planned time.Time `json:"planned"`
 	Local   string    `json:"local" jsonschema:"in the job's time zone, with its offset"`
 	Note    string    `json:"note,omitempty" jsonschema:"what a change of the clocks does to it"`
+	Warning string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
 }
 
 // WhyNot answers why a job was or was not called at a time.

@@ -82,6 +82,7 @@ func countChanges(changes []client.Change) string {
 // changedTo writes the outcome of a change set.
 func (a *app) changedTo(applied client.Applied, verb string) error {
 	a.warnProblems(applied.Problems)
+	a.warnAll(applied.Warnings)
 	return a.Show(applied, func(o *screen.Screen) {
 		if len(applied.Changes) == 0 {
 			o.Line("nothing to change: it is like this at revision %d", applied.Revision)

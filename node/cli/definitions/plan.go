@@ -52,6 +52,7 @@ at once. The exit code is 0 whether or not there are changes.`,
 				return fmt.Errorf("plan: %w", err)
 			}
 			p.Changes = command.NotNil(p.Changes)
+			a.warnAll(p.Warnings)
 			return a.Show(p, func(o *screen.Screen) {
 				if len(p.Changes) == 0 {
 					o.Line("no changes: revision %d is like the files", p.Revision)

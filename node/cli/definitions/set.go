@@ -202,6 +202,7 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 		return err
 	}
 	s.a.warnProblems(w.Problems)
+	s.a.warnAll(w.Warnings)
 	return s.a.Show(w, func(o *screen.Screen) {
 		what := "unchanged"
 		if w.Changed {
@@ -215,6 +216,12 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 func (a *app) warnProblems(problems []odb.Problem) {
 	for _, p := range problems {
 		a.Warn("%s/%s is stored but not in force: %s", p.Kind, screen.Clean(p.Name), screen.Clean(p.Reason))
+	}
+}
+
+func (a *app) warnAll(warnings []string) {
+	for _, w := range warnings {
+		a.Warn("%s", screen.Clean(w))
 	}
 }
 

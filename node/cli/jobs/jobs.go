@@ -32,6 +32,7 @@ A job is made as every other definition is, by "signalbox set job NAME" or from 
 				if err != nil {
 					return noJob(err, "show job %s", given[0])
 				}
+				a.warnSchedule(j.Job, j.Warning)
 				return a.Show(j, func(o *screen.Screen) { jobFacts(o, j) })
 			}
 			all, err := allJobs(ctx, c, q)
@@ -40,6 +41,9 @@ A job is made as every other definition is, by "signalbox set job NAME" or from 
 			}
 			if err := a.noteSchedule(ctx, c); err != nil {
 				return err
+			}
+			for _, j := range all {
+				a.warnSchedule(j.Job, j.Warning)
 			}
 			return a.Show(all, func(o *screen.Screen) { jobTable(o, all) })
 		}),
@@ -66,6 +70,13 @@ func (a *app) noteSchedule(ctx context.Context, c *client.Client) error {
 		a.Warn("the schedule is %s: %s", s.State, screen.Clean(s.Why))
 	}
 	return nil
+}
+
+// warnSchedule shows the warning about a job's schedule, if it has one.
+func (a *app) warnSchedule(job, warning string) {
+	if warning != "" {
+		a.Warn("job %s: %s", screen.Clean(job), screen.Clean(warning))
+	}
 }
 
 // pauseText says since when, by whom and why something is paused.
@@ -170,6 +181,13 @@ call. A job that is disabled, over, or paused without an end has none.`,
 			calls, err := c.NextCalls(ctx, q)
 			if err != nil {
 				return noJob(err, "list next calls")
+			}
+			warned := map[string]bool{}
+			for _, call := range calls {
+				if !warned[call.Job] {
+					warned[call.Job] = true
+					a.warnSchedule(call.Job, call.Warning)
+				}
 			}
 			return a.Show(command.NotNil(calls), func(o *screen.Screen) { nextTable(o, calls) })
 		}),

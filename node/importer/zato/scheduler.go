@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"signalbox.internal/odb"
 )
 
 // schedulerAttributes says what becomes of the attributes of scheduler jobs.
@@ -61,7 +63,11 @@ func (c *converter) schedule(j *job) {
 			j.set("repeats", n)
 		}
 	case "cron_style":
-		j.set("cron", j.text("cron_definition"))
+		spec := odb.JobSpec{Cron: j.text("cron_definition")}
+		j.set("cron", spec.Cron)
+		if warning := spec.Warning(); warning != "" {
+			j.note("cron_definition", "%s", warning)
+		}
 		j.setText("start", start)
 	default:
 		j.leave("correct it and import again", "its job_type is not known")

@@ -187,6 +187,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
           {applied.problems?.map((one) => <div key={keyOf(one)} className="bad">{t('apply.problem', { name: keyOf(one), why: one.reason })}</div>)}
         </div>
       )}
+      {plan.warnings?.map((warning) => <div key={warning} className="box warn" role="status">{warning}</div>)}
       {act.isError && !isConflict(act.error) && <Failed error={act.error} />}
       {deletes.length > 0 && <div className="box bad" role="alert"><strong>{t('history.deletes', { n: deletes.length })}</strong><div>{listed(deletes.map(keyOf))}</div></div>}
       {plan.changes.length === 0

@@ -26,6 +26,7 @@ export function useWrite({ cluster, kind, stored, errand, edit, spec, onDone, on
   const tell = (written: Written) => {
     const trouble = written.problems?.find((one) => one.name === written.name)
     if (trouble) notify(t('save.notInForce', { why: trouble.reason }), true)
+    for (const warning of written.warnings ?? []) notify(warning, true)
     if (!written.changed) return notify(t('save.done', { revision: written.revision }))
     const done: Done = stored
       ? { op: 'update', kind: kind.name, name: written.name, version: written.version, before: edit.base }

@@ -9,15 +9,19 @@ import { knowsZone, offsetAt, ownZone } from './zones'
 export function NextCalls({ calls, zone, past = false }: { calls: readonly Planned[]; zone: string; past?: boolean }) {
   const known = knowsZone(zone)
   const other = !known || calls.some((call) => offsetAt(zone, Date.parse(call.planned)) !== offsetAt(ownZone(), Date.parse(call.planned)))
+  const warning = calls[0]?.warning
   return (
-    <ol className="next-calls" aria-label={past ? t('jobs.tab.runs') : t('jobs.next')}>
-      {calls.map((call) => (
-        <li key={call.planned + call.local} data-note={call.note ? true : undefined}>
-          <span className="when">{known ? moment(call.planned, zone) : call.local}</span>
-          <span className="quiet small">{other && t('jobs.yours', { at: known ? yours(call.planned, zone) : moment(call.planned) })}{other && !past && ' · '}{!past && <In at={call.planned} />}</span>
-          {call.note && <span className="note">{call.note}</span>}
-        </li>
-      ))}
-    </ol>
+    <>
+      {warning && <p className="warn-text">{warning}</p>}
+      <ol className="next-calls" aria-label={past ? t('jobs.tab.runs') : t('jobs.next')}>
+        {calls.map((call) => (
+          <li key={call.planned + call.local} data-note={call.note ? true : undefined}>
+            <span className="when">{known ? moment(call.planned, zone) : call.local}</span>
+            <span className="quiet small">{other && t('jobs.yours', { at: known ? yours(call.planned, zone) : moment(call.planned) })}{other && !past && ' · '}{!past && <In at={call.planned} />}</span>
+            {call.note && <span className="note">{call.note}</span>}
+          </li>
+        ))}
+      </ol>
+    </>
   )
 }

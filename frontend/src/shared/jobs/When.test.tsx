@@ -49,6 +49,11 @@ it('shows the next calls in the zone of the job, with what a change of clocks do
   expect(seen.asked).toEqual([{ spec: { service: 'signalbox.echo', cron: '30 2 * * *', zone: 'Europe/Warsaw' }, n: 6 }])
 })
 
+it.each([[[{ job: 'a', planned: '2027-03-30T10:00:00Z', local: '', warning: 'ambiguous' }]], [[]]])('shows a warning about the rule once, with or without next calls', async (calls: Planned[]) => {
+  const { box, until } = await open({ cron: '0 0 10 ? * 2' }, { next: calls, warnings: ['ambiguous'] })
+  await until(() => expect(box.textContent?.match(/ambiguous/g)).toHaveLength(1))
+})
+
 it('a fault of the rule is told to its field', async () => {
   const { seen, box, until } = await open({ cron: '99 2 * * *' }, { next: [], faults: [{ pointer: '/cron', message: 'there is no minute 99' }] })
   await until(() => expect(seen.faults).toEqual([{ pointer: '/cron', message: 'there is no minute 99' }]))

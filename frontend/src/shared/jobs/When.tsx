@@ -97,6 +97,7 @@ function Preview({ cluster, spec, zone, onFaults }: { cluster: Cluster; spec: Re
   if (!data) return <p className="quiet" role="status">{t('state.loading')}</p>
   return (
     <div aria-live="polite" style={{ opacity: preview.isPlaceholderData ? 0.6 : 1 }}>
+      {data.next.length === 0 && data.warnings?.map((warning) => <p key={warning} className="warn-text">{warning}</p>)}
       {faults.length > 0
         ? <p className="bad-text">{t('jobs.rule.faulty')}</p>
         : data.next.length === 0

@@ -1,0 +1,14 @@
+package zato_test
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestQuartzWeekdayIsNoted(t *testing.T) {
+	t.Parallel()
+	r := convert(t, "scheduler:\n- {name: q, service: s, job_type: cron_style, cron_definition: '0 0 9 ? * 2'}\n", nil)
+	if got := about(t, r, "q").told(); !strings.Contains(got, "Tuesday, in Quartz Monday") {
+		t.Errorf("the report says %s", got)
+	}
+}
