@@ -30,6 +30,10 @@ How to migrate:
   4. Import; then take the lines out of the crontab, or both will do the work. With
      --disabled the jobs are off until you switch them on (signalbox set job NAME enabled=true).
 
+A line with a condition ([ … ] && …) or several commands is left out unless its service
+replaces the whole command. Importing a file again updates its jobs. A line that may or
+may not belong to an existing job is left out; --add creates a separate job for it.
+
 In /etc/crontab and /etc/cron.d a user stands before each command; --system says so of
 other files.`
 
@@ -63,6 +67,7 @@ func newImportCrontab(a *app) *cobra.Command {
 	fl.StringVar(&im.Zone, "zone", "", "time zone of the box that the files are from (default: the one of this box)")
 	fl.BoolVar(&im.System, "system", false, "a user stands before each command")
 	fl.BoolVar(&im.Disabled, "disabled", false, "switch new jobs off")
+	fl.BoolVar(&im.Add, "add", false, "create a separate job for a line that resembles an existing job but does not match it")
 	im.flags(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("service", a.CompleteService)
 	return cmd
@@ -84,7 +89,7 @@ func (im *crontabImport) run(ctx context.Context, names []string) error {
 			return err
 		}
 		if name == "-" {
-			name = "standard input"
+			name = crontab.Stdin
 		}
 		files = append(files, crontab.File{Name: filepath.ToSlash(name), Text: text})
 	}

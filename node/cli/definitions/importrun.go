@@ -98,11 +98,11 @@ func (a *app) serviceNames(file string, list []string) (map[string]string, error
 		}
 	}
 	for _, pair := range list {
-		old, name, ok := strings.Cut(pair, "=")
-		if !ok || old == "" || name == "" {
+		i := strings.LastIndex(pair, "=") // a command may contain "=", a service name cannot
+		if i <= 0 || i == len(pair)-1 {
 			return nil, command.Usagef("--map is %q; OLD=NEW is needed", pair)
 		}
-		out[old] = name
+		out[pair[:i]] = pair[i+1:]
 	}
 	return out, nil
 }

@@ -7,6 +7,7 @@
 package crontab
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -34,29 +35,34 @@ type Config struct {
 	Commands bool
 	// Disabled switches new jobs off.
 	Disabled bool
+	// Add creates a job for a line that resembles an existing job without matching it,
+	// instead of updating that job or leaving the line out.
+	Add bool
 }
 
 // Convert makes jobs. What cannot become one is in the report, with the reason.
 func Convert(files []File, cfg Config) importer.Result {
-	c := converter{cfg: cfg, current: map[string]json.RawMessage{}, names: map[string]int{}, made: map[string]string{}, used: map[string]bool{}}
+	c := converter{cfg: cfg, current: map[string]json.RawMessage{}, used: map[string]bool{}}
 	for _, d := range cfg.Current {
 		c.current[d.Key()] = d.Spec
 	}
-	var tables []table
-	for _, f := range files {
-		t := read(f, cfg.System)
-		tables = append(tables, t)
-		for _, e := range t.entries {
-			c.names[baseName(e)]++
-			c.names[baseName(e)+e.command]++
+	tables, lines := make([]table, len(files)), make([][]*line, len(files))
+	for i, f := range files {
+		tables[i] = read(f, cfg.System)
+		for _, e := range tables[i].entries {
+			lines[i] = append(lines[i], c.prepare(e))
 		}
 	}
+	assignJobs(slices.Concat(lines...), cfg)
 	c.result.Report = importer.Report{Objects: []importer.Object{}, Variables: []importer.Variable{}, Notes: []string{}}
 	for i, t := range tables {
-		for _, e := range t.entries {
-			c.entry(e)
+		for _, l := range lines[i] {
+			c.entry(l)
 		}
 		c.general(files[i].Name, t)
+	}
+	if cfg.Current == nil && len(c.result.Documents) > 0 {
+		c.note("The job names were not compared with a cluster: check with signalbox plan that they replace or duplicate no existing job.")
 	}
 	if c.others > 1 && cfg.Service != "" && !cfg.Commands {
 		c.note("%d lines call %s, which does not learn for which command; --commands tells it.", c.others, cfg.Service)
@@ -72,8 +78,6 @@ func Convert(files []File, cfg Config) importer.Result {
 type converter struct {
 	cfg     Config
 	current map[string]json.RawMessage // specs of the cluster, by kind/name
-	names   map[string]int             // how often a name would come, alone and with its command
-	made    map[string]string          // places by the names of jobs
 	used    map[string]bool
 	local   bool // the zone of the box was used
 	others  int  // lines for which no service of their own was named
@@ -84,59 +88,145 @@ func (c *converter) note(text string, args ...any) {
 	c.result.Report.Notes = append(c.result.Report.Notes, fmt.Sprintf(text, args...))
 }
 
+// line is an entry with what the import has decided about it.
+type line struct {
+	entry
+	script
+	service string
+	whole   bool // the service replaces the whole command, not only its program
+	local   bool // the entry has no zone of its own
+
+	job      string     // name of its job
+	existing *storedJob // that job, if it exists
+	similar  *storedJob // an existing job that may or may not belong to the line
+	repeats  *line      // an earlier line with the same schedule and command
+}
+
+func (l *line) place() string { return fmt.Sprintf("%s:%d", l.file, l.entry.line) }
+
+// prepare analyzes the command of an entry and finds its service.
+func (c *converter) prepare(e entry) *line {
+	l := &line{entry: e, local: e.zone == ""}
+	l.zone = cmp.Or(e.zone, c.cfg.Zone)
+	l.script = analyze(e.command, func(program string) string { return c.mapped(program, withoutType(program)) })
+	if l.service = c.mapped(e.command, strings.ReplaceAll(e.command, "%", `\%`)); l.service != "" {
+		l.whole = true
+		return l
+	}
+	legacy := legacyProgram(e.command)
+	if l.service = l.mappedTo; l.service == "" {
+		l.service = c.mapped(legacy, withoutType(legacy))
+	}
+	if l.service == "" {
+		l.service, l.whole = c.cfg.Service, c.cfg.Service != "" && c.cfg.Commands
+		c.others++
+	}
+	return l
+}
+
+// mapped returns the service of the first key that has one.
+func (c *converter) mapped(keys ...string) string {
+	for _, key := range keys {
+		if name := c.cfg.Services[key]; name != "" {
+			c.used[key] = true
+			return name
+		}
+	}
+	return ""
+}
+
 // entry makes a job of a line, or says why there is none.
-func (c *converter) entry(e entry) {
-	o := importer.Object{Type: "line", Name: strings.TrimSpace(e.schedule + " " + program(e.command)), Place: fmt.Sprintf("%s:%d", e.file, e.line)}
+func (c *converter) entry(l *line) {
+	o := importer.Object{Type: "line", Name: strings.TrimSpace(l.schedule + " " + l.program), Place: l.place()}
 	report := &c.result.Report
 	report.Counts.Objects++
-	raw, reason, remedy := c.job(e, &o)
-	if before := c.made[c.name(e)]; reason == "" && before != "" {
-		reason = "the same stands in " + before + " already"
+	var raw json.RawMessage
+	reason, remedy := c.obstacle(l)
+	if reason == "" {
+		raw, reason, remedy = c.job(l, &o)
 	}
 	if reason != "" {
 		report.Counts.Left++
 		o.Outcome, o.Reason, o.Remedy, o.Notes = importer.Left, reason, remedy, nil
+		if l.existing != nil {
+			o.Notes = []importer.Note{{Text: fmt.Sprintf("the job %s from an earlier import stays as it is; review it", l.job)}}
+		}
 	} else {
 		report.Counts.Changed++
-		o.Outcome, o.Kind, o.As = importer.Changed, "job", c.name(e)
-		c.made[o.As] = o.Place
+		o.Outcome, o.Kind, o.As = importer.Changed, "job", l.job
 		c.result.Documents = append(c.result.Documents, odb.Document{Kind: o.Kind, Name: o.As, Spec: raw, From: o.Place})
 	}
 	report.Objects = append(report.Objects, o)
 }
 
-// job is the spec of a line's job; or the reason why there is none, with what to do.
-func (c *converter) job(e entry, o *importer.Object) (raw json.RawMessage, reason, remedy string) {
-	name := program(e.command)
+// obstacle returns why a line cannot become a job and what to do, or nothing.
+func (c *converter) obstacle(l *line) (reason, remedy string) {
+	const mapWhole = "write a service that does all of it and import again with --map 'WHOLE COMMAND=SERVICE'"
+	_, deployed := c.current["service/"+l.service]
 	switch {
-	case e.command == "":
-		return nil, "it has no schedule with a command behind it", "correct it and import again"
-	case strings.EqualFold(e.schedule, "@reboot"):
-		return nil, "it starts with the box; jobs go by the clock", ""
+	case l.command == "":
+		return "it has no schedule with a command behind it", "correct it and import again"
+	case strings.EqualFold(l.schedule, "@reboot"):
+		return "it starts with the box; jobs go by the clock", ""
+	case sixthField.MatchString(l.command):
+		return "its schedule has more than five fields, which cron does not support", "remove the seconds or the year, or create the job with signalbox set job"
+	case l.invalid && !l.whole:
+		return "its command is not valid shell syntax", `correct it (cron ends a command at the first % that is not written \%) and import again`
+	case l.conditional && !l.whole:
+		return "its command has a condition or loop, which a job would ignore",
+			"put the condition into the schedule (mon#1 is the first Monday, L the last day of the month), or " + mapWhole
+	case len(l.others) > 0 && !l.whole:
+		return "it also runs " + strings.Join(l.others, ", ") + ", which a job would omit", "split the line, map all its programs to one service, or " + mapWhole
+	case l.service == "":
+		return "it starts a command, and a job calls a service",
+			"write a service that does the same, and import again with --map " + importer.Quote(l.program+"=SERVICE")
+	case !deployed && c.cfg.Current != nil:
+		return fmt.Sprintf("its service %s is not in the cluster", l.service), "deploy it and import again"
+	case l.repeats != nil:
+		return "the same stands in " + l.repeats.place() + " already", ""
+	case l.similar != nil:
+		return fmt.Sprintf("the existing job %s (%s, service %s) may be an earlier import of this line or another task", l.similar.name, l.similar.when(), l.similar.Service),
+			"if it is this line's job, change it with signalbox set job, or delete it and import again; otherwise import again with --add"
 	}
-	service := c.service(e.command, name)
-	if service == "" {
-		return nil, "it starts a command, and a job calls a service",
-			"write a service that does the same, and import again with --map " + importer.Quote(name+"=SERVICE")
+	return "", ""
+}
+
+// differences lists what the job does differently from the line, or from its last import.
+func (l *line) differences() []string {
+	notes := []string{fmt.Sprintf("the service %s is called in place of the command", l.service)}
+	if l.whole && (l.conditional || l.invalid || len(l.others) > 0) {
+		notes = append(notes, "the job runs at every scheduled time; the service must check the command's conditions and do all its steps")
 	}
-	if _, here := c.current["service/"+service]; !here && c.cfg.Current != nil {
-		return nil, fmt.Sprintf("its service %s is not in the cluster", service), "deploy it and import again"
+	notes = append(notes, l.dropped...)
+	if warning := (&odb.JobSpec{Cron: l.schedule}).Warning(); warning != "" {
+		notes = append(notes, warning)
 	}
-	spec := c.stored(c.name(e))
-	spec["service"], spec["cron"] = service, e.schedule
+	switch old := l.existing; {
+	case old == nil:
+	case !old.sameSchedule(l):
+		notes = append(notes, fmt.Sprintf("the job's schedule changes from %s to %s in %s; --add creates a second job instead", old.when(), l.schedule, l.zone))
+	case old.command == "":
+		notes = append(notes, "the existing job with this name and schedule is taken to be this line's")
+	}
+	return notes
+}
+
+// job is the spec of a line's job; or the reason why there is none, with what to do.
+func (c *converter) job(e *line, o *importer.Object) (raw json.RawMessage, reason, remedy string) {
+	spec := c.stored(e.job)
+	spec["service"], spec["cron"], spec["zone"] = e.service, e.schedule, e.zone
 	say := func(text string, args ...any) {
 		o.Notes = append(o.Notes, importer.Note{Text: fmt.Sprintf(text, args...)})
 	}
-	say("the service %s is called in place of the command", service)
-	if e.zone == "" {
-		e.zone, c.local = c.cfg.Zone, true
+	for _, note := range e.differences() {
+		say("%s", note)
 	}
-	spec["zone"] = e.zone
+	c.local = c.local || e.local
 	if e.delay != "" && e.delay != "0" {
 		spec["jitter"] = e.delay + "m"
 	}
-	if e.comment != "" {
-		spec["description"] = e.comment
+	if description := e.description(); description != "" {
+		spec["description"] = description
 	}
 	if e.user != "" {
 		say("the command ran as %s; services have no user of the system", e.user)
@@ -172,39 +262,6 @@ func (c *converter) stored(name string) map[string]any {
 		spec["enabled"] = false
 	}
 	return spec
-}
-
-// service is what is called in place of a command; empty if nothing is.
-func (c *converter) service(command, program string) string {
-	for _, key := range []string{command, program, withoutType(program)} {
-		if name := c.cfg.Services[key]; name != "" {
-			c.used[key] = true
-			return name
-		}
-	}
-	c.others++
-	return c.cfg.Service
-}
-
-// baseName is what a job is called if no other line has the same program.
-func baseName(e entry) string {
-	name := program(e.command)
-	if clean := importer.CleanName(withoutType(name)); clean != "" {
-		return clean
-	}
-	return "command"
-}
-
-// name is the job's name. It is the same each time, wherever the line stands in the file.
-func (c *converter) name(e entry) string {
-	base := baseName(e)
-	switch {
-	case c.names[base] == 1:
-		return base
-	case c.names[base+e.command] == 1:
-		return importer.CleanName(base + "-" + importer.Digest(e.command))
-	}
-	return importer.CleanName(base + "-" + importer.Digest(e.schedule+" "+e.user+" "+e.command))
 }
 
 // general tells once what is different for all lines of a file.

@@ -113,7 +113,7 @@ func TestNames(t *testing.T) {
 func TestMissingService(t *testing.T) {
 	t.Parallel()
 	files := []crontab.File{{Name: "x", Text: "0 1 * * * a\n0 2 * * * b"}}
-	current := []odb.Definition{{Kind: "service", Name: "here"}, {Kind: "job", Name: "a", Spec: []byte(`{"service":"x","interval":"1h","retries":3}`)}}
+	current := []odb.Definition{{Kind: "service", Name: "here"}, {Kind: "job", Name: "a", Spec: []byte(`{"service":"here","cron":"0 1 * * *","retries":3}`)}}
 	r := crontab.Convert(files, crontab.Config{Current: current, Services: map[string]string{"a": "here"}, Service: "gone", Disabled: true, Zone: "UTC"})
 	if len(r.Documents) != 1 || string(r.Documents[0].Spec) != `{"cron":"0 1 * * *","retries":3,"service":"here","zone":"UTC"}` {
 		t.Errorf("a job that is here becomes %s", r.Documents)
@@ -129,9 +129,10 @@ func FuzzConvert(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(string(text))
+	f.Add("* * * * * [ \"$(date +\\%u)\" = 1 ] && flock f -c 'a | `b`'; lock \"x.sh y\"\n* * * * * if a; then sh -c \"\\$b\"; fi")
 	f.Add("@daily\n=\n%\n\\%\n- - - - - -\n\"=1")
 	f.Fuzz(func(t *testing.T, text string) {
-		r := crontab.Convert([]crontab.File{{Name: "x", Text: text}}, crontab.Config{Service: "s", Commands: true, Zone: "UTC"})
+		r := crontab.Convert([]crontab.File{{Name: "x", Text: text}}, crontab.Config{Services: map[string]string{"x": "s"}, Service: "s", Commands: true, Zone: "UTC"})
 		seen := map[string]bool{}
 		for _, d := range r.Documents {
 			if odb.CheckName(d.Name) != nil || seen[d.Name] {

@@ -35,6 +35,9 @@ type table struct {
 // setting is a line that sets a variable: its name may be quoted, its value too.
 var setting = regexp.MustCompile(`^("[^"]*"|'[^']*'|[A-Za-z_][A-Za-z0-9_]*)\s*=\s*(.*)$`)
 
+// sixthField matches a command that starts with what is left of a schedule with seconds or a year.
+var sixthField = regexp.MustCompile(`(?i)^(?:[*?]|[0-9]+|sun|mon|tue|wed|thu|fri|sat)(?:[-,/#](?:[0-9]+|sun|mon|tue|wed|thu|fri|sat)|L)*\s+\S`)
+
 // read reads a crontab. system says that a user stands before each command; files that are
 // known to be so, or have root there, are read so in any case.
 func read(f File, system bool) table {
@@ -154,32 +157,6 @@ func unquote(text string) string {
 		return text[1 : n-1]
 	}
 	return text
-}
-
-// wrappers are programs that start another one, which is the one that counts.
-var wrappers = []string{
-	"{", "(", "!", "exec", "nice", "ionice", "nohup", "sudo", "env", "time", "timeout", "chronic", "setsid", "run-parts",
-	"sh", "bash", "dash", "python", "python3", "perl", "php", "ruby", "node",
-}
-
-// program is the name of the program that a command is about, without its folder: of
-// "cd /srv && nice ./backup.sh --full" it is backup.sh.
-func program(command string) string {
-	for part := range strings.FieldsFuncSeq(command, func(r rune) bool { return strings.ContainsRune(";&|", r) }) {
-		for word := range strings.FieldsSeq(part) {
-			word = strings.Trim(word, `"'`)
-			name := path.Base(word)
-			option := strings.HasPrefix(word, "-") || strings.Trim(word, "0123456789") == ""
-			if option || slices.Contains(wrappers, name) || setting.MatchString(word) {
-				continue
-			}
-			if slices.Contains([]string{"cd", "test", "[", ".", "source", "export", "true", "umask", "sleep", "command"}, name) {
-				break
-			}
-			return name
-		}
-	}
-	return ""
 }
 
 // withoutType is the name of a program without the ending that tells its language.
