@@ -100,6 +100,9 @@ it stops by itself when it hears of it (exit code 5). Requests in flight on it a
 off at the end of its drain time-out: drain it first. Its name is free for another
 box; to use the box again, give it a new folder and let it join.
 
+Files that it was processing stay in work/NODE/CHANNEL of the channel's folder. The
+command lists those that other nodes can see; move them back to have them processed.
+
 What the box has learned it still knows. When it is in strange hands, say --stolen: then
 "signalbox keys replace" replaces the authority and all keys on the nodes that remain.
 
@@ -125,6 +128,7 @@ are asked before; without a terminal --yes is needed.`,
 			if err := c.RemoveNode(ctx, n.ID); err != nil {
 				return err
 			}
+			a.warnLeftFiles(ctx, c, n.Name)
 			if stolen {
 				a.Note("node %s is removed", screen.Clean(n.Name))
 				a.noteDatabase(ctx)
