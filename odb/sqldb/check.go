@@ -191,6 +191,7 @@ func (c *checker) mode(ctx context.Context) {
 
 func (c *checker) counts(ctx context.Context) {
 	err := c.db.look(ctx, "count", c.db.where, func(t *tx) error {
+		c.Tables = c.Tables[:0] // of an earlier attempt
 		for _, tab := range tables() {
 			n := odb.TableCount{Table: tab.name}
 			if err := t.sql.QueryRowContext(t.ctx, "SELECT COUNT(*) FROM "+tab.name).Scan(&n.Rows); err != nil {

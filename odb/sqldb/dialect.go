@@ -23,6 +23,7 @@ type dialect struct {
 	bytes        func(b []byte) any    // binds long bytes; nil binds them as they are
 	classify     func(err error) class // what an error of the driver means
 	absent       func(err error) bool  // whether a query failed because its table is not there; nil: journalThere never does
+	tooNew       func(err error) bool  // whether a read failed because its table was just created or altered; nil: never
 	explain      func(err error) error // adds a cause that the database does not name; nil adds nothing
 	exists       func(err error) bool  // whether a DDL statement failed because its object is there
 	write        *sql.TxOptions        // of a transaction that writes

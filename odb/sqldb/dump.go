@@ -67,8 +67,11 @@ type dumpMark struct {
 func (db *DB) Dump(ctx context.Context, w io.Writer, progress func(Progress)) (DumpSummary, error) {
 	var sum DumpSummary
 	err := db.look(ctx, "dump ODB", db.where, func(t *tx) error {
+		err := t.beginOutput()
+		if err != nil {
+			return err
+		}
 		d := newDumpWriter(w, progress)
-		var err error
 		if sum, err = d.dump(t); err != nil {
 			return err
 		}

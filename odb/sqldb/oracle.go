@@ -50,6 +50,7 @@ func oracleDialect() *dialect {
 		bytes:    oraconn.Blob,
 		classify: classifyOracle,
 		absent:   func(err error) bool { return oraconn.Code(err) == 942 },
+		tooNew:   func(err error) bool { return oraconn.Code(err) == 1466 },
 		exists: func(err error) bool {
 			// Table or index, columns indexed, column, primary key, unique key, foreign key.
 			return slices.Contains([]int{955, 1408, 1430, 2260, 2261, 2275}, oraconn.Code(err))

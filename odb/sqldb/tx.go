@@ -26,6 +26,8 @@ type tx struct {
 
 	writes []write // see later
 	seeds  bool    // it writes a row that others may make at the same time
+
+	unrepeatable bool // its results were partly delivered; see [DB.look]
 }
 
 // change runs work in a transaction that writes: all of it is committed, or
@@ -67,13 +69,6 @@ func (db *DB) retried(ctx context.Context, op string, work func(*tx) error) erro
 		db.log.DebugContext(ctx, "transaction runs again", "op", op, "attempt", attempt+1, "error", err)
 	}
 	return db.dialect.unwritable(db.where, err)
-}
-
-// look runs work on one consistent moment of the database.
-func (db *DB) look(ctx context.Context, op, key string, work func(*tx) error) error {
-	err := db.attempt(ctx, db.read, db.dialect.read, work)
-	db.turnedAway(err)
-	return db.dialect.typed(ctx, op, key, err)
 }
 
 func (db *DB) attempt(ctx context.Context, p *pool, opts *sql.TxOptions, work func(*tx) error) error {
@@ -244,10 +239,13 @@ func (t *tx) each(s statement, args []any, scan func(*sql.Rows) error) error {
 		return err
 	}
 	defer rows.Close()
-	for rows.Next() {
-		if err := scan(rows); err != nil {
-			return err
-		}
+	delivered := false
+	for err == nil && rows.Next() {
+		delivered, err = true, scan(rows)
 	}
-	return rows.Err()
+	if err == nil {
+		err = rows.Err()
+	}
+	t.unrepeatable = t.unrepeatable || delivered && err != nil
+	return err
 }
