@@ -33,7 +33,8 @@ type cluster struct {
 	clock   func() time.Time
 	ctx     context.Context
 	running sync.WaitGroup
-	ahead   atomic.Int64 // of the ODB's clock
+	ahead   atomic.Int64                          // of the ODB's clock
+	slow    func(scheduler.Store) scheduler.Store // wraps the ODB of nodes that boot; may be nil
 
 	mu     sync.Mutex
 	nodes  map[string]*box
@@ -99,6 +100,9 @@ func folder(t *testing.T) string {
 func (c *cluster) boot(name string) {
 	ctx, stop := context.WithCancel(c.ctx)
 	b := &box{name: name, all: c, Store: c.db, stop: stop}
+	if c.slow != nil {
+		b.Store = c.slow(b.Store)
+	}
 	b.worker = crew.New(crew.Config{Do: func(ctx context.Context, o crew.Order) crew.Outcome {
 		c.mu.Lock()
 		c.calls = append(c.calls, call{o, name, time.Now()})

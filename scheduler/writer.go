@@ -1,15 +1,13 @@
 package scheduler
 
 import (
+	"cmp"
 	"time"
 
 	"signalbox.internal/odb"
 )
 
 const (
-	// mostWritten is how many rows go into one transaction: others wait for it, the renewal
-	// of the lease too.
-	mostWritten = 500
 	// mostDrafted is how many rows wait to be written before more firings are looked at.
 	mostDrafted = 5000
 	retryAgain  = 100 * time.Millisecond
@@ -25,6 +23,7 @@ type draft struct {
 	states map[string]*job // whose counters changed
 	fired  bool            // firings were decided: the ledger has to know how far they go
 	marked time.Time       // until when the ledger knows
+	size   int             // of the next batch, in rows; 0 means firstBatch
 }
 
 // line is a row that is to be written.
@@ -58,36 +57,23 @@ func (l *leader) flush() {
 	if l.writing || (len(d.lines) == 0 && len(d.states) == 0 && !due) {
 		return
 	}
-	n := min(len(d.lines), mostWritten)
-	lines := d.lines[:n:n]
-	var set odb.RunSet
-	for _, x := range lines {
-		delete(d.byID, x.row.ID)
-		if x.new {
-			set.New = append(set.New, x.row)
-		} else {
-			set.Changed = append(set.Changed, x.row)
-		}
-	}
-	d.lines = d.lines[n:]
-	for _, j := range d.states {
-		s := j.state
-		if j.pausing {
-			s.Since, j.pausing = time.Time{}, false
-		}
-		set.States = append(set.States, s)
-	}
-	clear(d.states)
-	if due && len(d.lines) == 0 {
+	d.size = cmp.Or(d.size, firstBatch)
+	lines, set := d.take(d.size)
+	if due && len(d.lines) == 0 && len(d.states) == 0 {
 		set.Progress = &odb.Progress{Until: l.until, Revision: l.revision}
 		d.fired, d.marked = false, l.until
 	}
 	l.writing = true
 	l.tasks.Go(func() {
 		refused := map[string]bool{}
+		began := time.Now()
 		l.write(set, refused)
+		took := time.Since(began)
 		if l.ctx.Err() == nil { // else it is not written, or nobody knows: nothing may follow from it
-			l.post(func() { l.written(lines, refused) })
+			l.post(func() {
+				d.size = resize(d.size, rowsOf(set), took)
+				l.written(lines, refused)
+			})
 		}
 	})
 }

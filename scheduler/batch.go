@@ -1,0 +1,61 @@
+package scheduler
+
+import (
+	"time"
+
+	"signalbox.internal/odb"
+)
+
+// A transaction locks the lease's row, so the renewal waits for it. Its size, in rows, follows
+// the measured speed of the ODB.
+const (
+	batchTime  = 500 * time.Millisecond // a small part of the time within which the lease must be renewed
+	firstBatch = 50
+	leastBatch = 10
+	mostBatch  = 500
+)
+
+// resize returns the size of the next batch, given how long the rows of the last one took.
+func resize(size, rows int, took time.Duration) int {
+	fitting := int(min(mostBatch, int64(rows)*int64(batchTime)/int64(max(1, took))))
+	if took > batchTime {
+		return max(leastBatch, min(size, fitting))
+	}
+	return max(size, fitting)
+}
+
+// take removes about size rows from the draft. A job's counters go into the same transaction
+// as its first run, so that the ledger has no run that they do not count.
+func (d *draft) take(size int) (lines []*line, set odb.RunSet) {
+	for len(d.lines) > 0 && rowsOf(set) < size {
+		x := d.lines[0]
+		lines, d.lines = append(lines, x), d.lines[1:]
+		delete(d.byID, x.row.ID)
+		if x.new {
+			set.New = append(set.New, x.row)
+		} else {
+			set.Changed = append(set.Changed, x.row)
+		}
+		if j := d.states[x.row.Job]; j != nil {
+			set.States = append(set.States, d.takeState(j))
+		}
+	}
+	for _, j := range d.states {
+		if rowsOf(set) >= size {
+			break
+		}
+		set.States = append(set.States, d.takeState(j))
+	}
+	return lines, set
+}
+
+func (d *draft) takeState(j *job) odb.JobState {
+	delete(d.states, j.id)
+	s := j.state
+	if j.pausing {
+		s.Since, j.pausing = time.Time{}, false
+	}
+	return s
+}
+
+func rowsOf(set odb.RunSet) int { return len(set.New) + len(set.Changed) + len(set.States) }
