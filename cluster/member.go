@@ -22,6 +22,7 @@ type Meta struct {
 	Ready    bool     `json:"y,omitempty"`
 	Hops     bool     `json:"h,omitempty"` // it answers [HopProtocol]
 	Jobs     bool     `json:"j,omitempty"` // it does runs of jobs
+	ODB      bool     `json:"o,omitempty"` // its ODB is available; older releases do not report it
 	Version  string   `json:"b,omitempty"` // of the binary
 	Load     int      `json:"l,omitempty"` // requests in flight, roughly
 	Problems int      `json:"p,omitempty"` // definitions that are not in force

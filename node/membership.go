@@ -89,7 +89,8 @@ func (n *Node) meta() cluster.Meta {
 		Roles: n.cfg.RoleList(), Version: n.opts.Version, Hops: true, Jobs: true,
 	}
 	if n.rec != nil {
-		m.Revision, m.Ready = n.rec.Snapshot().Revision(), n.isReady()
+		_, away := n.rec.Health()
+		m.Revision, m.Ready, m.ODB = n.rec.Snapshot().Revision(), n.isReady(), away == nil
 		m.Load, m.Problems = roughly(n.balancer.InFlight()), len(n.problems())
 	}
 	return m

@@ -53,6 +53,7 @@ type Mesh struct {
 	ways     map[way]*trunk.Dialer // to them
 	stopping map[string]time.Time  // when a node, by id, said that it stops
 	begun    time.Time             // when this node was told to enter the rotation
+	outdone  time.Time             // since when it lacks the ODB that another node has; zero: it does not
 	entered  bool
 	left     bool // it stops, so its rotation stays what it is
 }
@@ -104,6 +105,11 @@ func (m *Mesh) Follow() {
 	want, _ := rotationOf(self)
 	if m.cfg.OnlyHandsOn {
 		want = lb.Maintenance
+	}
+	if yields := m.yields(views); yields && want == lb.Up {
+		if want = lb.Down; local.State() != want {
+			m.log.Warn("the ODB is unavailable on this node but not on others; forwarding requests to them")
+		}
 	}
 	if local.State() != want {
 		m.log.Info("rotation changed", "backend", string(want), "in_flight", m.cfg.Balancer.InFlight())

@@ -1,0 +1,35 @@
+package mesh
+
+import (
+	"slices"
+	"time"
+
+	"signalbox.internal/lb"
+	"signalbox.internal/node/member"
+)
+
+// odbGrace is how long a node must lack the ODB, while another has it, before it leaves the
+// rotation. When the ODB fails or returns for all, the nodes learn that of each other in this time.
+const odbGrace = 3 * time.Second
+
+// yields reports whether this node leaves its requests to others because they have the ODB and
+// it does not. The caller holds mu.
+func (m *Mesh) yields(views []member.View) bool {
+	if _, fresh := m.cfg.Revision(); fresh || !m.reachesNodeWithODB(views) {
+		m.outdone = time.Time{}
+		return false
+	}
+	if m.outdone.IsZero() {
+		m.outdone = time.Now()
+	}
+	return time.Since(m.outdone) >= odbGrace
+}
+
+// reachesNodeWithODB reports whether a node that has the ODB accepts this one's requests. Gossip
+// alone would keep an isolated node from serving its last good configuration.
+func (m *Mesh) reachesNodeWithODB(views []member.View) bool {
+	return slices.ContainsFunc(m.cfg.Balancer.Backends(), func(b lb.Figures) bool {
+		return !b.Local && b.State == lb.Up &&
+			slices.ContainsFunc(views, func(v member.View) bool { return v.ID == b.ID && v.Meta.ODB })
+	})
+}

@@ -1,0 +1,61 @@
+package mesh_test
+
+import (
+	"log/slog"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/lb"
+	"signalbox.internal/node/member"
+	"signalbox.internal/node/mesh"
+	"signalbox.internal/node/peer"
+	"signalbox.internal/odb"
+)
+
+// A node without the ODB leaves the rotation only while another node can do better.
+func TestNodeWithoutODB(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		views := make([]member.View, 2)
+		for i, id := range []string{"self", "other"} {
+			v := &views[i]
+			v.ID, v.Name, v.Control, v.Roles, v.Weight, v.Rotation = id, id, "never dialled", []string{"server"}, odb.UsualWeight, odb.Online
+			v.Local, v.State, v.Meta = i == 0, cluster.Up, cluster.Meta{Hops: true, ODB: true}
+		}
+		other, hasODB := &views[1], true
+		b := newBalancer(t, func(http.ResponseWriter, *http.Request) {})
+		defer b.SetRemotes(nil)
+		m := mesh.New(mesh.Config{
+			Balancer: b, Nodes: peer.NewNodes(nil, func() []member.View { return views }),
+			Revision: func() (int64, bool) { return 1, hasODB }, Log: slog.New(slog.DiscardHandler),
+		})
+		m.Enter(t.Context())
+		for _, step := range []struct {
+			what   string
+			change func()
+			after  time.Duration
+			want   lb.State
+		}{
+			{"it has just lost the ODB", func() { hasODB = false }, time.Second, lb.Up},
+			{"the other has lost it too", func() { other.Meta.ODB = false }, time.Minute, lb.Up},
+			{"the other has just regained it", func() { other.Meta.ODB = true }, time.Second, lb.Up},
+			{"only the other has it", func() {}, 3 * time.Second, lb.Down},
+			{"the other is drained", func() { other.Rotation = odb.Draining }, 0, lb.Up},
+			{"the other is back", func() { other.Rotation = odb.Online }, 3 * time.Second, lb.Down},
+			{"the other is down", func() { other.State = cluster.Down }, 0, lb.Up},
+			{"the other is up", func() { other.State = cluster.Up }, 3 * time.Second, lb.Down},
+			{"it has the ODB again", func() { hasODB = true }, 0, lb.Up},
+		} {
+			step.change()
+			m.Follow()
+			<-time.After(step.after)
+			m.Follow()
+			if got := b.Local().State(); got != step.want {
+				t.Errorf("%s: the node is %s, want %s", step.what, got, step.want)
+			}
+		}
+	})
+}
