@@ -110,7 +110,7 @@ type Storage struct {
 
 // Removed says what was freed, or could be; empty for nothing.
 func (s Storage) Removed() string {
-	units := map[string]string{"packages": "package versions", "history": "revisions", "audit": "audit entries", "runs": "runs"}
+	units := map[string]string{"packages": "package versions", "history": "revisions", "audit": "audit entries", "runs": "runs", "once": "once keys"}
 	var parts []string
 	for _, x := range s.Stored {
 		if x.Spare > 0 {

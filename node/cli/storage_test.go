@@ -75,10 +75,10 @@ func TestStorage(t *testing.T) {
 	spare := func(text string) (out [4]int64) {
 		t.Helper()
 		var s odb.Storage
-		if err := json.Unmarshal([]byte(text), &s); err != nil || len(s.Stored) != 4 {
+		if err := json.Unmarshal([]byte(text), &s); err != nil || len(s.Stored) != 5 {
 			t.Fatalf("%s: %v", text, err)
 		}
-		for i, x := range s.Stored {
+		for i, x := range s.Stored[:len(out)] {
 			out[i] = x.Spare
 		}
 		return out

@@ -29,6 +29,7 @@ type Config struct {
 	Clock func() time.Time // nil means time.Now
 	// AsItIs reports whether no tables may be changed now; nil: they may.
 	AsItIs func() bool
+	InUse  func() bool  // reports whether the cluster's ODB is a replicated one; nil: always
 	Log    *slog.Logger // nil means slog.Default()
 }
 
@@ -43,6 +44,7 @@ type Group struct {
 	mu      sync.RWMutex
 	store   *opened   // nil: the ODB is another one
 	left    []*opened // see linger
+	failed  error     // why the replica could not be opened the last time
 	running bool
 }
 
@@ -87,12 +89,12 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 		Dial: func(ctx context.Context, address string) (net.Conn, error) { return g.dial(ctx, name, address) },
 		Pace: pace(g.cfg.Profile), Clock: g.cfg.Clock, AsItIs: g.cfg.AsItIs, Log: g.cfg.Log,
 	})
-	if err != nil {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.failed = err; err != nil {
 		return nil, errors.Join(err, q.Close())
 	}
 	o := &opened{Store: s, group: g, name: name, queue: q}
-	g.mu.Lock()
-	defer g.mu.Unlock()
 	g.store = o
 	return o, nil
 }

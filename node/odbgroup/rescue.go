@@ -67,6 +67,9 @@ func goOn(ctx context.Context, s *replica.Store, self string, name func(id strin
 	now := s.Standing(ctx)
 	done := client.RescuedODB{Node: name(self), Lost: []string{}, Follow: []string{}}
 	others := func(m replica.Condition) bool { return m.Voter && m.ID != self }
+	if len(now.Members) == 1 && now.Members[0].Stopped != replica.StopNone {
+		return done, odb.Errorf(odb.Conflict, rescue, done.Node, "this node has no usable replica: %s", now.Members[0].Error)
+	}
 	if now.Majority || !slices.ContainsFunc(now.Members, others) { // who votes alone leads in a moment
 		return done, odb.Errorf(odb.Conflict, rescue, done.Node, "a majority of the nodes that keep it answers, so nothing has to be rescued")
 	}

@@ -29,7 +29,7 @@ type seen struct {
 func (g *Group) View(ctx context.Context) *client.ODBGroup {
 	o := g.open()
 	if o == nil {
-		return nil
+		return g.unopened()
 	}
 	g.seen.mu.Lock()
 	defer g.seen.mu.Unlock()
@@ -41,6 +41,19 @@ func (g *Group) View(ctx context.Context) *client.ODBGroup {
 		g.seen.of, g.seen.at, g.seen.group = o, time.Now(), group
 	}
 	group := g.seen.group
+	return &group
+}
+
+// unopened shows why this node cannot open its replica; nil if the ODB is of another kind.
+func (g *Group) unopened() *client.ODBGroup {
+	g.mu.RLock()
+	why := g.failed
+	g.mu.RUnlock()
+	if why == nil || g.cfg.InUse != nil && !g.cfg.InUse() {
+		return nil
+	}
+	self := replica.Condition{Member: replica.Member{ID: g.cfg.ID}, Answers: true, Stopped: replica.StopFault, Error: why.Error()}
+	group := g.show(replica.Standing{Members: []replica.Condition{self}})
 	return &group
 }
 

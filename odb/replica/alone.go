@@ -45,7 +45,7 @@ func Found(ctx context.Context, cfg Config) (*Store, error) {
 // openLonely opens a replica that neither calls another nor is called.
 func openLonely(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.Listener, cfg.Dial = &nobody{gone: make(chan struct{})}, func(context.Context, string) (net.Conn, error) { return nil, errNobody }
-	cfg.Pace, cfg.patience = lonePace, lonePatience
+	cfg.Pace, cfg.patience, cfg.offline = lonePace, lonePatience, true
 	return Open(ctx, cfg)
 }
 

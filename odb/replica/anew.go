@@ -96,10 +96,16 @@ func (l *life) stored() (all []raft.Server, err error) {
 // majority in which it does not count. Then its old copy is as good as that of a follower
 // that was away for long.
 func (s *Store) beginAnew(ctx context.Context, f *forgotten) error {
-	p, err := s.layDownVote(ctx, f.at)
+	p, err := s.resign(ctx, f)
 	if err != nil {
 		return fmt.Errorf("%w (%w)", f, err)
 	}
+	return s.rejoin(ctx, f, p)
+}
+
+// rejoin restarts a replica whose vote was removed at a point. It does not vote before it has
+// the log up to there.
+func (s *Store) rejoin(ctx context.Context, f *forgotten, p point) error {
 	return s.renew(ctx, func(l *life) error {
 		term, err := l.journal.GetUint64([]byte(termName))
 		if err != nil {

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"fmt"
 	"sync"
 )
 
@@ -24,6 +25,9 @@ func (b *brake) stop(why error) {
 	defer b.mu.Unlock()
 	if b.why != nil {
 		return
+	}
+	if isCorrupt(why) { // not wrapped: callers would take its kind, Invalid, as a rejection of their data
+		why = fmt.Errorf("%w: %s", errSuspect, why.Error())
 	}
 	b.why = why
 	b.cut()

@@ -12,6 +12,9 @@ import (
 func (s *Store) Check(ctx context.Context) odb.CheckReport {
 	report := odb.CheckReport{Kind: "replicated", Where: s.cfg.Folder, Findings: []odb.Finding{}}
 	s.checkGroup(ctx, &report)
+	for _, dir := range s.quarantined() {
+		report.Add("damaged files", odb.FindingWarning, "the replica was damaged and has been replaced; its old files are in "+dir, "check the disk, then delete that folder")
+	}
 	l, err := s.enter()
 	if err != nil {
 		report.Add("replica", odb.FindingFault, err.Error(), "mend what it says; the replica tries again every few seconds")

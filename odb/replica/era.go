@@ -1,6 +1,7 @@
 package replica
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/binary"
 	"errors"
@@ -113,7 +114,7 @@ func (s *Store) forget(j *journal) error {
 	}
 	name, err := j.Get([]byte(stateName))
 	if err == nil {
-		err = os.RemoveAll(filepath.Join(s.cfg.Folder, "snapshots"))
+		err = os.RemoveAll(filepath.Join(s.cfg.Folder, snapshotFolder))
 	}
 	if err != nil {
 		return err
@@ -177,6 +178,9 @@ func (e endOfLog) Snapshot() (raft.FSMSnapshot, error) {
 	if e.last > e.reached {
 		e.ApplyBatch([]*raft.Log{{Index: e.last, Type: raft.LogConfiguration}})
 	}
+	if err := e.advanceFences(context.Background()); err != nil {
+		return nil, err
+	}
 	return e.machine.Snapshot()
 }
 
@@ -194,7 +198,7 @@ func keepCopy(from, to string) error {
 		switch {
 		case err != nil || name == ".":
 			return err
-		case d.IsDir() && name == "packages":
+		case d.IsDir() && (name == "packages" || strings.HasPrefix(name, damagedPrefix)):
 			return filepath.SkipDir
 		case d.IsDir():
 			return os.Mkdir(filepath.Join(to, name), 0o700)

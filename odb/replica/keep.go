@@ -75,6 +75,7 @@ func (s *Store) hastenAlone(ctx context.Context, l *life) {
 // How often a replica looks after itself, in paces.
 const (
 	tryAgainEvery = 5   // after it has stopped
+	shrinkEvery   = 5   // the state's file, if much of it is free
 	tidyEvery     = 60  // packages
 	saveEvery     = 300 // the state, to the disk
 )
@@ -98,7 +99,11 @@ func (s *Store) keep(ctx context.Context) {
 			continue
 		}
 		err = errors.Join(l.speak(s.cfg.Pace), s.elect(ctx, l))
+		if n%shrinkEvery == 0 {
+			err = errors.Join(err, l.machine.shrink(ctx))
+		}
 		if n%tidyEvery == 0 {
+			l.snapshots.dropCopy(copyRetention * s.cfg.Pace)
 			err = errors.Join(err, s.tendPackages(ctx, l))
 		}
 		if n%saveEvery == 0 {
@@ -108,6 +113,18 @@ func (s *Store) keep(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			s.log.DebugContext(ctx, "replica looks after itself", "error", err)
 		}
+	}
+}
+
+// shrink returns the free space of this replica's files to the file system now.
+func (s *Store) shrink(ctx context.Context) {
+	l, err := s.enter()
+	if err == nil {
+		defer l.leave()
+		err = errors.Join(l.machine.shrink(ctx), l.journal.shrink())
+	}
+	if err != nil {
+		s.log.WarnContext(ctx, "cannot shrink the files of the replica", "error", err)
 	}
 }
 
@@ -137,15 +154,28 @@ func (s *Store) tryAgain(ctx context.Context, why error) {
 		s.successor = o.by
 		s.renewing.Unlock()
 	}
-	renew := func() error { return s.renew(ctx, nil) }
-	if f, old := errors.AsType[*forgotten](why); old {
-		renew = func() error { return s.beginAnew(ctx, f) }
-	}
-	if err := renew(); err != nil {
+	if err := s.restart(ctx, why); err != nil {
 		s.mu.Lock()
 		s.why = err
 		s.mu.Unlock()
 		return
 	}
 	s.log.InfoContext(ctx, "the replica of the ODB goes on")
+}
+
+// restart starts a new life in the way that the reason for the stop requires.
+func (s *Store) restart(ctx context.Context, why error) error {
+	if f, old := errors.AsType[*forgotten](why); old {
+		return s.beginAnew(ctx, f)
+	}
+	if _, known := errors.AsType[*damaged](why); !known {
+		if isCorrupt(why) {
+			s.suspect.Store(true)
+		}
+		why = s.renew(ctx, nil)
+	}
+	if d, is := errors.AsType[*damaged](why); is && !d.alone {
+		return s.replace(ctx, d)
+	}
+	return why
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 	"log/slog"
 	"path/filepath"
 	"strings"
@@ -24,6 +25,7 @@ type life struct {
 	lane      *lane // that raft speaks by
 	transport *raft.NetworkTransport
 	snapshots *snapshots
+	retries   backoffs // of snapshot transfers
 	config    *raft.Config
 	leases    leases
 	seen      seen
@@ -85,42 +87,62 @@ func (s *Store) open(ctx context.Context) (l *life, err error) {
 	l.obeyed.before = time.Now() // in a life before it may have confirmed others
 	defer func() {               //nolint:contextcheck // a life ends whole, whoever asked for it
 		if err != nil {
+			err = s.diagnose(l, err)
 			l.brake.stop(err)
 			err = errors.Join(err, l.close())
 		}
 	}()
-	if l.journal, err = openJournal(filepath.Join(s.cfg.Folder, logFile), l.brake); err != nil {
-		return l, err
+	snapshot, err := s.openLog(l)
+	if err == nil {
+		err = s.openState(ctx, l, snapshot)
 	}
-	l.journal.limit, l.met.journal = s.cfg.limit, l.journal
-	if err = errors.Join(s.countOpening(l.journal), s.forget(l.journal)); err != nil {
-		return l, err
-	}
-	kept, err := raft.NewFileSnapshotStoreWithLogger(s.cfg.Folder, 1, l.config.Logger)
 	if err != nil {
 		return l, err
 	}
-	m := &machine{
-		folder: s.cfg.Folder, journal: l.journal, brake: l.brake, clock: s.clock.now, known: s.operations, format: s.cfg.format,
-		asItIs: s.cfg.AsItIs, small: s.cfg.small, log: s.log,
-	}
-	l.snapshots = &snapshots{kept, m}
-	if err = openMachine(ctx, m); err != nil {
-		return l, err
-	}
-	l.machine = m
+	s.suspect.Store(false)
 	mark, err := l.journal.Get([]byte(eraName))
 	if err != nil {
 		return l, err
 	}
 	l.era = eraOf(mark)
-	if err = l.level(); err != nil { //nolint:contextcheck // raft has none to pass on
-		return l, err
-	}
 	l.transport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: whereabouts{s.cfg.Address}, Logger: l.config.Logger, Stream: lane, MaxPool: 2, Timeout: 10 * time.Second,
 	})
 	return l, l.brake.stopped()
+}
+
+// openLog opens and checks the log and the snapshots. It returns the newest snapshot, which is
+// zero if there is none.
+func (s *Store) openLog(l *life) (newest raft.SnapshotMeta, err error) {
+	if err = checkLogExists(s.cfg.Folder); err != nil {
+		return newest, err
+	}
+	if l.journal, err = openJournal(filepath.Join(s.cfg.Folder, logFile), l.brake); err != nil {
+		return newest, err
+	}
+	l.journal.limit, l.met.journal = s.cfg.limit, l.journal
+	if err = errors.Join(s.countOpening(l.journal), s.forget(l.journal)); err != nil {
+		return newest, err
+	}
+	kept, err := raft.NewFileSnapshotStoreWithLogger(s.cfg.Folder, 1, l.config.Logger)
+	if err != nil {
+		return newest, err
+	}
+	all, err := kept.List()
+	if len(all) > 0 {
+		newest = *all[0]
+	}
+	if err == nil {
+		err = l.journal.check(newest.Index)
+	}
+	if err != nil {
+		return newest, err
+	}
+	l.snapshots = &snapshots{FileSnapshotStore: kept, machine: &machine{
+		folder: s.cfg.Folder, journal: l.journal, brake: l.brake, clock: s.clock.now, known: s.operations, format: s.cfg.format,
+		asItIs: s.cfg.AsItIs, small: s.cfg.small, log: s.log,
+	}}
+	return newest, nil
 }
 
 // whereabouts tells raft where a member is now.
@@ -135,12 +157,17 @@ func (w whereabouts) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 
 // level takes the newest snapshot when the state is older: a power cut may take the end
 // of what was written to it, and the log may begin later.
-func (l *life) level() error {
-	all, err := l.snapshots.List()
-	if err != nil || len(all) == 0 || all[0].Index <= l.machine.reached {
-		return err
+func (l *life) level(snapshot raft.SnapshotMeta) error {
+	if snapshot.Index <= l.machine.reached {
+		return nil
 	}
-	_, r, err := l.snapshots.Open(all[0].ID)
+	if snapshot.Size == 0 {
+		return fmt.Errorf("%w: the state ends at entry %d, and the log starts after %d", errIncomplete, l.machine.reached, snapshot.Index)
+	}
+	_, r, err := l.snapshots.FileSnapshotStore.Open(snapshot.ID)
+	if _, ofSystem := errors.AsType[*fs.PathError](err); err != nil && (!ofSystem || errors.Is(err, fs.ErrNotExist)) {
+		err = fmt.Errorf("%w: snapshot %s: %w", errIncomplete, snapshot.ID, err) // such as a wrong checksum
+	}
 	if err != nil {
 		return err
 	}
@@ -180,7 +207,7 @@ func (s *Store) begin(ctx context.Context, l *life) (err error) {
 	if err != nil {
 		return err
 	}
-	l.raft, err = raft.NewRaft(l.config, l.machine, raftLog{l.journal}, l.journal, steadySnapshots{l.snapshots, l.brake}, l.ears())
+	l.raft, err = raft.NewRaft(l.config, l.machine, raftLog{l.journal}, l.journal, deferredSnapshots{l.snapshots}, l.ears())
 	if err == nil {
 		l.voters.observe(l.raft)
 		l.reign.observe(l.raft, l.met.led)
@@ -191,6 +218,10 @@ func (s *Store) begin(ctx context.Context, l *life) (err error) {
 
 // raftLog hides from raft that the journal keeps more than the log.
 type raftLog struct{ raft.LogStore }
+
+// IsMonotonic implements [raft.MonotonicLogStore]: raft empties the log when it installs a
+// snapshot, so a gap always means damage.
+func (raftLog) IsMonotonic() bool { return true }
 
 // close ends a life and waits for all of it.
 func (l *life) close() error {
@@ -205,6 +236,7 @@ func (l *life) close() error {
 	l.users.Lock() // they return, now that all has stopped
 	defer l.users.Unlock()
 	if l.machine != nil {
+		l.snapshots.dropCopy(0)
 		errs = append(errs, l.machine.close())
 	}
 	if l.journal != nil {

@@ -197,7 +197,7 @@ func (j *journal) GetLog(position uint64, l *raft.Log) error {
 	if position == 0 || position < j.first || position > j.last {
 		return raft.ErrLogNotFound
 	}
-	j.brake.stop(fmt.Errorf("entry %d is missing in the log; give this node a new id and an empty folder", position))
+	j.brake.stop(fmt.Errorf("%w: entry %d of the log", errIncomplete, position))
 	*l = raft.Log{Index: position, Type: raft.LogNoop}
 	return nil
 }
@@ -232,12 +232,16 @@ func (j *journal) grow() {
 
 // DeleteRange removes entries, both ends included.
 func (j *journal) DeleteRange(from, to uint64) error {
-	return j.write("shorten the log", func() error {
+	err := j.write("shorten the log", func() error {
 		if err := j.run(`DELETE FROM entry WHERE position >= ? AND position <= ?`, nil, int64(from), int64(to)); err != nil { //nolint:gosec // as above
 			return err
 		}
 		return j.bounds()
 	})
+	if err == nil {
+		_ = j.shrink() // an optimisation, which needs free disk space
+	}
+	return err
 }
 
 // growth returns a channel that is closed when entries come, or a snapshot in their place.

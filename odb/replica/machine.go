@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -36,6 +37,8 @@ type machine struct {
 
 	using sync.RWMutex // held while db is in use; a snapshot puts another in its place
 	db    *sqldb.Replica
+
+	copyUsers atomic.Int32 // transfers that create or read a copy of the state
 }
 
 // stateName is the value of the journal that says which file is the present one.
@@ -43,7 +46,8 @@ const stateName = "state"
 
 func stateFile(name []byte) string { return cmp.Or(string(name), "state.sqlite") }
 
-func openMachine(ctx context.Context, m *machine) error {
+// openMachine opens and checks the state. After an error nothing is left open.
+func openMachine(ctx context.Context, m *machine, thorough bool) error {
 	name, err := m.journal.Get([]byte(stateName))
 	if err != nil {
 		return fmt.Errorf("read the name of the state: %w", err)
@@ -58,14 +62,19 @@ func openMachine(ctx context.Context, m *machine) error {
 	if m.db, err = sqldb.OpenReplica(ctx, filepath.Join(m.folder, file), m.clock, m.log); err != nil {
 		return err
 	}
-	m.reached, _, err = m.db.Position(ctx)
-	return err
+	if err = m.check(ctx, thorough); err == nil {
+		m.reached, _, err = m.db.Position(ctx)
+	}
+	if err != nil {
+		return errors.Join(err, m.close()) //nolint:contextcheck // closing has no context
+	}
+	return nil
 }
 
 // tidy removes the files of other states: snapshots that were not finished or have been
 // followed by another.
 func (m *machine) tidy(present string) error {
-	files, err := filepath.Glob(filepath.Join(m.folder, "state*"))
+	files, err := matching(m.folder, stateFiles)
 	for _, f := range files {
 		base := filepath.Base(f)
 		if base != present && !strings.HasPrefix(base, present+"-") {
@@ -250,4 +259,11 @@ func (m *machine) save(ctx context.Context) error {
 		m.brake.stop(err)
 	}
 	return err
+}
+
+// shrink returns the free space of the state's file to the file system.
+func (m *machine) shrink(ctx context.Context) error {
+	m.using.RLock()
+	defer m.using.RUnlock()
+	return m.db.GiveBack(ctx)
 }

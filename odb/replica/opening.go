@@ -199,6 +199,9 @@ func (s *Store) meet(l *life, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
+	if all, err := l.snapshots.List(); err == nil && len(all) > 0 {
+		last = max(last, all[0].Index) // installing a snapshot empties the log
+	}
 	term, err := l.journal.GetUint64([]byte(termName))
 	if err != nil {
 		return err

@@ -3,7 +3,6 @@ package replica
 import (
 	"context"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
@@ -14,7 +13,7 @@ import (
 // Plan tells at which schema the replica of a folder is, and which migrations this program
 // would make of it, whether or not a node runs there.
 func Plan(ctx context.Context, folder string) (schema int, steps []string, err error) {
-	files, err := filepath.Glob(filepath.Join(folder, "state*.sqlite"))
+	files, err := matching(folder, stateFiles+".sqlite")
 	if err != nil || len(files) == 0 {
 		return 0, nil, odb.Errorf(odb.NotFound, "plan migrations", folder, "there is no replica in it")
 	}

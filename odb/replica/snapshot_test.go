@@ -102,7 +102,7 @@ func TestLargeState(t *testing.T) {
 		must(t, os.Remove(f))
 	}
 	one.listen(t)
-	if _, err := Open(t.Context(), one.cfg); err == nil || !strings.Contains(err.Error(), "an empty folder") {
+	if _, err := Open(t.Context(), one.cfg); err == nil || !strings.Contains(err.Error(), "restore a backup") {
 		t.Errorf("without its state it opens: %v", err)
 	}
 }

@@ -7,8 +7,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
-	"time"
 
 	"github.com/hashicorp/raft"
 	"github.com/ncruces/go-sqlite3"
@@ -25,6 +23,9 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	defer m.writing.Unlock()
 	if err := m.brake.stopped(); err != nil {
 		return nil, err
+	}
+	if m.copyUsers.Load() > 0 { // the receiver needs the entries after its copy; raft retries
+		return nil, errors.New("a copy of the state is being sent")
 	}
 	size, err := m.db.Size(context.Background())
 	if err != nil {
@@ -68,65 +69,6 @@ func (onDisk) Persist(sink raft.SnapshotSink) error { return sink.Close() }
 // Release does nothing.
 func (onDisk) Release() {}
 
-// snapshots is a [raft.SnapshotStore]. Of an empty one it makes the copy when a member needs it.
-type snapshots struct {
-	*raft.FileSnapshotStore
-	machine *machine
-}
-
-// Open opens a snapshot. One that was empty is newer than it was.
-func (s *snapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	meta, r, err := s.FileSnapshotStore.Open(id)
-	if err != nil || meta.Size > 0 {
-		return meta, r, err
-	}
-	now := *meta
-	c, err := s.machine.copyNow(&now)
-	if err = errors.Join(err, r.Close()); err != nil {
-		return nil, nil, fmt.Errorf("copy the state: %w", err)
-	}
-	return &now, c, nil
-}
-
-// copyNow copies the state and makes of the description of a snapshot that of the copy.
-func (m *machine) copyNow(meta *raft.SnapshotMeta) (*copied, error) {
-	m.writing.Lock()
-	defer m.writing.Unlock()
-	at, _, err := m.db.Position(context.Background()) // m.reached may count entries that lead to nothing
-	if err != nil {
-		return nil, err
-	}
-	if at < meta.Index {
-		return nil, fmt.Errorf("it ends at %d, and the log begins after %d; give this node a new id and an empty folder", at, meta.Index)
-	}
-	if at > meta.Index {
-		if err := m.journal.describe(at, meta); err != nil {
-			return nil, err
-		}
-	}
-	path := filepath.Join(m.folder, fmt.Sprintf("state-%d.copy", time.Now().UnixNano()))
-	if err := m.db.SaveTo(context.Background(), path); err != nil {
-		return nil, errors.Join(err, os.Remove(path))
-	}
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	c := &copied{f}
-	about, err := f.Stat()
-	if err != nil {
-		return nil, errors.Join(err, c.Close())
-	}
-	meta.Size = about.Size()
-	return c, nil
-}
-
-// copied is a file that goes when it is closed.
-type copied struct{ *os.File }
-
-// Close closes and removes it.
-func (c *copied) Close() error { return errors.Join(c.File.Close(), os.Remove(c.Name())) }
-
 // describe fills in the term of a position and the members that the group had there, if the
 // log knows newer ones than the description.
 func (j *journal) describe(position uint64, meta *raft.SnapshotMeta) error {
@@ -142,20 +84,4 @@ func (j *journal) describe(position uint64, meta *raft.SnapshotMeta) error {
 			meta.ConfigurationIndex, meta.Configuration = at, raft.DecodeConfiguration(s.ColumnBlob(1, nil))
 		}
 	}, int64(raft.LogConfiguration), int64(position)) //nolint:gosec // no log is so long
-}
-
-// steadySnapshots never fails to open a snapshot, for which raft would end the process.
-type steadySnapshots struct {
-	*snapshots
-	brake *brake
-}
-
-// Open opens a snapshot; when it cannot be read, the replica stops.
-func (s steadySnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	meta, r, err := s.snapshots.Open(id)
-	if err != nil {
-		s.brake.stop(fmt.Errorf("open a snapshot: %w", err))
-		return &raft.SnapshotMeta{ID: id}, io.NopCloser(strings.NewReader("")), nil
-	}
-	return meta, r, nil
 }

@@ -116,6 +116,9 @@ func (s *Store) account(ctx context.Context) account {
 	l, err := s.enter()
 	if err != nil {
 		a.Stopped, a.Error = stopOf(s.cfg.Folder, err)
+		if len(a.Group) == 0 && a.Stopped != StopNone { // its log cannot tell who the members are
+			a.Group = []Member{{ID: s.cfg.ID}}
+		}
 		return a
 	}
 	defer l.leave()

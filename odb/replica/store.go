@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -36,6 +37,8 @@ type Config struct {
 	Clock func() time.Time // nil means time.Now
 	Log   *slog.Logger     // nil means slog.Default()
 
+	offline bool // it cannot reach other members
+
 	// For tests: what the disk says to a write, the newest format that is known, what a small
 	// state is, and how long a call waits for a leader.
 	limit    func() error
@@ -59,7 +62,8 @@ type Store struct {
 	packages   packages
 	transfers  transfers
 	heard      heard
-	openings   openings // of this process
+	openings   openings    // of this process
+	suspect    atomic.Bool // an error suggested damage, so the next opening checks thoroughly
 
 	stop func() // ends work
 	work sync.WaitGroup
@@ -119,38 +123,56 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 		},
 		IdleConnTimeout: time.Minute, MaxIdleConnsPerHost: 4,
 	}}
-	l, err := s.open(ctx)
-	if err == nil {
-		s.peers, err = l.stored()
+	if err := s.start(ctx); err != nil {
+		return nil, errors.Join(odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", err), s.crossing.close())
 	}
-	isAlone := !slices.ContainsFunc(s.peers, func(x raft.Server) bool { return string(x.ID) != cfg.ID })
+	return s, nil
+}
+
+// start opens the first life and starts the background work. A damaged replica starts without
+// a life, unless it is known to be the only one.
+func (s *Store) start(ctx context.Context) error {
+	l, err := s.open(ctx)
+	if d, is := errors.AsType[*damaged](err); is && !d.alone && !s.cfg.offline {
+		s.why = d
+		s.run(ctx, func(work context.Context) { s.tryAgain(work, d) })
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	s.peers, err = l.stored()
+	isAlone := !slices.ContainsFunc(s.peers, func(x raft.Server) bool { return string(x.ID) != s.cfg.ID })
 	if err == nil && isAlone {
 		err = s.begin(ctx, l)
 	}
 	if err != nil {
-		if l != nil {
-			err = errors.Join(err, l.close()) //nolint:contextcheck // a life ends whole, whoever asked for it
+		return errors.Join(err, l.close()) //nolint:contextcheck // a life ends whole, whoever asked for it
+	}
+	if isAlone {
+		s.life = l
+		s.run(ctx, func(context.Context) {})
+		s.hastenAlone(ctx, l)
+		return nil
+	}
+	s.why = errRenewed
+	s.run(ctx, func(work context.Context) { // the others may need this one to be reachable first
+		if err := s.takePart(work, l); err != nil {
+			s.log.DebugContext(work, "replica does not take part yet", "error", err)
 		}
-		return nil, errors.Join(odb.Errorf(odb.Unavailable, op, cfg.Folder, "%w", err), s.crossing.close())
-	}
-	if s.why = errRenewed; isAlone {
-		s.life, s.why = l, nil
-	}
+	})
+	return nil
+}
+
+// run serves the other members and maintains the replica until it is closed, after first.
+func (s *Store) run(ctx context.Context, first func(context.Context)) {
 	s.serve()
 	work, stop := context.WithCancel(context.WithoutCancel(ctx))
 	s.stop = stop
 	s.work.Go(func() {
-		if !isAlone { // the others may need this one to be reachable first
-			if err := s.takePart(work, l); err != nil {
-				s.log.DebugContext(work, "replica does not take part yet", "error", err)
-			}
-		}
+		first(work)
 		s.keep(work)
 	})
-	if isAlone {
-		s.hastenAlone(ctx, l)
-	}
-	return s, nil
 }
 
 // Close ends the replica. The others go on, if they are a majority.
@@ -256,6 +278,10 @@ func read[R any](ctx context.Context, s *Store, op, key string, do func(db *sqld
 		defer l.machine.using.RUnlock()
 		if result, err = do(l.machine.db.DB); err == nil {
 			return nil
+		}
+		if isCorrupt(err) {
+			l.brake.stop(err)
+			return l.brake.stopped()
 		}
 		if _, typed := errors.AsType[*odb.Error](err); typed {
 			return err

@@ -22,12 +22,7 @@ const wearing = "REPLICA_TEST_WEARING"
 func TestWear(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	if os.Getenv(wearing) == "" {
-		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestWear$", "-test.v")
-		cmd.Env = append(os.Environ(), wearing+"=1")
-		out, err := cmd.CombinedOutput()
-		t.Logf("%s", out)
-		must(t, err)
+	if !ownProcess(t) {
 		return
 	}
 	b := newBox(t, "one")
@@ -52,6 +47,45 @@ func TestWear(t *testing.T) {
 	if each > mostWorn {
 		t.Errorf("a run writes %d bytes; want at most %d", each, mostWorn)
 	}
+}
+
+// TestAbsentMemberWear counts what a leader writes while raft retries to send a snapshot to a
+// member that is off.
+func TestAbsentMemberWear(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	if !ownProcess(t) {
+		return
+	}
+	attempts := &logCounter{text: "failed to install snapshot"}
+	one, two := newPair(t, attempts.option)
+	one.fill(t, 100, time.Hour)
+	must(t, two.Close())
+	one.outrun(t, "2")
+	before, earlier := written(t), attempts.Load()
+	testkit.Eventually(t, "two more attempts", func() bool { return attempts.Load() >= earlier+2 })
+	bytes := written(t) - before
+	t.Logf("%d attempts wrote %d bytes", attempts.Load()-earlier, bytes)
+	if bytes > 1<<20 {
+		t.Errorf("%d bytes were written; one copy of the state has more than 3 MB", bytes)
+	}
+	two.open(t)
+	same(t, []*box{one, two})
+}
+
+// ownProcess reports whether the test is the only one in its process. If not, it runs the test
+// in a new one.
+func ownProcess(t *testing.T) bool {
+	t.Helper()
+	if os.Getenv(wearing) != "" {
+		return true
+	}
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=5m")
+	cmd.Env = append(os.Environ(), wearing+"=1")
+	out, err := cmd.CombinedOutput()
+	t.Logf("%s", out)
+	must(t, err)
+	return false
 }
 
 // written returns how many bytes this process has written.

@@ -232,7 +232,11 @@ func (s *Store) Free(ctx context.Context, keep odb.Retention, running int64) (od
 	if err != nil {
 		return out, err
 	}
-	here, err := s.Storage(ctx, keep, running)
+	here, err := s.Storage(ctx, keep, running) // also applies the removal here
+	if err == nil {
+		s.shrink(ctx)
+		here, err = s.Storage(ctx, keep, running)
+	}
 	out.FileBytes, out.FreeBytes = here.FileBytes, here.FreeBytes
 	return out, err
 }

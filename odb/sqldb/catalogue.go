@@ -258,8 +258,11 @@ var catalogue = [statements]sqlText{
 	renewOnce:  {all: `UPDATE odb_once SET until_us = {NOW} + ? WHERE name = ? AND holder = ? AND state = 'begun'`},
 	endOnce:    {all: `UPDATE odb_once SET state = 'done', answer = ?, until_us = {NOW} + ? WHERE name = ? AND holder = ?`},
 	dropOnce:   {all: `DELETE FROM odb_once WHERE name = ? AND holder = ? AND state = 'begun'`},
-	oldOnces:   {all: `SELECT name, holder FROM odb_once WHERE until_us < {NOW} AND (state = 'done' OR until_us < {NOW} - ?) {LIMIT}`},
+	oldOnces:   {all: `SELECT name, holder FROM odb_once` + expiredOnce + ` {LIMIT}`},
 	forgetOnce: {all: `DELETE FROM odb_once WHERE name = ? AND holder = ? AND until_us < {NOW}`},
+
+	onceCost:      {all: `SELECT SUM(LENGTH(name)), SUM(LENGTH(answer)), COUNT(*) FROM odb_once`},
+	countOldOnces: {all: `SELECT COUNT(*) FROM odb_once` + expiredOnce},
 
 	schemaVersion: {all: `SELECT MAX(version) FROM odb_schema`},
 	dumpMoment:    {all: `SELECT (SELECT MAX(rev) FROM odb_revision), {NOW} FROM odb_schema WHERE version = 0`},

@@ -12,6 +12,8 @@ const (
 	incremental     = 2       // PRAGMA auto_vacuum
 )
 
+const truncateWAL = "PRAGMA wal_checkpoint(TRUNCATE)"
+
 // fileSize returns the size of SQLite's file and what of it is not in use.
 func (db *DB) fileSize(ctx context.Context) (size, free int64, err error) {
 	var pages, empty, page int64
@@ -23,7 +25,7 @@ func (db *DB) fileSize(ctx context.Context) (size, free int64, err error) {
 
 // compact gives free space back to the system: step by step, or for a file from
 // before that was possible all at once, which makes it possible.
-func (db *DB) compact(ctx context.Context) error {
+func (db *DB) compact(ctx context.Context, checkpoint string) error {
 	size, free, err := db.fileSize(ctx)
 	if err != nil || free < worthCompacting || free < size/10 {
 		return err
@@ -33,7 +35,7 @@ func (db *DB) compact(ctx context.Context) error {
 		return err
 	}
 	if mode != incremental {
-		for _, text := range []string{"PRAGMA auto_vacuum = incremental", "VACUUM", "PRAGMA wal_checkpoint(TRUNCATE)"} {
+		for _, text := range []string{"PRAGMA auto_vacuum = incremental", "VACUUM", checkpoint} {
 			if _, err := db.write.db.ExecContext(ctx, text); err != nil {
 				return err
 			}
@@ -49,6 +51,6 @@ func (db *DB) compact(ctx context.Context) error {
 			return err
 		}
 	}
-	_, err = db.write.db.ExecContext(ctx, "PRAGMA wal_checkpoint(TRUNCATE)")
+	_, err = db.write.db.ExecContext(ctx, checkpoint)
 	return err
 }

@@ -40,7 +40,7 @@ func (db *DB) Free(ctx context.Context, keep odb.Retention, running int64) (odb.
 		return out, err
 	}
 	if db.dialect.name == "sqlite" && replayOf(ctx) == nil {
-		if err := db.compact(ctx); err != nil {
+		if err := db.compact(ctx, truncateWAL); err != nil {
 			return out, db.dialect.typed(ctx, "give free space back", db.where, err)
 		}
 	}

@@ -44,6 +44,21 @@ func (db *DB) freeLocks(ctx context.Context) error {
 	})
 }
 
+// expiredOnce selects the once records that can be removed; its argument is [lostOnce].
+const expiredOnce = ` WHERE until_us < {NOW} AND (state = 'done' OR until_us < {NOW} - ?)`
+
+// spareOnces counts the once records, and those that [DB.freeOnces] would remove.
+func (t *tx) spareOnces() (odb.Stored, error) {
+	out := odb.Stored{What: "once"}
+	var keys, answers *int64
+	if err := t.one(onceCost, nil, &keys, &answers, &out.Kept); err != nil {
+		return out, err
+	}
+	out.Bytes = sum(keys, answers) + out.Kept*rowBytes
+	err := t.one(countOldOnces, []any{lostOnce.Microseconds()}, &out.Spare)
+	return out, err
+}
+
 // freeOnces removes work whose answer need not be kept any more.
 func (db *DB) freeOnces(ctx context.Context) error {
 	return db.freePages(ctx, "free answers", func(t *tx) (n int, err error) {

@@ -71,7 +71,11 @@ func (t *tx) spare(keep odb.Retention, running int64) (s spare, out odb.Storage,
 		return s, out, err
 	}
 	runs, err := t.spareRuns(&s, keep, now)
-	out.Stored = []odb.Stored{packages, history, audit, runs}
+	if err != nil {
+		return s, out, err
+	}
+	onces, err := t.spareOnces()
+	out.Stored = []odb.Stored{packages, history, audit, runs, onces}
 	return s, out, err
 }
 

@@ -137,17 +137,6 @@ func (r *Replica) Replay(ctx context.Context, operations []Operation) ([][]byte,
 	return outcomes, nil
 }
 
-// SaveTo writes what the replica holds now into a new file.
-func (r *Replica) SaveTo(ctx context.Context, path string) error {
-	_, err := r.write.db.ExecContext(ctx, `VACUUM INTO ?`, path)
-	return r.dialect.typed(ctx, "save replica", path, r.dialect.unwritable(path, err))
-}
-
-// GiveBack gives free space of the file back to the system, if there is much.
-func (r *Replica) GiveBack(ctx context.Context) error {
-	return r.dialect.typed(ctx, "give free space back", r.where, r.compact(ctx))
-}
-
 // replay is a transaction that others join.
 type replay struct {
 	db     *DB

@@ -191,6 +191,8 @@ const (
 	renewOnce
 	endOnce
 	dropOnce
+	onceCost
+	countOldOnces
 	oldOnces
 	forgetOnce
 

@@ -46,6 +46,7 @@ func storageTable(o *screen.Screen, s odb.Storage, spare string) {
 		"history":  limit(s.Retention.HistoryDays, "days") + ", " + limit(s.Retention.HistoryRevisions, "revisions"),
 		"audit":    limit(s.Retention.AuditDays, "days"),
 		"runs":     limit(s.Retention.RunDays, "days"),
+		"once":     "until each key expires",
 	}
 	var rows [][]screen.Cell
 	for _, x := range s.Stored {

@@ -1,0 +1,198 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/hashicorp/raft"
+	"github.com/ncruces/go-sqlite3"
+)
+
+var (
+	errIncomplete = errors.New("data is missing or corrupt")
+	errSuspect    = errors.New("the replica's files appear to be damaged")
+)
+
+// isCorrupt reports whether an error is about the content of a file, so that a retry cannot help.
+func isCorrupt(err error) bool {
+	return errors.Is(err, sqlite3.CORRUPT) || errors.Is(err, sqlite3.NOTADB) || errors.Is(err, errIncomplete) || errors.Is(err, errSuspect)
+}
+
+// damaged is why a replica cannot open its files. It needs a new copy from the leader.
+type damaged struct {
+	cause string
+	alone bool // its log is readable and lists no other member
+}
+
+// Error implements error.
+func (d *damaged) Error() string {
+	what := fmt.Sprintf("this node's replica of the ODB is damaged (%s)", d.cause)
+	if d.alone {
+		return what + ", and no other node has a copy; restore a backup into an empty folder"
+	}
+	return what + "; it fetches a new copy as soon as the other nodes have a quorum without it. " +
+		`If they cannot form one, run "signalbox odb rescue" on one of them; if there are none, restore a backup`
+}
+
+// checkLogExists detects a lost log before a new one is created in its place. The log is the
+// first file of a replica, so no state or snapshot exists without it.
+func checkLogExists(folder string) error {
+	info, err := os.Stat(filepath.Join(folder, logFile))
+	if err == nil && info.Size() > 0 || err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	others, err := matching(folder, stateFiles, filepath.Join(snapshotFolder, "*"))
+	if err == nil && len(others) > 0 {
+		err = fmt.Errorf("%w: %s is empty or missing", errIncomplete, logFile)
+	}
+	return err
+}
+
+// check verifies the log's file, and that the log continues a snapshot without a gap.
+func (j *journal) check(snapshot uint64) error {
+	j.mu.Lock()
+	var fault string
+	err := j.run(`PRAGMA quick_check(1)`, func(s *sqlite3.Stmt) { fault = s.ColumnText(0) })
+	j.mu.Unlock()
+	if err == nil && fault != "ok" {
+		err = fmt.Errorf("%w: %s", errIncomplete, fault)
+	}
+	if err == nil {
+		err = j.closeGap(snapshot)
+	}
+	if err != nil {
+		return fmt.Errorf("check %s: %w", logFile, err)
+	}
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	n, err := j.number(`SELECT COUNT(*) FROM entry`)
+	if err == nil && n > 0 && (j.first > snapshot+1 || uint64(n) != j.last-j.first+1) {
+		err = fmt.Errorf("%w: %s has %d of the entries %d to %d, and the snapshot ends at %d", errIncomplete, logFile, n, j.first, j.last, snapshot)
+	}
+	return err
+}
+
+// mostChecked is the size, in bytes, up to which a state is checked at every start. Damage in
+// a larger one is found when it is read.
+const mostChecked = 32 << 20
+
+// check verifies the state's file.
+func (m *machine) check(ctx context.Context, thorough bool) error {
+	size, err := m.db.Size(ctx)
+	if err != nil || size > mostChecked && !thorough {
+		return err
+	}
+	fault, err := m.db.Integrity(ctx, thorough)
+	if err == nil && fault != "" {
+		err = fmt.Errorf("%w: the state: %s", errIncomplete, fault)
+	}
+	return err
+}
+
+// openState opens the state. A damaged one is rebuilt from the snapshot and the log if they
+// have all the data; the replica then keeps its vote, because it has forgotten nothing.
+func (s *Store) openState(ctx context.Context, l *life, snapshot raft.SnapshotMeta) error {
+	m := l.snapshots.machine
+	err := openMachine(ctx, m, s.suspect.Load())
+	if complete := snapshot.Index == 0 || snapshot.Size > 0; isCorrupt(err) && complete {
+		if err = s.quarantine(ctx, err, stateFiles); err == nil {
+			err = openMachine(ctx, m, false)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	l.machine = m
+	return l.level(snapshot) //nolint:contextcheck // raft has none to pass on
+}
+
+// diagnose turns an error of opening a life into a [damaged] if its files are at fault.
+func (s *Store) diagnose(l *life, err error) error {
+	if !isCorrupt(err) {
+		return err
+	}
+	d := &damaged{cause: err.Error()}
+	if l.snapshots != nil { // the log passed its check
+		all, err := l.stored()
+		d.alone = err == nil && len(all) == 1 && string(all[0].ID) == s.cfg.ID
+	}
+	return d
+}
+
+// replace fetches a new copy for a damaged replica. It may have lost votes and acknowledged
+// entries, so its files stay in place, and raft stays stopped, until a quorum of the others
+// has removed its vote.
+func (s *Store) replace(ctx context.Context, d *damaged) error {
+	f := &forgotten{}
+	p, err := s.resign(ctx, f)
+	if err != nil {
+		s.log.DebugContext(ctx, "damaged replica waits for a leader", "error", err)
+		return d
+	}
+	s.renewing.Lock()
+	// The log goes first: after a crash in between, checkLogExists finds the rest.
+	err = s.quarantine(ctx, errors.New(d.cause), logFile+"*", stateFiles, snapshotFolder)
+	s.renewing.Unlock()
+	if err != nil {
+		return fmt.Errorf("%w (%w)", d, err)
+	}
+	return s.rejoin(ctx, f, p)
+}
+
+// Names in the folder of a replica.
+const (
+	stateFiles     = "state*"
+	snapshotFolder = "snapshots"
+	damagedPrefix  = "damaged-"
+)
+
+// keptDamaged is how many sets of damaged files are retained, so that a failing disk does not
+// fill up with them.
+const keptDamaged = 3
+
+// quarantine moves the files that match patterns, in that order, into a new folder.
+func (s *Store) quarantine(ctx context.Context, cause error, patterns ...string) error {
+	files, err := matching(s.cfg.Folder, patterns...)
+	if err != nil {
+		return err
+	}
+	to, err := os.MkdirTemp(s.cfg.Folder, damagedPrefix+s.cfg.Clock().UTC().Format("20060102-150405.000-"))
+	for i := 0; i < len(files) && err == nil; i++ {
+		err = os.Rename(files[i], filepath.Join(to, filepath.Base(files[i])))
+	}
+	if err != nil {
+		return fmt.Errorf("move the damaged files aside: %w", err)
+	}
+	s.log.WarnContext(ctx, "the replica of the ODB was damaged and is being replaced; check the disk", "damaged_files", to, "error", cause)
+	older := slices.DeleteFunc(s.quarantined(), func(dir string) bool { return dir == to })
+	for _, dir := range older[:max(0, len(older)-(keptDamaged-1))] {
+		_ = os.RemoveAll(dir) // it only takes space
+	}
+	return nil
+}
+
+// quarantined returns the folders with damaged files, oldest first.
+func (s *Store) quarantined() []string {
+	all, _ := matching(s.cfg.Folder, damagedPrefix+"*") //nolint:errcheck // the pattern is valid
+	return all
+}
+
+// matching returns the paths in a folder that match patterns. The folder's own name may
+// contain pattern characters.
+func matching(folder string, patterns ...string) (paths []string, err error) {
+	for _, pattern := range patterns {
+		names, err := fs.Glob(os.DirFS(folder), filepath.ToSlash(pattern))
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range names {
+			paths = append(paths, filepath.Join(folder, name))
+		}
+	}
+	return paths, nil
+}

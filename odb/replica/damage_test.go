@@ -1,0 +1,187 @@
+package replica
+
+import (
+	"bytes"
+	"errors"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/odb"
+)
+
+// cut shortens the file that matches a pattern to a part of its size and returns its new content.
+func (b *box) cut(t testing.TB, pattern string, part float64) []byte {
+	t.Helper()
+	files, err := matching(b.cfg.Folder, pattern)
+	if err != nil || len(files) != 1 {
+		t.Fatalf("%s matches %q, %v", pattern, files, err)
+	}
+	content, err := os.ReadFile(files[0])
+	must(t, err)
+	content = content[:int(float64(len(content))*part)]
+	must(t, os.WriteFile(files[0], content, 0o600))
+	return content
+}
+
+// retains reports whether the replica has set aside a file with that content.
+func (b *box) retains(t testing.TB, pattern string, content []byte) bool {
+	t.Helper()
+	files, err := matching(b.cfg.Folder, filepath.Join(damagedPrefix+"*", pattern))
+	must(t, err)
+	return slices.ContainsFunc(files, func(f string) bool {
+		kept, err := os.ReadFile(f)
+		return err == nil && bytes.Equal(kept, content)
+	})
+}
+
+// TestDamagedReplica damages a stopped member's files in different ways.
+func TestDamagedReplica(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for name, tc := range map[string]struct {
+		file     string
+		part     float64
+		snapshot bool
+	}{
+		"halved log":                {logFile, 0.5, false},
+		"empty log":                 {logFile, 0, false},
+		"empty log after snapshot":  {logFile, 0, true},
+		"halved state":              {"state*.sqlite", 0.5, false},
+		"halved state, log is gone": {"state*.sqlite", 0.5, true},
+		"empty state, log is gone":  {"state*.sqlite", 0, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			one, two := newPair(t, large)
+			if tc.snapshot {
+				testkit.Succeeds(t, func() error { return two.life.raft.Snapshot().Error() }) // raft applies later than a read
+			}
+			must(t, two.Close())
+			content := two.cut(t, tc.file, tc.part)
+			must(t, one.SetMark(t.Context(), "m", "2"))
+			two.open(t)
+			two.has(t, "2")
+			same(t, []*box{one, two})
+			if len(content) > 0 && !two.retains(t, tc.file, content) {
+				t.Error("the damaged file is not retained")
+			}
+			if !slices.ContainsFunc(two.Check(t.Context()).Findings, func(f odb.Finding) bool { return f.Check == "damaged files" }) {
+				t.Error("the check does not report the damaged files")
+			}
+		})
+	}
+}
+
+// TestDamageWhileRunning has a read find the damage.
+func TestDamageWhileRunning(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	one, two := newPair(t)
+	one.fill(t, 100, time.Hour) // more than SQLite caches
+	same(t, []*box{one, two})
+	two.restart(t)
+	two.cut(t, "state*.sqlite", 0.1)
+	same(t, []*box{one, two})
+	if len(two.quarantined()) != 1 {
+		t.Errorf("damaged files are in %q", two.quarantined())
+	}
+}
+
+// TestOnlyReplicaDamaged rebuilds the state from a snapshot and the log. A lost log cannot be
+// replaced, so the files stay and the error names the remedy.
+func TestOnlyReplicaDamaged(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	b := newBox(t, "one")
+	must(t, b.Begin(t.Context(), b.address))
+	b.outrun(t, "1")
+	must(t, b.SetMark(t.Context(), "m", "2"))
+	must(t, b.Close())
+	b.cut(t, "state*.sqlite", 0.5)
+	b.open(t)
+	b.has(t, "2")
+	must(t, b.Close())
+	b.cut(t, logFile, 0)
+	if _, err := OpenStopped(t.Context(), b.cfg); err == nil || !strings.Contains(err.Error(), "restore a backup") {
+		t.Errorf("opened while stopped: %v", err)
+	}
+	b.open(t)
+	if all := b.Standing(t.Context()).Members; len(all) != 1 || !strings.Contains(all[0].Error, "restore a backup") {
+		t.Errorf("the members are %+v", all)
+	}
+	if files, err := matching(b.cfg.Folder, "state*.sqlite"); err != nil || len(files) != 1 {
+		t.Errorf("the state is in %q, %v", files, err)
+	}
+}
+
+// TestDamagedVoter has a voter lose a write that only it and one other have. While that other is
+// off, it must not form a quorum with the third, even though the third cannot tell that it forgot.
+func TestDamagedVoter(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	all := newGroup(t)
+	victim, late, holder := all[0], all[1], all[2]
+	must(t, victim.SetMark(t.Context(), "m", "1"))
+	late.has(t, "1")
+	must(t, late.Close())
+	must(t, victim.SetMark(t.Context(), "m", "2"))
+	must(t, errors.Join(holder.Close(), victim.Close()))
+	victim.cut(t, logFile, 0)
+	victim.open(t)
+	late.open(t)
+	late.Store.cfg.patience = 4 * testPace
+	if err := late.SetMark(t.Context(), "m", "3"); odb.KindOf(err) != odb.Unavailable {
+		t.Errorf("written with the vote of a damaged replica: %v", err)
+	}
+	if moved := victim.quarantined(); len(moved) > 0 {
+		t.Errorf("its files were moved without a quorum: %q", moved)
+	}
+	late.Store.cfg.patience = testPatience
+	holder.open(t)
+	for _, b := range all {
+		b.has(t, "2")
+	}
+	testkit.Eventually(t, "it to vote again", func() bool {
+		l, err := victim.present()
+		v, _ := voting(t, late)
+		return err == nil && l.quiet.Load() == 0 && v == 3
+	})
+	must(t, holder.Close())
+	must(t, late.SetMark(t.Context(), "m", "4"))
+	same(t, all[:2])
+}
+
+// TestFencesAfterRescue rescues from a replica that missed the last locks.
+func TestFencesAfterRescue(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	one, two := newPair(t)
+	take := func(b *box, name string) int64 {
+		l, err := b.TakeLease(t.Context(), odb.LockPrefix+name, "holder", time.Hour)
+		must(t, err)
+		must(t, b.ReleaseLease(t.Context(), l))
+		return l.Term
+	}
+	take(two, "known")
+	two.has(t, "1")
+	must(t, two.Close())
+	last := map[string]int64{}
+	for _, name := range []string{"known", "known", "new", "new"} {
+		last[name] = take(one, name)
+	}
+	must(t, one.Close())
+	two.open(t)
+	_, err := two.Alone(t.Context(), two.address)
+	must(t, err)
+	for name, before := range last {
+		if now := take(two, name); now <= before {
+			t.Errorf("fence %d of lock %q follows fence %d", now, name, before)
+		}
+	}
+}

@@ -1,0 +1,145 @@
+package replica
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+// deferredSnapshots is the snapshot store that raft uses. Its Open does no I/O on the content
+// and never fails: raft opens a snapshot before every attempt to reach a member that lags, and
+// panics on some errors.
+type deferredSnapshots struct{ *snapshots }
+
+// Open returns a [deferredSnapshot].
+func (s deferredSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	meta := &raft.SnapshotMeta{ID: id}
+	if all, err := s.List(); err == nil && len(all) > 0 && all[0].ID == id {
+		meta = all[0]
+	}
+	return meta, &deferredSnapshot{store: s.FileSnapshotStore, meta: meta}, nil
+}
+
+// deferredSnapshot opens a stored snapshot on the first read.
+type deferredSnapshot struct {
+	store *raft.FileSnapshotStore
+	meta  *raft.SnapshotMeta // shared with raft
+	file  io.ReadCloser
+}
+
+// Read implements [io.Reader].
+func (d *deferredSnapshot) Read(p []byte) (n int, err error) {
+	if d.file == nil {
+		if _, d.file, err = d.store.Open(d.meta.ID); err != nil {
+			return 0, fmt.Errorf("open snapshot %s: %w", d.meta.ID, err)
+		}
+	}
+	return d.file.Read(p)
+}
+
+// Close implements [io.Closer].
+func (d *deferredSnapshot) Close() error {
+	if d.file == nil {
+		return nil
+	}
+	return d.file.Close()
+}
+
+// InstallSnapshot implements [raft.Transport]. It prepares a snapshot only after the member
+// has responded to a heartbeat, and backs off when transfers to it fail.
+func (e *ears) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
+	l := e.life
+	var beat raft.AppendEntriesResponse
+	if err := e.AppendEntries(id, to, &raft.AppendEntriesRequest{RPCHeader: q.RPCHeader, Term: q.Term, Leader: q.Leader}, &beat); err != nil {
+		l.retries.reset(id)
+		return err
+	}
+	if beat.Term > q.Term {
+		a.Term = beat.Term // raft steps down
+		return nil
+	}
+	if !l.retries.due(id) {
+		return errBackingOff
+	}
+	err := e.sendSnapshot(id, to, q, a, data)
+	if err == nil && a.Success {
+		l.retries.reset(id)
+		l.snapshots.dropCopy(0)
+		return nil
+	}
+	wait := l.retries.failed(id, l.config.LeaderLeaseTimeout*2) // one pace
+	if l.brake.stopped() == nil {
+		l.machine.log.WarnContext(context.Background(), "cannot send a snapshot of the ODB to a member", "member", id, "retry_in", wait, "error", err)
+	}
+	return err
+}
+
+var errBackingOff = errors.New("the previous snapshot transfer failed; waiting before the next one")
+
+// sendSnapshot sends the newest snapshot, which may be newer than the one that raft opened.
+func (e *ears) sendSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
+	opened, ok := data.(*deferredSnapshot)
+	if !ok {
+		return fmt.Errorf("raft passed a snapshot of type %T", data)
+	}
+	meta, content, err := e.life.snapshots.newest()
+	if err != nil {
+		if isCorrupt(err) {
+			e.life.brake.stop(err)
+		}
+		return err
+	}
+	defer content.Close() //nolint:errcheck // it was only read
+	*opened.meta = *meta  // raft continues the member's log after this index
+	q.SnapshotVersion, q.Size = meta.Version, meta.Size
+	q.LastLogIndex, q.LastLogTerm = meta.Index, meta.Term
+	q.Configuration, q.ConfigurationIndex = raft.EncodeConfiguration(meta.Configuration), meta.ConfigurationIndex
+	return e.NetworkTransport.InstallSnapshot(id, to, q, a, content)
+}
+
+// In paces: the longest wait between snapshot transfers to one member, and how long a copy of
+// the state is retained for the next one.
+const (
+	longestBackoff = 300
+	copyRetention  = 2 * longestBackoff
+)
+
+// backoffs delays snapshot transfers to members that respond but fail to install them.
+type backoffs struct {
+	mu sync.Mutex
+	of map[raft.ServerID]backoff
+}
+
+type backoff struct {
+	wait  time.Duration
+	until time.Time
+}
+
+func (b *backoffs) due(id raft.ServerID) bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return !time.Now().Before(b.of[id].until)
+}
+
+// failed doubles a member's wait and returns it.
+func (b *backoffs) failed(id raft.ServerID, pace time.Duration) time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.of == nil {
+		b.of = map[raft.ServerID]backoff{}
+	}
+	wait := min(max(2*b.of[id].wait, pace), longestBackoff*pace)
+	b.of[id] = backoff{wait, time.Now().Add(wait)}
+	return wait
+}
+
+func (b *backoffs) reset(id raft.ServerID) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	delete(b.of, id)
+}

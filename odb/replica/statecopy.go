@@ -1,0 +1,134 @@
+package replica
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"signalbox.internal/odb/sqldb"
+)
+
+// snapshots is a [raft.SnapshotStore]. For a snapshot without usable content it provides a
+// copy of the state, which transfers share and retries reuse.
+type snapshots struct {
+	*raft.FileSnapshotStore
+	machine *machine
+
+	mu   sync.Mutex        // held while the state is copied
+	path string            // of the copy; empty: there is none
+	meta raft.SnapshotMeta // of the copy
+	used time.Time         // when it was last opened
+}
+
+// Open opens the newest snapshot, the only one that is retained.
+func (s *snapshots) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) { return s.newest() }
+
+// newest opens the newest snapshot, or a copy of the state that is at least as new.
+func (s *snapshots) newest() (*raft.SnapshotMeta, io.ReadCloser, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	all, err := s.List()
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(all) == 0 {
+		return nil, nil, errors.New("there is no snapshot")
+	}
+	if all[0].Size > 0 {
+		if meta, r, err := s.FileSnapshotStore.Open(all[0].ID); err == nil { // else the state replaces it
+			return meta, r, nil
+		}
+	}
+	s.machine.copyUsers.Add(1)
+	f, err := s.openCopy(*all[0])
+	if err != nil {
+		s.machine.copyUsers.Add(-1)
+		return nil, nil, fmt.Errorf("copy the state: %w", err)
+	}
+	meta := s.meta
+	return &meta, &copyReader{f, s.machine}, nil
+}
+
+// openCopy opens a copy that is at least as new as a snapshot; mu is held.
+func (s *snapshots) openCopy(meta raft.SnapshotMeta) (*os.File, error) {
+	s.used = time.Now()
+	if s.path != "" && s.meta.Index >= meta.Index {
+		if f, err := os.Open(s.path); err == nil {
+			return f, nil
+		}
+	}
+	s.removeCopy()
+	s.path = filepath.Join(s.machine.folder, fmt.Sprintf("state-%d.copy", time.Now().UnixNano()))
+	if err := s.machine.copyTo(s.path, &meta); err != nil {
+		s.removeCopy()
+		return nil, err
+	}
+	s.meta = meta
+	return os.Open(s.path)
+}
+
+// dropCopy removes the copy if it is not in use and was last opened at least idle ago.
+func (s *snapshots) dropCopy(idle time.Duration) {
+	if !s.mu.TryLock() {
+		return
+	}
+	defer s.mu.Unlock()
+	if s.machine.copyUsers.Load() == 0 && time.Since(s.used) >= idle {
+		s.removeCopy()
+	}
+}
+
+func (s *snapshots) removeCopy() {
+	if s.path != "" {
+		_ = os.Remove(s.path) // otherwise the next start does
+		s.path = ""
+	}
+}
+
+// copyReader reads the copy of the state.
+type copyReader struct {
+	*os.File
+	machine *machine
+}
+
+// Close releases the copy.
+func (c *copyReader) Close() error {
+	defer c.machine.copyUsers.Add(-1)
+	return c.File.Close()
+}
+
+// copyTo copies the state while writes continue, and updates a snapshot's metadata to
+// describe the copy.
+func (m *machine) copyTo(path string, meta *raft.SnapshotMeta) error {
+	ctx, cancel := m.brake.context()
+	defer cancel()
+	m.using.RLock()
+	err := m.db.SaveTo(ctx, path)
+	m.using.RUnlock()
+	if err != nil {
+		return err
+	}
+	at, err := sqldb.SavedPosition(ctx, path)
+	switch {
+	case err != nil:
+		return err
+	case at < meta.Index:
+		return fmt.Errorf("%w: the state ends at entry %d, before the snapshot at %d", errIncomplete, at, meta.Index)
+	case at > meta.Index:
+		if err := m.journal.describe(at, meta); err != nil {
+			return err
+		}
+	}
+	info, err := os.Stat(path)
+	if err != nil {
+		return err
+	}
+	meta.Size = info.Size()
+	return m.brake.stopped() // after a stop the journal returns placeholder entries
+}
