@@ -17,6 +17,7 @@ const line = code(broken).split('\n').findIndex((one) => one.includes('throw')) 
 export default async function monitoring(kit) {
   const cid = await fails(kit)
   await mended(kit, cid)
+  await resolved(kit, cid)
   await logs(kit, cid)
   await statistics(kit)
   await state(kit)
@@ -91,6 +92,35 @@ async function mended(kit, cid) {
     await dialog.locator('.resent a').click()
     await page.locator('.message-facts .outcome[data-outcome="done"]').waitFor()
     await page.locator('.message-facts').getByRole('link', { name: cid }).waitFor()
+  })
+}
+
+async function resolved({ page, step, look, at, button }, cid) {
+  const dialog = page.getByRole('dialog')
+  const row = (state) => page.locator('.tr.body', { has: page.locator(`.life-cycle[data-state="${state}"]`) })
+  await step('a resolved message links its resend, and warns before a repeat', async () => {
+    await at(`/messages/${cid}`)
+    await page.getByRole('link', { name: 'Show the resend' }).waitFor()
+    await look('trace-resolved')
+    await button('Send again…').click()
+    await dialog.getByText('1 message has already succeeded').waitFor()
+    assert.ok(await dialog.getByRole('button', { name: 'Send', exact: true }).isDisabled())
+    await look('resend-repeat')
+    await dialog.getByRole('button', { name: 'Cancel' }).click()
+  })
+  await step('a discarded message is no longer unresolved', async () => {
+    await at('/messages?service=e2e.reserve')
+    await row('resent').waitFor()
+    await row('failed').first().getByRole('checkbox').check()
+    await button('Discard…').click()
+    await dialog.getByRole('button', { name: 'Discard', exact: true }).click()
+    await row('discarded').waitFor()
+    await dialog.waitFor({ state: 'detached' })
+    await look('messages-resolved')
+    await button('unresolved').click()
+    await row('discarded').waitFor({ state: 'detached' })
+    await row('failed').first().waitFor()
+    assert.equal(await row('resent').count(), 0)
   })
 }
 

@@ -307,3 +307,17 @@ func TestFileWithoutAttemptIndex(t *testing.T) {
 		t.Error("the file was set aside")
 	}
 }
+
+func TestQueryRepeatsSuccessOnce(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"messages":{"content":"all"}}`))
+	inThePast(r)
+	r.record(t, "a")
+	for _, key := range []string{"1", "2"} {
+		r.resend(t, client.Resend{Query: &client.MessageQuery{Outcome: []string{"done"}}, Key: key})
+	}
+	if r.called() != 1 {
+		t.Errorf("the service was called %d times, want once", r.called())
+	}
+}

@@ -223,7 +223,7 @@ func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
 	out.Was, out.Service, out.Resolved = t.cid, t.summary.Service, t.settled() != ""
 	switch {
 	case err != nil:
-	case o.Once && t.message.Resolved:
+	case o.Once && (t.message.Resolved || earlier.resolution() != nil): // a successful message is repeated once, too
 		out.Before, err = true, errors.New(t.settled())
 	default:
 		err = l.resendLocked(ctx, t, o, &out.Resent)

@@ -1363,6 +1363,54 @@ export interface SetKeyValue {
   was?: unknown;
 }
 
+/** Resolution says why a failed message needs no further action. */
+export interface Resolution {
+  /** resent, retried (its source delivered it again) or discarded */
+  how: string;
+  at?: string;
+  /** the account that resent or discarded it */
+  by?: string;
+  /** correlation id of the attempt that succeeded */
+  cid?: string;
+}
+
+/** MessageAttempt is one delivery of a message to its service. */
+export interface MessageAttempt {
+  id: string;
+  cid: string;
+  at: string;
+  node: string;
+  /** done, failed or refused */
+  outcome: string;
+  /** truncated; the trace has the full text */
+  error?: string;
+  /** a user resent it */
+  resend?: boolean;
+}
+
+/** Discard selects failed messages to resolve without processing them. */
+export interface Discard {
+  /** 1 to 1000; a correlation id stands for its failed messages */
+  ids: string[];
+}
+
+/** Discarded is the result of discarding one message. */
+export interface Discarded {
+  id: string;
+  service?: string;
+  /** discarded, or skipped for the reason in error */
+  outcome: string;
+  error?: string;
+  /** it was discarded, but its source may still have it */
+  warning?: string;
+}
+
+/** DiscardedMessages are the results of one request. */
+export interface DiscardedMessages {
+  items: Discarded[];
+  coverage: Coverage;
+}
+
 /** LogLine is a line of a node's log. */
 export interface LogLine {
   at: string;
@@ -1434,6 +1482,17 @@ export interface Message {
   output?: boolean;
   /** cid of the message that it repeats */
   resent?: string;
+  /** the same for all attempts at one message */
+  identity?: string;
+  /** done, refused, retrying, failed (it needs a resend or a discard) or resolved */
+  state?: string;
+  /** it failed, and then succeeded or was discarded */
+  resolved?: boolean;
+  resolution?: Resolution;
+  /** number of stored attempts, including resends */
+  attempts?: number;
+  /** its attempts if there are several, the oldest first; a long history omits older ones */
+  history?: MessageAttempt[];
 }
 
 /** Phase is a part of the time that a message took. */
@@ -1466,6 +1525,8 @@ export interface MessageQuery {
   limit?: number;
   /** next of the answer before */
   after?: string;
+  /** only failed messages that need a resend or a discard */
+  unresolved?: boolean;
 }
 
 /** Messages are those of all nodes that answered, the newest first. */
@@ -1542,6 +1603,8 @@ export interface Resend {
   version?: string;
   /** only say which would be sent */
   dry_run?: boolean;
+  /** skip ids of resolved messages instead of repeating them; a query always omits them */
+  skip_resolved?: boolean;
 }
 
 /** Resent is what became of a message that was sent again. */
@@ -1557,6 +1620,10 @@ export interface Resent {
   outcome: string;
   status?: number;
   error?: string;
+  /** it had already succeeded or been discarded before this request */
+  resolved?: boolean;
+  /** the resend repeats work, or differs from the first call */
+  warning?: string;
 }
 
 /** ResentMessages is what became of the messages of one request. */

@@ -12,8 +12,10 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t, timeAs, took } from '../../text'
+import { Discard } from './Discard'
 import { filterOf, isOpen, optionsOf, wantedOf } from './filter'
 import { Filters } from './Filters'
+import { LifeCycleMark, needsAction, stateOf } from './LifeCycle'
 import { useMessages } from './queries'
 import { SendAgain } from './SendAgain'
 import { OutcomeMark, titleOf } from './words'
@@ -22,6 +24,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   const filter = filterOf(query)
   const [live, setLive] = useState(true)
   const [sending, setSending] = useState<{ ids?: string[]; query?: MessageQuery; done?: () => void }>()
+  const [discarding, setDiscarding] = useState<{ ids: string[]; done: () => void }>()
   const { list, restart } = useMessages(cluster, filter, live)
   const { hasNextPage, isFetchingNextPage } = list
   const rows = useMemo(() => list.data?.pages.flatMap((page) => page.items) ?? [], [list.data])
@@ -36,7 +39,19 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
     setLive(false)
     void list.fetchNextPage()
   }
-  const selected = (picked: Message[], clear: () => void) => <Button variant="light" onClick={() => setSending({ ids: picked.map((one) => one.id), done: clear })}>{t('messages.send')}</Button>
+  const selected = (picked: Message[], clear: () => void) => (
+    <>
+      <Button variant="light" onClick={() => setSending({ ids: picked.map((one) => one.id), done: clear })}>{t('messages.send')}</Button>
+      {picked.some(needsAction) && <Button variant="default" onClick={() => setDiscarding({ ids: picked.filter(needsAction).map((one) => one.id), done: clear })}>{t('messages.discard')}</Button>}
+    </>
+  )
+  /** A paused list does not reload by itself. */
+  const closed = (done?: () => void) => {
+    setSending(undefined)
+    setDiscarding(undefined)
+    done?.()
+    if (!live) void list.refetch()
+  }
   // What comes while they are sent is not among them.
   const all = () => setSending({ query: { to: new Date().toISOString(), ...wantedOf(filter) } })
   useActions([{ title: t(live ? 'messages.pause' : 'messages.resume'), run: turn }, ...(sends && rows.length > 0 ? [{ title: t('messages.sendAll'), run: all }] : [])])
@@ -55,7 +70,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
           <div className="filling">
             <Missing coverage={pages[0]?.coverage} />
             <DataTable
-              name="messages" label={t('place.messages')} rows={rows} columns={columns} id={(row) => row.id} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
+              name="messages" label={t('place.messages')} rows={rows} columns={columns} id={(row) => row.identity ?? row.id} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
               found={t(hasNextPage ? 'messages.newest' : 'messages.all', { n: rows.length })}
               empty={<Blank title={t(filtered ? 'messages.nothing' : 'messages.empty')}><p className="quiet">{t(filtered ? 'messages.nothing.help' : 'messages.empty.help')}</p>{filtered && <Button variant="default" onClick={() => replace(messagesAt(cluster.id))}>{t('list.reset')}</Button>}</Blank>}
               {...(sends && { selected })}
@@ -69,7 +84,8 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
           </div>
         )}
       </Shown>
-      {sending && <SendAgain cluster={cluster} {...sending} onClose={() => { setSending(undefined); sending.done?.() }} />}
+      {sending && <SendAgain cluster={cluster} {...sending} onClose={() => closed(sending.done)} />}
+      {discarding && <Discard cluster={cluster} ids={discarding.ids} onClose={() => closed(discarding.done)} />}
     </div>
   )
 }
@@ -85,10 +101,11 @@ function columnsOf(): ShownColumn<Message>[] {
   return [
     { id: 'at', title: t('messages.at'), standard: true, width: 112, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
     { id: 'outcome', title: t('messages.outcome'), standard: true, width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} /> },
-    { id: 'what', title: t('messages.what'), standard: true, least: 170, value: titleOf, show: (row) => <span title={titleOf(row)}>{titleOf(row)}</span> },
+    { id: 'state', title: t('messages.state'), standard: true, width: 156, value: stateOf, show: (row) => <><LifeCycleMark message={row} />{(row.attempts ?? 0) > 1 && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
+    { id: 'what', title: t('messages.what'), standard: true, least: 120, value: titleOf, show: (row) => <span title={titleOf(row)}>{titleOf(row)}</span> },
     plain('service', t('messages.service'), 150, (row) => row.service),
     { id: 'took', title: t('messages.took'), standard: true, align: 'right', width: 72, value: (row) => row.took_ms, show: (row) => (row.slow ? <b className="warn-text" title={t('messages.slow')}>{took(row.took_ms)}</b> : took(row.took_ms)) },
-    { id: 'error', title: t('messages.error'), standard: true, least: 160, value: (row) => row.error, show: (row) => <span className={row.outcome === 'failed' ? 'bad-text' : 'quiet'} title={row.error}>{row.error}</span> },
+    { id: 'error', title: t('messages.error'), standard: true, least: 140, value: (row) => row.error, show: (row) => <span className={row.outcome === 'failed' && !row.resolved ? 'bad-text' : 'quiet'} title={row.error}>{row.error}</span> },
     plain('node', t('column.node'), 88, (row) => row.node),
     plain('channel', t('messages.channel'), 140, (row) => row.channel),
     plain('transport', t('messages.transport'), 96, (row) => row.transport),

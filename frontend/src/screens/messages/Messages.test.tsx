@@ -24,7 +24,9 @@ const message: Message = { id: 'm1', cid: 'cid-0001', at, node: 'a', transport: 
 /** Opens the screen at an address of its own; paths that are not answered are unknown to the cluster. */
 async function open(address: string, answers: Record<string, unknown>, role = 'operator') {
   const asked: string[] = []
-  vi.stubGlobal('fetch', (input: string) => {
+  const posted: unknown[] = []
+  vi.stubGlobal('fetch', (input: string, init?: RequestInit) => {
+    if (typeof init?.body === 'string') posted.push(JSON.parse(init.body))
     const path = input.replace(/^.*\/v1\//, '')
     asked.push(path)
     const found = answers[path.split('?')[0] ?? '']
@@ -40,8 +42,9 @@ async function open(address: string, answers: Record<string, unknown>, role = 'o
   await act(async () => root.render(
     <MantineProvider env="test"><QueryClientProvider client={queries}><MessagesScreen cluster={{ ...cluster, role }} route={parseHash('#/c/bench/messages' + address)} /></QueryClientProvider></MantineProvider>,
   ))
-  const until = (text: string) => eventually(() => act(async () => expect(box.textContent).toContain(text)))
-  return { box, asked, until }
+  const until = (text: string) => eventually(() => act(async () => expect(document.body.textContent).toContain(text)))
+  const button = (text: string) => [...document.querySelectorAll('button')].find((one) => one.textContent === text)
+  return { box, asked, posted, until, button }
 }
 
 it('asks for what the address says', async () => {
@@ -70,7 +73,34 @@ it('offers to send again only to those who may', async () => {
   const trace: Trace = { cid: message.cid, messages: [message], coverage, spans: [] }
   const operator = await open('/cid-0001', { 'trace/cid-0001': trace })
   await operator.until('Send again')
-  const viewer = await open('/cid-0001', { 'trace/cid-0001': trace }, 'viewer')
-  await viewer.until('no</b> shelf')
+  const viewer = await open('/cid-0001', { 'trace/cid-0001': { ...trace, messages: [{ ...message, error: 'for the viewer', state: 'failed' }] } }, 'viewer')
+  await viewer.until('for the viewer')
+  expect(viewer.box.textContent).not.toContain('Discard')
   expect(viewer.box.textContent).not.toContain('Send again')
+})
+
+it('links the resend of a resolved message, and repeats it only after a confirmation', async () => {
+  const resolved: Message = { ...message, state: 'resolved', resolved: true, resolution: { how: 'resent', by: 'ann', at, cid: 'cid-0002' } }
+  const plan = { items: [{ id: 'm1', outcome: 'waiting', resolved: true }], coverage }
+  const { box, until, button } = await open('/cid-0001', { 'trace/cid-0001': { cid: message.cid, messages: [resolved], coverage, spans: [] }, 'messages/resend': plan })
+  await until('resolved: resent by ann')
+  expect(box.querySelector('.resolution a')?.getAttribute('href')).toContain('cid-0002')
+  expect(button('Discard…')).toBeUndefined()
+  await act(async () => button('Send again…')?.click())
+  await until('1 message has already succeeded or been discarded')
+  expect(button('Send')?.disabled).toBe(true)
+  await act(async () => document.querySelector<HTMLInputElement>('.box.warn input')?.click())
+  expect(button('Send')?.disabled).toBe(false)
+})
+
+it('reports why a discard was skipped', async () => {
+  const { posted, until, button } = await open('/cid-0001', {
+    'trace/cid-0001': { cid: message.cid, messages: [{ ...message, state: 'failed' }], coverage, spans: [] },
+    'messages/discard': { items: [{ id: 'm1', outcome: 'skipped', error: 'node b did not answer' }], coverage },
+  })
+  await until('Discard…')
+  await act(async () => button('Discard…')?.click())
+  await act(async () => button('Discard')?.click())
+  await until('node b did not answer')
+  expect(posted).toEqual([{ ids: ['m1'] }])
 })

@@ -1,5 +1,5 @@
 // Sends messages again: first says which and with which code, then what became of each.
-import { Button, Progress, SegmentedControl } from '@mantine/core'
+import { Button, Checkbox, Progress, SegmentedControl } from '@mantine/core'
 import { useQuery, useQueryClient } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
 import type { Cluster, MessageQuery, Resend, Resent } from '../../api/types'
@@ -26,6 +26,7 @@ interface Props {
 
 export function SendAgain({ cluster, ids, query, onClose }: Props) {
   const [version, setVersion] = useState('now')
+  const [repeat, setRepeat] = useState(false)
   const [sent, setSent] = useState<Sent>()
   const stopped = useRef(false)
   const queries = useQueryClient()
@@ -36,15 +37,19 @@ export function SendAgain({ cluster, ids, query, onClose }: Props) {
   const [key] = useState(newKey)
   const of: Resend = { ...(ids ? { ids } : { query: query ?? {} }), key, version }
   const plan = useQuery({ queryKey: ['resend', cluster.id, of], gcTime: 0, staleTime: Infinity, retry: false, queryFn: ({ signal }) => resend(cluster, { ...of, dry_run: true }, signal) })
-  const start = () => void sendAll((body) => resend(cluster, body), of, setSent, () => stopped.current).then(() => queries.invalidateQueries({ queryKey: ['c', cluster.id] }))
+  const repeats = plan.data?.items.filter((one) => one.resolved && one.outcome === 'waiting') ?? []
+  const omitted = repeat ? [] : repeats.map((one) => one.id)
+  const chosen = ids?.filter((id) => !omitted.includes(id))
+  const start = () => void sendAll((body) => resend(cluster, body), { ...of, ...(chosen && { ids: chosen }) }, setSent, () => stopped.current).then(() => queries.invalidateQueries({ queryKey: ['c', cluster.id] }))
   if (sent) return <Results cluster={cluster} sent={sent} onStop={() => { stopped.current = true }} onClose={onClose} />
   const counts = countsOf(plan.data?.items ?? [])
-  const able = counts.waiting
-  const before = counts.all - able - counts.skipped
+  const able = counts.waiting - omitted.length
+  const before = counts.all - counts.waiting - counts.skipped
+  const blocked = !ids && omitted.length > 0 // a query cannot omit single messages
   return (
     <Confirm
-      title={t('resend.title')} action={t('resend.go')} calm size="xl" ready={able > 0 || !!plan.data?.next} onConfirm={start} onClose={onClose}
-      aside={<CopyCommand cluster={cluster} words={['messages', 'resend', ...(ids ?? optionsOf(query ?? {})), version === 'then' && '--then']} />}
+      title={t('resend.title')} action={t('resend.go')} calm size="xl" ready={!blocked && (able > 0 || !!plan.data?.next)} onConfirm={start} onClose={onClose}
+      aside={<CopyCommand cluster={cluster} words={['messages', 'resend', ...(chosen ?? optionsOf(query ?? {})), version === 'then' && '--then']} />}
     >
       <p>{t('resend.help')}</p>
       <SegmentedControl aria-label={t('resend.version')} value={version} onChange={setVersion} data={[{ value: 'now', label: t('resend.now') }, { value: 'then', label: t('resend.then') }]} mb="sm" />
@@ -52,6 +57,12 @@ export function SendAgain({ cluster, ids, query, onClose }: Props) {
         {({ items, next, coverage }) => (
           <>
             <Missing coverage={coverage} />
+            {repeats.length > 0 && (
+              <div className="box warn" role="alert">
+                <strong>{t('resend.repeats', { n: repeats.length })}</strong> {t('resend.repeats.help')}
+                <Checkbox mt="xs" label={t('resend.anyway')} checked={repeat} onChange={(event) => setRepeat(event.currentTarget.checked)} />
+              </div>
+            )}
             <p><strong>{t(next ? 'resend.first' : 'resend.count', { n: able })}</strong> {before > 0 && t('resend.before', { n: before })} {counts.skipped > 0 && t('resend.skipped', { n: counts.skipped })}</p>
             <Items cluster={cluster} items={items} planned />
           </>
@@ -87,7 +98,7 @@ function Items({ cluster, items, planned = false }: { cluster: Cluster; items: r
             <tr key={one.id} data-outcome={one.outcome}>
               <td>{one.service ?? '–'}</td>
               <td>{planned && one.outcome === 'waiting' ? <code>{one.was}</code> : <OutcomeMark outcome={one.outcome} status={one.status} />}</td>
-              <td>{one.error}</td>
+              <td>{one.error} {one.warning && <span className="warn-text">{one.warning}</span>}</td>
               <td>{one.cid && <a className="mono" href={traceAt(cluster.id, one.cid)}>{one.cid}</a>}</td>
             </tr>
           ))}

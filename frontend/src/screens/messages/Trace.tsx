@@ -13,6 +13,8 @@ import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
 import { Content } from './Content'
+import { Discard } from './Discard'
+import { Attempts, LifeCycleMark, needsAction, Resolved } from './LifeCycle'
 import { useTrace } from './queries'
 import { SendAgain } from './SendAgain'
 import { Timeline } from './Timeline'
@@ -22,8 +24,9 @@ import { kindText, OutcomeMark, titleOf } from './words'
 export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: string; chosen: string | undefined }) {
   const trace = useTrace(cluster, cid)
   const [sending, setSending] = useState<string>()
+  const [discarding, setDiscarding] = useState<string>()
   const messages = trace.data?.messages ?? []
-  const message = messages.find((one) => one.id === chosen) ?? messages.find((one) => one.outcome === 'failed') ?? messages[0]
+  const message = messages.find((one) => one.id === chosen) ?? messages.findLast((one) => one.outcome === 'failed') ?? messages[0]
   return (
     <div className="page">
       <div className="head">
@@ -35,25 +38,30 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
         <div className="actions">
           <CopyCommand cluster={cluster} words={['trace', cid]} />
           <Button variant="default" component="a" href={logsAt(cluster.id, { cid })}>{t('trace.logs')}</Button>
-          {message && may(cluster, 'operator') && <Button onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
+          {message && may(cluster, 'operator') && needsAction(message) && <Button variant="default" onClick={() => setDiscarding(message.id)}>{t('messages.discard')}</Button>}
+          {message && may(cluster, 'operator') && <Button variant={message.resolved ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
         </div>
       </div>
       <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
       {sending && <SendAgain cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
+      {discarding && <Discard cluster={cluster} ids={[discarding]} onClose={() => setDiscarding(undefined)} />}
     </div>
   )
 }
 
 function Known({ cluster, trace, message }: { cluster: Cluster; trace: Trace; message: Message | undefined }) {
   const { messages, spans, requests = [], runs = [] } = trace
+  const distinct = messages.filter((one) => one === message || !message?.history?.some(({ id }) => id === one.id))
   const nothing = messages.length + requests.length + runs.length === 0
   return (
     <>
       <Missing coverage={trace.coverage} />
       {nothing && <Blank title={t('trace.none')}><p className="quiet">{t('trace.none.help')}</p><a href={logsAt(cluster.id, { cid: trace.cid })}>{t('trace.logs')}</a></Blank>}
+      {message && <Resolved cluster={cluster} message={message} />}
       {message && <Fault cluster={cluster} trace={trace} message={message} />}
-      {messages.length > 1 && <Others cluster={cluster} messages={messages} chosen={message} />}
+      {distinct.length > 1 && <Others cluster={cluster} messages={distinct} chosen={message} />}
       {message && <Facts key={message.id} cluster={cluster} message={message} />}
+      {message && <Attempts cluster={cluster} message={message} />}
       {spans.length > 0 && <Timeline cluster={cluster} spans={spans} missing={trace.missing ?? 0} />}
       {message && <Content key={'content ' + message.id} cluster={cluster} message={message} />}
       {requests.length > 0 && (
@@ -78,7 +86,7 @@ function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
   const cause = causeOf(trace.spans, message.id)
   const at = cause?.place && cause.kind === 'service' ? { place: cause.place, service: cause.name, version: cause.version } : { place: message.place, service: message.service, version: message.version }
   return (
-    <div className={'box ' + (message.outcome === 'failed' ? 'bad' : '')} role="status">
+    <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
       {message.code && <code>{message.code}</code>} <strong className="fault">{message.error}</strong>
       {cause?.error && cause.error !== message.error && <p style={{ margin: '4px 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {cause.error}</p>}
       {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={sourceAt(cluster.id, at.service, at.place, at.version)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
@@ -108,7 +116,7 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
   const definition = (kind: string, name: string) => <a href={href(['c', cluster.id, 'd', kind, name])}>{name}</a>
   return (
     <dl className="facts message-facts">
-      {fact(t('messages.outcome'), <><OutcomeMark outcome={of.outcome} status={of.status} /> {t('trace.within', { took: took(of.took_ms) })} {of.slow && <b className="warn-text">{t('messages.slow')}</b>}</>)}
+      {fact(t('messages.outcome'), <><OutcomeMark outcome={of.outcome} status={of.status} /> {t('trace.within', { took: took(of.took_ms) })} {of.slow && <b className="warn-text">{t('messages.slow')}</b>} <LifeCycleMark message={of} /></>)}
       {fact(t('messages.at'), <><At at={of.at} /> <span className="quiet"><Ago at={of.at} /></span></>)}
       {fact(t('column.node'), <a href={href(['c', cluster.id, 'nodes', of.node])}>{of.node}</a>)}
       {fact(t('messages.transport'), <>{of.transport} {of.channel && definition('channel', of.channel)} {of.source && (of.transport === 'scheduler' ? <a href={href(['c', cluster.id, 'jobs', of.source])}>{of.source}</a> : <code>{of.source}</code>)} {!!of.attempt && of.attempt > 1 && t('trace.attempt', { n: of.attempt })}</>)}

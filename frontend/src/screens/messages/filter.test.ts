@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { filterOf, isOpen, outcomesOf, searchOf, toggled, wantedOf } from './filter'
+import { filterOf, isOpen, optionsOf, outcomesOf, searchOf, toggled, wantedOf } from './filter'
 
 const now = Date.parse('2026-03-01T12:00:00Z')
 
@@ -13,6 +13,11 @@ it('asks for several outcomes at once, and for the time that is meant now', () =
   expect(searchOf(wanted)).toBe('?search=id%3D7%268&from=2026-03-01T11%3A00%3A00.000Z&outcome=failed&outcome=slow')
   expect(searchOf({})).toBe('')
   expect(searchOf({ outcome: ['done'] })).toBe('?outcome=done')
+})
+
+it('passes the unresolved filter to the API and the command', () => {
+  const wanted = wantedOf(filterOf({ unresolved: 'true' }))
+  expect([searchOf(wanted), optionsOf(wanted)]).toEqual(['?unresolved=true', ['--unresolved']])
 })
 
 it('an outcome is added and taken away again', () => {

@@ -21,14 +21,14 @@ export function toggled(filter: MessageFilter, outcome: Outcome): MessageFilter 
 
 /** What the API is asked, with the instants that the range means now. */
 export function wantedOf(filter: MessageFilter, now = Date.now()): MessageQuery {
-  const { last, from, to, outcome: _, ...rest } = filter
+  const { last, from, to, outcome: _, unresolved, ...rest } = filter
   const chosen = outcomesOf(filter)
-  return { ...rest, ...(chosen.length > 0 && { outcome: chosen }), ...instantsOf({ last, from, to }, now) }
+  return { ...rest, ...(chosen.length > 0 && { outcome: chosen }), ...(unresolved && { unresolved: true }), ...instantsOf({ last, from, to }, now) }
 }
 
 /** The query of an address of the API. */
-export function searchOf({ outcome = [], ...rest }: MessageQuery): string {
-  const query = queryOf(rest)
+export function searchOf({ outcome = [], unresolved, ...rest }: MessageQuery): string {
+  const query = queryOf({ ...rest, unresolved: unresolved ? 'true' : undefined })
   const several = outcome.map((one) => 'outcome=' + one).join('&')
   return query === '' ? several && '?' + several : query + (several && '&' + several)
 }
@@ -40,6 +40,7 @@ export const isOpen = ({ last, to }: MessageFilter): boolean => !!last || !to
 export const optionsOf = (query: MessageQuery): string[] => [
   ...(query.outcome ?? []).flatMap((one) => ['--outcome', one]),
   ...(['channel', 'service', 'outgoing', 'node', 'search'] as const).flatMap((name) => (query[name] ? ['--' + name, query[name]] : [])),
+  ...(query.unresolved ? ['--unresolved'] : []),
   ...(query.from ? ['--since', query.from] : []),
   ...(query.to ? ['--until', query.to] : []),
 ]

@@ -1,7 +1,7 @@
 // What is read of messages, and how they are sent again.
 import { type InfiniteData, keepPreviousData, useInfiniteQuery, useQuery, useQueryClient } from '@tanstack/react-query'
 import { admin } from '../../api/queries'
-import type { Cluster, Definition, List, MessageContent, Messages, Resend, ResentMessages, Trace } from '../../api/types'
+import type { Cluster, Definition, DiscardedMessages, List, MessageContent, Messages, Resend, ResentMessages, Trace } from '../../api/types'
 import type { MessageFilter } from '../../shared/router/behind'
 import { isOpen, searchOf, wantedOf } from './filter'
 
@@ -49,3 +49,5 @@ export function useReadRole(cluster: Cluster): string {
 }
 
 export const resend = (cluster: Cluster, body: Resend, signal?: AbortSignal) => admin<ResentMessages>(cluster.id, 'messages/resend', { method: 'POST', body, ...(signal && { signal }) })
+
+export const discard = (cluster: Cluster, ids: string[]) => admin<DiscardedMessages>(cluster.id, 'messages/discard', { method: 'POST', body: { ids } })

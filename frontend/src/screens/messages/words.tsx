@@ -22,5 +22,8 @@ const kinds: Readonly<Record<string, Key>> = {
 export const kindText = (kind: string): string => (kinds[kind] ? t(kinds[kind]) : kind)
 
 /** What a message is called where it has no name: its request, or what it was for. */
-export const titleOf = (of: Pick<Message, 'method' | 'path' | 'channel' | 'service' | 'transport'>): string =>
-  of.path ? [of.method, of.path].filter(Boolean).join(' ') : (of.channel ?? of.service ?? of.transport)
+export function titleOf(of: Pick<Message, 'method' | 'path' | 'channel' | 'service' | 'transport' | 'source'>): string {
+  if (of.path) return [of.method, of.path].filter(Boolean).join(' ')
+  const file = of.transport === 'file' && of.source?.split('/')[0]
+  return file ? `${file} (${of.channel})` : (of.channel ?? of.service ?? of.transport)
+}

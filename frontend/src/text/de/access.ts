@@ -41,7 +41,7 @@ export const access = {
   'can.odb': 'Die Datenbank prüfen und umziehen',
   'can.password': 'Das eigene Passwort ändern',
   'can.ping': 'Verbindungen anpingen',
-  'can.resend': 'Nachrichten noch einmal senden, gemeinsamen Zustand ändern',
+  'can.resend': 'Nachrichten erneut senden oder verwerfen, gemeinsamen Zustand ändern',
   'can.rollback': 'Die Konfiguration zurücknehmen',
   'can.rotation': 'Knoten leeren und neu starten',
   'place.access': 'Ihr Zugang',

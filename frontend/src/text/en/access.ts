@@ -40,7 +40,7 @@ export const access = {
   'can.odb': 'Check and move the database',
   'can.password': 'Change one\'s own password',
   'can.ping': 'Ping connections',
-  'can.resend': 'Send messages again, change shared state',
+  'can.resend': 'Resend or discard messages, change shared state',
   'can.rollback': 'Roll the configuration back',
   'can.rotation': 'Drain and restart nodes',
   'place.access': 'Your access',
