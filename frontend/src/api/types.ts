@@ -345,6 +345,8 @@ export interface Plan {
   /** the revision that was compared with */
   revision: number;
   changes: Change[];
+  /** settings that are valid but ambiguous */
+  warnings?: string[];
 }
 
 /** Applied says what changed. */
@@ -358,7 +360,7 @@ export interface Applied {
   running: boolean;
   /** changed definitions that the node cannot put into force */
   problems?: OdbProblem[];
-  /** of a dry run: what will not be as it was */
+  /** settings that are valid but ambiguous; in a dry run also what cannot be restored */
   warnings?: string[];
 }
 
@@ -851,6 +853,8 @@ export interface Written extends Definition {
   running: boolean;
   /** why the node cannot put the definition into force */
   problems?: OdbProblem[];
+  /** settings that are valid but ambiguous */
+  warnings?: string[];
 }
 
 /** Reference is a definition that refers to another. */
@@ -1122,6 +1126,8 @@ export interface Job {
   failures: number;
   pause?: Pause;
   description?: string;
+  /** why the job's schedule is ambiguous */
+  warning?: string;
 }
 
 /** PauseJobs keeps jobs from being called by their schedule. */
@@ -1175,6 +1181,8 @@ export interface JobPreview {
   next: Planned[];
   /** what is wrong with the spec */
   faults?: Faults;
+  /** settings that are valid but ambiguous */
+  warnings?: string[];
 }
 
 /** Run is one planned call of a job and what became of it. */
@@ -1220,6 +1228,8 @@ export interface Planned {
   local: string;
   /** what a change of the clocks does to it */
   note?: string;
+  /** why the job's schedule is ambiguous */
+  warning?: string;
 }
 
 /** WhyNot answers why a job was or was not called at a time. */
