@@ -99,7 +99,7 @@ func start(t *testing.T, name, dir string, s service.Service, more string) *node
 	n.Manager, err = intake.New(intake.Config{
 		Node: name, Invoker: service.NewInvoker(service.Config{Registry: n.registry, Host: host}), Services: n.registry,
 		Connections: connections, Observer: observer{}, Tracer: trace.New(&n.noted), Takes: n.takes.Load, Drain: 30 * time.Second, BodyMemory: 1 << 20,
-		Log: slog.New(slog.NewTextHandler(&n.log, nil)),
+		Log: slog.New(slog.NewTextHandler(&n.log, nil)), NodeUp: func(name string) bool { return name != "dead" },
 	})
 	if err != nil {
 		t.Fatal(err)
