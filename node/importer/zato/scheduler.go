@@ -68,6 +68,9 @@ func (c *converter) schedule(j *job) {
 		if warning := spec.Warning(); warning != "" {
 			j.note("cron_definition", "%s", warning)
 		}
+		if len(strings.Fields(spec.Cron)) == 6 {
+			j.note("cron_definition", "of six fields, the first is read as seconds here, while Zato's cron library reads the last as the year; check with signalbox next")
+		}
 		j.setText("start", start)
 	default:
 		j.leave("correct it and import again", "its job_type is not known")
