@@ -141,7 +141,10 @@ func (s *Store) replace(ctx context.Context, d *damaged) error {
 	if err != nil {
 		return fmt.Errorf("%w (%w)", d, err)
 	}
-	return s.rejoin(ctx, f, p)
+	if err := s.rejoin(ctx, f, p); err != nil {
+		return fmt.Errorf("%w (%w)", err, f) // the retry must not start from an empty log that may vote
+	}
+	return nil
 }
 
 // Names in the folder of a replica.

@@ -19,7 +19,7 @@ func (s *Store) resign(ctx context.Context, f *forgotten) (point, error) {
 	if !called {
 		return p, err
 	}
-	f.at, f.count = caller.at, max(f.count, caller.count)
+	f.by, f.at, f.count = caller.by, caller.at, max(f.count, caller.count)
 	return s.layDownVote(ctx, f.at)
 }
 
@@ -50,7 +50,7 @@ func (s *Store) awaitCaller(ctx context.Context) (caller forgotten, called bool)
 		// Without openings the caller records nothing and responds with the count that it knows.
 		if exchange(conn, introduction{ID: s.cfg.ID}, &they) == nil && exchange(conn, verdict{}, &theirs) == nil && they.Address != "" {
 			select {
-			case callers <- forgotten{at: they.Address, count: theirs.Count}:
+			case callers <- forgotten{by: they.ID, at: they.Address, count: theirs.Count}:
 			default:
 			}
 		}
