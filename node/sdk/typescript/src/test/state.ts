@@ -42,11 +42,38 @@ function span(given: string): number {
   return sum;
 }
 
-const until = (expires: string | undefined): { until?: number } => (expires === undefined ? {} : { until: Date.now() + span(expires) });
+function until(expires: string | undefined): { until?: number } {
+  if (expires === undefined || expires === "") return {};
+  if (span(expires) < 1) refuse(500, "invalid_arguments", `the duration ${expires} is too short; at least 1ms is required`);
+  return { until: Date.now() + span(expires) };
+}
 
-function whole(key: string, value: string): bigint {
-  if (!/^-?\d+$/.test(value)) refuse(500, "kv.number", `count up ${key}: only a whole number of at most 64 bits can be counted up`);
-  return BigInt(value);
+/** The size of a text in UTF-8. */
+const bytes = (given: string): number => (/[\u0080-\uffff]/.test(given) ? unescape(encodeURIComponent(given.replaceAll(/\p{Cs}/gu, "\ufffd"))).length : given.length);
+
+/** The JSON of a value of the key/value store. */
+function stored(value: unknown): string {
+  const json = text(value);
+  return bytes(json) > 2 ** 20 ? refuse(413, "too_large", `the value has ${bytes(json)} bytes; the limit is 1 MiB`) : json;
+}
+
+function checkKey(key: string): void {
+  if (["", ".", ".."].includes(key) || bytes(key) > 500 || /\p{Cc}/u.test(key)) {
+    refuse(500, "kv.key", `the key ${JSON.stringify(key.slice(0, 80))} is invalid; use 1 to 500 bytes without control characters, other than . and ..`);
+  }
+}
+
+function checkCount(what: string, count: number): void {
+  if (count < 1 || count > 1000) refuse(500, "invalid_arguments", `the number of ${what} is ${count}; 1 to 1000 are allowed`);
+}
+
+const isInt64 = (digits: string): boolean => /^-?\d+$/.test(digits) && BigInt.asIntN(64, BigInt(digits)) === BigInt(digits);
+
+/** Adds to a stored counter. */
+function add(key: string, value: string, by: unknown): bigint {
+  if (!isInt64(text(by))) refuse(500, "invalid_arguments", `increment ${key}: ${text(by)} is not a 64-bit integer`);
+  const sum = isInt64(value) ? String(BigInt(value) + BigInt(text(by))) : "";
+  return isInt64(sum) ? BigInt(sum) : refuse(500, "kv.number", `count up ${key}: only a whole number of at most 64 bits can be counted up`);
 }
 
 const sized = (n: bigint): number | bigint => (Number.isSafeInteger(Number(n)) ? Number(n) : n);
@@ -54,7 +81,7 @@ const sized = (n: bigint): number | bigint => (Number.isSafeInteger(Number(n)) ?
 /** Places of a list as of `slice`: both ends are included, negative ones count from the end. */
 function places(length: number, from = 0, to = -1): [number, number] {
   const at = (n: number): number => (n < 0 ? n + length : n);
-  return [Math.max(0, at(from)), at(to) + 1];
+  return [Math.max(0, at(from)), Math.max(0, at(to) + 1)];
 }
 
 /** The entries of the key/value store. */
@@ -100,25 +127,31 @@ function valueOps(all: Entries): { [op: string]: (args: Args) => unknown } {
   return {
     "kv.get": ({ key }) => found(value(key)),
     "kv.set": ({ key, value: next, expires, absent, was, keep_expiry }) => {
-      const now = absent === true || was !== undefined ? value(key) : undefined;
+      const entry = { value: stored(next), ...until(expires) };
+      if (absent === true && was !== undefined) refuse(500, "invalid_arguments", `set ${key}: absent and was exclude each other`);
+      const now = was === undefined ? undefined : value(key);
       if (absent === true && all.entry(key) !== undefined) return false;
       if (was !== undefined && (now === undefined || canonical(parseExact(now)) !== canonical(was))) return false;
-      all.set(key, { ...(keep_expiry === true && all.entry(key)), value: text(next), ...until(expires) });
+      all.set(key, { ...(keep_expiry === true && all.entry(key)), ...entry });
       return true;
     },
     "kv.delete": ({ key }) => all.delete(key),
     "kv.increment": ({ key, by = 1, expires }) => {
+      const lifetime = until(expires);
       const now = value(key);
-      const sum = whole(key, now ?? "0") + BigInt(by);
-      all.set(key, now === undefined ? { value: String(sum), ...until(expires) } : { ...all.entry(key), value: String(sum) });
+      const sum = add(key, now ?? "0", by);
+      all.set(key, now === undefined ? { value: String(sum), ...lifetime } : { ...all.entry(key), value: String(sum) });
       return sized(sum);
     },
     "kv.expire": ({ key, after }) => {
+      const lifetime = until(after);
       const e = all.entry(key);
-      if (e !== undefined) all.set(key, { value: e.value, ...until(after) });
+      if (e !== undefined) all.set(key, { value: e.value, ...lifetime });
       return e !== undefined;
     },
-    "kv.keys": ({ prefix = "", after = "", limit = 100 }) => {
+    "kv.keys": ({ prefix = "", after = "", limit: given }) => {
+      const limit = given || 100;
+      checkCount("keys per page", limit);
       const keys = all.keys().filter((key) => key.startsWith(prefix) && (after === "" || key > after));
       return { keys: keys.slice(0, limit), ...(keys.length > limit && { next: keys[limit - 1] }) };
     },
@@ -134,8 +167,10 @@ function partOps(all: Entries): { [op: string]: (args: Args) => unknown } {
   };
   return {
     "kv.push": ({ key, values, first }) => {
+      checkCount("values", values.length);
+      const items = values.map(stored);
       const list = all.of<string[]>(key, [], true);
-      return first === true ? list.unshift(...values.map(text)) : list.push(...values.map(text));
+      return first === true ? list.unshift(...items) : list.push(...items);
     },
     "kv.pop": ({ key, first }) => change(key, () => found(first === true ? all.of<string[]>(key, []).shift() : all.of<string[]>(key, []).pop())),
     "kv.range": ({ key, from, to }) => {
@@ -149,15 +184,17 @@ function partOps(all: Entries): { [op: string]: (args: Args) => unknown } {
     }),
     "kv.field": ({ key, field }) => found(all.of(key, new Map<string, string>()).get(field)),
     "kv.setFields": ({ key, fields }) => {
+      const items = Object.entries(fields).map(([name, v]) => [name, stored(v)] as const);
+      checkCount("fields", items.length);
+      if (items.some(([name]) => bytes(name) > 500)) refuse(500, "kv.key", `a field of ${key} has more than 500 bytes`);
       const hash = all.of(key, new Map<string, string>(), true);
-      for (const [name, v] of Object.entries(fields)) hash.set(name, text(v));
+      for (const [name, v] of items) hash.set(name, v);
     },
     "kv.fields": ({ key }) => Object.fromEntries([...all.of(key, new Map<string, string>())].map(([name, v]) => [name, parseExact(v)])),
     "kv.deleteField": ({ key, field }) => change(key, () => all.of(key, new Map<string, string>()).delete(field)),
     "kv.incrementField": ({ key, field, by = 1 }) => {
-      const hash = all.of(key, new Map<string, string>(), true);
-      const sum = whole(key, hash.get(field) ?? "0") + BigInt(by);
-      hash.set(field, String(sum));
+      const sum = add(key, all.of(key, new Map<string, string>()).get(field) ?? "0", by);
+      all.of(key, new Map<string, string>(), true).set(field, String(sum));
       return sized(sum);
     },
   };
@@ -254,5 +291,9 @@ function holderOps(effects: Effects): { [op: string]: (args: Args) => unknown } 
 export function stateOps(fakes: StateFakes, effects: Effects): { [op: string]: (args: Args) => unknown } {
   const entries = new Entries();
   for (const [key, value] of Object.entries(fakes.kv ?? {})) entries.set(key, { value: text(value) });
-  return { ...valueOps(entries), ...partOps(entries), ...cacheOps(), ...holderOps(effects), "dictionary.translate": (a) => translate(fakes.dictionaries, a) } satisfies { [op: string]: (args: Args) => ReturnType<Host> };
+  const kv = Object.entries({ ...valueOps(entries), ...partOps(entries) }).map(([op, run]) => [op, (a: Args): unknown => {
+    if (op !== "kv.keys") checkKey(a.key ?? "");
+    return run(a);
+  }] as const);
+  return { ...Object.fromEntries(kv), ...cacheOps(), ...holderOps(effects), "dictionary.translate": (a) => translate(fakes.dictionaries, a) } satisfies { [op: string]: (args: Args) => ReturnType<Host> };
 }
