@@ -63,17 +63,39 @@ func Sentinel(t testing.TB, master *Server) *Server {
 	return s
 }
 
-// RedisCluster starts a Redis Cluster of three nodes without replicas.
-func RedisCluster(t testing.TB) []*Server {
+// clusterNode starts a node of a Redis Cluster, and returns it with the command that meets it.
+func clusterNode(t testing.TB, args ...string) (s *Server, meet string) {
+	t.Helper()
+	bus := strconv.Itoa(testkit.Port(t))
+	s = Redis(t, append([]string{"--cluster-enabled", "yes", "--cluster-port", bus, "--cluster-node-timeout", "2000"}, args...)...)
+	return s, fmt.Sprintf("CLUSTER MEET %s %d %s", s.Host, s.Port, bus)
+}
+
+// RedisShard starts a Redis Cluster of one master and its replica.
+func RedisShard(t testing.TB) (master, replica *Server) {
+	t.Helper()
+	master, meet := clusterNode(t)
+	replica, _ = clusterNode(t)
+	master.Say("CLUSTER ADDSLOTSRANGE 0 16383")
+	replica.Say(meet)
+	testkit.Succeeds(t, func() error { return replica.Try("CLUSTER REPLICATE " + master.Say("CLUSTER MYID")) })
+	testkit.Eventually(t, "the master lists its replica", func() bool {
+		// CLUSTER SLOTS omits a replica until it has replicated something
+		return master.Try("SET ready 1") == nil && master.Try("DEL ready") == nil && strings.Contains(master.Say("CLUSTER SLOTS"), fmt.Sprintf(":%d\r\n", replica.Port))
+	})
+	return master, replica
+}
+
+// RedisCluster starts a Redis Cluster of three nodes without replicas, each with the arguments.
+func RedisCluster(t testing.TB, args ...string) []*Server {
 	t.Helper()
 	var all []*Server
 	for i, slots := range []string{"0 5461", "5462 10922", "10923 16383"} {
-		bus := strconv.Itoa(testkit.Port(t))
-		s := Redis(t, "--cluster-enabled", "yes", "--cluster-port", bus, "--cluster-node-timeout", "2000")
+		s, meet := clusterNode(t, args...)
 		all = append(all, s)
 		s.Say("CLUSTER ADDSLOTSRANGE " + slots)
 		if i > 0 {
-			all[0].Say(fmt.Sprintf("CLUSTER MEET %s %d %s", s.Host, s.Port, bus))
+			all[0].Say(meet)
 		}
 	}
 	late := time.Now().Add(startTime)
@@ -92,6 +114,24 @@ func RedisCluster(t testing.TB) []*Server {
 // first part of the answer as it comes.
 func (s *Server) Say(command string) string {
 	s.t.Helper()
+	reply := s.say(command)
+	if strings.HasPrefix(reply, "-") {
+		s.t.Fatalf("%s: %q", command, reply)
+	}
+	return reply
+}
+
+// Try is like Say for a command that the server may reject.
+func (s *Server) Try(command string) error {
+	s.t.Helper()
+	if reply := s.say(command); strings.HasPrefix(reply, "-") {
+		return fmt.Errorf("%s: %q", command, reply)
+	}
+	return nil
+}
+
+func (s *Server) say(command string) string {
+	s.t.Helper()
 	conn, err := (&net.Dialer{Timeout: startTime}).DialContext(s.t.Context(), "tcp", s.Address())
 	if err != nil {
 		s.t.Fatal(err)
@@ -102,7 +142,7 @@ func (s *Server) Say(command string) string {
 	}
 	from := bufio.NewReader(conn)
 	line, err := from.ReadString('\n')
-	if err != nil || strings.HasPrefix(line, "-") {
+	if err != nil {
 		s.t.Fatalf("%s: %q, %v", command, line, err)
 	}
 	if n, err := strconv.Atoi(strings.TrimSpace(strings.TrimPrefix(line, "$"))); err == nil && line[0] == '$' && n > 0 {
@@ -116,5 +156,6 @@ func (s *Server) Say(command string) string {
 		}
 		return string(text)
 	}
-	return line
+	rest, _ := from.Peek(from.Buffered()) //nolint:errcheck // it is buffered
+	return line + string(rest)
 }

@@ -57,7 +57,7 @@ func TestServer(t *testing.T) {
 		}
 	}
 	server := testservers.Redis(t, "--port", "0", "--tls-port", "PORT", "--tls-ca-cert-file", filepath.Join(dir, "ca"), "--tls-cert-file", filepath.Join(dir, "cert"),
-		"--tls-key-file", filepath.Join(dir, "key"), "--user", "default", "off", "--user", "signalbox", "on", ">s3cret", "~one:*", "~two:*", "+@read", "+@write", "+@connection", "+@scripting")
+		"--tls-key-file", filepath.Join(dir, "key"), "--user", "default", "off", "--user", "signalbox", "on", ">s3cret", "~one:*", "~two:*", "+@read", "+@write", "+@connection", "+@scripting", "+select")
 	known := secrets{"PASSWORD": "s3cret", "WRONG": "guess", "KEY": client.PKCS}
 	spec := func(password string) string {
 		return fmt.Sprintf(`{"addresses":[%q],"user":"signalbox","password":{"ref":"env:%s"},"database":3,"encryption":"tls","tls":{"ca":%s,"cert":%s,"key":{"ref":"env:KEY"},"server_name":"redis.example"}}`,
@@ -76,6 +76,12 @@ func TestServer(t *testing.T) {
 		if keys, next, err := s.Keys(t.Context(), "n", "", 100); err != nil || !slices.Equal(keys, []string{"n"}) || next != "" {
 			t.Errorf("keys %v, next %q, %v", keys, next, err)
 		}
+	}
+	// Other configuration changes apply the same definition again, which must not reconnect.
+	since := first.State().Since
+	apply(t, first, strings.Replace(spec("PASSWORD"), "{", `{"description":"changed",`, 1))
+	if now := first.State().Since; !now.Equal(since) {
+		t.Errorf("the connections were replaced at %s", now)
 	}
 	apply(t, first, spec("WRONG"))
 	testkit.Eventually(t, "the wrong password is reported", func() bool {
@@ -184,11 +190,7 @@ func TestServerThatIsFrozenOrKilled(t *testing.T) {
 func TestSentinel(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	master := testservers.Redis(t)
-	replica := testservers.Redis(t, "--replicaof", fmt.Sprint("127.0.0.1 ", master.Port))
-	testkit.Eventually(t, "the replica is level", func() bool { return strings.Contains(replica.Say("INFO replication"), "master_link_status:up") })
-	sentinel := testservers.Sentinel(t, master)
-	testkit.Eventually(t, "the Sentinel knows the replica", func() bool { return strings.Contains(sentinel.Say("INFO sentinel"), "slaves=1") })
+	master, replica, sentinel := replicated(t)
 	s := store(t, "test", nil)
 	use(t, s, fmt.Sprintf(`{"type":"sentinel","master":"mymaster","addresses":[%q,%q]}`, testkit.Address(t), sentinel.Address()))
 	if err := set(t.Context(), s, "k", "1"); err != nil {
@@ -235,4 +237,14 @@ func TestRedisCluster(t *testing.T) {
 	if got, err := s.Eval(t.Context(), `return redis.call("INCR", KEYS[1])`, "k7"); err != nil || got != int64(8) {
 		t.Errorf("the script returned %v, %v", got, err)
 	}
+	for _, server := range servers {
+		wrong := store(t, "test", nil)
+		apply(t, wrong, address(server))
+		wantProblem(t, wrong, "set type=cluster")
+	}
+	// One shard that rejects writes is reported without traffic.
+	servers[2].Say("CONFIG SET min-replicas-to-write 1")
+	idle := store(t, "test", nil)
+	apply(t, idle, fmt.Sprintf(`{"type":"cluster","addresses":[%q]}`, servers[0].Address()))
+	wantProblem(t, idle, "NOREPLICAS")
 }

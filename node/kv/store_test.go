@@ -44,12 +44,20 @@ func storeIn(t *testing.T, file, cluster string, known secrets) (s *kv.Store, st
 // open makes a store that does not run yet.
 func open(t *testing.T, file, cluster string, known secrets) *kv.Store {
 	t.Helper()
+	if known == nil {
+		known = secrets{"PASSWORD": "s3cret"}
+	}
+	return openWith(t, func(cfg *kv.Config) { cfg.File, cfg.Cluster, cfg.Secrets = file, cluster, known })
+}
+
+func openWith(t *testing.T, change func(*kv.Config)) *kv.Store {
+	t.Helper()
 	n := peertest.New(t, "n1")[0]
 	begun := make(chan struct{})
 	close(begun)
-	s, err := kv.New(kv.Config{
-		Node: n.Name, Cluster: cluster, File: file, Nodes: n.Nodes, Trust: n.Trust, Begun: begun, Secrets: known, Log: slog.New(slog.DiscardHandler),
-	})
+	cfg := kv.Config{Node: n.Name, Cluster: "test", Nodes: n.Nodes, Trust: n.Trust, Begun: begun, Log: slog.New(slog.DiscardHandler)}
+	change(&cfg)
+	s, err := kv.New(cfg)
 	if err != nil {
 		t.Fatal(err)
 	}
