@@ -213,7 +213,7 @@ var table = map[string]row{
 		"cluster", "node", "node/admin/client", "node/bootstrap", "node/cli/command", "node/cli/screen", "node/config", "node/demo/...",
 		"node/folder", "node/joining", "node/logwriter", "node/odbplace", "node/resources", "node/supervise", "node/systemd", "node/upgrade", "node/witness",
 	}},
-	"node/cli/nodes":       {may: []string{"odb", "lb", "cluster", "node/admin/client", "node/cli/command", "node/cli/screen"}, tests: []string{"build/testservers"}},
+	"node/cli/nodes":       {may: []string{"odb", "lb", "cluster", "node/admin/client", "node/cli/command", "node/cli/screen"}, tests: []string{"build/testservers", "lb/front"}},
 	"node/cli/definitions": {may: []string{"odb", "odb/textfile", "node/admin/client", "node/cli/command", "node/cli/screen", "node/importer", "node/importer/crontab", "node/importer/zato"}},
 	"node/cli/messages":    {may: []string{"odb", "node/admin/client", "node/cli/command", "node/cli/screen"}},
 	"node/cli/jobs":        {may: []string{"node/admin/client", "node/cli/command", "node/cli/screen"}},
