@@ -50,6 +50,9 @@ func ExportFile(ctx context.Context, file string, log *slog.Logger, w io.Writer)
 	if err != nil {
 		return err
 	}
+	if data.Incomplete() { // Open has closed the file
+		return fmt.Errorf("%s is damaged, so keys would be missing; back up another node, or move the file away to back up without ctx.kv", file)
+	}
 	out, err := embedded.NewLogWriter(w)
 	for keys := data.Keys(exportedKeys, "", exportPage); err == nil && len(keys) > 0; keys = data.Keys(exportedKeys, keys[len(keys)-1], exportPage) {
 		page := exported{at: time.Now()}

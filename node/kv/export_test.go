@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -67,5 +68,17 @@ func TestExport(t *testing.T) {
 		if ttl := d.Do("PTTL", "kv:expiring").(int64); ttl <= 0 || ttl > 3_600_000 {
 			t.Errorf("%s: the key expires in %d ms", name, ttl)
 		}
+	}
+}
+
+func TestExportRejectsDamagedLog(t *testing.T) {
+	t.Parallel()
+	file := filepath.Join(t.TempDir(), "redis.log")
+	if err := os.WriteFile(file, []byte("signalbox redis 1\n\x01\x00\x00\x00corrupt record"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	err := kv.ExportFile(t.Context(), file, slog.New(slog.DiscardHandler), &bytes.Buffer{})
+	if err == nil || !strings.Contains(err.Error(), "is damaged") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -93,3 +93,14 @@ func (d *Data) Damaged() error {
 	return fmt.Errorf("%s was damaged: %s; check the disk and the data, then delete the preserved copy to clear this problem: %s",
 		k.path, effect, strings.Join(k.setAside, ", "))
 }
+
+// Incomplete reports whether the current log is damaged. Unlike [Data.Damaged], it ignores
+// preserved copies of earlier logs.
+func (d *Data) Incomplete() bool {
+	if d.file == nil {
+		return false
+	}
+	d.file.mu.Lock()
+	defer d.file.mu.Unlock()
+	return d.file.damaged
+}
