@@ -153,7 +153,7 @@ var table = map[string]row{
 	"node/kv/shared":   {tests: []string{"build/testkit", "node/peer/peertest", "odb/sqldb"}, may: []string{"odb", "odb/lease", "cluster", "node/kv/embedded", "node/kv/remote", "node/member", "node/peer"}},
 
 	"node/keysync": {design: true, may: []string{"odb", "odb/lease", "cluster", "node/admin/client", "node/peer", "node/security"}},
-	"node/message": {may: []string{"odb", "odb/sqldb/volume", "cluster", "node/admin/client", "node/library", "node/payload", "node/peer", "node/service", "node/trace"}, tests: []string{"node/peer/peertest", "node/security"}},
+	"node/message": {may: []string{"odb", "odb/sqldb/volume", "cluster", "node/admin/client", "node/library/...", "node/payload", "node/peer", "node/service", "node/trace"}, tests: []string{"node/peer/peertest", "node/security"}},
 	"node/rolling": {design: true, may: []string{"odb", "node/admin/client", "node/peer"}},
 	"node/state":   {tests: []string{"build/testkit", "node/peer/peertest", "node/sdk/...", "odb/sqldb"}, may: []string{"odb", "cluster", "node/admin/client", "node/kv", "node/library/...", "node/member", "node/peer", "node/service"}},
 	// Code on all nodes.

@@ -14,23 +14,25 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// withDeadFile starts a node on which a.csv has failed, and returns a call that resends it.
-func withDeadFile(t *testing.T) (*node, *service.Call) {
+// withDeadFile runs a test on a node where a.csv has failed; c is a call that resends it.
+func withDeadFile(t *testing.T, test func(t *testing.T, n *node, c *service.Call)) {
 	t.Helper()
-	i := &importer{do: func(*service.Call) error { return errors.New("broken") }}
-	n := start(t, "a", t.TempDir(), i, `,"attempts":1,"file":{"settle":"0s"}`)
-	write(t, filepath.Join(n.folder, "a.csv"), "no\n1\n")
-	time.Sleep(time.Minute)
-	wantFiles(t, n.folder, "failed/a.csv", "failed/a.csv.error.json")
-	i.mu.Lock()
-	defer i.mu.Unlock()
-	return n, &service.Call{CID: "resend", Message: &service.Message{ID: i.messages[0].ID, Source: "orders"}}
+	synctest.Test(t, func(t *testing.T) {
+		i := &importer{do: func(*service.Call) error { return errors.New("broken") }}
+		n := start(t, "a", t.TempDir(), i, `,"attempts":1,"file":{"settle":"0s"}`)
+		write(t, filepath.Join(n.folder, "a.csv"), "no\n1\n")
+		time.Sleep(time.Minute)
+		wantFiles(t, n.folder, "failed/a.csv", "failed/a.csv.error.json")
+		i.mu.Lock()
+		id := i.messages[0].ID
+		i.mu.Unlock()
+		test(t, n, &service.Call{CID: "resend", Message: &service.Message{ID: id, Source: "orders"}})
+	})
 }
 
 func TestResendSettlesFile(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
-		n, c := withDeadFile(t)
+	withDeadFile(t, func(t *testing.T, n *node, c *service.Call) {
 		result := errors.New("still broken")
 		run := func(context.Context, error) ([]byte, error) { return nil, result }
 		if err := n.Resend(t.Context(), c, run); err != nil || string(c.Input) != `[{"no":"1"}]` || c.Message.Meta["file"] == nil || c.Service != "orders.import" {
@@ -51,8 +53,7 @@ func TestResendSettlesFile(t *testing.T) {
 // A stopping node neither closes the source under a resend nor returns its file to the inbox.
 func TestStopDuringResend(t *testing.T) {
 	testkit.NoRerun(t)
-	synctest.Test(t, func(t *testing.T) {
-		n, c := withDeadFile(t)
+	withDeadFile(t, func(t *testing.T, n *node, c *service.Call) {
 		go func() {
 			_ = n.Resend(t.Context(), c, func(ctx context.Context, _ error) ([]byte, error) { // the folder shows the result
 				<-ctx.Done()
@@ -66,14 +67,13 @@ func TestStopDuringResend(t *testing.T) {
 }
 
 func TestDiscardSettlesFile(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		n, c := withDeadFile(t)
+	withDeadFile(t, func(t *testing.T, n *node, c *service.Call) {
 		n.takes.Store(false)
 		if _, err := n.Discard(t.Context(), "orders", c.Message.ID); err == nil || !strings.Contains(err.Error(), "paused") {
 			t.Errorf("discard on a drained node: %v", err)
 		}
-		time.Sleep(time.Minute)
-		n.takes.Store(true) // the source opens a moment later
+		<-time.After(time.Minute) // fake time: the source closes
+		n.takes.Store(true)       // the source opens a moment later
 		for _, want := range []bool{true, false} {
 			if found, err := n.Discard(t.Context(), "orders", c.Message.ID); found != want || err != nil || len(n.Problems()) > 0 {
 				t.Errorf("discard: %v, %v, problems %v, want %v", found, err, n.Problems(), want)

@@ -48,7 +48,7 @@ func (l *Log) discard(ctx context.Context, o order) client.Discarded {
 func (l *Log) ownDiscard(ctx context.Context, o order) (client.Discarded, error) {
 	t, err := l.target(ctx, o.ID)
 	if err != nil {
-		return client.Discarded{Outcome: skipped, Error: err.Error()}, nil //nolint:nilerr // the node did respond
+		return client.Discarded{Outcome: skipped, Error: err.Error()}, nil
 	}
 	if t.subject != o.ID && !o.Forwarded {
 		o.ID, o.Forwarded = t.subject, true

@@ -61,7 +61,7 @@ function Find({ cluster }: { cluster: Cluster }) {
   const [cid, setCid] = useState('')
   return (
     <form className="row find-cid" onSubmit={(event) => { event.preventDefault(); if (cid.trim() !== '') go(traceAt(cluster.id, cid.trim())) }}>
-      <TextInput w={230} type="search" aria-label={t('error.cid')} placeholder={t('error.cid')} value={cid} onChange={(event) => setCid(event.currentTarget.value)} />
+      <TextInput w={200} type="search" aria-label={t('error.cid')} placeholder={t('error.cid')} value={cid} onChange={(event) => setCid(event.currentTarget.value)} />
       <Button type="submit" variant="default">{t('messages.find')}</Button>
     </form>
   )

@@ -20,11 +20,13 @@ import { useMessages } from './queries'
 import { SendAgain } from './SendAgain'
 import { OutcomeMark, titleOf } from './words'
 
+/** A resend, or with discard the ids of messages to discard. */
+interface Action { ids?: string[]; query?: MessageQuery; discard?: string[]; done?: () => void }
+
 export function AllMessages({ cluster, query }: { cluster: Cluster; query: Record<string, string> }) {
   const filter = filterOf(query)
   const [live, setLive] = useState(true)
-  const [sending, setSending] = useState<{ ids?: string[]; query?: MessageQuery; done?: () => void }>()
-  const [discarding, setDiscarding] = useState<{ ids: string[]; done: () => void }>()
+  const [action, setAction] = useState<Action>()
   const { list, restart } = useMessages(cluster, filter, live)
   const { hasNextPage, isFetchingNextPage } = list
   const rows = useMemo(() => list.data?.pages.flatMap((page) => page.items) ?? [], [list.data])
@@ -39,21 +41,9 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
     setLive(false)
     void list.fetchNextPage()
   }
-  const selected = (picked: Message[], clear: () => void) => (
-    <>
-      <Button variant="light" onClick={() => setSending({ ids: picked.map((one) => one.id), done: clear })}>{t('messages.send')}</Button>
-      {picked.some(needsAction) && <Button variant="default" onClick={() => setDiscarding({ ids: picked.filter(needsAction).map((one) => one.id), done: clear })}>{t('messages.discard')}</Button>}
-    </>
-  )
-  /** A paused list does not reload by itself. */
-  const closed = (done?: () => void) => {
-    setSending(undefined)
-    setDiscarding(undefined)
-    done?.()
-    if (!live) void list.refetch()
-  }
+  const selected = (picked: Message[], clear: () => void) => <Selected picked={picked} start={(next) => setAction({ ...next, done: clear })} />
   // What comes while they are sent is not among them.
-  const all = () => setSending({ query: { to: new Date().toISOString(), ...wantedOf(filter) } })
+  const all = () => setAction({ query: { to: new Date().toISOString(), ...wantedOf(filter) } })
   useActions([{ title: t(live ? 'messages.pause' : 'messages.resume'), run: turn }, ...(sends && rows.length > 0 ? [{ title: t('messages.sendAll'), run: all }] : [])])
   return (
     <div className="page full">
@@ -84,10 +74,27 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
           </div>
         )}
       </Shown>
-      {sending && <SendAgain cluster={cluster} {...sending} onClose={() => closed(sending.done)} />}
-      {discarding && <Discard cluster={cluster} ids={discarding.ids} onClose={() => closed(discarding.done)} />}
+      {action && <ActionDialog cluster={cluster} action={action} onClose={() => { setAction(undefined); if (!live) void list.refetch() }} />}
     </div>
   )
+}
+
+function Selected({ picked, start }: { picked: Message[]; start: (action: Action) => void }) {
+  const unresolved = picked.filter(needsAction).map((one) => one.id)
+  return (
+    <>
+      <Button variant="light" onClick={() => start({ ids: picked.map((one) => one.id) })}>{t('messages.send')}</Button>
+      {unresolved.length > 0 && <Button variant="default" onClick={() => start({ discard: unresolved })}>{t('messages.discard')}</Button>}
+    </>
+  )
+}
+
+function ActionDialog({ cluster, action: { discard, done, ...resend }, onClose }: { cluster: Cluster; action: Action; onClose: () => void }) {
+  const close = () => {
+    onClose()
+    done?.()
+  }
+  return discard ? <Discard cluster={cluster} ids={discard} onClose={close} /> : <SendAgain cluster={cluster} {...resend} onClose={close} />
 }
 
 /** To the second, with the day where it is another one. */
@@ -101,11 +108,11 @@ function columnsOf(): ShownColumn<Message>[] {
   return [
     { id: 'at', title: t('messages.at'), standard: true, width: 112, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
     { id: 'outcome', title: t('messages.outcome'), standard: true, width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} /> },
-    { id: 'state', title: t('messages.state'), standard: true, width: 156, value: stateOf, show: (row) => <><LifeCycleMark message={row} />{(row.attempts ?? 0) > 1 && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
-    { id: 'what', title: t('messages.what'), standard: true, least: 120, value: titleOf, show: (row) => <span title={titleOf(row)}>{titleOf(row)}</span> },
+    { id: 'state', title: t('messages.state'), standard: true, width: 176, value: stateOf, show: (row) => <><LifeCycleMark message={row} />{(row.attempts ?? 0) > 1 && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
+    { id: 'what', title: t('messages.what'), standard: true, least: 110, value: titleOf, show: (row) => <span title={titleOf(row)}>{titleOf(row)}</span> },
     plain('service', t('messages.service'), 150, (row) => row.service),
     { id: 'took', title: t('messages.took'), standard: true, align: 'right', width: 72, value: (row) => row.took_ms, show: (row) => (row.slow ? <b className="warn-text" title={t('messages.slow')}>{took(row.took_ms)}</b> : took(row.took_ms)) },
-    { id: 'error', title: t('messages.error'), standard: true, least: 140, value: (row) => row.error, show: (row) => <span className={row.outcome === 'failed' && !row.resolved ? 'bad-text' : 'quiet'} title={row.error}>{row.error}</span> },
+    { id: 'error', title: t('messages.error'), standard: true, least: 130, value: (row) => row.error, show: (row) => <span className={row.outcome === 'failed' && !row.resolved ? 'bad-text' : 'quiet'} title={row.error}>{row.error}</span> },
     plain('node', t('column.node'), 88, (row) => row.node),
     plain('channel', t('messages.channel'), 140, (row) => row.channel),
     plain('transport', t('messages.transport'), 96, (row) => row.transport),
