@@ -93,8 +93,8 @@ type LogStart struct {
 
 // Stored is one thing that an ODB keeps and what can go of it.
 type Stored struct {
-	What       string `json:"what" jsonschema:"packages, history, audit or runs"`
-	Kept       int64  `json:"kept" jsonschema:"versions, revisions, entries or runs"`
+	What       string `json:"what" jsonschema:"packages, history, audit, runs or once"`
+	Kept       int64  `json:"kept" jsonschema:"versions, revisions, entries, runs or once keys"`
 	Bytes      int64  `json:"bytes" jsonschema:"about what they take"`
 	Spare      int64  `json:"spare" jsonschema:"how many of them nothing needs and the retention lets go"`
 	SpareBytes int64  `json:"spare_bytes,omitempty" jsonschema:"of packages"`

@@ -3020,9 +3020,9 @@ export interface Retention {
 
 /** Stored is one thing that an ODB keeps and what can go of it. */
 export interface Stored {
-  /** packages, history, audit or runs */
+  /** packages, history, audit, runs or once */
   what: string;
-  /** versions, revisions, entries or runs */
+  /** versions, revisions, entries, runs or once keys */
   kept: number;
   /** about what they take */
   bytes: number;

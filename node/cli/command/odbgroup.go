@@ -26,6 +26,8 @@ func ODBPromise(g client.ODBGroup, revision int64) string {
 		keep += ", and a witness votes"
 	}
 	switch {
+	case len(g.Members) == 1 && g.Members[0].Stopped != "": // it may not know the others
+		return fmt.Sprintf("this node's replica has stopped; traffic continues with revision %d", revision)
 	case !g.Majority:
 		return fmt.Sprintf("no majority: changes wait; traffic goes on with revision %d", revision)
 	case g.Spare == 1:

@@ -40,7 +40,7 @@ five; another one takes the place of a voter that is silent for ten minutes.`,
 
 func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 	o.Line("%s", o.Paint(command.ODBStyle(g), command.ODBPromise(g, revision)))
-	if !g.Majority {
+	if !g.Majority && len(g.Members) > 1 {
 		o.Line("Start the others. Only when too many of them are gone for good: signalbox odb rescue")
 	}
 	o.Line("")
