@@ -268,7 +268,7 @@ func (e *ears) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.Ap
 	if err == nil && a.Success {
 		e.life.confirmed.note(id, q.Term, asked)
 	}
-	if err == nil {
+	if err == nil && len(q.Entries) == 0 { // otherwise LastLog is from before the entries
 		e.life.met.had(string(id), cmp.Or(a.Term, q.Term), a.LastLog)
 	}
 	return err

@@ -107,6 +107,7 @@ func (s *Store) open(ctx context.Context) (l *life, err error) {
 	l.era = eraOf(mark)
 	l.transport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: whereabouts{s.cfg.Address}, Logger: l.config.Logger, Stream: lane, MaxPool: 2, Timeout: 10 * time.Second,
+		MaxRPCsInFlight: 1, // raft's pipeline can deadlock after a failed response, which blocks replication and shutdown
 	})
 	return l, l.brake.stopped()
 }

@@ -2,6 +2,7 @@ package replica
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -129,6 +130,7 @@ func TestStoredGap(t *testing.T) {
 
 // TestFailedTransferReusesCopy has a member respond but fail to store snapshots.
 func TestFailedTransferReusesCopy(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	failures := &logCounter{text: "cannot send a snapshot"}
 	one, two := newBox(t, "one", large, failures.option), newBox(t, "two")
@@ -150,6 +152,16 @@ func TestFailedTransferReusesCopy(t *testing.T) {
 	must(t, os.Remove(blocked))
 	must(t, one.SetMark(t.Context(), "m", "2"))
 	two.has(t, "2")
+}
+
+// TestNoPipeline guards against raft's pipeline, whose sender blocks forever once its decoder
+// has returned with two requests in flight.
+func TestNoPipeline(t *testing.T) {
+	t.Parallel()
+	b := newBox(t, "one")
+	if _, err := b.life.transport.AppendEntriesPipeline("one", raft.ServerAddress(b.address)); !errors.Is(err, raft.ErrPipelineReplicationNotSupported) {
+		t.Errorf("opening a pipeline: %v", err)
+	}
 }
 
 // TestCopyDuringWrite copies the state while a write transaction is open.
@@ -176,6 +188,7 @@ func TestCopyDuringWrite(t *testing.T) {
 
 // TestFilesShrink frees expired once results: the files of all members become small again.
 func TestFilesShrink(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	one, two := newPair(t)
 	const results, small = 100, 1 << 20
