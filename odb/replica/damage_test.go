@@ -133,6 +133,9 @@ func TestDamagedVoter(t *testing.T) {
 	must(t, victim.SetMark(t.Context(), "m", "2"))
 	must(t, errors.Join(holder.Close(), victim.Close()))
 	victim.cut(t, logFile, 0)
+	j, err := openJournal(filepath.Join(late.cfg.Folder, logFile), newBrake(func() {}))
+	must(t, err)
+	must(t, errors.Join(j.Set(knownName(victim.cfg.ID), nil), j.close()))
 	victim.open(t)
 	late.open(t)
 	late.Store.cfg.patience = 4 * testPace
