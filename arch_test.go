@@ -231,7 +231,7 @@ var table = map[string]row{
 
 	"node/cmd/signalbox": {may: []string{"node/cli"}},
 	"build/bench":        {may: []string{"..."}},
-	"build/drill":        {tests: []string{"build/ownnet", "build/testkit", "build/testservers", "node/admin/client", "node/nodetest"}},
+	"build/drill":        {tests: []string{"build/ownnet", "build/testkit", "build/testservers", "node/admin/client", "node/nodetest", "odb"}},
 	"build/icons":        {},
 	"build":              {},
 	"build/inventory":    {},

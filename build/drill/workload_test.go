@@ -1,0 +1,177 @@
+//go:build linux
+
+package drill_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/admin/client"
+)
+
+// workload exercises one feature. To add one, write a file for it and list it in [allWorkloads].
+// An embedded [ledger] provides progress and summary.
+type workload interface {
+	// setup is called once, before any traffic.
+	setup(c *cluster) fixture
+	// step runs and records one operation. It is called concurrently.
+	step(ctx context.Context, n *node)
+	// progress succeeds if work that began after since has been completed through the node.
+	progress(n *node, since time.Time) error
+	// verify compares the record with the state of a healthy cluster without traffic. It may be
+	// called again after more traffic.
+	verify(t *testing.T, c *cluster, f findings)
+	summary() string
+}
+
+// fixture is what a workload needs.
+type fixture struct {
+	code        string        // TypeScript, without the import of service and ServiceError
+	routes      []string      // services that get a channel for [node.call]
+	definitions string        // YAML
+	every       time.Duration // between steps on each node
+}
+
+func allWorkloads() map[string]workload {
+	return map[string]workload{
+		"config":  &configWorkload{},
+		"counter": &counterWorkload{},
+		"echo":    &echoWorkload{},
+		"files":   &filesWorkload{},
+		"jobs":    &jobsWorkload{},
+		"keys":    &keysWorkload{},
+		"list":    &listWorkload{},
+		"locks":   &locksWorkload{},
+		"once":    &onceWorkload{},
+	}
+}
+
+// run deploys the workloads and starts their traffic. It returns the function that starts
+// the traffic again after [cluster.verify].
+func (c *cluster) run(workloads map[string]workload) (resume func()) {
+	c.t.Helper()
+	c.workloads = workloads
+	var packages []client.Package
+	definitions := []string{partnerConnection(c)}
+	pauses := map[string]time.Duration{}
+	for _, name := range slices.Sorted(maps.Keys(workloads)) {
+		f := workloads[name].setup(c)
+		pauses[name] = f.every
+		packages = append(packages, newPackage(name, f.code))
+		for _, s := range f.routes {
+			definitions = append(definitions, fmt.Sprintf("kind: channel\nname: %[1]s\nspec: {method: POST, path: /%[1]s, service: %[1]s}\n", s))
+		}
+		if f.definitions != "" {
+			definitions = append(definitions, f.definitions)
+		}
+	}
+	c.deploy(packages...)
+	c.apply(strings.Join(definitions, "---\n"))
+	c.t.Cleanup(func() { c.stopTraffic() })
+	resume = func() {
+		c.startTraffic(pauses)
+		c.awaitRecovery()
+	}
+	resume()
+	return resume
+}
+
+func newPackage(name, code string) client.Package {
+	return client.NewPackage(name, map[string][]byte{"main.ts": []byte(`import { service, ServiceError } from "@signalbox/sdk";` + code)})
+}
+
+func (c *cluster) deploy(packages ...client.Package) {
+	c.t.Helper()
+	await(c.t, "the deployment", func() error {
+		_, err := c.nodes[0].admin.Deploy(c.t.Context(), client.DeployRequest{Packages: packages})
+		return err
+	})
+}
+
+// maxWait is how long a client waits for one step before it begins the next, so that a
+// request that hangs does not hide that the node has recovered.
+const maxWait = 3 * time.Second
+
+// startTraffic starts one client per workload and node. A client pauses at least as long as
+// its last step took, so the load adapts to a slow machine.
+func (c *cluster) startTraffic(pauses map[string]time.Duration) {
+	running, stop := context.WithCancel(c.t.Context())
+	var all sync.WaitGroup
+	for name, w := range c.workloads {
+		for _, n := range c.nodes {
+			all.Go(func() {
+				for running.Err() == nil {
+					began := time.Now()
+					ctx, done := context.WithTimeout(c.t.Context(), patience/2)
+					all.Go(func() {
+						defer done()
+						w.step(ctx, n)
+					})
+					select {
+					case <-ctx.Done():
+						pause(running, max(pauses[name], min(time.Since(began), maxWait)))
+					case <-time.After(maxWait):
+					}
+				}
+			})
+		}
+	}
+	c.stopTraffic = func() {
+		stop()
+		all.Wait()
+	}
+}
+
+func pause(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}
+
+// progress succeeds if every workload has made progress on each of the nodes.
+func (c *cluster) progress(since time.Time, nodes ...*node) error {
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(c.workloads)) {
+		for _, n := range nodes {
+			if err := c.workloads[name].progress(n, since); err != nil {
+				errs = append(errs, fmt.Errorf("%s: %w", name, err))
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// verify stops the traffic and checks every workload in a subtest.
+func (c *cluster) verify() {
+	c.t.Helper()
+	c.stopTraffic()
+	for _, name := range slices.Sorted(maps.Keys(c.workloads)) {
+		c.t.Run(name, func(t *testing.T) {
+			w, f := c.workloads[name], findings{}
+			defer f.report(t)
+			t.Log(w.summary())
+			w.verify(t, c, f)
+		})
+	}
+}
+
+func (f findings) report(t *testing.T) {
+	for _, violation := range slices.Sorted(maps.Keys(f)) {
+		all := f[violation]
+		t.Errorf("%s (%d):\n%s", violation, len(all), strings.Join(all[:min(len(all), 5)], "\n"))
+	}
+}
+
+// read calls a service that changes nothing, with retries.
+func (c *cluster) read(t *testing.T, service string, input, output any) {
+	t.Helper()
+	await(t, service, func() error { return c.nodes[0].call(t.Context(), service, input, output) })
+}
