@@ -83,9 +83,11 @@ export default async function definitions(kit) {
     await page.getByRole('cell', { name: /\.ts:\d+$/ }).first().waitFor()
     await button('Delete').click()
     await page.getByRole('dialog').getByText(/in code, where calls will fail/).waitFor()
-    await page.getByRole('dialog').getByRole('link', { name: /^demo\./ }).first().waitFor()
+    await page.getByRole('dialog').getByRole('link', { name: /orders\./ }).first().waitFor()
     await page.keyboard.press('Escape')
     await page.getByRole('dialog').waitFor({ state: 'detached' })
+    await at('/d/outgoing/e2e.partner?tab=references')
+    await heading('e2e.partner')
   })
   await step('the palette finds it, and the keys go places', async () => {
     await page.keyboard.press('Control+k')
