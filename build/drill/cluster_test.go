@@ -203,7 +203,7 @@ func (c *cluster) healthy() error {
 		case s.ODBGroup != nil && s.ODBGroup.Spare < 1:
 			err = fmt.Errorf("ODB group: %+v", *s.ODBGroup)
 		case s.Redis == nil || s.Redis.State != "up":
-			err = fmt.Errorf("Redis: %+v", s.Redis)
+			err = fmt.Errorf("state of Redis: %+v", s.Redis)
 		}
 		if err != nil {
 			return fmt.Errorf("status of %s: %w", n.Name, err)

@@ -22,7 +22,7 @@ func (c *cluster) switchRedis(definition string) {
 		await(c.t, n.Name+" to use the Redis server", func() error {
 			s, err := n.admin.Status(c.t.Context())
 			if err == nil && (s.Redis == nil || s.Redis.State != "up" || !strings.Contains(s.Redis.Where, c.net.ODB())) {
-				err = fmt.Errorf("Redis: %+v", s.Redis)
+				err = fmt.Errorf("state of Redis: %+v", s.Redis)
 			}
 			return err
 		})
