@@ -46,7 +46,7 @@ func (s *Store) Export(ctx context.Context, w io.Writer) error {
 
 // ExportFile is [Store.Export] for the file of a stopped node.
 func ExportFile(ctx context.Context, file string, log *slog.Logger, w io.Writer) error {
-	data, err := embedded.Open(embedded.Config{File: file, Log: log})
+	data, err := embedded.Open(embedded.Config{File: file, Log: log}) //nolint:contextcheck // loading has no context
 	if err != nil {
 		return err
 	}

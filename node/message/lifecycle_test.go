@@ -64,9 +64,9 @@ func inThePast(rigs ...*rig) {
 	}
 }
 
-func fileAttempt(name string, n int, retrying bool) func(*trace.Exchange) {
+func fileAttempt(n int, retrying bool) func(*trace.Exchange) {
 	return func(e *trace.Exchange) {
-		e.Transport, e.Source, e.Attempt, e.Retrying, e.Method, e.Path = "file", name, n, retrying, "", ""
+		e.Transport, e.Source, e.Attempt, e.Retrying, e.Method, e.Path = "file", "a.csv", n, retrying, "", ""
 	}
 }
 
@@ -117,7 +117,7 @@ func TestAttemptsAcrossNodes(t *testing.T) {
 	one, two := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
 	inThePast(one, two)
 	for range mostAlike + 2 {
-		one.record(t, "first", fail, fileAttempt("a.csv", 1, true))
+		one.record(t, "first", fail, fileAttempt(1, true))
 	}
 	two.expect(t, onlyFailed, "first failed retrying 12")
 	two.expect(t, onlyUnresolved)
@@ -126,9 +126,9 @@ func TestAttemptsAcrossNodes(t *testing.T) {
 		t.Errorf("a resend during the retries: %q", got)
 	}
 
-	two.record(t, "second", fail, fileAttempt("a.csv", 1, false))
+	two.record(t, "second", fail, fileAttempt(1, false))
 	one.expect(t, onlyUnresolved, "second failed failed 13")
-	two.record(t, "moved back", fileAttempt("a.csv", 1, false), func(e *trace.Exchange) { e.Redelivered = true })
+	two.record(t, "moved back", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
 	one.expect(t, client.MessageQuery{}, "moved back done resolved 14 retried")
 	one.expect(t, onlyFailed, "second failed resolved 14 retried")
 	one.expect(t, client.MessageQuery{Node: "one"}, "first failed resolved 14 retried")
@@ -137,7 +137,7 @@ func TestAttemptsAcrossNodes(t *testing.T) {
 		t.Errorf("a resend by service repeats the resolved message: %q", got)
 	}
 
-	two.record(t, "again", fail, fileAttempt("a.csv", 1, false))
+	two.record(t, "again", fail, fileAttempt(1, false))
 	one.expect(t, onlyUnresolved, "again failed failed 15")
 	both := slices.Concat(early, idsOf(one.list(t, onlyUnresolved)))
 	if got := one.resend(t, client.Resend{IDs: both, Key: "k"}); !slices.Equal(got, []string{"done", "done"}) || one.called() != 0 || two.called() != 1 {
@@ -283,8 +283,8 @@ func TestFileWithoutAttemptIndex(t *testing.T) {
 	snap, dir, node := snapshotOf(t, `{"slow":"1h"}`), t.TempDir(), peertest.New(t, "one")[0]
 	r := newRig(t, node, dir, snap)
 	inThePast(r)
-	r.record(t, "c", fail, fileAttempt("a.csv", 1, false))
-	r.record(t, "c", fail, fileAttempt("a.csv", 2, false))
+	r.record(t, "c", fail, fileAttempt(1, false))
+	r.record(t, "c", fail, fileAttempt(2, false))
 	r.stop()
 	files, err := filepath.Glob(filepath.Join(dir, "*"+suffix))
 	if err != nil || len(files) != 1 {
@@ -301,7 +301,7 @@ func TestFileWithoutAttemptIndex(t *testing.T) {
 	r = newRig(t, node, dir, snap)
 	r.settled(t)
 	r.expect(t, client.MessageQuery{Unresolved: true, Limit: 1}, "c failed failed 2")
-	r.record(t, "d", fileAttempt("a.csv", 1, false), func(e *trace.Exchange) { e.Redelivered = true })
+	r.record(t, "d", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
 	r.expect(t, onlyFailed, "c failed resolved 3 retried")
 	if _, err := os.Stat(filepath.Join(dir, unreadable)); err == nil {
 		t.Error("the file was set aside")

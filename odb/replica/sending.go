@@ -55,7 +55,8 @@ func (d *deferredSnapshot) Close() error {
 func (e *ears) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
 	l := e.life
 	var beat raft.AppendEntriesResponse
-	if err := e.AppendEntries(id, to, &raft.AppendEntriesRequest{RPCHeader: q.RPCHeader, Term: q.Term, Leader: q.Leader}, &beat); err != nil {
+	heartbeat := &raft.AppendEntriesRequest{RPCHeader: q.RPCHeader, Term: q.Term, Leader: q.Leader} //nolint:staticcheck // as in raft's own heartbeats
+	if err := e.AppendEntries(id, to, heartbeat, &beat); err != nil {
 		l.retries.reset(id)
 		return err
 	}

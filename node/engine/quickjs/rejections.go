@@ -66,7 +66,7 @@ func runtimeOf(vm *quickjs.VM) (uintptr, bool) {
 
 // track is called when a promise without a handler is rejected, and again if it gets one. It
 // runs no script, so it also works when the machine is out of memory or stack.
-func (r *rejections) track(_ *libc.TLS, _ uintptr, promise, reason lib.TJSValue, handled int32, _ uintptr) {
+func (r *rejections) track(_ *libc.TLS, _ uintptr, promise, reason lib.TJSValue, handled int32, _ uintptr) { //nolint:revive // the signature of JSHostPromiseRejectionTracker
 	if handled != 0 {
 		r.forget(promise)
 		return

@@ -102,7 +102,7 @@ type line struct {
 	repeats  *line      // an earlier line with the same schedule and command
 }
 
-func (l *line) place() string { return fmt.Sprintf("%s:%d", l.file, l.entry.line) }
+func (l *line) place() string { return fmt.Sprintf("%s:%d", l.file, l.line) }
 
 // prepare analyzes the command of an entry and finds its service.
 func (c *converter) prepare(e entry) *line {
