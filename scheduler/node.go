@@ -2,6 +2,7 @@ package scheduler
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"signalbox.internal/scheduler/crew"
@@ -126,7 +127,11 @@ func (l *leader) unanswered(n *node, a crew.Ask) {
 // watch looks for nodes that came, and for those that are lost.
 func (l *leader) watch() {
 	here := map[string]bool{}
-	for _, name := range l.cfg.Crew.Nodes() {
+	names := l.cfg.Crew.Nodes()
+	if roster, ok := l.cfg.Crew.(Roster); ok {
+		names = slices.Concat(names, roster.Workers())
+	}
+	for _, name := range names {
 		l.node(name)
 		here[name] = true
 	}

@@ -34,6 +34,15 @@ type Crew interface {
 	Ask(ctx context.Context, node string, a crew.Ask) (crew.Answer, error)
 }
 
+// Roster is an optional interface of a [Crew]. Without it, a new leader contacts only the
+// nodes that accept runs or have one in the ledger, and a stopping node can wait in vain for
+// the confirmation of its last reports.
+type Roster interface {
+	// Workers returns the names of all live nodes that can hold reports, including those
+	// that accept no runs. It does not block.
+	Workers() []string
+}
+
 // Own is one of the product's own jobs. It runs in the leader's process.
 type Own struct {
 	Name string // unique, also the ledger's Job

@@ -48,6 +48,17 @@ func (n *nodes) Nodes() []string {
 	return names
 }
 
+// Workers implements scheduler.Roster.
+func (n *nodes) Workers() []string {
+	var names []string
+	for _, v := range n.peers.Views() {
+		if (v.Local || v.State == cluster.Up) && v.HasRole("server") {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
 // isReady reports whether a node takes runs: it has the role, is in rotation and runs the
 // configuration that this one runs.
 func (n *nodes) isReady(v member.View) bool {
