@@ -43,6 +43,9 @@ func TestDamageIsDetected(t *testing.T) {
 		if got := damaged(log[:i]); got != (i < len(snapshot)) {
 			t.Errorf("truncated to %d of %d bytes: damaged is %t", i, len(log), got)
 		}
+		if number := d.Position().Number; (number == 0) != (i < len(snapshot)) {
+			t.Errorf("truncated to %d of %d bytes: the position has the number %d", i, len(log), number)
+		}
 	}
 	if damaged(slices.Concat(log, make([]byte, 4096))) {
 		t.Error("zeros at the end count as damage")

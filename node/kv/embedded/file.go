@@ -95,6 +95,11 @@ func (k *file) read(d *Data, f *os.File) error {
 	}
 	k.size = int64(n)
 	snapshot := true // every file starts with a complete snapshot, which ends with a position
+	defer func() {
+		if snapshot { // its records have the number of the whole, but keys are missing
+			d.written.Store(0)
+		}
+	}()
 	for {
 		r, size, err := readFrame(from)
 		switch {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -187,6 +188,26 @@ func TestDamagedMemberWaits(t *testing.T) {
 	if first.data.Damaged() == nil {
 		t.Error("the damage is not reported")
 	}
+}
+
+// The node that stops last is the only member of the set. Without its log, it does not overwrite
+// the other replicas.
+func TestOnlyMemberLosesLog(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	first, others := holder(t, nodes(t, patient, "n1", "n2")...)
+	do(t, first.Shared, "SET", "k", "1")
+	testkit.Eventually(t, "the follower has the key", func() bool { return others[0].data.Do("GET", "k") == "1" })
+	others[0].stop()
+	holder(t, first)
+	first.stop()
+	if err := os.Remove(first.file); err != nil {
+		t.Fatal(err)
+	}
+	first.start(t)
+	first.awaitProblem(t, others[0])
+	others[0].start(t)
+	first.expect(t, "k", "1")
 }
 
 // A member of an earlier release deactivates acknowledgements, and gets the reply that it expects.

@@ -77,6 +77,8 @@ func (e election) decide() (take bool, missing []string) {
 	switch {
 	case !member && len(members) == 0, slices.ContainsFunc(e.others, func(r peer.Reply[sight]) bool { return r.Answer.old }):
 		return e.among(e.others, false) // there is no set, its members were removed, or a node ignores it
+	case (!member || lostLog(e.self)) && !slices.ContainsFunc(members, func(r peer.Reply[sight]) bool { return !lostLog(r) }):
+		return e.salvage()
 	case member:
 		return e.among(members, true)
 	}
@@ -87,6 +89,23 @@ func (e election) decide() (take bool, missing []string) {
 		missing = append(missing, r.Node.Name)
 	}
 	return false, missing
+}
+
+// lostLog reports whether a node has restarted with a damaged or missing file.
+func lostLog(r peer.Reply[sight]) bool { return r.Err == nil && !r.Answer.live && r.Answer.Term == 0 }
+
+// salvage decides when every member of the set has lost its file. A node outside the set may then
+// have more, so the one with the most writes takes over. Terms do not count: a damaged file has none.
+func (e election) salvage() (take bool, missing []string) {
+	take = true
+	for _, r := range e.others {
+		if r.Err != nil {
+			missing = append(missing, r.Node.Name)
+		} else if r.Answer.Number > e.self.Answer.Number {
+			take = false
+		}
+	}
+	return take && len(missing) == 0, missing
 }
 
 // among decides between this node and its rivals, which are the in-sync set or all nodes.
