@@ -5,6 +5,7 @@ import (
 	"errors"
 	"log/slog"
 	"net/http"
+	"syscall"
 	"time"
 
 	"signalbox.internal/cluster"
@@ -73,7 +74,7 @@ func (g *Gossip) take(_ context.Context, s keyStep) ([]string, error) {
 
 // Rotate changes the key on all nodes: install on all, confirm all, use on all, confirm,
 // remove the old ones. A node that is off stops it before the new key is used by anybody,
-// unless it said goodbye: it gets the keys when it comes back.
+// unless it said goodbye or its port refuses connections: it gets the keys when it comes back.
 func (g *Gossip) Rotate(ctx context.Context) (client.KeyRotation, error) {
 	key := cluster.NewGossipKey()
 	out := client.KeyRotation{Key: cluster.GossipKeyID(key)}
@@ -100,7 +101,7 @@ func (g *Gossip) takeAll(ctx context.Context, step keyStep) ([]client.KeyedNode,
 	for _, r := range peer.AskAll(ctx, g.cfg.Nodes, "/gossip-keys", step, own) {
 		k := client.KeyedNode{Name: r.Node.Name, Keys: r.Answer}
 		switch {
-		case r.Err != nil && r.Node.State == cluster.Down:
+		case r.Err != nil && r.Node.State == cluster.Down, errors.Is(r.Err, syscall.ECONNREFUSED):
 			k.Error = "it is down, and takes the keys over when it comes back"
 		case r.Err != nil:
 			k.Error = r.Err.Error()

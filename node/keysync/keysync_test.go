@@ -196,3 +196,18 @@ func TestGossipKeysReachAllNodes(t *testing.T) {
 		t.Errorf("with both it ended as %+v, %v; the second has %v", out, err, keys[1].IDs())
 	}
 }
+
+// A killed node is listed as down before gossip notices it, so it must not block a rotation.
+func TestGossipKeysWithKilledNode(t *testing.T) {
+	t.Parallel()
+	nodes := peertest.New(t, "one", "killed")
+	nodes[1].Address = testkit.Address(t)
+	keys, err := cluster.OpenGossipKeys(filepath.Join(t.TempDir(), "gossip.keys"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	g := keysync.NewGossip(keysync.GossipConfig{Keys: keys, Nodes: nodes[0].Nodes, Log: slog.New(slog.DiscardHandler)})
+	if out, err := g.Rotate(t.Context()); err != nil || !out.Complete || !strings.Contains(out.Nodes[1].Error, "it is down") {
+		t.Errorf("the rotation ended as %+v, %v", out, err)
+	}
+}
