@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -137,8 +138,10 @@ func nodeStates(nodes []client.Node, res client.Deployed) (states []client.Deplo
 				s = told
 			}
 		}
+		// A node that gossip still hears has only missed one request; gossip tells its revision.
+		slow := n.State == "unknown" && slices.ContainsFunc(nodes, func(by client.Node) bool { return by.Local && slices.Contains(n.SeenBy, by.Name) })
 		switch {
-		case n.State != "up":
+		case n.State != "up" && !slow:
 			s.OK, s.Error = false, fmt.Sprintf("the node is %s since %s", n.State, screen.LocalTime(n.Since))
 		case n.Revision < res.Revision:
 			settled = false
