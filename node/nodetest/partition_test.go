@@ -44,6 +44,17 @@ func topology(t *testing.T, b *nodetest.Box) client.Topology {
 	return p
 }
 
+// settledState returns the state in which one node lists another, but "up" while its gossip still
+// hears that node: the list reacts to one failed request, whereas a deployment follows gossip.
+func settledState(t *testing.T, by, of *nodetest.Box) string {
+	t.Helper()
+	n := nodeNamed(t, by, of.Name)
+	if slices.Contains(n.SeenBy, by.Name) {
+		return "up"
+	}
+	return n.State
+}
+
 // The network is split with the ODB on either side; meanwhile the side that has
 // it is changed, and the other one serves what it has.
 func TestPartitions(t *testing.T) {
@@ -66,11 +77,11 @@ func TestPartitions(t *testing.T) {
 			}
 			for _, b := range d.Boxes {
 				if slices.Contains(side, b.Index) != keepODB {
-					reach(t, "the side with the ODB does not see "+b.Name, func() bool { return nodeNamed(t, with, b.Name).State == "unknown" })
+					reach(t, "the side with the ODB does not see "+b.Name, func() bool { return settledState(t, with, b) == "unknown" })
 				}
 			}
 			reach(t, "the side without the ODB does not see the other", func() bool {
-				return nodeNamed(t, without, with.Name).State == "unknown"
+				return settledState(t, without, with) == "unknown"
 			})
 			t.Logf("both sides know after %v", time.Since(begun).Round(10*time.Millisecond))
 			reach(t, "the picture shows the cut", func() bool { p := topology(t, with); return p.Split && slices.Contains(p.Missing, without.Name) })
@@ -96,7 +107,8 @@ func TestPartitions(t *testing.T) {
 		}
 		reach(t, "one sees no other", func() bool {
 			p := topology(t, d.Boxes[1])
-			return missing(p) == 4 && p.Split && len(p.Missing) == 4
+			heard := slices.ContainsFunc(p.Nodes, func(n client.Node) bool { return slices.Contains(n.SeenBy, d.Boxes[1].Name) })
+			return !heard && missing(p) == 4 && p.Split && len(p.Missing) == 4
 		})
 		d.Change(d.Boxes[1])
 		for _, b := range d.Boxes { // by poll: no hint comes through
@@ -144,7 +156,7 @@ func TestBadLinks(t *testing.T) {
 			net.CutOneWay(i, 4)
 		}
 		for _, b := range d.others(deaf) {
-			reach(t, b.Name+" gives it up", func() bool { return nodeNamed(t, b, deaf.Name).State != "up" })
+			reach(t, b.Name+" gives it up", func() bool { return settledState(t, b, deaf) != "up" })
 		}
 		d.Change(d.Boxes[1])
 		wait(t, min(parted(), 30*time.Second)/2)
@@ -173,7 +185,7 @@ func TestBadLinks(t *testing.T) {
 		level(d.Fleet, "a change without UDP")
 		killed := d.Boxes[3]
 		killed.Kill()
-		reach(t, "the killed node is given up", func() bool { return nodeNamed(t, d.Boxes[0], killed.Name).State == "down" })
+		reach(t, "the killed node is given up", func() bool { return settledState(t, d.Boxes[0], killed) == "down" })
 		killed.Start()
 		level(d.Fleet, "a start without UDP")
 		net.Heal()
