@@ -174,7 +174,7 @@ export interface Ctx {
   /**
    * Does work one time a key, whoever asks for it and how often: who comes later gets the answer of then. Work that throws
    * may run again only if it cannot have changed another system; otherwise later calls get the error "once.lost".
-   * Every call, the first included, gets the result as it is stored in JSON.
+   * The call that runs the work gets its result unchanged; later calls get it as it is stored in JSON.
    */
   once<T>(key: string, work: () => T, options?: OnceOptions): T;
 

@@ -1,7 +1,7 @@
 import type { ServiceError } from "./error";
 import type { Host } from "./host";
 import { nextRejection, throwUnhandled } from "./rejections";
-import { asStored, parseStored, storable } from "./stored";
+import { parseStored, storable } from "./stored";
 
 /** A length of time, such as "250ms", "10m" or "24h". */
 export type Span = string;
@@ -215,11 +215,11 @@ export const cache = (host: Host, name: string): Cache => ({
     const made = (value: unknown): unknown => {
       let stored: unknown;
       try {
-        stored = asStored(value, key);
+        stored = storable(value, key);
       } finally {
         end(stored);
       }
-      return stored;
+      return value;
     };
     return settle(make, made, () => { end(); });
   },
@@ -256,9 +256,8 @@ export function once(host: Host, key: string, work: () => unknown, options?: Onc
   const end = (outcome: object): void => { host("once.end", { id: begun.id, keep: options?.keep, ...outcome }); };
   const done = (result: unknown): unknown => {
     try {
-      const value = asStored(result, `the result of the work ${key}, which is done,`) ?? null;
-      end({ value });
-      return value;
+      end({ value: storable(result, `the result of the work ${key}, which is done,`) ?? null });
+      return result;
     } catch (error) {
       try {
         end({}); // the result was rejected: the work is done without one

@@ -17,7 +17,7 @@ function lossOf(value: unknown): string | undefined {
 const place = (key: string): string => (key === "" ? "" : ` at ${JSON.stringify(key.slice(0, 100))}`);
 
 /** Returns the JSON of a value; throws invalid_arguments if JSON cannot hold it. `what` names it in the error. */
-export function storedText(value: unknown, what: string): string | undefined {
+function storedText(value: unknown, what: string): string | undefined {
   return JSON.stringify(value, (key, part: unknown) => {
     const loss = lossOf(part);
     if (loss === undefined) return part;
@@ -33,16 +33,6 @@ export function storable<T>(value: T, what: string): T {
 
 /** Parses JSON that this script wrote. Only what may have long numbers goes the slow way. */
 export const parseStored = (text: string): unknown => (/[\d.]{16}|\d[eE][+-]?\d{3}/.test(text) ? parseExact(text) : JSON.parse(text));
-
-/** The most that a node stores of one value. */
-const maxStored = 1 << 20;
-
-/** Returns a value as later calls read it, after checking it as `storedText` does. */
-export function asStored(value: unknown, what: string): unknown {
-  const text = storedText(value, what);
-  if (text === undefined) return undefined;
-  return text.length > maxStored ? value : withResponses(parseStored(text));
-}
 
 function isResponse(value: object): value is ResponseData {
   const { status, headers } = value as Partial<ResponseData>;

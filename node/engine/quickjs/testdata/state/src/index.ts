@@ -82,9 +82,9 @@ const steps: readonly [step: (ctx: Ctx) => unknown, gives: unknown][] = [
   [storing((ctx, value, key) => ctx.once(key, () => value)), rejected],
   [storing((ctx, _value, key) => ctx.once(key, () => 1, { lost: "again" })), [{ error: "once.no_answer" }]],
   [({ kv }) => [kv.set("ok", { u: undefined, d: new Date(0), m: new Money(), j: Object.assign(new Map(), { toJSON: () => 1 }) }), kv.get("ok")], [true, { d: "1970-01-01T00:00:00.000Z", m: { cents: 5 }, j: 1 }]],
-  [twice((ctx) => { const v = ctx.once("same", () => ({ d: new Date(0), m: new Money(), n: 2n ** 70n })); return [typeof v.d, typeof v.m.euros, typeof v.n].join(); }), ["string,undefined,bigint", "string,undefined,bigint"]],
-  [twice((ctx) => typeof ctx.cache("rates").fetch("same", () => new Date(0))), ["string", "string"]],
-  [twice((ctx) => [String(ctx.once("void", () => {})), String(ctx.cache("rates").fetch("void", () => {}))]), [["null", "undefined"], ["null", "undefined"]]],
+  [twice((ctx) => { const v = ctx.once("same", () => ({ d: new Date(0), m: new Money(), n: 2n ** 70n })); return [typeof v.d, typeof v.m.euros, typeof v.n].join(); }), ["object,function,bigint", "string,undefined,bigint"]],
+  [twice((ctx) => typeof ctx.cache("rates").fetch("same", () => new Date(0))), ["object", "string"]],
+  [twice((ctx) => [String(ctx.once("void", () => {})), String(ctx.cache("rates").fetch("void", () => {}))]), [["undefined", "undefined"], ["null", "undefined"]]],
 ];
 
 /** Makes all steps, and answers with those that gave something else. */
