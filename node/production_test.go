@@ -97,7 +97,7 @@ func TestThreeBoxes(t *testing.T) {
 	s := testservers.Postgres(t)
 	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
 	var blocks [][]string // of commands
-	for _, text := range strings.Split(page(t, "docs/clusters.md", "## Three boxes", "\n## "), "```sh")[1:] {
+	for _, text := range strings.Split(page(t, "docs/operations/clusters.md", "## Three boxes", "\n## "), "```sh")[1:] {
 		commands, _ := commandsAndAnswers("```sh" + text)
 		blocks = append(blocks, commands)
 	}

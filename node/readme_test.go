@@ -138,7 +138,7 @@ func TestTour(t *testing.T) {
 		}
 	}
 	binary := builder.Binary(t)
-	commands, answers := commandsAndAnswers(page(t, "README.md", "## Try it", "\n## ") + page(t, "docs/tour.md", "# ", ""))
+	commands, answers := commandsAndAnswers(page(t, "README.md", "## Try it", "\n## ") + page(t, "docs/getting-started/tour.md", "# ", ""))
 	dir := filepath.Join(t.TempDir(), "demo")
 	p := nodetest.Up(t, binary, dir, "--demo")
 	outgoing, err := p.API.Definition(t.Context(), "outgoing", "demo.partner")

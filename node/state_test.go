@@ -41,10 +41,10 @@ func TestSharedState(t *testing.T) {
 
 var codeBlock = regexp.MustCompile("(?s)```(ts|yaml)\n(.*?)```")
 
-// The examples of docs/state.md run as they stand there.
+// The examples of docs/guides/state.md run as they stand there.
 func TestStateManual(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile(filepath.Join("..", "docs", "state.md"))
+	manual, err := os.ReadFile(filepath.Join("..", "docs", "guides", "state.md"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,18 +13,18 @@ import (
 // TestPage: the page that says what is promised names today's formats.
 func TestPage(t *testing.T) {
 	t.Parallel()
-	page, err := os.ReadFile("../../docs/compatibility.md")
+	page, err := os.ReadFile("../../docs/reference/compatibility.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, row := range []string{fmt.Sprintf("| ODB | schema %d |", sqldb.SchemaVersion()), fmt.Sprintf("| backup | %d |", backup.Format)} {
 		if !strings.Contains(string(page), row) {
-			t.Errorf("docs/compatibility.md has no row that begins with %q", row)
+			t.Errorf("docs/reference/compatibility.md has no row that begins with %q", row)
 		}
 	}
 	for _, pattern := range publicPackages {
 		if !strings.Contains(string(page), "`"+pattern+"`") {
-			t.Errorf("docs/compatibility.md does not list the public package %s", pattern)
+			t.Errorf("docs/reference/compatibility.md does not list the public package %s", pattern)
 		}
 	}
 }
