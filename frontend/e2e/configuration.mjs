@@ -22,7 +22,7 @@ export default async function configuration(kit) {
     await page.locator('.entry > summary').click()
     await page.getByText('url: http://127.0.0.1:9/a').waitFor()
     await look('configuration-history-filter')
-    await button('Take the filters away').click()
+    await button('Clear filters').click()
     await page.locator('.entry', { hasText: 'install the demo' }).first().waitFor()
     await look('configuration-history')
   })
@@ -42,7 +42,7 @@ export default async function configuration(kit) {
   await step('the configuration is shown as it was', async () => {
     const made = (await api('definitions/outgoing/configuration.bank/history')).body.items.at(-1).revision
     await at(`/history/${made}`)
-    await heading(`The configuration at revision ${made}`)
+    await heading(`Configuration at revision ${made}`)
     await page.getByPlaceholder('Search').fill('configuration.')
     await button('configuration.bank').click()
     await dialog().getByText('url: http://127.0.0.1:9/a').waitFor()
@@ -66,7 +66,7 @@ export default async function configuration(kit) {
 
   const file = (name, text) => ({ name, mimeType: 'application/yaml', buffer: Buffer.from(text) })
   const pick = async (...files) => {
-    const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Pick files').click()])
+    const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Choose files').click()])
     await chooser.setFiles(files)
   }
   const mill = (url, more = '') => `kind: outgoing\nname: configuration.mill\nspec:\n  url: ${url}\n${more}`
@@ -77,8 +77,8 @@ export default async function configuration(kit) {
     await page.getByText('No files yet').waitFor()
     await look('configuration-apply-empty')
     await pick(file('mills.yaml', `${mill('http://127.0.0.1:9/m')}---\nkind: outgoing\nname: configuration.wind\nspec:\n  url: nope\n`), file('notes.txt', 'x'), file('posts.json', '[{"kind":"outgoing","name":"configuration.post","spec":{"url":"http://127.0.0.1:9/p"}}]'))
-    await page.getByText('1 file was left out: notes.txt: no definitions').waitFor()
-    await page.getByText('There is 1 fault').waitFor()
+    await page.getByText('1 file was skipped: notes.txt: no definitions').waitFor()
+    await page.getByText('Fix 1 validation error').waitFor()
     await page.getByText('document 2 (outgoing/configuration.wind)').waitFor()
     await button('mills.yaml:9').click()
     await page.locator('.cm-content').waitFor()
@@ -94,7 +94,7 @@ export default async function configuration(kit) {
   })
   await step('a plan that became stale is planned again, then applied and undone', async () => {
     await api('definitions/outgoing', { method: 'POST', body: { name: 'configuration.other', spec: { url: 'http://127.0.0.1:9/o' } } })
-    await page.getByText('Somebody changed something meanwhile').waitFor()
+    await page.getByText('The configuration changed in the meantime').waitFor()
     await page.getByRole('textbox', { name: 'Reason' }).fill('from files')
     await button('Apply 3 changes').click()
     await page.getByText(/Applied as revision/).waitFor()
@@ -105,10 +105,10 @@ export default async function configuration(kit) {
     await kit.until(async () => (await api('definitions/outgoing/configuration.wind')).status === 404, 'what was applied is gone')
   })
   await step('pruning names what it deletes and asks', async () => {
-    await button('Take all away').click()
+    await button('Remove all').click()
     await pick(file('only.yaml', mill('http://127.0.0.1:9/m')))
     await page.getByText('1 new').waitFor()
-    await page.getByRole('switch', { name: 'Delete what the files leave out' }).check({ force: true })
+    await page.getByRole('switch', { name: 'Delete definitions missing from the files' }).check({ force: true })
     await page.getByText(/This deletes \d+ definitions/).first().waitFor()
     await look('configuration-prune')
     await page.getByRole('button', { name: /^Apply \d+ changes$/ }).click()
@@ -117,7 +117,7 @@ export default async function configuration(kit) {
     assert.equal((await api('definitions/outgoing/configuration.post')).status, 200)
   })
   await step('files dropped on the page are planned', async () => {
-    await button('Take all away').click()
+    await button('Remove all').click()
     const data = await page.evaluateHandle((text) => {
       const dropped = new DataTransfer()
       dropped.items.add(new File([text], 'dropped.yaml', { type: 'application/yaml' }))
@@ -137,7 +137,7 @@ export default async function configuration(kit) {
     await page.locator('.group .row', { hasText: 'Outgoing' }).getByRole('button').click()
     await page.getByRole('checkbox', { name: 'configuration.post' }).check()
     await page.getByRole('checkbox', { name: /^Security/ }).check()
-    const [download] = await Promise.all([page.waitForEvent('download'), button('Save as a file').click()])
+    const [download] = await Promise.all([page.waitForEvent('download'), button('Save to file').click()])
     const some = execFileSync(kit.node, ['export', 'security', 'outgoing/configuration.post', '--dir', kit.up.dir], { encoding: 'utf8' })
     assert.equal(readFileSync(await download.path(), 'utf8'), some)
     assert.equal(download.suggestedFilename(), 'Test-bench.yaml')

@@ -46,7 +46,7 @@ export default async function full(kit) {
   await step('every screen on a full cluster', () => everyPlace('full'))
   await step('a list of thousands is found at once and scrolls smoothly', async () => {
     await at('/d/outgoing')
-    await page.getByText(/4,70\d in all/).waitFor()
+    await page.getByText(/4,70\d total/).waitFor()
     const rows = await page.locator('.tr.body').count()
     assert.ok(rows < 80, `${rows} rows are in the page`)
     const frames = await page.locator('.scroll').evaluate(async (box) => {
@@ -85,7 +85,7 @@ export default async function full(kit) {
   })
   await step('4K, twice as large, and a small window show the same', async () => {
     await at('/d/outgoing')
-    await page.getByText(/in all/).waitFor()
+    await page.getByText(/\d total/).waitFor()
     for (const [width, height, name] of [[3840, 2160, '4k'], [720, 450, 'zoom-200'], [512, 384, 'small-200']]) {
       await page.setViewportSize({ width, height })
       const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)
@@ -101,7 +101,7 @@ export default async function full(kit) {
     const moving = await page.evaluate(() => document.getAnimations().filter((one) => one.playState === 'running').length)
     assert.equal(moving, 0)
     await at('/d/channel')
-    await page.getByText(/20\d in all/).waitFor()
+    await page.getByText(/20\d total/).waitFor()
     const changes = await page.evaluate(async () => {
       // What the screen itself still draws comes first.
       await new Promise((done) => setTimeout(done, 1500))

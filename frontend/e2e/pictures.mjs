@@ -57,7 +57,7 @@ try {
   await at(`#/c/${main}/d/channel`)
   await shot('list')
   await at(`#/c/${main}/nodes`)
-  await page.getByText('The cluster is whole').waitFor()
+  await page.getByText('The cluster is fully connected').waitFor()
   await page.locator('.way-label', { hasText: 'ms' }).nth(2).waitFor()
   await shot('nodes')
   const upload = new ReadableStream({ start: (to) => to.enqueue(new TextEncoder().encode('{')) }) // never ends
@@ -75,8 +75,8 @@ try {
   await page.evaluate(([to, match, body]) => fetch(to, { method: 'PUT', headers: { 'Content-Type': 'application/json', 'If-Match': `"${match}"` }, body }), [
     `/api/clusters/${main}/v1/definitions/outgoing/carrier`, version, JSON.stringify({ spec: carrier('api.carrier', '5s'), reason: 'the carrier moves' }),
   ])
-  await button('Show the difference').click()
-  await page.getByText('What they changed').waitFor()
+  await button('Show differences').click()
+  await page.getByText('Their changes').waitFor()
   await shot('conflict')
   await page.keyboard.press('Escape')
   await button('Discard changes').first().click()

@@ -13,18 +13,18 @@ export default async function start(kit, looked) {
   await step('a cluster is added by its link and claimed', async () => {
     await page.getByRole('link', { name: 'Add a cluster' }).click()
     await page.getByLabel('Connection link').fill(up.link)
-    await button('Look at it').click()
-    await page.getByText('it is the one that the link means').waitFor()
+    await button('Check connection').click()
+    await page.getByText('its fingerprint matches the link').waitFor()
     await look('add')
     await page.getByRole('textbox', { name: 'Name' }).fill('Test bench')
     await button('Add cluster').click()
     await heading('Sign in to Test bench')
     await look('sign-in')
     for (const i of [0, 1]) await page.locator('input[type=password]').nth(i).fill(password)
-    await button('Become administrator').click()
+    await button('Create administrator').click()
     await heading('Test bench')
     kit.id = (await page.evaluate(() => location.hash)).split('/')[2]
-    await page.getByText('Everything is in force').waitFor()
+    await page.getByText('All definitions are active').waitFor()
     await look('overview')
   })
   await step('home shows the cluster as up', async () => {

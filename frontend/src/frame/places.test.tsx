@@ -61,7 +61,7 @@ it('a new screen is a line: it has its address, its link, its key and its role',
   const link = box.querySelector('nav a[aria-current=page]')
   expect(link?.getAttribute('href')).toBe('#/c/bench/weather')
   await act(async () => { location.hash = '#/c/bench/nowhere' })
-  await until(() => expect(main()).toContain('does not exist'))
+  await until(() => expect(main()).toContain('Not found'))
   await act(async () => { for (const key of 'gw') dispatchEvent(new KeyboardEvent('keydown', { key })) })
   await until(() => expect(main()).toBe('The weather over Test bench'))
 })

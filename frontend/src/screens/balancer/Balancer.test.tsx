@@ -51,8 +51,8 @@ it('says why a node gets less, what was refused and who does not answer', async 
   const row = box.querySelector('[data-backend="b"]')
   expect(row?.nextElementSibling?.textContent).toBe('<b>bold</b> word')
   expect(row?.textContent).toContain('draining')
-  expect(box.textContent).toContain('c does not answer')
-  expect(box.textContent).toContain('2 requests wait')
+  expect(box.textContent).toContain('c is not responding')
+  expect(box.textContent).toContain('2 requests are queued')
   expect(box.textContent).toContain('busy 7')
 })
 
@@ -67,5 +67,5 @@ it('shows requests to operators alone, and asks for them for nobody else', async
 
 it('says that there are no nodes', async () => {
   const { box } = await open('viewer', {})
-  expect(box.textContent).toContain('No nodes are known')
+  expect(box.textContent).toContain('No nodes found')
 })

@@ -12,7 +12,7 @@ it('only what still runs, and for long, stands out', () => {
 
 it('a request without an answer has a word for it', () => {
   expect(statusText(record({ status: 503 }))).toBe('503')
-  expect(statusText(record())).toBe('no answer')
+  expect(statusText(record())).toBe('no response')
 })
 
 it('requests of one correlation id are apart', () => {

@@ -49,14 +49,14 @@ async function open(address: string, answers: Record<string, unknown>, role = 'o
 
 it('asks for what the address says', async () => {
   const { asked, until } = await open('?outcome=failed,slow&channel=orders', { messages: { items: [], coverage: { ...coverage, missing: ['b'] } } })
-  await until('No such messages')
-  await until('b does not answer')
+  await until('No matching messages')
+  await until('b is not responding')
   expect(asked).toContain('messages?channel=orders&limit=200&outcome=failed&outcome=slow')
 })
 
 it('says that an older release knows no messages, in the place of an error', async () => {
   const { box, until } = await open('', {})
-  await until("This cluster's release does not know this yet")
+  await until("This cluster's release does not support this feature")
   expect(box.querySelector('.box.bad')).toBeNull()
 })
 
@@ -72,11 +72,11 @@ it('tells the cause with its line of source, and reads content only when asked',
 it('offers to send again only to those who may', async () => {
   const trace: Trace = { cid: message.cid, messages: [message], coverage, spans: [] }
   const operator = await open('/cid-0001', { 'trace/cid-0001': trace })
-  await operator.until('Send again')
+  await operator.until('Resend…')
   const viewer = await open('/cid-0001', { 'trace/cid-0001': { ...trace, messages: [{ ...message, error: 'for the viewer', state: 'failed' }] } }, 'viewer')
   await viewer.until('for the viewer')
   expect(viewer.box.textContent).not.toContain('Discard')
-  expect(viewer.box.textContent).not.toContain('Send again')
+  expect(viewer.box.textContent).not.toContain('Resend')
 })
 
 it('links the resend of a resolved message, and repeats it only after a confirmation', async () => {
@@ -86,7 +86,7 @@ it('links the resend of a resolved message, and repeats it only after a confirma
   await until('resolved: resent by ann')
   expect(box.querySelector('.resolution a')?.getAttribute('href')).toContain('cid-0002')
   expect(button('Discard…')).toBeUndefined()
-  await act(async () => button('Send again…')?.click())
+  await act(async () => button('Resend…')?.click())
   await until('1 message has already succeeded or been discarded')
   expect(button('Send')?.disabled).toBe(true)
   await act(async () => document.querySelector<HTMLInputElement>('.box.warn input')?.click())

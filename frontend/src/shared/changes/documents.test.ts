@@ -78,7 +78,7 @@ describe('files that are read', () => {
     const files = [file('a.yaml', 20 << 20), file('b.yaml', 20 << 20), file('notes.txt', 1), file('c.json', 12 << 20)]
     const { more, left } = await read(files, [])
     expect(more.map((one) => one.path)).toEqual(['a.yaml', 'c.json'])
-    expect(left).toEqual(['b.yaml: with it there would be more than 32 MiB', 'notes.txt: no definitions'])
+    expect(left).toEqual(['b.yaml: exceeds the total size limit of 32 MiB', 'notes.txt: no definitions'])
     expect(files.map((one) => one.text.mock.calls.length)).toEqual([1, 0, 0, 1])
   })
   it('share the room with what is held, but for what they replace', async () => {

@@ -13,10 +13,10 @@ function group(all: number, answering: number, majority = true): ODBGroup {
 }
 
 test('what so many nodes can and cannot promise', () => {
-  expect(keepText(group(3, 3), 7)).toBe('3 nodes keep the configuration. One more may fail.')
-  expect(keepText(group(3, 2), 7)).toBe('3 nodes keep the configuration. node-3 is missing. When one of node-1, node-2 fails, no changes can be made until it is back.')
-  expect(keepText(group(2, 2), 7)).toBe('2 nodes keep the configuration. When node-1 fails, no changes can be made until it is back. A third node or a witness mends that.')
-  expect(keepText(group(3, 1, false), 7)).toBe('No majority answers: changes wait. Traffic goes on with revision 7.')
+  expect(keepText(group(3, 3), 7)).toBe('3 nodes store the configuration. The cluster tolerates one more failure.')
+  expect(keepText(group(3, 2), 7)).toBe('3 nodes store the configuration. Unavailable: node-3. If any of node-1, node-2 fails, changes are blocked until it recovers.')
+  expect(keepText(group(2, 2), 7)).toBe('2 nodes store the configuration. If node-1 fails, changes are blocked until it recovers. Add a third node or a witness for fault tolerance.')
+  expect(keepText(group(3, 1, false), 7)).toBe('No quorum: configuration changes are blocked. Traffic is still served with revision 7.')
 })
 
 test('a cluster that has lost its spare node is degraded; one that never had any is not', () => {

@@ -19,5 +19,5 @@ export const signin = {
   'signIn.title': 'Anmelden',
   'signIn.to': 'Anmelden bei {name}',
   'signIn.token': 'Token',
-  'signIn.token.help': 'Ein Bearer-Token dieses Clusters, etwa von signalbox token create.',
+  'signIn.token.help': 'Ein Bearer-Token dieses Clusters, etwa von signalbox access create.',
 } satisfies Record<keyof typeof en, Text>

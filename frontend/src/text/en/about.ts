@@ -1,14 +1,14 @@
 import type { Text } from '../text'
 
 export const about = {
-  'about.dir': 'Files of the app',
+  'about.dir': 'Application data',
   'about.go': 'Built with',
-  'about.heap': 'of it in use by Go',
+  'about.heap': 'of which Go heap',
   'about.licence': 'Licence',
-  'about.memory': 'Memory of this program',
-  'about.memory.unknown': 'the system does not tell',
+  'about.memory': 'Memory usage',
+  'about.memory.unknown': 'not reported by the system',
   'about.notice': 'Notice',
-  'about.pid': 'Process',
+  'about.pid': 'Process ID',
   'about.running': 'Running',
   'about.title': 'About',
 } satisfies Record<string, Text>

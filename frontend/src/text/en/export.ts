@@ -2,13 +2,13 @@ import type { Text } from '../text'
 
 export const exporting = {
   'export.all': 'Everything',
-  'export.empty': 'Nothing is defined',
-  'export.fold': 'fold',
-  'export.help': 'Definitions as files: in a stable order, without defaults, secrets as references. Planning an export shows no change.',
-  'export.save': 'Save as a file',
+  'export.empty': 'No definitions',
+  'export.fold': 'collapse',
+  'export.help': 'Export definitions in a stable order, with defaults omitted and secrets as references. Planning an unmodified export shows no changes.',
+  'export.save': 'Save to file',
   'export.saved': 'Saved: {where}',
-  'export.single': 'single ones',
+  'export.single': 'select items',
   'export.size': { one: '{n} line', other: '{n} lines' },
-  'export.what': 'What',
+  'export.what': 'Include',
   'place.export': 'Export',
 } satisfies Record<string, Text>

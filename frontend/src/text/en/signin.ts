@@ -2,14 +2,14 @@ import type { Text } from '../text'
 
 export const signin = {
   'signIn.account': 'Account',
-  'signIn.again': 'Password once more',
+  'signIn.again': 'Confirm password',
   'signIn.claim': 'First administrator',
-  'signIn.claim.go': 'Become administrator',
-  'signIn.claim.help': 'A new cluster has no account with a password. The one-time code stands on the node\'s console.',
-  'signIn.claimed': 'This cluster has its first administrator already.',
-  'signIn.claimed.help': 'It was claimed before, for example in a browser. Sign in with the account and password that were chosen there.',
+  'signIn.claim.go': 'Create administrator',
+  'signIn.claim.help': 'A new cluster has no account with a password yet. Enter the one-time code shown on the node\'s console.',
+  'signIn.claimed': 'This cluster already has an administrator.',
+  'signIn.claimed.help': 'It has already been claimed, for example from a browser. Sign in with the account and password chosen then.',
   'signIn.code': 'One-time code',
-  'signIn.differs': 'The two differ.',
+  'signIn.differs': 'The entries do not match.',
   'signIn.is': 'Signed in as {account} ({role}).',
   'signIn.left': 'You are signed out.',
   'signIn.out': 'Sign out',
@@ -18,5 +18,5 @@ export const signin = {
   'signIn.title': 'Sign in',
   'signIn.to': 'Sign in to {name}',
   'signIn.token': 'Token',
-  'signIn.token.help': 'A bearer token of this cluster, for example from signalbox token create.',
+  'signIn.token.help': 'A bearer token for this cluster, for example from signalbox access create.',
 } satisfies Record<string, Text>
