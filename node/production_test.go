@@ -88,6 +88,18 @@ func (b *manualBox) kill() {
 	_ = b.cmd.Wait()
 }
 
+// manualBlock returns the commands of the first shell block in text that starts with prefix.
+func manualBlock(t *testing.T, text, prefix string) []string {
+	t.Helper()
+	for _, block := range strings.Split(text, "```sh")[1:] {
+		if commands, _ := commandsAndAnswers("```sh" + block); len(commands) > 0 && strings.HasPrefix(commands[0], prefix) {
+			return commands
+		}
+	}
+	t.Fatalf("the manual has no shell block that starts with %q", prefix)
+	return nil
+}
+
 // The manual's way to three boxes with PostgreSQL, command by command, on one
 // machine. Then one of them dies: the others serve and can be administered, and it
 // comes back level.
@@ -96,13 +108,13 @@ func TestThreeBoxes(t *testing.T) {
 	t.Parallel()
 	s := testservers.Postgres(t)
 	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
-	var blocks [][]string // of commands
-	for _, text := range strings.Split(page(t, "docs/operations/clusters.md", "## Three boxes", "\n## "), "```sh")[1:] {
-		commands, _ := commandsAndAnswers("```sh" + text)
-		blocks = append(blocks, commands)
-	}
-	if len(blocks) != 4 {
-		t.Fatalf("the section has %d blocks of commands, want those of box 1, the token, boxes 2 and 3, any box", len(blocks))
+	setup := page(t, "docs/operations/clusters.md", "## Create a cluster with a database server", "\n## ")
+	joining := page(t, "docs/getting-started/three-nodes.md", "# ", "")
+	blocks := [][]string{
+		manualBlock(t, setup, "signalbox init "),
+		manualBlock(t, joining, "signalbox token create "),
+		manualBlock(t, joining, "signalbox join TOKEN "),
+		manualBlock(t, setup, "signalbox nodes "),
 	}
 	tmp := t.TempDir()
 	var boxes []*manualBox
