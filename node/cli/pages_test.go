@@ -30,7 +30,7 @@ func TestPages(t *testing.T) {
 			"There was no job nightly yet", "job sheep is paused until", "job sheep is called next at", "calls would be planned", "all jobs are paused",
 		},
 	} {
-		page, err := os.ReadFile("../../docs/" + name)
+		page, err := os.ReadFile("../../docs/guides/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}
