@@ -61,7 +61,7 @@ func OpenAuthority(dir, cluster string) (*Authority, error) {
 	if errors.Is(err, fs.ErrNotExist) {
 		err = a.create(cluster)
 		if err != nil {
-			return nil, fmt.Errorf("make certificate authority in %s: %w", dir, err)
+			return nil, fmt.Errorf("create certificate authority in %s: %w", dir, err)
 		}
 		return a, nil
 	}
@@ -149,7 +149,7 @@ func (a *Authority) Issue(id *Identity, name string, hosts []string) (tls.Certif
 	issuer := a.issuer()
 	der, err := sign(tmpl, issuer.cert, &id.key.PublicKey, issuer.key)
 	if err != nil {
-		return tls.Certificate{}, fmt.Errorf("issue certificate of node %s: %w", name, err)
+		return tls.Certificate{}, fmt.Errorf("issue certificate for node %s: %w", name, err)
 	}
 	leaf, err := x509.ParseCertificate(der)
 	return tls.Certificate{Certificate: [][]byte{der, issuer.cert.Raw}, PrivateKey: id.key, Leaf: leaf}, err
@@ -211,7 +211,7 @@ func readCertificate(path string) (*x509.Certificate, error) {
 func ReadCertificate(text []byte) (*x509.Certificate, error) {
 	block, _ := pem.Decode(text)
 	if block == nil {
-		return nil, errors.New("it is not a certificate in PEM form")
+		return nil, errors.New("not a PEM certificate")
 	}
 	return x509.ParseCertificate(block.Bytes)
 }

@@ -72,7 +72,7 @@ func (a *Authority) Successor() (AuthorityPair, error) {
 		}
 		err = werr
 	}
-	return AuthorityPair{}, fmt.Errorf("make certificate authority: %w", err)
+	return AuthorityPair{}, fmt.Errorf("create certificate authority: %w", err)
 }
 
 // Pair returns the authority of that fingerprint, for another member, if it is trusted.
@@ -94,9 +94,9 @@ func (a *Authority) Install(next AuthorityPair) error {
 		case err != nil:
 			return nil, err
 		case len(more) != 1 || !more[0].cert.IsCA:
-			return nil, errors.New("it is not one authority")
+			return nil, errors.New("expected exactly one certificate authority")
 		case more[0].cert.Subject.SerialNumber != a.Cluster():
-			return nil, errors.New("it belongs to another cluster")
+			return nil, errors.New("the certificate authority belongs to another cluster")
 		case indexPair(pairs, more[0].id()) >= 0:
 			return pairs, nil
 		}
@@ -110,7 +110,7 @@ func (a *Authority) Use(id string) error {
 	return a.change("use", func(pairs []pair) ([]pair, error) {
 		i := indexPair(pairs, id)
 		if i < 0 {
-			return nil, fmt.Errorf("the authority %.16s… is not installed", id)
+			return nil, fmt.Errorf("certificate authority %.16s… is not installed", id)
 		}
 		next := pairs[i]
 		return slices.Insert(slices.Delete(pairs, i, i+1), 0, next), nil
@@ -122,7 +122,7 @@ func (a *Authority) Use(id string) error {
 func (a *Authority) Keep(id string) error {
 	return a.change("keep", func(pairs []pair) ([]pair, error) {
 		if indexPair(pairs, id) != 0 {
-			return nil, fmt.Errorf("the authority %.16s… is not the one that issues", id)
+			return nil, fmt.Errorf("certificate authority %.16s… is not the active issuer", id)
 		}
 		return pairs[:1], nil
 	})
@@ -211,14 +211,14 @@ func parsePairs(certs, keys []byte) ([]pair, error) {
 		out = append(out, one)
 	}
 	if len(out) == 0 {
-		return nil, errors.New("there is no certificate in PEM form")
+		return nil, errors.New("no PEM certificate found")
 	}
 	return out, nil
 }
 
 // findKey returns a certificate with that one of the keys that is its own.
 func findKey(cert, keys []byte) (pair, error) {
-	err := errors.New("there is no key in PEM form")
+	err := errors.New("no PEM key found")
 	for block, rest := pem.Decode(keys); block != nil; block, rest = pem.Decode(rest) {
 		var own tls.Certificate
 		if own, err = tls.X509KeyPair(cert, pem.EncodeToMemory(block)); err != nil {
@@ -226,7 +226,7 @@ func findKey(cert, keys []byte) (pair, error) {
 		}
 		key, ok := own.PrivateKey.(*ecdsa.PrivateKey)
 		if !ok {
-			return pair{}, errors.New("it has no ECDSA key")
+			return pair{}, errors.New("not an ECDSA key")
 		}
 		parsed, err := x509.ParseCertificate(own.Certificate[0])
 		return pair{cert: parsed, key: key}, err

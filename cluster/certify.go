@@ -18,16 +18,16 @@ func (a *Authority) Certify(request []byte) ([]byte, error) {
 		err = csr.CheckSignature()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read the request for a certificate: %w", err)
+		return nil, fmt.Errorf("read certificate request: %w", err)
 	}
 	public, ok := csr.PublicKey.(*ecdsa.PublicKey)
 	if !ok {
-		return nil, errors.New("read the request for a certificate: its key is not of the kind that nodes have")
+		return nil, errors.New("read certificate request: unsupported key type for a node")
 	}
 	issuer := a.issuer()
 	der, err := sign(nodeTemplate(csr.Subject.CommonName, a.Now()), issuer.cert, public, issuer.key)
 	if err != nil {
-		return nil, fmt.Errorf("issue certificate of %s: %w", csr.Subject.CommonName, err)
+		return nil, fmt.Errorf("issue certificate for %s: %w", csr.Subject.CommonName, err)
 	}
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), nil
 }
@@ -39,7 +39,7 @@ func (i *Identity) KeyPair(cert []byte) (tls.Certificate, error) {
 		return tls.Certificate{}, err
 	}
 	if id, err := IDOf(leaf.PublicKey); err != nil || id != i.id {
-		return tls.Certificate{}, errors.New("the certificate is for another key")
+		return tls.Certificate{}, errors.New("the certificate was issued for a different key")
 	}
 	return tls.Certificate{Certificate: [][]byte{leaf.Raw}, PrivateKey: i.key, Leaf: leaf}, nil
 }

@@ -77,12 +77,12 @@ type Gossip struct {
 }
 
 // ErrClone ends Run of a node whose key is in use by another, older process.
-var ErrClone = errors.New("another box runs with this node's key: it was cloned; give this one a folder of its own and let it join")
+var ErrClone = errors.New("another host is running with this node's key, so the data directory was cloned; give this node a new data directory and join it to the cluster")
 
 // NewGossip starts to listen; it says nothing before Run.
 func NewGossip(cfg GossipConfig) (*Gossip, error) {
 	if cfg.Keys == nil || cfg.Listener == nil || cfg.Cluster == "" || len(cfg.NodeID) != 26 {
-		return nil, errors.New("gossip config: NodeID, Cluster, Keys and Listener are needed")
+		return nil, errors.New("gossip config: NodeID, Cluster, Keys and Listener are required")
 	}
 	conf, pace, err := cfg.Profile.tune()
 	if err != nil {
@@ -126,7 +126,7 @@ func NewGossip(cfg GossipConfig) (*Gossip, error) {
 func (g *Gossip) address(conf *memberlist.Config) error {
 	host, port, err := net.SplitHostPort(cmp.Or(g.cfg.Advertise, g.cfg.Listener.Addr().String()))
 	if err != nil {
-		return fmt.Errorf("read the address that others reach gossip by: %w", err)
+		return fmt.Errorf("parse the advertised gossip address: %w", err)
 	}
 	if ip := net.ParseIP(host); ip == nil || ip.IsUnspecified() {
 		host = OwnAddress()

@@ -80,11 +80,11 @@ func WriteGossipKeys(path string, r GossipRing) error {
 func (r GossipRing) check() error {
 	for _, key := range r.Keys {
 		if len(key) != gossipKeyBytes {
-			return fmt.Errorf("a gossip key has %d bytes, not %d", len(key), gossipKeyBytes)
+			return fmt.Errorf("a gossip key has %d bytes, expected %d", len(key), gossipKeyBytes)
 		}
 	}
 	if len(r.Keys) == 0 {
-		return errors.New("there is no gossip key")
+		return errors.New("no gossip key")
 	}
 	return nil
 }
@@ -110,18 +110,18 @@ func parseGossipKeys(text []byte) (r GossipRing, err error) {
 		}
 		if n, ok := strings.CutPrefix(line, generationWord); ok {
 			if r.Generation, err = strconv.ParseInt(n, 10, 64); err != nil || r.Generation < 0 {
-				return r, errors.New("its generation is no number")
+				return r, errors.New("the generation is not a number")
 			}
 			continue
 		}
 		key, err := base64.StdEncoding.DecodeString(line)
 		if err != nil || len(key) != gossipKeyBytes {
-			return r, fmt.Errorf("a line is not a key of %d bytes in base 64", gossipKeyBytes)
+			return r, fmt.Errorf("a line is not a base64-encoded key of %d bytes", gossipKeyBytes)
 		}
 		r.Keys = append(r.Keys, key)
 	}
 	if len(r.Keys) == 0 {
-		return r, errors.New("there is no key in it")
+		return r, errors.New("the file contains no key")
 	}
 	return r, nil
 }
@@ -162,10 +162,10 @@ func (k *GossipKeys) Use(id string, generation int64) error {
 	return k.change(func(r *GossipRing) error {
 		i := indexKey(r.Keys, id)
 		if i < 0 {
-			return fmt.Errorf("the key %s is not installed", id)
+			return fmt.Errorf("key %s is not installed", id)
 		}
 		if generation < r.Generation {
-			return fmt.Errorf("the key %s is older than the one in use", id)
+			return fmt.Errorf("key %s is older than the active key", id)
 		}
 		key := r.Keys[i]
 		r.Keys, r.Generation = slices.Insert(slices.Delete(r.Keys, i, i+1), 0, key), generation
@@ -178,7 +178,7 @@ func (k *GossipKeys) Remove(id string) error {
 	return k.change(func(r *GossipRing) error {
 		i := indexKey(r.Keys, id)
 		if i == 0 {
-			return fmt.Errorf("the key %s is in use; use another one first", id)
+			return fmt.Errorf("key %s is active; switch to another key first", id)
 		}
 		if i > 0 {
 			r.Keys = slices.Delete(r.Keys, i, i+1)
@@ -191,7 +191,7 @@ func (k *GossipKeys) Remove(id string) error {
 func (k *GossipKeys) Keep(id string) error {
 	return k.change(func(r *GossipRing) error {
 		if indexKey(r.Keys, id) != 0 {
-			return fmt.Errorf("the key %s is not the one in use", id)
+			return fmt.Errorf("key %s is not the active key", id)
 		}
 		r.Keys = r.Keys[:1]
 		return nil
@@ -202,7 +202,7 @@ func (k *GossipKeys) Keep(id string) error {
 // reports whether it was: this node was off while the keys changed.
 func (k *GossipKeys) Adopt(newer GossipRing) (bool, error) {
 	if err := newer.check(); err != nil {
-		return false, fmt.Errorf("take gossip keys over: %w", err)
+		return false, fmt.Errorf("adopt gossip keys: %w", err)
 	}
 	taken := false
 	err := k.change(func(r *GossipRing) error {

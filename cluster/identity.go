@@ -43,7 +43,7 @@ func OpenIdentity(dir string) (*Identity, error) {
 		}
 	}
 	if err != nil {
-		return nil, fmt.Errorf("open the node's key %s: %w", path, err)
+		return nil, fmt.Errorf("open node key %s: %w", path, err)
 	}
 	id, err := IDOf(&key.PublicKey)
 	return &Identity{key: key, id: id}, err
@@ -57,7 +57,7 @@ func (i *Identity) ID() string { return i.id }
 func IDOf(public crypto.PublicKey) (string, error) {
 	der, err := x509.MarshalPKIXPublicKey(public)
 	if err != nil {
-		return "", fmt.Errorf("name a node by its key: %w", err)
+		return "", fmt.Errorf("derive node ID from its key: %w", err)
 	}
 	sum := sha256.Sum256(der)
 	return idEncoding.EncodeToString(sum[:16]), nil
@@ -69,7 +69,7 @@ func (i *Identity) Request(name string, hosts []string) ([]byte, error) {
 	tmpl.IPAddresses, tmpl.DNSNames = splitHosts(hosts)
 	der, err := x509.CreateCertificateRequest(rand.Reader, tmpl, i.key)
 	if err != nil {
-		return nil, fmt.Errorf("ask for a certificate: %w", err)
+		return nil, fmt.Errorf("create certificate request: %w", err)
 	}
 	return der, nil
 }
@@ -93,7 +93,7 @@ func readKey(path string) (*ecdsa.PrivateKey, error) {
 	}
 	block, rest := pem.Decode(text)
 	if block == nil || strings.TrimSpace(string(rest)) != "" {
-		return nil, errors.New("it is not one key in PEM form")
+		return nil, errors.New("expected exactly one PEM key")
 	}
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
 	if err != nil {
@@ -101,7 +101,7 @@ func readKey(path string) (*ecdsa.PrivateKey, error) {
 	}
 	key, ok := parsed.(*ecdsa.PrivateKey)
 	if !ok {
-		return nil, errors.New("it is not an ECDSA key")
+		return nil, errors.New("not an ECDSA key")
 	}
 	return key, nil
 }

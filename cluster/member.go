@@ -86,7 +86,7 @@ func atMost(text string, n int) string {
 func decodeMeta(b []byte) (Meta, error) {
 	var m Meta
 	if err := json.Unmarshal(b, &m); err != nil {
-		return Meta{}, fmt.Errorf("read a node's meta: %w", err)
+		return Meta{}, fmt.Errorf("read node metadata: %w", err)
 	}
 	return m, nil
 }

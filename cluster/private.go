@@ -23,7 +23,7 @@ func CheckPrivate(path string) error {
 		want = 0o700
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 {
-		return fmt.Errorf("%s has mode %04o, so others can read it; run: chmod %04o %s", path, mode, want, path)
+		return fmt.Errorf("%s has mode %04o, so other users can read it; run: chmod %04o %s", path, mode, want, path)
 	}
 	return nil
 }

@@ -50,5 +50,5 @@ func (p Profile) tune() (*memberlist.Config, pace, error) {
 		c.PushPullInterval = 5 * time.Second
 		return c, pace{rejoin: time.Second, links: time.Second, meta: 50 * time.Millisecond, leave: 300 * time.Millisecond, silent: 2 * time.Second}, nil
 	}
-	return nil, pace{}, fmt.Errorf("there is no network profile %q; wired, radio and bench are", string(p))
+	return nil, pace{}, fmt.Errorf("unknown network profile %q; use wired, radio or bench", string(p))
 }

@@ -9,9 +9,9 @@ import (
 
 // Why a process is no member.
 var (
-	errForeignName  = errors.New("its name is not that of a node")
+	errForeignName  = errors.New("invalid node name")
 	errRemoved      = errors.New("the node was removed from the cluster")
-	errRefusedClone = errors.New("another box runs with the same key and was there before")
+	errRefusedClone = errors.New("another host is already running with the same key")
 )
 
 // atOnce is how many addresses are tried at a time.

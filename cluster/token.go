@@ -67,16 +67,16 @@ func (t JoinToken) Text() (string, error) {
 	}{{t.CA, sha256.Size}, {t.ID, tokenID}, {t.Secret, tokenSecret}} {
 		raw, err := hex.DecodeString(part.text)
 		if err != nil || len(raw) != part.size {
-			return "", errors.New("write join token: one of its parts is not what NewJoinToken makes")
+			return "", errors.New("encode join token: a field is invalid")
 		}
 		b.Write(raw)
 	}
 	if len(t.Addresses) == 0 || len(t.Addresses) > mostHosts {
-		return "", fmt.Errorf("write join token: it has %d addresses; 1 to %d are needed", len(t.Addresses), mostHosts)
+		return "", fmt.Errorf("encode join token: it has %d addresses, expected 1 to %d", len(t.Addresses), mostHosts)
 	}
 	for _, a := range t.Addresses {
 		if len(a) > longestHost {
-			return "", fmt.Errorf("write join token: the address %.40s… is too long", a)
+			return "", fmt.Errorf("encode join token: address %.40s… is too long", a)
 		}
 		b.WriteByte(byte(len(a)))
 		b.WriteString(a)
@@ -90,7 +90,7 @@ func (t JoinToken) Text() (string, error) {
 func ParseJoinToken(text string) (JoinToken, error) {
 	rest, ok := strings.CutPrefix(strings.TrimSpace(text), tokenMark)
 	if !ok {
-		return JoinToken{}, errors.New("that is not a join token; one begins with " + tokenMark + " and is made by: signalbox token create")
+		return JoinToken{}, errors.New("invalid join token: a token starts with " + tokenMark + " and is created by: signalbox token create")
 	}
 	b, err := base64.RawURLEncoding.DecodeString(rest)
 	if err != nil || len(b) < tokenSum+1 || len(b) > 2048 {
@@ -101,12 +101,12 @@ func ParseJoinToken(text string) (JoinToken, error) {
 		return JoinToken{}, errCutToken
 	}
 	if b[0] != tokenVersion {
-		return JoinToken{}, fmt.Errorf("the join token is of version %d, which this program does not know; use the cluster's version of it", b[0])
+		return JoinToken{}, fmt.Errorf("join token version %d is not supported by this binary; use the same Signalbox version as the cluster", b[0])
 	}
 	return readToken(bytes.NewReader(b[1:]))
 }
 
-var errCutToken = errors.New("the join token is cut short or mistyped; copy it whole")
+var errCutToken = errors.New("the join token is truncated or mistyped; copy the entire token")
 
 func readToken(r *bytes.Reader) (JoinToken, error) {
 	var t JoinToken
@@ -130,7 +130,7 @@ func readToken(r *bytes.Reader) (JoinToken, error) {
 			return JoinToken{}, errCutToken
 		}
 		if _, _, err := net.SplitHostPort(string(host)); err != nil {
-			return JoinToken{}, errors.New("the join token has an address that is not HOST:PORT")
+			return JoinToken{}, errors.New("the join token contains an address that is not HOST:PORT")
 		}
 		t.Addresses = append(t.Addresses, string(host))
 	}

@@ -86,7 +86,7 @@ func newTransport(tcp net.Listener, udp net.PacketConn, silentAfter time.Duratio
 func (t *transport) FinalAdvertiseAddr(ip string, port int) (net.IP, int, error) {
 	addr := net.ParseIP(ip)
 	if addr == nil {
-		return nil, 0, fmt.Errorf("the address %q to be known by is not an IP address", ip)
+		return nil, 0, fmt.Errorf("the advertised address %q is not an IP address", ip)
 	}
 	return addr, port, nil
 }

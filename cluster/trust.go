@@ -47,7 +47,7 @@ const StandingProtocol = "signalbox-standing/1"
 func PinnedTLS(ca string, got func(*x509.Certificate)) (*tls.Config, error) {
 	want, err := hex.DecodeString(ca)
 	if err != nil || len(want) != sha256.Size {
-		return nil, errors.New("the hash of the authority is not a SHA-256 in hexadecimal digits")
+		return nil, errors.New("the certificate authority's fingerprint is not a hexadecimal SHA-256 hash")
 	}
 	return &tls.Config{
 		MinVersion:         tls.VersionTLS13,
@@ -112,9 +112,9 @@ type foreignAuthorityError struct {
 // Error implements error.
 func (e *foreignAuthorityError) Error() string {
 	if e.Got == "" {
-		return "the server shows no certificate authority: it is not a node's control port, or somebody sits in between"
+		return "the server presented no certificate authority: this is not a node's control port, or the connection is being intercepted"
 	}
-	return fmt.Sprintf("the server belongs to the authority %.16s…, not to %.16s…: it is another cluster, its keys were replaced since, or somebody sits in between", e.Got, e.Want)
+	return fmt.Sprintf("the server's certificate authority is %.16s…, expected %.16s…: this is another cluster, its keys were replaced, or the connection is being intercepted", e.Got, e.Want)
 }
 
 // presented returns the fingerprint of the authority in a chain.
@@ -135,7 +135,7 @@ func chainsTo(leaf, ca *x509.Certificate) error {
 		Roots: pool, CurrentTime: judgedAt(leaf, clock.Now()), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageAny},
 	})
 	if err != nil {
-		return fmt.Errorf("check the server's certificate: %w", err)
+		return fmt.Errorf("verify server certificate: %w", err)
 	}
 	return nil
 }
@@ -169,7 +169,7 @@ func judgedAt(cert *x509.Certificate, now time.Time) time.Time {
 }
 
 // errNoPeer is what a node that is no member gets.
-var errNoPeer = errors.New("the node is not a member of the cluster; it was removed, or has not joined")
+var errNoPeer = errors.New("the node is not a member of the cluster; it was removed or has not joined")
 
 // ClientTLS returns the configuration by which a node calls another, to speak one of
 // these protocols. want is the id of the one to be reached; empty takes any member.
@@ -205,7 +205,7 @@ func (c PeerConfig) ServerTLS(protocols ...string) *tls.Config {
 // Check returns the id of the member at the other end of a connection.
 func (c PeerConfig) Check(s tls.ConnectionState) (string, error) {
 	if len(s.PeerCertificates) == 0 {
-		return "", errors.New("the other side shows no certificate")
+		return "", errors.New("the peer presented no certificate")
 	}
 	leaf := s.PeerCertificates[0]
 	_, err := leaf.Verify(x509.VerifyOptions{
@@ -213,7 +213,7 @@ func (c PeerConfig) Check(s tls.ConnectionState) (string, error) {
 		KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth, x509.ExtKeyUsageServerAuth},
 	})
 	if err != nil {
-		return "", fmt.Errorf("check the certificate of the other side: %w", err)
+		return "", fmt.Errorf("verify peer certificate: %w", err)
 	}
 	id, err := IDOf(leaf.PublicKey)
 	if err != nil {

@@ -104,7 +104,7 @@ func New(cfg Config) (*Balancer, error) {
 	case cfg.Local == nil:
 		return nil, errors.New("balancer config: the local handler is missing")
 	case cfg.Refuse == nil:
-		return nil, errors.New("balancer config: the function that refuses is missing")
+		return nil, errors.New("balancer config: the rejection handler is missing")
 	case cfg.Limits == nil:
 		return nil, errors.New("balancer config: the limits are missing")
 	}
@@ -185,7 +185,7 @@ func (b *Balancer) serve(w http.ResponseWriter, r *http.Request) {
 func (b *Balancer) ping(w http.ResponseWriter, r *http.Request) {
 	if r.Method != http.MethodGet && r.Method != http.MethodHead {
 		w.Header()["Allow"] = []string{"GET, HEAD"}
-		b.turnAway(w, r, refusedMethod, "the health path takes GET and HEAD")
+		b.turnAway(w, r, refusedMethod, "the health endpoint accepts only GET and HEAD")
 		return
 	}
 	if why := b.takes(); why != admitted {

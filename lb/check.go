@@ -130,7 +130,7 @@ func (b *Balancer) check(ctx context.Context, one *Backend) (sure bool) {
 }
 
 // errSlow says that a node lets a check wait.
-var errSlow = errors.New("no answer to a check")
+var errSlow = errors.New("no response to the health check")
 
 func (b *Balancer) ask(ctx context.Context, one *Backend) (Status, error) {
 	limit := cmp.Or(b.limits().CheckTimeout, DefaultCheckTimeout)
@@ -149,11 +149,11 @@ func (b *Balancer) ask(ctx context.Context, one *Backend) (Status, error) {
 	case res.Err != nil:
 		return Status{}, res.Err
 	case res.Status != http.StatusOK:
-		return Status{}, fmt.Errorf("it answers a check with status %d", res.Status)
+		return Status{}, fmt.Errorf("the health check returned status %d", res.Status)
 	}
 	var s Status
 	if err := json.Unmarshal(w.body, &s); err != nil {
-		return Status{}, fmt.Errorf("read its answer to a check: %w", err)
+		return Status{}, fmt.Errorf("read health check response: %w", err)
 	}
 	return s, nil
 }
@@ -178,7 +178,7 @@ func (a *answer) WriteHeader(int) {}
 // Write implements http.ResponseWriter.
 func (a *answer) Write(p []byte) (int, error) {
 	if len(a.body)+len(p) > 4<<10 {
-		return 0, errors.New("the answer is too long for one to a check")
+		return 0, errors.New("the health check response is too long")
 	}
 	a.body = append(a.body, p...)
 	return len(p), nil

@@ -22,7 +22,7 @@ func (b *Balancer) blame(w http.ResponseWriter, one *Backend, began int64, err e
 	}
 	now := b.clock()
 	if one.doubted(began, now, err) && b.mayEject(one) {
-		b.eject(one, now, fmt.Sprintf("%d requests in a row failed, the last one with: %v", errorsInRow, err))
+		b.eject(one, now, fmt.Sprintf("%d consecutive requests failed; last error: %v", errorsInRow, err))
 	}
 }
 
@@ -66,7 +66,7 @@ func (b *Balancer) ejectSlow(now int64) {
 		slices.Sort(usual)
 		middle := usual[len(usual)/2]
 		if mine[0] > slowTimes*middle && mine[0] > middle+slowAtLeast && b.mayEject(one) {
-			b.eject(one, now, fmt.Sprintf("half of its requests take up to %s, those of others %s", mine[0], middle))
+			b.eject(one, now, fmt.Sprintf("its median latency is %s, compared with %s on other nodes", mine[0], middle))
 			return
 		}
 	}
@@ -93,7 +93,7 @@ func (b *Balancer) lookForPanic() {
 	}
 }
 
-const tooFew = "more than half of the cluster's nodes do not work; those that were ejected for errors get requests again"
+const tooFew = "more than half of the cluster's nodes are unhealthy; nodes ejected for errors are receiving requests again"
 
 // Warning is something about the other nodes that people should see to.
 type Warning struct {

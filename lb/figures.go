@@ -77,9 +77,9 @@ func (b *Backend) read(now int64) Figures {
 	switch {
 	case out.Why != "" || s.use != regular:
 	case out.Weight == 0:
-		out.Why = "its weight is 0: it gets requests only while no other node takes them"
+		out.Why = "weight is 0: receives requests only when no other node can accept them"
 	case b.part(now) < float64(out.Weight):
-		out.Why = "it recovers: its part grows to the whole within " + slowStart.String()
+		out.Why = "recovering: ramps up to its full share of requests within " + slowStart.String()
 	}
 	return out
 }

@@ -9,7 +9,7 @@ import (
 )
 
 // errLost ends a request that a node has which does not answer any more.
-var errLost = errors.New("the node does not answer any more")
+var errLost = errors.New("the node stopped responding")
 
 // flights are the requests that another node has.
 type flights struct {

@@ -60,11 +60,11 @@ func (b *Backend) settle(now int64) {
 	case h.given != Up:
 		next = standing{state: h.given, why: h.givenWhy}
 	case h.down && h.good > 0:
-		next = standing{state: Down, use: spare, why: "it answers again; one more check has to pass"}
+		next = standing{state: Down, use: spare, why: "responding again; one more health check must pass"}
 	case h.down:
-		next = standing{state: Down, why: "it does not answer: " + h.last.Error}
+		next = standing{state: Down, why: "not responding: " + h.last.Error}
 	case h.told != Up:
-		next = standing{state: h.told, why: "the node says so itself"}
+		next = standing{state: h.told, why: "reported by the node itself"}
 	case h.ejection.why != "":
 		next.use, next.why, next.until = ejected, h.ejection.why, h.ejection.until
 	case h.doubt != "":
@@ -127,7 +127,7 @@ func (b *Backend) missed(now int64, took time.Duration, err error) (fell bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.last = Check{At: b.now(), Took: took, Error: err.Error()}
-	h.doubt, h.good = "its last check failed: "+err.Error(), 0
+	h.doubt, h.good = "the last health check failed: "+err.Error(), 0
 	h.bad++
 	if !h.down && h.bad >= fall {
 		h.down, h.downFrom, fell = true, now, true

@@ -85,10 +85,10 @@ func checks(t *testing.T) {
 			t.Errorf("a good node is %+v", f)
 		}
 		resume := all[0].stop()
-		if f := next(); f.State != Up || !strings.Contains(f.Check.Error, "no answer to a check within 3s") || f.Why == "" {
+		if f := next(); f.State != Up || !strings.Contains(f.Check.Error, "no response to the health check within 3s") || f.Why == "" {
 			t.Errorf("after one check that failed it is %+v", f)
 		}
-		if f := next(); f.State != Down || !strings.Contains(f.Why, "does not answer") {
+		if f := next(); f.State != Down || !strings.Contains(f.Why, "not responding") {
 			t.Errorf("after two it is %+v", f)
 		}
 		resume()
@@ -160,7 +160,7 @@ func ejectionForSlowness(t *testing.T) {
 		all[2].behave(false, 500*time.Millisecond)
 		several(b, 4*(slowRequests+2), "GET")
 		time.Sleep(1500 * time.Millisecond)
-		if f := b.Backends()[3]; f.Ejections != 1 || !strings.Contains(f.Why, "half of its requests take up to") {
+		if f := b.Backends()[3]; f.Ejections != 1 || !strings.Contains(f.Why, "its median latency is") {
 			t.Errorf("a slow node is %+v", f)
 		}
 		forget(all)
@@ -257,7 +257,7 @@ func slowStartAfterRecovery(t *testing.T) {
 		if several(b, 100, "GET"); all[0].count() > 20 {
 			t.Error("a node that just recovered gets its whole part")
 		}
-		if why := b.Backends()[1].Why; !strings.Contains(why, "recovers") {
+		if why := b.Backends()[1].Why; !strings.Contains(why, "recovering") {
 			t.Errorf("people are told %q", why)
 		}
 		time.Sleep(slowStart)
@@ -330,7 +330,7 @@ func halfOpen(t *testing.T) {
 		all[0].behave(false, time.Millisecond)
 		time.Sleep(lastEjection)
 		several(b, 3, "GET")
-		if why := b.Backends()[1].Why; !strings.Contains(why, "recovers") {
+		if why := b.Backends()[1].Why; !strings.Contains(why, "recovering") {
 			t.Errorf("it did one well, and is still out: %q", why)
 		}
 	})

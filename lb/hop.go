@@ -42,7 +42,7 @@ func restore(r *http.Request) error {
 	client, facts := r.Header[hopClient], r.Header[hopTLS]
 	dropHopHeaders(r.Header)
 	if len(client) != 1 || client[0] == "" || len(facts) > 1 {
-		return errors.New("the request does not say whose it is")
+		return errors.New("the forwarded request does not identify its client")
 	}
 	r.RemoteAddr, r.TLS = client[0], nil
 	if len(facts) == 0 {

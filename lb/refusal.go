@@ -33,25 +33,25 @@ var refusalKinds = [refusals]struct {
 	detail     string
 	retryAfter time.Duration
 }{
-	refusedTarget:   {http.StatusBadRequest, "invalid_target", "the request line does not name a path on this server", 0},
-	refusedPath:     {http.StatusBadRequest, "invalid_path", "the path is not in its plain form", 0},
+	refusedTarget:   {http.StatusBadRequest, "invalid_target", "the request target is not a path on this server", 0},
+	refusedPath:     {http.StatusBadRequest, "invalid_path", "the path is not in canonical form", 0},
 	refusedMethod:   {http.StatusMethodNotAllowed, "method_not_allowed", "the method is not allowed", 0},
-	refusedBusy:     {http.StatusServiceUnavailable, "busy", "the node has as many requests as it may; none ended in time", time.Second},
-	refusedQueue:    {http.StatusServiceUnavailable, "queue_full", "the node has as many requests as it may, and as many again waiting", time.Second},
-	refusedGone:     {499, "canceled", "the client went away while the request waited", 0},
-	refusedDraining: {http.StatusServiceUnavailable, "draining", "the node takes no new requests", 5 * time.Second},
+	refusedBusy:     {http.StatusServiceUnavailable, "busy", "the node is at its concurrency limit, and the request timed out in the queue", time.Second},
+	refusedQueue:    {http.StatusServiceUnavailable, "queue_full", "the node is at its concurrency limit, and its queue is full", time.Second},
+	refusedGone:     {499, "canceled", "the client disconnected while the request was queued", 0},
+	refusedDraining: {http.StatusServiceUnavailable, "draining", "the node is draining and accepts no new requests", 5 * time.Second},
 	refusedDown:     {http.StatusServiceUnavailable, "not_ready", "the node is not ready", time.Second},
-	refusedShed:     {http.StatusServiceUnavailable, "shed", "the node has as many requests as it may, and more important ones wait", time.Second},
-	refusedSource:   {http.StatusTooManyRequests, "too_many_of_source", "the client's address has as many requests at a time as it may", time.Second},
-	refusedUnread:   {http.StatusBadRequest, "unreadable", "the request could not be read to its end", 0},
-	refusedBroken:   {http.StatusBadGateway, "node_failed", "the node that had the request failed before it answered; it may have been carried out", 0},
-	refusedLost:     {http.StatusGatewayTimeout, "node_lost", "the node that has the request does not answer any more; it may be carried out", 0},
+	refusedShed:     {http.StatusServiceUnavailable, "shed", "the node is at its concurrency limit, and higher-priority requests are queued", time.Second},
+	refusedSource:   {http.StatusTooManyRequests, "too_many_of_source", "too many concurrent requests from this client address", time.Second},
+	refusedUnread:   {http.StatusBadRequest, "unreadable", "the request could not be read completely", 0},
+	refusedBroken:   {http.StatusBadGateway, "node_failed", "the node handling the request failed before it responded; the request may have been processed", 0},
+	refusedLost:     {http.StatusGatewayTimeout, "node_lost", "the node handling the request stopped responding; the request may still be processed", 0},
 }
 
 // Meaning says what the end of a [Record] means; empty for a request that was answered.
 func Meaning(end string) string {
 	if end == endCut {
-		return "the answer broke off after it had begun"
+		return "the response was interrupted after it had started"
 	}
 	for _, k := range refusalKinds {
 		if k.code == end && end != "" {

@@ -12,7 +12,7 @@ import (
 // wrote the rules, and a redirect loses the body of a POST.
 func checkTarget(r *http.Request) (refusal, string) {
 	if r.Method == http.MethodConnect || r.Method == http.MethodTrace {
-		return refusedMethod, "the method " + r.Method + " is not offered"
+		return refusedMethod, "the method " + r.Method + " is not supported"
 	}
 	u := r.URL
 	if u.Scheme != "" || u.Host != "" { // absolute form; net/http has made its host the request's
@@ -44,7 +44,7 @@ func checkPath(path string) (refusal, string) {
 			}
 			start = i + 1
 		case c < 0x20 || c == 0x7f || c == '\\':
-			return refusedPath, "the path has a control character or a backslash"
+			return refusedPath, "the path contains a control character or a backslash"
 		case c >= utf8.RuneSelf:
 			ascii = false
 		}
@@ -59,7 +59,7 @@ func checkPath(path string) (refusal, string) {
 // slash is a character of its segment, but escaped dots are dots.
 func checkRawPath(raw string) (refusal, string) {
 	if strings.Contains(raw, "#") {
-		return refusedTarget, "the request line has a fragment"
+		return refusedTarget, "the request target contains a fragment"
 	}
 	segments := strings.Split(raw[1:], "/")
 	for i, s := range segments {
@@ -69,7 +69,7 @@ func checkRawPath(raw string) (refusal, string) {
 		}
 		for j := range len(plain) {
 			if c := plain[j]; c < 0x20 || c == 0x7f || c == '\\' {
-				return refusedPath, "the path has a control character or a backslash"
+				return refusedPath, "the path contains a control character or a backslash"
 			}
 		}
 		check := checkSegment
@@ -86,7 +86,7 @@ func checkRawPath(raw string) (refusal, string) {
 // checkSegment refuses empty segments and dot segments.
 func checkSegment(s string) (refusal, string) {
 	if s == "" {
-		return refusedPath, "the path has two slashes in a row"
+		return refusedPath, "the path contains consecutive slashes"
 	}
 	return checkLast(s)
 }
@@ -94,7 +94,7 @@ func checkSegment(s string) (refusal, string) {
 // checkLast checks the last segment, which may be empty.
 func checkLast(s string) (refusal, string) {
 	if s == "." || s == ".." {
-		return refusedPath, "the path has a segment of dots"
+		return refusedPath, "the path contains a dot segment"
 	}
 	return admitted, ""
 }

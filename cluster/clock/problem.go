@@ -7,7 +7,7 @@ import (
 )
 
 // advice is what to do about a wrong clock.
-const advice = "Set it (timedatectl set-time), let it follow a time server (NTP), or give the box a clock chip (RTC)"
+const advice = "Set the clock (timedatectl set-time), enable NTP, or install a real-time clock (RTC)"
 
 // Problem says in a sentence that the clock of the box is wrong, by how much, and what to
 // do; empty when nothing is known to be wrong.
@@ -23,15 +23,15 @@ func (c *Clock) problem() string {
 	if off.Abs() <= mostOff {
 		return ""
 	}
-	whose := "the newest time that the node remembers"
+	whose := "the latest time this node has recorded"
 	if c.agreed != nil {
-		whose = "that of the other nodes, which it uses"
+		whose = "the time of the other nodes, which this node uses instead"
 	}
 	side := "ahead of"
 	if off < 0 {
 		side = "behind"
 	}
-	return fmt.Sprintf("the clock of this box is wrong: it shows %s, %s %s %s. %s",
+	return fmt.Sprintf("the system clock is wrong: it shows %s, %s %s %s. %s",
 		system.UTC().Format("2006-01-02 15:04 MST"), about(off.Abs()), side, whose, advice)
 }
 

@@ -72,7 +72,7 @@ type Station struct {
 // New binds the sockets; Run closes them.
 func New(ctx context.Context, cfg Config) (*Station, error) {
 	if cfg.Beacon == nil || cfg.Found == nil {
-		return nil, errors.New("discovery config: Beacon and Found are needed")
+		return nil, errors.New("discovery config: Beacon and Found are required")
 	}
 	cfg.Port, cfg.Every = cmp.Or(cfg.Port, defaultPort), cmp.Or(cfg.Every, announceEvery)
 	s := &Station{cfg: cfg, asked: make(chan struct{}, 1), log: cmp.Or(cfg.Log, slog.Default()).With("component", "discovery")}
@@ -295,7 +295,7 @@ func Parse(packet []byte) (Beacon, error) {
 	var b Beacon
 	rest, ok := strings.CutPrefix(string(packet), beaconMark)
 	if !ok || len(packet) > maxBeacon {
-		return b, errors.New("read announcement: it is not one")
+		return b, errors.New("read announcement: not a Signalbox announcement")
 	}
 	if err := json.Unmarshal([]byte(rest), &b); err != nil {
 		return Beacon{}, fmt.Errorf("read announcement: %w", err)
@@ -303,11 +303,11 @@ func Parse(packet []byte) (Beacon, error) {
 	texts := append([]string{b.Cluster, b.Node, b.CA, b.Gossip}, b.Control...)
 	for _, t := range texts {
 		if len(t) > 200 || strings.ContainsFunc(t, func(r rune) bool { return r < ' ' || r == 0x7f || r == 0xfffd }) {
-			return Beacon{}, errors.New("read announcement: a text in it is too long or not printable")
+			return Beacon{}, errors.New("read announcement: a field is too long or not printable")
 		}
 	}
 	if len(b.Control) > mostAddresses || b.Cluster != "" && len(b.CA) != 64 {
-		return Beacon{}, errors.New("read announcement: it names too many addresses or no authority")
+		return Beacon{}, errors.New("read announcement: too many addresses or no certificate authority")
 	}
 	return b, nil
 }

@@ -37,7 +37,7 @@ type exchange struct {
 	mu sync.Mutex // between "100 Continue" and the answer
 }
 
-var errOver = errors.New("the request is over: its handler has returned")
+var errOver = errors.New("the request is finished: its handler has returned")
 
 // Header implements http.ResponseWriter.
 func (x *exchange) Header() http.Header { return x.header }

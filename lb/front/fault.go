@@ -31,29 +31,29 @@ func malformed(detail string) *fault {
 var (
 	faultLine    = malformed("the request line is not METHOD TARGET HTTP/1.1")
 	faultLineEnd = malformed("a line of the request does not end with CR LF")
-	faultEnd     = malformed("the request broke off")
-	faultTarget  = malformed("the request target is malformed, or is not for this method")
-	faultNoHost  = malformed("the request needs exactly one Host field")
+	faultEnd     = malformed("the request is incomplete")
+	faultTarget  = malformed("the request target is malformed or invalid for this method")
+	faultNoHost  = malformed("the request must have exactly one Host header")
 	faultHost    = malformed("the host is malformed")
 	faultHosts   = malformed("Host and the request target name different hosts")
-	faultName    = malformed("a header line does not begin with a name and a colon")
-	faultFolded  = malformed("a header line begins with a space")
-	faultValue   = malformed("a header value has a control character")
-	faultTwins   = malformed("a header name with _ or . can be taken for another one")
-	faultLength  = malformed("Content-Length is not one number")
-	faultCodings = malformed("Transfer-Encoding is not allowed as it is")
+	faultName    = malformed("a header line does not start with a name and a colon")
+	faultFolded  = malformed("a header line starts with whitespace")
+	faultValue   = malformed("a header value contains a control character")
+	faultTwins   = malformed("a header name containing _ or . could be confused with another header")
+	faultLength  = malformed("Content-Length must be a single number")
+	faultCodings = malformed("Transfer-Encoding is invalid for this request")
 	faultBoth    = malformed("the request has both Content-Length and Transfer-Encoding")
 	faultChunk   = malformed("the chunked body is malformed")
-	faultTrailer = malformed("the trailers of the body are malformed")
+	faultTrailer = malformed("the request trailers are malformed")
 
-	faultPlain   = &fault{http.StatusBadRequest, "tls_required", "this port speaks HTTPS, and the request came without TLS"}
-	faultSlow    = &fault{http.StatusRequestTimeout, "request_timeout", "the head of the request did not come in time"}
-	faultConnect = &fault{http.StatusMethodNotAllowed, "method_not_allowed", "the method CONNECT is not offered: nothing is tunnelled here"}
+	faultPlain   = &fault{http.StatusBadRequest, "tls_required", "a plain HTTP request was sent to an HTTPS port"}
+	faultSlow    = &fault{http.StatusRequestTimeout, "request_timeout", "timed out waiting for the request headers"}
+	faultConnect = &fault{http.StatusMethodNotAllowed, "method_not_allowed", "the CONNECT method is not supported"}
 	faultLong    = &fault{http.StatusRequestURITooLong, "target_too_long", "the request target is too long"}
-	faultExpect  = &fault{http.StatusExpectationFailed, "expectation_failed", "the one expectation that can be met is 100-continue"}
-	faultLarge   = &fault{http.StatusRequestHeaderFieldsTooLarge, "header_too_large", "the header is too long or has too many lines"}
-	faultCoding  = &fault{http.StatusNotImplemented, "unknown_transfer_encoding", "the one transfer encoding that is understood is chunked"}
-	faultVersion = &fault{http.StatusHTTPVersionNotSupported, "unsupported_version", "HTTP/1.0, HTTP/1.1 and HTTP/2 are spoken here"}
+	faultExpect  = &fault{http.StatusExpectationFailed, "expectation_failed", "the only supported expectation is 100-continue"}
+	faultLarge   = &fault{http.StatusRequestHeaderFieldsTooLarge, "header_too_large", "the request headers are too large or too numerous"}
+	faultCoding  = &fault{http.StatusNotImplemented, "unknown_transfer_encoding", "the only supported transfer encoding is chunked"}
+	faultVersion = &fault{http.StatusHTTPVersionNotSupported, "unsupported_version", "the supported versions are HTTP/1.0, HTTP/1.1 and HTTP/2"}
 )
 
 // Refused returns how many requests no handler saw, by code.

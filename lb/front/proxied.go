@@ -38,7 +38,7 @@ const (
 	maxHeader2 = 4 << 10 // far more than any proxy says of a client
 )
 
-var errProxied = errors.New("the PROXY header of a proxy that must send one is missing or malformed")
+var errProxied = errors.New("the required PROXY protocol header is missing or malformed")
 
 // readProxied reads the PROXY header of a connection whose peer must send one, until end.
 // The connection is then that of the client, but for TLS it is read from below it.

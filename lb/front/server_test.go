@@ -83,7 +83,7 @@ func TestPlainAtTLS(t *testing.T) {
 	for _, method := range []string{"GET", "OPTIONS"} {
 		c := dial(t, addr)
 		c.say(method + " / HTTP/1.1\r\nHost: a\r\n\r\n")
-		c.want(400, "this port speaks HTTPS, and the request came without TLS\n")
+		c.want(400, "a plain HTTP request was sent to an HTTPS port\n")
 	}
 }
 

@@ -38,7 +38,7 @@ type stream struct {
 	writeEnd deadline
 }
 
-var errClosed = errors.New("the other node has closed the stream")
+var errClosed = errors.New("the peer closed the stream")
 
 func newStream(t *Trunk, id uint32) *stream {
 	s := &stream{t: t, id: id, window: window, credit: window}

@@ -159,7 +159,7 @@ func (t *Trunk) send() {
 			outs.Put(&b)
 		}
 		if err != nil {
-			_ = t.end(fmt.Errorf("send to the other node: %w", err))
+			_ = t.end(fmt.Errorf("send to peer: %w", err))
 			return
 		}
 	}
@@ -173,7 +173,7 @@ func (t *Trunk) receive() error {
 	for {
 		n, err := t.nc.Read(buf[w:])
 		if err != nil {
-			return fmt.Errorf("receive from the other node: %w", err)
+			return fmt.Errorf("receive from peer: %w", err)
 		}
 		t.heard.Store(int64(time.Since(t.epoch)))
 		w += n
@@ -194,7 +194,7 @@ func (t *Trunk) receive() error {
 	}
 }
 
-var errFrame = errors.New("the other node speaks another protocol")
+var errFrame = errors.New("the peer uses a different protocol")
 
 // take does what the first frame of b says, and returns how long it is; 0: it is not whole.
 func (t *Trunk) take(b []byte) (int, error) {

@@ -31,7 +31,7 @@ type framing struct {
 func parseAnswer(block []byte, method string, h http.Header) (answer, error) {
 	lines := bytes.Count(block, []byte{'\n'})
 	if lines == 0 {
-		return answer{}, fmt.Errorf("%w: it begins with an empty line", ErrAnswer)
+		return answer{}, fmt.Errorf("%w: it starts with an empty line", ErrAnswer)
 	}
 	first, rest := nextLine(string(block))
 	a := answer{header: h}
@@ -80,7 +80,7 @@ func (a *answer) parseStatus(line string) error {
 	known := version == "HTTP/1.1" || version == "HTTP/1.0"
 	proper := err == nil && len(code) == 3 && n >= 100
 	if !known || !proper || !httpguts.ValidHeaderFieldValue(line) {
-		return fmt.Errorf("%w: it begins with %.40q", ErrAnswer, line)
+		return fmt.Errorf("%w: it starts with %.40q", ErrAnswer, line)
 	}
 	a.status, a.old = int(n), version == "HTTP/1.0"
 	a.last = a.old
@@ -105,14 +105,14 @@ func (f *framing) add(name, value string) error {
 	if name == "Transfer-Encoding" {
 		isToken := httpguts.ValidHeaderFieldName(value) // the sign for Kelvin is no k
 		if f.chunked || !isToken || !strings.EqualFold(value, "chunked") {
-			return fmt.Errorf("%w: its body is coded as %.40q", ErrAnswer, value)
+			return fmt.Errorf("%w: unsupported Transfer-Encoding %.40q", ErrAnswer, value)
 		}
 		f.chunked = true
 		return nil
 	}
 	number := value != "" && len(value) <= 18 && strings.Trim(value, "0123456789") == ""
 	if !number || (f.length != "" && f.length != value) {
-		return fmt.Errorf("%w: its length is given as %.40q", ErrAnswer, value)
+		return fmt.Errorf("%w: invalid Content-Length %.40q", ErrAnswer, value)
 	}
 	f.length = value
 	return nil
@@ -124,9 +124,9 @@ func (a *answer) frame(f framing, method string, values []string) error {
 	none := a.status < 200 || a.status == http.StatusNoContent
 	switch {
 	case f.chunked && f.length != "":
-		return fmt.Errorf("%w: it has both a length and chunks", ErrAnswer)
+		return fmt.Errorf("%w: it has both Content-Length and Transfer-Encoding", ErrAnswer)
 	case f.chunked && a.old:
-		return fmt.Errorf("%w: it comes in chunks, which HTTP/1.0 does not have", ErrAnswer)
+		return fmt.Errorf("%w: HTTP/1.0 does not support chunked encoding", ErrAnswer)
 	case none:
 		// The server may think that a body follows; nobody will read it as an answer.
 		a.last = a.last || f.chunked || strings.Trim(f.length, "0") != ""
@@ -137,7 +137,7 @@ func (a *answer) frame(f framing, method string, values []string) error {
 	case f.chunked:
 		a.length = -1
 	case f.length == "":
-		return fmt.Errorf("%w: it does not say where it ends", ErrAnswer)
+		return fmt.Errorf("%w: the body length is not specified", ErrAnswer)
 	default:
 		a.length, _ = strconv.ParseInt(f.length, 10, 64) // at most 18 digits
 		a.header["Content-Length"] = length

@@ -44,15 +44,15 @@ func nextLine(text string) (line, rest string) {
 func parseField(line string) (name, value string, err error) {
 	colon := strings.IndexByte(line, ':')
 	if colon < 1 {
-		return "", "", fmt.Errorf("%w: the line %.40q is no header", ErrAnswer, line)
+		return "", "", fmt.Errorf("%w: malformed header line %.40q", ErrAnswer, line)
 	}
 	name, ok := canonical(line[:colon])
 	if !ok {
-		return "", "", fmt.Errorf("%w: a header cannot be called %.40q", ErrAnswer, line[:colon])
+		return "", "", fmt.Errorf("%w: invalid header name %.40q", ErrAnswer, line[:colon])
 	}
 	value = strings.Trim(line[colon+1:], " \t")
 	if !httpguts.ValidHeaderFieldValue(value) {
-		return "", "", fmt.Errorf("%w: the header %s has a control character", ErrAnswer, name)
+		return "", "", fmt.Errorf("%w: header %s contains a control character", ErrAnswer, name)
 	}
 	return name, value, nil
 }

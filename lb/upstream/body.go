@@ -18,14 +18,14 @@ func (x *exchange) fixed(a *answer) error {
 	c, left := x.c, a.length
 	for left <= int64(len(c.buf)) && int64(c.w-c.r) < left {
 		if err := c.fill(); err != nil {
-			return fmt.Errorf("read the answer's body: %w", err)
+			return fmt.Errorf("read response body: %w", err)
 		}
 	}
 	x.begin(a)
 	for left > 0 {
 		if c.r == c.w {
 			if err := c.fill(); err != nil {
-				return fmt.Errorf("read the answer's body, %d bytes before its end: %w", left, err)
+				return fmt.Errorf("read response body, %d bytes remaining: %w", left, err)
 			}
 		}
 		b := c.take(left)
@@ -63,7 +63,7 @@ func (x *exchange) chunked(a *answer) error {
 			return err
 		}
 		if string(x.c.take(2)) != "\r\n" {
-			return fmt.Errorf("%w: a chunk is longer than it said", ErrAnswer)
+			return fmt.Errorf("%w: a chunk exceeds its declared size", ErrAnswer)
 		}
 	}
 }
@@ -76,7 +76,7 @@ func (x *exchange) more(n int) error {
 			return err
 		}
 		if err := x.c.fill(); err != nil {
-			return fmt.Errorf("read the answer's body: %w", err)
+			return fmt.Errorf("read response body: %w", err)
 		}
 	}
 	return nil
@@ -90,7 +90,7 @@ func (x *exchange) chunkSize() (int64, error) {
 		}
 		if x.c.buf[x.c.r+n-1] != '\n' {
 			if n == mostExtra {
-				return 0, fmt.Errorf("%w: the line before a chunk is too long", ErrAnswer)
+				return 0, fmt.Errorf("%w: a chunk size line is too long", ErrAnswer)
 			}
 			continue
 		}
@@ -107,7 +107,7 @@ func parseChunkSize(line []byte) (int64, error) {
 	}
 	size, err := strconv.ParseUint(digits, 16, 60) // takes neither sign nor prefix, and _ only with base 0
 	if !ended || err != nil || digits[0] == '+' || !httpguts.ValidHeaderFieldValue(text) {
-		return 0, fmt.Errorf("%w: a chunk begins with %.40q", ErrAnswer, line)
+		return 0, fmt.Errorf("%w: invalid chunk size line %.40q", ErrAnswer, line)
 	}
 	return int64(size), nil //nolint:gosec // of 60 bits
 }
@@ -120,7 +120,7 @@ func (x *exchange) trailer(a *answer) error {
 	}
 	block, err := x.c.block()
 	if err != nil {
-		return fmt.Errorf("read what follows the answer's body: %w", err)
+		return fmt.Errorf("read response trailers: %w", err)
 	}
 	for rest := string(block); rest != ""; {
 		var line string
@@ -147,7 +147,7 @@ func (x *exchange) write(b []byte) error {
 	x.res.Out += int64(n)
 	x.held = true
 	if err != nil {
-		return fmt.Errorf("%w: write the answer: %w", ErrClient, err)
+		return fmt.Errorf("%w: write response: %w", ErrClient, err)
 	}
 	return nil
 }
@@ -159,7 +159,7 @@ func (x *exchange) flush() error {
 	}
 	x.held = false
 	if err := http.NewResponseController(x.w).Flush(); err != nil {
-		return fmt.Errorf("%w: send the answer: %w", ErrClient, err)
+		return fmt.Errorf("%w: send response: %w", ErrClient, err)
 	}
 	return nil
 }

@@ -109,7 +109,7 @@ func (c *conn) fill() error {
 	case len(c.buf) < mostBlock:
 		c.buf = append(c.buf, make([]byte, len(c.buf))...)
 	default:
-		return fmt.Errorf("%w: a header of more than %d bytes", ErrAnswer, mostBlock)
+		return fmt.Errorf("%w: headers exceed %d bytes", ErrAnswer, mostBlock)
 	}
 	n, err := c.await()
 	c.w += n

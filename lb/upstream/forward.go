@@ -84,16 +84,16 @@ func (p *Pool) Forward(w http.ResponseWriter, r *http.Request, o Options) Result
 // reason returns why the exchange failed: if somebody ended it, what happened then is no news.
 func (x *exchange) reason(err error) error {
 	if why := x.o.Line.carry(nil); why != nil {
-		return fmt.Errorf("the exchange was ended: %w", why)
+		return fmt.Errorf("the exchange was aborted: %w", why)
 	}
 	cause := x.r.Context().Err()
 	switch {
 	case cause == nil:
 		return err
 	case errors.Is(cause, context.Canceled):
-		return fmt.Errorf("%w: the request was given up: %w", ErrClient, cause)
+		return fmt.Errorf("%w: the request was canceled: %w", ErrClient, cause)
 	}
-	return fmt.Errorf("the request was given up: %w", cause)
+	return fmt.Errorf("the request was canceled: %w", cause)
 }
 
 // open finds a connection and sends the request by it, or its header if the body is long.
@@ -158,7 +158,7 @@ func (x *exchange) first(buf []byte) ([]byte, error) {
 	n, err := io.ReadFull(x.r.Body, b[head:])
 	x.res.In, x.late = int64(n), time.Since(began) > quick
 	if err != nil {
-		return nil, fmt.Errorf("read the request's body: %w", err)
+		return nil, fmt.Errorf("read request body: %w", err)
 	}
 	return b, nil
 }
@@ -208,7 +208,7 @@ func (x *exchange) block() ([]byte, error) {
 		b, err = x.c.block()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("wait for the answer: %w", err)
+		return nil, fmt.Errorf("wait for response: %w", err)
 	}
 	return b, nil
 }

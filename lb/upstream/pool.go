@@ -21,8 +21,8 @@ import (
 // What can be wrong; errors.Is tells them from each other. Any other error is of the
 // connection to the server.
 var (
-	ErrAnswer = errors.New("the server's answer is broken")
-	ErrClient = errors.New("the client's side failed") // the server is not to blame
+	ErrAnswer = errors.New("invalid upstream response")
+	ErrClient = errors.New("client-side failure") // the server is not to blame
 	ErrClosed = errors.New("the pool is closed")
 )
 

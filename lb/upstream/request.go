@@ -16,7 +16,7 @@ import (
 // set, the server says when it wants the body.
 func appendRequest(b []byte, r *http.Request, ours []Field, ask bool) ([]byte, error) {
 	if !httpguts.ValidHeaderFieldName(r.Method) || r.Method == http.MethodConnect {
-		return nil, fmt.Errorf("the method %q cannot be sent on", r.Method)
+		return nil, fmt.Errorf("cannot forward method %q", r.Method)
 	}
 	b = append(append(b, r.Method...), ' ')
 	b, err := appendTarget(b, r.URL)
@@ -24,28 +24,28 @@ func appendRequest(b []byte, r *http.Request, ours []Field, ask bool) ([]byte, e
 		return nil, err
 	}
 	if !httpguts.ValidHeaderFieldValue(r.Host) || strings.ContainsAny(r.Host, " \t") {
-		return nil, fmt.Errorf("the host %q cannot be sent on", r.Host)
+		return nil, fmt.Errorf("cannot forward host %q", r.Host)
 	}
 	b = append(append(append(b, " HTTP/1.1\r\nHost: "...), r.Host...), "\r\n"...)
 	named := r.Header["Connection"]
 	for name, values := range r.Header {
 		name, ok := canonical(name)
 		if !ok {
-			return nil, fmt.Errorf("the name of the header %q cannot be sent on", name)
+			return nil, fmt.Errorf("cannot forward header name %q", name)
 		}
 		if ofRequest(name) || isOurs(ours, name) || (named != nil && httpguts.HeaderValuesContainsToken(named, name)) {
 			continue
 		}
 		for _, v := range values {
 			if !httpguts.ValidHeaderFieldValue(v) {
-				return nil, fmt.Errorf("the header %s has a control character", name)
+				return nil, fmt.Errorf("header %s contains a control character", name)
 			}
 			b = appendField(b, name, v)
 		}
 	}
 	for _, f := range ours {
 		if name, ok := canonical(f.Name); !ok || name != f.Name || !httpguts.ValidHeaderFieldValue(f.Value) {
-			return nil, fmt.Errorf("the header %q that is to be added is malformed", f.Name)
+			return nil, fmt.Errorf("cannot add malformed header %q", f.Name)
 		}
 		b = appendField(b, f.Name, f.Value)
 	}
@@ -86,14 +86,14 @@ func appendTarget(b []byte, u *url.URL) ([]byte, error) {
 	from := len(b)
 	b = append(b, u.EscapedPath()...)
 	if len(b) == from || b[from] != '/' {
-		return nil, fmt.Errorf("the path %q cannot be sent on", u.Path)
+		return nil, fmt.Errorf("cannot forward path %q", u.Path)
 	}
 	if u.RawQuery != "" || u.ForceQuery {
 		b = append(append(b, '?'), u.RawQuery...)
 	}
 	for _, c := range b[from:] {
 		if c <= ' ' || c == 0x7f || c == '#' {
-			return nil, fmt.Errorf("the request target %q cannot be sent on", b[from:])
+			return nil, fmt.Errorf("cannot forward request target %q", b[from:])
 		}
 	}
 	return b, nil

@@ -58,9 +58,9 @@ func (s *sender) send() error {
 		ended := errors.Is(err, io.EOF) || s.sent == s.r.ContentLength
 		switch {
 		case err != nil && !ended:
-			return fmt.Errorf("%w: read the request's body: %w", ErrClient, err)
+			return fmt.Errorf("%w: read request body: %w", ErrClient, err)
 		case ended && s.r.ContentLength > s.sent:
-			return fmt.Errorf("%w: the request's body ends %d bytes early", ErrClient, s.r.ContentLength-s.sent)
+			return fmt.Errorf("%w: the request body is %d bytes shorter than declared", ErrClient, s.r.ContentLength-s.sent)
 		}
 		s.whole.Store(ended)
 		out := part[:n]
@@ -73,7 +73,7 @@ func (s *sender) send() error {
 			}
 		}
 		if _, err := s.c.Write(out); err != nil {
-			return fmt.Errorf("send the request's body: %w", err)
+			return fmt.Errorf("send request body: %w", err)
 		}
 		if len(buf) == small && n == len(part) { // there is more, and it comes fast
 			mem, _ := rooms.Get().(*[room]byte)
@@ -102,7 +102,7 @@ func (s *sender) appendLast(b []byte) ([]byte, error) {
 	for _, name := range trailerNames(s.r.Trailer, s.ours) {
 		for _, v := range s.r.Trailer[name] {
 			if !httpguts.ValidHeaderFieldValue(v) {
-				return nil, fmt.Errorf("%w: the field %s after the request's body has a control character", ErrClient, name)
+				return nil, fmt.Errorf("%w: request trailer %s contains a control character", ErrClient, name)
 			}
 			b = appendField(b, name, v)
 		}

@@ -18,7 +18,7 @@ import (
 func (x *exchange) tunnel(a *answer) error {
 	asked := upgrade(x.r)
 	if asked == "" || !strings.EqualFold(asked, a.upgrade) {
-		return fmt.Errorf("%w: it changes to the protocol %.40q, the client asked for %.40q", ErrAnswer, a.upgrade, asked)
+		return fmt.Errorf("%w: it switches to protocol %.40q, but the client requested %.40q", ErrAnswer, a.upgrade, asked)
 	}
 	x.res.Status = a.status
 	if x.o.OnHeader != nil && !x.o.OnHeader(a.status, a.header) {
@@ -27,17 +27,17 @@ func (x *exchange) tunnel(a *answer) error {
 	}
 	client, early, err := http.NewResponseController(x.w).Hijack()
 	if err != nil {
-		return fmt.Errorf("%w: change the protocol: %w", ErrClient, err)
+		return fmt.Errorf("%w: switch protocols: %w", ErrClient, err)
 	}
 	defer func() { _ = client.Close() }()
 	x.res.Begun = true
 	h := x.w.Header()
 	maps.Copy(h, a.header)
 	if err := errors.Join(client.SetDeadline(time.Time{}), x.c.SetDeadline(time.Time{})); err != nil {
-		return fmt.Errorf("change the protocol: %w", err)
+		return fmt.Errorf("switch protocols: %w", err)
 	}
 	if _, err := client.Write(appendSwitch(nil, h, a.upgrade)); err != nil {
-		return fmt.Errorf("%w: change the protocol: %w", ErrClient, err)
+		return fmt.Errorf("%w: switch protocols: %w", ErrClient, err)
 	}
 	said, _ := early.Peek(early.Reader.Buffered())
 	t := &tunnel{client: client, server: x.c}
@@ -96,7 +96,7 @@ func (t *tunnel) carry(to, from net.Conn, said []byte, count *int64) error {
 func copyAll(to io.Writer, from io.Reader, count *int64) (err error) {
 	// Alone, neither side brings a larger buffer of its own.
 	if *count, err = io.CopyBuffer(struct{ io.Writer }{to}, struct{ io.Reader }{from}, make([]byte, small)); err != nil {
-		return fmt.Errorf("carry what is said after the change of protocol: %w", err)
+		return fmt.Errorf("relay upgraded connection: %w", err)
 	}
 	return nil
 }
