@@ -130,10 +130,10 @@ func (e AuditEntry) Clean() (AuditEntry, error) {
 		faults.Add("/action", "the action is missing")
 	}
 	if e.Outcome != AuditDone && e.Outcome != AuditRefused && e.Outcome != AuditFailed {
-		faults.Add("/outcome", "is %.40q; done, refused or failed is needed", e.Outcome)
+		faults.Add("/outcome", "must be done, refused or failed, got %.40q", e.Outcome)
 	}
 	if e.Revision < 0 {
-		faults.Add("/revision", "is %d; 0 or more is needed", e.Revision)
+		faults.Add("/revision", "must not be negative, got %d", e.Revision)
 	}
 	return e, faults.Err("append audit entry", e.Action)
 }

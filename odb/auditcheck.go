@@ -32,9 +32,9 @@ func (c *AuditChecker) Add(e AuditEntry) bool {
 	case e.Seq > want:
 		c.Fault = &ChainFault{want, "is missing"}
 	case e.Seq < want:
-		c.Fault = &ChainFault{e.Seq, "is there twice or out of order"}
+		c.Fault = &ChainFault{e.Seq, "is duplicated or out of order"}
 	case e.Hash != AuditHash(c.Head.Hash, e):
-		c.Fault = &ChainFault{e.Seq, "was changed, or another one before it: its hash does not fit"}
+		c.Fault = &ChainFault{e.Seq, "has a hash mismatch: it or an earlier entry was modified"}
 	default:
 		c.Head = AuditHead{Seq: e.Seq, Hash: e.Hash}
 		c.Checked++
@@ -53,11 +53,11 @@ func (c *AuditChecker) End(head AuditHead) *ChainFault {
 	switch {
 	case c.Fault != nil:
 	case head.Seq > c.Head.Seq:
-		c.Fault = &ChainFault{c.Head.Seq + 1, fmt.Sprintf("is missing: the log ends before its head, %d", head.Seq)}
+		c.Fault = &ChainFault{c.Head.Seq + 1, fmt.Sprintf("is missing: the log ends before its recorded head, entry %d", head.Seq)}
 	case head.Seq < c.Head.Seq:
-		c.Fault = &ChainFault{head.Seq + 1, fmt.Sprintf("was not appended by a node: the log's head is %d", head.Seq)}
+		c.Fault = &ChainFault{head.Seq + 1, fmt.Sprintf("was not appended by a node: the recorded head of the log is entry %d", head.Seq)}
 	case head.Hash != c.Head.Hash:
-		c.Fault = &ChainFault{head.Seq, "is not the one that the log's head tells"}
+		c.Fault = &ChainFault{head.Seq, "does not match the recorded head of the log"}
 	}
 	return c.Fault
 }

@@ -14,7 +14,7 @@ type Away struct {
 
 // Error says since when and why.
 func (a *Away) Error() string {
-	return fmt.Sprintf("the ODB is away since %s: %v", a.Since.UTC().Format(time.RFC3339), a.Err)
+	return fmt.Sprintf("the ODB has been unavailable since %s: %v", a.Since.UTC().Format(time.RFC3339), a.Err)
 }
 
 // Unwrap returns why.
@@ -43,11 +43,11 @@ type Behind struct {
 
 // Error says what is so and what can be done.
 func (b *Behind) Error() string {
-	what := fmt.Sprintf("the ODB is at revision %d, behind revision %d that this node has served", b.At, b.Known)
+	what := fmt.Sprintf("the ODB is at revision %d, behind revision %d that this node has already served", b.At, b.Known)
 	if b.Missing != "" {
-		what = fmt.Sprintf("the database file %s is missing or empty, though this node has served revision %d", b.Missing, b.Known)
+		what = fmt.Sprintf("the database file %s is missing or empty, but this node has already served revision %d", b.Missing, b.Known)
 	}
-	return what + `; put the newer database back, or take it as it is with "signalbox odb accept"`
+	return what + `; restore the newer database, or accept the current one with "signalbox odb accept"`
 }
 
 // Unmigrated says that the tables of an ODB are older than the program's, which may not
@@ -56,5 +56,5 @@ type Unmigrated struct{ At, Wanted int }
 
 // Error says what is so.
 func (u *Unmigrated) Error() string {
-	return fmt.Sprintf("the database is at schema %d, and is not to be changed to %d yet", u.At, u.Wanted)
+	return fmt.Sprintf("the database is at schema %d and must not be migrated to %d yet", u.At, u.Wanted)
 }

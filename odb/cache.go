@@ -3,12 +3,12 @@ package odb
 // CacheSpec bounds what services keep under the name of a cache to have it faster the
 // next time.
 type CacheSpec struct {
-	Keep        string   `json:"keep" title:"Kept" help:"node: in the memory of each node, which is fastest; what changes on one node is forgotten by the others. shared: once for all nodes, in Redis." enum:"node,shared" default:"node"`
-	Expires     Duration `json:"expires" title:"Expires after" help:"An item that is older is made anew; 0s: never. A service may give an item a shorter time." default:"10m"`
-	Items       int      `json:"items" title:"Most items" help:"Beyond it the item goes that was not used for the longest time." default:"10000" min:"1" max:"1000000"`
-	ItemSize    Size     `json:"item_size" title:"Largest item" help:"A larger one is not kept, and the service is told so." default:"64KiB"`
-	Size        Size     `json:"size" title:"Room" help:"What all items may take together, on each node or in Redis; beyond it the item goes that was not used for the longest time." default:"16MiB"`
-	Description string   `json:"description" title:"Description" help:"For people." multiline:"true"`
+	Keep        string   `json:"keep" title:"Storage" help:"Where items are stored. node: in each node's memory, which is fastest; a change on one node invalidates the item on the others. shared: in Redis, shared by all nodes." enum:"node,shared" default:"node"`
+	Expires     Duration `json:"expires" title:"Expires after" help:"Time to live of an item; 0s means no expiry. A service can set a shorter time for an individual item." default:"10m"`
+	Items       int      `json:"items" title:"Max items" help:"Above this count, the least recently used item is evicted." default:"10000" min:"1" max:"1000000"`
+	ItemSize    Size     `json:"item_size" title:"Max item size" help:"A larger item is not cached, and the service is notified." default:"64KiB"`
+	Size        Size     `json:"size" title:"Max total size" help:"Total size of all items, per node or in Redis. Above it, the least recently used item is evicted." default:"16MiB"`
+	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
 // The bounds of a cache's room.
@@ -21,10 +21,10 @@ const (
 func (s *CacheSpec) Validate() Faults {
 	var f Faults
 	if s.ItemSize < 1 || s.ItemSize > mostCacheItem {
-		f.Add("/item_size", "is %s; 1B to %s is possible", s.ItemSize, Size(mostCacheItem))
+		f.Add("/item_size", "%s is out of range; must be between 1B and %s", s.ItemSize, Size(mostCacheItem))
 	}
 	if s.Size < s.ItemSize || s.Size > mostCacheRoom {
-		f.Add("/size", "is %s; %s (the largest item) to %s is possible", s.Size, s.ItemSize, Size(mostCacheRoom))
+		f.Add("/size", "%s is out of range; must be between %s (item_size) and %s", s.Size, s.ItemSize, Size(mostCacheRoom))
 	}
 	return f
 }

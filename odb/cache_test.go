@@ -10,9 +10,9 @@ func TestCaches(t *testing.T) {
 	for name, tc := range map[string]struct{ spec, fault string }{
 		"nothing said":   {`{}`, ""},
 		"all":            {`{"keep":"shared","expires":"1h","items":5,"item_size":"1MiB","size":"5MiB"}`, ""},
-		"no item":        {`{"item_size":0}`, "/item_size: is 0B; 1B to 4MiB is possible"},
+		"no item":        {`{"item_size":0}`, "/item_size: 0B is out of range; must be between 1B and 4MiB"},
 		"large items":    {`{"item_size":"8MiB"}`, "/item_size"},
-		"less than one":  {`{"size":"1KiB"}`, "/size: is 1KiB; 64KiB (the largest item) to 1GiB is possible"},
+		"less than one":  {`{"size":"1KiB"}`, "/size: 1KiB is out of range; must be between 64KiB (item_size) and 1GiB"},
 		"too much":       {`{"size":"2GiB"}`, "/size"},
 		"kept elsewhere": {`{"keep":"disk"}`, "/keep"},
 	} {

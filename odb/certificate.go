@@ -9,11 +9,11 @@ import (
 // CertificateSpec is a certificate that the traffic port of every node shows to the
 // clients that ask for one of its hosts.
 type CertificateSpec struct {
-	Enabled     bool   `json:"enabled" title:"Enabled" help:"A disabled certificate is shown to nobody." default:"true"`
-	Certificate string `json:"certificate" title:"Certificate" help:"The certificate in PEM and those of the authorities between it and the root, in any order. A private key among them is taken out and kept in key. Leave it empty when key leads to a file on the nodes that has them." multiline:"true"`
-	Key         Secret `json:"key" title:"Key" help:"Its private key in PEM: RSA, ECDSA or Ed25519, without a passphrase. A file on the nodes is read again when it changes, with the certificates in it."`
-	Default     bool   `json:"default" title:"Default" help:"Clients get it that name no host, or one that no certificate is for. Without a default that is the first certificate by its host."`
-	Description string `json:"description" title:"Description" help:"For people." multiline:"true"`
+	Enabled     bool   `json:"enabled" title:"Enabled" help:"A disabled certificate is not served to clients." default:"true"`
+	Certificate string `json:"certificate" title:"Certificate" help:"The PEM certificate and its intermediate CA certificates, in any order. A private key included here is moved to the key field. Leave empty if key refers to a file on the nodes that also contains the certificates." multiline:"true"`
+	Key         Secret `json:"key" title:"Key" help:"The PEM private key: RSA, ECDSA or Ed25519, without a passphrase. A key file on the nodes is reloaded when it changes, along with any certificates in it."`
+	Default     bool   `json:"default" title:"Default" help:"Serve this certificate to clients that send no host name (SNI), or one that no certificate matches. If no default is set, the first certificate by host name is used."`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
 // tidy puts each part of what was pasted where it belongs: keys are sealed, certificates
@@ -37,7 +37,7 @@ func (s *CertificateSpec) Validate() Faults {
 	found, err := keypair.Read([]byte(s.Certificate))
 	switch {
 	case s.Key.IsZero():
-		f.Add("/key", "key is required: the private key of the certificate")
+		f.Add("/key", "key is required: the certificate's private key")
 	case strings.TrimSpace(s.Certificate) == "" && s.Key.IsOutside():
 		return f
 	}
@@ -47,7 +47,7 @@ func (s *CertificateSpec) Validate() Faults {
 	case err != nil:
 		f.Add("/certificate", "%v", err)
 	case len(found.Certificates) == 0:
-		f.Add("/certificate", "there is no certificate in it")
+		f.Add("/certificate", "no certificate found")
 	}
 	if s.Key.Clear() == "" {
 		return f

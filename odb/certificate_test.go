@@ -29,9 +29,9 @@ func TestCertificateParts(t *testing.T) {
 		"no certificate":           {"", one.PKCS, "/certificate: certificate is required"},
 		"only a key":               {one.PKCS, nil, "/certificate: certificate is required"},
 		"no key":                   {one.Cert, nil, "/key: key is required"},
-		"the key of another":       {one.Cert, other.PKCS, "/key: the private key does not belong to the certificate of a.example"},
-		"half":                     {one.Cert[:200], one.PKCS, "/certificate: 1 of its 1 PEM blocks"},
-		"no text of a certificate": {"hello", one.PKCS, "/certificate: there is no certificate or key in it"},
+		"the key of another":       {one.Cert, other.PKCS, "/key: the private key does not match the certificate for a.example"},
+		"half":                     {one.Cert[:200], one.PKCS, "/certificate: 1 of 1 PEM blocks"},
+		"no text of a certificate": {"hello", one.PKCS, "/certificate: no certificate or key found"},
 	} {
 		text, err := json.Marshal(map[string]any{"certificate": tc.certificate, "key": tc.key})
 		if err != nil {

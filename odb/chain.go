@@ -80,15 +80,15 @@ func (c *Chain) Add(r Revision) error {
 	const op = "check change log"
 	key := fmt.Sprintf("revision %d", r.Revision)
 	if r.Revision != c.Revision+1 {
-		return Errorf(Invalid, op, key, "it follows revision %d; what is between them is not there", c.Revision)
+		return Errorf(Invalid, op, key, "it follows revision %d; the revisions in between are missing", c.Revision)
 	}
 	switch want := ChainHash(c.Hash, r); {
 	case r.Hash == "" && c.Hash == "":
 		c.Unhashed++
 	case r.Hash == "":
-		return Errorf(Invalid, op, key, "its hash is not there")
+		return Errorf(Invalid, op, key, "its hash is missing")
 	case r.Hash != want:
-		return Errorf(Invalid, op, key, "its hash is %s, but what it says gives %s: it, or the hash of revision %d, is not what was written",
+		return Errorf(Invalid, op, key, "its stored hash is %s, but its content hashes to %s: this revision or the hash of revision %d was modified",
 			r.Hash, want, c.Revision)
 	}
 	c.Revision, c.Hash = r.Revision, r.Hash

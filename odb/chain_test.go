@@ -102,15 +102,15 @@ func TestChain(t *testing.T) {
 		"whole":               {0, nil, odb.Chain{Revision: 6}, ""},
 		"old ones first":      {4, nil, odb.Chain{Revision: 6, Unhashed: 4}, ""},
 		"all old":             {6, nil, odb.Chain{Revision: 6, Unhashed: 6}, ""},
-		"changed":             {0, func(r []odb.Revision) []odb.Revision { r[3].Reason = "x"; return r }, odb.Chain{Revision: 3}, "revision 4: its hash is"},
-		"changed old one":     {4, func(r []odb.Revision) []odb.Revision { r[3].Hash = r[5].Hash; return r }, odb.Chain{Revision: 3, Unhashed: 3}, "revision 4: its hash is"},
+		"changed":             {0, func(r []odb.Revision) []odb.Revision { r[3].Reason = "x"; return r }, odb.Chain{Revision: 3}, "revision 4: its stored hash is"},
+		"changed old one":     {4, func(r []odb.Revision) []odb.Revision { r[3].Hash = r[5].Hash; return r }, odb.Chain{Revision: 3, Unhashed: 3}, "revision 4: its stored hash is"},
 		"first removed":       {0, func(r []odb.Revision) []odb.Revision { return r[1:] }, odb.Chain{}, "revision 2: it follows revision 0"},
 		"one removed":         {0, func(r []odb.Revision) []odb.Revision { return append(r[:2:2], r[3:]...) }, odb.Chain{Revision: 2}, "revision 4: it follows revision 2"},
 		"swapped":             {0, func(r []odb.Revision) []odb.Revision { r[2], r[3] = r[3], r[2]; return r }, odb.Chain{Revision: 2}, "revision 4: it follows revision 2"},
 		"twice":               {0, func(r []odb.Revision) []odb.Revision { return append(r, r[5]) }, odb.Chain{Revision: 6}, "revision 6: it follows revision 6"},
-		"contents swapped":    {0, swapContents, odb.Chain{Revision: 2}, "revision 3: its hash is"},
-		"hash taken away":     {0, func(r []odb.Revision) []odb.Revision { r[3].Hash = ""; return r }, odb.Chain{Revision: 3}, "revision 4: its hash is not there"},
-		"hashes up to it too": {0, func(r []odb.Revision) []odb.Revision { r[0].Hash, r[1].Hash = "", ""; return r }, odb.Chain{Revision: 2, Unhashed: 2}, "revision 3: its hash is"},
+		"contents swapped":    {0, swapContents, odb.Chain{Revision: 2}, "revision 3: its stored hash is"},
+		"hash taken away":     {0, func(r []odb.Revision) []odb.Revision { r[3].Hash = ""; return r }, odb.Chain{Revision: 3}, "revision 4: its hash is missing"},
+		"hashes up to it too": {0, func(r []odb.Revision) []odb.Revision { r[0].Hash, r[1].Hash = "", ""; return r }, odb.Chain{Revision: 2, Unhashed: 2}, "revision 3: its stored hash is"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			revs := chainOf(6, tc.unhashed)

@@ -19,10 +19,10 @@ func TestFileChannels(t *testing.T) {
 		"no connection":    {`"transport":"file","service":"s"`, "/connection"},
 		"a path":           {good + `,"path":"/a"`, "/path"},
 		"files of http":    {`"path":"/a","service":"s","file":{}`, "/file"},
-		"bad pattern":      {good + `,"file":{"pattern":"[a"}`, "a pattern for names"},
-		"pattern of paths": {good + `,"file":{"pattern":"in/*.csv"}`, "a pattern for names"},
+		"bad pattern":      {good + `,"file":{"pattern":"[a"}`, "must be a file name pattern"},
+		"pattern of paths": {good + `,"file":{"pattern":"in/*.csv"}`, "must be a file name pattern"},
 		"never looked at":  {good + `,"file":{"every":"0s"}`, "is 0"},
-		"bad charset":      {good + `,"file":{"charset":"utf-8; x"}`, "name of a character set"},
+		"bad charset":      {good + `,"file":{"charset":"utf-8; x"}`, "must be a character set"},
 	} {
 		spec, err := odb.Decode("channel", []byte("{"+tc.spec+"}"))
 		if (err == nil) != (tc.want == "") || err != nil && !strings.Contains(err.Error(), tc.want) {

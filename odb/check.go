@@ -11,10 +11,10 @@ const (
 
 // Finding is one thing that a check looked at.
 type Finding struct {
-	Check   string `json:"check" jsonschema:"what was looked at"`
+	Check   string `json:"check" jsonschema:"name of the check"`
 	Level   string `json:"level" jsonschema:"ok, warning or fault"`
-	Message string `json:"message" jsonschema:"what was found"`
-	Do      string `json:"do,omitempty" jsonschema:"what to do about it"`
+	Message string `json:"message" jsonschema:"result of the check"`
+	Do      string `json:"do,omitempty" jsonschema:"suggested action"`
 }
 
 // TableCount is how many rows a table has.
@@ -27,12 +27,12 @@ type TableCount struct {
 type CheckReport struct {
 	Kind      string        `json:"kind" jsonschema:"sqlite, postgres, mysql or oracle"`
 	Where     string        `json:"where" jsonschema:"file or host, without credentials"`
-	Version   string        `json:"version,omitempty" jsonschema:"the database's own"`
-	Schema    int           `json:"schema" jsonschema:"newest migration applied; 0: there are no tables yet"`
-	Knows     int           `json:"knows" jsonschema:"newest migration that this program knows"`
+	Version   string        `json:"version,omitempty" jsonschema:"version of the database software"`
+	Schema    int           `json:"schema" jsonschema:"latest migration applied; 0 if there are no tables yet"`
+	Knows     int           `json:"knows" jsonschema:"latest migration that this binary supports"`
 	Revision  int64         `json:"revision"`
-	Latency   time.Duration `json:"latency" jsonschema:"of one small query, in nanoseconds"`
-	ClockAway time.Duration `json:"clock_away" jsonschema:"how far the database's clock is ahead of this box, in nanoseconds"`
+	Latency   time.Duration `json:"latency" jsonschema:"latency of a small query, in nanoseconds"`
+	ClockAway time.Duration `json:"clock_away" jsonschema:"how far the database clock is ahead of this host's, in nanoseconds"`
 	Tables    []TableCount  `json:"tables,omitempty"`
 	Findings  []Finding     `json:"findings"`
 }

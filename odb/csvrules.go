@@ -7,10 +7,10 @@ import (
 
 // CSVRules say how the tables that a channel takes are written.
 type CSVRules struct {
-	Delimiter string `json:"delimiter" title:"Separator" help:"What stands between fields: auto finds it by the first lines; else the character itself, or tab." default:"auto" example:";"`
-	Quote     string `json:"quote" title:"Quote" help:"What stands around fields: auto takes the double quote, or the single one when the whole first line is in such; none takes quotes as text; else the character itself." default:"auto"`
-	Header    string `json:"header" title:"Header" help:"Whether the first line has the names of the columns: auto goes by the parameter header of Content-Type, present without one. Without a header a row is a list." enum:"auto,present,absent" default:"auto"`
-	Charset   string `json:"charset" title:"Character set" help:"auto goes by a byte-order mark, then by Content-Type, else UTF-8. One that is chosen counts for every table without a mark, whatever Content-Type says." enum:"auto,utf-8,utf-16le,utf-16be,windows-1250,windows-1251,windows-1252,windows-1253,windows-1254,windows-1255,windows-1256,windows-1257,windows-1258,windows-874,iso-8859-1,iso-8859-2,iso-8859-3,iso-8859-4,iso-8859-5,iso-8859-6,iso-8859-7,iso-8859-8,iso-8859-9,iso-8859-10,iso-8859-13,iso-8859-14,iso-8859-15,iso-8859-16,koi8-r,koi8-u,ibm437,ibm850,ibm852,ibm866,macintosh,shift_jis,euc-jp,gb18030,big5,euc-kr" default:"auto"`
+	Delimiter string `json:"delimiter" title:"Delimiter" help:"Field delimiter: a single character, tab, or auto to detect it from the first lines." default:"auto" example:";"`
+	Quote     string `json:"quote" title:"Quote" help:"Quote character. auto: the double quote, or the single quote if the entire first line is single-quoted; none: quotes are ordinary text; any other value is used as the quote character." default:"auto"`
+	Header    string `json:"header" title:"Header" help:"Whether the first line contains column names. auto follows the header parameter of Content-Type and defaults to present. Without a header, each row is an array." enum:"auto,present,absent" default:"auto"`
+	Charset   string `json:"charset" title:"Character set" help:"auto uses the byte order mark, then Content-Type, then UTF-8. An explicit character set overrides Content-Type for all data without a byte order mark." enum:"auto,utf-8,utf-16le,utf-16be,windows-1250,windows-1251,windows-1252,windows-1253,windows-1254,windows-1255,windows-1256,windows-1257,windows-1258,windows-874,iso-8859-1,iso-8859-2,iso-8859-3,iso-8859-4,iso-8859-5,iso-8859-6,iso-8859-7,iso-8859-8,iso-8859-9,iso-8859-10,iso-8859-13,iso-8859-14,iso-8859-15,iso-8859-16,koi8-r,koi8-u,ibm437,ibm850,ibm852,ibm866,macintosh,shift_jis,euc-jp,gb18030,big5,euc-kr" default:"auto"`
 }
 
 // Separator is the character that Delimiter means; zero for auto.
@@ -41,10 +41,10 @@ func (r CSVRules) validate(f *Faults) {
 	separator, quote := r.Separator(), r.Around()
 	oneOrNamed := utf8.RuneCountInString(r.Delimiter) <= 1 || strings.Contains(" auto tab \\t ", " "+r.Delimiter+" ")
 	if !oneOrNamed || separator == utf8.RuneError || strings.ContainsRune("\"\r\n", separator) {
-		f.Add("/csv/delimiter", "is %q; auto, tab or one character such as ; is needed", r.Delimiter)
+		f.Add("/csv/delimiter", "must be auto, tab or a single character such as ;, got %q", r.Delimiter)
 	}
 	oneOrNamed = len(r.Quote) <= 1 || strings.Contains(" auto none ", " "+r.Quote+" ")
 	if !oneOrNamed || strings.ContainsRune("\r\n", quote) || quote != 0 && quote == separator {
-		f.Add("/csv/quote", "is %q; auto, none or one character other than the separator, such as ', is needed", r.Quote)
+		f.Add("/csv/quote", "must be auto, none or a single character other than the delimiter, got %q", r.Quote)
 	}
 }

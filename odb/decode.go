@@ -63,7 +63,7 @@ func objectFaults(v reflect.Value, fields []Field, at string) Faults {
 
 // UnknownKind is the error for a kind that does not exist.
 func UnknownKind(kind string) error {
-	return Errorf(NotFound, "find kind", kind, "there is no such kind; the kinds are %s", strings.Join(KindNames(), ", "))
+	return Errorf(NotFound, "find kind", kind, "unknown kind; valid kinds are %s", strings.Join(KindNames(), ", "))
 }
 
 func parseObject(raw []byte) (map[string]any, error) {
@@ -76,12 +76,12 @@ func parseObject(raw []byte) (map[string]any, error) {
 	if err := d.Decode(&tree); err != nil {
 		if te, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
 			what, _, _ := strings.Cut(te.Value, " ") // "number 5"
-			return nil, fmt.Errorf("a spec is an object, not of type %s", what)
+			return nil, fmt.Errorf("a spec must be an object, got %s", what)
 		}
-		return nil, fmt.Errorf("the spec is not JSON: %w", err)
+		return nil, fmt.Errorf("the spec is not valid JSON: %w", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("there is text after the end of the object")
+		return nil, errors.New("unexpected text after the end of the object")
 	}
 	return tree, nil
 }
@@ -124,7 +124,7 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 	}
 	for _, key := range sortedKeys(obj) {
 		if !slices.ContainsFunc(fields, func(f Field) bool { return f.Name == key }) {
-			d.faults.Add(at+"/"+escapePointer(key), "there is no field %q%s", key, didYouMean(key, fieldNames(fields)))
+			d.faults.Add(at+"/"+escapePointer(key), "unknown field %q%s", key, didYouMean(key, fieldNames(fields)))
 		}
 	}
 }
@@ -133,7 +133,7 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	if choice, ok := f.choice(v); !ok {
 		if value != nil && choice != "" {
-			d.faults.Add(at+"/"+f.Name, "%s applies only while %s is %s", f.Name, f.WhenField, strings.Join(f.WhenIn, " or "))
+			d.faults.Add(at+"/"+f.Name, "%s applies only when %s is %s", f.Name, f.WhenField, strings.Join(f.WhenIn, " or "))
 		}
 		return
 	}
@@ -173,7 +173,7 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 	case TypeObject:
 		obj, ok := value.(map[string]any)
 		if !ok {
-			d.faults.Add(at, "is %s; an object is needed", jsonType(value))
+			d.faults.Add(at, "must be an object, got %s", jsonType(value))
 			return
 		}
 		d.object(obj, f.Fields, to, at)
@@ -192,7 +192,7 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 func (d *decoder) texts(value any, f *Field, to reflect.Value, at string) {
 	obj, ok := value.(map[string]any)
 	if !ok {
-		d.faults.Add(at, "is %s; an object of texts is needed", jsonType(value))
+		d.faults.Add(at, "must be an object with string values, got %s", jsonType(value))
 		return
 	}
 	out := make(map[string]string, len(obj))
@@ -209,7 +209,7 @@ func (d *decoder) texts(value any, f *Field, to reflect.Value, at string) {
 				d.reference(s, key, out, at)
 				continue
 			}
-			d.faults.Add(at+"/"+escapePointer(key), "is %s; a text is needed", jsonType(v))
+			d.faults.Add(at+"/"+escapePointer(key), "must be a string, got %s", jsonType(v))
 		}
 	}
 	to.Set(reflect.ValueOf(out))

@@ -10,9 +10,9 @@ import (
 
 // DictionarySpec translates the codes of one system into those of another.
 type DictionarySpec struct {
-	Table       string `json:"table" title:"Table" help:"A CSV text. The first line names the systems, each further line has the codes that they have for one thing; an empty one means that a system has none. Where a code is there more than once, the first line counts that has a code of the other system, too." required:"true" multiline:"true" example:"erp,shop"`
-	IgnoreCase  bool   `json:"ignore_case" title:"Any case" help:"Codes count as equal when they differ in capital and small letters only."`
-	Description string `json:"description" title:"Description" help:"For people." multiline:"true"`
+	Table       string `json:"table" title:"Table" help:"CSV data. The first line names the systems, and each following line lists their codes for one item. An empty field means that the system has no code for it. If a code appears more than once, the first line that also has a code for the target system is used." required:"true" multiline:"true" example:"erp,shop"`
+	IgnoreCase  bool   `json:"ignore_case" title:"Ignore case" help:"Match codes case-insensitively."`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
 // MaxDictionary is the longest table of a dictionary, in bytes.
@@ -31,7 +31,7 @@ func (s *DictionarySpec) Validate() Faults {
 // the order of the names. White space around names and codes does not belong to them.
 func (s *DictionarySpec) Rows() (systems []string, rows [][]string, err error) {
 	if len(s.Table) > MaxDictionary {
-		return nil, nil, fmt.Errorf("has %d bytes; at most %d are possible", len(s.Table), MaxDictionary)
+		return nil, nil, fmt.Errorf("is too large: %d bytes, the limit is %d", len(s.Table), MaxDictionary)
 	}
 	r := csv.NewReader(strings.NewReader(s.Table))
 	r.Comma = tableSeparator(s.Table)
@@ -57,12 +57,12 @@ func (s *DictionarySpec) Rows() (systems []string, rows [][]string, err error) {
 		}
 		if len(row) != len(systems) {
 			line, _ := r.FieldPos(0)
-			return nil, nil, fmt.Errorf("has %d codes on line %d, but names %d systems on its first one; separate codes by %q and put those that have one inside into double quotes", len(row), line, len(systems), r.Comma)
+			return nil, nil, fmt.Errorf("has %d codes on line %d, but the first line names %d systems; separate codes with %q and put double quotes around codes that contain it", len(row), line, len(systems), r.Comma)
 		}
 		rows = append(rows, row)
 	}
 	if systems == nil {
-		return nil, nil, errors.New("is empty; its first line names the systems, such as erp,shop")
+		return nil, nil, errors.New("is empty; the first line must name the systems, such as erp,shop")
 	}
 	return systems, rows, nil
 }
@@ -91,12 +91,12 @@ func trimRow(row []string) (filled int) {
 
 func checkSystems(systems []string) error {
 	if len(systems) < 2 {
-		return fmt.Errorf("names only the system %q on its first line; at least two are needed, such as erp,shop", systems[0])
+		return fmt.Errorf("names only the system %q on its first line; at least two are required, such as erp,shop", systems[0])
 	}
 	seen := map[string]bool{}
 	for i, name := range systems {
 		if name == "" {
-			return fmt.Errorf("has no name for the system of column %d on its first line", i+1)
+			return fmt.Errorf("has no system name in column %d of its first line", i+1)
 		}
 		if seen[name] {
 			return fmt.Errorf("names the system %q twice on its first line", name)
@@ -109,7 +109,7 @@ func checkSystems(systems []string) error {
 // tableError says where a table cannot be read.
 func tableError(err error) error {
 	if p, ok := errors.AsType[*csv.ParseError](err); ok {
-		return fmt.Errorf("cannot be read on line %d, column %d: %w", p.Line, p.Column, p.Err)
+		return fmt.Errorf("cannot be parsed at line %d, column %d: %w", p.Line, p.Column, p.Err)
 	}
 	return err
 }

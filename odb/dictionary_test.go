@@ -17,11 +17,11 @@ func TestDictionaries(t *testing.T) {
 		"nothing":          {"", "/table"},
 		"blank":            {"\n \n", "is empty"},
 		"one system":       {"erp\nPL\n", `names only the system "erp"`},
-		"no name":          {"erp,,shop\n", "has no name for the system of column 2"},
+		"no name":          {"erp,,shop\n", "has no system name in column 2"},
 		"twice":            {"erp, erp\n", `names the system "erp" twice`},
-		"one code more":    {"erp,shop\nPL,Poland\nDE,Germany,x\n", "has 3 codes on line 3, but names 2 systems"},
-		"a quote is open":  {"erp,shop\nPL,\"Poland\n", "cannot be read on line"},
-		"longer than fits": {"erp,shop\n" + strings.Repeat("PL,Poland\n", 110_000), "at most 1048576 are possible"},
+		"one code more":    {"erp,shop\nPL,Poland\nDE,Germany,x\n", "has 3 codes on line 3, but the first line names 2 systems"},
+		"a quote is open":  {"erp,shop\nPL,\"Poland\n", "cannot be parsed at line"},
+		"longer than fits": {"erp,shop\n" + strings.Repeat("PL,Poland\n", 110_000), "the limit is 1048576"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -55,7 +55,7 @@ func ParseDocuments(file string, text []byte) ([]Document, error) {
 
 func documentText(text []byte) (string, error) {
 	if len(text) > maxFile {
-		return "", fmt.Errorf("the file has %d bytes; at most %d are allowed", len(text), maxFile)
+		return "", fmt.Errorf("the file is too large: %d bytes, the limit is %d", len(text), maxFile)
 	}
 	s, err := textfile.Decode(text)
 	return textfile.Lines(s), err
@@ -73,7 +73,7 @@ func documentsOf(file string, trees []any) ([]Document, error) {
 	add := func(tree any) error {
 		from := fmt.Sprintf("%s, document %d", file, len(docs)+1)
 		if len(docs) == maxDocuments {
-			return Errorf(Invalid, "read", from, "there are more than %d documents", maxDocuments)
+			return Errorf(Invalid, "read", from, "the file contains more than %d documents", maxDocuments)
 		}
 		doc, err := documentOf(tree)
 		if err != nil {
@@ -101,7 +101,7 @@ func documentsOf(file string, trees []any) ([]Document, error) {
 func documentOf(tree any) (Document, error) {
 	obj, ok := tree.(map[string]any)
 	if !ok {
-		return Document{}, fmt.Errorf("a document is an object of kind, name and spec, not %s", typeName(tree))
+		return Document{}, fmt.Errorf("a document must be an object with kind, name and spec, got %s", typeName(tree))
 	}
 	var doc Document
 	for _, key := range sortedKeys(obj) {
@@ -114,14 +114,14 @@ func documentOf(tree any) (Document, error) {
 		case "spec":
 			doc.Spec, err = specText(obj[key])
 		default:
-			err = fmt.Errorf("there is no field %q in a document%s", key, didYouMean(key, []string{"kind", "name", "spec"}))
+			err = fmt.Errorf("unknown document field %q%s", key, didYouMean(key, []string{"kind", "name", "spec"}))
 		}
 		if err != nil {
 			return Document{}, err
 		}
 	}
 	if doc.Kind == "" || doc.Name == "" {
-		return Document{}, fmt.Errorf("kind and name are needed")
+		return Document{}, fmt.Errorf("kind and name are required")
 	}
 	if doc.Spec == nil {
 		doc.Spec = json.RawMessage("{}")
@@ -142,7 +142,7 @@ func nameText(key string, value any) (string, error) {
 	case bool:
 		return fmt.Sprint(v), nil
 	}
-	return "", fmt.Errorf("%s is %s; a text is needed", key, typeName(value))
+	return "", fmt.Errorf("%s must be a string, got %s", key, typeName(value))
 }
 
 func specText(value any) (json.RawMessage, error) {
@@ -152,14 +152,14 @@ func specText(value any) (json.RawMessage, error) {
 	case map[string]any:
 		return marshalPlain(value)
 	}
-	return nil, fmt.Errorf("spec is %s; an object is needed", typeName(value))
+	return nil, fmt.Errorf("spec must be an object, got %s", typeName(value))
 }
 
 // typeName names the type of a value without showing it.
 func typeName(v any) string {
 	switch v.(type) {
 	case string:
-		return "a text"
+		return "a string"
 	case json.Number:
 		return "a number"
 	case bool:

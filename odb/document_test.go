@@ -126,14 +126,14 @@ func TestParseDocumentsStreams(t *testing.T) {
 func TestParseDocumentsFaults(t *testing.T) {
 	const good = "kind: a\nname: b\n---\n"
 	for name, tc := range map[string]struct{ text, want string }{
-		"unknown field":      {"kind: a\nnam: b\n", `document 1: there is no field "nam" in a document; did you mean "name"?`},
-		"in the second":      {good + "kind: a\n", "document 2: kind and name are needed"},
-		"no kind":            {"name: b\n", "kind and name are needed"},
-		"null name":          {"kind: a\nname: null\n", "kind and name are needed"},
-		"kind is a list":     {"kind: [a]\nname: b\n", "kind is a list; a text is needed"},
-		"spec is a list":     {"kind: a\nname: b\nspec: [1]\n", "spec is a list; an object is needed"},
-		"spec is a text":     {"kind: a\nname: b\nspec: hunter2\n", "spec is a text; an object is needed"},
-		"a text":             {"hunter2\n", "a document is an object of kind, name and spec, not a text"},
+		"unknown field":      {"kind: a\nnam: b\n", `document 1: unknown document field "nam"; did you mean "name"?`},
+		"in the second":      {good + "kind: a\n", "document 2: kind and name are required"},
+		"no kind":            {"name: b\n", "kind and name are required"},
+		"null name":          {"kind: a\nname: null\n", "kind and name are required"},
+		"kind is a list":     {"kind: [a]\nname: b\n", "kind must be a string, got a list"},
+		"spec is a list":     {"kind: a\nname: b\nspec: [1]\n", "spec must be an object, got a list"},
+		"spec is a text":     {"kind: a\nname: b\nspec: hunter2\n", "spec must be an object, got a string"},
+		"a text":             {"hunter2\n", "a document must be an object with kind, name and spec, got a string"},
 		"duplicate key":      {good + "kind: a\nname: b\nspec:\n  x: 1\n  x: 2\n", `line 8, column 3: mapping key "x" already defined at line 7, column 3`},
 		"duplicate in flow":  {"kind: a\nname: b\nspec: {x: 1, x: 2}\n", `line 3`},
 		"duplicate document": {"kind: a\nkind: c\nname: b\n", `line 2, column 1: mapping key "kind" already defined`},
@@ -141,7 +141,7 @@ func TestParseDocumentsFaults(t *testing.T) {
 		"bad syntax":         {good + "kind: a\nname: b: hunter2\n", "line 5, column 7: "},
 		"bad indent":         {good + good + "kind: a\nname: b\nspec:\n  x: 1\n bad: 2\n", "line 11, column 2: "},
 		"tab":                {"kind: a\nname: b\nspec:\n\tx: hunter2\n", "line 4"},
-		"tab, named":         {"kind: a\nname: b\nspec:\n\tx: hunter2\n", "begins with a tab"},
+		"tab, named":         {"kind: a\nname: b\nspec:\n\tx: hunter2\n", "starts with a tab"},
 		"no-break space":     {"kind:\u00a0a\nname: b\n", "no-break space (U+00A0)"},
 		"not closed":         {"kind: a\nname: b\nspec: {x: [1, 2\n", "line 3"},
 		"tag":                {"kind: a\nname: b\nspec:\n  x: !!binary aGVsbG8=\n", "line 4, column 6: the tag !!binary is not supported"},
@@ -149,10 +149,10 @@ func TestParseDocumentsFaults(t *testing.T) {
 		"merge key":          {"kind: a\nname: b\nspec:\n  x: &p {q: 1}\n  y:\n    <<: *p\n", "line 6, column 5: merge keys (<<) are not supported"},
 		"unknown alias":      {"kind: a\nname: b\nspec:\n  x: *p\n", "line 4"},
 		"alias of another":   {"kind: a\nname: &n b\n---\nkind: a\nname: *n\n", "line 5"},
-		"alias in itself":    {"kind: a\nname: b\nspec:\n  x: &p [*p]\n", `line 4, column 10: the alias "p" is inside`},
-		"not UTF-8":          {"kind: a\nname: \xff\n", "not in UTF-8"},
-		"JSON, twice":        {"{\"kind\":\"a\",\n\"name\":\"b\",\"name\":\"c\"}", `line 2: the key "name" is there twice`},
-		"JSON array of text": {`["hunter2"]`, "not a text"},
+		"alias in itself":    {"kind: a\nname: b\nspec:\n  x: &p [*p]\n", `line 4, column 10: alias "p" refers to a value that contains it`},
+		"not UTF-8":          {"kind: a\nname: \xff\n", "not valid UTF-8"},
+		"JSON, twice":        {"{\"kind\":\"a\",\n\"name\":\"b\",\"name\":\"c\"}", `line 2: duplicate key "name"`},
+		"JSON array of text": {`["hunter2"]`, "got a string"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			docs, err := odb.ParseDocuments("f.yaml", []byte(tc.text))
@@ -169,7 +169,7 @@ func TestParseDocumentsFaults(t *testing.T) {
 		"{\"kind\":\"a\"":       "unexpected EOF",
 		"{} x":                  "line 1",
 		"kind: a":               "line 1",
-		strings.Repeat("[", 99): "more than 50 levels",
+		strings.Repeat("[", 99): "nesting exceeds 50 levels",
 	} {
 		docs, err := odb.ParseDocuments("f.json", []byte(text))
 		if odb.KindOf(err) != odb.Invalid || !strings.Contains(err.Error(), want) {

@@ -38,7 +38,7 @@ var dsnOptions = map[string][]string{
 var dsnPorts = map[string]string{"postgres": "5432", "mysql": "3306", "oracle": "1521"}
 
 // dsnForms ends what is said about a wrong DSN.
-const dsnForms = "sqlite:FILE, replicated, postgres:// or mysql:// with USER:PASSWORD@HOST:PORT/DATABASE, or oracle://USER:PASSWORD@HOST:PORT/SERVICE is needed"
+const dsnForms = "expected sqlite:FILE, replicated, postgres:// or mysql:// followed by USER:PASSWORD@HOST:PORT/DATABASE, or oracle://USER:PASSWORD@HOST:PORT/SERVICE"
 
 // ParseDSN reads a DSN. Its errors repeat nothing that may be a password.
 func ParseDSN(text string) (DSN, error) {
@@ -46,19 +46,19 @@ func ParseDSN(text string) (DSN, error) {
 	switch {
 	case kind == Replicated:
 		if ok && !isGroup(rest) {
-			return DSN{}, errors.New("names a group that no ODB was copied to; replicated alone is needed")
+			return DSN{}, errors.New("names a replica group that no ODB was copied to; use replicated on its own")
 		}
 		return DSN{Kind: kind, Group: rest}, nil
 	case !ok || strings.ContainsRune(text, 0):
-		return DSN{}, errors.New("is not a DSN; " + dsnForms)
+		return DSN{}, errors.New("has an invalid format; " + dsnForms)
 	case kind == "sqlite" && rest == "":
-		return DSN{}, errors.New("names no file; sqlite:FILE is needed, such as sqlite:odb.sqlite")
+		return DSN{}, errors.New("names no file; expected sqlite:FILE, such as sqlite:odb.sqlite")
 	case kind == "sqlite":
 		return DSN{Kind: kind, File: rest}, nil
 	case kind == "postgresql":
 		kind = "postgres"
 	case dsnOptions[kind] == nil:
-		return DSN{}, errors.New("names a database that this version does not speak; " + dsnForms)
+		return DSN{}, errors.New("names a database type that this version does not support; " + dsnForms)
 	}
 	address, ok := strings.CutPrefix(rest, "//")
 	if !ok {
@@ -89,11 +89,11 @@ func (d *DSN) server(authority, database string) error {
 			d.Password, err = url.PathUnescape(password)
 		}
 		if err != nil {
-			return errors.New("has a user or a password with a percent sign that is not followed by two hexadecimal digits; write it as %25")
+			return errors.New("has a percent sign in the user name or password that is not followed by two hexadecimal digits; encode it as %25")
 		}
 	}
 	if d.Database, err = url.PathUnescape(database); err != nil || database == "" || strings.ContainsAny(database, "/@") {
-		return errors.New("does not name one database after the host; a slash in a password is written %2F and an at sign %40; " + dsnForms)
+		return errors.New("must name exactly one database after the host; in a password, encode / as %2F and @ as %40; " + dsnForms)
 	}
 	if d.User == "" {
 		return errors.New("names no user; " + dsnForms)
@@ -101,12 +101,12 @@ func (d *DSN) server(authority, database string) error {
 	for host := range strings.SplitSeq(hosts, ",") {
 		address, ok := dsnHost(host, dsnPorts[d.Kind])
 		if !ok {
-			return errors.New("has an address that is not HOST or HOST:PORT; a slash in a password is written %2F and an at sign %40")
+			return errors.New("has an address that is not HOST or HOST:PORT; in a password, encode / as %2F and @ as %40")
 		}
 		d.Hosts = append(d.Hosts, address)
 	}
 	if d.Kind == "mysql" && len(d.Hosts) > 1 {
-		return fmt.Errorf("names %d hosts; %s takes one", len(d.Hosts), d.Kind)
+		return fmt.Errorf("names %d hosts; %s supports only one", len(d.Hosts), d.Kind)
 	}
 	return nil
 }
@@ -137,14 +137,14 @@ func isWithin(text string, least, most int) bool {
 func (d *DSN) options(query string) error {
 	values, err := url.ParseQuery(query)
 	if err != nil {
-		return errors.New("has options that are not written NAME=VALUE&NAME=VALUE")
+		return errors.New("has malformed options; expected NAME=VALUE&NAME=VALUE")
 	}
 	for name, all := range values {
 		if !slices.Contains(dsnOptions[d.Kind], name) || len(all) != 1 || all[0] == "" {
-			return fmt.Errorf("has options other than %s, or one of them twice or empty", strings.Join(dsnOptions[d.Kind], ", "))
+			return fmt.Errorf("has an unknown, repeated or empty option; valid options are %s", strings.Join(dsnOptions[d.Kind], ", "))
 		}
 		if least, isNumber := leastDSNNumber[name]; isNumber && !isWithin(all[0], least, 1000) {
-			return fmt.Errorf("has a wrong option %s; a number up to 1000 is needed: of connections, at least 4, for pool, of seconds for connect_timeout", name)
+			return fmt.Errorf("has an invalid value for option %s; pool must be 4 to 1000 connections, and connect_timeout 1 to 1000 seconds", name)
 		}
 		if d.Options == nil {
 			d.Options = map[string]string{}

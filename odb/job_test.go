@@ -14,13 +14,13 @@ func TestJobSpecs(t *testing.T) {
 		"nightly":       {`{"service":"orders.close","cron":"30 2 * * *","zone":"Europe/Warsaw","missed":"once","overlap":"skip","payload":{"day":"yesterday"}}`, ""},
 		"tick":          {`{"service":"health.check","interval":"10s","missed":"all"}`, ""},
 		"once":          {`{"service":"s","at":"2027-01-01 06:00"}`, ""},
-		"no time":       {`{"service":"s"}`, "/cron: is not there, and neither is interval or at"},
-		"two times":     {`{"service":"s","cron":"@daily","interval":"1h"}`, "/interval: is there beside"},
-		"never":         {`{"service":"s","cron":"0 0 30 2 *"}`, "/cron: is never due"},
-		"no such zone":  {`{"service":"s","interval":"1h","zone":"Mars"}`, "/zone: has \"Mars\", which is no time zone"},
+		"no time":       {`{"service":"s"}`, "/cron: is required unless interval or at is set"},
+		"two times":     {`{"service":"s","cron":"@daily","interval":"1h"}`, "/interval: cannot be combined with"},
+		"never":         {`{"service":"s","cron":"0 0 30 2 *"}`, "/cron: never matches"},
+		"no such zone":  {`{"service":"s","interval":"1h","zone":"Mars"}`, "/zone: \"Mars\" is not an IANA time zone"},
 		"a calendar":    {`{"service":"s","interval":"1h","except":["bank"]}`, ""},
 		"no service":    {`{"interval":"1h"}`, "/service"},
-		"nothing to do": {`{"service":"s","interval":"1h","missed":"skip","max_missed":5}`, "/max_missed: max_missed applies only while missed is all"},
+		"nothing to do": {`{"service":"s","interval":"1h","missed":"skip","max_missed":5}`, "/max_missed: max_missed applies only when missed is all"},
 	} {
 		got := strings.Join(faults(t, "job", tc.spec), "\n")
 		if !strings.HasPrefix(got, tc.want) || (got == "") != (tc.want == "") {
@@ -33,7 +33,7 @@ func TestCalendarSpecs(t *testing.T) {
 	t.Parallel()
 	for spec, want := range map[string]string{
 		`{"days":["2027-04-05","2027-12-24/2028-01-02","12-25","sun"]}`: "",
-		`{"days":["2027-04-31","sun"]}`:                                 `/days: has "2027-04-31"; write days such as`,
+		`{"days":["2027-04-31","sun"]}`:                                 `/days: has invalid entries: "2027-04-31"; use values such as`,
 	} {
 		got := strings.Join(faults(t, "calendar", spec), "\n")
 		if !strings.HasPrefix(got, want) || (got == "") != (want == "") {

@@ -40,7 +40,7 @@ func (j *JSON) UnmarshalJSON(b []byte) error {
 		return err
 	}
 	if len(trees) != 1 {
-		return errors.New("one JSON value is needed")
+		return errors.New("expected exactly one JSON value")
 	}
 	*j, err = newJSON(trees[0])
 	return err
@@ -60,7 +60,7 @@ func newJSON(tree any) (JSON, error) {
 		return "", err
 	}
 	if len(text) > maxJSON {
-		return "", fmt.Errorf("has %d bytes; at most %d are allowed", len(text), maxJSON)
+		return "", fmt.Errorf("is too large: %d bytes, the limit is %d", len(text), maxJSON)
 	}
 	return JSON(text), nil
 }
@@ -68,10 +68,10 @@ func newJSON(tree any) (JSON, error) {
 func countJSON(tree any, depth int, parts *int) error {
 	*parts++
 	if *parts > maxJSONParts {
-		return fmt.Errorf("has more than %d values inside", maxJSONParts)
+		return fmt.Errorf("contains more than %d values", maxJSONParts)
 	}
 	if depth > maxJSONDeep {
-		return fmt.Errorf("has more than %d levels", maxJSONDeep)
+		return fmt.Errorf("is nested more than %d levels deep", maxJSONDeep)
 	}
 	switch v := tree.(type) {
 	case map[string]any:

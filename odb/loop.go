@@ -44,5 +44,5 @@ func LoopFault(names []string) string {
 	if len(names) > most {
 		shown = append(shown[:most-1], fmt.Sprintf("%d more", len(names)-most+1))
 	}
-	return "this makes a loop: " + strings.Join(append(shown, names[0]), " → ")
+	return "circular reference: " + strings.Join(append(shown, names[0]), " → ")
 }

@@ -14,45 +14,45 @@ import (
 // MonitoringSpec says what the nodes remember of what came through them, and whom they
 // tell. A cluster has at most one; without it the defaults hold.
 type MonitoringSpec struct {
-	Slow        Duration     `json:"slow" title:"Slow from" help:"What takes longer counts as slow, and is kept like what failed." default:"1s"`
-	Zone        string       `json:"zone" title:"Time zone" help:"Where the days, weeks and months of the statistics begin: a name of the IANA list." default:"UTC" example:"Europe/Warsaw"`
-	Messages    MessageRules `json:"messages" title:"Messages" help:"What each node keeps of the messages that came through it."`
-	Logs        LogRules     `json:"logs" title:"Logs" help:"What the nodes log, and how much of it they keep."`
-	Traces      TraceRules   `json:"traces" title:"Traces" help:"Whom the nodes tell of what they did, by OpenTelemetry's protocol."`
-	Description string       `json:"description" title:"Description" help:"For people." multiline:"true"`
+	Slow        Duration     `json:"slow" title:"Slow threshold" help:"A message that takes longer counts as slow and is stored like a failed one." default:"1s"`
+	Zone        string       `json:"zone" title:"Time zone" help:"IANA time zone that defines the day, week and month boundaries in statistics." default:"UTC" example:"Europe/Warsaw"`
+	Messages    MessageRules `json:"messages" title:"Messages" help:"What each node stores about the messages it handles."`
+	Logs        LogRules     `json:"logs" title:"Logs" help:"Log levels and log retention."`
+	Traces      TraceRules   `json:"traces" title:"Traces" help:"Trace export over the OpenTelemetry protocol (OTLP)."`
+	Description string       `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
 // MessageRules say which messages a node keeps, how long, and with how much of their content.
 type MessageRules struct {
-	Keep       string   `json:"keep" title:"Keep" help:"Which messages are kept. some: those that failed or were slow, and of each channel the first ten of each second; all; failed: only those that failed or were slow; none." enum:"some,all,failed,none" default:"some"`
-	Days       int      `json:"days" title:"Days" help:"Messages older than so many days are forgotten." default:"7" min:"1" max:"3650"`
-	Size       Size     `json:"size" title:"Room" help:"What they may take on the disk of each node; the oldest go first." default:"256MiB"`
-	Content    string   `json:"content" title:"Content" help:"Of which messages the content is kept, sealed. failed: what went into those that failed, so that they can be sent again; all: what went in and came out of all that are kept; none." enum:"failed,all,none" default:"failed"`
-	MaxContent Size     `json:"max_content" title:"Largest content" help:"Longer content is not kept, so that nothing that is kept is half a message." default:"64KiB"`
-	Redact     []string `json:"redact" title:"Leave out" help:"Names of fields whose values are never kept, at any depth, in any case." example:"password"`
-	ReadRole   string   `json:"read_role" title:"Read by" help:"The least role that may read content. Each look is in the audit log." enum:"operator,developer,admin" default:"operator"`
+	Keep       string   `json:"keep" title:"Store" help:"Which messages are stored. some: failed and slow messages, plus the first ten per second on each channel; all: every message; failed: only failed and slow messages; none: no messages." enum:"some,all,failed,none" default:"some"`
+	Days       int      `json:"days" title:"Retention (days)" help:"Messages older than this many days are deleted." default:"7" min:"1" max:"3650"`
+	Size       Size     `json:"size" title:"Max disk space" help:"Disk space for messages on each node. The oldest messages are deleted first." default:"256MiB"`
+	Content    string   `json:"content" title:"Content" help:"Which message content is stored, encrypted at rest. failed: the input of failed messages, so that they can be resent; all: the input and output of every stored message; none: no content." enum:"failed,all,none" default:"failed"`
+	MaxContent Size     `json:"max_content" title:"Max content size" help:"Larger content is not stored at all, so stored content is never truncated." default:"64KiB"`
+	Redact     []string `json:"redact" title:"Redact" help:"Names of fields whose values are never stored. They match at any depth, ignoring case." example:"password"`
+	ReadRole   string   `json:"read_role" title:"Minimum role" help:"The lowest role that may read message content. Every access is recorded in the audit log." enum:"operator,developer,admin" default:"operator"`
 }
 
 // ChannelMessages say what is special about the messages of one channel.
 type ChannelMessages struct {
-	Keep    string   `json:"keep" title:"Keep" help:"Which messages are kept; monitoring: as the definition of the monitoring says, which explains the others." enum:"monitoring,some,all,failed,none" default:"monitoring"`
-	Content string   `json:"content" title:"Content" help:"Of which messages the content is kept; monitoring: as its definition says." enum:"monitoring,failed,all,none" default:"monitoring"`
-	Redact  []string `json:"redact" title:"Leave out" help:"Names of more fields whose values are never kept." example:"iban"`
+	Keep    string   `json:"keep" title:"Store" help:"Which messages are stored. monitoring: use the setting of the monitoring definition, whose help describes the other values." enum:"monitoring,some,all,failed,none" default:"monitoring"`
+	Content string   `json:"content" title:"Content" help:"Which message content is stored. monitoring: use the setting of the monitoring definition." enum:"monitoring,failed,all,none" default:"monitoring"`
+	Redact  []string `json:"redact" title:"Redact" help:"Names of additional fields whose values are never stored." example:"iban"`
 }
 
 // LogRules say what the nodes log.
 type LogRules struct {
-	Levels map[string]string `json:"levels" title:"Levels" help:"By component, as its lines name it: debug, info, warn or error, in the place of the node's own level." example:"mesh=debug"`
-	Size   Size              `json:"size" title:"Room" help:"How much of its newest log each node keeps for signalbox logs." default:"64MiB"`
+	Levels map[string]string `json:"levels" title:"Levels" help:"Log level (debug, info, warn or error) per component, as named in the log lines. Overrides the node's own level." example:"mesh=debug"`
+	Size   Size              `json:"size" title:"Max size" help:"How much recent log output each node retains for signalbox logs." default:"64MiB"`
 }
 
 // TraceRules say where spans go.
 type TraceRules struct {
-	Endpoint string            `json:"endpoint" title:"Endpoint" help:"The address of a collector that takes OTLP by HTTP; empty: nobody is told." example:"https://collector.example:4318/v1/traces"`
-	Headers  map[string]string `json:"headers" title:"Headers" help:"Sent with each call of the collector." credentials:"true"`
-	Allow    []string          `json:"allow" title:"Allowed networks" help:"Where the collector may be besides the public internet." example:"10.20.0.0/16"`
-	CA       string            `json:"ca" title:"CA certificates" help:"PEM certificates that the collector must chain to; empty means the system's." multiline:"true"`
-	OneIn    int               `json:"one_in" title:"One in" help:"Of the requests that went well one in so many is told, or those whose traceparent says that they are recorded; of the others all." default:"1" min:"1" max:"1000000"`
+	Endpoint string            `json:"endpoint" title:"Endpoint" help:"URL of an OTLP/HTTP collector. If empty, no traces are exported." example:"https://collector.example:4318/v1/traces"`
+	Headers  map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request to the collector." credentials:"true"`
+	Allow    []string          `json:"allow" title:"Allowed networks" help:"Networks in which the collector may be located, in addition to the public internet." example:"10.20.0.0/16"`
+	CA       string            `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the collector. If empty, the system's are used." multiline:"true"`
+	OneIn    int               `json:"one_in" title:"Sample one in" help:"Export one in this many successful requests, or those whose traceparent header marks them as sampled. Unsuccessful requests are always exported." default:"1" min:"1" max:"1000000"`
 }
 
 // The least room for what nodes keep.
@@ -65,14 +65,14 @@ func (s *MonitoringSpec) Validate() Faults {
 		f.Add("/zone", "%v", err)
 	}
 	if s.Messages.Size < leastRoom {
-		f.Add("/messages/size", "is %s; at least 1MiB is needed", s.Messages.Size)
+		f.Add("/messages/size", "must be at least 1MiB, got %s", s.Messages.Size)
 	}
 	if s.Logs.Size < leastRoom {
-		f.Add("/logs/size", "is %s; at least 1MiB is needed", s.Logs.Size)
+		f.Add("/logs/size", "must be at least 1MiB, got %s", s.Logs.Size)
 	}
 	for _, component := range sortedKeys(s.Logs.Levels) {
 		if level := s.Logs.Levels[component]; !slices.Contains([]string{"debug", "info", "warn", "error"}, level) {
-			f.Add("/logs/levels/"+escapePointer(component), "is %q; debug, info, warn and error are possible", level)
+			f.Add("/logs/levels/"+escapePointer(component), "must be debug, info, warn or error, got %q", level)
 		}
 	}
 	for i, a := range s.Traces.Allow {
@@ -81,12 +81,12 @@ func (s *MonitoringSpec) Validate() Faults {
 		}
 	}
 	if s.Traces.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(s.Traces.CA)) {
-		f.Add("/traces/ca", "has no PEM certificate")
+		f.Add("/traces/ca", "contains no PEM certificate")
 	}
 	if s.Traces.Endpoint != "" {
 		u, err := url.Parse(s.Traces.Endpoint)
 		if err != nil || u.Host == "" || !strings.HasPrefix(u.Scheme, "http") || u.User != nil {
-			f.Add("/traces/endpoint", "is no address such as https://collector.example:4318/v1/traces; credentials go into headers")
+			f.Add("/traces/endpoint", "must be a URL such as https://collector.example:4318/v1/traces; put credentials in headers")
 		}
 	}
 	return f

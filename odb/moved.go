@@ -17,7 +17,7 @@ type Moved struct {
 
 // Error says where the ODB is.
 func (m *Moved) Error() string {
-	return fmt.Sprintf("the ODB has moved to %s at %s (by %s); nothing is written here any more", m.To, m.At.UTC().Format(time.RFC3339), m.By)
+	return fmt.Sprintf("the ODB has moved to %s at %s (by %s); this database no longer accepts writes", m.To, m.At.UTC().Format(time.RFC3339), m.By)
 }
 
 // Frozen is the cause of an Unavailable [Error]: nothing may be written for a
@@ -30,7 +30,7 @@ type Frozen struct {
 // Error says what is going on.
 func (f *Frozen) Error() string {
 	if f.To == "" {
-		return fmt.Sprintf("a copy (by %s) has filled this database, and it is not in use yet", f.By)
+		return fmt.Sprintf("this database was filled by a copy (by %s) and is not in use yet", f.By)
 	}
-	return fmt.Sprintf("the ODB is being copied to %s (by %s); nothing was done, try again in a few seconds", f.To, f.By)
+	return fmt.Sprintf("the ODB is being copied to %s (by %s); nothing was changed, retry in a few seconds", f.To, f.By)
 }

@@ -24,14 +24,14 @@ func CheckName(name string) error {
 	case name == "":
 		return fmt.Errorf("the name is empty")
 	case name != CleanName(name):
-		return fmt.Errorf("the name %q has blanks around it or is not in Unicode form NFC", name)
+		return fmt.Errorf("the name %q has leading or trailing whitespace or is not in Unicode form NFC", name)
 	case utf8.RuneCountInString(name) > MaxName:
 		return fmt.Errorf("the name has more than %d characters", MaxName)
 	}
 	for i, r := range name {
 		plain := unicode.IsLetter(r) || unicode.IsDigit(r)
 		if !plain && (i == 0 || !unicode.IsMark(r) && !strings.ContainsRune(" ._-:()@+", r)) {
-			return fmt.Errorf("the name %q has the character %q at %d; a name starts with a letter or a digit and goes on with those, blanks and any of ._-:()@+", name, r, i)
+			return fmt.Errorf("the name %q has the invalid character %q at %d; a name starts with a letter or a digit and may contain letters, digits, spaces and any of ._-:()@+", name, r, i)
 		}
 	}
 	return nil

@@ -8,7 +8,7 @@ import (
 
 // FolderRules are what an outgoing connection of type folder leads to.
 type FolderRules struct {
-	Root string `json:"root" title:"Folder" help:"A path without / at its beginning is below the node's own folder for files (DIR/files), and made when it is missing. Any other folder must be, or be in, one of those that the setting file_roots of the node names." default:"." example:"/srv/orders"`
+	Root string `json:"root" title:"Folder" help:"A relative path is resolved under the node's files directory (DIR/files) and created if missing. An absolute path must be one of the node's file_roots, or inside one." default:"." example:"/srv/orders"`
 }
 
 // Validate implements [Spec].
@@ -19,6 +19,6 @@ func (r *FolderRules) Validate() Faults {
 	case path.IsAbs(r.Root) || filepath.IsAbs(r.Root) || filepath.IsLocal(r.Root):
 		return nil
 	}
-	f.Add("/root", "is %q; the path of a folder is needed, such as orders or /srv/orders, without .. and without blanks around it", r.Root)
+	f.Add("/root", "must be a folder path such as orders or /srv/orders, without .. or surrounding whitespace, got %q", r.Root)
 	return f
 }

@@ -8,8 +8,8 @@ import (
 
 // BreakerRules say when a circuit breaker opens and for how long.
 type BreakerRules struct {
-	Failures int      `json:"failures" title:"Failures" help:"Failures in a row that open the breaker; 0 switches it off." default:"5" min:"0" max:"1000"`
-	OpenFor  Duration `json:"open_for" title:"Open for" help:"How long calls fail at once before one is let through as a trial." default:"10s"`
+	Failures int      `json:"failures" title:"Failures" help:"Number of consecutive failures that open the breaker; 0 disables it." default:"5" min:"0" max:"1000"`
+	OpenFor  Duration `json:"open_for" title:"Open for" help:"How long calls fail immediately before a trial call is allowed through." default:"10s"`
 }
 
 func (s *OutgoingSpec) validateHTTP(f *Faults) {
@@ -19,13 +19,13 @@ func (s *OutgoingSpec) validateHTTP(f *Faults) {
 	u, err := url.Parse(strings.NewReplacer("{", "", "}", "").Replace(s.URL))
 	switch {
 	case err != nil:
-		f.Add("/url", "is not a URL")
+		f.Add("/url", "is not a valid URL")
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		f.Add("/url", "is %q; an address such as https://api.partner.example/v1 is needed", s.URL)
+		f.Add("/url", "must be a URL such as https://api.partner.example/v1, got %q", s.URL)
 	case u.User != nil:
-		f.Add("/url", "has credentials in it; put them into a security definition and name it in security")
+		f.Add("/url", "must not contain credentials; put them in a security definition and reference it in the security field")
 	case strings.ContainsAny(beforePath(s.URL), "{}"):
-		f.Add("/url", "has a parameter in the host; parameters may stand only in the path")
+		f.Add("/url", "has a parameter in the host; parameters are allowed only in the path")
 	}
 	for _, name := range sortedKeys(s.Headers) {
 		if !validHeader(name, s.Headers[name]) {
@@ -33,10 +33,10 @@ func (s *OutgoingSpec) validateHTTP(f *Faults) {
 		}
 	}
 	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
-		f.Add("/tls/key", "a client certificate and its key go together")
+		f.Add("/tls/key", "a client certificate and its key must be set together")
 	}
 	if s.Timeout == 0 {
-		f.Add("/timeout", "is 0; a length of time is needed")
+		f.Add("/timeout", "must be greater than 0")
 	}
 }
 
@@ -57,12 +57,12 @@ func PathParams(raw string) ([]string, error) {
 	var names []string
 	for _, m := range paramText.FindAllStringSubmatch(raw, -1) {
 		if !isIdentifier(m[1]) {
-			return nil, Errorf(Invalid, "parse URL", "", "the parameter {%s} has no good name; use letters, digits and _", m[1])
+			return nil, Errorf(Invalid, "parse URL", "", "invalid parameter name {%s}; use letters, digits and _", m[1])
 		}
 		names = append(names, m[1])
 	}
 	if strings.ContainsAny(paramText.ReplaceAllString(raw, ""), "{}") {
-		return nil, Errorf(Invalid, "parse URL", "", "a brace is not closed")
+		return nil, Errorf(Invalid, "parse URL", "", "unclosed brace")
 	}
 	return names, nil
 }

@@ -23,10 +23,10 @@ func sqlOptions(driver string) []string {
 func (s *OutgoingSpec) validateSQL(f *Faults) {
 	if s.Driver == "sqlite" {
 		if s.Host != "" || s.Port != 0 || s.Username != "" || !s.Password.IsZero() {
-			f.Add("/host", "sqlite is a file: host, port, username and password do not apply")
+			f.Add("/host", "host, port, username and password do not apply to sqlite")
 		}
 		if strings.ContainsAny(s.Database, "/\\\x00:?") || strings.HasPrefix(s.Database, ".") {
-			f.Add("/database", "is %q; with sqlite a plain file name in the node's data folder is needed", s.Database)
+			f.Add("/database", "for sqlite, must be a plain file name in the node's data_folder, got %q", s.Database)
 		}
 	} else if s.Host == "" {
 		f.Add("/host", "host is required for %s", s.Driver)
@@ -34,10 +34,10 @@ func (s *OutgoingSpec) validateSQL(f *Faults) {
 	allowed := sqlOptions(s.Driver)
 	for _, name := range sortedKeys(s.Options) {
 		if !slices.Contains(allowed, name) {
-			f.Add("/options/"+escapePointer(name), "is not allowed for %s; allowed are %s", s.Driver, strings.Join(allowed, ", "))
+			f.Add("/options/"+escapePointer(name), "is not allowed for %s; valid options are %s", s.Driver, strings.Join(allowed, ", "))
 		}
 	}
 	if s.QueryTimeout == 0 {
-		f.Add("/query_timeout", "is 0; a length of time is needed")
+		f.Add("/query_timeout", "must be greater than 0")
 	}
 }

@@ -31,9 +31,9 @@ func ParsePattern(path string) (Pattern, error) {
 	case !strings.HasPrefix(path, "/"):
 		return p, fmt.Errorf("the path %q does not start with /", path)
 	case len(path) > MaxPattern:
-		return p, fmt.Errorf("the path has more than %d bytes", MaxPattern)
+		return p, fmt.Errorf("the path is longer than %d bytes", MaxPattern)
 	case strings.HasPrefix(path, "/signalbox/") || path == "/signalbox":
-		return p, fmt.Errorf("paths under /signalbox belong to the product; choose another")
+		return p, fmt.Errorf("paths under /signalbox are reserved; choose another path")
 	}
 	seen := map[string]bool{}
 	parts := strings.Split(path[1:], "/")
@@ -54,7 +54,7 @@ func ParsePattern(path string) (Pattern, error) {
 func parseSegment(part string, last bool) (Segment, error) {
 	switch {
 	case part == "" && !last:
-		return Segment{}, fmt.Errorf("there are two slashes in a row")
+		return Segment{}, fmt.Errorf("consecutive slashes are not allowed")
 	case part == "." || part == "..":
 		return Segment{}, fmt.Errorf("%q is not allowed as a segment", part)
 	case strings.HasPrefix(part, "{") && strings.HasSuffix(part, "}"):
@@ -63,13 +63,13 @@ func parseSegment(part string, last bool) (Segment, error) {
 			return Segment{}, fmt.Errorf("%s may only be the last segment", part)
 		}
 		if !isIdentifier(name) {
-			return Segment{}, fmt.Errorf("the parameter %s has no good name; use letters, digits and _", part)
+			return Segment{}, fmt.Errorf("invalid parameter name %s; use letters, digits and _", part)
 		}
 		return Segment{Param: name, Rest: rest}, nil
 	case strings.ContainsAny(part, "{}"):
-		return Segment{}, fmt.Errorf("the segment %q mixes text and a parameter; a parameter is a whole segment", part)
+		return Segment{}, fmt.Errorf("the segment %q mixes text and a parameter; a parameter must be a whole segment", part)
 	case strings.ContainsAny(part, "?#% \\") || strings.ContainsFunc(part, unicode.IsControl):
-		return Segment{}, fmt.Errorf("the segment %q has a character that is not allowed (?, #, %%, \\, blank or control); write text undecoded", part)
+		return Segment{}, fmt.Errorf("the segment %q contains an invalid character (?, #, %%, \\, whitespace or a control character); do not percent-encode the path", part)
 	}
 	return Segment{Literal: part}, nil
 }

@@ -62,7 +62,7 @@ func (p *planner) add(doc Document) {
 		place = doc.From + " (" + key + ")"
 	}
 	if _, ok := KindNamed(doc.Kind); !ok {
-		p.faults.Add("", "%s: there is no kind %q%s", place, doc.Kind, didYouMean(doc.Kind, KindNames()))
+		p.faults.Add("", "%s: unknown kind %q%s", place, doc.Kind, didYouMean(doc.Kind, KindNames()))
 		return
 	}
 	if err := CheckName(doc.Name); err != nil {

@@ -100,10 +100,10 @@ func TestNewPlanFaults(t *testing.T) {
 	}
 	want := []string{
 		`/service f.yaml, document 1 (channel/c): service is required`,
-		` f.yaml, document 1 (chanel/d): there is no kind "chanel"; did you mean "channel"?`,
-		` f.yaml, document 1 (channel/a/b): the name "a/b" has the character '/' at 1; a name starts with a letter or a digit and goes on with those, blanks and any of ._-:()@+`,
+		` f.yaml, document 1 (chanel/d): unknown kind "chanel"; did you mean "channel"?`,
+		` f.yaml, document 1 (channel/a/b): the name "a/b" has the invalid character '/' at 1; a name starts with a letter or a digit and may contain letters, digits, spaces and any of ._-:()@+`,
 		` f.yaml, document 1 (channel/c): the same definition is also in f.yaml, document 1`,
-		`/max_in_flight balancer/b: is 0; at least 1 is needed`,
+		`/max_in_flight balancer/b: 0 is too small; the minimum is 1`,
 	}
 	if strings.Join(got, "\n") != strings.Join(want, "\n") {
 		t.Errorf("the faults are\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -139,7 +139,7 @@ func TestNewPlanSeals(t *testing.T) {
 		t.Errorf("NewPlan() = %v\n%s\nwant\n%s", err, shown(plan), want)
 	}
 	_, err = odb.NewPlan(odb.PlanInput{Current: current, Documents: docs})
-	if odb.KindOf(err) != odb.Invalid || !strings.Contains(err.Error(), "in clear") || strings.Contains(err.Error(), "other") {
+	if odb.KindOf(err) != odb.Invalid || !strings.Contains(err.Error(), "plaintext") || strings.Contains(err.Error(), "other") {
 		t.Errorf("without Seal: %v", err)
 	}
 	_, err = odb.NewPlan(odb.PlanInput{Current: current, Documents: []odb.Document{document("security", "broken", `{"username":"u","password":"x"}`)}, Seal: seal})

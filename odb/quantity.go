@@ -34,7 +34,7 @@ func (d Duration) MarshalJSON() ([]byte, error) { return json.Marshal(d.String()
 func (d *Duration) UnmarshalJSON(b []byte) error {
 	var s string
 	if err := json.Unmarshal(b, &s); err != nil {
-		return fmt.Errorf("a duration is a string such as %q", "2s")
+		return fmt.Errorf("a duration must be a string such as %q", "2s")
 	}
 	v, err := ParseDuration(s)
 	*d = v
@@ -45,7 +45,7 @@ func (d *Duration) UnmarshalJSON(b []byte) error {
 func ParseDuration(s string) (Duration, error) {
 	v, err := time.ParseDuration(s)
 	if err != nil {
-		return 0, fmt.Errorf("%q is not a duration; write for example 250ms, 2s or 1h30m", s)
+		return 0, fmt.Errorf("%q is not a duration; use a value such as 250ms, 2s or 1h30m", s)
 	}
 	if v < 0 {
 		return 0, fmt.Errorf("the duration %q is negative", s)
@@ -96,7 +96,7 @@ func ParseSize(text string) (Size, error) {
 	}
 	n, err := strconv.ParseInt(num, 10, 64)
 	if err != nil || n < 0 || n > math.MaxInt64/unit {
-		return 0, fmt.Errorf("%q is not a size; write for example 4096, 64KiB or 1MiB", text)
+		return 0, fmt.Errorf("%q is not a size; use a value such as 4096, 64KiB or 1MiB", text)
 	}
 	return Size(n * unit), nil
 }

@@ -58,7 +58,7 @@ func (r *jsonReader) value(depth int) (any, error) {
 	return r.object(depth + 1)
 }
 
-var errTooDeep = fmt.Errorf("there are more than %d levels", maxDocumentDeep)
+var errTooDeep = fmt.Errorf("nesting exceeds %d levels", maxDocumentDeep)
 
 func (r *jsonReader) list(depth int) (any, error) {
 	out := []any{}
@@ -82,7 +82,7 @@ func (r *jsonReader) object(depth int) (any, error) {
 		}
 		key, _ := t.(string) // the decoder lets nothing else be a key
 		if _, twice := out[key]; twice {
-			return nil, fmt.Errorf("the key %q is there twice", key)
+			return nil, fmt.Errorf("duplicate key %q", key)
 		}
 		if out[key], err = r.value(depth); err != nil {
 			return nil, unfinished(err)

@@ -59,12 +59,12 @@ func (p yamlPart) read() (tree any, err error) {
 		return nil, nil
 	}
 	if len(p.text) > maxDocument {
-		return nil, fmt.Errorf("the document at line %d has %d bytes; at most %d are allowed", p.line+1, len(p.text), maxDocument)
+		return nil, fmt.Errorf("the document at line %d is too large: %d bytes, the limit is %d", p.line+1, len(p.text), maxDocument)
 	}
 	defer func() {
 		// The parser is not ours, and what it reads comes from anywhere.
 		if r := recover(); r != nil {
-			tree, err = nil, fmt.Errorf("the document at line %d is not YAML", p.line+1)
+			tree, err = nil, fmt.Errorf("the document at line %d is not valid YAML", p.line+1)
 		}
 	}()
 	tokens := lexer.Tokenize(p.text)
@@ -82,7 +82,7 @@ func (p yamlPart) read() (tree any, err error) {
 			return nil, err
 		}
 		if v != nil && tree != nil {
-			return nil, fmt.Errorf("the document at line %d is not one value", p.line+1)
+			return nil, fmt.Errorf("the document at line %d is not a single value", p.line+1)
 		}
 		if v != nil {
 			tree = v
@@ -104,7 +104,7 @@ func (p yamlPart) empty() bool {
 // bounded refuses what would take the parser too long or too deep.
 func (p yamlPart) bounded(tokens token.Tokens) error {
 	if len(tokens) > maxTokens {
-		return fmt.Errorf("the document at line %d has more than %d parts", p.line+1, maxTokens)
+		return fmt.Errorf("the document at line %d has more than %d tokens", p.line+1, maxTokens)
 	}
 	depth, line, nested := 0, 0, 0 // nested counts what opens a level on one line
 	for _, t := range tokens {
@@ -139,7 +139,7 @@ var placeInText = regexp.MustCompile(`\[(\d+):(\d+)\]`)
 func (p yamlPart) syntaxError(err error) error {
 	e, ok := errors.AsType[yaml.Error](err)
 	if !ok || e.GetToken() == nil {
-		return fmt.Errorf("the document at line %d is not YAML", p.line+1)
+		return fmt.Errorf("the document at line %d is not valid YAML", p.line+1)
 	}
 	msg := placeInText.ReplaceAllStringFunc(e.GetMessage(), func(m string) string {
 		place := placeInText.FindStringSubmatch(m)
@@ -155,9 +155,9 @@ func (p yamlPart) blankFault(line int) string {
 	for _, l := range lines[max(0, min(line-2, len(lines))):max(0, min(line, len(lines)))] {
 		switch {
 		case strings.ContainsRune(l, '\u00a0'):
-			return "; there is a no-break space (U+00A0), as copied from a web page, where a blank is needed"
+			return "; the line contains a no-break space (U+00A0), often copied from a web page; replace it with a regular space"
 		case strings.HasPrefix(strings.TrimLeft(l, " "), "\t"):
-			return "; the line begins with a tab, and YAML takes only blanks there"
+			return "; the line starts with a tab, but YAML must be indented with spaces"
 		}
 	}
 	return ""
@@ -210,13 +210,13 @@ func (r *yamlReader) value(n ast.Node, depth int) (any, error) {
 		}
 		return nil, r.part.at(n.Start, "the tag %s is not supported", n.Start.Value)
 	}
-	return nil, r.part.at(n.GetToken(), "this is not supported")
+	return nil, r.part.at(n.GetToken(), "unsupported YAML syntax")
 }
 
 // spend takes the size of a value off the budget.
 func (r *yamlReader) spend(n ast.Node, size int) error {
 	if r.budget -= size + 1; r.budget < 0 {
-		return r.part.at(n.GetToken(), "the document's aliases make it larger than %d bytes", maxDocument)
+		return r.part.at(n.GetToken(), "the document exceeds %d bytes when its aliases are expanded", maxDocument)
 	}
 	return nil
 }
@@ -255,11 +255,11 @@ func (r *yamlReader) object(pairs []*ast.MappingValueNode, depth int) (any, erro
 		}
 		scalar, ok := pair.Key.(ast.ScalarNode)
 		if !ok {
-			return nil, r.part.at(pair.Key.GetToken(), "a key is a text")
+			return nil, r.part.at(pair.Key.GetToken(), "a key must be a string")
 		}
 		key := scalar.GetToken().Value
 		if _, twice := out[key]; twice {
-			return nil, r.part.at(scalar.GetToken(), "the key %q is there twice", key)
+			return nil, r.part.at(scalar.GetToken(), "duplicate key %q", key)
 		}
 		if err := r.spend(scalar, len(key)); err != nil {
 			return nil, err
@@ -285,9 +285,9 @@ func (r *yamlReader) named(n ast.Node, depth int) (any, error) {
 	value, known := r.anchors[name]
 	switch {
 	case !known:
-		return nil, r.part.at(n.GetToken(), "there is no anchor %q before this alias", name)
+		return nil, r.part.at(n.GetToken(), "anchor %q is not defined before this alias", name)
 	case r.open[name]:
-		return nil, r.part.at(n.GetToken(), "the alias %q is inside of what it stands for", name)
+		return nil, r.part.at(n.GetToken(), "alias %q refers to a value that contains it", name)
 	}
 	r.open[name] = true
 	defer delete(r.open, name)

@@ -10,11 +10,11 @@ import (
 
 // Retention says how much of its past an ODB keeps. 0 is no limit.
 type Retention struct {
-	HistoryDays      int `json:"history_days" jsonschema:"revisions of the change log that are older go"`
-	HistoryRevisions int `json:"history_revisions" jsonschema:"revisions beyond so many go, the oldest first"`
-	AuditDays        int `json:"audit_days" jsonschema:"entries of the audit log that are older go"`
-	PackageVersions  int `json:"package_versions" jsonschema:"of each package the newest so many stay, though nothing needs them"`
-	RunDays          int `json:"run_days" jsonschema:"runs of jobs that ended earlier go"`
+	HistoryDays      int `json:"history_days" jsonschema:"days to retain revisions of the change log"`
+	HistoryRevisions int `json:"history_revisions" jsonschema:"maximum number of revisions to retain; the oldest are removed first"`
+	AuditDays        int `json:"audit_days" jsonschema:"days to retain audit log entries"`
+	PackageVersions  int `json:"package_versions" jsonschema:"number of recent versions to retain per package, even if unused"`
+	RunDays          int `json:"run_days" jsonschema:"days to retain finished job runs"`
 }
 
 // DefaultRetention holds until an administrator says otherwise. Two years of both
@@ -37,7 +37,7 @@ func (r Retention) Validate() error {
 		{"run_days", r.RunDays, 1, 36500},
 	} {
 		if x.n != 0 && (x.n < x.least || x.n > x.most) {
-			f.Add("/"+x.name, "is %d; a number from %d to %d, or 0 for no limit, is needed", x.n, x.least, x.most)
+			f.Add("/"+x.name, "%d is out of range; must be between %d and %d, or 0 for no limit", x.n, x.least, x.most)
 		}
 	}
 	return f.Err("set retention", "")
@@ -86,26 +86,26 @@ const (
 // that of a log from which nothing was.
 type LogStart struct {
 	Seq     int64     `json:"seq" jsonschema:"the last revision or entry that was removed"`
-	Hash    string    `json:"hash,omitempty" jsonschema:"its hash, which the chain goes on from"`
-	Removed int64     `json:"removed" jsonschema:"how many were removed in all"`
-	At      time.Time `json:"at" jsonschema:"when the last of them were"`
+	Hash    string    `json:"hash,omitempty" jsonschema:"its hash, from which the chain continues"`
+	Removed int64     `json:"removed" jsonschema:"total number removed"`
+	At      time.Time `json:"at" jsonschema:"time of the most recent removal"`
 }
 
 // Stored is one thing that an ODB keeps and what can go of it.
 type Stored struct {
 	What       string `json:"what" jsonschema:"packages, history, audit, runs or once"`
 	Kept       int64  `json:"kept" jsonschema:"versions, revisions, entries, runs or once keys"`
-	Bytes      int64  `json:"bytes" jsonschema:"about what they take"`
-	Spare      int64  `json:"spare" jsonschema:"how many of them nothing needs and the retention lets go"`
-	SpareBytes int64  `json:"spare_bytes,omitempty" jsonschema:"of packages"`
+	Bytes      int64  `json:"bytes" jsonschema:"approximate size in bytes"`
+	Spare      int64  `json:"spare" jsonschema:"how many are unused and past their retention"`
+	SpareBytes int64  `json:"spare_bytes,omitempty" jsonschema:"size of the removable packages"`
 }
 
 // Storage is what an ODB keeps, or what was freed of it.
 type Storage struct {
 	Retention Retention `json:"retention"`
 	Stored    []Stored  `json:"stored"`
-	FileBytes int64     `json:"file_bytes,omitempty" jsonschema:"size of SQLite's file"`
-	FreeBytes int64     `json:"free_bytes,omitempty" jsonschema:"of it, what is not in use"`
+	FileBytes int64     `json:"file_bytes,omitempty" jsonschema:"size of the SQLite file"`
+	FreeBytes int64     `json:"free_bytes,omitempty" jsonschema:"unused space in the SQLite file"`
 }
 
 // Removed says what was freed, or could be; empty for nothing.

@@ -21,25 +21,25 @@ const (
 func (r Run) Clean() (Run, error) {
 	var f Faults
 	if !IsID(r.ID) {
-		f.Add("/id", "is %.40q; an id is needed", r.ID)
+		f.Add("/id", "must be a valid ID, got %.40q", r.ID)
 	}
 	if r.Job == "" || cutText(r.Job, maxRunJob) != r.Job {
-		f.Add("/job_id", "is %.80q; a text of at most %d characters is needed", r.Job, maxRunJob)
+		f.Add("/job_id", "%.80q is invalid; must be a string of at most %d characters", r.Job, maxRunJob)
 	}
 	if r.Name == "" {
-		f.Add("/job", "the job's name is missing")
+		f.Add("/job", "the job name is missing")
 	}
 	if r.Planned.IsZero() {
-		f.Add("/planned", "the instant is missing")
+		f.Add("/planned", "the scheduled time is missing")
 	}
 	if !r.Origin.valid() {
-		f.Add("/origin", "is %.20q; schedule, backfill, hand or job is needed", r.Origin)
+		f.Add("/origin", "must be schedule, backfill, hand or job, got %.20q", r.Origin)
 	}
 	if !r.State.valid() {
-		f.Add("/state", "is %.20q; there is no such state", r.State)
+		f.Add("/state", "unknown state %.20q", r.State)
 	}
 	if r.After != "" && !IsID(r.After) {
-		f.Add("/after", "is %.40q; the id of a run is needed", r.After)
+		f.Add("/after", "must be a run ID, got %.40q", r.After)
 	}
 	if len(r.Payload) > 0 {
 		var payload JSON
@@ -93,11 +93,11 @@ func tail(s string, limit int) string {
 func (s JobState) Clean() (JobState, error) {
 	var f Faults
 	if s.Job == "" || cutText(s.Job, maxRunJob) != s.Job {
-		f.Add("/job", "is %.80q; a text of at most %d characters is needed", s.Job, maxRunJob)
+		f.Add("/job", "%.80q is invalid; must be a string of at most %d characters", s.Job, maxRunJob)
 	}
 	if cutText(s.Counted, maxRunCounted) != s.Counted {
-		f.Add("/counted", "is no text of at most %d characters", maxRunCounted)
+		f.Add("/counted", "must be a string of at most %d characters", maxRunCounted)
 	}
 	s.By, s.Why = cutText(s.By, maxRunBy), cutText(s.Why, maxRunReason)
-	return s, f.Err("write state of job", s.Job)
+	return s, f.Err("write job state", s.Job)
 }

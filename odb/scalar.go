@@ -18,7 +18,7 @@ func scalar(value any, f *Field, to reflect.Value) (fault string) {
 	case TypeBoolean:
 		b, ok := value.(bool)
 		if !ok {
-			return fmt.Sprintf("is %s; true or false is needed", jsonType(value))
+			return fmt.Sprintf("must be true or false, got %s", jsonType(value))
 		}
 		to.SetBool(b)
 		return ""
@@ -47,9 +47,9 @@ func plain(value any, f *Field, to reflect.Value) string {
 	s, ok := value.(string)
 	switch {
 	case !ok:
-		return fmt.Sprintf("is %s; a text is needed", jsonType(value))
+		return fmt.Sprintf("must be a string, got %s", jsonType(value))
 	case len(f.Enum) > 0 && !slices.Contains(f.Enum, s):
-		return fmt.Sprintf("is %q; one of %s is needed%s", s, strings.Join(f.Enum, ", "), maybe(s, f.Enum))
+		return fmt.Sprintf("invalid value %q; must be one of %s%s", s, strings.Join(f.Enum, ", "), maybe(s, f.Enum))
 	case f.Required && s == "":
 		return f.Name + " is required"
 	}
@@ -70,7 +70,7 @@ func quantity[T Duration | Size](value any, to reflect.Value, parse func(string)
 	s, ok := value.(string)
 	if !ok {
 		_, err := parse("")
-		return fmt.Sprintf("is %s; %s", jsonType(value), needs(err))
+		return fmt.Sprintf("got %s; %s", jsonType(value), needs(err))
 	}
 	v, err := parse(s)
 	if err != nil {
@@ -89,7 +89,7 @@ func needs(err error) string {
 func number(value any, f *Field, to reflect.Value) string {
 	n, ok := value.(json.Number)
 	if !ok {
-		return fmt.Sprintf("is %s; a number is needed", jsonType(value))
+		return fmt.Sprintf("must be a number, got %s", jsonType(value))
 	}
 	if f.Type == TypeNumber {
 		v, err := n.Float64()
@@ -104,11 +104,11 @@ func number(value any, f *Field, to reflect.Value) string {
 	case errors.Is(err, strconv.ErrRange):
 		return fmt.Sprintf("%s is out of range", n)
 	case err != nil:
-		return fmt.Sprintf("is %s; a whole number is needed", n)
+		return fmt.Sprintf("must be an integer, got %s", n)
 	case f.Min != nil && v < *f.Min:
-		return fmt.Sprintf("is %d; at least %d is needed", v, *f.Min)
+		return fmt.Sprintf("%d is too small; the minimum is %d", v, *f.Min)
 	case f.Max != nil && v > *f.Max:
-		return fmt.Sprintf("is %d; at most %d is allowed", v, *f.Max)
+		return fmt.Sprintf("%d is too large; the maximum is %d", v, *f.Max)
 	}
 	to.SetInt(v)
 	return ""

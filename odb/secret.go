@@ -59,7 +59,7 @@ func (s Secret) Format(f fmt.State, _ rune) { _, _ = io.WriteString(f, s.String(
 func (s Secret) LogValue() slog.Value { return slog.StringValue(s.String()) }
 
 // errClearSecret is what marshalling a secret in clear yields.
-var errClearSecret = errors.New("a secret in clear cannot be encoded; seal it first")
+var errClearSecret = errors.New("a plaintext secret cannot be encoded; encrypt it first")
 
 // MarshalJSON writes the reference and refuses a secret in clear.
 func (s Secret) MarshalJSON() ([]byte, error) {
@@ -99,7 +99,7 @@ func (s *Secret) UnmarshalJSON(b []byte) error {
 }
 
 // errSecretForm is what anything but a text or a reference yields.
-var errSecretForm = errors.New(`a secret is a string or {"ref": "env:NAME"}, {"ref": "file:PATH"}, {"ref": "cred:NAME"} or {"ref": "sealed:…"}`)
+var errSecretForm = errors.New(`a secret must be a string or {"ref": "env:NAME"}, {"ref": "file:PATH"}, {"ref": "cred:NAME"} or {"ref": "sealed:…"}`)
 
 // maxCredential is the longest name of a systemd credential.
 const maxCredential = 200
@@ -113,16 +113,16 @@ var credential = regexp.MustCompile(`^` + credentialName + `$`)
 func checkSecretRef(ref string) error {
 	scheme, rest, ok := strings.Cut(ref, ":")
 	if !ok || rest == "" {
-		return fmt.Errorf("the secret's reference has no scheme; use env:NAME, file:PATH, cred:NAME or sealed:…")
+		return fmt.Errorf("the secret reference has no scheme; use env:NAME, file:PATH, cred:NAME or sealed:…")
 	}
 	switch scheme {
 	case "sealed", "env", "file":
 		return nil
 	case "cred":
 		if !credential.MatchString(rest) {
-			return fmt.Errorf("%.60q is not the name of a systemd credential: a letter, digit or _, then those and any of .@+-, at most %d characters", rest, maxCredential)
+			return fmt.Errorf("%.60q is not a valid systemd credential name: it must start with a letter, digit or _, may also contain any of .@+-, and is limited to %d characters", rest, maxCredential)
 		}
 		return nil
 	}
-	return fmt.Errorf("the secret's reference has the unknown scheme %q; use env:NAME, file:PATH, cred:NAME or sealed:…", scheme)
+	return fmt.Errorf("the secret reference has the unknown scheme %q; use env:NAME, file:PATH, cred:NAME or sealed:…", scheme)
 }

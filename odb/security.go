@@ -11,35 +11,35 @@ import (
 
 // SecuritySpec is a credential: a channel demands it or an outgoing presents it.
 type SecuritySpec struct {
-	Type     string `json:"type" title:"Type" help:"How the caller proves who it is." enum:"basic,apikey,jwt,certificate" default:"basic"`
-	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential opens nothing." default:"true"`
-	Username string `json:"username" title:"User" help:"User of HTTP Basic; of an API key the name that services see." when:"type=basic,apikey"`
-	Password Secret `json:"password" title:"Password" help:"Password of HTTP Basic." when:"type=basic" required:"true"`
+	Type     string `json:"type" title:"Type" help:"Authentication method." enum:"basic,apikey,jwt,certificate" default:"basic"`
+	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true"`
+	Username string `json:"username" title:"User" help:"User name for HTTP Basic. For an API key, the user name that services see." when:"type=basic,apikey"`
+	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic." when:"type=basic" required:"true"`
 	Realm    string `json:"realm" title:"Realm" help:"Realm shown to the client." when:"type=basic" default:"Signalbox"`
 
 	Header string `json:"header" title:"Header" help:"Header that carries the key." when:"type=apikey" default:"X-API-Key"`
-	Prefix string `json:"prefix" title:"Prefix" help:"Text before the key in the header, such as Bearer." when:"type=apikey"`
+	Prefix string `json:"prefix" title:"Prefix" help:"Text that precedes the key in the header, such as Bearer." when:"type=apikey"`
 	Key    Secret `json:"key" title:"Key" help:"The API key." when:"type=apikey" required:"true"`
 
-	Algorithms []string          `json:"algorithms" title:"Algorithms" help:"Signature algorithms that are accepted; all of one family (HS, or RS/PS/ES/EdDSA)." when:"type=jwt" default:"RS256" enum:"HS256,HS384,HS512,RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA"`
-	Secret     Secret            `json:"secret" title:"Shared secret" help:"Secret of the HS algorithms, at least 32 bytes." when:"type=jwt"`
+	Algorithms []string          `json:"algorithms" title:"Algorithms" help:"Accepted signature algorithms. All must be from one family: HS, or RS/PS/ES/EdDSA." when:"type=jwt" default:"RS256" enum:"HS256,HS384,HS512,RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA"`
+	Secret     Secret            `json:"secret" title:"Shared secret" help:"Shared secret for the HS algorithms, at least 32 bytes long." when:"type=jwt"`
 	PublicKeys string            `json:"public_keys" title:"Public keys" help:"PEM public keys or certificates, or a JWKS document." when:"type=jwt" multiline:"true"`
-	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"File of a JWKS document on every node; read again when it changes." when:"type=jwt"`
-	JWKSURL    string            `json:"jwks_url" title:"JWKS URL" help:"Address of a JWKS document; fetched again every jwks_every and, at most once in 10 s, for an unknown key id." when:"type=jwt"`
-	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS URL is fetched again." when:"type=jwt" default:"15m"`
-	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"Private, loopback and metadata addresses of the JWKS URL are refused unless a network here has them." when:"type=jwt"`
-	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of iss; empty accepts any." when:"type=jwt"`
-	Audience   []string          `json:"audience" title:"Audience" help:"One of these must be in aud; empty accepts any." when:"type=jwt"`
-	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims that must have these values (a list claim must contain it; a scope claim counts its words). A good token without them gets 403." when:"type=jwt"`
-	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user." when:"type=jwt" default:"sub"`
-	Leeway     Duration          `json:"leeway" title:"Leeway" help:"How far clocks may differ." when:"type=jwt" default:"30s"`
+	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"Path of a JWKS file on every node. It is reloaded when it changes." when:"type=jwt"`
+	JWKSURL    string            `json:"jwks_url" title:"JWKS URL" help:"URL of a JWKS document. It is refreshed at the jwks_every interval and when a token has an unknown key ID (at most once every 10 seconds)." when:"type=jwt"`
+	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m"`
+	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL may resolve to a private, loopback or metadata address only if the address is in one of these networks." when:"type=jwt"`
+	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of the iss claim. If empty, any issuer is accepted." when:"type=jwt"`
+	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values. If empty, any audience is accepted." when:"type=jwt"`
+	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt"`
+	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user name." when:"type=jwt" default:"sub"`
+	Leeway     Duration          `json:"leeway" title:"Leeway" help:"Allowed clock skew." when:"type=jwt" default:"30s"`
 
-	Authority   string   `json:"authority" title:"Authority" help:"PEM certificates of the authorities that sign those of clients. A client's own certificate may stand here as well." when:"type=certificate" required:"true" multiline:"true"`
-	Subjects    []string `json:"subjects" title:"Subjects" help:"One of these must be in the client's certificate, as its common name, a host, an e-mail address or a URI; empty accepts all that the authority signed." when:"type=certificate" example:"erp.acme.example"`
-	Revoked     string   `json:"revoked" title:"Revocation lists" help:"The authorities' PEM lists of certificates that are not good any more." when:"type=certificate" multiline:"true"`
-	RevokedFile string   `json:"revoked_file" title:"File of revocation lists" help:"Such lists, PEM or DER, in a file on every node; read again when it changes." when:"type=certificate"`
+	Authority   string   `json:"authority" title:"Certificate authority" help:"PEM certificates of the CAs that issue client certificates. An individual client's certificate can also be listed." when:"type=certificate" required:"true" multiline:"true"`
+	Subjects    []string `json:"subjects" title:"Subjects" help:"The client certificate must contain one of these as its common name, DNS name, email address or URI. If empty, any certificate issued by the CA is accepted." when:"type=certificate" example:"erp.acme.example"`
+	Revoked     string   `json:"revoked" title:"Revocation lists" help:"Certificate revocation lists (CRLs) from the CAs, in PEM format." when:"type=certificate" multiline:"true"`
+	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate"`
 
-	Description string `json:"description" title:"Description" help:"For people." multiline:"true"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
 // Validate checks what tags cannot: that a secret is not empty, and where a
@@ -49,14 +49,14 @@ func (s *SecuritySpec) Validate() Faults {
 	switch s.Type {
 	case "basic":
 		if s.Username == "" || strings.ContainsAny(s.Username, ":\r\n") {
-			f.Add("/username", "is %q; a user without colon or line break is needed", s.Username)
+			f.Add("/username", "must be a user name without colons or line breaks, got %q", s.Username)
 		}
 	case "apikey":
 		if !validHeader(s.Header, s.Prefix) {
 			f.Add("/header", "is not a valid header")
 		}
 		if k := s.Key.Clear(); k != "" && (len(k) < 8 || strings.ContainsAny(k, "\r\n\x00")) {
-			f.Add("/key", "at least 8 characters without line breaks are needed")
+			f.Add("/key", "must be at least 8 characters long, without line breaks")
 		}
 	case "jwt":
 		s.validateJWT(&f)
@@ -72,9 +72,9 @@ func (s *SecuritySpec) validateCertificate(f *Faults) {
 	case err != nil:
 		f.Add("/authority", "%v", err)
 	case len(found.Keys) > 0:
-		f.Add("/authority", "there is a private key in it, which nobody needs here; give the certificates alone")
+		f.Add("/authority", "must not contain a private key; provide only the certificates")
 	case len(found.Certificates) == 0:
-		f.Add("/authority", "there is no certificate in it")
+		f.Add("/authority", "no certificate found")
 	}
 	if _, err := keypair.ReadRevoked([]byte(s.Revoked)); s.Revoked != "" && err != nil {
 		f.Add("/revoked", "%v", err)
@@ -92,7 +92,7 @@ func (s *SecuritySpec) validateJWT(f *Faults) {
 	}
 	switch {
 	case len(s.Algorithms) == 0:
-		f.Add("/algorithms", "at least one algorithm is needed")
+		f.Add("/algorithms", "at least one algorithm is required")
 	case shared && public:
 		f.Add("/algorithms", "HS algorithms and public-key algorithms cannot be mixed: a public key could then be used as a shared secret")
 	case shared && s.Secret.IsZero():
@@ -102,14 +102,14 @@ func (s *SecuritySpec) validateJWT(f *Faults) {
 	case public && !s.Secret.IsZero():
 		f.Add("/secret", "a shared secret does not apply to public-key algorithms")
 	case public && sources != 1:
-		f.Add("/public_keys", "exactly one of public_keys, jwks_file and jwks_url is needed")
+		f.Add("/public_keys", "exactly one of public_keys, jwks_file and jwks_url is required")
 	}
 	if c := s.Secret.Clear(); c != "" && len(c) < 32 {
-		f.Add("/secret", "has %d bytes; at least 32 are needed", len(c))
+		f.Add("/secret", "must be at least 32 bytes long, got %d", len(c))
 	}
 	if s.JWKSURL != "" {
 		if u, err := url.Parse(s.JWKSURL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-			f.Add("/jwks_url", "is not an http or https address")
+			f.Add("/jwks_url", "must be an http or https URL")
 		}
 	}
 	for i, a := range s.JWKSAllow {
@@ -118,6 +118,6 @@ func (s *SecuritySpec) validateJWT(f *Faults) {
 		}
 	}
 	if s.JWKSURL != "" && s.JWKSEvery < Duration(1e9) {
-		f.Add("/jwks_every", "is %s; at least 1s is needed", s.JWKSEvery)
+		f.Add("/jwks_every", "must be at least 1s, got %s", s.JWKSEvery)
 	}
 }

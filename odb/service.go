@@ -6,21 +6,21 @@ import "strings"
 // writes Engine, Package and Hash; the rest is the administrator's and survives
 // a deployment.
 type ServiceSpec struct {
-	Engine         string   `json:"engine" title:"Engine" help:"What runs the code: go is compiled into the node, typescript is deployed." enum:"go,typescript" default:"typescript"`
-	Package        string   `json:"package" title:"Package" help:"The package that the code was deployed in." when:"engine=typescript" required:"true"`
-	Hash           string   `json:"hash" title:"Version" help:"SHA-256 of the package's content." when:"engine=typescript" required:"true"`
-	Enabled        bool     `json:"enabled" title:"Enabled" help:"A disabled service answers 503." default:"true"`
-	Timeout        Duration `json:"timeout" title:"Timeout" help:"Longest time a call may take; empty means what the code says, else 30s." example:"5s"`
-	MaxInFlight    int      `json:"max_in_flight" title:"Most calls at a time" help:"Calls beyond it are refused with 503; 0 means no limit. Counted per node." min:"0" max:"100000"`
-	ValidateOutput bool     `json:"validate_output" title:"Validate output" help:"Check each answer against the output schema; a wrong one is a 500. Costs about as much as checking the input."`
-	Note           string   `json:"note" title:"Note" help:"For people." multiline:"true"`
+	Engine         string   `json:"engine" title:"Engine" help:"Runtime of the service: go services are compiled into the binary, and typescript services are deployed to the cluster." enum:"go,typescript" default:"typescript"`
+	Package        string   `json:"package" title:"Package" help:"The deployed package that contains the code." when:"engine=typescript" required:"true"`
+	Hash           string   `json:"hash" title:"Version" help:"SHA-256 hash of the package content." when:"engine=typescript" required:"true"`
+	Enabled        bool     `json:"enabled" title:"Enabled" help:"A disabled service returns 503." default:"true"`
+	Timeout        Duration `json:"timeout" title:"Timeout" help:"Time limit for a call. If empty, the timeout declared in the code applies, or 30s if there is none." example:"5s"`
+	MaxInFlight    int      `json:"max_in_flight" title:"Max concurrent calls" help:"Calls over this limit are rejected with 503; 0 means no limit. Counted per node." min:"0" max:"100000"`
+	ValidateOutput bool     `json:"validate_output" title:"Validate output" help:"Validate each response against the output schema, and return 500 if it is invalid. Costs about as much as input validation."`
+	Note           string   `json:"note" title:"Note" help:"Free-form notes." multiline:"true"`
 }
 
 // Validate checks the form of the hash.
 func (s *ServiceSpec) Validate() Faults {
 	var f Faults
 	if s.Hash != "" && !IsHash(s.Hash) {
-		f.Add("/hash", "is %q; 64 hexadecimal digits (SHA-256) are needed", s.Hash)
+		f.Add("/hash", "must be a SHA-256 hash of 64 hexadecimal digits, got %q", s.Hash)
 	}
 	return f
 }

@@ -32,18 +32,18 @@ type Kind struct {
 // what is referenced comes before what refers.
 func Kinds() []Kind {
 	return append([]Kind{
-		{"security", "Security", "A credential that a channel demands or an outgoing connection presents.", func() Spec { return new(SecuritySpec) }, false, false},
-		{"service", "Service", "Named code that answers a request: where it comes from and how it may run.", func() Spec { return new(ServiceSpec) }, true, false},
-		{"outgoing", "Outgoing", "A connection to another system that services use by its name.", func() Spec { return new(OutgoingSpec) }, false, true},
+		{"security", "Security", "A credential that a channel requires or an outgoing connection presents.", func() Spec { return new(SecuritySpec) }, false, false},
+		{"service", "Service", "Named code that handles requests, with its package and runtime limits.", func() Spec { return new(ServiceSpec) }, true, false},
+		{"outgoing", "Outgoing", "A connection to a remote system, which services use by name.", func() Spec { return new(OutgoingSpec) }, false, true},
 		{"channel", "Channel", "An inbound endpoint that calls a service.", func() Spec { return new(ChannelSpec) }, false, false},
-		{"certificate", "Certificate", "A certificate with its key, by which the traffic port of every node speaks HTTPS.", func() Spec { return new(CertificateSpec) }, false, false},
-		{"balancer", "Balancer", "How the traffic port of every node admits and hands on requests.", func() Spec { return new(BalancerSpec) }, false, false},
-		{"calendar", "Calendar", "Days on which jobs are not called.", func() Spec { return new(CalendarSpec) }, false, false},
-		{"job", "Job", "When a service is called by the clock.", func() Spec { return new(JobSpec) }, false, false},
-		{"cache", "Cache", "How much services keep under a name to have it faster the next time, and how long.", func() Spec { return new(CacheSpec) }, false, false},
-		{"dictionary", "Dictionary", "Which code of one system is which of another one.", func() Spec { return new(DictionarySpec) }, false, false},
-		{"monitoring", "Monitoring", "What the nodes remember of messages, logs and traces, and whom they tell.", func() Spec { return new(MonitoringSpec) }, false, false},
-		{"redis", "Redis", "A server of your own for what changes fast: figures, and the state of services.", func() Spec { return new(RedisSpec) }, false, false},
+		{"certificate", "Certificate", "A TLS certificate and private key for HTTPS on every node's traffic port.", func() Spec { return new(CertificateSpec) }, false, false},
+		{"balancer", "Balancer", "Admission control and load balancing for every node's traffic port.", func() Spec { return new(BalancerSpec) }, false, false},
+		{"calendar", "Calendar", "Days on which jobs do not run.", func() Spec { return new(CalendarSpec) }, false, false},
+		{"job", "Job", "A schedule for calling a service.", func() Spec { return new(JobSpec) }, false, false},
+		{"cache", "Cache", "A named cache for services, with its size limits and expiry time.", func() Spec { return new(CacheSpec) }, false, false},
+		{"dictionary", "Dictionary", "A table that maps codes between systems.", func() Spec { return new(DictionarySpec) }, false, false},
+		{"monitoring", "Monitoring", "Message storage, logging and trace export settings for all nodes.", func() Spec { return new(MonitoringSpec) }, false, false},
+		{"redis", "Redis", "An external Redis server for fast-changing data: statistics and service state.", func() Spec { return new(RedisSpec) }, false, false},
 	}, testKinds()...)
 }
 

@@ -34,7 +34,7 @@ func jsonType(v any) string {
 	case nil:
 		return "null"
 	case string:
-		return fmt.Sprintf("the text %.40q", v)
+		return fmt.Sprintf("the string %.40q", v)
 	case json.Number:
 		return "the number " + v.String()
 	case bool:
@@ -51,7 +51,7 @@ func didYouMean(word string, known []string) string {
 	if near := Nearest(word, known); near != "" {
 		return fmt.Sprintf("; did you mean %q?", near)
 	}
-	return "; known are " + strings.Join(known, ", ")
+	return "; expected one of " + strings.Join(known, ", ")
 }
 
 // Nearest returns the word of known with the smallest edit distance to word,

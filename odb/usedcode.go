@@ -31,7 +31,7 @@ func LostCode(lost []Package) string {
 	const most = 3
 	var parts []string
 	for _, p := range lost[:min(most, len(lost))] {
-		parts = append(parts, fmt.Sprintf("package %s at %.12s, of %s", p.Name, p.Hash, firstFew(p.Services, most)))
+		parts = append(parts, fmt.Sprintf("package %s at %.12s (used by %s)", p.Name, p.Hash, firstFew(p.Services, most)))
 	}
 	if n := len(lost) - most; n > 0 {
 		parts = append(parts, fmt.Sprintf("%d more packages", n))

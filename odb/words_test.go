@@ -21,8 +21,8 @@ func TestNames(t *testing.T) {
 	}
 	for name, want := range map[string]string{
 		"":                                 "empty",
-		" a":                               "blanks around it",
-		"a\t":                              "blanks around it",
+		" a":                               "leading or trailing whitespace",
+		"a\t":                              "leading or trailing whitespace",
 		"e\u0301":                          "NFC",
 		".a":                               "starts with",
 		"-a":                               "starts with",

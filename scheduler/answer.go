@@ -100,7 +100,7 @@ func (l *leader) missing(n *node, r *run) {
 		return
 	}
 	l.release(r)
-	l.miss(r, "node "+n.name+" stopped before the call ended", nil)
+	l.miss(r, "node "+n.name+" stopped before the run finished", nil)
 }
 
 // runsOn notes in the ledger that a run goes on for some time.

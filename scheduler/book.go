@@ -33,10 +33,10 @@ func ownBook(own []Own) (*book, error) {
 	for _, o := range own {
 		table, faults := timetable.New(o.Rule)
 		if len(faults) > 0 {
-			return nil, fmt.Errorf("schedule own job %s: %s %s", o.Name, faults[0].Field, faults[0].Text)
+			return nil, fmt.Errorf("schedule built-in job %s: %s %s", o.Name, faults[0].Field, faults[0].Text)
 		}
 		if b.jobs[o.Name] != nil {
-			return nil, fmt.Errorf("schedule own job %s: there are two of that name", o.Name)
+			return nil, fmt.Errorf("schedule built-in job %s: duplicate name", o.Name)
 		}
 		spec := &odb.JobSpec{
 			Enabled: true, Missed: "once", MissedWindow: odb.Duration(7 * 24 * time.Hour), Overlap: "skip",
@@ -81,7 +81,7 @@ func (b *book) page(d odb.Named[*odb.JobSpec], snap *odb.Snapshot) (p *page, fau
 	}
 	table, faults := timetable.New(p.rule)
 	if len(faults) > 0 {
-		return p, fmt.Sprintf("it is not scheduled: %s %s", faults[0].Field, faults[0].Text)
+		return p, fmt.Sprintf("the job is not scheduled: %s %s", faults[0].Field, faults[0].Text)
 	}
 	p.table = table
 	return p, ""

@@ -17,7 +17,7 @@ func (s *Scheduler) Cancel(ctx context.Context, id, by string) bool {
 		r := l.runs[id]
 		known := r != nil && r.job.own == nil
 		if known {
-			l.evict(r, by+" cancelled it")
+			l.evict(r, by+" canceled it")
 		}
 		done <- known
 	})

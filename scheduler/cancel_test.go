@@ -28,6 +28,6 @@ func TestCancel(t *testing.T) {
 			}
 		}
 		c.until("00:03:00")
-		c.wants("00:01:00 job failed, it was ended, because ann cancelled it", "00:02:00 job skipped, ann cancelled it")
+		c.wants("00:01:00 job failed, the run was stopped because ann canceled it", "00:02:00 job skipped, ann canceled it")
 	}, "n1", "n2")
 }

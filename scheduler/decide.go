@@ -48,12 +48,12 @@ func decide(s scene) (verdict, string) {
 		if s.waiting == 0 {
 			return wait, ""
 		}
-		return skip, "one before it was still waiting"
+		return skip, "an earlier run was still queued"
 	default:
 		if s.running == 0 {
-			return skip, "one before it was still waiting"
+			return skip, "an earlier run was still queued"
 		}
-		return skip, "one before it was still running"
+		return skip, "the previous run was still in progress"
 	}
 }
 

@@ -116,7 +116,7 @@ func (l *leader) doOwn(r *run) {
 		switch {
 		case err == nil:
 		case errors.Is(ctx.Err(), context.DeadlineExceeded):
-			rep.State, rep.Reason = odb.RunTimedOut, "it took longer than it may"
+			rep.State, rep.Reason = odb.RunTimedOut, "the run exceeded its timeout"
 		default:
 			rep.State, rep.Reason = odb.RunFailed, err.Error()
 		}

@@ -16,13 +16,13 @@ func TestMissed(t *testing.T) {
 	for policy, want := range map[string][]string{
 		"skip": {
 			"00:10:00 job done",
-			"00:20:00 job skipped, no node could schedule then, and missed calls are not made up for",
-			"00:30:00 job skipped, no node could schedule then, and missed calls are not made up for",
+			"00:20:00 job skipped, no scheduler was available, and the job skips missed runs",
+			"00:30:00 job skipped, no scheduler was available, and the job skips missed runs",
 			"00:40:00 job done",
 		},
 		"once": {
 			"00:10:00 job done",
-			"00:20:00 job skipped, no node could schedule then; a later call makes up for it",
+			"00:20:00 job skipped, no scheduler was available; a later run catches up instead",
 			"00:30:00 job done",
 			"00:40:00 job done",
 		},
@@ -55,8 +55,8 @@ func TestLostNode(t *testing.T) {
 	}{
 		"again":             {"again", false, []string{"00:01:00 job done #2"}, 2},
 		"again, the leader": {"again", true, []string{"00:01:00 job done #2"}, 2},
-		"leave":             {"leave", false, []string{"00:01:00 job unknown, node n2 did not answer any more"}, 1},
-		"leave, the leader": {"leave", true, []string{"00:01:00 job unknown, node n1 did not answer any more"}, 1},
+		"leave":             {"leave", false, []string{"00:01:00 job unknown, node n2 stopped responding"}, 1},
+		"leave, the leader": {"leave", true, []string{"00:01:00 job unknown, node n1 stopped responding"}, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -116,7 +116,7 @@ func TestBelated(t *testing.T) {
 		c.until("00:01:10")
 		c.node("n2").cut.Store(true)
 		c.until("00:02:00")
-		c.wants("00:01:00 job unknown, node n2 did not answer any more")
+		c.wants("00:01:00 job unknown, node n2 stopped responding")
 		c.node("n2").cut.Store(false)
 		c.until("00:02:10")
 		c.wants("00:01:00 job done")
@@ -163,7 +163,7 @@ func TestEdits(t *testing.T) {
 		c.boot("n2")
 		c.until("00:13:00")
 		c.wants(
-			"00:06:00 moved skipped, no node could schedule then; a later call makes up for it",
+			"00:06:00 moved skipped, no scheduler was available; a later run catches up instead",
 			"00:08:00 moved done", "00:10:00 new done",
 		)
 	}, "n1")
@@ -178,10 +178,10 @@ func TestClockSet(t *testing.T) {
 		c.ahead.Store(int64(10 * time.Minute)) // it is 00:11:30 there
 		c.until("00:01:50")
 		c.wants(
-			"00:02:00 job skipped, no node could schedule then; a later call makes up for it",
-			"00:04:00 job skipped, no node could schedule then; a later call makes up for it",
-			"00:06:00 job skipped, no node could schedule then; a later call makes up for it",
-			"00:08:00 job skipped, no node could schedule then; a later call makes up for it",
+			"00:02:00 job skipped, no scheduler was available; a later run catches up instead",
+			"00:04:00 job skipped, no scheduler was available; a later run catches up instead",
+			"00:06:00 job skipped, no scheduler was available; a later run catches up instead",
+			"00:08:00 job skipped, no scheduler was available; a later run catches up instead",
 			"00:10:00 job done",
 		)
 		if found, err := odb.RunsWithCID(c.ctx, c.db, c.calls[0].CID); err != nil || len(found) != 1 {

@@ -69,9 +69,9 @@ func (s *Scheduler) lead(ctx context.Context, held *lease.Held) {
 	defer end()
 	s.show(l)
 	defer s.show(nil)
-	l.event(EventLeads, nil, "this node schedules from now on")
+	l.event(EventLeads, nil, "this node is now the scheduler leader")
 	l.loop() //nolint:contextcheck // it has the context of the leadership
-	l.event(EventDeposed, nil, "this node schedules no more")
+	l.event(EventDeposed, nil, "this node is no longer the scheduler leader")
 }
 
 func (l *leader) loop() {
@@ -167,7 +167,7 @@ func (l *leader) care() {
 	l.shy = wrong
 	l.mu.Unlock()
 	if leave {
-		l.event(EventClock, nil, "the clock of this node is "+off.Abs().Round(time.Second).String()+" away from that of the ODB; another node schedules if there is one")
+		l.event(EventClock, nil, "this node's clock is "+off.Abs().Round(time.Second).String()+" off from the ODB's; another node takes over scheduling if one is available")
 	}
 	if leave || !l.cfg.Candidate() {
 		l.end()

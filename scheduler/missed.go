@@ -77,17 +77,17 @@ func makeUp(spec *odb.JobSpec, missed past, now time.Time) []late {
 	oldest := now.Add(-spec.MissedWindow.Std())
 	out := make([]late, 0, len(missed.last)+1)
 	if !missed.first.IsZero() {
-		out = append(out, late{at: missed.first, reason: fmt.Sprintf("no node could schedule then, nor at the calls after it up to %s", missed.last[0].Format(time.RFC3339))})
+		out = append(out, late{at: missed.first, reason: fmt.Sprintf("no scheduler was available for this run or the following ones up to %s", missed.last[0].Format(time.RFC3339))})
 	}
 	for i, at := range missed.last {
 		one := late{at: at}
 		switch {
 		case most == 0:
-			one.reason = "no node could schedule then, and missed calls are not made up for"
+			one.reason = "no scheduler was available, and the job skips missed runs"
 		case at.Before(oldest):
-			one.reason = fmt.Sprintf("no node could schedule then, and it is older than %s", spec.MissedWindow)
+			one.reason = fmt.Sprintf("no scheduler was available, and the run is more than %s overdue", spec.MissedWindow)
 		case i < len(missed.last)-most:
-			one.reason = "no node could schedule then; a later call makes up for it"
+			one.reason = "no scheduler was available; a later run catches up instead"
 		default:
 			one.run = true
 		}

@@ -141,7 +141,7 @@ func (l *leader) watch() {
 		}
 		for _, r := range n.runs {
 			l.release(r)
-			l.miss(r, "node "+name+" did not answer any more", nil)
+			l.miss(r, "node "+name+" stopped responding", nil)
 		}
 		if !here[name] {
 			delete(l.nodes, name)

@@ -31,7 +31,7 @@ func TestODBAway(t *testing.T) {
 		c.until("00:05:50")
 		c.wants(
 			"00:01:00 job done",
-			"00:02:00 job skipped, no node could schedule then; a later call makes up for it",
+			"00:02:00 job skipped, no scheduler was available; a later run catches up instead",
 			"00:03:00 job done", "00:04:00 job done", "00:05:00 job done",
 		)
 	}, "n1")
@@ -59,7 +59,7 @@ func TestRestored(t *testing.T) {
 		}
 		c.boot("n1")
 		c.until("00:46:00")
-		const why = ", the ODB was restored from a backup that was made before; nobody knows whether it was called"
+		const why = ", the ODB was restored from an earlier backup; it is unknown whether the job ran"
 		c.wants("00:10:00 job unknown"+why, "00:20:00 job unknown"+why, "00:30:00 job done", "00:40:00 job done")
 		if p, err := c.db.Progress(ctx); err != nil || !p.Restored.IsZero() {
 			c.Errorf("the progress is %+v, %v", p, err)

@@ -45,7 +45,7 @@ func (l *leader) ended(r *run, rep crew.Report, then func()) {
 		return
 	case odb.RunFailed, odb.RunTimedOut:
 		if r.ousted != "" {
-			r.Reason = "it was ended, because " + r.ousted
+			r.Reason = "the run was stopped because " + r.ousted
 			break
 		}
 		if pause, again := retryAfter(r.job.spec, r.Attempt-r.void); again && !r.job.gone {
@@ -137,8 +137,8 @@ func (l *leader) countFailure(r *run) {
 	j.state.Failures = now
 	if most := j.spec.PauseAfter; most > 0 && now >= most && !j.state.Paused {
 		j.state.Paused, j.state.Until, j.state.Since, j.state.By = true, time.Time{}, l.held.Now(), ""
-		j.state.Why, j.pausing = fmt.Sprintf("%d calls in a row failed", now), true
-		l.event(EventPaused, r, "the job is paused, because "+j.state.Why)
+		j.state.Why, j.pausing = fmt.Sprintf("%d consecutive runs failed", now), true
+		l.event(EventPaused, r, "the job was paused because "+j.state.Why)
 	}
 	l.draft.states[j.id] = j
 }

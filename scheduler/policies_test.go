@@ -34,13 +34,13 @@ func TestPolicies(t *testing.T) {
 	}{
 		"overlap skip": {minutely(spec{"end": "2000-01-01 00:03:30"}), takes(90 * time.Second), "00:05:00", []string{
 			"00:01:00 job done",
-			"00:02:00 job skipped, one before it was still running",
+			"00:02:00 job skipped, the previous run was still in progress",
 			"00:03:00 job done",
 		}},
 		"overlap queue_one": {minutely(spec{"end": "2000-01-01 00:04:30", "overlap": "queue_one"}), takes(150 * time.Second), "00:10:00", []string{
 			"00:01:00 job done",
 			"00:02:00 job done",
-			"00:03:00 job skipped, one before it was still waiting",
+			"00:03:00 job skipped, an earlier run was still queued",
 			"00:04:00 job done",
 		}},
 		"overlap queue": {minutely(spec{"end": "2000-01-01 00:03:30", "overlap": "queue"}), takes(150 * time.Second), "00:10:00", []string{
@@ -49,7 +49,7 @@ func TestPolicies(t *testing.T) {
 			"00:03:00 job done",
 		}},
 		"overlap cancel": {minutely(spec{"end": "2000-01-01 00:02:30", "overlap": "cancel", "retries": 3}), takes(90 * time.Second), "00:10:00", []string{
-			"00:01:00 job failed, it was ended, because a later one took its place",
+			"00:01:00 job failed, the run was stopped because a later run replaced it",
 			"00:02:00 job done",
 		}},
 		"overlap allow": {minutely(spec{"end": "2000-01-01 00:04:30", "overlap": "allow", "max_running": 2}), takes(170 * time.Second), "00:10:00", []string{
@@ -65,7 +65,7 @@ func TestPolicies(t *testing.T) {
 			"00:01:00 job failed #3, broken",
 		}},
 		"timeout": {spec{"at": "2000-01-01 00:01", "timeout": "5s"}, takes(time.Hour), "00:02:00", []string{
-			"00:01:00 job timed_out, it took longer than it may",
+			"00:01:00 job timed_out, the run exceeded its timeout",
 		}},
 		"repeats": {minutely(spec{"repeats": 2}), takes(0), "00:09:00", []string{
 			"00:01:00 job done",
@@ -74,7 +74,7 @@ func TestPolicies(t *testing.T) {
 		"pause_after": {minutely(spec{"pause_after": 2, "end": "2000-01-01 00:03:30"}), fails(9), "00:05:00", []string{
 			"00:01:00 job failed, broken",
 			"00:02:00 job failed, broken",
-			"00:03:00 job skipped, the job was paused: 2 calls in a row failed",
+			"00:03:00 job skipped, the job was paused: 2 consecutive runs failed",
 		}},
 		"disabled": {minutely(spec{"enabled": false}), takes(0), "00:05:00", nil},
 	} {

@@ -51,7 +51,7 @@ func (l *leader) admit(r *run, wanted bool) {
 		l.leaveOut(r, why)
 		return
 	case j.waiting >= mostOfJob:
-		l.leaveOut(r, "too many before it were still waiting")
+		l.leaveOut(r, "too many earlier runs were still queued")
 		return
 	case v == oust:
 		l.oust(j)
@@ -123,7 +123,7 @@ func (l *leader) next(r *run) bool {
 	switch {
 	case r.job.gone:
 		l.unwait(r)
-		l.leaveOut(r, "the job was deleted before its turn came")
+		l.leaveOut(r, "the job was deleted before the run started")
 		return true
 	case s.full, !r.placed && !s.room(), r.late && l.madeUp >= mostMadeUp:
 		return false
@@ -156,7 +156,7 @@ func (l *leader) leaveOut(r *run, why string) {
 func (l *leader) oust(j *job) {
 	for _, r := range l.runs {
 		if r.job == j {
-			l.evict(r, "a later one took its place")
+			l.evict(r, "a later run replaced it")
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (l *leader) load() error {
 	}
 	known := l.bookNow()
 	if known.revision() < p.Revision {
-		return odb.Errorf(odb.Unavailable, "take over schedule", "", "this node has revision %d, and the schedule went by %d", known.revision(), p.Revision)
+		return odb.Errorf(odb.Unavailable, "take over schedule", "", "this node is at revision %d, but the schedule has already used revision %d", known.revision(), p.Revision)
 	}
 	l.until, l.revision, l.asked, l.restored, l.draft.marked = p.Until, p.Revision, p.Asked, p.Restored, p.Until
 	if p.Until.IsZero() { // nothing was ever scheduled
@@ -144,7 +144,7 @@ func (l *leader) take(row odb.Run) {
 	if r.job.own != nil { // it ended with its leader
 		r.placed = true
 		r.job.running++
-		l.miss(r, "node "+r.Node+" stopped scheduling before it ended", nil)
+		l.miss(r, "node "+r.Node+" stopped scheduling before the run finished", nil)
 		return
 	}
 	l.node(r.Node).runs[r.ID] = r

@@ -14,7 +14,7 @@ func (l *leader) tick(now time.Time) {
 	if len(l.due) > 0 && !l.figures.tick.IsZero() {
 		first := l.due[0].next
 		if late := now.Sub(first); late > lateAfter && now.Sub(l.figures.tick) > lateAfter {
-			l.event(EventLate, nil, "the schedule was looked at "+late.Round(time.Millisecond).String()+" late: the node or the ODB is slow, or a clock was set")
+			l.event(EventLate, nil, "the scheduler ran "+late.Round(time.Millisecond).String()+" late: the node or the ODB is slow, or a clock was changed")
 		}
 	}
 	for l.isDue(now) && len(l.draft.lines) < mostDrafted {
@@ -39,7 +39,7 @@ func (l *leader) isDue(now time.Time) bool { return len(l.due) > 0 && !l.due[0].
 // setBack goes on from now, when the database's clock was set back. What the ledger has is
 // not done again.
 func (l *leader) setBack(now time.Time) {
-	l.event(EventClock, nil, "the clock of the ODB was set back by "+l.until.Sub(now).Round(time.Second).String()+"; calls that were made are not made again")
+	l.event(EventClock, nil, "the ODB's clock was set back by "+l.until.Sub(now).Round(time.Second).String()+"; runs that already started are not repeated")
 	l.until, l.draft.marked, l.draft.fired = now, now, true
 	for _, j := range l.jobs {
 		if j.gone {
@@ -75,7 +75,7 @@ func (l *leader) fire(j *job, at time.Time, madeUp bool) {
 // hindrance returns why a job is not called by its schedule; empty: it is.
 func (l *leader) hindrance(j *job, at time.Time) string {
 	if !j.spec.Enabled {
-		return "the job was disabled before anybody could call it"
+		return "the job was disabled before the run could start"
 	}
 	if why := pausedAt(j.state, at); why != "" {
 		return why
@@ -116,7 +116,7 @@ func (l *leader) disown(j *job) {
 	}
 	for _, at := range lost.last {
 		r := newRun(j, at, odb.BySchedule)
-		r.State, r.Reason = odb.RunUnknown, "the ODB was restored from a backup that was made before; nobody knows whether it was called"
+		r.State, r.Reason = odb.RunUnknown, "the ODB was restored from an earlier backup; it is unknown whether the job ran"
 		l.save(r, func() { l.cfg.OnRun(r.Run) })
 	}
 	j.plan(l.restored)

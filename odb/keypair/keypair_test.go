@@ -150,7 +150,7 @@ func TestPKCS12(t *testing.T) {
 				t.Errorf("with %q it has %d certificates, %v", passphrase, len(found.Certificates), err)
 			}
 		}
-		if _, err := Read(raw); (err == nil) != (passphrase == "") || err != nil && !strings.Contains(err.Error(), "behind a passphrase") {
+		if _, err := Read(raw); (err == nil) != (passphrase == "") || err != nil && !strings.Contains(err.Error(), "protected by a passphrase") {
 			t.Errorf("where nobody can be asked, %q: %v", passphrase, err)
 		}
 	}
@@ -160,15 +160,15 @@ func TestRefuses(t *testing.T) {
 	t.Parallel()
 	f, other := newFamily(t, false), newFamily(t, false)
 	for text, want := range map[string]string{
-		"": "no certificate or key in it", "\x30\x82\x01\x0a": "no certificate or key in it", "\x30\x05\x02\x01\x03\x30\x00": "read the PKCS#12 file",
-		f.leaf.Cert:                                               "there is no private key",
-		f.leaf.PKCS:                                               "there is no certificate",
-		f.leaf.Cert + other.leaf.PKCS:                             "does not belong to the certificate of shop.example",
-		f.leaf.Cert + f.leaf.PKCS[:80]:                            "1 of its 2 PEM blocks are damaged or not whole",
-		f.leaf.PKCS + f.leaf.Cert[:300]:                           "not whole",
-		testkit.Block("PRIVATE KEY", nil):                         "the private key is damaged",
+		"": "no certificate or key found", "\x30\x82\x01\x0a": "no certificate or key found", "\x30\x05\x02\x01\x03\x30\x00": "read the PKCS#12 file",
+		f.leaf.Cert:                                               "no private key found",
+		f.leaf.PKCS:                                               "no certificate found",
+		f.leaf.Cert + other.leaf.PKCS:                             "does not match the certificate for shop.example",
+		f.leaf.Cert + f.leaf.PKCS[:80]:                            "1 of 2 PEM blocks are corrupt or incomplete",
+		f.leaf.PKCS + f.leaf.Cert[:300]:                           "incomplete",
+		testkit.Block("PRIVATE KEY", nil):                         "the private key is corrupt",
 		testkit.Block("CERTIFICATE", nil):                         "read certificate 1",
-		f.leaf.Cert + f.leaf.PKCS + f.middle.Cert + f.middle.PKCS: "there are 2 private keys",
+		f.leaf.Cert + f.leaf.PKCS + f.middle.Cert + f.middle.PKCS: "found 2 private keys",
 	} {
 		found, err := Read([]byte(text))
 		if err == nil {

@@ -38,13 +38,13 @@ func (f Found) Pair() (tls.Certificate, error) {
 	pairs, alone := f.Pairs()
 	switch {
 	case len(f.Certificates) == 0:
-		return tls.Certificate{}, errors.New("there is no certificate")
+		return tls.Certificate{}, errors.New("no certificate found")
 	case len(f.Keys) == 0:
-		return tls.Certificate{}, errors.New("there is no private key")
+		return tls.Certificate{}, errors.New("no private key found")
 	case len(pairs) == 0:
-		return tls.Certificate{}, fmt.Errorf("the private key does not belong to the certificate of %s", Title(f.Certificates[0]))
+		return tls.Certificate{}, fmt.Errorf("the private key does not match the certificate for %s", Title(f.Certificates[0]))
 	case len(pairs)+len(alone) > 1:
-		return tls.Certificate{}, fmt.Errorf("there are %d private keys; one is needed", len(pairs)+len(alone))
+		return tls.Certificate{}, fmt.Errorf("found %d private keys, expected one", len(pairs)+len(alone))
 	}
 	return pairs[0], nil
 }

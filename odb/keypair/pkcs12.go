@@ -11,10 +11,10 @@ import (
 )
 
 // errPassphrase is what a PKCS#12 file yields that opens with another passphrase.
-var errPassphrase = errors.New("the PKCS#12 file opens with another passphrase")
+var errPassphrase = errors.New("wrong passphrase for the PKCS#12 file")
 
 // errHidden is what such a file yields where nobody can be asked.
-var errHidden = errors.New("it is a PKCS#12 file behind a passphrase; signalbox set certificate NAME certificate=@FILE asks for it, or make PEM of the file by: openssl pkcs12 -in FILE -nodes -out NEW.pem")
+var errHidden = errors.New("the PKCS#12 file is protected by a passphrase; use signalbox set certificate NAME certificate=@FILE, which prompts for it, or convert the file to PEM: openssl pkcs12 -in FILE -nodes -out NEW.pem")
 
 func isPKCS12(raw []byte) bool {
 	var pfx struct {
@@ -37,7 +37,7 @@ func openPKCS12(raw []byte, passphrase string) (Found, error) {
 	}
 	signer, ok := key.(crypto.Signer)
 	if !ok {
-		return Found{}, errors.New("read the PKCS#12 file: its private key cannot sign")
+		return Found{}, errors.New("read the PKCS#12 file: its private key cannot be used for signing")
 	}
 	return Found{append([]*x509.Certificate{leaf}, chain...), []crypto.Signer{signer}}, nil
 }

@@ -20,7 +20,7 @@ type Found struct {
 }
 
 // ErrNothing is what a text without any certificate or key yields.
-var ErrNothing = errors.New("there is no certificate or key in it (-----BEGIN …)")
+var ErrNothing = errors.New("no certificate or key found (-----BEGIN …)")
 
 // begin is how every PEM block begins.
 const begin = "-----BEGIN "
@@ -51,7 +51,7 @@ func Read(raw []byte) (Found, error) {
 	case begun == 0:
 		return readDER(raw)
 	case read < begun:
-		return Found{}, fmt.Errorf("%d of its %d PEM blocks are damaged or not whole", begun-read, begun)
+		return Found{}, fmt.Errorf("%d of %d PEM blocks are corrupt or incomplete", begun-read, begun)
 	}
 	return found, nil
 }
@@ -98,13 +98,13 @@ func isKey(block *pem.Block) bool { return strings.HasSuffix(block.Type, "PRIVAT
 // say nothing to people.
 func parseKey(block *pem.Block) (crypto.Signer, error) {
 	if block.Type == "ENCRYPTED PRIVATE KEY" || strings.Contains(block.Headers["Proc-Type"], "ENCRYPTED") {
-		return nil, errors.New("the private key is behind a passphrase, which nobody could type when a node starts; write it without one: openssl pkey -in KEY.pem -out PLAIN.pem")
+		return nil, errors.New("the private key is protected by a passphrase, which a node cannot prompt for at startup; remove it with: openssl pkey -in KEY.pem -out PLAIN.pem")
 	}
 	if key, err := x509.ParsePKCS8PrivateKey(block.Bytes); err == nil {
 		if signer, ok := key.(crypto.Signer); ok {
 			return signer, nil
 		}
-		return nil, fmt.Errorf("a private key of type %T cannot sign, so no certificate has it", key)
+		return nil, fmt.Errorf("a private key of type %T cannot sign, so it cannot be used with a certificate", key)
 	}
 	if key, err := x509.ParsePKCS1PrivateKey(block.Bytes); err == nil {
 		return key, nil
@@ -112,7 +112,7 @@ func parseKey(block *pem.Block) (crypto.Signer, error) {
 	if key, err := x509.ParseECPrivateKey(block.Bytes); err == nil {
 		return key, nil
 	}
-	return nil, errors.New("the private key is damaged, or neither RSA, ECDSA nor Ed25519")
+	return nil, errors.New("the private key is corrupt, or is not an RSA, ECDSA or Ed25519 key")
 }
 
 // HasCertificate says whether a text has a certificate in PEM, good or not.

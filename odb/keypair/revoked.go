@@ -18,7 +18,7 @@ func ReadRevoked(raw []byte) ([]*x509.RevocationList, error) {
 			break
 		}
 		if block.Type != "X509 CRL" {
-			return nil, fmt.Errorf("there is a block of type %.40q in it; revocation lists are of type X509 CRL", block.Type)
+			return nil, fmt.Errorf("unexpected PEM block of type %.40q; revocation lists have type X509 CRL", block.Type)
 		}
 		list, err := x509.ParseRevocationList(block.Bytes)
 		if err != nil {
@@ -31,7 +31,7 @@ func ReadRevoked(raw []byte) ([]*x509.RevocationList, error) {
 	}
 	list, err := x509.ParseRevocationList(raw)
 	if err != nil {
-		return nil, errors.New("there is no revocation list in it (-----BEGIN X509 CRL-----)")
+		return nil, errors.New("no revocation list found (-----BEGIN X509 CRL-----)")
 	}
 	return []*x509.RevocationList{list}, nil
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // ErrLost ends the context of work whose lease may soon be another's.
-var ErrLost = errors.New("the lease is lost")
+var ErrLost = errors.New("the lease was lost")
 
 // Held is a lease in the hands of this process.
 type Held struct {

@@ -70,24 +70,24 @@ func formChecked(t *testing.T, w *world) {
 		change odb.Change
 		words  []string
 	}{
-		"unknown operation":  {odb.Change{Op: "upsert", Kind: "service", Name: "a", Spec: []byte(`{}`)}, []string{`"upsert"`, "create, update, rename and delete"}},
-		"unknown kind":       {create("serivce", "a", `{}`), []string{"no such kind", "service"}},
+		"unknown operation":  {odb.Change{Op: "upsert", Kind: "service", Name: "a", Spec: []byte(`{}`)}, []string{`"upsert"`, "create, update, rename or delete"}},
+		"unknown kind":       {create("serivce", "a", `{}`), []string{"unknown kind", "service"}},
 		"empty name":         {create("service", "", `{"engine":"go"}`), []string{"name is empty"}},
 		"name of blanks":     {create("service", "  ", `{"engine":"go"}`), []string{"name is empty"}},
 		"long name":          {create("service", long, `{"engine":"go"}`), []string{"more than 150 characters"}},
 		"name with a slash":  {create("service", "a/b", `{"engine":"go"}`), []string{"'/'"}},
-		"create with a base": {odb.Change{Op: odb.Create, Kind: "service", Name: "a", Base: 1, Spec: []byte(`{"engine":"go"}`)}, []string{"no base version"}},
-		"update without":     {update("service", "a", 0, `{"engine":"go"}`), []string{"based on is missing"}},
-		"negative base":      {update("service", "a", -1, `{"engine":"go"}`), []string{"based on is missing"}},
+		"create with a base": {odb.Change{Op: odb.Create, Kind: "service", Name: "a", Base: 1, Spec: []byte(`{"engine":"go"}`)}, []string{"does not accept a base version"}},
+		"update without":     {update("service", "a", 0, `{"engine":"go"}`), []string{"requires a base version"}},
+		"negative base":      {update("service", "a", -1, `{"engine":"go"}`), []string{"requires a base version"}},
 		"no spec":            {odb.Change{Op: odb.Create, Kind: "service", Name: "a"}, []string{"spec is missing"}},
-		"not JSON":           {create("service", "a", `{"engine":`), []string{"not JSON"}},
-		"not an object":      {create("service", "a", `[1]`), []string{"is an object"}},
-		"delete with a spec": {odb.Change{Op: odb.Delete, Kind: "service", Name: "a", Base: 1, Spec: []byte(`{}`)}, []string{"a delete has no spec"}},
-		"update with a name": {odb.Change{Op: odb.Update, Kind: "service", Name: "a", NewName: "b", Base: 1, Spec: []byte(`{"engine":"go"}`)}, []string{"new name belongs to a rename"}},
-		"rename to itself":   {rename("service", "a", " a", 1), []string{"new name is the old one"}},
+		"not JSON":           {create("service", "a", `{"engine":`), []string{"not valid JSON"}},
+		"not an object":      {create("service", "a", `[1]`), []string{"must be an object"}},
+		"delete with a spec": {odb.Change{Op: odb.Delete, Kind: "service", Name: "a", Base: 1, Spec: []byte(`{}`)}, []string{"delete does not accept a spec"}},
+		"update with a name": {odb.Change{Op: odb.Update, Kind: "service", Name: "a", NewName: "b", Base: 1, Spec: []byte(`{"engine":"go"}`)}, []string{"new name is valid only for rename"}},
+		"rename to itself":   {rename("service", "a", " a", 1), []string{"new name is the same as the old name"}},
 		"rename to nothing":  {rename("service", "a", "", 1), []string{"new name", "empty"}},
 		"bad id":             {odb.Change{Op: odb.Create, Kind: "service", Name: "a", ID: "x' OR 1=1", Spec: []byte(`{"engine":"go"}`)}, []string{"id"}},
-		"id of an update":    {odb.Change{Op: odb.Update, Kind: "service", Name: "a", ID: odb.NewID(), Base: 1, Spec: []byte(`{"engine":"go"}`)}, []string{"id belongs to a create"}},
+		"id of an update":    {odb.Change{Op: odb.Update, Kind: "service", Name: "a", ID: odb.NewID(), Base: 1, Spec: []byte(`{"engine":"go"}`)}, []string{"ID is valid only for create"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			_, err := w.try(tc.change)
@@ -112,8 +112,8 @@ func faultsAtOnce(_ *testing.T, w *world) {
 		create("nothing", "c", `{}`),
 	)
 	w.refused(err, odb.Invalid,
-		`channel/a: the path "orders" does not start with /`, `/metod: channel/a: there is no field "metod"; did you mean "method"?`,
-		"/max_in_flight: service/b: is -1; at least 0 is needed", "nothing/c", "there is no such kind")
+		`channel/a: the path "orders" does not start with /`, `/metod: channel/a: unknown field "metod"; did you mean "method"?`,
+		"/max_in_flight: service/b: -1 is too small; the minimum is 0", "nothing/c", "unknown kind")
 	_, err = w.try(create("channel", "a", `{"path":"orders","service":"s"}`))
 	e, ok := errors.AsType[*odb.Error](err)
 	if !ok || len(e.Faults) != 1 || e.Faults[0].Pointer != "/path" || strings.Contains(e.Faults[0].Message, "channel/a") || e.Key != "channel/a" {
@@ -147,13 +147,13 @@ func missingAndExisting(_ *testing.T, w *world) {
 		update("service", "a", 1, `{"engine":"go"}`), rename("service", "a", "b", 1), remove("service", "a", 1),
 	} {
 		_, err := w.try(c)
-		w.refused(err, odb.NotFound, string(c.Op)+" service/a: there is no service \"a\"")
+		w.refused(err, odb.NotFound, string(c.Op)+" service/a: service \"a\" does not exist")
 	}
 	w.must(service("a"), service("b"))
 	_, err := w.try(service("a"))
-	w.refused(err, odb.Conflict, `service "a" exists already, at version 1, changed by alice (cli)`)
+	w.refused(err, odb.Conflict, `service "a" already exists at version 1, changed by alice (cli)`)
 	_, err = w.try(rename("service", "a", "b", 1))
-	w.refused(err, odb.Conflict, `service "b" exists already`)
+	w.refused(err, odb.Conflict, `service "b" already exists`)
 	w.must(create("security", "a", `{"username":"u","password":{"ref":"env:P"}}`)) // another kind, another name
 }
 
@@ -172,7 +172,7 @@ func storedCanonically(_ *testing.T, w *world) {
 
 func secretsInClear(_ *testing.T, w *world) {
 	_, err := w.try(create("security", "a", `{"username":"u","password":"hunter2hunter2"}`))
-	w.refused(err, odb.Invalid, "/password", "in clear")
+	w.refused(err, odb.Invalid, "/password", "in plaintext")
 	if strings.Contains(err.Error(), "hunter2") {
 		w.Errorf("the error tells the secret: %v", err)
 	}
@@ -205,7 +205,7 @@ func namesInOneSet(_ *testing.T, w *world) {
 	w.refused(err, odb.Invalid, "gives this name to two definitions")
 	w.must(service("a"), service("b"))
 	_, err = w.try(update("service", "a", 1, `{"engine":"go"}`), remove("service", "a", 1))
-	w.refused(err, odb.Invalid, "changes it twice")
+	w.refused(err, odb.Invalid, "modifies it twice")
 	_, err = w.try(rename("service", "a", "c", 1), rename("service", "b", "c", 1))
 	w.refused(err, odb.Invalid, "gives this name to two definitions")
 	_, err = w.try(rename("service", "a", "c", 1), service("c"))
@@ -229,7 +229,7 @@ func createWithID(_ *testing.T, w *world) {
 	back := service("b")
 	back.ID = d.ID
 	_, err := w.try(back)
-	w.refused(err, odb.Conflict, `is that of service "a"`)
+	w.refused(err, odb.Conflict, `already belongs to service "a"`)
 	w.must(update("service", "a", 1, `{"engine":"go","note":"2"}`))
 	w.must(remove("service", "a", 2))
 	w.must(back)

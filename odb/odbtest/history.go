@@ -80,7 +80,7 @@ func deletedAndBack(_ *testing.T, w *world) {
 	}
 	for _, rev := range []int64{6, -1} {
 		_, err := w.StateAt(w.ctx(), rev)
-		w.refused(err, odb.NotFound, "no revision", "newest is 5")
+		w.refused(err, odb.NotFound, "does not exist", "latest is 5")
 	}
 	at2, err := w.StateAt(w.ctx(), 2)
 	if err != nil {

@@ -31,13 +31,13 @@ func loopsOfJobs(_ *testing.T, w *world) {
 		changes []odb.Change
 		want    string
 	}{
-		"itself":              {[]odb.Change{create("job", "x", job("x", ""))}, "/on_success: this makes a loop: x → x"},
-		"two":                 {[]odb.Change{update("job", "a", 1, job("", "b"))}, "/on_error: this makes a loop: a → b → a"},
-		"in one set":          {[]odb.Change{create("job", "x", job("y", "")), create("job", "y", job("", "x"))}, "this makes a loop: x → y → x"},
+		"itself":              {[]odb.Change{create("job", "x", job("x", ""))}, "/on_success: circular reference: x → x"},
+		"two":                 {[]odb.Change{update("job", "a", 1, job("", "b"))}, "/on_error: circular reference: a → b → a"},
+		"in one set":          {[]odb.Change{create("job", "x", job("y", "")), create("job", "y", job("", "x"))}, "circular reference: x → y → x"},
 		"set and stored":      {[]odb.Change{create("job", "x", job("c", "")), update("job", "a", 1, job("x", ""))}, " → a"},
 		"renamed":             {[]odb.Change{rename("job", "b", "z", 1), update("job", "a", 1, job("z", ""))}, "a → z → a"},
 		"takes over the name": {[]odb.Change{remove("job", "a", 1), create("job", "a", job("b", ""))}, "a → b → a"},
-		"renamed into it":     {[]odb.Change{remove("job", "a", 1), rename("job", "c", "a", 1)}, "loop"},
+		"renamed into it":     {[]odb.Change{remove("job", "a", 1), rename("job", "c", "a", 1)}, "circular reference"},
 	} {
 		_, err := w.try(tc.changes...)
 		if odb.KindOf(err) != odb.Invalid || !strings.Contains(fmt.Sprint(err), tc.want) {

@@ -39,7 +39,7 @@ func leaseTerms(_ *testing.T, w *world) {
 		w.Fatal(err)
 	}
 	lost, err := w.RenewLease(w.ctx(), renewed, ttl)
-	w.refused(err, odb.Conflict, "renew lease scheduler", "term 1 is lost")
+	w.refused(err, odb.Conflict, "renew lease scheduler", "term 1 was lost")
 	if lost.Left != 0 {
 		w.Errorf("a released lease is %+v", lost)
 	}

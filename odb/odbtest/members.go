@@ -99,7 +99,7 @@ func membersRemoved(_ *testing.T, w *world) {
 	w.refused(w.EnrolMember(w.ctx(), odb.Member{ID: "x", Name: "a/b", By: strings.Repeat("x", 201)}), odb.Invalid, "/id", "/name", "/by")
 	w.refused(w.SetRotation(w.ctx(), m.ID, "away"), odb.Invalid, "maintenance")
 	for _, weight := range []int{-1, odb.MaxWeight + 1} {
-		w.refused(w.SetWeight(w.ctx(), m.ID, weight), odb.Invalid, "0 to 1000")
+		w.refused(w.SetWeight(w.ctx(), m.ID, weight), odb.Invalid, "between 0 and 1000")
 	}
 }
 
@@ -163,7 +163,7 @@ func joinRequests(_ *testing.T, w *world) {
 	if err := w.DecideJoin(w.ctx(), r.ID, odb.JoinApproved, "alice"); err != nil {
 		w.Fatal(err)
 	}
-	w.refused(w.DecideJoin(w.ctx(), r.ID, odb.JoinRefused, "bob"), odb.Conflict, "approved already, by alice")
+	w.refused(w.DecideJoin(w.ctx(), r.ID, odb.JoinRefused, "bob"), odb.Conflict, "already approved by alice")
 	w.refused(w.DecideJoin(w.ctx(), odb.NewID(), odb.JoinRefused, "bob"), odb.NotFound)
 	if err := w.AskToJoin(w.ctx(), odb.JoinRequest{ID: odb.NewID(), Name: "gone", Code: "x"}, -time.Second); err != nil {
 		w.Fatal(err)
@@ -178,12 +178,12 @@ func joinRequests(_ *testing.T, w *world) {
 			w.Fatalf("request %d of an address: %v", i, err)
 		}
 	}
-	w.refused(err, odb.Denied, "from address 10.0.0.66 wait already")
+	w.refused(err, odb.Denied, "from address 10.0.0.66 are already pending")
 	for i := range 91 {
 		err = w.AskToJoin(w.ctx(), odb.JoinRequest{ID: odb.NewID(), Name: "flood", Code: "x"}, time.Minute)
 		if err != nil && i < 89 {
 			w.Fatalf("request %d: %v", i, err)
 		}
 	}
-	w.refused(err, odb.Denied, "wait already")
+	w.refused(err, odb.Denied, "are already pending")
 }

@@ -81,8 +81,8 @@ func onceLost(_ *testing.T, w *world) {
 	if o := w.begin("k", "h3", time.Minute, true); o.Attempt != 2 {
 		w.Errorf("begun again: %+v", o)
 	}
-	w.refused(w.RenewOnce(w.ctx(), gone, time.Minute), odb.Conflict, "renew once k", "somebody else")
-	w.refused(w.EndOnce(w.ctx(), gone, time.Minute), odb.Conflict, "end once k", "somebody else")
+	w.refused(w.RenewOnce(w.ctx(), gone, time.Minute), odb.Conflict, "renew once k", "another caller")
+	w.refused(w.EndOnce(w.ctx(), gone, time.Minute), odb.Conflict, "end once k", "another caller")
 	if err := w.DropOnce(w.ctx(), gone); err != nil {
 		w.Error(err)
 	}

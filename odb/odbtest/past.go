@@ -79,7 +79,7 @@ func (w *world) keptAfter(start int64, before map[int64]*odb.Snapshot) {
 		w.same(want, got)
 	}
 	_, err := w.StateAt(w.ctx(), start-1)
-	w.refused(err, odb.NotFound, "is not kept any more", fmt.Sprint(start))
+	w.refused(err, odb.NotFound, "is no longer retained", fmt.Sprint(start))
 	if empty, err := w.StateAt(w.ctx(), 0); err != nil || empty.Len() != 0 {
 		w.Errorf("revision 0 is not empty: %v", err)
 	}

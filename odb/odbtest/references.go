@@ -26,15 +26,15 @@ const basic = `{"username":"u","password":{"ref":"env:P"}}`
 
 func missingTarget(_ *testing.T, w *world) {
 	_, err := w.try(create("channel", "c", `{"path":"/c","service":"s","security":["x","y"]}`))
-	w.refused(err, odb.Invalid, `/service: there is no service "s"`, `/security/0: there is no security "x"`, `/security/1: there is no security "y"`)
+	w.refused(err, odb.Invalid, `/service: service "s" does not exist`, `/security/0: security "x" does not exist`, `/security/1: security "y" does not exist`)
 	if e, ok := errors.AsType[*odb.Error](err); !ok || len(e.Faults) != 3 || e.Key != "channel/c" {
 		w.Errorf("the faults are %+v", err)
 	}
 	w.must(create("security", "s", basic)) // of another kind
 	_, err = w.try(channel("c", "s"))
-	w.refused(err, odb.Invalid, `there is no service "s"`)
+	w.refused(err, odb.Invalid, `service "s" does not exist`)
 	_, err = w.try(channel("c", "s"), channel("d", "s"))
-	w.refused(err, odb.Invalid, `/service: channel/c: there is no service "s"`, `channel/d: there is no service "s"`)
+	w.refused(err, odb.Invalid, `/service: channel/c: service "s" does not exist`, `channel/d: service "s" does not exist`)
 }
 
 func orderDoesNotMatter(_ *testing.T, w *world) {
@@ -58,7 +58,7 @@ func deletingUsed(_ *testing.T, w *world) {
 	_, err = w.try(remove("security", "x", 1), remove("service", "s", 1))
 	w.refused(err, odb.Conflict, `used by channel "c10"`)
 	_, err = w.try(remove("service", "s", 1), update("channel", "c10", 1, `{"path":"/c10","service":"s"}`))
-	w.refused(err, odb.Invalid, `there is no service "s"`) // it still wants it
+	w.refused(err, odb.Invalid, `service "s" does not exist`) // it still wants it
 	if n := w.load().Len(); n != 15 {
 		w.Errorf("%d definitions are left, want all 15", n)
 	}
@@ -110,7 +110,7 @@ func renameInChangedSet(_ *testing.T, w *world) {
 	w.must(service("s"), channel("c", "s"), channel("d", "s"))
 	// A spec that comes with the set is taken by its word: names after the set.
 	_, err := w.try(rename("service", "s", "t", 1), update("channel", "c", 1, `{"path":"/c","service":"s"}`))
-	w.refused(err, odb.Invalid, `channel/c: there is no service "s"`)
+	w.refused(err, odb.Invalid, `channel/c: service "s" does not exist`)
 	w.must(rename("service", "s", "t", 1), service("s"), update("channel", "c", 1, `{"path":"/c","service":"s"}`))
 	w.holds("channel", "c", `{"path":"/c","service":"s"}`)
 	w.holds("channel", "d", `{"path":"/d","service":"t"}`)
@@ -166,6 +166,6 @@ func claimsChangeHands(_ *testing.T, w *world) {
 func oneBalancer(_ *testing.T, w *world) {
 	w.must(create("balancer", "main", `{}`))
 	_, err := w.try(create("balancer", "other", `{}`))
-	w.refused(err, odb.Conflict, `balancer "main" already is the one balancer`)
+	w.refused(err, odb.Conflict, `balancer "main" already exists, and only one is allowed`)
 	w.must(create("balancer", "other", `{"max_in_flight":5}`), remove("balancer", "main", 1))
 }

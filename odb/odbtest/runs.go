@@ -173,7 +173,7 @@ func runsOfOldTerms(_ *testing.T, w *world) {
 	set := odb.RunSet{New: []odb.Run{b}, Changed: []odb.Run{{ID: a.ID, Job: "a", Name: "x", Planned: noon, Origin: odb.BySchedule, State: odb.RunDone}}, Progress: &odb.Progress{Until: noon}, States: []odb.JobState{{Job: "a", Fired: 1}}}
 	nothing := func(err error) {
 		w.Helper()
-		w.refused(err, odb.Conflict, "the lease of term 1 is lost; nothing was written")
+		w.refused(err, odb.Conflict, "the lease for term 1 was lost; nothing was written")
 		if all := w.listed(odb.RunQuery{}); len(all) != 1 || all[0].State != odb.RunClaimed {
 			w.Errorf("the runs are %+v", all)
 		}
@@ -198,7 +198,7 @@ func oneClaimAFiring(_ *testing.T, w *world) {
 	w.wrote(l, odb.RunSet{New: []odb.Run{claimed("a", noon)}})
 	other := claimed("b", noon)
 	err := w.WriteRuns(w.ctx(), l, odb.RunSet{New: []odb.Run{other, claimed("a", noon)}})
-	w.refused(err, odb.Conflict, "write runs", "has a row already; nothing was written")
+	w.refused(err, odb.Conflict, "write runs", "is already recorded; nothing was written")
 	if all := w.listed(odb.RunQuery{}); len(all) != 1 {
 		w.Errorf("of a refused set there are %+v", all)
 	}

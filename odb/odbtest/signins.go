@@ -23,7 +23,7 @@ func oneClaim(_ *testing.T, w *world) {
 		w.Errorf("claimed %+v, %v", low, err)
 	}
 	_, err = w.ClaimAccount(w.ctx(), "admin", phc)
-	w.refused(err, odb.Conflict, "claim account admin", "claimed already")
+	w.refused(err, odb.Conflict, "claim account admin", "already claimed")
 	if a, err := w.Account(w.ctx(), "admin"); err != nil || a.Password != "" {
 		w.Errorf("a refused claim left %+v, %v", a, err)
 	}
@@ -111,7 +111,7 @@ func lockOut(_ *testing.T, w *world) {
 		w.Errorf("the lock-out outlived its account: %+v, %v", l, err)
 	}
 	_, err := w.FailSignIn(w.ctx(), "bob", odb.LockoutRule{})
-	w.refused(err, odb.Invalid, "locks nothing")
+	w.refused(err, odb.Invalid, "invalid lockout rule")
 }
 
 // unlocked waits for the end of an account's lock.

@@ -41,7 +41,7 @@ func awkwardCharacters(_ *testing.T, w *world) {
 	w.must(service("e\u0301")) // composed on the way in
 	w.get("service", "\u00e9")
 	_, err := w.try(service("\u00e9"))
-	w.refused(err, odb.Conflict, "exists already")
+	w.refused(err, odb.Conflict, "already exists")
 	actor := odb.Actor{Name: `o'brien "x" \`, Source: "ünïcode 🏆", Addr: "::1"}
 	rev, err := w.Apply(w.ctx(), odb.ChangeSet{Actor: actor, Reason: notes[0], Changes: []odb.Change{service("last")}})
 	if err != nil {

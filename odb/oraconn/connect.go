@@ -38,14 +38,14 @@ type Config struct {
 func (c Config) Check() error {
 	for _, name := range []string{"SSL", "SSL VERIFY"} {
 		if v, ok := c.Options[name]; ok && !strings.EqualFold(v, "true") && !strings.EqualFold(v, "false") {
-			return fmt.Errorf("the option %s is %q; true or false is needed", name, v)
+			return fmt.Errorf("option %s must be true or false, got %q", name, v)
 		}
 	}
 	if len(c.Hosts) == 0 {
-		return errors.New("there is no host")
+		return errors.New("no host specified")
 	}
 	if strings.ContainsAny(c.Service+c.Options["SID"]+strings.Join(c.Hosts, ""), "()=/ ") {
-		return errors.New("the host or the service name has one of ()=/ or a blank in it")
+		return errors.New("the host or service name contains a space or one of ()=/")
 	}
 	for _, host := range c.Hosts {
 		if _, err := ora.ParseConfig(c.url(host, "")); err != nil {
@@ -85,7 +85,7 @@ func (c Config) connect(ctx context.Context, host string) (driver.Conn, error) {
 	}
 	connector, ok := ora.NewConnector(c.url(host, c.Password)).(*ora.OracleConnector)
 	if !ok {
-		return nil, errors.New("the driver gave an unknown connector")
+		return nil, errors.New("the driver returned an unexpected connector type")
 	}
 	if c.TLS != nil {
 		connector.WithTLSConfig(c.TLS.Clone()) // the driver writes to it
@@ -104,7 +104,7 @@ func (c Config) connect(ctx context.Context, host string) (driver.Conn, error) {
 	s.cut() // the driver leaves its socket open when it fails in the middle
 	switch {
 	case errors.Is(ctx.Err(), context.DeadlineExceeded) && c.Timeout > 0:
-		return nil, fmt.Errorf("not connected within %s: %w", c.Timeout, ctx.Err())
+		return nil, fmt.Errorf("could not connect within %s: %w", c.Timeout, ctx.Err())
 	case ctx.Err() != nil:
 		return nil, ctx.Err()
 	case errors.Is(err, io.EOF):
@@ -124,11 +124,11 @@ func (c Config) begin(ctx context.Context, connector driver.Connector) (conn dri
 	}
 	e, ok := conn.(driver.ExecerContext)
 	if !ok {
-		return nil, errors.New("the driver gave an unknown connection")
+		return nil, errors.New("the driver returned an unexpected connection type")
 	}
 	for _, text := range c.Session {
 		if _, err := e.ExecContext(context.WithoutCancel(ctx), text, nil); err != nil {
-			return nil, fmt.Errorf("begin the session: %w", err)
+			return nil, fmt.Errorf("start session: %w", err)
 		}
 	}
 	return conn, nil

@@ -140,7 +140,7 @@ func TestSilentHostIsSkipped(t *testing.T) {
 		_, err = c.Connect(t.Context())
 		return Code(err) == 12514
 	})
-	if want := silent + ": not connected within 300ms"; !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "planted") {
+	if want := silent + ": could not connect within 300ms"; !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "planted") {
 		t.Errorf("Connect() = %v, want %q and no password", err, want)
 	}
 }

@@ -11,7 +11,7 @@ import (
 
 // ErrPanic marks an error that was a panic of the driver. The statement may have
 // reached the database, so it must not be run again by the pool.
-var ErrPanic = errors.New("the driver broke down")
+var ErrPanic = errors.New("the driver panicked")
 
 // contain turns a panic into an error.
 func contain(err *error) {
@@ -96,7 +96,7 @@ func (c *guardedConn) BeginTx(ctx context.Context, opts driver.TxOptions) (tx dr
 	err = c.during(ctx, func(ctx context.Context) error {
 		b, ok := c.inner.(driver.ConnBeginTx)
 		if !ok {
-			return errors.New("the driver has no transactions")
+			return errors.New("the driver does not support transactions")
 		}
 		inner, err := b.BeginTx(ctx, opts)
 		tx = guardedTx{conn: c, inner: inner}
@@ -138,7 +138,7 @@ func (c *guardedConn) QueryContext(ctx context.Context, query string, args []dri
 	return rows, nil
 }
 
-var errNoContext = errors.New("statements run with a context only")
+var errNoContext = errors.New("statements require a context")
 
 // CheckNamedValue implements driver.NamedValueChecker. A bool is bound as a
 // number, since the driver's own binding is for Oracle 23ai and newer only.

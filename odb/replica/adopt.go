@@ -34,9 +34,9 @@ const staged = ".filling"
 // Adopt begins to fill a new folder; only ID, Folder, Clock and Log of the configuration
 // count. The group will know its first member by the address. Close must follow.
 func Adopt(ctx context.Context, cfg Config, address string) (*Adoption, error) {
-	const op = "begin group with an ODB"
+	const op = "create replica group from ODB"
 	if _, err := os.Stat(cfg.Folder); !errors.Is(err, os.ErrNotExist) {
-		return nil, odb.Errorf(odb.Conflict, op, cfg.Folder, "there is a replica in it already")
+		return nil, odb.Errorf(odb.Conflict, op, cfg.Folder, "the directory already contains a replica")
 	}
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
@@ -65,7 +65,7 @@ func (a *Adoption) ODB() *sqldb.DB { return a.whole }
 func (a *Adoption) Settle(ctx context.Context) error {
 	err := a.settle(ctx)
 	if err != nil {
-		err = odb.Errorf(odb.Unavailable, "begin group with an ODB", a.cfg.Folder, "%w", errors.Join(err, a.Drop()))
+		err = odb.Errorf(odb.Unavailable, "create replica group from ODB", a.cfg.Folder, "%w", errors.Join(err, a.Drop()))
 	}
 	return err
 }
@@ -144,7 +144,7 @@ func (p packages) Archive(hash string) ([]byte, error) { return os.ReadFile(p.pa
 // KeepArchive implements [sqldb.Archives].
 func (p packages) KeepArchive(hash string, archive []byte) error {
 	if err := p.save(hash, bytes.NewReader(archive)); err != nil {
-		return fmt.Errorf("keep the archive of a package: %w", err)
+		return fmt.Errorf("store package archive: %w", err)
 	}
 	return nil
 }

@@ -24,7 +24,7 @@ const (
 // Folder, Clock and Log of the configuration count.
 func OpenStopped(ctx context.Context, cfg Config) (*Store, error) {
 	if _, err := os.Stat(filepath.Join(cfg.Folder, logFile)); errors.Is(err, fs.ErrNotExist) {
-		return nil, odb.Errorf(odb.NotFound, openStopped, cfg.Folder, "there is no replica of the ODB in it")
+		return nil, odb.Errorf(odb.NotFound, openStopped, cfg.Folder, "the directory contains no ODB replica")
 	}
 	return openLonely(ctx, cfg)
 }
@@ -61,7 +61,7 @@ func OpenAlone(ctx context.Context, cfg Config) (*Store, error) {
 	all, err := s.Members()
 	if err == nil && (len(all) != 1 || all[0].ID != cfg.ID) {
 		err = odb.Errorf(odb.Conflict, openStopped, cfg.Folder,
-			"%d nodes keep the ODB together, so one that is stopped does not have all of it for sure; start this node, or run the command on one that runs", max(len(all), 2))
+			"the ODB is replicated across %d nodes, so a stopped node may not have the latest data; start this node, or run the command on a running node", max(len(all), 2))
 	}
 	if err == nil {
 		_, err = s.Info(ctx) // it leads then
@@ -72,7 +72,7 @@ func OpenAlone(ctx context.Context, cfg Config) (*Store, error) {
 	return s, nil
 }
 
-var errNobody = errors.New("no other replica is asked while the node is stopped")
+var errNobody = errors.New("other replicas are not contacted while the node is stopped")
 
 // nobody is a listener to which nobody connects.
 type nobody struct {

@@ -74,7 +74,7 @@ func (l *life) visit(ctx context.Context, address string, every time.Duration) {
 func (l *life) stored() (all []raft.Server, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			err = fmt.Errorf("read the members in the log: %v", p)
+			err = fmt.Errorf("read membership from the log: %v", p)
 		}
 	}()
 	l.journal.mu.Lock()
@@ -112,7 +112,7 @@ func (s *Store) rejoin(ctx context.Context, f *forgotten, p point) error {
 			return err
 		}
 		s.openings = s.openings.anew(f.count) // what was before is not the past that others know
-		return l.journal.write("write to the log's file", func() error {
+		return l.journal.write("write log file", func() error {
 			for name, value := range map[string][]byte{
 				openingsName: encode(s.openings),
 				termName:     binary.BigEndian.AppendUint64(nil, max(term, p.Term)),
@@ -168,7 +168,7 @@ func (s *Store) takeVote(ctx context.Context, l *life, r request) (outcome, erro
 	all := servers(l)
 	i := slices.IndexFunc(all, func(x raft.Server) bool { return string(x.ID) == m.ID })
 	if i < 0 {
-		return refused(odb.Errorf(odb.NotFound, r.Name, m.ID, "it is no member of the group")), nil
+		return refused(odb.Errorf(odb.NotFound, r.Name, m.ID, "not a member of the replica group")), nil
 	}
 	if m.ID == s.cfg.ID {
 		return outcome{}, errElsewhere
@@ -220,7 +220,7 @@ func (l *life) ears() *ears {
 	return &ears{l.transport, l}
 }
 
-var errQuiet = errors.New("it follows anew, and does not vote yet")
+var errQuiet = errors.New("the replica is rejoining and cannot vote yet")
 
 // sift passes on what others ask of a replica, but for its vote while it is quiet.
 func (l *life) sift() {

@@ -21,8 +21,8 @@ type request struct {
 
 // Why a request has no outcome. After errUnsure it may have been done.
 var (
-	errElsewhere = errors.New("there is no leader that answers")
-	errUnsure    = errors.New("the leader was lost before it was known whether a majority has it")
+	errElsewhere = errors.New("no leader is reachable")
+	errUnsure    = errors.New("the leader was lost before a quorum confirmed the write; its outcome is unknown")
 )
 
 // point is a place in the log up to which all is committed, and the time of the leader.
@@ -144,7 +144,7 @@ func (s *Store) lead(ctx context.Context, l *life, r request) (outcome, error) {
 // command writes a request into the log and returns what came of it.
 func (s *Store) command(ctx context.Context, l *life, r request) (outcome, error) {
 	if s.operations[r.Name] == nil {
-		return refused(odb.Errorf(odb.Unavailable, r.Name, "", "the leader runs an older program that does not know this; update it first")), nil
+		return refused(odb.Errorf(odb.Unavailable, r.Name, "", "the leader runs an older version that does not support this operation; upgrade it first")), nil
 	}
 	return s.propose(ctx, l, r.ID, r.Name, r.Args)
 }
@@ -240,7 +240,7 @@ func (s *Store) confirm(ctx context.Context, l *life, term uint64, moment time.T
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-latest.C:
-			return errors.New("no majority says that this member leads")
+			return errors.New("no quorum confirms this member as the leader")
 		}
 	}
 }

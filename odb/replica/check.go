@@ -17,7 +17,7 @@ func (s *Store) Check(ctx context.Context) odb.CheckReport {
 	}
 	l, err := s.enter()
 	if err != nil {
-		report.Add("replica", odb.FindingFault, err.Error(), "mend what it says; the replica tries again every few seconds")
+		report.Add("replica", odb.FindingFault, err.Error(), "fix the reported problem; the replica retries every few seconds")
 		return report
 	}
 	defer l.leave()
@@ -32,15 +32,15 @@ func (s *Store) Check(ctx context.Context) odb.CheckReport {
 // checkGroup finds out whether there is a majority.
 func (s *Store) checkGroup(ctx context.Context, report *odb.CheckReport) {
 	if _, err := s.Info(ctx); err != nil {
-		report.Add("reach", odb.FindingFault, err.Error(), "start the other nodes, or look at the network between them: changes need a majority")
+		report.Add("reach", odb.FindingFault, err.Error(), "start the other nodes, or check the network between them: changes require a quorum")
 	} else {
-		report.Add("reach", odb.FindingOK, "a majority answers", "")
+		report.Add("reach", odb.FindingOK, "a quorum is reachable", "")
 	}
 	all, err := s.Members()
 	if err != nil {
 		return // the replica has stopped, and says so
 	}
-	voters, leader := 0, "nobody"
+	voters, leader := 0, "none"
 	for _, m := range all {
 		if m.Voter {
 			voters++
@@ -49,9 +49,9 @@ func (s *Store) checkGroup(ctx context.Context, report *odb.CheckReport) {
 			leader = m.ID
 		}
 	}
-	text := fmt.Sprintf("%d keep the ODB, %d of them vote, %s leads", len(all), voters, leader)
+	text := fmt.Sprintf("replicas: %d, voters: %d, leader: %s", len(all), voters, leader)
 	if voters < 3 {
-		report.Add("copies", odb.FindingWarning, text, "when the one that votes is lost, nothing can be changed until you say so: let a third node join")
+		report.Add("copies", odb.FindingWarning, text, "if the only voter is lost, changes are blocked until you intervene; add a third node")
 		return
 	}
 	report.Add("copies", odb.FindingOK, text, "")

@@ -127,7 +127,7 @@ func just[A any](do func(ctx context.Context, db *sqldb.DB, args A) error) opera
 }
 
 // errNewer says that a replica does not know a command.
-var errNewer = errors.New("the log has a command of a newer program; update this node's")
+var errNewer = errors.New("the log contains a command from a newer version; upgrade this node")
 
 // plan makes an operation of the log of an entry's data.
 func plan(known map[string]operation, newest int, position uint64, data []byte) (sqldb.Operation, error) {

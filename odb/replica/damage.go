@@ -33,7 +33,7 @@ type damaged struct {
 func (d *damaged) Error() string {
 	what := fmt.Sprintf("this node's replica of the ODB is damaged (%s)", d.cause)
 	if d.alone {
-		return what + ", and no other node has a copy; restore a backup into an empty folder"
+		return what + ", and no other node has a replica; restore a backup into an empty data directory"
 	}
 	return what + "; it fetches a new copy as soon as the other nodes have a quorum without it. " +
 		`If they cannot form one, run "signalbox odb rescue" on one of them; if there are none, restore a backup`

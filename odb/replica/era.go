@@ -52,7 +52,7 @@ func (e era) next() era {
 type outlived struct{ by era }
 
 func (o *outlived) Error() string {
-	return "the group went on without this replica, which takes over what the others have"
+	return "the group continued without this replica, which is resynchronizing from the others"
 }
 
 // greeting is what a connection of raft begins with.
@@ -121,7 +121,7 @@ func (s *Store) forget(j *journal) error {
 	}
 	old := filepath.Join(s.cfg.Folder, stateFile(name))
 	s.openings = s.openings.anew(0) // the past that others know is not that of the new copy
-	if err := j.write("begin anew", func() error {
+	if err := j.write("reset the log", func() error {
 		if err := errors.Join(j.run(`DELETE FROM entry`, nil), j.run(`DELETE FROM value WHERE name NOT LIKE 'member %'`, nil)); err != nil {
 			return err
 		}
@@ -157,7 +157,7 @@ func (l *life) finishAlone() error {
 	}
 	err = raft.RecoverCluster(l.config, endOfLog{l.machine, last}, raftLog{l.journal}, l.journal, l.snapshots, l.transport, raft.Configuration{Servers: []raft.Server{self}})
 	next := l.era.next()
-	return errors.Join(err, l.journal.write("begin a group of one", func() error {
+	return errors.Join(err, l.journal.write("create a single-member group", func() error {
 		if err == nil {
 			err = l.journal.put(eraName, next.bytes())
 			l.era = next

@@ -25,13 +25,13 @@ type Member struct {
 func (s *Store) Begin(ctx context.Context, address string) error {
 	l, err := s.enter()
 	if err != nil {
-		return odb.Errorf(odb.Unavailable, "begin group", s.cfg.ID, "%w", err)
+		return odb.Errorf(odb.Unavailable, "create replica group", s.cfg.ID, "%w", err)
 	}
 	err = l.raft.BootstrapCluster(raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(s.cfg.ID), Address: raft.ServerAddress(address)}}}).Error()
 	s.hastenAlone(ctx, l)
 	l.leave()
 	if err != nil && !errors.Is(err, raft.ErrCantBootstrap) {
-		return odb.Errorf(odb.Unavailable, "begin group", s.cfg.ID, "%w", err)
+		return odb.Errorf(odb.Unavailable, "create replica group", s.cfg.ID, "%w", err)
 	}
 	_, err = s.Revision(ctx)
 	return err
@@ -67,11 +67,11 @@ func (s *Store) changeGroup(ctx context.Context, l *life, r request) (outcome, e
 	case m.Address != "":
 		err = l.raft.AddNonvoter(raft.ServerID(m.ID), raft.ServerAddress(m.Address), 0, s.cfg.Pace).Error()
 	case i < 0:
-		return refused(odb.Errorf(odb.NotFound, r.Name, m.ID, "it is no member of the group")), nil
+		return refused(odb.Errorf(odb.NotFound, r.Name, m.ID, "not a member of the replica group")), nil
 	case len(servers(l)) == 1:
-		return refused(odb.Errorf(odb.Conflict, r.Name, m.ID, "it is the last member of the group")), nil
+		return refused(odb.Errorf(odb.Conflict, r.Name, m.ID, "cannot remove the last member of the replica group")), nil
 	case !s.survives(l, m.ID):
-		return refused(odb.Errorf(odb.Conflict, r.Name, m.ID, "the others that answer would be no majority without it; start or remove first those that do not answer")), nil
+		return refused(odb.Errorf(odb.Conflict, r.Name, m.ID, "the remaining reachable members would have no quorum; start or remove the unreachable members first")), nil
 	case m.ID == s.cfg.ID:
 		return s.abdicate(ctx, l)
 	default:
@@ -104,7 +104,7 @@ func (s *Store) abdicate(ctx context.Context, l *life) (outcome, error) {
 	if !slices.ContainsFunc(others, func(x raft.Server) bool { return x.Suffrage == raft.Voter }) {
 		i := slices.IndexFunc(others, func(x raft.Server) bool { return s.level(ctx, l, x) })
 		if i < 0 {
-			return refused(odb.Errorf(odb.Conflict, "remove from the group", s.cfg.ID, "no other member has all of the ODB yet; try again when one answers")), nil
+			return refused(odb.Errorf(odb.Conflict, "remove from the group", s.cfg.ID, "no other member has a complete replica yet; retry when one is reachable")), nil
 		}
 		if err := l.raft.AddVoter(others[i].ID, others[i].Address, 0, s.cfg.Pace).Error(); err != nil {
 			return outcome{}, fmt.Errorf("%w: %w", errElsewhere, err)
@@ -117,7 +117,7 @@ func (s *Store) abdicate(ctx context.Context, l *life) (outcome, error) {
 func (s *Store) HandOver(ctx context.Context) error {
 	l, err := s.enter()
 	if err != nil {
-		return odb.Errorf(odb.Unavailable, "hand the group over", s.cfg.ID, "%w", err)
+		return odb.Errorf(odb.Unavailable, "transfer leadership", s.cfg.ID, "%w", err)
 	}
 	defer l.leave()
 	if l.raft.State() != raft.Leader || !slices.ContainsFunc(s.others(l), func(x raft.Server) bool { return x.Suffrage == raft.Voter }) {
@@ -131,7 +131,7 @@ func (s *Store) HandOver(ctx context.Context) error {
 		err = ctx.Err()
 	}
 	if err != nil {
-		return odb.Errorf(odb.Unavailable, "hand the group over", s.cfg.ID, "%w", err)
+		return odb.Errorf(odb.Unavailable, "transfer leadership", s.cfg.ID, "%w", err)
 	}
 	return nil
 }
@@ -147,7 +147,7 @@ func (s *Store) Members() ([]Member, error) {
 		present = s.peers
 		s.mu.RUnlock()
 	case err != nil:
-		return nil, odb.Errorf(odb.Unavailable, "list members of the group", "", "%w", err)
+		return nil, odb.Errorf(odb.Unavailable, "list replica group members", "", "%w", err)
 	default:
 		defer l.leave()
 		_, leader = l.raft.LeaderWithID()
@@ -187,12 +187,12 @@ func (s *Store) addressOf(x raft.Server) string {
 // has, and keep what they had in given-up.sqlite. Until then two that return together may
 // be a group of their own, whose changes will be lost.
 func (s *Store) Alone(ctx context.Context, address string) (saved string, err error) {
-	const op = "go on alone"
+	const op = "continue as the only member"
 	saved = s.cfg.Folder + "-saved-" + s.cfg.Clock().UTC().Format("20060102-150405.000")
 	if err := s.renew(ctx, func(l *life) error {
 		fresh, err := l.fresh()
 		if err == nil && fresh {
-			err = errors.New("it was never a member of a group")
+			err = errors.New("this node was never a member of a replica group")
 		}
 		if err == nil {
 			err = keepCopy(s.cfg.Folder, saved)
@@ -200,7 +200,7 @@ func (s *Store) Alone(ctx context.Context, address string) (saved string, err er
 		if err != nil {
 			return err
 		}
-		return l.journal.write("go on alone", func() error { return l.journal.put(aloneName, []byte(address)) })
+		return l.journal.write("continue as the only member", func() error { return l.journal.put(aloneName, []byte(address)) })
 	}); err != nil {
 		return "", odb.Errorf(odb.Unavailable, op, s.cfg.ID, "%w", err)
 	}

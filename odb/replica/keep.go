@@ -46,7 +46,7 @@ func (s *Store) takePart(ctx context.Context, l *life) error {
 	return err
 }
 
-var errRenewed = errors.New("the replica begins anew")
+var errRenewed = errors.New("the replica is being reinitialized")
 
 // hasten has this replica stand for election now, without the wait in which others could
 // be heard.

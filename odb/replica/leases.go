@@ -157,7 +157,7 @@ func (s *Store) leaseTask(ctx context.Context, l *life, r request) (outcome, err
 		return outcome{}, nil
 	case "write runs":
 		if !h.has(c.Lease, s.clock.steady()) {
-			return refused(odb.Errorf(odb.Conflict, "write runs", c.Lease.Name, "the lease of term %d is lost; nothing was written", c.Lease.Term)), nil
+			return refused(odb.Errorf(odb.Conflict, "write runs", c.Lease.Name, "the lease for term %d was lost; nothing was written", c.Lease.Term)), nil
 		}
 		return s.propose(ctx, l, r.ID, "write runs", encode(runSet{sqldb.KeptLease{Lease: h.Lease, Length: h.length}, c.Set}))
 	case "give up runs":
@@ -203,7 +203,7 @@ func (s *Store) renewLease(ctx context.Context, l *life, r request, c leaseCall,
 	if now := s.clock.steady(); !h.has(c.Lease, now) {
 		return outcome{
 			Result: encode(h.at(s.clock, name)),
-			Fault:  newFault(odb.Errorf(odb.Conflict, r.Name, name, "the lease of term %d is lost", c.Lease.Term)),
+			Fault:  newFault(odb.Errorf(odb.Conflict, r.Name, name, "the lease for term %d was lost", c.Lease.Term)),
 		}, nil
 	}
 	if c.TTL != h.length { // a new leader begins with what is in the log

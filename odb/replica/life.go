@@ -153,7 +153,7 @@ func (w whereabouts) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	if a := w.address(string(id)); a != "" {
 		return raft.ServerAddress(a), nil
 	}
-	return "", errors.New("not known")
+	return "", errors.New("unknown address")
 }
 
 // level takes the newest snapshot when the state is older: a power cut may take the end
@@ -185,7 +185,7 @@ func (s *Store) countOpening(j *journal) error {
 		err = decode(data, &s.openings)
 	}
 	if err != nil {
-		return fmt.Errorf("read how often the replica was opened: %w", err)
+		return fmt.Errorf("read the replica's start count: %w", err)
 	}
 	s.openings = s.openings.next(0)
 	return j.Set([]byte(openingsName), encode(s.openings))

@@ -232,7 +232,7 @@ func (j *journal) grow() {
 
 // DeleteRange removes entries, both ends included.
 func (j *journal) DeleteRange(from, to uint64) error {
-	err := j.write("shorten the log", func() error {
+	err := j.write("truncate the log", func() error {
 		if err := j.run(`DELETE FROM entry WHERE position >= ? AND position <= ?`, nil, int64(from), int64(to)); err != nil { //nolint:gosec // as above
 			return err
 		}
@@ -254,7 +254,7 @@ func (j *journal) growth() <-chan struct{} {
 // Set stores a value. Once the replica has stopped it is nil: raft would end the process
 // for an error, and what it believes to be stored reaches nobody any more.
 func (j *journal) Set(name, value []byte) error {
-	_ = j.write("write to the log's file", func() error { return j.put(string(name), value) })
+	_ = j.write("write log file", func() error { return j.put(string(name), value) })
 	return nil
 }
 

@@ -50,7 +50,7 @@ func stateFile(name []byte) string { return cmp.Or(string(name), "state.sqlite")
 func openMachine(ctx context.Context, m *machine, thorough bool) error {
 	name, err := m.journal.Get([]byte(stateName))
 	if err != nil {
-		return fmt.Errorf("read the name of the state: %w", err)
+		return fmt.Errorf("read the state file name: %w", err)
 	}
 	file := stateFile(name)
 	if err := m.tidy(file); err != nil {
@@ -210,7 +210,7 @@ func (m *machine) Restore(r io.ReadCloser) error {
 		return nil
 	}
 	if err := m.exchange(r); err != nil {
-		m.brake.stop(fmt.Errorf("take over a snapshot: %w", err))
+		m.brake.stop(fmt.Errorf("install snapshot: %w", err))
 	}
 	return nil
 }
@@ -224,7 +224,7 @@ func (m *machine) exchange(r io.Reader) error {
 	}
 	n, err := io.Copy(f, r)
 	if err == nil && n == 0 {
-		err = errors.New("it is empty")
+		err = errors.New("the snapshot is empty")
 	}
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err

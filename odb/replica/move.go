@@ -31,7 +31,7 @@ func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (st
 
 // Marked implements [sqldb.Source].
 func (s *Store) Marked(ctx context.Context) error {
-	_, err := read(ctx, s, "look at ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
+	_, err := read(ctx, s, "inspect ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
 	return err
 }
 
@@ -64,7 +64,7 @@ func (s *Store) Dump(ctx context.Context, w io.Writer, progress func(sqldb.Progr
 
 // Checksums returns the sums of all tables; see [sqldb.DB.Checksums].
 func (s *Store) Checksums(ctx context.Context) (sums []sqldb.TableSum, err error) {
-	err = s.saved(ctx, "sum up ODB", func(db *sqldb.DB) error {
+	err = s.saved(ctx, "checksum ODB", func(db *sqldb.DB) error {
 		sums, err = db.Checksums(ctx)
 		return err
 	})

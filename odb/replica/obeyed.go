@@ -65,7 +65,7 @@ func (s *Store) answerObeyed(w http.ResponseWriter, r *http.Request) {
 		defer l.leave()
 	}
 	if err = errors.Join(err, lerr); err == nil && l.raft.CurrentTerm() < term {
-		err = fmt.Errorf("the term %d is not known here", term)
+		err = fmt.Errorf("term %d is unknown to this node", term)
 	}
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
@@ -121,7 +121,7 @@ func (s *Store) askObeyed(ctx context.Context, address string, term uint64) (tim
 	}
 	us, err := strconv.ParseInt(string(text), 10, 64)
 	if err == nil && us < 0 {
-		err = fmt.Errorf("%d µs are no time that has passed", us)
+		err = fmt.Errorf("invalid elapsed time: %d µs", us)
 	}
 	return time.Duration(us) * time.Microsecond, err
 }

@@ -185,12 +185,12 @@ type forgotten struct {
 
 // Error implements error.
 func (f *forgotten) Error() string {
-	return fmt.Sprintf("this node's copy of the ODB is older than what node %s heard of it, "+
-		"as after an old image of its disk was restored: it takes no part until the others have taken it in anew, "+
-		"for which a majority of them must run", f.by)
+	return fmt.Sprintf("this node's ODB replica is older than node %s last saw it, "+
+		"for example because an old disk image was restored; it stays inactive until the other nodes readmit it, "+
+		"which requires a quorum of them", f.by)
 }
 
-var errOldDisk = errors.New("it has an old image of its disk")
+var errOldDisk = errors.New("its disk was restored from an old image")
 
 // meet has the two ends of a new connection judge each other: who has forgotten something
 // is not spoken to, and told so.

@@ -185,7 +185,7 @@ func rewrite(ctx context.Context, db *sqldb.DB, r rewriting) (odb.Rewritten, err
 		return odb.Rewritten{}, err
 	}
 	if now != r.Revision {
-		return odb.Rewritten{}, odb.Errorf(odb.Conflict, "rewrite specs", "", "others changed the ODB meanwhile; try again")
+		return odb.Rewritten{}, odb.Errorf(odb.Conflict, "rewrite specs", "", "the ODB was changed concurrently; try again")
 	}
 	specs := make(map[place]string, len(r.Places))
 	for i, p := range r.Places {

@@ -37,7 +37,7 @@ func (p packages) has(hash string) bool {
 // save stores what r has under its hash, if it is that.
 func (p packages) save(hash string, r io.Reader) error {
 	if !odb.IsHash(hash) {
-		return fmt.Errorf("%.80q is no hash", hash)
+		return fmt.Errorf("%.80q is not a valid hash", hash)
 	}
 	if p.has(hash) {
 		return nil
@@ -53,7 +53,7 @@ func (p packages) save(hash string, r io.Reader) error {
 	_, err = io.Copy(io.MultiWriter(f, sum), r)
 	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
 		if got := hex.EncodeToString(sum.Sum(nil)); got != hash {
-			err = fmt.Errorf("package %s arrived as %s", hash, got)
+			err = fmt.Errorf("package %s arrived with hash %s", hash, got)
 		}
 	}
 	if err == nil {

@@ -29,7 +29,7 @@ func (s *Store) ListPackages(ctx context.Context, name string) ([]odb.Package, e
 
 // MissingPackages returns those of the hashes under which nothing is stored.
 func (s *Store) MissingPackages(ctx context.Context, hashes []string) ([]string, error) {
-	return read(ctx, s, "look for packages", "", func(db *sqldb.DB) ([]string, error) { return db.MissingPackages(ctx, hashes) })
+	return read(ctx, s, "find missing packages", "", func(db *sqldb.DB) ([]string, error) { return db.MissingPackages(ctx, hashes) })
 }
 
 // Account returns an account by name.
@@ -54,12 +54,12 @@ func (s *Store) ListTokens(ctx context.Context) ([]odb.Token, error) {
 
 // Lockout returns the lock-out of an account.
 func (s *Store) Lockout(ctx context.Context, account string) (odb.Lockout, error) {
-	return read(ctx, s, "read lock-out", account, func(db *sqldb.DB) (odb.Lockout, error) { return db.Lockout(ctx, account) })
+	return read(ctx, s, "read lockout", account, func(db *sqldb.DB) (odb.Lockout, error) { return db.Lockout(ctx, account) })
 }
 
 // ListLockouts returns the accounts with failures, by name.
 func (s *Store) ListLockouts(ctx context.Context) ([]odb.Lockout, error) {
-	return read(ctx, s, "list lock-outs", "", func(db *sqldb.DB) ([]odb.Lockout, error) { return db.ListLockouts(ctx) })
+	return read(ctx, s, "list lockouts", "", func(db *sqldb.DB) ([]odb.Lockout, error) { return db.ListLockouts(ctx) })
 }
 
 // ListAudit returns entries, newest first.
@@ -109,7 +109,7 @@ func (s *Store) Progress(ctx context.Context) (odb.Progress, error) {
 
 // JobStates returns the states of all jobs that have one.
 func (s *Store) JobStates(ctx context.Context) ([]odb.JobState, error) {
-	return read(ctx, s, "list states of jobs", "", func(db *sqldb.DB) ([]odb.JobState, error) { return db.JobStates(ctx) })
+	return read(ctx, s, "list job states", "", func(db *sqldb.DB) ([]odb.JobState, error) { return db.JobStates(ctx) })
 }
 
 // Load returns every definition at the newest revision, also with an Invalid error about
@@ -125,7 +125,7 @@ func (s *Store) ReadAudit(ctx context.Context, after int64, limit int) ([]odb.Au
 
 // LogStarts returns where the change log and the audit log begin.
 func (s *Store) LogStarts(ctx context.Context) (changes, audit odb.LogStart, err error) {
-	both, err := read(ctx, s, "read where the logs begin", "", func(db *sqldb.DB) (both [2]odb.LogStart, err error) {
+	both, err := read(ctx, s, "read log start positions", "", func(db *sqldb.DB) (both [2]odb.LogStart, err error) {
 		both[0], both[1], err = db.LogStarts(ctx)
 		return both, err
 	})
@@ -134,5 +134,5 @@ func (s *Store) LogStarts(ctx context.Context) (changes, audit odb.LogStart, err
 
 // Storage tells what is kept and what [Store.Free] would remove. The file is the one here.
 func (s *Store) Storage(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
-	return read(ctx, s, "look at storage", "", func(db *sqldb.DB) (odb.Storage, error) { return db.Storage(ctx, keep, running) })
+	return read(ctx, s, "read storage usage", "", func(db *sqldb.DB) (odb.Storage, error) { return db.Storage(ctx, keep, running) })
 }

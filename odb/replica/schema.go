@@ -15,7 +15,7 @@ import (
 func Plan(ctx context.Context, folder string) (schema int, steps []string, err error) {
 	files, err := matching(folder, stateFiles+".sqlite")
 	if err != nil || len(files) == 0 {
-		return 0, nil, odb.Errorf(odb.NotFound, "plan migrations", folder, "there is no replica in it")
+		return 0, nil, odb.Errorf(odb.NotFound, "plan migrations", folder, "the directory contains no replica")
 	}
 	newest := slices.MaxFunc(files, func(a, b string) int { return changed(a).Compare(changed(b)) })
 	schema, steps, err = sqldb.PlanReplica(ctx, newest)
@@ -44,7 +44,7 @@ func (m *machine) mayChange(ctx context.Context, path string) error {
 	}
 	_, steps, err := sqldb.PlanReplica(ctx, path)
 	if err == nil && len(steps) > 0 {
-		err = odb.Errorf(odb.Unavailable, "open replica", path, "its tables are changed when the program before this one has ended")
+		err = odb.Errorf(odb.Unavailable, "open replica", path, "its schema will be migrated after the previous process has exited")
 	}
 	return err
 }

@@ -25,7 +25,7 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 		return nil, err
 	}
 	if m.copyUsers.Load() > 0 { // the receiver needs the entries after its copy; raft retries
-		return nil, errors.New("a copy of the state is being sent")
+		return nil, errors.New("a snapshot transfer is in progress")
 	}
 	size, err := m.db.Size(context.Background())
 	if err != nil {

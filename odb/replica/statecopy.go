@@ -38,7 +38,7 @@ func (s *snapshots) newest() (*raft.SnapshotMeta, io.ReadCloser, error) {
 		return nil, nil, err
 	}
 	if len(all) == 0 {
-		return nil, nil, errors.New("there is no snapshot")
+		return nil, nil, errors.New("no snapshot exists")
 	}
 	if all[0].Size > 0 {
 		if meta, r, err := s.FileSnapshotStore.Open(all[0].ID); err == nil { // else the state replaces it

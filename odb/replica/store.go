@@ -102,7 +102,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	const op = "open replica"
 	var faults odb.Faults
 	if cfg.ID == "" || cfg.Folder == "" || cfg.Listener == nil || cfg.Dial == nil {
-		faults.Add("", "an id, a folder, a listener and a dialler are needed")
+		faults.Add("", "an ID, a directory, a listener and a dialer are required")
 	}
 	if err := faults.Err(op, cfg.Folder); err != nil {
 		return nil, err
@@ -296,7 +296,7 @@ func read[R any](ctx context.Context, s *Store, op, key string, do func(db *sqld
 
 // Info says which database this is.
 func (s *Store) Info(ctx context.Context) (odb.StoreInfo, error) {
-	info, err := read(ctx, s, "read ODB's version", "", func(db *sqldb.DB) (odb.StoreInfo, error) { return db.Info(ctx) })
+	info, err := read(ctx, s, "read ODB version", "", func(db *sqldb.DB) (odb.StoreInfo, error) { return db.Info(ctx) })
 	info.Kind, info.Where = "replicated", s.cfg.Folder
 	return info, err
 }

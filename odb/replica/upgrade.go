@@ -46,7 +46,7 @@ func (s *Store) mayLead(ctx context.Context, l *life) error {
 	work.Wait()
 	for i, x := range asked {
 		if found[i] > 0 && found[i] < s.cfg.format {
-			return fmt.Errorf("%w: %s runs an older program, and leads until it is updated (%w)", errElsewhere, x.ID,
+			return fmt.Errorf("%w: %s runs an older version and remains the leader until it is upgraded (%w)", errElsewhere, x.ID,
 				l.raft.LeadershipTransferToServer(x.ID, x.Address).Error())
 		}
 	}

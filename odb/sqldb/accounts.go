@@ -23,7 +23,7 @@ func (db *DB) CreateAccount(ctx context.Context, a odb.Account) error {
 	}
 	return db.change(ctx, op, a.Name, func(t *tx) error {
 		if _, err := t.account(op, a.Name); err == nil {
-			return odb.Errorf(odb.Conflict, op, a.Name, "the name is taken")
+			return odb.Errorf(odb.Conflict, op, a.Name, "the name is already in use")
 		} else if odb.KindOf(err) != odb.NotFound {
 			return err
 		}
@@ -55,13 +55,13 @@ func checkAccount(op string, a *odb.Account) error {
 		faults.Add("/role", "%s", roleFault(a.Role))
 	}
 	if msg := textFault(a.Password, maxPassword); msg != "" {
-		faults.Add("/password", "the password's hash %s", msg)
+		faults.Add("/password", "the password hash %s", msg)
 	}
 	return faults.Err(op, a.Name)
 }
 
 func roleFault(r odb.Role) string {
-	return fmt.Sprintf("is %q; one of viewer, operator, developer, admin is needed", r)
+	return fmt.Sprintf("must be viewer, operator, developer or admin, got %q", r)
 }
 
 // flag binds a boolean: no database but one would take a bool as it is.
@@ -88,7 +88,7 @@ func (t *tx) account(op, name string) (odb.Account, error) {
 	var a odb.Account
 	err := scanAccount(&a, func(dest ...any) error { return t.one(readAccount, []any{name}, dest...) })
 	if errors.Is(err, sql.ErrNoRows) {
-		return a, odb.Errorf(odb.NotFound, op, name, "there is no such account")
+		return a, odb.Errorf(odb.NotFound, op, name, "no such account")
 	}
 	return a, err
 }
@@ -129,7 +129,7 @@ func (db *DB) UpdateAccount(ctx context.Context, a odb.Account) error {
 		}
 		n, err := t.run(updateAccount, string(a.Role), nullable(a.Password), flag(a.Disabled), a.Name)
 		if err == nil && n == 0 {
-			return odb.Errorf(odb.NotFound, op, a.Name, "there is no such account")
+			return odb.Errorf(odb.NotFound, op, a.Name, "no such account")
 		}
 		return err
 	})
@@ -148,7 +148,7 @@ func (db *DB) DeleteAccount(ctx context.Context, name string) error {
 		}
 		n, err := t.run(deleteAccount, name)
 		if err == nil && n == 0 {
-			return odb.Errorf(odb.NotFound, op, name, "there is no such account")
+			return odb.Errorf(odb.NotFound, op, name, "no such account")
 		}
 		return err
 	})

@@ -121,10 +121,10 @@ func (a *applier) find(c checkedChange) error {
 	}
 	before := a.rows[c.Key()]
 	if before == nil {
-		return a.refuse(odb.NotFound, c.Change, "there is no %s %q", c.Kind, c.Name)
+		return a.refuse(odb.NotFound, c.Change, "%s %q does not exist", c.Kind, c.Name)
 	}
 	if a.edits[before.id] != nil {
-		return a.refuse(odb.Invalid, c.Change, "the set changes it twice")
+		return a.refuse(odb.Invalid, c.Change, "the change set modifies it twice")
 	}
 	if before.version != c.Base {
 		return a.stale(c.Change, before)
@@ -161,7 +161,7 @@ func (a *applier) create(c checkedChange, e *edit) error {
 			return err
 		}
 		if there || a.edits[c.ID] != nil {
-			return a.refuse(odb.Conflict, c.Change, "the id %s is that of %s %q", c.ID, kind, name)
+			return a.refuse(odb.Conflict, c.Change, "ID %s already belongs to %s %q", c.ID, kind, name)
 		}
 		// Versions go on where they stopped, so that a base version from before
 		// the delete does not fit by chance.

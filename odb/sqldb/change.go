@@ -96,7 +96,7 @@ func (f *faultList) header(set odb.ChangeSet) {
 func textFault(text string, limit int) string {
 	switch {
 	case !utf8.ValidString(text) || strings.ContainsRune(text, 0):
-		return "is not a text in UTF-8 without NUL"
+		return "must be valid UTF-8 without NUL characters"
 	case utf8.RuneCountInString(text) > limit:
 		return fmt.Sprintf("has more than %d characters", limit)
 	}
@@ -108,7 +108,7 @@ func (f *faultList) change(c odb.Change) checkedChange {
 	w := checkedChange{Change: c}
 	key := c.Key()
 	if !slices.Contains([]odb.Op{odb.Create, odb.Update, odb.Rename, odb.Delete}, c.Op) {
-		f.add(key, "", "there is no operation %q; create, update, rename and delete are", c.Op)
+		f.add(key, "", "unknown operation %q; use create, update, rename or delete", c.Op)
 		return w
 	}
 	if _, ok := odb.KindNamed(c.Kind); !ok {
@@ -139,7 +139,7 @@ func (f *faultList) change(c odb.Change) checkedChange {
 func (f *faultList) clearSecrets(key string, spec odb.Spec) (found bool) {
 	_ = odb.EachSecret(spec, func(pointer string, s *odb.Secret) error { // visit returns no error
 		if s.Clear() != "" {
-			f.add(key, pointer, "the secret is in clear; it must be sealed before it is stored")
+			f.add(key, pointer, "the secret is in plaintext; it must be encrypted before it is stored")
 			found = true
 		}
 		return nil
@@ -153,9 +153,9 @@ func (f *faultList) names(c odb.Change) {
 	}
 	switch {
 	case c.Op != odb.Rename && c.NewName != "":
-		f.add(c.Key(), "", "a new name belongs to a rename, not to a %s", c.Op)
+		f.add(c.Key(), "", "a new name is valid only for rename, not for %s", c.Op)
 	case c.Op == odb.Rename && c.NewName == c.Name:
-		f.add(c.Key(), "", "the new name is the old one")
+		f.add(c.Key(), "", "the new name is the same as the old name")
 	case c.Op == odb.Rename:
 		if err := odb.CheckName(c.NewName); err != nil {
 			f.add(c.Key(), "", "new name: %v", err)
@@ -166,20 +166,20 @@ func (f *faultList) names(c odb.Change) {
 func (f *faultList) fields(c odb.Change) {
 	switch {
 	case c.Op == odb.Create && c.Base != 0:
-		f.add(c.Key(), "", "a create has no base version; to change what exists, use update")
+		f.add(c.Key(), "", "create does not accept a base version; use update to change an existing definition")
 	case c.Op != odb.Create && c.Base <= 0:
-		f.add(c.Key(), "", "the version that the %s is based on is missing", c.Op)
+		f.add(c.Key(), "", "%s requires a base version", c.Op)
 	}
 	switch {
 	case c.Op == odb.Delete && c.Spec != nil:
-		f.add(c.Key(), "", "a delete has no spec")
+		f.add(c.Key(), "", "delete does not accept a spec")
 	case (c.Op == odb.Create || c.Op == odb.Update) && c.Spec == nil:
 		f.add(c.Key(), "", "the spec is missing")
 	}
 	switch {
 	case c.Op != odb.Create && c.ID != "":
-		f.add(c.Key(), "", "an id belongs to a create, not to a %s", c.Op)
+		f.add(c.Key(), "", "an ID is valid only for create, not for %s", c.Op)
 	case c.ID != "" && !odb.IsID(c.ID):
-		f.add(c.Key(), "", "the id %q is not one of ours", c.ID)
+		f.add(c.Key(), "", "invalid ID %q", c.ID)
 	}
 }

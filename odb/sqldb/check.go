@@ -51,13 +51,13 @@ func (c *checker) note(check string, err error, well, do string) bool {
 func (c *checker) run(ctx context.Context, dsn odb.DSN, log *slog.Logger) {
 	if dsn.Kind == "sqlite" {
 		if _, err := os.Stat(dsn.File); err != nil {
-			c.Add("reach", odb.FindingFault, err.Error(), "make a node with \"signalbox init\", or correct the path")
+			c.Add("reach", odb.FindingFault, err.Error(), "create a node with \"signalbox init\", or correct the path")
 			return
 		}
 	}
 	d, open := openerOf(dsn, nil)
 	p, err := open(ctx, dsn)
-	if !c.note("reach", d.typed(ctx, "open ODB", dsn.Where(), err), "the database answers", "look whether it runs, and whether address, user and password are right") {
+	if !c.note("reach", d.typed(ctx, "open ODB", dsn.Where(), err), "the database is reachable", "check that the database is running and that the address, user and password are correct") {
 		return
 	}
 	c.db = &DB{dialect: d, where: p.where, log: log, write: &pool{db: p.write}, read: &pool{db: p.read}}
@@ -69,7 +69,7 @@ func (c *checker) run(ctx context.Context, dsn odb.DSN, log *slog.Logger) {
 	if !c.schema(ctx) {
 		return
 	}
-	if c.db.read, err = newPool(ctx, p.read, d, false); !c.note("statements", err, "the database understands every statement", "look at the database's version") {
+	if c.db.read, err = newPool(ctx, p.read, d, false); !c.note("statements", err, "the database supports all required statements", "check the database version") {
 		return
 	}
 	c.content(ctx)
@@ -117,11 +117,11 @@ func (c *checker) want(ctx context.Context, all ...setting) {
 		case err != nil:
 			c.Add(s.check, odb.FindingWarning, "cannot be read: "+err.Error(), "")
 		case slices.Contains(s.good, value):
-			c.Add(s.check, odb.FindingOK, cmp.Or(value, "as it should be"), "")
+			c.Add(s.check, odb.FindingOK, cmp.Or(value, "as expected"), "")
 		case s.good[0] == "":
 			c.Add(s.check, s.level, value, s.do)
 		default:
-			c.Add(s.check, s.level, "is "+value+", not "+s.good[0], s.do)
+			c.Add(s.check, s.level, "is "+value+", expected "+s.good[0], s.do)
 		}
 	}
 }
@@ -135,13 +135,13 @@ func (c *checker) schema(ctx context.Context) bool {
 	c.Schema = applied
 	switch {
 	case applied == 0:
-		c.Add("schema", odb.FindingWarning, "there are no tables yet", "nothing; they are made when a node starts, or by \"signalbox odb migrate\"")
+		c.Add("schema", odb.FindingWarning, "there are no tables yet", "no action needed; they are created when a node starts, or by \"signalbox odb migrate\"")
 	case applied > c.Knows:
-		c.Add("schema", odb.FindingFault, fmt.Sprintf("is %d and this program knows only %d", applied, c.Knows), "run a newer program")
+		c.Add("schema", odb.FindingFault, fmt.Sprintf("is %d, but this binary supports only up to %d", applied, c.Knows), "use a newer version of Signalbox")
 	case applied < c.Knows:
-		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d; this program works with %d", applied, c.Knows), "start the node, or run \"signalbox odb migrate\"")
+		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d; this binary requires %d", applied, c.Knows), "start the node, or run \"signalbox odb migrate\"")
 	default:
-		c.Add("schema", odb.FindingOK, fmt.Sprintf("is %d, as this program wants it", applied), "")
+		c.Add("schema", odb.FindingOK, fmt.Sprintf("is %d, up to date", applied), "")
 		return true
 	}
 	return false
@@ -166,14 +166,14 @@ func (c *checker) times(ctx context.Context) {
 	c.Latency, c.ClockAway = took[2], ahead[2]
 	level, do := odb.FindingOK, ""
 	if c.Latency > slowLatency {
-		level, do = odb.FindingWarning, "look at the network between this box and the database"
+		level, do = odb.FindingWarning, "check the network between this host and the database"
 	}
 	c.Add("latency", level, c.Latency.Round(10*time.Microsecond).String(), do)
 	level, do = odb.FindingOK, ""
 	if c.ClockAway.Abs() > farClock {
-		level, do = odb.FindingWarning, "set the clocks of both by NTP: times in the history are the database's"
+		level, do = odb.FindingWarning, "synchronize both clocks with NTP: timestamps in the history come from the database"
 	}
-	c.Add("clock", level, c.ClockAway.Round(time.Millisecond).String()+" ahead of this box", do)
+	c.Add("clock", level, c.ClockAway.Round(time.Millisecond).String()+" ahead of this host", do)
 }
 
 // mode tells whether the database takes changes.
@@ -181,11 +181,11 @@ func (c *checker) mode(ctx context.Context) {
 	err := c.db.Marked(ctx)
 	switch m, moved := errors.AsType[*odb.Moved](err); {
 	case err == nil:
-		c.Add("open", odb.FindingOK, "takes changes", "")
+		c.Add("open", odb.FindingOK, "accepts writes", "")
 	case moved:
-		c.Add("open", odb.FindingWarning, m.Error(), "nodes follow by themselves; set odb in node.toml to the new place, or \"signalbox odb reopen\" to go back")
+		c.Add("open", odb.FindingWarning, m.Error(), "nodes switch automatically; set odb in node.toml to the new location, or run \"signalbox odb reopen\" to switch back")
 	default:
-		c.Add("open", odb.FindingWarning, err.Error(), "wait for the copy, or run it again: it goes on when it was broken off")
+		c.Add("open", odb.FindingWarning, err.Error(), "wait for the copy to finish, or run it again to resume an interrupted copy")
 	}
 }
 

@@ -21,4 +21,4 @@ func (r *Replica) Check(ctx context.Context, archives Archives) odb.CheckReport 
 	return c.CheckReport
 }
 
-const brokenReplicaDo = "look at the disk; remove this node from the cluster, and let the box join again with an empty folder"
+const brokenReplicaDo = "check the disk; remove this node from the cluster, then join it again with an empty data directory"

@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	restoreDo = "restore a backup; what it is, tells the history of a copy of this database"
+	restoreDo = "restore a backup; to see what changed, inspect the history in a copy of this database"
 	mostNamed = 5 // faults of one check that are named; the rest is counted
 )
 
@@ -61,7 +61,7 @@ func (c *checker) log(ctx context.Context) {
 		c.Add("change log", odb.FindingFault, fmt.Sprintf("ends at revision %d; the ODB is at %d", chain.Revision, c.Revision), restoreDo)
 		return
 	}
-	c.Add("change log", odb.FindingOK, fmt.Sprintf("%d revisions without a hole, their hashes fit%s", chain.Revision-start.Seq, beginning(start, "revision")), "")
+	c.Add("change log", odb.FindingOK, fmt.Sprintf("%d revisions, no gaps, hashes verified%s", chain.Revision-start.Seq, beginning(start, "revision")), "")
 }
 
 // beginning says from where on a log is kept; empty of a whole one.
@@ -69,7 +69,7 @@ func beginning(start odb.LogStart, unit string) string {
 	if start.Seq == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; those up to %s %d were removed at %s", unit, start.Seq, start.At.Format(time.DateTime))
+	return fmt.Sprintf("; everything up to %s %d was removed at %s", unit, start.Seq, start.At.Format(time.DateTime))
 }
 
 // definitions checks that all can be read, and are what the log says; then links
@@ -99,9 +99,9 @@ func (c *checker) definitions(ctx context.Context) {
 	}
 	snap, err := odb.NewSnapshot(rev, defs)
 	if err != nil {
-		c.Add("definitions", odb.FindingWarning, err.Error(), "a newer program wrote them: run that, or change them")
+		c.Add("definitions", odb.FindingWarning, err.Error(), "they were written by a newer version: run that version, or edit them")
 	}
-	c.all("definitions", faults, fmt.Sprintf("%d, each as the change log says", snap.Len()), restoreDo)
+	c.all("definitions", faults, fmt.Sprintf("%d, all consistent with the change log", snap.Len()), restoreDo)
 	c.links(snap, stored)
 	c.code(ctx, snap)
 }
@@ -121,11 +121,11 @@ func (t *tx) unlogged(defs []odb.Definition, rev int64) ([]string, error) {
 		i, there := at[l.ID]
 		delete(at, l.ID)
 		if !there {
-			faults = append(faults, l.Key()+" is in the change log and not there")
+			faults = append(faults, l.Key()+" is in the change log but missing from the database")
 			return nil
 		}
 		if d := defs[i]; l.Key() != d.Key() || l.Version != d.Version || !bytes.Equal(l.Spec, d.Spec) {
-			faults = append(faults, d.Key()+" is not what the change log says")
+			faults = append(faults, d.Key()+" does not match the change log")
 		}
 		return nil
 	})
@@ -156,18 +156,18 @@ func (c *checker) links(snap *odb.Snapshot, stored map[link]bool) {
 		}
 		for _, l := range linksOf(snap, d, spec) {
 			if !stored[l] {
-				faults = append(faults, d.Key()+" lacks its "+l.text)
+				faults = append(faults, d.Key()+" is missing its "+l.text)
 			}
 			delete(stored, l)
 		}
 	}
 	for l := range stored {
 		if !unread[l.owner] {
-			faults = append(faults, "there is a "+l.text+" that no definition has")
+			faults = append(faults, "found a "+l.text+" that belongs to no definition")
 		}
 	}
 	slices.Sort(faults)
-	c.all("references", faults, "references and claims are those of the definitions", restoreDo)
+	c.all("references", faults, "references and claims match the definitions", restoreDo)
 }
 
 // links reads all references and claims.
@@ -221,10 +221,10 @@ func (c *checker) packages(ctx context.Context) {
 			continue
 		}
 		if sum := sha256.Sum256(full.Archive); hex.EncodeToString(sum[:]) != p.Hash || int64(len(full.Archive)) != p.Size {
-			faults = append(faults, fmt.Sprintf("%s (%.12s…) is not what was stored", p.Name, p.Hash))
+			faults = append(faults, fmt.Sprintf("%s (%.12s…) does not match its hash", p.Name, p.Hash))
 		}
 	}
-	c.all("packages", faults, fmt.Sprintf("%d, each as its hash says", len(pkgs)), "deploy them again; "+restoreDo)
+	c.all("packages", faults, fmt.Sprintf("%d, hashes verified", len(pkgs)), "redeploy them; "+restoreDo)
 }
 
 // code checks that the packages that services run are there.
@@ -241,11 +241,11 @@ func (c *checker) code(ctx context.Context, snap *odb.Snapshot) {
 	var faults []string
 	for _, p := range used {
 		if slices.Contains(missing, p.Hash) {
-			faults = append(faults, odb.LostCode([]odb.Package{p})+", is missing")
+			faults = append(faults, odb.LostCode([]odb.Package{p})+" is missing")
 		}
 	}
-	c.all("code", faults, fmt.Sprintf("every service has its package, %d in all", len(used)),
-		"start a node that has run them, it puts them back; or deploy them again")
+	c.all("code", faults, fmt.Sprintf("every service has its package (%d in total)", len(used)),
+		"start a node that has run these packages, which restores them automatically, or redeploy them")
 }
 
 // audit checks the chain of the audit log.
@@ -270,5 +270,5 @@ func (c *checker) audit(ctx context.Context) {
 			err = errors.New(fault.Error())
 		}
 	}
-	c.note("audit log", err, fmt.Sprintf("%d entries, their hashes fit%s", chain.Checked, beginning(start, "entry")), "find out who writes to the database; "+restoreDo)
+	c.note("audit log", err, fmt.Sprintf("%d entries, hashes verified%s", chain.Checked, beginning(start, "entry")), "find out who has write access to the database; "+restoreDo)
 }

@@ -28,17 +28,17 @@ func (c *checker) atLeast(name string, major, minor int) {
 	a, _ := strconv.Atoi(m[1]) //nolint:errcheck // digits
 	b, _ := strconv.Atoi(m[2]) //nolint:errcheck // digits
 	if a < major || a == major && b < minor {
-		c.Add("version", odb.FindingWarning, fmt.Sprintf("%s %d.%d is older than %d.%d", name, a, b, major, minor), "move to a newer one")
+		c.Add("version", odb.FindingWarning, fmt.Sprintf("%s %d.%d is older than %d.%d", name, a, b, major, minor), "upgrade the database server")
 	}
 }
 
 func (c *checker) sqlite(ctx context.Context) {
-	c.want(ctx, setting{"journal mode", "PRAGMA journal_mode", []string{"wal"}, odb.FindingFault, "start the node: it sets WAL"})
-	c.want(ctx, setting{"synchronous", "PRAGMA synchronous", []string{"2", "3"}, odb.FindingFault, "a power cut loses changes that were acknowledged"})
-	c.want(ctx, setting{"integrity", "PRAGMA integrity_check", []string{"ok"}, odb.FindingFault, "stop the node, keep the file, restore a backup"})
-	c.want(ctx, setting{"broken foreign keys", "SELECT COUNT(*) FROM pragma_foreign_key_check", []string{"0"}, odb.FindingFault, "stop the node, keep the file, restore a backup"})
+	c.want(ctx, setting{"journal mode", "PRAGMA journal_mode", []string{"wal"}, odb.FindingFault, "start the node, which enables WAL mode"})
+	c.want(ctx, setting{"synchronous", "PRAGMA synchronous", []string{"2", "3"}, odb.FindingFault, "a power failure can lose acknowledged changes"})
+	c.want(ctx, setting{"integrity", "PRAGMA integrity_check", []string{"ok"}, odb.FindingFault, "stop the node, save a copy of the file, and restore a backup"})
+	c.want(ctx, setting{"broken foreign keys", "SELECT COUNT(*) FROM pragma_foreign_key_check", []string{"0"}, odb.FindingFault, "stop the node, save a copy of the file, and restore a backup"})
 	if info, err := os.Stat(c.Where); err == nil && info.Mode().Perm()&0o077 != 0 {
-		c.Add("file mode", odb.FindingWarning, fmt.Sprintf("others may read %s (%s)", c.Where, info.Mode().Perm()), "chmod 600")
+		c.Add("file mode", odb.FindingWarning, fmt.Sprintf("other users can read %s (%s)", c.Where, info.Mode().Perm()), "chmod 600")
 	}
 	c.disk()
 }
@@ -51,17 +51,17 @@ func (c *checker) disk() {
 		return
 	}
 	if v.Remote() {
-		c.Add("file system", odb.FindingFault, "the file is on a network file system, "+v.Kind+": its locks do not keep SQLite's file whole",
-			"keep the file on a disk of this box, or move to a database server with \"signalbox odb copy\"")
+		c.Add("file system", odb.FindingFault, "the file is on a network file system, "+v.Kind+", whose locks do not protect SQLite from corruption",
+			"move the file to a local disk, or move to a database server with \"signalbox odb copy\"")
 	}
 	switch text := v.String(); {
 	case v.ReadOnly:
-		c.Add("disk", odb.FindingFault, text+" is read-only", "look into the system's log why, and mount it writable")
+		c.Add("disk", odb.FindingFault, text+" is read-only", "check the system log for the cause, then remount it read-write")
 	case v.Size == 0:
 	case v.Free < noSpace:
-		c.Add("disk", odb.FindingFault, text, "make room: without it no change can be stored")
+		c.Add("disk", odb.FindingFault, text, "free up disk space: no changes can be stored until then")
 	case v.Free < littleSpace:
-		c.Add("disk", odb.FindingWarning, text, "make room")
+		c.Add("disk", odb.FindingWarning, text, "free up disk space")
 	default:
 		c.Add("disk", odb.FindingOK, text, "")
 	}
@@ -74,18 +74,18 @@ func (c *checker) reachesServer(ctx context.Context) bool {
 		return c.note("server", err, "", "")
 	}
 	if !same {
-		c.Add("server", odb.FindingFault, "a pooler such as PgBouncer answers at this address",
-			"name the server itself in the DSN: the ODB needs settings and prepared statements that stay with a session")
+		c.Add("server", odb.FindingFault, "this address belongs to a connection pooler such as PgBouncer",
+			"point the DSN directly at the server: the ODB requires session-level settings and prepared statements")
 	}
 	return same
 }
 
 func (c *checker) postgres(ctx context.Context) {
 	c.atLeast("PostgreSQL", 12, 0)
-	c.want(ctx, setting{"writable", "SHOW transaction_read_only", []string{"off"}, odb.FindingFault, "name the primary server in the DSN"})
-	c.want(ctx, setting{"fsync", "SHOW fsync", []string{"on"}, odb.FindingWarning, "set fsync = on: a power cut loses changes, or the database"})
-	c.want(ctx, setting{"synchronous commit", "SHOW synchronous_commit", []string{"on", "local", "remote_write", "remote_apply"}, odb.FindingWarning, "set synchronous_commit = on: a crash loses changes that were acknowledged"})
-	c.want(ctx, setting{"encoding", "SHOW server_encoding", []string{"UTF8"}, odb.FindingFault, "make the database with ENCODING UTF8"})
+	c.want(ctx, setting{"writable", "SHOW transaction_read_only", []string{"off"}, odb.FindingFault, "point the DSN at the primary server"})
+	c.want(ctx, setting{"fsync", "SHOW fsync", []string{"on"}, odb.FindingWarning, "set fsync = on: a power failure can lose changes or corrupt the database"})
+	c.want(ctx, setting{"synchronous commit", "SHOW synchronous_commit", []string{"on", "local", "remote_write", "remote_apply"}, odb.FindingWarning, "set synchronous_commit = on: a crash can lose acknowledged changes"})
+	c.want(ctx, setting{"encoding", "SHOW server_encoding", []string{"UTF8"}, odb.FindingFault, "create the database with ENCODING UTF8"})
 }
 
 func (c *checker) mysql(ctx context.Context) {
@@ -94,13 +94,13 @@ func (c *checker) mysql(ctx context.Context) {
 	} else {
 		c.atLeast("MySQL", 8, 0)
 	}
-	c.want(ctx, setting{"writable", "SELECT @@read_only", []string{"0", "OFF"}, odb.FindingFault, "name the primary server in the DSN"})
-	c.want(ctx, setting{"flush at commit", "SELECT @@innodb_flush_log_at_trx_commit", []string{"1"}, odb.FindingWarning, "set innodb_flush_log_at_trx_commit = 1: a crash loses changes that were acknowledged"})
-	c.want(ctx, setting{"engine", "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name LIKE 'odb\\_%' AND engine <> 'InnoDB'", []string{"0"}, odb.FindingFault, "ALTER TABLE … ENGINE=InnoDB: others have no transactions"})
+	c.want(ctx, setting{"writable", "SELECT @@read_only", []string{"0", "OFF"}, odb.FindingFault, "point the DSN at the primary server"})
+	c.want(ctx, setting{"flush at commit", "SELECT @@innodb_flush_log_at_trx_commit", []string{"1"}, odb.FindingWarning, "set innodb_flush_log_at_trx_commit = 1: a crash can lose acknowledged changes"})
+	c.want(ctx, setting{"engine", "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = DATABASE() AND table_name LIKE 'odb\\_%' AND engine <> 'InnoDB'", []string{"0"}, odb.FindingFault, "ALTER TABLE … ENGINE=InnoDB: other engines do not support transactions"})
 	c.want(ctx, setting{"binary log", statementLog, []string{""}, odb.FindingFault, "set binlog_format = ROW on the server"})
 	if text, err := c.ask(ctx, "SELECT @@max_allowed_packet"); err == nil {
 		if n, err := strconv.ParseInt(text, 10, 64); err == nil && n < odb.MaxArchive {
-			c.Add("packet size", odb.FindingWarning, fmt.Sprintf("max_allowed_packet is %d MiB: larger packages of services are refused", n>>20), "set max_allowed_packet to 96M")
+			c.Add("packet size", odb.FindingWarning, fmt.Sprintf("max_allowed_packet is %d MiB: larger service packages are rejected", n>>20), "set max_allowed_packet to 96M")
 		}
 	}
 }

@@ -74,7 +74,7 @@ type CopyResult struct {
 func Copy(ctx context.Context, cfg CopyConfig) (CopyResult, error) {
 	sealed, err := cfg.Seal(cfg.DSN)
 	if err != nil {
-		return CopyResult{}, fmt.Errorf("seal the new address of the ODB: %w", err)
+		return CopyResult{}, fmt.Errorf("encrypt the new ODB address: %w", err)
 	}
 	c := copier{
 		CopyConfig: cfg, lasts: usualFreeze,
@@ -118,14 +118,14 @@ type copier struct {
 
 // ready finds out whether the new database would take the copy.
 func (c *copier) ready(ctx context.Context) error {
-	return c.To.look(ctx, "look at the new database", c.To.where, func(t *tx) error {
+	return c.To.look(ctx, "inspect the new database", c.To.where, func(t *tx) error {
 		m, there, err := t.readMark(markArriving)
 		if err != nil || there {
 			if there && m.ODB != "" {
 				var id string
 				id, err = c.From.Move(ctx, MoveLook, Move{})
 				if err == nil && m.ODB != id {
-					err = odb.Errorf(odb.Conflict, "look at the new database", c.To.where, "the copy of another ODB (by %s) is in it; empty it first", m.By)
+					err = odb.Errorf(odb.Conflict, "inspect the new database", c.To.where, "it contains a copy of another ODB (by %s); empty it first", m.By)
 				}
 			}
 			return err
@@ -185,7 +185,7 @@ func (c *copier) move(ctx context.Context) (DumpSummary, error) {
 		return sum, err
 	}
 	if !slices.Equal(old, fresh) {
-		return sum, odb.Errorf(odb.Internal, "copy ODB", c.To.where, "the databases differ: the old one has %v, the new one %v", old, fresh)
+		return sum, odb.Errorf(odb.Internal, "copy ODB", c.To.where, "the databases differ: the source has %v, the target has %v", old, fresh)
 	}
 	if c.Settle != nil {
 		if err := c.Settle(ctx); err != nil {
@@ -256,7 +256,7 @@ func (c *copier) undo(ctx context.Context) (moved bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.lasts)
 	defer cancel()
 	if _, err := c.From.Move(ctx, MoveThaw, c.mark); err != nil {
-		return false, fmt.Errorf("the ODB takes no changes for another %s: %w", c.lasts, err)
+		return false, fmt.Errorf("the ODB rejects changes for up to %s more: %w", c.lasts, err)
 	}
 	if m, ok := errors.AsType[*odb.Moved](c.From.Marked(ctx)); ok && m.Copy == c.mark.Copy {
 		return true, nil

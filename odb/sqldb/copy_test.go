@@ -305,7 +305,7 @@ func TestFreezeIsLost(t *testing.T) {
 			t.Error(err)
 		}
 	}
-	if _, err := Copy(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "freeze was lost") {
+	if _, err := Copy(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), "freeze expired") {
 		t.Errorf("a copy that lost its freeze: %v", err)
 	}
 	if err := addService(t.Context(), from, "after"); err != nil {

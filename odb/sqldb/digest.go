@@ -25,7 +25,7 @@ type TableSum struct {
 // restored from its dump are equal.
 func (db *DB) Checksums(ctx context.Context) ([]TableSum, error) {
 	var sums []TableSum
-	err := db.look(ctx, "sum up ODB", db.where, func(t *tx) error {
+	err := db.look(ctx, "checksum ODB", db.where, func(t *tx) error {
 		var err error
 		sums, err = t.checksums()
 		return err

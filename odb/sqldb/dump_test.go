@@ -315,11 +315,11 @@ func TestRestoreRefuses(t *testing.T) {
 		kind odb.ErrorKind
 		want string
 	}{
-		"nothing":           {nil, odb.Invalid, "cut short"},
+		"nothing":           {nil, odb.Invalid, "truncated"},
 		"something else":    {[]byte("{}\n"), odb.Invalid, "signalbox-odb"},
 		"cut in the middle": {text[:len(text)/2], odb.Invalid, ""},
-		"without its end":   {text[:bytes.LastIndexByte(text[:len(text)-1], '\n')+1], odb.Invalid, "cut short"},
-		"with more":         {append(bytes.Clone(text), '\n'), odb.Invalid, "follows its end"},
+		"without its end":   {text[:bytes.LastIndexByte(text[:len(text)-1], '\n')+1], odb.Invalid, "truncated"},
+		"with more":         {append(bytes.Clone(text), '\n'), odb.Invalid, "unexpected data after the last line"},
 		"newer schema":      {edit(fmt.Sprintf(`"schema":%d`, SchemaVersion()), `"schema":999`), odb.Conflict, "schema 999"},
 		"newer format":      {edit(`"version":1`, `"version":2`), odb.Conflict, "format 2"},
 		"unknown field":     {edit(`"version":1`, `"version":1,"x":1`), odb.Invalid, "unknown field"},
@@ -334,12 +334,12 @@ func TestRestoreRefuses(t *testing.T) {
 		"null":              {edit(`"Kanal ä 0"`, `null`), odb.Invalid, "null"},
 		"not UTF-8":         {edit(`"Kanal ä 0"`, "\"\xff\""), odb.Invalid, "UTF-8"},
 		"too many values":   {edit(`"Kanal ä 0"`, `"x",1`), odb.Invalid, "values"},
-		"no document":       {edit(`"{\"engine\":\"go\"}"`, `"{"`), odb.Invalid, "not JSON"},
-		"flag":              {edit(`"$argon2id$x",0`, `"$argon2id$x",2`), odb.Invalid, "neither"},
+		"no document":       {edit(`"{\"engine\":\"go\"}"`, `"{"`), odb.Invalid, "not valid JSON"},
+		"flag":              {edit(`"$argon2id$x",0`, `"$argon2id$x",2`), odb.Invalid, "must be 0 or 1"},
 		"revision":          {edit(`"revision":22`, `"revision":21`), odb.Invalid, "revision"},
-		"archive too large": {edit(`,4000]`, `,99999999999]`), odb.Invalid, "at most"},
-		"archive shorter":   {edit(`,4000]`, `,3999]`), odb.Invalid, "end where"},
-		"archive missing":   {edit(`,4000]`, `,60000000]`), odb.Invalid, "cut short"},
+		"archive too large": {edit(`,4000]`, `,99999999999]`), odb.Invalid, "the limit is"},
+		"archive shorter":   {edit(`,4000]`, `,3999]`), odb.Invalid, "declared length"},
+		"archive missing":   {edit(`,4000]`, `,60000000]`), odb.Invalid, "truncated"},
 		"archive changed":   {edit("\x00\n\xff{\x00", "\x00\n\xfe{\x00"), odb.Invalid, "SHA-256"},
 	} {
 		_, err := to.Restore(t.Context(), bytes.NewReader(test.dump), nil)

@@ -90,7 +90,7 @@ func (c *dumpedCode) table(d *dumpReader) error {
 func (c *dumpedCode) pkg(d *dumpReader, hash string, size json.RawMessage) error {
 	var n int64
 	if err := json.Unmarshal(size, &n); err != nil || n < 0 || n > odb.MaxArchive {
-		return badDump("line %d: a package of %.20s bytes", d.n, size)
+		return badDump("line %d: invalid package size %.20s", d.n, size)
 	}
 	if _, err := io.CopyN(io.Discard, d.r, n+1); err != nil {
 		return fmt.Errorf("read dump: %w", err)

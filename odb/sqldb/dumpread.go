@@ -43,10 +43,10 @@ func newDumpReader(r io.Reader) *dumpReader {
 
 // badDump is a fault of the dump.
 func badDump(format string, args ...any) error {
-	return &odb.Error{Kind: odb.Invalid, Err: fmt.Errorf("the dump is not one: "+format, args...)}
+	return &odb.Error{Kind: odb.Invalid, Err: fmt.Errorf("invalid dump: "+format, args...)}
 }
 
-var errCutShort = &odb.Error{Kind: odb.Invalid, Err: errors.New("the dump is cut short: its end is missing")}
+var errCutShort = &odb.Error{Kind: odb.Invalid, Err: errors.New("the dump is truncated")}
 
 // next reads a line without its line feed.
 func (d *dumpReader) next() error {
@@ -62,7 +62,7 @@ func (d *dumpReader) next() error {
 		case err == nil:
 			d.line = d.line[:len(d.line)-1]
 			if !utf8.Valid(d.line) {
-				return badDump("line %d is not UTF-8", d.n)
+				return badDump("line %d is not valid UTF-8", d.n)
 			}
 			return nil
 		case errors.Is(err, io.EOF):
@@ -96,10 +96,10 @@ func (d *dumpReader) header() (DumpSummary, error) {
 	}
 	switch {
 	case h.Format != dumpFormat:
-		return DumpSummary{}, badDump("its first line does not say %s", dumpFormat)
+		return DumpSummary{}, badDump("the first line does not declare the format %s", dumpFormat)
 	case h.Version != dumpVersion:
 		return DumpSummary{}, &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the dump has the format %d and this program reads only %d; use a newer program", h.Version, dumpVersion)}
+			"the dump has format %d, but this binary reads only format %d; use a newer version of Signalbox", h.Version, dumpVersion)}
 	case h.Schema < 1 || h.Revision < 0:
 		return DumpSummary{}, badDump("schema %d, revision %d", h.Schema, h.Revision)
 	}
@@ -128,7 +128,7 @@ func (d *dumpReader) table(left *[]table) (table, bool, error) {
 	if d.mark.Complete {
 		i = len(*left)
 	} else if i < 0 {
-		return table{}, false, badDump("line %d: there is no table %.40q, or it comes twice or too late", d.n, d.mark.Table)
+		return table{}, false, badDump("line %d: table %.40q is unknown, duplicated or out of order", d.n, d.mark.Table)
 	}
 	for _, t := range (*left)[:i] {
 		if t.since <= d.schema {
@@ -152,11 +152,11 @@ func (d *dumpReader) columns(tab table) ([]column, error) {
 		if len(known) < len(d.mark.Columns) && d.mark.Columns[len(known)] == c.name {
 			known = append(known, c)
 		} else if c.since <= d.schema {
-			return nil, badDump("line %d: %s has no column %s in its place", d.n, tab.name, c.name)
+			return nil, badDump("line %d: %s has no column %s at the expected position", d.n, tab.name, c.name)
 		}
 	}
 	if len(known) != len(d.mark.Columns) {
-		return nil, badDump("line %d: %s has the columns %.200q", d.n, tab.name, d.mark.Columns)
+		return nil, badDump("line %d: %s has unexpected columns %.200q", d.n, tab.name, d.mark.Columns)
 	}
 	return known, nil
 }
@@ -197,11 +197,11 @@ func (d *dumpReader) value(c column, raw json.RawMessage) (any, error) {
 		n, err := strconv.ParseInt(string(raw), 10, 64)
 		switch {
 		case err != nil:
-			return nil, errors.New("is not a whole number of 64 bits")
+			return nil, errors.New("is not a 64-bit integer")
 		case c.kind == "FLAG" && n != 0 && n != 1:
-			return nil, errors.New("is neither 0 nor 1")
+			return nil, errors.New("must be 0 or 1")
 		case c.loose && (n < 0 || n > maxHoldOff.Microseconds()):
-			return nil, errors.New("is not a time that a lease could be held")
+			return nil, errors.New("is not a valid lease duration")
 		case c.kind == "BLOB":
 			return d.bytes(n)
 		}
@@ -209,7 +209,7 @@ func (d *dumpReader) value(c column, raw json.RawMessage) (any, error) {
 	}
 	var text string
 	if err := json.Unmarshal(raw, &text); err != nil {
-		return nil, errors.New("is not a text")
+		return nil, errors.New("is not a string")
 	}
 	return text, c.textFault(text)
 }
@@ -229,7 +229,7 @@ func (c *column) textFault(text string) error {
 // bytes reads n bytes and the line feed after them.
 func (d *dumpReader) bytes(n int64) ([]byte, error) {
 	if n < 0 || n > odb.MaxArchive {
-		return nil, fmt.Errorf("has %d bytes; at most %d are allowed", n, odb.MaxArchive)
+		return nil, fmt.Errorf("is too large: %d bytes, the limit is %d", n, odb.MaxArchive)
 	}
 	var b bytes.Buffer
 	if _, err := io.CopyN(&b, d.r, n); errors.Is(err, io.EOF) {
@@ -238,7 +238,7 @@ func (d *dumpReader) bytes(n int64) ([]byte, error) {
 		return nil, err
 	}
 	if c, err := d.r.ReadByte(); err != nil || c != '\n' {
-		return nil, errors.New("its bytes do not end where they should")
+		return nil, errors.New("the data does not match its declared length")
 	}
 	return b.Bytes(), nil
 }
@@ -248,13 +248,13 @@ func (d *dumpReader) check(tab table, values []any) error {
 	for i, c := range tab.columns {
 		text, ok := values[i].(string)
 		if ok && c.kind == "DOC" && tab.name != "odb_meta" && !json.Valid([]byte(text)) {
-			return badDump("%s.%s is not JSON", tab.name, c.name)
+			return badDump("%s.%s is not valid JSON", tab.name, c.name)
 		}
 	}
 	switch tab.name {
 	case "odb_revision":
 		if values[1] != d.revision {
-			return badDump("the revision is %d on its first line and %v in its table", d.revision, values[1])
+			return badDump("the revision is %d on the first line but %v in the revision table", d.revision, values[1])
 		}
 	case "odb_meta":
 		if name, _ := values[0].(string); slices.Contains(ownMarks(), name) {
@@ -273,7 +273,7 @@ func (d *dumpReader) check(tab table, values []any) error {
 func (d *dumpReader) end(got TableSum) error {
 	_, _ = d.all.Write(d.line)
 	if d.mark.End != got.Table || d.mark.Rows != got.Rows || d.mark.SHA256 != got.SHA256 {
-		return badDump("line %d: %d rows with the sum %.12s… were read; %d with %.12s… were written",
+		return badDump("line %d: read %d rows with checksum %.12s…, expected %d with checksum %.12s…",
 			d.n, got.Rows, got.SHA256, d.mark.Rows, d.mark.SHA256)
 	}
 	return nil
@@ -282,10 +282,10 @@ func (d *dumpReader) end(got TableSum) error {
 // trailer checks the last line, which table found, and that nothing follows.
 func (d *dumpReader) trailer(rows int64) error {
 	if d.mark.Rows != rows || d.mark.SHA256 != hex.EncodeToString(d.all.Sum(nil)) {
-		return badDump("its last line does not fit what is before it")
+		return badDump("the last line does not match the preceding content")
 	}
 	if _, err := d.r.ReadByte(); !errors.Is(err, io.EOF) {
-		return badDump("something follows its end")
+		return badDump("unexpected data after the last line")
 	}
 	return nil
 }

@@ -18,13 +18,13 @@ func (db *DB) Mark(ctx context.Context, name string) (odb.Mark, error) {
 	const op = "read mark"
 	var m odb.Mark
 	if slices.Contains(ownMarks(), name) {
-		return m, odb.Errorf(odb.NotFound, op, name, "it was never set")
+		return m, odb.Errorf(odb.NotFound, op, name, "not set")
 	}
 	err := db.look(ctx, op, name, func(t *tx) error {
 		var at int64
 		there, err := t.has(readMark, []any{name}, &m.Value, &at)
 		if err == nil && !there {
-			err = odb.Errorf(odb.NotFound, op, name, "it was never set")
+			err = odb.Errorf(odb.NotFound, op, name, "not set")
 		}
 		m.At = instant(at)
 		return err
@@ -40,7 +40,7 @@ func (db *DB) SetMark(ctx context.Context, name, value string) error {
 	const op = "set mark"
 	var faults odb.Faults
 	if !markName.MatchString(name) || slices.Contains(ownMarks(), name) {
-		faults.Add("/name", "is %.60q; another of at most 60 lower-case letters, digits and _ is needed", name)
+		faults.Add("/name", "%.60q is reserved or invalid; use at most 60 lowercase letters, digits and _", name)
 	}
 	if msg := textFault(value, maxMark); msg != "" {
 		faults.Add("/value", "%s", msg)

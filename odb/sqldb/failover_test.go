@@ -93,7 +93,7 @@ func serverFailsOver(t *testing.T, s *testServer) {
 		for range 3 {
 			select {
 			case err := <-ended:
-				if odb.KindOf(err) != odb.Unavailable || err == nil || !strings.Contains(err.Error(), "fell silent") {
+				if odb.KindOf(err) != odb.Unavailable || err == nil || !strings.Contains(err.Error(), "stopped responding") {
 					t.Errorf("a call that was cut ends with %v", err)
 				}
 			case <-time.After(testkit.Patience):
@@ -215,7 +215,7 @@ func serverIsUnfit(t *testing.T, s *testServer) {
 		dsn := fmt.Sprintf("postgres://%s@%s:%d/%s", b.User, b.Host, b.Port, b.Database)
 		r := checkAt(t, dsn)
 		last := r.Findings[len(r.Findings)-1]
-		if last.Level != odb.FindingFault || !strings.Contains(last.Message, "PgBouncer") || !strings.Contains(last.Message+last.Do, "name the server itself") {
+		if last.Level != odb.FindingFault || !strings.Contains(last.Message, "PgBouncer") || !strings.Contains(last.Message+last.Do, "point the DSN directly at the server") {
 			t.Errorf("%s: the check finds %+v", name, r.Findings)
 		}
 		if finding(r, "schema").Message != "" {

@@ -41,7 +41,7 @@ func (db *DB) Free(ctx context.Context, keep odb.Retention, running int64) (odb.
 	}
 	if db.dialect.name == "sqlite" && replayOf(ctx) == nil {
 		if err := db.compact(ctx, truncateWAL); err != nil {
-			return out, db.dialect.typed(ctx, "give free space back", db.where, err)
+			return out, db.dialect.typed(ctx, "reclaim free space", db.where, err)
 		}
 	}
 	left, err := db.Storage(ctx, keep, running)
@@ -53,7 +53,7 @@ func (db *DB) Free(ctx context.Context, keep odb.Retention, running int64) (odb.
 
 // moveStart moves the begin of a log, unless somebody else has.
 func (db *DB) moveStart(ctx context.Context, name string, from, to odb.LogStart) error {
-	return db.change(ctx, "move the begin of the log of "+name, "", func(t *tx) error {
+	return db.change(ctx, "advance the start of log "+name, "", func(t *tx) error {
 		removed := from.Removed + to.Seq - from.Seq
 		n, err := t.run(moveLogStart, to.Seq, nullable(to.Hash), removed, name, from.Seq)
 		if err != nil || n == 1 {
@@ -64,7 +64,7 @@ func (db *DB) moveStart(ctx context.Context, name string, from, to odb.LogStart)
 			return err
 		}
 		if now.Seq != from.Seq || from.Seq > 0 {
-			return odb.Errorf(odb.Conflict, "free storage", name, "another node does it")
+			return odb.Errorf(odb.Conflict, "free storage", name, "another node is already freeing storage")
 		}
 		_, err = t.run(insertLogStart, name, to.Seq, nullable(to.Hash), removed)
 		return err
@@ -83,11 +83,11 @@ func (db *DB) freeHistory(ctx context.Context, s spare) error {
 				return err
 			}
 			if len(revs) == 0 {
-				return odb.Errorf(odb.Invalid, "free storage", "", "revision %d is not in the change log; nothing of it is removed", chain.Revision+1)
+				return odb.Errorf(odb.Invalid, "free storage", "", "revision %d is missing from the change log; no revisions were removed", chain.Revision+1)
 			}
 			for _, r := range revs {
 				if err := chain.Add(r); err != nil {
-					return fmt.Errorf("nothing of the change log is removed: %w", err)
+					return fmt.Errorf("no revisions were removed from the change log: %w", err)
 				}
 			}
 		}
@@ -162,7 +162,7 @@ func (db *DB) freeAudit(ctx context.Context, s spare) error {
 			chain.Add(e)
 		}
 		if len(entries) == 0 || chain.Fault != nil {
-			return odb.Errorf(odb.Invalid, "free storage", "", "the audit log does not hold after entry %d; nothing of it is removed", chain.Head.Seq)
+			return odb.Errorf(odb.Invalid, "free storage", "", "the audit log fails verification after entry %d; no entries were removed", chain.Head.Seq)
 		}
 	}
 	if chain.Head.Seq > s.audit.Seq {

@@ -61,11 +61,11 @@ func (t *tx) spareOnces() (odb.Stored, error) {
 
 // freeOnces removes work whose answer need not be kept any more.
 func (db *DB) freeOnces(ctx context.Context) error {
-	return db.freePages(ctx, "free answers", func(t *tx) (n int, err error) {
+	return db.freePages(ctx, "free idempotency results", func(t *tx) (n int, err error) {
 		err = t.each(oldOnces, []any{lostOnce.Microseconds(), freeRows}, func(rows *sql.Rows) error {
 			var key, holder string
 			err := rows.Scan(&key, &holder)
-			t.later(write{s: forgetOnce, args: []any{key, holder}, what: "forget " + key})
+			t.later(write{s: forgetOnce, args: []any{key, holder}, what: "remove idempotency key " + key})
 			n++
 			return err
 		})

@@ -49,12 +49,12 @@ func (db *DB) Move(ctx context.Context, step MoveStep, m Move) (id string, err e
 	case MoveAway:
 		return "", db.moved(ctx, at)
 	}
-	return "", odb.Errorf(odb.Invalid, "move ODB", db.where, "there is no step %q", step)
+	return "", odb.Errorf(odb.Invalid, "move ODB", db.where, "unknown step %q", step)
 }
 
 // known returns which ODB this is, if it has been copied before.
 func (db *DB) known(ctx context.Context) (id string, err error) {
-	err = db.look(ctx, "look at ODB", db.where, func(t *tx) error {
+	err = db.look(ctx, "inspect ODB", db.where, func(t *tx) error {
 		var skip int64
 		_, err := t.has(readMeta, []any{metaID}, &id, &skip, &skip)
 		return err
@@ -86,7 +86,7 @@ func (t *tx) checkFrozenBy(ok bool, copyID string) (mark, error) {
 		return m, err
 	case !ok || !there || m.Copy != copyID:
 		return m, &odb.Error{Kind: odb.Conflict, Err: errors.New(
-			"the freeze was lost: it was not renewed in time, and the database takes changes again")}
+			"the freeze expired because it was not renewed in time; the database accepts writes again")}
 	}
 	return m, nil
 }
@@ -109,7 +109,7 @@ func (db *DB) renew(ctx context.Context, copyID string) error {
 // thaw opens a frozen database again: that of a copy, or, when copyID is empty,
 // one whose freeze has ended. Any other stays as it is.
 func (db *DB) thaw(ctx context.Context, copyID string) error {
-	return db.ungated(ctx, "thaw ODB", func(t *tx) error {
+	return db.ungated(ctx, "unfreeze ODB", func(t *tx) error {
 		// First, so that a copy that becomes valid now is waited for.
 		if ok, err := t.turn(modeFrozen, modeFrozen); err != nil || !ok {
 			return err
@@ -151,13 +151,13 @@ func (db *DB) moved(ctx context.Context, m mark) error {
 // Arrive puts a database into use that the copy of this id has filled; when it is
 // in use already it does nothing. Whoever follows an [odb.Moved] calls it.
 func (db *DB) Arrive(ctx context.Context, copyID string) error {
-	return db.ungated(ctx, "put ODB into use", func(t *tx) error {
+	return db.ungated(ctx, "activate ODB", func(t *tx) error {
 		m, there, err := t.readMark(markArriving)
 		switch {
 		case err != nil || !there:
 			return err
 		case m.Copy != copyID:
-			return odb.Errorf(odb.Conflict, "put ODB into use", db.where, "it was filled by another copy (by %s)", m.By)
+			return odb.Errorf(odb.Conflict, "activate ODB", db.where, "it was filled by another copy (by %s)", m.By)
 		}
 		if ok, err := t.turn(modeArriving, modeOpen); err != nil || !ok {
 			return err // another was faster
@@ -173,7 +173,7 @@ func (db *DB) Reopen(ctx context.Context) error {
 	return db.ungated(ctx, "reopen ODB", func(t *tx) error {
 		ok, err := t.turn(modeMoved, modeOpen)
 		if err == nil && !ok {
-			err = &odb.Error{Kind: odb.Conflict, Err: errors.New("it was not moved away")}
+			err = &odb.Error{Kind: odb.Conflict, Err: errors.New("the ODB has not been moved")}
 		}
 		if err != nil {
 			return err

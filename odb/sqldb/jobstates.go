@@ -23,7 +23,7 @@ func (t *tx) countJob(s odb.JobState) {
 // JobStates returns the states of all jobs that have one.
 func (db *DB) JobStates(ctx context.Context) ([]odb.JobState, error) {
 	all := []odb.JobState{}
-	err := db.look(ctx, "list states of jobs", "", func(t *tx) error {
+	err := db.look(ctx, "list job states", "", func(t *tx) error {
 		return t.each(allJobStates, nil, func(rows *sql.Rows) error {
 			var s odb.JobState
 			var paused, until, since int64

@@ -25,10 +25,10 @@ func (db *DB) CreateJoinToken(ctx context.Context, p odb.JoinToken) error {
 		faults.Add("/id", "is missing or too long")
 	}
 	if !odb.IsHash(p.Hash) {
-		faults.Add("/hash", "is not a SHA-256 in hexadecimal digits")
+		faults.Add("/hash", "must be a hexadecimal SHA-256 hash")
 	}
 	if p.Uses < 1 || p.Uses > maxJoinTokenUses {
-		faults.Add("/uses", "is %d; 1 to %d are possible", p.Uses, maxJoinTokenUses)
+		faults.Add("/uses", "%d is out of range; must be between 1 and %d", p.Uses, maxJoinTokenUses)
 	}
 	if p.Expires.IsZero() {
 		faults.Add("/expires", "is missing")
@@ -58,7 +58,7 @@ func (db *DB) UseJoinToken(ctx context.Context, id, hash string) (odb.JoinToken,
 			return err
 		}
 		if n == 0 {
-			return odb.Errorf(odb.Denied, op, "", "the join token is not valid: it was used up or revoked, has expired, or is of another cluster; make a new one with: signalbox token create")
+			return odb.Errorf(odb.Denied, op, "", "the join token is not valid: it is used up, revoked, expired or from another cluster; create a new one with: signalbox token create")
 		}
 		return scanJoinToken(&p, func(dest ...any) error { return t.one(readJoinToken, []any{id}, dest...) })
 	})
@@ -93,7 +93,7 @@ func (db *DB) DeleteJoinToken(ctx context.Context, id string) error {
 	return db.change(ctx, op, id, func(t *tx) error {
 		n, err := t.run(deleteJoinToken, id)
 		if err == nil && n == 0 {
-			return odb.Errorf(odb.NotFound, op, id, "there is no such join token")
+			return odb.Errorf(odb.NotFound, op, id, "no such join token")
 		}
 		return err
 	})
@@ -105,7 +105,7 @@ func (db *DB) AskToJoin(ctx context.Context, r odb.JoinRequest, wait time.Durati
 	r.Name = odb.CleanName(r.Name)
 	var faults odb.Faults
 	if !odb.IsID(r.ID) {
-		faults.Add("/id", "is %.40q; the id from a node's key is needed", r.ID)
+		faults.Add("/id", "must be a node ID derived from the node's key, got %.40q", r.ID)
 	}
 	if err := odb.CheckName(r.Name); err != nil {
 		faults.Add("/name", "%v", err)
@@ -146,7 +146,7 @@ func roomFor(t *tx, r odb.JoinRequest) error {
 		return err
 	}
 	if all >= mostJoins {
-		return odb.Errorf(odb.Denied, op, r.Name, "%d boxes wait already; approve or refuse some of them first", all)
+		return odb.Errorf(odb.Denied, op, r.Name, "%d join requests are already pending; approve or refuse some of them first", all)
 	}
 	if r.Addr == "" {
 		return nil
@@ -155,7 +155,7 @@ func roomFor(t *tx, r odb.JoinRequest) error {
 		return err
 	}
 	if here >= mostJoinsFrom {
-		return odb.Errorf(odb.Denied, op, r.Name, "%d boxes from address %s wait already; approve or refuse some of them first, or join with a token", here, r.Addr)
+		return odb.Errorf(odb.Denied, op, r.Name, "%d join requests from address %s are already pending; approve or refuse some of them first, or join with a token", here, r.Addr)
 	}
 	return nil
 }
@@ -175,7 +175,7 @@ func (db *DB) JoinRequestOf(ctx context.Context, id string) (odb.JoinRequest, er
 	err := db.look(ctx, op, id, func(t *tx) error {
 		err := scanJoin(&r, func(dest ...any) error { return t.one(readJoin, []any{id}, dest...) })
 		if errors.Is(err, sql.ErrNoRows) {
-			return odb.Errorf(odb.NotFound, op, id, "no such box asks to join, or it waited too long")
+			return odb.Errorf(odb.NotFound, op, id, "no such join request, or it has expired")
 		}
 		return err
 	})
@@ -200,7 +200,7 @@ func (db *DB) ListJoinRequests(ctx context.Context) ([]odb.JoinRequest, error) {
 func (db *DB) DecideJoin(ctx context.Context, id string, s odb.JoinState, by string) error {
 	const op = "decide on join request"
 	if s != odb.JoinApproved && s != odb.JoinRefused {
-		return odb.Errorf(odb.Invalid, op, id, "the decision is %.20q; approved or refused is needed", s)
+		return odb.Errorf(odb.Invalid, op, id, "the decision must be approved or refused, got %.20q", s)
 	}
 	return db.change(ctx, op, id, func(t *tx) error {
 		n, err := t.run(decideJoin, string(s), nullable(by), id)
@@ -210,11 +210,11 @@ func (db *DB) DecideJoin(ctx context.Context, id string, s odb.JoinState, by str
 		var r odb.JoinRequest
 		err = scanJoin(&r, func(dest ...any) error { return t.one(readJoin, []any{id}, dest...) })
 		if errors.Is(err, sql.ErrNoRows) {
-			return odb.Errorf(odb.NotFound, op, id, "no such box asks to join, or it waited too long")
+			return odb.Errorf(odb.NotFound, op, id, "no such join request, or it has expired")
 		}
 		if err != nil {
 			return err
 		}
-		return odb.Errorf(odb.Conflict, op, r.Name, "it was %s already, by %s", r.State, r.By)
+		return odb.Errorf(odb.Conflict, op, r.Name, "the request was already %s by %s", r.State, r.By)
 	})
 }

@@ -69,13 +69,13 @@ func (t *tx) takeNew(holder string, ttl time.Duration, name string) (int64, erro
 func checkLease(op string, l odb.Lease, ttl time.Duration) error {
 	var faults odb.Faults
 	if l.Name == "" || textFault(l.Name, maxLeaseName) != "" {
-		faults.Add("/name", "is %q; a text of at most %d characters is needed", l.Name, maxLeaseName)
+		faults.Add("/name", "%q is invalid; must be a string of at most %d characters", l.Name, maxLeaseName)
 	}
 	if l.Holder == "" || textFault(l.Holder, maxLeaseHolder) != "" {
-		faults.Add("/holder", "is %q; a text of at most %d characters is needed", l.Holder, maxLeaseHolder)
+		faults.Add("/holder", "%q is invalid; must be a string of at most %d characters", l.Holder, maxLeaseHolder)
 	}
 	if ttl < time.Millisecond {
-		faults.Add("/ttl", "is %s; at least 1ms is needed", ttl)
+		faults.Add("/ttl", "must be at least 1ms, got %s", ttl)
 	}
 	return faults.Err(op, l.Name)
 }
@@ -110,7 +110,7 @@ func (db *DB) RenewLease(ctx context.Context, l odb.Lease, ttl time.Duration) (o
 		if now, _, err = t.lease(l.Name); err != nil || n == 1 {
 			return err
 		}
-		return odb.Errorf(odb.Conflict, op, l.Name, "the lease of term %d is lost", l.Term)
+		return odb.Errorf(odb.Conflict, op, l.Name, "the lease for term %d was lost", l.Term)
 	})
 	return now, err
 }

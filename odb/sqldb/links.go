@@ -2,6 +2,7 @@ package sqldb
 
 import (
 	"fmt"
+	"strings"
 
 	"signalbox.internal/odb"
 )
@@ -60,7 +61,7 @@ func (a *applier) resolve() error {
 			w.to = a.id(w.key)
 		}
 		if w.to == "" {
-			a.faults.add(w.edit.after.key(), w.ref.Pointer, "there is no %s %q", w.ref.Kind, w.ref.Name)
+			a.faults.add(w.edit.after.key(), w.ref.Pointer, "%s %q does not exist", w.ref.Kind, w.ref.Name)
 			continue
 		}
 		a.plan.newRefs = append(a.plan.newRefs, reference{from: w.edit.after.id, to: w.to, field: w.ref.Pointer})
@@ -114,7 +115,7 @@ func (a *applier) checkClaims() error {
 		for _, text := range claimsOf(e.spec) {
 			c := claim{kind: e.after.kind, text: text}
 			if other := taken[c]; other != nil {
-				return odb.Errorf(odb.Conflict, string(e.op), e.after.key(), "%s %q in the same set already %s", c.kind, other.after.name, text)
+				return odb.Errorf(odb.Conflict, string(e.op), e.after.key(), "%s %q in the same set already %s", c.kind, other.after.name, claimPhrase(text))
 			}
 			taken[c] = e
 			if had[text] {
@@ -185,5 +186,14 @@ func (a *applier) claimTaken(c claim) error {
 		return fmt.Errorf("read claim: %w", err)
 	}
 	e := a.edits[c.owner]
-	return odb.Errorf(odb.Conflict, string(e.op), e.after.key(), "%s %q already %s", c.kind, name, c.text)
+	return odb.Errorf(odb.Conflict, string(e.op), e.after.key(), "%s %q already %s", c.kind, name, claimPhrase(c.text))
+}
+
+// claimPhrase words a claim for an error message, where it follows "already". The claim
+// itself is a stored key, so its text cannot change.
+func claimPhrase(text string) string {
+	if strings.HasPrefix(text, "is the one ") {
+		return "exists, and only one is allowed"
+	}
+	return text
 }

@@ -63,14 +63,14 @@ func (db *DB) StateAt(ctx context.Context, revision int64) (*odb.Snapshot, error
 			return err
 		}
 		if revision < 0 || revision > newest {
-			return odb.Errorf(odb.NotFound, "load state", "", "there is no revision %d; the newest is %d", revision, newest)
+			return odb.Errorf(odb.NotFound, "load state", "", "revision %d does not exist; the latest is %d", revision, newest)
 		}
 		start, err := t.logStart(logChanges)
 		if err != nil {
 			return err
 		}
 		if revision != 0 && revision < start.Seq {
-			return odb.Errorf(odb.NotFound, "load state", "", "revision %d is not kept any more; the oldest that can be restored is %d", revision, start.Seq)
+			return odb.Errorf(odb.NotFound, "load state", "", "revision %d is no longer retained; the oldest that can be restored is %d", revision, start.Seq)
 		}
 		defs, err = t.definitions(definitionsAt, revision)
 		return err

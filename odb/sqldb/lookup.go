@@ -13,7 +13,7 @@ import (
 func (a *applier) begin(changes []checkedChange) error {
 	if openingOf(a.ctx) == "" {
 		if _, err := a.run(bumpRevision); err != nil {
-			return fmt.Errorf("take revision: %w", err)
+			return fmt.Errorf("allocate revision: %w", err)
 		}
 	}
 	keys := wantedKeys(changes)

@@ -70,7 +70,7 @@ func (t *tx) gate() error {
 }
 
 // errOverdue says that a database is frozen by somebody who has gone.
-var errOverdue = errors.New("the database is frozen by a copy that has gone")
+var errOverdue = errors.New("the database is frozen by a copy that is no longer running")
 
 // closedFault says why the database takes no changes.
 func (t *tx) closedFault() error {
@@ -91,7 +91,7 @@ func (t *tx) closedFault() error {
 }
 
 // errReopened is what a writer finds that was late by a moment.
-var errReopened = errors.New("the database was closed for changes and is open again; try again")
+var errReopened = errors.New("the database was briefly closed for writes and is open again; try again")
 
 func (m *mark) cause(name string) error {
 	if name == markMoved {
@@ -187,7 +187,7 @@ func (db *DB) admitted(ctx context.Context, try func() error) error {
 // Marked returns how a database that takes no changes is marked: an error whose
 // cause is an [odb.Moved] or an [odb.Frozen]; nil while it is open.
 func (db *DB) Marked(ctx context.Context) error {
-	return db.look(ctx, "look at ODB", db.where, func(t *tx) error {
+	return db.look(ctx, "inspect ODB", db.where, func(t *tx) error {
 		var rev, id int64
 		if err := t.one(pollRevision, nil, &rev, &id); err != nil || id == int64(modeOpen)+1 {
 			return err

@@ -36,10 +36,10 @@ func (db *DB) ReplaceMember(ctx context.Context, lost string, m odb.Member) erro
 	return db.enrol(ctx, op, m, func(t *tx, known []odb.Member, report string) error {
 		i := slices.IndexFunc(known, func(k odb.Member) bool { return k.ID == lost && k.Removed.IsZero() })
 		if i < 0 {
-			return odb.Errorf(odb.NotFound, op, lost, "it is no member of the cluster")
+			return odb.Errorf(odb.NotFound, op, lost, "not a member of the cluster")
 		}
 		if slices.ContainsFunc(known, func(k odb.Member) bool { return k.ID == m.ID }) {
-			return odb.Errorf(odb.Conflict, op, m.Name, "the node %s is or was a member itself; give it a new key (a new folder)", m.ID)
+			return odb.Errorf(odb.Conflict, op, m.Name, "node %s is or was already a member; give it a new key by using a new data directory", m.ID)
 		}
 		old := known[i]
 		if _, err := t.run(removeMember, "~"+lost, lost); err != nil {
@@ -58,13 +58,13 @@ func mayEnrol(known []odb.Member, m odb.Member) error {
 	const op = "enrol node"
 	if i := slices.IndexFunc(known, func(k odb.Member) bool { return k.ID == m.ID }); i >= 0 {
 		if !known[i].Removed.IsZero() {
-			return odb.Errorf(odb.Denied, op, m.Name, "the node %s was removed from the cluster; give it a new key (a new folder) and let it join again", m.ID)
+			return odb.Errorf(odb.Denied, op, m.Name, "node %s was removed from the cluster; give it a new key by using a new data directory, then join again", m.ID)
 		}
 		return nil
 	}
 	for _, k := range known {
 		if k.Name == m.Name && k.Removed.IsZero() {
-			return odb.Errorf(odb.Conflict, op, m.Name, "another node (%s) has the name %q; choose another with --node, or remove that one", k.ID, k.Name)
+			return odb.Errorf(odb.Conflict, op, m.Name, "another node (%s) is already named %q; choose a different name with --node, or remove that node", k.ID, k.Name)
 		}
 	}
 	return nil
@@ -75,13 +75,13 @@ func (db *DB) enrol(ctx context.Context, op string, m odb.Member, do func(t *tx,
 	m.Name = odb.CleanName(m.Name)
 	var faults odb.Faults
 	if !odb.IsID(m.ID) {
-		faults.Add("/id", "is %.40q; the id from a node's key is needed", m.ID)
+		faults.Add("/id", "must be a node ID derived from the node's key, got %.40q", m.ID)
 	}
 	if err := odb.CheckName(m.Name); err != nil {
 		faults.Add("/name", "%v", err)
 	}
 	if msg := textFault(m.By, maxActor); msg != "" {
-		faults.Add("/by", "who lets it in %s", msg)
+		faults.Add("/by", "the approver's name %s", msg)
 	}
 	report, err := reportText(m.MemberReport)
 	if err != nil {
@@ -105,7 +105,7 @@ func (db *DB) enrol(ctx context.Context, op string, m odb.Member, do func(t *tx,
 func reportText(r odb.MemberReport) (string, error) {
 	text, err := json.Marshal(r)
 	if err == nil && len(text) > maxReport {
-		err = fmt.Errorf("the report has more than %d bytes", maxReport)
+		err = fmt.Errorf("the report is larger than %d bytes", maxReport)
 	}
 	return string(text), err
 }
@@ -124,7 +124,7 @@ func (db *DB) ReportMember(ctx context.Context, id string, r odb.MemberReport) e
 func (db *DB) SetRotation(ctx context.Context, id string, r odb.Rotation) error {
 	const op = "set rotation"
 	if !r.Valid() {
-		return odb.Errorf(odb.Invalid, op, id, "the rotation is %.40q; one of online, draining, maintenance is needed", r)
+		return odb.Errorf(odb.Invalid, op, id, "the rotation must be online, draining or maintenance, got %.40q", r)
 	}
 	return db.changeMember(ctx, op, id, rotateMember, string(r), id)
 }
@@ -133,7 +133,7 @@ func (db *DB) SetRotation(ctx context.Context, id string, r odb.Rotation) error 
 func (db *DB) SetWeight(ctx context.Context, id string, weight int) error {
 	const op = "set weight"
 	if weight < 0 || weight > odb.MaxWeight {
-		return odb.Errorf(odb.Invalid, op, id, "the weight is %d; 0 to %d is possible, %d is usual", weight, odb.MaxWeight, odb.UsualWeight)
+		return odb.Errorf(odb.Invalid, op, id, "weight %d is out of range; must be between 0 and %d (default %d)", weight, odb.MaxWeight, odb.UsualWeight)
 	}
 	return db.changeMember(ctx, op, id, weighMember, weight, id)
 }
@@ -147,7 +147,7 @@ func (db *DB) changeMember(ctx context.Context, op, id string, s statement, args
 	return db.change(ctx, op, id, func(t *tx) error {
 		n, err := t.run(s, args...)
 		if err == nil && n == 0 {
-			return odb.Errorf(odb.NotFound, op, id, "it is no member of the cluster")
+			return odb.Errorf(odb.NotFound, op, id, "not a member of the cluster")
 		}
 		return err
 	})

@@ -74,7 +74,7 @@ func (m *migrator) fit(ctx context.Context) error {
 	}
 	var why string
 	if err := m.db.QueryRowContext(ctx, m.dialect.unfit).Scan(&why); err != nil {
-		return fmt.Errorf("look at the server's settings: %w", err)
+		return fmt.Errorf("check server settings: %w", err)
 	}
 	if why != "" {
 		return &odb.Error{Kind: odb.Unavailable, Err: errors.New(why)}
@@ -139,11 +139,11 @@ func (m *migrator) journal(ctx context.Context, s session) error {
 		return err
 	}
 	if _, err := s.ExecContext(ctx, m.dialect.expand(journalTable)); err != nil && (m.dialect.ddlInTx || !m.dialect.exists(err)) {
-		return fmt.Errorf("make journal: %w", err)
+		return fmt.Errorf("create migration journal: %w", err)
 	}
 	_, err = s.ExecContext(ctx, m.dialect.expand(insertLock))
 	if err != nil && (m.dialect.ddlInTx || m.dialect.classOf(err) != classUnique) {
-		return fmt.Errorf("make lock: %w", err)
+		return fmt.Errorf("create migration lock: %w", err)
 	}
 	return nil
 }
@@ -163,7 +163,7 @@ func (m *migrator) missing(ctx context.Context, s session) error {
 	}
 	if done > len(m.steps) {
 		return &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the database is at schema %d and this program knows only %d; run a newer program", done, len(m.steps))}
+			"the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", done, len(m.steps))}
 	}
 	for v := done + 1; v <= len(m.steps); v++ {
 		if err := m.step(ctx, s, v, v == done+1); err != nil {
@@ -208,7 +208,7 @@ func (d *dialect) hasJournal(ctx context.Context, s session) (bool, error) {
 		return false, nil
 	}
 	if err != nil {
-		return false, fmt.Errorf("look for the tables: %w", err)
+		return false, fmt.Errorf("check for existing tables: %w", err)
 	}
 	return n > 0, nil
 }
@@ -253,7 +253,7 @@ const planOp = "plan migrations"
 // stepsAfter returns the names of the migrations that follow a schema.
 func stepsAfter(schema int, where string) (open []string, err error) {
 	if schema > SchemaVersion() {
-		return nil, odb.Errorf(odb.Conflict, planOp, where, "the database is at schema %d and this program knows only %d; run a newer program", schema, SchemaVersion())
+		return nil, odb.Errorf(odb.Conflict, planOp, where, "the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", schema, SchemaVersion())
 	}
 	for _, s := range steps()[schema:] {
 		open = append(open, s.name)

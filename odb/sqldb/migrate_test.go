@@ -198,7 +198,7 @@ func TestMigrateRefusesNewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Open(t.Context(), Config{DSN: "sqlite:" + path, Log: slog.New(slog.DiscardHandler)})
-	want := fmt.Sprintf("schema 99 and this program knows only %d", len(steps()))
+	want := fmt.Sprintf("schema 99, but this binary supports only up to %d", len(steps()))
 	if odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), want) {
 		t.Errorf("Open() = %v, want a conflict with %q", err, want)
 	}

@@ -52,8 +52,7 @@ func mysqlDialect() *dialect {
 
 // statementLog finds a binary log that our transactions cannot be written to: by then
 // the first table would be made, and its row refused.
-const statementLog = `SELECT CASE WHEN @@log_bin <> 0 AND @@binlog_format = 'STATEMENT'
-	THEN 'binlog_format is STATEMENT, which refuses changes of READ COMMITTED transactions; set it to ROW on the server' ELSE '' END`
+const statementLog = `SELECT CASE WHEN @@log_bin <> 0 AND @@binlog_format = 'STATEMENT' THEN 'binlog_format is STATEMENT, which rejects writes in READ COMMITTED transactions; set it to ROW on the server' ELSE '' END`
 
 func mysqlNumber(err error) uint16 {
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
@@ -152,12 +151,12 @@ func mysqlTLS(conf *mysql.Config, dsn odb.DSN, clock func() time.Time) error {
 	case mode == "true":
 		conf.TLS = verified
 	case file != "":
-		return fmt.Errorf("the DSN's option tls_ca goes with tls=true, not with tls=%s", mode)
+		return fmt.Errorf("the DSN option tls_ca requires tls=true, not tls=%s", mode)
 	case mode == "skip-verify", mode == "preferred":
 		conf.TLS = &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} //nolint:gosec // the DSN says so
 		conf.AllowFallbackToPlaintext = mode == "preferred"
 	case mode != "false":
-		return errors.New("the DSN's option tls is not true, false, preferred or skip-verify")
+		return errors.New("the DSN option tls must be true, false, preferred or skip-verify")
 	}
 	return nil
 }

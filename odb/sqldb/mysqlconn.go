@@ -40,7 +40,7 @@ func (c mysqlConns) connect(ctx context.Context) (sqldriver.Conn, error) {
 	}
 	whole, ok := conn.(mysqlDriverConn)
 	if !ok {
-		return nil, errors.Join(fmt.Errorf("the driver's connection is a %T", conn), conn.Close())
+		return nil, errors.Join(fmt.Errorf("unexpected driver connection type %T", conn), conn.Close())
 	}
 	if _, err := whole.ExecContext(ctx, "SET SESSION TRANSACTION ISOLATION LEVEL "+c.isolation+c.further, nil); err != nil {
 		return nil, errors.Join(fmt.Errorf("set isolation: %w", err), conn.Close())
@@ -64,12 +64,12 @@ const mysqlIdle = 45 * time.Second
 func writable(ctx context.Context, conn sqldriver.QueryerContext) error {
 	rows, err := conn.QueryContext(ctx, "SELECT CONCAT(@@read_only), CONCAT(@@innodb_read_only)", nil)
 	if err != nil {
-		return fmt.Errorf("ask whether the server takes changes: %w", err)
+		return fmt.Errorf("check whether the server is writable: %w", err)
 	}
 	defer rows.Close() //nolint:errcheck // it was only read
 	values := make([]sqldriver.Value, 2)
 	if err := rows.Next(values); err != nil {
-		return fmt.Errorf("ask whether the server takes changes: %w", err)
+		return fmt.Errorf("check whether the server is writable: %w", err)
 	}
 	for _, v := range values {
 		if text := fmt.Sprintf("%s", v); text != "0" && text != "OFF" {
@@ -80,7 +80,7 @@ func writable(ctx context.Context, conn sqldriver.QueryerContext) error {
 }
 
 // errReadOnlyServer has the number of what a read-only server answers to a change.
-var errReadOnlyServer = fmt.Errorf("the server is read-only, a replica or a primary that was relieved; name the primary in the DSN: %w",
+var errReadOnlyServer = fmt.Errorf("the server is read-only (a replica or a demoted primary); point the DSN at the primary: %w",
 	&mysql.MySQLError{Number: 1290, Message: "read_only is on"})
 
 // mysqlDriverConn is all that database/sql may ask of the driver's connection.

@@ -58,16 +58,16 @@ func (t *tx) once(key string, o *odb.Once) (bool, error) {
 func checkOnce(op string, o odb.Once, ttl time.Duration) error {
 	var faults odb.Faults
 	if o.Key == "" || strings.TrimSpace(o.Key) != o.Key || textFault(o.Key, odb.MaxOnceKey) != "" {
-		faults.Add("/key", "is %.250q; a text of at most %d characters without blanks at its ends is needed", o.Key, odb.MaxOnceKey)
+		faults.Add("/key", "%.250q is invalid; must be a string of at most %d characters without leading or trailing whitespace", o.Key, odb.MaxOnceKey)
 	}
 	if o.Holder == "" || textFault(o.Holder, maxLeaseHolder) != "" {
-		faults.Add("/holder", "is %.250q; a text of at most %d characters is needed", o.Holder, maxLeaseHolder)
+		faults.Add("/holder", "%.250q is invalid; must be a string of at most %d characters", o.Holder, maxLeaseHolder)
 	}
 	if ttl < time.Millisecond {
-		faults.Add("/ttl", "is %s; at least 1ms is needed", ttl)
+		faults.Add("/ttl", "must be at least 1ms, got %s", ttl)
 	}
 	if len(o.Answer) > odb.MaxOnceAnswer {
-		faults.Add("/answer", "has %d bytes; at most %d are kept", len(o.Answer), odb.MaxOnceAnswer)
+		faults.Add("/answer", "is too large: %d bytes, the limit is %d", len(o.Answer), odb.MaxOnceAnswer)
 	}
 	return faults.Err(op, o.Key)
 }
@@ -104,7 +104,7 @@ func (db *DB) ofHolder(ctx context.Context, op string, o odb.Once, s statement, 
 		if err != nil || n == 1 {
 			return err
 		}
-		return odb.Errorf(odb.Conflict, op, o.Key, "somebody else has begun it since")
+		return odb.Errorf(odb.Conflict, op, o.Key, "another caller has since claimed the key")
 	})
 }
 

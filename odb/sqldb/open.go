@@ -129,7 +129,7 @@ func (db *DB) Close() error {
 
 // Info says which database this is.
 func (db *DB) Info(ctx context.Context) (odb.StoreInfo, error) {
-	const op = "read ODB's version"
+	const op = "read ODB version"
 	info := odb.StoreInfo{Kind: db.dialect.name, Where: db.where}
 	err := db.look(ctx, op, db.where, func(t *tx) error {
 		if err := t.sql.QueryRowContext(ctx, db.dialect.version).Scan(&info.Version); err != nil {

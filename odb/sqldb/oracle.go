@@ -119,7 +119,7 @@ func unicodeOnly(ctx context.Context, db *sql.DB) error {
 	}
 	if charset != "AL32UTF8" {
 		return &odb.Error{Kind: odb.Invalid, Err: fmt.Errorf(
-			"the database's character set is %s, which does not hold every text; one with AL32UTF8 is needed", charset)}
+			"the database character set is %s, which cannot store all Unicode text; AL32UTF8 is required", charset)}
 	}
 	return nil
 }
@@ -148,7 +148,7 @@ func oracleTLS(dsn odb.DSN, clock func() time.Time) (*tls.Config, error) {
 		mode = "true"
 	}
 	if file != "" && mode != "true" {
-		return nil, fmt.Errorf("the DSN's option tls_ca goes with tls=true, not with tls=%s", mode)
+		return nil, fmt.Errorf("the DSN option tls_ca requires tls=true, not tls=%s", mode)
 	}
 	switch mode {
 	case "true":
@@ -158,7 +158,7 @@ func oracleTLS(dsn odb.DSN, clock func() time.Time) (*tls.Config, error) {
 	case "", "false":
 		return nil, nil //nolint:nilnil // documented above
 	}
-	return nil, errors.New("the DSN's option tls is not true, false or skip-verify")
+	return nil, errors.New("the DSN option tls must be true, false or skip-verify")
 }
 
 // oracleConn is a driver.Connector.

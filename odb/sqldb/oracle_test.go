@@ -101,13 +101,13 @@ func TestOracleStrangePeers(t *testing.T) {
 	redirect := fmt.Sprintf("(ADDRESS=(PROTOCOL=tcp)(HOST=127.0.0.1)(PORT=%d))\x00", port)
 	for name, tc := range map[string]struct{ answer, options, want string }{
 		"closes":          {"", "", "is this an Oracle listener?"},
-		"HTTP":            {"HTTP/1.1 400 Bad Request\r\n\r\n", "?connect_timeout=1", "not connected within 1s"},
-		"silent":          {"x", "?connect_timeout=1", "not connected within 1s"},
+		"HTTP":            {"HTTP/1.1 400 Bad Request\r\n\r\n", "?connect_timeout=1", "could not connect within 1s"},
+		"silent":          {"x", "?connect_timeout=1", "could not connect within 1s"},
 		"no TLS":          {"HTTP/1.1 400 Bad Request\r\n\r\n", "?tls=true", "tls"},
 		"unknown service": {tns(4, "\x22\x00"+string([]byte{0, byte(len(text))})+text), "", "ORA-12514"},
-		"broken refusal":  {tns(4, "\x22\x00"), "", "the driver broke down"},
-		"broken ACCEPT":   {tns(2, "\x01\x36"), "", "the driver broke down"},
-		"empty ACCEPT":    {tns(2, ""), "", "the driver broke down"},
+		"broken refusal":  {tns(4, "\x22\x00"), "", "the driver panicked"},
+		"broken ACCEPT":   {tns(2, "\x01\x36"), "", "the driver panicked"},
+		"empty ACCEPT":    {tns(2, ""), "", "the driver panicked"},
 		"redirect":        {tns(5, string([]byte{0, byte(len(redirect) + 1)})+redirect), "", first},
 	} {
 		t.Run(name, func(t *testing.T) {

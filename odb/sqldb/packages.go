@@ -65,13 +65,13 @@ func packageFault(p odb.Package) string {
 	case len(p.Archive) == 0:
 		return "the archive is empty"
 	case len(p.Archive) > odb.MaxArchive:
-		return fmt.Sprintf("the archive has %d bytes; at most %d are allowed", len(p.Archive), odb.MaxArchive)
+		return fmt.Sprintf("the archive is too large: %d bytes, the limit is %d", len(p.Archive), odb.MaxArchive)
 	case p.Hash != hex.EncodeToString(sum[:]):
 		return fmt.Sprintf("the hash %q is not the SHA-256 of the archive", p.Hash)
 	case p.Engine == "" || textFault(p.Engine, 40) != "":
-		return fmt.Sprintf("the engine %q is not one", p.Engine)
+		return fmt.Sprintf("invalid engine %q", p.Engine)
 	case textFault(p.By, 200) != "":
-		return "who uploads it " + textFault(p.By, 200)
+		return "the uploader's name " + textFault(p.By, 200)
 	}
 	if err := odb.CheckName(p.Name); err != nil {
 		return err.Error()
@@ -107,7 +107,7 @@ func (db *DB) Package(ctx context.Context, hash string) (odb.Package, error) {
 			return t.one(readPackage, []any{hash}, append(dest, &p.Archive)...)
 		})
 		if errors.Is(err, sql.ErrNoRows) {
-			return odb.Errorf(odb.NotFound, "read package", hash, "there is no such package")
+			return odb.Errorf(odb.NotFound, "read package", hash, "no such package")
 		}
 		if err == nil {
 			p.Archive, err = t.d.archive(hash, p.Archive)
@@ -139,7 +139,7 @@ func (db *DB) ListPackages(ctx context.Context, name string) ([]odb.Package, err
 // MissingPackages returns those of the hashes under which nothing is stored.
 func (db *DB) MissingPackages(ctx context.Context, hashes []string) ([]string, error) {
 	stored := map[string]bool{}
-	err := db.look(ctx, "look for packages", "", func(t *tx) error {
+	err := db.look(ctx, "find missing packages", "", func(t *tx) error {
 		return batched(storedPackages, hashes, bindID, func(s statement, args []any) error {
 			return t.each(s, args, func(rows *sql.Rows) error {
 				var hash string

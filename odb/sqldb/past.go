@@ -19,7 +19,7 @@ const (
 
 // LogStarts returns where the change log and the audit log begin.
 func (db *DB) LogStarts(ctx context.Context) (changes, audit odb.LogStart, err error) {
-	err = db.look(ctx, "read where the logs begin", "", func(t *tx) error {
+	err = db.look(ctx, "read log start positions", "", func(t *tx) error {
 		if changes, err = t.logStart(logChanges); err != nil {
 			return err
 		}
@@ -223,7 +223,7 @@ func (t *tx) spareRuns(s *spare, keep odb.Retention, now int64) (odb.Stored, err
 // Storage tells what is kept and what [DB.Free] would remove.
 func (db *DB) Storage(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
 	var out odb.Storage
-	err := db.look(ctx, "look at storage", db.where, func(t *tx) (err error) {
+	err := db.look(ctx, "read storage usage", db.where, func(t *tx) (err error) {
 		_, out, err = t.spare(keep, running)
 		return err
 	})

@@ -118,7 +118,7 @@ func postgresConnector(dsn odb.DSN, all *sessions, clock func() time.Time) (sqld
 	}
 	conf, err := pgx.ParseConfig(text.String())
 	if err != nil { // there is no password in it
-		return nil, &odb.Error{Kind: odb.Invalid, Err: fmt.Errorf("read the DSN's options: %w", errors.Unwrap(err))}
+		return nil, &odb.Error{Kind: odb.Invalid, Err: fmt.Errorf("parse DSN options: %w", errors.Unwrap(err))}
 	}
 	delete(conf.RuntimeParams, "options")      // PGOPTIONS of the process is not for this session
 	conf.DialFunc = serverDialer().DialContext // the driver's own asks a silent server only after five minutes

@@ -29,13 +29,13 @@ func (c postgresConns) Connect(ctx context.Context) (sqldriver.Conn, error) {
 	}
 	pg, ok := conn.(*stdlib.Conn)
 	if !ok {
-		return nil, fmt.Errorf("the driver's connection is a %T", conn)
+		return nil, fmt.Errorf("unexpected driver connection type %T", conn)
 	}
 	return postgresConn{pg, of}, nil
 }
 
 // errPooler names the cause of what no PostgreSQL server answers to us.
-var errPooler = errors.New("a pooler such as PgBouncer answers at this address; name the server itself in the DSN")
+var errPooler = errors.New("this address belongs to a connection pooler such as PgBouncer; point the DSN directly at the server")
 
 // explained adds what is behind an error that a pooler causes: it refuses settings that
 // it does not know, or gives the next statement to another session of the server.
@@ -58,7 +58,7 @@ func direct(ctx context.Context, db *sql.DB) (same bool, err error) {
 	err = conn.Raw(func(c any) error {
 		pg, ok := c.(postgresConn)
 		if !ok {
-			return fmt.Errorf("the driver's connection is a %T", c)
+			return fmt.Errorf("unexpected driver connection type %T", c)
 		}
 		var pid uint32
 		row := pg.Conn.Conn().QueryRow(ctx, "SELECT pg_backend_pid()", pgx.QueryExecModeSimpleProtocol)
@@ -138,7 +138,7 @@ func (c postgresConn) ExecContext(ctx context.Context, query string, args []sqld
 	}
 	b, ok := args[0].Value.(*batch)
 	if !ok {
-		return nil, fmt.Errorf("a batch is a %T", args[0].Value)
+		return nil, fmt.Errorf("unexpected batch type %T", args[0].Value)
 	}
 	var queue pgx.Batch
 	for i, text := range b.texts {

@@ -16,7 +16,7 @@ type KeptLease struct {
 // KeepLease writes down, in an [Operation], who has a lease from now on, or has it still.
 // Conflict when it is neither this lease nor the one of the term before, or was dropped.
 func (db *DB) KeepLease(ctx context.Context, k KeptLease) error {
-	const op = "keep lease"
+	const op = "store lease"
 	l := k.Lease
 	return db.change(ctx, op, l.Name, func(t *tx) error {
 		res, err := t.sql.ExecContext(ctx, `INSERT INTO odb_lease (name, holder, term, expires_us) VALUES (?, ?, ?, replay_now() + ?)
@@ -28,7 +28,7 @@ func (db *DB) KeepLease(ctx context.Context, k KeptLease) error {
 			return err
 		}
 		if n, err := res.RowsAffected(); err != nil || n == 0 {
-			return odb.Errorf(odb.Conflict, op, l.Name, "the lease of term %d is lost; nothing was written", l.Term)
+			return odb.Errorf(odb.Conflict, op, l.Name, "the lease for term %d was lost; nothing was written", l.Term)
 		}
 		_, err = t.sql.ExecContext(ctx, `INSERT OR REPLACE INTO replay_lease (name, length_us) VALUES (?, ?)`, l.Name, k.Length.Microseconds())
 		return err

@@ -33,7 +33,7 @@ func SavedPosition(ctx context.Context, path string) (position uint64, err error
 func (r *Replica) GiveBack(ctx context.Context) error {
 	// The checkpoint blocks replays while it waits for readers, and SaveTo can read for minutes.
 	const checkpoint = `PRAGMA busy_timeout = 200; ` + truncateWAL + `; PRAGMA busy_timeout = 10000`
-	return r.dialect.typed(ctx, "give free space back", r.where, r.compact(ctx, checkpoint))
+	return r.dialect.typed(ctx, "reclaim free space", r.where, r.compact(ctx, checkpoint))
 }
 
 // Integrity returns the first fault that SQLite finds in the file, or "" if there is none.

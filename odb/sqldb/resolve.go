@@ -19,7 +19,7 @@ func (a *applier) checkNames() error {
 		}
 		key := e.after.key()
 		if _, twice := a.final[key]; twice {
-			return odb.Errorf(odb.Invalid, string(e.op), key, "the set gives this name to two definitions")
+			return odb.Errorf(odb.Invalid, string(e.op), key, "the change set gives this name to two definitions")
 		}
 		a.final[key] = e.after.id
 	}
@@ -43,7 +43,7 @@ func (a *applier) nameFree(e *edit) error {
 	if e.before != nil {
 		key = e.before.key()
 	}
-	return odb.Errorf(odb.Conflict, string(e.op), key, "%s %q exists already, at version %d, %s",
+	return odb.Errorf(odb.Conflict, string(e.op), key, "%s %q already exists at version %d, %s",
 		there.kind, there.name, there.version, a.whoChanged(there.rev))
 }
 

@@ -75,7 +75,7 @@ func (t *tx) onlyEmpty() error {
 	}
 	if len(found) > 0 {
 		return &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"there is an ODB in it already (it has rows in %s); only an empty database is filled", strings.Join(found, ", "))}
+			"the database already contains an ODB (it has rows in %s); the target must be empty", strings.Join(found, ", "))}
 	}
 	return nil
 }
@@ -93,7 +93,7 @@ func (t *tx) equals(want []TableSum) error {
 	}
 	for _, s := range got {
 		if w, ok := read[s.Table]; ok && w != s {
-			return fmt.Errorf("what the database has in %s is not what was written: %d rows with the sum %.12s…, want %d with %.12s…",
+			return fmt.Errorf("table %s does not match what was written: %d rows with checksum %.12s…, expected %d with checksum %.12s…",
 				s.Table, s.Rows, s.SHA256, w.Rows, w.SHA256)
 		}
 	}
@@ -115,7 +115,7 @@ func (l *loader) load() (DumpSummary, error) {
 	}
 	if sum.Schema > SchemaVersion() {
 		return sum, &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the dump has schema %d and this program knows only %d; use a newer program", sum.Schema, SchemaVersion())}
+			"the dump has schema %d, but this binary supports only up to %d; use a newer version of Signalbox", sum.Schema, SchemaVersion())}
 	}
 	left := tables()
 	for {

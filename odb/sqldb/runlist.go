@@ -20,7 +20,7 @@ func (db *DB) RunByID(ctx context.Context, id string) (odb.Run, error) {
 			return err
 		}
 		if len(found) == 0 {
-			return odb.Errorf(odb.NotFound, op, id, "there is no such run; runs go after run_days of the retention")
+			return odb.Errorf(odb.NotFound, op, id, "no such run; runs are removed after the retention period (run_days)")
 		}
 		r = found[0]
 		return nil
@@ -38,7 +38,7 @@ const (
 func (db *DB) ListRuns(ctx context.Context, q odb.RunQuery) ([]odb.Run, error) {
 	const op = "list runs"
 	if q.Limit < 0 || q.Limit > mostRuns || len(q.States) > runStates {
-		return nil, odb.Errorf(odb.Invalid, op, "", "the limit is %d of %d states; 0 to %d of at most %d are possible", q.Limit, len(q.States), mostRuns, runStates)
+		return nil, odb.Errorf(odb.Invalid, op, "", "invalid query with limit %d and %d states; the limit must be 0 to %d, with at most %d states", q.Limit, len(q.States), mostRuns, runStates)
 	}
 	var all []odb.Run
 	err := db.look(ctx, op, "", func(t *tx) error {
@@ -70,7 +70,7 @@ func (t *tx) runQuery(q odb.RunQuery) (statement, []any, error) {
 			return 0, nil, err
 		}
 		if len(last) == 0 {
-			return 0, nil, odb.Errorf(odb.NotFound, "list runs", q.Before, "there is no such run any more; begin with the first page")
+			return 0, nil, odb.Errorf(odb.NotFound, "list runs", q.Before, "the run no longer exists; start again from the first page")
 		}
 		after, afterID = micros(last[0].Planned), q.Before
 		if q.Oldest {

@@ -40,7 +40,7 @@ func (db *DB) WriteRuns(ctx context.Context, leader odb.Lease, set odb.RunSet) e
 		}
 		err := t.flush()
 		if t.d.classOf(err) == classUnique && !t.seeds { // no other attempt would help
-			return odb.Errorf(odb.Conflict, op, leader.Name, "one of the firings has a row already; nothing was written: %v", err)
+			return odb.Errorf(odb.Conflict, op, leader.Name, "one of the scheduled runs is already recorded; nothing was written: %v", err)
 		}
 		return err
 	})
@@ -50,10 +50,10 @@ func (db *DB) WriteRuns(ctx context.Context, leader odb.Lease, set odb.RunSet) e
 func (t *tx) holdTerm(op string, l odb.Lease) error {
 	args := []any{l.Name, l.Holder, l.Term}
 	lost := func() error {
-		return odb.Errorf(odb.Conflict, op, l.Name, "the lease of term %d is lost; nothing was written", l.Term)
+		return odb.Errorf(odb.Conflict, op, l.Name, "the lease for term %d was lost; nothing was written", l.Term)
 	}
 	if t.pool.stmts[seeTerm] == nil {
-		t.later(write{s: holdTerm, args: args, what: "look at the lease", none: lost})
+		t.later(write{s: holdTerm, args: args, what: "check lease", none: lost})
 		return nil
 	}
 	var skip int64
@@ -144,11 +144,11 @@ func moment(us int64) time.Time {
 func (db *DB) AskRuns(ctx context.Context, runs []odb.Run) ([]odb.Run, error) {
 	const op = "plan runs"
 	if len(runs) > odb.MaxAskedRuns {
-		return nil, odb.Errorf(odb.Invalid, op, "", "%d were asked for; at most %d are planned at once", len(runs), odb.MaxAskedRuns)
+		return nil, odb.Errorf(odb.Invalid, op, "", "%d runs were requested; at most %d can be planned at once", len(runs), odb.MaxAskedRuns)
 	}
 	for _, r := range runs {
 		if r.Origin != odb.ByHand && r.Origin != odb.ByBackfill {
-			return nil, odb.Errorf(odb.Invalid, op, r.Name, "the origin is %.20q; %s or %s is needed", r.Origin, odb.ByHand, odb.ByBackfill)
+			return nil, odb.Errorf(odb.Invalid, op, r.Name, "invalid origin %.20q; must be %s or %s", r.Origin, odb.ByHand, odb.ByBackfill)
 		}
 	}
 	var planned []odb.Run

@@ -42,10 +42,10 @@ func verifiedTLS(file string, clock func() time.Time) (*tls.Config, error) {
 	}
 	pem, err := os.ReadFile(file) //nolint:gosec // the administrator names it
 	if err != nil {
-		return nil, fmt.Errorf("read the DSN's option tls_ca: %w", err)
+		return nil, fmt.Errorf("read the DSN option tls_ca: %w", err)
 	}
 	if conf.RootCAs = x509.NewCertPool(); !conf.RootCAs.AppendCertsFromPEM(textfile.PEM(pem)) {
-		return nil, fmt.Errorf("the file %s of the DSN's option tls_ca has no certificate", file)
+		return nil, fmt.Errorf("the file %s in the DSN option tls_ca contains no certificate", file)
 	}
 	return conf, nil
 }

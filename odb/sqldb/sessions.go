@@ -25,7 +25,7 @@ func (s *sessions) leave() { s.left.Add(1) }
 
 // errSilent ends the calls that run on a database that does not answer any more.
 var errSilent = &odb.Error{Kind: odb.Unavailable, Err: errors.New(
-	"the database fell silent while this was done; whether a change was made is not known")}
+	"the database stopped responding during the operation; it is unknown whether a change was made")}
 
 // cut ends every call that runs.
 func (s *sessions) cut() {

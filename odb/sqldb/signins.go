@@ -35,7 +35,7 @@ func (db *DB) ClaimAccount(ctx context.Context, name, password string) (odb.Acco
 			return err
 		}
 		if passwords > 0 {
-			return odb.Errorf(odb.Conflict, op, a.Name, "the cluster is claimed already: an account has a password")
+			return odb.Errorf(odb.Conflict, op, a.Name, "the cluster is already claimed: an account has a password")
 		}
 		n, err := t.run(claimAccount, string(a.Role), a.Password, a.Name)
 		if err == nil && n == 0 {
@@ -57,7 +57,7 @@ func (db *DB) ClaimAccount(ctx context.Context, name, password string) (odb.Acco
 func (db *DB) Lockout(ctx context.Context, account string) (odb.Lockout, error) {
 	account = odb.CleanName(account)
 	var l odb.Lockout
-	err := db.look(ctx, "read lock-out", account, func(t *tx) (err error) {
+	err := db.look(ctx, "read lockout", account, func(t *tx) (err error) {
 		l, _, err = t.lockout(account)
 		return err
 	})
@@ -90,7 +90,7 @@ func scanLockout(scan func(...any) error) (l odb.Lockout, now int64, err error) 
 // ListLockouts returns the accounts with failures, by name.
 func (db *DB) ListLockouts(ctx context.Context) ([]odb.Lockout, error) {
 	var out []odb.Lockout
-	err := db.look(ctx, "list lock-outs", "", func(t *tx) error {
+	err := db.look(ctx, "list lockouts", "", func(t *tx) error {
 		return t.each(allLockouts, nil, func(rows *sql.Rows) error {
 			l, _, err := scanLockout(rows.Scan)
 			if l.Account != nobody {
@@ -106,10 +106,10 @@ func (db *DB) ListLockouts(ctx context.Context) ([]odb.Lockout, error) {
 // FailSignIn counts a wrong password of an account and locks it as the rule
 // says. A name that no account has is NotFound after the same statements.
 func (db *DB) FailSignIn(ctx context.Context, account string, rule odb.LockoutRule) (odb.Lockout, error) {
-	const op = "count wrong password"
+	const op = "record failed sign-in"
 	account = odb.CleanName(account)
 	if rule.Failures < 1 || rule.Within <= 0 || rule.Lock <= 0 {
-		return odb.Lockout{}, odb.Errorf(odb.Invalid, op, account, "the rule %+v locks nothing", rule)
+		return odb.Lockout{}, odb.Errorf(odb.Invalid, op, account, "invalid lockout rule %+v", rule)
 	}
 	var l odb.Lockout
 	var none error

@@ -93,7 +93,7 @@ func openDatabase(ctx context.Context, path string, o sqliteOptions) (pools, err
 	err = p.read.QueryRowContext(ctx, `SELECT COUNT(*) FROM sqlite_master WHERE name = 'replay_position'`).Scan(&replicas)
 	if err == nil && replicas > 0 {
 		err = &odb.Error{Kind: odb.Conflict, Err: errors.New(
-			"the file is a node's copy of an ODB that the nodes keep together, and only they may use it; ask a node that runs, or take the ODB out with \"signalbox odb copy\"")}
+			"the file is a node's replica of a replicated ODB and cannot be opened directly; connect to a running node, or export the ODB with \"signalbox odb copy\"")}
 	}
 	if err != nil {
 		return pools{}, errors.Join(err, p.close())
@@ -213,11 +213,11 @@ func (p patientConnector) connect(ctx context.Context) (sqldriver.Conn, error) {
 // that it exists and that only its owner may read it.
 func sqliteFile(path string) (string, error) {
 	if path == "" || path == ":memory:" {
-		return "", &odb.Error{Kind: odb.Invalid, Err: errors.New("the DSN names no file; write sqlite:PATH")}
+		return "", &odb.Error{Kind: odb.Invalid, Err: errors.New("the DSN names no file; use sqlite:PATH")}
 	}
 	path, err := filepath.Abs(path)
 	if err != nil {
-		return "", fmt.Errorf("find folder: %w", err)
+		return "", fmt.Errorf("find directory: %w", err)
 	}
 	for _, name := range []string{path, path + "-shm"} {
 		f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o600)

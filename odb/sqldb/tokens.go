@@ -19,13 +19,13 @@ func (db *DB) CreateToken(ctx context.Context, k odb.Token) error {
 	k.Account = odb.CleanName(k.Account)
 	var faults odb.Faults
 	if !odb.IsID(k.ID) {
-		faults.Add("/id", "is %q; an id from NewID is needed", k.ID)
+		faults.Add("/id", "must be an ID from NewID, got %q", k.ID)
 	}
 	if k.Role.Level() == 0 {
 		faults.Add("/role", "%s", roleFault(k.Role))
 	}
 	if !odb.IsHash(k.Hash) {
-		faults.Add("/hash", "is not a SHA-256 in hexadecimal digits")
+		faults.Add("/hash", "must be a hexadecimal SHA-256 hash")
 	}
 	if msg := textFault(k.Note, maxNote); msg != "" {
 		faults.Add("/note", "the note %s", msg)
@@ -39,7 +39,7 @@ func (db *DB) CreateToken(ctx context.Context, k odb.Token) error {
 			return err
 		}
 		if k.Role.Level() > a.Role.Level() {
-			return odb.Errorf(odb.Invalid, op, k.ID, "the role %s is above the account's, %s", k.Role, a.Role)
+			return odb.Errorf(odb.Invalid, op, k.ID, "the role %s exceeds the account's role, %s", k.Role, a.Role)
 		}
 		_, err = t.run(insertToken, k.ID, k.Account, string(k.Role), nullable(k.Note), k.Hash, expiry(k.Expires))
 		return err
@@ -60,7 +60,7 @@ func (db *DB) TokenByHash(ctx context.Context, hash string) (odb.Token, error) {
 	var k odb.Token
 	err := scanToken(&k, func(dest ...any) error { return db.glance(ctx, readToken, []any{hash}, dest...) })
 	if errors.Is(err, sql.ErrNoRows) {
-		return odb.Token{}, odb.Errorf(odb.NotFound, op, "", "there is no such token")
+		return odb.Token{}, odb.Errorf(odb.NotFound, op, "", "no such token")
 	}
 	return k, db.dialect.typed(ctx, op, "", err)
 }
@@ -96,7 +96,7 @@ func (db *DB) DeleteToken(ctx context.Context, id string) error {
 	return db.change(ctx, op, id, func(t *tx) error {
 		n, err := t.run(deleteToken, id)
 		if err == nil && n == 0 {
-			return odb.Errorf(odb.NotFound, op, id, "there is no such token")
+			return odb.Errorf(odb.NotFound, op, id, "no such token")
 		}
 		return err
 	})

@@ -208,7 +208,7 @@ func (t *tx) lock(s statement) error {
 func (t *tx) run(s statement, args ...any) (int64, error) {
 	if s == bumpRevision || s == lockRevision { // where writers wait in line
 		if err := t.hold(holdRevision); err != nil {
-			return 0, fmt.Errorf("wait in line: %w", err)
+			return 0, fmt.Errorf("wait in queue: %w", err)
 		}
 	}
 	res, err := t.stmt(s).ExecContext(t.ctx, args...) //nolint:sqlclosecheck // see stmt

@@ -16,10 +16,10 @@ func (d *dialect) unwritable(where string, err error) error {
 	case d.name == "sqlite" && (c == classFull || c == classAway):
 		why = volume.Why(where, err)
 		if why == "" && c == classFull {
-			why = where + " cannot be written; look at the owner and mode of the file and its folder, and at this user's quota"
+			why = where + " cannot be written; check the owner and permissions of the file and its directory, and this user's disk quota"
 		}
 	case c == classFull:
-		why = "the database's server " + where + " has no room left; make room on its disk, or in the quota of its user; it goes on by itself then"
+		why = "the database server " + where + " is out of space; free up disk space or raise the database user's quota; writes then resume automatically"
 	}
 	if why == "" {
 		return err

@@ -31,7 +31,7 @@ func (f *Fault) Error() string {
 }
 
 // Advice is the error without the place.
-func (f *Fault) Advice() string { return f.Reason + "; save it in the encoding UTF-8" }
+func (f *Fault) Advice() string { return f.Reason + "; save the file as UTF-8" }
 
 // Decode returns a text in UTF-8 without a mark. Its line ends stay as they are, see
 // [Lines]. The error is a [*Fault].
@@ -41,10 +41,10 @@ func Decode(raw []byte) (string, error) {
 	}
 	text := strings.TrimPrefix(string(raw), mark)
 	if !utf8.ValidString(text) {
-		return "", fault(text[:validLength(text)], "the text is not in UTF-8")
+		return "", fault(text[:validLength(text)], "the text is not valid UTF-8")
 	}
 	if before, _, found := strings.Cut(text, "\x00"); found {
-		return "", fault(before, "there is a zero byte, as in UTF-16 without its mark, which PowerShell's >> adds to a file")
+		return "", fault(before, "the text contains a zero byte, typical of UTF-16 without a byte order mark, such as PowerShell's >> appends")
 	}
 	return text, nil
 }
@@ -100,11 +100,11 @@ func fromUTF16(raw []byte, order binary.ByteOrder) (string, error) {
 			r = utf16.DecodeRune(r, unit(at+2))
 			at += 2
 			if r == utf8.RuneError {
-				return "", fault(out.String(), "the text is in UTF-16 and damaged")
+				return "", fault(out.String(), "the text is invalid UTF-16")
 			}
 		}
 		if r == 0 || at+2 > len(raw) {
-			return "", fault(out.String(), "the text begins in UTF-16 and does not go on so")
+			return "", fault(out.String(), "the text starts as UTF-16 but continues in another encoding")
 		}
 		out.WriteRune(r)
 	}

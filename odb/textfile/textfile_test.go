@@ -45,20 +45,20 @@ func TestDecodeRefuses(t *testing.T) {
 		line, column int
 		reason       string
 	}{
-		"windows-1252":          {"a: b\r\nname: Caf\xe9\r\n", 2, 10, "not in UTF-8"},
-		"lines of old Macs":     {"a\rb\rm\xfcller", 3, 2, "not in UTF-8"},
-		"after a mark":          {"\ufeff\xfc", 1, 1, "not in UTF-8"},
-		"behind a real U+FFFD":  {"\ufffd\xfc", 1, 2, "not in UTF-8"},
-		"half a letter":         {"abc\xc3", 1, 4, "not in UTF-8"},
-		"UTF-16 added by >>":    {"a: b\n" + inUTF16(binary.LittleEndian, "c: d\r\n"), 2, 2, "UTF-16 without its mark"},
-		"UTF-8 added to UTF-16": {inUTF16(binary.LittleEndian, "\ufeffa\r\nb") + "c", 2, 2, "begins in UTF-16"},
-		"half a pair":           {inUTF16(binary.LittleEndian, "\ufeffab") + "\x3d\xd8", 1, 3, "damaged"},
-		"UTF-16 without a mark": {inUTF16(binary.LittleEndian, "ab"), 1, 2, "UTF-16 without its mark"},
-		"UTF-32":                {"\xff\xfe\x00\x00a\x00\x00\x00", 1, 1, "begins in UTF-16"},
+		"windows-1252":          {"a: b\r\nname: Caf\xe9\r\n", 2, 10, "not valid UTF-8"},
+		"lines of old Macs":     {"a\rb\rm\xfcller", 3, 2, "not valid UTF-8"},
+		"after a mark":          {"\ufeff\xfc", 1, 1, "not valid UTF-8"},
+		"behind a real U+FFFD":  {"\ufffd\xfc", 1, 2, "not valid UTF-8"},
+		"half a letter":         {"abc\xc3", 1, 4, "not valid UTF-8"},
+		"UTF-16 added by >>":    {"a: b\n" + inUTF16(binary.LittleEndian, "c: d\r\n"), 2, 2, "UTF-16 without a byte order mark"},
+		"UTF-8 added to UTF-16": {inUTF16(binary.LittleEndian, "\ufeffa\r\nb") + "c", 2, 2, "starts as UTF-16"},
+		"half a pair":           {inUTF16(binary.LittleEndian, "\ufeffab") + "\x3d\xd8", 1, 3, "invalid UTF-16"},
+		"UTF-16 without a mark": {inUTF16(binary.LittleEndian, "ab"), 1, 2, "UTF-16 without a byte order mark"},
+		"UTF-32":                {"\xff\xfe\x00\x00a\x00\x00\x00", 1, 1, "starts as UTF-16"},
 	} {
 		got, err := textfile.Decode([]byte(tc.raw))
 		fault, ok := errors.AsType[*textfile.Fault](err)
-		if !ok || fault.Line != tc.line || fault.Column != tc.column || !strings.Contains(err.Error(), tc.reason) || !strings.Contains(err.Error(), "save it in the encoding UTF-8") {
+		if !ok || fault.Line != tc.line || fault.Column != tc.column || !strings.Contains(err.Error(), tc.reason) || !strings.Contains(err.Error(), "save the file as UTF-8") {
 			t.Errorf("%s: Decode() = %q, %v; want line %d, column %d and %q", name, got, err, tc.line, tc.column, tc.reason)
 		}
 	}

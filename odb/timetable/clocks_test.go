@@ -62,13 +62,13 @@ func TestNote(t *testing.T) {
 		rule        Rule
 		after, want string
 	}{
-		"next":          {Rule{Cron: "30 2 * * *", Zone: warsaw}, "2027-03-28T00:00:00Z", "clocks go forward: 02:30 is left out, so 03:00"},
-		"later":         {Rule{Cron: "30 2 * * *", Zone: warsaw, Gap: "later"}, "2027-03-28T00:00:00Z", "clocks go forward: 02:30 is left out, so 03:30"},
-		"skip":          {Rule{Cron: "30 2 * * *", Zone: warsaw, Gap: "skip"}, "2027-03-28T00:00:00Z", "clocks went forward: 2027-03-28 02:30 was left out"},
-		"a day":         {Rule{Cron: "0 8 * * *", Zone: "Pacific/Apia"}, "2011-12-30T06:00:00Z", "clocks go forward: 2011-12-30 08:00 is left out, so 00:00"},
-		"jitter":        {Rule{Cron: "15 30 2 * * *", Zone: warsaw, Shift: time.Minute}, "2027-03-28T00:00:00Z", "clocks go forward: 02:30:15 is left out, so 03:00"},
-		"first":         {Rule{Cron: "30 2 * * *", Zone: warsaw}, "2027-10-31T00:00:00Z", "clocks go back: 02:30 comes twice, and this is the first time"},
-		"second":        {Rule{Interval: "30m", Zone: warsaw}, "2027-10-31T01:00:00Z", "clocks go back: 02:30 comes twice, and this is the second time"},
+		"next":          {Rule{Cron: "30 2 * * *", Zone: warsaw}, "2027-03-28T00:00:00Z", "clocks go forward: 02:30 does not exist, so the run moves to 03:00"},
+		"later":         {Rule{Cron: "30 2 * * *", Zone: warsaw, Gap: "later"}, "2027-03-28T00:00:00Z", "clocks go forward: 02:30 does not exist, so the run moves to 03:30"},
+		"skip":          {Rule{Cron: "30 2 * * *", Zone: warsaw, Gap: "skip"}, "2027-03-28T00:00:00Z", "clocks went forward: 2027-03-28 02:30 was skipped"},
+		"a day":         {Rule{Cron: "0 8 * * *", Zone: "Pacific/Apia"}, "2011-12-30T06:00:00Z", "clocks go forward: 2011-12-30 08:00 does not exist, so the run moves to 00:00"},
+		"jitter":        {Rule{Cron: "15 30 2 * * *", Zone: warsaw, Shift: time.Minute}, "2027-03-28T00:00:00Z", "clocks go forward: 02:30:15 does not exist, so the run moves to 03:00"},
+		"first":         {Rule{Cron: "30 2 * * *", Zone: warsaw}, "2027-10-31T00:00:00Z", "clocks go back: 02:30 occurs twice, and this is the first occurrence"},
+		"second":        {Rule{Interval: "30m", Zone: warsaw}, "2027-10-31T01:00:00Z", "clocks go back: 02:30 occurs twice, and this is the second occurrence"},
 		"each hour":     {Rule{Cron: "0 * * * *", Zone: warsaw}, "2027-03-28T00:00:00Z", ""},
 		"the day after": {Rule{Cron: "30 2 * * *", Zone: warsaw}, "2027-03-28T12:00:00Z", ""},
 		"no changes":    {Rule{Cron: "30 2 * * *"}, "2027-03-28T00:00:00Z", ""},

@@ -35,7 +35,7 @@ func ParseDays(list []string) (Days, error) {
 	}
 	d.join()
 	if len(bad) > 0 {
-		return d, fmt.Errorf("has %s; write days such as 2027-04-05, 2027-12-24/2028-01-02, 12-25 or sun",
+		return d, fmt.Errorf("has invalid entries: %s; use values such as 2027-04-05, 2027-12-24/2028-01-02, 12-25 or sun",
 			strings.Join(bad[:min(len(bad), 5)], ", "))
 	}
 	return d, nil

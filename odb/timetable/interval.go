@@ -44,7 +44,7 @@ func parseInterval(text string) (every int64, onWall bool, err error) {
 			return 1, false, badInterval(text)
 		}
 		if seen[length] {
-			return 1, false, fmt.Errorf("has %s twice in %q; write for example 1d12h", name, clip(text))
+			return 1, false, fmt.Errorf("repeats the unit %s in %q; use a value such as 1d12h", name, clip(text))
 		}
 		seen[length] = true
 		every += n * length
@@ -52,9 +52,9 @@ func parseInterval(text string) (every int64, onWall bool, err error) {
 	}
 	switch {
 	case every < 1:
-		return 1, false, errors.New("is less than a second; write for example 10s or 1d12h")
+		return 1, false, errors.New("must be at least one second, such as 10s or 1d12h")
 	case every > horizon:
-		return 1, false, errors.New("is longer than 50 years")
+		return 1, false, errors.New("must not exceed 50 years")
 	}
 	return every, onWall, nil
 }
@@ -69,9 +69,9 @@ func badInterval(text string) error {
 	small := strings.ToLower(text)
 	switch {
 	case strings.ContainsAny(small, ".,"):
-		return fmt.Errorf("is %q; write whole numbers, such as 1h30m", clip(text))
+		return fmt.Errorf("%q is invalid; use whole numbers, such as 1h30m", clip(text))
 	case strings.Contains(small, "mo") || strings.Contains(small, "y") && !strings.Contains(small, "day"):
-		return fmt.Errorf("is %q; months and years are not equally long, so write them as cron, such as 0 6 1 * *", clip(text))
+		return fmt.Errorf("%q is invalid; months and years vary in length, so use a cron expression such as 0 6 1 * *", clip(text))
 	}
-	return fmt.Errorf("is %q; write numbers with w, d, h, m or s for weeks to seconds, such as 1d12h", clip(text))
+	return fmt.Errorf("%q is invalid; use numbers with the units w, d, h, m or s, such as 1d12h", clip(text))
 }

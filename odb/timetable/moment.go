@@ -41,7 +41,7 @@ func parseMoment(text string) (moment, error) {
 			return m, nil
 		}
 	}
-	return moment{}, fmt.Errorf("is %q; write a date and a time that exist, such as 2027-01-01 06:00", clip(text))
+	return moment{}, fmt.Errorf("%q is invalid; use a valid date and time, such as 2027-01-01 06:00", clip(text))
 }
 
 // begin is the first instant that is m or after it, in Unix time.

@@ -16,9 +16,9 @@ func (t *Table) Note(planned time.Time) string {
 	text := clockText(now, now)
 	switch {
 	case s.after < s.offset && now >= s.to+s.after:
-		return fmt.Sprintf("clocks go back: %s comes twice, and this is the first time", text)
+		return fmt.Sprintf("clocks go back: %s occurs twice, and this is the first occurrence", text)
 	case s.offset < s.before && now < s.from+s.before:
-		return fmt.Sprintf("clocks go back: %s comes twice, and this is the second time", text)
+		return fmt.Sprintf("clocks go back: %s occurs twice, and this is the second occurrence", text)
 	}
 	return ""
 }
@@ -41,10 +41,10 @@ func (t *Table) noteForward(s stretch, at, now int64) string {
 	}
 	switch text := clockText(missing, now); {
 	case w.gap == "next" && at == s.from, w.gap == "later" && missing == at+s.before:
-		return fmt.Sprintf("clocks go forward: %s is left out, so %s", text, clockText(now, now))
+		return fmt.Sprintf("clocks go forward: %s does not exist, so the run moves to %s", text, clockText(now, now))
 	case w.gap == "skip":
 		if first, _ := w.next(s.from); first == at {
-			return fmt.Sprintf("clocks went forward: %s was left out", clockText(missing, now))
+			return fmt.Sprintf("clocks went forward: %s was skipped", clockText(missing, now))
 		}
 	}
 	return ""

@@ -39,7 +39,7 @@ const longest = 4000
 
 func parseCron(text string) (*cron, error) {
 	if len(text) > longest {
-		return nil, fmt.Errorf("has %d bytes; %d are the most", len(text), longest)
+		return nil, fmt.Errorf("is too long: %d bytes, the limit is %d", len(text), longest)
 	}
 	fields := strings.Fields(strings.ToUpper(text))
 	if len(fields) == 1 && aliases[fields[0]] != "" {
@@ -57,7 +57,7 @@ func parseCron(text string) (*cron, error) {
 		for item := range strings.SplitSeq(field, ",") {
 			found, ok := p.read(item)
 			if !ok && (special == nil || !special(item)) {
-				bad = append(bad, fmt.Sprintf("%q as %s (%s)", clip(strings.ToLower(item)), p.name, p.hint(item)))
+				bad = append(bad, fmt.Sprintf("an invalid %[2]s %[1]q (%[3]s)", clip(strings.ToLower(item)), p.name, p.hint(item)))
 			}
 			*into |= found
 		}
@@ -84,17 +84,17 @@ func notCron(text string, fields []string) error {
 	}
 	switch {
 	case first == "@EVERY":
-		return errors.New("has @every; leave cron empty, and write the time between two calls as interval, such as 5m")
+		return errors.New("does not support @every; leave cron empty and set interval instead, such as 5m")
 	case first == "@REBOOT":
-		return errors.New("has @reboot, which is no time; write one, such as @daily")
+		return errors.New("does not support @reboot; use a schedule such as @daily")
 	case strings.HasPrefix(first, "@"):
-		return fmt.Errorf("is %q; write @yearly, @monthly, @weekly, @daily, @hourly or five fields", clip(text))
+		return fmt.Errorf("%q is not supported; use @yearly, @monthly, @weekly, @daily, @hourly or five fields", clip(text))
 	case strings.Contains(first, "="):
-		return fmt.Errorf("has %q; write the time zone as zone", clip(text))
+		return fmt.Errorf("%q contains a variable; set the time zone in the zone field", clip(text))
 	case len(fields) == 7:
-		return errors.New("has seven fields; leave out the year, and write it as start and end")
+		return errors.New("has seven fields; omit the year and use start and end instead")
 	}
-	return fmt.Errorf("has %d fields; write five (minute, hour, day, month, weekday) or six with the second first, such as 30 2 * * *", len(fields))
+	return fmt.Errorf("has %d fields; use five (minute, hour, day, month, weekday) or six with seconds first, such as 30 2 * * *", len(fields))
 }
 
 // read reads one item of a list: "*", "5", "1-5", "*/15", "10-50/20", "22-4".
@@ -129,7 +129,7 @@ func (p part) read(item string) (set, bool) {
 func (p part) hint(item string) string {
 	_, every, _ := strings.Cut(item, "/")
 	if n, err := strconv.Atoi(every); err == nil && n > p.size {
-		return fmt.Sprintf("steps are 1 to %d; longer ones are an interval, such as 90m", p.size)
+		return fmt.Sprintf("steps are 1 to %d; for longer steps use interval, such as 90m", p.size)
 	}
 	return p.takes
 }

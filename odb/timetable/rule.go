@@ -26,7 +26,7 @@ type Rule struct {
 }
 
 // Fault is what is wrong with one field of a rule. Text goes on after the field's name:
-// `has "25" as hour; hours are 0 to 23`.
+// `has an invalid hour "25" (0 to 23)`.
 type Fault struct{ Field, Text string }
 
 // faults collects what is wrong.
@@ -54,7 +54,7 @@ func New(r Rule) (*Table, []Fault) {
 	bad.add("except", err)
 	t.except = days
 	if r.Shift < 0 {
-		bad.add("jitter", errors.New("is negative"))
+		bad.add("jitter", errors.New("must not be negative"))
 	}
 	var start moment
 	if r.Start != "" {
@@ -83,7 +83,7 @@ func (t *Table) trigger(r Rule, start moment, clock *wall) (string, error) {
 	given := ""
 	for _, x := range [][2]string{{"cron", r.Cron}, {"interval", r.Interval}, {"at", r.At}} {
 		if x[1] != "" && given != "" {
-			return x[0], fmt.Errorf("is there beside %s; cron, interval and at exclude each other", given)
+			return x[0], fmt.Errorf("cannot be combined with %s; cron, interval and at are mutually exclusive", given)
 		}
 		if x[1] != "" {
 			given = x[0]
@@ -91,7 +91,7 @@ func (t *Table) trigger(r Rule, start moment, clock *wall) (string, error) {
 	}
 	switch {
 	case given == "":
-		return "cron", errors.New("is not there, and neither is interval or at; one of them is needed")
+		return "cron", errors.New("is required unless interval or at is set")
 	case r.Cron != "":
 		c, err := parseCron(r.Cron)
 		clock.times, t.due = c, clock
@@ -133,13 +133,13 @@ func (t *Table) neverDue(field string, r Rule) (string, error) {
 	first, ok := t.due.next(from)
 	switch {
 	case !ok && field == "at":
-		return "at", errors.New("is left out by a change of the clocks; write another time, or choose next or later as gap")
+		return "at", errors.New("falls in the time skipped when clocks go forward; choose another time, or set gap to next or later")
 	case !ok:
-		return field, errors.New("is never due; write a day that comes")
+		return field, errors.New("never matches; use a date that exists")
 	case first < t.start:
-		return "start", errors.New("is after at, so nothing would ever be due; leave start empty")
+		return "start", errors.New("is later than at, so the job would never run; leave start empty")
 	case first >= t.end && (r.Start != "" || field == "at"):
-		return "end", errors.New("comes before the first time that is due; write a later one")
+		return "end", errors.New("is before the first scheduled run; use a later time")
 	}
 	return "", nil
 }
@@ -150,7 +150,7 @@ func findZone(name string) (*time.Location, error) {
 	}
 	loc, err := timezone.Load(name)
 	if err != nil {
-		return time.UTC, fmt.Errorf("has %q, which is no time zone of the IANA list; write a name such as %s", clip(name), likeZone(name))
+		return time.UTC, fmt.Errorf("%q is not an IANA time zone; use a name such as %s", clip(name), likeZone(name))
 	}
 	return loc, nil
 }
@@ -174,7 +174,7 @@ func choice(text string, list ...string) (string, error) {
 	if slices.Contains(list, text) {
 		return text, nil
 	}
-	return list[0], fmt.Errorf("is %q; write one of %s", clip(text), strings.Join(list, ", "))
+	return list[0], fmt.Errorf("%q is invalid; must be one of %s", clip(text), strings.Join(list, ", "))
 }
 
 // clip keeps a text short that a message repeats.

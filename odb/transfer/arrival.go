@@ -58,12 +58,12 @@ func (a *arrival) learn(ctx context.Context, open Source) error {
 	err = json.NewDecoder(io.LimitReader(body, 1<<20)).Decode(&p)
 	if cerr := body.Close(); err != nil {
 		if _, other := errors.AsType[*json.SyntaxError](err); !other {
-			return errors.Join(fmt.Errorf("read how the file is made up: %w", err), cerr)
+			return errors.Join(fmt.Errorf("read file manifest: %w", err), cerr)
 		}
 		p = pieces{} // of a node before there were pieces: it sends all from the beginning
 	}
 	if p.Size > a.most || p.Size < 0 || (p.Size+pieceSize-1)/pieceSize != int64(len(p.Sums)) {
-		return fmt.Errorf("%d bytes in %d pieces are no file of at most %d bytes", p.Size, len(p.Sums), a.most)
+		return fmt.Errorf("invalid file manifest: %d bytes in %d pieces, with a size limit of %d bytes", p.Size, len(p.Sums), a.most)
 	}
 	a.pieces, a.have, a.to = &p, 0, io.Discard
 	a.piece.Reset()
@@ -87,7 +87,7 @@ func (a *arrival) Write(b []byte) (int, error) {
 			left = min(left, a.pieces.Size-a.have)
 		}
 		if left == 0 || a.have >= a.most {
-			return n, fmt.Errorf("more came than the %d bytes of the file", a.have)
+			return n, fmt.Errorf("received more than the file's %d bytes", a.have)
 		}
 		part := b[n:min(len(b), n+int(left))]
 		if _, err := a.to.Write(part); err != nil {
@@ -134,5 +134,5 @@ func (a *arrival) check() error {
 		return a.file.Truncate(a.have)
 	}
 	a.have, a.pieces = 0, nil
-	return errors.Join(fmt.Errorf("%w: it arrived with the hash %.12s", errDamaged, got), a.file.Truncate(0))
+	return errors.Join(fmt.Errorf("%w: it arrived with hash %.12s", errDamaged, got), a.file.Truncate(0))
 }

@@ -56,7 +56,7 @@ func Name(file string) string {
 // folder removes it when it has not grown for long.
 func (f *Folder) Fetch(ctx context.Context, hash string, from ...Source) error {
 	if sum, err := hex.DecodeString(hash); err != nil || len(sum) != sha256.Size {
-		return fmt.Errorf("%.80q is no SHA-256", hash)
+		return fmt.Errorf("%.80q is not a SHA-256 hash", hash)
 	}
 	end, err := f.begin(ctx, hash)
 	if err != nil {
@@ -106,7 +106,7 @@ func (f *Folder) begin(ctx context.Context, hash string) (end func(), err error)
 func (a *arrival) fetch(ctx context.Context, from []Source) error {
 	broke := false // a link that brought something comes back
 	for idle := 1; ; idle++ {
-		errs := []error{errors.New("nobody who answers has the whole file")}
+		errs := []error{errors.New("no reachable node has the complete file")}
 		for _, open := range from {
 			for {
 				gained, err := a.attempt(ctx, open)
@@ -135,7 +135,7 @@ func (a *arrival) fetch(ctx context.Context, from []Source) error {
 func (a *arrival) attempt(ctx context.Context, open Source) (gained bool, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	silent := time.AfterFunc(silence, func() { cancel(fmt.Errorf("nothing came for %s", silence)) })
+	silent := time.AfterFunc(silence, func() { cancel(fmt.Errorf("no data received for %s", silence)) })
 	defer silent.Stop()
 	if a.pieces == nil {
 		if err := a.learn(ctx, open); err != nil {
@@ -152,7 +152,7 @@ func (a *arrival) attempt(ctx context.Context, open Source) (gained bool, err er
 	if a.whole() {
 		err = a.check()
 	} else if err == nil {
-		err = fmt.Errorf("it ended after %d bytes: %w", a.have, io.ErrUnexpectedEOF)
+		err = fmt.Errorf("the transfer ended after %d bytes: %w", a.have, io.ErrUnexpectedEOF)
 	}
 	if cause := context.Cause(ctx); err != nil && cause != nil {
 		err = cause

@@ -26,7 +26,7 @@ type pieces struct {
 func Serve(w http.ResponseWriter, r *http.Request, path, hash string) {
 	f, err := os.Open(path)
 	if err != nil {
-		http.Error(w, "this node does not have it", http.StatusNotFound)
+		http.Error(w, "this node does not have the file", http.StatusNotFound)
 		return
 	}
 	defer f.Close() //nolint:errcheck // it was only read
@@ -46,7 +46,7 @@ func Serve(w http.ResponseWriter, r *http.Request, path, hash string) {
 	}
 	from, err := strconv.ParseInt(q.Get("from"), 10, 64)
 	if q.Has("from") && (err != nil || from < 0) {
-		http.Error(w, "from is a number of bytes", http.StatusBadRequest)
+		http.Error(w, "from must be a byte offset", http.StatusBadRequest)
 		return
 	}
 	if _, err := f.Seek(from, io.SeekStart); err != nil {
@@ -57,7 +57,7 @@ func Serve(w http.ResponseWriter, r *http.Request, path, hash string) {
 	_, _ = io.Copy(w, f) // who fetches checks it
 }
 
-var errDamaged = errors.New("it is damaged")
+var errDamaged = errors.New("the data is corrupt")
 
 // survey reads a file and tells how it is made up.
 func survey(r io.Reader, hash string) (pieces, error) {
@@ -78,7 +78,7 @@ func survey(r io.Reader, hash string) (pieces, error) {
 		}
 	}
 	if got := hex.EncodeToString(whole.Sum(nil)); got != hash {
-		return p, fmt.Errorf("%w: it has the hash %.12s", errDamaged, got)
+		return p, fmt.Errorf("%w: its hash is %.12s", errDamaged, got)
 	}
 	return p, nil
 }

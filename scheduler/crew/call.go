@@ -12,12 +12,12 @@ import (
 
 // Why an order is not begun, or a call is ended.
 var (
-	errCanceled    = errors.New("it was canceled")
-	errInterrupted = errors.New("the node stopped before the call ended")
-	errStops       = errors.New("the node stops")
-	errLate        = errors.New("the order came too late")
-	errHeld        = errors.New("the node has an earlier attempt in hand")
-	errFull        = errors.New("the node has as many runs in hand as it may")
+	errCanceled    = errors.New("the run was canceled")
+	errInterrupted = errors.New("the node stopped before the run finished")
+	errStops       = errors.New("the node is shutting down")
+	errLate        = errors.New("the request to start the run arrived too late")
+	errHeld        = errors.New("the node is still running an earlier attempt")
+	errFull        = errors.New("the node is at its limit of concurrent runs")
 )
 
 // do calls the service of a task and keeps the report.
@@ -62,7 +62,7 @@ func (w *Worker) call(ctx context.Context, o Order) Outcome {
 func endedBy(ctx context.Context) (odb.RunState, string) {
 	switch cause := context.Cause(ctx); {
 	case errors.Is(cause, context.DeadlineExceeded):
-		return odb.RunTimedOut, "it took longer than it may"
+		return odb.RunTimedOut, "the run exceeded its timeout"
 	case errors.Is(cause, errCanceled):
 		return odb.RunFailed, errCanceled.Error()
 	default: // nobody knows how far it came

@@ -44,7 +44,7 @@ func (w *Worker) Leave(ctx context.Context, within time.Duration) error {
 	}
 	w.await(ctx, last, func() bool { return len(w.inHand)+len(w.ended) == 0 })
 	if n := len(w.inHand) + len(w.ended); n > 0 {
-		return fmt.Errorf("no leader took the reports of %d runs; the ledger will have them as unknown", n)
+		return fmt.Errorf("no leader accepted the results of %d runs; they will be recorded as unknown", n)
 	}
 	return nil
 }

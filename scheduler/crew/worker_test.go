@@ -145,7 +145,7 @@ func TestCallsThatAreEnded(t *testing.T) {
 		start := time.Now()
 		w.Ask(t.Context(), Ask{Term: 1, Number: 1, Orders: []Order{late, deaf, order("old", 1)}})
 		a := w.Ask(t.Context(), Ask{Term: 1, Number: 2, Cancel: []string{"old", "unknown"}, Wait: time.Hour})
-		if states(a) != "old/1 failed" || a.Ended[0].Reason != "it was canceled" || time.Since(start) != 0 {
+		if states(a) != "old/1 failed" || a.Ended[0].Reason != "the run was canceled" || time.Since(start) != 0 {
 			t.Errorf("%+v after %s", a.Ended, time.Since(start))
 		}
 		a = w.Ask(t.Context(), Ask{Term: 1, Number: 3, Heard: a.Last, Wait: time.Hour})

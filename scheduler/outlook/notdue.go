@@ -15,7 +15,7 @@ func (w *why) notDue(j *Job) string {
 	if w.Span.leftOut(w.zone) {
 		skips := ""
 		if j.Spec.Gap == "skip" {
-			skips = ", and the job leaves out what falls into such an hour (gap: skip)"
+			skips = ", and the job skips runs in that hour (gap: skip)"
 		}
 		return fmt.Sprintf("Clocks went forward, so %s did not exist%s%s.", asked, skips, w.nearest(j))
 	}
@@ -27,11 +27,11 @@ func (w *why) notDue(j *Job) string {
 	always := *j
 	if always.table, _ = timetable.New(free); always.table != nil && !always.dueIn(w.Span).IsZero() {
 		if day := w.Span.From.In(j.Zone()); j.excepts(day) {
-			return fmt.Sprintf("%s is a day on which it is not called: the calendar %s has it%s.", day.Format(time.DateOnly), strings.Join(j.Spec.Except, " or "), w.nearest(j))
+			return fmt.Sprintf("The job does not run on %s: calendar %s excludes that day%s.", day.Format(time.DateOnly), strings.Join(j.Spec.Except, " or "), w.nearest(j))
 		}
-		return fmt.Sprintf("%s is outside of the time in which it is called%s%s.", asked, bounds(j), w.nearest(j))
+		return fmt.Sprintf("%s is outside the job's active period%s%s.", asked, bounds(j), w.nearest(j))
 	}
-	return fmt.Sprintf("Its rule (%s) has no %s%s.", j.When(), asked, w.nearest(j))
+	return fmt.Sprintf("The schedule (%s) does not include %s%s.", j.When(), asked, w.nearest(j))
 }
 
 // asked writes the time that was asked about.
@@ -72,14 +72,14 @@ func bounds(j *Job) string {
 func (w *why) nearest(j *Job) string {
 	var parts []string
 	if at, ok := j.before(w.Span.From); ok {
-		parts = append(parts, "the one before was at "+w.clock(at))
+		parts = append(parts, "the previous run was due at "+w.clock(at))
 	}
 	if at, ok := j.table.Next(w.Span.To.Add(-1)); ok {
 		is := "is"
 		if at.Before(w.Now) {
 			is = "was"
 		}
-		parts = append(parts, fmt.Sprintf("the next one %s at %s", is, w.clock(at)))
+		parts = append(parts, fmt.Sprintf("the next run %s due at %s", is, w.clock(at)))
 	}
 	if len(parts) == 0 {
 		return ""
@@ -154,7 +154,7 @@ func (w *why) facts() []string {
 		case v.Job == nil:
 			what = "deleted"
 		case i == 0 || w.Versions[i-1].Job == nil:
-			what = "made"
+			what = "created"
 		}
 		if v.Job != nil {
 			what += ": " + v.Job.When()
@@ -167,7 +167,7 @@ func (w *why) facts() []string {
 	if r := w.run; r != nil {
 		add(r.Planned, "planned (%s)%s", r.Origin, by(r.By))
 		if !r.Started.IsZero() {
-			add(r.Started, "begun%s, attempt %d", on(r.Node), max(1, r.Attempt))
+			add(r.Started, "started%s, attempt %d", on(r.Node), max(1, r.Attempt))
 		}
 		if !r.Finished.IsZero() {
 			add(r.Finished, "%s", strings.ReplaceAll(string(r.State), "_", " "))

@@ -49,7 +49,7 @@ func ParseSpan(text string, zone *time.Location, now time.Time) (Span, error) {
 }
 
 func badTime(text string) error {
-	return fmt.Errorf("%.40q is no time; write one such as 2027-03-28 02:30, yesterday 02:30, sunday 02:30 or 02:30", text)
+	return fmt.Errorf("%.40q is not a valid time; use a value such as 2027-03-28 02:30, yesterday 02:30, sunday 02:30 or 02:30", text)
 }
 
 // parseClock reads a time of day and says how much of the day is meant by it.

@@ -140,16 +140,16 @@ func (w *why) sentence() string {
 	case w.run != nil:
 		return w.ofRun(w.run)
 	case w.then == nil:
-		return fmt.Sprintf("There was no job %s yet: it was made at %s%s.", w.Name, w.clock(w.Versions[0].From), by(w.Versions[0].By))
+		return fmt.Sprintf("Job %s did not exist yet: it was created at %s%s.", w.Name, w.clock(w.Versions[0].From), by(w.Versions[0].By))
 	case w.then.Job == nil:
-		return fmt.Sprintf("There was no job %s any more: it was deleted at %s%s.", w.Name, w.clock(w.then.From), by(w.then.By))
+		return fmt.Sprintf("Job %s no longer existed: it was deleted at %s%s.", w.Name, w.clock(w.then.From), by(w.then.By))
 	case w.then.Job.table == nil:
 		f := w.then.Job.Faults[0]
-		return fmt.Sprintf("Its rule could not be read then: %s %s.", f.Field, f.Text)
+		return fmt.Sprintf("The schedule was invalid at that time: %s %s.", f.Field, f.Text)
 	case !w.then.Job.Spec.Enabled:
-		was := "It was disabled then"
+		was := "The job had been disabled"
 		if w.Span.From.After(w.Now) {
-			was = "It is disabled"
+			was = "The job has been disabled"
 		}
 		return was + w.disabledBy() + "."
 	case w.due.IsZero():
@@ -171,7 +171,7 @@ func (w *why) disabledBy() string {
 		}
 		since = v
 	}
-	return fmt.Sprintf(", since %s%s", w.clock(since.From), by(since.By))
+	return fmt.Sprintf(" since %s%s", w.clock(since.From), by(since.By))
 }
 
 func by(who string) string {
@@ -187,23 +187,23 @@ func (w *why) noRow() string {
 	pause, paused := w.States.Pause(w.then.Job.ID, w.due)
 	switch {
 	case w.due.After(w.Now) && paused:
-		return fmt.Sprintf("It will not be called at %s: %s.", at, pauseText(pause))
+		return fmt.Sprintf("The job will not run at %s: %s.", at, pauseText(pause))
 	case w.due.After(w.Now) && w.then.Job.left(w.States) == 0:
-		return fmt.Sprintf("It will not be called at %s: it was called as often as it shall be.", at)
+		return fmt.Sprintf("The job will not run at %s: it has reached its repeat limit.", at)
 	case w.due.After(w.Now):
-		return fmt.Sprintf("It is still to come: it will be called at %s.", at)
+		return fmt.Sprintf("The job is not due yet: it will run at %s.", at)
 	case w.due.After(w.Until):
-		return fmt.Sprintf("It was due at %s, but no node has scheduled since then; the next one that does decides about it.", at)
+		return fmt.Sprintf("The job was due at %s, but no scheduler has been active since; the next scheduler leader will decide whether to run it.", at)
 	case w.due.Before(w.Kept):
-		return fmt.Sprintf("It was due at %s, but runs from before %s are no longer kept.", at, w.clock(w.Kept))
+		return fmt.Sprintf("The job was due at %s, but runs from before %s are no longer retained.", at, w.clock(w.Kept))
 	}
 	if r := w.stands(); r != nil {
-		return fmt.Sprintf("It was left out at %s, with others: %s.", at, r.Reason)
+		return fmt.Sprintf("The run at %s was skipped along with others: %s.", at, r.Reason)
 	}
 	if w.then.Job.left(w.States) == 0 {
-		return fmt.Sprintf("It was not called at %s: it had been called as often as it shall be.", at)
+		return fmt.Sprintf("The job did not run at %s: it had reached its repeat limit.", at)
 	}
-	return fmt.Sprintf("It was due at %s, but the ledger has nothing about it.", at)
+	return fmt.Sprintf("The job was due at %s, but no run was recorded.", at)
 }
 
 // stands finds the run that stands for several that were left out together.
@@ -246,25 +246,25 @@ func (w *why) ofRun(r *odb.Run) string {
 	}
 	switch r.State {
 	case odb.RunDone:
-		return fmt.Sprintf("It was called at %s%s and succeeded%s.", at, on(r.Node), late(r))
+		return fmt.Sprintf("The job ran at %s%s and succeeded%s.", at, on(r.Node), late(r))
 	case odb.RunFailed, odb.RunTimedOut:
 		what := "failed"
 		if r.State == odb.RunTimedOut {
-			what = "took longer than it may"
+			what = "timed out"
 		}
-		return fmt.Sprintf("It was called at %s%s, but %s%s (correlation id %s).", at, on(r.Node), what, reason, r.CID)
+		return fmt.Sprintf("The job ran at %s%s, but %s%s (correlation ID %s).", at, on(r.Node), what, reason, r.CID)
 	case odb.RunUnknown:
-		return fmt.Sprintf("Nobody knows whether it was done at %s%s.", at, reason)
+		return fmt.Sprintf("The outcome of the run at %s is unknown%s.", at, reason)
 	case odb.RunSkipped:
-		return fmt.Sprintf("It was left out at %s%s.", at, reason)
+		return fmt.Sprintf("The run at %s was skipped%s.", at, reason)
 	case odb.RunStarted:
-		return fmt.Sprintf("It was called at %s%s and still runs.", at, on(r.Node))
+		return fmt.Sprintf("The job started at %s%s and is still running.", at, on(r.Node))
 	case odb.RunPlanned, odb.RunClaimed:
 	}
 	if reason == "" {
-		reason = ": it waits for its turn" + w.ofGroup()
+		reason = ": it is queued" + w.ofGroup()
 	}
-	return fmt.Sprintf("The call of %s has not begun yet%s.", at, reason)
+	return fmt.Sprintf("The run due at %s has not started yet%s.", at, reason)
 }
 
 // ofGroup names what a run may wait for.
@@ -272,7 +272,7 @@ func (w *why) ofGroup() string {
 	if w.then == nil || w.then.Job == nil || w.then.Job.Spec.Group == "" {
 		return ""
 	}
-	return " in the group " + w.then.Job.Spec.Group
+	return " in group " + w.then.Job.Spec.Group
 }
 
 func on(node string) string {
@@ -285,7 +285,7 @@ func on(node string) string {
 // late says how late a run began, if that matters.
 func late(r *odb.Run) string {
 	if d := r.Started.Sub(r.Planned); d >= time.Minute && r.Attempt <= 1 {
-		return fmt.Sprintf(", but %s late", d.Round(time.Second))
+		return fmt.Sprintf(", but started %s late", d.Round(time.Second))
 	}
 	return ""
 }

@@ -37,64 +37,64 @@ func TestWhy(t *testing.T) {
 		until  string // the ledger is level up to now unless it says otherwise
 		want   string
 	}{
-		"done":      {asked: "2027-04-08 02:30", runs: []odb.Run{ran("2027-04-08 00:30", odb.RunDone, "")}, want: "It was called at 2027-04-08 02:30 on box-1 and succeeded."},
-		"failed":    {asked: "yesterday 02:30", runs: []odb.Run{ran("2027-04-09 00:30", odb.RunFailed, "no disk")}, want: "but failed: no disk (correlation id c1)."},
-		"too long":  {asked: "yesterday 02:30", runs: []odb.Run{ran("2027-04-09 00:30", odb.RunTimedOut, "")}, want: "but took longer than it may"},
-		"overlap":   {asked: "02:30", runs: []odb.Run{ran("2027-04-10 00:30", odb.RunSkipped, "one before it was still running")}, want: "It was left out at 2027-04-10 02:30: one before it was still running."},
-		"restored":  {asked: "02:30", runs: []odb.Run{ran("2027-04-10 00:30", odb.RunUnknown, "the ODB was restored")}, want: "Nobody knows whether it was done at 2027-04-10 02:30: the ODB was restored."},
-		"its group": {asked: "02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","group":"backups"}`, runs: []odb.Run{ran("2027-04-10 00:30", odb.RunPlanned, "")}, want: "has not begun yet: it waits for its turn in the group backups."},
-		"by hand":   {asked: "2027-04-08 11:05", runs: []odb.Run{{Planned: at(t, "2027-04-08 09:05:10"), Origin: odb.ByHand, State: odb.RunDone}}, want: "It was called at 2027-04-08 11:05:10 and succeeded."},
+		"done":      {asked: "2027-04-08 02:30", runs: []odb.Run{ran("2027-04-08 00:30", odb.RunDone, "")}, want: "The job ran at 2027-04-08 02:30 on box-1 and succeeded."},
+		"failed":    {asked: "yesterday 02:30", runs: []odb.Run{ran("2027-04-09 00:30", odb.RunFailed, "no disk")}, want: "but failed: no disk (correlation ID c1)."},
+		"too long":  {asked: "yesterday 02:30", runs: []odb.Run{ran("2027-04-09 00:30", odb.RunTimedOut, "")}, want: "but timed out"},
+		"overlap":   {asked: "02:30", runs: []odb.Run{ran("2027-04-10 00:30", odb.RunSkipped, "the previous run was still in progress")}, want: "The run at 2027-04-10 02:30 was skipped: the previous run was still in progress."},
+		"restored":  {asked: "02:30", runs: []odb.Run{ran("2027-04-10 00:30", odb.RunUnknown, "the ODB was restored")}, want: "The outcome of the run at 2027-04-10 02:30 is unknown: the ODB was restored."},
+		"its group": {asked: "02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","group":"backups"}`, runs: []odb.Run{ran("2027-04-10 00:30", odb.RunPlanned, "")}, want: "has not started yet: it is queued in group backups."},
+		"by hand":   {asked: "2027-04-08 11:05", runs: []odb.Run{{Planned: at(t, "2027-04-08 09:05:10"), Origin: odb.ByHand, State: odb.RunDone}}, want: "The job ran at 2027-04-08 11:05:10 and succeeded."},
 		"no such time": {
 			asked: "2027-04-08 03:30",
-			want:  "Its rule (30 2 * * *) has no 2027-04-08 03:30; the one before was at 2027-04-08 02:30, the next one was at 2027-04-09 02:30.",
+			want:  "The schedule (30 2 * * *) does not include 2027-04-08 03:30; the previous run was due at 2027-04-08 02:30, the next run was due at 2027-04-09 02:30.",
 		},
 		"clocks went forward": {
 			asked: "2027-03-28 02:30", runs: []odb.Run{ran("2027-03-28 01:00", odb.RunDone, "")},
-			want: "It was called at 2027-03-28 03:00 (clocks go forward: 02:30 is left out, so 03:00) on box-1 and succeeded.",
+			want: "The job ran at 2027-03-28 03:00 (clocks go forward: 02:30 does not exist, so the run moves to 03:00) on box-1 and succeeded.",
 		},
 		"clocks went forward, skip": {
 			asked: "2027-03-28 02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","gap":"skip"}`,
-			want: "Clocks went forward, so 2027-03-28 02:30 did not exist, and the job leaves out what falls into such an hour (gap: skip); the one before was at 2027-03-27 02:30",
+			want: "Clocks went forward, so 2027-03-28 02:30 did not exist, and the job skips runs in that hour (gap: skip); the previous run was due at 2027-03-27 02:30",
 		},
 		"clocks went forward, later": {
 			asked: "2027-03-28 02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","gap":"later"}`, runs: []odb.Run{ran("2027-03-28 01:30", odb.RunDone, "")},
-			want: "It was called at 2027-03-28 03:30 (clocks go forward: 02:30 is left out, so 03:30) on box-1 and succeeded.",
+			want: "The job ran at 2027-03-28 03:30 (clocks go forward: 02:30 does not exist, so the run moves to 03:30) on box-1 and succeeded.",
 		},
 		"clocks went forward, another time": {
 			asked: "2027-03-28 02:30", spec: `{"service":"s","cron":"30 3 * * *","zone":"Europe/Warsaw"}`, runs: []odb.Run{ran("2027-03-28 01:30", odb.RunDone, "")},
-			want: "Clocks went forward, so 2027-03-28 02:30 did not exist; the one before was at 2027-03-27 03:30, the next one was at 2027-03-28 03:30.",
+			want: "Clocks went forward, so 2027-03-28 02:30 did not exist; the previous run was due at 2027-03-27 03:30, the next run was due at 2027-03-28 03:30.",
 		},
 		"came twice": {
 			asked: "2026-10-25 02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","fold":"second"}`, made: "2026-10-01 10:00", runs: []odb.Run{ran("2026-10-25 01:30", odb.RunDone, "")},
-			want: "It was called at 2026-10-25 02:30 on box-1 and succeeded.",
+			want: "The job ran at 2026-10-25 02:30 on box-1 and succeeded.",
 		},
 		"calendar": {
 			asked: "2027-04-05 02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","except":["holidays"]}`,
-			want: "2027-04-05 is a day on which it is not called: the calendar holidays has it;",
+			want: "The job does not run on 2027-04-05: calendar holidays excludes that day;",
 		},
 		"not begun": {
 			asked: "2027-04-05 02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","start":"2027-04-07"}`,
-			want: "2027-04-05 02:30 is outside of the time in which it is called, from 2027-04-07; the next one was at 2027-04-07 02:30.",
+			want: "2027-04-05 02:30 is outside the job's active period, from 2027-04-07; the next run was due at 2027-04-07 02:30.",
 		},
 		"disabled": {
 			asked: "2027-04-08 02:30", change: []outlook.Version{
 				version(t, "2027-04-07 10:00", "bob", `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","enabled":false}`),
 				version(t, "2027-04-09 10:00", "ann", nightly),
 			},
-			want: "It was disabled then, since 2027-04-07 12:00 by bob.",
+			want: "The job had been disabled since 2027-04-07 12:00 by bob.",
 		},
-		"not there yet": {asked: "2027-01-03 02:30", want: "There was no job nightly yet: it was made at 2027-03-01 13:00 by ann."},
-		"deleted":       {asked: "02:30", change: []outlook.Version{version(t, "2027-04-09 10:00", "bob", "")}, want: "There was no job nightly any more: it was deleted at 2027-04-09 12:00 by bob."},
+		"not there yet": {asked: "2027-01-03 02:30", want: "Job nightly did not exist yet: it was created at 2027-03-01 13:00 by ann."},
+		"deleted":       {asked: "02:30", change: []outlook.Version{version(t, "2027-04-09 10:00", "bob", "")}, want: "Job nightly no longer existed: it was deleted at 2027-04-09 12:00 by bob."},
 		"nobody scheduled": {
 			asked: "02:30", until: "2027-04-09 08:00",
-			want: "It was due at 2027-04-10 02:30, but no node has scheduled since then;",
+			want: "The job was due at 2027-04-10 02:30, but no scheduler has been active since;",
 		},
-		"to come":           {asked: "2027-04-12 02:30", want: "It is still to come: it will be called at 2027-04-12 02:30."},
-		"paused, to come":   {asked: "2027-04-12 02:30", states: states(odb.JobState{Job: odb.AllJobs, Paused: true, By: "ann", Why: "audit"}), want: "It will not be called at 2027-04-12 02:30: all jobs are paused by ann (audit)."},
-		"with others":       {asked: "02:30", runs: []odb.Run{ran("2027-04-08 00:30", odb.RunSkipped, "no node could schedule then, nor later")}, want: "It was left out at 2027-04-10 02:30, with others: no node could schedule then, nor later."},
-		"nothing is known":  {asked: "02:30", want: "It was due at 2027-04-10 02:30, but the ledger has nothing about it."},
-		"removed since":     {asked: "2027-03-02 02:30", want: "It was due at 2027-03-02 02:30, but runs from before 2027-03-05 01:00 are no longer kept."},
-		"spread, as people": {asked: "02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","jitter":"1h"}`, want: "It was due at 2027-04-10 0"},
+		"to come":           {asked: "2027-04-12 02:30", want: "The job is not due yet: it will run at 2027-04-12 02:30."},
+		"paused, to come":   {asked: "2027-04-12 02:30", states: states(odb.JobState{Job: odb.AllJobs, Paused: true, By: "ann", Why: "audit"}), want: "The job will not run at 2027-04-12 02:30: all jobs are paused by ann (audit)."},
+		"with others":       {asked: "02:30", runs: []odb.Run{ran("2027-04-08 00:30", odb.RunSkipped, "no scheduler was available for this run or the following ones")}, want: "The run at 2027-04-10 02:30 was skipped along with others: no scheduler was available for this run or the following ones."},
+		"nothing is known":  {asked: "02:30", want: "The job was due at 2027-04-10 02:30, but no run was recorded."},
+		"removed since":     {asked: "2027-03-02 02:30", want: "The job was due at 2027-03-02 02:30, but runs from before 2027-03-05 01:00 are no longer retained."},
+		"spread, as people": {asked: "02:30", spec: `{"service":"s","cron":"30 2 * * *","zone":"Europe/Warsaw","jitter":"1h"}`, want: "The job was due at 2027-04-10 0"},
 	}
 	for name, tc := range tests {
 		spec := cmp.Or(tc.spec, nightly)

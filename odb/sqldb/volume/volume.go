@@ -60,7 +60,7 @@ func (v Volume) String() string {
 		text += " at " + v.Mount
 	}
 	if v.Size > 0 {
-		text += fmt.Sprintf(" (%s of %s are free)", bytesText(v.Free), bytesText(v.Size))
+		text += fmt.Sprintf(" (%s of %s free)", bytesText(v.Free), bytesText(v.Size))
 	}
 	return text
 }
@@ -93,20 +93,20 @@ func Why(path string, err error) string {
 		on = "its file system"
 	}
 	if v.NoInodes {
-		on += ", which can keep no more files (inodes),"
+		on += ", which has no free inodes,"
 	}
-	const goesOn = "; it goes on by itself then"
+	const goesOn = "; writes then resume automatically"
 	switch full := v.Full(); {
 	case errors.Is(err, syscall.EDQUOT):
-		return path + " cannot be written: the quota of this user on " + on + " is used up; make room" + goesOn
+		return path + " cannot be written: this user's quota on " + on + " is exhausted; free up space" + goesOn
 	case errors.Is(err, syscall.ENOSPC) || full:
-		return path + " cannot be written: " + on + " is full; make room there" + goesOn
+		return path + " cannot be written: " + on + " is full; free up space" + goesOn
 	case errors.Is(err, syscall.EROFS) || v.ReadOnly:
-		return path + " cannot be written: " + on + " is read-only; look into the system's log why, and mount it writable" + goesOn
+		return path + " cannot be written: " + on + " is read-only; check the system log for the cause and remount it read-write" + goesOn
 	case errors.Is(err, fs.ErrPermission):
-		return path + " cannot be written: this user has no right to, on " + on + "; look at the owner and mode of the file and its folder"
+		return path + " cannot be written: permission denied on " + on + "; check the owner and permissions of the file and its directory"
 	case errors.Is(err, syscall.EIO):
-		return path + " cannot be written: " + on + " has errors; look into the system's log"
+		return path + " cannot be written: " + on + " has I/O errors; check the system log"
 	}
 	return ""
 }

@@ -40,7 +40,7 @@ func TestWhy(t *testing.T) {
 		t.Fatalf("%+v, %v", v, err)
 	}
 	for err, want := range map[error]string{
-		syscall.ENOSPC: "is full; make room", syscall.EDQUOT: "quota", syscall.EROFS: "is read-only", fs.ErrPermission: "no right", syscall.EIO: "has errors",
+		syscall.ENOSPC: "is full; free up space", syscall.EDQUOT: "quota", syscall.EROFS: "is read-only", fs.ErrPermission: "permission denied on", syscall.EIO: "has I/O errors",
 	} {
 		got := Why(file, fmt.Errorf("write: %w", err))
 		for _, part := range []string{want, file, v.Kind + " at " + v.Mount, "free"} {

@@ -219,7 +219,7 @@ func (m *memory) drop() {
 	}
 }
 
-var errShort = errors.New("the write-ahead log ends before that")
+var errShort = errors.New("read past the end of the write-ahead log")
 
 func (m *memory) readAt(p []byte, off int64) error {
 	if off+int64(len(p)) > m.size {
@@ -235,7 +235,7 @@ func (m *memory) writeAt(p []byte, off int64) error {
 	if off+int64(len(p)) > inMemory && m.rest == nil {
 		f, err := os.OpenFile(m.name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600)
 		if err != nil {
-			return fmt.Errorf("make room for a large transaction: %w", err)
+			return fmt.Errorf("allocate space for a large transaction: %w", err)
 		}
 		m.rest = f
 	}
