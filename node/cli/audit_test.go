@@ -88,7 +88,7 @@ func TestAuditVerifyFindsTampering(t *testing.T) {
 	}
 	restart(func(db *sql.DB) { exec(db, `UPDATE odb_audit SET actor = 'somebody' WHERE seq = 4`) })
 	if code, v, stderr := verify(); code != 1 || v.OK || v.Audit.Fault == nil || v.Audit.Fault.Seq != 4 || !v.Revisions.OK ||
-		!strings.Contains(stderr, "audit log does not hold: entry 4 was changed") {
+		!strings.Contains(stderr, "audit log verification failed: entry 4 was changed") {
 		t.Errorf("a changed entry: exit code %d, %+v, %s", code, v, stderr)
 	}
 	restart(func(db *sql.DB) {
@@ -101,7 +101,7 @@ func TestAuditVerifyFindsTampering(t *testing.T) {
 	}
 	// Whoever writes the whole audit log anew makes a chain that holds. It is not the one of the receipt.
 	if code, v, stderr := verify(receipts...); code != 1 || !v.Audit.OK || v.Receipts[0].OK ||
-		!strings.Contains(stderr, "was rewritten or cut off") || !strings.Contains(stderr, "revision 2 does not hold") {
+		!strings.Contains(stderr, "was rewritten or truncated") || !strings.Contains(stderr, "revision 2 is invalid") {
 		t.Errorf("a new chain: exit code %d, %+v, %s", code, v, stderr)
 	}
 }

@@ -6,19 +6,19 @@ import (
 	"signalbox.internal/node/cli/command"
 )
 
-const completionLong = `Writes a script that makes a shell complete commands, flags and, when the cluster
-can be reached, kinds, names of definitions, fields and services.
+const completionLong = `Prints a shell completion script for commands and flags. If the cluster is
+reachable, it also completes kinds, definition names, fields and services.
 
   bash        source <(signalbox completion bash)
-              for good: signalbox completion bash > /etc/bash_completion.d/signalbox
-              (needs the package bash-completion)
+              to install: signalbox completion bash > /etc/bash_completion.d/signalbox
+              (requires the bash-completion package)
   zsh         signalbox completion zsh > "${fpath[1]}/_signalbox"
   fish        signalbox completion fish > ~/.config/fish/completions/signalbox.fish
   powershell  signalbox completion powershell | Out-String | Invoke-Expression`
 
 func newCompletion() *cobra.Command {
 	return &cobra.Command{
-		Use: "completion SHELL", Short: "Shell completion for bash, zsh, fish or powershell",
+		Use: "completion SHELL", Short: "Generate shell completion for bash, zsh, fish or powershell",
 		Long: completionLong,
 		Example: `  source <(signalbox completion bash)
   signalbox completion fish > ~/.config/fish/completions/signalbox.fish`,
@@ -35,7 +35,7 @@ func newCompletion() *cobra.Command {
 			case "powershell":
 				return root.GenPowerShellCompletionWithDesc(out)
 			}
-			return command.Usagef("there is no completion for the shell %q; there is one for bash, zsh, fish and powershell", given[0])
+			return command.Usagef("unsupported shell %q: must be bash, zsh, fish or powershell", given[0])
 		},
 	}
 }

@@ -13,7 +13,7 @@ import (
 // newHelp makes "signalbox help COMMAND" the same as "signalbox COMMAND --help".
 func newHelp(root *cobra.Command) *cobra.Command {
 	return &cobra.Command{
-		Use: "help [COMMAND]", Short: "Tell about a command", Hidden: true,
+		Use: "help [COMMAND]", Short: "Show help for a command", Hidden: true,
 		ValidArgsFunction: func(_ *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {
 			found, _, err := root.Find(given)
 			if err != nil {
@@ -30,7 +30,7 @@ func newHelp(root *cobra.Command) *cobra.Command {
 		RunE: func(_ *cobra.Command, given []string) error {
 			found, rest, err := root.Find(given)
 			if err != nil || len(rest) > 0 {
-				return command.Usagef("there is no command %q", strings.Join(given, " ")).Trying("signalbox --help")
+				return command.Usagef("unknown command %q", strings.Join(given, " ")).Trying("signalbox --help")
 			}
 			return found.Help()
 		},
@@ -56,9 +56,9 @@ func usage(c *cobra.Command, groups []group) error {
 		section(&b, "Commands", commandLines(c.Commands()))
 	}
 	section(&b, "Flags", c.LocalNonPersistentFlags().FlagUsages())
-	section(&b, "Flags of every command", c.Root().PersistentFlags().FlagUsages())
+	section(&b, "Global flags", c.Root().PersistentFlags().FlagUsages())
 	if c.HasAvailableSubCommands() {
-		fmt.Fprintf(&b, "\n%q tells more about a command.\n", c.CommandPath()+" COMMAND --help")
+		fmt.Fprintf(&b, "\nRun %q for more information about a command.\n", c.CommandPath()+" COMMAND --help")
 	}
 	_, err := io.WriteString(c.OutOrStdout(), strings.TrimPrefix(b.String(), "\n"))
 	return err

@@ -18,28 +18,28 @@ import (
 	"signalbox.internal/node/cli/state"
 )
 
-const rootLong = `Signalbox is an integration appliance: channels take messages in, services
-do the work, outgoing connections reach other systems. This one binary is a node
-and the tool that administers a cluster.
+const rootLong = `Signalbox is an integration server. Channels receive messages, services process
+them, and outgoing connections call other systems. This binary both runs a node
+and administers a cluster.
 
-A cluster is found like this: --url, else --dir, else SIGNALBOX_URL, else
-SIGNALBOX_DIR, else the folder signalbox-data here. With --url you need a token
-(SIGNALBOX_TOKEN) and the cluster's CA certificate (--ca); on a node's own box
---dir finds both.
+Commands locate the cluster with the first of these that is set: --url, --dir,
+SIGNALBOX_URL, SIGNALBOX_DIR, or the directory ./signalbox-data. --url requires
+a token (SIGNALBOX_TOKEN) and the cluster's CA certificate (--ca). On a node's
+host, --dir provides both.
 
-Results go to stdout, everything else to stderr. Exit codes: 0 done, 1 failed,
-2 usage, 3 not found, 4 conflict (someone else changed it), 5 not allowed,
-6 cannot reach the cluster.`
+Results go to stdout and all other output to stderr. Exit codes: 0 success, 1
+failure, 2 usage error, 3 not found, 4 conflict (such as a concurrent change), 5
+permission denied, 6 cluster unreachable.`
 
-const rootExample = `  signalbox up --demo                       start a box with the demo on it
-  signalbox status                          the cluster at a glance
+const rootExample = `  signalbox up --demo                       start a local node with the demo
+  signalbox status                          show the cluster's health
   signalbox deploy hello.ts                 deploy a service
   signalbox set channel hello path=/hello service=hello.say
   curl http://127.0.0.1:11223/hello`
 
 func newRoot(a *command.App) *cobra.Command {
 	root := &cobra.Command{
-		Use: "signalbox", Short: "Integration appliance: node and command line in one binary",
+		Use: "signalbox", Short: "Integration server and its command-line client",
 		Long: rootLong, Example: rootExample,
 		SilenceErrors: true, SilenceUsage: true, Version: a.Version(),
 		PersistentPreRunE: func(c *cobra.Command, _ []string) error { return begin(a, c) },
@@ -48,10 +48,10 @@ func newRoot(a *command.App) *cobra.Command {
 	root.SetVersionTemplate("signalbox {{.Version}}\n")
 	f := root.PersistentFlags()
 	f.SortFlags = false
-	f.StringVarP(&a.Flags.Output, "output", "o", command.OutputTable, "form of the result: table, json or yaml")
-	f.StringSliceVar(&a.Flags.URLs, "url", nil, "control address of a node, https://HOST:8183; several are tried in turn (SIGNALBOX_URL)")
-	f.StringVar(&a.Flags.Token, "token", "", "bearer token; better in SIGNALBOX_TOKEN, where other users do not see it")
-	f.StringVar(&a.Flags.Dir, "dir", "", "folder of a node on this box (SIGNALBOX_DIR; default signalbox-data)")
+	f.StringVarP(&a.Flags.Output, "output", "o", command.OutputTable, "output format: table, json or yaml")
+	f.StringSliceVar(&a.Flags.URLs, "url", nil, "control address of a node, https://HOST:8183; multiple addresses are tried in order (SIGNALBOX_URL)")
+	f.StringVar(&a.Flags.Token, "token", "", "bearer token; prefer SIGNALBOX_TOKEN, which other users cannot see")
+	f.StringVar(&a.Flags.Dir, "dir", "", "data directory of a local node (SIGNALBOX_DIR; default signalbox-data)")
 	f.StringVar(&a.Flags.CA, "ca", "", "PEM file with the cluster's CA certificate (SIGNALBOX_CA)")
 	// These fail only for a flag that is not there.
 	_ = root.RegisterFlagCompletionFunc("output", command.Fixed(command.OutputTable, command.OutputJSON, command.OutputYAML))
@@ -78,13 +78,13 @@ func groups(a *command.App) []group {
 	return []group{
 		{"Run a node", start.Commands(a)},
 		{"Cluster", nodes.Commands(a)},
-		{"Look", append(nodes.Look(a), messages.Commands(a)...)},
-		{"Configure", definitions.Commands(a)},
+		{"Monitoring", append(nodes.Look(a), messages.Commands(a)...)},
+		{"Configuration", definitions.Commands(a)},
 		{"Services", services.Commands(a)},
 		{"Jobs", jobs.Commands(a)},
 		{"Shared state", state.Commands(a)},
 		{"Access and secrets", access.Commands(a)},
-		{"Keep safe", safekeeping.Commands(a)},
+		{"Backup and storage", safekeeping.Commands(a)},
 		{"Tools", []*cobra.Command{safekeeping.ODB(a), start.Config(a), newCompletion(), newVersion(a)}},
 	}
 }
@@ -97,7 +97,7 @@ func begin(a *command.App, c *cobra.Command) error {
 	a.Started = true
 	forms := []string{command.OutputTable, command.OutputJSON, command.OutputYAML}
 	if !slices.Contains(forms, a.Flags.Output) {
-		return command.Usagef("--output is %q; one of %s is needed", a.Flags.Output, strings.Join(forms, ", "))
+		return command.Usagef("invalid --output %q: must be one of %s", a.Flags.Output, strings.Join(forms, ", "))
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func TestArgumentsAreUTF8(t *testing.T) {
 		{"apply", "-f", "a.yaml", "--reason=f\xfcr"},
 	} {
 		code, stdout, stderr := run(t, append(args, "--url", "http://127.0.0.1:1", "--token", "x")...)
-		if code != 2 || stdout != "" || !strings.Contains(stderr, "is not in UTF-8") {
+		if code != 2 || stdout != "" || !strings.Contains(stderr, "is not valid UTF-8") {
 			t.Errorf("%q: exit code %d, %q, %q; want 2 and the reason", args, code, stdout, stderr)
 		}
 	}

@@ -332,7 +332,7 @@ func TestDeployNamesTheNodeThatStaysBehind(t *testing.T) {
 	if err := json.Unmarshal([]byte(stdout), &got); err != nil {
 		t.Fatalf("stdout is %q: %v", stdout, err)
 	}
-	if exit != 1 || !strings.Contains(stderr, "not every node runs it: late, dead") {
+	if exit != 1 || !strings.Contains(stderr, "these nodes are not running it: late, dead") {
 		t.Errorf("exit code %d with %q, want 1 with the nodes late and dead", exit, stderr)
 	}
 	var told []string

@@ -104,10 +104,10 @@ func TestStorage(t *testing.T) {
 		if place == "copied" {
 			do(0, "odb", "copy", "--to", "sqlite:other.sqlite")
 		}
-		if out, _ := do(0, "audit", "verify", "--expect", last); !strings.Contains(out, "The audit log begins after 50: 50 were removed") {
+		if out, _ := do(0, "audit", "verify", "--expect", last); !strings.Contains(out, "The audit log starts after entry 50: 50 removed") {
 			t.Errorf("%s: verify says %s", place, out)
 		}
-		if _, errOut := do(1, "audit", "verify", "--expect", before); !strings.Contains(errOut, "cannot be checked any more") || strings.Contains(errOut, "rewritten") {
+		if _, errOut := do(1, "audit", "verify", "--expect", before); !strings.Contains(errOut, "can no longer be checked") || strings.Contains(errOut, "rewritten") {
 			t.Errorf("%s: a receipt of a removed entry: %s", place, errOut)
 		}
 		do(0, "odb", "check")

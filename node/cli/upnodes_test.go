@@ -319,7 +319,7 @@ func TestUpNodesRemoved(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
-		if said := b.stderr.String(); !strings.Contains(said, "node-2 is not started again: this node was removed from the cluster") {
+		if said := b.stderr.String(); !strings.Contains(said, "node-2 will not be restarted: this node was removed from the cluster") {
 			return fmt.Errorf("up says %s", said)
 		}
 		return nil

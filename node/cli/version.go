@@ -25,10 +25,10 @@ type versionInfo struct {
 
 func newVersion(a *command.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "version", Short: "Version, commit, Go version and ODB schema of this program",
-		Long: `Tells the version of this program, the commit it was built from, the Go version
-that built it and the schema of the ODB that it speaks. It asks no cluster;
-"signalbox status" tells the version of the node that answers.`,
+		Use: "version", Short: "Print version and build information",
+		Long: `Prints this binary's version, source commit, Go version and supported ODB schema
+version. It does not contact a cluster; "signalbox status" shows the version of
+the responding node.`,
 		Example: `  signalbox version
   signalbox version -o json | jq -r .commit`,
 		Args: command.NoArgs,

@@ -16,17 +16,19 @@ import (
 
 func newAccess(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "access", Short: "Bearer tokens for people and programs",
-		Long: `Makes, lists and revokes bearer tokens: what a person or a program needs to use
-the admin API from another box. Join tokens, which let a box into the cluster, are
-those of "signalbox token". What a token allows is the lesser of its role and
-its account's:
+		Use: "access", Short: "Manage bearer tokens for users and API clients",
+		Long: `Creates, lists and revokes bearer tokens, which authenticate users and API
+clients to the admin API from other hosts. To add a node to the cluster, use a
+join token instead ("signalbox token").
 
-  viewer      reads everything but secrets
-  operator    viewer, and invokes services and pings connections
-  developer   operator, and deploys and changes definitions
-  admin       developer, and accounts and tokens`,
-		Example: `  signalbox access create --role developer --ttl 720h --note "CI of the shop"
+A token has the permissions of its own role or of its account's role, whichever
+is lower:
+
+  viewer      read everything except secrets
+  operator    as viewer, plus invoke services and ping connections
+  developer   as operator, plus deploy services and change definitions
+  admin       as developer, plus manage accounts and tokens`,
+		Example: `  signalbox access create --role developer --ttl 720h --note "shop CI pipeline"
   signalbox access list
   signalbox access revoke 01jd6x…`,
 	}, newAccessCreate(a), newAccessList(a), newAccessRevoke(a))
@@ -39,10 +41,12 @@ func newAccessCreate(a *app) *cobra.Command {
 		ttl  time.Duration
 	)
 	cmd := &cobra.Command{
-		Use: "create", Short: "Make a bearer token",
-		Long: `Makes a bearer token and writes it to stdout: this once, since only a hash of it
-is kept. Without --account it belongs to the account that makes it; on a node's own
-box, where nobody is signed in, to admin.`,
+		Use: "create", Short: "Create a bearer token",
+		Long: `Creates a bearer token and prints it to stdout. The token is shown only once,
+because only its hash is stored.
+
+By default the token belongs to your own account. With local access (--dir),
+where no account is signed in, it belongs to admin.`,
 		Example: `  signalbox access create --role viewer --ttl 24h --note "dashboard"
   export SIGNALBOX_TOKEN=$(signalbox access create --ttl 8h -o json | jq -r .token)
   signalbox access create --account ci --role developer --no-expiry`,
@@ -50,18 +54,18 @@ box, where nobody is signed in, to admin.`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			in.Role = odb.Role(role)
 			if role != "" && in.Role.Level() == 0 {
-				return command.Usagef("--role is %q; viewer, operator, developer or admin is needed", role)
+				return command.Usagef("invalid --role %q: must be viewer, operator, developer or admin", role)
 			}
 			if !in.NoExpiry {
 				if ttl < time.Second {
-					return command.Usagef("--ttl is %s; at least 1s is needed", ttl)
+					return command.Usagef("invalid --ttl %s: must be at least 1s", ttl)
 				}
 				in.TTLSeconds = int64(ttl / time.Second)
 			}
 			if in.Account == "" {
 				me, err := c.Me(ctx)
 				if err != nil {
-					return fmt.Errorf("find own account: %w", err)
+					return fmt.Errorf("look up current account: %w", err)
 				}
 				in.Account = me.Account
 				if me.Account == boxAccount {
@@ -70,18 +74,18 @@ box, where nobody is signed in, to admin.`,
 			}
 			t, err := c.CreateToken(ctx, in)
 			if err != nil {
-				return fmt.Errorf("make token: %w", err)
+				return fmt.Errorf("create token: %w", err)
 			}
-			a.Note("Token %s of account %s, role %s, %s. It is shown this once:", t.ID, t.Account, t.Role, expiry(t.Token))
+			a.Note("Created token %s for account %s with role %s, %s. It is shown only once:", t.ID, t.Account, t.Role, expiry(t.Token))
 			return a.Show(t, func(o *screen.Screen) { o.Line("%s", t.Secret) })
 		}),
 	}
 	f := cmd.Flags()
-	f.StringVar(&in.Account, "account", "", "account that it belongs to (default: your own; on a node's own box admin)")
-	f.StringVar(&role, "role", "", "what it allows: viewer, operator, developer or admin (default: what the account may do)")
-	f.DurationVar(&ttl, "ttl", 24*time.Hour, "how long it is valid")
-	f.BoolVar(&in.NoExpiry, "no-expiry", false, "valid until it is revoked")
-	f.StringVar(&in.Note, "note", "", "what it is for")
+	f.StringVar(&in.Account, "account", "", "account that owns the token (default: your account, or admin with local access)")
+	f.StringVar(&role, "role", "", "role of the token: viewer, operator, developer or admin (default: the account's role)")
+	f.DurationVar(&ttl, "ttl", 24*time.Hour, "lifetime of the token")
+	f.BoolVar(&in.NoExpiry, "no-expiry", false, "create a token that is valid until revoked")
+	f.StringVar(&in.Note, "note", "", "description of the token's purpose")
 	cmd.MarkFlagsMutuallyExclusive("ttl", "no-expiry")
 	_ = cmd.RegisterFlagCompletionFunc("role", command.Fixed("viewer", "operator", "developer", "admin"))
 	return cmd
@@ -92,16 +96,16 @@ const boxAccount = "local"
 
 func expiry(t client.Token) string {
 	if t.Expires == nil {
-		return "valid until it is revoked"
+		return "valid until revoked"
 	}
 	return "valid until " + screen.LocalTime(*t.Expires)
 }
 
 func newAccessList(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the bearer tokens",
-		Long: `Lists the bearer tokens: whose they are, what they allow and until when. The tokens
-themselves are not kept and cannot be shown.`,
+		Use: "list", Short: "List bearer tokens",
+		Long: `Lists bearer tokens with their account, role and expiry time. The token values
+are not stored and cannot be shown.`,
 		Example: `  signalbox access list
   signalbox access list -o json | jq -r '.[] | select(.expires == null) | .id'`,
 		Args: command.NoArgs,
@@ -126,7 +130,7 @@ func expiryCell(t client.Token) screen.Cell {
 	case t.Expires == nil:
 		return screen.Text("never")
 	case t.Expires.Before(time.Now()):
-		return screen.Styled(screen.Yellow, screen.LocalTime(*t.Expires)+" (over)")
+		return screen.Styled(screen.Yellow, screen.LocalTime(*t.Expires)+" (expired)")
 	}
 	return screen.When(*t.Expires)
 }
@@ -134,8 +138,8 @@ func expiryCell(t client.Token) screen.Cell {
 func newAccessRevoke(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke ID", Short: "Revoke a bearer token",
-		Long: `Revokes a bearer token: from the next request on it opens nothing. The id is
-that of "signalbox access list", not the token.`,
+		Long: `Revokes a bearer token, with effect from the next request. ID is the ID shown by
+"signalbox access list", not the token itself.`,
 		Example: `  signalbox access revoke 01jd6x3q8w4hv0m5b2c7t9ykna`,
 		Args:    command.Args(1, 1, "ID"),
 		ValidArgsFunction: func(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {

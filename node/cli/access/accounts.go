@@ -15,21 +15,22 @@ import (
 
 func newAccounts(a *app) *cobra.Command {
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "accounts", Short: "Who may administer the cluster",
-		Long: `Lists the accounts of people and programs that may administer the cluster, or
-changes one with a command below. An account has one role:
+		Use: "accounts", Short: "List and manage accounts",
+		Long: `Lists the accounts that can administer the cluster. Use the subcommands to
+change them. Each account has one role:
 
-  viewer      reads everything but secrets
-  operator    viewer, and invokes services and pings connections
-  developer   operator, and deploys and changes definitions
-  admin       developer, and accounts, tokens and keys
+  viewer      read everything except secrets
+  operator    as viewer, plus invoke services and ping connections
+  developer   as operator, plus deploy services and change definitions
+  admin       as developer, plus manage accounts, tokens and keys
 
-With a password it can sign in to the console and the desktop app; programs use
-bearer tokens ("signalbox access create"). After 10 wrong passwords in a row an
-account takes none for 15 minutes, on every node; its tokens go on working.
+An account with a password can sign in to the console and the desktop app. API
+clients use bearer tokens ("signalbox access create"). After 10 consecutive
+failed sign-ins, password sign-in is locked for 15 minutes on all nodes; the
+account's tokens remain valid.
 
-Passwords are asked for, or read from standard input or SIGNALBOX_PASSWORD; they
-are never an argument.`,
+Passwords are read from a prompt, standard input or SIGNALBOX_PASSWORD, never
+from an argument.`,
 		Example: `  signalbox accounts
   signalbox accounts create ann --role developer
   signalbox accounts unlock ann
@@ -48,7 +49,7 @@ are never an argument.`,
 func accountTable(o *screen.Screen, accounts []client.Account) {
 	var rows [][]screen.Cell
 	for _, x := range accounts {
-		state := screen.Styled(screen.Green, "may sign in")
+		state := screen.Styled(screen.Green, "active")
 		switch {
 		case x.Disabled:
 			state = screen.Styled(screen.Yellow, "disabled")
@@ -86,7 +87,7 @@ func (a *app) completeAccount(then ...string) command.Completer {
 func roleOf(what, text string) (odb.Role, error) {
 	role := odb.Role(text)
 	if role.Level() == 0 {
-		return "", command.Usagef("%s is %q; viewer, operator, developer or admin is needed", what, text)
+		return "", command.Usagef("invalid %s %q: must be viewer, operator, developer or admin", what, text)
 	}
 	return role, nil
 }
@@ -97,9 +98,10 @@ func newAccountsCreate(a *app) *cobra.Command {
 		noPassword bool
 	)
 	cmd := &cobra.Command{
-		Use: "create NAME", Short: "Make an account",
-		Long: `Makes an account and asks for its password, which has at least 10 characters. One
-with --no-password is for programs: it is used with bearer tokens only.`,
+		Use: "create NAME", Short: "Create an account",
+		Long: `Creates an account and prompts for its password, which must be at least 10
+characters long. Use --no-password for an API client that authenticates only
+with bearer tokens.`,
 		Example: `  signalbox accounts create ann --role developer
   signalbox accounts create ci --role developer --no-password
   pass show signalbox/ann | signalbox accounts create ann --role admin`,
@@ -117,13 +119,13 @@ with --no-password is for programs: it is used with bearer tokens only.`,
 			}
 			made, err := c.CreateAccount(ctx, in)
 			if err != nil {
-				return fmt.Errorf("make account %s: %w", given[0], err)
+				return fmt.Errorf("create account %s: %w", given[0], err)
 			}
-			return a.accountIs(made, "made")
+			return a.accountIs(made, "created")
 		}),
 	}
-	cmd.Flags().StringVar(&role, "role", "", "what it may do: viewer, operator, developer or admin (needed)")
-	cmd.Flags().BoolVar(&noPassword, "no-password", false, "only bearer tokens open it")
+	cmd.Flags().StringVar(&role, "role", "", "role of the account: viewer, operator, developer or admin (required)")
+	cmd.Flags().BoolVar(&noPassword, "no-password", false, "create the account without a password, for use with bearer tokens only")
 	_ = cmd.RegisterFlagCompletionFunc("role", command.Fixed("viewer", "operator", "developer", "admin"))
 	return cmd
 }
@@ -137,12 +139,12 @@ func (a *app) accountIs(x client.Account, what string) error {
 func account(ctx context.Context, c *client.Client, name string) (client.Account, error) {
 	all, err := c.Accounts(ctx)
 	if err != nil {
-		return client.Account{}, fmt.Errorf("look for account %s: %w", name, err)
+		return client.Account{}, fmt.Errorf("look up account %s: %w", name, err)
 	}
 	name = odb.CleanName(name)
 	i := slices.IndexFunc(all, func(x client.Account) bool { return x.Name == name })
 	if i < 0 {
-		return client.Account{}, command.Failf(command.ExitNotFound, "there is no account %s", name).Trying("signalbox accounts")
+		return client.Account{}, command.Failf(command.ExitNotFound, "account %s not found", name).Trying("signalbox accounts")
 	}
 	return all[i], nil
 }
@@ -160,7 +162,7 @@ func (a *app) changeAccount(ctx context.Context, c *client.Client, name string, 
 	}
 	changed, err := c.UpdateAccount(ctx, x.Name, in)
 	if err != nil {
-		return fmt.Errorf("change account %s: %w", x.Name, err)
+		return fmt.Errorf("update account %s: %w", x.Name, err)
 	}
 	return a.accountIs(changed, what)
 }
@@ -169,11 +171,12 @@ func newAccountsPassword(a *app) *cobra.Command {
 	var remove bool
 	cmd := &cobra.Command{
 		Use: "password [NAME]", Short: "Set an account's password, or change your own",
-		Long: `Sets the password of an account, which unlocks it too and signs its browsers out.
-Its bearer tokens stay ("signalbox access revoke" takes them away).
+		Long: `Sets an account's password, unlocks the account and ends its browser sessions.
+Its bearer tokens remain valid; revoke them with "signalbox access revoke".
 
-Without a NAME it changes your own, whatever your role: the present one is asked for
-first. Without a terminal both come from standard input, a line each.`,
+Without NAME, changes your own password after asking for the current one. Any
+role can do this. If there is no terminal, the current and new passwords are
+read from standard input, one per line.`,
 		Example: `  signalbox accounts password ann
   signalbox accounts password
   pass show signalbox/ann | signalbox accounts password ann
@@ -181,7 +184,7 @@ first. Without a terminal both come from standard input, a line each.`,
 		Args: command.Args(0, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if len(given) == 0 && remove {
-				return command.Usagef("--remove needs a NAME")
+				return command.Usagef("--remove requires a NAME")
 			}
 			if len(given) == 0 {
 				return a.ownPassword(ctx, c)
@@ -190,7 +193,7 @@ first. Without a terminal both come from standard input, a line each.`,
 				password := ""
 				in.Password = &password
 				if remove {
-					return "has no password any more", nil
+					return "no longer has a password", nil
 				}
 				var err error
 				password, err = a.newPassword()
@@ -198,15 +201,16 @@ first. Without a terminal both come from standard input, a line each.`,
 			})
 		}),
 	}
-	cmd.Flags().BoolVar(&remove, "remove", false, "take the password away: only bearer tokens open the account")
+	cmd.Flags().BoolVar(&remove, "remove", false, "remove the password, so that the account can use only bearer tokens")
 	return cmd
 }
 
 func newAccountsRole(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "role NAME ROLE", Short: "Change what an account may do",
-		Long: `Gives an account another role, from its next request on. What its tokens allow is
-never more than its role. The last admin keeps the role (exit code 4).`,
+		Use: "role NAME ROLE", Short: "Change an account's role",
+		Long: `Changes an account's role, with effect from its next request. The account's
+tokens never grant more than this role. The last admin cannot be demoted (exit
+code 4).`,
 		Example: `  signalbox accounts role ann operator`,
 		Args:    command.Args(2, 2, "NAME and ROLE"), ValidArgsFunction: a.completeAccount("viewer", "operator", "developer", "admin"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -225,10 +229,10 @@ never more than its role. The last admin keeps the role (exit code 4).`,
 // accountSwitch makes the command that disables or enables an account.
 func accountSwitch(a *app, verb string, disabled bool) *cobra.Command {
 	return &cobra.Command{
-		Use: verb + " NAME", Short: screen.Pick(disabled, "Keep an account from signing in", "Let a disabled account sign in again"),
-		Long: screen.Pick(disabled, `Keeps an account from using the cluster: from now on neither its password nor its
-tokens open anything. Nothing of it is lost; "signalbox accounts enable" undoes it.`,
-			`Lets a disabled account use the cluster again, with its password and its tokens.`),
+		Use: verb + " NAME", Short: screen.Pick(disabled, "Disable an account", "Enable a disabled account"),
+		Long: screen.Pick(disabled, `Disables an account: its password and tokens are rejected from now on. Nothing
+is deleted, and "signalbox accounts enable" restores access.`,
+			`Enables a disabled account, so that its password and tokens are accepted again.`),
 		Example: `  signalbox accounts ` + verb + ` ann`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -242,9 +246,10 @@ tokens open anything. Nothing of it is lost; "signalbox accounts enable" undoes 
 
 func newAccountsUnlock(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "unlock NAME", Short: "Let an account try passwords again",
-		Long: `Ends the lock that 10 wrong passwords in a row have put on an account. The lock
-ends by itself after 15 minutes; until then not even the right password is taken.`,
+		Use: "unlock NAME", Short: "Unlock an account after failed sign-ins",
+		Long: `Unlocks an account that was locked after 10 consecutive failed sign-ins.
+Otherwise the lock expires after 15 minutes, and until then even the correct
+password is rejected.`,
 		Example: `  signalbox accounts unlock ann`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -261,9 +266,11 @@ func newAccountsDelete(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
 		Use: "delete NAME", Short: "Delete an account and its tokens",
-		Long: `Deletes an account and its bearer tokens, for good; "signalbox accounts disable"
-keeps them. You are asked; without a terminal --yes is needed. The last admin stays
-(exit code 4).`,
+		Long: `Permanently deletes an account and its bearer tokens. To block access without
+deleting them, use "signalbox accounts disable".
+
+The command asks for confirmation; without a terminal, --yes is required. The
+last admin cannot be deleted (exit code 4).`,
 		Example: `  signalbox accounts delete ann
   signalbox accounts delete ann --yes`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
@@ -283,6 +290,6 @@ keeps them. You are asked; without a terminal --yes is needed. The last admin st
 			return a.Show(map[string]string{"deleted": x.Name}, func(o *screen.Screen) { o.Line("account %s deleted", screen.Clean(x.Name)) })
 		}),
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return cmd
 }

@@ -18,29 +18,31 @@ func newAudit(a *app) *cobra.Command {
 	var q client.AuditQuery
 	var since string
 	cmd := &cobra.Command{
-		Use: "audit", Short: "Who did or tried what: every change and every refused attempt",
-		Long: `Lists the audit log, newest first: every change and every sign-in, who made it,
-from where and how it ended, and every attempt that was refused: wrong tokens and
-passwords, missing roles. Of an address that is refused more than 20 times in a
-minute the rest is one line with a count. Needs the role admin; reading the log is
-in the log too.
+		Use: "audit", Short: "Show the audit log of changes and denied requests",
+		Long: `Lists the audit log, newest first. It records every change and sign-in with its
+account, source address and outcome, and every denied attempt, such as an
+invalid token, a wrong password or an insufficient role. If an address is denied
+more than 20 times in a minute, the further attempts are summarized in one entry
+with a count.
 
-An action is the name of an operation of the admin API, such as createDefinition,
-signIn or deploy, or what a node did by itself: nodeStart, nodeStop, deployFolder.
---since takes a duration (24h) or a time (2026-11-23, 2026-11-23T15:04:05Z).`,
+An action is either an admin API operation, such as createDefinition, signIn or
+deploy, or a node event: nodeStart, nodeStop or deployFolder. --since accepts a
+duration (24h) or a time (2026-11-23, 2026-11-23T15:04:05Z).
+
+Requires the admin role. Reading the audit log is itself audited.`,
 		Example: `  signalbox audit
   signalbox audit --outcome refused --since 24h
   signalbox audit --actor bob --limit 200 -o json | jq -r '.[].subject'
   signalbox audit --subject channel/orders.create
   signalbox audit verify`,
 	}
-	cmd.Flags().StringVar(&q.Actor, "actor", "", "only of this account")
-	cmd.Flags().StringVar(&q.Action, "action", "", "only this operation")
-	cmd.Flags().StringVar(&q.Subject, "subject", "", "only about this: KIND/NAME or account/NAME")
-	cmd.Flags().StringVar(&q.Outcome, "outcome", "", "only with this outcome: done, refused or failed")
-	cmd.Flags().StringVar(&since, "since", "", "only what is not older: a duration or a time")
-	cmd.Flags().Int64Var(&q.Before, "before", 0, "only entries below this number: the next page")
-	cmd.Flags().IntVar(&q.Limit, "limit", 50, "at most so many entries, up to 999")
+	cmd.Flags().StringVar(&q.Actor, "actor", "", "filter by account")
+	cmd.Flags().StringVar(&q.Action, "action", "", "filter by action")
+	cmd.Flags().StringVar(&q.Subject, "subject", "", "filter by subject: KIND/NAME or account/NAME")
+	cmd.Flags().StringVar(&q.Outcome, "outcome", "", "filter by outcome: done, refused or failed")
+	cmd.Flags().StringVar(&since, "since", "", "show only entries since this time or duration ago")
+	cmd.Flags().Int64Var(&q.Before, "before", 0, "show only entries before this entry number, for paging")
+	cmd.Flags().IntVar(&q.Limit, "limit", 50, "maximum number of entries, up to 999")
 	_ = cmd.RegisterFlagCompletionFunc("outcome", command.Fixed(odb.AuditDone, odb.AuditRefused, odb.AuditFailed))
 	run := a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 		entries, err := auditEntries(ctx, c, q, since)
@@ -48,7 +50,7 @@ signIn or deploy, or what a node did by itself: nodeStart, nodeStop, deployFolde
 			return err
 		}
 		if len(entries) == 0 {
-			a.Note("There is no such entry.")
+			a.Note("No matching entries.")
 		}
 		return a.Show(command.NotNil(entries), func(o *screen.Screen) { auditTable(o, entries) })
 	})
@@ -57,12 +59,12 @@ signIn or deploy, or what a node did by itself: nodeStart, nodeStop, deployFolde
 
 func auditEntries(ctx context.Context, c *client.Client, q client.AuditQuery, since string) ([]odb.AuditEntry, error) {
 	if q.Limit < 1 || q.Limit > 999 {
-		return nil, command.Usagef("--limit is %d; a number from 1 to 999 is needed", q.Limit)
+		return nil, command.Usagef("invalid --limit %d: must be between 1 and 999", q.Limit)
 	}
 	switch q.Outcome {
 	case "", odb.AuditDone, odb.AuditRefused, odb.AuditFailed:
 	default:
-		return nil, command.Usagef("--outcome is %q; done, refused or failed is needed", q.Outcome)
+		return nil, command.Usagef("invalid --outcome %q: must be done, refused or failed", q.Outcome)
 	}
 	var err error
 	if q.From, err = command.SinceTime(since, time.Now()); err != nil {

@@ -20,19 +20,24 @@ import (
 func newAuditVerify(a *app) *cobra.Command {
 	var expect []string
 	cmd := &cobra.Command{
-		Use: "verify", Short: "Check that nothing in the audit log and the change log was altered",
-		Long: `Reads the whole audit log and the whole change log and computes their hashes here,
-not on the node: each entry has the hash of itself and of the one before it, so an
-entry that was changed, removed, moved or put in is found, and the first one that is
-wrong is named. Exit code 1 says that something is wrong.
+		Use: "verify", Short: "Check the audit log and the change log for tampering",
+		Long: `Downloads the audit log and the change log and verifies their hash chains
+locally, not on the node. Each entry's hash also covers the previous entry, so
+any entry that was modified, removed, reordered or inserted is detected. If
+verification fails, the command reports the first invalid entry and exits with
+code 1.
 
-Whoever may write to the database could write a whole log anew. Therefore keep the
-two receipts that this prints, ENTRY:HASH, where he cannot reach them, and hand them
-in the next time with --expect: that proves that nothing up to there was rewritten
-or cut off since. Revisions from before the ODB kept hashes are counted as unchained:
-nothing is proved of those. Of a log whose oldest part was removed (see "signalbox
-storage") the chain goes on from the last hash that was removed: a receipt of that
-entry holds, one from before it cannot be checked any more, and the exit code is 1.`,
+Anyone with write access to the database could rewrite an entire log. To detect
+that, store the two receipts (ENTRY:HASH) that this command prints in a
+separate, safe place, and pass them to a later run with --expect. A matching
+receipt proves that the log has not been rewritten or truncated up to that
+entry.
+
+Revisions written before the ODB stored hashes are counted as unchained and
+cannot be verified. If retention has removed the oldest entries (see "signalbox
+storage"), the chain continues from the hash of the last removed entry. A
+receipt for that entry is still valid; an older receipt can no longer be checked
+and results in exit code 1.`,
 		Example: `  signalbox audit verify
   signalbox audit verify -o json | jq -r '.audit.head, .revisions.head' >> receipts.txt
   signalbox audit verify --expect 7:` + strings.Repeat("0a", 32),
@@ -53,7 +58,7 @@ entry holds, one from before it cannot be checked any more, and the exit code is
 			return report.err()
 		}),
 	}
-	cmd.Flags().StringArrayVar(&expect, "expect", nil, "a receipt of an earlier run, ENTRY:HASH; may be repeated")
+	cmd.Flags().StringArrayVar(&expect, "expect", nil, "receipt from an earlier run, as ENTRY:HASH (repeatable)")
 	return cmd
 }
 
@@ -75,7 +80,7 @@ func readReceipts(texts []string) ([]receipt, error) {
 	for _, text := range texts {
 		m := receiptForm.FindStringSubmatch(strings.TrimSpace(text))
 		if m == nil {
-			return nil, command.Usagef("--expect is %q; a number and 64 hexadecimal digits are needed, ENTRY:HASH, as signalbox audit verify prints them", text)
+			return nil, command.Usagef("invalid --expect %q: must be ENTRY:HASH (a number and 64 hexadecimal digits), as printed by signalbox audit verify", text)
 		}
 		seq, err := strconv.ParseInt(m[1], 10, 64)
 		if err != nil {
@@ -109,25 +114,25 @@ type verifyReport struct {
 func (r verifyReport) err() error {
 	var faults []string
 	if f := r.Audit.Fault; f != nil {
-		faults = append(faults, fmt.Sprintf("the audit log does not hold: entry %d %s", f.Seq, f.Message))
+		faults = append(faults, fmt.Sprintf("audit log verification failed: entry %d %s", f.Seq, f.Message))
 	}
 	if f := r.Revisions.Fault; f != nil {
-		faults = append(faults, fmt.Sprintf("the change log does not hold: revision %d %s", f.Seq, f.Message))
+		faults = append(faults, fmt.Sprintf("change log verification failed: revision %d %s", f.Seq, f.Message))
 	}
 	for _, x := range r.Receipts {
 		if x.Removed {
-			faults = append(faults, fmt.Sprintf("the receipt %d:%.12s… cannot be checked any more: what it is of was removed, as the retention says (see signalbox storage); take those that this prints", x.seq, x.hash))
+			faults = append(faults, fmt.Sprintf("receipt %d:%.12s… can no longer be checked: retention has removed its entry (see signalbox storage); use the receipts from this run instead", x.seq, x.hash))
 			continue
 		}
 		if !x.OK {
-			faults = append(faults, fmt.Sprintf("the receipt %d:%.12s… fits neither: what was there was rewritten or cut off, or it is of another cluster", x.seq, x.hash))
+			faults = append(faults, fmt.Sprintf("receipt %d:%.12s… matches neither log: a log was rewritten or truncated, or the receipt is from another cluster", x.seq, x.hash))
 		}
 	}
 	if len(faults) == 0 {
 		return nil
 	}
 	return command.Failf(command.ExitFailed, "%s", strings.Join(faults, "\n")).
-		Trying("a copy of the database from a backup tells what it was; who can write to the database?")
+		Trying("compare the database with a backup, and check who has write access to it")
 }
 
 // verifier checks both chains with the pages that a node hands out.
@@ -271,14 +276,14 @@ func addRevision(c *odb.Chain, r odb.Revision) *odb.ChainFault {
 	if e, ok := errors.AsType[*odb.Error](err); ok && e.Err != nil {
 		err = e.Err
 	}
-	return &odb.ChainFault{Seq: r.Revision, Message: "does not hold: " + err.Error()}
+	return &odb.ChainFault{Seq: r.Revision, Message: "is invalid: " + err.Error()}
 }
 
 func revisionsEnd(last, newest int64) *odb.ChainFault {
 	if newest < last {
-		return &odb.ChainFault{Seq: newest + 1, Message: fmt.Sprintf("was not made by a node: the ODB is at revision %d", newest)}
+		return &odb.ChainFault{Seq: newest + 1, Message: fmt.Sprintf("was not written by a node: the ODB is at revision %d", newest)}
 	}
-	return &odb.ChainFault{Seq: last + 1, Message: fmt.Sprintf("is missing: the log ends before the ODB's revision, %d", newest)}
+	return &odb.ChainFault{Seq: last + 1, Message: fmt.Sprintf("is missing: the log ends before the ODB's current revision, %d", newest)}
 }
 
 // progress tells people, once a check takes more than a second, how far it is.
@@ -307,12 +312,12 @@ func verifyTable(o *screen.Screen, r verifyReport) {
 	o.Table([]string{"LOG", "CHAIN", "CHECKED", "FROM AND TO", "RECEIPT"}, [][]screen.Cell{row("audit", "entry", r.Audit), row("changes", "revision", r.Revisions)})
 	for name, c := range map[string]chainReport{"audit log": r.Audit, "change log": r.Revisions} {
 		if c.Start != nil {
-			o.Line("The %s begins after %d: %d were removed, the last at %s.", name, c.Start.Seq, c.Start.Removed, screen.LocalTime(c.Start.At))
+			o.Line("The %s starts after entry %d: %d removed, most recently at %s.", name, c.Start.Seq, c.Start.Removed, screen.LocalTime(c.Start.At))
 		}
 	}
 	for _, x := range r.Receipts {
 		if x.OK {
-			o.Line("The receipt %d:%.12s… holds: nothing up to there was rewritten or cut off in the %s.", x.seq, x.hash, screen.Pick(x.Chain == "audit", "audit log", "change log"))
+			o.Line("Receipt %d:%.12s… is valid: the %s has not been rewritten or truncated up to that entry.", x.seq, x.hash, screen.Pick(x.Chain == "audit", "audit log", "change log"))
 		}
 	}
 }

@@ -15,11 +15,13 @@ import (
 
 func newCertificates(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "certificates", Short: "The cluster's certificates and when they end",
-		Long: `Shows the certificate authority of the cluster with its fingerprint, and what each node
-shows at its ports. A node renews the certificate of its control port by itself, when a
-third of its life is left. Those of the traffic port are yours to renew, in the definition
-or the file that the note names; no restart is needed. No key is shown.`,
+		Use: "certificates", Short: "List the cluster's certificates and their expiry dates",
+		Long: `Lists the cluster's certificate authority (CA) with its fingerprint, and the
+certificates that each node serves. Private keys are never shown.
+
+A node renews its control port certificate automatically when a third of its
+lifetime remains. You must renew traffic port certificates yourself, in the
+definition or file shown in the NOTE column. No restart is required.`,
 		Example: `  signalbox certificates
   signalbox certificates -o json | jq -r .authority.sha256
   signalbox certificates -o json | jq '.nodes[] | select(.traffic) | {node, until: .traffic.until}'`,
@@ -57,7 +59,7 @@ func certificateTable(o *screen.Screen, all client.Certificates, now time.Time) 
 	row := func(whose, port string, c client.Certificate, note string, warnAt time.Time) []screen.Cell {
 		left := c.Until.Sub(now)
 		if left < 0 {
-			note = "is over"
+			note = "expired"
 		}
 		return screen.Row(whose, port, c.Serial, screen.LocalTime(c.Until), screen.Styled(screen.StyleIf(now.After(warnAt), screen.Yellow), fmt.Sprintf("%d days", int(left.Hours()/24))), note)
 	}
@@ -66,7 +68,7 @@ func certificateTable(o *screen.Screen, all client.Certificates, now time.Time) 
 		if n.Control != nil {
 			note, warnAt := "", n.Control.Until
 			if n.Renews != nil {
-				note, warnAt = "renewed by itself from "+screen.LocalTime(*n.Renews), n.Renews.Add(late)
+				note, warnAt = "renews automatically from "+screen.LocalTime(*n.Renews), n.Renews.Add(late)
 			}
 			rows = append(rows, row(n.Node, "control", *n.Control, note, warnAt))
 		}

@@ -18,16 +18,18 @@ func newClaim(a *app) *cobra.Command {
 		newCode    bool
 	)
 	cmd := &cobra.Command{
-		Use: "claim", Short: "Give a new cluster its first administrator",
-		Long: `Makes the first administrator of a cluster in which no account has a password yet.
-From another box that takes the one-time code that the node has shown on its own
-console; it is good for an hour and for one claim. On the node's own box (--dir) no
-code is needed. The password is asked for, or read from standard input or
-SIGNALBOX_PASSWORD.
+		Use: "claim", Short: "Create the first administrator of a new cluster",
+		Long: `Creates the first administrator of a cluster in which no account has a password
+yet, and prints a bearer token that is valid for 12 hours. The password is read
+from a prompt, standard input or SIGNALBOX_PASSWORD.
 
-The answer is a bearer token for twelve hours. With --new-code the node makes
-another code and forgets the one before; it has to be typed into the desktop app,
-or into this command on another box. Codes of other nodes stay as they are.`,
+From another host, pass the one-time code that the node printed at startup. The
+code expires after an hour and can be used once. On the node's host (--dir), no
+code is required.
+
+With --new-code, the node generates a new code and invalidates its previous one.
+Enter the code in the desktop app, or pass it to this command on another host.
+Codes issued by other nodes are not affected.`,
 		Example: `  signalbox claim --dir /var/lib/signalbox
   signalbox claim --dir /var/lib/signalbox --new-code
   signalbox claim --url https://node1.example:8183 --ca ca.crt --code 7KQX-R3MD-9TBA --name ann`,
@@ -40,9 +42,9 @@ or into this command on another box. Codes of other nodes stay as they are.`,
 		}),
 	}
 	f := cmd.Flags()
-	f.StringVar(&code, "code", "", "the one-time code (default on the node's own box: a fresh one)")
-	f.StringVar(&name, "name", bootstrap.FirstAdmin, "the administrator's account; one that is not there is made")
-	f.BoolVar(&newCode, "new-code", false, "only show a fresh code, on the node's own box")
+	f.StringVar(&code, "code", "", "one-time code (generated automatically on the node's host)")
+	f.StringVar(&name, "name", bootstrap.FirstAdmin, "name of the administrator account, which is created if it does not exist")
+	f.BoolVar(&newCode, "new-code", false, "print a new one-time code and exit (on the node's host only)")
 	cmd.MarkFlagsMutuallyExclusive("code", "new-code")
 	cmd.MarkFlagsMutuallyExclusive("name", "new-code")
 	return cmd
@@ -51,16 +53,16 @@ or into this command on another box. Codes of other nodes stay as they are.`,
 func (a *app) newClaimCode(ctx context.Context, c *client.Client) error {
 	code, err := c.NewClaimCode(ctx)
 	if err != nil {
-		return fmt.Errorf("make a one-time code: %w", err)
+		return fmt.Errorf("generate one-time code: %w", err)
 	}
-	a.Note("The node's one-time code, good until %s; those before it are void:", screen.LocalTime(code.Expires))
+	a.Note("New one-time code, valid until %s. This node's earlier codes are no longer valid:", screen.LocalTime(code.Expires))
 	return a.Show(code, func(o *screen.Screen) { o.Line("%s", code.Code) })
 }
 
 func (a *app) claim(ctx context.Context, c *client.Client, in client.Claim) error {
 	if in.Code == "" {
 		if t, err := a.Target(); err != nil || t.Token == "" { //nolint:contextcheck // it looks for two seconds at most
-			return command.Usagef("--code is needed: it stands on the node's console").Trying("on the node's own box: signalbox claim --dir DIR --new-code")
+			return command.Usagef("--code is required: the node prints the one-time code at startup").Trying("on the node's host: signalbox claim --dir DIR --new-code")
 		}
 		code, err := c.NewClaimCode(ctx) // before the password is asked for: it may all be in vain
 		if err != nil {
@@ -76,9 +78,9 @@ func (a *app) claim(ctx context.Context, c *client.Client, in client.Claim) erro
 	if err != nil {
 		return claimed(fmt.Errorf("claim the cluster: %w", err))
 	}
-	a.Note("The cluster is claimed: %s is its administrator and signs in with the password.", got.Account)
+	a.Note("Cluster claimed. %s is its administrator and can now sign in with the password.", got.Account)
 	if got.Token != "" {
-		a.Note("To go on from here, a bearer token of it, good until %s; it is shown this once:", screen.LocalTime(*got.Expires))
+		a.Note("Bearer token for this account, valid until %s. It is shown only once:", screen.LocalTime(*got.Expires))
 	}
 	return a.Show(got, func(o *screen.Screen) {
 		if got.Token != "" {
@@ -91,9 +93,9 @@ func (a *app) claim(ctx context.Context, c *client.Client, in client.Claim) erro
 func claimed(err error) error {
 	switch command.ExitCode(err) {
 	case command.ExitConflict:
-		return command.Failf(command.ExitConflict, "%w", err).Trying("signalbox accounts, on the node's own box, or sign in")
+		return command.Failf(command.ExitConflict, "%w", err).Trying("sign in, or run signalbox accounts on the node's host")
 	case command.ExitNotAllowed:
-		return command.Failf(command.ExitNotAllowed, "%w", err).Trying("look at the console of that very node, or on its own box: signalbox claim --dir DIR --new-code")
+		return command.Failf(command.ExitNotAllowed, "%w", err).Trying("use the code printed by that same node, or run on its host: signalbox claim --dir DIR --new-code")
 	}
 	return err
 }

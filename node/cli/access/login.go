@@ -13,11 +13,13 @@ import (
 
 func newLogin(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "login NAME", Short: "Sign in with a password, for a token of twelve hours",
-		Long: `Signs in to a cluster with an account's name and password and writes a bearer token
-for twelve hours to stdout; nothing is kept on this box. The password is asked for,
-or read from standard input or SIGNALBOX_PASSWORD. On a node's own box (--dir) there
-is no need to sign in. "signalbox logout" revokes the token before its time.`,
+		Use: "login NAME", Short: "Sign in with a password and print a 12-hour token",
+		Long: `Signs in with an account name and password, and prints a bearer token that is
+valid for 12 hours. Nothing is stored on this host. The password is read from a
+prompt, standard input or SIGNALBOX_PASSWORD.
+
+Signing in is not necessary on a node's host (--dir). To revoke the token before
+it expires, run "signalbox logout".`,
 		Example: `  export SIGNALBOX_URL=https://node1.example:8183 SIGNALBOX_CA=ca.crt
   export SIGNALBOX_TOKEN=$(signalbox login ann)
   signalbox status
@@ -32,11 +34,11 @@ is no need to sign in. "signalbox logout" revokes the token before its time.`,
 			if err != nil {
 				err = fmt.Errorf("sign in as %s: %w", given[0], err)
 				if command.ExitCode(err) == command.ExitNotAllowed {
-					return command.Failf(command.ExitNotAllowed, "%w", err).Trying("the right name and password; an administrator sets a new one with signalbox accounts password NAME")
+					return command.Failf(command.ExitNotAllowed, "%w", err).Trying("check the name and password; an administrator can reset the password with signalbox accounts password NAME")
 				}
 				return err
 			}
-			a.Note("Signed in as %s, role %s, until %s. The token is shown this once:", me.Account, me.Role, screen.LocalTime(*me.Expires))
+			a.Note("Signed in as %s with role %s until %s. The token is shown only once:", me.Account, me.Role, screen.LocalTime(*me.Expires))
 			return a.Show(me, func(o *screen.Screen) { o.Line("%s", me.Bearer) })
 		}),
 	}
@@ -44,9 +46,9 @@ is no need to sign in. "signalbox logout" revokes the token before its time.`,
 
 func newLogout(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "logout", Short: "Revoke the token that you use",
-		Long: `Revokes the bearer token of --token or SIGNALBOX_TOKEN: from now on it opens
-nothing, wherever it is used. Other tokens of the account stay.`,
+		Use: "logout", Short: "Revoke the current token",
+		Long: `Revokes the bearer token given in --token or SIGNALBOX_TOKEN, for every client
+that uses it. The account's other tokens remain valid.`,
 		Example: `  signalbox logout
   signalbox logout --url https://node1.example:8183 --ca ca.crt`,
 		Args: command.NoArgs,

@@ -26,12 +26,12 @@ func (a *app) newPassword() (string, error) {
 	if err != nil || !command.IsTerminal(a.Env.Stdin) {
 		return first, err
 	}
-	again, err := a.typed("once more")
+	again, err := a.typed("repeat password")
 	if err != nil {
 		return "", err
 	}
 	if again != first {
-		return "", command.Usagef("the two passwords differ; nothing was changed")
+		return "", command.Usagef("the passwords do not match; nothing was changed")
 	}
 	return first, nil
 }
@@ -47,7 +47,7 @@ func (a *app) password() (string, error) {
 func (a *app) typed(what string) (string, error) {
 	text, err := a.NewInput().Secret(what)
 	if err == nil && text == "" {
-		err = command.Usagef("the password is empty").Trying("type it when you are asked, or give it on standard input or in %s", passwordVariable)
+		err = command.Usagef("the password is empty").Trying("enter it at the prompt, or pass it on standard input or in %s", passwordVariable)
 	}
 	return text, err
 }
@@ -61,13 +61,13 @@ func (a *app) ownPassword(ctx context.Context, c *client.Client) error {
 	if err := c.ChangePassword(ctx, in); err != nil {
 		return fmt.Errorf("change password: %w", err)
 	}
-	return a.Show(map[string]bool{"changed": true}, func(o *screen.Screen) { o.Line("your password is changed") })
+	return a.Show(map[string]bool{"changed": true}, func(o *screen.Screen) { o.Line("password changed") })
 }
 
 // bothPasswords asks for the present password and the new one, or reads a line each.
 func (a *app) bothPasswords() (client.ChangePassword, error) {
 	if command.IsTerminal(a.Env.Stdin) {
-		current, err := a.typed("present password")
+		current, err := a.typed("current password")
 		if err != nil {
 			return client.ChangePassword{}, err
 		}
@@ -80,7 +80,7 @@ func (a *app) bothPasswords() (client.ChangePassword, error) {
 	}
 	current, fresh, both := strings.Cut(textfile.TrimEnd(textfile.Lines(text)), "\n")
 	if !both || current == "" || fresh == "" {
-		return client.ChangePassword{}, command.Usagef("two lines are needed on standard input: the present password and the new one")
+		return client.ChangePassword{}, command.Usagef("expected two lines on standard input: the current password and the new password")
 	}
 	return client.ChangePassword{Current: current, Password: fresh}, nil
 }

@@ -14,11 +14,13 @@ import (
 
 func newSecrets(a *app) *cobra.Command {
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "secrets", Short: "Where secrets lie, and the keys that seal them",
-		Long: `Lists the secrets of the configuration: which definition has one, and whether it is
-sealed in the database (with which key) or lies outside, in a variable, a file or a
-systemd credential of each node. No secret is ever shown. Below come the keys of
-the node's key ring and how many secrets each of them seals.`,
+		Use: "secrets", Short: "List secrets and their encryption keys",
+		Long: `Lists the secrets in the configuration and where each is stored: encrypted in
+the database, with the ID of its key, or on each node in an environment
+variable, a file or a systemd credential. Secret values are never shown.
+
+A second table lists the keys in the node's key ring and the number of secrets
+encrypted with each.`,
 		Example: `  signalbox secrets
   signalbox secrets rotate
   signalbox secrets -o json | jq -r '.keys[] | select(.missing) | .id'`,
@@ -36,12 +38,12 @@ func secretTables(o *screen.Screen, s client.Secrets) {
 	var keys [][]screen.Cell
 	for _, k := range s.Keys {
 		missing[k.ID] = k.Missing
-		state := screen.Text("old: opens what it sealed")
+		state := screen.Text("old: decrypts only")
 		switch {
 		case k.Primary:
 			state = screen.Styled(screen.Green, "seals")
 		case k.Missing:
-			state = screen.Styled(screen.Red, "not in the key ring: what it sealed cannot be opened")
+			state = screen.Styled(screen.Red, "missing from the key ring: its secrets cannot be decrypted")
 		}
 		keys = append(keys, screen.Row(k.ID, k.Secrets, state))
 	}
@@ -49,7 +51,7 @@ func secretTables(o *screen.Screen, s client.Secrets) {
 	for _, x := range s.Secrets {
 		where := screen.Text(x.Ref)
 		if x.Key != "" {
-			where = screen.Styled(screen.StyleIf(missing[x.Key], screen.Red), "sealed with "+x.Key)
+			where = screen.Styled(screen.StyleIf(missing[x.Key], screen.Red), "encrypted with "+x.Key)
 		}
 		field := strings.ReplaceAll(strings.TrimPrefix(x.Pointer, "/"), "/", ".")
 		rows = append(rows, screen.Row(x.Kind, x.Name, field, where))
@@ -61,25 +63,26 @@ func secretTables(o *screen.Screen, s client.Secrets) {
 	o.Table([]string{"KEY", "SECRETS", "STATE"}, keys)
 	if s.Rotating {
 		o.Line("")
-		o.Line("%s", o.Paint(screen.Yellow, "A rotation of keys was begun and has not ended; \"signalbox secrets rotate\" goes on with it."))
+		o.Line("%s", o.Paint(screen.Yellow, "A key rotation is incomplete; run \"signalbox secrets rotate\" to resume it."))
 	}
 }
 
 func newSecretsRotate(a *app) *cobra.Command {
 	var forgetOld, yes bool
 	cmd := &cobra.Command{
-		Use: "rotate", Short: "Seal every secret anew with a fresh key",
-		Long: `Makes a new key and seals every secret of the configuration with it, while
-everything runs: some definitions at a time, each time in one revision. What others
-change meanwhile is not lost. A rotation that was interrupted is taken up by the next
-"signalbox secrets rotate".
+		Use: "rotate", Short: "Re-encrypt all secrets with a new key",
+		Long: `Generates a new key and re-encrypts every secret in the configuration with it,
+without downtime. Definitions are processed in batches, one revision per batch,
+and concurrent changes are preserved. If a rotation is interrupted, run
+"signalbox secrets rotate" again to resume it.
 
-The old keys stay in the key ring, because the history is sealed with them: a
-roll-back to an earlier revision needs them. With --forget-old they are taken away at
-the end; you are told which revisions cannot be opened any more, and asked. After a
-roll-back to one of those its secrets have to be set again.
+Old keys remain in the key ring, because a rollback needs them to decrypt
+earlier revisions. --forget-old deletes them after the rotation; the command
+first lists the affected revisions and asks for confirmation. If you later roll
+back to one of those revisions, you must set its secrets again.
 
-A definition that could not be sealed anew is named, and the exit code is 1.`,
+If a definition cannot be re-encrypted, the command reports it and exits with
+code 1.`,
 		Example: `  signalbox secrets rotate
   signalbox secrets rotate --forget-old
   signalbox secrets rotate --forget-old --yes -o json`,
@@ -98,12 +101,12 @@ A definition that could not be sealed anew is named, and the exit code is 1.`,
 			if err := a.Show(out, func(o *screen.Screen) { out.tell(o) }); err != nil || len(r.Failed) == 0 {
 				return err
 			}
-			return command.Failf(command.ExitFailed, "%s could not be sealed anew", screen.Plural(len(r.Failed), "definition")).
-				Trying("set their secrets again, then signalbox secrets rotate")
+			return command.Failf(command.ExitFailed, "%s could not be re-encrypted", screen.Plural(len(r.Failed), "definition")).
+				Trying("set the affected secrets again, then run signalbox secrets rotate")
 		}),
 	}
-	cmd.Flags().BoolVar(&forgetOld, "forget-old", false, "then take the old keys out of the key ring")
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask whether to forget the old keys")
+	cmd.Flags().BoolVar(&forgetOld, "forget-old", false, "delete the old keys from the key ring after the rotation")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation before deleting old keys")
 	return cmd
 }
 
@@ -114,12 +117,12 @@ type rotated struct {
 }
 
 func (r rotated) tell(o *screen.Screen) {
-	o.Line("%d of %s sealed with the key %s", r.Done, screen.Plural(r.Total, "definition"), r.Key)
+	o.Line("%d of %s encrypted with key %s", r.Done, screen.Plural(r.Total, "definition"), r.Key)
 	for _, f := range r.Failed {
 		o.Line("%s %s/%s: %s", o.Paint(screen.Red, "failed"), screen.Clean(f.Kind), screen.Clean(f.Name), screen.CleanLine(f.Reason))
 	}
 	for _, k := range r.Forgotten {
-		o.Line("key %s forgotten", k.ID)
+		o.Line("key %s deleted", k.ID)
 	}
 }
 
@@ -135,7 +138,7 @@ func (a *app) rotate(ctx context.Context, c *client.Client) (client.Rotation, er
 			return r, nil
 		}
 		if in.Key == "" {
-			a.Note("Sealing with the key %s …", r.Key)
+			a.Note("Encrypting with key %s …", r.Key)
 		}
 		a.Note("%d of %s", r.Done, screen.Plural(r.Total, "definition"))
 		in.Key = r.Key
@@ -146,26 +149,26 @@ func (a *app) rotate(ctx context.Context, c *client.Client) (client.Rotation, er
 func (a *app) forgetKeys(ctx context.Context, c *client.Client, yes bool) ([]client.ForgottenKey, error) {
 	plan, err := c.ForgetKeys(ctx, client.ForgetKeys{DryRun: true})
 	if err != nil {
-		return nil, fmt.Errorf("forget old keys: %w", err)
+		return nil, fmt.Errorf("delete old keys: %w", err)
 	}
 	if len(plan.Keys) == 0 {
 		return nil, nil
 	}
 	for _, k := range plan.Keys {
 		if k.First == 0 {
-			a.Note("The key %s is needed for no revision.", k.ID)
+			a.Note("No revision uses key %s.", k.ID)
 			continue
 		}
-		a.Note("Without the key %s secrets of revisions %d to %d cannot be opened any more.", k.ID, k.First, k.Last)
+		a.Note("Without key %s, the secrets in revisions %d to %d can no longer be decrypted.", k.ID, k.First, k.Last)
 	}
 	if !yes {
-		if err := a.Confirm("forget " + screen.Plural(len(plan.Keys), "old key") + " for good"); err != nil {
+		if err := a.Confirm("delete " + screen.Plural(len(plan.Keys), "old key") + " permanently"); err != nil {
 			return nil, err
 		}
 	}
 	done, err := c.ForgetKeys(ctx, client.ForgetKeys{})
 	if err != nil {
-		return nil, fmt.Errorf("forget old keys: %w", err)
+		return nil, fmt.Errorf("delete old keys: %w", err)
 	}
 	return done.Keys, nil
 }

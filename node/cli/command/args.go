@@ -15,9 +15,9 @@ func Args(least, most int, usage string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, given []string) error {
 		switch {
 		case len(given) < least:
-			return Usagef("%s needed, %s given", usage, screen.Pick(len(given) == 0, "nothing", screen.Plural(len(given), "argument")))
+			return Usagef("expected %s, got %s", usage, screen.Pick(len(given) == 0, "no arguments", screen.Plural(len(given), "argument")))
 		case most >= 0 && len(given) > most:
-			return Usagef("unexpected argument %q; %s", given[most], screen.Pick(usage == "", "none is taken", usage+" is all that is taken"))
+			return Usagef("unexpected argument %q; %s", given[most], screen.Pick(usage == "", "this command takes no arguments", "expected only "+usage))
 		}
 		return nil
 	}
@@ -26,7 +26,7 @@ func Args(least, most int, usage string) cobra.PositionalArgs {
 // NoArgs is for commands without arguments.
 func NoArgs(_ *cobra.Command, given []string) error {
 	if len(given) > 0 {
-		return Usagef("unexpected argument %q; none is taken", given[0])
+		return Usagef("unexpected argument %q; this command takes no arguments", given[0])
 	}
 	return nil
 }
@@ -57,13 +57,13 @@ func Parent(c *cobra.Command, children ...*cobra.Command) *cobra.Command {
 		}
 		choice := strings.Join(names, ", ")
 		if len(given) == 0 {
-			return Usagef("%s needs one of %s", cmd.CommandPath(), choice).Trying("%s --help", cmd.CommandPath())
+			return Usagef("%s requires a subcommand: %s", cmd.CommandPath(), choice).Trying("%s --help", cmd.CommandPath())
 		}
 		near := odb.Nearest(given[0], names)
 		if near != "" {
-			return Usagef("there is no command %q below %s", given[0], cmd.CommandPath()).Trying("%s %s", cmd.CommandPath(), near)
+			return Usagef("unknown command %q for %s", given[0], cmd.CommandPath()).Trying("%s %s", cmd.CommandPath(), near)
 		}
-		return Usagef("there is no command %q below %s; there are %s", given[0], cmd.CommandPath(), choice)
+		return Usagef("unknown command %q for %s; available commands: %s", given[0], cmd.CommandPath(), choice)
 	}
 	return c
 }

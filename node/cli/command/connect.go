@@ -96,8 +96,8 @@ func (a *App) Target() (Target, error) {
 	case IsDir(defaultDir):
 		t, err = a.boxTarget(defaultDir)
 	default:
-		return t, Usagef("which cluster? Neither --url nor --dir is given, and there is no folder %s here", defaultDir).
-			Trying("signalbox up, to start one here, or --url https://HOST:8183 with SIGNALBOX_TOKEN, or --dir DIR on a node's own box")
+		return t, Usagef("no cluster specified: neither --url nor --dir is set, and the directory %s does not exist here", defaultDir).
+			Trying("signalbox up to start a local cluster, --url https://HOST:8183 with SIGNALBOX_TOKEN, or --dir DIR on a node's host")
 	}
 	if err != nil {
 		return t, err
@@ -180,7 +180,7 @@ func (a *App) NodeTarget(dir string) (Target, error) {
 	path := filepath.Join(dir, folder.Info)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return Target{}, Failf(ExitUnreachable, "no node runs on the folder %s: there is no %s", dir, path).
+		return Target{}, Failf(ExitUnreachable, "no node is running in %s: %s does not exist", dir, path).
 			Trying("signalbox up --dir %s", dir)
 	}
 	if err != nil {
@@ -188,8 +188,8 @@ func (a *App) NodeTarget(dir string) (Target, error) {
 	}
 	var run runFile
 	if err := json.Unmarshal(text, &run); err != nil || run.Control == "" {
-		return Target{}, Failf(ExitFailed, "read %s: it is not the description of a running node", path).
-			Trying("stop the node and start it again")
+		return Target{}, Failf(ExitFailed, "read %s: the file does not describe a running node", path).
+			Trying("restart the node")
 	}
 	t := Target{URLs: []string{run.Control}, CA: run.CA}
 	if t.CA != "" && !filepath.IsAbs(t.CA) {
@@ -209,7 +209,7 @@ func (a *App) NodeTarget(dir string) (Target, error) {
 // not read, or that is not there.
 func notReadable(err error) error {
 	if errors.Is(err, fs.ErrPermission) {
-		return Failf(ExitNotAllowed, "%w", err).Trying("run this as the user that runs the node, or give --url and SIGNALBOX_TOKEN")
+		return Failf(ExitNotAllowed, "%w", err).Trying("run the command as the node's user, or use --url with SIGNALBOX_TOKEN")
 	}
 	return Failf(ExitFailed, "%w", err)
 }
@@ -221,7 +221,7 @@ func readCA(path string) (*x509.CertPool, error) {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(textfile.PEM(text)) {
-		return nil, Failf(ExitFailed, "read CA certificate %s: there is no PEM certificate in it", path)
+		return nil, Failf(ExitFailed, "read CA certificate %s: no PEM certificate found", path)
 	}
 	return pool, nil
 }

@@ -115,9 +115,9 @@ func advice(err error) string {
 	}
 	switch {
 	case errors.Is(err, client.ErrUnreachable) && strings.Contains(err.Error(), "x509:"):
-		return "name the cluster's CA certificate with --ca FILE (on the node: DIR/keys/ca.crt; a new one when the cluster's keys were replaced), or use --dir DIR on the node's own box"
+		return "pass the cluster's CA certificate with --ca FILE (DIR/keys/ca.crt on a node; it changes when the cluster's keys are replaced), or use --dir DIR on the node's host"
 	case errors.Is(err, client.ErrUnreachable):
-		return "look whether the node runs and whether --url or --dir names its control address"
+		return "check that the node is running and that --url or --dir points to its control address"
 	}
 	return ""
 }
@@ -125,11 +125,11 @@ func advice(err error) string {
 func problemAdvice(p *client.Problem) string {
 	switch {
 	case p.Code == client.CodeUnauthorized:
-		return "give a valid token with SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's own box"
+		return "pass a valid token in SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's host"
 	case p.Code == client.CodeForbidden:
-		return "use a token of a role that may do this (signalbox access create --role ROLE)"
+		return "use a token with a sufficient role (signalbox access create --role ROLE)"
 	case p.Code == client.CodeConflict && len(p.Current) > 0:
-		return "look at what it is now and decide again; nothing was changed"
+		return "review the current version and retry; nothing was changed"
 	case p.RetryAfter > 0:
 		return fmt.Sprintf("again in %s", p.RetryAfter)
 	case p.Code == client.CodeInternal && p.CID != "":

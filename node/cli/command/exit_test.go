@@ -72,7 +72,7 @@ func TestReport(t *testing.T) {
 		},
 		"no token": {
 			fmt.Errorf("get status: %w", &client.Problem{Status: 401, Code: client.CodeUnauthorized, Detail: "no token"}),
-			"error: get status: no token\ntry: give a valid token with SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's own box\n",
+			"error: get status: no token\ntry: pass a valid token in SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's host\n",
 		},
 		"too many": {
 			&client.Problem{Status: 429, Code: client.CodeTooMany, Detail: "too many", RetryAfter: 5 * time.Second},
@@ -84,7 +84,7 @@ func TestReport(t *testing.T) {
 		},
 		"unknown authority": {
 			&client.Unreachable{URL: "https://x", Err: errors.New("x509: certificate signed by unknown authority")},
-			"error: cannot reach https://x: x509: certificate signed by unknown authority\ntry: name the cluster's CA certificate with --ca FILE (on the node: DIR/keys/ca.crt; a new one when the cluster's keys were replaced), or use --dir DIR on the node's own box\n",
+			"error: cannot reach https://x: x509: certificate signed by unknown authority\ntry: pass the cluster's CA certificate with --ca FILE (DIR/keys/ca.crt on a node; it changes when the cluster's keys are replaced), or use --dir DIR on the node's host\n",
 		},
 		"foreign text": {errors.New("x\x1b[2J"), "error: x·[2J\n"},
 	}

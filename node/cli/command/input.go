@@ -86,8 +86,8 @@ func typedText(given []string) error {
 		if isPath(arg) || isPath(value) || isPath(strings.TrimPrefix(arg, "@")) || isPath(strings.TrimPrefix(value, "@")) {
 			continue
 		}
-		return Usagef("argument %d is not in UTF-8", i+1).
-			Trying("a terminal and a script in UTF-8, or the text in a file: set takes field=@FILE, invoke -d @FILE")
+		return Usagef("argument %d is not valid UTF-8", i+1).
+			Trying("switch the terminal or script to UTF-8, or read the text from a file: field=@FILE for set, -d @FILE for invoke")
 	}
 	return nil
 }
@@ -116,7 +116,7 @@ func (in *Input) Secret(field string) (string, error) {
 		text, err := in.Read("-")
 		return textfile.TrimEnd(text), err
 	}
-	in.a.Err.Write(field + " (not shown): ")
+	in.a.Err.Write(field + " (hidden): ")
 	text, err := term.ReadPassword(int(f.Fd())) //nolint:gosec // a descriptor fits an int
 	in.a.Err.Line("")
 	if err != nil {
@@ -129,7 +129,7 @@ func (in *Input) Secret(field string) (string, error) {
 // Without a terminal there is nobody to ask: then it is an error that names the flag.
 func (a *App) Confirm(what string) error {
 	if !IsTerminal(a.Env.Stdin) {
-		return Usagef("to %s a yes is needed, and there is no terminal to ask on", what).Trying("the same with --yes, when that is what you want")
+		return Usagef("confirmation is required to %s, but there is no terminal", what).Trying("add --yes to confirm")
 	}
 	a.Err.Write(strings.ToUpper(what[:1]) + what[1:] + "? [y/N] ")
 	answer, err := bufio.NewReader(a.Env.Stdin).ReadString('\n')
@@ -140,7 +140,7 @@ func (a *App) Confirm(what string) error {
 	case "y", "yes":
 		return nil
 	}
-	return Failf(ExitFailed, "nothing was changed: the answer was no")
+	return Failf(ExitFailed, "cancelled; nothing was changed")
 }
 
 // NewInput reads for one command: standard input can be read once.
@@ -168,7 +168,7 @@ func FlagTime(flag, text string, now time.Time, later bool) (time.Time, error) {
 			return t, nil
 		}
 	}
-	return time.Time{}, Usagef("%s is %q; a duration such as 24h, or a time such as 2026-11-23 or 2026-11-23T15:04:05Z, is needed", flag, text)
+	return time.Time{}, Usagef("invalid %s %q: must be a duration such as 24h, or a time such as 2026-11-23 or 2026-11-23T15:04:05Z", flag, text)
 }
 
 // CallInput reads the input of a service, which is on the command line, in a file (@FILE) or
@@ -191,9 +191,9 @@ func (a *App) CallInput(data string) (json.RawMessage, error) {
 	}
 	if _, err := DecodeJSON(text); err != nil {
 		if fromFile {
-			return nil, Failf(ExitFailed, "the input in %s is not JSON: %w", name, err)
+			return nil, Failf(ExitFailed, "the input in %s is not valid JSON: %w", name, err)
 		}
-		return nil, Usagef("--data is not JSON: %w", err)
+		return nil, Usagef("--data is not valid JSON: %w", err)
 	}
 	return json.RawMessage(text), nil
 }

@@ -21,25 +21,25 @@ func ODBPromise(g client.ODBGroup, revision int64) string {
 			silent = append(silent, m.Name)
 		}
 	}
-	keep := fmt.Sprintf("%s %s the configuration", screen.Plural(nodes, "node"), screen.Pick(nodes == 1, "keeps", "keep"))
+	keep := fmt.Sprintf("%s %s the configuration", screen.Plural(nodes, "node"), screen.Pick(nodes == 1, "stores", "store"))
 	if nodes < len(g.Members) {
-		keep += ", and a witness votes"
+		keep += ", with a witness as a voter"
 	}
 	switch {
 	case len(g.Members) == 1 && g.Members[0].Stopped != "": // it may not know the others
 		return fmt.Sprintf("this node's replica has stopped; traffic continues with revision %d", revision)
 	case !g.Majority:
-		return fmt.Sprintf("no majority: changes wait; traffic goes on with revision %d", revision)
+		return fmt.Sprintf("no quorum: changes are blocked; traffic continues with revision %d", revision)
 	case g.Spare == 1:
-		return keep + "; one more may fail"
+		return keep + "; quorum survives 1 more failure"
 	case g.Spare > 1:
-		return fmt.Sprintf("%s; %d more may fail", keep, g.Spare)
+		return fmt.Sprintf("%s; quorum survives %d more failures", keep, g.Spare)
 	case len(silent) > 0:
-		keep += ", without " + strings.Join(silent, ", ")
+		keep += " (" + strings.Join(silent, ", ") + " unavailable)"
 	}
-	fails := "when " + strings.Join(g.Needed, " or ") + " fails, no changes can be made until it is back"
+	fails := "if " + strings.Join(g.Needed, " or ") + " fails, changes are blocked until it returns"
 	if len(g.Members) < 3 {
-		fails += screen.Pick(nodes == 2, "; a third node or a witness mends that", "; three nodes mend that")
+		fails += screen.Pick(nodes == 2, "; add a third node or a witness for fault tolerance", "; use three nodes for fault tolerance")
 	}
 	return keep + ": " + fails
 }

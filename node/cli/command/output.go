@@ -164,7 +164,7 @@ func ReadAll(r io.Reader, limit int64) ([]byte, error) {
 		return nil, err
 	}
 	if int64(len(text)) > limit {
-		return nil, errors.New("it is larger than " + screen.FormatBytes(limit))
+		return nil, errors.New("the input is larger than " + screen.FormatBytes(limit))
 	}
 	return text, nil
 }
@@ -176,7 +176,7 @@ func YAMLToJSON(text string) (json.RawMessage, error) {
 		return nil, errors.New(yaml.FormatError(err, false, true))
 	}
 	if obj == nil {
-		return nil, errors.New("there is no object in it")
+		return nil, errors.New("expected an object")
 	}
 	raw, err := json.Marshal(obj)
 	if err != nil {
@@ -194,7 +194,7 @@ func DecodeJSON(text string) (any, error) {
 		return nil, err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return nil, errors.New("there is text after the value")
+		return nil, errors.New("unexpected text after the value")
 	}
 	return v, nil
 }

@@ -46,7 +46,7 @@ func serviceOf(root fs.FS, dir string) string {
 // runs the node: the packages keep /var/lib/signalbox for the user signalbox.
 func (a *App) HandOver(dir string) {
 	if err := giveToOwner(dir); err != nil {
-		a.Warn("the files in %s could not be given to its owner: %v", dir, err)
+		a.Warn("cannot change the owner of the files in %s: %v", dir, err)
 	}
 }
 

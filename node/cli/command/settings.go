@@ -17,7 +17,7 @@ func (a *App) LoadConfig(flags map[string]string) (config.Config, []config.Origi
 func (a *App) LoadFrom(dir string, flags map[string]string) (config.Config, []config.Origin, error) {
 	cfg, origins, err := config.Load(dir, a.Env.LookupEnv, flags)
 	if err != nil {
-		return cfg, nil, Failf(ExitFailed, "the node's settings are not good:\n%w", err)
+		return cfg, nil, Failf(ExitFailed, "invalid node settings:\n%w", err)
 	}
 	return cfg, origins, nil
 }
@@ -33,7 +33,7 @@ func AddSettings(cmd *cobra.Command, keys ...string) SettingFlags {
 			if s.Key == key && s.Flag != "" {
 				flags[key] = cmd.Flags().String(s.Flag, "", fmt.Sprintf("%s (%s)", s.Help, s.Env))
 				if key == "cluster" { // --name was its name, while SIGNALBOX_NAME is the node's
-					cmd.Flags().StringVar(flags[key], "name", "", "The cluster's name: the same as --cluster; a node's is --node")
+					cmd.Flags().StringVar(flags[key], "name", "", "Alias for --cluster. To set the node's name, use --node")
 					cmd.MarkFlagsMutuallyExclusive("cluster", "name")
 				}
 			}

@@ -85,10 +85,10 @@ func (a *app) changedTo(applied client.Applied, verb string) error {
 	a.warnAll(applied.Warnings)
 	return a.Show(applied, func(o *screen.Screen) {
 		if len(applied.Changes) == 0 {
-			o.Line("nothing to change: it is like this at revision %d", applied.Revision)
+			o.Line("nothing to change: the configuration already matches at revision %d", applied.Revision)
 			return
 		}
 		changeTable(o, applied.Changes)
-		o.Line("%s: %s, %s revision %d", verb, countChanges(applied.Changes), screen.Pick(applied.DryRun, "based on", "made"), applied.Revision)
+		o.Line("%s: %s, %s revision %d", verb, countChanges(applied.Changes), screen.Pick(applied.DryRun, "based on", "created"), applied.Revision)
 	})
 }

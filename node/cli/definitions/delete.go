@@ -17,12 +17,12 @@ func newDelete(a *app) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use: "delete KIND NAME", Short: "Delete a definition",
-		Long: `Deletes a definition. One that others refer to cannot be deleted: then the
-command says which do (exit code 4). "signalbox rollback" brings a deleted
-definition back.
+		Long: `Deletes a definition. If other definitions refer to it, the command lists them
+and fails with exit code 4. To restore a deleted definition, use "signalbox
+rollback".
 
-A definition that only the code of services uses is deleted with a warning. Check first
-with "signalbox references KIND NAME".`,
+A definition that is used only by service code is deleted with a warning. Check
+for such uses first with "signalbox references KIND NAME".`,
 		Example: `  signalbox delete channel hello
   signalbox delete security partners --reason "contract ended"`,
 		Args: command.Args(2, 2, "KIND and NAME"), ValidArgsFunction: a.CompleteDefinition,
@@ -30,7 +30,7 @@ with "signalbox references KIND NAME".`,
 			return a.delete(ctx, c, given[0], given[1], reason)
 		}),
 	}
-	cmd.Flags().StringVarP(&reason, "reason", "m", "", "why, for the history")
+	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
 	return cmd
 }
 
@@ -64,6 +64,6 @@ func withReferrers(refs []client.Reference, kind, name string, conflict error) e
 	for _, r := range refs {
 		fmt.Fprintf(&b, "\n%s/%s refers to it in %s", r.Kind, r.Name, r.Pointer)
 	}
-	return command.Failf(command.ExitConflict, "delete %s/%s: %s it%s", kind, name, screen.Pick(len(refs) == 1, "another definition needs", screen.Plural(len(refs), "definition")+" need"), b.String()).
-		Trying("delete these first, or make them refer to another %s", kind)
+	return command.Failf(command.ExitConflict, "delete %s/%s: %s it%s", kind, name, screen.Pick(len(refs) == 1, "another definition depends on", screen.Plural(len(refs), "definition")+" depend on"), b.String()).
+		Trying("delete those definitions first, or point them to another %s", kind)
 }

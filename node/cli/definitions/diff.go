@@ -14,14 +14,14 @@ import (
 
 func newDiff(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "diff REV [REV]", Short: "What differs between two revisions",
-		Long: `Shows what differs between two revisions, definition by definition and field by
-field; with one, between it and the newest. Secrets are shown as dots: whether one
-changed is visible, what it is is not.`,
+		Use: "diff REV [REV]", Short: "Show the differences between two revisions",
+		Long: `Compares two revisions field by field. With one argument, compares that revision
+with the latest. Secrets are masked: the output shows that a secret changed, but
+not its value.`,
 		Example: `  signalbox diff 811
   signalbox diff 800 812
   signalbox diff 800 812 -o json | jq '.changes[].name'`,
-		Args: command.Args(1, 2, "REV, and a second REV if you like,"), ValidArgsFunction: a.completeRevision,
+		Args: command.Args(1, 2, "one or two revisions"), ValidArgsFunction: a.completeRevision,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			var revs [2]int64
 			for i, g := range given {
@@ -37,7 +37,7 @@ changed is visible, what it is is not.`,
 			d.Changes = command.NotNil(d.Changes)
 			return a.Show(d, func(o *screen.Screen) {
 				if len(d.Changes) == 0 {
-					o.Line("revisions %d and %d do not differ", d.From, d.To)
+					o.Line("revisions %d and %d are identical", d.From, d.To)
 					return
 				}
 				changeTable(o, d.Changes)
@@ -50,7 +50,7 @@ changed is visible, what it is is not.`,
 func parseRevision(s string) (int64, error) {
 	n, err := strconv.ParseInt(s, 10, 64)
 	if err != nil || n < 1 {
-		return 0, command.Usagef("%q is not a revision; a number such as 12 is needed", s).Trying("signalbox history")
+		return 0, command.Usagef("invalid revision %q: must be a number such as 12", s).Trying("signalbox history")
 	}
 	return n, nil
 }

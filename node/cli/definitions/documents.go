@@ -29,7 +29,7 @@ func (a *app) readDocuments(paths []string) ([]client.Document, error) {
 				return nil, err
 			}
 			if len(files) == 0 {
-				return nil, odb.Errorf(odb.Invalid, "read", p, "the folder has no .yaml, .yml or .json file in it")
+				return nil, odb.Errorf(odb.Invalid, "read", p, "the folder contains no .yaml, .yml or .json files")
 			}
 		}
 		for _, f := range files {
@@ -38,7 +38,7 @@ func (a *app) readDocuments(paths []string) ([]client.Document, error) {
 				return nil, err
 			}
 			if total += len(text); total > command.MaxInput {
-				return nil, odb.Errorf(odb.Invalid, "read", f, "the files are together larger than %s", screen.FormatBytes(command.MaxInput))
+				return nil, odb.Errorf(odb.Invalid, "read", f, "the total size of the files exceeds %s", screen.FormatBytes(command.MaxInput))
 			}
 			if f == "-" {
 				f = "standard input"
@@ -51,9 +51,9 @@ func (a *app) readDocuments(paths []string) ([]client.Document, error) {
 	}
 	for _, f := range empty {
 		if len(empty) == len(docs) {
-			return nil, odb.Errorf(odb.Invalid, "read", f, "there is no definition in it")
+			return nil, odb.Errorf(odb.Invalid, "read", f, "no definitions found")
 		}
-		a.Warn("there is no definition in %s", screen.Clean(f))
+		a.Warn("no definitions found in %s", screen.Clean(f))
 	}
 	return docs, nil
 }

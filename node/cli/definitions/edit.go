@@ -26,14 +26,14 @@ type edit struct {
 func parseEdit(arg string) (edit, error) {
 	i := strings.IndexByte(arg, '=')
 	if i < 0 {
-		return edit{}, command.Usagef("%q is not a change of a field; write field=value", arg)
+		return edit{}, command.Usagef("invalid argument %q: use field=value", arg)
 	}
 	e := edit{field: arg[:i], op: "=", value: arg[i+1:]}
 	if i > 0 && strings.IndexByte(":+-", arg[i-1]) >= 0 {
 		e.field, e.op = arg[:i-1], arg[i-1:i+1]
 	}
 	if e.field == "" || strings.HasPrefix(e.field, ".") || strings.HasSuffix(e.field, ".") {
-		return edit{}, command.Usagef("%q names no field; write field=value, or object.field=value", arg)
+		return edit{}, command.Usagef("invalid field name in %q: use field=value or object.field=value", arg)
 	}
 	return e, nil
 }
@@ -91,7 +91,7 @@ func (ed editor) object(obj map[string]any, fields []odb.Field, rest string, e e
 	case odb.TypeJSON:
 		sub, ok := obj[name].(map[string]any)
 		if !ok && obj[name] != nil {
-			return fmt.Errorf("%s is no object and has no fields inside", name)
+			return fmt.Errorf("%s is not an object and has no nested fields", name)
 		}
 		if sub == nil {
 			sub = map[string]any{}
@@ -105,7 +105,7 @@ func (ed editor) object(obj map[string]any, fields []odb.Field, rest string, e e
 		obj[name] = changed
 		return err
 	default:
-		return fmt.Errorf("%s is a %s and has no fields inside", name, f.Type)
+		return fmt.Errorf("%s has type %s and no nested fields", name, f.Type)
 	}
 }
 
@@ -115,7 +115,7 @@ func (ed editor) element(items []any, item odb.Field, rest string, e edit) ([]an
 	number, inner, nested := strings.Cut(rest, ".")
 	n, err := strconv.Atoi(number)
 	if err != nil || n < 0 || n > len(items) {
-		return items, fmt.Errorf("%q is no element of the list, which has %d; count from 0, and %d appends", number, len(items), len(items))
+		return items, fmt.Errorf("invalid index %q for a list of length %d; indexes start at 0, and index %d appends", number, len(items), len(items))
 	}
 	holder := map[string]any{}
 	if n < len(items) {
@@ -123,7 +123,7 @@ func (ed editor) element(items []any, item odb.Field, rest string, e edit) ([]an
 	}
 	if nested {
 		if item.Type != odb.TypeObject {
-			return items, fmt.Errorf("element %s is a %s and has no fields inside", number, item.Type)
+			return items, fmt.Errorf("element %s has type %s and no nested fields", number, item.Type)
 		}
 		sub, _ := holder[number].(map[string]any)
 		if sub == nil {
@@ -156,7 +156,7 @@ func (ed editor) assign(obj map[string]any, name string, f odb.Field, e edit) er
 	case ":=":
 		value, err := command.DecodeJSON(e.value)
 		if err != nil {
-			return fmt.Errorf("%q is not JSON: %w", e.value, err)
+			return fmt.Errorf("%q is not valid JSON: %w", e.value, err)
 		}
 		if value == nil {
 			delete(obj, name)
@@ -181,7 +181,7 @@ func (ed editor) assign(obj map[string]any, name string, f odb.Field, e edit) er
 
 func (ed editor) listEdit(obj map[string]any, name string, f odb.Field, e edit) error {
 	if f.Type != odb.TypeList {
-		return fmt.Errorf("%s works on lists, and this is a %s; write %s=value", e.op, f.Type, e.field)
+		return fmt.Errorf("%s applies only to lists, but this field has type %s; use %s=value", e.op, f.Type, e.field)
 	}
 	items, ok := obj[name].([]any)
 	if !ok && obj[name] != nil {
@@ -203,7 +203,7 @@ func (ed editor) listEdit(obj map[string]any, name string, f odb.Field, e edit) 
 		return nil
 	}
 	if !slices.ContainsFunc(items, same) {
-		return fmt.Errorf("there is no item %q in the list", e.value)
+		return fmt.Errorf("the list does not contain %q", e.value)
 	}
 	obj[name] = slices.DeleteFunc(items, same)
 	return nil
@@ -238,12 +238,12 @@ func scalar(f odb.Field, value string) (any, error) {
 	switch f.Type {
 	case odb.TypeBoolean:
 		if value != "true" && value != "false" {
-			return nil, fmt.Errorf("is %q; true or false is needed", value)
+			return nil, fmt.Errorf("must be true or false, not %q", value)
 		}
 		return value == "true", nil
 	case odb.TypeInteger:
 		if _, err := strconv.ParseInt(value, 10, 64); err != nil {
-			return nil, fmt.Errorf("is %q; a whole number is needed", value)
+			return nil, fmt.Errorf("must be an integer, not %q", value)
 		}
 		return json.Number(strings.TrimPrefix(value, "+")), nil
 	case odb.TypeNumber:
@@ -252,17 +252,17 @@ func scalar(f odb.Field, value string) (any, error) {
 				return n, nil
 			}
 		}
-		return nil, fmt.Errorf("is %q; a number is needed", value)
+		return nil, fmt.Errorf("must be a number, not %q", value)
 	case odb.TypeMap, odb.TypeObject:
 		v, err := command.DecodeJSON(value)
 		if _, ok := v.(map[string]any); err != nil || !ok {
-			return nil, fmt.Errorf("has fields inside; write %s.NAME=value, or a JSON object", f.Name)
+			return nil, fmt.Errorf("has nested fields; use %s.NAME=value or a JSON object", f.Name)
 		}
 		return v, nil
 	case odb.TypeJSON: // JSON is YAML, too, and a word alone is a text there
 		v, err := odb.ParseYAML(value, 0)
 		if err != nil {
-			return nil, fmt.Errorf("is neither JSON nor YAML: %w", err)
+			return nil, fmt.Errorf("is not valid JSON or YAML: %w", err)
 		}
 		return v, nil
 	default: // duration, size: the node reads them
@@ -319,7 +319,7 @@ func (ed editor) secretValue(f odb.Field, value string) (any, error) {
 		value, err = ed.read(name)
 		value = textfile.TrimEnd(value)
 	default:
-		ed.warn("the secret was typed in clear: it stays in the shell's history and other users of this box may have seen it. Write " + f.Name + "=- to be asked for it, or " + f.Name + "=@FILE")
+		ed.warn("the secret was passed on the command line, so it remains in the shell history and may have been visible to other users of this host. Use " + f.Name + "=- to be prompted for it, or " + f.Name + "=@FILE")
 	}
 	if err == nil && value == "" {
 		err = errors.New("the secret is empty")
@@ -333,9 +333,9 @@ func unknownField(name string, fields []odb.Field) error {
 		names = append(names, f.Name)
 	}
 	if near := odb.Nearest(name, names); near != "" {
-		return fmt.Errorf("there is no field %q; did you mean %q?", name, near)
+		return fmt.Errorf("unknown field %q; did you mean %q?", name, near)
 	}
-	return fmt.Errorf("there is no field %q; the fields are %s", name, strings.Join(names, ", "))
+	return fmt.Errorf("unknown field %q; valid fields are %s", name, strings.Join(names, ", "))
 }
 
 func sameJSON(a, b any) bool {

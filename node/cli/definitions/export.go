@@ -14,11 +14,13 @@ import (
 
 func newExport(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "export [KIND | KIND/NAME]...", Short: "The configuration as files",
-		Long: `Writes all definitions, those of some kinds, or single ones, as YAML documents to
-stdout: in a stable order, defaults left out, secrets as references. "plan" of an export
-shows no change, and a second export is byte-equal, so it belongs under version
-control. With -o json it is one array of the same documents.`,
+		Use: "export [KIND | KIND/NAME]...", Short: "Export definitions as YAML",
+		Long: `Prints all definitions, or the given kinds and definitions, to stdout as YAML
+documents. Default values are omitted and secrets appear as references. With -o
+json, the documents are printed as one array.
+
+The output is deterministic and suitable for version control: repeated exports
+are byte-identical, and "signalbox plan" reports no changes for an export.`,
 		Example: `  signalbox export > config.yaml
   signalbox export channel security > edge.yaml
   signalbox export service/orders.create channel/orders.create

@@ -14,12 +14,12 @@ import (
 
 func newGet(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "get KIND NAME", Short: "One definition",
-		Long: `Shows one definition. Fields at their default are left out ("signalbox kinds
-KIND" lists them all), secrets are references and never in clear.
+		Use: "get KIND NAME", Short: "Show a definition",
+		Long: `Shows a definition. Fields with default values are omitted; "signalbox kinds
+KIND" lists all fields. Secrets appear as references, never in plain text.
 
-With -o yaml it is written as the file that "set -f" and "apply -f" take, with
--o json as the admin API has it, with id and version.`,
+-o yaml prints the file format that "set -f" and "apply -f" accept. -o json
+prints the admin API representation, including the ID and version.`,
 		Example: `  signalbox get channel orders.create
   signalbox get channel orders.create -o yaml > orders.yaml
   signalbox get outgoing erp -o json | jq .spec.url`,
@@ -39,7 +39,7 @@ With -o yaml it is written as the file that "set -f" and "apply -f" take, with
 				}
 			}
 			return a.Show(d, func(o *screen.Screen) {
-				o.Line("%s", o.Paint(screen.Dim, fmt.Sprintf("# %s %s: version %d of revision %d, %s", d.Kind, screen.Clean(d.Name), d.Version, d.Revision, screen.LocalTime(d.Updated))))
+				o.Line("%s", o.Paint(screen.Dim, fmt.Sprintf("# %s %s: version %d, revision %d, %s", d.Kind, screen.Clean(d.Name), d.Version, d.Revision, screen.LocalTime(d.Updated))))
 				o.Write(screen.CleanText(string(shown)))
 			})
 		}),

@@ -17,10 +17,11 @@ func newHistory(a *app) *cobra.Command {
 	var q client.HistoryQuery
 	var since string
 	cmd := &cobra.Command{
-		Use: "history [KIND [NAME]]", Short: "Every revision: what changed, who, when and why",
-		Long: `Lists revisions, newest first: what each changed, who did it, when and why. With
-a KIND, or a KIND and NAME, only the revisions that touched these; a definition is
-followed through its renames. --diff shows each change field by field.`,
+		Use: "history [KIND [NAME]]", Short: "Show the history of configuration changes",
+		Long: `Lists revisions, newest first, with their changes, author, time and reason. Pass
+KIND, or KIND and NAME, to list only the revisions that changed those
+definitions. A definition's history is followed across renames. --diff shows
+each change field by field.`,
 		Example: `  signalbox history
   signalbox history channel orders.create --diff
   signalbox history --actor ann --since 24h
@@ -28,14 +29,14 @@ followed through its renames. --diff shows each change field by field.`,
 		Args: command.Args(0, 2, "KIND and NAME"), ValidArgsFunction: a.CompleteDefinition,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if q.Limit < 1 || q.Limit > 1000 {
-				return command.Usagef("--limit is %d; a number from 1 to 1000 is needed", q.Limit)
+				return command.Usagef("invalid --limit %d: must be between 1 and 1000", q.Limit)
 			}
 			var err error
 			if q.From, err = command.SinceTime(since, time.Now()); err != nil {
 				return err
 			}
 			if len(given) == 2 && (q.Actor != "" || q.Search != "" || since != "") {
-				return command.Usagef("--actor, --search and --since do not go together with a NAME")
+				return command.Usagef("--actor, --search and --since cannot be used with a NAME")
 			}
 			revisions, err := history(ctx, c, q, given)
 			if err != nil {
@@ -44,11 +45,11 @@ followed through its renames. --diff shows each change field by field.`,
 			return a.Show(command.NotNil(revisions), func(o *screen.Screen) { historyTable(o, revisions, q.Diff) })
 		}),
 	}
-	cmd.Flags().IntVar(&q.Limit, "limit", 20, "at most so many revisions, up to 1000")
-	cmd.Flags().Int64Var(&q.Before, "before", 0, "only revisions below this one: the next page")
-	cmd.Flags().StringVar(&q.Actor, "actor", "", "only revisions of this account")
-	cmd.Flags().StringVar(&q.Search, "search", "", "only revisions with this in actor, reason or KIND/NAME")
-	cmd.Flags().StringVar(&since, "since", "", "only what is not older: a duration or a time")
+	cmd.Flags().IntVar(&q.Limit, "limit", 20, "maximum number of revisions, up to 1000")
+	cmd.Flags().Int64Var(&q.Before, "before", 0, "show only revisions before this one, for paging")
+	cmd.Flags().StringVar(&q.Actor, "actor", "", "filter by account")
+	cmd.Flags().StringVar(&q.Search, "search", "", "filter by text in the actor, reason or KIND/NAME")
+	cmd.Flags().StringVar(&since, "since", "", "show only revisions since this time or duration ago")
 	cmd.Flags().BoolVar(&q.Diff, "diff", false, "show what changed in each definition")
 	return cmd
 }

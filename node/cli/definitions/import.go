@@ -18,48 +18,50 @@ import (
 
 func newImport(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "import", Short: "Take over the configuration of another product",
-		Long: `Reads the configuration of another product and makes definitions of what Signalbox
-has too, with a report of what was taken, changed and left out.`,
+		Use: "import", Short: "Import configuration from Zato or crontabs",
+		Long: `Converts another product's configuration to Signalbox definitions, and reports
+what was imported, changed and skipped.`,
 		Example: `  signalbox import zato enmasse.yaml --dry-run
   signalbox import crontab /etc/crontab --dry-run
   signalbox import zato --help`,
 	}, newImportZato(a), newImportCrontab(a))
 }
 
-const importZatoLong = `Reads Zato's enmasse files (YAML or JSON, 2.x to 4.x, with what they include) and
-makes definitions: security, REST channels, outgoing REST and SQL connections, and
-jobs of the scheduler. Everything becomes one revision, or nothing is changed. The
-report names every object of the files once:
+const importZatoLong = `Converts Zato enmasse files (YAML or JSON, versions 2.x to 4.x, with their
+includes) to definitions: security, REST channels, outgoing REST and SQL
+connections, and scheduler jobs. The import is applied atomically, as one
+revision. The report lists each object once, with one of these outcomes:
 
-  taken    it is here as it was
-  changed  it is here, and its notes say what is different
-  left     it is not here; the report says why and what to do
+  taken    imported unchanged
+  changed  imported with differences, which the notes describe
+  left     not imported; the report gives the reason and a remedy
 
-The exit code is 0 only when nothing was left, else 1; what could be taken is in
-force all the same. The same files imported again change nothing.
+If any object is skipped, the rest are still applied and the exit code is 1.
+Importing the same files again changes nothing.
 
-How to migrate:
+To migrate:
   1. Export from Zato:  zato enmasse /path/to/server1 --export --output zato.yaml
-  2. Look:  signalbox import zato zato.yaml --dry-run
-  3. Channels and jobs call services, whose code is not in the files. Write them here,
-     deploy them under their old names, or name others: --map OLD=NEW, or --service-map
-     with a file of lines "OLD: NEW". With --placeholder SERVICE, those whose service is
-     missing call that one until theirs is there.
-  4. Zato exports no passwords. A definition without one refers to a variable of the
-     nodes' environment; set it there, or give the password: the report has the
-     command. Passwords that are in the files are sealed by the node. Values such as
-     $NAME, ${NAME} and Zato_Enmasse_Env.NAME become references where they are
-     passwords, and are filled in from this command's environment elsewhere.
-  5. Hosts in your own networks must be allowed: --allow 10.0.0.0/8.
-  6. Exports of 4.x do not say which channels and jobs are switched off: with --disabled
-     new ones are off here until you switch them on (signalbox set channel NAME
-     enabled=true). Importing again leaves them as they are. Jobs that are on are called
-     from here: switch them off in Zato.
-  7. Import; then again whenever something has become ready.
+  2. Preview the import:  signalbox import zato zato.yaml --dry-run
+  3. The files do not contain service code. Rewrite the services that channels
+     and jobs call, and deploy them under their old names, or map the names with
+     --map OLD=NEW or a --service-map file of "OLD: NEW" lines. With
+     --placeholder SERVICE, channels and jobs call SERVICE until their own
+     service is available.
+  4. Zato does not export passwords. A definition without one refers to an
+     environment variable: set it on each node, or set the password with the
+     command shown in the report. Passwords found in the files are encrypted by
+     the node. In password fields, $NAME, ${NAME} and Zato_Enmasse_Env.NAME become
+     references; elsewhere they are expanded from this command's environment.
+  5. Allow hosts on your private networks, for example with --allow 10.0.0.0/8.
+  6. Exports from 4.x do not record which channels and jobs are disabled. With
+     --disabled, new ones stay disabled until you enable them (signalbox set
+     channel NAME enabled=true); a later import preserves their state. Enabled
+     jobs start running in Signalbox, so disable them in Zato.
+  7. Run the import, and repeat it as more services become ready.
 
-With --to FILE nothing is applied and no cluster is needed: the definitions are
-written to a file, for "signalbox apply", with references in place of passwords.`
+With --to FILE, the definitions are written to a file for "signalbox apply"
+instead of being applied, with references in place of passwords. No cluster is
+required.`
 
 // importFlags are the flags of import zato.
 type importFlags struct {
@@ -74,7 +76,7 @@ type importFlags struct {
 func newImportZato(a *app) *cobra.Command {
 	im := &zatoImport{importRun: &importRun{a: a, from: "Zato"}}
 	cmd := &cobra.Command{
-		Use: "zato FILE...", Short: "Import enmasse files of Zato",
+		Use: "zato FILE...", Short: "Import Zato enmasse files",
 		Long: importZatoLong,
 		Example: `  signalbox import zato enmasse.yaml --dry-run
   signalbox import zato enmasse.yaml --map crm.get-customer=crm.customer
@@ -88,12 +90,12 @@ func newImportZato(a *app) *cobra.Command {
 		},
 	}
 	fl, f := cmd.Flags(), &im.importFlags
-	fl.StringArrayVar(&f.services, "map", nil, "call another service: OLD=NEW; may be given more than once")
-	fl.StringVar(&f.serviceMap, "service-map", "", "file with lines OLD: NEW, the names of services in Zato and here")
-	fl.StringVar(&f.placeholder, "placeholder", "", "service that is called in place of those that are not in the cluster")
-	fl.StringSliceVar(&f.allow, "allow", nil, "network that outgoing connections may reach besides public ones; may be given more than once")
-	fl.BoolVar(&f.disabled, "disabled", false, "switch new channels and jobs off when the files do not say that they are on, as those of 4.x")
-	fl.BoolVar(&f.outside, "follow-outside", false, "read included files outside of the folder of the file that includes them, too")
+	fl.StringArrayVar(&f.services, "map", nil, "map a Zato service to another name, as OLD=NEW (repeatable)")
+	fl.StringVar(&f.serviceMap, "service-map", "", "file of OLD: NEW lines that map Zato service names to Signalbox names")
+	fl.StringVar(&f.placeholder, "placeholder", "", "service to call instead of any service that is not deployed")
+	fl.StringSliceVar(&f.allow, "allow", nil, "non-public network that outgoing connections may access (repeatable)")
+	fl.BoolVar(&f.disabled, "disabled", false, "disable new channels and jobs unless the files mark them as enabled (4.x files do not)")
+	fl.BoolVar(&f.outside, "follow-outside", false, "allow includes from outside the including file's folder")
 	im.flags(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("placeholder", a.CompleteService)
 	return cmd
@@ -137,7 +139,7 @@ func (im *zatoImport) read(files []string) (*zato.Input, error) {
 		}
 		if err := in.Read(filepath.ToSlash(name), []byte(text), open); err != nil {
 			if odb.KindOf(err) == odb.Denied {
-				return nil, command.Failf(command.ExitFailed, "%w", err).Trying("--follow-outside, when you trust the files")
+				return nil, command.Failf(command.ExitFailed, "%w", err).Trying("add --follow-outside if you trust the files")
 			}
 			return nil, err
 		}
@@ -155,7 +157,7 @@ func (im *zatoImport) open(main, name string) ([]byte, error) {
 		return []byte(text), err
 	}
 	dir := filepath.Dir(filepath.FromSlash(main))
-	outside := odb.Errorf(odb.Denied, "read", name, "it is not in the folder %s or below it", dir)
+	outside := odb.Errorf(odb.Denied, "read", name, "the file is outside the folder %s", dir)
 	rel, err := filepath.Rel(dir, path)
 	if err != nil || !filepath.IsLocal(rel) {
 		return nil, outside
@@ -183,7 +185,7 @@ func readIncluded(name string, file *os.File) ([]byte, error) {
 		return nil, command.FileError(name, err)
 	}
 	if !info.Mode().IsRegular() {
-		return nil, odb.Errorf(odb.Invalid, "read", name, "it is not a plain file")
+		return nil, odb.Errorf(odb.Invalid, "read", name, "not a regular file")
 	}
 	text, err := command.ReadAll(io.Reader(file), command.MaxInput)
 	if err != nil {

@@ -14,28 +14,31 @@ import (
 	"signalbox.internal/odb"
 )
 
-const importCrontabLong = `Reads crontabs and makes a job of each line that starts a command, with the same
-schedule, zone (CRON_TZ) and random delay. Jobs call services, and no command is run:
-say which service does a command's work. Lines without one are left out, and so is
-@reboot. The report names each line once, and says what is different.
+const importCrontabLong = `Converts each command line of a crontab to a job with the same schedule, time
+zone (CRON_TZ) and random delay. Jobs call services and never run shell
+commands, so you must map each command to a service. Unmapped lines and @reboot
+lines are skipped. The report lists each line once, with any differences in
+behaviour.
 
-How to migrate:
-  1. Look:  crontab -l | signalbox import crontab - --dry-run
-  2. Write services that do what the commands did, and deploy them.
-  3. Name them: --map backup.sh=backup.nightly, or --service-map with a file of lines
-     "backup.sh: backup.nightly"; before the = stands a program or the whole command.
-     With --service SERVICE one service does all others; with --commands it gets the
-     command as its input, {"command": "…"}. Commands may have passwords in them, which
-     everybody could read who may see jobs.
-  4. Import; then take the lines out of the crontab, or both will do the work. With
-     --disabled the jobs are off until you switch them on (signalbox set job NAME enabled=true).
+To migrate:
+  1. Preview the import:  crontab -l | signalbox import crontab - --dry-run
+  2. Write and deploy services that replace the commands.
+  3. Map commands to services with --map backup.sh=backup.nightly, or with a
+     --service-map file of lines such as "backup.sh: backup.nightly". The key is
+     a program name or the entire command. --service SERVICE handles all unmapped
+     commands. With --commands, the service receives the command as its input,
+     {"command": "…"}; any passwords in it are visible to users who can view jobs.
+  4. Run the import, then remove the lines from the crontab so that the work does
+     not run twice. With --disabled, the jobs stay disabled until you enable them
+     (signalbox set job NAME enabled=true).
 
-A line with a condition ([ … ] && …) or several commands is left out unless its service
-replaces the whole command. Importing a file again updates its jobs. A line that may or
-may not belong to an existing job is left out; --add creates a separate job for it.
+A line with a condition ([ … ] && …) or several commands is skipped unless its
+service replaces the entire command. Importing a file again updates its jobs. A
+line that matches an existing job only partly is skipped; --add creates a
+separate job for it.
 
-In /etc/crontab and /etc/cron.d a user stands before each command; --system says so of
-other files.`
+Lines in /etc/crontab and /etc/cron.d have a user field before the command. Use
+--system for other files in that format.`
 
 // crontabImport is one run of import crontab.
 type crontabImport struct {
@@ -60,13 +63,13 @@ func newImportCrontab(a *app) *cobra.Command {
 		},
 	}
 	fl := cmd.Flags()
-	fl.StringArrayVar(&im.services, "map", nil, "call a service in place of a program or command: PROGRAM=SERVICE; may be given more than once")
-	fl.StringVar(&im.serviceMap, "service-map", "", "file with lines PROGRAM: SERVICE")
-	fl.StringVar(&im.Service, "service", "", "service that is called in place of all other commands")
-	fl.BoolVar(&im.Commands, "commands", false, "give services the command as input; it may have passwords in it")
-	fl.StringVar(&im.Zone, "zone", "", "time zone of the box that the files are from (default: the one of this box)")
-	fl.BoolVar(&im.System, "system", false, "a user stands before each command")
-	fl.BoolVar(&im.Disabled, "disabled", false, "switch new jobs off")
+	fl.StringArrayVar(&im.services, "map", nil, "map a program or command to a service, as PROGRAM=SERVICE (repeatable)")
+	fl.StringVar(&im.serviceMap, "service-map", "", "file of PROGRAM: SERVICE lines")
+	fl.StringVar(&im.Service, "service", "", "service to call for all unmapped commands")
+	fl.BoolVar(&im.Commands, "commands", false, "pass the command to the service as input (it may contain passwords)")
+	fl.StringVar(&im.Zone, "zone", "", "time zone of the host that the files come from (default: this host's)")
+	fl.BoolVar(&im.System, "system", false, "expect a user field before each command")
+	fl.BoolVar(&im.Disabled, "disabled", false, "disable new jobs")
 	fl.BoolVar(&im.Add, "add", false, "create a separate job for a line that resembles an existing job but does not match it")
 	im.flags(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("service", a.CompleteService)

@@ -14,9 +14,9 @@ func (im *importRun) done(out imported) error {
 	case err != nil:
 		return err
 	case n.Objects == 0:
-		return command.Failf(command.ExitFailed, "import: there is no object in the files")
+		return command.Failf(command.ExitFailed, "import: the files contain no objects")
 	case n.Left > 0:
-		return command.Failf(command.ExitFailed, "import: %d of %s left out; the report says why", n.Left, screen.Plural(n.Objects, "object")+screen.Pick(n.Left == 1, " was", " were"))
+		return command.Failf(command.ExitFailed, "import: %d of %s skipped; see the report for the reasons", n.Left, screen.Plural(n.Objects, "object")+screen.Pick(n.Left == 1, " was", " were"))
 	}
 	return nil
 }
@@ -32,7 +32,7 @@ func importReport(o *screen.Screen, out imported) {
 	}
 	if len(out.Variables) > 0 {
 		o.Line("")
-		o.Line("Every node needs these environment variables:")
+		o.Line("Set these environment variables on every node:")
 		rows := make([][]screen.Cell, len(out.Variables))
 		for i, v := range out.Variables {
 			rows[i] = screen.Row("  "+v.Name, v.Kind+"/"+v.As+" "+v.Field, v.Why)
@@ -41,7 +41,7 @@ func importReport(o *screen.Screen, out imported) {
 	}
 	if len(out.Notes) > 0 {
 		o.Line("")
-		o.Line("To know:")
+		o.Line("Notes:")
 		for _, n := range out.Notes {
 			o.Columns([][]screen.Cell{screen.Row(" ", n)})
 		}
@@ -58,11 +58,11 @@ func importReport(o *screen.Screen, out imported) {
 	case n.Taken+n.Changed == 0:
 		o.Line("nothing was applied")
 	case len(out.Changes) == 0:
-		o.Line("nothing to change: what could be taken is here at revision %d", out.Revision)
+		o.Line("nothing to change: all importable objects already exist at revision %d", out.Revision)
 	case out.DryRun:
 		o.Line("dry run: %s, based on revision %d; nothing was changed", countChanges(out.Changes), out.Revision)
 	default:
-		o.Line("imported: %s, made revision %d", countChanges(out.Changes), out.Revision)
+		o.Line("imported: %s, created revision %d", countChanges(out.Changes), out.Revision)
 	}
 }
 

@@ -28,9 +28,9 @@ type importRun struct {
 
 func (im *importRun) flags(cmd *cobra.Command) {
 	fl := cmd.Flags()
-	fl.BoolVar(&im.dryRun, "dry-run", false, "only show the report and what would change")
-	fl.StringVar(&im.to, "to", "", "write the definitions to this new file and apply nothing; needs no cluster")
-	fl.StringVarP(&im.reason, "reason", "m", "", "why, for the history")
+	fl.BoolVar(&im.dryRun, "dry-run", false, "show the report and the changes without applying them")
+	fl.StringVar(&im.to, "to", "", "write the definitions to this new file instead of applying them; requires no cluster")
+	fl.StringVarP(&im.reason, "reason", "m", "", "reason to record in the history")
 	cmd.MarkFlagsMutuallyExclusive("to", "dry-run")
 	cmd.MarkFlagsMutuallyExclusive("to", "reason")
 }
@@ -87,12 +87,12 @@ func (a *app) serviceNames(file string, list []string) (map[string]string, error
 		}
 		pairs, ok := tree.(map[string]any)
 		if !ok {
-			return nil, odb.Errorf(odb.Invalid, "read", file, "lines of the form OLD: NEW are needed")
+			return nil, odb.Errorf(odb.Invalid, "read", file, "expected lines of the form OLD: NEW")
 		}
 		for old, v := range pairs {
 			name, ok := v.(string)
 			if !ok || name == "" {
-				return nil, odb.Errorf(odb.Invalid, "read", file, "the service %q has no name here", old)
+				return nil, odb.Errorf(odb.Invalid, "read", file, "service %q is not mapped to a name", old)
 			}
 			out[old] = name
 		}
@@ -100,7 +100,7 @@ func (a *app) serviceNames(file string, list []string) (map[string]string, error
 	for _, pair := range list {
 		i := strings.LastIndex(pair, "=") // a command may contain "=", a service name cannot
 		if i <= 0 || i == len(pair)-1 {
-			return nil, command.Usagef("--map is %q; OLD=NEW is needed", pair)
+			return nil, command.Usagef("invalid --map %q: must be OLD=NEW", pair)
 		}
 		out[pair[:i]] = pair[i+1:]
 	}
@@ -165,7 +165,7 @@ func (im *importRun) write(result importer.Result) error {
 	}
 	file, err := os.OpenFile(im.to, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644) //nolint:gosec // there is no secret in it
 	if errors.Is(err, fs.ErrExist) {
-		return odb.Errorf(odb.Conflict, "write", im.to, "the file is there already; delete it, or give another name")
+		return odb.Errorf(odb.Conflict, "write", im.to, "the file already exists; delete it or choose another name")
 	}
 	if err != nil {
 		return command.FileError(im.to, err)

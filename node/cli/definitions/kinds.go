@@ -15,10 +15,10 @@ import (
 
 func newKinds(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "kinds [KIND]", Short: "Kinds of definitions, or the fields of one",
-		Long: `Lists the kinds of definitions that the cluster knows. With a KIND it shows
-every field of it: what it is for, what it may hold and its default. These are the
-fields that "signalbox set" takes and that files hold under spec.`,
+		Use: "kinds [KIND]", Short: "List definition kinds, or the fields of a kind",
+		Long: `Lists the kinds of definitions that the cluster supports. With KIND, lists that
+kind's fields with their type, default and description. Use these fields with
+"signalbox set", or under spec in a definition file.`,
 		Example: `  signalbox kinds
   signalbox kinds channel
   signalbox kinds outgoing -o json | jq .schema`,
@@ -106,7 +106,7 @@ func helpText(f odb.Field) string {
 		parts = append(parts, "Only when "+f.WhenField+" is "+strings.Join(f.WhenIn, " or ")+".")
 	}
 	if f.Example != "" {
-		parts = append(parts, "For example "+f.Example)
+		parts = append(parts, "Example: "+f.Example)
 	}
 	return strings.Join(parts, " ")
 }

@@ -17,10 +17,10 @@ import (
 func newList(a *app) *cobra.Command {
 	var q client.Query
 	cmd := &cobra.Command{
-		Use: "list KIND", Short: "Definitions of a kind",
-		Long: `Lists the definitions of a kind with what matters most about each. All of them
-are listed unless --limit says otherwise. With -o json or -o yaml the whole
-definitions are written.`,
+		Use: "list KIND", Short: "List the definitions of a kind",
+		Long: `Lists the definitions of a kind with their main fields. All definitions are
+listed unless --limit is set. With -o json or -o yaml, the complete definitions
+are printed.`,
 		Example: `  signalbox list channel
   signalbox list outgoing --search erp --sort -updated
   signalbox list service -o json | jq -r '.[].name'`,
@@ -31,21 +31,21 @@ definitions are written.`,
 				return lookFor(fmt.Errorf("list %s: %w", given[0], err), given[0])
 			}
 			if len(defs) == 0 {
-				a.Note("There is no %s%s.", given[0], screen.Pick(q.Text == "", "", " with "+q.Text+" in it"))
+				a.Note("No %s definitions%s.", given[0], screen.Pick(q.Text == "", "", " with "+q.Text+" in it"))
 			}
 			return a.Show(command.NotNil(defs), func(o *screen.Screen) { definitionTable(o, given[0], defs) })
 		}),
 	}
-	cmd.Flags().StringVarP(&q.Text, "search", "s", "", "only those with this text in their name or spec")
-	cmd.Flags().StringVar(&q.Sort, "sort", "name", "order: name, updated or version; -updated for newest first")
-	cmd.Flags().IntVar(&q.Limit, "limit", 0, "at most so many; 0 means all")
+	cmd.Flags().StringVarP(&q.Text, "search", "s", "", "filter by text in the name or spec")
+	cmd.Flags().StringVar(&q.Sort, "sort", "name", "sort by name, updated or version; use -updated for newest first")
+	cmd.Flags().IntVar(&q.Limit, "limit", 0, "maximum number of definitions; 0 means no limit")
 	_ = cmd.RegisterFlagCompletionFunc("sort", command.Fixed("name", "updated", "version", "-name", "-updated", "-version"))
 	return cmd
 }
 
 func listDefinitions(ctx context.Context, c *client.Client, kind string, q client.Query) ([]odb.Definition, error) {
 	if q.Limit < 0 {
-		return nil, command.Usagef("--limit is %d; 0 or more is needed", q.Limit)
+		return nil, command.Usagef("invalid --limit %d: must be 0 or greater", q.Limit)
 	}
 	want := q.Limit
 	q.Limit = min(want, 1000)

@@ -18,15 +18,15 @@ type fileFlags struct {
 }
 
 func (f *fileFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringArrayVarP(&f.files, "file", "f", nil, "file or folder with definitions; may be given more than once; - is standard input")
-	cmd.Flags().BoolVar(&f.prune, "prune", false, "also delete the definitions of the files' kinds that no file has")
+	cmd.Flags().StringArrayVarP(&f.files, "file", "f", nil, "file or folder of definitions, or - for standard input (repeatable)")
+	cmd.Flags().BoolVar(&f.prune, "prune", false, "also delete definitions that are missing from the files, for the kinds that the files contain")
 }
 
 // read reads what the flag and the arguments after it name.
 func (f *fileFlags) read(a *app, given []string) ([]client.Document, error) {
 	paths := append(append([]string{}, f.files...), given...)
 	if len(paths) == 0 {
-		return nil, command.Usagef("-f PATH needed, nothing given")
+		return nil, command.Usagef("-f PATH is required")
 	}
 	return a.readDocuments(paths)
 }
@@ -34,10 +34,11 @@ func (f *fileFlags) read(a *app, given []string) ([]client.Document, error) {
 func newPlan(a *app) *cobra.Command {
 	var files fileFlags
 	cmd := &cobra.Command{
-		Use: "plan -f PATH...", Short: "What apply would change",
-		Long: `Compares files of definitions with the configuration and says what apply would
-change, field by field. Nothing is changed. Every fault of every file is reported
-at once. The exit code is 0 whether or not there are changes.`,
+		Use: "plan -f PATH...", Short: "Preview the changes that apply would make",
+		Long: `Compares definition files with the current configuration and shows, field by
+field, what apply would change. Nothing is modified. All validation errors in
+all files are reported together. The exit code is 0 whether or not there are
+changes.`,
 		Example: `  signalbox plan -f config/
   signalbox plan -f channels.yaml -f security.yaml --prune
   signalbox export | signalbox plan -f -
@@ -55,7 +56,7 @@ at once. The exit code is 0 whether or not there are changes.`,
 			a.warnAll(p.Warnings)
 			return a.Show(p, func(o *screen.Screen) {
 				if len(p.Changes) == 0 {
-					o.Line("no changes: revision %d is like the files", p.Revision)
+					o.Line("no changes: revision %d matches the files", p.Revision)
 					return
 				}
 				changeTable(o, p.Changes)
@@ -74,19 +75,21 @@ func newApply(a *app) *cobra.Command {
 		revision int64
 	)
 	cmd := &cobra.Command{
-		Use: "apply -f PATH...", Short: "Make the configuration what files say",
-		Long: `Makes the configuration what files of definitions say: all changes become one
-revision, or nothing is changed. Definitions that no file has stay, unless --prune
-is given. A folder is read whole. Files are YAML (one or many documents) or JSON, in
-UTF-8 or in the UTF-16 that PowerShell writes:
+		Use: "apply -f PATH...", Short: "Apply definitions from files",
+		Long: `Updates the configuration to match definition files. All changes are applied
+atomically, as one revision. Definitions that are missing from the files are
+kept unless --prune is set. Folders are read recursively.
+
+Files contain YAML (one or more documents) or JSON, encoded as UTF-8 or as the
+UTF-16 that PowerShell writes:
 
   kind: channel
   name: orders.create
   spec: {method: POST, path: /orders, service: orders.create, security: [partners]}
 
-A secret is a reference (password: {ref: env:ERP_PASSWORD}) or text in clear,
-which the node seals before it stores it.`,
-		Example: `  signalbox plan -f config/                  look first
+A secret is either a reference (password: {ref: env:ERP_PASSWORD}) or plain
+text, which the node encrypts before storing it.`,
+		Example: `  signalbox plan -f config/                  preview the changes first
   signalbox apply -f config/ --reason "release 12"
   signalbox apply -f config/ --prune --revision 812`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -103,7 +106,7 @@ which the node seals before it stores it.`,
 		}),
 	}
 	files.add(cmd)
-	cmd.Flags().StringVarP(&reason, "reason", "m", "", "why, for the history")
-	cmd.Flags().Int64Var(&revision, "revision", 0, "refuse (exit code 4) unless this is the newest revision: that of the plan you looked at")
+	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
+	cmd.Flags().Int64Var(&revision, "revision", 0, "fail with exit code 4 unless this revision, as reported by plan, is still the latest")
 	return cmd
 }

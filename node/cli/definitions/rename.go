@@ -14,11 +14,12 @@ import (
 func newRename(a *app) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
-		Use: "rename KIND NAME NEWNAME", Short: "Give a definition another name",
-		Long: `Renames a definition. Everything that refers to it follows in the same
-revision, and its history stays with it. The name of a service is in its code:
-change it there and deploy. Code that names the definition does not follow either; the
-command warns of each such place.`,
+		Use: "rename KIND NAME NEWNAME", Short: "Rename a definition",
+		Long: `Renames a definition and updates all definitions that refer to it, in one
+revision. The definition's history is preserved.
+
+Service code that uses the old name is not updated; the command warns about each
+occurrence. To rename a service, change its name in the code and deploy it.`,
 		Example: `  signalbox rename channel orders orders.create
   signalbox rename security partners "partners (old)"`,
 		Args: command.Args(3, 3, "KIND, NAME and NEWNAME"), ValidArgsFunction: a.CompleteDefinition,
@@ -42,6 +43,6 @@ command warns of each such place.`,
 			})
 		}),
 	}
-	cmd.Flags().StringVarP(&reason, "reason", "m", "", "why, for the history")
+	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
 	return cmd
 }

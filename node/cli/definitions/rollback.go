@@ -17,14 +17,16 @@ func newRollback(a *app) *cobra.Command {
 	)
 	cmd := &cobra.Command{
 		Use: "rollback REV", Short: "Restore the configuration of an earlier revision",
-		Long: `Makes the configuration what it was at a revision, code of services included.
-Nothing of the history is lost: a roll-back is a new revision, which can be rolled
-back too. What will change is shown first, deletes included, and you are asked;
-without a terminal --yes is needed.`,
+		Long: `Restores the configuration of an earlier revision, including service code. A
+rollback creates a new revision, so no history is lost and the rollback itself
+can be undone.
+
+The command shows the changes, including deletions, and asks for confirmation.
+Without a terminal, --yes is required.`,
 		Example: `  signalbox history
   signalbox rollback 811
   signalbox rollback 811 --dry-run
-  signalbox rollback 811 --yes --reason "orders fail since 812"`,
+  signalbox rollback 811 --yes --reason "revision 812 broke orders"`,
 		Args: command.Args(1, 1, "REV"), ValidArgsFunction: a.completeRevision,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			rev, err := parseRevision(given[0])
@@ -37,7 +39,7 @@ without a terminal --yes is needed.`,
 			}
 			plan.Changes = command.NotNil(plan.Changes)
 			if dryRun || len(plan.Changes) == 0 {
-				return a.changedTo(plan, "nothing was changed; this would be")
+				return a.changedTo(plan, "dry run")
 			}
 			if !yes {
 				changeTable(a.Err, plan.Changes)
@@ -53,8 +55,8 @@ without a terminal --yes is needed.`,
 			return a.changedTo(applied, fmt.Sprintf("rolled back to revision %d", rev))
 		}),
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
-	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "only show what would change")
-	cmd.Flags().StringVarP(&reason, "reason", "m", "", "why, for the history")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&dryRun, "dry-run", false, "show the changes without applying them")
+	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
 	return cmd
 }

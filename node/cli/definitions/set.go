@@ -17,32 +17,33 @@ import (
 	"signalbox.internal/odb/textfile"
 )
 
-const setLong = `Changes fields of a definition, or makes the definition when there is none of
-that name. What is not named stays as it is; with -f the file replaces the whole
-spec, and fields named besides change it further.
+const setLong = `Updates the given fields of a definition, or creates the definition if it does
+not exist. Other fields are unchanged. With -f, the file replaces the entire
+spec, and any field arguments are applied on top of it.
 
-  field=value        a text, number, true/false, duration (2s) or size (1MiB)
-  list=a,b           the items of a list
-  list+=a  list-=a   one item more, one item less
-  object.field=value a field inside an object; map.NAME=value an entry of a map
-  list.0.field=value a field of an element of a list
-  field:=JSON        any JSON; field:=null takes the field away: its default holds
-  field=@FILE        the content of a file on this box; @- is standard input
+  field=value        string, number, true/false, duration (2s) or size (1MiB)
+  list=a,b           replace the items of a list
+  list+=a  list-=a   add or remove one item
+  object.field=value set a nested field; map.NAME=value sets a map entry
+  list.0.field=value set a field of a list element
+  field:=JSON        any JSON value; field:=null resets the field to its default
+  field=@FILE        contents of a local file; @- reads standard input
 
-A secret is sealed by the node before it is stored:
-  password=-         asks for it without showing it (or reads standard input)
-  password=@FILE     the content of a file on this box
-  password=env:NAME  a variable of each node's environment
-  password=file:PATH a file on each node
-  password=cred:NAME a systemd credential of each node (LoadCredential= in its unit)
+The node encrypts a secret before storing it. A secret can also be a reference:
 
-"signalbox kinds KIND" lists the fields. Somebody else's change in the meantime is
-a conflict (exit code 4), never overwritten.`
+  password=-         prompt without echo (or read standard input)
+  password=@FILE     contents of a local file
+  password=env:NAME  environment variable on each node
+  password=file:PATH file on each node
+  password=cred:NAME systemd credential on each node (LoadCredential= in the unit)
+
+"signalbox kinds KIND" lists the fields. A concurrent change by another user is
+never overwritten: the command fails with a conflict (exit code 4).`
 
 func newSet(a *app) *cobra.Command {
 	var file, reason string
 	cmd := &cobra.Command{
-		Use: "set KIND NAME [field=value]...", Short: "Change a definition, or make one",
+		Use: "set KIND NAME [field=value]...", Short: "Create or update a definition",
 		Long: setLong,
 		Example: `  signalbox set channel hello path=/hello service=hello.say
   signalbox set channel hello security=partners,internal rate_limit.requests=100
@@ -56,8 +57,8 @@ func newSet(a *app) *cobra.Command {
 			return s.run(ctx, given[2:])
 		}),
 	}
-	cmd.Flags().StringVarP(&file, "file", "f", "", "file with the spec, or with the whole definition; - is standard input")
-	cmd.Flags().StringVarP(&reason, "reason", "m", "", "why, for the history")
+	cmd.Flags().StringVarP(&file, "file", "f", "", "file containing the spec or the whole definition, or - for standard input")
+	cmd.Flags().StringVarP(&reason, "reason", "m", "", "reason to record in the history")
 	return cmd
 }
 
@@ -75,7 +76,7 @@ func (s *setter) key() string { return s.kind + "/" + s.name }
 
 func (s *setter) run(ctx context.Context, given []string) error {
 	if len(given) == 0 && s.file == "" {
-		return command.Usagef("set %s: nothing to change; write field=value, or -f FILE", s.key()).Trying("signalbox kinds %s", s.kind)
+		return command.Usagef("set %s: nothing to change; pass field=value or -f FILE", s.key()).Trying("signalbox kinds %s", s.kind)
 	}
 	var edits []edit
 	for _, g := range given {
@@ -155,11 +156,11 @@ func (s *setter) fileSpec(fields []odb.Field) (json.RawMessage, error) {
 	if err == nil {
 		switch {
 		case len(docs) == 0:
-			return nil, command.Usagef("read %s: there is no definition in it", s.file)
+			return nil, command.Usagef("read %s: no definitions found", s.file)
 		case len(docs) != 1:
-			return nil, command.Usagef("read %s: it has %s; set takes one", s.file, screen.Plural(len(docs), "definition")).Trying("signalbox apply -f %s", s.file)
+			return nil, command.Usagef("read %s: the file contains %s, but set accepts only one", s.file, screen.Plural(len(docs), "definition")).Trying("signalbox apply -f %s", s.file)
 		case docs[0].Kind != s.kind || odb.CleanName(docs[0].Name) != s.name:
-			return nil, command.Usagef("read %s: it is the definition %s/%s, not %s", s.file, docs[0].Kind, docs[0].Name, s.key()).Trying("signalbox apply -f %s", s.file)
+			return nil, command.Usagef("read %s: the file defines %s/%s, not %s", s.file, docs[0].Kind, docs[0].Name, s.key()).Trying("signalbox apply -f %s", s.file)
 		}
 		return docs[0].Spec, nil
 	}
@@ -197,7 +198,7 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 	if err != nil {
 		err = fmt.Errorf("set %s: %w", s.key(), err)
 		if command.ExitCode(err) == command.ExitConflict {
-			return command.Failf(command.ExitConflict, "%w", err).Trying("signalbox get %s %s, then decide again; nothing was changed", s.kind, screen.Quote(s.name))
+			return command.Failf(command.ExitConflict, "%w", err).Trying("review the current version with signalbox get %s %s, then retry; nothing was changed", s.kind, screen.Quote(s.name))
 		}
 		return err
 	}
@@ -215,7 +216,7 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 // warnProblems tells which of the changed definitions are not in force.
 func (a *app) warnProblems(problems []odb.Problem) {
 	for _, p := range problems {
-		a.Warn("%s/%s is stored but not in force: %s", p.Kind, screen.Clean(p.Name), screen.Clean(p.Reason))
+		a.Warn("%s/%s is saved but not active: %s", p.Kind, screen.Clean(p.Name), screen.Clean(p.Reason))
 	}
 }
 

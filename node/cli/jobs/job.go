@@ -16,9 +16,11 @@ import (
 func newJob(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
 		Use: "job", Short: "Run, cancel, pause, resume, backfill and explain a job",
-		Long: `These commands drive jobs; they change no definition. A pause keeps a job from being called by
-its schedule, and calls by hand go on. What was planned meanwhile is in "signalbox runs", as
-skipped, and is not made up for.`,
+		Long: `These commands control jobs without changing their definitions.
+
+Pausing a job suspends its scheduled runs; manual runs still work. Runs that
+fall due during a pause appear as skipped in "signalbox runs" and are not caught
+up.`,
 		Example: `  signalbox job run nightly
   signalbox job pause --all --until 2h
   signalbox job why nightly yesterday 02:30`,
@@ -29,12 +31,14 @@ func newRun(a *app) *cobra.Command {
 	var data string
 	var later bool
 	cmd := &cobra.Command{
-		Use: "run JOB", Short: "Call a job now",
-		Long: `Has a job called now, also one that is disabled or paused, waits until it has ended and writes
-the end of the service's answer. A node of the cluster does it, with the job's own payload or
-with the one that --data gives, and the job's rules hold: while one before it runs, it waits.
+		Use: "run JOB", Short: "Run a job now",
+		Long: `Runs a job now, even if it is disabled or paused, waits for it to finish and
+prints the tail of the service's response. The job runs on a cluster node, with
+its configured payload or the one given in --data. The job's rules still apply,
+so the run waits while a previous run is in progress.
 
-One that fails gives exit code 1, and the reason on stderr. Ctrl-C ends the waiting, not the run.`,
+If the run fails, the reason is printed to stderr and the exit code is 1. Ctrl-C
+stops waiting but does not cancel the run.`,
 		Example: `  signalbox job run nightly
   signalbox job run nightly -d '{"day": "2027-01-05"}'
   signalbox job run nightly --async`,
@@ -51,7 +55,7 @@ One that fails gives exit code 1, and the reason on stderr. Ctrl-C ends the wait
 			if later {
 				return a.Show(run, func(o *screen.Screen) {
 					o.Line("%s", run.ID)
-					a.Err.Line("What became of it:  signalbox runs %s", screen.Quote(given[0]))
+					a.Err.Line("Check the result:  signalbox runs %s", screen.Quote(given[0]))
 				})
 			}
 			if run, err = a.await(ctx, c, run); err != nil {
@@ -60,17 +64,20 @@ One that fails gives exit code 1, and the reason on stderr. Ctrl-C ends the wait
 			return a.outcome(run)
 		}),
 	}
-	cmd.Flags().StringVarP(&data, "data", "d", "", "input in the place of the job's payload: JSON, @FILE, or - for standard input")
-	cmd.Flags().BoolVar(&later, "async", false, "write the id of the run; do not wait for its end")
+	cmd.Flags().StringVarP(&data, "data", "d", "", "input to use instead of the job's payload: JSON, @FILE, or - for standard input")
+	cmd.Flags().BoolVar(&later, "async", false, "print the run ID without waiting for the run to finish")
 	return cmd
 }
 
 func newCancel(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "cancel RUN", Short: "End a call of a job that waits or runs",
-		Long: `Ends a run, by the id that "signalbox runs -o json" and "signalbox job run --async" tell. One that
-waits is left out; of one that runs the service is interrupted, and what it has done until then
-stays. The run is not made again, and no job follows it. The next calls come as planned.`,
+		Use: "cancel RUN", Short: "Cancel a pending or running job run",
+		Long: `Cancels a run. RUN is the ID printed by "signalbox runs -o json" or "signalbox
+job run --async".
+
+A pending run is skipped. If the run has started, the service is interrupted,
+and work it has already done is not undone. A cancelled run is not retried and
+triggers no follow-up job. Later runs are not affected.`,
 		Example: `  signalbox runs nightly --state started -o json | jq -r '.[].id'
   signalbox job cancel 06h0kecgx392e9npjre32mbsh0`,
 		Args: command.Args(1, 1, "RUN"),
@@ -79,7 +86,7 @@ stays. The run is not made again, and no job follows it. The next calls come as 
 			if err != nil {
 				return fmt.Errorf("job cancel: %w", err)
 			}
-			return a.Show(r, func(o *screen.Screen) { o.Line("the call of job %s is cancelled", screen.Clean(r.Job)) })
+			return a.Show(r, func(o *screen.Screen) { o.Line("run of job %s cancelled", screen.Clean(r.Job)) })
 		}),
 	}
 }
@@ -95,19 +102,19 @@ func (a *app) await(ctx context.Context, c *client.Client, run client.Run) (clie
 	for {
 		select {
 		case <-ctx.Done():
-			return run, fmt.Errorf("wait for run %s of job %s, which goes on: %w", run.ID, run.Job, context.Cause(ctx))
+			return run, fmt.Errorf("stopped waiting for run %s of job %s, which continues: %w", run.ID, run.Job, context.Cause(ctx))
 		case <-tick.C:
 		}
 		now, err := c.Run(ctx, run.ID)
 		if err != nil {
-			return run, fmt.Errorf("look at run %s of job %s: %w", run.ID, run.Job, err)
+			return run, fmt.Errorf("get run %s of job %s: %w", run.ID, run.Job, err)
 		}
 		if over(now) {
 			return now, nil
 		}
 		if !told && now.State == "planned" && time.Since(begun) > patience {
 			told = true
-			a.Note("It waits for its turn%s.", screen.Pick(now.Reason == "", "", ": "+screen.Clean(now.Reason)))
+			a.Note("The run is queued%s.", screen.Pick(now.Reason == "", "", ": "+screen.Clean(now.Reason)))
 			if err := a.noteSchedule(ctx, c); err != nil {
 				return run, err
 			}
@@ -122,7 +129,7 @@ func (a *app) await(ctx context.Context, c *client.Client, run client.Run) (clie
 func oneOrAll(all *bool) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, given []string) error {
 		if *all && len(given) > 0 {
-			return command.Usagef("%s is given beside --all; one of the two is needed", given[0])
+			return command.Usagef("specify either %s or --all, not both", given[0])
 		}
 		if *all {
 			return nil
@@ -136,13 +143,15 @@ func newPause(a *app) *cobra.Command {
 	var until string
 	var in client.PauseJobs
 	cmd := &cobra.Command{
-		Use: "pause JOB|--all", Short: "Keep a job, or all, from being called by schedule",
-		Long: `Keeps a job from being called by its schedule until it is resumed, or until a time. With --all
-it holds for every job of the cluster. What runs goes on, and "signalbox job run" works.
---until takes a duration (2h) or a time (2027-01-02 06:00).`,
-		Example: `  signalbox job pause nightly --reason 'the warehouse counts'
+		Use: "pause JOB|--all", Short: "Pause scheduled runs of one job or all jobs",
+		Long: `Suspends a job's scheduled runs until the job is resumed or the --until time is
+reached. --all pauses every job in the cluster. Runs in progress continue, and
+"signalbox job run" still works.
+
+--until accepts a duration (2h) or a time (2027-01-02 06:00).`,
+		Example: `  signalbox job pause nightly --reason 'warehouse stocktake'
   signalbox job pause nightly --until 2h
-  signalbox job pause --all --until 12h -m 'new database'`,
+  signalbox job pause --all --until 12h -m 'database migration'`,
 		Args: oneOrAll(&all), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) (err error) {
 			if in.Until, err = command.FlagTime("--until", until, time.Now(), true); err != nil {
@@ -162,9 +171,9 @@ it holds for every job of the cluster. What runs goes on, and "signalbox job run
 			return a.Show(j, func(o *screen.Screen) { o.Line("job %s is paused%s", screen.Clean(j.Job), untilText(j.Pause)) })
 		}),
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "all jobs of the cluster")
-	cmd.Flags().StringVar(&until, "until", "", "when it ends by itself: a duration from now, or a time")
-	cmd.Flags().StringVarP(&in.Why, "reason", "m", "", "why, for those who wonder")
+	cmd.Flags().BoolVar(&all, "all", false, "pause all jobs in the cluster")
+	cmd.Flags().StringVar(&until, "until", "", "resume automatically at this time or after this duration")
+	cmd.Flags().StringVarP(&in.Why, "reason", "m", "", "reason to show to other users")
 	return cmd
 }
 
@@ -178,9 +187,10 @@ func untilText(p *client.Pause) string {
 func newResume(a *app) *cobra.Command {
 	var all bool
 	cmd := &cobra.Command{
-		Use: "resume JOB|--all", Short: "End the pause of a job, or of all",
-		Long: `Ends a pause. With --all it ends the pause of all jobs; a job that is paused by itself stays so.
-Calls that were left out meanwhile are not made up for: see "signalbox job backfill".`,
+		Use: "resume JOB|--all", Short: "Resume one job or all jobs",
+		Long: `Resumes a paused job. --all ends a cluster-wide pause; jobs that were paused
+individually remain paused. Runs skipped during the pause are not caught up; use
+"signalbox job backfill" for that.`,
 		Example: `  signalbox job resume nightly
   signalbox job resume --all`,
 		Args: oneOrAll(&all), ValidArgsFunction: a.jobNames,
@@ -190,7 +200,7 @@ Calls that were left out meanwhile are not made up for: see "signalbox job backf
 				if err != nil {
 					return fmt.Errorf("resume all jobs: %w", err)
 				}
-				return a.Show(s, func(o *screen.Screen) { o.Line("the pause of all jobs has ended") })
+				return a.Show(s, func(o *screen.Screen) { o.Line("the cluster-wide pause has ended") })
 			}
 			j, err := c.ResumeJob(ctx, given[0])
 			if err != nil {
@@ -198,14 +208,14 @@ Calls that were left out meanwhile are not made up for: see "signalbox job backf
 			}
 			return a.Show(j, func(o *screen.Screen) {
 				if j.Pause != nil {
-					o.Line("all jobs are paused, so job %s is, too%s", screen.Clean(j.Job), untilText(j.Pause))
+					o.Line("all jobs are paused, so job %s remains paused%s", screen.Clean(j.Job), untilText(j.Pause))
 					return
 				}
-				o.Line("job %s is called next at %s", screen.Clean(j.Job), screen.LocalTime(j.Next))
+				o.Line("job %s runs next at %s", screen.Clean(j.Job), screen.LocalTime(j.Next))
 			})
 		}),
 	}
-	cmd.Flags().BoolVar(&all, "all", false, "the pause of all jobs of the cluster")
+	cmd.Flags().BoolVar(&all, "all", false, "end the cluster-wide pause")
 	return cmd
 }
 
@@ -213,13 +223,13 @@ func newBackfill(a *app) *cobra.Command {
 	var from, to string
 	var in client.Backfill
 	cmd := &cobra.Command{
-		Use: "backfill JOB", Short: "Call a job for times that have passed",
-		Long: `Has a job called once for each time of its rule between --from and --to (now without it), the
-oldest first, whatever became of these times before. The service learns by ctx.job.planned
-which time a call stands for. A time that a backfill had is left out by the next one, so the
-same command may be given twice.
+		Use: "backfill JOB", Short: "Run a job for past scheduled times",
+		Long: `Runs a job once for each scheduled time between --from and --to (default: now),
+oldest first, regardless of the outcome of the original runs. The service can
+read the scheduled time from ctx.job.planned. Times that were already backfilled
+are skipped, so it is safe to repeat the command.
 
-Both flags take a time (2027-01-02 06:00) or a duration before now (24h).`,
+Both flags accept a time (2027-01-02 06:00) or a duration before now (24h).`,
 		Example: `  signalbox job backfill nightly --from 2027-01-02 --to 2027-01-06 --dry-run
   signalbox job backfill nightly --from 72h`,
 		Args: command.Args(1, 1, "JOB"), ValidArgsFunction: a.jobNames,
@@ -232,7 +242,7 @@ Both flags take a time (2027-01-02 06:00) or a duration before now (24h).`,
 				return err
 			}
 			if in.From.IsZero() {
-				return command.Usagef("--from is needed: the first time that counts")
+				return command.Usagef("--from is required: the start of the time range")
 			}
 			if in.To.IsZero() {
 				in.To = now.Add(-time.Second) // the node's clock may be behind this one
@@ -244,9 +254,9 @@ Both flags take a time (2027-01-02 06:00) or a duration before now (24h).`,
 			return a.Show(b, func(o *screen.Screen) { backfillText(o, b) })
 		}),
 	}
-	cmd.Flags().StringVar(&from, "from", "", "the first time that counts")
-	cmd.Flags().StringVar(&to, "to", "", "the first time that counts no more; now when it is not given")
-	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "only show what would be planned")
+	cmd.Flags().StringVar(&from, "from", "", "start of the time range (inclusive)")
+	cmd.Flags().StringVar(&to, "to", "", "end of the time range (exclusive; default: now)")
+	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "show the runs without scheduling them")
 	return cmd
 }
 
@@ -259,29 +269,29 @@ func backfillText(o *screen.Screen, b client.Backfilled) {
 	}
 	before := ""
 	if b.Before > 0 {
-		before = fmt.Sprintf("; %s had a backfill before", screen.Plural(b.Before, "time"))
+		before = fmt.Sprintf("; %s already backfilled", screen.Plural(b.Before, "run"))
 	}
-	o.Line("%s %s%s", screen.Plural(b.Calls, "call"), screen.Pick(b.DryRun, "would be planned", "planned"), before)
+	o.Line("%s %s%s", screen.Plural(b.Calls, "run"), screen.Pick(b.DryRun, "would be scheduled", "scheduled"), before)
 }
 
 func newWhy(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "why JOB [TIME]", Short: "Why a job was or was not called at a time",
-		Long: `Says in a sentence why a job was or was not called at a time, and what that rests on: the
-ledger of all calls and the history of the job's definition. Without a time it is about the
-last one at which the job was due.
+		Use: "why JOB [TIME]", Short: "Explain why a job did or did not run at a given time",
+		Long: `Explains why a job did or did not run at a given time, based on the run history
+and the history of the job's definition. Without TIME, explains the most recent
+time that the job was due.
 
-A time is read in the job's own time zone: "2027-03-28 02:30", "yesterday 02:30",
-"sunday 02:30", "02:30"; a day alone is possible, too, and so is RFC 3339. The answer's times
-are in that zone as well.`,
+TIME is interpreted in the job's time zone, and the output uses that zone too.
+Accepted forms are "2027-03-28 02:30", "yesterday 02:30", "sunday 02:30",
+"02:30", a day without a time, and RFC 3339.`,
 		Example: `  signalbox job why nightly
   signalbox job why nightly sunday 02:30
   signalbox job why nightly 2027-03-28 02:30 -o json | jq -r .answer`,
-		Args: command.Args(1, 3, "JOB and a TIME"), ValidArgsFunction: a.jobNames,
+		Args: command.Args(1, 3, "JOB and an optional TIME"), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			w, err := c.WhyNot(ctx, given[0], strings.Join(given[1:], " "))
 			if err != nil {
-				return noJob(err, "ask about job %s", given[0])
+				return noJob(err, "explain job %s", given[0])
 			}
 			return a.Show(w, func(o *screen.Screen) {
 				o.Line("%s", screen.Clean(w.Answer))
@@ -291,7 +301,7 @@ are in that zone as well.`,
 				for _, f := range w.Facts {
 					o.Line("  %s", screen.Clean(f))
 				}
-				o.Line("\nTimes are those of %s.", screen.Clean(w.Zone))
+				o.Line("\nTimes are in %s.", screen.Clean(w.Zone))
 			})
 		}),
 	}

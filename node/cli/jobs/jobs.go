@@ -15,12 +15,13 @@ import (
 func newJobs(a *app) *cobra.Command {
 	var q client.JobQuery
 	cmd := &cobra.Command{
-		Use: "jobs [JOB]", Short: "What is called by schedule: when next, and what became of it last",
-		Long: `Lists the jobs, or shows how one stands: whether it waits, runs, is paused, disabled or over,
-when it is called next, and what became of the last call. What a job does is in its
-definition: "signalbox get job NAME". Times are those of your own clock.
+		Use: "jobs [JOB]", Short: "List jobs with their next and last runs",
+		Long: `Lists all jobs, or shows the status of one: its state (waiting, running, paused,
+disabled or over), its next run and the outcome of its last run. Times are shown
+in your local time zone.
 
-A job is made as every other definition is, by "signalbox set job NAME" or from a file.`,
+A job is a definition. Create one with "signalbox set job NAME" or from a file,
+and view it with "signalbox get job NAME".`,
 		Example: `  signalbox set job nightly service=orders.close cron='30 2 * * *' zone=Europe/Warsaw
   signalbox jobs
   signalbox jobs nightly
@@ -48,8 +49,8 @@ A job is made as every other definition is, by "signalbox set job NAME" or from 
 			return a.Show(all, func(o *screen.Screen) { jobTable(o, all) })
 		}),
 	}
-	cmd.Flags().StringVar(&q.State, "state", "", "only those in this state: waiting, running, paused, disabled or over")
-	cmd.Flags().StringVar(&q.Text, "search", "", "only those with this in name, service or description")
+	cmd.Flags().StringVar(&q.State, "state", "", "filter by state: waiting, running, paused, disabled or over")
+	cmd.Flags().StringVar(&q.Text, "search", "", "filter by text in the name, service or description")
 	_ = cmd.RegisterFlagCompletionFunc("state", command.Fixed("waiting", "running", "paused", "disabled", "over"))
 	return cmd
 }
@@ -61,13 +62,13 @@ func (a *app) noteSchedule(ctx context.Context, c *client.Client) error {
 	}
 	s, err := c.Schedule(ctx)
 	if err != nil {
-		return fmt.Errorf("look at the schedule: %w", err)
+		return fmt.Errorf("get scheduler status: %w", err)
 	}
 	switch {
 	case s.Pause != nil:
-		a.Warn("all jobs are paused%s; to go on: signalbox job resume --all", pauseText(*s.Pause))
+		a.Warn("all jobs are paused%s; to resume: signalbox job resume --all", pauseText(*s.Pause))
 	case s.State != "up":
-		a.Warn("the schedule is %s: %s", s.State, screen.Clean(s.Why))
+		a.Warn("the scheduler is %s: %s", s.State, screen.Clean(s.Why))
 	}
 	return nil
 }
@@ -96,7 +97,7 @@ func pauseText(p client.Pause) string {
 
 func jobTable(o *screen.Screen, all []client.Job) {
 	if len(all) == 0 {
-		o.Line("there is no such job")
+		o.Line("no jobs found")
 		return
 	}
 	var rows [][]screen.Cell
@@ -159,10 +160,11 @@ func newNext(a *app) *cobra.Command {
 	q := client.NextQuery{}
 	var from string
 	cmd := &cobra.Command{
-		Use: "next [JOB]", Short: "When jobs are called next",
-		Long: `Lists the next calls of a job, or of all jobs in the order of time: by your own clock, and by
-the clock of the job's time zone. A note says what a change to or from summer time does to a
-call. A job that is disabled, over, or paused without an end has none.`,
+		Use: "next [JOB]", Short: "List upcoming job runs",
+		Long: `Lists the upcoming runs of one job or of all jobs in chronological order, in
+both your local time and the job's time zone. Runs affected by a daylight saving
+time change have a note. Jobs that are disabled, finished or paused indefinitely
+have no upcoming runs.`,
 		Example: `  signalbox next
   signalbox next nightly -n 30
   signalbox next nightly --from 2027-03-27
@@ -170,7 +172,7 @@ call. A job that is disabled, over, or paused without an end has none.`,
 		Args: command.Args(0, 1, "JOB"), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) (err error) {
 			if q.N < 1 || q.N > 1000 {
-				return command.Usagef("--count is %d; a number from 1 to 1000 is needed", q.N)
+				return command.Usagef("invalid --count %d: must be between 1 and 1000", q.N)
 			}
 			if q.From, err = command.FlagTime("--from", from, time.Now(), true); err != nil {
 				return err
@@ -180,7 +182,7 @@ call. A job that is disabled, over, or paused without an end has none.`,
 			}
 			calls, err := c.NextCalls(ctx, q)
 			if err != nil {
-				return noJob(err, "list next calls")
+				return noJob(err, "list upcoming runs")
 			}
 			warned := map[string]bool{}
 			for _, call := range calls {
@@ -192,14 +194,14 @@ call. A job that is disabled, over, or paused without an end has none.`,
 			return a.Show(command.NotNil(calls), func(o *screen.Screen) { nextTable(o, calls) })
 		}),
 	}
-	cmd.Flags().IntVarP(&q.N, "count", "n", 10, "how many, up to 1000")
-	cmd.Flags().StringVar(&from, "from", "", "only after this: a time, or a duration from now")
+	cmd.Flags().IntVarP(&q.N, "count", "n", 10, "number of runs, up to 1000")
+	cmd.Flags().StringVar(&from, "from", "", "start from this time, or this duration from now")
 	return cmd
 }
 
 func nextTable(o *screen.Screen, calls []client.Planned) {
 	if len(calls) == 0 {
-		o.Line("nothing will be called by schedule")
+		o.Line("no runs are scheduled")
 		return
 	}
 	var rows [][]screen.Cell

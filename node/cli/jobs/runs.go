@@ -21,12 +21,14 @@ func newRuns(a *app) *cobra.Command {
 	var since string
 	var own bool
 	cmd := &cobra.Command{
-		Use: "runs [JOB]", Short: "What became of the calls of jobs, the newest first",
-		Long: `Lists the calls of a job, or of all jobs: each one that was planned is here, also one that was
-left out, with the reason. WAS LATE is the time from when a call was planned to when it began.
+		Use: "runs [JOB]", Short: "List job runs and their outcomes",
+		Long: `Lists the runs of one job or of all jobs, newest first. Every scheduled run
+appears, including skipped runs with the reason. WAS LATE is the delay between
+the scheduled time and the actual start.
 
-unknown means that a node was lost with the call in hand, so nobody knows whether it was done.
---own shows what the cluster does for itself, such as removing what is too old.`,
+The state unknown means that the node failed during the run, so the run may or
+may not have completed. --own lists the cluster's internal jobs, such as the
+removal of expired data.`,
 		Example: `  signalbox runs nightly
   signalbox runs --state failed,timed_out --since 24h
   signalbox runs nightly -o json | jq '.[] | select(.delay_ms > 1000)'
@@ -34,7 +36,7 @@ unknown means that a node was lost with the call in hand, so nobody knows whethe
 		Args: command.Args(0, 1, "JOB"), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) (err error) {
 			if q.Limit < 1 || q.Limit > 999 {
-				return command.Usagef("--count is %d; a number from 1 to 999 is needed", q.Limit)
+				return command.Usagef("invalid --count %d: must be between 1 and 999", q.Limit)
 			}
 			if q.From, err = command.SinceTime(since, time.Now()); err != nil {
 				return err
@@ -51,11 +53,11 @@ unknown means that a node was lost with the call in hand, so nobody knows whethe
 			return a.Show(wholeRuns(page.Items), func(o *screen.Screen) { runTable(o, page) })
 		}),
 	}
-	cmd.Flags().StringSliceVar(&q.States, "state", nil, "only in these states: "+strings.Join(runStates, ", "))
-	cmd.Flags().StringVar(&since, "since", "", "only what was planned since: a duration or a time")
-	cmd.Flags().IntVarP(&q.Limit, "count", "n", 30, "at most so many, up to 999")
-	cmd.Flags().StringVar(&q.Before, "before", "", "only those before the run with this id: the next page")
-	cmd.Flags().BoolVar(&own, "own", false, "the cluster's own jobs in the place of yours")
+	cmd.Flags().StringSliceVar(&q.States, "state", nil, "filter by state: "+strings.Join(runStates, ", "))
+	cmd.Flags().StringVar(&since, "since", "", "show only runs scheduled since this time or duration ago")
+	cmd.Flags().IntVarP(&q.Limit, "count", "n", 30, "maximum number of runs, up to 999")
+	cmd.Flags().StringVar(&q.Before, "before", "", "show only runs before this run ID, for paging")
+	cmd.Flags().BoolVar(&own, "own", false, "list the cluster's internal jobs instead of user jobs")
 	_ = cmd.RegisterFlagCompletionFunc("state", command.Fixed(runStates...))
 	return cmd
 }
@@ -89,7 +91,7 @@ func wholeRuns(runs []client.Run) []wholeRun {
 
 func runTable(o *screen.Screen, page client.List[client.Run]) {
 	if len(page.Items) == 0 {
-		o.Line("there is no such run")
+		o.Line("no runs found")
 		return
 	}
 	var rows [][]screen.Cell
@@ -101,7 +103,7 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 	}
 	o.Table([]string{"PLANNED", "JOB", "STATE", "BY", "NODE", "WAS LATE", "TOOK", "WHY"}, rows)
 	if page.Next != "" {
-		o.Line("older ones:  --before %s", page.Next)
+		o.Line("next page:  --before %s", page.Next)
 	}
 }
 
@@ -134,7 +136,7 @@ func (a *app) outcome(r client.Run) error {
 	}
 	if r.State != "done" {
 		what := map[string]string{
-			"failed": "it failed", "timed_out": "it took longer than it may", "skipped": "it was left out", "unknown": "nobody knows whether it was done",
+			"failed": "the run failed", "timed_out": "the run timed out", "skipped": "the run was skipped", "unknown": "the outcome is unknown",
 		}[r.State]
 		reason := screen.Pick(r.Reason == "", "", ": "+r.Reason)
 		return command.Failf(command.ExitFailed, "run job %s: %s%s%s", r.Job, what, reason, screen.Pick(r.CID == "", "", "\ncid: "+r.CID)).
@@ -144,7 +146,7 @@ func (a *app) outcome(r client.Run) error {
 		return nil
 	}
 	if cut := r.Size - int64(len(r.Output)); cut > 0 {
-		a.Note("The ledger keeps the end of an answer; %s before it are left out.", fmt.Sprint(cut)+" bytes")
+		a.Note("Only the tail of the response is stored; the first %s are omitted.", fmt.Sprint(cut)+" bytes")
 	}
 	return a.WriteAnswer([]byte(r.Output))
 }

@@ -24,7 +24,7 @@ func Commands(shared *command.App) []*cobra.Command {
 // lineOfMissing names the nodes that did not answer.
 func lineOfMissing(o *screen.Screen, c client.Coverage) {
 	if len(c.Missing) > 0 {
-		o.Line("%s did not answer; what they have is missing", screen.Clean(strings.Join(c.Missing, ", ")))
+		o.Line("results are incomplete: no response from %s", screen.Clean(strings.Join(c.Missing, ", ")))
 	}
 }
 

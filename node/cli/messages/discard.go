@@ -15,11 +15,12 @@ import (
 func newDiscard(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "discard ID…", Short: "Resolve failed messages without processing them",
-		Long: `Marks failed messages as resolved without calling their service. They leave the list of
-unresolved messages, and a resend by flags omits them. A failed file moves from the folder failed
-to the folder discarded; nothing is deleted.
+		Long: `Marks failed messages as resolved without calling their service. They are
+removed from the list of unresolved messages and are skipped when you resend by
+filter. A failed file is moved from the failed folder to the discarded folder;
+nothing is deleted.
 
-An ID is that of a message, or a correlation id, which stands for its failed messages.`,
+ID is a message ID, or a correlation ID to select all of its failed messages.`,
 		Example: `  signalbox messages discard 1k2m3n4p5q6r-a1b2c3
   signalbox messages --unresolved --service orders.save -o json |
     jq -r '.[].id' | xargs signalbox messages discard`,

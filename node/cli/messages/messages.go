@@ -22,18 +22,18 @@ type filter struct {
 
 func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.CID, "cid", "", "only with this correlation id")
-	flags.StringVar(&f.Service, "service", "", "only for this service")
-	flags.StringVar(&f.Outgoing, "outgoing", "", "only those that called this connection")
-	flags.StringVar(&f.Channel, "channel", "", "only through this channel")
-	flags.StringVar(&f.Node, "node", "", "only on this node")
-	flags.StringSliceVar(&f.Outcome, "outcome", nil, "only those that were: done, failed, refused, slow")
-	flags.BoolVar(&f.failed, "failed", false, "only those that failed: --outcome failed")
-	flags.BoolVar(&f.Unresolved, "unresolved", false, "only failed messages that need a resend or a discard")
-	flags.BoolVar(&f.slow, "slow", false, "only those that were slow: --outcome slow")
-	flags.StringVar(&f.since, "since", "", "only since then: a duration or a time")
-	flags.StringVar(&f.until, "until", "", "only before then")
-	flags.StringVar(&f.Search, "search", "", "only with this text in the error, the path or the content, or with FIELD=VALUE in the content")
+	flags.StringVar(&f.CID, "cid", "", "filter by correlation ID")
+	flags.StringVar(&f.Service, "service", "", "filter by service")
+	flags.StringVar(&f.Outgoing, "outgoing", "", "filter by outgoing connection called")
+	flags.StringVar(&f.Channel, "channel", "", "filter by channel")
+	flags.StringVar(&f.Node, "node", "", "filter by node")
+	flags.StringSliceVar(&f.Outcome, "outcome", nil, "filter by outcome: done, failed, refused or slow")
+	flags.BoolVar(&f.failed, "failed", false, "shorthand for --outcome failed")
+	flags.BoolVar(&f.Unresolved, "unresolved", false, "select only failed messages that still need to be resent or discarded")
+	flags.BoolVar(&f.slow, "slow", false, "shorthand for --outcome slow")
+	flags.StringVar(&f.since, "since", "", "select only messages since this time or duration ago")
+	flags.StringVar(&f.until, "until", "", "select only messages before this time or duration ago")
+	flags.StringVar(&f.Search, "search", "", "filter by text in the error, path or content, or by FIELD=VALUE in the content")
 	for name, kind := range map[string]string{"service": "service", "channel": "channel", "outgoing": "outgoing"} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.DefinitionNames(c, kind), command.NoFiles
@@ -64,15 +64,18 @@ func newMessages(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Annotations: map[string]string{command.NeedsNoChild: "yes"},
 
-		Use: "messages", Short: "What came through the cluster, the newest first, and send it again",
-		Long: `Lists the messages that came through channels, jobs and calls by hand, on all nodes. Those that
-failed or were slow are always there; of the others the monitoring definition says how many are
-kept. refused means that the sender was at fault.
+		Use: "messages", Short: "List, inspect, resend and discard messages",
+		Long: `Lists the messages from channels, jobs and manual calls on all nodes, newest
+first. Failed and slow messages are always recorded; the monitoring definition
+controls how many of the others are. The outcome refused indicates a client
+error.
 
-Each message has one row, however many attempts it had. STATE is retrying, unresolved, or how the
-message was resolved: resent, retried or discarded.
+Each message has one row, regardless of the number of attempts. STATE is
+retrying, unresolved, or how the message was resolved: resent, retried or
+discarded.
 
-signalbox trace with the correlation id of a message shows all that was done for it.`,
+To see how a message was processed, pass its correlation ID to "signalbox
+trace".`,
 		Example: `  signalbox messages --unresolved
   signalbox messages --failed --since 1h
   signalbox messages --service orders.save --search customer=4711
@@ -84,7 +87,7 @@ signalbox trace with the correlation id of a message shows all that was done for
 				return err
 			}
 			if q.Limit < 1 || q.Limit > 1000 {
-				return command.Usagef("--count is %d; a number from 1 to 1000 is needed", q.Limit)
+				return command.Usagef("invalid --count %d: must be between 1 and 1000", q.Limit)
 			}
 			page, err := list(ctx, c, q)
 			if err != nil {
@@ -94,8 +97,8 @@ signalbox trace with the correlation id of a message shows all that was done for
 		}),
 	}
 	f.flags(a, cmd)
-	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "at most so many, up to 1000")
-	cmd.Flags().StringVar(&f.After, "after", "", "the next page, as the page before says")
+	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "maximum number of messages, up to 1000")
+	cmd.Flags().StringVar(&f.After, "after", "", "cursor printed by the previous page, for paging")
 	cmd.AddCommand(newShow(a), newResend(a), newDiscard(a))
 	return cmd
 }
@@ -151,7 +154,7 @@ func wholeMessages(all []client.Message) []wholeMessage {
 
 func messageTable(o *screen.Screen, page client.Messages) {
 	if len(page.Items) == 0 && page.Next == "" {
-		o.Line("there is no such message")
+		o.Line("no messages found")
 	}
 	var rows [][]screen.Cell
 	for _, m := range page.Items {
@@ -164,7 +167,7 @@ func messageTable(o *screen.Screen, page client.Messages) {
 		o.Table([]string{"AT", "OUTCOME", "TOOK", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "WHY"}, rows)
 	}
 	if page.Next != "" {
-		o.Line("older ones:  --after %s", page.Next)
+		o.Line("next page:  --after %s", page.Next)
 	}
 	lineOfMissing(o, page.Coverage)
 }
@@ -179,9 +182,10 @@ func why(m client.Message) string {
 
 func newShow(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "show ID", Short: "What went into a service and what came out, as far as it is kept",
-		Long: `Writes the content that is kept of a message. By default that is what went into those that
-failed. The audit log has an entry of each look. The ids are those of: signalbox messages -o json`,
+		Use: "show ID", Short: "Show the stored input and output of a message",
+		Long: `Prints the stored content of a message. By default, only the input of failed
+messages is stored. Every access is recorded in the audit log. To find message
+IDs, run "signalbox messages -o json".`,
 		Example: `  signalbox messages show 1k2m3n4p5q6r-a1b2c3`,
 		Args:    command.Args(1, 1, "ID"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -191,10 +195,10 @@ failed. The audit log has an entry of each look. The ids are those of: signalbox
 			}
 			return a.Show(m, func(o *screen.Screen) {
 				if m.Input == nil && m.Output == nil {
-					o.Line("nothing is kept of its content; the monitoring definition says of which messages it is")
+					o.Line("no content is stored for this message; the monitoring definition controls which content is stored")
 				}
-				content(o, "went in", m.Input)
-				content(o, "came out", m.Output)
+				content(o, "input", m.Input)
+				content(o, "output", m.Output)
 			})
 		}),
 	}
@@ -206,7 +210,7 @@ func content(o *screen.Screen, what string, c *client.Content) {
 	}
 	o.Line("%s: %s, %s", what, screen.Clean(c.Type), screen.FormatBytes(c.Size))
 	if c.Base64 != nil {
-		o.Line("it is no text; -o json has it as base64")
+		o.Line("binary content; use -o json to get it as base64")
 		return
 	}
 	o.Write(screen.CleanText(c.Text) + "\n")

@@ -17,17 +17,20 @@ func newResend(a *app) *cobra.Command {
 	var in client.Resend
 	then, yes, most := false, false, 0
 	cmd := &cobra.Command{
-		Use: "resend [ID…]", Short: "Send messages again, each with a new correlation id",
-		Long: `Calls the services of messages again with what went into them, one after the other, the oldest
-first, and says what became of each. An ID is that of a message, or a correlation id, for those of
-its messages that failed. Without ids, flags select the messages; of those that failed,
-unless --outcome says otherwise, each that is not resolved.
+		Use: "resend [ID…]", Short: "Resend messages, each with a new correlation ID",
+		Long: `Calls each message's service again with the original input, one message at a
+time and oldest first, and reports the outcomes. ID is a message ID, or a
+correlation ID to select all of its failed messages. Without IDs, the filter
+flags select the messages: unresolved failures, unless --outcome is set.
 
-A service gets what the first call had: the file, path parameters, query, and headers without
-credentials. A success resolves the message and moves its file out of the folder failed. Naming a
-resolved message by its id repeats it, with a warning; on a terminal, after confirmation.
+The service receives the original file, path parameters, query and headers,
+without credentials. A successful resend resolves the message and moves its file
+out of the failed folder. If you pass the ID of a resolved message, it is
+processed again with a warning; on a terminal, the command asks for confirmation
+first.
 
-They go to the services as they are now; with --then to the code that had worked on them.`,
+Messages go to the current version of the service. With --then, they go to the
+version that originally processed them.`,
 		Example: `  signalbox messages resend 1k2m3n4p5q6r-a1b2c3
   signalbox messages resend 7090d8db391b84d7739b33f3f84e143d
   signalbox messages resend --service orders.save --since 2h --dry-run
@@ -41,11 +44,11 @@ They go to the services as they are now; with --then to the code that had worked
 			isFiltered := selects(q)
 			switch {
 			case len(given) > 0 && isFiltered:
-				return command.Usagef("ids and flags that select messages are given; one of them is needed")
+				return command.Usagef("specify either message IDs or filter flags, not both")
 			case len(given) == 0 && !isFiltered:
-				return command.Usagef("say which messages: their ids, or flags such as --service and --since")
+				return command.Usagef("no messages selected: pass message IDs, or filter flags such as --service and --since")
 			case most < 1:
-				return command.Usagef("--most is %d; a number from 1 up is needed", most)
+				return command.Usagef("invalid --most %d: must be at least 1", most)
 			}
 			in.IDs, in.Key = given, odb.NewID()
 			if then {
@@ -62,10 +65,10 @@ They go to the services as they are now; with --then to the code that had worked
 		}),
 	}
 	f.flags(a, cmd)
-	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "only say which would be sent")
-	cmd.Flags().BoolVar(&then, "then", false, "to the code that had worked on them")
-	cmd.Flags().IntVar(&most, "most", 100, "at most so many")
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "repeat resolved messages without asking")
+	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "list the messages without resending them")
+	cmd.Flags().BoolVar(&then, "then", false, "use the service version that originally processed each message")
+	cmd.Flags().IntVar(&most, "most", 100, "maximum number of messages to resend")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "resend resolved messages without asking for confirmation")
 	return cmd
 }
 
@@ -86,7 +89,7 @@ func (a *app) confirmRepeats(ctx context.Context, c *client.Client, in client.Re
 	if repeats == 0 {
 		return nil
 	}
-	return a.Confirm("repeat " + screen.Plural(repeats, "resolved message"))
+	return a.Confirm("resend " + screen.Plural(repeats, "resolved message"))
 }
 
 // selects reports whether a query restricts anything.
@@ -109,7 +112,7 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 		}
 		part, err := c.Resend(ctx, in)
 		if err != nil {
-			return fmt.Errorf("send messages again (%d were): %w", len(all.Items), err)
+			return fmt.Errorf("resend messages (%d already resent): %w", len(all.Items), err)
 		}
 		for _, r := range part.Items {
 			if in.SkipResolved && r.Resolved && r.Outcome == "skipped" {
@@ -145,17 +148,17 @@ func (a *app) resent(all client.ResentMessages, dry bool) error {
 		for _, r := range all.Items {
 			word := r.Outcome
 			if dry && word == "waiting" {
-				word = "would be sent"
+				word = "would be resent"
 			}
 			rows = append(rows, screen.Row(r.ID, screen.OrDash(r.Service), screen.Styled(outcomeStyle(r.Outcome), word), screen.OrDash(r.CID), screen.OrDash(r.Error)))
 		}
 		if len(rows) == 0 {
-			o.Line("there is no message to send again")
+			o.Line("no messages to resend")
 		} else {
 			o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "NEW CORRELATION ID", "WHY"}, rows)
 		}
 		if all.Next != "" {
-			o.Line("there are more; --most lets more be sent")
+			o.Line("more messages match; increase --most to resend them")
 		}
 		lineOfMissing(o, all.Coverage)
 	})
@@ -169,7 +172,7 @@ func (a *app) resent(all client.ResentMessages, dry bool) error {
 		}
 	}
 	if err == nil && well < len(all.Items) {
-		err = command.Failf(command.ExitFailed, "%d of %s did not go well", len(all.Items)-well, screen.Plural(len(all.Items), "message"))
+		err = command.Failf(command.ExitFailed, "%d of %s did not succeed", len(all.Items)-well, screen.Plural(len(all.Items), "message"))
 	}
 	return err
 }

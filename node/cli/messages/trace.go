@@ -16,10 +16,11 @@ import (
 
 func newTrace(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "trace CORRELATION-ID", Short: "All that was done for one request, on all nodes, and why it failed",
-		Long: `Shows what became of a request, a message or a run of a job: which services worked on it, which
-connections they used, on which nodes, how long each took, and what failed at which line of the
-service's own source. The correlation id is in each answer (X-Correlation-Id) and in each error.`,
+		Use: "trace CORRELATION-ID", Short: "Trace a request across services and nodes",
+		Long: `Shows how a request, message or job run was processed: the services and
+connections involved, the node and duration of each step, and the source line of
+any failure. Every response (X-Correlation-Id header) and every error includes
+the correlation ID.`,
 		Example: `  signalbox trace 0193d5c2a7f1
   signalbox trace 0193d5c2a7f1 -o json | jq '.spans[] | select(.error)'`,
 		Args: command.Args(1, 1, "CORRELATION-ID"),
@@ -38,9 +39,9 @@ service's own source. The correlation id is in each answer (X-Correlation-Id) an
 
 // unknown says why nothing may be known of a correlation id.
 func unknown(t client.Trace) error {
-	why := "nothing has it, or it went well and was not kept, or is forgotten"
+	why := "not found; the ID is unknown, the request succeeded and was not recorded, or the record has expired"
 	if missing := t.Coverage.Missing; len(missing) > 0 {
-		why += "; " + strings.Join(missing, ", ") + " did not answer"
+		why += "; " + strings.Join(missing, ", ") + " did not respond"
 	}
 	return command.Failf(command.ExitNotFound, "trace %s: %s", screen.Clean(t.CID), why).Trying("signalbox messages --since 1h")
 }
@@ -54,15 +55,15 @@ func show(o *screen.Screen, t client.Trace) {
 	}
 	if len(t.Messages) == 0 { // else they tell more
 		for _, r := range t.Requests {
-			o.Line("%s %s: %s", r.Method, screen.Clean(r.Path), screen.Clean(cmp.Or(r.Why, "the balancer answered it")))
-			o.Facts([2]string{"status", fmt.Sprint(r.Status)}, [2]string{"at", screen.LocalTime(r.Began)}, [2]string{"taken by", r.Node}, [2]string{"from", r.Client})
+			o.Line("%s %s: %s", r.Method, screen.Clean(r.Path), screen.Clean(cmp.Or(r.Why, "handled by the load balancer")))
+			o.Facts([2]string{"status", fmt.Sprint(r.Status)}, [2]string{"at", screen.LocalTime(r.Began)}, [2]string{"received by", r.Node}, [2]string{"from", r.Client})
 		}
 	}
 	for _, r := range t.Runs {
-		o.Line("job %s, planned for %s: %s%s", screen.Clean(r.Job), screen.LocalTime(r.Planned), strings.ReplaceAll(r.State, "_", " "), screen.Pick(r.Reason == "", "", ": "+screen.Clean(r.Reason)))
+		o.Line("job %s, scheduled for %s: %s%s", screen.Clean(r.Job), screen.LocalTime(r.Planned), strings.ReplaceAll(r.State, "_", " "), screen.Pick(r.Reason == "", "", ": "+screen.Clean(r.Reason)))
 	}
 	if t.Missing > 0 {
-		o.Line("%s more than are kept", screen.Plural(t.Missing, "step"))
+		o.Line("%s not recorded", screen.Plural(t.Missing, "step"))
 	}
 	lineOfMissing(o, t.Coverage)
 	shown := map[string]bool{}
@@ -84,10 +85,10 @@ func showNextStep(o *screen.Screen, m client.Message) {
 		o.Line("retrying: another attempt will follow")
 	case m.Outcome != "done":
 		if m.Input || m.Channel != "" && m.Source != "" {
-			o.Line("send it again:  signalbox messages resend %s", m.ID)
+			o.Line("to resend:   signalbox messages resend %s", m.ID)
 		}
 		if m.State == client.MessageFailed {
-			o.Line("discard it:     signalbox messages discard %s", m.ID)
+			o.Line("to discard:  signalbox messages discard %s", m.ID)
 		}
 	}
 }
@@ -97,7 +98,7 @@ func showMessage(o *screen.Screen, m client.Message) {
 	if name == "" {
 		name = strings.TrimSpace(m.Transport + " " + cmp.Or(m.Source, m.Channel))
 	}
-	o.Line("%s %s after %s%s", screen.Clean(name), o.Paint(outcomeStyle(m.Outcome), m.Outcome), screen.FormatMillis(m.TookMS), screen.Pick(m.Status == 0, "", fmt.Sprintf(" with %d", m.Status)))
+	o.Line("%s %s after %s%s", screen.Clean(name), o.Paint(outcomeStyle(m.Outcome), m.Outcome), screen.FormatMillis(m.TookMS), screen.Pick(m.Status == 0, "", fmt.Sprintf(" with status %d", m.Status)))
 	facts := [][2]string{{"at", screen.LocalTime(m.At) + " on " + m.Node}}
 	for _, f := range [][2]string{
 		{"why", m.Error},
@@ -146,13 +147,13 @@ func label(s client.Span) string {
 	case "message":
 		return s.Name
 	case "queue":
-		return "waits " + s.Name
+		return "queued " + s.Name
 	case "security":
-		return "checks who calls"
+		return "authentication"
 	case "input":
-		return "reads the body"
+		return "read body"
 	case "hop":
-		return "handed to " + s.Name
+		return "forwarded to " + s.Name
 	case "outgoing":
 		return s.Name + " " + s.Operation
 	}

@@ -18,7 +18,7 @@ import (
 func newLB(a *app) *cobra.Command {
 	show := newLBShow(a)
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "lb", Short: "How requests are spread over the nodes, and what became of them",
+		Use: "lb", Short: "Inspect load balancing across the nodes",
 		Long: `Every node accepts requests for the whole cluster. It handles them itself while it has a
 free processor core, and forwards the rest. These commands show how requests are distributed;
 without a subcommand, lb runs show. The balancer definition holds the settings.`,
@@ -29,20 +29,21 @@ without a subcommand, lb runs show. The balancer definition holds the settings.`
 
 func newLBShow(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "show", Short: "Each node's part of the requests, and why it gets fewer",
-		Long: `Shows for each node whether it gets requests and since when, how many it has, had and
-failed, and how long they took: half of them, 95 and 99 of 100 stayed below. RATE and times
-are of the last half minute to minute, the rest since the node started.
+		Use: "show", Short: "Show each node's share of requests, errors and latency",
+		Long: `Shows each node's load balancing state, request counts and latency percentiles
+(P50, P95, P99). RATE and latency cover the last 30 to 60 seconds; the counters
+are totals since the node started.
 
-RETRIED requests came to the node after another one had failed them. A node is EJECTED for a
-while when it fails requests or is much slower than the others.`,
+RETRIED counts requests that the node received after they failed on another
+node. EJECTED counts how often the node was temporarily excluded for failing
+requests or being much slower than the others.`,
 		Example: `  signalbox lb show
   signalbox lb show -o json | jq '.nodes[] | select(.why) | .name, .why'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			b, err := c.Balancer(ctx)
 			if err != nil {
-				return fmt.Errorf("look at the balancer: %w", err)
+				return fmt.Errorf("get load balancer status: %w", err)
 			}
 			return a.Show(b, func(o *screen.Screen) {
 				var rows [][]screen.Cell
@@ -60,10 +61,10 @@ while when it fails requests or is much slower than the others.`,
 					}
 				}
 				if b.Queued > 0 {
-					o.Line("%s for a turn", screen.Plural(b.Queued, "request waits"))
+					o.Line("%s queued", screen.Plural(b.Queued, "request"))
 				}
 				for _, code := range slices.Sorted(maps.Keys(b.Refused)) {
-					o.Line("refused as %s: %d", screen.Clean(code), b.Refused[code])
+					o.Line("rejected as %s: %d", screen.Clean(code), b.Refused[code])
 				}
 				lineOfMissing(o, b.Coverage)
 			})
@@ -74,15 +75,16 @@ while when it fails requests or is much slower than the others.`,
 // lineOfMissing names the nodes that did not answer.
 func lineOfMissing(o *screen.Screen, c client.Coverage) {
 	if len(c.Missing) > 0 {
-		o.Line("without %s, which did not answer", screen.Clean(strings.Join(c.Missing, ", ")))
+		o.Line("results are incomplete: no response from %s", screen.Clean(strings.Join(c.Missing, ", ")))
 	}
 }
 
 func newLBSessions(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "sessions", Short: "Requests that have not ended, the oldest first",
-		Long: `Lists the requests of clients that have not ended, on all nodes: which node took each, and
-which one works on it. One without a node waits for its turn.`,
+		Use: "sessions", Short: "List in-flight requests, oldest first",
+		Long: `Lists the client requests in flight on all nodes, with the node that received
+each request and the node that is processing it. A request without a processing
+node is queued.`,
 		Example: `  signalbox lb sessions
   signalbox lb sessions -o json | jq '.items[] | select(.total_ms > 10000)'`,
 		Args: command.NoArgs,
@@ -113,17 +115,18 @@ func lineOfRest(o *screen.Screen, p client.RequestRecords) {
 
 func newLBErrors(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "errors", Short: "The last requests that went wrong, the newest first",
-		Long: `Lists the last requests that were refused by the balancer, failed (500 and above), broke
-off, needed a second node or a second for their answer to begin, on all nodes. Each node
-remembers 500 of them until it restarts.`,
+		Use: "errors", Short: "List recent failed and slow requests, newest first",
+		Long: `Lists recent requests on all nodes that the load balancer rejected, or that
+failed (status 500 or above), were aborted, were retried on another node, or
+took a second or more to start responding. Each node keeps the last 500 in
+memory until it restarts.`,
 		Example: `  signalbox lb errors
   signalbox lb errors -o json | jq '.items[] | select(.end == "busy") | .client'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			p, err := c.Failed(ctx, "")
 			if err != nil {
-				return fmt.Errorf("list requests that went wrong: %w", err)
+				return fmt.Errorf("list failed requests: %w", err)
 			}
 			return a.Show(p, func(o *screen.Screen) {
 				var rows [][]screen.Cell
@@ -147,18 +150,20 @@ func statusOf(r client.RequestRecord) string {
 
 func newLBWhy(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "why NODE|CORRELATION-ID", Short: "Why a node gets no requests, or what became of one request",
-		Long: `With the name of a node: how each node sees it, and why it gets no requests or fewer than its
-share. With the correlation id of a request (X-Correlation-Id of its answer): where it was,
-for how long, and what went wrong. Requests that went well are in the access log, if the
-balancer definition wants it.`,
-		Example: `  signalbox lb why box-2
+		Use: "why NODE|CORRELATION-ID", Short: "Explain a node's share of traffic or a request's outcome",
+		Long: `With a node name, shows how every node sees that node and why it receives no
+requests or less than its share.
+
+With a correlation ID (the X-Correlation-Id response header), shows where the
+request was processed, how long it took and what went wrong. Successful requests
+appear only in the access log, if it is enabled in the balancer definition.`,
+		Example: `  signalbox lb why node-2
   signalbox lb why 0193d5c2a7f1`,
 		Args: command.Args(1, 1, "NODE or CORRELATION-ID"), ValidArgsFunction: a.nodeNames(1),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			b, err := c.Balancer(ctx)
 			if err != nil {
-				return fmt.Errorf("look at the balancer: %w", err)
+				return fmt.Errorf("get load balancer status: %w", err)
 			}
 			for _, n := range b.Nodes {
 				if n.Name == given[0] {
@@ -177,9 +182,9 @@ func whyNode(o *screen.Screen, n client.Backend, b client.Balancer) {
 	case n.Why != "":
 		o.Line("%s is %s: %s", screen.Clean(n.Name), n.State, screen.Clean(n.Why))
 	case n.State != "up":
-		o.Line("%s is %s and gets no new requests", screen.Clean(n.Name), n.State)
+		o.Line("%s is %s and receives no new requests", screen.Clean(n.Name), n.State)
 	default:
-		o.Line("%s gets its share of the requests", screen.Clean(n.Name))
+		o.Line("%s receives its full share of requests", screen.Clean(n.Name))
 	}
 	var rows [][]screen.Cell
 	for _, v := range b.Views {
@@ -188,7 +193,7 @@ func whyNode(o *screen.Screen, n client.Backend, b client.Balancer) {
 		case v.CheckError != "":
 			check = v.CheckError
 		case !v.CheckedAt.IsZero():
-			check = "answered after " + screen.FormatMillis(v.CheckMS)
+			check = "responded in " + screen.FormatMillis(v.CheckMS)
 		}
 		rows = append(rows, screen.Row(v.By, screen.State(v.State), v.Since, v.Requests, v.Errors, check, screen.OrDash(v.Why)))
 	}
@@ -202,23 +207,23 @@ func (a *app) whyRequest(ctx context.Context, c *client.Client, cid string) erro
 		p, err = c.Failed(ctx, cid)
 	}
 	if err != nil {
-		return fmt.Errorf("look for request %s: %w", screen.Clean(cid), err)
+		return fmt.Errorf("look up request %s: %w", screen.Clean(cid), err)
 	}
 	if len(p.Items) == 0 {
-		return command.Failf(command.ExitNotFound, "%s is no node, and no request that runs or went wrong lately has this correlation id: it went well, or is forgotten", screen.Clean(cid)).
+		return command.Failf(command.ExitNotFound, "%s matches no node and no in-flight or recently failed request; the request may have succeeded, or its record has expired", screen.Clean(cid)).
 			Trying("signalbox lb errors")
 	}
 	return a.Show(p, func(o *screen.Screen) {
 		for _, r := range p.Items {
-			end := "has run for " + screen.FormatMillis(r.TotalMS)
+			end := "has been running for " + screen.FormatMillis(r.TotalMS)
 			if r.End != "" {
-				end = fmt.Sprintf("ended after %s with %s", screen.FormatMillis(r.TotalMS), cmp.Or(statusOf(r), "no answer"))
+				end = fmt.Sprintf("finished after %s with %s", screen.FormatMillis(r.TotalMS), cmp.Or(statusOf(r), "no response"))
 			}
 			o.Line("%s %s %s", r.Method, screen.Clean(r.Path), end)
 			o.Facts(
-				[2]string{"Why", screen.OrDash(r.Why)}, [2]string{"Client", r.Client}, [2]string{"Taken by", r.Node}, [2]string{"Node", screen.OrDash(r.Backend)},
-				[2]string{"At", screen.LocalTime(r.Began)}, [2]string{"Handed over after", screen.FormatMillis(r.QueueMS)},
-				[2]string{"Answer after", screen.FormatMillis(r.FirstByteMS)}, [2]string{"Nodes before", fmt.Sprint(r.Retries)},
+				[2]string{"Why", screen.OrDash(r.Why)}, [2]string{"Client", r.Client}, [2]string{"Received by", r.Node}, [2]string{"Node", screen.OrDash(r.Backend)},
+				[2]string{"At", screen.LocalTime(r.Began)}, [2]string{"Forwarded after", screen.FormatMillis(r.QueueMS)},
+				[2]string{"First byte after", screen.FormatMillis(r.FirstByteMS)}, [2]string{"Retries", fmt.Sprint(r.Retries)},
 			)
 		}
 		lineOfMissing(o, p.Coverage)

@@ -14,11 +14,12 @@ import (
 func newConnections(a *app) *cobra.Command {
 	var everywhere bool
 	cmd := &cobra.Command{
-		Use: "connections", Short: "Health of the outgoing connections",
-		Long: `Lists the outgoing connections of the node that answers: whether the far side is
-up, since when, and the last error while it is down. One that nothing has used since
-the node started is unknown; "signalbox ping" asks it. With --all it is down when it is
-down for any node.`,
+		Use: "connections", Short: "Show the health of outgoing connections",
+		Long: `Lists the outgoing connections of the responding node, with the state of each
+remote system, the time of the last state change and, if it is down, the last
+error. A connection that has not been used since the node started is unknown;
+test it with "signalbox ping". With --all, a connection is shown as down if it
+is down on any node.`,
 		Example: `  signalbox connections
   signalbox connections --all
   signalbox connections -o json | jq -r '.[] | select(.state == "down") | .name'`,
@@ -45,15 +46,16 @@ down for any node.`,
 			})
 		}),
 	}
-	cmd.Flags().BoolVar(&everywhere, "all", false, "health for all nodes together")
+	cmd.Flags().BoolVar(&everywhere, "all", false, "combine the health reported by all nodes")
 	return cmd
 }
 
 func newPing(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "ping NAME", Short: "Ask the far side of an outgoing connection",
-		Long: `Asks the far side of an outgoing connection now, from the node that answers, and
-says how long that took. A far side that does not answer is exit code 1.`,
+		Use: "ping NAME", Short: "Test an outgoing connection",
+		Long: `Contacts the remote system of an outgoing connection from the responding node,
+and reports the latency. If the remote system does not respond, the exit code is
+1.`,
 		Example: `  signalbox ping erp
   signalbox ping erp -o json | jq .took_ms`,
 		Args: command.Args(1, 1, "NAME"),
@@ -74,11 +76,11 @@ says how long that took. A far side that does not answer is exit code 1.`,
 			}
 			if p.OK || a.Flags.Output != command.OutputTable {
 				err = a.Show(p, func(o *screen.Screen) {
-					o.Line("%s answers after %s", screen.Clean(p.Name), screen.FormatMillis(p.TookMS))
+					o.Line("%s responded in %s", screen.Clean(p.Name), screen.FormatMillis(p.TookMS))
 				})
 			}
 			if err == nil && !p.OK {
-				return command.Failf(command.ExitFailed, "ping %s: no good answer after %s: %s", p.Name, screen.FormatMillis(p.TookMS), p.Error)
+				return command.Failf(command.ExitFailed, "ping %s: failed after %s: %s", p.Name, screen.FormatMillis(p.TookMS), p.Error)
 			}
 			return err
 		}),

@@ -23,14 +23,14 @@ type timeFlags struct {
 
 func (f *timeFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
-	flags.StringVar(&f.last, "last", "", "of all nodes in the last so long, such as 1h or 30d")
-	flags.StringVar(&f.from, "from", "", "of all nodes from then on: a time, or a duration before now")
-	flags.StringVar(&f.to, "to", "", "with --from: until then; now when absent")
-	flags.StringVar(&f.q.Compare, "compare", "", "with the time just before, or a day, week or year earlier: before, day, week, year")
-	flags.StringVar(&f.q.Scope, "scope", "", "figures of service, channel, outgoing (connections) or node")
-	flags.StringVar(&f.q.By, "by", "", "what comes first: time (all that was spent), count, failed, slowest, name")
-	flags.IntVarP(&f.q.Limit, "count", "n", 0, "at most so many names")
-	flags.BoolVar(&f.csv, "csv", false, "a table for spreadsheets")
+	flags.StringVar(&f.last, "last", "", "report on all nodes over this recent period, such as 1h or 30d")
+	flags.StringVar(&f.from, "from", "", "report on all nodes since this time or duration ago")
+	flags.StringVar(&f.to, "to", "", "end of the period that starts at --from (default: now)")
+	flags.StringVar(&f.q.Compare, "compare", "", "compare with an earlier period: before (the preceding period), day, week or year")
+	flags.StringVar(&f.q.Scope, "scope", "", "group by service, channel, outgoing (connection) or node")
+	flags.StringVar(&f.q.By, "by", "", "sort by time (total time spent), count, failed, slowest or name")
+	flags.IntVarP(&f.q.Limit, "count", "n", 0, "maximum number of rows")
+	flags.BoolVar(&f.csv, "csv", false, "print CSV")
 	for name, values := range map[string][]string{
 		"compare": {"before", "day", "week", "year"}, "scope": {"service", "channel", "outgoing", "node"}, "by": {"time", "count", "failed", "slowest", "name"},
 	} {
@@ -47,10 +47,10 @@ func (f *timeFlags) wanted() bool {
 func (f *timeFlags) query(now time.Time) (q client.FiguresQuery, err error) {
 	q = f.q
 	if f.last != "" && f.from+f.to != "" {
-		return q, command.Usagef("--last goes without --from and --to")
+		return q, command.Usagef("--last cannot be used with --from or --to")
 	}
 	if f.to != "" && f.from == "" {
-		return q, command.Usagef("--to needs --from")
+		return q, command.Usagef("--to requires --from")
 	}
 	for _, flag := range []struct {
 		name, text string
@@ -127,17 +127,17 @@ func (a *app) showTime(ctx context.Context, c *client.Client, f *timeFlags, chan
 	if f.csv {
 		table, err := c.FiguresTable(ctx, q)
 		if err != nil {
-			return fmt.Errorf("get figures: %w", err)
+			return fmt.Errorf("get statistics: %w", err)
 		}
 		a.Out.Write(string(table))
 		return a.Out.Err
 	}
 	r, err := c.Figures(ctx, q)
 	if err != nil {
-		return fmt.Errorf("get figures: %w", err)
+		return fmt.Errorf("get statistics: %w", err)
 	}
 	if q.Name != "" && len(r.Items) == 0 {
-		return command.Failf(command.ExitNotFound, "there are no figures of the %s %s in that time", r.Scope, q.Name).Trying("signalbox stats --scope %s --last 30d", r.Scope)
+		return command.Failf(command.ExitNotFound, "no statistics for %s %s in that period", r.Scope, q.Name).Trying("signalbox stats --scope %s --last 30d", r.Scope)
 	}
 	return a.Show(timedOf(r), func(o *screen.Screen) { timeTable(o, r) })
 }
@@ -171,9 +171,9 @@ func timeTable(o *screen.Screen, r client.FiguresRange) {
 func newSlow(a *app) *cobra.Command {
 	f := timeFlags{last: "1h"}
 	cmd := &cobra.Command{
-		Use: "slow", Short: "The slowest services and connections of the last hour",
-		Long: `Lists the services, and the connections to other systems, of whose calls in the last hour
-5 in 100 took longest (P95), on all nodes together.`,
+		Use: "slow", Short: "List the slowest services and connections",
+		Long: `Lists the services and outgoing connections with the highest 95th percentile
+(P95) latency across all nodes. The default period is the last hour.`,
 		Example: `  signalbox slow
   signalbox slow --last 24h -n 20
   signalbox slow -o json | jq '.[].name'`,
@@ -188,7 +188,7 @@ func newSlow(a *app) *cobra.Command {
 			for _, q.Scope = range []string{"service", "outgoing"} {
 				r, err := c.Figures(ctx, q)
 				if err != nil {
-					return fmt.Errorf("get figures: %w", err)
+					return fmt.Errorf("get statistics: %w", err)
 				}
 				found, rows = append(found, r), append(rows, timedOf(r)...)
 			}
@@ -200,7 +200,7 @@ func newSlow(a *app) *cobra.Command {
 		}),
 	}
 	f.q.By = "slowest"
-	cmd.Flags().StringVar(&f.last, "last", "1h", "in the last so long, such as 15m or 7d")
-	cmd.Flags().IntVarP(&f.q.Limit, "count", "n", 10, "at most so many of each")
+	cmd.Flags().StringVar(&f.last, "last", "1h", "period to report on, such as 15m or 7d")
+	cmd.Flags().IntVarP(&f.q.Limit, "count", "n", 10, "maximum number of rows per table")
 	return cmd
 }

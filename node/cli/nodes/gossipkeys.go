@@ -14,10 +14,10 @@ import (
 
 func newGossipKeys(a *app) *cobra.Command {
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "gossip-keys", Short: "The keys that encrypt gossip",
-		Long: `Shows the ids of the keys that each node encrypts and decrypts gossip with; the
-first of a node encrypts. Ids say nothing of a key. When all is well every node has
-the same one key.`,
+		Use: "gossip-keys", Short: "List and rotate gossip encryption keys",
+		Long: `Lists the IDs of each node's gossip keys. A node encrypts with its first key and
+can decrypt with any of them. An ID reveals nothing about the key. Normally all
+nodes have the same single key.`,
 		Example: `  signalbox gossip-keys
   signalbox gossip-keys rotate`,
 	}, newGossipKeysRotate(a)), a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
@@ -31,14 +31,16 @@ the same one key.`,
 
 func newGossipKeysRotate(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "rotate", Short: "Change the key that encrypts gossip",
-		Long: `Makes a new key: installs it on all nodes, makes sure that all have it, uses it on
-all, and takes the old ones away. Gossip goes on meanwhile. A node that cannot be
-reached stops it before anything is changed: start it, or remove it. A node that was
-stopped properly gets the new key when it comes back.
+		Use: "rotate", Short: "Rotate the gossip encryption key",
+		Long: `Generates a new gossip key, installs it on all nodes, switches to it once every
+node has it, and removes the old keys. Gossip is not interrupted.
 
-When it stops half-way (exit code 1) the nodes still understand each other; run it
-again to finish.`,
+If a node is unreachable, the rotation stops before changing anything; start or
+remove that node. A node that was shut down cleanly receives the new key when it
+restarts.
+
+If the rotation stops partway (exit code 1), the nodes can still communicate.
+Run the command again to complete it.`,
 		Example: `  signalbox gossip-keys rotate
   signalbox gossip-keys rotate -o json | jq .complete`,
 		Args: command.NoArgs,
@@ -52,11 +54,11 @@ again to finish.`,
 				keyTable(o, r.Nodes)
 				if r.Complete {
 					o.Line("")
-					o.Line("gossip is encrypted with the key %s", r.Key)
+					o.Line("gossip is encrypted with key %s", r.Key)
 				}
 			})
 			if err == nil && !r.Complete {
-				err = command.Failf(command.ExitFailed, "not every node uses the new key %s alone yet", r.Key).Trying("signalbox gossip-keys rotate, again")
+				err = command.Failf(command.ExitFailed, "the rotation to key %s is not complete on all nodes", r.Key).Trying("run signalbox gossip-keys rotate again")
 			}
 			return err
 		}),

@@ -30,25 +30,28 @@ type haproxy struct {
 	Servers       []haproxyServer
 }
 
-const haproxyHelp = `Writes a configuration of HAProxy that spreads requests over all nodes
-of the cluster. Every node balances by itself, so this is for those who have an HAProxy
-already, or want one address before the boxes.
+const haproxyHelp = `Prints an HAProxy configuration that distributes requests across all nodes. The
+nodes balance load themselves, so you need this only if you already run HAProxy
+or want a single address in front of the cluster.
 
-It requires HAProxy 2.6 or later. HAProxy 2.4 works too, but needs --ca FILE for nodes that
-use TLS. HAProxy verifies that a node's certificate has the name that the node serves now.
+Requires HAProxy 2.6 or later. HAProxy 2.4 also works, but needs --ca FILE for
+nodes that use TLS. HAProxy verifies each node's certificate against the name
+that the node currently serves.
 
-HAProxy asks each node whether it takes requests, so drained nodes get none. Write the
-configuration again when a node has joined or was removed, or a certificate's names change.
+HAProxy health-checks every node, so drained nodes receive no requests.
+Regenerate the configuration after adding or removing a node, or when the names
+in a certificate change.
 
-If the nodes have proxy_protocol set, HAProxy sends the PROXY protocol, and that setting must
-list its address. Otherwise name HAProxy's address in trusted_proxies of the balancer
-definition, or channels see it instead of the client's.`
+If the nodes have proxy_protocol set, HAProxy sends the PROXY protocol, and that
+setting must list HAProxy's address. Otherwise, add its address to
+trusted_proxies in the balancer definition, or channels will see it instead of
+the client's address.`
 
 func newHAProxy(a *app) *cobra.Command {
 	cfg := haproxy{Ping: lb.PingPath, Warn: a.Warn}
 	var cmd *cobra.Command
 	cmd = &cobra.Command{
-		Use: "haproxy-config", Short: "Write a configuration for an HAProxy before the nodes",
+		Use: "haproxy-config", Short: "Generate an HAProxy configuration for the cluster",
 		Long: haproxyHelp,
 		Example: `  signalbox lb haproxy-config > /etc/haproxy/haproxy.cfg
   signalbox lb haproxy-config --bind :443 --crt /etc/haproxy/site.pem | haproxy -c -f /dev/stdin`,
@@ -77,9 +80,9 @@ func newHAProxy(a *app) *cobra.Command {
 			return a.Show(map[string]string{"config": text}, func(o *screen.Screen) { o.Write(text) })
 		}),
 	}
-	cmd.Flags().StringVar(&cfg.Bind, "bind", ":80", "address on which HAProxy listens")
-	cmd.Flags().StringVar(&cfg.Crt, "crt", "", "file with its certificate and key, for HTTPS")
-	cmd.Flags().StringVar(&cfg.CA, "ca", "@system-ca", "file with the authority of the nodes' certificates, where their traffic ports speak TLS")
+	cmd.Flags().StringVar(&cfg.Bind, "bind", ":80", "address for HAProxy to listen on")
+	cmd.Flags().StringVar(&cfg.Crt, "crt", "", "file with HAProxy's certificate and private key, to enable HTTPS")
+	cmd.Flags().StringVar(&cfg.CA, "ca", "@system-ca", "CA file for verifying nodes that use TLS on the traffic port")
 	cmd.Flags().StringVar(&cfg.ServerName, "server-name", "", "DNS name to verify in the nodes' certificates (default: from each node's certificate)")
 	cmd.Flags().StringVar(&cfg.User, "user", "haproxy", "USER or USER:GROUP that HAProxy runs as; empty if it is not started as root")
 	cmd.Flags().BoolVar(&cfg.Proxy, "proxy-protocol", false, "send the PROXY protocol v2 to the nodes (default: if a node has proxy_protocol set)")
@@ -127,11 +130,11 @@ func speaking(nodes []client.Node, certificates []client.NodeCertificate, only b
 func (h haproxy) write(nodes []client.Node) (string, error) {
 	for flag, value := range map[string]string{"bind": h.Bind, "crt": h.Crt, "ca": h.CA, "user": h.User} {
 		if strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f }) {
-			return "", command.Usagef("--%s has a control character", flag)
+			return "", command.Usagef("--%s contains a control character", flag)
 		}
 	}
 	if h.ServerName != "" && !dnsName.MatchString(h.ServerName) {
-		return "", command.Usagef("--server-name is %q; a DNS name is required", h.ServerName)
+		return "", command.Usagef("invalid --server-name %q: must be a DNS name", h.ServerName)
 	}
 	for _, n := range nodes {
 		s, err := h.server(n)
@@ -139,13 +142,13 @@ func (h haproxy) write(nodes []client.Node) (string, error) {
 			return "", err
 		}
 		if s.Guessed && h.Warn != nil {
-			h.Warn("no name is known for the certificate of node %s, so HAProxy expects %s; set another with --server-name", screen.Clean(n.Name), screen.Clean(s.VerifyHost))
+			h.Warn("the certificate name of node %s is unknown, so HAProxy will expect %s; override it with --server-name", screen.Clean(n.Name), screen.Clean(s.VerifyHost))
 		}
 		h.Servers = append(h.Servers, s)
 	}
 	var out bytes.Buffer
 	if err := haproxyText.Execute(&out, h); err != nil {
-		return "", fmt.Errorf("write the configuration of HAProxy: %w", err)
+		return "", fmt.Errorf("generate HAProxy configuration: %w", err)
 	}
 	return out.String(), nil
 }
@@ -170,8 +173,8 @@ func haproxyName(s string) string {
 }
 
 var haproxyText = template.Must(template.New("haproxy").Funcs(template.FuncMap{"word": haproxyWord, "name": haproxyName, "account": haproxyAccount}).Parse(
-	`# Spreads requests over the nodes of a Signalbox cluster.
-# Written by: signalbox lb haproxy-config
+	`# Distributes requests across the nodes of a Signalbox cluster.
+# Generated by: signalbox lb haproxy-config
 global
     log stdout format raw local0
 {{- if .User}}
@@ -183,7 +186,7 @@ defaults
     log global
     option httplog
     option dontlognull
-    # Only what no server has seen goes to another one: a POST is never sent twice.
+    # Retry only on connection failures, so that a POST is never sent twice.
     retries 3
     option redispatch 1
     retry-on conn-failure
@@ -192,13 +195,13 @@ defaults
     timeout http-request 10s
     timeout http-keep-alive 1m
     timeout queue 5s
-    # Nodes end calls by the time-outs of their services; this is for a node that is gone.
+    # Nodes enforce service timeouts themselves; this limit covers an unresponsive node.
     timeout server 10m
     timeout tunnel 1h
 
 frontend signalbox
     bind {{word .Bind}}{{if .Crt}} ssl crt {{word .Crt}} alpn h2,http/1.1{{end}}
-    # What clients say of themselves here is not to be believed.
+    # Do not trust forwarding headers sent by clients.
     http-request del-header X-Forwarded-For
     http-request set-header X-Forwarded-Proto {{if .Crt}}https{{else}}http{{end}}
     option forwardfor

@@ -30,7 +30,7 @@ var (
 func (h haproxy) server(n client.Node) (haproxyServer, error) {
 	at, err := url.Parse(n.Traffic)
 	if err != nil || at.Host == "" {
-		return haproxyServer{}, fmt.Errorf("write a server for node %s: its traffic address is not known: it has not been heard of", screen.Clean(n.Name))
+		return haproxyServer{}, fmt.Errorf("generate server entry for node %s: its traffic address is unknown because the node has not been seen yet", screen.Clean(n.Name))
 	}
 	s := haproxyServer{Name: n.Name, Address: at.Host, TLS: at.Scheme == "https"}
 	if !s.TLS {

@@ -15,23 +15,23 @@ import (
 
 func newJoins(a *app) *cobra.Command {
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "joins", Short: "Boxes that wait to be let into the cluster",
-		Long: `Lists the boxes that ask to join and wait for an administrator: those that came
-with "signalbox join --discover", or with a token that was made with --approve. Each
-shows a code on its own screen. Let a box in only when it shows the code that stands
-here: the same code on both sides proves that nobody sits in between.
+		Use: "joins", Short: "List and approve pending join requests",
+		Long: `Lists the hosts that are waiting for approval to join the cluster: those that
+ran "signalbox join --discover" or used a token created with --approve.
 
-A box waits 15 minutes, then it has to ask again.`,
+Each host displays a code. Approve a request only if the host's code matches the
+one listed here, which rules out a man-in-the-middle attack. A request expires
+after 15 minutes.`,
 		Example: `  signalbox joins
-  signalbox joins approve box-7 --code K7QX-3MDT
-  signalbox joins refuse box-8`,
+  signalbox joins approve node-7 --code K7QX-3MDT
+  signalbox joins refuse node-8`,
 	}, newJoinsApprove(a), newJoinsRefuse(a)), a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 		all, err := c.JoinRequests(ctx)
 		if err != nil {
-			return fmt.Errorf("list boxes that wait: %w", err)
+			return fmt.Errorf("list join requests: %w", err)
 		}
 		if len(all) == 0 {
-			a.Note("No box asks to join.")
+			a.Note("No pending join requests.")
 		}
 		return a.Show(command.NotNil(all), func(o *screen.Screen) {
 			if len(all) == 0 {
@@ -52,12 +52,13 @@ func newJoinsApprove(a *app) *cobra.Command {
 	var code string
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "approve NAME|ID", Short: "Let a box that waits into the cluster",
-		Long: `Lets a box that waits into the cluster. With --code the box must be the one that
-shows that code, else nothing is done. Without it you are shown the code and asked
-whether the box shows the same; without a terminal --code or --yes is needed.`,
-		Example: `  signalbox joins approve box-7
-  signalbox joins approve box-7 --code K7QX-3MDT`,
+		Use: "approve NAME|ID", Short: "Approve a join request",
+		Long: `Approves a pending join request. With --code, the request is approved only if
+its code matches. Otherwise the command displays the code and asks you to
+confirm that the joining host shows the same one. Without a terminal, --code or
+--yes is required.`,
+		Example: `  signalbox joins approve node-7
+  signalbox joins approve node-7 --code K7QX-3MDT`,
 		Args: command.Args(1, 1, "NAME or ID"), ValidArgsFunction: a.completeJoin,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			r, err := findJoin(ctx, c, given[0])
@@ -65,7 +66,7 @@ whether the box shows the same; without a terminal --code or --yes is needed.`,
 				return err
 			}
 			if code == "" && !yes {
-				if err := a.Confirm(fmt.Sprintf("let %s (from %s) in; does it show the code %s", screen.Clean(r.Name), screen.Clean(r.Addr), r.Code)); err != nil {
+				if err := a.Confirm(fmt.Sprintf("approve %s (from %s), which must show the code %s", screen.Clean(r.Name), screen.Clean(r.Addr), r.Code)); err != nil {
 					return err
 				}
 			}
@@ -75,18 +76,18 @@ whether the box shows the same; without a terminal --code or --yes is needed.`,
 			return a.decide(ctx, c, r, client.DecideJoin{Approve: true, Code: code})
 		}),
 	}
-	cmd.Flags().StringVar(&code, "code", "", "the code that the box shows")
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask, and compare no code")
+	cmd.Flags().StringVar(&code, "code", "", "code displayed on the joining host")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "approve without confirmation and without comparing codes")
 	cmd.MarkFlagsMutuallyExclusive("code", "yes")
 	return cmd
 }
 
 func newJoinsRefuse(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "refuse NAME|ID", Short: "Turn a box that waits away",
-		Long: `Turns a box that waits away: it is told so and stops asking. It may ask again, as
-any box may.`,
-		Example: `  signalbox joins refuse box-8`,
+		Use: "refuse NAME|ID", Short: "Reject a join request",
+		Long: `Rejects a pending join request. The host is notified and stops waiting, but it
+can submit a new request.`,
+		Example: `  signalbox joins refuse node-8`,
 		Args:    command.Args(1, 1, "NAME or ID"), ValidArgsFunction: a.completeJoin,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			r, err := findJoin(ctx, c, given[0])
@@ -113,7 +114,7 @@ func (a *app) decide(ctx context.Context, c *client.Client, r client.WaitingBox,
 func findJoin(ctx context.Context, c *client.Client, name string) (client.WaitingBox, error) {
 	all, err := c.JoinRequests(ctx)
 	if err != nil {
-		return client.WaitingBox{}, fmt.Errorf("list boxes that wait: %w", err)
+		return client.WaitingBox{}, fmt.Errorf("list join requests: %w", err)
 	}
 	var found []client.WaitingBox
 	var names []string
@@ -132,12 +133,12 @@ func findJoin(ctx context.Context, c *client.Client, name string) (client.Waitin
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
-		return client.WaitingBox{}, command.Failf(command.ExitConflict, "%s wait under the name %s", screen.Plural(len(found), "box"), name).
-			Trying("the id of the one that you mean: signalbox joins")
+		return client.WaitingBox{}, command.Failf(command.ExitConflict, "%s are waiting with the name %s", screen.Plural(len(found), "host"), name).
+			Trying("use the request ID shown by signalbox joins")
 	case len(names) == 0:
-		return client.WaitingBox{}, command.Failf(command.ExitNotFound, "no box waits to be let in").Trying("signalbox join --discover, on the box that is to join")
+		return client.WaitingBox{}, command.Failf(command.ExitNotFound, "no pending join requests").Trying("run signalbox join --discover on the joining host")
 	}
-	return client.WaitingBox{}, command.Failf(command.ExitNotFound, "no box waits under the name %s; there is %s", name, strings.Join(names, ", "))
+	return client.WaitingBox{}, command.Failf(command.ExitNotFound, "no pending join request is named %s; pending requests: %s", name, strings.Join(names, ", "))
 }
 
 func (a *app) completeJoin(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {

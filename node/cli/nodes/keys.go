@@ -21,9 +21,10 @@ const silentFor = time.Minute
 
 func newKeys(a *app) *cobra.Command {
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "keys", Short: "After a theft: replace the authority and all keys",
-		Long: `Shows how far the last replacement of the cluster's keys is, and what a new key does
-not change: credentials that whoever has a node's folder may have read.`,
+		Use: "keys", Short: "Replace the cluster's CA and keys after a compromise",
+		Long: `Shows the progress of the most recent key replacement, and lists the credentials
+that you must change separately because anyone with access to a node's data
+directory could have read them.`,
 		Example: `  signalbox keys
   signalbox keys replace
   signalbox keys -o json | jq -r .ca_cert > ca.crt`,
@@ -40,44 +41,49 @@ func newKeysReplace(a *app) *cobra.Command {
 	var in client.ReplaceKeys
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "replace", Short: "Replace the authority and all keys that the nodes share",
-		Long: `When somebody has a box, or a copy of its folder, or a backup with its passphrase: gives
-all nodes a new certificate authority, a new key for gossip and a new one that seals
-secrets, and seals all secrets anew. Requests go on meanwhile; it takes some seconds.
-What was made with the old keys is worth nothing afterwards. Join tokens end at once,
-and access tokens but the one that you use, unless you say --keep-tokens.
+		Use: "replace", Short: "Replace the CA and all shared keys",
+		Long: `Use this command if a host, a copy of its data directory, or a backup and its
+passphrase has been compromised. It gives all nodes a new certificate authority
+(CA), gossip key and secret encryption key, and re-encrypts all secrets. This
+takes a few seconds and does not interrupt traffic.
 
-A node that does not answer is named, and nothing happens: start it, or shut it out with
---without NAME. Then it has to join again, with a new folder. The same goes for one that
-stops answering in the middle; until then the nodes wait for it.
+Afterwards, the cluster accepts nothing that was issued with the old keys. Join
+tokens are revoked immediately. Access tokens other than the one you are using
+are also revoked, unless you pass --keep-tokens.
 
-The cluster does it: when this command or a node ends, it goes on, and the same command
-shows it again. Desktop apps and files given with --ca learn of the new authority while
-they are connected; others are told that it has changed.`,
+If a node does not respond, the command reports it and changes nothing. Start
+the node, or evict it with --without NAME; an evicted node must join again with
+a new data directory. If a node stops responding during the replacement, the
+others wait until you start or evict it.
+
+The cluster performs the replacement, so it continues if this command exits or a
+node stops. Run the command again to follow its progress. Connected desktop apps
+and the file given in --ca receive the new CA automatically; other clients
+report that the CA has changed.`,
 		Example: `  signalbox keys replace
-  signalbox keys replace --without box-3
+  signalbox keys replace --without node-3
   signalbox keys replace --keep-tokens --yes`,
 		Args: command.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			a.noteDatabase(cmd.Context())
 			if !yes {
-				a.Note("All nodes get a new authority and new keys, while they work.")
+				a.Note("All nodes will receive a new CA and new keys, without downtime.")
 				if !in.KeepTokens {
-					a.Note("Access tokens end, but the one that you use: programs need new ones.")
+					a.Note("All access tokens except yours will be revoked. API clients will need new ones.")
 				}
 				for _, name := range in.Without {
-					a.Note("%s is shut out for ever.", screen.Clean(name))
+					a.Note("%s will be evicted permanently.", screen.Clean(name))
 				}
-				if err := a.Confirm("replace the authority and all keys"); err != nil {
+				if err := a.Confirm("replace the CA and all keys"); err != nil {
 					return err
 				}
 			}
 			return a.replaceKeys(cmd.Context(), in)
 		},
 	}
-	cmd.Flags().StringSliceVar(&in.Without, "without", nil, "shut this node out first; several times for several")
-	cmd.Flags().BoolVar(&in.KeepTokens, "keep-tokens", false, "access tokens stay good")
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	cmd.Flags().StringSliceVar(&in.Without, "without", nil, "evict this node first (repeatable)")
+	cmd.Flags().BoolVar(&in.KeepTokens, "keep-tokens", false, "do not revoke access tokens")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	_ = cmd.RegisterFlagCompletionFunc("without", a.nodeNames(100)) // the flag is there
 	return cmd
 }
@@ -89,7 +95,7 @@ func (a *app) noteDatabase(ctx context.Context) {
 	_ = l.call(func(c *client.Client) error { // what fails now fails again, and is told then
 		now, err := c.KeyReplacement(ctx)
 		if err == nil && now.ODB != "" && now.Over() {
-			a.Warn("whoever knows the password of the database %s can let a box into the cluster; change it first, or replace the keys again afterwards", screen.Clean(now.ODB))
+			a.Warn("anyone who knows the password of database %s can add a node to the cluster; change the password first, or replace the keys again after changing it", screen.Clean(now.ODB))
 		}
 		return err
 	})
@@ -129,7 +135,7 @@ func (a *app) followReplacement(ctx context.Context, l *line, now client.KeyRepl
 		}
 		select {
 		case <-ctx.Done():
-			return now, command.Failf(command.ExitFailed, "the replacement goes on in the cluster").Trying("signalbox keys")
+			return now, command.Failf(command.ExitFailed, "the key replacement continues in the cluster").Trying("signalbox keys")
 		case <-tick.C:
 		}
 		err := l.call(func(c *client.Client) error {
@@ -140,7 +146,7 @@ func (a *app) followReplacement(ctx context.Context, l *line, now client.KeyRepl
 			return err
 		})
 		if err != nil && time.Since(heard) > silentFor {
-			return now, fmt.Errorf("nobody told how far the replacement is since %s: %w", heard.Format(time.TimeOnly), err)
+			return now, fmt.Errorf("no node has reported key replacement progress since %s: %w", heard.Format(time.TimeOnly), err)
 		}
 	}
 }
@@ -148,18 +154,18 @@ func (a *app) followReplacement(ctx context.Context, l *line, now client.KeyRepl
 // describeStep says what is being done, and what it waits for.
 func describeStep(now client.KeyReplacement) string {
 	if now.Over() {
-		return "The old keys are worth nothing any more."
+		return "The old keys are no longer valid."
 	}
 	var text strings.Builder
 	text.WriteString(map[string]string{
-		client.ReplaceTrust:   "All nodes get a new authority and new keys",
-		client.ReplaceGossip:  "Gossip gets its new key",
-		client.ReplaceSecrets: "All secrets are sealed with the new key",
-		client.ReplaceShow:    "All nodes show certificates of the new authority",
-		client.ReplaceDrop:    "The old authority is dropped",
+		client.ReplaceTrust:   "Distributing the new CA and keys to all nodes",
+		client.ReplaceGossip:  "Switching to the new gossip key",
+		client.ReplaceSecrets: "Re-encrypting all secrets with the new key",
+		client.ReplaceShow:    "Switching all nodes to certificates from the new CA",
+		client.ReplaceDrop:    "Removing the old CA",
 	}[now.Step])
 	for _, w := range now.Waiting {
-		fmt.Fprintf(&text, "\n  waits for %s: %s\n  start it, or go on without it: signalbox keys replace --without %s", screen.Clean(w.Name), screen.CleanLine(w.Error), screen.Clean(w.Name))
+		fmt.Fprintf(&text, "\n  waiting for %s: %s\n  start it, or continue without it: signalbox keys replace --without %s", screen.Clean(w.Name), screen.CleanLine(w.Error), screen.Clean(w.Name))
 	}
 	return text.String()
 }
@@ -167,18 +173,18 @@ func describeStep(now client.KeyReplacement) string {
 func replacementTable(o *screen.Screen, now client.KeyReplacement) {
 	switch {
 	case now.State == client.ReplacementNone:
-		o.Line("The keys of this cluster were never replaced.")
+		o.Line("This cluster's keys have never been replaced.")
 	case !now.Over():
 		o.Line("%s.", describeStep(now))
 		return
 	default:
-		o.Line("The keys were replaced at %s by %s. The new authority is", screen.LocalTime(*now.Ended), screen.Clean(now.By))
+		o.Line("The keys were replaced at %s by %s. The new CA is", screen.LocalTime(*now.Ended), screen.Clean(now.By))
 		o.Line("  sha256:%s", now.Authority)
 	}
 	o.Line("")
-	o.Line("Whoever has a node's folder may know this, too; change it where it comes from:")
+	o.Line("A node's data directory also exposes these credentials. Change them at their source:")
 	if now.ODB != "" {
-		o.Line("  the password of the database %s; then \"odb\" in the node.toml of each node", screen.Clean(now.ODB))
+		o.Line("  the password of database %s; then update \"odb\" in node.toml on each node", screen.Clean(now.ODB))
 	}
 	for i, name := range now.Secrets {
 		if i == mostShown {
@@ -187,7 +193,7 @@ func replacementTable(o *screen.Screen, now client.KeyReplacement) {
 		}
 		o.Line("  the credentials in %s", screen.Clean(name))
 	}
-	o.Line("  passwords of accounts that are short or used elsewhere: signalbox accounts password")
-	o.Line("Look for accounts and changes that nobody of you has made: signalbox audit")
-	o.Line("Backups from before bring the old keys back: make a new one, signalbox backup")
+	o.Line("  short or reused account passwords: signalbox accounts password")
+	o.Line("Check for accounts and changes that you do not recognize: signalbox audit")
+	o.Line("Earlier backups contain the old keys, so create a new one: signalbox backup")
 }

@@ -34,7 +34,7 @@ func (a *app) learnAuthority(now client.KeyReplacement) {
 		return
 	}
 	if err := os.WriteFile(path, next, 0o644); err != nil { //nolint:gosec // certificates are no secret
-		a.Warn("%s cannot be given the new authority: %v; later: signalbox keys -o json --dir DIR | jq -r .ca_cert", path, err)
+		a.Warn("cannot add the new CA to %s: %v; to get it later: signalbox keys -o json --dir DIR | jq -r .ca_cert", path, err)
 	}
 }
 

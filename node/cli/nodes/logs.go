@@ -23,21 +23,23 @@ func newLogs(a *app) *cobra.Command {
 	l := &logs{app: a}
 	var since string
 	cmd := &cobra.Command{
-		Use: "logs", Short: "The logs of all nodes as one",
-		Long: `Shows the newest lines of the logs of all nodes, by their time. --since shows all from then on,
---follow goes on with what comes. Each node keeps its newest lines on its own disk.
+		Use: "logs", Short: "Show the merged logs of all nodes",
+		Long: `Shows the most recent log lines from all nodes, merged in time order. --since
+shows all lines from a given time, and --follow streams new lines. Each node
+stores its recent log lines on its own disk.
 
---cid finds what belongs to one request: the id that an error answer has. Which components log
-more or less is in the definition of kind monitoring.`,
+--cid selects the lines for one request by its correlation ID, which every error
+response includes. Per-component log levels are set in the monitoring
+definition.`,
 		Example: `  signalbox logs --follow
   signalbox logs --cid 01JGF3QX2M8T0V4KQ7N5
   signalbox logs --since 1h --level warn
-  signalbox set monitoring all logs.levels.mesh=debug
+  signalbox set monitoring main logs.levels.mesh=debug
   signalbox logs --since 10m --component access -o json | jq 'select(.fields.status >= 500)'`,
 		Args: command.Args(0, 0, ""),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) (err error) {
 			if l.query.Limit < 1 || l.query.Limit > 5000 {
-				return command.Usagef("--count is %d; a number from 1 to 5000 is needed", l.query.Limit)
+				return command.Usagef("invalid --count %d: must be between 1 and 5000", l.query.Limit)
 			}
 			if l.query.From, err = command.SinceTime(since, time.Now()); err != nil {
 				return err
@@ -46,14 +48,14 @@ more or less is in the definition of kind monitoring.`,
 		}),
 	}
 	f := cmd.Flags()
-	f.BoolVarP(&l.follow, "follow", "f", false, "go on with new lines until Ctrl-C")
-	f.StringVar(&since, "since", "", "all lines since: a duration or a time")
-	f.StringVar(&l.query.CID, "cid", "", "only lines with this correlation id")
-	f.StringVar(&l.query.Level, "level", "", "the least level: debug, info, warn or error")
-	f.StringVar(&l.query.Component, "component", "", "only of this component")
-	f.StringVar(&l.query.Node, "node", "", "only of this node")
-	f.StringVar(&l.query.Search, "search", "", "only lines with this text, in any case")
-	f.IntVarP(&l.query.Limit, "count", "n", 100, "without --since: so many lines")
+	f.BoolVarP(&l.follow, "follow", "f", false, "stream new lines until interrupted")
+	f.StringVar(&since, "since", "", "show all lines since this time or duration ago")
+	f.StringVar(&l.query.CID, "cid", "", "filter by correlation ID")
+	f.StringVar(&l.query.Level, "level", "", "minimum level: debug, info, warn or error")
+	f.StringVar(&l.query.Component, "component", "", "filter by component")
+	f.StringVar(&l.query.Node, "node", "", "filter by node")
+	f.StringVar(&l.query.Search, "search", "", "filter by text (case-insensitive)")
+	f.IntVarP(&l.query.Limit, "count", "n", 100, "number of lines to show when --since is not set")
 	_ = cmd.RegisterFlagCompletionFunc("level", command.Fixed("debug", "info", "warn", "error"))
 	return cmd
 }
@@ -87,7 +89,7 @@ func (l *logs) show(ctx context.Context, c *client.Client) error {
 			return err
 		}
 		if missing := page.Coverage.Missing; first && len(missing) > 0 {
-			l.Warn("without %s, which did not answer", screen.Clean(strings.Join(missing, ", ")))
+			l.Warn("results are incomplete: no response from %s", screen.Clean(strings.Join(missing, ", ")))
 		}
 		if !page.More && !l.follow {
 			return nil
@@ -104,7 +106,7 @@ func isAway(err error) bool {
 
 // again finds the cluster anew: a node that was restarted lets its box in by another token.
 func (l *logs) again(ctx context.Context, old *client.Client) *client.Client {
-	l.Note("the node does not answer; trying again")
+	l.Note("the node is not responding; retrying")
 	for ctx.Err() == nil {
 		select {
 		case <-time.After(time.Second):

@@ -14,27 +14,27 @@ import (
 
 func newNodes(a *app) *cobra.Command {
 	return command.Alone(command.Parent(&cobra.Command{
-		Use: "nodes", Short: "The nodes of the cluster; take them out of rotation, remove them",
-		Long: `Lists the nodes of the cluster as the node that answers sees them.
+		Use: "nodes", Short: "List, drain and remove nodes",
+		Long: `Lists the cluster's nodes as seen by the responding node.
 
-  STATE     up: it is heard or answers; down: it said that it stops, or nothing
-            listens at its address; unknown: nobody can tell, since a broken link
-            and a dead box look the same
-  HEARD     its last sign of life
-  ROTATION  what it is given to do: online, draining or maintenance
-  WEIGHT    its share of the requests beside that of the others; 100 is usual
-  READY     it takes requests now
-  ROLES     what it does for the cluster; the leader is the node that schedules jobs now,
-            and one node has the floating address, if there is any
-  REVISION  of the configuration that it runs
-  WHY       why it is not up or not ready
+  STATE     up: the node is reachable; down: it announced a shutdown, or nothing
+            listens on its address; unknown: it is unreachable, which can mean
+            either a network partition or a failed host
+  HEARD     when the node was last seen
+  ROTATION  online, draining or maintenance
+  WEIGHT    relative share of requests; the default is 100
+  READY     whether the node is accepting requests
+  ROLES     the node's roles; the leader currently schedules jobs, and one node
+            holds the floating address, if one is configured
+  REVISION  the configuration revision that the node is running
+  WHY       why the node is not up or not ready
 
-Nodes at different revisions are on their way; "signalbox status" says whether all are
-level.`,
+Revisions differ while a change is propagating. "signalbox status" shows whether
+all nodes are in sync.`,
 		Example: `  signalbox nodes
-  signalbox nodes drain box-2 --wait
-  signalbox nodes online box-2 --wait
-  signalbox nodes weight box-2 200
+  signalbox nodes drain node-2 --wait
+  signalbox nodes online node-2 --wait
+  signalbox nodes weight node-2 200
   signalbox nodes -o json | jq -r '.[] | select(.state != "up") | .name'`,
 	}, newRotation(a, drainUse()), newRotation(a, maintenanceUse()), newRotation(a, onlineUse()), newWeight(a), newNodesRemove(a)),
 		a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
@@ -69,7 +69,7 @@ func rolesText(n client.Node) string {
 		}
 	}
 	if f := n.Floating; f != nil && f.Node == n.Name {
-		roles = append(roles, "has "+f.Address)
+		roles = append(roles, "holds "+f.Address)
 	}
 	return strings.Join(roles, ", ")
 }
@@ -94,24 +94,25 @@ func (a *app) nodeNames(most int) command.Completer {
 func newNodesRemove(a *app) *cobra.Command {
 	var yes, stolen, keepTokens bool
 	cmd := &cobra.Command{
-		Use: "remove NAME", Short: "Shut a node out of the cluster for ever",
-		Long: `Shuts a node out of the cluster for ever: no other node speaks to it any more, and
-it stops by itself when it hears of it (exit code 5). Requests in flight on it are cut
-off at the end of its drain time-out: drain it first. Its name is free for another
-box; to use the box again, give it a new folder and let it join.
+		Use: "remove NAME", Short: "Permanently remove a node from the cluster",
+		Long: `Permanently removes a node. The other nodes stop communicating with it, and it
+exits with code 5 when it learns of its removal. Drain the node first: requests
+still in flight after its drain timeout are aborted. Its name can then be
+reused. To reuse the host, join it again with a new data directory.
 
-Files that it was processing stay in work/NODE/CHANNEL of the channel's folder. The
-command lists those that other nodes can see; move them back to have them processed.
+Files that the node was processing remain in work/NODE/CHANNEL in the channel's
+folder. The command lists those that other nodes can see; move them back to have
+them processed.
 
-What the box has learned it still knows. When it is in strange hands, say --stolen: then
-"signalbox keys replace" replaces the authority and all keys on the nodes that remain.
+A removed node still holds the cluster's keys. If the host is compromised, pass
+--stolen to run "signalbox keys replace" on the remaining nodes as well.
 
-A node cannot remove itself: ask another one (--url, or --dir of another node). You
-are asked before; without a terminal --yes is needed.`,
-		Example: `  signalbox nodes drain box-3 --wait
-  signalbox nodes remove box-3
-  signalbox nodes remove box-3 --stolen
-  signalbox nodes remove box-3 --yes --url https://box-1:8183`,
+A node cannot remove itself, so send the command to another node with --url or
+--dir. The command asks for confirmation; without a terminal, --yes is required.`,
+		Example: `  signalbox nodes drain node-3 --wait
+  signalbox nodes remove node-3
+  signalbox nodes remove node-3 --stolen
+  signalbox nodes remove node-3 --yes --url https://node-1:8183`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.nodeNames(1),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			n, err := findNode(ctx, c, given[0])
@@ -120,8 +121,8 @@ are asked before; without a terminal --yes is needed.`,
 			}
 			if !yes {
 				a.Note("%s is %s, %s, with %s in flight.", screen.Clean(n.Name), n.State, n.Rotation, screen.Plural(n.InFlight, "request"))
-				a.Note("It is shut out for ever: no other node speaks to it any more, and it stops.")
-				if err := a.Confirm("remove the node " + screen.Clean(n.Name)); err != nil {
+				a.Note("Removal is permanent: the other nodes will stop communicating with it, and it will shut down.")
+				if err := a.Confirm("remove node " + screen.Clean(n.Name)); err != nil {
 					return err
 				}
 			}
@@ -130,16 +131,16 @@ are asked before; without a terminal --yes is needed.`,
 			}
 			a.warnLeftFiles(ctx, c, n.Name)
 			if stolen {
-				a.Note("node %s is removed", screen.Clean(n.Name))
+				a.Note("node %s removed", screen.Clean(n.Name))
 				a.noteDatabase(ctx)
 				return a.replaceKeys(ctx, client.ReplaceKeys{KeepTokens: keepTokens})
 			}
-			return a.Show(map[string]string{"removed": n.Name, "id": n.ID}, func(o *screen.Screen) { o.Line("node %s is removed", screen.Clean(n.Name)) })
+			return a.Show(map[string]string{"removed": n.Name, "id": n.ID}, func(o *screen.Screen) { o.Line("node %s removed", screen.Clean(n.Name)) })
 		}),
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
-	cmd.Flags().BoolVar(&stolen, "stolen", false, "it is in strange hands: replace the authority and all keys, too")
-	cmd.Flags().BoolVar(&keepTokens, "keep-tokens", false, "with --stolen: access tokens stay good")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&stolen, "stolen", false, "the host is compromised: also replace the CA and all keys")
+	cmd.Flags().BoolVar(&keepTokens, "keep-tokens", false, "with --stolen, do not revoke access tokens")
 	return cmd
 }
 
@@ -154,5 +155,5 @@ func findNode(ctx context.Context, c *client.Client, name string) (client.Node, 
 			return n, nil
 		}
 	}
-	return client.Node{}, command.Failf(command.ExitNotFound, "there is no node %s", name).Trying("signalbox nodes")
+	return client.Node{}, command.Failf(command.ExitNotFound, "node %s not found", name).Trying("signalbox nodes")
 }

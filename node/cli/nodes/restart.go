@@ -32,37 +32,37 @@ type restartFlags struct {
 func newRestart(a *app) *cobra.Command {
 	var given restartFlags
 	cmd := &cobra.Command{
-		Use: "restart [NAME…]", Short: "Restart nodes, one at a time and without a failed request",
-		Long: `Restarts nodes, one after the other: a node is drained, ends, is started again by
-what supervises it (systemd, or "signalbox up"), gets the newest configuration, and is
-put back into the rotation that it had, before the next one begins. The node that
-answers this command comes last.
+		Use: "restart [NAME…]", Short: "Restart nodes one at a time, without downtime",
+		Long: `Restarts the named nodes, or all nodes with --rolling, one at a time. Each node
+is drained, exits, and is restarted by its supervisor (systemd or "signalbox
+up"). It loads the latest configuration and returns to its previous rotation
+state before the next node starts draining. The node that serves this command is
+restarted last. If a node has no supervisor, the restart is rejected before
+anything changes.
 
-The cluster does it, and this command shows how far it is: when the command is ended,
-the restart goes on. --status shows it again, from any box; --abort ends it: the node at
-work gets back into its rotation first, the others are left alone.
+The cluster performs the restart, so it continues if this command exits.
+--status shows its progress from any host. --abort stops it after returning the
+current node to rotation; the remaining nodes are not restarted.
 
-It ends at the first node that fails and says where. A node whose requests do not end
-in time is put online again and was not restarted; one that does not come back as it
-should stays drained.
+The restart stops at the first node that fails. A node that does not drain in
+time is put back online without being restarted. A node that does not recover
+properly stays drained.
 
-Nodes that nothing would start again are refused, before anything is done. With
---rolling all nodes are restarted; else those that are named. With --wait the command
-ends when, after that, every node of the cluster is up and at the newest revision, those
-that were not restarted too.`,
+With --wait, the command also waits until every node in the cluster, restarted
+or not, is up and at the latest revision.`,
 		Example: `  signalbox restart --rolling --wait
-  signalbox restart box-2
+  signalbox restart node-2
   signalbox restart --status
   signalbox restart --abort
   signalbox restart --rolling --timeout 10m -o json | jq '.[] | select(.ok | not)'`,
 		Args: command.Args(0, -1, "NAME"), ValidArgsFunction: a.nodeNames(100),
 	}
 	f := cmd.Flags()
-	f.BoolVar(&given.rolling, "rolling", false, "all nodes")
-	f.BoolVar(&given.wait, "wait", false, "at the end, wait until every node is up and at the newest revision")
-	f.BoolVar(&given.status, "status", false, "show how far the last restart is, and do nothing")
-	f.BoolVar(&given.abort, "abort", false, "end the restart that is under way")
-	f.DurationVar(&given.timeout, "timeout", 5*time.Minute, "longest time for a node to drain, and again to come back")
+	f.BoolVar(&given.rolling, "rolling", false, "restart all nodes")
+	f.BoolVar(&given.wait, "wait", false, "afterwards, wait until every node is up and at the latest revision")
+	f.BoolVar(&given.status, "status", false, "show the progress of the most recent restart")
+	f.BoolVar(&given.abort, "abort", false, "abort the restart in progress")
+	f.DurationVar(&given.timeout, "timeout", 5*time.Minute, "time allowed for a node to drain, and again for it to recover")
 	cmd.MarkFlagsMutuallyExclusive("status", "abort", "rolling")
 	cmd.MarkFlagsMutuallyExclusive("status", "wait")
 	cmd.RunE = func(cmd *cobra.Command, names []string) error { return a.restart(cmd.Context(), given, names) }
@@ -74,15 +74,15 @@ func (a *app) restart(ctx context.Context, given restartFlags, names []string) e
 	defer r.hangUp()
 	switch {
 	case (given.status || given.abort) && len(names) > 0:
-		return command.Usagef("--status and --abort take no names: one restart is under way at a time")
+		return command.Usagef("--status and --abort do not accept node names: only one restart runs at a time")
 	case given.status:
 		return r.status(ctx)
 	case given.abort:
 		return r.abort(ctx)
 	case given.rolling == (len(names) > 0):
-		return command.Usagef("either names of nodes or --rolling is needed")
+		return command.Usagef("specify either node names or --rolling")
 	case given.timeout < time.Second:
-		return command.Usagef("--timeout is %s; at least 1s is needed", given.timeout)
+		return command.Usagef("invalid --timeout %s: must be at least 1s", given.timeout)
 	}
 	return r.run(ctx, names)
 }
@@ -117,7 +117,7 @@ func (r *restarter) run(ctx context.Context, names []string) error {
 // ended says why a restart did not come to its end.
 func ended(now client.RollingRestart) error {
 	if now.State == client.RestartAborted {
-		return command.Failf(command.ExitFailed, "the restart was ended by %s; every node is in the rotation that it had", now.AbortedBy)
+		return command.Failf(command.ExitFailed, "the restart was aborted by %s; every node is back in its previous rotation state", now.AbortedBy)
 	}
 	return command.Failf(command.ExitFailed, "restart stopped at %s", now.Error).Trying("signalbox nodes")
 }
@@ -151,7 +151,7 @@ func (r *restarter) follow(ctx context.Context, now client.RollingRestart) (clie
 	for !now.Over() {
 		select {
 		case <-ctx.Done():
-			return now, command.Failf(command.ExitFailed, "the restart goes on in the cluster").Trying("signalbox restart --status, or --abort to end it")
+			return now, command.Failf(command.ExitFailed, "the restart continues in the cluster").Trying("signalbox restart --status, or --abort to stop it")
 		case <-tick.C:
 		}
 		var next client.RollingRestart
@@ -161,11 +161,11 @@ func (r *restarter) follow(ctx context.Context, now client.RollingRestart) (clie
 		})
 		switch {
 		case err != nil && time.Since(heard) > r.given.timeout+time.Minute:
-			return now, fmt.Errorf("nobody told how far the restart is since %s: %w", heard.Format(time.TimeOnly), err)
+			return now, fmt.Errorf("no node has reported restart progress since %s: %w", heard.Format(time.TimeOnly), err)
 		case err != nil:
 			continue
 		case next.ID != id:
-			return now, command.Failf(command.ExitFailed, "another restart was begun since").Trying("signalbox restart --status")
+			return now, command.Failf(command.ExitFailed, "another restart has been started in the meantime").Trying("signalbox restart --status")
 		}
 		now, heard = next, time.Now()
 		r.tell(now)
@@ -186,11 +186,11 @@ func (r *restarter) tell(now client.RollingRestart) {
 		case client.StepRestarting:
 			line = "restarting"
 		case client.StepReturning:
-			line = "back, gets level and ready"
+			line = "started, waiting until in sync and ready"
 		case client.StepDone:
-			line = "is back"
+			line = "restarted"
 			if s.Begun != nil && s.Ended != nil {
-				line += " after " + s.Ended.Sub(*s.Begun).Round(10*time.Millisecond).String()
+				line += " in " + s.Ended.Sub(*s.Begun).Round(10*time.Millisecond).String()
 			}
 		case client.StepFailed:
 			line = "failed: " + s.Error
@@ -217,7 +217,7 @@ func (r *restarter) status(ctx context.Context) error {
 
 func rollingTable(o *screen.Screen, now client.RollingRestart) {
 	if now.State == client.RestartNone {
-		o.Line("There was no rolling restart yet.")
+		o.Line("No rolling restart has been run yet.")
 		return
 	}
 	var rows [][]screen.Cell
@@ -228,7 +228,7 @@ func rollingTable(o *screen.Screen, now client.RollingRestart) {
 	}
 	o.Table([]string{"NODE", "STEP", "SINCE", "IN FLIGHT", "ROTATION", "RUNS SINCE", "WHY NOT"}, rows)
 	o.Line("")
-	line := "The restart of " + screen.LocalTime(now.Begun) + " by " + now.By + " is " + now.State
+	line := "The restart started at " + screen.LocalTime(now.Begun) + " by " + now.By + " is " + now.State
 	if now.AbortedBy != "" {
 		line += " by " + now.AbortedBy
 	}
@@ -236,7 +236,7 @@ func rollingTable(o *screen.Screen, now client.RollingRestart) {
 		line += ": " + now.Error
 	}
 	if !now.Over() {
-		line += "; " + now.Driver + " drives it"
+		line += "; " + now.Driver + " is coordinating it"
 	}
 	o.Line("%s.", screen.Clean(strings.TrimSuffix(line, ".")))
 }
@@ -274,7 +274,7 @@ func (r *restarter) awaitLevel(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-			return errors.Join(command.Failf(command.ExitFailed, "the nodes are restarted, but within %s not all of the cluster's are up and at the newest revision", r.given.timeout).
+			return errors.Join(command.Failf(command.ExitFailed, "the nodes were restarted, but after %s some nodes are still not up or not at the latest revision", r.given.timeout).
 				Trying("signalbox nodes"), err)
 		case <-tick.C:
 		}

@@ -23,39 +23,41 @@ type rotationUse struct {
 
 func drainUse() rotationUse {
 	return rotationUse{
-		to: odb.Draining, use: "drain", short: "Give a node no new requests; it ends those it has",
-		long: `Gives a node no new requests. Those that still come to it are answered by other nodes;
-where there is none they get 503 with Retry-After. /signalbox/ping answers 503, so that
-balancers before the node look elsewhere. Requests in flight end. The node stays drained,
-over restarts too, until "signalbox nodes online".
+		to: odb.Draining, use: "drain", short: "Stop sending new requests to a node",
+		long: `Stops a node from processing new requests and lets its in-flight requests
+finish. Requests that still arrive are forwarded to other nodes or, if none is
+available, rejected with 503 and Retry-After. /signalbox/ping returns 503, so
+that external load balancers stop using the node. The node stays drained, even
+across restarts, until you run "signalbox nodes online".
 
-With --wait the command returns when the node itself works on no request, and shows how
-many are in flight there. What it hands on to others does not count.`,
-		example: `  signalbox nodes drain box-2 --wait
-  signalbox nodes drain box-2 --wait --timeout 30s -o json`,
-		end: "longest wait for the requests in flight",
+With --wait, the command reports the number of requests in flight and returns
+when it reaches zero. Requests that the node forwards to other nodes are not
+counted.`,
+		example: `  signalbox nodes drain node-2 --wait
+  signalbox nodes drain node-2 --wait --timeout 30s -o json`,
+		end: "maximum time to wait for in-flight requests",
 	}
 }
 
 func maintenanceUse() rotationUse {
 	return rotationUse{
-		to: odb.Maintenance, use: "maintenance", short: "Take a node out of rotation for work on it",
-		long: `Takes a node out of rotation for work on it: as "signalbox nodes drain", but everybody
-sees that somebody works on it and that nobody should put it online again meanwhile.
+		to: odb.Maintenance, use: "maintenance", short: "Take a node out of rotation for maintenance",
+		long: `Drains a node, like "signalbox nodes drain", and marks it as under maintenance
+so that other operators know not to put it back online.
 
-With --wait the command returns when no request is in flight on the node.`,
-		example: `  signalbox nodes maintenance box-2 --wait`,
-		end:     "longest wait for the requests in flight",
+With --wait, the command returns when the node has no requests in flight.`,
+		example: `  signalbox nodes maintenance node-2 --wait`,
+		end:     "maximum time to wait for in-flight requests",
 	}
 }
 
 func onlineUse() rotationUse {
 	return rotationUse{
 		to: odb.Online, use: "online", short: "Put a node back into rotation",
-		long: `Puts a node back into rotation. With --wait the command returns when the node takes
-requests.`,
-		example: `  signalbox nodes online box-2 --wait`,
-		end:     "longest wait until the node takes requests",
+		long: `Puts a node back into rotation. With --wait, the command returns when the node
+is accepting requests.`,
+		example: `  signalbox nodes online node-2 --wait`,
+		end:     "maximum time to wait for the node to accept requests",
 	}
 }
 
@@ -67,7 +69,7 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.nodeNames(1),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if timeout < time.Second {
-				return command.Usagef("--timeout is %s; at least 1s is needed", timeout)
+				return command.Usagef("invalid --timeout %s: must be at least 1s", timeout)
 			}
 			n, err := c.SetRotation(ctx, given[0], u.to)
 			if err != nil {
@@ -81,11 +83,11 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 				}
 			}
 			return a.Show(n, func(o *screen.Screen) {
-				o.Line("%s is %s, %s, with %s in flight", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "takes requests", "takes no requests"), screen.Plural(n.InFlight, "request"))
+				o.Line("%s is %s, %s, with %s in flight", screen.Clean(n.Name), n.Rotation, screen.Pick(n.Ready, "accepting requests", "not accepting requests"), screen.Plural(n.InFlight, "request"))
 			})
 		}),
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "return when it has come into effect")
+	cmd.Flags().BoolVar(&wait, "wait", false, "wait until the change has taken effect")
 	cmd.Flags().DurationVar(&timeout, "timeout", 5*time.Minute, u.end)
 	return cmd
 }
@@ -115,12 +117,12 @@ func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to
 	case last.ID == "":
 		return last, command.Failf(command.ExitUnreachable, "wait for %s: %w", n.Name, err)
 	case last.Started.IsZero():
-		return last, command.Failf(command.ExitFailed, "%s does not answer, so nobody knows what it does: %s", n.Name, last.Why)
+		return last, command.Failf(command.ExitFailed, "%s is not responding, so its state is unknown: %s", n.Name, last.Why)
 	case to == odb.Online:
-		return last, command.Failf(command.ExitFailed, "%s does not take requests yet: %s", n.Name, screen.Pick(last.Why == "", "it does not say why; look in its log", last.Why))
+		return last, command.Failf(command.ExitFailed, "%s is not accepting requests yet: %s", n.Name, screen.Pick(last.Why == "", "no reason reported; check its log", last.Why))
 	}
-	return last, command.Failf(command.ExitFailed, "%s still has %s in flight; it stays %s", n.Name, screen.Plural(last.InFlight, "request"), last.Rotation).
-		Trying("signalbox nodes %s %s --wait, to go on waiting", map[odb.Rotation]string{odb.Draining: "drain", odb.Maintenance: "maintenance"}[to], n.Name)
+	return last, command.Failf(command.ExitFailed, "%s still has %s in flight; its rotation state remains %s", n.Name, screen.Plural(last.InFlight, "request"), last.Rotation).
+		Trying("signalbox nodes %s %s --wait to keep waiting", map[odb.Rotation]string{odb.Draining: "drain", odb.Maintenance: "maintenance"}[to], n.Name)
 }
 
 // lister lists the nodes.
@@ -147,7 +149,7 @@ func await(ctx context.Context, nodes lister, id string, done func(client.Node) 
 		}
 		switch {
 		case err == nil && !found:
-			return last, command.Failf(command.ExitNotFound, "the node is no member of the cluster any more")
+			return last, command.Failf(command.ExitNotFound, "the node is no longer a member of the cluster")
 		case found && done(last):
 			return last, nil
 		}

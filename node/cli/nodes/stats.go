@@ -16,18 +16,18 @@ func newStats(a *app) *cobra.Command {
 	var channels, all bool
 	var times timeFlags
 	cmd := &cobra.Command{
-		Use: "stats [SERVICE]", Short: "Calls, errors and times of services or channels",
-		Long: `Shows how many calls each service has had since the node started, how many of
-them were refused or failed and how long they took: the middle one (p50), the time that 95 and 99
-of 100 stayed below, and the longest. RATE is of the last minute. The figures are
-those of the node that answers; with --all those of all nodes together.
+		Use: "stats [SERVICE]", Short: "Show call counts, errors and latency",
+		Long: `Shows each service's call count, rejected and failed calls, and latency (mean,
+P50, P95, P99 and maximum) since the node started. RATE covers the last minute.
+The statistics come from the responding node; --all combines all nodes.
 
-REFUSED calls are the fault of who made them (400 to 499), FAILED ones that of the
-cluster or a far side (from 500 up).
+REFUSED counts client errors (400 to 499). FAILED counts errors in the cluster
+or a remote system (500 and above).
 
-With --last, --from or another flag of a time the figures are those of that time, of all nodes
-together. Minutes are kept for a day, hours for five weeks, days for thirteen months and months
-for ten years; what is asked for is moved to what is kept, and the last line says so.`,
+With --last, --from or another period flag, the statistics cover that period on
+all nodes. Data is retained per minute for a day, per hour for five weeks, per
+day for 13 months and per month for 10 years. The period is adjusted to the
+available resolution, and the last line shows the period used.`,
 		Example: `  signalbox stats
   signalbox stats orders.create
   signalbox stats --channels --all
@@ -45,7 +45,7 @@ for ten years; what is asked for is moved to what is kept, and the last line say
 			}
 			s, err := ask(ctx)
 			if err != nil {
-				return fmt.Errorf("get figures: %w", err)
+				return fmt.Errorf("get statistics: %w", err)
 			}
 			figures := s.Services
 			if channels {
@@ -59,13 +59,13 @@ for ten years; what is asked for is moved to what is kept, and the last line say
 			return a.Show(command.NotNil(figures), func(o *screen.Screen) {
 				figureTable(o, figures, channels)
 				if missing := s.Coverage.Missing; len(missing) > 0 {
-					o.Line("without %s, which did not answer", screen.Clean(strings.Join(missing, ", ")))
+					o.Line("results are incomplete: no response from %s", screen.Clean(strings.Join(missing, ", ")))
 				}
 			})
 		}),
 	}
-	cmd.Flags().BoolVar(&channels, "channels", false, "figures of channels instead of services")
-	cmd.Flags().BoolVar(&all, "all", false, "figures of all nodes together")
+	cmd.Flags().BoolVar(&channels, "channels", false, "show channels instead of services")
+	cmd.Flags().BoolVar(&all, "all", false, "combine the statistics of all nodes")
 	times.add(cmd)
 	return cmd
 }
@@ -78,7 +78,7 @@ func only(figures []client.Figures, name string, channels bool) ([]client.Figure
 			return []client.Figures{f}, nil
 		}
 	}
-	return nil, command.Failf(command.ExitNotFound, "there are no figures of the %s %s", screen.Pick(channels, "channel", "service"), name).
+	return nil, command.Failf(command.ExitNotFound, "no statistics for %s %s", screen.Pick(channels, "channel", "service"), name).
 		Trying("signalbox stats%s", screen.Pick(channels, " --channels", ""))
 }
 

@@ -14,12 +14,13 @@ import (
 
 func newStatus(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "status", Short: "The cluster at a glance",
-		Long: `Shows the cluster at a glance: how many nodes are up, whether these run the newest
-revision, whether the database answers, which node leads the scheduler, what the
-channels of all nodes did in the last minute, the last change and the last backup, every
-partner (far side of an outgoing connection) that is down, and every definition that a
-node could not put into force, with the reason.`,
+		Use: "status", Short: "Show a summary of the cluster's health",
+		Long: `Shows how many nodes are up and whether they run the latest revision, the state
+of the database, the scheduler leader, channel traffic on all nodes in the last
+minute, and the most recent change and backup.
+
+It also lists every remote system (partner) that is down, and every definition
+that a node could not apply, with the reason.`,
 		Example: `  signalbox status
   signalbox status --dir /var/lib/signalbox
   signalbox status -o json | jq .level`,
@@ -48,14 +49,14 @@ func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProble
 		[2]string{"database", partText(s.ODB)},
 	)
 	if g := s.ODBGroup; g != nil {
-		o.Columns([][]screen.Cell{{screen.Styled(screen.Dim, "kept by "), screen.Styled(command.ODBStyle(*g), command.ODBPromise(*g, s.Revision))}})
+		o.Columns([][]screen.Cell{{screen.Styled(screen.Dim, "replicas"), screen.Styled(command.ODBStyle(*g), command.ODBPromise(*g, s.Revision))}})
 	}
 	o.Facts([2]string{"leader  ", leaderText(s)})
 	if s.Redis != nil {
 		o.Facts([2]string{"redis   ", partText(*s.Redis)})
 	}
 	if f := s.Floating; f != nil {
-		o.Facts([2]string{"address ", f.Address + screen.Pick(f.Node == "", ", on no node", ", on "+f.Node)})
+		o.Facts([2]string{"address ", f.Address + screen.Pick(f.Node == "", ", not held by any node", ", on "+f.Node)})
 	}
 	o.Facts(
 		[2]string{"requests", requestsText(s.Requests)},
@@ -96,26 +97,26 @@ func revisionText(s client.Status) string {
 
 func requestsText(r *client.Requests) string {
 	if r == nil {
-		return "not known"
+		return "unknown"
 	}
 	text := fmt.Sprintf("%.1f/s, %d failed, %d refused, p99 %.1f ms in the last minute", r.Recent.PerSecond, r.Recent.Errors, r.Recent.Refused, r.Recent.P99MS)
 	if len(r.Coverage.Missing) > 0 {
-		text += fmt.Sprintf(" (of %d of %d nodes, without %s)", r.Coverage.Nodes, r.Coverage.Of, strings.Join(r.Coverage.Missing, ", "))
+		text += fmt.Sprintf(" (%d of %d nodes; no response from %s)", r.Coverage.Nodes, r.Coverage.Of, strings.Join(r.Coverage.Missing, ", "))
 	}
 	return text
 }
 
 func downText(c client.Connection) string {
-	text := fmt.Sprintf("%s is down since %s", c.Name, screen.LocalTime(c.Since))
+	text := fmt.Sprintf("%s has been down since %s", c.Name, screen.LocalTime(c.Since))
 	if len(c.DownOn) > 0 {
-		text += " for " + strings.Join(c.DownOn, ", ")
+		text += " on " + strings.Join(c.DownOn, ", ")
 	}
 	return text + screen.Pick(c.Error == "", "", ": "+c.Error)
 }
 
 func changeText(c *client.LastChange) string {
 	if c == nil {
-		return "none is known"
+		return "unknown"
 	}
 	return fmt.Sprintf("%s, by %s%s", screen.LocalTime(c.At), c.By, screen.Pick(c.Reason == "", "", ": "+c.Reason))
 }
@@ -123,7 +124,7 @@ func changeText(c *client.LastChange) string {
 func backupText(s client.Status) string {
 	b := s.LastBackup
 	if b == nil {
-		return screen.Pick(s.ODB.State == "up" || s.ODB.State == "read-only", "never made", "not known, for the database is "+s.ODB.State)
+		return screen.Pick(s.ODB.State == "up" || s.ODB.State == "read-only", "never", "unknown because the database is "+s.ODB.State)
 	}
 	return fmt.Sprintf("%s, revision %d%s%s", screen.LocalTime(b.At), b.Revision, screen.Pick(b.By == "", "", ", by "+b.By), screen.Pick(b.Bytes == 0, "", ", "+screen.FormatBytes(b.Bytes)))
 }
@@ -131,11 +132,11 @@ func backupText(s client.Status) string {
 // leaderText names the node that schedules.
 func leaderText(s client.Status) string {
 	if s.Leader == "" {
-		return "none: jobs wait"
+		return "none: jobs are waiting"
 	}
-	text := fmt.Sprintf("%s, in term %d", s.Leader, s.Term)
+	text := fmt.Sprintf("%s, term %d", s.Leader, s.Term)
 	if !s.LastTick.IsZero() {
-		text += ", looked for jobs at " + screen.LocalTime(s.LastTick)
+		text += ", last checked for due jobs at " + screen.LocalTime(s.LastTick)
 	}
 	return text
 }

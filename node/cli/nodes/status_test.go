@@ -9,7 +9,7 @@ import (
 // While the database is away nobody knows of backups: that is no "never".
 func TestBackupText(t *testing.T) {
 	t.Parallel()
-	for state, want := range map[string]string{"up": "never made", "down": "not known, for the database is down"} {
+	for state, want := range map[string]string{"up": "never", "down": "unknown because the database is down"} {
 		if got := backupText(client.Status{ODB: client.Part{State: state}}); got != want {
 			t.Errorf("with a database that is %s: %q, want %q", state, got, want)
 		}

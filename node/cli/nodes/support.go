@@ -26,12 +26,14 @@ func newSupport(a *app) *cobra.Command {
 	var list bool
 	var without []string
 	cmd := &cobra.Command{
-		Use: "support", Short: "Write a file that helps somebody else to understand a problem",
-		Long: `Writes a ZIP file with what one needs to understand a problem from afar, of all nodes that
-answer. It says first what goes in; --list only says it, and --without leaves parts out.
+		Use: "support", Short: "Create a support bundle for troubleshooting",
+		Long: `Writes a ZIP file with diagnostic information from all responding nodes, after
+listing what it will contain. --list prints only that list, and --without omits
+parts.
 
-Passwords, tokens, keys and the content of messages are not in it. Names are: of accounts,
-definitions, hosts and files. It needs the role admin and is in the audit log.`,
+The bundle contains no passwords, tokens, keys or message content. It does
+contain the names of accounts, definitions, hosts and files. Requires the admin
+role and is recorded in the audit log.`,
 		Example: `  signalbox support --list
   signalbox support
   signalbox support --without configuration,logs --to problem.zip`,
@@ -43,7 +45,7 @@ definitions, hosts and files. It needs the role admin and is in the audit log.`,
 			}
 			for _, name := range without {
 				if !slices.ContainsFunc(parts, func(p client.SupportPart) bool { return p.Name == name }) {
-					return command.Usagef("there is no part %q to leave out", name).Trying("signalbox support --list")
+					return command.Usagef("unknown part %q in --without", name).Trying("signalbox support --list")
 				}
 			}
 			parts = slices.DeleteFunc(parts, func(p client.SupportPart) bool { return slices.Contains(without, p.Name) })
@@ -56,7 +58,7 @@ definitions, hosts and files. It needs the role admin and is in the audit log.`,
 			slices.Sort(without)
 			text, err := c.Support(ctx, slices.Compact(without)...)
 			if err != nil {
-				return fmt.Errorf("make the file: %w", err)
+				return fmt.Errorf("create support bundle: %w", err)
 			}
 			if to == "" {
 				to = "signalbox-support-" + time.Now().UTC().Format("20060102-150405") + ".zip"
@@ -64,8 +66,8 @@ definitions, hosts and files. It needs the role admin and is in the audit log.`,
 			return a.writeNew(to, text)
 		}),
 	}
-	cmd.Flags().BoolVar(&list, "list", false, "only say what goes in")
-	cmd.Flags().StringSliceVar(&without, "without", nil, "leave out these parts")
+	cmd.Flags().BoolVar(&list, "list", false, "list the contents without creating the bundle")
+	cmd.Flags().StringSliceVar(&without, "without", nil, "omit these parts")
 	cmd.Flags().StringVar(&to, "to", "", "file to write (default signalbox-support-TIME.zip)")
 	_ = cmd.MarkFlagFilename("to")
 	return cmd
@@ -94,7 +96,7 @@ func (a *app) writeNew(path string, text []byte) error {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return a.Show(written{path, len(text)}, func(o *screen.Screen) {
-		o.Line("%s has %s", screen.Clean(path), screen.FormatBytes(int64(len(text))))
+		o.Line("wrote %s (%s)", screen.Clean(path), screen.FormatBytes(int64(len(text))))
 	})
 }
 
@@ -103,22 +105,26 @@ func newProfile(a *app) *cobra.Command {
 	var seconds int
 	kinds := []string{"cpu", "heap", "allocs", "goroutine"}
 	cmd := &cobra.Command{
-		Use: "profile [NODE]", Short: "See what the process of a node spends time or memory on",
-		Long: `Makes a profile of a node's process while it serves, for "go tool pprof": cpu watches the
-processor for some seconds, heap shows what is in memory, allocs what was taken since the start,
-goroutine what waits for what. NODE may be left out where there is one.
+		Use: "profile [NODE]", Short: "Capture a CPU or memory profile of a node",
+		Long: `Captures a profile of a running node for "go tool pprof". NODE is optional in a
+single-node cluster. --kind selects the profile:
 
-It needs the role admin and is in the audit log.`,
+  cpu        CPU usage, sampled for --seconds
+  heap       memory currently in use
+  allocs     memory allocated since the node started
+  goroutine  stack traces of all goroutines
+
+Requires the admin role and is recorded in the audit log.`,
 		Example: `  signalbox profile node-1
   signalbox profile node-1 --seconds 30 --to busy.pprof
   signalbox profile node-1 --kind heap`,
 		Args: command.Args(0, 1, "NODE"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if !slices.Contains(kinds, kind) {
-				return command.Usagef("--kind is %q; %s is needed", kind, strings.Join(kinds, ", "))
+				return command.Usagef("invalid --kind %q: must be one of %s", kind, strings.Join(kinds, ", "))
 			}
 			if seconds < 1 || seconds > 60 {
-				return command.Usagef("--seconds is %d; a number from 1 to 60 is needed", seconds)
+				return command.Usagef("invalid --seconds %d: must be between 1 and 60", seconds)
 			}
 			if len(given) == 0 {
 				nodes, err := c.Nodes(ctx)
@@ -126,13 +132,13 @@ It needs the role admin and is in the audit log.`,
 					return fmt.Errorf("list nodes: %w", err)
 				}
 				if len(nodes) != 1 {
-					return command.Usagef("the cluster has %d nodes; name one", len(nodes)).Trying("signalbox nodes")
+					return command.Usagef("the cluster has %d nodes; specify one", len(nodes)).Trying("signalbox nodes")
 				}
 				given = []string{nodes[0].Name}
 			}
 			text, err := c.Profile(ctx, given[0], kind, time.Duration(seconds)*time.Second)
 			if err != nil {
-				return fmt.Errorf("make profile of %s: %w", given[0], err)
+				return fmt.Errorf("profile node %s: %w", given[0], err)
 			}
 			if to == "" {
 				to = kind + "-" + time.Now().UTC().Format("20060102-150405") + ".pprof"
@@ -140,8 +146,8 @@ It needs the role admin and is in the audit log.`,
 			return a.writeNew(to, text)
 		}),
 	}
-	cmd.Flags().StringVar(&kind, "kind", "cpu", "what is looked at: "+strings.Join(kinds, ", "))
-	cmd.Flags().IntVar(&seconds, "seconds", 10, "how long the processor is watched, up to 60")
+	cmd.Flags().StringVar(&kind, "kind", "cpu", "profile type: "+strings.Join(kinds, ", "))
+	cmd.Flags().IntVar(&seconds, "seconds", 10, "duration of a CPU profile in seconds, up to 60")
 	cmd.Flags().StringVar(&to, "to", "", "file to write (default KIND-TIME.pprof)")
 	_ = cmd.RegisterFlagCompletionFunc("kind", command.Fixed(kinds...))
 	_ = cmd.MarkFlagFilename("to")

@@ -15,13 +15,14 @@ import (
 
 func newToken(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "token", Aliases: []string{"join-token", "join-tokens"}, Short: "Join tokens: they let a box into the cluster",
-		Long: `Makes, lists and revokes join tokens. A join token says where the cluster is and
-how to know it, and has a secret that lets so many boxes in for so long. It is of no
-use to sign in with; for that there is "signalbox access". This command is also called
-join-token.
+		Use: "token", Aliases: []string{"join-token", "join-tokens"}, Short: "Manage join tokens for adding nodes",
+		Long: `Creates, lists and revokes join tokens. A join token contains the cluster's
+address, its identity, and a secret that admits a limited number of nodes for a
+limited time. A joining host verifies the cluster's identity before it sends any
+part of the token.
 
-A box sends nothing of the token before the cluster has proved itself.`,
+Join tokens cannot be used to sign in; see "signalbox access" for bearer tokens.
+This command is also available as join-token.`,
 		Example: `  signalbox token create
   signalbox token list
   signalbox token revoke 3f9c2a77d01b6e54`,
@@ -38,24 +39,25 @@ func newTokenCreate(a *app) *cobra.Command {
 	var in client.CreateJoinToken
 	var ttl time.Duration
 	cmd := &cobra.Command{
-		Use: "create", Short: "Make a join token",
-		Long: `Makes a join token and writes it to stdout: this once, since only a hash of its
-secret is kept. The command for the new box stands below it. With --approve each box
-waits besides until an administrator has compared a code ("signalbox joins").
+		Use: "create", Short: "Create a join token",
+		Long: `Creates a join token and prints it to stdout, followed by the command to run on
+the new host. The token is shown only once, because only a hash of its secret is
+stored. With --approve, each host must also wait for an administrator to verify
+its code ("signalbox joins").
 
-The new box must reach the control port of a node that is up now, and the ODB: a
-cluster with SQLite takes only nodes of its own box.`,
+The new host must be able to reach the ODB and the control port of a node that
+is currently up. A cluster that uses SQLite accepts only nodes on the same host.`,
 		Example: `  signalbox token create
-  signalbox token create --uses 3 --ttl 15m --note "boxes of depot 4"
+  signalbox token create --uses 3 --ttl 15m --note "depot 4 hosts"
   signalbox token create --approve
   signalbox join "$(ssh node1 signalbox token create)" --dir /var/lib/signalbox`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			if ttl < time.Minute {
-				return command.Usagef("--ttl is %s; at least 1m is needed", ttl)
+				return command.Usagef("invalid --ttl %s: must be at least 1m", ttl)
 			}
 			if in.Uses < 1 {
-				return command.Usagef("--uses is %d; at least 1 is needed", in.Uses)
+				return command.Usagef("invalid --uses %d: must be at least 1", in.Uses)
 			}
 			in.TTLSeconds = int64(ttl / time.Second)
 			p, err := c.CreateJoinToken(ctx, in)
@@ -66,31 +68,31 @@ cluster with SQLite takes only nodes of its own box.`,
 			if in.Witness {
 				t.Command = "signalbox witness " + p.Token + " --dir witness"
 			}
-			a.Note("Join token %s for %s, good until %s. It is shown this once:", p.ID, screen.Plural(p.Uses, "box"), screen.LocalTime(p.Expires))
+			a.Note("Created join token %s for %s, valid until %s. It is shown only once:", p.ID, screen.Plural(p.Uses, "node"), screen.LocalTime(p.Expires))
 			return a.Show(t, func(o *screen.Screen) {
 				o.Line("%s", t.Token)
-				a.Note("\nOn the new box:\n  %s", t.Command)
+				a.Note("\nRun on the new host:\n  %s", t.Command)
 				if p.Approve {
-					a.Note("It waits there until you have compared its code:  signalbox joins")
+					a.Note("The host will wait until you verify its code:  signalbox joins")
 				}
 			})
 		}),
 	}
 	f := cmd.Flags()
-	f.DurationVar(&ttl, "ttl", time.Hour, "how long it is good, up to 720h")
-	f.IntVar(&in.Uses, "uses", 1, "how many boxes it lets in")
-	f.BoolVar(&in.Approve, "approve", false, "an administrator has to approve each box besides")
-	f.BoolVar(&in.Witness, "witness", false, "it lets a witness in, the third voter of two nodes, and no node")
-	f.StringVar(&in.Note, "note", "", "what it is for")
+	f.DurationVar(&ttl, "ttl", time.Hour, "lifetime of the token, up to 720h")
+	f.IntVar(&in.Uses, "uses", 1, "number of nodes that can join with the token")
+	f.BoolVar(&in.Approve, "approve", false, "also require an administrator to approve each node")
+	f.BoolVar(&in.Witness, "witness", false, "admit a witness (the third voter of a two-node cluster) instead of a node")
+	f.StringVar(&in.Note, "note", "", "description of the token's purpose")
 	return cmd
 }
 
 func newTokenList(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "list", Short: "List the join tokens",
-		Long: `Lists the join tokens, newest first: who made each, how many boxes it still lets
-in and until when. The tokens themselves are not kept and cannot be shown. Those that
-expired more than a week ago are forgotten.`,
+		Use: "list", Short: "List join tokens",
+		Long: `Lists join tokens, newest first, with their creator, remaining uses and expiry
+time. The token values are not stored and cannot be shown. Tokens are removed
+from the list a week after they expire.`,
 		Example: `  signalbox token list
   signalbox token list -o json | jq -r '.[] | select(.left > 0) | .id'`,
 		Args: command.NoArgs,
@@ -100,7 +102,7 @@ expired more than a week ago are forgotten.`,
 				return fmt.Errorf("list join tokens: %w", err)
 			}
 			if len(tokens) == 0 {
-				a.Note("There is no join token; signalbox token create makes one.")
+				a.Note("No join tokens. Create one with signalbox token create.")
 			}
 			return a.Show(command.NotNil(tokens), func(o *screen.Screen) {
 				if len(tokens) == 0 {
@@ -121,7 +123,7 @@ expired more than a week ago are forgotten.`,
 
 func joinTokenEnd(t odb.JoinToken) screen.Cell {
 	if t.Expires.Before(time.Now()) {
-		return screen.Styled(screen.Yellow, screen.LocalTime(t.Expires)+" (over)")
+		return screen.Styled(screen.Yellow, screen.LocalTime(t.Expires)+" (expired)")
 	}
 	return screen.When(t.Expires)
 }
@@ -129,9 +131,9 @@ func joinTokenEnd(t odb.JoinToken) screen.Cell {
 func newTokenRevoke(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "revoke ID", Short: "Revoke a join token",
-		Long: `Revokes a join token: from now on it lets no box in. Nodes that came in with it
-stay ("signalbox nodes remove" removes one). The id is that of "signalbox token list",
-not the token.`,
+		Long: `Revokes a join token so that no more nodes can join with it. Nodes that have
+already joined are not affected; remove them with "signalbox nodes remove". ID
+is the ID shown by "signalbox token list", not the token itself.`,
 		Example: `  signalbox token revoke 3f9c2a77d01b6e54`,
 		Args:    command.Args(1, 1, "ID"),
 		ValidArgsFunction: func(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {

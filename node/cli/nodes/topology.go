@@ -14,15 +14,18 @@ import (
 
 func newTopology(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "topology", Short: "The ways between the nodes: who hears whom, how well",
-		Long: `Asks each node how it hears the others: round trip, share of small packets that are
-lost, difference of the clocks, and whether gossip goes by TCP only because UDP does
-not come through. Says whether all nodes that answer hear each other, or into which
-parts the cluster is split. A node that does not answer and did not say that it stops
-may be off or behind a cut: the cluster then counts as split until it is back or removed.
+		Use: "topology", Short: "Show network connectivity between the nodes",
+		Long: `Shows each node's links to the others: round-trip time, packet loss, clock skew,
+and whether gossip has fallen back to TCP because UDP is blocked. It also
+reports whether the responding nodes are fully connected or partitioned.
 
-A way is measured from its first node; the way back may differ. A node that does not
-answer has no row, and the others say how they hear it.`,
+A node that is unreachable and did not announce a shutdown may be either down or
+partitioned. The cluster is reported as split until that node returns or is
+removed.
+
+Each link is measured from the FROM node, and the reverse direction may differ.
+A node that does not respond appears only in the links measured by the other
+nodes.`,
 		Example: `  signalbox topology
   signalbox topology -o json | jq .split
   signalbox topology -o json | jq -r '.links[] | select(.loss > 0.05) | "\(.from) \(.to)"'`,
@@ -44,12 +47,12 @@ func topologyTables(o *screen.Screen, t client.Topology) {
 	}
 	o.Table([]string{"NODE", "STATE", "ROTATION", "GOSSIP", "CONTROL", "WHY"}, nodes)
 	for _, l := range t.Links {
-		row := screen.Row(l.From, l.To, "-", "-", "-", screen.Styled(screen.Yellow, "no answer yet"))
+		row := screen.Row(l.From, l.To, "-", "-", "-", screen.Styled(screen.Yellow, "no response yet"))
 		if l.Answer != nil {
 			row = screen.Row(
 				l.From, l.To, screen.Millis(l.RTTMS),
 				screen.Styled(screen.StyleIf(l.Loss > 0, screen.Yellow), fmt.Sprintf("%.0f %%", 100*l.Loss)),
-				fmt.Sprintf("%+.0f ms", l.SkewMS), screen.Styled(screen.Yellow, screen.Pick(l.TCPOnly, "UDP does not come through: TCP only", "")),
+				fmt.Sprintf("%+.0f ms", l.SkewMS), screen.Styled(screen.Yellow, screen.Pick(l.TCPOnly, "UDP is blocked: TCP only", "")),
 			)
 		}
 		links = append(links, row)
@@ -66,19 +69,19 @@ func topologyTables(o *screen.Screen, t client.Topology) {
 		}
 	}
 	if len(mute) > 0 {
-		o.Line("%s", o.Paint(screen.Yellow, screen.Clean("No answer from "+strings.Join(mute, ", ")+".")))
+		o.Line("%s", o.Paint(screen.Yellow, screen.Clean("No response from "+strings.Join(mute, ", ")+".")))
 	}
 	if !t.Split {
-		o.Line("%s", o.Paint(screen.Green, "The cluster is whole: all nodes that answer hear each other."))
+		o.Line("%s", o.Paint(screen.Green, "The cluster is fully connected: all responding nodes can reach each other."))
 		return
 	}
 	if len(t.Missing) > 0 {
-		o.Line("%s", o.Paint(screen.Red, screen.Clean(strings.Join(t.Missing, ", ")+": off, or behind a cut; from here nobody can tell.")))
+		o.Line("%s", o.Paint(screen.Red, screen.Clean(strings.Join(t.Missing, ", ")+": either down or partitioned; this node cannot tell which.")))
 	}
 	if len(t.Parts) < 2 {
 		return
 	}
-	o.Line("%s", o.Paint(screen.Red, "The cluster is split: these nodes hear only each other."))
+	o.Line("%s", o.Paint(screen.Red, "The cluster is partitioned into these groups:"))
 	for _, part := range t.Parts {
 		o.Line("  %s", screen.Clean(strings.Join(part, ", ")))
 	}

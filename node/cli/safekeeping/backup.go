@@ -24,32 +24,35 @@ import (
 	"signalbox.internal/odb"
 )
 
-const backupLong = `Writes the whole cluster into one file: the database with its whole history, the
+const backupLong = `Backs up the cluster to a single file: the database with its full history,
 packages, accounts and tokens, the certificate authority, the key ring and the
-settings that belong to the cluster. "signalbox restore" makes a node of it again,
-on any box and in any kind of database.
+cluster-wide settings. "signalbox restore" creates a node from the file on any
+host, with any supported database.
 
-The file is encrypted to a passphrase, on the node: nothing leaves it in clear. Keep
-the passphrase elsewhere than the file. Without it the file is worth nothing, and
-nobody can bring it back; with it, whoever has the file has the cluster and all its
-secrets. It has at least 12 characters; five words picked at random are good.
+The node encrypts the backup with a passphrase before sending it. The passphrase
+must be at least 12 characters long; five random words work well. Store it
+separately from the file. A lost passphrase cannot be recovered, and anyone who
+has both the file and the passphrase has access to the cluster and all its
+secrets.
 
-A node that runs goes on serving and taking changes; the file holds one moment of
-it. That takes a token of the role admin, or --dir on the node's own box. Of a
-folder whose node is stopped the backup is made at once.
+A running node takes a consistent snapshot while it continues to serve traffic
+and accept changes. This requires an admin token, or --dir on the node's host.
+If the node is stopped, the backup is taken directly from its data directory.
 
-The data of ctx.kv is included if the cluster uses the embedded Redis. Each key is
-read once while services keep running, so different keys can be of different moments.
+ctx.kv data is included if the cluster uses the embedded Redis. Keys are read
+one at a time while services keep running, so they are not a point-in-time
+snapshot.
 
-Not in it: the data of a Redis server, caches, statistics, stored messages, the
-databases and files of services (DIR/data too), secrets that are references to the
-environment or to files, and the settings of one host: its name, addresses, log
-settings and the certificate of its traffic port.
+The backup does not include data in an external Redis server, caches,
+statistics, stored messages, databases and files used by services (including
+DIR/data), secrets referenced from environment variables or files, or
+host-specific settings: the node's name, addresses, log settings and traffic
+port certificate.
 
-When it is written, the file is read back and checked to its last byte. It gets its
-name only then: until that, and after a failure, there is no FILE. When it lacks the code
-of a service, which neither the database nor a node has any more, the file is kept, the
-command says so and its exit code is 1.`
+The file is read back and verified before it is renamed to FILE, so a failed
+backup never leaves a partial FILE. If a service's code is missing from both the
+database and the nodes, the backup is kept, but the command reports the problem
+and exits with code 1.`
 
 // madeBackup is what backup tells scripts.
 type madeBackup struct {
@@ -69,7 +72,7 @@ func newBackup(a *app) *cobra.Command {
 	var force, noVerify bool
 	target := &fileOrForm{a: a}
 	cmd := &cobra.Command{
-		Use: "backup --to FILE", Short: "Write the whole cluster into one encrypted file",
+		Use: "backup --to FILE", Short: "Back up the cluster to an encrypted file",
 		Long: backupLong,
 		Example: `  signalbox backup --to /mnt/backup/cluster.sbx
   signalbox backup --to cluster.sbx --force --passphrase-file /root/passphrase -o json
@@ -79,15 +82,15 @@ func newBackup(a *app) *cobra.Command {
 	}
 	f := cmd.Flags()
 	f.Var(toFile{target}, "to", "file to write")
-	f.VarP(target, "output", "o", "form of the result: table, json or yaml; any other name is that of the file, as --to")
-	f.BoolVar(&force, "force", false, "replace FILE when it is there")
-	f.BoolVar(&noVerify, "no-verify", false, "do not read the file back")
+	f.VarP(target, "output", "o", "output format: table, json or yaml; any other value is treated as --to")
+	f.BoolVar(&force, "force", false, "overwrite FILE if it exists")
+	f.BoolVar(&noVerify, "no-verify", false, "skip verification of the written file")
 	phrase := a.addPassphrase(cmd)
 	_ = cmd.MarkFlagFilename("to")
 	_ = cmd.RegisterFlagCompletionFunc("output", command.Fixed(command.OutputTable, command.OutputJSON, command.OutputYAML))
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if target.file == "" {
-			return command.Usagef("--to FILE is needed: the file to write").Trying("signalbox backup --to cluster.sbx")
+			return command.Usagef("--to FILE is required").Trying("signalbox backup --to cluster.sbx")
 		}
 		secret, err := phrase.forMaking()
 		if err != nil {
@@ -108,9 +111,9 @@ func newBackup(a *app) *cobra.Command {
 }
 
 func backupTable(o *screen.Screen, b madeBackup) {
-	o.Line("%s holds the cluster %s at revision %d: %s, %s.", b.File, screen.Clean(b.Cluster), b.Revision, screen.FormatBytes(b.Bytes),
-		screen.Pick(b.Verified, "read back and checked", "not checked"))
-	o.Line("Without its passphrase nobody can open it. Keep that elsewhere.")
+	o.Line("%s contains cluster %s at revision %d: %s, %s.", b.File, screen.Clean(b.Cluster), b.Revision, screen.FormatBytes(b.Bytes),
+		screen.Pick(b.Verified, "verified", "not verified"))
+	o.Line("The backup cannot be restored without its passphrase. Store the passphrase separately.")
 }
 
 // fileOrForm is the flag -o of backup: the form of the result, as with every command,
@@ -138,9 +141,9 @@ func (v *fileOrForm) Set(text string) error {
 func (v *fileOrForm) setFile(text string) error {
 	switch {
 	case text == "" || text == "-":
-		return errors.New("a file is needed: what goes to standard output could not be read back")
+		return errors.New("a file is required: a backup written to standard output cannot be verified")
 	case v.file != "":
-		return fmt.Errorf("two files are given, %s and %s", v.file, text)
+		return fmt.Errorf("more than one file specified: %s and %s", v.file, text)
 	default:
 		v.file = text
 	}
@@ -170,7 +173,7 @@ func (j *backupJob) save(ctx context.Context, file string, force bool) (madeBack
 	}
 	err := backup.Save(target)
 	if errors.Is(err, os.ErrExist) {
-		return j.made, command.Failf(command.ExitFailed, "%w", err).Trying("another name, or --force to replace it")
+		return j.made, command.Failf(command.ExitFailed, "%w", err).Trying("choose another name, or add --force to overwrite the file")
 	}
 	if err != nil {
 		return j.made, err
@@ -210,7 +213,7 @@ func (j *backupJob) take(ctx context.Context, w io.Writer) (client.Backup, error
 		return c.Backup(ctx, j.passphrase, w)
 	}
 	defer j.a.HandOver(dir)
-	j.a.Note("No node runs on %s: the backup is made of the folder.", dir)
+	j.a.Note("No node is running in %s; backing up the data directory directly.", dir)
 	sum, err := recovery.BackupStopped(ctx, recovery.StoppedConfig{
 		Dir: dir, Env: j.a.Env.LookupEnv, Passphrase: j.passphrase, Version: j.a.Version(), Log: command.NewLogger(j.a.Env.Stderr, "warn", "text"),
 	}, w)
@@ -241,15 +244,15 @@ func (a *app) stoppedNode(ctx context.Context) (dir string, stopped bool) {
 
 // check reads the file back.
 func (j *backupJob) check(ctx context.Context, r io.Reader) error {
-	bar := j.a.startBar("Checked")
+	bar := j.a.startBar("Verified")
 	defer bar.end()
 	read := &backup.Counter{Tell: func(n int64) { bar.show(n, j.made.Bytes) }}
 	sum, lost, err := recovery.Verify(ctx, io.TeeReader(r, read), j.passphrase)
 	if err != nil {
-		return fmt.Errorf("what was written cannot be read back: %w", err)
+		return fmt.Errorf("verify the written file: %w", err)
 	}
 	if got := recovery.ShownBackup(sum); got.Revision != j.made.Revision || !slices.Equal(got.Parts, j.made.Parts) {
-		return errors.New("what was written is not what the node made")
+		return errors.New("the written file does not match the backup that the node created")
 	}
 	j.made.Verified, j.made.Missing, j.lost = true, client.NewMissing(lost), lost
 	return nil

@@ -29,11 +29,13 @@ type inspected struct {
 
 func newBackupInspect(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "inspect FILE", Short: "Check a backup and tell what is in it",
-		Long: `Reads a backup to its last byte, checks everything and tells what is in it: of which
-cluster and revision it is, when, where and by whom it was made. It changes nothing
-and shows nothing of the content. A file that passes can be restored. Exit code 1 when
-it lacks the code of a service: that one would not run.`,
+		Use: "inspect FILE", Short: "Verify a backup and show its metadata",
+		Long: `Reads and verifies an entire backup, and shows its cluster and revision, and
+when, where and by whom it was created. The command changes nothing and does not
+display the backed-up data.
+
+A file that passes can be restored. If the code of a service is missing, that
+service would not run after a restore, and the exit code is 1.`,
 		Example: `  signalbox backup inspect cluster.sbx
   signalbox backup inspect cluster.sbx --passphrase-file /root/passphrase -o json | jq .revision`,
 		Args: command.Args(1, 1, "FILE"),
@@ -53,7 +55,7 @@ it lacks the code of a service: that one would not run.`,
 		if err != nil {
 			return command.FileError(given[0], err)
 		}
-		bar := a.startBar("Checked")
+		bar := a.startBar("Verified")
 		sum := sha256.New()
 		read := &backup.Counter{Tell: func(n int64) { bar.show(n, info.Size()) }}
 		found, lost, err := recovery.Verify(cmd.Context(), io.TeeReader(f, io.MultiWriter(sum, read)), secret)
@@ -75,17 +77,17 @@ func incomplete(file string, lost []odb.Package) error {
 	if len(lost) == 0 {
 		return nil
 	}
-	return command.Failf(command.ExitFailed, "%s lacks code, and a node made of it would not run these services: %s", file, odb.LostCode(lost)).
-		Trying("deploy them again, then make another backup")
+	return command.Failf(command.ExitFailed, "%s is missing code, so these services would not run after a restore: %s", file, odb.LostCode(lost)).
+		Trying("redeploy the services, then create a new backup")
 }
 
 func inspectTable(o *screen.Screen, b inspected) {
-	o.Line("%s is %s.", b.File, screen.Pick(len(b.Missing) == 0, "whole", "readable to its end, but not whole"))
+	o.Line("%s is %s.", b.File, screen.Pick(len(b.Missing) == 0, "complete", "readable but incomplete"))
 	o.Line("")
 	o.Facts(
 		[2]string{"cluster", b.Cluster},
 		[2]string{"revision", fmt.Sprint(b.Revision)},
-		[2]string{"made", screen.LocalTime(b.MadeAt)},
+		[2]string{"created", screen.LocalTime(b.MadeAt)},
 		[2]string{"by", screen.Pick(b.By == "", "- (the node was stopped)", b.By)},
 		[2]string{"node", b.Node + ", " + b.Version},
 		[2]string{"database", fmt.Sprintf("%s, schema %d", b.ODBKind, b.Schema)},

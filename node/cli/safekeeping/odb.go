@@ -17,9 +17,10 @@ import (
 
 func newODB(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "odb", Short: "The operational database itself: check it, move it, rescue it",
-		Long: `Works on the operational database (the ODB) itself. While a node runs, "check" and
-"copy" go through it; on a node that is stopped they work on its folder (--dir).`,
+		Use: "odb", Short: "Check, migrate, move and recover the operational database",
+		Long: `Manages the operational database (ODB). If the node is running, "check" and
+"copy" go through its admin API. If it is stopped, they use its data directory
+(--dir).`,
 		Example: `  signalbox odb check
   signalbox odb copy --to postgres://signalbox:PASSWORD@db1/signalbox`,
 	}, newODBCheck(a), newODBMigrate(a), newODBCopy(a), newODBReopen(a), newODBAccept(a), newODBGroup(a), newODBRescue(a))
@@ -27,7 +28,7 @@ func newODB(a *app) *cobra.Command {
 
 // odbFlag adds --odb, for a database without a node.
 func odbFlag(cmd *cobra.Command) *string {
-	return cmd.Flags().String("odb", "", "DSN of a database, instead of that of a node")
+	return cmd.Flags().String("odb", "", "DSN of the database to use instead of a node's")
 }
 
 // onODB runs one of two bodies: over the admin API when a node runs, else on the
@@ -61,13 +62,14 @@ func (a *app) stoppedODB() (*odbplace.Stopped, error) {
 
 func newODBCheck(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "check", Short: "Look the database over",
-		Long: `Looks the ODB over and changes nothing: where it is, whether it answers and how
-fast, its version, settings and tables, whether the change log and the audit log are
-whole, whether references, claims and packages are what they should be. Each finding
-is ok, warning or fault, with what to do. Exit code 1 when there is a fault.
+		Use: "check", Short: "Check the database's health and integrity",
+		Long: `Checks the ODB without modifying it: its location, connectivity and latency,
+version, settings and tables, the integrity of the change log and audit log, and
+the consistency of references, claims and packages. Each finding has the level
+ok, warning or fault, and a suggested action. The exit code is 1 if any finding
+is a fault.
 
-With --odb it checks any database, also before there is a node.`,
+With --odb, you can check any database, even before a node uses it.`,
 		Example: `  signalbox odb check
   signalbox odb check --odb postgres://signalbox:PASSWORD@db1/signalbox
   signalbox odb check -o json | jq '.findings[] | select(.level != "ok")'`,
@@ -120,23 +122,24 @@ func (a *app) showCheck(r odb.CheckReport) error {
 		o.Table([]string{"LEVEL", "CHECK", "FOUND", "WHAT TO DO"}, rows)
 	})
 	if err == nil && r.Worst() == odb.FindingFault {
-		err = command.Failf(command.ExitFailed, "the check found faults")
+		err = command.Failf(command.ExitFailed, "the database check found errors")
 	}
 	return err
 }
 
 func newODBMigrate(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "migrate", Short: "Bring the database's tables up to date",
-		Long: `Brings the tables of the ODB up to date, as a node does at each start: to do it
-beforehand, or with a user who may make tables. It needs a node that is stopped
-(--dir) or --odb. With --plan it only tells which steps are open.`,
+		Use: "migrate", Short: "Migrate the database schema",
+		Long: `Migrates the ODB to the current schema. Nodes do this automatically at startup;
+use this command to migrate in advance, or as a database user that has
+permission to create tables. Requires a stopped node (--dir) or --odb. With
+--plan, only lists the pending migrations.`,
 		Example: `  signalbox odb migrate --plan --dir /var/lib/signalbox
   signalbox odb migrate --odb postgres://owner:PASSWORD@db1/signalbox`,
 		Args: command.NoArgs,
 	}
 	dsn := odbFlag(cmd)
-	plan := cmd.Flags().Bool("plan", false, "only show the steps that are open")
+	plan := cmd.Flags().Bool("plan", false, "list pending migrations without applying them")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *dsn != "" {
 			return a.migrate(cmd.Context(), *dsn, *plan)
@@ -162,11 +165,11 @@ func (a *app) migrate(ctx context.Context, dsn string, plan bool) error {
 	return a.Show(m, func(o *screen.Screen) {
 		switch {
 		case m.Made:
-			o.Line("The tables are at schema %d now; they were at %d.", m.Knows, m.Schema)
+			o.Line("The schema is now at version %d (previously %d).", m.Knows, m.Schema)
 		case len(m.Steps) == 0:
-			o.Line("The tables are up to date, at schema %d.", m.Schema)
+			o.Line("The schema is up to date at version %d.", m.Schema)
 		default:
-			o.Line("The tables are at schema %d; %s to %d:", m.Schema, screen.Plural(len(m.Steps), "step"), m.Knows)
+			o.Line("The schema is at version %d; %s to reach version %d:", m.Schema, screen.Plural(len(m.Steps), "step"), m.Knows)
 			for i, name := range m.Steps {
 				o.Line("  %d  %s", m.Schema+i+1, name)
 			}
@@ -176,22 +179,25 @@ func (a *app) migrate(ctx context.Context, dsn string, plan bool) error {
 
 func newODBCopy(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "copy --to DSN", Short: "Move the database to another one, of any kind",
-		Long: `Moves the ODB to another database, which must be empty: makes its tables, copies
-everything, reads both and compares counts and checksums, and switches. Nodes go on
-serving and follow by themselves within a second, also after a restart; changes made
-in between wait a few seconds. Until the switch any failure leaves all as it was.
+		Use: "copy --to DSN", Short: "Move the ODB to another database",
+		Long: `Moves the ODB to an empty database of any supported type. The command creates
+the tables, copies all data, compares row counts and checksums, and then
+switches over. A failure before the switch leaves everything unchanged.
 
-After it the old database takes no changes any more. Delete it when you are content;
-"signalbox odb reopen" makes it usable again.`,
+Nodes keep serving traffic and switch to the new database automatically within a
+second, or when they restart. Configuration changes are delayed for a few
+seconds during the move.
+
+Afterwards, the old database rejects changes. Delete it when you no longer need
+it, or make it writable again with "signalbox odb reopen".`,
 		Example: `  signalbox odb copy --to postgres://signalbox:PASSWORD@db1/signalbox
   signalbox odb copy --to-env NEW_ODB --dir /var/lib/signalbox
   signalbox odb copy --to replicated
   signalbox odb copy --to sqlite:odb.sqlite`,
 		Args: command.NoArgs,
 	}
-	to := cmd.Flags().String("to", "", "DSN of the new, empty database; a relative file starts in the node's folder")
-	toEnv := cmd.Flags().String("to-env", "", "environment variable that has the DSN, where other users do not see its password")
+	to := cmd.Flags().String("to", "", "DSN of the new, empty database; a relative path is resolved against the data directory")
+	toEnv := cmd.Flags().String("to-env", "", "environment variable that contains the DSN, to hide the password from other users")
 	cmd.MarkFlagsMutuallyExclusive("to", "to-env")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		dsn := *to
@@ -199,11 +205,11 @@ After it the old database takes no changes any more. Delete it when you are cont
 			dsn = a.Getenv(*toEnv)
 		}
 		if dsn == "" {
-			return command.Usagef("no database is named").Trying("signalbox odb copy --to postgres://USER:PASSWORD@HOST/DATABASE")
+			return command.Usagef("no target database specified").Trying("signalbox odb copy --to postgres://USER:PASSWORD@HOST/DATABASE")
 		}
 		target, err := odb.ParseDSN(dsn)
 		if err != nil {
-			return command.Usagef("the DSN of --to %w", err)
+			return command.Usagef("the DSN in --to %w", err)
 		}
 		return a.copyODB(cmd.Context(), dsn, target)
 	}
@@ -235,44 +241,47 @@ func (a *app) copyODB(ctx context.Context, dsn string, target odb.DSN) error {
 	}
 	return a.Show(done, func(o *screen.Screen) {
 		if target.Kind == odb.Replicated {
-			o.Line("The nodes keep the ODB themselves now. This one has it; each other one gets a copy when it follows.")
+			o.Line("The ODB is now replicated across the nodes. This node has a replica; the others receive theirs when they switch over.")
 		} else {
-			o.Line("The ODB is at %s now.", done.To)
+			o.Line("The ODB is now at %s.", done.To)
 		}
 		o.Line("")
 		o.Facts(
 			[2]string{"revision", fmt.Sprint(done.Revision)},
 			[2]string{"rows", fmt.Sprintf("%d in %d tables, counts and checksums compared", done.Rows, len(done.Tables))},
-			[2]string{"changes waited", (time.Duration(done.FrozenMS) * time.Millisecond).String()},
-			[2]string{"this node", screen.Pick(done.Followed, "uses it", "follows as soon as it can")},
-			[2]string{"old database", done.From + " takes no changes any more"},
+			[2]string{"changes blocked", (time.Duration(done.FrozenMS) * time.Millisecond).String()},
+			[2]string{"this node", screen.Pick(done.Followed, "switched", "will switch as soon as possible")},
+			[2]string{"old database", done.From + " no longer accepts changes"},
 		)
 	})
 }
 
 func newODBReopen(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "reopen --odb DSN", Short: "Make a database usable again that was moved away",
-		Long: `Makes a database take changes again that "signalbox odb copy" has moved away, as it
-was at that moment. What was changed since, at the new place, is not in it. Nodes use
-it again when odb in their node.toml names it. To bring all of it back, copy the new
-one to an empty database instead.`,
+		Use: "reopen --odb DSN", Short: "Make the old database writable again after a move",
+		Long: `Makes the source database of "signalbox odb copy" writable again, in the state
+it had at the time of the move. It does not contain changes made in the new
+database since then. Nodes use it again if the odb setting in their node.toml
+points to it.
+
+To move back without losing changes, copy the new database to an empty one
+instead.`,
 		Example: `  signalbox odb reopen --odb sqlite:/var/lib/signalbox/odb.sqlite --yes`,
 		Args:    command.NoArgs,
 	}
 	dsn := odbFlag(cmd)
-	yes := cmd.Flags().Bool("yes", false, "do it")
+	yes := cmd.Flags().Bool("yes", false, "confirm the operation")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		if *dsn == "" {
-			return command.Usagef("--odb is needed: the database that was moved away")
+			return command.Usagef("--odb is required: the DSN of the old database")
 		}
 		if !*yes {
-			return command.Usagef("changes made at the new place are not in this database; --yes is needed")
+			return command.Usagef("this database does not contain the changes made since the move; add --yes to confirm")
 		}
 		if err := odbplace.Reopen(cmd.Context(), *dsn, command.NewLogger(a.Env.Stderr, "warn", "text")); err != nil {
 			return err
 		}
-		a.Note("The database takes changes again.")
+		a.Note("The database accepts changes again.")
 		return nil
 	}
 	return cmd

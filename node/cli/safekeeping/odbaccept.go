@@ -15,18 +15,21 @@ import (
 func newODBAccept(a *app) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
-		Use: "accept", Short: "Take a database that is behind the node as it is",
-		Long: `A node never serves less than its last good configuration. When the database is
-older than what the node has served (it was restored from an older copy or emptied,
-its file is gone, or another one was put into node.toml), the node serves on, refuses
-changes, and "signalbox status" says that the database is behind.
+		Use: "accept", Short: "Accept a database that is older than the node's configuration",
+		Long: `A node never falls back from its last known good configuration automatically.
+The database can be older than that configuration if it was restored from an old
+copy or emptied, its file was lost, or node.toml points to a different database.
+The node then keeps serving traffic but rejects changes, and "signalbox status"
+reports the database as behind.
 
-Put the right database back; the node then goes on by itself. Or accept the
-database as it is with this command: its configuration and its accounts come into
-force, and the node's own are given up. "signalbox export" saves the configuration
-before, and "signalbox apply" brings it back; nodes put the code back that they have.
-Accounts do not come back: the command names those that are lost, and "signalbox claim"
-makes a first administrator again.`,
+If you restore the correct database, the node recovers automatically. Otherwise,
+use this command to accept the database as it is: its configuration and accounts
+replace the node's.
+
+To keep the node's configuration, run "signalbox export" before and "signalbox
+apply" afterwards; nodes restore the service code that they hold. Accounts
+cannot be recovered. The command lists the lost accounts, and "signalbox claim"
+creates a new first administrator.`,
 		Example: `  signalbox status
   signalbox export > before.yaml
   signalbox odb accept --dir /var/lib/signalbox --yes`,
@@ -38,7 +41,7 @@ makes a first administrator again.`,
 			}
 			if s.ODB.State == "behind" && !yes {
 				a.Note("%s", s.ODB.Error)
-				if err := a.Confirm(fmt.Sprintf("give up revision %d of this node for what the database has", s.Revision)); err != nil {
+				if err := a.Confirm(fmt.Sprintf("discard this node's revision %d and use the database's configuration", s.Revision)); err != nil {
 					return err
 				}
 			}
@@ -47,14 +50,14 @@ makes a first administrator again.`,
 				return fmt.Errorf("accept database: %w", err)
 			}
 			return a.Show(out, func(o *screen.Screen) {
-				o.Line("accepted: revision %d is in force, it was %d", out.Revision, out.Was)
+				o.Line("accepted: revision %d is active (previously %d)", out.Revision, out.Was)
 				if len(out.LostAccounts) > 0 {
-					o.Line("The database does not have these accounts: %s.", screen.Clean(strings.Join(out.LostAccounts, ", ")))
-					o.Line("\"signalbox claim\" on a node's own box makes a first administrator again, who makes the others.")
+					o.Line("These accounts do not exist in the database: %s.", screen.Clean(strings.Join(out.LostAccounts, ", ")))
+					o.Line("Run \"signalbox claim\" on a node's host to create an administrator, who can recreate the others.")
 				}
 			})
 		}),
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	return cmd
 }

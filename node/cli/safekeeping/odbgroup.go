@@ -13,21 +13,21 @@ import (
 
 func newODBGroup(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "group", Short: "The nodes that keep the database themselves",
-		Long: `Shows the nodes of a cluster without a database server (odb = "replicated"): which of
-them vote on changes, which one leads, how far each one lags, when it was heard last, and
-how many more may fail before changes have to wait. Any node answers, also when there is
-no majority.
+		Use: "group", Short: "Show the replicas and quorum of a replicated database",
+		Long: `Shows the members of a replicated ODB (odb = "replicated"): the voters and the
+leader, each replica's lag and last contact, and how many more failures the
+quorum can survive. Any node can respond, even without a quorum.
 
-All of them have a copy. Of up to two nodes one votes, of three or four three, of more
-five; another one takes the place of a voter that is silent for ten minutes.`,
+Every node has a replica. A cluster of one or two nodes has one voter, a cluster
+of three or four has three, and a larger cluster has five. A voter that is
+unreachable for 10 minutes is replaced by another node.`,
 		Example: `  signalbox odb group
   signalbox odb group -o json | jq .spare`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			g, err := c.ODBGroup(ctx)
 			if err != nil {
-				return fmt.Errorf("show the nodes that keep the ODB: %w", err)
+				return fmt.Errorf("list ODB replicas: %w", err)
 			}
 			s, err := c.Status(ctx)
 			if err != nil {
@@ -41,7 +41,7 @@ five; another one takes the place of a voter that is silent for ten minutes.`,
 func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 	o.Line("%s", o.Paint(command.ODBStyle(g), command.ODBPromise(g, revision)))
 	if !g.Majority && len(g.Members) > 1 {
-		o.Line("Start the others. Only when too many of them are gone for good: signalbox odb rescue")
+		o.Line("Start the other nodes. Only if a majority is permanently lost, run: signalbox odb rescue")
 	}
 	o.Line("")
 	var rows [][]screen.Cell
@@ -55,13 +55,13 @@ func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {
 	switch {
 	case !m.Answers:
-		return screen.Styled(screen.Red, "does not answer")
+		return screen.Styled(screen.Red, "not responding")
 	case m.Stopped != "":
 		return screen.Styled(screen.Red, "stopped: "+m.Error)
 	case m.Leader:
-		return screen.Text("leads since " + screen.LocalTime(g.Since))
+		return screen.Text("leader since " + screen.LocalTime(g.Since))
 	case m.Behind > 0:
-		return screen.Styled(screen.Yellow, fmt.Sprintf("lacks %s", screen.Plural(m.Behind, "entry")))
+		return screen.Styled(screen.Yellow, fmt.Sprintf("%s behind", screen.Plural(m.Behind, "entry")))
 	}
 	return screen.Text("level")
 }

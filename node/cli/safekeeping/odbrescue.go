@@ -16,19 +16,22 @@ import (
 func newODBRescue(a *app) *cobra.Command {
 	var yes, dry bool
 	cmd := &cobra.Command{
-		Use: "rescue", Short: "Go on when too many of the nodes that keep the database are gone for good",
-		Long: `For a cluster whose nodes keep the database themselves. When a majority of them does not
-answer, changes wait, and traffic goes on. That ends by itself as soon as enough of them
-are back, so start them if that can be done.
+		Use: "rescue", Short: "Recover a replicated database after permanent loss of quorum",
+		Long: `Recovers a replicated ODB that has permanently lost its quorum. Without a
+quorum, traffic continues but changes are blocked. The cluster recovers
+automatically when enough voters return, so restart them if you can.
 
-When they are gone for good, run this on the box of one that is left: the database goes on
-with what this node has. What only the lost ones had is gone. The nodes that are left
-follow by themselves, and so does a lost one that comes back after all; what it had alone
-stays in a file beside its part of the database. Do not run it on two nodes: they would be
-two clusters from then on.
+If they are permanently lost, run this command on the host of one surviving
+node. The database continues from that node's replica, and changes that only the
+lost nodes had are discarded. Other surviving nodes follow automatically. So
+does a lost node that returns later; it saves its discarded changes in a file
+next to its replica.
 
-Run it while the node runs, which then finds out whether another one has newer changes. A
-copy of this node's part of the database is kept beside it.`,
+Do not run this command on more than one node: that would split the cluster in
+two.
+
+Run it while the node is running, so that the node can check whether another one
+has newer changes. A copy of the replica is saved next to the original.`,
 		Example: `  signalbox odb group
   signalbox odb rescue --dry-run --dir /var/lib/signalbox
   signalbox odb rescue --dir /var/lib/signalbox --yes`,
@@ -44,7 +47,7 @@ copy of this node's part of the database is kept beside it.`,
 			}
 			if !yes {
 				rescuePlan(a.Err, plan)
-				if err := a.Confirm("go on with what " + plan.Node + " has"); err != nil {
+				if err := a.Confirm("continue from the replica on " + plan.Node + " has"); err != nil {
 					return err
 				}
 			}
@@ -53,16 +56,16 @@ copy of this node's part of the database is kept beside it.`,
 				return err
 			}
 			return a.Show(done, func(o *screen.Screen) {
-				o.Line("The database goes on with what %s has.", done.Node)
-				o.Line("A copy of how it was is in %s.", done.Saved)
+				o.Line("The database now continues from the replica on %s.", done.Node)
+				o.Line("A copy of the previous state is saved in %s.", done.Saved)
 				if len(done.Lost) > 0 {
-					o.Line("Remove the nodes that never come back: signalbox nodes remove %s", done.Lost[0])
+					o.Line("Remove the nodes that are permanently lost: signalbox nodes remove %s", done.Lost[0])
 				}
 			})
 		},
 	}
-	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "only say what would be lost")
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be lost without changing anything")
 	return cmd
 }
 
@@ -91,12 +94,12 @@ func (a *app) rescue(ctx context.Context, dry bool) (done client.RescuedODB, err
 
 // rescuePlan says what is given up.
 func rescuePlan(o *screen.Screen, p client.RescuedODB) {
-	o.Line("The database would go on with what %s has%s.", p.Node, screen.Pick(p.Newest.IsZero(), "", ", up to "+screen.LocalTime(p.Newest)))
+	o.Line("The database would continue from the replica on %s%s.", p.Node, screen.Pick(p.Newest.IsZero(), "", ", with changes up to "+screen.LocalTime(p.Newest)))
 	if len(p.Lost) > 0 {
-		o.Line("These do not answer, and what only they had is lost: %s.", strings.Join(p.Lost, ", "))
+		o.Line("These nodes are not responding, and changes that only they have would be lost: %s.", strings.Join(p.Lost, ", "))
 	}
 	if len(p.Follow) > 0 {
-		o.Line("These answer, and follow by themselves: %s.", strings.Join(p.Follow, ", "))
+		o.Line("These nodes are responding and would follow automatically: %s.", strings.Join(p.Follow, ", "))
 	}
-	o.Line("If enough of them can be started again, do that instead: then nothing is lost.")
+	o.Line("If you can restart enough nodes to restore the quorum, do that instead: no data is lost that way.")
 }

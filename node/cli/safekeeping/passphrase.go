@@ -22,7 +22,7 @@ type passphrases struct {
 
 func (a *app) addPassphrase(cmd *cobra.Command) *passphrases {
 	p := &passphrases{a: a}
-	cmd.Flags().StringVar(&p.file, "passphrase-file", "", "file with the passphrase, - for standard input; else "+passphraseVar+", else it is asked for")
+	cmd.Flags().StringVar(&p.file, "passphrase-file", "", "file containing the passphrase, or - for standard input (default: "+passphraseVar+", or a prompt)")
 	_ = cmd.MarkFlagFilename("passphrase-file")
 	return p
 }
@@ -45,7 +45,7 @@ func (p *passphrases) forOpening() (string, error) {
 	if ok || err != nil {
 		return text, err
 	}
-	return p.ask("passphrase of the backup")
+	return p.ask("backup passphrase")
 }
 
 // forMaking returns a passphrase to make a backup with; one that is typed is
@@ -69,19 +69,19 @@ func (p *passphrases) forMaking() (string, error) {
 	if ok {
 		return text, nil
 	}
-	again, err := p.ask("once more")
+	again, err := p.ask("repeat passphrase")
 	if err != nil {
 		return "", err
 	}
 	if again != text {
-		return "", command.Failf(command.ExitFailed, "the two passphrases differ; nothing was done")
+		return "", command.Failf(command.ExitFailed, "the passphrases do not match; no backup was created")
 	}
 	return text, nil
 }
 
 func (p *passphrases) ask(what string) (string, error) {
 	if !command.IsTerminal(p.a.Env.Stdin) {
-		return "", command.Usagef("a passphrase is needed, and there is no terminal to ask on").
+		return "", command.Usagef("a passphrase is required, but there is no terminal to prompt on").
 			Trying("--passphrase-file FILE, or %s", passphraseVar)
 	}
 	in := p.a.NewInput()
@@ -92,9 +92,9 @@ func (p *passphrases) ask(what string) (string, error) {
 func fileFault(err error) error {
 	switch {
 	case errors.Is(err, backup.ErrPassphrase):
-		return command.Failf(command.ExitNotAllowed, "%w", err).Trying("the passphrase that it was made with; nobody can open it without")
+		return command.Failf(command.ExitNotAllowed, "%w", err).Trying("use the passphrase that the backup was created with; it cannot be decrypted without it")
 	case errors.Is(err, backup.ErrDamaged):
-		return command.Failf(command.ExitFailed, "%w", err).Trying("another copy of it, or an older backup")
+		return command.Failf(command.ExitFailed, "%w", err).Trying("use another copy of the file, or an older backup")
 	}
 	return err
 }

@@ -36,28 +36,30 @@ type restored struct {
 
 func newRestore(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "restore FILE", Short: "Make a node of a backup",
-		Long: `Makes a node of a backup: its folder with the cluster's certificate authority, keys
-and settings, and the database, which is a SQLite file in the folder unless --odb
-names an empty database of any kind, or is replicated: then the nodes of the new
-cluster keep it themselves. The folder must not have a node. Then "signalbox
-run" starts it, and it serves the same: the same configuration with its history, the
-same services, accounts, tokens, secrets and CA. It is a new node of that cluster.
+		Use: "restore FILE", Short: "Create a node from a backup",
+		Long: `Creates a node from a backup: a data directory with the cluster's certificate
+authority, keys and settings, and a database. The directory must not already
+contain a node. By default the database is a SQLite file in the data directory;
+set --odb to an empty database of any supported type, or to replicated.
 
-ctx.kv is restored if the cluster used the embedded Redis. Operations that ctx.once
-completed after the backup can run again. Lock fences jump ahead so that they keep
-growing. floating_address is reported, but not set.
+Start the node with "signalbox run". It is a new node of the original cluster,
+with the same configuration, history, services, accounts, tokens, secrets and
+CA.
 
-The whole file is checked before anything is made, and what the database holds is
-compared with it in the end. When something fails, nothing is left; when it is
-interrupted, type the same command again.
+ctx.kv is restored if the cluster used the embedded Redis. Operations that
+ctx.once completed after the backup can run again. Lock fences are advanced so
+that they keep increasing. floating_address is reported but not set.
 
-The old nodes and the restored one must not both run as the same cluster: each would
-take changes and do work that the other knows nothing of. Stop the old ones for good
-before you start this one. For a copy to try things on, cut it off from the systems
-that it works with first.`,
+The entire file is verified before anything is created, and the restored
+database is then compared with it. A failed restore leaves nothing behind. If
+the restore is interrupted, run the same command again.
+
+Never run the old nodes and the restored node as the same cluster: they would
+accept changes and process work independently. Shut down the old nodes
+permanently before starting this one. If you restore a copy for testing, first
+isolate it from the systems that it connects to.`,
 		Example: `  signalbox restore cluster.sbx --dir /var/lib/signalbox
-  signalbox restore cluster.sbx --dir ./box --odb postgres://signalbox:PASSWORD@db.example/signalbox
+  signalbox restore cluster.sbx --dir ./node1 --odb postgres://signalbox:PASSWORD@db.example/signalbox
   signalbox restore cluster.sbx --dir ./copy --node copy1 --traffic :12000 --control :12001
   signalbox run --dir ./copy`,
 		Args: command.Args(1, 1, "FILE"),
@@ -97,10 +99,10 @@ func (a *app) showRestored(done recovery.Restored) error {
 		r.ODB = dsn.Where()
 	}
 	return a.Show(r, func(o *screen.Screen) {
-		o.Line("The cluster %s is restored as it was on %s, at revision %d.", screen.Clean(r.Cluster), screen.LocalTime(r.MadeAt), r.Revision)
+		o.Line("Restored cluster %s as of %s, at revision %d.", screen.Clean(r.Cluster), screen.LocalTime(r.MadeAt), r.Revision)
 		o.Line("")
 		o.Facts(
-			[2]string{"  Folder", r.Dir},
+			[2]string{"  Data directory", r.Dir},
 			[2]string{"  Node", r.Node},
 			[2]string{"  Settings", r.Config},
 			[2]string{"  Database", r.ODB},
@@ -109,17 +111,17 @@ func (a *app) showRestored(done recovery.Restored) error {
 		)
 		o.Line("")
 		if len(r.Missing) > 0 {
-			o.Line("The backup lacks code, and its services do not run: %s.", screen.Clean(odb.LostCode(done.Missing)))
-			o.Line("Deploy them again, or use another backup.")
+			o.Line("The backup is missing code, so these services will not run: %s.", screen.Clean(odb.LostCode(done.Missing)))
+			o.Line("Redeploy them, or use another backup.")
 			o.Line("")
 		}
 		if done.TrafficTLS {
-			o.Line("The traffic port had a certificate, which is not in a backup: set traffic_tls_cert")
-			o.Line("and traffic_tls_key in the settings, or clients meet plain HTTP.")
+			o.Line("The traffic port certificate is not part of a backup. Set traffic_tls_cert and")
+			o.Line("traffic_tls_key in the settings, or the port will serve plain HTTP.")
 			o.Line("")
 		}
 		r.showConsequences(o)
-		o.Line("The old nodes and this one must not both run as the same cluster: stop those first.")
+		o.Line("Stop the old nodes first: they must not run at the same time as this node.")
 		o.Line("Start it:  %s", command.StartCommand(r.Dir))
 	})
 }

@@ -14,17 +14,19 @@ import (
 
 func newStorage(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "storage", Short: "What the database keeps of the past, and freeing what nothing needs",
-		Long: `Shows what the database keeps beside the configuration in force: versions of packages,
-the change log, the audit log and runs of jobs, about what they take, and what of them
-can go.
+		Use: "storage", Short: "Show database storage usage and manage retention",
+		Long: `Shows the historical data in the database (package versions, the change log, the
+audit log and job runs), its approximate size, and how much of it can be
+removed. Requires the admin role.
 
-What may go is the cluster's retention, set with "signalbox storage keep". Nodes remove
-it by themselves, every hour; "signalbox storage free" does it now. As long as nobody
-sets anything, both logs go back two years, and runs stay for 90 days. These stay,
-whatever is set: the newest 100 revisions, the newest 1,000 entries of the audit log,
-and every package that a definition, a revision that can be rolled back to, or a node
-needs. "signalbox audit verify" goes on to prove what is left. Needs the role admin.`,
+Set the retention policy with "signalbox storage keep". By default, both logs
+are retained for two years and job runs for 90 days. Nodes remove expired data
+every hour; "signalbox storage free" removes it immediately.
+
+The following are always retained: the latest 100 revisions, the latest 1,000
+audit log entries, and every package needed by a definition, a node, or a
+revision that you can roll back to. "signalbox audit verify" can still verify
+the remaining entries.`,
 		Example: `  signalbox storage
   signalbox storage keep --history-revisions 1000
   signalbox storage free --dry-run
@@ -33,7 +35,7 @@ needs. "signalbox audit verify" goes on to prove what is left. Needs the role ad
 	run := a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 		s, err := c.Storage(ctx)
 		if err != nil {
-			return fmt.Errorf("look at storage: %w", err)
+			return fmt.Errorf("get storage usage: %w", err)
 		}
 		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "CAN GO") })
 	})
@@ -42,7 +44,7 @@ needs. "signalbox audit verify" goes on to prove what is left. Needs the role ad
 
 func storageTable(o *screen.Screen, s odb.Storage, spare string) {
 	kept := map[string]string{
-		"packages": "what is needed, and the newest " + limit(s.Retention.PackageVersions, "of each"),
+		"packages": "versions in use, plus " + limit(s.Retention.PackageVersions, "recent versions per package"),
 		"history":  limit(s.Retention.HistoryDays, "days") + ", " + limit(s.Retention.HistoryRevisions, "revisions"),
 		"audit":    limit(s.Retention.AuditDays, "days"),
 		"runs":     limit(s.Retention.RunDays, "days"),
@@ -59,13 +61,13 @@ func storageTable(o *screen.Screen, s odb.Storage, spare string) {
 	o.Table([]string{"WHAT", "KEPT", "TAKES ABOUT", spare, "RETENTION"}, rows)
 	if s.FileBytes > 0 {
 		o.Line("")
-		o.Line("The database file has %s; %s of it are free.", screen.FormatBytes(s.FileBytes), screen.FormatBytes(s.FreeBytes))
+		o.Line("The database file is %s, of which %s is free.", screen.FormatBytes(s.FileBytes), screen.FormatBytes(s.FreeBytes))
 	}
 }
 
 func limit(n int, unit string) string {
 	if n == 0 {
-		return "any number of " + unit
+		return "unlimited " + unit
 	}
 	return fmt.Sprintf("%d %s", n, unit)
 }
@@ -73,10 +75,11 @@ func limit(n int, unit string) string {
 func newStorageKeep(a *app) *cobra.Command {
 	var set odb.Retention
 	cmd := &cobra.Command{
-		Use: "keep", Short: "Say how much of the past the database keeps",
-		Long: `Sets the cluster's retention; what is not given stays as it is. 0 is no limit. What is
-beyond it is removed within an hour, for good: look with "signalbox storage" before, and
-make a backup when in doubt.`,
+		Use: "keep", Short: "Set the retention policy",
+		Long: `Sets the cluster's retention policy. Limits that you do not specify are
+unchanged, and 0 means unlimited. Data beyond the limits is permanently removed
+within an hour, so check "signalbox storage" first and create a backup if in
+doubt.`,
 		Example: `  signalbox storage keep --history-days 365 --audit-days 365
   signalbox storage keep --history-revisions 1000 --package-versions 5
   signalbox storage keep --audit-days 0`,
@@ -90,11 +93,11 @@ make a backup when in doubt.`,
 		"package-versions":  func(r *odb.Retention) *int { return &r.PackageVersions },
 		"run-days":          func(r *odb.Retention) *int { return &r.RunDays },
 	}
-	f.IntVar(&set.HistoryDays, "history-days", 0, "days that the change log goes back")
-	f.IntVar(&set.HistoryRevisions, "history-revisions", 0, "most revisions in the change log, 100 or more")
-	f.IntVar(&set.AuditDays, "audit-days", 0, "days that the audit log goes back, 30 or more")
-	f.IntVar(&set.PackageVersions, "package-versions", 0, "newest versions of each package that stay though nothing needs them")
-	f.IntVar(&set.RunDays, "run-days", 0, "days that runs of jobs stay")
+	f.IntVar(&set.HistoryDays, "history-days", 0, "days to retain the change log")
+	f.IntVar(&set.HistoryRevisions, "history-revisions", 0, "maximum number of revisions in the change log, at least 100")
+	f.IntVar(&set.AuditDays, "audit-days", 0, "days to retain the audit log, at least 30")
+	f.IntVar(&set.PackageVersions, "package-versions", 0, "number of recent versions of each package to retain even if unused")
+	f.IntVar(&set.RunDays, "run-days", 0, "days to retain job runs")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 		s, err := c.Storage(ctx)
 		if err != nil {
@@ -107,13 +110,13 @@ make a backup when in doubt.`,
 			}
 		}
 		if !given {
-			return command.Usagef("nothing is set").Trying("signalbox storage keep --history-days 365")
+			return command.Usagef("no retention limit specified").Trying("signalbox storage keep --history-days 365")
 		}
 		if err := c.SetRetention(ctx, keep); err != nil {
 			return fmt.Errorf("set retention: %w", err)
 		}
 		if s, err = c.Storage(ctx); err != nil {
-			return fmt.Errorf("look at storage: %w", err)
+			return fmt.Errorf("get storage usage: %w", err)
 		}
 		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "CAN GO") })
 	})
@@ -123,10 +126,11 @@ make a backup when in doubt.`,
 func newStorageFree(a *app) *cobra.Command {
 	var dry bool
 	cmd := &cobra.Command{
-		Use: "free", Short: "Remove now what the retention lets go",
-		Long: `Removes what "signalbox storage" shows as what can go, in small steps: changes go on
-meanwhile. What is removed of a log is checked first; a log that was tampered with is
-left as it is. A SQLite file becomes smaller, a server reuses the space.`,
+		Use: "free", Short: "Remove expired data now",
+		Long: `Removes the data that "signalbox storage" reports as removable. It works in
+small batches, so configuration changes are not blocked. Log entries are
+verified before removal, and a log that was tampered with is left untouched. A
+SQLite file shrinks; a database server reuses the freed space.`,
 		Example: `  signalbox storage free --dry-run
   signalbox storage free`,
 		Args: command.NoArgs,
@@ -142,6 +146,6 @@ left as it is. A SQLite file becomes smaller, a server reuses the space.`,
 			return a.Show(s, func(o *screen.Screen) { storageTable(o, s, head) })
 		}),
 	}
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "only show what would be removed")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what would be removed without removing it")
 	return cmd
 }

@@ -63,6 +63,7 @@ func TestWords(t *testing.T) {
 		LocalTime(time.Time{}):             "-",
 		ShortHash(strings.Repeat("a", 64)): "aaaaaaaaaaaa",
 		ShortHash("short"):                 "short",
+		Plural(2, "old key"):               "2 old keys",
 		Quote("plain"):                     "plain",
 		Quote("it's two"):                  `'it'\''s two'`,
 	} {

@@ -16,26 +16,30 @@ import (
 	"signalbox.internal/node/deploy"
 )
 
-const deployLong = `Deploys packages of services: all of them in one revision, or none. A PATH is one
-.ts or .js file (the file's name is the package's) or a folder with sources at its
-root or in src/, its tests (*.test.ts) and an optional signalbox.yaml:
+const deployLong = `Deploys one or more service packages atomically, as one revision. PATH is either
+a single .ts or .js file, whose name becomes the package name, or a folder. A
+folder contains sources at its root or in src/, tests (*.test.ts), and an
+optional signalbox.yaml:
 
-  name: shop.orders        # instead of the folder's name
+  name: shop.orders        # overrides the folder name
   settings: {currency: EUR}
 
-Code that does not compile changes nothing; the places are shown. So are places that do
-something else than they seem to, such as toLocaleString("de-DE"). Every node of the
-cluster prepares the code before any switches to it; one that cannot stops the
-deployment or, with --force, is taken out of rotation. The switch is atomic: calls that
-run finish on the old code. "signalbox rollback-service" puts an earlier version back.
-With --check nothing is deployed: the cluster compiles the code and says what the
-deployment would change.
-Hidden files and node_modules are left out.`
+Hidden files and node_modules are ignored.
+
+If the code does not compile, the errors are shown and nothing changes. The
+command also warns about code that may not behave as expected, such as
+toLocaleString("de-DE"). With --check, the cluster compiles the code and reports
+what would change, without deploying it.
+
+Every node prepares the new code before any node switches to it. If a node
+cannot, the deployment fails; with --force, that node is taken out of rotation
+instead. The switch is atomic, and calls in progress finish on the old code. To
+restore an earlier version, use "signalbox rollback-service".`
 
 func newDeploy(a *app) *cobra.Command {
 	d := deployer{a: a}
 	cmd := &cobra.Command{
-		Use: "deploy PATH...", Short: "Deploy packages of services",
+		Use: "deploy PATH...", Short: "Deploy service packages",
 		Long: deployLong,
 		Example: `  signalbox deploy hello.ts
   signalbox deploy orders --check
@@ -47,13 +51,13 @@ func newDeploy(a *app) *cobra.Command {
 			return d.run(ctx, given)
 		}),
 	}
-	cmd.Flags().BoolVarP(&d.wait, "wait", "w", false, "return when every node runs the new code, or say which does not and why")
-	cmd.Flags().DurationVar(&d.timeout, "timeout", time.Minute, "with --wait, how long")
-	cmd.Flags().BoolVar(&d.check, "check", false, "compile and say what would change; deploy nothing")
-	cmd.Flags().BoolVar(&d.force, "force", false, "deploy though a node cannot run it: that node is taken out of rotation")
+	cmd.Flags().BoolVarP(&d.wait, "wait", "w", false, "wait until every node runs the new code, and report any node that does not")
+	cmd.Flags().DurationVar(&d.timeout, "timeout", time.Minute, "maximum time to wait with --wait")
+	cmd.Flags().BoolVar(&d.check, "check", false, "compile and show what would change, without deploying")
+	cmd.Flags().BoolVar(&d.force, "force", false, "deploy even if a node cannot run the code, and take that node out of rotation")
 	cmd.MarkFlagsMutuallyExclusive("check", "wait")
 	cmd.MarkFlagsMutuallyExclusive("check", "force")
-	cmd.Flags().StringVarP(&d.reason, "reason", "m", "", "why, for the history")
+	cmd.Flags().StringVarP(&d.reason, "reason", "m", "", "reason to record in the history")
 	return cmd
 }
 
@@ -125,7 +129,7 @@ func (d *deployer) level(ctx context.Context, res client.Deployed) ([]client.Dep
 	}
 }
 
-var errNotLevel = errors.New("not every node runs the new code in time")
+var errNotLevel = errors.New("timed out waiting for all nodes to run the new code")
 
 // nodeStates says of each node whether it runs the deployment, and whether all
 // have come so far as they will: waiting longer helps only a node that is behind.
@@ -142,7 +146,7 @@ func nodeStates(nodes []client.Node, res client.Deployed) (states []client.Deplo
 		slow := n.State == "unknown" && slices.ContainsFunc(nodes, func(by client.Node) bool { return by.Local && slices.Contains(n.SeenBy, by.Name) })
 		switch {
 		case n.State != "up" && !slow:
-			s.OK, s.Error = false, fmt.Sprintf("the node is %s since %s", n.State, screen.LocalTime(n.Since))
+			s.OK, s.Error = false, fmt.Sprintf("the node has been %s since %s", n.State, screen.LocalTime(n.Since))
 		case n.Revision < res.Revision:
 			settled = false
 			s.OK, s.Error = false, fmt.Sprintf("the node is at revision %d, not %d", n.Revision, res.Revision)
@@ -165,9 +169,9 @@ func deployTable(o *screen.Screen, found []deploy.Found, res client.Deployed) {
 	}
 	for _, n := range res.Nodes {
 		if n.OK {
-			o.Line("node %s runs revision %d", screen.Clean(n.Name), res.Revision)
+			o.Line("node %s is running revision %d", screen.Clean(n.Name), res.Revision)
 		} else {
-			o.Line("node %s %s: %s", screen.Clean(n.Name), o.Paint(screen.Red, "does not run it"), screen.Clean(nodeFault(n)))
+			o.Line("node %s %s: %s", screen.Clean(n.Name), o.Paint(screen.Red, "is not running the new code"), screen.Clean(nodeFault(n)))
 		}
 	}
 }
@@ -187,7 +191,7 @@ func notRunning(res client.Deployed) error {
 	if len(names) == 0 {
 		return nil
 	}
-	return command.Failf(command.ExitFailed, "deploy: revision %d is stored, but not every node runs it: %s", res.Revision, strings.Join(names, ", ")).
+	return command.Failf(command.ExitFailed, "deploy: revision %d is saved, but these nodes are not running it: %s", res.Revision, strings.Join(names, ", ")).
 		Trying("signalbox status")
 }
 
@@ -205,7 +209,7 @@ func (d *deployer) refused(found []deploy.Found, err error) error {
 	for _, m := range p.Messages {
 		showPlace(d.a.Err, find(found, m.Package), m)
 	}
-	return command.Failf(command.ExitFailed, "deploy: %s, nothing was changed", screen.Plural(len(p.Messages), "fault"))
+	return command.Failf(command.ExitFailed, "deploy: %s, nothing was changed", screen.Plural(len(p.Messages), "error"))
 }
 
 // refusal is what a script gets of a deployment that does not compile: the form

@@ -29,7 +29,7 @@ func (d *deployer) dryRun(ctx context.Context, found []deploy.Found, packages []
 				showPlace(d.a.Err, find(found, m.Package), m)
 			}
 		}
-		return command.Failf(command.ExitFailed, "deploy: %s, nothing was changed", screen.Plural(faults, "fault"))
+		return command.Failf(command.ExitFailed, "deploy: %s, nothing was changed", screen.Plural(faults, "error"))
 	}
 	return nil
 }
@@ -45,7 +45,7 @@ func checkTable(o *screen.Screen, found []deploy.Found, checked []client.Checked
 			o.Line("package %s %s", screen.Clean(p.Package), o.Paint(screen.Red, "cannot be deployed"))
 			continue
 		case len(p.Changes) == 0:
-			o.Line("package %s is in force as it is, version %s", screen.Clean(p.Package), screen.ShortHash(p.Hash))
+			o.Line("package %s is already deployed, version %s", screen.Clean(p.Package), screen.ShortHash(p.Hash))
 		default:
 			o.Line("package %s can be deployed, version %s", screen.Clean(p.Package), screen.ShortHash(p.Hash))
 		}

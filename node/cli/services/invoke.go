@@ -18,19 +18,21 @@ func newInvoke(a *app) *cobra.Command {
 	var later bool
 	cmd := &cobra.Command{
 		Use: "invoke NAME", Short: "Call a service",
-		Long: `Calls a service and writes its answer to stdout as it is. The input is JSON: on
-the command line, from a file (@FILE) or from standard input (-); without any it is
-null. No channel takes part: no security, no mapping of XML or forms.
+		Long: `Calls a service and prints its response to stdout unmodified. The input is JSON
+from the command line, a file (@FILE) or standard input (-), and defaults to
+null. The call bypasses channels, so channel security and XML or form mapping do
+not apply.
 
-With --async the call is started and its correlation id is written; nobody waits. The
-node keeps its outcome for 15 minutes: "signalbox outcome ID" writes it. The call is
-not durable: a clean stop waits for it for up to drain_timeout, but a crash loses it, and
-a restart loses its outcome. For work that must survive a crash, use a job.
+With --async, the command starts the call and prints its correlation ID without
+waiting. The node keeps the outcome for 15 minutes; retrieve it with "signalbox
+outcome ID". The call is not durable: a clean shutdown waits for it for up to
+drain_timeout, but a crash loses the call and a restart loses its outcome. For
+work that must survive a crash, use a job.
 
 Interrupting this command does not cancel the call.
 
-A service that fails gives exit code 1 and on stderr its code, its message and,
-for developers, the cause and the place in its source.`,
+If the service fails, the exit code is 1, and the error code and message are
+printed to stderr. Developers also see the cause and the source location.`,
 		Example: `  signalbox invoke hello.say -d '{"name": "Ala"}'
   signalbox invoke orders.create -d @order.json
   signalbox invoke stock.count --async
@@ -48,7 +50,7 @@ for developers, the cause and the place in its source.`,
 				}
 				return a.Show(started, func(o *screen.Screen) {
 					o.Line("%s", started.CID)
-					a.Err.Line("Its outcome:  signalbox outcome %s", screen.Quote(started.CID))
+					a.Err.Line("Get the outcome:  signalbox outcome %s", screen.Quote(started.CID))
 				})
 			}
 			answer, err := c.Invoke(ctx, given[0], body, cid)
@@ -59,8 +61,8 @@ for developers, the cause and the place in its source.`,
 		}),
 	}
 	cmd.Flags().StringVarP(&data, "data", "d", "", "input: JSON, @FILE, or - for standard input")
-	cmd.Flags().BoolVar(&later, "async", false, "start the call and write its correlation id; do not wait for the response (not durable)")
-	cmd.Flags().StringVar(&cid, "cid", "", "correlation id of the call; one is made when it is not given")
+	cmd.Flags().BoolVar(&later, "async", false, "start the call and print its correlation ID without waiting for the response (not durable)")
+	cmd.Flags().StringVar(&cid, "cid", "", "correlation ID of the call (default: generated)")
 	return cmd
 }
 

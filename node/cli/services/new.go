@@ -11,22 +11,22 @@ import (
 	"signalbox.internal/node/cli/skeleton"
 )
 
-const newLong = `Makes a folder with a service, its test and its settings: a package that
-"signalbox test" and "signalbox deploy" take as it is. The sources of @signalbox/sdk
-are put into its node_modules, where editors look for types; deploy leaves them out.
+const newLong = `Creates a package folder with a sample service, a test and settings, ready for
+"signalbox test" and "signalbox deploy". The @signalbox/sdk sources are written
+to its node_modules so that editors can find the types; they are not deployed.
 
-With --types only these are written, into the folder of a package that exists:
-after a clone, or for those of a newer version of this program.
+With --types, writes only the SDK sources into an existing package. Use this
+after cloning a package or upgrading Signalbox.
 
-With --go the folder gets a node of one's own instead: a Go module with a service in
-Go, its test, and a program that is "signalbox" with that service in it. It is built
-from a clone of Signalbox, which --source names.`
+With --go, creates a Go module for a custom node instead: a sample Go service,
+its test, and a main package that builds signalbox with that service included.
+It requires a clone of the Signalbox repository, given with --source.`
 
 func newNew(a *app) *cobra.Command {
 	var types, inGo bool
 	var source string
 	cmd := &cobra.Command{
-		Use: "new FOLDER", Short: "Make a package of services, or a node with services in Go, to start from",
+		Use: "new FOLDER", Short: "Create a service package, or a custom node with Go services",
 		Long: newLong,
 		Example: `  signalbox new orders
   signalbox test orders && signalbox deploy orders
@@ -43,7 +43,7 @@ func newNew(a *app) *cobra.Command {
 				return a.newNode(cmd.Context(), dir, source, inGo)
 			}
 			if _, err := skeleton.NameOf(dir); err != nil {
-				return command.Usagef("make package %s: %w", dir, err)
+				return command.Usagef("create package %s: %w", dir, err)
 			}
 			files, err := skeleton.Package(dir)
 			if err != nil {
@@ -52,9 +52,9 @@ func newNew(a *app) *cobra.Command {
 			return a.writeTypes(dir, files)
 		},
 	}
-	cmd.Flags().BoolVar(&types, "types", false, "only write the types of @signalbox/sdk into an existing package")
-	cmd.Flags().BoolVar(&inGo, "go", false, "make a node of one's own with services in Go")
-	cmd.Flags().StringVar(&source, "source", "", "with --go: folder of a clone of Signalbox")
+	cmd.Flags().BoolVar(&types, "types", false, "write only the @signalbox/sdk types into an existing package")
+	cmd.Flags().BoolVar(&inGo, "go", false, "create a custom node with Go services")
+	cmd.Flags().StringVar(&source, "source", "", "with --go, the path to a clone of the Signalbox repository")
 	cmd.MarkFlagsMutuallyExclusive("types", "go")
 	cmd.MarkFlagsMutuallyExclusive("types", "source")
 	_ = cmd.MarkFlagDirname("source") // fails only for a flag that is not there
@@ -82,11 +82,11 @@ func (a *app) writeTypes(dir string, files []string) error {
 // newNode makes a node with services in Go.
 func (a *app) newNode(ctx context.Context, dir, source string, inGo bool) error {
 	if !inGo || source == "" {
-		return command.Usagef("--go and --source are needed together: a node of one's own is built from a clone of Signalbox").
+		return command.Usagef("--go and --source must be used together: a custom node is built from a clone of Signalbox").
 			Trying("signalbox new --go %s --source CLONE", screen.Quote(dir))
 	}
 	if _, err := skeleton.ProgramName(dir); err != nil {
-		return command.Usagef("make node %s: %w", dir, err)
+		return command.Usagef("create node %s: %w", dir, err)
 	}
 	made, err := skeleton.Node(ctx, dir, source)
 	if err != nil {
@@ -96,8 +96,8 @@ func (a *app) newNode(ctx context.Context, dir, source string, inGo bool) error 
 		showFiles(o, dir, made.Files)
 		o.Line("")
 		if len(made.Missing) > 0 {
-			o.Line("The first build needs a network: it fetches %s and others, which are not on this machine.", made.Missing[0])
-			o.Line("Without a network, copy the folder that \"go env GOMODCACHE\" tells from a machine that has built Signalbox.")
+			o.Line("The first build requires network access to download missing modules, including %s.", made.Missing[0])
+			o.Line("To build offline, copy the module cache (\"go env GOMODCACHE\") from a machine that has built Signalbox.")
 			o.Line("")
 		}
 		o.Line("Try:  cd %s", screen.Quote(dir))

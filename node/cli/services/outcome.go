@@ -13,11 +13,13 @@ import (
 
 func newOutcome(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "outcome ID", Short: "How a call ended that was started with invoke --async",
-		Long: `Writes the answer of a call that "signalbox invoke --async" started, as invoke would
-have. The node that ran the call keeps it for 15 minutes after its end; another node
-does not know it. A call that still runs gives exit code 1 and says so, one that
-failed gives exit code 1 with code, message and, for developers, the cause.`,
+		Use: "outcome ID", Short: "Show the outcome of a call started with invoke --async",
+		Long: `Prints the response of a call started with "signalbox invoke --async". Only the
+node that ran the call has its outcome, and keeps it for 15 minutes after the
+call finishes.
+
+The exit code is 1 if the call is still running or has failed. For a failed
+call, the error code and message are printed; developers also see the cause.`,
 		Example: `  signalbox outcome 06h0kecgx392e9npjre32mbsh0
   signalbox outcome 06h0kecgx392e9npjre32mbsh0 -o json | jq .state`,
 		Args: command.Args(1, 1, "ID"),
@@ -31,11 +33,11 @@ failed gives exit code 1 with code, message and, for developers, the cause.`,
 			}
 			switch {
 			case seen.State == "running":
-				return command.Failf(command.ExitFailed, "the call %s of %s runs since %s", seen.CID, seen.Service, screen.LocalTime(seen.Started))
+				return command.Failf(command.ExitFailed, "call %s to %s is still running (started at %s)", seen.CID, seen.Service, screen.LocalTime(seen.Started))
 			case seen.Problem != nil:
 				return a.invokeFailed(seen.Service, seen.Problem)
 			case seen.Cut:
-				return command.Failf(command.ExitFailed, "the answer of %s was too large to be kept", seen.Service)
+				return command.Failf(command.ExitFailed, "the response from %s was too large to store", seen.Service)
 			case seen.Body != nil:
 				return a.WriteAnswer(seen.Body.Bytes())
 			}

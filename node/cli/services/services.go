@@ -15,10 +15,10 @@ import (
 
 func newServices(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "services [NAME]", Short: "Services, or one with its schemas",
-		Long: `Lists the services: their package and version, whether the node runs them, and
-how many calls they have had since it started. With a NAME it shows that service
-with the JSON Schema of its input and output.`,
+		Use: "services [NAME]", Short: "List services, or show one with its schemas",
+		Long: `Lists services with their package, version, state on the responding node, and
+number of calls since that node started. With NAME, shows that service and the
+JSON Schemas of its input and output.`,
 		Example: `  signalbox services
   signalbox services orders.create
   signalbox services -o json | jq -r '.[] | select(.running | not) | .name'`,
@@ -76,11 +76,11 @@ func serviceState(s client.Service) screen.Cell {
 func serviceFacts(o *screen.Screen, s client.Service) {
 	facts := [][2]string{
 		{"name", s.Name},
-		{"what it does", screen.OrDash(s.Doc)},
+		{"description", screen.OrDash(s.Doc)},
 		{"package", s.Package + " (" + s.Engine + ")"},
 		{"version", screen.OrDash(s.Hash)},
 		{"state", serviceState(s).Text},
-		{"timeout", screen.Pick(s.TimeoutMS == 0, "the node's default", (time.Duration(s.TimeoutMS) * time.Millisecond).String())},
+		{"timeout", screen.Pick(s.TimeoutMS == 0, "node default", (time.Duration(s.TimeoutMS) * time.Millisecond).String())},
 	}
 	if s.Problem != "" {
 		facts = append(facts, [2]string{"problem", s.Problem})

@@ -21,20 +21,22 @@ import (
 func newTest(a *app) *cobra.Command {
 	t := tester{a: a}
 	cmd := &cobra.Command{
-		Use: "test PATH...", Short: "Run the tests of packages",
-		Long: `Runs the tests of packages (*.test.ts) in the engine that runs services, with the
-same limits. No node is needed, and tests reach nothing outside: what a service
-calls is faked by the test kit, @signalbox/sdk/test. A package that does not compile
-or a test that fails gives exit code 1, with the place in the source.`,
+		Use: "test PATH...", Short: "Run package tests",
+		Long: `Runs package tests (*.test.ts) in the same engine and with the same limits as
+deployed services. No node is required. Tests cannot access external systems;
+the test kit, @signalbox/sdk/test, mocks everything that a service calls.
+
+If a package does not compile or a test fails, the source location is shown and
+the exit code is 1.`,
 		Example: `  signalbox test orders
   signalbox test orders rates --run rounding -v
   signalbox test . -o json | jq '.[].failed'`,
 		Args: command.Args(1, -1, "PATH"),
 		RunE: func(cmd *cobra.Command, given []string) error { return t.run(cmd.Context(), given) },
 	}
-	cmd.Flags().StringVar(&t.opts.Filter, "run", "", "only tests with this text in \"file: name\"")
-	cmd.Flags().DurationVar(&t.opts.Timeout, "timeout", 5*time.Second, "longest time of one test")
-	cmd.Flags().BoolVarP(&t.verbose, "verbose", "v", false, "show the tests that pass too, and what they log")
+	cmd.Flags().StringVar(&t.opts.Filter, "run", "", "run only tests whose \"file: name\" contains this text")
+	cmd.Flags().DurationVar(&t.opts.Timeout, "timeout", 5*time.Second, "timeout for each test")
+	cmd.Flags().BoolVarP(&t.verbose, "verbose", "v", false, "also show passing tests and their log output")
 	return cmd
 }
 
@@ -55,7 +57,7 @@ type testReport struct {
 
 func (t *tester) run(ctx context.Context, paths []string) error {
 	if t.opts.Timeout <= 0 {
-		return command.Usagef("--timeout is %s; a length of time is needed", t.opts.Timeout)
+		return command.Usagef("invalid --timeout %s: must be positive", t.opts.Timeout)
 	}
 	found, err := deploy.FindPackages(paths...)
 	if err != nil {

@@ -14,9 +14,10 @@ import (
 
 func newVersions(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "versions NAME", Short: "Versions of a service's package",
-		Long: `Lists the versions of the package that a service is in, newest first: the
-content address of the code, who deployed it and when. The one in force is marked.`,
+		Use: "versions NAME", Short: "List the versions of a service's package",
+		Long: `Lists the versions of the package that contains a service, newest first, with
+the content hash and who deployed it and when. The active version is marked with
+*.`,
 		Example: `  signalbox versions orders.create
   signalbox versions orders.create -o json | jq -r '.[1].hash'`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.CompleteService,
@@ -42,15 +43,14 @@ content address of the code, who deployed it and when. The one in force is marke
 func newRollbackService(a *app) *cobra.Command {
 	in := client.RollbackService{}
 	cmd := &cobra.Command{
-		Use: "rollback-service NAME [HASH]", Short: "Put an earlier version of a service into force",
-		Long: `Makes a service, and with it the other services of its package, run an earlier
-version of the code: that of HASH (the first characters are enough), or the one
-that the service ran before. The switch is atomic and a revision like any other
-change.`,
+		Use: "rollback-service NAME [HASH]", Short: "Roll back a service to an earlier version",
+		Long: `Rolls back a service, and all other services in its package, to the version with
+the given HASH (a unique prefix is enough) or, by default, to the previous
+version. The switch is atomic and creates a new revision.`,
 		Example: `  signalbox rollback-service orders.create
   signalbox versions orders.create
-  signalbox rollback-service orders.create 3f2a9c --reason "prices are wrong since noon"`,
-		Args: command.Args(1, 2, "NAME and HASH"), ValidArgsFunction: a.completeVersion,
+  signalbox rollback-service orders.create 3f2a9c --reason "wrong prices since noon"`,
+		Args: command.Args(1, 2, "NAME and an optional HASH"), ValidArgsFunction: a.completeVersion,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			name := given[0]
 			if len(given) == 2 {
@@ -69,7 +69,7 @@ change.`,
 			return notRunning(res)
 		}),
 	}
-	cmd.Flags().StringVarP(&in.Reason, "reason", "m", "", "why, for the history")
+	cmd.Flags().StringVarP(&in.Reason, "reason", "m", "", "reason to record in the history")
 	return cmd
 }
 
@@ -89,9 +89,9 @@ func findVersion(ctx context.Context, c *client.Client, service, prefix string) 
 	case 1:
 		return found[0], nil
 	case 0:
-		return "", command.Failf(command.ExitNotFound, "no version begins with %s", prefix).Trying("signalbox versions %s", screen.Quote(service))
+		return "", command.Failf(command.ExitNotFound, "no version starts with %s", prefix).Trying("signalbox versions %s", screen.Quote(service))
 	}
-	return "", command.Usagef("%s versions begin with %s; give more of it", fmt.Sprint(len(found)), prefix)
+	return "", command.Usagef("%s versions start with %s; use a longer prefix", fmt.Sprint(len(found)), prefix)
 }
 
 // completeVersion completes NAME and HASH.

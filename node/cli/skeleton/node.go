@@ -19,7 +19,7 @@ import (
 
 const (
 	ours    = "signalbox.internal" // the module of Signalbox, which no proxy has
-	makeOne = "make node"
+	makeOne = "create node"
 )
 
 // Made is what [Node] has made.
@@ -56,7 +56,7 @@ func Node(ctx context.Context, dir, source string) (Made, error) {
 	}
 	missing, err := clone.missing(ctx, dir)
 	if err != nil {
-		return Made{}, fmt.Errorf("%s %s: look for its dependencies: %w", makeOne, dir, err)
+		return Made{}, fmt.Errorf("%s %s: check dependencies: %w", makeOne, dir, err)
 	}
 	return Made{Files: append([]string{"go.mod", "go.sum"}, files...), Missing: missing}, nil
 }
@@ -70,7 +70,7 @@ func ProgramName(dir string) (string, error) {
 	}
 	_, major, _ := module.SplitPathVersion(modulePath(name))
 	if module.CheckImportPath(modulePath(name)) != nil || major != "" {
-		return "", fmt.Errorf("the name %q cannot be that of a Go program; take one of the letters a to z, digits, - and _, such as orders", name)
+		return "", fmt.Errorf("%q is not a valid name for a Go binary; use the letters a to z, digits, - and _, as in orders", name)
 	}
 	return name, nil
 }
@@ -93,14 +93,14 @@ func openClone(dir string) (clone, error) {
 	file := filepath.Join(abs, "go.mod")
 	text, err := os.ReadFile(file)
 	if errors.Is(err, os.ErrNotExist) || err == nil && modfile.ModulePath(text) != ours {
-		return clone{}, odb.Errorf(odb.NotFound, op, dir, "the sources of Signalbox are not there (a go.mod of the module %s)", ours)
+		return clone{}, odb.Errorf(odb.NotFound, op, dir, "not a Signalbox source tree (no go.mod for module %s)", ours)
 	}
 	if err != nil {
 		return clone{}, fmt.Errorf("%s %s: %w", op, dir, err)
 	}
 	mod, err := modfile.Parse(file, text, nil)
 	if err == nil && mod.Go == nil {
-		err = errors.New("its go.mod names no version of Go")
+		err = errors.New("its go.mod does not specify a Go version")
 	}
 	if err != nil {
 		return clone{}, fmt.Errorf("%s %s: %w", op, dir, err)
@@ -113,7 +113,7 @@ func checkGo(ctx context.Context, c clone) error {
 	needed := "install Go " + c.mod.Go.Version + " or newer (https://go.dev/dl), then try again"
 	program, err := exec.LookPath("go")
 	if err != nil {
-		return fmt.Errorf("services in Go are compiled, and there is no command go here: %s", needed)
+		return fmt.Errorf("Go services must be compiled, but the go command was not found: %s", needed)
 	}
 	cmd := exec.CommandContext(ctx, program, "env", "GOVERSION")
 	cmd.Dir = c.dir // there go takes the version that it would build with
@@ -122,7 +122,7 @@ func checkGo(ctx context.Context, c clone) error {
 		return fmt.Errorf("%s cannot build it (%s): %s", program, strings.TrimSpace(string(exit.Stderr)), needed)
 	}
 	if err != nil {
-		return fmt.Errorf("ask %s for its version: %w", program, err)
+		return fmt.Errorf("get version of %s: %w", program, err)
 	}
 	have := strings.TrimSpace(string(out))
 	if version.IsValid(have) && version.Compare(have, "go"+c.mod.Go.Version) < 0 { // one built from Go's own sources has another form

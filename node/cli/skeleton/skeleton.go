@@ -42,14 +42,14 @@ func NameOf(dir string) (string, error) {
 func Package(dir string) ([]string, error) {
 	name, err := NameOf(dir)
 	if err == nil {
-		err = vacant("make package", dir)
+		err = vacant("create package", dir)
 	}
 	if err != nil {
 		return nil, err
 	}
 	files := []string{"signalbox.yaml", "tsconfig.json", ".gitignore", filepath.Join("src", "hello.ts"), filepath.Join("src", "hello.test.ts")}
 	if err := render("package", dir, files, map[string]string{"Name": name}); err != nil {
-		return nil, fmt.Errorf("make package %s: %w", dir, err)
+		return nil, fmt.Errorf("create package %s: %w", dir, err)
 	}
 	return files, nil
 }
@@ -58,7 +58,7 @@ func Package(dir string) ([]string, error) {
 // package in dir, and returns their folder.
 func Types(dir string) (string, error) {
 	if info, err := os.Stat(dir); err != nil || !info.IsDir() {
-		return "", odb.Errorf(odb.NotFound, "write types into", dir, "there is no such folder")
+		return "", odb.Errorf(odb.NotFound, "write types into", dir, "the folder does not exist")
 	}
 	sdk := filepath.Join(dir, "node_modules", "@signalbox", "sdk")
 	if err := copyTree(typescript.Files(), sdk); err != nil {
@@ -74,7 +74,7 @@ func vacant(op, dir string) error {
 	case err != nil && !errors.Is(err, fs.ErrNotExist):
 		return fmt.Errorf("%s %s: %w", op, dir, err)
 	case len(entries) > 0:
-		return odb.Errorf(odb.Conflict, op, dir, "the folder is there and not empty")
+		return odb.Errorf(odb.Conflict, op, dir, "the folder already exists and is not empty")
 	}
 	return nil
 }

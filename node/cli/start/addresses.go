@@ -47,11 +47,11 @@ const (
 func (s *addresses) next(address string, n, anyPort int) (string, error) {
 	host, text, err := net.SplitHostPort(address)
 	if err != nil {
-		return "", fmt.Errorf("choose a port beside %s: %w", address, err)
+		return "", fmt.Errorf("choose a port near %s: %w", address, err)
 	}
 	port, err := strconv.Atoi(text)
 	if err != nil {
-		return "", fmt.Errorf("choose a port beside %s: %w", address, err)
+		return "", fmt.Errorf("choose a port near %s: %w", address, err)
 	}
 	if port == 0 {
 		port = firstOfAny + anyPort%spread
@@ -64,7 +64,7 @@ func (s *addresses) next(address string, n, anyPort int) (string, error) {
 			return net.JoinHostPort(host, text), nil
 		}
 	}
-	return "", fmt.Errorf("no free port was found beside %s", address)
+	return "", fmt.Errorf("no free port found near %s", address)
 }
 
 // isFree reports whether a port can be listened on now, by TCP and by UDP.

@@ -12,12 +12,14 @@ import (
 
 func newConfig(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "config", Short: "A node's own settings",
-		Long: `Shows and checks a node's own settings: those that one box has for itself, in
-DIR/node.toml. Each has a variable of the environment too, and a few have a flag of
-"up" and "run". A flag wins over the environment, that over the file, that over the
-default. Of a folder with several nodes ("signalbox up --nodes 3") each one's settings
-are read. All that a cluster shares is in its database: see "signalbox kinds".`,
+		Use: "config", Short: "Check and print a node's local settings",
+		Long: `Shows and validates a node's local settings in DIR/node.toml. Every setting also
+has an environment variable, and some have a flag on "up" and "run". The order
+of precedence is flag, environment variable, file, default.
+
+If the directory contains several nodes ("signalbox up --nodes 3"), the settings
+of each are read. Cluster-wide configuration is stored in the database; see
+"signalbox kinds".`,
 		Example: `  signalbox config check --dir /var/lib/signalbox
   signalbox config print`,
 	}, newConfigCheck(a), newConfigPrint(a), newConfigRights(a))
@@ -25,9 +27,9 @@ are read. All that a cluster shares is in its database: see "signalbox kinds".`,
 
 func newConfigCheck(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "check", Short: "Check a node's settings without starting it",
+		Use: "check", Short: "Validate a node's settings without starting it",
 		Long: `Reads DIR/node.toml and the environment as the node would, and reports every
-fault: the line, what is wrong and what would be right.`,
+error with its line number and the expected value.`,
 		Example: `  signalbox config check
   signalbox config check --dir /var/lib/signalbox && systemctl restart signalbox`,
 		Args: command.NoArgs,
@@ -46,7 +48,7 @@ fault: the line, what is wrong and what would be right.`,
 			}
 			return a.Show(result, func(o *screen.Screen) {
 				for _, f := range files {
-					o.Line("%s", screen.Pick(f.Exists, f.File+" is good", "there is no "+f.File+"; the defaults are good"))
+					o.Line("%s", screen.Pick(f.Exists, f.File+" is valid", "there is no "+f.File+"; the default settings are valid"))
 				}
 			})
 		},
@@ -62,10 +64,10 @@ type checkedFile struct {
 
 func newConfigPrint(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "print", Short: "Every setting, its value and where it came from",
-		Long: `Writes every setting of the node with its value and where the value came from:
-the default, a line of DIR/node.toml, or a variable of the environment. Credentials
-in a database address are not shown.`,
+		Use: "print", Short: "Print every setting with its value and source",
+		Long: `Prints each of the node's settings with its value and source: the default, a
+line in DIR/node.toml, or an environment variable. Credentials in the database
+DSN are hidden.`,
 		Example: `  signalbox config print
   signalbox config print -o json | jq '.[] | select(.from != "default")'`,
 		Args: command.NoArgs,
@@ -128,7 +130,7 @@ func (a *app) settingsOfBox() ([]nodeSettings, error) {
 	for i, dir := range box.Folders {
 		cfg, origins, err := config.Load(dir, a.envOfChild(i == 0), nil)
 		if err != nil {
-			return nil, command.Failf(command.ExitFailed, "the settings in %s are not good:\n%w", dir, err)
+			return nil, command.Failf(command.ExitFailed, "invalid settings in %s:\n%w", dir, err)
 		}
 		out = append(out, nodeSettings{cfg.Name, cfg.Dir, origins})
 	}

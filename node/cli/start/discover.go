@@ -23,13 +23,13 @@ const listenFor = 2 * time.Second
 func (a *app) discover(ctx context.Context, address string) (joining.Found, error) {
 	if address != "" {
 		if _, port, err := net.SplitHostPort(address); err != nil || port == "" {
-			return joining.Found{}, command.Usagef("--address is %q; HOST:PORT is needed, such as 10.0.0.5:8183", address)
+			return joining.Found{}, command.Usagef("invalid --address %q: must be HOST:PORT, such as 10.0.0.5:8183", address)
 		}
 	}
 	if address != "" {
 		return joining.Found{Control: []string{address}}, nil
 	}
-	a.Note("Listening for clusters on the local network …")
+	a.Note("Searching for clusters on the local network …")
 	found, err := joining.Discover(ctx, joining.DiscoverConfig{For: listenFor, Port: a.Env.DiscoveryPort, Log: command.NewLogger(a.Env.Stderr, "warn", "text")})
 	if err != nil {
 		return joining.Found{}, err
@@ -40,8 +40,8 @@ func (a *app) discover(ctx context.Context, address string) (joining.Found, erro
 	}
 	switch len(clusters) {
 	case 0:
-		return joining.Found{}, command.Failf(command.ExitNotFound, "no cluster announces itself on the local network").
-			Trying("signalbox join --discover --address HOST:8183, or a token: signalbox token create, on a node of the cluster")
+		return joining.Found{}, command.Failf(command.ExitNotFound, "no clusters found on the local network").
+			Trying("signalbox join --discover --address HOST:8183, or join with a token from signalbox token create")
 	case 1:
 		return clusters[0], ctx.Err()
 	}
@@ -76,20 +76,20 @@ func (a *app) showFound(found []joining.Found) {
 // choose asks on a terminal which of several clusters is meant.
 func (a *app) choose(clusters []joining.Found) (joining.Found, error) {
 	if !command.IsTerminal(a.Env.Stdin) {
-		return joining.Found{}, command.Failf(command.ExitConflict, "%s announce themselves", screen.Plural(len(clusters), "cluster")).
-			Trying("signalbox join --discover --address HOST:PORT, with an address of the one that you mean")
+		return joining.Found{}, command.Failf(command.ExitConflict, "found %s on the local network", screen.Plural(len(clusters), "cluster")).
+			Trying("select one with signalbox join --discover --address HOST:PORT")
 	}
 	for i, c := range clusters {
-		a.Err.Line("  %d  %s at %s, authority %.16s…", i+1, screen.Clean(c.Cluster), screen.Clean(c.Control[0]), c.CA)
+		a.Err.Line("  %d  %s at %s, CA %.16s…", i+1, screen.Clean(c.Cluster), screen.Clean(c.Control[0]), c.CA)
 	}
-	a.Err.Write(fmt.Sprintf("Which one? [1-%d] ", len(clusters)))
+	a.Err.Write(fmt.Sprintf("Select a cluster [1-%d]: ", len(clusters)))
 	answer, err := bufio.NewReader(a.Env.Stdin).ReadString('\n')
 	if err != nil {
 		return joining.Found{}, fmt.Errorf("read answer: %w", err)
 	}
 	n, err := strconv.Atoi(strings.TrimSpace(answer))
 	if err != nil || n < 1 || n > len(clusters) {
-		return joining.Found{}, command.Failf(command.ExitFailed, "nothing was done: the answer was none of 1 to %d", len(clusters))
+		return joining.Found{}, command.Failf(command.ExitFailed, "cancelled: expected a number from 1 to %d", len(clusters))
 	}
 	return clusters[n-1], nil
 }

@@ -24,14 +24,16 @@ type made struct {
 
 func newInit(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "init", Short: "Make a new cluster with this node as its first",
-		Long: `Makes a new cluster: a folder with a settings file that explains every setting, a
-certificate authority, keys, a database and the first administrator, whose token it
-leaves in keys/admin.token. Nothing runs yet: "signalbox run" does. The flags are
-written to node.toml. A folder that has a node already is refused.`,
+		Use: "init", Short: "Create a new cluster with this node as its first member",
+		Long: `Creates a new cluster: a data directory with a commented node.toml, a
+certificate authority, keys, a database, and the first administrator, whose
+token is saved in keys/admin.token. Flags are written to node.toml. The
+directory must not already contain a node.
+
+The node is not started; use "signalbox run".`,
 		Example: `  signalbox init --dir /var/lib/signalbox --cluster acme
-  signalbox init --dir ./box --node box1 --traffic 10.0.0.5:11223
-  signalbox run --dir ./box`,
+  signalbox init --dir ./node1 --node node1 --traffic 10.0.0.5:11223
+  signalbox run --dir ./node1`,
 		Args: command.NoArgs,
 	}
 	settings := command.AddSettings(cmd, "cluster", "name", "odb", "traffic", "control", "gossip", "advertise", "roles")
@@ -51,13 +53,13 @@ written to node.toml. A folder that has a node already is refused.`,
 			CA: filepath.Join(cfg.Dir, folder.CACert), Token: filepath.Join(cfg.Dir, folder.AdminToken),
 		}
 		return a.Show(m, func(o *screen.Screen) {
-			o.Line("The cluster %s with its first node %s is made.", m.Cluster, m.Node)
+			o.Line("Created cluster %s with its first node, %s.", m.Cluster, m.Node)
 			o.Line("")
 			o.Facts(
-				[2]string{"  Folder", m.Dir},
+				[2]string{"  Data directory", m.Dir},
 				[2]string{"  Settings", m.Config},
 				[2]string{"  CA certificate", m.CA},
-				[2]string{"  Token of " + bootstrap.FirstAdmin, m.Token},
+				[2]string{"  Token for " + bootstrap.FirstAdmin, m.Token},
 			)
 			o.Line("")
 			o.Line("Start it:  %s", command.StartCommand(m.Dir))

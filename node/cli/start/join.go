@@ -14,23 +14,26 @@ import (
 	"signalbox.internal/node/joining"
 )
 
-const joinLong = `Makes this box a node of a cluster: asks a member, gets a certificate, the keys and
-the address of the ODB, and leaves a folder that "signalbox run" runs. The flags are
-written to node.toml. A folder that has a node already is refused; after a failure the
-same command may be typed again.
+const joinLong = `Joins this host to a cluster as a new node. The command obtains a certificate,
+the cluster's keys and the ODB address from an existing node, and creates a data
+directory for "signalbox run". Flags are written to node.toml. The directory
+must not already contain a node. If the join fails, you can run the same command
+again.
 
-With a token (from "signalbox token create") the cluster must prove itself by what the
-token says of it before this box sends anything. A token of - is read from standard
-input, where other users of the box do not see it.
+With a token from "signalbox token create", the host verifies the cluster's
+identity against the token before it sends anything. Pass - to read the token
+from standard input, which hides it from other users of the host.
 
-With --discover the box listens which clusters announce themselves on the local
-network, shows them and asks one of them; an administrator lets it in ("signalbox
-joins") after comparing a code that both sides show. An announcement proves nothing:
-the code does. Where announcements do not come through, --address says whom to ask.
+With --discover, the host lists the clusters that announce themselves on the
+local network and sends a join request to one. Announcements are not
+authenticated, so an administrator must compare the code shown on both sides and
+approve the request ("signalbox joins"). If announcements are blocked, specify a
+node with --address.
 
-With --replace the box takes the place of a node that is lost, such as one with a broken
-card: its name, rotation and weight, with a key of its own. The lost one is removed in the
-same step. One that still answers is not replaced.`
+With --replace, the host replaces a lost node, for example after a disk failure.
+It inherits the node's name, rotation state and weight, but gets its own key.
+The lost node is removed in the same step. A node that still responds cannot be
+replaced.`
 
 type joinFlags struct {
 	replace  string
@@ -42,11 +45,11 @@ type joinFlags struct {
 func newJoin(a *app) *cobra.Command {
 	var flags joinFlags
 	cmd := &cobra.Command{
-		Use: "join [TOKEN]", Short: "Make this box a node of a cluster",
+		Use: "join [TOKEN]", Short: "Join this host to a cluster as a new node",
 		Long: joinLong,
 		Example: `  signalbox join sbj_AbzD… --dir /var/lib/signalbox
-  ssh node1 signalbox token create | signalbox join - --dir /var/lib/signalbox --node box-7
-  signalbox join sbj_AbzD… --dir /var/lib/signalbox --replace box-7
+  ssh node1 signalbox token create | signalbox join - --dir /var/lib/signalbox --node node-7
+  signalbox join sbj_AbzD… --dir /var/lib/signalbox --replace node-7
   signalbox join --discover
   signalbox join --discover --address 10.0.0.5:8183 --wait 1h
   signalbox run --dir /var/lib/signalbox`,
@@ -54,10 +57,10 @@ func newJoin(a *app) *cobra.Command {
 	}
 	settings := command.AddSettings(cmd, "name", "traffic", "control", "gossip", "advertise", "roles")
 	f := cmd.Flags()
-	f.BoolVar(&flags.discover, "discover", false, "look for clusters on the local network, and wait for approval")
-	f.StringVar(&flags.address, "address", "", "with --discover: HOST:PORT of the control port of the node to ask")
-	f.DurationVar(&flags.wait, "wait", 15*time.Minute, "longest wait for approval")
-	f.StringVar(&flags.replace, "replace", "", "take the place of the lost node of this name")
+	f.BoolVar(&flags.discover, "discover", false, "search for clusters on the local network and wait for approval")
+	f.StringVar(&flags.address, "address", "", "with --discover, the control address (HOST:PORT) of the node to contact")
+	f.DurationVar(&flags.wait, "wait", 15*time.Minute, "maximum time to wait for approval")
+	f.StringVar(&flags.replace, "replace", "", "replace the lost node with this name")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		if err := flags.check(given); err != nil {
 			return err
@@ -65,7 +68,7 @@ func newJoin(a *app) *cobra.Command {
 		values := settings.Given(cmd)
 		if flags.replace != "" {
 			if name, named := values["name"]; named && name != flags.replace {
-				return command.Usagef("with --replace %s the box has that name; leave out --node", flags.replace)
+				return command.Usagef("--replace %s already sets the node's name; omit --node", flags.replace)
 			}
 			values["name"] = flags.replace
 		}
@@ -88,13 +91,13 @@ func newJoin(a *app) *cobra.Command {
 func (f joinFlags) check(given []string) error {
 	switch {
 	case len(given) == 0 && !f.discover:
-		return command.Usagef("a join token or --discover is needed").Trying("signalbox token create, on a node of the cluster")
+		return command.Usagef("a join token or --discover is required").Trying("run signalbox token create on a node of the cluster")
 	case len(given) > 0 && f.discover:
-		return command.Usagef("a join token says where the cluster is; --discover does not go with it")
+		return command.Usagef("--discover cannot be used with a join token, which already identifies the cluster")
 	case f.address != "" && !f.discover:
-		return command.Usagef("--address goes with --discover; a join token has its addresses in it")
+		return command.Usagef("--address requires --discover; a join token already contains the addresses")
 	case f.wait < time.Second:
-		return command.Usagef("--wait is %s; at least 1s is needed", f.wait)
+		return command.Usagef("invalid --wait %s: must be at least 1s", f.wait)
 	}
 	return nil
 }
@@ -124,11 +127,11 @@ func (a *app) join(ctx context.Context, in joining.Config, wait time.Duration) e
 	var p *stopwatch
 	in.Waiting = func(code, ca string) {
 		a.Err.Line("")
-		a.Err.Line("This box waits until an administrator lets it in. Its code is")
+		a.Err.Line("Waiting for an administrator to approve this host. Its code is")
 		a.Err.Line("")
 		a.Err.Line("    %s", a.Err.Paint(screen.Bold, code))
 		a.Err.Line("")
-		a.Err.Line("The administrator must see the same one:  signalbox joins")
+		a.Err.Line("The administrator must see the same code in:  signalbox joins")
 		a.Err.Line("The cluster's certificate authority is %s", ca)
 		p = a.stopwatch("waiting for approval", wait)
 	}
@@ -139,9 +142,9 @@ func (a *app) join(ctx context.Context, in joining.Config, wait time.Duration) e
 	}
 	a.HandOver(joined.Dir)
 	return a.Show(joined, func(o *screen.Screen) {
-		o.Line("This box is the node %s of the cluster %s now.", joined.Node, joined.Cluster)
+		o.Line("This host is now node %s of cluster %s.", joined.Node, joined.Cluster)
 		o.Line("")
-		o.Facts([2]string{"  Folder", joined.Dir}, [2]string{"  ODB", joined.ODB}, [2]string{"  Authority", joined.CA})
+		o.Facts([2]string{"  Data directory", joined.Dir}, [2]string{"  ODB", joined.ODB}, [2]string{"  CA", joined.CA})
 		o.Line("")
 		o.Line("Start it:  %s", command.StartCommand(joined.Dir))
 	})
@@ -152,14 +155,14 @@ func joinFailure(err error, wait time.Duration) error {
 	f := command.Failf(command.ExitCode(err), "%w", err)
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return command.Failf(command.ExitFailed, "nobody let this box in within %s", wait).Trying("the same again, when an administrator is there (signalbox joins); --wait sets how long it waits")
+		return command.Failf(command.ExitFailed, "the join request was not approved within %s", wait).Trying("retry when an administrator is available (signalbox joins), or increase --wait")
 	case errors.Is(err, client.ErrUnreachable) && strings.Contains(err.Error(), "authority"):
 		f.Code = command.ExitNotAllowed
-		return f.Trying("look whether the token is of this cluster, and who answers at that address; nothing was sent")
+		return f.Trying("check that the token belongs to this cluster and which server is at that address; nothing was sent")
 	case errors.Is(err, client.ErrUnreachable):
-		return f.Trying("look whether a node listens there and whether a firewall lets this box through")
+		return f.Trying("check that a node is listening at that address and that no firewall blocks this host")
 	case f.Code == command.ExitNotAllowed:
-		return f.Trying("a new token (signalbox token create, on a node of the cluster), or a word with the administrator")
+		return f.Trying("get a new token (signalbox token create, on a node of the cluster), or contact the administrator")
 	}
 	return err
 }

@@ -38,12 +38,12 @@ func (a *app) logger(cfg config.Config) *slog.Logger {
 // logPlace says where administrators find what a node of this process logs.
 func (a *app) logPlace() string {
 	if systemd.IsJournal(a.Env.Stderr, a.Getenv("JOURNAL_STREAM")) {
-		return "in the journal of its box: journalctl -u signalbox"
+		return "in the journal on its host: journalctl -u signalbox"
 	}
 	if command.IsTerminal(a.Env.Stderr) {
-		return "in the terminal that it was started in"
+		return "in the terminal where it was started"
 	}
-	return "what it writes to standard error, wherever that is kept"
+	return "in its standard error output"
 }
 
 // logForm makes loggers that write as the settings say, to the journal in its form.

@@ -34,7 +34,7 @@ func (a *app) process(cfg config.Config, manager *systemd.Notifier) (*upgrade.Pr
 // addTry adds the flag by which a program that runs a node asks this one whether it could
 // go on with it.
 func addTry(cmd *cobra.Command) *bool {
-	try := cmd.Flags().Bool(upgrade.TryFlag, false, "say whether this program could go on with the node, and start nothing")
+	try := cmd.Flags().Bool(upgrade.TryFlag, false, "check whether this binary can take over the node, without starting it")
 	_ = cmd.Flags().MarkHidden(upgrade.TryFlag)
 	return try
 }
@@ -43,14 +43,14 @@ func addTry(cmd *cobra.Command) *bool {
 func (a *app) try(ctx context.Context, cfg config.Config) error {
 	var q upgrade.Question
 	if err := json.NewDecoder(a.Env.Stdin).Decode(&q); err != nil {
-		return command.Usagef("--%s is for the program that runs the node: %w", upgrade.TryFlag, err)
+		return command.Usagef("--%s is for internal use by the running node: %w", upgrade.TryFlag, err)
 	}
 	steps, err := odbplace.Plan(ctx, cfg.Dir, q.ODB, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}
 	if _, err := os.Stat(filepath.Join(cfg.Dir, folder.LastGood)); err != nil && len(steps) > 0 {
-		return fmt.Errorf("the database has to be changed, and until then the node has no configuration to serve: %w", err)
+		return fmt.Errorf("the database must be migrated, and the node has no saved configuration to serve in the meantime: %w", err)
 	}
 	text, err := json.Marshal(upgrade.Answer{Migrations: steps})
 	if err != nil {

@@ -89,7 +89,7 @@ func browserLink(info node.Info) string {
 // showBrowser says how to open the user interface and what the browser's warning is.
 func showBrowser(o *screen.Screen, r readyLine) {
 	if r.Browser == "" {
-		o.Line("This binary has no user interface: make run and make dist build one that has.")
+		o.Line("This binary was built without the web console. Build with make run or make dist to include it.")
 		return
 	}
 	o.Line("Open it in a browser:            %s", o.Paint(screen.Bold, r.Browser))
@@ -97,9 +97,9 @@ func showBrowser(o *screen.Screen, r readyLine) {
 	if err != nil {
 		return
 	}
-	o.Line("  The browser warns, for the cluster is its own certificate authority. The page is the right one")
-	o.Line("  when its certificate was issued by %s", link.Query().Get("ca"))
-	o.Line("  or import %s into the browser, and it warns no more.", screen.Quote(command.ShownDir(r.CA)))
+	o.Line("  The browser will show a warning, because the cluster has its own certificate authority (CA).")
+	o.Line("  Check that the certificate was issued by %s", link.Query().Get("ca"))
+	o.Line("  or import %s into the browser to remove the warning.", screen.Quote(command.ShownDir(r.CA)))
 }
 
 // writeReady writes the ready line, on one line, for those who read line by line.
@@ -134,16 +134,16 @@ func (a *app) announce(s started) error {
 	}
 	o := a.Out
 	o.Line("")
-	o.Line("%s", o.Paint(screen.Green, fmt.Sprintf("Signalbox is ready after %s.", s.took.Round(10*time.Millisecond))))
+	o.Line("%s", o.Paint(screen.Green, fmt.Sprintf("Signalbox is ready (started in %s).", s.took.Round(10*time.Millisecond))))
 	if s.line.Notice != "" {
 		o.Line("%s", o.Paint(screen.Red, "Note: "+s.line.Notice+"."))
 	}
 	o.Line("")
 	o.Facts(
-		[2]string{"  Traffic", s.line.Traffic + "   clients call channels here"},
-		[2]string{"  Control", s.line.Control + "   the admin API" + screen.Pick(s.line.Browser == "", "", " and the user interface")},
+		[2]string{"  Traffic", s.line.Traffic + "   channel requests"},
+		[2]string{"  Control", s.line.Control + "   admin API" + screen.Pick(s.line.Browser == "", "", " and web console")},
 		[2]string{"  Desktop", s.line.Link},
-		[2]string{"  Folder", s.dir},
+		[2]string{"  Data", s.dir},
 	)
 	if len(s.line.Nodes) > 1 {
 		o.Line("")
@@ -163,7 +163,7 @@ func (a *app) announce(s started) error {
 	if s.line.Token != "" {
 		o.Line("Sign in as %s with the token in %s.", bootstrap.FirstAdmin, filepath.Join(s.first, folder.AdminToken))
 	}
-	o.Line("On this box no token is needed:  signalbox status --dir %s", screen.Quote(command.ShownDir(s.dir)))
+	o.Line("Local commands need no token:    signalbox status --dir %s", screen.Quote(command.ShownDir(s.dir)))
 	if s.deploy != "" {
 		o.Line("Deploy a service:                copy it to %s", s.deploy)
 	}
@@ -173,7 +173,7 @@ func (a *app) announce(s started) error {
 		}
 	}
 	o.Line("")
-	o.Line("Ctrl-C ends it; run the same command again to go on with the same data.")
+	o.Line("Press Ctrl-C to stop. Run the same command again to resume with the same data.")
 	return o.Err
 }
 
@@ -193,7 +193,7 @@ func tryDemo(o *screen.Screen, s started) error {
 		o.Line("  %s", strings.ReplaceAll(c, "@node/demo/samples/", "@"+command.ShownDir(dir)+"/"))
 	}
 	o.Line("")
-	o.Line("The partner whose API the demo calls is at %s.", s.line.Partner)
+	o.Line("The demo calls a mock partner API at %s.", s.line.Partner)
 	o.Line("Make its next two calls fail:")
 	o.Line("  curl -s -d '{\"fail\":2}' %s/v1/simulate", s.line.Partner)
 	return nil
@@ -224,12 +224,12 @@ func writeSamples(dir string) error {
 
 // showClaim tells whoever is at the node's console how to claim the cluster.
 func showClaim(o *screen.Screen, info node.Info) {
-	o.Line("%s", o.Paint(screen.Yellow, "No account of this cluster has a password yet. Whoever has this one-time code can"))
-	o.Line("%s", o.Paint(screen.Yellow, "become its administrator; it is good for an hour and shown here only:"))
+	o.Line("%s", o.Paint(screen.Yellow, "No account in this cluster has a password yet. Anyone with this one-time code can"))
+	o.Line("%s", o.Paint(screen.Yellow, "become its administrator. The code is valid for an hour and is shown only here:"))
 	o.Line("")
 	o.Line("    %s", o.Paint(screen.Bold, info.Claim))
 	o.Line("")
-	o.Line("Type it into the desktop app, or here:  signalbox claim --dir %s", screen.Quote(command.ShownDir(info.Dir)))
+	o.Line("Enter it in the desktop app, or run:    signalbox claim --dir %s", screen.Quote(command.ShownDir(info.Dir)))
 	if link := browserLink(info); link != "" && info.Control != "" {
 		o.Line("Or open it in a browser:                %s", link)
 	}

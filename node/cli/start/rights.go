@@ -37,11 +37,14 @@ type rights struct {
 func newConfigRights(a *app) *cobra.Command {
 	dir := unitFolder
 	cmd := &cobra.Command{
-		Use: "rights", Short: "Give the service the rights that a node's settings need",
-		Long: `The service of the packages (signalbox.service) may do nothing that most nodes do not
-need. Two settings need more: floating_address, and a port below 1024. This command reads
-the node's settings and writes the file that adds the rights for them to the service, or
-removes that file when they need none. Type it as root, then restart the service.`,
+		Use: "rights", Short: "Grant the systemd service the capabilities that the node needs",
+		Long: `The packaged systemd unit (signalbox.service) runs with minimal privileges. Two
+settings require additional capabilities: floating_address, and any port below
+1024.
+
+This command reads the node's settings and writes a drop-in file that grants
+those capabilities, or removes the file if none are required. Run it as root,
+then restart the service.`,
 		Example: `  signalbox config rights --dir /var/lib/signalbox
   systemctl daemon-reload && systemctl restart signalbox`,
 		Args: command.NoArgs,
@@ -55,12 +58,12 @@ removes that file when they need none. Type it as root, then restart the service
 				r.add(n.origins)
 			}
 			if err := r.write(); err != nil {
-				return command.Failf(command.ExitFailed, "give the service its rights: %w; type it as root, or name a folder by --unit-folder", err)
+				return command.Failf(command.ExitFailed, "grant capabilities to the service: %w; run the command as root, or specify a folder with --unit-folder", err)
 			}
 			return a.Show(r, r.show)
 		},
 	}
-	cmd.Flags().StringVar(&dir, "unit-folder", unitFolder, "where systemd looks for files that add to the service")
+	cmd.Flags().StringVar(&dir, "unit-folder", unitFolder, "systemd drop-in directory of the service")
 	return cmd
 }
 
@@ -91,7 +94,7 @@ func (r *rights) add(settings []config.Origin) {
 // write writes the file, or removes it when nothing is needed.
 func (r *rights) write() error {
 	if runtime.GOOS != "linux" {
-		return errors.New("only Linux has systemd")
+		return errors.New("systemd is available only on Linux")
 	}
 	if len(r.Capabilities) == 0 {
 		if err := os.Remove(r.File); err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -100,7 +103,7 @@ func (r *rights) write() error {
 		return nil
 	}
 	all := strings.Join(r.Capabilities, " ")
-	text := "# Written by \"signalbox config rights\" for " + strings.Join(r.For, ", ") + " of node.toml.\n" +
+	text := "# Written by \"signalbox config rights\" for " + strings.Join(r.For, ", ") + " in node.toml.\n" +
 		"[Service]\nCapabilityBoundingSet=" + all + "\nAmbientCapabilities=" + all + "\n"
 	if r.packets {
 		text += "RestrictAddressFamilies=AF_PACKET\n"
@@ -113,9 +116,9 @@ func (r *rights) write() error {
 
 func (r *rights) show(o *screen.Screen) {
 	if len(r.Capabilities) == 0 {
-		o.Line("the node's settings need no rights; there is no %s", r.File)
+		o.Line("the node's settings require no capabilities; %s is not needed", r.File)
 		return
 	}
-	o.Line("%s gives the service what %s needs: %s", r.File, strings.Join(r.For, ", "), strings.Join(r.Capabilities, ", "))
-	o.Line("Now type: systemctl daemon-reload && systemctl restart signalbox")
+	o.Line("%s grants the capabilities required by %s: %s", r.File, strings.Join(r.For, ", "), strings.Join(r.Capabilities, ", "))
+	o.Line("Now run: systemctl daemon-reload && systemctl restart signalbox")
 }

@@ -12,18 +12,21 @@ import (
 
 func newRun(a *app) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "run", Short: "Run a node that init has made, for systemd and containers",
-		Long: `Runs the node of a folder in the foreground: what systemd and containers start. It
-makes nothing ("signalbox init" does), logs to stderr, and on SIGTERM drains: new
-requests are refused, those in flight end within drain_timeout. A second signal ends
-it at once. It tells systemd when it is ready and how it is, feeds its watchdog as
-long as it does its work, and logs in the journal's form.
+		Use: "run", Short: "Run an initialized node, under systemd or in a container",
+		Long: `Runs the node in an existing data directory in the foreground and logs to
+stderr. Use this command under systemd or in a container, after creating the
+directory with "signalbox init".
 
-While no account of the cluster has a password it shows a one-time code on stderr,
-with which the first administrator is made ("signalbox claim"); with log_format json
-it does not, and "signalbox claim --new-code" makes one.
+On SIGTERM the node drains: it rejects new requests and waits up to
+drain_timeout for those in flight. A second signal stops it immediately. Under
+systemd, the node reports its readiness and status, notifies the watchdog while
+it is healthy, and logs in the journal's format.
 
-With -o json one line goes to stdout when the node is ready.`,
+Until an account has a password, the node prints a one-time code to stderr for
+creating the first administrator ("signalbox claim"). The code is not printed if
+log_format is json; generate one with "signalbox claim --new-code".
+
+With -o json, one line is printed to stdout when the node is ready.`,
 		Example: `  signalbox run --dir /var/lib/signalbox
   SIGNALBOX_LOG_FORMAT=json signalbox run --dir /data`,
 		Args: command.NoArgs,

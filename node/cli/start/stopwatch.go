@@ -34,7 +34,7 @@ func (a *app) stopwatch(what string, most time.Duration) *stopwatch {
 				}
 				return
 			case <-tick.C:
-				line := fmt.Sprintf("%s: %s of at most %s", what, time.Since(begun).Round(time.Second), most)
+				line := fmt.Sprintf("%s: %s elapsed, timeout %s", what, time.Since(begun).Round(time.Second), most)
 				if terminal {
 					a.Err.Write("\r\x1b[K" + line)
 				} else {

@@ -12,22 +12,24 @@ import (
 	"signalbox.internal/node/config"
 )
 
-const upLong = `Starts a box in the foreground for evaluation and development: makes in its folder
-what is missing (settings, certificate authority, keys, SQLite database, first
-administrator), serves, and when ready tells the addresses and how to sign in. Run
-again with the same folder it goes on with the same data. Ctrl-C ends it: requests
-in flight end first; a second Ctrl-C does not wait for them.
+const upLong = `Starts a local cluster in the foreground, for evaluation and development. The
+command creates whatever is missing from the data directory (settings,
+certificate authority, keys, SQLite database and first administrator), then
+prints the addresses and sign-in instructions. Running it again with the same
+directory reuses the data. Ctrl-C stops it after in-flight requests finish; a
+second Ctrl-C stops it immediately.
 
-With --nodes N it runs a cluster of N nodes, each a process of its own with a folder
-(DIR/node-1 ...) and ports of its own, all with one database. A node that dies is
-started again. Any of them answers to --dir DIR of the other commands. A folder with
-one node grows by it; with fewer nodes than the folder has, the others stay members
-of the cluster that are down. With --odb replicated each node has a copy of the
-configuration, as nodes on boxes of their own do, in the place of one common file.
+--nodes N runs N nodes that share one database. Each is a separate process with
+its own ports and directory (DIR/node-1, ...), and is restarted if it crashes.
+Other commands reach any running node with --dir DIR. Increasing N adds nodes to
+an existing directory; if you decrease it, the other nodes remain cluster
+members and are shown as down. With --odb replicated, each node stores a replica
+of the configuration, as it would on a separate host, instead of sharing one
+file.
 
-Flags hold for this run only, but for --odb, which a new folder keeps; settings that
-shall stay belong into node.toml of the node's folder. Addresses are those of the first
-node. With -o json one line goes to stdout when all nodes are ready.`
+Flags apply only to this run, except --odb, which is saved in a new directory.
+Put permanent settings in the node's node.toml. Address flags apply to the first
+node. With -o json, one line is printed to stdout when all nodes are ready.`
 
 // upFlags are the flags of up.
 type upFlags struct {
@@ -40,19 +42,19 @@ type upFlags struct {
 func newUp(a *app) *cobra.Command {
 	var f upFlags
 	cmd := &cobra.Command{
-		Use: "up", Short: "Start a box here: everything it needs is made",
+		Use: "up", Short: "Start a local cluster for evaluation or development",
 		Long: upLong,
 		Example: `  signalbox up --demo
   signalbox up --nodes 3 --demo
   signalbox up --nodes 3 --odb replicated
-  signalbox up --dir ./box2 --traffic :12000 --control :12001 --gossip :12002
+  signalbox up --dir ./node2 --traffic :12000 --control :12001 --gossip :12002
   signalbox up --dir "$(mktemp -d)" --traffic 127.0.0.1:0 --control 127.0.0.1:0 -o json`,
 		Args: command.NoArgs,
 	}
 	f.settings = command.AddSettings(cmd, "odb", "traffic", "control", "gossip", "advertise", "roles", "log_level", "log_format")
-	cmd.Flags().IntVar(&f.nodes, "nodes", 0, "how many nodes to run (default: as many as the folder has, one in a new one)")
-	cmd.Flags().BoolVar(&f.demo, "demo", false, "deploy the demo: exchange rates and orders, with a stand-in for a partner's API")
-	cmd.Flags().BoolVar(&f.child, "child", false, "be one of several nodes: end when standard input does")
+	cmd.Flags().IntVar(&f.nodes, "nodes", 0, "number of nodes to run (default: all nodes in the directory, or 1 in a new one)")
+	cmd.Flags().BoolVar(&f.demo, "demo", false, "deploy the demo: exchange rates and orders, with a mock partner API")
+	cmd.Flags().BoolVar(&f.child, "child", false, "run as a child process of up --nodes and exit when standard input closes")
 	_ = cmd.Flags().MarkHidden("child")
 	_ = cmd.RegisterFlagCompletionFunc("nodes", command.Fixed("1", "3", "5"))
 	try := addTry(cmd)
@@ -66,7 +68,7 @@ func newUp(a *app) *cobra.Command {
 			return a.try(cmd.Context(), cfg)
 		}
 		if cmd.Flags().Changed("nodes") && (f.nodes < 1 || f.nodes > mostNodes) {
-			return command.Usagef("--nodes is %d; 1 to %d are possible", f.nodes, mostNodes)
+			return command.Usagef("invalid --nodes %d: must be between 1 and %d", f.nodes, mostNodes)
 		}
 		if f.child {
 			return a.upChild(cmd.Context(), given, f.demo)
@@ -95,7 +97,7 @@ func (a *app) sameODB(b command.Box, given map[string]string) error {
 	}
 	want, _, err := a.LoadFrom(b.Folders[0], given)
 	if err == nil && want.ODB != has.ODB {
-		err = command.Usagef("the node in %s has another ODB than --odb says; move it while it runs", b.Folders[0]).Trying("signalbox odb copy --to %s", wanted)
+		err = command.Usagef("the node in %s uses a different ODB than --odb specifies; move the ODB while the node is running", b.Folders[0]).Trying("signalbox odb copy --to %s", wanted)
 	}
 	return err
 }
@@ -109,7 +111,7 @@ func (a *app) upOne(ctx context.Context, given map[string]string, withDemo bool)
 	}
 	log := a.logger(cfg)
 	if !config.Exists(cfg.Dir) {
-		a.Note("Making a node in %s …", cfg.Dir)
+		a.Note("Creating a node in %s …", cfg.Dir)
 		in := bootstrap.Config{Dir: cfg.Dir, Env: a.Env.LookupEnv, Log: log, Values: map[string]string{"name": cfg.Name}}
 		if text, ok := given["odb"]; ok {
 			in.Values["odb"] = text

@@ -16,23 +16,27 @@ import (
 	"signalbox.internal/node/folder"
 )
 
-const upgradeLong = `Has the node that runs on this box go on with another program, a file on this box, and
-turns nobody away. The program is looked at first: that it is a signalbox for this
-machine, takes the node's settings, and is not older than the node's database. Then it
-starts beside the old one, which answers clients until the new one does. When that does
-not become ready, the old program goes on and the command says why. The database is
-brought up to date only when there is no way back any more.
+const upgradeLong = `Switches the node running on this host to another binary without dropping
+requests. The node first checks that FILE is a signalbox binary for this
+platform, accepts the node's settings, and is not older than the database
+schema. The new process then starts alongside the old one, which serves clients
+until the new one is ready. If it does not become ready, the old process
+continues and the command reports why. The database is migrated only after the
+switch is final.
 
-Requests that have begun end in the old program, within the drain time-out. While the new
-one starts, the node changes no configuration and takes no messages. Of a folder with
-several nodes ("signalbox up --nodes 3") one after the other is done.
+In-flight requests finish in the old process, within the drain timeout. While
+the new process starts, the node applies no configuration changes and consumes
+no messages. If the directory contains several nodes ("signalbox up --nodes 3"),
+they are upgraded one at a time.
 
-The next start of the node is with the program that is in its place then. The command
-says which that is, and how the new one comes there; it is easiest to replace that file
-first and to name it here.
+When the node next restarts, it runs whichever binary is installed at its
+original path. The command prints that path and how to install the new binary
+there. The simplest approach is to replace the installed binary first and pass
+its path as FILE.
 
-It is for whoever runs the node, and for root. Windows has no such change, and a
-container has its program from its image: start the node anew there.`
+Run this command as the node's user or as root. It is not available on Windows,
+and a container gets its binary from its image; in both cases, restart the node
+instead.`
 
 // upgradeEvery is how often a node is asked how far it is.
 const upgradeEvery = 100 * time.Millisecond
@@ -46,14 +50,14 @@ type upgradedNode struct {
 func newUpgrade(a *app) *cobra.Command {
 	var within time.Duration
 	cmd := &cobra.Command{
-		Use: "upgrade FILE", Short: "Give the node that runs here another program, without a failed request",
+		Use: "upgrade FILE", Short: "Upgrade the local node to another binary without downtime",
 		Long: upgradeLong,
 		Example: `  install -m 0755 signalbox /usr/bin/signalbox
   signalbox upgrade /usr/bin/signalbox --dir /var/lib/signalbox`,
 		Args: command.Args(1, 1, "FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error { return a.upgrade(cmd.Context(), given[0], within) },
 	}
-	cmd.Flags().DurationVar(&within, "timeout", 30*time.Second, "longest time for the new program to become ready")
+	cmd.Flags().DurationVar(&within, "timeout", 30*time.Second, "maximum time for the new binary to become ready")
 	return cmd
 }
 
@@ -66,9 +70,9 @@ func (a *app) upgrade(ctx context.Context, file string, within time.Duration) er
 	case err != nil:
 		return command.Failf(command.ExitNotFound, "upgrade: %w", err)
 	case len(a.Flags.URLs) > 0:
-		return command.Usagef("the program of a node is changed on its own box: --dir names the node's folder, --url cannot")
+		return command.Usagef("a node can be upgraded only from its own host: use --dir instead of --url")
 	case within < time.Second: // the node is told whole seconds
-		return command.Usagef("--timeout is %s; at least 1s is needed", within)
+		return command.Usagef("invalid --timeout %s: must be at least 1s", within)
 	}
 	out := []upgradedNode{}
 	for _, dir := range a.running() {
@@ -119,11 +123,11 @@ func (u *upgrader) run(ctx context.Context, file string) (upgradedNode, error) {
 	}
 	defer c.Close()
 	out := upgradedNode{Node: shownName(u.dir, u.a.Env.LookupEnv)}
-	u.say("%s: looking at %s …", out.Node, file)
+	u.say("%s: checking %s …", out.Node, file)
 	if out.Upgrade, err = c.BeginUpgrade(ctx, client.BeginUpgrade{File: file, TimeoutSeconds: int64(u.within.Seconds())}); err != nil {
 		return out, err
 	}
-	u.say("%s: version %s starts beside %s …", out.Node, out.To, out.From)
+	u.say("%s: starting version %s alongside %s …", out.Node, out.To, out.From)
 	out.Upgrade, err = u.follow(ctx, c, out.Upgrade)
 	return out, err
 }
@@ -138,32 +142,32 @@ func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgr
 		switch now.State {
 		case client.UpgradeLeaving:
 			if now.Messages > 0 {
-				u.say("Services end their work on %s first …", screen.Plural(now.Messages, "message"))
+				u.say("Waiting for services to finish processing %s …", screen.Plural(now.Messages, "message"))
 			}
 		case client.UpgradeMigrating:
 			if now.Error != "" {
-				return now, command.Failf(command.ExitFailed, "version %s serves with the configuration of before, and cannot bring the database up to date: %s; it goes on trying", now.To, now.Error).
-					Trying("signalbox status, when the reason is gone")
+				return now, command.Failf(command.ExitFailed, "version %s is serving the previous configuration but cannot migrate the database: %s; it will keep retrying", now.To, now.Error).
+					Trying("fix the cause, then check signalbox status")
 			}
-			u.say("Version %s serves, and brings the database up to date (%s) …", now.To, screen.Plural(len(now.Migrations), "step"))
+			u.say("Version %s is serving traffic and migrating the database (%s) …", now.To, screen.Plural(len(now.Migrations), "step"))
 		}
 		select {
 		case <-ctx.Done():
-			return now, command.Failf(command.ExitFailed, "the change goes on in the node").Trying("signalbox status, to see its version")
+			return now, command.Failf(command.ExitFailed, "the upgrade continues on the node").Trying("signalbox status to check its version")
 		case <-tick.C:
 		}
 		next, err := c.Upgrade(ctx)
 		switch {
 		case isRefused(err), err == nil && !next.Begun.Equal(begun):
-			return now, command.Failf(command.ExitFailed, "the node was started anew meanwhile; its log has the reason")
+			return now, command.Failf(command.ExitFailed, "the node restarted during the upgrade; see its log for the reason")
 		case err == nil:
 			now, heard = next, time.Now()
 		case time.Since(heard) > u.within+time.Minute:
-			return now, fmt.Errorf("the node does not answer since %s: %w", heard.Format(time.TimeOnly), err)
+			return now, fmt.Errorf("the node has not responded since %s: %w", heard.Format(time.TimeOnly), err)
 		}
 	}
 	if now.State == client.UpgradeFailed {
-		return now, command.Failf(command.ExitFailed, "%s; version %s serves on", now.Error, now.From)
+		return now, command.Failf(command.ExitFailed, "%s; version %s is still serving", now.Error, now.From)
 	}
 	return now, nil
 }
@@ -178,7 +182,7 @@ func isRefused(err error) bool {
 func (a *app) showUpgrades(all []upgradedNode) error {
 	return a.Show(all, func(o *screen.Screen) {
 		for _, u := range all {
-			o.Line("%s", o.Paint(screen.Green, fmt.Sprintf("%s runs version %s now, after %s.", screen.Clean(u.Node), u.To, u.From)))
+			o.Line("%s", o.Paint(screen.Green, fmt.Sprintf("%s is now running version %s (previously %s).", screen.Clean(u.Node), u.To, u.From)))
 		}
 		if len(all) > 0 {
 			showNext(o, all[0])
@@ -196,9 +200,9 @@ func showNext(o *screen.Screen, u upgradedNode) {
 		by = " by its supervisor"
 	}
 	if u.Next.Same {
-		o.Line("The next start%s is with %s: the same program.", by, u.Next.Program)
+		o.Line("The next start%s will use %s, which is the same binary.", by, u.Next.Program)
 		return
 	}
-	o.Line("%s", o.Paint(screen.Yellow, fmt.Sprintf("The next start%s is with %s: another program.", by, u.Next.Program)))
-	o.Line("To have the new one stay:  install -m 0755 %s %s", screen.Quote(u.File), screen.Quote(u.Next.Program))
+	o.Line("%s", o.Paint(screen.Yellow, fmt.Sprintf("The next start%s will use %s, which is a different binary.", by, u.Next.Program)))
+	o.Line("To make the upgrade permanent:  install -m 0755 %s %s", screen.Quote(u.File), screen.Quote(u.Next.Program))
 }

@@ -139,7 +139,7 @@ func (u *boxRun) join(ctx context.Context, host string, count int) error {
 	defer api.Close()
 	token, err := api.CreateJoinToken(ctx, client.CreateJoinToken{Uses: count, TTLSeconds: 600, Note: "up --nodes"})
 	if err != nil {
-		return fmt.Errorf("make a join token: %w", err)
+		return fmt.Errorf("create join token: %w", err)
 	}
 	for range count {
 		n := u.box.Free()
@@ -152,7 +152,7 @@ func (u *boxRun) join(ctx context.Context, host string, count int) error {
 			values["odb"] = "sqlite:" + sharedODB // the whole box may be moved
 		}
 		if _, err := joining.Join(ctx, joining.Config{Dir: dir, Values: values, Token: token.Token, Log: u.log}); err != nil {
-			return fmt.Errorf("make the node %s: %w", values["name"], err)
+			return fmt.Errorf("create node %s: %w", values["name"], err)
 		}
 		u.box.Folders = append(u.box.Folders, dir)
 		if err := u.launch(ctx, dir); err != nil {

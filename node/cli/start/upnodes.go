@@ -73,7 +73,7 @@ func (a *app) upNodes(ctx context.Context, b command.Box, f upFlags, given map[s
 func (a *app) newBoxRun(b command.Box, f upFlags, given map[string]string) (*boxRun, error) {
 	program, err := os.Executable()
 	if err != nil {
-		return nil, fmt.Errorf("find this program, to start it as nodes: %w", err)
+		return nil, fmt.Errorf("locate the signalbox binary to start the nodes: %w", err)
 	}
 	u := &boxRun{a: a, box: b, want: f.nodes, demo: f.demo, program: cmp.Or(a.Env.Program, program), kill: make(chan struct{})}
 	if u.want == 0 {
@@ -94,7 +94,7 @@ func (u *boxRun) makeFirst(ctx context.Context) error {
 		return nil
 	}
 	dir := u.box.Folder(1)
-	u.a.Note("Making a node in %s …", dir)
+	u.a.Note("Creating a node in %s …", dir)
 	in := bootstrap.Config{Dir: dir, Env: u.a.Env.LookupEnv, Log: u.log, Values: u.first.settings()}
 	if err := bootstrap.Init(ctx, in); err != nil {
 		return err
@@ -118,7 +118,7 @@ func (u *boxRun) bringUp(ctx context.Context) error {
 		for _, dir := range rest {
 			names = append(names, shownName(dir, nil))
 		}
-		u.say("Not started, still members of the cluster: %s. They are down until up runs with more nodes, or remove them: signalbox nodes remove NAME", strings.Join(names, ", "))
+		u.say("Not started, but still cluster members: %s. To start them, increase --nodes; to remove them: signalbox nodes remove NAME", strings.Join(names, ", "))
 	}
 	if u.want > len(have) {
 		host, err := u.firstReady(ctx)
@@ -167,7 +167,7 @@ func (u *boxRun) launch(ctx context.Context, dir string) error {
 		c.err = c.proc.Run(ctx)
 		close(c.gone)
 		if c.err != nil && !u.starting.Load() {
-			u.say("%s is not started again: %s", c.name, c.log.why())
+			u.say("%s will not be restarted: %s", c.name, c.log.why())
 		}
 	})
 	return nil
@@ -211,12 +211,12 @@ func (u *boxRun) awaitReady(ctx context.Context, c *child) error {
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case ok && end.Status == command.ExitNotAllowed:
-		u.say("%s is not started: %s", c.name, why)
+		u.say("%s was not started: %s", c.name, why)
 		return nil
 	case why != "":
-		return command.Failf(command.ExitFailed, "the node %s does not start: %s", c.name, why)
+		return command.Failf(command.ExitFailed, "node %s failed to start: %s", c.name, why)
 	default:
-		return command.Failf(command.ExitFailed, "the node %s does not start: %w", c.name, c.err)
+		return command.Failf(command.ExitFailed, "node %s failed to start: %w", c.name, c.err)
 	}
 }
 
@@ -230,7 +230,7 @@ func (u *boxRun) firstReady(ctx context.Context) (*child, error) {
 			return c, nil
 		}
 	}
-	return nil, command.Failf(command.ExitFailed, "none of the nodes in %s belongs to its cluster any more", u.box.Dir)
+	return nil, command.Failf(command.ExitFailed, "none of the nodes in %s is still a member of its cluster", u.box.Dir)
 }
 
 // started tells what runs.
@@ -266,7 +266,7 @@ func (u *boxRun) untilOver(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return nil
 	}
-	return command.Failf(command.ExitFailed, "no node is left: %s", u.children[0].log.why())
+	return command.Failf(command.ExitFailed, "all nodes have exited: %s", u.children[0].log.why())
 }
 
 // awaitEnd waits until all processes have ended; a second signal kills them.
@@ -286,5 +286,5 @@ func (u *boxRun) awaitEnd() error {
 	}
 	close(u.kill)
 	<-over
-	return command.Failf(command.ExitFailed, "a second signal ended the nodes before their requests had ended")
+	return command.Failf(command.ExitFailed, "a second signal stopped the nodes before their requests finished")
 }

@@ -15,21 +15,24 @@ import (
 	"signalbox.internal/node/witness"
 )
 
-const witnessLong = `Runs a witness in the foreground: the third voter of a cluster whose two nodes keep the
-ODB themselves. With it either node may fail and the other one goes on taking changes.
-It runs no services and gets none of the cluster's keys, so it may be on any machine
-that both nodes reach, such as an administrator's.
+const witnessLong = `Runs a witness in the foreground. A witness is the third voter in a two-node
+cluster with a replicated ODB: if either node fails, the other can still accept
+changes. It runs no services and receives none of the cluster's keys, so it can
+run on any machine that both nodes can reach, such as an administrator's
+workstation.
 
-The first time it needs a token from "signalbox token create --witness"; a token of - is
-read from standard input. What it needs to go on is in its folder then.
+The first start requires a token from "signalbox token create --witness"; pass -
+to read it from standard input. Later starts use the state in the data
+directory.
 
-The witness has a copy of the ODB. Whoever reads its disk reads definitions, the code of
-services, names of accounts and the audit log; secrets are sealed and stay so.`
+The witness stores a replica of the ODB. Anyone who can read its disk can read
+the definitions, service code, account names and audit log. Secrets remain
+encrypted.`
 
 func newWitness(a *app) *cobra.Command {
 	var in witness.Config
 	cmd := &cobra.Command{
-		Use: "witness [TOKEN]", Short: "Run the third voter of two nodes, on another machine",
+		Use: "witness [TOKEN]", Short: "Run a witness, the third voter of a two-node cluster",
 		Long: witnessLong,
 		Example: `  signalbox witness "$(ssh node1 signalbox token create --witness)" --dir witness
   signalbox witness --dir witness
@@ -37,9 +40,9 @@ func newWitness(a *app) *cobra.Command {
 		Args: command.Args(0, 1, "TOKEN"), ValidArgsFunction: command.Fixed(), Annotations: map[string]string{command.NeedsNoChild: "true"},
 	}
 	f := cmd.Flags()
-	f.StringVar(&in.Name, "name", "", "name that people know it by; that of this machine when absent")
-	f.StringVar(&in.Listen, "listen", ":8185", "HOST:PORT where it answers the nodes")
-	f.StringVar(&in.Address, "address", "", "HOST:PORT by which the nodes reach it, if that is another one")
+	f.StringVar(&in.Name, "name", "", "name of the witness (default: witness-HOSTNAME)")
+	f.StringVar(&in.Listen, "listen", ":8185", "HOST:PORT to listen on")
+	f.StringVar(&in.Address, "address", "", "HOST:PORT that the nodes connect to, if different from --listen")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		in.Dir = a.NodeDir()
 		if err := a.joinAsWitness(cmd.Context(), in, given); err != nil {
@@ -51,7 +54,7 @@ func newWitness(a *app) *cobra.Command {
 		}
 		info := w.Info()
 		if err := a.Show(info, func(o *screen.Screen) {
-			o.Line("This is the witness %s of the cluster %s. The nodes reach it at %s.", info.Name, info.Cluster, info.Address)
+			o.Line("Running as witness %s of cluster %s, reachable at %s.", info.Name, info.Cluster, info.Address)
 		}); err != nil {
 			return err
 		}
@@ -68,13 +71,13 @@ func newWitness(a *app) *cobra.Command {
 func (a *app) joinAsWitness(ctx context.Context, in witness.Config, given []string) error {
 	switch {
 	case config.Exists(in.Dir):
-		return command.Failf(command.ExitFailed, "%s has a node, which votes itself", in.Dir).Trying("another folder: --dir")
+		return command.Failf(command.ExitFailed, "%s already contains a node, which cannot also be a witness", in.Dir).Trying("choose another directory with --dir")
 	case witness.Exists(in.Dir) && len(given) > 0:
-		return command.Usagef("%s has a witness already; without the token it runs", in.Dir)
+		return command.Usagef("%s already contains a witness; omit the token to start it", in.Dir)
 	case witness.Exists(in.Dir):
 		return nil
 	case len(given) == 0:
-		return command.Usagef("a join token is needed the first time").Trying("signalbox token create --witness, on a node of the cluster")
+		return command.Usagef("a join token is required for the first start").Trying("run signalbox token create --witness on a node of the cluster")
 	}
 	if in.Token = given[0]; in.Token == "-" {
 		text, err := a.NewInput().Read("-")
@@ -95,15 +98,16 @@ func (a *app) joinAsWitness(ctx context.Context, in witness.Config, given []stri
 
 func newWitnessRemove(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "remove NAME", Short: "Take a witness out of the cluster",
-		Long:    `Takes a witness, by its name or id, out of the group that keeps the ODB. It ends by itself.`,
+		Use: "remove NAME", Short: "Remove a witness from the cluster",
+		Long: `Removes a witness, by name or ID, from the ODB's replication group. The witness
+then exits automatically.`,
 		Example: `  signalbox witness remove laptop`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: command.Fixed(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
 			if err := c.RemoveWitness(ctx, args[0]); err != nil {
 				return err
 			}
-			a.Note("witness %s is removed", args[0])
+			a.Note("witness %s removed", args[0])
 			return nil
 		}),
 	}

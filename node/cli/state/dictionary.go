@@ -14,10 +14,11 @@ import (
 
 func newDictionary(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "dictionary", Short: "Import, export and try tables that translate codes",
-		Long: `A dictionary says which code of one system is which of another one; services ask it by
-ctx.dictionary. Its table is part of its definition, so "signalbox history", "diff" and
-"rollback" work on it, and "signalbox delete dictionary NAME" removes it.`,
+		Use: "dictionary", Short: "Import, export and query code translation tables",
+		Long: `A dictionary maps the codes of one system to those of another. Services query it
+through ctx.dictionary. The table is part of the definition, so "signalbox
+history", "diff" and "rollback" apply to it, and "signalbox delete dictionary
+NAME" deletes it.`,
 		Example: `  signalbox dictionary import countries countries.csv
   signalbox dictionary translate countries PL --from erp --to shop
   signalbox dictionary export countries > countries.csv`,
@@ -35,11 +36,13 @@ func (a *app) names(cmd *cobra.Command, given []string, _ string) ([]string, cob
 func newImport(a *app) *cobra.Command {
 	var in client.ImportDictionary
 	cmd := &cobra.Command{
-		Use: "import NAME FILE", Short: "Make the table of a dictionary that of a file",
-		Long: `Replaces the table of a dictionary, or makes one. The file is CSV as spreadsheets save it, whose
-first line names the systems, or a JSON list of objects; - is standard input. Each further line
-has the codes that the systems have for one thing, and an empty one where a system has none.
-The table may have 1 MiB.`,
+		Use: "import NAME FILE", Short: "Create or replace a dictionary from a file",
+		Long: `Creates a dictionary or replaces its table. FILE is a CSV file as saved by a
+spreadsheet, a JSON array of objects, or - for standard input.
+
+The first CSV row names the systems. Each following row gives one item's code in
+each system, with an empty cell where a system has none. The maximum table size
+is 1 MiB.`,
 		Example: `  signalbox dictionary import countries countries.csv --dry-run
   signalbox dictionary import countries countries.csv
   signalbox dictionary import cities cities.csv --charset windows-1250`,
@@ -58,13 +61,13 @@ The table may have 1 MiB.`,
 			}
 			return a.Show(done, func(o *screen.Screen) {
 				word := map[bool]string{true: "would have", false: "has"}[done.DryRun]
-				o.Line("dictionary %s %s %d lines: %d added, %d removed", screen.Clean(done.Dictionary), word, done.Lines, done.Added, done.Removed)
+				o.Line("dictionary %s %s %d rows: %d added, %d removed", screen.Clean(done.Dictionary), word, done.Lines, done.Added, done.Removed)
 			})
 		}),
 	}
-	cmd.Flags().StringVar(&in.Charset, "charset", "", "character set of the CSV; without this as the file says, else UTF-8")
-	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "only say what would change")
-	cmd.Flags().StringVar(&in.Reason, "reason", "", "why, for the change log")
+	cmd.Flags().StringVar(&in.Charset, "charset", "", "character set of the CSV file (default: as declared by the file, otherwise UTF-8)")
+	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "show the changes without applying them")
+	cmd.Flags().StringVar(&in.Reason, "reason", "", "reason to record in the history")
 	return cmd
 }
 
@@ -90,8 +93,9 @@ func (a *app) file(name string) ([]byte, error) {
 
 func newExport(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "export NAME", Short: "Write the table of a dictionary as CSV or JSON",
-		Long: `Writes CSV in UTF-8, separated by commas; with -o json a list of objects.`,
+		Use: "export NAME", Short: "Export a dictionary as CSV or JSON",
+		Long: `Prints the table as comma-separated UTF-8 text or, with -o json, as an array of
+objects.`,
 		Example: `  signalbox dictionary export countries > countries.csv
   signalbox dictionary export countries -o json`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.names,
@@ -112,13 +116,14 @@ func newExport(a *app) *cobra.Command {
 func newTranslate(a *app) *cobra.Command {
 	var from, to string
 	cmd := &cobra.Command{
-		Use: "translate NAME CODE --from SYSTEM --to SYSTEM", Short: "Translate a code as services have it done",
-		Long:    `Writes the code of the other system; when there is none, the exit code is 3.`,
+		Use: "translate NAME CODE --from SYSTEM --to SYSTEM", Short: "Translate a code from one system to another",
+		Long: `Prints the target system's code, using the same lookup as services. If there is
+no translation, the exit code is 3.`,
 		Example: `  signalbox dictionary translate countries PL --from erp --to shop`,
 		Args:    command.Args(2, 2, "NAME CODE"), ValidArgsFunction: a.names,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if from == "" || to == "" {
-				return command.Usagef("--from and --to are needed: the systems between which to translate")
+				return command.Usagef("--from and --to are required: the source and target systems")
 			}
 			found, err := c.Translate(ctx, given[0], from, to, given[1])
 			if err != nil {
@@ -127,7 +132,7 @@ func newTranslate(a *app) *cobra.Command {
 			return a.Show(found, func(o *screen.Screen) { o.Line("%s", screen.Clean(found.Code)) })
 		}),
 	}
-	cmd.Flags().StringVar(&from, "from", "", "the system that has the code")
-	cmd.Flags().StringVar(&to, "to", "", "the system whose code is wanted")
+	cmd.Flags().StringVar(&from, "from", "", "source system")
+	cmd.Flags().StringVar(&to, "to", "", "target system")
 	return cmd
 }

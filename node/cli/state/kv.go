@@ -15,10 +15,12 @@ import (
 
 func newKV(a *app) *cobra.Command {
 	return command.Parent(&cobra.Command{
-		Use: "kv", Short: "Show and change what services keep under keys",
-		Long: `The key/value store is what services share by ctx.kv. A key has a value, which is any JSON, or a
-list or a hash of values. The role operator is needed, since values may be customers' data; who
-changes one is in the audit log.`,
+		Use: "kv", Short: "Read and modify the key/value store",
+		Long: `Manages the key/value store that services share through ctx.kv. A key holds a
+JSON value, a list or a hash.
+
+Requires the operator role, because values may contain customer data. Changes
+are recorded in the audit log.`,
 		Example: `  signalbox kv list orders:
   signalbox kv get orders:last
   signalbox kv set limits '{"per_day": 500}'`,
@@ -27,9 +29,10 @@ changes one is in the audit log.`,
 
 func newKVGet(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "get KEY", Short: "Write the value of a key",
-		Long: `Writes the value as JSON; of a list its values, at most the first 1000, of a hash an object. A key
-that is not there gives exit code 3.`,
+		Use: "get KEY", Short: "Print the value of a key",
+		Long: `Prints a key's value as JSON. A list is printed as an array of at most its first
+1000 values, and a hash as an object. If the key does not exist, the exit code
+is 3.`,
 		Example: `  signalbox kv get orders:last
   signalbox kv get limits | jq .per_day`,
 		Args: command.Args(1, 1, "KEY"),
@@ -39,7 +42,7 @@ that is not there gives exit code 3.`,
 				return noKey(err, "read %s", given[0])
 			}
 			if v.Partial {
-				a.Warn("the %s has %d values; these are the first ones", v.Type, v.Size)
+				a.Warn("the %s has %d values; the output is truncated", v.Type, v.Size)
 			}
 			return a.WriteAnswer(v.Value)
 		}),
@@ -60,12 +63,14 @@ func newKVSet(a *app) *cobra.Command {
 	var was string
 	var text bool
 	cmd := &cobra.Command{
-		Use: "set KEY VALUE", Short: "Store a value under a key",
-		Long: `Stores a value in the place of the one that is there. What reads as JSON is JSON, so 5 is a number;
-anything else is a text, and so is everything with --text. @FILE reads the value from a file, -
-from standard input.
+		Use: "set KEY VALUE", Short: "Set the value of a key",
+		Long: `Sets a key's value, replacing any existing value. VALUE is stored as JSON if it
+parses as JSON, so 5 is a number. Otherwise, or with --text, it is stored as a
+string. Use @FILE to read the value from a file, or - to read it from standard
+input.
 
-With --new or --was something else that is there stays, and the exit code is 4.`,
+If the condition set by --new or --was is not met, the key is unchanged and the
+exit code is 4.`,
 		Example: `  signalbox kv set greeting 'Good day'
   signalbox kv set limits '{"per_day": 500}' --expires 24h
   signalbox kv set zip 01234 --text
@@ -88,10 +93,10 @@ With --new or --was something else that is there stays, and the exit code is 4.`
 			return a.Show(v, func(o *screen.Screen) { o.Line("stored %s", screen.Clean(v.Key)) })
 		}),
 	}
-	cmd.Flags().StringVar(&in.Expires, "expires", "", "it goes after so long, such as 10m; without this never")
-	cmd.Flags().BoolVar(&in.Absent, "new", false, "only if nothing is there")
-	cmd.Flags().StringVar(&was, "was", "", "only if this value is there")
-	cmd.Flags().BoolVar(&text, "text", false, "the value is a text, also when it reads as JSON")
+	cmd.Flags().StringVar(&in.Expires, "expires", "", "expire the key after this duration, such as 10m (default: never)")
+	cmd.Flags().BoolVar(&in.Absent, "new", false, "set the key only if it does not exist")
+	cmd.Flags().StringVar(&was, "was", "", "set the key only if it currently has this value")
+	cmd.Flags().BoolVar(&text, "text", false, "store the value as a string even if it parses as JSON")
 	cmd.MarkFlagsMutuallyExclusive("new", "was")
 	return cmd
 }
@@ -117,7 +122,7 @@ func (a *app) value(given string, isText bool) (json.RawMessage, error) {
 			return json.RawMessage(given), nil
 		}
 		if given != "" && strings.Contains(`{["`, given[:1]) {
-			return nil, command.Usagef("the value is not JSON: %w; with --text it is taken as a text", err)
+			return nil, command.Usagef("the value is not valid JSON: %w; use --text to store it as a string", err)
 		}
 	}
 	return json.Marshal(given)
@@ -125,9 +130,9 @@ func (a *app) value(given string, isText bool) (json.RawMessage, error) {
 
 func newKVDelete(a *app) *cobra.Command {
 	return &cobra.Command{
-		Use: "delete KEY...", Short: "Delete keys with all that they have",
-		Long: `Deletes values, lists and hashes alike, one key after the other. It stops at the first one that is
-not there, with exit code 3.`,
+		Use: "delete KEY...", Short: "Delete keys",
+		Long: `Deletes keys of any type, in the order given. The command stops with exit code 3
+at the first key that does not exist.`,
 		Example: `  signalbox kv delete orders:last`,
 		Args:    command.Args(1, -1, "KEY..."),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -148,15 +153,15 @@ not there, with exit code 3.`,
 func newKVList(a *app) *cobra.Command {
 	var most int
 	cmd := &cobra.Command{
-		Use: "list [PREFIX]", Short: "List keys, with what they have",
-		Long: `Lists the keys that begin with a text, or all. A size is that of a value in bytes, of a list in
-values, of a hash in fields.`,
+		Use: "list [PREFIX]", Short: "List keys with their type and size",
+		Long: `Lists all keys, or those that start with PREFIX. SIZE is the number of bytes in
+a value, items in a list, or fields in a hash.`,
 		Example: `  signalbox kv list
   signalbox kv list orders: -o json | jq -r '.[].key'`,
 		Args: command.Args(0, 1, "PREFIX"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if most < 1 {
-				return command.Usagef("--limit is %d; at least 1 is needed", most)
+				return command.Usagef("invalid --limit %d: must be at least 1", most)
 			}
 			q := client.KeyValueQuery{Prefix: strings.Join(given, "")}
 			all := []client.KeyValue{}
@@ -172,18 +177,18 @@ values, of a hash in fields.`,
 				}
 			}
 			if q.After != "" {
-				a.Warn("there are more than %d; --limit shows more", most)
+				a.Warn("more than %d keys match; increase --limit to see more", most)
 			}
 			return a.Show(all, func(o *screen.Screen) { keyTable(o, all) })
 		}),
 	}
-	cmd.Flags().IntVar(&most, "limit", 1000, "at most so many")
+	cmd.Flags().IntVar(&most, "limit", 1000, "maximum number of keys")
 	return cmd
 }
 
 func keyTable(o *screen.Screen, all []client.KeyValue) {
 	if len(all) == 0 {
-		o.Line("there is no such key")
+		o.Line("no keys found")
 		return
 	}
 	var rows [][]screen.Cell
