@@ -41,30 +41,30 @@ export CGO_ENABLED := 0
 help: ## List these targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
 
-run: go ## Build and run a box with the demo and its user interface in the foreground; its data stays in build/dev/demo
+run: go ## Build and run a node with the demo and web console; data is stored in build/dev/demo
 	@if build/ui.sh fresh; then tags="-tags ui"; \
-	else echo "==> the user interface cannot be built here (see above): going on without it"; tags=; fi; \
+	else echo "==> cannot build the web console (see above); continuing without it"; tags=; fi; \
 	echo "==> go build $$tags ./node/cmd/signalbox"; \
 	go build $$tags -o build/dev/signalbox ./node/cmd/signalbox
 	@echo "==> signalbox up --demo --dir build/dev/demo (stop it with Ctrl-C)"
 	@exec build/dev/signalbox up --demo --dir build/dev/demo
 
-desktop: go ## Build and run the desktop app from source (ARGS="…" for its flags)
+desktop: go ## Build and run the desktop app from source (pass flags in ARGS="…")
 	@build/desktop.sh run $(ARGS)
 
-ui: ## Build the user interface into frontend/dist; a binary has it when built with -tags ui
+ui: ## Build the UI into frontend/dist, for binaries built with -tags ui
 	@build/ui.sh build
 
-e2e: go ## Drive the user interface in Chromium against a real cluster, every screen light and dark (some minutes)
+e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dark themes (several minutes)
 	@build/ui.sh e2e
 
-screenshots: go ## Take pictures of every screen, light and dark, in two sizes, into build/dev/screenshots (or DIR=…)
+screenshots: go ## Capture every screen in both themes and two sizes, into build/dev/screenshots (or DIR=…)
 	@build/ui.sh e2e $(or $(DIR),build/dev/screenshots/)
 
-lint: go $(GOLANGCI) ## Look over all code: formatting, linters for Go and TypeScript, TypeScript's types, go.mod
+lint: go $(GOLANGCI) ## Check formatting, Go and TypeScript lint rules, TypeScript types and go.mod
 	@echo "==> go mod tidy -diff"
 	@go mod tidy -diff
-	@echo "==> golangci-lint fmt --diff (mend with: make fmt)"
+	@echo "==> golangci-lint fmt --diff (fix with: make fmt)"
 	@$(GOLANGCI) fmt --diff
 	@echo "==> golangci-lint run"
 	@$(GOLANGCI) run
@@ -93,7 +93,7 @@ test-servers: go $(H2SPEC)
 	@if build/setup.sh --check nodejs npm >/dev/null; then build/ui.sh deps; fi
 	@if build/setup.sh --check $(DESKTOP) >/dev/null; then build/desktop.sh build "$(TEST_DIR)/signalbox-desktop"; fi
 
-check: lint ## What must pass before a commit: make lint, other platforms, then make test
+check: lint ## Run the pre-commit checks: make lint, cross-platform builds, then make test
 	@for os in windows darwin; do \
 		echo "==> GOOS=$$os go build ./node/cmd/signalbox"; \
 		GOOS=$$os go build -o /dev/null ./node/cmd/signalbox; \
@@ -101,14 +101,14 @@ check: lint ## What must pass before a commit: make lint, other platforms, then 
 	@build/desktop.sh windows
 	@$(MAKE) test
 
-bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmarks against the previous run, then every speed target
+bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmarks against the previous run, then all performance targets
 	@mkdir -p build/dev
 	@echo "==> go test -bench . ./... (into build/dev/bench.txt)"
 	@SIGNALBOX_TEST_TIER=bench go test -run '^$$' -bench . -benchmem -count 6 -benchtime 200ms ./... | tee build/dev/bench.tmp
 	@if [ -f build/dev/bench.txt ]; then mv build/dev/bench.txt build/dev/bench-before.txt; fi
 	@mv build/dev/bench.tmp build/dev/bench.txt
 	@if [ -f build/dev/bench-before.txt ]; then \
-		echo "==> benchstat: the run before and this one"; \
+		echo "==> benchstat: previous run compared with this run"; \
 		$(BENCHSTAT) build/dev/bench-before.txt build/dev/bench.txt; \
 	fi
 	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server
@@ -117,29 +117,29 @@ bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmark
 fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports)
 	@$(GOLANGCI) fmt
 
-audit: go $(VULNCHECK) ## Look up known vulnerabilities of what the binary calls (asks vuln.go.dev)
+audit: go $(VULNCHECK) ## Check the binary's dependencies for known vulnerabilities (queries vuln.go.dev)
 	@$(VULNCHECK) ./node/cmd/signalbox
 
-icons: go ## Draw all icons anew from frontend/public/icon.svg (they are committed)
+icons: go ## Regenerate the committed icons from frontend/public/icon.svg
 	@build/setup.sh librsvg2-bin
 	@echo "==> go run ./build/icons"
 	@go run ./build/icons
 
-dist: go $(NFPM) $(WINRES) ## Make the packages, archives and installers of a release into dist
+dist: go $(NFPM) $(WINRES) ## Build the release packages, archives and installers into dist
 	@build/setup.sh git zip nodejs npm gcc pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev nsis
 	@NFPM=$(NFPM) WINRES=$(WINRES) build/dist.sh
 
-distcheck: ## Prove what make dist made: install, start, upgrade, remove in a real Debian (root; some minutes)
+distcheck: ## Test the output of make dist on Debian: install, start, upgrade, remove (root, several minutes)
 	@build/dist-check.sh
 
-clean: ## Remove what make made, but not .tools and not the demo's data
+clean: ## Remove build output, except .tools and the demo data
 	rm -rf dist frontend/dist build/dev/signalbox build/dev/signalbox-desktop build/dev/signalbox-desktop.exe build/dev/bench.tmp
 
 go:
 	@build/setup.sh go
 
 define install
-	@echo "==> go install $(1)@$(2) into .tools (once, takes some minutes)"
+	@echo "==> go install $(1)@$(2) into .tools (once, takes several minutes)"
 	@GOBIN=$(@D) go install $(1)@$(2)
 endef
 

@@ -28,7 +28,7 @@ apt-get update -qq || echo "==> apt-get update failed; using the existing packag
 if ! available "$@"; then
 	for package; do
 		shift
-		if available "$package"; then set -- "$@" "$package"; else echo "==> this system has no package $package"; fi
+		if available "$package"; then set -- "$@" "$package"; else echo "==> package $package is not available on this system"; fi
 	done
 fi
 [ $# -eq 0 ] || apt-get install -y -qq --no-install-recommends "$@" >/dev/null

@@ -37,7 +37,7 @@ windows)
 	GOOS=windows CGO_ENABLED=0 go build -tags desktop,production -ldflags "-s -w -H windowsgui" -o build/dev/signalbox-desktop.exe .
 	;;
 *)
-	echo "build/desktop.sh: build, run or windows is needed" >&2
+	echo "build/desktop.sh: expected build, run or windows" >&2
 	exit 2
 	;;
 esac

@@ -18,7 +18,7 @@ die() {
 one() {
 	# shellcheck disable=SC2086 # a pattern
 	set -- dist/$1
-	[ -e "$1" ] && [ $# = 1 ] || die "one file $1 is wanted in dist: run make dist"
+	[ -e "$1" ] && [ $# = 1 ] || die "expected exactly one file matching $1: run make dist"
 	echo "$1"
 }
 
@@ -42,17 +42,17 @@ contained() {
 		${network---private-network} --boot systemd.unit=multi-user.target systemd.wants=proof.service \
 		</dev/null >"$proof/console" 2>&1 || true
 	cat "$proof/said" 2>/dev/null || cat "$proof/console"
-	[ -e "$proof/passed" ] || die "$script: that does not hold (its files are in $proof)"
+	[ -e "$proof/passed" ] || die "$script: check failed (its files are in $proof)"
 	rm -rf "$proof"
 }
 
-[ "$(id -u)" = 0 ] || die "only root can start containers"
+[ "$(id -u)" = 0 ] || die "starting containers requires root"
 build/setup.sh debootstrap systemd-container rpm lintian unzip
 
 say "checksums"
 (cd dist && sha256sum --quiet -c SHA256SUMS)
 [ "$(cd dist && find . -type f ! -name SHA256SUMS ! -name .made | wc -l)" = "$(wc -l <dist/SHA256SUMS)" ] ||
-	die "dist has a file that SHA256SUMS does not name"
+	die "dist contains a file that is not listed in SHA256SUMS"
 
 node_deb=$(one "signalbox_*_amd64.deb")
 desktop_deb=$(one "signalbox-desktop_*_amd64.deb")
@@ -60,15 +60,15 @@ say "lintian"
 lintian --allow-root --fail-on error,warning dist/*.deb
 for rpm in dist/*.rpm; do
 	say "rpm -K ${rpm#dist/}"
-	rpm -Kv --nosignature "$rpm" >/dev/null || die "$rpm is damaged"
-	rpm -qp --scripts "$rpm" | awk '/scriptlet \(using/ { next } { print }' | sh -n || die "a script of $rpm cannot be read"
+	rpm -Kv --nosignature "$rpm" >/dev/null || die "$rpm is corrupt"
+	rpm -qp --scripts "$rpm" | awk '/scriptlet \(using/ { next } { print }' | sh -n || die "a scriptlet in $rpm has a syntax error"
 done
 
 if [ ! -d "$base" ]; then
 	say "debootstrap $suite into ${base#"$PWD/"} (once)"
 	rm -rf "$base.part"
 	debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,curl,rpm,ca-certificates "$suite" "$base.part" >"$base.log" 2>&1 ||
-		die "debootstrap does not work here: see $base.log"
+		die "debootstrap failed: see $base.log"
 	: >"$base.part/etc/machine-id"
 	mv "$base.part" "$base"
 fi
@@ -76,12 +76,12 @@ say "the node's .deb"
 contained node-deb.sh "$node_deb"
 say "the node's .rpm"
 contained node-rpm.sh "$(one "signalbox-[0-9]*.x86_64.rpm")"
-say "the desktop's .deb (gets GTK and WebKit from the mirror)"
+say "the desktop's .deb (downloads GTK and WebKit from the mirror)"
 network= contained desktop-deb.sh "$desktop_deb"
-say "the installer for Windows (gets Wine from the mirror)"
+say "the Windows installer (downloads Wine from the mirror)"
 unpacked=$(mktemp -d)
 unzip -qj "$(one "signalbox-desktop-*-windows-amd64.zip")" '*/signalbox-desktop.exe' -d "$unpacked"
 cp "$(one "signalbox-desktop-*-setup.exe")" "$unpacked/setup.exe"
 network= contained windows-setup.sh "$unpacked"/*
 rm -rf "$unpacked"
-say "all of it holds"
+say "all checks passed"

@@ -23,7 +23,7 @@ trap 'rm -rf "$stage" resources_windows_amd64.syso' EXIT
 made=$version\ $(go version)\ $(node --version)
 if [ "$(cat dist/.made 2>/dev/null)" = "$made" ] && [ -z "$(git status --porcelain)" ] &&
 	(cd dist && sha256sum --quiet -c SHA256SUMS 2>/dev/null); then
-	say "dist holds $version already (make clean removes it)"
+	say "dist already contains $version (make clean removes it)"
 	exit 0
 fi
 

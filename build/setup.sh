@@ -24,11 +24,11 @@ die() {
 # check_go demands the Go version that go.mod names, or a newer one.
 check_go() {
 	need=$(sed -n 's/^go //p' go.mod)
-	command -v go >/dev/null || die "Go $need or newer is needed and no \"go\" is in PATH: get it from https://go.dev/dl/"
+	command -v go >/dev/null || die "Go $need or newer is required, but \"go\" is not in PATH: download it from https://go.dev/dl/"
 	have=$(go env GOVERSION 2>/dev/null | sed 's/^go//; s/[^0-9.].*//') || have=
-	[ -n "$have" ] || die "Go $need or newer is needed and this one cannot read go.mod ($(go version 2>&1)): get a newer one from https://go.dev/dl/"
+	[ -n "$have" ] || die "Go $need or newer is required, and the installed version cannot read go.mod ($(go version 2>&1)): download a newer one from https://go.dev/dl/"
 	oldest=$(printf '%s\n' "$need" "$have" | sort -V | head -n 1)
-	[ "$oldest" = "$need" ] || die "Go $need or newer is needed, $have is in PATH: get a newer one from https://go.dev/dl/"
+	[ "$oldest" = "$need" ] || die "Go $need or newer is required, but PATH has $have: download a newer one from https://go.dev/dl/"
 }
 
 # library names a library as pkg-config does.

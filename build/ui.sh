@@ -82,7 +82,7 @@ pictures)
 	node e2e/pictures.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs
 	;;
 *)
-	echo "build/ui.sh: deps, build, fresh, test, lint, e2e or pictures is needed, not $1" >&2
+	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, lint, e2e or pictures" >&2
 	exit 1
 	;;
 esac

@@ -47,7 +47,7 @@ package() {
 	case $2 in
 	amd64) rpm_arch=x86_64 ;;
 	arm64) rpm_arch=aarch64 ;;
-	*) die "rpm's name of $2 is not known here" ;;
+	*) die "unknown RPM architecture for $2" ;;
 	esac
 	find "$3" -exec touch -d "@$when" {} +
 	for file in "deb $1_${version}_$2.deb" "rpm $1-$version-1.$rpm_arch.rpm"; do

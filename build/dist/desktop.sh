@@ -24,7 +24,7 @@ desktop_folder() {
 # desktop_linux builds with cgo, on Linux on amd64 only.
 desktop_linux() {
 	[ "$(go env GOHOSTOS)/$(go env GOHOSTARCH)" = linux/amd64 ] ||
-		die "the desktop app for Linux can be built on Linux on amd64 only"
+		die "the Linux desktop app can be built only on linux/amd64"
 	name=signalbox-desktop-$version-linux-amd64
 	say "$name"
 	mkdir -p "$stage/$name/icons" "$stage/desktop-package"

@@ -9,38 +9,34 @@ program=$1 version=$2 date=$3
 cat <<EOF
 .TH SIGNALBOX 1 "$date" "Signalbox $version" "Signalbox"
 .SH NAME
-signalbox \\- integration appliance: a node, and the tool that administers a cluster
+signalbox \\- integration server and command-line client
 .SH SYNOPSIS
 .B signalbox
 .I COMMAND
 .RI [ flags ]
 .SH DESCRIPTION
-Channels take messages in, services do the work, outgoing connections reach other
-systems. Nodes that share one operational database form a cluster; every one of them
-serves requests, the admin API and the user interface.
+Channels receive messages, services process them, and outgoing connections call other
+systems. Nodes that share an operational database form a cluster. Every node serves
+requests, the admin API and the web console.
 .PP
 .B "signalbox help"
-teaches the commands with examples;
+lists the commands, and
 .B "signalbox help"
 .I COMMAND
-goes deeper.
+describes one, with examples.
 .PP
-A cluster is found by
+Commands locate the cluster with the first of these that is set:
 .BR \\-\\-url ,
-else
 .BR \\-\\-dir ,
-else
 .BR SIGNALBOX_URL ,
-else
 .BR SIGNALBOX_DIR ,
-else the folder
-.I signalbox-data
-of the current folder.
+or the directory
+.IR ./signalbox-data .
 .SH COMMANDS
 EOF
 # "Group:" begins a group of "  command   what it does".
 "$program" help | awk '
-	/^Flags of every command:/ { flags = 1; print ".SH OPTIONS" ; print ".nf"; next }
+	/^Global flags:/ { flags = 1; print ".SH OPTIONS" ; print ".nf"; next }
 	flags && /^ / { gsub(/\\/, "\\\\"); gsub(/-/, "\\-"); print; next }
 	flags { print ".fi"; exit }
 	/^[A-Z][a-z ]*:$/ { group = $0; sub(/:$/, "", group); commands = group != "Usage" && group != "Examples"; if (commands) print ".SS " group; next }
@@ -52,18 +48,18 @@ EOF
 '
 cat <<'EOF'
 .SH EXIT STATUS
-0 done, 1 failed, 2 usage, 3 not found, 4 conflict (someone else changed it), 5 not
-allowed, 6 cannot reach the cluster. A node that is to be started again ends with 75.
+0 success, 1 failure, 2 usage error, 3 not found, 4 conflict (such as a concurrent change),
+5 permission denied, 6 cluster unreachable. A node exits with 75 to request a restart.
 .SH FILES
 .TP
 .I /var/lib/signalbox
-The folder of the service's node: node.toml, keys and data.
+Data directory of the service's node: node.toml, keys and data.
 .TP
 .I /etc/signalbox/environment
-Settings from outside node.toml, for the service only.
+Environment variables that override node.toml, for the service only.
 .TP
 .I /usr/share/doc/signalbox/INSTALL.txt
-How to make or join a cluster, upgrade and remove.
+How to create or join a cluster, and how to upgrade or uninstall a node.
 .SH SEE ALSO
 .BR systemctl (1),
 .BR journalctl (1)

@@ -4,10 +4,10 @@
   <metadata_license>CC0-1.0</metadata_license>
   <project_license>Apache-2.0</project_license>
   <name>Signalbox</name>
-  <summary>Manage clusters of the integration appliance Signalbox</summary>
+  <summary>Manage Signalbox integration server clusters</summary>
   <summary xml:lang="de">Cluster der Integrations-Appliance Signalbox verwalten</summary>
   <description>
-    <p>One window for all clusters of Signalbox: what is wrong comes first, every object can be seen, changed and rolled back, and it does not matter which node answers.</p>
+    <p>Manage all your Signalbox clusters in one window. See problems first, and view, edit or roll back any definition through any node.</p>
     <p xml:lang="de">Ein Fenster für alle Cluster von Signalbox: Was nicht stimmt, steht zuerst da, jedes Objekt lässt sich ansehen, ändern und zurücksetzen, und es ist gleich, welcher Knoten antwortet.</p>
   </description>
   <launchable type="desktop-id">signalbox-desktop.desktop</launchable>

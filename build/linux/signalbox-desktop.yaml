@@ -12,10 +12,10 @@ maintainer: The Signalbox authors <packages@signalbox.invalid>
 vendor: The Signalbox authors
 license: Apache-2.0
 description: |-
-  Desktop app that manages clusters of Signalbox
-  One window for all clusters of the integration appliance Signalbox: what is
-  wrong comes first, every object can be seen, changed and rolled back, and it
-  does not matter which node answers.
+  Desktop app for managing Signalbox clusters
+  Manages all your Signalbox integration server clusters in one window. It shows
+  problems first, and lets you view, edit or roll back any definition through
+  any node.
 
 contents:
   - {src: "${STAGE}/signalbox-desktop", dst: /usr/bin/signalbox-desktop, expand: true, file_info: {mode: 0755}}
@@ -44,7 +44,7 @@ deb:
 
 rpm:
   group: Applications/System
-  summary: Desktop app that manages clusters of Signalbox
+  summary: Desktop app for managing Signalbox clusters
   compression: zstd
   buildhost: localhost
 

@@ -11,12 +11,12 @@ maintainer: The Signalbox authors <packages@signalbox.invalid>
 vendor: The Signalbox authors
 license: Apache-2.0
 description: |-
-  Integration appliance: a node and its command line
-  Signalbox wires an organisation's systems together. A node answers requests on
-  channels, runs services that are deployed while it runs, and reaches other
-  systems by outgoing connections; nodes with one database form a cluster. The
-  user interface is served on the control port. One static binary, nothing else
-  needs to be installed.
+  Integration server and command-line client
+  Signalbox connects an organisation's systems. A node receives requests on
+  channels, runs hot-deployed services, and calls other systems through outgoing
+  connections. Nodes that share a database form a cluster. The web console is
+  served on the control port. Signalbox is a single static binary with no other
+  dependencies.
 
 recommends: [ca-certificates]
 suggests: [bash-completion]
@@ -46,7 +46,7 @@ deb:
 
 rpm:
   group: System Environment/Daemons
-  summary: Integration appliance, a node and its command line
+  summary: Integration server and command-line client
   compression: zstd
   buildhost: localhost
 

@@ -9,7 +9,7 @@ step() { echo "    $*"; }
 # fails is for what must not work.
 fails() {
 	if "$@" >/tmp/output 2>&1; then
-		echo "this should not work: $*"
+		echo "expected to fail: $*"
 		cat /tmp/output
 		return 1
 	fi
@@ -18,7 +18,7 @@ fails() {
 # quietly shows what a command says only when it does not work.
 quietly() {
 	"$@" >/tmp/output 2>&1 || {
-		echo "this does not work: $*"
+		echo "failed: $*"
 		cat /tmp/output
 		return 1
 	}
@@ -30,14 +30,14 @@ is() {
 	shift
 	got=$("$@" 2>&1) || true
 	[ "$got" = "$want" ] || {
-		echo "$* says \"$got\", want \"$want\""
+		echo "$* printed \"$got\", want \"$want\""
 		return 1
 	}
 }
 
 # node makes, uses and looks at the service's node. It is the same for both kinds of packages.
 node_starts_and_serves() {
-	step "nothing runs after the installation, and without a cluster nothing starts or is tried again"
+	step "installation starts nothing, and the service neither starts nor retries without a cluster"
 	is inactive systemctl is-active signalbox
 	is disabled systemctl is-enabled signalbox
 	is "signalbox signalbox 700" stat -c "%U %G %a" /var/lib/signalbox
@@ -46,17 +46,17 @@ node_starts_and_serves() {
 	is inactive systemctl is-active signalbox
 	quietly systemd-analyze verify --man=no /usr/lib/systemd/system/signalbox.service
 
-	step "init as INSTALL.txt has it, enable --now, ping"
+	step "init as described in INSTALL.txt, enable --now, ping"
 	quietly runuser -u signalbox -- signalbox init --dir /var/lib/signalbox
 	quietly systemctl enable --now signalbox
 	is active systemctl is-active signalbox
 	is '{"pong":true}' curl -fsS http://127.0.0.1:11223/signalbox/ping
 
-	step "the user interface on the control port"
+	step "the web console is served on the control port"
 	curl -fsSk https://127.0.0.1:8183/ >/tmp/page || return 1
 	grep -q '<div id="root">' /tmp/page || { head -c 500 /tmp/page; return 1; }
 
-	step "status, a service deployed and called, all within what the unit permits"
+	step "status, deploy and invoke work within the unit's restrictions"
 	quietly signalbox status --dir /var/lib/signalbox
 	quietly signalbox new /tmp/hello
 	quietly signalbox deploy /tmp/hello --wait --dir /var/lib/signalbox

@@ -32,7 +32,7 @@ exit 1
 END
 quietly dbus-run-session -- xvfb-run -a sh /tmp/window
 
-step "newer systems have what it needs, by the new names"
+step "dependencies resolve on newer systems, under their new names"
 newer=/tmp/trixie
 mkdir -p $newer/lists/partial $newer/cache/archives/partial
 echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian trixie main" >$newer/sources.list

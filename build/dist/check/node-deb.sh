@@ -6,7 +6,7 @@ install_it() { quietly apt-get install -y --no-install-recommends --reinstall --
 
 step "apt install"
 install_it
-grep -q "nothing runs yet" /tmp/output
+grep -q "the service is not running yet" /tmp/output
 node_starts_and_serves
 
 step "completion, manual page, licences"
@@ -15,7 +15,7 @@ grep -q compdef /usr/share/zsh/vendor-completions/_signalbox
 [ -s /usr/share/fish/vendor_completions.d/signalbox.fish ]
 dpkg -L signalbox | grep -q /usr/share/man/man1/signalbox.1.gz # minimal Debians leave manuals out
 
-step "an upgrade restarts the node, keeps settings and data"
+step "an upgrade restarts the node and preserves settings and data"
 echo SIGNALBOX_LOG_LEVEL=debug >>/etc/signalbox/environment
 before=$(systemctl show -P MainPID signalbox)
 install_it
@@ -25,13 +25,13 @@ journalctl -u signalbox -o cat | grep -q draining
 grep -q '^SIGNALBOX_LOG_LEVEL=debug' /etc/signalbox/environment
 quietly signalbox invoke hello.hello -d '{"name":"Ada"}' --dir /var/lib/signalbox
 
-step "an upgrade does not start what an administrator has stopped"
+step "an upgrade does not start a node that an administrator has stopped"
 systemctl stop signalbox
 install_it
 is inactive systemctl is-active signalbox
 systemctl start signalbox
 
-step "a dead node comes back"
+step "a crashed node is restarted"
 before=$(systemctl show -P MainPID signalbox)
 kill -9 "$before"
 for _ in $(seq 100); do
@@ -40,7 +40,7 @@ for _ in $(seq 100); do
 done
 is '{"pong":true}' curl -fsS http://127.0.0.1:11223/signalbox/ping
 
-step "remove stops it and leaves its data; installed again it is enabled as before"
+step "remove stops it and leaves its data; after reinstallation it is still enabled"
 quietly apt-get remove -y signalbox
 is inactive systemctl is-active signalbox
 [ ! -e /usr/bin/signalbox ]

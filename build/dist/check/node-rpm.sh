@@ -7,10 +7,10 @@ rpm_() { quietly rpm --force-debian --nodeps "$@"; }
 
 step "rpm -i"
 rpm_ -i /proof/signalbox-*.rpm
-grep -q "nothing runs yet" /tmp/output
+grep -q "the service is not running yet" /tmp/output
 node_starts_and_serves
 
-step "an upgrade restarts the node, keeps settings and data"
+step "an upgrade restarts the node and preserves settings and data"
 echo SIGNALBOX_LOG_LEVEL=debug >>/etc/signalbox/environment
 before=$(systemctl show -P MainPID signalbox)
 rpm_ -U --force /proof/signalbox-*.rpm

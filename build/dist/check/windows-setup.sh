@@ -12,18 +12,18 @@ quietly apt-get update
 quietly apt-get install -y --no-install-recommends wine wine64 xvfb xauth icoutils
 quietly windows wineboot -i
 
-step "the program has an icon where Wails looks for it, a version and a manifest"
+step "the binary has the icon that Wails expects, a version and a manifest"
 wrestool -l /proof/signalbox-desktop.exe >/tmp/resources
 grep -q -- '--type=14 --name=3 ' /tmp/resources
 grep -q -- '--type=16 --name=1 ' /tmp/resources
 wrestool -x --raw -t 24 /proof/signalbox-desktop.exe | grep -q permonitorv2
 
-step "an old Windows is refused"
+step "old Windows versions are rejected"
 quietly windows winecfg -v win7
 fails windows /proof/setup.exe /S
 quietly windows winecfg -v win10
 
-step "it installs for the user alone, with menu entry, links and a way back"
+step "it installs per user, with a menu entry, a link handler and an uninstaller"
 quietly windows /proof/setup.exe /S
 place='/root/wine/drive_c/users/root/AppData/Local/Programs/Signalbox'
 cmp /proof/signalbox-desktop.exe "$place/signalbox-desktop.exe"
@@ -33,7 +33,7 @@ program='C:\users\root\AppData\Local\Programs\Signalbox\signalbox-desktop.exe'
 is "\"$program\" \"%1\"" value 'Classes\signalbox\shell\open\command' '' /ve
 is Signalbox value 'Microsoft\Windows\CurrentVersion\Uninstall\Signalbox' DisplayName
 
-step "it installs over itself, and removing leaves nothing"
+step "it can be reinstalled, and uninstalling leaves nothing behind"
 quietly windows /proof/setup.exe /S
 quietly windows "$place/uninstall.exe" /S
 for _ in $(seq 100); do # it removes itself from a copy of itself

@@ -49,13 +49,13 @@ VIAddVersionKey "ProductVersion" "${VERSION}"
 !insertmacro MUI_LANGUAGE "English"
 !insertmacro MUI_LANGUAGE "German"
 
-LangString tooOld ${LANG_ENGLISH} "Signalbox needs Windows 10 or newer, 64 bit."
+LangString tooOld ${LANG_ENGLISH} "Signalbox requires 64-bit Windows 10 or newer."
 LangString tooOld ${LANG_GERMAN} "Signalbox braucht Windows 10 oder neuer, 64 Bit."
 LangString runs ${LANG_ENGLISH} "Signalbox is running. Close its window, then try again."
 LangString runs ${LANG_GERMAN} "Signalbox läuft gerade. Schließen Sie das Fenster und versuchen Sie es noch einmal."
-LangString getsRuntime ${LANG_ENGLISH} "Installing Microsoft's WebView2 runtime, which shows the window (needs the internet)"
+LangString getsRuntime ${LANG_ENGLISH} "Installing the Microsoft WebView2 runtime (requires internet access)"
 LangString getsRuntime ${LANG_GERMAN} "Die WebView2-Laufzeit von Microsoft, die das Fenster zeigt, wird installiert (braucht das Internet)"
-LangString noRuntime ${LANG_ENGLISH} "Microsoft's WebView2 runtime could not be installed. Signalbox is installed, but shows no window before that runtime is there."
+LangString noRuntime ${LANG_ENGLISH} "The Microsoft WebView2 runtime could not be installed. Signalbox is installed, but cannot open its window until you install the runtime."
 LangString noRuntime ${LANG_GERMAN} "Die WebView2-Laufzeit von Microsoft ließ sich nicht installieren. Signalbox ist installiert, zeigt aber kein Fenster, solange sie fehlt."
 
 Function .onInit
