@@ -40,7 +40,7 @@ Requires the admin role. Reading the audit log is itself audited.`,
 	cmd.Flags().StringVar(&q.Action, "action", "", "filter by action")
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "filter by subject: KIND/NAME or account/NAME")
 	cmd.Flags().StringVar(&q.Outcome, "outcome", "", "filter by outcome: done, refused or failed")
-	cmd.Flags().StringVar(&since, "since", "", "show only entries since this time or duration ago")
+	cmd.Flags().StringVar(&since, "since", "", "show only entries newer than this time or duration")
 	cmd.Flags().Int64Var(&q.Before, "before", 0, "show only entries before this entry number, for paging")
 	cmd.Flags().IntVar(&q.Limit, "limit", 50, "maximum number of entries, up to 999")
 	_ = cmd.RegisterFlagCompletionFunc("outcome", command.Fixed(odb.AuditDone, odb.AuditRefused, odb.AuditFailed))

@@ -49,7 +49,7 @@ each change field by field.`,
 	cmd.Flags().Int64Var(&q.Before, "before", 0, "show only revisions before this one, for paging")
 	cmd.Flags().StringVar(&q.Actor, "actor", "", "filter by account")
 	cmd.Flags().StringVar(&q.Search, "search", "", "filter by text in the actor, reason or KIND/NAME")
-	cmd.Flags().StringVar(&since, "since", "", "show only revisions since this time or duration ago")
+	cmd.Flags().StringVar(&since, "since", "", "show only revisions newer than this time or duration")
 	cmd.Flags().BoolVar(&q.Diff, "diff", false, "show what changed in each definition")
 	return cmd
 }

@@ -54,7 +54,7 @@ removal of expired data.`,
 		}),
 	}
 	cmd.Flags().StringSliceVar(&q.States, "state", nil, "filter by state: "+strings.Join(runStates, ", "))
-	cmd.Flags().StringVar(&since, "since", "", "show only runs scheduled since this time or duration ago")
+	cmd.Flags().StringVar(&since, "since", "", "show only runs newer than this time or duration")
 	cmd.Flags().IntVarP(&q.Limit, "count", "n", 30, "maximum number of runs, up to 999")
 	cmd.Flags().StringVar(&q.Before, "before", "", "show only runs before this run ID, for paging")
 	cmd.Flags().BoolVar(&own, "own", false, "list the cluster's internal jobs instead of user jobs")

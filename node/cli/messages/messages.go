@@ -31,8 +31,8 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.BoolVar(&f.failed, "failed", false, "shorthand for --outcome failed")
 	flags.BoolVar(&f.Unresolved, "unresolved", false, "select only failed messages that still need to be resent or discarded")
 	flags.BoolVar(&f.slow, "slow", false, "shorthand for --outcome slow")
-	flags.StringVar(&f.since, "since", "", "select only messages since this time or duration ago")
-	flags.StringVar(&f.until, "until", "", "select only messages before this time or duration ago")
+	flags.StringVar(&f.since, "since", "", "select only messages newer than this time or duration")
+	flags.StringVar(&f.until, "until", "", "select only messages older than this time or duration")
 	flags.StringVar(&f.Search, "search", "", "filter by text in the error, path or content, or by FIELD=VALUE in the content")
 	for name, kind := range map[string]string{"service": "service", "channel": "channel", "outgoing": "outgoing"} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {

@@ -24,7 +24,7 @@ type timeFlags struct {
 func (f *timeFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.last, "last", "", "report on all nodes over this recent period, such as 1h or 30d")
-	flags.StringVar(&f.from, "from", "", "report on all nodes since this time or duration ago")
+	flags.StringVar(&f.from, "from", "", "report on all nodes from this start: a time, or a duration before now")
 	flags.StringVar(&f.to, "to", "", "end of the period that starts at --from (default: now)")
 	flags.StringVar(&f.q.Compare, "compare", "", "compare with an earlier period: before (the preceding period), day, week or year")
 	flags.StringVar(&f.q.Scope, "scope", "", "group by service, channel, outgoing (connection) or node")

@@ -49,7 +49,7 @@ definition.`,
 	}
 	f := cmd.Flags()
 	f.BoolVarP(&l.follow, "follow", "f", false, "stream new lines until interrupted")
-	f.StringVar(&since, "since", "", "show all lines since this time or duration ago")
+	f.StringVar(&since, "since", "", "show all lines newer than this time or duration")
 	f.StringVar(&l.query.CID, "cid", "", "filter by correlation ID")
 	f.StringVar(&l.query.Level, "level", "", "minimum level: debug, info, warn or error")
 	f.StringVar(&l.query.Component, "component", "", "filter by component")

@@ -41,7 +41,7 @@ unreachable for 10 minutes is replaced by another node.`,
 func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 	o.Line("%s", o.Paint(command.ODBStyle(g), command.ODBPromise(g, revision)))
 	if !g.Majority && len(g.Members) > 1 {
-		o.Line("Start the other nodes. Only if a majority is permanently lost, run: signalbox odb rescue")
+		o.Line("Start the other nodes. If a majority is permanently lost, recover with: signalbox odb rescue")
 	}
 	o.Line("")
 	var rows [][]screen.Cell

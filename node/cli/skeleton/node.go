@@ -113,7 +113,7 @@ func checkGo(ctx context.Context, c clone) error {
 	needed := "install Go " + c.mod.Go.Version + " or newer (https://go.dev/dl), then try again"
 	program, err := exec.LookPath("go")
 	if err != nil {
-		return fmt.Errorf("Go services must be compiled, but the go command was not found: %s", needed)
+		return fmt.Errorf("building Go services requires a Go toolchain, but the go command was not found: %s", needed)
 	}
 	cmd := exec.CommandContext(ctx, program, "env", "GOVERSION")
 	cmd.Dir = c.dir // there go takes the version that it would build with
