@@ -45,7 +45,7 @@ func (n *Node) restartEnded(r client.RollingRestart) {
 // keysReplaced tells the audit log, and who watches the node, that the keys of the cluster
 // are replaced.
 func (n *Node) keysReplaced(r client.KeyReplacement) {
-	n.acted("replaceKeys", odb.AuditDone, "authority/"+r.Authority, "begun by "+r.By)
+	n.acted("replaceKeys", odb.AuditDone, "authority/"+r.Authority, "started by "+r.By)
 	n.authorityChanged()
 }
 
@@ -54,7 +54,7 @@ func (n *Node) authorityChanged() {
 	if err := n.writeRunFile(); err != nil { // it has a link with the authority
 		n.log.Warn("description of the node cannot be written", "error", err)
 	}
-	n.events.Publish(client.Event{Type: admin.EventNode, Node: n.cfg.Name, Text: "the cluster's authority is replaced"})
+	n.events.Publish(client.Event{Type: admin.EventNode, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
 }
 
 // deployedFromFolder tells the audit log what the deploy folder has led to.

@@ -40,7 +40,7 @@ func (n *Node) openListeners(ctx context.Context) error {
 
 // openConnections bounds the traffic port and lets the log know what neither port takes.
 func (n *Node) openConnections() {
-	const remedy = "raise the limit of open files (ulimit -n, LimitNOFILE= of systemd), or give the box more memory"
+	const remedy = "raise the open file limit (ulimit -n, or LimitNOFILE= in systemd), or add memory to the host"
 	n.trafficConns = lb.NewConnections(lb.ConnectionsConfig{
 		Name: "traffic", Most: n.opts.Memory.MostConnections(), Remedy: remedy, Log: n.log,
 	})

@@ -84,7 +84,7 @@ func (n *Node) whenConfigured(h http.Handler) http.Handler {
 		case <-latest.C:
 			problem.Write(w, r, problem.Doc{
 				Status: http.StatusServiceUnavailable, Code: "starting", RetryAfter: patient,
-				Detail: "the node starts and waits for the other nodes that keep the ODB; its log says how far that is",
+				Detail: "the node is starting and waiting for the other ODB replicas; see its log for progress",
 			})
 		}
 	})

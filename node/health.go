@@ -41,7 +41,7 @@ func (n *Node) Health() Health {
 func (h Health) String() string {
 	text := fmt.Sprintf("revision %d, %d of %d nodes up", h.Revision, h.Up, h.Nodes)
 	if h.ODBAway {
-		text += ", the ODB is away"
+		text += ", the ODB is unavailable"
 	}
 	return text
 }
@@ -51,10 +51,10 @@ func (h Health) String() string {
 // is away is no reason. It may be called once Ready is closed, not at the end.
 func (n *Node) Alive(ctx context.Context) error {
 	if idle := time.Since(n.rec.LastRound()); idle > stuckAfter {
-		return fmt.Errorf("the reconciler's last round began %s ago", idle.Round(time.Second))
+		return fmt.Errorf("the last reconciliation started %s ago", idle.Round(time.Second))
 	}
 	if err := ports.AnswersBehindProxy(ctx, n.reach.TrafficURL()+lb.PingPath, n.cfg.Proxies()); err != nil {
-		return fmt.Errorf("the traffic port does not answer: %w", err)
+		return fmt.Errorf("the traffic port does not respond: %w", err)
 	}
 	return nil
 }

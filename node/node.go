@@ -215,7 +215,7 @@ func (n *Node) Close() error {
 
 func (n *Node) openFolder(context.Context) error {
 	if !config.Exists(n.cfg.Dir) {
-		return fmt.Errorf("open node in %s: there is no node in it; make one with: signalbox init --dir %s", n.cfg.Dir, n.cfg.Dir)
+		return fmt.Errorf("open node in %s: the directory contains no node; create one with: signalbox init --dir %s", n.cfg.Dir, n.cfg.Dir)
 	}
 	var err error
 	if n.folder, err = folder.Open(n.cfg.Dir, n.log); err != nil {

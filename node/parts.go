@@ -107,7 +107,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.metrics.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	if n.opts.LogLost != nil {
 		n.metrics.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
-			Name: "signalbox_log_lost_lines_total", Help: "Lines of the log that were lost because nobody read it.",
+			Name: "signalbox_log_lost_lines_total", Help: "Log lines dropped because the log output was not being read.",
 		}, func() float64 { return float64(n.opts.LogLost()) }))
 	}
 	n.access = accesslog.New(accesslog.Config{Log: n.log})
@@ -272,7 +272,7 @@ func (n *Node) changed(ctx context.Context, revision int64) error {
 func (n *Node) publish(revision int64, problems []odb.Problem, problemsChanged bool) {
 	n.events.Publish(client.Event{Type: admin.EventRevision, Revision: revision})
 	if problemsChanged {
-		n.events.Publish(client.Event{Type: admin.EventProblems, Revision: revision, Text: fmt.Sprintf("%d definitions are not in force", len(problems))})
+		n.events.Publish(client.Event{Type: admin.EventProblems, Revision: revision, Text: fmt.Sprintf("%d definitions could not be applied", len(problems))})
 	}
 }
 

@@ -121,7 +121,7 @@ func (n *Node) beforeFirstRead(ctx context.Context) error {
 		Sealed: func(detail string) { n.acted("sealCredentials", odb.AuditDone, "", detail) },
 	}
 	if err := stored.Seal(ctx); err != nil {
-		return fmt.Errorf("seal the credentials that are in the ODB in clear: %w", err)
+		return fmt.Errorf("encrypt the plaintext credentials in the ODB: %w", err)
 	}
 	return nil
 }
@@ -170,7 +170,7 @@ func (n *Node) acceptODB(ctx context.Context) (int64, []string, error) {
 		select {
 		case <-ctx.Done():
 			_, err := n.rec.Health()
-			return 0, nil, odb.Errorf(odb.Unavailable, "accept ODB", "", "it is accepted, but not in force yet: %w", err)
+			return 0, nil, odb.Errorf(odb.Unavailable, "accept ODB", "", "the ODB was accepted, but its configuration is not active yet: %w", err)
 		case <-tick.C:
 		}
 	}

@@ -65,7 +65,7 @@ func New(cfg Config) *Log {
 	cfg.Log = cfg.Log.With("component", "access")
 	l := &Log{cfg: cfg, records: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "signalbox_access_log_records_total",
-		Help: "Requests by what became of their record in the log: written, sampled (left out by the settings) or dropped (too many in one second).",
+		Help: "Requests by access log outcome: written, sampled (omitted by the sampling settings) or dropped (too many in one second).",
 	}, []string{"outcome"})}
 	l.extent.Store(&extent{})
 	for i, outcome := range []string{"written", "sampled", "dropped"} {

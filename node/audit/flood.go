@@ -93,9 +93,9 @@ func (b *burst) summary(who string) odb.AuditEntry {
 		kinds = append(kinds, fmt.Sprintf("%s %d", kind, n))
 	}
 	slices.Sort(kinds)
-	detail := fmt.Sprintf("%d more refused attempts within a minute from %s", total, b.since.UTC().Format(time.RFC3339))
+	detail := fmt.Sprintf("%d more rejected attempts in the minute from %s", total, b.since.UTC().Format(time.RFC3339))
 	if who == furtherAddresses {
-		detail += fmt.Sprintf(", of addresses beyond the first %d", maxBursts)
+		detail += fmt.Sprintf(", from addresses beyond the first %d", maxBursts)
 	}
 	return odb.AuditEntry{
 		Action: "refusedAttempts", Outcome: odb.AuditRefused, Addr: b.addr, Detail: detail + ": " + strings.Join(kinds, ", "),

@@ -71,7 +71,7 @@ func openSpool(path string, limit int64) (s *spool, damaged string, err error) {
 	return s, damaged, err
 }
 
-var errDamaged = errors.New("its first line is not that of a spool")
+var errDamaged = errors.New("the spool header is invalid")
 
 func (s *spool) open() error {
 	f, err := os.OpenFile(s.path, os.O_RDWR|os.O_CREATE, 0o600)
@@ -284,7 +284,7 @@ func (s *spool) close() error {
 			kept, err = s.store(left)
 		}
 		if kept < len(left) {
-			err = fmt.Errorf("%d entries of the audit log are lost, as its spool cannot be written: %w", len(left)-kept, errors.Join(err, errFull))
+			err = fmt.Errorf("%d audit log entries were lost because the spool cannot be written: %w", len(left)-kept, errors.Join(err, errFull))
 		}
 	}
 	if s.file == nil {

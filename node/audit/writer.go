@@ -79,7 +79,7 @@ func Open(cfg Config) (*Writer, error) {
 	w := &Writer{cfg: cfg, flood: newFlood(cfg.Now), wake: make(chan struct{}, 1)}
 	w.entries = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "signalbox_audit_entries_total",
-		Help: "Entries of the audit log: written to the ODB, spooled while it is away, lost, and refused attempts counted in one entry.",
+		Help: "Audit log entries by outcome: written to the ODB, spooled while the ODB is unavailable, lost, or aggregated with other rejected attempts.",
 	}, []string{"result"})
 	if cfg.Registerer != nil {
 		if err := cfg.Registerer.Register(w.entries); err != nil {
@@ -96,7 +96,7 @@ func Open(cfg Config) (*Writer, error) {
 	}
 	if damaged != "" {
 		w.cfg.Log.Error("the audit spool is damaged; it was put aside", "file", damaged)
-		w.Add(odb.AuditEntry{Action: "auditSpool", Outcome: odb.AuditFailed, Detail: "the spool was damaged; it was put aside as " + damaged})
+		w.Add(odb.AuditEntry{Action: "auditSpool", Outcome: odb.AuditFailed, Detail: "the spool was corrupt and was moved to " + damaged})
 	}
 	return w, nil
 }
@@ -333,7 +333,7 @@ func (w *Writer) lateEntries(p page) []odb.AuditEntry {
 	if n := p.lost + int64(p.bad); n > 0 {
 		out = append(out, odb.AuditEntry{
 			Node: w.cfg.Node, Action: "auditSpool", Outcome: odb.AuditFailed,
-			Detail: fmt.Sprintf("%d entries lost: the spool was full or not readable", n),
+			Detail: fmt.Sprintf("%d entries lost: the spool was full or unreadable", n),
 		})
 	}
 	return out

@@ -9,13 +9,13 @@ import (
 // What can be wrong with a file, for errors.Is.
 var (
 	// ErrForeign: the file is something else.
-	ErrForeign = errors.New("it is no backup of a Signalbox cluster")
+	ErrForeign = errors.New("it is not a Signalbox backup")
 	// ErrPassphrase: the passphrase is not the one that the file was made with.
-	ErrPassphrase = errors.New("the passphrase does not open it")
+	ErrPassphrase = errors.New("the passphrase is incorrect")
 	// ErrDamaged: the file was cut, changed, or not written to its end.
 	ErrDamaged = errors.New("it is damaged")
 	// ErrNewer: a newer program made the file.
-	ErrNewer = errors.New("a newer version of Signalbox made it")
+	ErrNewer = errors.New("it was created by a newer version of Signalbox")
 )
 
 // damaged does not wrap its cause: an io.EOF in it would look like a good end.
@@ -49,7 +49,7 @@ func (s *source) judge(err error) error {
 	case errors.Is(err, ErrDamaged), errors.Is(err, ErrForeign), errors.Is(err, ErrPassphrase), errors.Is(err, ErrNewer):
 		return err
 	case errors.Is(err, io.ErrUnexpectedEOF), errors.Is(err, io.EOF):
-		return damaged("it ends too early")
+		return damaged("it is truncated")
 	}
 	return damaged("%v", err)
 }

@@ -76,19 +76,19 @@ func (m Manifest) check() error {
 	}
 	switch {
 	case m.Format != Format:
-		return fmt.Errorf("it has the form %d", m.Format)
+		return fmt.Errorf("unsupported format %d", m.Format)
 	case m.Cluster == "":
 		return errors.New("the cluster has no name")
 	case !isSHA256(m.CA):
-		return errors.New("the CA's fingerprint is missing")
+		return errors.New("the CA fingerprint is missing")
 	case m.MadeAt.IsZero():
 		return errors.New("the time is missing")
 	case len(m.Names) == 0 || len(m.Names) > maxParts:
-		return fmt.Errorf("it names %d parts; 1 to %d are possible", len(m.Names), maxParts)
+		return fmt.Errorf("it lists %d parts; expected 1 to %d", len(m.Names), maxParts)
 	}
 	for i, name := range m.Names {
 		if !partName.MatchString(name) || slices.Contains(m.Names[:i], name) {
-			return fmt.Errorf("part %d has no name of its own", i+1)
+			return fmt.Errorf("part %d has an invalid or duplicate name", i+1)
 		}
 	}
 	return nil
@@ -107,7 +107,7 @@ func decodeStrict(text []byte, into any) error {
 		return err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("there is text after the object")
+		return errors.New("unexpected data after the JSON object")
 	}
 	return nil
 }

@@ -54,7 +54,7 @@ func (o *Opener) open(src io.Reader) (*opened, error) {
 		if len(noMatch.StanzaTypes) == 1 && noMatch.StanzaTypes[0] == "scrypt" {
 			return nil, ErrPassphrase
 		}
-		return nil, fmt.Errorf("%w: it is encrypted to keys, not to a passphrase", ErrForeign)
+		return nil, fmt.Errorf("%w: it is encrypted with keys, not a passphrase", ErrForeign)
 	}
 	if err != nil {
 		return nil, err

@@ -26,13 +26,13 @@ func CheckPassphrase(p string) error {
 	n := utf8.RuneCountInString(p)
 	switch {
 	case !utf8.ValidString(p):
-		faults.Add("/passphrase", "is not UTF-8")
+		faults.Add("/passphrase", "is not valid UTF-8")
 	case n < minPassphrase || n > maxPassphrase:
-		faults.Add("/passphrase", "has %d characters; %d to %d are needed. Five words picked at random are good", n, minPassphrase, maxPassphrase)
+		faults.Add("/passphrase", "has %d characters; expected %d to %d. Five random words make a good passphrase", n, minPassphrase, maxPassphrase)
 	case strings.ContainsFunc(p, unicode.IsControl):
-		faults.Add("/passphrase", "has a line break or another control character in it")
+		faults.Add("/passphrase", "contains a line break or another control character")
 	case steps(p) < minSteps:
-		faults.Add("/passphrase", "is too simple: it repeats itself. Five words picked at random are good")
+		faults.Add("/passphrase", "is too repetitive. Five random words make a good passphrase")
 	}
 	return faults.Err("check", "passphrase")
 }

@@ -75,7 +75,7 @@ func (r *Reader) Next() (name string, content io.Reader, err error) {
 // Summary tells what was read. It may be asked after Next has returned io.EOF.
 func (r *Reader) Summary() (Summary, error) {
 	if r.trailer == nil {
-		return Summary{}, errors.New("read backup: it was not read to its end")
+		return Summary{}, errors.New("read backup: it was not read completely")
 	}
 	return Summary{Manifest: r.manifest, Trailer: *r.trailer}, nil
 }
@@ -89,10 +89,10 @@ func (r *Reader) readManifest() (Manifest, error) {
 		Format int `json:"format"`
 	}
 	if kind != frameManifest || json.Unmarshal(text, &version) != nil || version.Format < 1 {
-		return Manifest{}, fmt.Errorf("%w: there is no manifest in it", ErrForeign)
+		return Manifest{}, fmt.Errorf("%w: it has no manifest", ErrForeign)
 	}
 	if version.Format > Format {
-		return Manifest{}, fmt.Errorf("%w: it has the form %d, this program reads %d", ErrNewer, version.Format, Format)
+		return Manifest{}, fmt.Errorf("%w: its format is %d, but this release supports %d", ErrNewer, version.Format, Format)
 	}
 	var m Manifest
 	if err := decodeStrict(text, &m); err != nil {
@@ -118,16 +118,16 @@ func (r *Reader) readTrailer() error {
 		return damaged("its trailer: %v", err)
 	}
 	if len(t.Parts) != len(r.done) || t.Revision < 0 {
-		return damaged("its trailer names %d parts, %d are there", len(t.Parts), len(r.done))
+		return damaged("its trailer lists %d parts, but it contains %d", len(t.Parts), len(r.done))
 	}
 	for i, p := range t.Parts {
 		if p != r.done[i] {
-			return damaged("part %s has not the size and the SHA-256 that the trailer says", r.done[i].Name)
+			return damaged("the size or SHA-256 of part %s does not match the trailer", r.done[i].Name)
 		}
 	}
 	var more [1]byte
 	if _, err := io.ReadFull(r.in, more[:]); !errors.Is(err, io.EOF) {
-		return damaged("its end is not where it should be")
+		return damaged("it does not end where expected")
 	}
 	r.trailer = &t
 	return nil
@@ -141,7 +141,7 @@ func (r *Reader) frame() (byte, []byte, error) {
 	}
 	size := binary.BigEndian.Uint32(head[1:])
 	if size > maxFrame {
-		return 0, nil, damaged("a frame of %d bytes; at most %d are possible", size, maxFrame)
+		return 0, nil, damaged("a frame is %d bytes; the limit is %d", size, maxFrame)
 	}
 	content := r.buf[:size]
 	if _, err := io.ReadFull(r.in, content); err != nil {
@@ -204,7 +204,7 @@ func (p *partReader) advance() error {
 		p.r.done = append(p.r.done, Part{Name: p.name, Bytes: p.bytes, SHA256: hex.EncodeToString(p.sum.Sum(nil))})
 		p.r.part = nil
 	default:
-		return damaged("part %s: data or its end was expected", p.name)
+		return damaged("part %s: expected data or an end marker", p.name)
 	}
 	return nil
 }

@@ -28,11 +28,11 @@ func Save(t Target) error {
 	}
 	part := t.Path + ".part"
 	if err := os.Remove(part); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("remove what an interrupted backup has left: %w", err)
+		return fmt.Errorf("clean up after an interrupted backup: %w", err)
 	}
 	f, err := os.OpenFile(part, os.O_RDWR|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return fmt.Errorf("make file: %w", err)
+		return fmt.Errorf("create file: %w", err)
 	}
 	if err := t.write(f, part); err != nil {
 		if t.checkNotReplaced(f, part) == nil {
@@ -60,9 +60,9 @@ func (t Target) free() error {
 	case err != nil:
 		return err
 	case !info.Mode().IsRegular():
-		return fmt.Errorf("%s is no file", t.Path)
+		return fmt.Errorf("%s is not a regular file", t.Path)
 	case !t.Force:
-		return fmt.Errorf("%s is there already: %w", t.Path, fs.ErrExist)
+		return fmt.Errorf("%s already exists: %w", t.Path, fs.ErrExist)
 	}
 	return nil
 }
@@ -72,11 +72,11 @@ func (t Target) write(f *os.File, part string) error {
 		return err
 	}
 	if err := f.Sync(); err != nil {
-		return fmt.Errorf("bring %s to the disk: %w", part, err)
+		return fmt.Errorf("sync %s to disk: %w", part, err)
 	}
 	if t.Check != nil {
 		if _, err := f.Seek(0, io.SeekStart); err != nil {
-			return fmt.Errorf("read %s again: %w", part, err)
+			return fmt.Errorf("reread %s: %w", part, err)
 		}
 		if err := t.Check(f); err != nil {
 			return err
@@ -93,7 +93,7 @@ func (t Target) checkNotReplaced(f *os.File, part string) error {
 	}
 	there, err := os.Stat(part)
 	if err != nil || !os.SameFile(mine, there) {
-		return fmt.Errorf("%s was replaced meanwhile: is another backup being written to the same file?", part)
+		return fmt.Errorf("%s was replaced during the backup; check whether another backup is writing to the same file", part)
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ func seal(dst io.Writer, passphrase string, work int) (*sealed, error) {
 		work = defaultWork
 	}
 	if passphrase == "" || work < 1 || work > maxWork {
-		return nil, errors.New("encrypt backup: the passphrase is empty or the work factor out of bounds")
+		return nil, errors.New("encrypt backup: the passphrase is empty or the work factor is out of range")
 	}
 	recipient, err := age.NewScryptRecipient(passphrase)
 	if err != nil {
@@ -66,7 +66,7 @@ func unzip(plain io.Reader) (*opened, error) {
 	var err error
 	if o.zip, err = gzip.NewReader(o.age); err != nil {
 		if errors.Is(err, gzip.ErrHeader) || errors.Is(err, io.EOF) {
-			return nil, fmt.Errorf("%w: the passphrase opens it, but something else is in it", ErrForeign)
+			return nil, fmt.Errorf("%w: it was decrypted, but has other content", ErrForeign)
 		}
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (o *opened) Read(p []byte) (int, error) {
 	n, err := o.zip.Read(p)
 	if errors.Is(err, io.EOF) {
 		if _, below := o.age.Peek(1); !errors.Is(below, io.EOF) {
-			return n, errors.Join(errors.New("there is something behind the end"), below)
+			return n, errors.Join(errors.New("unexpected data after the end"), below)
 		}
 	}
 	return n, err

@@ -49,7 +49,7 @@ func (w *Writer) Part(name string, fill func(io.Writer) error) error {
 		return w.err
 	}
 	if n := len(w.done); n >= len(w.manifest.Names) || w.manifest.Names[n] != name {
-		return w.failed(fmt.Errorf("write backup: part %s is not the next of the manifest", name))
+		return w.failed(fmt.Errorf("write backup: part %s is not next in the manifest", name))
 	}
 	p := &partWriter{w: w, sum: sha256.New()}
 	p.buf = bufio.NewWriterSize(frames{p}, maxFrame)

@@ -35,10 +35,10 @@ type Config struct {
 func Init(ctx context.Context, cfg Config) error {
 	dir, err := filepath.Abs(cfg.Dir)
 	if err != nil {
-		return fmt.Errorf("make node in %s: %w", cfg.Dir, err)
+		return fmt.Errorf("create node in %s: %w", cfg.Dir, err)
 	}
 	if config.Exists(dir) {
-		return fmt.Errorf("make node in %s: there is a node in it already; run it with: signalbox run --dir %s", dir, dir)
+		return fmt.Errorf("create node in %s: the directory already contains a node; run it with: signalbox run --dir %s", dir, dir)
 	}
 	if err := folder.Make(dir); err != nil {
 		return err
@@ -63,10 +63,10 @@ func Init(ctx context.Context, cfg Config) error {
 		err = errors.Join(makeFirstAdmin(ctx, dir, settings, store), store.Close()) //nolint:contextcheck // closing has no context
 	}
 	if err != nil {
-		return fmt.Errorf("make node in %s: %w", dir, err)
+		return fmt.Errorf("create node in %s: %w", dir, err)
 	}
 	if err := folder.Remove(dir, folder.LastGood); err != nil {
-		return fmt.Errorf("make node in %s: %w", dir, err)
+		return fmt.Errorf("create node in %s: %w", dir, err)
 	}
 	// The settings file comes last: it is what says that there is a node.
 	return config.WriteTemplate(dir, cfg.Values)
@@ -93,13 +93,13 @@ func makeFirstAdmin(ctx context.Context, dir string, settings config.Config, sto
 		return err
 	}
 	text, hash := admin.NewToken()
-	token := odb.Token{ID: odb.NewID(), Account: FirstAdmin, Role: odb.Admin, Note: "made with the node", Hash: hash}
+	token := odb.Token{ID: odb.NewID(), Account: FirstAdmin, Role: odb.Admin, Note: "created with the node", Hash: hash}
 	if err := store.CreateToken(ctx, token); err != nil {
 		return err
 	}
 	_, err = store.AppendAudit(ctx, []odb.AuditEntry{{
 		Node: settings.Name, Actor: "node " + settings.Name, Source: "init", Action: "init", Subject: "account/" + FirstAdmin,
-		Outcome: odb.AuditDone, Detail: "made the account, and the token " + token.ID,
+		Outcome: odb.AuditDone, Detail: "created the account and the token " + token.ID,
 	}})
 	if err != nil {
 		return err

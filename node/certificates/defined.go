@@ -58,7 +58,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 func (d *defined) problem() odb.Problem {
 	reason := d.fault
 	if d.pair != nil {
-		reason += "; the certificate of before stays in force"
+		reason += "; the previous certificate remains active"
 	}
 	return odb.Problem{Kind: d.Kind, Name: d.Name, Reason: reason}
 }

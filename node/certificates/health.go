@@ -28,7 +28,7 @@ func (m *Manager) Problems() []odb.Problem {
 	}
 	m.mu.Unlock()
 	if text := joined(faults); text != "" {
-		all = append(all, odb.Problem{Reason: "certificates of the traffic port: " + text + "; what was in force stays"})
+		all = append(all, odb.Problem{Reason: "traffic port certificates: " + text + "; the previous certificates remain active"})
 	}
 	for _, text := range m.ending(func(left time.Duration) bool { return left <= 0 }) {
 		all = append(all, odb.Problem{Reason: text})
@@ -50,11 +50,11 @@ func (m *Manager) ending(so func(left time.Duration) bool) []string {
 		if !so(one.Leaf.NotAfter.Sub(now)) || t.replaced(one) {
 			continue
 		}
-		verb := "ends"
+		verb := "expires"
 		if !now.Before(one.Leaf.NotAfter) {
-			verb = "has ended"
+			verb = "expired"
 		}
-		all = append(all, fmt.Sprintf("the certificate of %s (%s) %s on %s: renew it there", keypair.Title(one.Leaf), one.From, verb, one.Leaf.NotAfter.UTC().Format("2 January 2006, 15:04 UTC")))
+		all = append(all, fmt.Sprintf("the certificate for %s (%s) %s on %s; renew it at its source", keypair.Title(one.Leaf), one.From, verb, one.Leaf.NotAfter.UTC().Format("2 January 2006, 15:04 UTC")))
 	}
 	return all
 }

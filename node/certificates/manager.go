@@ -60,15 +60,15 @@ func New(cfg Config) (*Manager, error) {
 	m.look()
 	for _, p := range m.places {
 		if p.pair && len(p.pairs) == 0 {
-			return nil, fmt.Errorf("load the certificate of the traffic port: %s", p.doubt)
+			return nil, fmt.Errorf("load the traffic port certificate: %s", p.doubt)
 		}
 	}
 	if m.HasFiles() && len(m.Served()) == 0 {
-		why := []string{"there is no certificate with its key in " + cfg.Folder, m.fault}
+		why := []string{"no certificate with a matching key was found in " + cfg.Folder, m.fault}
 		for _, p := range m.places {
 			why = append(why, p.doubt)
 		}
-		return nil, errors.New("load the certificates of the traffic port: " + joined(why))
+		return nil, errors.New("load the traffic port certificates: " + joined(why))
 	}
 	return m, nil
 }

@@ -8,7 +8,7 @@ import (
 
 // endDescs are the metric and its first name, which stays.
 func endDescs() []*prometheus.Desc {
-	const help = "When a certificate of the traffic port ends, in Unix time."
+	const help = "Expiry time of a traffic port certificate, as a Unix timestamp."
 	labels := []string{"host", "source", "serial"}
 	return []*prometheus.Desc{
 		prometheus.NewDesc("signalbox_certificate_expiry_timestamp_seconds", help, labels, nil),

@@ -101,7 +101,7 @@ func (p *place) read() ([]tls.Certificate, error) {
 		pairs, alone := all.Pairs()
 		for _, key := range alone {
 			i := slices.IndexFunc(p.files, func(name string) bool { return in[name].HasKey(key) })
-			faults = append(faults, fmt.Errorf("%s: the private key has no certificate there", p.files[i]))
+			faults = append(faults, fmt.Errorf("%s: no certificate matches the private key", p.files[i]))
 		}
 		return pairs, errors.Join(faults...)
 	}
@@ -118,14 +118,14 @@ func (p *place) read() ([]tls.Certificate, error) {
 func readFile(name string) (keypair.Found, error) {
 	info, err := os.Stat(name)
 	if err == nil && (!info.Mode().IsRegular() || info.Size() > largest) {
-		return keypair.Found{}, fmt.Errorf("%s is not a plain file of at most 1 MiB: %w", name, keypair.ErrNothing)
+		return keypair.Found{}, fmt.Errorf("%s must be a regular file of at most 1 MiB: %w", name, keypair.ErrNothing)
 	}
 	var text []byte
 	if err == nil {
 		text, err = os.ReadFile(name)
 	}
 	if errors.Is(err, fs.ErrPermission) {
-		err = fmt.Errorf("%w; let the user that runs signalbox read it", err)
+		err = fmt.Errorf("%w; grant read access to the user that runs signalbox", err)
 	}
 	if err != nil {
 		return keypair.Found{}, err

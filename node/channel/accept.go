@@ -54,7 +54,7 @@ func (x *exchange) notAcceptable() *problem.Doc {
 	case answerXML:
 		offered = "application/xml"
 	}
-	return &problem.Doc{Status: http.StatusNotAcceptable, Code: codeAccept, Detail: "the service has run, and its answer can be had as " + offered + "; Accept takes none of it"}
+	return &problem.Doc{Status: http.StatusNotAcceptable, Code: codeAccept, Detail: "the service ran, but its response is available only as " + offered + ", which the Accept header excludes"}
 }
 
 // choose picks the format that the client likes best of those that the channel

@@ -131,7 +131,7 @@ func (x *exchange) send(status int, body []byte) {
 func (x *exchange) badAnswer(ctx context.Context, what string) {
 	x.m.log.ErrorContext(ctx, "service's answer cannot be sent", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID, "reason", what)
 	p := &problem.Doc{Status: http.StatusInternalServerError, Code: codeBadAnswer, Detail: hidden}
-	x.blame(p, "the service's answer cannot be sent: "+what)
+	x.blame(p, "the service's response cannot be sent: "+what)
 	x.fail(p)
 }
 

@@ -34,7 +34,7 @@ func (x *exchange) readBody(m payload.Media) ([]byte, *problem.Doc) {
 	}
 	if coding := r.Header.Get("Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
 		x.w.Header()["Accept-Encoding"] = []string{"identity"}
-		return nil, &problem.Doc{Status: http.StatusUnsupportedMediaType, Code: codeMedia, Detail: "compressed bodies are not taken"}
+		return nil, &problem.Doc{Status: http.StatusUnsupportedMediaType, Code: codeMedia, Detail: "compressed request bodies are not supported"}
 	}
 	most := x.mostBody(m.Kind)
 	if r.ContentLength > most {
@@ -104,11 +104,11 @@ func (x *exchange) mostBody(kind string) int64 {
 // often another program that tells nobody.
 func (x *exchange) tooLarge(most int64) *problem.Doc {
 	if x.e.spec.Body == payload.None {
-		return &problem.Doc{Status: http.StatusBadRequest, Code: codeNoBody, Detail: "this channel takes no body"}
+		return &problem.Doc{Status: http.StatusBadRequest, Code: codeNoBody, Detail: "this channel does not accept a request body"}
 	}
-	whose, remedy := "this channel takes", "set max_body of the channel higher"
+	whose, remedy := "this channel accepts", "increase the channel's max_body"
 	if most < x.e.maxBody {
-		whose, remedy = "the service behind this channel has memory for", "give services (service_memory) or the node more memory"
+		whose, remedy = "this channel's service has memory for", "increase service_memory or add memory to the node"
 	}
 	if now, last := x.m.now().Unix(), x.e.toldLarge.Load(); now-last >= tellLargeEvery && x.e.toldLarge.CompareAndSwap(last, now) {
 		x.m.log.Warn("body is too large", "channel", x.e.name, "cid", x.call.CID, "remote", x.r.RemoteAddr, "announced", x.r.ContentLength, "most", most, "remedy", remedy)

@@ -67,7 +67,7 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 	}
 	for name, value := range d.S.Headers {
 		if isReservedHeader(http.CanonicalHeaderKey(name)) {
-			return nil, fmt.Errorf("the header %s cannot be set: it belongs to the connection or to the product", name)
+			return nil, fmt.Errorf("the header %s cannot be set: it is managed by the connection or by Signalbox", name)
 		}
 		if e.headers == nil {
 			e.headers = http.Header{}
@@ -102,7 +102,7 @@ func (e *endpoint) formatXML(s *odb.ChannelSpec) error {
 		return nil
 	}
 	if _, err := library.FormatXML("", e.xmlOut); err != nil {
-		return fmt.Errorf("the XML root cannot be used: %w", err)
+		return fmt.Errorf("invalid XML root: %w", err)
 	}
 	return nil
 }

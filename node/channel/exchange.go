@@ -126,7 +126,7 @@ func (x *exchange) serve(ctx context.Context, parts []string) {
 // admit checks where the request comes from, who sends it, and how many came.
 func (x *exchange) admit(ctx context.Context) *problem.Doc {
 	if len(x.e.allow) > 0 && !contains(x.e.allow, clientOf(x.r.RemoteAddr)) {
-		return &problem.Doc{Status: http.StatusForbidden, Code: codeAddress, Detail: "this address may not call here"}
+		return &problem.Doc{Status: http.StatusForbidden, Code: codeAddress, Detail: "requests from this address are not allowed"}
 	}
 	if len(x.e.spec.Security) > 0 {
 		span := x.noted.BeginAt(trace.Root, x.start, trace.Security)
@@ -146,7 +146,7 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 	if l := x.e.limiter; l != nil {
 		key := l.key(x.user.Name, x.user.Security, clientOf(x.r.RemoteAddr))
 		if wait, ok := l.take(key, x.m.now()); !ok {
-			return &problem.Doc{Status: http.StatusTooManyRequests, Code: codeRate, Detail: "there were too many requests in a short time", RetryAfter: wait}
+			return &problem.Doc{Status: http.StatusTooManyRequests, Code: codeRate, Detail: "rate limit exceeded", RetryAfter: wait}
 		}
 	}
 	for _, name := range x.m.security.CredentialHeaders() {

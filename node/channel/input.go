@@ -99,5 +99,5 @@ func (x *exchange) unsupported() *problem.Doc {
 	case http.MethodPatch:
 		h["Accept-Patch"] = []string{list}
 	}
-	return &problem.Doc{Status: http.StatusUnsupportedMediaType, Code: codeMedia, Detail: "this channel does not take a body of that type; it takes " + list}
+	return &problem.Doc{Status: http.StatusUnsupportedMediaType, Code: codeMedia, Detail: "unsupported content type; this channel accepts " + list}
 }

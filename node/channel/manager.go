@@ -134,7 +134,7 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 		m.log.WarnContext(ctx, "channel cannot be put into force", "channel", d.Name, "error", err)
 		reason := err.Error()
 		if prev != nil && prev != e && next.add(prev) == nil {
-			reason += "; the last working state stays in force"
+			reason += "; the last working configuration remains active"
 		}
 		problems = append(problems, odb.Problem{Kind: "channel", Name: d.Name, Reason: reason})
 	}

@@ -71,7 +71,7 @@ func (x *exchange) holdMemory(ctx context.Context, size int64, kind string) *pro
 		if err := b.all.Acquire(ctx, more); err != nil {
 			return &problem.Doc{
 				Status: http.StatusServiceUnavailable, Code: codeMemory, RetryAfter: time.Second,
-				Detail: "the node has as many bodies under way as its memory holds; try again",
+				Detail: "the node has no memory for more request bodies; try again",
 			}
 		}
 	}

@@ -53,7 +53,7 @@ func parseQuery(raw string) (q *query, fault string) {
 		name, err1 := url.QueryUnescape(rawName)
 		value, err2 := url.QueryUnescape(rawValue)
 		if err1 != nil || err2 != nil || !utf8.ValidString(name) || !utf8.ValidString(value) {
-			return nil, "the query has a wrong escape or bytes that are not UTF-8"
+			return nil, "the query contains an invalid escape sequence or invalid UTF-8"
 		}
 		if before, seen := q.values[name]; seen {
 			q.values[name] = append(before, value)

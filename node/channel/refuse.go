@@ -49,7 +49,7 @@ func codes() []string {
 }
 
 // hidden is all that clients learn of what went wrong inside.
-const hidden = "the request failed inside; whoever runs this system sees why with: signalbox trace CID, where CID is this correlation id"
+const hidden = "internal error; an operator can see the cause with: signalbox trace CID, where CID is this correlation id"
 
 // refuse answers with a problem and counts it.
 func (m *Manager) refuse(w http.ResponseWriter, r *http.Request, p *problem.Doc) {
@@ -65,11 +65,11 @@ func (m *Manager) refuse(w http.ResponseWriter, r *http.Request, p *problem.Doc)
 func (m *Manager) unmatched(w http.ResponseWriter, r *http.Request, routes *routes, parts []string) {
 	allow := routes.root.methods(parts)
 	if allow == nil {
-		m.turnAway(w, r, &problem.Doc{Status: http.StatusNotFound, Code: codeNotFound, Detail: "there is nothing at this path"})
+		m.turnAway(w, r, &problem.Doc{Status: http.StatusNotFound, Code: codeNotFound, Detail: "no resource exists at this path"})
 		return
 	}
 	w.Header()["Allow"] = []string{strings.Join(allow, ", ")}
-	m.turnAway(w, r, &problem.Doc{Status: http.StatusMethodNotAllowed, Code: codeMethod, Detail: "the path does not take this method; Allow lists those it takes"})
+	m.turnAway(w, r, &problem.Doc{Status: http.StatusMethodNotAllowed, Code: codeMethod, Detail: "this method is not allowed for the path; see the Allow header"})
 }
 
 // options answers OPTIONS: a preflight by the channel of the method that it asks
@@ -96,14 +96,14 @@ var told = map[string]struct {
 	detail string
 	retry  time.Duration
 }{
-	service.CodeTimeout:  {"the answer took longer than it may", 0},
-	service.CodeCanceled: {"the client went away", 0},
-	service.CodeInvalid:  {"the input does not fit; errors lists every fault", 0},
-	service.CodeDisabled: {"the service is switched off", 0},
-	service.CodeBusy:     {"the service has as many calls as it may; try again", time.Second},
-	service.CodeOutgoing: {"another system failed", 0},
-	service.CodeOutDown:  {"another system is down; try again later", 5 * time.Second},
-	service.CodeTooLarge: {"the input, or what was made of it, is larger than the service may have", 0},
+	service.CodeTimeout:  {"the request timed out", 0},
+	service.CodeCanceled: {"the client disconnected", 0},
+	service.CodeInvalid:  {"the input is invalid; see errors for details", 0},
+	service.CodeDisabled: {"the service is disabled", 0},
+	service.CodeBusy:     {"the service has reached its concurrency limit; try again", time.Second},
+	service.CodeOutgoing: {"a remote system failed", 0},
+	service.CodeOutDown:  {"a remote system is unavailable; try again later", 5 * time.Second},
+	service.CodeTooLarge: {"the input, or data derived from it, exceeds the service's size limit", 0},
 }
 
 // untold are the node's own codes that tell nothing beyond themselves.
@@ -121,7 +121,7 @@ func (x *exchange) serviceProblem(ctx context.Context, err error) *problem.Doc {
 	if e.Code == service.CodeNotFound {
 		if _, here := x.m.services.Get(x.call.Service); !here {
 			x.m.log.WarnContext(ctx, "channel's service is not on this node", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID)
-			return &problem.Doc{Status: http.StatusServiceUnavailable, Code: codeNoService, Detail: "the service is not available; try again later", RetryAfter: 5 * time.Second}
+			return &problem.Doc{Status: http.StatusServiceUnavailable, Code: codeNoService, Detail: "the service is unavailable; try again later", RetryAfter: 5 * time.Second}
 		}
 		p.Status, p.Code = http.StatusInternalServerError, service.CodeInternal // a call between services
 	}
@@ -155,12 +155,12 @@ func (x *exchange) bodyProblem(err error, most int64) *problem.Doc {
 		return x.tooLarge(most)
 	case isTimeout(err):
 		x.w.Header()["Connection"] = []string{"close"}
-		return &problem.Doc{Status: http.StatusRequestTimeout, Code: codeSlow, Detail: "the body did not come in time"}
+		return &problem.Doc{Status: http.StatusRequestTimeout, Code: codeSlow, Detail: "timed out reading the request body"}
 	case x.r.Context().Err() != nil:
-		return &problem.Doc{Status: 499, Code: codeGone, Detail: "the client went away"}
+		return &problem.Doc{Status: 499, Code: codeGone, Detail: "the client disconnected"}
 	}
 	x.w.Header()["Connection"] = []string{"close"}
-	return &problem.Doc{Status: http.StatusBadRequest, Code: codeBody, Detail: "the body is cut or badly framed"}
+	return &problem.Doc{Status: http.StatusBadRequest, Code: codeBody, Detail: "the request body is truncated or malformed"}
 }
 
 // tellFaults lists what is wrong with an input: the faults that the invoker

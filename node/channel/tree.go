@@ -43,7 +43,7 @@ func (n *node) insert(e *endpoint) error {
 	}
 	for _, other := range *list {
 		if other.method == e.method {
-			return fmt.Errorf("the channel %s answers %s %s already", other.name, e.method, e.spec.Path)
+			return fmt.Errorf("the channel %s already handles %s %s", other.name, e.method, e.spec.Path)
 		}
 	}
 	*list = append(*list, e)

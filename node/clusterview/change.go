@@ -42,7 +42,7 @@ func (c *Cluster) Weigh(ctx context.Context, name string, weight int) (client.No
 func (c *Cluster) changed(ctx context.Context, op string, v member.View) (client.Node, error) {
 	n, ok := c.one(ctx, v.ID)
 	if !ok {
-		return n, odb.Errorf(odb.NotFound, op, v.Name, "it is no member any more")
+		return n, odb.Errorf(odb.NotFound, op, v.Name, "it is no longer a member")
 	}
 	return n, nil
 }
@@ -74,7 +74,7 @@ func (c *Cluster) Remove(ctx context.Context, name string) error {
 		return err
 	}
 	if v.Local {
-		return odb.Errorf(odb.Conflict, op, v.Name, "it is the node that you speak to; ask another one to remove it")
+		return odb.Errorf(odb.Conflict, op, v.Name, "a node cannot remove itself; send the request to another node")
 	}
 	if err := c.cfg.Store.RemoveMember(ctx, v.ID); err != nil {
 		return err
@@ -134,7 +134,7 @@ func (c *Cluster) Restart(ctx context.Context, name string) (client.Node, error)
 	}
 	before, _ := c.one(ctx, v.ID)
 	if before.Started.IsZero() {
-		return client.Node{}, odb.Errorf(odb.Conflict, op, v.Name, "it does not answer, so it cannot be told to")
+		return client.Node{}, odb.Errorf(odb.Conflict, op, v.Name, "it does not respond, so it cannot be restarted")
 	}
 	if v.Local {
 		err = c.cfg.Restart()

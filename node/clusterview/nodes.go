@@ -49,7 +49,7 @@ func (c *Cluster) GossipKeys(ctx context.Context) []client.KeyedNode {
 func (c *Cluster) Look(ctx context.Context, id string) (client.Node, error) {
 	v, ok := c.cfg.Nodes.View(id)
 	if !ok {
-		return client.Node{}, errors.New("it is no member of the cluster any more")
+		return client.Node{}, errors.New("it is no longer a member of the cluster")
 	}
 	r := peer.Reply[hello]{Node: v}
 	if v.Local {
@@ -104,11 +104,11 @@ func (c *Cluster) describe(r peer.Reply[hello]) client.Node {
 			n.CertificateEnds = &h.Certificate
 		}
 		if h.ODB != odbUp {
-			n.Why = "the ODB is away from it: " + h.ODB
+			n.Why = "it cannot use the ODB: " + h.ODB
 		}
 	case v.State == cluster.Up:
 		n.Ready = false
-		n.Why = fmt.Sprintf("it is up but does not answer on its control port: %v", r.Err)
+		n.Why = fmt.Sprintf("it is up but does not respond on its control port: %v", r.Err)
 	}
 	if leader, term := c.cfg.Leader(); leader == v.Name {
 		n.Leader, n.Term = true, term
@@ -139,7 +139,7 @@ func url(scheme, address string) string {
 func (c *Cluster) find(op, name string) (member.View, error) {
 	v, ok := c.cfg.Nodes.View(name)
 	if !ok {
-		return v, odb.Errorf(odb.NotFound, op, name, "there is no such node")
+		return v, odb.Errorf(odb.NotFound, op, name, "no such node")
 	}
 	return v, nil
 }

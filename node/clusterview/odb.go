@@ -33,7 +33,7 @@ func (c *Cluster) ODBGroup(ctx context.Context) *client.ODBGroup { return c.cfg.
 // other one does it by mistake.
 func (c *Cluster) RescueODB(ctx context.Context, node string, dry bool) (client.RescuedODB, error) {
 	if self := c.cfg.Self; node != self.Name && node != self.ID {
-		return client.RescuedODB{}, odb.Errorf(odb.Conflict, "rescue ODB", node, "this is node %s; ask the one that is to go on", self.Name)
+		return client.RescuedODB{}, odb.Errorf(odb.Conflict, "rescue ODB", node, "this is node %s; send the request to the node that should take over", self.Name)
 	}
 	done, err := c.cfg.ODB.Rescue(ctx, dry)
 	if err == nil && !dry {

@@ -41,12 +41,12 @@ func (c *Cluster) Figures(ctx context.Context, q client.FiguresQuery) (client.Fi
 	ask := figures.Query{Of: stats.Key{Scope: scope, Name: q.Name}, From: q.From, To: q.To, Points: q.Points, Compare: q.Compare}
 	var notes []string
 	if len(coverage.Missing) > 0 {
-		notes = append(notes, fmt.Sprintf("the last minute of %s is not in it: it did not answer, or runs an older version", strings.Join(coverage.Missing, ", ")))
+		notes = append(notes, fmt.Sprintf("the last minute is missing for %s: no response, or an older release", strings.Join(coverage.Missing, ", ")))
 	}
 	for _, one := range told {
 		ask.Unwritten = append(ask.Unwritten, one.Minutes...)
 		if lost := one.Lost; lost.Calls > 0 && lost.From.Before(q.To) && lost.To.After(q.From) {
-			notes = append(notes, fmt.Sprintf("%d calls from %s to %s are lost, because Redis was away for too long", lost.Calls, lost.From.UTC().Format(time.RFC3339), lost.To.UTC().Format(time.RFC3339)))
+			notes = append(notes, fmt.Sprintf("statistics for %d calls from %s to %s were lost because Redis was unavailable for too long", lost.Calls, lost.From.UTC().Format(time.RFC3339), lost.To.UTC().Format(time.RFC3339)))
 		}
 	}
 	return shown(c.cfg.Figures.Range(ctx, ask), q, notes), ctx.Err()

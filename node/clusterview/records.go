@@ -67,15 +67,15 @@ func (c *Cluster) told(all []lb.Record) []client.RequestRecord {
 func why(r *lb.Record) string {
 	var said []string
 	for _, f := range r.Failed {
-		said = append(said, f.Node+" failed it: "+f.Error)
+		said = append(said, f.Node+" failed: "+f.Error)
 	}
 	switch meaning := lb.Meaning(r.End); {
 	case meaning != "":
 		said = append(said, meaning)
 	case r.Status >= 500:
-		said = append(said, fmt.Sprintf("the channel's service answered %d", r.Status))
+		said = append(said, fmt.Sprintf("the channel's service responded with status %d", r.Status))
 	case r.FirstByte >= accesslog.Slow:
-		said = append(said, fmt.Sprintf("its answer began after %s", r.FirstByte.Round(time.Millisecond)))
+		said = append(said, fmt.Sprintf("the response started after %s", r.FirstByte.Round(time.Millisecond)))
 	}
 	return strings.Join(said, "; ")
 }

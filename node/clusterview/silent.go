@@ -34,7 +34,7 @@ func (s *silences) correct(v member.View, err error) member.View {
 	}
 	v.State, v.Since, v.Why = cluster.Unknown, s.since[v.ID], "it does not respond on its control port: "+err.Error()
 	if errors.Is(err, syscall.ECONNREFUSED) {
-		v.State, v.Why = cluster.Down, "nothing listens at its address"
+		v.State, v.Why = cluster.Down, "nothing is listening at its address"
 	}
 	return v
 }

@@ -87,7 +87,7 @@ type Origin struct {
 func Load(dir string, env func(string) (string, bool), flags map[string]string) (Config, []Origin, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
-		return Config{}, nil, fmt.Errorf("find folder %s: %w", dir, err)
+		return Config{}, nil, fmt.Errorf("resolve directory %s: %w", dir, err)
 	}
 	entries, faults := readFile(filepath.Join(abs, FileName))
 	l := loader{cfg: Config{Dir: abs}, file: entries, env: env, flags: flags, faults: faults}
@@ -148,7 +148,7 @@ func (l *loader) load(s setting) Origin {
 // setTyped sets a value that somebody typed in a terminal or in a unit.
 func setTyped(v value, text string) error {
 	if !utf8.ValidString(text) {
-		return errors.New("is not in UTF-8; use a terminal or a script in UTF-8")
+		return errors.New("is not valid UTF-8; set your terminal or script to UTF-8")
 	}
 	return v.set(text)
 }
@@ -168,19 +168,19 @@ func (l *loader) try(s setting, where string, err error) {
 func (l *loader) finish() {
 	c := &l.cfg
 	if (c.TrafficTLSCert == "") != (c.TrafficTLSKey == "") && !l.wrong["traffic_tls_cert"] && !l.wrong["traffic_tls_key"] {
-		l.faults = append(l.faults, errors.New("traffic_tls_cert and traffic_tls_key go together: set both or none"))
+		l.faults = append(l.faults, errors.New("traffic_tls_cert and traffic_tls_key must be set together"))
 	}
 	if c.Traffic == c.Control && !strings.HasSuffix(c.Traffic, ":0") && !l.wrong["traffic"] && !l.wrong["control"] {
 		l.faults = append(l.faults, fmt.Errorf("traffic and control have the same address %s; give each its own port", c.Traffic))
 	}
 	if floating, _ := c.Floating(); c.Advertise != "" && c.Advertise == floating.Addr().String() {
-		l.faults = append(l.faults, fmt.Errorf("advertise is %s, which is floating_address: other nodes need an address that stays with this box", c.Advertise))
+		l.faults = append(l.faults, fmt.Errorf("advertise is %s, the same as floating_address; other nodes need an address that always belongs to this host", c.Advertise))
 	}
 	if c.GossipFree {
 		c.Gossip = gossipBeside(c.Control, c.Advertise, c.Gossip)
 	}
 	if c.ServiceVMsTotal < c.ServiceVMs && !l.wrong["service_vms"] && !l.wrong["service_vms_total"] {
-		l.faults = append(l.faults, fmt.Errorf("service_vms is %d and service_vms_total %d: one package cannot have more than all together", c.ServiceVMs, c.ServiceVMsTotal))
+		l.faults = append(l.faults, fmt.Errorf("service_vms (%d) must not exceed service_vms_total (%d)", c.ServiceVMs, c.ServiceVMsTotal))
 	}
 	c.TrafficTLSCert, c.TrafficTLSKey = c.path(c.TrafficTLSCert), c.path(c.TrafficTLSKey)
 	c.TrafficTLSFolder = c.path(c.TrafficTLSFolder)

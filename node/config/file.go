@@ -40,7 +40,7 @@ func readFile(path string) (map[string]entry, []error) {
 func readText(path string) ([]byte, error) {
 	info, err := os.Stat(path)
 	if err == nil && info.Size() > maxFile {
-		err = fmt.Errorf("it has %d bytes, at most %d are allowed", info.Size(), maxFile)
+		err = fmt.Errorf("the file is %d bytes; the limit is %d", info.Size(), maxFile)
 	}
 	var raw []byte
 	if err == nil {
@@ -67,7 +67,7 @@ func parseFile(path string, text []byte) (map[string]entry, []error) {
 		where := fmt.Sprintf("%s:%d", path, line)
 		value, flat := values[key]
 		if !isSetting(key) || !flat {
-			faults = append(faults, fmt.Errorf("%s: there is no setting %q%s", where, key, didYouMean(key)))
+			faults = append(faults, fmt.Errorf("%s: unknown setting %q%s", where, key, didYouMean(key)))
 			continue
 		}
 		entries[key] = entry{value, where}
@@ -105,7 +105,7 @@ func lines(text []byte) iter.Seq2[string, int] {
 // tomlText turns a value of the file into the text that v reads, and refuses one
 // of the wrong type.
 func tomlText(v value, raw any) (string, error) {
-	need := "a text in quotes"
+	need := "a quoted string"
 	switch v.(type) {
 	case boolValue:
 		if b, ok := raw.(bool); ok {
@@ -116,7 +116,7 @@ func tomlText(v value, raw any) (string, error) {
 		if n, ok := raw.(int64); ok {
 			return fmt.Sprint(n), nil
 		}
-		need = "a whole number without quotes"
+		need = "an integer without quotes"
 	default:
 		if s, ok := raw.(string); ok {
 			return s, nil
@@ -127,22 +127,22 @@ func tomlText(v value, raw any) (string, error) {
 			}
 		}
 	}
-	return "", fmt.Errorf("is %s; %s is needed", tomlType(raw), need)
+	return "", fmt.Errorf("is %s; expected %s", tomlType(raw), need)
 }
 
 func tomlType(raw any) string {
 	switch raw := raw.(type) {
 	case string:
-		return fmt.Sprintf("the text %q", raw)
+		return fmt.Sprintf("the string %q", raw)
 	case int64, float64:
 		return fmt.Sprintf("the number %v", raw)
 	case bool:
 		return fmt.Sprint(raw)
 	case []any:
-		return "a list"
+		return "an array"
 	case map[string]any:
 		return "a table"
 	default:
-		return "a time"
+		return "a date or time"
 	}
 }

@@ -25,11 +25,11 @@ func parseFloating(text string) (address netip.Prefix, on string, err error) {
 	}
 	switch ip := address.Addr(); {
 	case len(words) > 2 || err != nil:
-		return netip.Prefix{}, "", fmt.Errorf("is %q; an address with its network is needed, such as 10.0.0.100/24 or 10.0.0.100/24 eth0", text)
+		return netip.Prefix{}, "", fmt.Errorf("is %q; expected an address with a prefix length, such as 10.0.0.100/24 or 10.0.0.100/24 eth0", text)
 	case !ip.IsGlobalUnicast() || ip.Is4In6():
-		return netip.Prefix{}, "", fmt.Errorf("is %q; an address is needed that a box can have in its network, such as 10.0.0.100/24", text)
+		return netip.Prefix{}, "", fmt.Errorf("is %q; expected an address that can be assigned to a host, such as 10.0.0.100/24", text)
 	case !address.IsSingleIP() && ip == address.Masked().Addr():
-		return netip.Prefix{}, "", fmt.Errorf("is %q, which is the network; the address in it is needed, such as %s/%d", text, ip.Next(), address.Bits())
+		return netip.Prefix{}, "", fmt.Errorf("is %q, which is the network address; expected a host address, such as %s/%d", text, ip.Next(), address.Bits())
 	}
 	return address, strings.Join(words[1:], ""), nil
 }
@@ -37,7 +37,7 @@ func parseFloating(text string) (address netip.Prefix, on string, err error) {
 func checkFloating(text string) error {
 	address, _, err := parseFloating(text)
 	if err == nil && address.IsValid() && runtime.GOOS != "linux" {
-		return errors.New("is set, and only nodes on Linux can have a floating address; take it out")
+		return errors.New("is set, but floating addresses are supported only on Linux; remove the setting")
 	}
 	return err
 }

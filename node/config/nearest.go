@@ -21,5 +21,5 @@ func didYouMean(key string) string {
 	if near := odb.Nearest(key, keys); near != "" {
 		return fmt.Sprintf("; did you mean %q?", near)
 	}
-	return "; the settings are " + strings.Join(keys, ", ")
+	return "; valid settings are " + strings.Join(keys, ", ")
 }

@@ -29,7 +29,7 @@ func parseProxies(text string) ([]netip.Prefix, error) {
 		}
 		p, err := odb.ParsePrefix(one)
 		if err != nil {
-			return nil, fmt.Errorf("has %q; IP addresses or networks such as 10.1.0.0/16, separated by commas, are needed", one)
+			return nil, fmt.Errorf("contains %q; expected a comma-separated list of IP addresses or networks, such as 10.1.0.0/16", one)
 		}
 		all = append(all, p)
 	}

@@ -52,7 +52,7 @@ func withODB(text []byte, dsn string) ([]byte, error) {
 	}
 	before["odb"] = dsn
 	if !maps.EqualFunc(before, after, func(a, b any) bool { return fmt.Sprint(a) == fmt.Sprint(b) }) {
-		return nil, errors.New("it is written in a way that is not understood; set odb by hand")
+		return nil, errors.New("the file cannot be edited automatically; set odb manually")
 	}
 	return next, nil
 }

@@ -31,7 +31,7 @@ func (c *Config) HasRole(role string) bool { return slices.Contains(c.RoleList()
 func checkRoles(text string) error {
 	for role := range strings.SplitSeq(text, ",") {
 		if !slices.Contains([]string{RoleServer, RoleScheduler, RoleBalancer}, strings.TrimSpace(role)) {
-			return fmt.Errorf("is %q; server, scheduler or both, separated by a comma, are needed, or balancer for a node that only hands requests on", text)
+			return fmt.Errorf("is %q; expected server, scheduler or both (comma-separated), or balancer for a node that only forwards requests", text)
 		}
 	}
 	return nil

@@ -26,7 +26,7 @@ func (l *loader) fileRoots() {
 		root = filepath.Clean(c.path(root))
 		roots[i] = root
 		if holds(root, c.Dir) || holds(c.Dir, root) && !holds(filepath.Join(c.Dir, FilesFolder), root) {
-			l.faults = append(l.faults, fmt.Errorf("file_roots has %s, where the node has its keys (%s); name a folder beside it", root, c.Dir))
+			l.faults = append(l.faults, fmt.Errorf("file_roots includes %s, which would expose the node's keys (%s); choose a different directory", root, c.Dir))
 		}
 	}
 	c.FileRoots = strings.Join(roots, ",")

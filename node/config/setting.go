@@ -59,27 +59,27 @@ func identity() []setting {
 		},
 		{
 			key: "cluster", flag: "cluster", def: "signalbox",
-			help:  "Name of the cluster that this node founds, as people see it.",
+			help:  "Display name of the cluster that this node creates.",
 			field: func(c *Config) value { return textValue{&c.Cluster, checkName} },
 		},
 		{
 			key: "roles", flag: "roles", def: "server,scheduler",
-			help:  "What this node does for the cluster, separated by commas. server: it answers requests and does the runs of jobs. scheduler: it may lead the scheduler, which one node at a time does. Without server it hands all requests on to other nodes.",
+			help:  "Comma-separated roles of this node. server: handles requests and runs jobs. scheduler: can be elected scheduler leader (one node leads at a time). A node without the server role forwards all requests to other nodes.",
 			field: func(c *Config) value { return textValue{&c.Roles, checkRoles} },
 		},
 		{
 			key: "odb", flag: "odb", def: "sqlite:odb.sqlite",
-			help:  "Where the operational database is: sqlite: and a file (a relative path starts in the node's folder), or replicated: the nodes keep it themselves, without a database server, or postgres:// or mysql:// with USER:PASSWORD@HOST:PORT/DATABASE, or oracle:// with USER:PASSWORD@HOST:PORT/SERVICE.",
+			help:  "Location of the operational database (ODB). Use sqlite:FILE (a relative path is resolved against the data directory), replicated (stored on the nodes, with no database server), postgres:// or mysql:// followed by USER:PASSWORD@HOST:PORT/DATABASE, or oracle://USER:PASSWORD@HOST:PORT/SERVICE.",
 			field: func(c *Config) value { return textValue{&c.ODB, checkODB} },
 		},
 		{
 			key: "log_level", flag: "log-level", def: "info",
-			help:  "How much is logged: debug, info, warn or error.",
+			help:  "Minimum log level: debug, info, warn or error.",
 			field: func(c *Config) value { return textValue{&c.LogLevel, oneOf("debug", "info", "warn", "error")} },
 		},
 		{
 			key: "log_format", flag: "log-format", def: "text",
-			help:  "How it is logged: text for people, json for log collectors.",
+			help:  "Log format: text (human-readable) or json (for log collectors).",
 			field: func(c *Config) value { return textValue{&c.LogFormat, oneOf("text", "json")} },
 		},
 	}
@@ -89,29 +89,29 @@ func ports() []setting {
 	return []setting{
 		{
 			key: "traffic", flag: "traffic", def: ":11223",
-			help:  "Address of the traffic port, where clients call channels. Port 0 picks a free one.",
+			help:  "Listen address of the traffic port, where clients call channels. Port 0 selects a free port.",
 			field: func(c *Config) value { return textValue{&c.Traffic, checkAddress} },
 		},
 		{
-			key: "traffic_tls_cert", help: "PEM file with the certificate (and its chain) of the traffic port, read again when it changes. Without any certificate the port speaks plain HTTP.",
+			key: "traffic_tls_cert", help: "PEM file with the certificate chain for the traffic port. It is reloaded when it changes. If no certificate is configured, the port serves plain HTTP.",
 			field: func(c *Config) value { return textValue{&c.TrafficTLSCert, anyText} },
 		},
 		{
-			key: "traffic_tls_key", help: "PEM file with the key of traffic_tls_cert; it may be the same file.",
+			key: "traffic_tls_key", help: "PEM file with the private key for traffic_tls_cert. Both settings can name the same file.",
 			field: func(c *Config) value { return textValue{&c.TrafficTLSKey, anyText} },
 		},
 		{
-			key: "traffic_tls_folder", help: "Folder with more certificates and their keys, PEM files of any names in it or in folders of it, such as /etc/letsencrypt/live. Each client gets that of the host it asks for.",
+			key: "traffic_tls_folder", help: "Directory of additional certificates and keys, such as /etc/letsencrypt/live. PEM files in it and its subdirectories can have any name. The certificate is selected by the host name that the client requests (SNI).",
 			field: func(c *Config) value { return textValue{&c.TrafficTLSFolder, anyText} },
 		},
 		{
 			key:   "proxy_protocol",
-			help:  "Addresses or networks of balancers, separated by commas, that begin each connection to the traffic port with a header of the PROXY protocol (v1 or v2), which tells the client's address. They must, and nobody else may.",
+			help:  "Comma-separated addresses or networks of load balancers that send a PROXY protocol header (v1 or v2) with the client's address. Connections to the traffic port from these addresses must start with the header; other connections must not.",
 			field: func(c *Config) value { return textValue{&c.ProxyProtocol, checkProxies} },
 		},
 		{
 			key: "control", flag: "control", def: ":8183",
-			help:  "Address of the control port: the admin API, always TLS. Port 0 picks a free one.",
+			help:  "Listen address of the control port, which serves the admin API over TLS. Port 0 selects a free port.",
 			field: func(c *Config) value { return textValue{&c.Control, checkAddress} },
 		},
 	}
@@ -122,37 +122,37 @@ func network() []setting {
 	return []setting{
 		{
 			key: "gossip", flag: "gossip", def: ":7946",
-			help:  "Address of the gossip port (UDP and TCP), by which nodes hear of each other. Port 0 picks a free one, and so does the node when it is not set and the usual port is taken. Not set, it keeps to loopback when control does.",
+			help:  "Listen address of the gossip port (UDP and TCP), which nodes use to track each other. Port 0 selects a free port. If unset, the node uses a free port when the default one is in use, and listens only on loopback if control does.",
 			field: func(c *Config) value { return textValue{&c.Gossip, checkAddress} },
 		},
 		{
 			key: "advertise", flag: "advertise",
-			help:  "Address (without a port) by which other nodes reach this one. Empty: the first address of the box.",
+			help:  "Address (without a port) at which other nodes reach this node. If empty, the host's first address is used.",
 			field: func(c *Config) value { return textValue{&c.Advertise, checkIP} },
 		},
 		{
 			key:   "floating_address",
-			help:  "Address with its network, such as 10.0.0.100/24, that one ready node of the cluster has at a time, so that clients need to know no other. Set the same on every node; an interface may follow (10.0.0.100/24 eth0), else it is the one in that network. Only on Linux; the service needs more rights for it, which signalbox config rights gives.",
+			help:  "Virtual IP address with prefix length, such as 10.0.0.100/24. One ready node holds it at a time, so clients need only this address. Set the same value on every node. An interface name may follow (10.0.0.100/24 eth0); the default is the interface in that network. Linux only. The service needs additional capabilities, which signalbox config rights grants.",
 			field: func(c *Config) value { return textValue{&c.FloatingAddress, checkFloating} },
 		},
 		{
 			key: "network", def: "wired", shared: true,
-			help:  "What lies between the nodes: wired, radio (slow or lossy links, VPN), or bench (one box, tests).",
+			help:  "Type of network between the nodes: wired, radio (slow or lossy links, VPNs) or bench (a single host, for tests).",
 			field: func(c *Config) value { return textValue{&c.Network, oneOf("wired", "radio", "bench")} },
 		},
 		{
 			key: "gossip_udp", def: "true",
-			help:  "Gossip by UDP as well. Set it to false where UDP is not allowed: then all goes by TCP, and a dead node is noticed a little later.",
+			help:  "Use UDP for gossip in addition to TCP. Set to false if UDP is blocked; gossip then uses only TCP and detects a failed node slightly later.",
 			field: func(c *Config) value { return boolValue{&c.GossipUDP} },
 		},
 		{
 			key: "encrypt_requests", def: "true",
-			help:  "Encrypt the requests that nodes hand on to each other. Set it to false on every node where you trust the network between them: it spares processor time. Between two nodes that differ they are encrypted.",
+			help:  "Encrypt requests that are forwarded between nodes. On a trusted network, set to false on every node to save CPU time. Requests between two nodes are encrypted if either node enables this.",
 			field: func(c *Config) value { return boolValue{&c.EncryptRequests} },
 		},
 		{
 			key: "announce", def: "true",
-			help:  "Announce the node on the local network (UDP port 7947), so that signalbox join --discover finds the cluster. A node whose control port only its own box reaches announces nothing, whatever is set.",
+			help:  "Announce the node on the local network (UDP port 7947) so that signalbox join --discover can find the cluster. A node whose control port is reachable only from its own host never announces itself.",
 			field: func(c *Config) value { return boolValue{&c.Announce} },
 		},
 	}
@@ -163,37 +163,37 @@ func requests() []setting {
 	return []setting{
 		{
 			key: "max_header", def: "64KiB", shared: true,
-			help:  "Largest header of a request; a larger one is refused with 431.",
+			help:  "Maximum size of the request headers. Larger headers are rejected with status 431.",
 			field: func(c *Config) value { return sizeValue{&c.MaxHeader, 4 << 10, 16 << 20} },
 		},
 		{
 			key: "read_header_timeout", def: "10s", shared: true,
-			help:  "Longest time that a client may take to send a request's header.",
+			help:  "Maximum time for a client to send the request headers.",
 			field: func(c *Config) value { return durationValue{&c.ReadHeaderTimeout, 100 * time.Millisecond, time.Hour} },
 		},
 		{
 			key: "idle_timeout", def: "11m", shared: true,
-			help:  "How long the traffic port keeps a connection that is not used; longer than the balancer before it does (Google's: 10m), or that one answers 502 now and then.",
+			help:  "How long the traffic port keeps an idle connection open. Set it higher than the idle timeout of any load balancer in front (10m for Google's), or the load balancer will occasionally return 502.",
 			field: func(c *Config) value { return durationValue{&c.IdleTimeout, time.Second, 24 * time.Hour} },
 		},
 		{
 			key: "body_timeout", def: "30s", shared: true,
-			help:  "How long a client may pause while it sends a request's body; then the request fails.",
+			help:  "Maximum pause while a client sends a request body. After a longer pause, the request fails.",
 			field: func(c *Config) value { return durationValue{&c.BodyTimeout, time.Second, 24 * time.Hour} },
 		},
 		{
 			key: "answer_timeout", def: "1m", shared: true,
-			help:  "How long a client may take for 64 KiB of an answer before its connection ends.",
+			help:  "Maximum time for a client to read each 64 KiB of a response. Slower connections are closed.",
 			field: func(c *Config) value { return durationValue{&c.AnswerTimeout, time.Second, 24 * time.Hour} },
 		},
 		{
 			key: "half_close", def: "false", shared: true,
-			help:  "Whether a client that closes its sending side after a GET, HEAD or OPTIONS request still gets the response. Otherwise the request is canceled. Other methods always run to their end.",
+			help:  "Send the response even if the client half-closes the connection after a GET, HEAD or OPTIONS request. If false, such a request is canceled. Other methods always run to completion.",
 			field: func(c *Config) value { return boolValue{&c.HalfClose} },
 		},
 		{
 			key: "drain_timeout", def: "30s", shared: true,
-			help:  "How long a node that stops waits for the requests in flight.",
+			help:  "How long a node waits for in-flight requests during shutdown.",
 			field: func(c *Config) value { return durationValue{&c.DrainTimeout, 0, time.Hour} },
 		},
 	}
@@ -203,42 +203,42 @@ func limits() []setting {
 	return []setting{
 		{
 			key: "service_timeout", def: "30s", shared: true,
-			help:  "Longest time of a call to a service that names no time of its own.",
+			help:  "Timeout for calls to services that do not set their own.",
 			field: func(c *Config) value { return durationValue{&c.ServiceTimeout, time.Millisecond, 24 * time.Hour} },
 		},
 		{
 			key: "service_memory", def: "32MiB", shared: true,
-			help:  "Memory that one virtual machine of a deployed service may use; a call that needs more is stopped. An input may have half of it at most.",
+			help:  "Memory limit for each virtual machine of a deployed service. A call that exceeds it is stopped. The input of a call is limited to half of this size.",
 			field: func(c *Config) value { return sizeValue{&c.ServiceMemory, 4 << 20, 4 << 30} },
 		},
 		{
 			key: "service_vms", def: "64", shared: true,
-			help:  "Calls that one deployed package runs at a time, each in a virtual machine; more wait.",
+			help:  "Maximum number of concurrent calls per deployed package. Each call runs in its own virtual machine; additional calls wait.",
 			field: func(c *Config) value { return intValue{&c.ServiceVMs, 1, 100_000} },
 		},
 		{
 			key: "service_vms_total", def: "256", shared: true,
-			help:  "Calls that all deployed packages run at a time; more wait, and so they do when the box has no memory for so many. At least service_vms.",
+			help:  "Maximum number of concurrent calls across all deployed packages. Calls wait when this limit is reached or the host has too little memory for more. Must be at least service_vms.",
 			field: func(c *Config) value { return intValue{&c.ServiceVMsTotal, 1, 100_000} },
 		},
 		{
 			key: "data_folder", def: "data",
-			help:  "Folder of the SQLite files that services use by name (a relative path starts in the node's folder). Nodes of one box may share it.",
+			help:  "Directory of the SQLite files that services use by name. A relative path is resolved against the data directory. Nodes on the same host can share it.",
 			field: func(c *Config) value { return textValue{&c.DataFolder, checkPath} },
 		},
 		{
 			key:   "file_roots",
-			help:  "Folders on this box whose files outgoing connections of type folder may use, and all below them, separated by commas. DIR/files is always one of them.",
+			help:  "Comma-separated directories on this host that outgoing connections of type folder can access, including their subdirectories. DIR/files is always allowed.",
 			field: func(c *Config) value { return textValue{&c.FileRoots, anyText} },
 		},
 		{
 			key: "deploy_folder", def: "true",
-			help:  "Watch the folder deploy in the node's folder and deploy every package that changes there.",
+			help:  "Watch the deploy folder in the data directory and deploy each package that changes.",
 			field: func(c *Config) value { return boolValue{&c.DeployFolder} },
 		},
 		{
 			key: "deploy_every", def: "1s",
-			help:  "How often the folder deploy is looked at.",
+			help:  "How often the deploy folder is checked for changes.",
 			field: func(c *Config) value { return durationValue{&c.DeployEvery, 50 * time.Millisecond, time.Hour} },
 		},
 	}

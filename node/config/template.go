@@ -10,12 +10,12 @@ import (
 	"strings"
 )
 
-const templateHead = `# Settings of this Signalbox node: what one box has for itself. All that a cluster
-# shares (channels, services, connections, credentials) is in its database.
+const templateHead = `# Local settings of this Signalbox node. Everything that the cluster shares
+# (channels, services, connections, credentials) is stored in its database.
 #
-# A flag wins over an environment variable, that over this file, that over the
-# default. A line that starts with # is not set and shows the default. The
-# commands "signalbox config check" and "signalbox config print" read this file.
+# Order of precedence: flag, environment variable, this file, default.
+# A setting that is commented out shows its default. To inspect this file, run
+# "signalbox config check" or "signalbox config print".
 `
 
 // settingsTemplate returns a settings file that explains every setting. Those in values
@@ -27,7 +27,7 @@ func settingsTemplate(values map[string]string) ([]byte, error) {
 	b.WriteString(templateHead)
 	for key := range values {
 		if !isSetting(key) {
-			faults = append(faults, fmt.Errorf("there is no setting %q%s", key, didYouMean(key)))
+			faults = append(faults, fmt.Errorf("unknown setting %q%s", key, didYouMean(key)))
 		}
 	}
 	for _, s := range settings() {
@@ -83,7 +83,7 @@ func quote(s string) string {
 func WriteTemplate(dir string, values map[string]string) error {
 	text, err := settingsTemplate(values)
 	if err != nil {
-		return fmt.Errorf("make settings: %w", err)
+		return fmt.Errorf("generate settings: %w", err)
 	}
 	path := filepath.Join(dir, FileName)
 	if _, err := os.Stat(path); err == nil {

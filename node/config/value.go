@@ -46,7 +46,7 @@ func (v boolValue) set(text string) error {
 	case "false", "0", "no", "off":
 		*v.p = false
 	default:
-		return fmt.Errorf("is %q; true or false is needed", text)
+		return fmt.Errorf("is %q; expected true or false", text)
 	}
 	return nil
 }
@@ -61,7 +61,7 @@ func (v intValue) String() string { return strconv.Itoa(*v.p) }
 func (v intValue) set(text string) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < v.min || n > v.max {
-		return fmt.Errorf("is %q; a whole number from %d to %d is needed", text, v.min, v.max)
+		return fmt.Errorf("is %q; expected an integer from %d to %d", text, v.min, v.max)
 	}
 	*v.p = n
 	return nil
@@ -77,7 +77,7 @@ func (v durationValue) String() string { return shortDuration(*v.p) }
 func (v durationValue) set(text string) error {
 	d, err := time.ParseDuration(text)
 	if err != nil || d < v.min || d > v.max {
-		return fmt.Errorf("is %q; a length of time from %s to %s is needed, such as 250ms, 2s or 1h30m", text, shortDuration(v.min), shortDuration(v.max))
+		return fmt.Errorf("is %q; expected a duration from %s to %s, such as 250ms, 2s or 1h30m", text, shortDuration(v.min), shortDuration(v.max))
 	}
 	*v.p = d
 	return nil
@@ -105,7 +105,7 @@ func (v sizeValue) String() string { return formatSize(*v.p) }
 func (v sizeValue) set(text string) error {
 	n, err := parseSize(text)
 	if err != nil || n < v.min || n > v.max {
-		return fmt.Errorf("is %q; a size from %s to %s is needed, such as 65536, 64KiB or 1MiB", text, formatSize(v.min), formatSize(v.max))
+		return fmt.Errorf("is %q; expected a size from %s to %s, such as 65536, 64KiB or 1MiB", text, formatSize(v.min), formatSize(v.max))
 	}
 	*v.p = n
 	return nil
@@ -148,7 +148,7 @@ func anyText(string) error { return nil }
 
 func checkPath(s string) error {
 	if strings.TrimSpace(s) == "" || strings.ContainsRune(s, 0) {
-		return errors.New("is no path; the path of a folder is needed")
+		return errors.New("is not a valid path; expected the path of a directory")
 	}
 	return nil
 }
@@ -156,7 +156,7 @@ func checkPath(s string) error {
 func oneOf(words ...string) func(string) error {
 	return func(s string) error {
 		if !slices.Contains(words, s) {
-			return fmt.Errorf("is %q; one of %s is needed", s, strings.Join(words, ", "))
+			return fmt.Errorf("is %q; expected one of %s", s, strings.Join(words, ", "))
 		}
 		return nil
 	}
@@ -167,7 +167,7 @@ const maxName = 63
 func checkName(s string) error {
 	bad := strings.ContainsFunc(s, func(r rune) bool { return !isNameRune(r) })
 	if s == "" || len(s) > maxName || bad || strings.ContainsAny(s[:1], "-_.") {
-		return fmt.Errorf("is %q; a name of at most %d letters, digits and any of . _ - is needed, starting with a letter or a digit", s, maxName)
+		return fmt.Errorf("is %q; expected a name of at most %d characters (letters, digits, . _ -) that starts with a letter or digit", s, maxName)
 	}
 	return nil
 }
@@ -180,7 +180,7 @@ func checkAddress(s string) error {
 	host, port, err := net.SplitHostPort(s)
 	_, perr := strconv.ParseUint(port, 10, 16)
 	if err != nil || perr != nil || strings.ContainsAny(host, " /") {
-		return fmt.Errorf("is %q; an address such as :11223, 127.0.0.1:11223 or [::1]:11223 is needed", s)
+		return fmt.Errorf("is %q; expected an address such as :11223, 127.0.0.1:11223 or [::1]:11223", s)
 	}
 	return nil
 }
@@ -193,7 +193,7 @@ func checkODB(s string) error {
 		return err
 	}
 	if strings.ContainsAny(dsn.File, "?#") {
-		return errors.New("has options; sqlite: and a plain file is needed, such as sqlite:odb.sqlite")
+		return errors.New("must not have options; expected sqlite:FILE, such as sqlite:odb.sqlite")
 	}
 	return nil
 }
@@ -214,7 +214,7 @@ func hideCredentials(s string) string {
 // checkIP takes an IP address or nothing.
 func checkIP(text string) error {
 	if text != "" && net.ParseIP(text) == nil {
-		return fmt.Errorf("is %q; an IP address such as 192.168.1.10, or nothing, is needed", text)
+		return fmt.Errorf("is %q; expected an IP address such as 192.168.1.10, or an empty value", text)
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ type Quick interface {
 
 // On names the connection of an operation. Every struct of arguments embeds it.
 type On struct {
-	Connection string `json:"connection" help:"Name of the outgoing definition."`
+	Connection string `json:"connection" help:"Name of the outgoing connection."`
 }
 
 // Target implements [Arguments].
@@ -70,7 +70,7 @@ func Do[L any, A Arguments, R any](name, help string, run func(ctx context.Conte
 				}
 			}
 			if (*args).Target() == "" {
-				return nil, WrongArgs(name, "", errors.New("connection is missing"))
+				return nil, WrongArgs(name, "", errors.New("connection is required"))
 			}
 			if r, ok := any(args).(Reader); ok {
 				if err := r.Read(name); err != nil {
@@ -92,7 +92,7 @@ func Do[L any, A Arguments, R any](name, help string, run func(ctx context.Conte
 
 // WrongArgs is the error of arguments that can never work.
 func WrongArgs(operation, connection string, err error) *service.Error {
-	e := service.Errorf(http.StatusInternalServerError, service.CodeArguments, "the arguments of %s are wrong: %v", operation, err)
+	e := service.Errorf(http.StatusInternalServerError, service.CodeArguments, "invalid arguments for %s: %v", operation, err)
 	e.Details = map[string]any{"connection": connection}
 	return e
 }

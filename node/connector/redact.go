@@ -49,7 +49,7 @@ func Stopped(ctx context.Context, name string) *service.Error {
 	}
 	e.Details = details
 	if e.Code == service.CodeTimeout {
-		e.Message = name + " did not answer in time"
+		e.Message = name + " did not respond in time"
 	}
 	return &e
 }

@@ -60,7 +60,7 @@ func isPartnerURL(text string) bool {
 // they must be sealed like those of any other file.
 func Documents(partnerURL string) ([]odb.Document, error) {
 	if !isPartnerURL(partnerURL) {
-		return nil, fmt.Errorf("the partner's address is %q; one such as http://127.0.0.1:11224 is needed", partnerURL)
+		return nil, fmt.Errorf("the partner's address is %q; expected a URL such as http://127.0.0.1:11224", partnerURL)
 	}
 	names, err := fs.Glob(files, "definitions/*.yaml")
 	if err != nil {

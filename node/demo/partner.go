@@ -55,7 +55,7 @@ func (p *Partner) failing(h http.HandlerFunc) http.HandlerFunc {
 			h(w, r)
 			return
 		}
-		refuse(w, http.StatusServiceUnavailable, "out of service, as it was told to be")
+		refuse(w, http.StatusServiceUnavailable, "simulated outage")
 	}
 }
 
@@ -80,7 +80,7 @@ func (p *Partner) create(w http.ResponseWriter, r *http.Request) {
 	}
 	s, status := p.book.add(req)
 	if status == http.StatusConflict {
-		refuse(w, status, "reference "+req.Reference+" is already booked with other contents")
+		refuse(w, status, "reference "+req.Reference+" is already booked with different contents")
 		return
 	}
 	w.Header().Set("Location", "/v1/shipments/"+s.ID)
@@ -90,7 +90,7 @@ func (p *Partner) create(w http.ResponseWriter, r *http.Request) {
 func (p *Partner) get(w http.ResponseWriter, r *http.Request) {
 	s, ok := p.book.find(r.PathValue("id"))
 	if !ok {
-		refuse(w, http.StatusNotFound, "there is no such shipment")
+		refuse(w, http.StatusNotFound, "shipment not found")
 		return
 	}
 	answer(w, http.StatusOK, s)
@@ -108,7 +108,7 @@ func (p *Partner) simulate(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if req.Fail == nil || *req.Fail < 0 || *req.Fail > maxFailures {
-		refuse(w, http.StatusUnprocessableEntity, "fail: a number from 0 to "+strconv.Itoa(maxFailures)+" is needed")
+		refuse(w, http.StatusUnprocessableEntity, "fail: expected a number from 0 to "+strconv.Itoa(maxFailures))
 		return
 	}
 	p.mu.Lock()
@@ -124,17 +124,17 @@ func read(w http.ResponseWriter, r *http.Request, v any) bool {
 	err := d.Decode(v)
 	if err == nil {
 		if _, end := d.Token(); !errors.Is(end, io.EOF) {
-			err = errors.New("there is text after the end of the object")
+			err = errors.New("unexpected data after the JSON object")
 		}
 	}
 	if err == nil {
 		return true
 	}
 	if _, tooLarge := errors.AsType[*http.MaxBytesError](err); tooLarge {
-		refuse(w, http.StatusRequestEntityTooLarge, fmt.Sprintf("the body has more than %d bytes", maxPartnerBody))
+		refuse(w, http.StatusRequestEntityTooLarge, fmt.Sprintf("the body is larger than %d bytes", maxPartnerBody))
 		return false
 	}
-	refuse(w, http.StatusBadRequest, "the body is not the JSON object that is needed: "+err.Error())
+	refuse(w, http.StatusBadRequest, "the body is not the expected JSON object: "+err.Error())
 	return false
 }
 
@@ -146,7 +146,7 @@ func refuse(w http.ResponseWriter, status int, reasons ...string) {
 func answer(w http.ResponseWriter, status int, v any) {
 	text, err := json.Marshal(v)
 	if err != nil {
-		http.Error(w, "the answer cannot be written", http.StatusInternalServerError)
+		http.Error(w, "cannot encode the response", http.StatusInternalServerError)
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")

@@ -57,7 +57,7 @@ func (r shipmentRequest) faults() []string {
 	var out []string
 	need := func(name, value string) {
 		if strings.TrimSpace(value) == "" || len(value) > 200 {
-			out = append(out, name+": a text of 1 to 200 characters is needed")
+			out = append(out, name+": expected a string of 1 to 200 characters")
 		}
 	}
 	need("reference", r.Reference)
@@ -66,15 +66,15 @@ func (r shipmentRequest) faults() []string {
 	need("ship_to.city", r.ShipTo.City)
 	need("ship_to.postcode", r.ShipTo.Postcode)
 	if !countryCode.MatchString(r.ShipTo.Country) {
-		out = append(out, "ship_to.country: a country code of two capital letters is needed")
+		out = append(out, "ship_to.country: expected a country code of two uppercase letters")
 	}
 	if len(r.Items) == 0 || len(r.Items) > maxItems {
-		return append(out, fmt.Sprintf("items: 1 to %d are needed", maxItems))
+		return append(out, fmt.Sprintf("items: expected 1 to %d items", maxItems))
 	}
 	for i, it := range r.Items {
 		need(fmt.Sprintf("items[%d].sku", i), it.SKU)
 		if !quantity.MatchString(it.Quantity) || strings.Trim(it.Quantity, "0.") == "" {
-			out = append(out, fmt.Sprintf("items[%d].quantity: a positive number is needed", i))
+			out = append(out, fmt.Sprintf("items[%d].quantity: expected a positive number", i))
 		}
 	}
 	return out

@@ -79,7 +79,7 @@ func (c *Cache) Archive(ctx context.Context, hash string) ([]byte, error) {
 		return nil, err
 	}
 	if !fits(pkg.Archive, hash) {
-		return nil, odb.Errorf(odb.Internal, "fetch package", pkg.Name, "the ODB's archive %.12s is damaged", hash)
+		return nil, odb.Errorf(odb.Internal, "fetch package", pkg.Name, "the archive %.12s in the ODB is corrupt", hash)
 	}
 	c.add(ctx, hash, pkg.Archive)
 	return pkg.Archive, nil
@@ -111,7 +111,7 @@ func (c *Cache) read(ctx context.Context, hash string) ([]byte, bool) {
 	case err == nil && fits(archive, hash):
 		return archive, true
 	case err == nil:
-		err = errors.Join(errors.New("it is cut or damaged"), os.Remove(path))
+		err = errors.Join(errors.New("the file is truncated or corrupt"), os.Remove(path))
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, false
 	}
@@ -138,7 +138,7 @@ func (c *Cache) Keep(ctx context.Context, hashes map[string]bool) error {
 			err = c.sync(hash)
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("keep package %.12s: %w", hash, err))
+			errs = append(errs, fmt.Errorf("store package %.12s: %w", hash, err))
 		}
 	}
 	return errors.Join(append(errs, c.prune(hashes))...)

@@ -100,7 +100,7 @@ func usedElsewhere(snap *odb.Snapshot, changes []odb.Change) []quickjs.Message {
 			continue
 		}
 		if by := snap.Referrers("service", c.Name); len(by) > 0 {
-			out = append(out, quickjs.Message{Text: fmt.Sprintf("the package no longer has the service %s, to which %s refers", c.Name, by[0].Key())})
+			out = append(out, quickjs.Message{Text: fmt.Sprintf("the package no longer contains the service %s, which %s refers to", c.Name, by[0].Key())})
 		}
 	}
 	return out
@@ -114,7 +114,7 @@ func runnableOf(src *Source) (quickjs.Source, error) {
 		return out, err
 	}
 	if out.Settings, err = json.Marshal(settings); err != nil {
-		return out, src.invalid("the settings in %s: %w", settingsFile, err)
+		return out, src.invalid("invalid settings in %s: %w", settingsFile, err)
 	}
 	return out, nil
 }

@@ -86,11 +86,11 @@ type StaleError struct {
 func (e *StaleError) Error() string {
 	switch {
 	case e.Base == "":
-		return fmt.Sprintf("the package %s is there already, at version %.12s", e.Package, e.Current)
+		return fmt.Sprintf("the package %s already exists at version %.12s", e.Package, e.Current)
 	case e.Current == "":
-		return fmt.Sprintf("the package %s is not in force any more; the edit began from version %.12s", e.Package, e.Base)
+		return fmt.Sprintf("the package %s is no longer deployed; the edit was based on version %.12s", e.Package, e.Base)
 	}
-	return fmt.Sprintf("the package %s is at version %.12s now; the edit began from %.12s", e.Package, e.Current, e.Base)
+	return fmt.Sprintf("the package %s is now at version %.12s; the edit was based on %.12s", e.Package, e.Current, e.Base)
 }
 
 // stale reports the first package of which another version is in force than the
@@ -286,7 +286,7 @@ func planServices(snap *odb.Snapshot, pkgs []odb.Package) ([]odb.Change, Result,
 		before := len(changes)
 		for _, name := range pkg.Services {
 			if other, twice := offered[name]; twice {
-				faults.Add("", "the service %s is in package %s and in package %s", name, other, pkg.Name)
+				faults.Add("", "the service %s is defined in both package %s and package %s", name, other, pkg.Name)
 				continue
 			}
 			offered[name] = pkg.Name
@@ -314,9 +314,9 @@ func serviceChange(snap *odb.Snapshot, name string, pkg odb.Package) (*odb.Chang
 		old, _ := odb.Find[*odb.ServiceSpec](snap, "service", name)
 		switch {
 		case old.Engine != pkg.Engine:
-			return nil, fmt.Errorf("the service %s is compiled into the node; give the new one another name", name)
+			return nil, fmt.Errorf("the service %s is compiled into the node; rename the new service", name)
 		case old.Package != pkg.Name:
-			return nil, fmt.Errorf("the service %s belongs to package %s; give it another name or remove it there first", name, old.Package)
+			return nil, fmt.Errorf("the service %s belongs to package %s; rename it, or remove it from that package first", name, old.Package)
 		case old.Hash == pkg.Hash:
 			return nil, nil
 		}

@@ -38,7 +38,7 @@ func newManager(cfg Config, mods *modules, log *slog.Logger) (*Manager, error) {
 		}
 		for _, name := range p.Names() {
 			if other, twice := m.compiled[name]; twice {
-				return nil, fmt.Errorf("register compiled-in services: %s is in %s and in %s", name, other.Module().Package(), module.Package())
+				return nil, fmt.Errorf("register compiled-in services: %s is defined in both %s and %s", name, other.Module().Package(), module.Package())
 			}
 			m.compiled[name] = p
 		}
@@ -118,7 +118,7 @@ func (m *Manager) find(ctx context.Context, def odb.Named[*odb.ServiceSpec]) (*s
 	if def.S.Engine == "go" {
 		p, ok := m.compiled[def.Name]
 		if !ok {
-			return nil, fmt.Errorf("the binary of this node has no service %s; update the node or delete the definition", def.Name)
+			return nil, fmt.Errorf("this node's binary has no service %s; upgrade the node or delete the definition", def.Name)
 		}
 		return p, nil
 	}

@@ -81,7 +81,7 @@ func (m *modules) load(ctx context.Context, src Source, hash string) (*service.P
 	var raw json.RawMessage
 	if settings != nil {
 		if raw, err = json.Marshal(settings); err != nil {
-			return nil, src.invalid("the settings in %s: %w", settingsFile, err)
+			return nil, src.invalid("invalid settings in %s: %w", settingsFile, err)
 		}
 	}
 	module, err := m.engine.Load(ctx, quickjs.Source{Name: src.Name, Hash: hash, Files: src.Files, Settings: raw, Stored: src.stored})

@@ -34,7 +34,7 @@ func (c *Cache) PutBack(ctx context.Context, snap *odb.Snapshot, by string) (los
 		}
 		switch {
 		case err != nil:
-			errs = append(errs, fmt.Errorf("put package %s at %.12s back into the ODB: %w", p.Name, hash, err))
+			errs = append(errs, fmt.Errorf("restore package %s at %.12s to the ODB: %w", p.Name, hash, err))
 		case p.Archive != nil:
 			c.log.WarnContext(ctx, "package was missing in the ODB and is put back", "package", p.Name, "hash", hash, "services", len(p.Services))
 			continue

@@ -67,7 +67,7 @@ func FindPackages(paths ...string) ([]Found, error) {
 			continue
 		}
 		if other, twice := names[found.Name]; twice {
-			errs = append(errs, readFault(p, "its name %s is also that of %s; name one of them otherwise in %s", found.Name, other, settingsFile))
+			errs = append(errs, readFault(p, "the package name %s is also used by %s; rename one of them in %s", found.Name, other, settingsFile))
 			continue
 		}
 		names[found.Name] = p
@@ -117,7 +117,7 @@ func packagePath(p string) (string, error) {
 				return stem + ext, nil
 			}
 		}
-		return "", readFault(p, "it is a test, and %s is not beside it", filepath.Base(stem)+".ts")
+		return "", readFault(p, "it is a test file, but %s is not in the same directory", filepath.Base(stem)+".ts")
 	}
 	return abs, nil
 }
@@ -143,7 +143,7 @@ func readPackage(abs, given string) (Found, error) {
 	root, shown := abs, given
 	if !info.IsDir() {
 		if !info.Mode().IsRegular() || !isSource(abs) {
-			return Found{}, readFault(given, "it is neither a .ts or .js file nor a folder with such files")
+			return Found{}, readFault(given, "expected a .ts or .js file, or a directory that contains such files")
 		}
 		root, shown = filepath.Dir(abs), filepath.Dir(given)
 	}
@@ -203,7 +203,7 @@ func (r *reader) folder() error {
 			return nil
 		}
 	}
-	return readFault(r.given, "it has no .ts or .js file at its root or in src%s", r.inner())
+	return readFault(r.given, "no .ts or .js files found in its root or in src%s", r.inner())
 }
 
 // inner says which packages a folder without sources holds, for its message.
@@ -218,7 +218,7 @@ func (r *reader) inner() string {
 	if len(dirs) == 0 {
 		return ""
 	}
-	return fmt.Sprintf(". Each folder in it is a package of its own (%s): name those, for example %s", strings.Join(dirs, ", "), filepath.Join(r.given, "*"))
+	return fmt.Sprintf(". Its subdirectories are separate packages (%s); specify those instead, for example %s", strings.Join(dirs, ", "), filepath.Join(r.given, "*"))
 }
 
 func (r *reader) visit(name string, d fs.DirEntry, err error) error {
@@ -253,13 +253,13 @@ func (r *reader) file(name string) error {
 		return readError(shown, err)
 	}
 	if !info.Mode().IsRegular() {
-		return readFault(shown, "it is not a plain file; a package holds files, and links only to files of its own folder")
+		return readFault(shown, "not a regular file; a package can contain only files and links to files in its own directory")
 	}
 	if len(r.files) == maxFiles {
 		return readFault(r.given, "it has more than %d files", maxFiles)
 	}
 	if r.size += info.Size(); r.size > maxPackage {
-		return readFault(r.given, "its files up to %s have more than %d bytes, the most that a package may have", name, maxPackage)
+		return readFault(r.given, "the package exceeds the size limit at %s; the limit is %d bytes", name, maxPackage)
 	}
 	f, err := r.root.Open(name)
 	if err != nil {

@@ -78,7 +78,7 @@ func (s *Source) Check() (map[string]any, error) {
 		size += len(text)
 	}
 	if size > maxPackage {
-		return nil, s.invalid("its files have %d bytes; at most %d are allowed", size, maxPackage)
+		return nil, s.invalid("its files total %d bytes; the limit is %d", size, maxPackage)
 	}
 	return file.Settings, nil
 }

@@ -16,7 +16,7 @@ func (m *Manager) Then(ctx context.Context, name, hash string) (*service.Registr
 	const op = "call earlier version"
 	pkg, err := m.code.store.Package(ctx, hash)
 	if odb.KindOf(err) == odb.NotFound {
-		return nil, odb.Errorf(odb.NotFound, op, name, "its code of then (%.12s) is not kept any more: the retention of the ODB has removed it; send it to the version of now", hash)
+		return nil, odb.Errorf(odb.NotFound, op, name, "its original version (%.12s) has been removed by ODB retention; resend the message to the current version", hash)
 	}
 	if err != nil {
 		return nil, err

@@ -166,7 +166,7 @@ func (w *Watcher) deploy(ctx context.Context, name string, sources []Source, err
 	if odb.KindOf(err) == odb.Unavailable && ctx.Err() == nil {
 		w.away = true
 		w.log.WarnContext(ctx, "package of the deploy folder waits for the ODB", "package", name, "error", err)
-		w.report(ctx, name, failedSuffix, "the ODB is away; the package is deployed when it is back\n")
+		w.report(ctx, name, failedSuffix, "the ODB is unavailable; the package will be deployed when it recovers\n")
 		return
 	}
 	if w.cfg.OnDeploy != nil {

@@ -44,7 +44,7 @@ func (n *Nodes) Tell(ctx context.Context, what string) []client.NodeText {
 func (n *Nodes) Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error) {
 	v, ok := n.Nodes.View(node)
 	if !ok {
-		return nil, odb.Errorf(odb.NotFound, "make profile", "", "there is no node %s", node)
+		return nil, odb.Errorf(odb.NotFound, "collect profile", "", "node %s not found", node)
 	}
 	q := question{What: kind, Profile: true, For: d}
 	if v.Local {
@@ -55,10 +55,10 @@ func (n *Nodes) Profile(ctx context.Context, node, kind string, d time.Duration)
 	var out []byte
 	err := n.Nodes.Ask(ctx, v, path, q, &out)
 	if refusal, ok := errors.AsType[*peer.Refusal](err); ok && refusal.Status == http.StatusConflict {
-		return nil, odb.Errorf(odb.Conflict, "make profile", "", "%s", refusal.Reason)
+		return nil, odb.Errorf(odb.Conflict, "collect profile", "", "%s", refusal.Reason)
 	}
 	if err != nil {
-		return nil, odb.Errorf(odb.Unavailable, "make profile", "", "%s does not answer: %v", v.Name, err)
+		return nil, odb.Errorf(odb.Unavailable, "collect profile", "", "%s does not respond: %v", v.Name, err)
 	}
 	return out, nil
 }

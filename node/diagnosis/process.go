@@ -71,15 +71,15 @@ func (p *Process) answer(ctx context.Context, q question) ([]byte, error) {
 	case q.What == System:
 		return json.MarshalIndent(p.system(), "", "  ")
 	}
-	return nil, odb.Errorf(odb.Invalid, "look into the process", "", "there is no %.50q; profiles are %s", q.What, strings.Join(Profiles, ", "))
+	return nil, odb.Errorf(odb.Invalid, "inspect the process", "", "unknown profile %.50q; available profiles are %s", q.What, strings.Join(Profiles, ", "))
 }
 
 // cpu watches the processor for a time.
 func (p *Process) cpu(ctx context.Context, d time.Duration) ([]byte, error) {
 	if d <= 0 || d > Longest {
-		return nil, odb.Errorf(odb.Invalid, "profile the processor", "", "for %s is not possible; more than 0 and at most %s is", d, Longest)
+		return nil, odb.Errorf(odb.Invalid, "collect CPU profile", "", "the duration is %s; it must be greater than 0 and at most %s", d, Longest)
 	}
-	busy := odb.Errorf(odb.Conflict, "profile the processor", "", "another profile is being made; try again when it is done")
+	busy := odb.Errorf(odb.Conflict, "collect CPU profile", "", "another profile is being collected; try again when it has finished")
 	if !p.profiling.TryLock() {
 		return nil, busy
 	}

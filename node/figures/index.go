@@ -58,7 +58,7 @@ func seal(sums stats.Sums) []byte {
 	return append(append(binary.AppendUvarint(nil, uint64(len(totals))), totals...), sums.Pack()...)
 }
 
-var errDamaged = errors.New("kept figures are damaged")
+var errDamaged = errors.New("the stored statistics are corrupt")
 
 // unseal returns the totals, packed, and all.
 func unseal(data []byte) (totals, all []byte, err error) {
@@ -98,7 +98,7 @@ func parsePart(field, value string) (p part, err error) {
 func (a *Archive) readIndex(ctx context.Context) (*index, error) {
 	fields, err := a.hash(ctx, indexKey)
 	if err != nil {
-		return nil, fmt.Errorf("read which figures are kept: %w", err)
+		return nil, fmt.Errorf("read the statistics index: %w", err)
 	}
 	x := &index{}
 	for field, value := range fields {

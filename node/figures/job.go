@@ -24,7 +24,7 @@ const late = 2 * 60
 // Job returns the scheduler's job that adds minutes up and removes what is old.
 func (a *Archive) Job() scheduler.Own {
 	return scheduler.Own{
-		Name: "statistics", Does: "Adds the figures of minutes up to hours, days and months, and removes old ones.",
+		Name: "statistics", Does: "Aggregates per-minute statistics into hours, days and months, and deletes old data.",
 		Rule: timetable.Rule{Interval: "1h", Shift: (late + 60) * time.Second}, Do: a.AddUp,
 	}
 }
@@ -55,15 +55,15 @@ func (a *Archive) AddUp(ctx context.Context) (string, error) {
 		return "", err
 	}
 	if err := r.addHours(ctx, found); err != nil {
-		return "", fmt.Errorf("add up minutes: %w", err)
+		return "", fmt.Errorf("aggregate minutes: %w", err)
 	}
 	for _, l := range []level{days, months} {
 		if err := r.combine(ctx, l); err != nil {
-			return "", fmt.Errorf("add up days: %w", err)
+			return "", fmt.Errorf("aggregate days: %w", err)
 		}
 	}
 	if err := r.remove(ctx, found); err != nil {
-		return "", fmt.Errorf("remove old figures: %w", err)
+		return "", fmt.Errorf("delete old statistics: %w", err)
 	}
 	return r.said(), nil
 }
@@ -79,7 +79,7 @@ func (r *adding) said() string {
 		return ""
 	}
 	slices.Sort(done)
-	return "added up " + strings.Join(done, ", ")
+	return "aggregated " + strings.Join(done, ", ")
 }
 
 // minutes lists the IDs of the minutes that there are, by the hour of UTC whose key has them.
@@ -92,7 +92,7 @@ func (r *adding) minutes(ctx context.Context) (map[int64][]string, error) {
 	}
 	replies, err := r.a.do(ctx, ask...)
 	if err != nil {
-		return nil, fmt.Errorf("look for minutes: %w", err)
+		return nil, fmt.Errorf("list minutes: %w", err)
 	}
 	found := map[int64][]string{}
 	for i, reply := range replies {

@@ -3,8 +3,8 @@ package figures
 import "github.com/prometheus/client_golang/prometheus"
 
 var (
-	waitingDesc = prometheus.NewDesc("signalbox_figures_waiting", "Values of a minute each that wait in memory until Redis takes them.", nil, nil)
-	lostDesc    = prometheus.NewDesc("signalbox_figures_lost_calls_total", "Calls of services that are missing in the figures, because Redis was away for too long.", nil, nil)
+	waitingDesc = prometheus.NewDesc("signalbox_figures_waiting", "Per-minute values buffered in memory until Redis accepts them.", nil, nil)
+	lostDesc    = prometheus.NewDesc("signalbox_figures_lost_calls_total", "Service calls missing from the statistics because Redis was unavailable for too long.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -46,17 +46,17 @@ func (a *Archive) Range(ctx context.Context, q Query) Range {
 	}
 	if err != nil {
 		out = unwritten(q, s)
-		out.Notes = append(out.Notes, fmt.Sprintf("this is only what the nodes have in memory, because Redis does not answer: %v", err))
+		out.Notes = append(out.Notes, fmt.Sprintf("only data in the nodes' memory is shown because Redis does not respond: %v", err))
 		return out
 	}
 	if q.Compare != "" {
 		earlierOne, err := a.read(ctx, x, q, earlier(span{out.From.Unix(), out.To.Unix()}, q.Compare, a.zone()), 0)
 		if err != nil {
-			out.Notes = append(out.Notes, fmt.Sprintf("the earlier time cannot be read: %v", err))
+			out.Notes = append(out.Notes, fmt.Sprintf("the comparison period cannot be read: %v", err))
 			return out
 		}
 		for _, note := range earlierOne.Notes {
-			out.Notes = append(out.Notes, "of the earlier time: "+note)
+			out.Notes = append(out.Notes, "comparison period: "+note)
 		}
 		out.Earlier = &earlierOne
 	}
@@ -68,11 +68,11 @@ func (a *Archive) read(ctx context.Context, x *index, q Query, s span, points in
 	p := x.pick(months, s)
 	out := Range{Sums: stats.Sums{}}
 	if p.from < s.from || p.to > s.to {
-		out.Notes = append(out.Notes, "so long ago only whole "+wholeOf(p, s)+" are kept, so this is of more time than was asked for")
+		out.Notes = append(out.Notes, "data this old is stored only in whole "+wholeOf(p, s)+", so the range is wider than requested")
 	}
 	if first := x.begin(); first > p.from && first < p.to { // what is not added up yet is newer
 		p.from = first
-		out.Notes = append(out.Notes, "there are no figures from before")
+		out.Notes = append(out.Notes, "no earlier statistics are available")
 	}
 	out.From, out.To = time.Unix(p.from, 0), time.Unix(p.to, 0)
 	whole := &loading{a: a, q: q, begins: []int64{p.from}}

@@ -21,7 +21,7 @@ func (c card) callers() (callers, error) {
 	kind = binary.BigEndian.Uint16(binary.NativeEndian.AppendUint16(nil, kind))
 	s, err := unix.Socket(unix.AF_PACKET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 	if err != nil {
-		return callers{}, fmt.Errorf("open a socket for packets: %w", err)
+		return callers{}, fmt.Errorf("open a packet socket: %w", err)
 	}
 	only := packetsTo(c.address.Addr().AsSlice(), target)
 	err = unix.SetsockoptSockFprog(s, unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &unix.SockFprog{Len: uint16(len(only)), Filter: &only[0]}) //nolint:gosec // 10 at most
@@ -30,7 +30,7 @@ func (c card) callers() (callers, error) {
 	}
 	if err != nil {
 		_ = unix.Close(s)
-		return callers{}, fmt.Errorf("listen to packets on %s: %w", c.Name, err)
+		return callers{}, fmt.Errorf("listen for packets on %s: %w", c.Name, err)
 	}
 	return callers{s}, nil
 }

@@ -20,7 +20,7 @@ type card struct {
 func find(address netip.Prefix, name string) (card, error) {
 	all, err := net.Interfaces()
 	if err != nil {
-		return card{}, fmt.Errorf("list the interfaces of this box: %w", err)
+		return card{}, fmt.Errorf("list network interfaces: %w", err)
 	}
 	for i := range all {
 		one := &all[i]
@@ -30,16 +30,16 @@ func find(address netip.Prefix, name string) (card, error) {
 		case !isIt || one.Flags&net.FlagLoopback != 0:
 			continue
 		case one.Flags&net.FlagUp == 0 || one.Flags&net.FlagRunning == 0:
-			return card{}, fmt.Errorf("the interface %s has no link: is its cable plugged in?", one.Name)
+			return card{}, fmt.Errorf("the interface %s has no link; check its cable", one.Name)
 		case inside:
 			address = netip.PrefixFrom(address.Addr(), address.Addr().BitLen())
 		}
 		return card{one, address}, nil
 	}
 	if name != "" {
-		return card{}, fmt.Errorf("this box has no interface %s, which floating_address names", name)
+		return card{}, fmt.Errorf("the interface %s in floating_address does not exist on this host", name)
 	}
-	return card{}, fmt.Errorf("no interface of this box is in the network %s; add an interface to floating_address if it shall have that all the same", address.Masked())
+	return card{}, fmt.Errorf("no interface on this host is in the network %s; to use the address anyway, add an interface name to floating_address", address.Masked())
 }
 
 // isIn reports whether an interface has an address of its own in the network of another one.

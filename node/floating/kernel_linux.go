@@ -20,7 +20,7 @@ func (c card) keep(life time.Duration) error {
 	seconds = append(seconds, make([]byte, unix.SizeofIfaCacheinfo-len(seconds))...)
 	err := c.ask(unix.RTM_NEWADDR, unix.NLM_F_CREATE|unix.NLM_F_REPLACE, attribute(unix.IFA_CACHEINFO, seconds))
 	if err != nil {
-		return fmt.Errorf("put %s on %s: %w", c.address.Addr(), c.Name, err)
+		return fmt.Errorf("add %s to %s: %w", c.address.Addr(), c.Name, err)
 	}
 	return nil
 }
@@ -29,7 +29,7 @@ func (c card) keep(life time.Duration) error {
 func (c card) drop() error {
 	err := c.ask(unix.RTM_DELADDR, 0)
 	if err != nil && !errors.Is(err, unix.EADDRNOTAVAIL) {
-		return fmt.Errorf("take %s off %s: %w", c.address.Addr(), c.Name, err)
+		return fmt.Errorf("remove %s from %s: %w", c.address.Addr(), c.Name, err)
 	}
 	return nil
 }
@@ -70,16 +70,16 @@ func exchange(message []byte) error {
 	}
 	defer unix.Close(s) //nolint:errcheck // it has done its work
 	if err := unix.Sendto(s, message, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil {
-		return fmt.Errorf("ask the kernel: %w", err)
+		return fmt.Errorf("send netlink request: %w", err)
 	}
 	buffer := make([]byte, 4096)
 	n, _, err := unix.Recvfrom(s, buffer, 0)
 	if err != nil {
-		return fmt.Errorf("hear the kernel's answer: %w", err)
+		return fmt.Errorf("receive netlink response: %w", err)
 	}
 	answers, err := syscall.ParseNetlinkMessage(buffer[:n])
 	if err != nil || len(answers) == 0 || answers[0].Header.Type != unix.NLMSG_ERROR || len(answers[0].Data) < 4 {
-		return fmt.Errorf("the kernel's answer cannot be read: %w", errors.Join(err, unix.EBADMSG))
+		return fmt.Errorf("invalid netlink response: %w", errors.Join(err, unix.EBADMSG))
 	}
 	if code := int32(binary.NativeEndian.Uint32(answers[0].Data)); code != 0 { //nolint:gosec // a negative number of an error, or 0
 		return unix.Errno(-code)

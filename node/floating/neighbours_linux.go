@@ -29,7 +29,7 @@ type arp struct {
 
 func newARP(c card) (*arp, error) {
 	if len(c.HardwareAddr) != 6 {
-		return nil, fmt.Errorf("the interface %s has no hardware address, so nobody in its network could find a floating address there", c.Name)
+		return nil, fmt.Errorf("the interface %s has no hardware address, so a floating address on it would be unreachable", c.Name)
 	}
 	kind := int(binary.BigEndian.Uint16(binary.NativeEndian.AppendUint16(nil, unix.ETH_P_ARP)))
 	s, err := unix.Socket(unix.AF_PACKET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, kind)
@@ -37,7 +37,7 @@ func newARP(c card) (*arp, error) {
 		return nil, fmt.Errorf("open a socket for ARP: %w", err)
 	}
 	if err := unix.Bind(s, &unix.SockaddrLinklayer{Protocol: uint16(kind), Ifindex: c.Index}); err != nil { //nolint:gosec // 16 bits
-		return nil, errors.Join(fmt.Errorf("listen to ARP on %s: %w", c.Name, err), unix.Close(s))
+		return nil, errors.Join(fmt.Errorf("listen for ARP on %s: %w", c.Name, err), unix.Close(s))
 	}
 	return &arp{c, s}, nil
 }
@@ -138,7 +138,7 @@ func linkLocal(i *net.Interface) (netip.Addr, error) {
 			return ip.WithZone(i.Name), nil
 		}
 	}
-	return netip.Addr{}, fmt.Errorf("the interface %s has no link-local address: is IPv6 switched off there?", i.Name)
+	return netip.Addr{}, fmt.Errorf("the interface %s has no link-local address; check that IPv6 is enabled on it", i.Name)
 }
 
 func (d *discovery) close() { _ = d.conn.Close() }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-var errSystem = errors.New("only nodes on Linux can have a floating address")
+var errSystem = errors.New("floating addresses are supported only on Linux")
 
 // callers are none elsewhere.
 type callers struct{}

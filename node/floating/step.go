@@ -93,7 +93,7 @@ func (f *Floating) usedBy(n neighbours) bool {
 			break
 		}
 		if device, _ := n.hear(time.Now().Add(f.pace.hear / 2)); device != nil {
-			by = cmp.Or(device.String(), "not known")
+			by = cmp.Or(device.String(), "unknown")
 			break
 		}
 	}
@@ -202,14 +202,14 @@ func (f *Floating) obstacle(c card) error {
 	ip := net.ParseIP(host)
 	isOther := ip != nil && !ip.IsUnspecified() && host != address.String()
 	if isOther || host == "0.0.0.0" && address.Is6() {
-		return fmt.Errorf(`the traffic port listens on %s alone, so nobody would answer there; set traffic = ":%d"`, host, portOf(f.cfg.Traffic))
+		return fmt.Errorf(`the traffic port listens only on %s, so it would not accept connections to this address; set traffic = ":%d"`, host, portOf(f.cfg.Traffic))
 	}
 	if isFixed(address) {
-		return errors.New("this box has it for good, by the settings of its system; take it out there")
+		return errors.New("it is statically assigned to this host; remove it from the system's network configuration")
 	}
 	err := c.allowed()
 	if isDenied(err) {
-		return fmt.Errorf("this process lacks the rights CAP_NET_ADMIN and CAP_NET_RAW; as root, type: signalbox config rights --dir %s (%w)", f.cfg.Dir, err)
+		return fmt.Errorf("this process lacks the CAP_NET_ADMIN and CAP_NET_RAW capabilities; run as root: signalbox config rights --dir %s (%w)", f.cfg.Dir, err)
 	}
 	return err
 }
@@ -239,7 +239,7 @@ func (f *Floating) because(err error) {
 // holds mu.
 func (f *Floating) hindrance() string {
 	if f.why == "" && f.used != "" {
-		return "another device in the network has it (hardware address " + f.used + ")"
+		return "another device on the network is using it (hardware address " + f.used + ")"
 	}
 	return f.why
 }
@@ -249,7 +249,7 @@ func (f *Floating) Problems() []odb.Problem {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if why := f.hindrance(); why != "" {
-		return []odb.Problem{{Reason: fmt.Sprintf("the floating address %s cannot be here: %s", f.cfg.Address.Addr(), why)}}
+		return []odb.Problem{{Reason: fmt.Sprintf("this node cannot hold the floating address %s: %s", f.cfg.Address.Addr(), why)}}
 	}
 	return nil
 }

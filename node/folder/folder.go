@@ -136,7 +136,7 @@ func (f *Folder) look() {
 	if err := volume.Try(f.dir); err != nil {
 		why := volume.Why(f.dir, err)
 		if why == "" {
-			why = f.dir + " cannot be written: " + err.Error()
+			why = f.dir + " is not writable: " + err.Error()
 		}
 		if f.why == "" {
 			f.log.Warn("the node's folder takes no files; requests are served on", "why", why, "error", err)

@@ -35,7 +35,7 @@ func Lock(dir string) (release func() error, err error) { return lockBy(dir, loc
 // release, or says which process has it.
 func LockBox(dir string) (release func() error, err error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("lock folder %s: %w", dir, err)
+		return nil, fmt.Errorf("lock data directory %s: %w", dir, err)
 	}
 	return lockBy(dir, boxLockFile)
 }
@@ -48,14 +48,14 @@ func lockBy(dir, file string) (release func() error, err error) {
 		ok, err = lock.TryLock()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("lock folder %s: %w", dir, err)
+		return nil, fmt.Errorf("lock data directory %s: %w", dir, err)
 	}
 	if !ok {
 		holder := "another process"
 		if pid, err := os.ReadFile(pidFile(dir, file)); err == nil && len(pid) > 0 {
 			holder = "process " + strings.TrimSpace(string(pid))
 		}
-		return nil, fmt.Errorf("the folder %s is in use by %s: two nodes cannot run on one folder; stop that one or choose another folder with --dir", dir, holder)
+		return nil, fmt.Errorf("the data directory %s is in use by %s; stop that node or choose another directory with --dir", dir, holder)
 	}
 	_ = os.WriteFile(pidFile(dir, file), fmt.Appendln(nil, os.Getpid()), 0o600) // only the message above needs it
 	return lock.Unlock, nil

@@ -57,7 +57,7 @@ func All(dir string) []string {
 func Make(dir string) error {
 	for _, d := range All(dir) {
 		if err := os.MkdirAll(d, 0o700); err != nil {
-			return fmt.Errorf("make node in %s: %w", dir, err)
+			return fmt.Errorf("create node in %s: %w", dir, err)
 		}
 	}
 	return nil

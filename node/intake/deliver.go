@@ -107,7 +107,7 @@ func (f *feed) input(d *connector.Delivery, serviceName string) ([]byte, *servic
 	m := payload.Media{Kind: setting}
 	if d.Type != "" {
 		if m = payload.MediaOf(d.Type, setting); m.Kind == "" {
-			return nil, service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not take %s; its setting body says what it takes", d.Type)
+			return nil, service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not accept %s; check its body setting", d.Type)
 		}
 	}
 	if len(d.Body) == 0 && m.Kind != payload.Text && m.Kind != payload.Binary {

@@ -50,7 +50,7 @@ type feed struct {
 }
 
 // errPaused ends a session while the node takes no work: others may have the messages.
-var errPaused = errors.New("the node takes no work now")
+var errPaused = errors.New("the node is not accepting work")
 
 func newFeed(m *Manager, d odb.Named[*odb.ChannelSpec], from odb.Definition, rules *payload.Rules) *feed {
 	stopped, stop := context.WithCancel(context.Background())
@@ -219,15 +219,15 @@ func (f *feed) reasons() []string {
 	defer f.mu.Unlock()
 	var all []string
 	if f.down != "" {
-		all = append(all, fmt.Sprintf("no messages come in since %s: %s", f.since.UTC().Format(time.RFC3339), f.down))
+		all = append(all, fmt.Sprintf("no messages received since %s: %s", f.since.UTC().Format(time.RFC3339), f.down))
 	}
 	for _, lack := range f.waiting {
-		all = append(all, fmt.Sprintf("messages wait: %s", lack))
+		all = append(all, fmt.Sprintf("messages are waiting: %s", lack))
 		break // all for the same
 	}
 	if n := len(f.dead); n > 0 {
 		newest := f.dead[0]
-		all = append(all, fmt.Sprintf("%d failed; the newest is %s: %s; %s", n, newest.ID, newest.Error, f.remedy))
+		all = append(all, fmt.Sprintf("%d failed; the latest is %s: %s; %s", n, newest.ID, newest.Error, f.remedy))
 	}
 	return all
 }

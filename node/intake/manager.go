@@ -85,7 +85,7 @@ type Manager struct {
 func New(cfg Config) (*Manager, error) {
 	missing := cfg.Node == "" || cfg.Invoker == nil || cfg.Services == nil || cfg.Connections == nil || cfg.Observer == nil || cfg.Takes == nil
 	if missing {
-		return nil, errors.New("intake config: node, invoker, services, connections, observer and takes are all needed")
+		return nil, errors.New("intake config: node, invoker, services, connections, observer and takes are all required")
 	}
 	var bodies *semaphore.Weighted
 	if cfg.BodyMemory > 0 {

@@ -81,7 +81,7 @@ func (m *Manager) tryBorrow(channel, id string) (l *loan, err error) {
 	case f == nil:
 		return nil, fmt.Errorf("channel %s is disabled or deleted; enable it and try again", channel)
 	case !m.cfg.Takes():
-		return nil, fmt.Errorf("channel %s is paused because %s accepts no work; try again when the node is online", channel, m.cfg.Node)
+		return nil, fmt.Errorf("channel %s is paused because %s is not accepting work; try again when the node is online", channel, m.cfg.Node)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -106,7 +106,7 @@ func (a *Admission) Token(witness bool) (id, hash, text string, err error) {
 func (a *Admission) Commit(_ context.Context, in client.JoinCommit) (client.JoinSalt, error) {
 	const op = "commit to join"
 	if len(in.Commit) != sha256.Size {
-		return client.JoinSalt{}, odb.Errorf(odb.Invalid, op, "", "the commitment is not a SHA-256")
+		return client.JoinSalt{}, odb.Errorf(odb.Invalid, op, "", "the commitment is not a SHA-256 hash")
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -116,7 +116,7 @@ func (a *Admission) Commit(_ context.Context, in client.JoinCommit) (client.Join
 		}
 	}
 	if len(a.commitments) >= mostCommitments {
-		return client.JoinSalt{}, odb.Errorf(odb.Unavailable, op, "", "too many boxes ask at a time")
+		return client.JoinSalt{}, odb.Errorf(odb.Unavailable, op, "", "too many concurrent join requests")
 	}
 	key := hex.EncodeToString(in.Commit)
 	c, ok := a.commitments[key]
@@ -172,7 +172,7 @@ func checkAsk(in client.JoinAsk) (string, error) {
 	}
 	id, err := idOfRequest(in.Request)
 	if err != nil || len(in.Nonce) != nonceBytes {
-		return "", odb.Errorf(odb.Invalid, op, in.Name, "the request does not prove that the box has a key")
+		return "", odb.Errorf(odb.Invalid, op, in.Name, "the request does not prove possession of a private key")
 	}
 	return id, nil
 }
@@ -208,14 +208,14 @@ func (a *Admission) holdsToken(ctx context.Context, in client.JoinAsk) (bool, er
 // fits says what keeps a box from becoming a node.
 func (a *Admission) fits(ctx context.Context, id string, in client.JoinAsk) error {
 	if dsn, err := odb.ParseDSN(a.cfg.ODB()); err == nil && dsn.Kind == "sqlite" && in.Box != thisBox() {
-		return odb.Errorf(odb.Conflict, op, in.Name, "the cluster keeps its ODB in a file on the box of %s, which other boxes cannot reach; move it to a database server first: signalbox odb copy --to DSN", a.cfg.Node)
+		return odb.Errorf(odb.Conflict, op, in.Name, "the cluster's ODB is a file on the host of %s, which other hosts cannot access; move it to a database server first: signalbox odb copy --to DSN", a.cfg.Node)
 	}
 	if in.Replace {
 		_, err := a.lost(ctx, id, odb.CleanName(in.Name))
 		return err
 	}
 	if v, taken := a.cfg.Roster.View(odb.CleanName(in.Name)); taken && v.ID != id {
-		return odb.Errorf(odb.Conflict, op, in.Name, "another node (%s) has the name %q; choose another with --node, or if that one is lost take its place with --replace", v.ID, v.Name)
+		return odb.Errorf(odb.Conflict, op, in.Name, "another node (%s) is already named %q; choose another name with --node, or use --replace if that node is lost", v.ID, v.Name)
 	}
 	return nil
 }
@@ -227,11 +227,11 @@ func (a *Admission) lost(ctx context.Context, id, name string) (string, error) {
 	v, known := a.cfg.Roster.View(name)
 	switch {
 	case !known || v.Name != name:
-		return "", odb.Errorf(odb.NotFound, op, name, "the cluster has no node of that name; without --replace the box joins as a new one")
+		return "", odb.Errorf(odb.NotFound, op, name, "the cluster has no node with this name; omit --replace to join as a new node")
 	case v.ID == id:
 		return id, nil
 	case v.Local:
-		return "", odb.Errorf(odb.Conflict, op, name, "it is the node that answers you")
+		return "", odb.Errorf(odb.Conflict, op, name, "it is the node that is handling this request")
 	}
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
@@ -280,7 +280,7 @@ func (a *Admission) bundle() (client.JoinAnswer, error) {
 	} {
 		var err error
 		if *to, err = os.ReadFile(filepath.Join(a.cfg.Dir, file)); err != nil {
-			return client.JoinAnswer{}, fmt.Errorf("hand the cluster's keys on: %w", err)
+			return client.JoinAnswer{}, fmt.Errorf("send the cluster's keys: %w", err)
 		}
 	}
 	return client.JoinAnswer{State: odb.JoinApproved, Bundle: &b}, nil

@@ -64,7 +64,7 @@ type Found struct {
 func Discover(ctx context.Context, cfg DiscoverConfig) ([]Found, error) {
 	beacons, err := discovery.Ask(ctx, discovery.AskConfig{For: cfg.For, Port: cfg.Port, Log: cfg.Log})
 	if err != nil {
-		return nil, fmt.Errorf("look for clusters on the local network: %w", err)
+		return nil, fmt.Errorf("discover clusters on the local network: %w", err)
 	}
 	out := []Found{}
 	for _, b := range beacons {

@@ -20,7 +20,7 @@ func (a *Admission) joinWithoutToken(ctx context.Context, id string, in client.J
 	delete(a.commitments, key)
 	a.mu.Unlock()
 	if !ok {
-		return client.JoinAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "this node does not know of the box (any more): without a join token it has to begin anew")
+		return client.JoinAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "this node has no pending join request from the host; start the join again, or use a join token")
 	}
 	code := codeOf(in.Request, a.cfg.CA(), in.Nonce, c.salt)
 	return a.awaitApproval(ctx, odb.JoinRequest{ID: id, Name: in.Name, Code: code, Addr: addr}, in)
@@ -86,7 +86,7 @@ func (a *Admission) askedBefore(ctx context.Context, id string, in client.JoinAs
 		return true, out, err
 	case odb.JoinRefused:
 		a.forget(id)
-		return true, client.JoinAnswer{}, odb.Errorf(odb.Denied, op, r.Name, "%s refused it", r.By)
+		return true, client.JoinAnswer{}, odb.Errorf(odb.Denied, op, r.Name, "%s rejected the request", r.By)
 	case odb.JoinWaiting:
 	}
 	return true, client.JoinAnswer{State: odb.JoinWaiting, Code: r.Code}, nil

@@ -90,11 +90,11 @@ func Join(ctx context.Context, cfg Config) (Joined, error) {
 func newJoiner(cfg Config) (*joiner, func(), error) {
 	dir, err := filepath.Abs(cfg.Dir)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make node in %s: %w", cfg.Dir, err)
+		return nil, nil, fmt.Errorf("create node in %s: %w", cfg.Dir, err)
 	}
 	cfg.Dir = dir
 	if config.Exists(dir) {
-		return nil, nil, fmt.Errorf("join cluster: there is a node in %s already; choose another folder with --dir", dir)
+		return nil, nil, fmt.Errorf("join cluster: %s already contains a node; choose another directory with --dir", dir)
 	}
 	j := &joiner{cfg: cfg, nonce: make([]byte, nonceBytes)}
 	_, _ = rand.Read(j.nonce) // documented never to fail
@@ -131,7 +131,7 @@ func (j *joiner) ask(ctx context.Context) (*client.JoinBundle, error) {
 		addresses = j.cfg.Addresses
 	}
 	if len(addresses) == 0 {
-		return nil, errors.New("neither a join token nor an address of a member is given")
+		return nil, errors.New("a join token or the address of a member is required")
 	}
 	var errs []error
 	for _, a := range addresses {
@@ -236,7 +236,7 @@ func (j *joiner) client(address string) (*client.Client, error) {
 func (j *joiner) checkBundle(b *client.JoinBundle) error {
 	cert, err := cluster.ReadCertificate(b.CACert)
 	if err != nil || cluster.Fingerprint(cert) != cluster.Fingerprint(j.ca) {
-		return errors.New("the keys that came are not those of the cluster that answered")
+		return errors.New("the received keys do not belong to the cluster that responded")
 	}
 	return nil
 }
@@ -247,18 +247,18 @@ func (j *joiner) settle(ctx context.Context, b *client.JoinBundle) (Joined, erro
 		folder.CACert: b.CACert, folder.CAKey: b.CAKey, folder.SecretKeys: b.Secrets,
 	} {
 		if err := cluster.WritePrivate(filepath.Join(j.cfg.Dir, file), content); err != nil {
-			return Joined{}, fmt.Errorf("keep the cluster's keys: %w", err)
+			return Joined{}, fmt.Errorf("store the cluster's keys: %w", err)
 		}
 	}
 	if err := cluster.WriteGossipKeys(filepath.Join(j.cfg.Dir, folder.GossipKeys), cluster.GossipRing{Generation: b.GossipGeneration, Keys: b.GossipKeys}); err != nil {
-		return Joined{}, fmt.Errorf("keep the cluster's keys: %w", err)
+		return Joined{}, fmt.Errorf("store the cluster's keys: %w", err)
 	}
 	seeds, err := json.Marshal(b.Gossip)
 	if err == nil {
 		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, folder.Seeds), seeds)
 	}
 	if err != nil {
-		return Joined{}, fmt.Errorf("keep the members' addresses: %w", err)
+		return Joined{}, fmt.Errorf("store the members' addresses: %w", err)
 	}
 	if err := j.keepMembers(b.Members); err != nil {
 		return Joined{}, err
@@ -293,7 +293,7 @@ func (j *joiner) keepMembers(all []odb.Member) error {
 		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, folder.Members), text)
 	}
 	if err != nil {
-		return fmt.Errorf("keep the list of nodes: %w", err)
+		return fmt.Errorf("store the node list: %w", err)
 	}
 	return nil
 }
@@ -309,12 +309,12 @@ func (j *joiner) tryODB(ctx context.Context, text string) error {
 		return nil // it gets a replica when it runs
 	case "sqlite":
 		if _, err := os.Stat(dsn.File); err != nil {
-			return fmt.Errorf("the ODB is the file %s on another box: %w; move it to a database server first: signalbox odb copy --to DSN", dsn.File, err)
+			return fmt.Errorf("the ODB is the file %s on another host: %w; move it to a database server first: signalbox odb copy --to DSN", dsn.File, err)
 		}
 	}
 	db, err := sqldb.Open(ctx, sqldb.Config{DSN: text, Log: j.cfg.Log})
 	if err != nil {
-		return fmt.Errorf("reach the cluster's ODB from this box: %w; open the way to %s and join again with the same folder and token", err, dsn.Where())
+		return fmt.Errorf("connect to the cluster's ODB from this host: %w; allow access to %s and join again with the same directory and token", err, dsn.Where())
 	}
 	defer func() { _ = db.Close() }() //nolint:contextcheck // closing has no context
 	all, err := db.ListMembers(ctx)
@@ -326,5 +326,5 @@ func (j *joiner) tryODB(ctx context.Context, text string) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("the database at %s is not the cluster's: this node is no member there", dsn.Where())
+	return fmt.Errorf("the database at %s does not belong to the cluster: it does not list this node as a member", dsn.Where())
 }

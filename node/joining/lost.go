@@ -15,7 +15,7 @@ func checkLost(v member.View, probe error) error {
 	const op = "replace node"
 	switch {
 	case probe == nil:
-		return odb.Errorf(odb.Conflict, op, v.Name, "it is not lost: it answers; stop it first, or choose another name with --node")
+		return odb.Errorf(odb.Conflict, op, v.Name, "it is still responding; stop it first, or choose another name with --node")
 	case v.State == cluster.Up && !errors.Is(probe, syscall.ECONNREFUSED):
 		return odb.Errorf(odb.Conflict, op, v.Name, "it does not respond (%v), but gossip still reports it as up; if it is lost, retry in a minute", probe)
 	}

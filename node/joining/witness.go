@@ -40,7 +40,7 @@ func (a *Admission) Witness(ctx context.Context, in client.WitnessAsk) (client.W
 	}
 	id, err := idOfRequest(in.Request)
 	if err != nil {
-		return client.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "the request does not prove that it has a key")
+		return client.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "the request does not prove possession of a private key")
 	}
 	all, err := a.cfg.Witnesses.Witnesses()
 	if err != nil {
@@ -48,13 +48,13 @@ func (a *Admission) Witness(ctx context.Context, in client.WitnessAsk) (client.W
 	}
 	if !slices.ContainsFunc(all, func(w replica.Witness) bool { return w.ID == id }) {
 		if in.Token == "" {
-			return client.WitnessAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "it is no witness of this cluster, or not any more")
+			return client.WitnessAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "it is not a witness of this cluster, or has been removed")
 		}
 		if v, taken := a.cfg.Roster.View(name); taken {
-			return client.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "the node %s has that name; choose another with --name", v.ID)
+			return client.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "the node %s already has this name; choose another with --name", v.ID)
 		}
 		if slices.ContainsFunc(all, func(w replica.Witness) bool { return w.Name == name }) {
-			return client.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "another witness has that name; choose another with --name, or remove that one: signalbox witness remove %s", name)
+			return client.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "another witness already has this name; choose another with --name, or remove that witness: signalbox witness remove %s", name)
 		}
 		if _, err := a.cfg.Store.UseJoinToken(ctx, in.Token, witnessHash(in.Secret)); err != nil {
 			return client.WitnessAnswer{}, err
@@ -76,7 +76,7 @@ func (a *Admission) witnessAnswer(request []byte) (client.WitnessAnswer, error) 
 		return out, err
 	}
 	if out.Authorities, err = os.ReadFile(filepath.Join(a.cfg.Dir, folder.CACert)); err != nil {
-		return out, fmt.Errorf("hand the authority's certificate on: %w", err)
+		return out, fmt.Errorf("send the CA certificate: %w", err)
 	}
 	for _, v := range a.cfg.Roster.Views() {
 		out.Nodes = append(out.Nodes, v.Member)

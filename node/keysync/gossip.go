@@ -67,7 +67,7 @@ func (g *Gossip) take(_ context.Context, s keyStep) ([]string, error) {
 	case stepRemove:
 		err = g.cfg.Keys.Remove(s.ID)
 	default:
-		err = odb.Errorf(odb.Invalid, "change gossip keys", "", "there is no step %q", s.Op)
+		err = odb.Errorf(odb.Invalid, "change gossip keys", "", "unknown step %q", s.Op)
 	}
 	return g.cfg.Keys.IDs(), err
 }
@@ -102,7 +102,7 @@ func (g *Gossip) takeAll(ctx context.Context, step keyStep) ([]client.KeyedNode,
 		k := client.KeyedNode{Name: r.Node.Name, Keys: r.Answer}
 		switch {
 		case r.Err != nil && r.Node.State == cluster.Down, errors.Is(r.Err, syscall.ECONNREFUSED):
-			k.Error = "it is down, and takes the keys over when it comes back"
+			k.Error = "it is down and will receive the keys when it returns"
 		case r.Err != nil:
 			k.Error = r.Err.Error()
 			errs = append(errs, errors.New("the node "+r.Node.Name+" did not take part: "+k.Error))

@@ -142,7 +142,7 @@ func (d *replacing) enter(step string) {
 func (d *replacing) confirm(ctx context.Context) []client.WaitingNode {
 	pair, there := d.cfg.Authority.Pair(d.now.Authority)
 	if !there {
-		return []client.WaitingNode{{Name: d.cfg.Node, Error: "it does not have the new authority; another node goes on"}}
+		return []client.WaitingNode{{Name: d.cfg.Node, Error: "it does not have the new CA; another node will take over"}}
 	}
 	if err := d.cfg.Refresh(ctx); err != nil {
 		return []client.WaitingNode{{Name: d.cfg.Node, Error: shorten(err.Error())}}
@@ -212,7 +212,7 @@ func (d *replacing) touch(ctx context.Context) (int64, error) {
 			return 0, nil
 		}
 		rev, err := d.cfg.Store.Apply(ctx, odb.ChangeSet{
-			Actor: odb.Actor{Name: "node " + d.cfg.Node, Source: "node"}, Reason: "replace keys: all secrets are sealed anew",
+			Actor: odb.Actor{Name: "node " + d.cfg.Node, Source: "node"}, Reason: "replace keys: re-encrypt all secrets",
 			Changes: []odb.Change{{Op: odb.Update, Kind: all[i].Kind, Name: all[i].Name, Base: all[i].Version, Spec: all[i].Spec}},
 		})
 		if odb.KindOf(err) == odb.Conflict && ctx.Err() == nil {

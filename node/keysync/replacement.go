@@ -95,7 +95,7 @@ func (r *Replacement) Warnings(ctx context.Context) (out []string) {
 		return nil // the status tells of the ODB itself
 	}
 	for _, w := range now.Waiting {
-		out = append(out, "the old keys stay good, because "+w.Name+" has not taken the new ones ("+w.Error+"); start it, or go on without it: signalbox keys replace --without "+w.Name)
+		out = append(out, "the old keys remain valid because "+w.Name+" has not accepted the new ones ("+w.Error+"); start it, or continue without it: signalbox keys replace --without "+w.Name)
 	}
 	return out
 }
@@ -154,7 +154,7 @@ func (r *Replacement) allAnswer(ctx context.Context, without []string) error {
 	if len(silent) == 0 {
 		return nil
 	}
-	return odb.Errorf(odb.Conflict, "replace keys", "", "no key was replaced: %s cannot take part, and would be shut out; start it, or go on without it (--without NAME): then it has to join again", strings.Join(silent, ", "))
+	return odb.Errorf(odb.Conflict, "replace keys", "", "no keys were replaced: %s cannot take part and would be locked out; start it, or continue with --without NAME, after which it must join again", strings.Join(silent, ", "))
 }
 
 // endTokens makes tokens void: all that let boxes in, and of those that let people and
@@ -220,7 +220,7 @@ func (r *Replacement) load(ctx context.Context) (client.KeyReplacement, error) {
 		err = json.Unmarshal([]byte(m.Value), &now)
 	}
 	if err != nil {
-		return now, fmt.Errorf("read replacement of keys: %w", err)
+		return now, fmt.Errorf("read key replacement state: %w", err)
 	}
 	return now, nil
 }
@@ -228,7 +228,7 @@ func (r *Replacement) load(ctx context.Context) (client.KeyReplacement, error) {
 func (r *Replacement) save(ctx context.Context, now client.KeyReplacement) error {
 	text, err := json.Marshal(now)
 	if err != nil {
-		return fmt.Errorf("write replacement of keys: %w", err)
+		return fmt.Errorf("write key replacement state: %w", err)
 	}
 	return r.cfg.Store.SetMark(ctx, replacementMark, string(text))
 }

@@ -32,7 +32,7 @@ func (r *Replacement) Handle(mux *http.ServeMux) {
 func (r *Replacement) obey(_ context.Context, o replaceOrder) ([]string, error) {
 	cert, err := cluster.ReadCertificate(o.Authority.Cert)
 	if err != nil {
-		return nil, fmt.Errorf("read authority: %w", err)
+		return nil, fmt.Errorf("read CA: %w", err)
 	}
 	id := cluster.Fingerprint(cert)
 	type step struct {
@@ -67,7 +67,7 @@ func (r *Replacement) obey(_ context.Context, o replaceOrder) ([]string, error) 
 	}
 	last := slices.IndexFunc(steps, func(s step) bool { return s.name == o.Step })
 	if last < 0 {
-		return nil, fmt.Errorf("there is no step %q", o.Step)
+		return nil, fmt.Errorf("unknown step %q", o.Step)
 	}
 	before := r.cfg.Authority.Trusted()
 	for _, s := range steps[:last+1] {

@@ -54,5 +54,5 @@ func argument(arg any) (string, error) {
 		}
 		return "0", nil
 	}
-	return "", fmt.Errorf("a %T cannot go to Redis; give a string, []byte, int, int64, float64 or bool", arg)
+	return "", fmt.Errorf("cannot send a %T to Redis; use a string, []byte, int, int64, float64 or bool", arg)
 }

@@ -10,7 +10,7 @@ type counts struct {
 
 func newCounts() counts {
 	commands := prometheus.NewCounterVec(prometheus.CounterOpts{
-		Name: "signalbox_redis_commands_total", Help: "Commands that this node gave to Redis, by their outcome: done, refused or failed.",
+		Name: "signalbox_redis_commands_total", Help: "Redis commands sent by this node, by outcome: done, refused or failed.",
 	}, []string{"outcome"})
 	return counts{commands, commands.WithLabelValues("done")}
 }
@@ -34,9 +34,9 @@ func (c counts) count(commands int, replies []any, err error) {
 }
 
 var (
-	upDesc     = prometheus.NewDesc("signalbox_redis_up", "Whether Redis answers this node: 1 or 0.", []string{"kind"}, nil)
-	keysDesc   = prometheus.NewDesc("signalbox_redis_embedded_keys", "Keys of the embedded Redis on this node.", nil, nil)
-	memoryDesc = prometheus.NewDesc("signalbox_redis_embedded_memory_bytes", "Memory that the embedded Redis takes on this node, about.", nil, nil)
+	upDesc     = prometheus.NewDesc("signalbox_redis_up", "1 if this node can reach Redis, otherwise 0.", []string{"kind"}, nil)
+	keysDesc   = prometheus.NewDesc("signalbox_redis_embedded_keys", "Number of keys in the embedded Redis on this node.", nil, nil)
+	memoryDesc = prometheus.NewDesc("signalbox_redis_embedded_memory_bytes", "Approximate memory used by the embedded Redis on this node, in bytes.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.

@@ -67,7 +67,7 @@ func (s *Store) forward(ctx context.Context, to *server, commands [][]string) ([
 	keys := make([]string, len(commands))
 	for i, c := range commands {
 		if len(c) <= keyIndex(c) {
-			return notRun(len(commands), Error("ERR "+c[0]+" needs a key"))
+			return notRun(len(commands), Error("ERR "+c[0]+" requires a key"))
 		}
 		keys[i] = c[keyIndex(c)]
 	}

@@ -191,7 +191,7 @@ func (s *Store) Problems() []odb.Problem {
 		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error()})
 	}
 	if err := s.own.Unkept(); err != nil {
-		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error() + "; what services and figures keep there is lost if the node ends now"})
+		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error() + "; service state and statistics will be lost if the node stops now"})
 	}
 	return all
 }

@@ -201,7 +201,7 @@ func (s *Store) Eval(ctx context.Context, script, key string, args ...any) (any,
 // returned, by a server sometimes twice; only the embedded Redis has them in their order.
 func (s *Store) Keys(ctx context.Context, space, after string, limit int) (keys []string, next string, err error) {
 	if limit < 1 {
-		return nil, "", fmt.Errorf("list keys of %s: the limit is %d; at least 1 is needed", space, limit)
+		return nil, "", fmt.Errorf("list keys of %s: the limit is %d; at least 1 is required", space, limit)
 	}
 	err = s.call(ctx, func(to way) (err error) {
 		keys, next, err = to.Keys(ctx, space, after, limit)

@@ -40,7 +40,7 @@ func (a *Access) Read() time.Time { return a.read }
 func (a *Access) Account(name string) (odb.Account, error) {
 	x, ok := a.byName[odb.CleanName(name)]
 	if !ok {
-		return x, odb.Errorf(odb.NotFound, "read account", name, "there is no such account")
+		return x, odb.Errorf(odb.NotFound, "read account", name, "no such account")
 	}
 	return x, nil
 }
@@ -49,7 +49,7 @@ func (a *Access) Account(name string) (odb.Account, error) {
 func (a *Access) TokenByHash(hash string) (odb.Token, error) {
 	x, ok := a.byHash[hash]
 	if !ok {
-		return x, odb.Errorf(odb.NotFound, "read token", "", "there is no such token")
+		return x, odb.Errorf(odb.NotFound, "read token", "", "no such token")
 	}
 	return x, nil
 }

@@ -51,7 +51,7 @@ type File struct{ cfg Config }
 // NewFile returns the file; it need not be there.
 func NewFile(cfg Config) (*File, error) {
 	if cfg.Path == "" || cfg.Box == nil {
-		return nil, errors.New("lastgood config: a path and a box are needed")
+		return nil, errors.New("lastgood config: a path and a box are required")
 	}
 	return &File{cfg: cfg}, nil
 }
@@ -96,14 +96,14 @@ func (f *File) Write(s State) error {
 	}
 	plain, err := json.Marshal(c)
 	if err != nil {
-		return fmt.Errorf("seal last good configuration: %w", err)
+		return fmt.Errorf("encrypt last good configuration: %w", err)
 	}
 	sealed, err := f.cfg.Box.Seal(plain, f.ad())
 	if err != nil {
-		return fmt.Errorf("seal last good configuration: %w", err)
+		return fmt.Errorf("encrypt last good configuration: %w", err)
 	}
 	if err := cluster.WritePrivate(f.cfg.Path, []byte(prefix+sealed+"\n")); err != nil {
-		return fmt.Errorf("keep last good configuration: %w", err)
+		return fmt.Errorf("store last good configuration: %w", err)
 	}
 	return nil
 }
@@ -127,9 +127,9 @@ func (f *File) open(text string) (State, error) {
 	head, sealed, _ := strings.Cut(text, "\n")
 	switch found, ours := strings.CutPrefix(head, magic); {
 	case !ours:
-		return State{}, errors.New("it is not such a file, or its beginning is damaged")
+		return State{}, errors.New("the file has the wrong type or a corrupt header")
 	case found != form:
-		return State{}, fmt.Errorf("it has form %.20q and this program reads form %q", found, form)
+		return State{}, fmt.Errorf("its format is %.20q, but this release supports %q", found, form)
 	}
 	plain, err := f.cfg.Box.Open(strings.TrimSuffix(sealed, "\n"), f.ad())
 	if err != nil {
@@ -137,7 +137,7 @@ func (f *File) open(text string) (State, error) {
 	}
 	var c content
 	if err := json.Unmarshal(plain, &c); err != nil {
-		return State{}, errors.New("what was sealed cannot be read") // the cause may quote it
+		return State{}, errors.New("the decrypted content is invalid") // the cause may quote it
 	}
 	accounts, tokens := make([]odb.Account, len(c.Accounts)), make([]odb.Token, len(c.Tokens))
 	for i, a := range c.Accounts {

@@ -13,7 +13,7 @@ import (
 // does not: their names.
 const markLost = "lost_accounts"
 
-const claimAgain = `"signalbox claim" on a node's own box makes a first administrator again`
+const claimAgain = `run "signalbox claim" on a node's host to create a new first administrator`
 
 // Marks keeps short notes in the ODB.
 type Marks interface {
@@ -50,7 +50,7 @@ func (c *Cache) NoteLost(ctx context.Context, marks Marks, before *Access) []str
 func (c *Cache) Warnings(ctx context.Context, marks Marks) []string {
 	var out []string
 	if lost, err := c.Lacking(); len(lost) > 0 {
-		text := "the ODB lacks code, and so would a backup: " + odb.LostCode(lost) + "; deploy it again"
+		text := "code is missing from the ODB and would be missing from a backup: " + odb.LostCode(lost) + "; deploy it again"
 		if err != nil {
 			text += " (" + err.Error() + ")"
 		}

@@ -52,7 +52,7 @@ func open(raw json.RawMessage) (*arguments, error) {
 func (a *arguments) done() error {
 	for _, name := range sortedKeys(a.raw) {
 		if !slices.Contains(a.known, name) {
-			a.wrong(name, "is unknown; known are "+strings.Join(a.known, ", "))
+			a.wrong(name, "is unknown; valid arguments are "+strings.Join(a.known, ", "))
 		}
 	}
 	if len(a.faults) == 0 {
@@ -124,7 +124,7 @@ func (a *arguments) textOr(name, otherwise string) string {
 func (a *arguments) oneOf(name string, words ...string) string {
 	s := a.textOr(name, words[0])
 	if !slices.Contains(words, s) {
-		a.wrong(name, "is none of "+strings.Join(words, ", "))
+		a.wrong(name, "must be one of "+strings.Join(words, ", "))
 		return words[0]
 	}
 	return s
@@ -156,7 +156,7 @@ func (a *arguments) char(name string) rune {
 	}
 	r, size := utf8.DecodeRuneInString(s)
 	if size != len(s) {
-		a.wrong(name, "is not one character")
+		a.wrong(name, "must be a single character")
 	}
 	return r
 }
@@ -187,7 +187,7 @@ func (a *arguments) integerOr(name string, otherwise int64) int64 {
 func (a *arguments) integer(name string, raw json.RawMessage) int64 {
 	n, err := strconv.ParseInt(string(raw), 10, 64)
 	if err != nil {
-		a.wrong(name, "is not a whole number")
+		a.wrong(name, "is not an integer")
 	}
 	return n
 }
@@ -234,7 +234,7 @@ func (a *arguments) textOrEncoded(text, encoded string) (data []byte, isText boo
 	raw, isText := a.get(text)
 	enc, isBytes := a.get(encoded)
 	if isText == isBytes {
-		a.wrong(text, "or "+strconv.Quote(encoded)+" must be there, one of them")
+		a.wrong(text, "or "+strconv.Quote(encoded)+" is required, but not both")
 		return nil, isText
 	}
 	s := ""
@@ -247,7 +247,7 @@ func (a *arguments) textOrEncoded(text, encoded string) (data []byte, isText boo
 	}
 	data, err := decodeBase64(s)
 	if err != nil {
-		a.wrong(encoded, "is not base64")
+		a.wrong(encoded, "is not valid base64")
 	}
 	return data, false
 }

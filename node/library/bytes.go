@@ -43,7 +43,7 @@ func hashOf(algorithm string) func() hash.Hash {
 func Hash(algorithm string, data []byte) ([]byte, error) {
 	algo := hashOf(algorithm)
 	if algo == nil {
-		return nil, fault.New("hash.algorithm", "%s is not a hash algorithm", fault.Quote(algorithm))
+		return nil, fault.New("hash.algorithm", "unknown hash algorithm %s", fault.Quote(algorithm))
 	}
 	h := algo()
 	h.Write(data)
@@ -55,7 +55,7 @@ func Hash(algorithm string, data []byte) ([]byte, error) {
 func HMAC(algorithm string, key, data []byte) ([]byte, error) {
 	algo := hashOf(algorithm)
 	if algo == nil || algorithm == "crc32" {
-		return nil, fault.New("hash.algorithm", "%s is not a hash algorithm for keys", fault.Quote(algorithm))
+		return nil, fault.New("hash.algorithm", "%s is not a supported HMAC algorithm", fault.Quote(algorithm))
 	}
 	if len(key) == 0 {
 		return nil, fault.New("hmac.key", "the key is empty")
@@ -72,7 +72,7 @@ const maxRandom = 64 << 10
 // number has code "random.length".
 func RandomBytes(n int) ([]byte, error) {
 	if n < 1 || n > maxRandom {
-		return nil, fault.New("random.length", "length is %d, not 1 to %d", n, maxRandom)
+		return nil, fault.New("random.length", "length is %d; expected 1 to %d", n, maxRandom)
 	}
 	b := make([]byte, n)
 	rand.Read(b)
@@ -90,10 +90,10 @@ func UUID(version int) (string, error) {
 	case 7:
 		id, err = uuid.NewV7()
 	default:
-		return "", fault.New("random.version", "version is %d, not 4 or 7", version)
+		return "", fault.New("random.version", "version is %d; expected 4 or 7", version)
 	}
 	if err != nil {
-		return "", fault.New("random.version", "no random bytes: %v", err)
+		return "", fault.New("random.version", "cannot generate random bytes: %v", err)
 	}
 	return id.String(), nil
 }
@@ -109,7 +109,7 @@ func write(data []byte, as string) (string, error) {
 		return base64.RawURLEncoding.EncodeToString(data), nil
 	}
 	if !utf8.Valid(data) {
-		return "", fault.New("encoding.text", "the bytes are not UTF-8 text; ask for base64")
+		return "", fault.New("encoding.text", "the bytes are not valid UTF-8; request base64 instead")
 	}
 	return string(data), nil
 }

@@ -34,7 +34,7 @@ func (o CSVOptions) check() error {
 		return err
 	}
 	if !o.canQuote() {
-		return fault.New("csv.options", "%q cannot be around fields", o.Quote)
+		return fault.New("csv.options", "%q cannot be the quote character", o.Quote)
 	}
 	if !o.canComment() {
 		return fault.New("csv.options", "%q cannot start a comment", o.Comment)
@@ -70,7 +70,7 @@ func checkColumns(columns []string) error {
 	seen := make(map[string]bool, len(columns))
 	for i, name := range columns {
 		if name == "" || seen[name] {
-			return fault.New("csv.header", "column %d has no name of its own: %s", i+1, fault.Quote(name)).
+			return fault.New("csv.header", "column %d has an empty or duplicate name: %s", i+1, fault.Quote(name)).
 				With(ordered.Of("column", i+1))
 		}
 		seen[name] = true
@@ -137,7 +137,7 @@ func (t *csvTable) header() error {
 	t.names = t.names[:last]
 	if e, ok := errors.AsType[*fault.Error](checkColumns(t.names)); ok {
 		column, _ := e.Details.(*Object).Get("column")
-		return fault.New(e.Code, "%s; if the first line has data and no names, set that there is no header", e.Message).
+		return fault.New(e.Code, "%s; if the first line contains data, disable the header option", e.Message).
 			With(ordered.Of("column", column, "option", "header"))
 	}
 	if last == 0 {
@@ -190,6 +190,6 @@ func (t *csvTable) fits() error {
 		return fault.New("csv.header", "column %d has a value on line %d, but no name", size, t.first).
 			With(ordered.Of("column", size))
 	}
-	return fault.New("csv.syntax", "line %d has %d fields, not %d, by the separator %s", t.first, size, len(t.names), strconv.Quote(t.comma)).
+	return fault.New("csv.syntax", "line %d has %d fields instead of %d (delimiter %s)", t.first, size, len(t.names), strconv.Quote(t.comma)).
 		With(ordered.Of("line", t.first, "column", 1))
 }

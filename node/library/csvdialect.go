@@ -33,7 +33,7 @@ func csvText(label string, data []byte) (string, error) {
 	}
 	text, err := charset.UTF8(guess, data)
 	if e, ok := errors.AsType[*fault.Error](err); ok && e.Code == "charset.invalid" {
-		return "", fault.New(e.Code, "%s; set the charset of the table, such as windows-1252", e.Message).
+		return "", fault.New(e.Code, "%s; set the charset, for example to windows-1252", e.Message).
 			With(ordered.Of("option", "charset"))
 	}
 	return string(text), err
@@ -47,7 +47,7 @@ func (o *CSVOptions) dialect(text string) (string, error) {
 	if m := sepLine.FindStringSubmatch(text); m != nil {
 		said, _ = utf8.DecodeRuneInString(m[1])
 		if o.Delimiter != 0 && o.Delimiter != said {
-			return "", wrongDelimiter("the first line says that the separator is %s; the delimiter that is set is %s", said, o.Delimiter)
+			return "", wrongDelimiter("the first line declares the delimiter %s, but the configured delimiter is %s", said, o.Delimiter)
 		}
 		o.Delimiter, text = said, text[len(m[0]):]
 	}
@@ -67,7 +67,7 @@ func (o *CSVOptions) dialect(text string) (string, error) {
 		return text, err
 	}
 	if other := s.instead(o.Delimiter); other != 0 && (len(s.lines) > 1 || !o.NoHeader) {
-		return "", wrongDelimiter("the lines are separated by %s; the delimiter that is set is %s", other, o.Delimiter)
+		return "", wrongDelimiter("the fields are separated by %s, but the configured delimiter is %s", other, o.Delimiter)
 	}
 	return text, nil
 }

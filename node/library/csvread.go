@@ -118,7 +118,7 @@ func (r *csvReader) field() (string, error) {
 	field := r.text[from:r.at]
 	if r.quote != "" && !r.lazy {
 		if i := strings.Index(field, r.quote); i >= 0 {
-			return "", r.wrong(r.line, from+i-r.from+1, "a field that does not begin with a quote has one inside; if quotes are text in this table, set that it has none")
+			return "", r.wrong(r.line, from+i-r.from+1, "an unquoted field contains a quote; if quotes are literal text in this table, disable quoting")
 		}
 	}
 	return field, nil
@@ -133,7 +133,7 @@ func (r *csvReader) inQuotes() (string, error) {
 	for {
 		size := strings.Index(r.text[r.at:], r.quote)
 		if size < 0 && !r.lazy {
-			return "", r.wrong(line, column, "a quote opens here and is never closed")
+			return "", r.wrong(line, column, "unterminated quoted field")
 		}
 		if size < 0 {
 			return string(append(text, r.lines(len(r.text)-r.at)...)), nil
@@ -149,7 +149,7 @@ func (r *csvReader) inQuotes() (string, error) {
 			}
 			return string(append(text, part...)), nil
 		case !r.lazy:
-			return "", r.wrong(r.line, r.at-len(r.quote)-r.from+1, "a quoted field goes on behind its closing quote")
+			return "", r.wrong(r.line, r.at-len(r.quote)-r.from+1, "unexpected text after the closing quote")
 		}
 		text = append(append(text, part...), r.quote...)
 	}

@@ -142,7 +142,7 @@ func (s *survey) find(header bool) (rune, error) {
 	case len(even) == 1 || even[0] == tabAt:
 		return rune(separators[even[0]]), nil
 	}
-	return 0, wrongDelimiter("the lines can be split at %s and at %s; set the delimiter", rune(separators[even[0]]), rune(separators[even[1]]))
+	return 0, wrongDelimiter("the delimiter could be %s or %s; set it explicitly", rune(separators[even[0]]), rune(separators[even[1]]))
 }
 
 // uneven finds the separator of lines that are not of one length: the one that the
@@ -168,7 +168,7 @@ func (s *survey) uneven(header bool) (rune, error) {
 	case len(some) == 0:
 		return ',', nil
 	case len(some) > 1 && s.linesWith(some[0]) == s.linesWith(some[1]):
-		return 0, wrongDelimiter("the lines can be split at %s and at %s; set the delimiter", rune(separators[some[0]]), rune(separators[some[1]]))
+		return 0, wrongDelimiter("the delimiter could be %s or %s; set it explicitly", rune(separators[some[0]]), rune(separators[some[1]]))
 	}
 	return rune(separators[some[0]]), nil
 }

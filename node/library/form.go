@@ -50,7 +50,7 @@ func ParseForm(text string) (*Object, error) {
 func unescape(s string) (string, error) {
 	s, err := url.QueryUnescape(s)
 	if err != nil || !utf8.ValidString(s) {
-		return "", fault.New("form.syntax", "the form has a wrong escape")
+		return "", fault.New("form.syntax", "the form contains an invalid escape sequence")
 	}
 	return s, nil
 }

@@ -104,12 +104,12 @@ func PointJSON(v any, pointer string) (any, bool, error) {
 		return v, true, nil
 	}
 	if pointer[0] != '/' {
-		return nil, false, fault.New("json.pointer", "%s is no pointer: it does not start with /", fault.Quote(pointer))
+		return nil, false, fault.New("json.pointer", "invalid JSON pointer %s: it must start with /", fault.Quote(pointer))
 	}
 	for part := range strings.SplitSeq(pointer[1:], "/") {
 		key, ok := unescapePointer(part)
 		if !ok {
-			return nil, false, fault.New("json.pointer", "%s is no pointer: ~ stands without 0 or 1", fault.Quote(pointer))
+			return nil, false, fault.New("json.pointer", "invalid JSON pointer %s: ~ must be followed by 0 or 1", fault.Quote(pointer))
 		}
 		switch parent := v.(type) {
 		case *Object:

@@ -23,7 +23,7 @@ func base64Encode(_ context.Context, a *arguments) (any, error) {
 	data, isText := a.data()
 	label := a.textOr("charset", "")
 	if label != "" && !isText {
-		a.wrong("charset", "is only for text: bytes have one already")
+		a.wrong("charset", "applies only to text: bytes are already encoded")
 	}
 	enc := base64.StdEncoding
 	if a.oneOf("alphabet", "standard", "url") == "url" {
@@ -47,14 +47,14 @@ func base64Encode(_ context.Context, a *arguments) (any, error) {
 func base64Decode(_ context.Context, a *arguments) (any, error) {
 	text, as, label := a.text("value"), a.oneOf("as", "text", "base64", "hex"), a.textOr("charset", "")
 	if label != "" && as != "text" {
-		a.wrong("charset", "is only for text")
+		a.wrong("charset", "applies only to text")
 	}
 	if err := a.done(); err != nil {
 		return nil, err
 	}
 	data, err := decodeBase64(text)
 	if err != nil {
-		return nil, fault.New("encoding.base64", "the value is not base64")
+		return nil, fault.New("encoding.base64", "the value is not valid base64")
 	}
 	if label != "" {
 		data, err = charset.UTF8(label, data)

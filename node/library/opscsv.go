@@ -14,7 +14,7 @@ func csvParse(_ context.Context, a *arguments) (any, error) {
 		Charset: a.textOr("charset", ""), Quote: a.quote(),
 	}
 	if isText && o.Charset != "" {
-		a.wrong("charset", "is only for base64: text has none")
+		a.wrong("charset", "applies only to base64: text is already decoded")
 	}
 	if isText {
 		o.Charset = "utf-8"
@@ -35,7 +35,7 @@ func (a *arguments) quote() rune {
 	case s == "":
 		return NoQuote
 	case len(s) > 1:
-		a.wrong("quote", "is neither one character nor empty")
+		a.wrong("quote", "must be a single character or empty")
 	}
 	return rune(s[0])
 }

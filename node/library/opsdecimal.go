@@ -29,7 +29,7 @@ func (a *arguments) decimal(name string) decimal.Number {
 	if e, ok := errors.AsType[*fault.Error](err); ok { // keeps its code, such as "decimal.limit"
 		a.refuse(fault.New(e.Code, "argument %s: %s", fault.Quote(name), e.Message))
 	} else if err != nil {
-		a.wrong(name, "is not a decimal as string or number")
+		a.wrong(name, "must be a decimal, as a string or number")
 	}
 	return n
 }

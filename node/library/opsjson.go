@@ -37,7 +37,7 @@ func jsonPointer(_ context.Context, a *arguments) (any, error) {
 	case has:
 		return otherwise, nil
 	}
-	return nil, fault.New("json.missing", "there is nothing at %s", fault.Quote(pointer))
+	return nil, fault.New("json.missing", "no value at %s", fault.Quote(pointer))
 }
 
 func jsonMerge(_ context.Context, a *arguments) (any, error) {

@@ -55,7 +55,7 @@ func urlDecode(_ context.Context, a *arguments) (any, error) {
 	}
 	out, err := decode(text)
 	if err != nil || !utf8.ValidString(out) {
-		return nil, fault.New("url.syntax", "the text has a wrong escape")
+		return nil, fault.New("url.syntax", "the text contains an invalid escape sequence")
 	}
 	return out, nil
 }

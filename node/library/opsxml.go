@@ -22,7 +22,7 @@ func xmlSource(a *arguments) ([]byte, XMLOptions) {
 		mode := ""
 		a.decode("namespaces", raw, &mode, "a string")
 		if o.Strip = mode == "strip"; !o.Strip && mode != "keep" {
-			a.wrong("namespaces", `is neither "keep", "strip" nor an object of prefixes`)
+			a.wrong("namespaces", `must be "keep", "strip" or an object of prefixes`)
 		}
 	default:
 		o.Namespaces = a.namespaces(raw)
@@ -32,7 +32,7 @@ func xmlSource(a *arguments) ([]byte, XMLOptions) {
 
 func (a *arguments) namespaces(raw json.RawMessage) map[string]string {
 	var ns map[string]string
-	a.decode("namespaces", raw, &ns, "an object of strings, prefix to namespace")
+	a.decode("namespaces", raw, &ns, "an object that maps prefixes to namespaces")
 	return ns
 }
 

@@ -14,7 +14,7 @@ import (
 func ParseURL(text string) (*Object, error) {
 	u, err := url.Parse(text)
 	if err != nil || !utf8.ValidString(u.Path) || !utf8.ValidString(u.Fragment) || !utf8.ValidString(u.User.Username()) {
-		return nil, fault.New("url.syntax", "this is not a URL")
+		return nil, fault.New("url.syntax", "invalid URL")
 	}
 	query, err := ParseForm(u.RawQuery)
 	if err != nil {

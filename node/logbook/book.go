@@ -53,7 +53,7 @@ func Open(dir string) *Book {
 		shelf: shelf{dir: dir}, full: make(chan struct{}, 1),
 		lost: prometheus.NewCounter(prometheus.CounterOpts{
 			Name: "signalbox_log_unkept_lines_total",
-			Help: "Lines of the log that signalbox logs does not show, because the disk did not take them in time.",
+			Help: "Log lines missing from signalbox logs because the disk could not keep up.",
 		}),
 	}
 	b.shelf.room.Store(defaultRoom)

@@ -33,7 +33,7 @@ func readCursor(text string, back bool) (cursor, error) {
 		if back {
 			name, field = "before", "older"
 		}
-		return c, odb.Errorf(odb.Invalid, "read logs", "", "%s is no %s of an answer", name, field)
+		return c, odb.Errorf(odb.Invalid, "read logs", "", "%s must be the %s value of an earlier response", name, field)
 	}
 	return c, nil
 }

@@ -60,7 +60,7 @@ func (r *Reader) Lines(ctx context.Context, q client.LogQuery) (client.LogLines,
 	}
 	if q.Node != "" {
 		if _, ok := r.Nodes.View(q.Node); !ok {
-			return client.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "there is no node %s", q.Node)
+			return client.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
 		}
 	}
 	out := r.ask(ctx, q, at)
@@ -81,7 +81,7 @@ func (r *Reader) Lines(ctx context.Context, q client.LogQuery) (client.LogLines,
 func place(q client.LogQuery) (cursor, error) {
 	switch {
 	case q.After != "" && q.Before != "":
-		return cursor{}, odb.Errorf(odb.Invalid, "read logs", "", "after and before exclude each other")
+		return cursor{}, odb.Errorf(odb.Invalid, "read logs", "", "after and before are mutually exclusive")
 	case q.After != "":
 		return readCursor(q.After, false)
 	case q.Before != "":

@@ -25,7 +25,7 @@ func Enrol(ctx context.Context, store odb.Members, self odb.Member) error {
 		founded = founded || m.Removed.IsZero()
 	}
 	if founded {
-		return fmt.Errorf("the node %s (%s) is no member of the cluster that the ODB belongs to; let it join with a token from: signalbox token create", self.Name, self.ID)
+		return fmt.Errorf("the node %s (%s) is not a member of the cluster that owns the ODB; join it with a token from: signalbox token create", self.Name, self.ID)
 	}
 	return store.EnrolMember(ctx, self)
 }

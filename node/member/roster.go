@@ -30,7 +30,7 @@ const (
 )
 
 // ErrRemoved ends Run of a node that an administrator removed from the cluster.
-var ErrRemoved = errors.New("this node was removed from the cluster; to use the box again, give it a new folder and let it join")
+var ErrRemoved = errors.New("this node was removed from the cluster; to reuse the host, join again with a new data directory")
 
 // Config is what a roster needs.
 type Config struct {
@@ -202,9 +202,9 @@ func (r *Roster) tellChanges(before, next map[string]odb.Member) {
 		case was && b.Removed.IsZero() && !m.Removed.IsZero():
 			r.cfg.OnChange(m.Name, "was removed from the cluster")
 		case was && b.Rotation != m.Rotation:
-			r.cfg.OnChange(m.Name, "is given "+string(m.Rotation))
+			r.cfg.OnChange(m.Name, "was set to "+string(m.Rotation))
 		case was && b.Weight != m.Weight:
-			r.cfg.OnChange(m.Name, fmt.Sprintf("has the weight %d", m.Weight))
+			r.cfg.OnChange(m.Name, fmt.Sprintf("now has weight %d", m.Weight))
 		}
 	}
 }
@@ -322,7 +322,7 @@ func (r *Roster) onEvent(e cluster.Event) {
 	case cluster.Cloned:
 		r.log.Error("two boxes run with the key of one node; the newer one is refused: give it a folder of its own and let it join",
 			"name", name, "id", e.Member.ID, "address", e.Member.Address, "refused", e.Other)
-		r.cfg.OnChange(name, "is cloned: a second box at "+e.Other+" runs with its key and is refused")
+		r.cfg.OnChange(name, "is cloned: a second host at "+e.Other+" is using its key and was rejected")
 		return
 	case cluster.Joined, cluster.Restarted:
 		r.wakeRefresh()
@@ -335,7 +335,7 @@ func (r *Roster) onEvent(e cluster.Event) {
 		r.cfg.OnChange(name, "stopped")
 	case cluster.Silent:
 		r.log.Warn("node is not heard of", "name", name, "id", e.Member.ID, "address", e.Member.Address)
-		r.cfg.OnChange(name, "is not heard of")
+		r.cfg.OnChange(name, "is unreachable")
 	case cluster.Changed:
 	}
 }

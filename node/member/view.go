@@ -51,7 +51,7 @@ func (r *Roster) Views() []View {
 
 // view joins what is known of a node; the caller holds the lock.
 func (r *Roster) view(m odb.Member, g cluster.Member) View {
-	v := View{Member: m, State: cluster.Unknown, Since: r.started, Why: "it was not heard of since this node started", Local: m.ID == r.cfg.ID}
+	v := View{Member: m, State: cluster.Unknown, Since: r.started, Why: "it has not been seen since this node started", Local: m.ID == r.cfg.ID}
 	if g.ID != "" {
 		v.State, v.Since, v.Heard, v.Meta, v.Instance, v.TCPOnly, v.Why = g.State, g.Since, g.Heard, g.Meta, g.Instance, g.TCPOnly, ""
 		v.Gossip = g.Address
@@ -68,13 +68,13 @@ func (r *Roster) view(m odb.Member, g cluster.Member) View {
 		v.State, v.Why = cluster.Up, ""
 	case v.State == cluster.Up:
 	case v.State == cluster.Down:
-		v.Why = "it said that it stops"
+		v.Why = "it announced its shutdown"
 	case asked && p.state == cluster.Up:
-		v.State, v.Since, v.Heard, v.Why = cluster.Up, p.since, time.Now(), "it answers, but gossip does not reach it: is the gossip port open?"
+		v.State, v.Since, v.Heard, v.Why = cluster.Up, p.since, time.Now(), "it responds, but gossip does not reach it; check that the gossip port is open"
 	case asked && p.state == cluster.Down:
-		v.State, v.Since, v.Why = cluster.Down, p.since, "nothing listens at its address"
+		v.State, v.Since, v.Why = cluster.Down, p.since, "nothing is listening at its address"
 	case asked:
-		v.Why = "neither gossip nor a direct question reaches it: " + p.err.Error()
+		v.Why = "it is unreachable by both gossip and a direct probe: " + p.err.Error()
 	}
 	return v
 }

@@ -61,9 +61,9 @@ func (m *Mesh) stateOf(v member.View) (lb.State, string) {
 	case v.Control == "":
 		return lb.Down, "its address is not known yet"
 	case v.Gossips && !v.Meta.Hops:
-		return lb.Down, "its program is older and takes no requests of other nodes; upgrade it"
+		return lb.Down, "it runs an older release that does not accept forwarded requests; upgrade it"
 	case m.stops(v.ID):
-		return lb.Draining, "it stops"
+		return lb.Draining, "it is stopping"
 	case !v.HasRole("server"):
 		return lb.Maintenance, noServer
 	}
@@ -71,7 +71,7 @@ func (m *Mesh) stateOf(v member.View) (lb.State, string) {
 }
 
 // noServer is why a node gets no requests.
-const noServer = "it does not have the role server"
+const noServer = "it does not have the server role"
 
 // Problems says what is wrong with the other nodes though they are up.
 func (m *Mesh) Problems() []odb.Problem {

@@ -121,7 +121,7 @@ func welcomed(ctx context.Context, nc net.Conn) error {
 		_, err = io.ReadFull(nc, said)
 	}
 	if err == nil && string(said) != welcome {
-		err = errors.New("the node does not let this one in")
+		err = errors.New("the remote node rejected this node")
 	}
 	return errors.Join(err, nc.SetReadDeadline(time.Time{}))
 }

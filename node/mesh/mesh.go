@@ -123,7 +123,7 @@ func rotationOf(m odb.Member) (lb.State, string) {
 	case odb.Draining:
 		return lb.Draining, "an administrator drained it"
 	case odb.Maintenance:
-		return lb.Maintenance, "an administrator took it out for maintenance"
+		return lb.Maintenance, "an administrator put it into maintenance"
 	default:
 		return lb.Up, ""
 	}

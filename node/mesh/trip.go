@@ -34,7 +34,7 @@ type trip struct {
 
 // To implements [lb.Trip].
 func (t *trip) To(rec *lb.Record, h http.Header) {
-	t.leave(rec, trace.Fault{Status: http.StatusServiceUnavailable, Code: "not_taken", Message: "the node did not take the request"})
+	t.leave(rec, trace.Fault{Status: http.StatusServiceUnavailable, Code: "not_taken", Message: "the node did not accept the request"})
 	t.span, t.failed = trace.Root, len(rec.Failed)
 	if !rec.Local {
 		t.span = t.exchange.Begin(trace.Root, trace.Hop, rec.Backend)
@@ -55,7 +55,7 @@ func (t *trip) End(rec *lb.Record) {
 	e := t.exchange
 	fault := trace.Fault{}
 	if rec.End != lb.EndDone {
-		fault = trace.Fault{Status: rec.Status, Code: rec.End, Message: "the request was not answered to its end"}
+		fault = trace.Fault{Status: rec.Status, Code: rec.End, Message: "the response was not completed"}
 	}
 	t.leave(rec, fault)
 	e.Status, e.Fault, e.In, e.Out = rec.Status, fault, rec.In, rec.Out

@@ -48,7 +48,7 @@ func ask[In, Out any](ctx context.Context, l *Log, path string, in In, own func(
 func (l *Log) List(ctx context.Context, q client.MessageQuery, content bool) (client.Messages, error) {
 	if !content {
 		if field, _, ok := cutField(q.Search); ok {
-			return client.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "the value of %s is looked for in content, which your role may not read", field)
+			return client.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "searching by %s requires access to message content, which your role does not have", field)
 		}
 	}
 	return l.messages(ctx, question{MessageQuery: q, Content: content})
@@ -59,7 +59,7 @@ func (l *Log) page(ctx context.Context, q question) (client.Messages, error) {
 	q.Limit = cmp.Or(q.Limit, 100)
 	if q.After != "" {
 		if _, _, err := parseID(q.After); err != nil {
-			return client.Messages{}, odb.Errorf(odb.Invalid, "list messages", "", "after is %.50q; the next of the answer before is needed", q.After)
+			return client.Messages{}, odb.Errorf(odb.Invalid, "list messages", "", "after is %.50q; expected the next value from the previous page", q.After)
 		}
 	}
 	replies, coverage := ask(ctx, l, "/messages", q, l.ownPage)
@@ -169,9 +169,9 @@ func (l *Log) Content(ctx context.Context, id string) (client.MessageContent, er
 
 func notFound(id string, missing []string) error {
 	if len(missing) > 0 {
-		return odb.Errorf(odb.NotFound, "find message", id, "no node that answers has it; %s did not answer", missing)
+		return odb.Errorf(odb.NotFound, "find message", id, "not found on any reachable node; %s did not respond", missing)
 	}
-	return odb.Errorf(odb.NotFound, "find message", id, "no node has it; messages are forgotten after some days, or when there is no room for them")
+	return odb.Errorf(odb.NotFound, "find message", id, "not found on any node; messages are deleted when they expire or when storage is full")
 }
 
 func (l *Log) ownContent(ctx context.Context, m one) (kept, error) {

@@ -15,12 +15,12 @@ import (
 func (l *Log) Discard(ctx context.Context, in client.Discard, by string) (client.DiscardedMessages, error) {
 	out := client.DiscardedMessages{Items: []client.Discarded{}, Coverage: l.coverage()}
 	if len(in.IDs) == 0 || len(in.IDs) > mostResent {
-		return out, odb.Errorf(odb.Invalid, "discard messages", "", "%d ids are given; 1 to %d are required", len(in.IDs), mostResent)
+		return out, odb.Errorf(odb.Invalid, "discard messages", "", "got %d ids; expected 1 to %d", len(in.IDs), mostResent)
 	}
 	until := time.Now().Add(longestResend)
 	for _, id := range in.IDs {
 		if ctx.Err() != nil || time.Now().After(until) {
-			out.Items = append(out.Items, client.Discarded{ID: id, Outcome: skipped, Error: "the request ran out of time; discard it again"})
+			out.Items = append(out.Items, client.Discarded{ID: id, Outcome: skipped, Error: "the request timed out; discard it again"})
 			continue
 		}
 		orders, err := l.named(ctx, id)

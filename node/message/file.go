@@ -115,7 +115,7 @@ func (w *writer) prepare(size int64) error {
 			return err
 		}
 	case version != format:
-		return fmt.Errorf("its format is %d, this program knows %d: %w", version, format, sqlite3.NOTADB)
+		return fmt.Errorf("its format is %d, but this release supports %d: %w", version, format, sqlite3.NOTADB)
 	}
 	if err := w.conn.Exec(attemptIndex); err != nil {
 		return err

@@ -22,7 +22,7 @@ func parseID(text string) (id int64, tag string, err error) {
 	number, tag, ok := strings.Cut(text, "-")
 	id, err = strconv.ParseInt(number, 36, 64)
 	if err != nil || !ok || id <= 0 || tag == "" {
-		return 0, "", odb.Errorf(odb.NotFound, "find message", text, "that is no id of a message; signalbox messages lists them")
+		return 0, "", odb.Errorf(odb.NotFound, "find message", text, "not a valid message id; list messages with signalbox messages")
 	}
 	return id, tag, nil
 }

@@ -276,12 +276,12 @@ func (l *Log) Problems() []odb.Problem {
 	if l.disk.why == nil || l.disk.isRoom {
 		return nil
 	}
-	return []odb.Problem{{Reason: fmt.Sprintf("messages cannot be kept since %s: %v; requests go on", l.disk.since.UTC().Format(time.RFC3339), l.disk.why)}}
+	return []odb.Problem{{Reason: fmt.Sprintf("messages have not been stored since %s: %v; requests are still served", l.disk.since.UTC().Format(time.RFC3339), l.disk.why)}}
 }
 
 var (
-	recordsHelp = prometheus.NewDesc("signalbox_messages_total", "Messages by what became of their record: kept, or lost because the disk was full or too slow.", []string{"outcome"}, nil)
-	bytesHelp   = prometheus.NewDesc("signalbox_messages_bytes", "What the records of messages take on the disk.", nil, nil)
+	recordsHelp = prometheus.NewDesc("signalbox_messages_total", "Messages by outcome: kept (stored) or lost (the disk was full or too slow).", []string{"outcome"}, nil)
+	bytesHelp   = prometheus.NewDesc("signalbox_messages_bytes", "Disk space used by stored messages, in bytes.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
@@ -295,7 +295,7 @@ func (l *Log) Collect(to chan<- prometheus.Metric) {
 }
 
 // errEnded says that nothing can be written any more.
-var errEnded = errors.New("the node ends")
+var errEnded = errors.New("the node is stopping")
 
 // do has the writing goroutine do something, and waits for it.
 func (l *Log) do(ctx context.Context, f func() error) error {

@@ -101,7 +101,7 @@ func (s *Sender) fill(c *service.Call, r *record, input []byte) error {
 		return nil
 	}
 	if !ok {
-		return service.Errorf(http.StatusNotFound, service.CodeNotFound, "the channel %q is not there any more", r.summary.Channel)
+		return service.Errorf(http.StatusNotFound, service.CodeNotFound, "the channel %q no longer exists", r.summary.Channel)
 	}
 	rules, err := payload.RulesOf(spec)
 	if err != nil {
@@ -109,7 +109,7 @@ func (s *Sender) fill(c *service.Call, r *record, input []byte) error {
 	}
 	m := payload.MediaOf(r.summary.InType, spec.Body)
 	if m.Kind == "" {
-		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not take %s", r.summary.InType)
+		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not accept %s", r.summary.InType)
 	}
 	c.Service = spec.Service
 	info, _ := s.Services.Get(spec.Service)

@@ -36,17 +36,17 @@ const mostResent = 1000
 
 // Resend sends messages again on behalf of an account, one after the other, the oldest first.
 func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.ResentMessages, error) {
-	const op = "send messages again"
+	const op = "resend messages"
 	in.Version = cmp.Or(in.Version, versionNow)
 	switch {
 	case in.Version != versionNow && in.Version != versionThen:
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; now or then is needed", in.Version)
+		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; expected now or then", in.Version)
 	case (len(in.IDs) > 0) == (in.Query != nil):
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is needed")
+		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is required")
 	case len(in.IDs) > mostResent:
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "%d ids are given; at most %d are allowed", len(in.IDs), mostResent)
+		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "got %d ids; the limit is %d", len(in.IDs), mostResent)
 	case len(in.Key) > 100:
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key has %d bytes; at most 100 are allowed", len(in.Key))
+		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
 	}
 	out := client.ResentMessages{Items: []client.Resent{}}
 	until := time.Now().Add(longestResend)
@@ -246,9 +246,9 @@ func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *client.
 		return nil
 	}
 	out.CID = r.call.CID
-	out.Error = "it was begun; signalbox trace " + out.CID + " tells what became of it"
+	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
 	if err := l.mark(ctx, t.id, o.Key, o.By, *out); err != nil {
-		return fmt.Errorf("it was not sent, because that cannot be noted: %w", err)
+		return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 	}
 	ctx = context.WithoutCancel(ctx) // what was begun is not broken off by who asked for it
 	if err = l.cfg.Sender.send(ctx, r, o.Version == versionThen, out); err != nil {

@@ -96,11 +96,11 @@ func whyNot(r *record, input []byte) error {
 	case r.summary.Service == "" && r.summary.InType == "":
 		return errors.New("it was rejected before its body was read; only its sender can resend it")
 	case input == nil && r.summary.HasIn:
-		return errors.New("what went into it was sealed with a key that was forgotten")
+		return errors.New("its input was encrypted with a key that has been removed")
 	case input == nil:
-		return errors.New("what went into it was not kept; the definition of the monitoring says of which messages it is")
+		return errors.New("its input was not stored; the monitoring definition controls which inputs are stored")
 	case r.summary.Cut:
-		return errors.New("fields of it were left out when it was kept, as the settings want it; only its sender can send it again")
+		return errors.New("some of its fields were redacted when it was stored; only its sender can resend it")
 	}
 	return nil
 }

@@ -192,7 +192,7 @@ func (s *store) current(shelf string, b bounds) (*file, error) {
 		last = &file{path: filepath.Join(s.dir, fmt.Sprintf("%s-%d%s", shelf, s.nextID(s.now()), suffix)), shelf: shelf}
 	}
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
-		return nil, fmt.Errorf("make folder of messages: %w", err)
+		return nil, fmt.Errorf("create the message directory: %w", err)
 	}
 	w, err := openWriter(last.path, b.part())
 	if err != nil {

@@ -28,7 +28,7 @@ func (l *Log) target(ctx context.Context, id string) (*target, error) {
 		return nil, notFound(id, nil)
 	}
 	if r.handed {
-		return nil, errors.New("another node worked on it, and has it")
+		return nil, errors.New("it was processed by another node, which stores it")
 	}
 	rows := []client.Message{r.shown(l.cfg.Node, l.tag)}
 	h := l.describeAll(ctx, rows, question{}, &client.Coverage{})[rows[0].Identity]
@@ -94,7 +94,7 @@ func (l *Log) hasSource(t *target) bool {
 func atOwner[Out any](ctx context.Context, l *Log, path string, o order, own func(context.Context, order) (Out, error)) (out Out, err error) {
 	_, tag, err := parseID(o.ID)
 	if err != nil {
-		return out, odb.Errorf(odb.NotFound, "find message", o.ID, "that is no id of a message, nor the correlation id of one that failed")
+		return out, odb.Errorf(odb.NotFound, "find message", o.ID, "not a message id or the correlation id of a failed message")
 	}
 	if tag == l.tag {
 		return own(ctx, o)
@@ -107,7 +107,7 @@ func atOwner[Out any](ctx context.Context, l *Log, path string, o order, own fun
 		case isOldNode(err):
 			err = fmt.Errorf("%s, which has the message, runs a release without this operation; upgrade it", v.Name)
 		case err != nil:
-			err = fmt.Errorf("%s, which has the message, did not answer; the outcome is unknown: %w", v.Name, err)
+			err = fmt.Errorf("%s, which has the message, did not respond; the outcome is unknown: %w", v.Name, err)
 		}
 		return out, err
 	}

@@ -27,7 +27,7 @@ func (e *Error) Error() string {
 	if !e.Addr.IsValid() {
 		return "the address is not allowed: " + e.Kind
 	}
-	return fmt.Sprintf("the address %s is not allowed: it is %s; name its network in the list of allowed networks to permit it", e.Addr, e.Kind)
+	return fmt.Sprintf("the address %s is not allowed (%s); to permit it, add its network to the allowed networks", e.Addr, e.Kind)
 }
 
 // Check returns an [*Error] when addr is not an address of the public internet

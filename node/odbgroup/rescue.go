@@ -24,7 +24,7 @@ const rescue = "rescue ODB"
 func (g *Group) Rescue(ctx context.Context, dry bool) (client.RescuedODB, error) {
 	o := g.open()
 	if o == nil {
-		return client.RescuedODB{}, odb.Errorf(odb.NotFound, rescue, "", "the nodes of this cluster do not keep the ODB themselves, or this one cannot open what it has of it; its status says why")
+		return client.RescuedODB{}, odb.Errorf(odb.NotFound, rescue, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
 	}
 	done, err := goOn(ctx, o.Store, g.cfg.ID, g.nameOf, dry)
 	g.seen.mu.Lock()
@@ -41,7 +41,7 @@ func RescueStopped(ctx context.Context, dir, dsn string, dry bool, log *slog.Log
 		return done, err
 	}
 	if at.Kind != odb.Replicated {
-		return done, odb.Errorf(odb.NotFound, rescue, "", "the nodes of this cluster do not keep the ODB themselves")
+		return done, odb.Errorf(odb.NotFound, rescue, "", "this cluster does not use a replicated ODB")
 	}
 	identity, err := cluster.OpenIdentity(filepath.Join(dir, folder.Keys))
 	if err != nil {
@@ -71,7 +71,7 @@ func goOn(ctx context.Context, s *replica.Store, self string, name func(id strin
 		return done, odb.Errorf(odb.Conflict, rescue, done.Node, "this node has no usable replica: %s", now.Members[0].Error)
 	}
 	if now.Majority || !slices.ContainsFunc(now.Members, others) { // who votes alone leads in a moment
-		return done, odb.Errorf(odb.Conflict, rescue, done.Node, "a majority of the nodes that keep it answers, so nothing has to be rescued")
+		return done, odb.Errorf(odb.Conflict, rescue, done.Node, "the ODB has a quorum, so no rescue is needed")
 	}
 	called := func(m replica.Condition) string {
 		if w, is := replica.WitnessAt(m.Address); is {

@@ -63,7 +63,7 @@ func (g *Group) dial(ctx context.Context, group, address string) (net.Conn, erro
 		at = v.Control
 	}
 	if at == "" {
-		return nil, fmt.Errorf("reach the replica of node %s: it is not known where that is", id)
+		return nil, fmt.Errorf("reach the replica on node %s: its address is unknown", id)
 	}
 	d := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: g.trust().ClientTLS(id, cluster.ReplicaProtocol)}
 	conn, err := d.DialContext(ctx, "tcp", at)

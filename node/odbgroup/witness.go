@@ -11,7 +11,7 @@ import (
 func (g *Group) Witnesses() ([]replica.Witness, error) {
 	o := g.open()
 	if o == nil {
-		return nil, odb.Errorf(odb.Conflict, "look for witnesses", "", "only an ODB that the nodes keep themselves has witnesses")
+		return nil, odb.Errorf(odb.Conflict, "list witnesses", "", "witnesses require a replicated ODB")
 	}
 	all, err := o.Members()
 	var found []replica.Witness
@@ -27,7 +27,7 @@ func (g *Group) Witnesses() ([]replica.Witness, error) {
 func (g *Group) AddWitness(ctx context.Context, w replica.Witness) error {
 	o := g.open()
 	if o == nil {
-		return odb.Errorf(odb.Conflict, "add witness", w.Name, "only an ODB that the nodes keep themselves has witnesses")
+		return odb.Errorf(odb.Conflict, "add witness", w.Name, "witnesses require a replicated ODB")
 	}
 	return o.Add(ctx, w.ID, w.Address())
 }
@@ -43,5 +43,5 @@ func (g *Group) RemoveWitness(ctx context.Context, name string) error {
 			return g.open().Remove(ctx, w.ID)
 		}
 	}
-	return odb.Errorf(odb.NotFound, "remove witness", name, "the group that keeps the ODB has no such witness")
+	return odb.Errorf(odb.NotFound, "remove witness", name, "the replicated ODB has no such witness")
 }

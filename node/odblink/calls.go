@@ -335,7 +335,7 @@ func (l *Link) Dump(ctx context.Context, w io.Writer, progress func(sqldb.Progre
 			Dump(ctx context.Context, w io.Writer, progress func(sqldb.Progress)) (sqldb.DumpSummary, error)
 		})
 		if !ok {
-			return sqldb.DumpSummary{}, odb.Errorf(odb.Internal, "dump ODB", "", "this store cannot")
+			return sqldb.DumpSummary{}, odb.Errorf(odb.Internal, "dump ODB", "", "this store does not support dumps")
 		}
 		return d.Dump(ctx, w, progress)
 	})

@@ -57,7 +57,7 @@ type openODB struct {
 	calls tally
 }
 
-var errNotOpen = errors.New("it was not opened yet")
+var errNotOpen = errors.New("it has not been opened yet")
 
 // New returns a link to the database of a DSN, which open opens and brings up to date.
 // It is closed until Open or Run has opened it.
@@ -265,5 +265,5 @@ func (l *Link) Close() error {
 }
 
 func errLinkClosed(op string) error {
-	return odb.Errorf(odb.Unavailable, op, "", "the node stops")
+	return odb.Errorf(odb.Unavailable, op, "", "the node is stopping")
 }

@@ -136,7 +136,7 @@ type sessions interface {
 }
 
 // errSilent is why an ODB is away that somebody has waited for in vain.
-var errSilent = &odb.Error{Op: "read revision", Kind: odb.Unavailable, Err: errors.New("the database does not answer")}
+var errSilent = &odb.Error{Op: "read revision", Kind: odb.Unavailable, Err: errors.New("the database does not respond")}
 
 // unanswered puts errSilent in the place of a wait that ended: whoever is told of it
 // later must not take it for the end of his own.

@@ -35,11 +35,11 @@ func (p *Place) copy(ctx context.Context, c *copying) (client.CopiedODB, error) 
 	case err != nil:
 		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, "", "the DSN of the new database %w", err)
 	case isGroup(c.from) && isGroup(c.to):
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, odb.Replicated, "the nodes keep it themselves already")
+		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, odb.Replicated, "the ODB is already replicated")
 	case address(c.from) == address(c.to):
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.Where(), "this is where the ODB is")
+		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.Where(), "the ODB is already at this location")
 	case target.Group != "":
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.String(), "a group gets its name when it begins; write %s", odb.Replicated)
+		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.String(), "the group name is assigned automatically; specify only %s", odb.Replicated)
 	}
 	if c.source == nil {
 		source, err := sqldb.Open(ctx, sqldb.Config{DSN: c.from, Clock: p.Clock, Log: p.Log})

@@ -15,12 +15,12 @@ func noDatabase(op, dsn, instead string) error {
 	if !isGroup(dsn) {
 		return nil
 	}
-	return odb.Errorf(odb.Invalid, op, odb.Replicated, "the nodes keep this ODB themselves: %s", instead)
+	return odb.Errorf(odb.Invalid, op, odb.Replicated, "this ODB is replicated on the nodes: %s", instead)
 }
 
 // Check looks a database over; see [sqldb.Check].
 func Check(ctx context.Context, dsn string, log *slog.Logger) (odb.CheckReport, error) {
-	if err := noDatabase("check ODB", dsn, "leave out --odb, and run the command on the box of a node"); err != nil {
+	if err := noDatabase("check ODB", dsn, "omit --odb and run the command on a node's host"); err != nil {
 		return odb.CheckReport{}, err
 	}
 	return sqldb.Check(ctx, sqldb.Config{DSN: dsn, Log: log})
@@ -37,7 +37,7 @@ type Migration struct {
 // Migrate brings the tables of a database up to date; with plan it only tells
 // what is open.
 func Migrate(ctx context.Context, dsn string, plan bool, log *slog.Logger) (Migration, error) {
-	if err := noDatabase("migrate ODB", dsn, "each brings its own copy up to date when it starts; there is nothing to do"); err != nil {
+	if err := noDatabase("migrate ODB", dsn, "each node migrates its own replica at startup, so no action is needed"); err != nil {
 		return Migration{}, err
 	}
 	cfg := sqldb.Config{DSN: dsn, Log: log}
@@ -61,7 +61,7 @@ func Migrate(ctx context.Context, dsn string, plan bool, log *slog.Logger) (Migr
 
 // Reopen makes a database take changes again that was moved away.
 func Reopen(ctx context.Context, dsn string, log *slog.Logger) error {
-	if err := noDatabase("reopen ODB", dsn, "once moved away it stays so; bring the ODB back with \"signalbox odb copy --to replicated\""); err != nil {
+	if err := noDatabase("reopen ODB", dsn, "it cannot be reopened after a move; move the ODB back with \"signalbox odb copy --to replicated\""); err != nil {
 		return err
 	}
 	cfg := sqldb.Config{DSN: dsn, Log: log}
@@ -70,7 +70,7 @@ func Reopen(ctx context.Context, dsn string, log *slog.Logger) error {
 		return err
 	}
 	if len(open) > 0 {
-		return odb.Errorf(odb.Conflict, "reopen ODB", "", "its tables are not those of this program")
+		return odb.Errorf(odb.Conflict, "reopen ODB", "", "its schema does not match this release")
 	}
 	db, err := sqldb.Open(ctx, cfg)
 	if err != nil {

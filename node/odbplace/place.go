@@ -66,7 +66,7 @@ func (p *Place) seal(dsn string) (string, error) {
 func (p *Place) unseal(text string) (string, error) {
 	dsn, err := p.Keyring.Open(text, []byte(sealedDSN))
 	if err != nil {
-		return "", fmt.Errorf("open the sealed address of the ODB: %w; set odb in %s to the new address", err, config.FileName)
+		return "", fmt.Errorf("decrypt the ODB address: %w; set odb in %s to the new address", err, config.FileName)
 	}
 	return string(dsn), nil
 }

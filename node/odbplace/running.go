@@ -130,7 +130,7 @@ func (r Running) reachable(ctx context.Context, to string) error {
 	}
 	if len(boxes) > 1 {
 		return odb.Errorf(odb.Invalid, "copy ODB", target.File,
-			"the nodes are on %d boxes, and the others cannot reach a file on this one; name a database server, or write %s", len(boxes), odb.Replicated)
+			"the nodes run on %d hosts, and the other hosts cannot access a file on this one; specify a database server or %s", len(boxes), odb.Replicated)
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // ErrRunning is what [OpenStopped] returns, wrapped, while a node runs on the folder.
-var ErrRunning = errors.New("a node runs on the folder")
+var ErrRunning = errors.New("a node is running in this data directory")
 
 // Stopped is the ODB of a node that does not run, for administrators on its box.
 type Stopped struct {
@@ -31,7 +31,7 @@ type Stopped struct {
 // meanwhile. It opens no database. Close lets go of the folder.
 func OpenStopped(cfg config.Config, log *slog.Logger) (*Stopped, error) {
 	if !config.Exists(cfg.Dir) {
-		return nil, fmt.Errorf("there is no node in %s", cfg.Dir)
+		return nil, fmt.Errorf("%s contains no node", cfg.Dir)
 	}
 	unlock, err := folder.Lock(cfg.Dir)
 	if err != nil {
@@ -64,7 +64,7 @@ func (s *Stopped) DSN(ctx context.Context) (string, error) {
 		}
 		dsn = next
 	}
-	return "", fmt.Errorf("the ODB has moved more than %d times; set odb in %s to where it is", odblink.MaxMoves, config.FileName)
+	return "", fmt.Errorf("the ODB has moved more than %d times; set odb in %s to its current address", odblink.MaxMoves, config.FileName)
 }
 
 // arrive puts the database into use that an ODB has moved to, and returns its DSN. A group
@@ -106,7 +106,7 @@ func (s *Stopped) Copy(ctx context.Context, to string, progress func(client.Copy
 	if err != nil {
 		return client.CopiedODB{}, err
 	}
-	c := copying{from: from, to: to, by: "the node's own box", progress: progress}
+	c := copying{from: from, to: to, by: "a local user on the node's host", progress: progress}
 	if isGroup(from) {
 		group, err := s.place.alone(ctx, from)
 		if err != nil {
@@ -120,7 +120,7 @@ func (s *Stopped) Copy(ctx context.Context, to string, progress func(client.Copy
 		return done, err
 	}
 	if err := s.place.remember(from, c.to); err != nil {
-		return done, fmt.Errorf("the ODB was copied, but its new address cannot be remembered; set odb in %s to it: %w", config.FileName, err)
+		return done, fmt.Errorf("the ODB was copied, but its new address could not be saved; set odb in %s to that address: %w", config.FileName, err)
 	}
 	done.Followed = true
 	return done, nil

@@ -41,7 +41,7 @@ func (r Running) Seek(ctx context.Context) *odb.Moved {
 	own := func(context.Context) (trail, error) { return trail{}, nil }
 	for _, reply := range peer.AskAll(ctx, r.Nodes, "/odb/trail", trail{From: address(r.Link.Where())}, own) {
 		if reply.Err == nil && reply.Answer.To != "" {
-			return &odb.Moved{To: "where node " + reply.Node.Name + " has it", DSN: reply.Answer.To, By: "node " + reply.Node.Name, At: time.Now()}
+			return &odb.Moved{To: "the location used by node " + reply.Node.Name, DSN: reply.Answer.To, By: "node " + reply.Node.Name, At: time.Now()}
 		}
 	}
 	return nil

@@ -71,7 +71,7 @@ func (m *Manager) open(name string, spec *odb.OutgoingSpec, sum string) (*connec
 	}
 	protocol, ok := m.connectors[spec.Type]
 	if !ok {
-		return nil, fmt.Errorf("the type %q is unknown", spec.Type)
+		return nil, fmt.Errorf("unknown type %q", spec.Type)
 	}
 	if spec.Enabled {
 		h, err := m.hostOf(name, spec)

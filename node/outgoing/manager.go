@@ -245,9 +245,9 @@ func (m *Manager) acquire(name string, types []string) (*connection, error) {
 	case m.closed:
 		return nil, errClosing
 	case !ok && reason != "":
-		return nil, unusable(name, "is not in force; the node's log says why", errors.New(reason))
+		return nil, unusable(name, "is not active; see the node's log for the cause", errors.New(reason))
 	case !ok:
-		return nil, notThere(name, fmt.Sprintf("there is no outgoing connection %q", name))
+		return nil, notThere(name, fmt.Sprintf("outgoing connection %q not found", name))
 	case !has(types, c.typ):
 		return nil, notThere(name, fmt.Sprintf("the outgoing connection %q is of type %s, not %s", name, c.typ, oneOf(types)))
 	case c.link == nil:
@@ -260,7 +260,7 @@ func (m *Manager) acquire(name string, types []string) (*connection, error) {
 func notThere(name, why string) *service.Error {
 	return &service.Error{
 		Code: service.CodeNoOut, Status: http.StatusInternalServerError, Message: why, Details: map[string]any{"connection": name},
-		Cause: odb.Errorf(odb.NotFound, "find outgoing", name, "there is none of that name and type"),
+		Cause: odb.Errorf(odb.NotFound, "find outgoing connection", name, "no connection has this name and type"),
 	}
 }
 

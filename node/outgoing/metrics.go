@@ -33,14 +33,14 @@ func newMetrics(m *Manager) *metrics {
 	return &metrics{
 		m: m,
 		took: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "signalbox_outgoing_duration_seconds", Help: "How long calls took.",
+			Name: "signalbox_outgoing_duration_seconds", Help: "Duration of outgoing calls in seconds.",
 			Buckets: []float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60},
 		}, label),
 		errors: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "signalbox_outgoing_errors_total", Help: "Calls that ended in an error, by its code.",
+			Name: "signalbox_outgoing_errors_total", Help: "Failed outgoing calls, by error code.",
 		}, []string{"outgoing", "code"}),
-		inFlight: prometheus.NewDesc("signalbox_outgoing_in_flight", "Calls that have started and not ended.", label, nil),
-		up:       prometheus.NewDesc("signalbox_outgoing_up", "1 when the far side is up, 0 when it is down; absent while that is not known.", label, nil),
+		inFlight: prometheus.NewDesc("signalbox_outgoing_in_flight", "Outgoing calls in progress.", label, nil),
+		up:       prometheus.NewDesc("signalbox_outgoing_up", "1 if the remote system is up, 0 if it is down. Absent while its state is unknown.", label, nil),
 	}
 }
 

@@ -32,7 +32,7 @@ func join(connectors []connector.Connector) (map[string]*operation, error) {
 			case known == nil:
 				all[name] = &operation{op, name, []string{c.Type()}}
 			case known.Args != op.Args || known.Result != op.Result:
-				return nil, fmt.Errorf("the operation %s of %s is not that of %s", name, c.Type(), known.types[0])
+				return nil, fmt.Errorf("the operation %s of %s differs from that of %s", name, c.Type(), known.types[0])
 			default:
 				known.types = append(known.types, c.Type())
 			}
@@ -98,7 +98,7 @@ func (m *Manager) opPing(ctx context.Context, _ *service.Call, args json.RawMess
 		return nil, err
 	}
 	if on.Connection == "" {
-		return nil, connector.WrongArgs(op, "", errors.New("connection is missing"))
+		return nil, connector.WrongArgs(op, "", errors.New("connection is required"))
 	}
 	h, err := m.Ping(ctx, on.Connection)
 	if err != nil && (h.State != Down || ctx.Err() != nil) {

@@ -23,11 +23,11 @@ func (m *Manager) Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpe
 	if !ok || m.connectors[c.typ].Transport() != transport {
 		c.release()
 		return nil, nil, service.Errorf(http.StatusInternalServerError, service.CodeNoOut,
-			"the outgoing connection %q is of type %s, which has nothing for channels with the transport %s", name, c.typ, transport)
+			"the outgoing connection %q has type %s, which does not support channels with the transport %s", name, c.typ, transport)
 	}
 	if source, err = link.Receive(ctx, channel); err != nil {
 		c.release()
-		return nil, nil, fmt.Errorf("take messages from %s: %w", name, err)
+		return nil, nil, fmt.Errorf("receive messages from %s: %w", name, err)
 	}
 	return source, c.release, nil
 }

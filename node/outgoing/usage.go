@@ -44,7 +44,7 @@ func (m *Manager) missing(snap *odb.Snapshot) []odb.Problem {
 		}
 		reason := "the connection does not exist, but code uses it: " + strings.Join(list, ", ") + "; create it or change the code"
 		if spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name); ok {
-			reason = "the connection has the type " + spec.Type + ", but code uses it as another: " + strings.Join(list, ", ") + "; change its type or the code"
+			reason = "the connection has type " + spec.Type + ", but code uses it as a different type: " + strings.Join(list, ", ") + "; change its type or the code"
 		}
 		problems = append(problems, odb.Problem{Kind: "outgoing", Name: name, Reason: reason})
 	}

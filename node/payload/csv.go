@@ -24,7 +24,7 @@ func readCSV(body []byte, m Media, rules odb.CSVRules) (any, error) {
 		if details, ok := e.Details.(*library.Object); ok {
 			if option, ok := details.Get("option"); ok {
 				named := *e
-				named.Message += "; the channel's setting for it is csv." + option.(string)
+				named.Message += "; see the channel setting csv." + option.(string)
 				return nil, &named
 			}
 		}

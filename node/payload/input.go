@@ -14,7 +14,7 @@ import (
 )
 
 // ErrTooLarge says that the JSON which a body unfolds to is longer than a service may get.
-var ErrTooLarge = errors.New("the body unfolds to more than a service may get")
+var ErrTooLarge = errors.New("the decoded body exceeds the input limit for a service")
 
 // Input makes the input of a service, whose input schema is given, from a body. merge,
 // unless it is nil, is called with the object that a body is, to add to it.

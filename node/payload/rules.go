@@ -28,13 +28,13 @@ type schemaShape struct {
 // contradict each other show now.
 func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
 	if Accepted(s.Body) == nil && s.Body != Text && s.Body != Binary && s.Body != None {
-		return nil, fmt.Errorf("body is %q, which this program does not know", s.Body)
+		return nil, fmt.Errorf("body is %q, which this release does not support", s.Body)
 	}
 	r := &Rules{maxBody: int64(s.MaxBody), csv: s.CSV}
 	most := max(10<<20, 2*int(s.MaxBody))
 	r.xml = library.XMLOptions{Namespaces: Namespaces(s.XML), Strip: s.XML.Strip, Arrays: s.XML.Arrays, MaxBytes: most}
 	if _, err := library.ParseXML([]byte("<x/>"), r.xml); err != nil {
-		return nil, fmt.Errorf("the XML rules cannot be used: %w", err)
+		return nil, fmt.Errorf("invalid XML rules: %w", err)
 	}
 	return r, nil
 }

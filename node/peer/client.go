@@ -76,7 +76,7 @@ func (c *Client) Call(ctx context.Context, t Target, path string, in, out any) e
 		return err
 	}
 	if err := json.NewDecoder(io.LimitReader(body, maxAnswer)).Decode(out); err != nil {
-		return fmt.Errorf("read answer of %s: %w", t.Control, err)
+		return fmt.Errorf("read response from %s: %w", t.Control, err)
 	}
 	return nil
 }
@@ -91,7 +91,7 @@ func (c *Client) open(ctx context.Context, t Target, path string, in any) (io.Re
 	if in != nil {
 		text, err := json.Marshal(in)
 		if err != nil {
-			return nil, fmt.Errorf("write question: %w", err)
+			return nil, fmt.Errorf("encode request: %w", err)
 		}
 		method, body = http.MethodPost, bytes.NewReader(text)
 	}
@@ -99,11 +99,11 @@ func (c *Client) open(ctx context.Context, t Target, path string, in any) (io.Re
 	// The id, for the pool of connections: another node may come to an address.
 	req, err := http.NewRequestWithContext(ctx, method, "https://"+t.ID+path, body)
 	if err != nil {
-		return nil, fmt.Errorf("ask node: %w", err)
+		return nil, fmt.Errorf("call node: %w", err)
 	}
 	res, err := c.http.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("ask node at %s: %w", t.Control, err)
+		return nil, fmt.Errorf("call node at %s: %w", t.Control, err)
 	}
 	if res.StatusCode/100 == 2 {
 		return res.Body, nil

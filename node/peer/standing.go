@@ -39,7 +39,7 @@ func (c *Client) wasRemoved(ctx context.Context, t Target) bool {
 	config := c.cfg.ClientTLS(t.ID, cluster.StandingProtocol)
 	config.VerifyConnection = func(s tls.ConnectionState) error {
 		if id, err := cluster.IDOf(s.PeerCertificates[0].PublicKey); err != nil || id != t.ID {
-			return errors.New("another node answers")
+			return errors.New("a different node responded")
 		}
 		return nil
 	}

@@ -63,8 +63,8 @@ func portFault(ctx context.Context, name, address string, err error) string {
 	if !errors.Is(err, syscall.EADDRINUSE) || errors.Join(splitErr, numberErr) != nil {
 		return fmt.Sprintf("listen on the %s port %s: %v; choose another with --%s", name, address, err, name)
 	}
-	return fmt.Sprintf("the %s port %s is taken by %s; choose another with --%s %s",
-		name, address, cmp.Or(portOwner(port), "another program"), name, freeAddress(ctx, host, port))
+	return fmt.Sprintf("the %s port %s is in use by %s; choose another with --%s %s",
+		name, address, cmp.Or(portOwner(port), "another process"), name, freeAddress(ctx, host, port))
 }
 
 // freeAddress returns an address on the same host whose port is free now, some ports

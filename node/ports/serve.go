@@ -60,7 +60,7 @@ const proxyLocal = "\r\n\r\n\x00\r\nQUIT\n\x20\x00\x00\x00"
 func AnswersBehindProxy(ctx context.Context, url string, proxied func(netip.Addr) bool) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
-		return fmt.Errorf("ask %s: %w", url, err)
+		return fmt.Errorf("request %s: %w", url, err)
 	}
 	once := &http.Transport{ // a new connection each time: accepting is what is tried
 		DisableKeepAlives: true,

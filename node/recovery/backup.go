@@ -128,7 +128,7 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 		return 0, fmt.Errorf("back up the keys: %w", err)
 	}
 	if !keys.follows(before) {
-		return 0, odb.Errorf(odb.Conflict, "back up the keys", "", "they were changed while the backup was made; make it again")
+		return 0, odb.Errorf(odb.Conflict, "back up the keys", "", "the keys changed during the backup; run the backup again")
 	}
 	for _, name := range keys.names() {
 		err := out.Part(name, func(w io.Writer) error {
@@ -146,7 +146,7 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
 	text, err := json.Marshal(client.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
 	if err != nil {
-		return fmt.Errorf("remember the backup: %w", err)
+		return fmt.Errorf("record the backup: %w", err)
 	}
 	return store.SetMark(ctx, markBackup, string(text))
 }
@@ -162,7 +162,7 @@ func LastBackup(ctx context.Context, store odb.Store) (*client.LastBackup, error
 	}
 	var last client.LastBackup
 	if err := json.Unmarshal([]byte(m.Value), &last); err != nil {
-		return nil, fmt.Errorf("read the mark of the last backup: %w", err)
+		return nil, fmt.Errorf("read the record of the last backup: %w", err)
 	}
 	return &last, nil
 }
@@ -185,7 +185,7 @@ func BackupStopped(ctx context.Context, cfg StoppedConfig, w io.Writer) (backup.
 		return backup.Summary{}, err
 	}
 	if !config.Exists(settings.Dir) {
-		return backup.Summary{}, odb.Errorf(odb.NotFound, "back up", settings.Dir, "there is no node in it")
+		return backup.Summary{}, odb.Errorf(odb.NotFound, "back up", settings.Dir, "the directory contains no node")
 	}
 	release, err := folder.Lock(settings.Dir)
 	if err != nil {

@@ -64,7 +64,7 @@ func readKeyFiles(dir string) (keyFiles, error) {
 			return nil, err
 		}
 		if len(content) == 0 || len(content) > maxSmallPart {
-			return nil, fmt.Errorf("%s has %d bytes: it is no key", path, len(content))
+			return nil, fmt.Errorf("%s is %d bytes and cannot be a key", path, len(content))
 		}
 		files[p.name] = content
 	}
@@ -122,7 +122,7 @@ func readCarried(text []byte) (carriedSettings, error) {
 	}
 	for key := range c.Settings {
 		if !config.IsShared(key) {
-			return c, fmt.Errorf("part %s: this program knows no setting %.50q that a cluster has; use the program that made the backup", partSettings, key)
+			return c, fmt.Errorf("part %s: this release does not support the cluster setting %.50q; use the release that created the backup", partSettings, key)
 		}
 	}
 	return c, nil
@@ -145,7 +145,7 @@ func checkParts(names []string) error {
 	}
 	for _, name := range names {
 		if !slices.Contains(known, name) {
-			return fmt.Errorf("the backup has a part %s that this program cannot restore; use the program that made it, or a newer one", name)
+			return fmt.Errorf("this release cannot restore the backup's part %s; use the release that created the backup, or a newer one", name)
 		}
 	}
 	return nil
@@ -155,7 +155,7 @@ func checkParts(names []string) error {
 func readSmall(r io.Reader) ([]byte, error) {
 	content, err := io.ReadAll(io.LimitReader(r, maxSmallPart+1))
 	if err == nil && len(content) > maxSmallPart {
-		err = fmt.Errorf("it has more than %d bytes", maxSmallPart)
+		err = fmt.Errorf("it is larger than %d bytes", maxSmallPart)
 	}
 	return content, err
 }

@@ -85,7 +85,7 @@ func (r *restorer) check(ctx context.Context) error {
 		return fmt.Errorf("restore into %s: %w", r.cfg.Dir, err)
 	}
 	if config.Exists(dir) {
-		return fmt.Errorf("restore into %s: there is a node in it already; choose another folder with --dir", dir)
+		return fmt.Errorf("restore into %s: the directory already contains a node; choose another with --dir", dir)
 	}
 	small := keyFiles{}
 	r.sum, err = r.pass(ctx, 0, func(name string, content io.Reader) (err error) {
@@ -102,7 +102,7 @@ func (r *restorer) check(ctx context.Context) error {
 		err = checkParts(r.sum.Names)
 	}
 	if mine := sqldb.SchemaVersion(); err == nil && r.sum.Schema > mine {
-		err = fmt.Errorf("%w: its ODB has the schema %d, this program knows %d", backup.ErrNewer, r.sum.Schema, mine)
+		err = fmt.Errorf("%w: its ODB schema is version %d, but this release supports %d", backup.ErrNewer, r.sum.Schema, mine)
 	}
 	if err == nil {
 		r.carried, err = readCarried(small[partSettings])
@@ -139,7 +139,7 @@ func (r *restorer) settle(dir string) error {
 	maps.Copy(r.values, r.cfg.Values)
 	var err error
 	if r.settings, _, err = config.Load(dir, r.cfg.Env, r.values); err != nil {
-		return fmt.Errorf("restore into %s: the settings are not good:\n%w", dir, err)
+		return fmt.Errorf("restore into %s: invalid settings:\n%w", dir, err)
 	}
 	r.values["name"] = r.settings.Name // a host may be renamed, a node may not
 	return nil
@@ -161,7 +161,7 @@ func (r *restorer) restore(ctx context.Context) error {
 	r.made.file(folder.LockFiles(dir)...)
 	err = r.make(ctx)
 	if err != nil && r.begun.Filled && r.begun.File == "" {
-		return fmt.Errorf("%w; the database is filled already: run the same command again to go on", err)
+		return fmt.Errorf("%w; the database has already been restored, so run the same command again to resume", err)
 	}
 	if err != nil {
 		return errors.Join(err, r.made.undo())
@@ -209,7 +209,7 @@ func (r *restorer) writeKeys() error {
 		return err
 	}
 	if ca.Fingerprint() != r.sum.CA {
-		return errors.New("the certificate authority in the backup is not the one that its manifest names")
+		return errors.New("the certificate authority in the backup does not match its manifest")
 	}
 	_, err = security.OpenKeyring(filepath.Join(r.settings.Dir, folder.SecretKeys))
 	return err
@@ -232,9 +232,9 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 	})
 	switch {
 	case err == nil && fmt.Sprint(sum) != fmt.Sprint(r.sum):
-		err = errors.New("the file was changed while it was read")
+		err = errors.New("the file changed while it was being read")
 	case odb.KindOf(err) == odb.Conflict && r.begun.again:
-		err = fmt.Errorf("%w. A restore was interrupted here and may have filled it: if so, remove its tables, or give another --odb", err)
+		err = fmt.Errorf("%w. An interrupted restore may have written to this database; if so, drop its tables or specify another --odb", err)
 	}
 	if err == nil {
 		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, time.Now()))
@@ -271,7 +271,7 @@ func (r *restorer) standAlone(ctx context.Context, store odb.Store, identity *cl
 func (r *restorer) tell(ctx context.Context, store odb.Store) {
 	_, err := store.AppendAudit(ctx, []odb.AuditEntry{{
 		Node: r.settings.Name, Source: "cli", Action: "restore", Outcome: odb.AuditDone, Revision: r.sum.Revision,
-		Detail: fmt.Sprintf("from the backup that node %s made at %s", r.sum.Node, r.sum.MadeAt.Format("2006-01-02 15:04:05Z07:00")),
+		Detail: fmt.Sprintf("from the backup that node %s created at %s", r.sum.Node, r.sum.MadeAt.Format("2006-01-02 15:04:05Z07:00")),
 	}})
 	if err = errors.Join(err, setLastBackup(ctx, store, r.sum, 0)); err != nil {
 		r.log.WarnContext(ctx, "the ODB is restored, but does not tell so", "error", err)

@@ -29,7 +29,7 @@ type unfinished struct {
 func (u unfinished) write(dir string) error {
 	text, err := json.Marshal(u)
 	if err != nil {
-		return fmt.Errorf("note the restore: %w", err)
+		return fmt.Errorf("record the restore: %w", err)
 	}
 	return cluster.WritePrivate(filepath.Join(dir, folder.Restore), append(text, '\n'))
 }
@@ -40,8 +40,8 @@ func NoRestore(dir string) error {
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return odb.Errorf(odb.Conflict, "make node in", dir,
-		"a restore was interrupted in it; run that again, or remove the folder (and, when it went into a server's database, the tables there)")
+	return odb.Errorf(odb.Conflict, "create node in", dir,
+		"the directory contains an interrupted restore; run the restore again, or remove the directory (and the restored tables, if it used a database server)")
 }
 
 // begin looks at what is in the folder, clears away what an interrupted restore
@@ -65,7 +65,7 @@ func (r *restorer) begin() error {
 	default:
 		var before unfinished
 		if err := json.Unmarshal(text, &before); err != nil {
-			return fmt.Errorf("%s in it cannot be read; remove the folder: %w", folder.Restore, err)
+			return fmt.Errorf("its %s cannot be read; remove the directory: %w", folder.Restore, err)
 		}
 		now.again = true
 		if before.Filled && before.Part == now.Part && before.ODB == now.ODB {
@@ -90,7 +90,7 @@ func (r *restorer) noKeys() error {
 	for _, p := range keyParts() {
 		path := filepath.Join(r.settings.Dir, p.file)
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("there is a %s already, perhaps of an interrupted init; choose another folder with --dir, or remove this one", path)
+			return fmt.Errorf("%s already exists, possibly from an interrupted init; choose another directory with --dir, or remove this one", path)
 		}
 	}
 	return nil

@@ -21,7 +21,7 @@ type Config struct {
 // Job returns the scheduler's job that removes what the cluster's retention lets go.
 func Job(cfg Config) scheduler.Own {
 	return scheduler.Own{
-		Name: "retention", Does: "Removes what the retention lets go: old entries of the logs, old runs of jobs, and code that nothing needs.",
+		Name: "retention", Does: "Deletes data that is past its retention period: old log entries, old job runs and unused code.",
 		Rule: timetable.Rule{Interval: "1h"}, Do: cfg.free,
 	}
 }

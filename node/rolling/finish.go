@@ -32,7 +32,7 @@ func (d *driver) fail(ctx context.Context, s *client.RestartStep, why string) er
 
 // forget ends a restart that nobody carried on since it was saved.
 func (d *driver) forget(ctx context.Context, savedAt time.Time) error {
-	why := "nobody carried it on since " + savedAt.UTC().Format(time.RFC3339) + "; the nodes were left as they are"
+	why := "no node has continued it since " + savedAt.UTC().Format(time.RFC3339) + "; the nodes were left unchanged"
 	for i := range d.now.Nodes {
 		s := &d.now.Nodes[i]
 		if s.Begun == nil || s.Ended != nil {
@@ -50,7 +50,7 @@ func (d *driver) forget(ctx context.Context, savedAt time.Time) error {
 func (d *driver) finish(ctx context.Context, state, why string) error {
 	for i := range d.now.Nodes {
 		if s := &d.now.Nodes[i]; s.Ended == nil {
-			endTurn(s, client.StepLeft, "it was left alone")
+			endTurn(s, client.StepLeft, "it was not restarted")
 		}
 	}
 	now := time.Now().UTC()

@@ -44,7 +44,7 @@ func checks(last client.RollingRestart, t client.Topology, todo []client.Node) [
 		busy = underWay(last)
 	}
 	if len(t.Parts) > 1 {
-		split = "the cluster is split: some nodes do not hear each other"
+		split = "the cluster is partitioned: some nodes cannot reach each other"
 	}
 	silent := func(n client.Node) bool { return !answers(n) }
 	byHand := func(n client.Node) bool { return answers(n) && !n.Supervised }
@@ -53,13 +53,13 @@ func checks(last client.RollingRestart, t client.Topology, todo []client.Node) [
 	blocks, warns := true, false
 	return []client.RestartCheck{
 		check("idle", blocks, busy),
-		check("answers", blocks, describeMatching(todo, silent, "does not answer")),
-		check("supervised", blocks, describeMatching(todo, byHand, "was started by hand: nothing would start it again")),
+		check("answers", blocks, describeMatching(todo, silent, "does not respond")),
+		check("supervised", blocks, describeMatching(todo, byHand, "was started manually, so nothing would restart it")),
 		check("up", warns, describeMatching(t.Nodes, notUp, "is not up")),
-		check("level", warns, describeMatching(t.Nodes, notLevel(t.Nodes), "is not at the newest revision")),
+		check("level", warns, describeMatching(t.Nodes, notLevel(t.Nodes), "is not at the latest revision")),
 		check("whole", warns, split),
-		check("spare", warns, describeMatching(todo, irreplaceable(t.Nodes), "is the only node that takes requests: clients get no answer while it restarts")),
-		check("rotation", warns, describeMatching(todo, notOnline, "is not online, and stays so after its restart")),
+		check("spare", warns, describeMatching(todo, irreplaceable(t.Nodes), "is the only node that accepts requests: clients get no response while it restarts")),
+		check("rotation", warns, describeMatching(todo, notOnline, "is not online and will keep that state after its restart")),
 	}
 }
 
@@ -68,7 +68,7 @@ func check(id string, blocks bool, text string) client.RestartCheck {
 }
 
 func underWay(r client.RollingRestart) string {
-	return "a rolling restart is under way, begun by " + r.By
+	return "a rolling restart is in progress, started by " + r.By
 }
 
 // choose returns the nodes to restart, the one that answers last: it drives until its
@@ -78,7 +78,7 @@ func choose(all []client.Node, names []string) ([]client.Node, error) {
 	var out []client.Node
 	for _, name := range names {
 		if !slices.ContainsFunc(all, func(n client.Node) bool { return n.Name == name || n.ID == name }) {
-			return nil, odb.Errorf(odb.NotFound, op, name, "there is no such node")
+			return nil, odb.Errorf(odb.NotFound, op, name, "no such node")
 		}
 	}
 	for _, n := range all {
@@ -87,7 +87,7 @@ func choose(all []client.Node, names []string) ([]client.Node, error) {
 		}
 	}
 	if len(out) > mostNodes {
-		return nil, odb.Errorf(odb.Invalid, op, "", "%d nodes are too many at once; at most %d are restarted in one go: name some", len(out), mostNodes)
+		return nil, odb.Errorf(odb.Invalid, op, "", "%d nodes exceed the limit of %d per rolling restart; specify which nodes to restart", len(out), mostNodes)
 	}
 	turn := map[bool]int{false: 0, true: 1} // by whether it is this node
 	slices.SortStableFunc(out, func(a, b client.Node) int { return cmp.Compare(turn[a.Local], turn[b.Local]) })

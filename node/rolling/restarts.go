@@ -56,7 +56,7 @@ func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration
 }
 
 func notBegun(why string) error {
-	return odb.Errorf(odb.Conflict, "begin restart", "", "nothing was restarted: %s", why)
+	return odb.Errorf(odb.Conflict, "start rolling restart", "", "nothing was restarted: %s", why)
 }
 
 // awaitLease takes the lease for a new restart. Who drove the one before may hold it for
@@ -93,9 +93,9 @@ func (r *Restarts) Abort(ctx context.Context, by string) (client.RollingRestart,
 	if now.Over() {
 		last := "the last one is " + now.State
 		if now.State == client.RestartNone {
-			last = "there was none yet"
+			last = "none has been started"
 		}
-		return now, odb.Errorf(odb.Conflict, "abort restart", "", "no rolling restart is under way: %s", last)
+		return now, odb.Errorf(odb.Conflict, "abort restart", "", "no rolling restart is in progress: %s", last)
 	}
 	if err := askToAbort(ctx, r.cfg.Store, now.ID, by); err != nil {
 		return now, err

@@ -30,7 +30,7 @@ type head struct {
 	Sum   string `json:"sum"`
 }
 
-var errTorn = errors.New("the state of the rolling restart was changed while it was read")
+var errTorn = errors.New("the state of the rolling restart changed while it was being read")
 
 // load reads the state of the last rolling restart and when it was written. There is
 // always one; that of a cluster without any is RestartNone.

@@ -74,7 +74,7 @@ func (d *driver) begin(ctx context.Context, s *client.RestartStep, seen client.N
 	case d.now.State == client.RestartAborting:
 		return d.finish(ctx, client.RestartAborted, "")
 	case !answers(seen):
-		return d.fail(ctx, s, "it does not answer: "+cmp.Or(seen.Why, seen.State))
+		return d.fail(ctx, s, "it does not respond: "+cmp.Or(seen.Why, seen.State))
 	}
 	now := time.Now().UTC()
 	s.Begun, s.Rotation, s.Before, s.Started, s.InFlight = &now, seen.Rotation, seen.Started, seen.Started, seen.InFlight
@@ -90,7 +90,7 @@ func (d *driver) drain(ctx context.Context, s *client.RestartStep, seen client.N
 	case d.now.State == client.RestartAborting:
 		// A driver that died may have drained it and not written so.
 		s.Drained = s.Drained || toDrain && isDraining(seen.Rotation)
-		return d.putBack(ctx, s, client.StepLeft, client.RestartAborted, "it was put back before it was restarted")
+		return d.putBack(ctx, s, client.StepLeft, client.RestartAborted, "it was returned to its previous state without a restart")
 	case toDrain:
 		if isOnline(seen.Rotation) {
 			if err := d.rotate(ctx, s, odb.Draining); err != nil {
@@ -109,7 +109,7 @@ func (d *driver) drain(ctx context.Context, s *client.RestartStep, seen client.N
 	case !d.late(s):
 		return d.saveNews(ctx, s, seen)
 	case !answers(seen):
-		return d.putBack(ctx, s, client.StepFailed, client.RestartFailed, "it does not answer, so nobody knows what it does: "+cmp.Or(seen.Why, seen.State))
+		return d.putBack(ctx, s, client.StepFailed, client.RestartFailed, "it does not respond, so its state is unknown: "+cmp.Or(seen.Why, seen.State))
 	}
 	return d.putBack(ctx, s, client.StepFailed, client.RestartFailed, fmt.Sprintf("it still had %d requests in flight after %s; it was not restarted", seen.InFlight, d.wait()))
 }
@@ -123,7 +123,7 @@ func (d *driver) heedOnline(ctx context.Context, s *client.RestartStep) error {
 	if seen, err := d.cfg.Cluster.Look(ctx, s.ID); err == nil && !isOnline(seen.Rotation) {
 		return nil
 	}
-	return d.fail(ctx, s, "somebody put it online while it was drained; it was not restarted")
+	return d.fail(ctx, s, "it was put online while draining; it was not restarted")
 }
 
 // restart tells a node to restart until another process answers.
@@ -134,9 +134,9 @@ func (d *driver) restart(ctx context.Context, s *client.RestartStep, seen client
 		enter(s, client.StepReturning)
 		return d.saveNews(ctx, s, seen)
 	case d.late(s) && gone:
-		return d.fail(ctx, s, fmt.Sprintf("it did not come back within %s (%s); it stays %s", d.wait(), cmp.Or(seen.Why, seen.State), stays(s)))
+		return d.fail(ctx, s, fmt.Sprintf("it did not come back within %s (%s); it remains %s", d.wait(), cmp.Or(seen.Why, seen.State), stays(s)))
 	case d.late(s):
-		return d.fail(ctx, s, fmt.Sprintf("it did not end within %s; it stays %s", d.wait(), stays(s)))
+		return d.fail(ctx, s, fmt.Sprintf("it did not exit within %s; it remains %s", d.wait(), stays(s)))
 	case gone || time.Since(d.told) < tellAgain:
 		return d.saveNews(ctx, s, seen)
 	}
@@ -172,9 +172,9 @@ func (d *driver) awaitReturn(ctx context.Context, s *client.RestartStep, seen cl
 	case !d.late(s):
 		return d.saveNews(ctx, s, seen)
 	case !level:
-		return d.fail(ctx, s, fmt.Sprintf("it is back, but not at revision %d within %s; it stays %s", s.Revision, d.wait(), stays(s)))
+		return d.fail(ctx, s, fmt.Sprintf("it restarted but did not reach revision %d within %s; it remains %s", s.Revision, d.wait(), stays(s)))
 	}
-	return d.fail(ctx, s, fmt.Sprintf("it is back and level, but takes no requests after %s: %s", d.wait(), cmp.Or(seen.Why, "it does not say why; look in its log")))
+	return d.fail(ctx, s, fmt.Sprintf("it restarted and is in sync, but is not accepting requests after %s: %s", d.wait(), cmp.Or(seen.Why, "it reported no reason; see its log")))
 }
 
 // stays names the rotation in which a node is left.

@@ -24,17 +24,17 @@ func newFigures() figures {
 	}
 	return figures{
 		runs: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "signalbox_scheduler_runs_total", Help: "Runs of jobs that ended or were skipped, by what became of them.",
+			Name: "signalbox_scheduler_runs_total", Help: "Finished or skipped job runs, by outcome.",
 		}, []string{"state"}),
 		delay: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "signalbox_scheduler_delay_seconds", Help: "Time from when runs were planned to when they began.",
+			Name: "signalbox_scheduler_delay_seconds", Help: "Delay between the scheduled time and the start of a run, in seconds.",
 			Buckets: []float64{.01, .025, .05, .1, .25, .5, 1, 2.5, 10, 60, 600, 3600},
 		}),
-		leader:  gauge("leader", "1 on the node that schedules, else 0."),
-		term:    gauge("term", "Number of the leadership, as this node sees it."),
-		tick:    gauge("last_tick_timestamp_seconds", "When the leader last looked for jobs that are due; only the leader has it."),
-		running: gauge("running", "Runs that nodes have in hand; only the leader has it."),
-		waiting: gauge("waiting", "Runs that wait for their turn; only the leader has it."),
+		leader:  gauge("leader", "1 if this node is the scheduler leader, otherwise 0."),
+		term:    gauge("term", "Current leadership term, as seen by this node."),
+		tick:    gauge("last_tick_timestamp_seconds", "Time when the leader last checked for due jobs, as a Unix timestamp. Reported only by the leader."),
+		running: gauge("running", "Job runs in progress. Reported only by the leader."),
+		waiting: gauge("waiting", "Job runs waiting to start. Reported only by the leader."),
 	}
 }
 

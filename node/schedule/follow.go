@@ -60,7 +60,7 @@ func (s *Schedule) look(now scheduler.Status) {
 	}
 	w.leader, w.term = now.Leader, now.Term
 	s.log.Info("node leads the scheduler", "name", now.Leader, "term", now.Term)
-	s.cfg.OnNews(now.Leader, fmt.Sprintf("leads the scheduler, in term %d", now.Term))
+	s.cfg.OnNews(now.Leader, fmt.Sprintf("is the scheduler leader in term %d", now.Term))
 }
 
 // onEvent tells those who watch the cluster of what happened to the schedule.
@@ -81,7 +81,7 @@ func (s *Schedule) Problems() []odb.Problem {
 func (s *Schedule) trouble(now scheduler.Status) string {
 	if now.Leads {
 		if age := s.age(now); age > late {
-			return fmt.Sprintf("the leader has not looked for jobs that are due for %s", age.Round(time.Second))
+			return fmt.Sprintf("the leader has not checked for due jobs for %s", age.Round(time.Second))
 		}
 		return ""
 	}
@@ -91,7 +91,7 @@ func (s *Schedule) trouble(now scheduler.Status) string {
 	if alone.IsZero() || time.Since(alone) < late || !s.speaks() {
 		return ""
 	}
-	return fmt.Sprintf("no node schedules jobs since %s: %s", alone.UTC().Format(time.RFC3339), s.whyNobody(now))
+	return fmt.Sprintf("no node has scheduled jobs since %s: %s", alone.UTC().Format(time.RFC3339), s.whyNobody(now))
 }
 
 // age is how long ago the last tick was, by the database's clock.
@@ -112,11 +112,11 @@ func (s *Schedule) speaks() bool {
 func (s *Schedule) whyNobody(now scheduler.Status) string {
 	switch {
 	case now.Err != nil:
-		return "the ODB cannot be asked: " + now.Err.Error()
+		return "the ODB is unavailable: " + now.Err.Error()
 	case len(s.candidates()) == 0:
-		return "no node that is up has the role scheduler"
+		return "no running node has the scheduler role"
 	}
-	return "none could take the lease yet"
+	return "no node has acquired the lease yet"
 }
 
 // candidates are the nodes that may lead.

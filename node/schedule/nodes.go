@@ -73,7 +73,7 @@ func (n *nodes) isReady(v member.View) bool {
 func (n *nodes) Ask(ctx context.Context, node string, a crew.Ask) (crew.Answer, error) {
 	v, ok := n.peers.View(node)
 	if !ok {
-		return crew.Answer{}, fmt.Errorf("%s is no member of the cluster any more", node)
+		return crew.Answer{}, fmt.Errorf("%s is no longer a member of the cluster", node)
 	}
 	var refused []crew.Report
 	for parts := inParts(a.Orders); ; parts = parts[1:] {

@@ -56,7 +56,7 @@ type Schedule struct {
 	figures   figures
 }
 
-var errNoWork = errors.New("the node takes no work now")
+var errNoWork = errors.New("the node is not accepting work")
 
 // New returns a part that does nothing before its Run.
 func New(cfg Config) (*Schedule, error) {

@@ -34,7 +34,7 @@ func (s *Schedule) Schedule(ctx context.Context) client.Schedule {
 	defer cancel()
 	var told client.Schedule
 	if err := s.cfg.Peers.Ask(ctx, v, "/schedule", nil, &told); err != nil {
-		out.State, out.Why = stateLate, "the leader does not answer: "+err.Error()
+		out.State, out.Why = stateLate, "the leader does not respond: "+err.Error()
 		return out
 	}
 	return told

@@ -89,7 +89,7 @@ func InvokeAs[O any](c *Ctx, name string, input any) (*O, error) {
 	}
 	out := new(O)
 	if err := decode(raw, out); err != nil {
-		return nil, fmt.Errorf("decode answer of %s: %w", name, err)
+		return nil, fmt.Errorf("decode output of %s: %w", name, err)
 	}
 	return out, nil
 }

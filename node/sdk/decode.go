@@ -55,7 +55,7 @@ func refuseFloats(t reflect.Type, value any, at string) error {
 	switch v := value.(type) {
 	case json.Number:
 		if (t.Kind() == reflect.Float64 || t.Kind() == reflect.Float32) && !number.Carried(v.String()) {
-			return fmt.Errorf("%s: %s has more digits than a %s holds", at, v, t.Kind())
+			return fmt.Errorf("%s: %s has too many digits for a %s", at, v, t.Kind())
 		}
 	case []any:
 		if t.Kind() != reflect.Slice && t.Kind() != reflect.Array {

@@ -74,7 +74,7 @@ func (t *typed[I, O]) Spec() service.Spec { return t.spec }
 func (t *typed[I, O]) Handle(ctx context.Context, c *service.Call) ([]byte, error) {
 	in := new(I)
 	if err := decode(c.Input, in); err != nil {
-		return nil, service.Errorf(http.StatusBadRequest, service.CodeInvalid, "the input does not fit: %v", err)
+		return nil, service.Errorf(http.StatusBadRequest, service.CodeInvalid, "invalid input: %v", err)
 	}
 	out, err := t.f(&Ctx{Context: ctx, call: c}, in)
 	if err != nil {

@@ -137,7 +137,7 @@ func Once[T any](c *Ctx, key string, o OnceOptions, work func() (T, error)) (T, 
 	}
 	if begun.Found {
 		if err := decode(begun.Value, &value); err != nil {
-			return value, fmt.Errorf("decode answer of %s: %w", key, err)
+			return value, fmt.Errorf("decode result of %s: %w", key, err)
 		}
 		return value, nil
 	}

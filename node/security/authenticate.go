@@ -151,26 +151,26 @@ func authorization(r *http.Request, scheme string) (string, bool) {
 // refuse says why nothing opened.
 func (a *attempt) refuse(names []string) *Refusal {
 	if owner := a.owner(names); owner != "" {
-		return forbidden(reasonOther, "the credentials are good, but not for this", "").by(owner)
+		return forbidden(reasonOther, "the credentials are valid but do not grant access to this resource", "").by(owner)
 	}
 	switch {
 	case a.lacksClaim != "":
-		return forbidden(reasonClaims, "the token lacks the claim "+a.lacksClaim+" with a value that opens this", "insufficient_scope")
+		return forbidden(reasonClaims, "the token does not have the claim "+a.lacksClaim+" with a value that grants access", "insufficient_scope")
 	case a.unavailable != "":
 		return unavailable(a.unavailable)
 	}
-	r := &Refusal{Status: http.StatusUnauthorized, Code: CodeUnknown, reason: reasonUnknown, Detail: "the credentials are not known here"}
+	r := &Refusal{Status: http.StatusUnauthorized, Code: CodeUnknown, reason: reasonUnknown, Detail: "invalid credentials"}
 	switch {
 	case a.expired:
 		r.reason, r.Detail = reasonExpired, "the token has expired"
 	case a.badToken:
-		r.reason, r.Detail = reasonToken, "the token is not valid here"
+		r.reason, r.Detail = reasonToken, "the token is invalid"
 	case a.badCertificate != nil:
-		r.Detail = "the client certificate is not accepted here: " + a.badCertificate.Error()
+		r.Detail = "the client certificate was rejected: " + a.badCertificate.Error()
 	case !a.given && a.t.onlyCertificates(names):
-		r.reason, r.Detail = reasonNone, "a client certificate is needed, by HTTPS"
+		r.reason, r.Detail = reasonNone, "a client certificate is required; connect over HTTPS"
 	case !a.given:
-		r.reason, r.Detail = reasonNone, "credentials are needed"
+		r.reason, r.Detail = reasonNone, "authentication is required"
 	}
 	r.Challenges = a.t.challenges(names, a.expired || a.badToken)
 	return r

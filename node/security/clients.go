@@ -44,7 +44,7 @@ func revocationKey(issuer []byte, serial *big.Int) string { return string(issuer
 func (m *Manager) fillClients(c *credential, spec *odb.SecuritySpec, prev *credential) error {
 	found, err := keypair.Read([]byte(spec.Authority))
 	if err != nil {
-		return fmt.Errorf("read the authority: %w", err)
+		return fmt.Errorf("read the CA certificates: %w", err)
 	}
 	next := &clients{trusted: found.Certificates, roots: x509.NewCertPool(), subjects: spec.Subjects, file: spec.RevokedFile, now: m.now}
 	for _, cert := range found.Certificates {
@@ -98,7 +98,7 @@ func (c *clients) look(log *slog.Logger) {
 func (c *clients) readFile(info os.FileInfo) (revocations, error) {
 	const most = 64 << 20
 	if !info.Mode().IsRegular() || info.Size() > most {
-		return nil, fmt.Errorf("%s is not a plain file of at most 64 MiB", c.file)
+		return nil, fmt.Errorf("%s must be a regular file of at most 64 MiB", c.file)
 	}
 	raw, err := os.ReadFile(c.file)
 	if err != nil {
@@ -120,7 +120,7 @@ func (c *clients) readRevoked(raw []byte) (revocations, error) {
 	all := revocations{}
 	for _, list := range lists {
 		if !slices.ContainsFunc(c.trusted, func(by *x509.Certificate) bool { return list.CheckSignatureFrom(by) == nil }) {
-			return nil, fmt.Errorf("the list of %s is signed by none of the certificates in authority; add that one", list.Issuer)
+			return nil, fmt.Errorf("the revocation list of %s is not signed by any certificate in authority; add the issuer's certificate", list.Issuer)
 		}
 		for _, entry := range list.RevokedCertificateEntries {
 			all[revocationKey(list.RawIssuer, entry.SerialNumber)] = struct{}{}
@@ -139,13 +139,13 @@ func (c *clients) check(shown []*x509.Certificate) error {
 		Roots: c.roots, Intermediates: between, CurrentTime: c.now(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth},
 	})
 	if invalid, ok := errors.AsType[x509.CertificateInvalidError](err); ok && invalid.Reason == x509.Expired {
-		return errors.New("it has expired, or is not valid yet")
+		return errors.New("it has expired or is not yet valid")
 	}
 	if err != nil {
-		return errors.New("no authority that is trusted here has signed it for clients")
+		return errors.New("it is not signed for client authentication by a trusted CA")
 	}
 	if !slices.ContainsFunc(chains, func(chain []*x509.Certificate) bool { return !slices.ContainsFunc(chain, c.isRevoked) }) {
-		return errors.New("its authority has revoked it")
+		return errors.New("it has been revoked")
 	}
 	names := subjectsOf(leaf)
 	if len(c.subjects) > 0 && !slices.ContainsFunc(c.subjects, func(want string) bool {
@@ -157,7 +157,7 @@ func (c *clients) check(shown []*x509.Certificate) error {
 }
 
 // errSubject is what a good certificate of somebody else yields.
-var errSubject = errors.New("its subject is not one of those that may call")
+var errSubject = errors.New("its subject is not allowed")
 
 func (c *clients) isRevoked(cert *x509.Certificate) bool {
 	key := revocationKey(cert.RawIssuer, cert.SerialNumber)

@@ -143,7 +143,7 @@ func readClaims(payload []byte) (map[string]any, error) {
 		return nil, fmt.Errorf("decode claims: %w", err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) || claims == nil {
-		return nil, errors.New("decode claims: not one object")
+		return nil, errors.New("decode claims: expected a single JSON object")
 	}
 	return claims, nil
 }

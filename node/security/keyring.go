@@ -30,7 +30,7 @@ const (
 )
 
 // keyringHead is the first line of a key ring file.
-const keyringHead = "# Signalbox key ring: the last key seals, all of them open. Whoever has this file can open every secret of the cluster."
+const keyringHead = "# Signalbox key ring: the last key encrypts, and all keys decrypt. Anyone with this file can decrypt every secret in the cluster."
 
 // retiredLine comes after the retired keys. To a program before this one it is a comment.
 const retiredLine = "# The keys above only open what they sealed: nothing is derived from them any more."
@@ -58,7 +58,7 @@ func OpenKeyring(path string) (*Keyring, error) {
 	text, err := readPrivate(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-			return nil, fmt.Errorf("make key ring: %w", err)
+			return nil, fmt.Errorf("create key ring: %w", err)
 		}
 		if _, err := k.Rotate(); err != nil {
 			return nil, err
@@ -101,7 +101,7 @@ func (k *Keyring) Rotate() (string, error) {
 	next.id = hex.EncodeToString(id)
 	for _, old := range k.keys {
 		if old.id == next.id {
-			return "", fmt.Errorf("rotate key ring: the key id %s was drawn twice; try again", next.id)
+			return "", fmt.Errorf("rotate key ring: the generated key id %s is already in use; try again", next.id)
 		}
 	}
 	keys := append(slices.Clip(k.keys), next)
@@ -130,11 +130,11 @@ func (k *Keyring) Forget(ids ...string) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if primary := k.keys[len(k.keys)-1].id; slices.Contains(ids, primary) {
-		return fmt.Errorf("forget keys: %s is the primary key, which seals", primary)
+		return fmt.Errorf("remove keys: %s is the primary key, which is used for encryption", primary)
 	}
 	keys := slices.DeleteFunc(slices.Clone(k.keys), func(key ringKey) bool { return slices.Contains(ids, key.id) })
 	if err := writePrivate(k.path, formatKeyring(keys)); err != nil {
-		return fmt.Errorf("forget keys: %w", err)
+		return fmt.Errorf("remove keys: %w", err)
 	}
 	k.keys = keys
 	return nil
@@ -161,7 +161,7 @@ func (k *Keyring) Seal(plain, ad []byte) (string, error) {
 	_, _ = rand.Read(box)
 	aead, err := primary.aead(box[:saltBytes])
 	if err != nil {
-		return "", fmt.Errorf("seal: %w", err)
+		return "", fmt.Errorf("encrypt: %w", err)
 	}
 	box = aead.Seal(box, box[saltBytes:], plain, ad)
 	return sealFormat + "." + primary.id + "." + base64.RawURLEncoding.EncodeToString(box), nil
@@ -173,24 +173,24 @@ func (k *Keyring) Open(sealed string, ad []byte) ([]byte, error) {
 	format, rest, _ := strings.Cut(sealed, ".")
 	id, text, ok := strings.Cut(rest, ".")
 	if format != sealFormat || !ok {
-		return nil, fmt.Errorf("open sealed value: it does not have the form %s.KEY.TEXT", sealFormat)
+		return nil, fmt.Errorf("decrypt value: expected the format %s.KEY.TEXT", sealFormat)
 	}
 	key, ok := k.find(id)
 	if !ok {
-		return nil, fmt.Errorf("open sealed value: its key %.16q is not in the key ring: it was sealed on another cluster, or the key ring was lost", id)
+		return nil, fmt.Errorf("decrypt value: its key %.16q is not in the key ring; it was encrypted on another cluster, or the key ring was lost", id)
 	}
 	box, err := base64.RawURLEncoding.Strict().DecodeString(text)
 	if err != nil || len(box) < saltBytes+chacha20poly1305.NonceSizeX+chacha20poly1305.Overhead {
-		return nil, errors.New("open sealed value: it is cut or damaged")
+		return nil, errors.New("decrypt value: it is truncated or corrupt")
 	}
 	aead, err := key.aead(box[:saltBytes])
 	if err != nil {
-		return nil, fmt.Errorf("open sealed value: %w", err)
+		return nil, fmt.Errorf("decrypt value: %w", err)
 	}
 	nonce, ciphertext := box[saltBytes:saltBytes+chacha20poly1305.NonceSizeX], box[saltBytes+chacha20poly1305.NonceSizeX:]
 	plain, err := aead.Open(nil, nonce, ciphertext, ad)
 	if err != nil {
-		return nil, errors.New("open sealed value: it was changed, or it belongs to another place")
+		return nil, errors.New("decrypt value: it was modified, or was encrypted for a different location")
 	}
 	return plain, nil
 }
@@ -247,11 +247,11 @@ func parseKeyring(text []byte) ([]ringKey, error) {
 			continue
 		}
 		if len(fields) != 3 || fields[0] != "key" || fields[1] == "" || strings.Contains(fields[1], ".") {
-			return nil, fmt.Errorf("line %d is not of the form: key ID BASE64", n)
+			return nil, fmt.Errorf("line %d does not have the format: key ID BASE64", n)
 		}
 		raw, err := base64.RawURLEncoding.Strict().DecodeString(fields[2])
 		if err != nil || len(raw) != keyBytes {
-			return nil, fmt.Errorf("line %d has no key of %d bytes in base64", n, keyBytes)
+			return nil, fmt.Errorf("line %d does not contain a base64 key of %d bytes", n, keyBytes)
 		}
 		if seen[fields[1]] {
 			return nil, fmt.Errorf("line %d repeats the key id %s", n, fields[1])
@@ -260,7 +260,7 @@ func parseKeyring(text []byte) ([]ringKey, error) {
 		keys = append(keys, ringKey{id: fields[1], key: [keyBytes]byte(raw)})
 	}
 	if len(keys) == 0 {
-		return nil, errors.New("there is no key in it")
+		return nil, errors.New("the file contains no keys")
 	}
 	return keys, nil
 }
@@ -288,12 +288,12 @@ func readPrivate(path string) ([]byte, error) {
 			want fs.FileMode
 		}{{path, file, 0o600}, {filepath.Dir(path), dir, 0o700}} {
 			if mode := c.info.Mode().Perm(); mode&0o077 != 0 {
-				return nil, fmt.Errorf("%s has mode %04o: others could read the keys; set it to %04o with chmod", c.name, mode, c.want)
+				return nil, fmt.Errorf("%s has mode %04o, so other users could read the keys; set it to %04o with chmod", c.name, mode, c.want)
 			}
 		}
 	}
 	if file.Size() > 1<<20 {
-		return nil, fmt.Errorf("%s has more than 1 MiB: it is no key ring", path)
+		return nil, fmt.Errorf("%s is larger than 1 MiB and cannot be a key ring", path)
 	}
 	text := make([]byte, file.Size())
 	n, err := f.ReadAt(text, 0)

@@ -88,7 +88,7 @@ func minSecret(alg string) int {
 func sharedSecret(secret string, algs []string) (*keySource, error) {
 	for _, alg := range algs {
 		if len(secret) < minSecret(alg) {
-			return nil, fmt.Errorf("the shared secret has %d bytes; %s needs at least %d", len(secret), alg, minSecret(alg))
+			return nil, fmt.Errorf("the shared secret is %d bytes; %s requires at least %d", len(secret), alg, minSecret(alg))
 		}
 	}
 	s := &keySource{}
@@ -131,7 +131,7 @@ func parseKeys(text []byte, algs []string) (*keySet, error) {
 	case len(set.keys) == 0:
 		return nil, fmt.Errorf("none of its %d keys can be used with %s", len(all), strings.Join(algs, ", "))
 	case len(set.keys) > maxKeys:
-		return nil, fmt.Errorf("there are %d keys; at most %d are taken", len(set.keys), maxKeys)
+		return nil, fmt.Errorf("found %d keys; the limit is %d", len(set.keys), maxKeys)
 	}
 	return set, nil
 }
@@ -146,7 +146,7 @@ func parseJWKS(text []byte) ([]verifyKey, error) {
 		return nil, fmt.Errorf("decode JWKS: %w", err)
 	}
 	if doc.Keys == nil {
-		return nil, errors.New("decode JWKS: there is no list of keys")
+		return nil, errors.New("decode JWKS: the list of keys is missing")
 	}
 	var keys []verifyKey
 	for _, raw := range doc.Keys[:min(len(doc.Keys), 10*maxKeys)] {
@@ -190,7 +190,7 @@ func parsePEM(text []byte) ([]verifyKey, error) {
 			return nil, err
 		}
 		if weak(key) {
-			return nil, fmt.Errorf("key %d is of no known kind, or an RSA key under %d bits", len(keys)+1, minRSA)
+			return nil, fmt.Errorf("key %d has an unsupported type or is an RSA key shorter than %d bits", len(keys)+1, minRSA)
 		}
 		keys = append(keys, verifyKey{key: key})
 	}
@@ -200,7 +200,7 @@ func parsePEM(text []byte) ([]verifyKey, error) {
 func parseBlock(block *pem.Block) (any, error) {
 	switch {
 	case strings.Contains(block.Type, "PRIVATE"):
-		return nil, errors.New("a private key does not belong here; give the public key")
+		return nil, errors.New("found a private key; provide the public key instead")
 	case block.Type == "CERTIFICATE":
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {

@@ -185,7 +185,7 @@ func (m *Manager) build(ctx context.Context, d odb.Named[*odb.SecuritySpec], pre
 	case prev.usable():
 		kept := *prev
 		kept.name, kept.identity.Security, kept.stale = d.Name, d.Name, true
-		return &kept, fmt.Errorf("%w; the last working state stays in force", err)
+		return &kept, fmt.Errorf("%w; the last working configuration remains active", err)
 	}
 	c.fault = err.Error()
 	return c, err
@@ -217,7 +217,7 @@ func (m *Manager) fill(ctx context.Context, c *credential, spec *odb.SecuritySpe
 	case "certificate":
 		return m.fillClients(c, spec, prev)
 	default:
-		return fmt.Errorf("the type %q is unknown to this program", c.kind)
+		return fmt.Errorf("this release does not support the type %q", c.kind)
 	}
 	return nil
 }

@@ -32,9 +32,9 @@ func (m *Manager) presentable(name string) (*credential, error) {
 	c := m.table.Load().byName[name]
 	switch {
 	case c == nil:
-		return nil, fmt.Errorf("present credentials: there is no security definition %q", name)
+		return nil, fmt.Errorf("present credentials: security definition %q not found", name)
 	case c.kind == "jwt" || c.kind == "certificate":
-		return nil, fmt.Errorf("present credentials: security/%s is of type %s, which can be checked but not presented; use basic or apikey", name, c.kind)
+		return nil, fmt.Errorf("present credentials: security/%s has type %s, which works only for incoming requests; use basic or apikey", name, c.kind)
 	case !c.enabled:
 		return nil, fmt.Errorf("present credentials: security/%s is disabled", name)
 	case c.fault != "":

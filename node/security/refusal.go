@@ -74,7 +74,7 @@ func forbidden(why reason, detail, bearerError string) *Refusal {
 func unavailable(code string) *Refusal {
 	return &Refusal{
 		Status: http.StatusServiceUnavailable, Code: code, reason: reasonUnavailable, RetryAfter: retryAfter,
-		Detail: "credentials cannot be checked at the moment; try again",
+		Detail: "credentials cannot be verified right now; try again",
 	}
 }
 

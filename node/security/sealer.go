@@ -56,7 +56,7 @@ func (s *Sealer) Seal(kind, name string, spec, current odb.Spec) error {
 		case ref != "" && had && ref == old.Ref():
 		case strings.HasPrefix(ref, "sealed:"):
 			if text, err := s.Open(kind, name, pointer, *secret); err != nil || text == "" {
-				faults.Add(pointer, "the sealed secret does not belong here: it was sealed for another definition or on another cluster; give the secret itself")
+				faults.Add(pointer, "the secret was encrypted for another definition or on another cluster; provide the plaintext secret")
 			}
 		case ref == "":
 			if had && s.same(kind, name, pointer, old, *secret) {
@@ -70,9 +70,9 @@ func (s *Sealer) Seal(kind, name string, spec, current odb.Spec) error {
 		return nil
 	})
 	if err != nil {
-		return odb.Errorf(odb.Internal, "seal secrets", kind+"/"+name, "%w", err)
+		return odb.Errorf(odb.Internal, "encrypt secrets", kind+"/"+name, "%w", err)
 	}
-	return faults.Err("seal secrets", kind+"/"+name)
+	return faults.Err("encrypt secrets", kind+"/"+name)
 }
 
 // Reseal makes the sealed secrets of spec, which belong to kind/oldName, belong to
@@ -86,7 +86,7 @@ func (s *Sealer) Reseal(kind, oldName, newName string, spec odb.Spec) error {
 		}
 		text, err := s.Open(kind, oldName, pointer, *secret)
 		if err != nil {
-			faults.Add(pointer, "the sealed secret cannot be opened; give the secret itself")
+			faults.Add(pointer, "the secret cannot be decrypted; provide the plaintext secret")
 			return nil
 		}
 		sealed, err := s.seal(kind, newName, pointer, text)
@@ -96,9 +96,9 @@ func (s *Sealer) Reseal(kind, oldName, newName string, spec odb.Spec) error {
 		return err
 	})
 	if err != nil {
-		return odb.Errorf(odb.Internal, "reseal secrets", kind+"/"+oldName, "%w", err)
+		return odb.Errorf(odb.Internal, "re-encrypt secrets", kind+"/"+oldName, "%w", err)
 	}
-	return faults.Err("reseal secrets", kind+"/"+oldName)
+	return faults.Err("re-encrypt secrets", kind+"/"+oldName)
 }
 
 // Open returns the text of a secret that stands at pointer in the spec of
@@ -114,7 +114,7 @@ func (s *Sealer) Open(kind, name, pointer string, secret odb.Secret) (string, er
 		err = errors.New("the secret is empty")
 	}
 	if err != nil {
-		return "", odb.Errorf(odb.Invalid, "open secret "+pointer+" of", kind+"/"+name, "%w", err)
+		return "", odb.Errorf(odb.Invalid, "read secret "+pointer+" of", kind+"/"+name, "%w", err)
 	}
 	return text, nil
 }
@@ -163,7 +163,7 @@ func (s *Sealer) outside(scheme, rest string) (string, error) {
 	case "cred":
 		return s.readCredential(rest)
 	}
-	return "", fmt.Errorf("the reference has the unknown scheme %.20q", scheme)
+	return "", fmt.Errorf("the reference has an unknown scheme %.20q", scheme)
 }
 
 // readFile reads a secret's file. The node's own keys are not to be had that way.
@@ -180,14 +180,14 @@ func (s *Sealer) readFile(path string) (string, error) {
 		keys, err = filepath.EvalSymlinks(keys)
 	}
 	if err != nil {
-		return "", fmt.Errorf("find the folder of the key ring: %w", err)
+		return "", fmt.Errorf("resolve the key ring directory: %w", err)
 	}
 	if rel, err := filepath.Rel(keys, real); err == nil && filepath.IsLocal(rel) {
-		return "", fmt.Errorf("the file %s is among the node's own keys", path)
+		return "", fmt.Errorf("the file %s is in the node's key directory and cannot be used as a secret", path)
 	}
 	info, err := os.Stat(real)
 	if err == nil && !info.Mode().IsRegular() {
-		err = fmt.Errorf("%s is not a plain file", path)
+		err = fmt.Errorf("%s is not a regular file", path)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read secret file: %w", err)
@@ -205,19 +205,19 @@ func (s *Sealer) readFile(path string) (string, error) {
 func (s *Sealer) readCredential(name string) (string, error) {
 	dir, ok := s.lookup("CREDENTIALS_DIRECTORY")
 	if !ok || dir == "" {
-		return "", fmt.Errorf("there is no folder of credentials (CREDENTIALS_DIRECTORY is not set): run the node by systemd, with LoadCredential=%s:/path/of/the/file in its unit", name)
+		return "", fmt.Errorf("CREDENTIALS_DIRECTORY is not set: run the node under systemd with LoadCredential=%s:/path/of/the/file in its unit", name)
 	}
 	root, err := os.OpenRoot(dir)
 	if err != nil {
-		return "", fmt.Errorf("open the folder of credentials: %w", err)
+		return "", fmt.Errorf("open the credentials directory: %w", err)
 	}
 	defer func() { _ = root.Close() }()
 	info, err := root.Stat(name)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return "", fmt.Errorf("there is no credential %q: add LoadCredential=%s:/path/of/the/file to the node's unit and restart it", name, name)
+		return "", fmt.Errorf("credential %q not found: add LoadCredential=%s:/path/of/the/file to the node's unit and restart it", name, name)
 	case err == nil && !info.Mode().IsRegular():
-		err = fmt.Errorf("%s is not a plain file", name)
+		err = fmt.Errorf("%s is not a regular file", name)
 	}
 	if err != nil {
 		return "", fmt.Errorf("read credential: %w", err)
@@ -237,7 +237,7 @@ func readSecret(r io.Reader, what string) (string, error) {
 	case err != nil:
 		return "", fmt.Errorf("read %s: %w", what, err)
 	case len(text) > maxSecretFile:
-		return "", fmt.Errorf("%s has more than %d bytes", what, maxSecretFile)
+		return "", fmt.Errorf("%s is larger than %d bytes", what, maxSecretFile)
 	}
 	return string(text), nil
 }

@@ -26,7 +26,7 @@ func (k *Keyring) Draw() (string, error) {
 	next.id = hex.EncodeToString(id)
 	added, err := k.add([]ringKey{next})
 	if err == nil && len(added) == 0 {
-		err = fmt.Errorf("draw key: the key id %s was drawn twice; try again", next.id)
+		err = fmt.Errorf("generate key: the key id %s is already in use; try again", next.id)
 	}
 	return next.id, err
 }

@@ -148,7 +148,7 @@ func (m *Manager) moving(ctx context.Context, name string, spec *odb.SecuritySpe
 		s.ident = strings.Join(parts, "\x00")
 		s.load = urlLoader(spec.JWKSURL, spec.Algorithms, allow)
 	default:
-		return nil, errors.New("there is no source of keys")
+		return nil, errors.New("no key source is configured")
 	}
 	if prev != nil && prev.jwt != nil && prev.jwt.source.ident == s.ident {
 		s = prev.jwt.source
@@ -194,7 +194,7 @@ func fileLoader(path string, algs []string) func(context.Context, *keySet) (*key
 			return have, nil
 		}
 		if !info.Mode().IsRegular() || info.Size() > maxKeyText {
-			return nil, fmt.Errorf("read key file: %s is not a plain file of at most %d bytes", path, maxKeyText)
+			return nil, fmt.Errorf("read key file: %s must be a regular file of at most %d bytes", path, maxKeyText)
 		}
 		text, err := os.ReadFile(path)
 		if err != nil {
@@ -221,7 +221,7 @@ func urlLoader(address string, algs []string, allow []netip.Prefix) func(context
 		},
 		CheckRedirect: func(r *http.Request, via []*http.Request) error {
 			if len(via) > maxRedirects || via[0].URL.Scheme == "https" && r.URL.Scheme != "https" {
-				return errors.New("the redirect is not followed: too many, or away from https")
+				return errors.New("redirect rejected: too many redirects, or the target is not https")
 			}
 			return nil
 		},
@@ -242,7 +242,7 @@ func urlLoader(address string, algs []string, allow []netip.Prefix) func(context
 func fetch(ctx context.Context, client *http.Client, address string) ([]byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, address, nil)
 	if err != nil {
-		return nil, errors.New("the address is not valid")
+		return nil, errors.New("invalid URL")
 	}
 	req.Header.Set("Accept", "application/jwk-set+json, application/json")
 	req.Header.Set("User-Agent", "signalbox")
@@ -255,11 +255,11 @@ func fetch(ctx context.Context, client *http.Client, address string) ([]byte, er
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("the answer has status %d", resp.StatusCode)
+		return nil, fmt.Errorf("the server responded with status %d", resp.StatusCode)
 	}
 	text, err := io.ReadAll(io.LimitReader(resp.Body, maxKeyText+1))
 	if err == nil && len(text) > maxKeyText {
-		err = fmt.Errorf("the answer has more than %d bytes", maxKeyText)
+		err = fmt.Errorf("the response is larger than %d bytes", maxKeyText)
 	}
 	return text, err
 }

@@ -107,7 +107,7 @@ func (s Stored) firstInClear(ctx context.Context, after int64) (int64, error) {
 	}
 }
 
-var errInClear = errors.New("a secret is in clear")
+var errInClear = errors.New("a secret is stored in plaintext")
 
 // inClear returns the spec when a secret in it is in clear, else nil. One that this
 // program cannot read is left as it is.

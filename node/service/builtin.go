@@ -43,9 +43,9 @@ func DecodeArgs(op string, args json.RawMessage, into any) error {
 		if _, err = d.Token(); errors.Is(err, io.EOF) {
 			return nil
 		}
-		err = errors.New("there is text after the end of the object")
+		err = errors.New("unexpected data after the JSON object")
 	}
-	return Errorf(http.StatusInternalServerError, CodeArguments, "the arguments of %s are wrong: %v", op, err)
+	return Errorf(http.StatusInternalServerError, CodeArguments, "invalid arguments for %s: %v", op, err)
 }
 
 type invokeArgs struct {
@@ -113,7 +113,7 @@ func opRespond(_ context.Context, c *Call, args json.RawMessage) (any, error) {
 	header := http.Header{}
 	for name, value := range a.Headers {
 		if strings.ContainsAny(name+value, "\r\n\x00") || name == "" {
-			return nil, Errorf(http.StatusInternalServerError, CodeArguments, "respond: the header %q is not valid", name)
+			return nil, Errorf(http.StatusInternalServerError, CodeArguments, "respond: invalid header %q", name)
 		}
 		header.Set(name, value)
 	}
@@ -124,7 +124,7 @@ func opRespond(_ context.Context, c *Call, args json.RawMessage) (any, error) {
 	kind := cmp.Or(header.Get("Content-Type"), a.ContentType)
 	text, err := charset.Typed(kind, []byte(*a.Text))
 	if err != nil {
-		return nil, Errorf(http.StatusInternalServerError, CodeArguments, "respond: the text cannot be written as %s: %v", kind, err)
+		return nil, Errorf(http.StatusInternalServerError, CodeArguments, "respond: the text cannot be encoded as %s: %v", kind, err)
 	}
 	c.Reply.Raw = text
 	return nil, nil

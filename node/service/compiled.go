@@ -30,7 +30,7 @@ type echo struct{}
 
 // Spec implements [Service].
 func (echo) Spec() Spec {
-	return Spec{Name: "signalbox.echo", Doc: "Answers what it was sent: a first service to try a channel with."}
+	return Spec{Name: "signalbox.echo", Doc: "Returns its input. Use it to test a channel."}
 }
 
 // Handle implements [Service].

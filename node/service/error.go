@@ -70,9 +70,9 @@ func AsError(err error) *Error {
 	}
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return &Error{Code: CodeTimeout, Status: http.StatusGatewayTimeout, Message: "the call took longer than it may", Cause: err}
+		return &Error{Code: CodeTimeout, Status: http.StatusGatewayTimeout, Message: "the call timed out", Cause: err}
 	case errors.Is(err, context.Canceled):
-		return &Error{Code: CodeCanceled, Status: 499, Message: "the caller went away", Cause: err}
+		return &Error{Code: CodeCanceled, Status: 499, Message: "the caller canceled the call", Cause: err}
 	}
 	return &Error{Code: CodeInternal, Status: http.StatusInternalServerError, Message: "the service failed", Cause: err}
 }

@@ -40,7 +40,7 @@ func NewHost(groups ...map[string]Operation) (*Host, error) {
 	for _, group := range append([]map[string]Operation{builtinOps()}, groups...) {
 		for name, op := range group {
 			if _, taken := h.ops[name]; taken {
-				return nil, fmt.Errorf("register host operation %s: the name is taken", name)
+				return nil, fmt.Errorf("register host operation %s: the name is already registered", name)
 			}
 			h.ops[name] = op
 		}
@@ -54,10 +54,10 @@ func (h *Host) Names() []string { return slices.Sorted(maps.Keys(h.ops)) }
 func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (result []byte, err error) {
 	op, ok := h.ops[name]
 	if !ok {
-		return nil, Errorf(http.StatusInternalServerError, CodeOperation, "there is no host operation %q", name)
+		return nil, Errorf(http.StatusInternalServerError, CodeOperation, "unknown host operation %q", name)
 	}
 	if len(args) > maxHostArgs {
-		return nil, Errorf(http.StatusInternalServerError, CodeTooLarge, "the arguments of %s have %d bytes; at most %d are allowed", name, len(args), maxHostArgs)
+		return nil, Errorf(http.StatusInternalServerError, CodeTooLarge, "the arguments of %s are %d bytes; the limit is %d", name, len(args), maxHostArgs)
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, AsError(err)

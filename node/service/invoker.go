@@ -84,7 +84,7 @@ func (i *Invoker) Invoke(ctx context.Context, c *Call) ([]byte, error) {
 // nested runs a call of another service from within parent.
 func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input []byte) ([]byte, error) {
 	if parent.depth+1 >= i.maxDepth {
-		return nil, Errorf(http.StatusLoopDetected, CodeDepth, "the call of %s is nested %d deep; services may call each other %d deep", name, parent.depth+1, i.maxDepth)
+		return nil, Errorf(http.StatusLoopDetected, CodeDepth, "the call to %s is nested %d levels deep; the limit is %d", name, parent.depth+1, i.maxDepth)
 	}
 	c := &Call{
 		CID: parent.CID, Service: name, Channel: "invoke", User: parent.User, Input: input,
@@ -104,7 +104,7 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 func (i *Invoker) run(ctx context.Context, c *Call) ([]byte, *Error) {
 	e, ok := c.table.services[c.Service]
 	if !ok {
-		return nil, Errorf(http.StatusNotFound, CodeNotFound, "there is no service %q", c.Service)
+		return nil, Errorf(http.StatusNotFound, CodeNotFound, "service %q not found", c.Service)
 	}
 	start := time.Now()
 	c.span = c.Exchange.BeginService(c.span, start, c.Service, e.module.Hash())
@@ -133,7 +133,7 @@ func (i *Invoker) admitted(ctx context.Context, c *Call, e *entry, inFlight int6
 	case e.settings.Disabled:
 		return nil, Errorf(http.StatusServiceUnavailable, CodeDisabled, "the service %s is disabled", c.Service)
 	case e.settings.MaxInFlight > 0 && inFlight > int64(e.settings.MaxInFlight):
-		return nil, Errorf(http.StatusServiceUnavailable, CodeBusy, "the service %s has %d calls in flight, as many as it may", c.Service, e.settings.MaxInFlight)
+		return nil, Errorf(http.StatusServiceUnavailable, CodeBusy, "the service %s has reached its limit of %d concurrent calls", c.Service, e.settings.MaxInFlight)
 	}
 	if len(c.Input) == 0 {
 		c.Input = []byte("null")
@@ -153,7 +153,7 @@ func (i *Invoker) admitted(ctx context.Context, c *Call, e *entry, inFlight int6
 	}
 	if e.settings.ValidateOutput && c.Reply.Raw == nil {
 		if _, faults := e.out.check(out); len(faults) > 0 {
-			return nil, invalid(http.StatusInternalServerError, CodeOutput, "the answer of "+c.Service, faults)
+			return nil, invalid(http.StatusInternalServerError, CodeOutput, "the output of "+c.Service, faults)
 		}
 	}
 	return out, nil

@@ -21,7 +21,7 @@ func numberFaults(value any, at string, faults *odb.Faults) {
 	switch v := value.(type) {
 	case json.Number:
 		if !plausible(string(v)) {
-			faults.Add(at, "is a number of more than %d digits or with an exponent beyond %d", maxDigits, maxExponent)
+			faults.Add(at, "has more than %d digits or an exponent beyond %d", maxDigits, maxExponent)
 		}
 	case map[string]any:
 		for key, item := range v {

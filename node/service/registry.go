@@ -141,7 +141,7 @@ func (r *Registry) Switch(bindings []Binding) error {
 			return fmt.Errorf("switch services: package %s at %.12s has no service %s", b.From.module.Package(), b.From.module.Hash(), b.Name)
 		}
 		if other, twice := next.services[b.Name]; twice {
-			return fmt.Errorf("switch services: %s is in package %s and in package %s", b.Name, other.module.Package(), e.module.Package())
+			return fmt.Errorf("switch services: %s is defined in both package %s and package %s", b.Name, other.module.Package(), e.module.Package())
 		}
 		bound := *e
 		bound.settings, bound.inFlight = b.Settings, r.counter(b.Name)

@@ -193,7 +193,7 @@ func (d *defaults) fill(value any) bool {
 
 // invalid makes the error for an input or answer that does not fit its schema.
 func invalid(status int, code, what string, faults odb.Faults) *Error {
-	return &Error{Code: code, Status: status, Message: what + " does not fit the schema", Details: faults, Cause: causeOf(status, faults)}
+	return &Error{Code: code, Status: status, Message: what + " does not match the schema", Details: faults, Cause: causeOf(status, faults)}
 }
 
 func causeOf(status int, faults odb.Faults) error {

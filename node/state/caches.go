@@ -79,11 +79,11 @@ func (s *caches) cache(name string) (*cache, error) {
 
 // notDefined says that there is no definition of a name, and what there is.
 func notDefined(kind, name string, known []string) error {
-	hint := "none is defined"
+	hint := "none are defined"
 	if len(known) > 0 {
-		hint = "defined are " + strings.Join(known[:min(10, len(known))], ", ")
+		hint = "available: " + strings.Join(known[:min(10, len(known))], ", ")
 	}
-	return fault(http.StatusInternalServerError, kind+".not_found", "there is no %s %q; %s", kind, name, hint)
+	return fault(http.StatusInternalServerError, kind+".not_found", "%s %q not found; %s", kind, name, hint)
 }
 
 // look returns an item and counts whether it was there.

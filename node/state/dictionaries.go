@@ -53,7 +53,7 @@ func (d *dictionary) plain(code string) string {
 func (d *dictionary) system(name string) (int, error) {
 	i := slices.Index(d.systems, name)
 	if i < 0 {
-		return 0, fault(http.StatusInternalServerError, "dictionary.system", "the dictionary %s has no system %q; it has %s", d.name, name, strings.Join(d.systems, ", "))
+		return 0, fault(http.StatusInternalServerError, "dictionary.system", "the dictionary %s has no system %q; its systems are %s", d.name, name, strings.Join(d.systems, ", "))
 	}
 	return i, nil
 }
@@ -143,7 +143,7 @@ func (s *dictionaries) translate(in translation) (any, error) {
 	case in.Default != nil:
 		return in.Default, nil
 	}
-	return nil, fault(http.StatusUnprocessableEntity, "dictionary.code", "the dictionary %s has no code of %s for %.80q of %s", d.name, in.To, in.Code, in.From)
+	return nil, fault(http.StatusUnprocessableEntity, "dictionary.code", "the dictionary %s has no %s code for %.80q in %s", d.name, in.To, in.Code, in.From)
 }
 
 func (s *dictionaries) dictionaryOps() map[string]service.Operation {

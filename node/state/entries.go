@@ -109,7 +109,7 @@ func (v *values) Show(ctx context.Context, key string) (client.KeyValue, error) 
 }
 
 func noEntry(op, key string) error {
-	return odb.Errorf(odb.NotFound, op+" entry", key, "there is none under this key")
+	return odb.Errorf(odb.NotFound, op+" entry", key, "the key does not exist")
 }
 
 // Put stores a value; see admin.KeyValues.
@@ -119,9 +119,9 @@ func (v *values) Put(ctx context.Context, key string, in client.SetKeyValue) (cl
 	case err != nil:
 		return client.KeyValue{}, problem(err)
 	case !done && in.Absent:
-		return client.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "something is there already")
+		return client.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the key already exists")
 	case !done:
-		return client.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "something else is there now; read it again")
+		return client.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the value has changed; read it again")
 	}
 	return v.Show(ctx, key)
 }

@@ -58,13 +58,13 @@ func redisFault(what, key string, err error) error {
 	case !refused:
 		return err
 	case errors.Is(err, kv.ErrCursor):
-		f = fault(http.StatusInternalServerError, service.CodeArguments, "%s %s: after is not valid; pass the next of the previous page", what, key)
+		f = fault(http.StatusInternalServerError, service.CodeArguments, "%s %s: after is invalid; pass the next value from the previous page", what, key)
 	case strings.Contains(refusal.Error(), "WRONGTYPE"):
-		f = fault(http.StatusInternalServerError, codeType, "%s %s: something of another type is there; a key has either a value, a list or a hash", what, key)
+		f = fault(http.StatusInternalServerError, codeType, "%s %s: the key holds a different type; a key is either a value, a list or a hash", what, key)
 	case strings.Contains(refusal.Error(), "OOM"):
-		f = fault(http.StatusServiceUnavailable, codeFull, "%s %s: Redis has no memory left; let keys expire or delete some", what, key)
+		f = fault(http.StatusServiceUnavailable, codeFull, "%s %s: Redis is out of memory; set keys to expire or delete some", what, key)
 	case strings.Contains(refusal.Error(), "not an integer"), strings.Contains(refusal.Error(), "overflow"):
-		f = fault(http.StatusInternalServerError, codeNumber, "%s %s: only a whole number of at most 64 bits can be counted up", what, key)
+		f = fault(http.StatusInternalServerError, codeNumber, "%s %s: the value and the result must be 64-bit integers", what, key)
 	default:
 		return err
 	}
@@ -77,7 +77,7 @@ func storeFault(what, key string, err error) error {
 	if odb.KindOf(err) != odb.Unavailable || errors.Is(err, context.DeadlineExceeded) || errors.Is(err, context.Canceled) {
 		return err
 	}
-	f := fault(http.StatusServiceUnavailable, codeODB, "%s %s: this needs the ODB, which cannot be reached now", what, key)
+	f := fault(http.StatusServiceUnavailable, codeODB, "%s %s: this operation requires the ODB, which is unavailable", what, key)
 	f.Cause = err
 	return f
 }
@@ -86,11 +86,11 @@ func storeFault(what, key string, err error) error {
 func checkKey(key string) error {
 	switch {
 	case key == "" || key == "." || key == "..":
-		return fault(http.StatusInternalServerError, codeKey, "the key is %q; a text other than . and .. is needed", key)
+		return fault(http.StatusInternalServerError, codeKey, "the key is %q; expected a non-empty string other than . and ..", key)
 	case len(key) > maxKey:
-		return fault(http.StatusInternalServerError, codeKey, "the key %.40q… has %d bytes; at most %d are possible", key, len(key), maxKey)
+		return fault(http.StatusInternalServerError, codeKey, "the key %.40q… is %d bytes; the limit is %d", key, len(key), maxKey)
 	case !utf8.ValidString(key) || strings.ContainsFunc(key, unicode.IsControl):
-		return fault(http.StatusInternalServerError, codeKey, "the key %.80q has control characters, or is not in UTF-8", key)
+		return fault(http.StatusInternalServerError, codeKey, "the key %.80q contains control characters or invalid UTF-8", key)
 	}
 	return nil
 }
@@ -98,11 +98,11 @@ func checkKey(key string) error {
 // stored returns a value as it is kept: JSON without the white space between its parts.
 func stored(key string, value jsonText) ([]byte, error) {
 	if len(value) == 0 {
-		return nil, fault(http.StatusInternalServerError, service.CodeArguments, "the value for %s is missing or undefined; null is a value", key)
+		return nil, fault(http.StatusInternalServerError, service.CodeArguments, "the value for %s is missing or undefined; use null to store an empty value", key)
 	}
 	text := compacted(value)
 	if len(text) > maxValue {
-		return nil, fault(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the value for %s has %d bytes; at most %d are possible", key, len(text), maxValue)
+		return nil, fault(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the value for %s is %d bytes; the limit is %d", key, len(text), maxValue)
 	}
 	return text, nil
 }
@@ -114,10 +114,10 @@ func lifetime(text string) (time.Duration, error) {
 	}
 	d, err := odb.ParseDuration(text)
 	if err == nil && d.Std() < time.Millisecond {
-		err = errors.New("at least 1ms is needed")
+		err = errors.New("must be at least 1ms")
 	}
 	if err != nil {
-		return 0, fault(http.StatusInternalServerError, service.CodeArguments, "the length of time %q: %v", text, err)
+		return 0, fault(http.StatusInternalServerError, service.CodeArguments, "invalid duration %q: %v", text, err)
 	}
 	return d.Std(), nil
 }

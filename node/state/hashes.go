@@ -27,12 +27,12 @@ type fieldsArgs struct {
 // setFields stores fields and leaves the others as they are.
 func (v *values) setFields(ctx context.Context, in fieldsArgs) (any, error) {
 	if n := len(in.Fields); n == 0 || n > maxPush {
-		return nil, fault(http.StatusInternalServerError, service.CodeArguments, "set fields of %s: there are %d; 1 to %d are possible", in.Key, n, maxPush)
+		return nil, fault(http.StatusInternalServerError, service.CodeArguments, "set fields of %s: got %d fields; expected 1 to %d", in.Key, n, maxPush)
 	}
 	args := make([]any, 0, 2*len(in.Fields))
 	for _, name := range slices.Sorted(maps.Keys(in.Fields)) {
 		if len(name) > maxKey {
-			return nil, fault(http.StatusInternalServerError, codeKey, "the field %.40q… of %s has %d bytes; at most %d are possible", name, in.Key, len(name), maxKey)
+			return nil, fault(http.StatusInternalServerError, codeKey, "the field %.40q… of %s is %d bytes; the limit is %d", name, in.Key, len(name), maxKey)
 		}
 		text, err := stored(in.Key+"/"+name, in.Fields[name])
 		if err != nil {
@@ -66,7 +66,7 @@ func (v *values) hashOps() map[string]service.Operation {
 			return reply == int64(1), err
 		}),
 		"kv.incrementField": op("kv.incrementField", func(ctx context.Context, _ *service.Call, in counting) (any, error) {
-			return v.do(ctx, "count up a field of", "HINCRBY", in.Key, in.Field, in.by())
+			return v.do(ctx, "increment a field of", "HINCRBY", in.Key, in.Field, in.by())
 		}),
 	}
 }

@@ -23,7 +23,7 @@ return all`
 func (v *values) read(ctx context.Context, script, key string, args ...any) ([]string, error) {
 	reply, err := v.eval(ctx, "read", script, key, append(args, maxRead)...)
 	if size, is := reply.(int64); is {
-		return nil, fault(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "read %s: it has %d bytes; at most %d can be read at once", key, size, maxRead)
+		return nil, fault(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "read %s: the result is %d bytes; the limit for one read is %d", key, size, maxRead)
 	}
 	items, _ := reply.([]any) // an empty one may come as nil
 	out := make([]string, len(items))
@@ -42,7 +42,7 @@ type pushArgs struct {
 // push adds items and returns how many there are then.
 func (v *values) push(ctx context.Context, in pushArgs) (any, error) {
 	if n := len(in.Values); n == 0 || n > maxPush {
-		return nil, fault(http.StatusInternalServerError, service.CodeArguments, "push to %s: there are %d values; 1 to %d are possible", in.Key, n, maxPush)
+		return nil, fault(http.StatusInternalServerError, service.CodeArguments, "push to %s: got %d values; expected 1 to %d", in.Key, n, maxPush)
 	}
 	args := make([]any, len(in.Values))
 	for i, value := range in.Values {

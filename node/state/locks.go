@@ -64,13 +64,13 @@ func (s *locks) take(ctx context.Context, c *service.Call, in lockArgs) (lockAns
 		return lockAnswer{}, err
 	}
 	if in.Name == "" || strings.TrimSpace(in.Name) != in.Name || len(in.Name) > mostLockName {
-		return lockAnswer{}, fault(http.StatusInternalServerError, service.CodeArguments, "the name of the lock is %.100q; a text of at most %d bytes without blanks at its ends is needed", in.Name, mostLockName)
+		return lockAnswer{}, fault(http.StatusInternalServerError, service.CodeArguments, "the lock name is %.100q; expected a string of at most %d bytes without leading or trailing spaces", in.Name, mostLockName)
 	}
 	var lease odb.Lease
 	holder := s.node + " " + odb.NewID()
 	err = patiently(ctx, wait, func() (bool, error) {
 		if s.holds(c.Root(), in.Name) {
-			return false, fault(http.StatusInternalServerError, "lock.own", "the lock %s is held by this call already, or by one that it belongs to", in.Name)
+			return false, fault(http.StatusInternalServerError, "lock.own", "the lock %s is already held by this call or a parent call", in.Name)
 		}
 		sent := time.Now()
 		lease, err = s.store.TakeLease(ctx, odb.LockPrefix+in.Name, holder, s.ttl)
@@ -187,7 +187,7 @@ func (s *locks) isHeld(ctx context.Context, id int64) (bool, error) {
 		return false, nil
 	}
 	now, err := s.store.ReadLease(ctx, l.lease.Name)
-	return now.Holder == l.lease.Holder && now.Left > 0, storeFault("look at lock", l.name, err)
+	return now.Holder == l.lease.Holder && now.Left > 0, storeFault("check lock", l.name, err)
 }
 
 func (s *locks) lockOps() map[string]service.Operation {

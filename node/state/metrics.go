@@ -4,11 +4,11 @@ import "github.com/prometheus/client_golang/prometheus"
 
 // cacheFigures describes what is counted of caches.
 var cacheFigures = struct{ hits, misses, evicted, items, bytes *prometheus.Desc }{
-	hits:    cacheFigure("hits_total", "Items that were in the cache when a service of this node asked for them."),
-	misses:  cacheFigure("misses_total", "Items that were not in the cache when a service of this node asked for them."),
-	evicted: cacheFigure("evictions_total", "Items that this node took out of the cache to make room for others."),
-	items:   cacheFigure("items", "Items in the memory of this node."),
-	bytes:   cacheFigure("bytes", "What they take, with their keys."),
+	hits:    cacheFigure("hits_total", "Cache hits by services on this node."),
+	misses:  cacheFigure("misses_total", "Cache misses by services on this node."),
+	evicted: cacheFigure("evictions_total", "Items that this node evicted from the cache to free space."),
+	items:   cacheFigure("items", "Items cached in this node's memory."),
+	bytes:   cacheFigure("bytes", "Size of the items cached in this node's memory, including keys, in bytes."),
 }
 
 func cacheFigure(name, help string) *prometheus.Desc {

@@ -55,10 +55,10 @@ func (s *onces) begin(ctx context.Context, c *service.Call, in onceArgs) (onceAn
 		return onceAnswer{}, err
 	}
 	if in.Lost != "" && in.Lost != "refuse" && in.Lost != "again" {
-		return onceAnswer{}, fault(http.StatusInternalServerError, service.CodeArguments, "lost is %.20q; refuse or again is needed", in.Lost)
+		return onceAnswer{}, fault(http.StatusInternalServerError, service.CodeArguments, "lost is %.20q; expected refuse or again", in.Lost)
 	}
 	if s.does(c.Root(), in.Key) {
-		return onceAnswer{}, fault(http.StatusInternalServerError, "once.own", "the work %s is being done by this call itself, or by one that it belongs to", in.Key)
+		return onceAnswer{}, fault(http.StatusInternalServerError, "once.own", "the operation %s is already running in this call or a parent call", in.Key)
 	}
 	holder := s.node + " " + odb.NewID()
 	var o odb.Once
@@ -73,15 +73,15 @@ func (s *onces) begin(ctx context.Context, c *service.Call, in onceArgs) (onceAn
 	case err != nil:
 		return onceAnswer{}, storeFault("begin", in.Key, err)
 	case o.State == odb.OnceDone && o.Answer == nil:
-		return onceAnswer{}, fault(http.StatusConflict, "once.no_answer", "the work %s was done on node %s at %s; its result was not stored, because it was too large or not valid as JSON", in.Key, by, o.Begun.Format(time.RFC3339))
+		return onceAnswer{}, fault(http.StatusConflict, "once.no_answer", "the operation %s completed on node %s at %s; its result was not stored because it was too large or not valid JSON", in.Key, by, o.Begun.Format(time.RFC3339))
 	case o.State == odb.OnceDone:
 		return onceAnswer{found: found{Found: true, Value: o.Answer}}, nil
 	case o.Holder == holder:
 		return s.hold(ctx, c, o), nil
 	case o.State == odb.OnceLost:
-		return onceAnswer{}, fault(http.StatusConflict, "once.lost", "the work %s was begun on node %s at %s and did not come to its end: nobody knows whether it was done. Find out, then call again with lost: \"again\"", in.Key, by, o.Begun.Format(time.RFC3339))
+		return onceAnswer{}, fault(http.StatusConflict, "once.lost", "the operation %s started on node %s at %s and was interrupted, so its outcome is unknown. Check whether it took effect before you retry with lost: \"again\"", in.Key, by, o.Begun.Format(time.RFC3339))
 	}
-	return onceAnswer{}, fault(http.StatusServiceUnavailable, "once.running", "the work %s is being done on node %s since %s; waited %s", in.Key, by, o.Begun.Format(time.RFC3339), wait)
+	return onceAnswer{}, fault(http.StatusServiceUnavailable, "once.running", "the operation %s has been running on node %s since %s; waited %s", in.Key, by, o.Begun.Format(time.RFC3339), wait)
 }
 
 // does reports whether a tree of calls is at some work.
@@ -128,7 +128,7 @@ func (s *onces) finish(ctx context.Context, in onceEnd) error {
 	}
 	w := s.take(in.ID)
 	if w == nil {
-		return fault(http.StatusInternalServerError, service.CodeArguments, "this call does no work of the number %d", in.ID)
+		return fault(http.StatusInternalServerError, service.CodeArguments, "this call has no running operation with id %d", in.ID)
 	}
 	// Dropping a later attempt would also erase the unknown outcome of the earlier one.
 	if in.Unknown || in.Failed && (w.hadEffect() || w.Attempt > 1) {
@@ -138,7 +138,7 @@ func (s *onces) finish(ctx context.Context, in onceEnd) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), finishWithin)
 	defer cancel()
 	if in.Failed {
-		return storeFault("give back", w.Key, s.store.DropOnce(ctx, w.Once))
+		return storeFault("release", w.Key, s.store.DropOnce(ctx, w.Once))
 	}
 	if w.Answer = compacted(in.Value); len(w.Answer) > odb.MaxOnceAnswer {
 		w.Answer = nil
@@ -156,9 +156,9 @@ func (s *onces) storeResult(ctx context.Context, w *work, keep time.Duration) er
 	if err == nil {
 		return nil
 	}
-	f := fault(http.StatusServiceUnavailable, codeODB, "the work %s was done, but the ODB did not confirm storing its result; later calls get the result or once.lost. Do not repeat it with lost: \"again\"", w.Key)
+	f := fault(http.StatusServiceUnavailable, codeODB, "the operation %s completed, but the ODB did not confirm storing its result; later calls get the result or once.lost. Do not repeat it with lost: \"again\"", w.Key)
 	if odb.KindOf(err) == odb.Conflict {
-		f = fault(http.StatusConflict, "once.taken", "the work %s was done, but its claim expired and another call started it too; check the remote system for a duplicate", w.Key)
+		f = fault(http.StatusConflict, "once.taken", "the operation %s completed, but its claim expired and another call started it too; check the remote system for a duplicate", w.Key)
 	}
 	f.Details, f.Cause = map[string]string{"outcome": "unknown"}, err
 	s.log.ErrorContext(ctx, "once: the work was done, but its result was not stored", "key", w.Key, "cid", w.root.CID, "code", f.Code, "error", err)

@@ -25,14 +25,14 @@ func (s *dictionaries) ReadTable(file []byte, charset string) (table string, not
 	} else {
 		rows, err = library.ParseCSV(file, library.CSVOptions{Charset: charset, Trim: true})
 		if f, is := errors.AsType[*library.Error](err); is && strings.HasPrefix(f.Code, "csv.") {
-			err = fmt.Errorf("%w; the first line has to name the systems", err)
+			err = fmt.Errorf("%w; the first line must name the systems", err)
 		}
 	}
 	if err != nil {
 		return "", nil, unreadable(err)
 	}
 	if len(rows) == 0 {
-		return "", nil, unreadable(errors.New("there are no codes; the first line names the systems, each further one has their codes for one thing"))
+		return "", nil, unreadable(errors.New("the table has no codes; the first line names the systems, and each following line lists equivalent codes"))
 	}
 	systems := systemsOf(rows)
 	var b strings.Builder
@@ -70,7 +70,7 @@ func jsonRows(text []byte) ([]any, error) {
 	rows, _ := value.([]any) // it begins as a list
 	for i, row := range rows {
 		if _, is := row.(*ordered.Object); !is {
-			return nil, fmt.Errorf(`entry %d is no object such as {"erp": "PL", "shop": "Poland"}`, i+1)
+			return nil, fmt.Errorf(`entry %d must be an object such as {"erp": "PL", "shop": "Poland"}`, i+1)
 		}
 	}
 	return rows, nil
@@ -105,7 +105,7 @@ func codesOf(row any, systems []string) ([]string, error) {
 		case json.Number:
 			codes[i] = v.String()
 		default:
-			return nil, fmt.Errorf("the code of %s is %v; a text or a number is needed", system, v)
+			return nil, fmt.Errorf("the code for %s is %v; expected a string or a number", system, v)
 		}
 	}
 	return codes, nil
@@ -134,13 +134,13 @@ func ambiguous(systems []string, rows [][]string) []string {
 					continue
 				}
 				if n++; n <= mostNotes {
-					notes = append(notes, fmt.Sprintf("%q of %s is %q and %q of %s: the first one counts", row[from], systems[from], rows[before][to], row[to], systems[to]))
+					notes = append(notes, fmt.Sprintf("%q in %s maps to both %q and %q in %s; the first is used", row[from], systems[from], rows[before][to], row[to], systems[to]))
 				}
 			}
 		}
 	}
 	if n > mostNotes {
-		notes = append(notes, fmt.Sprintf("%d more codes stand for several others", n-mostNotes))
+		notes = append(notes, fmt.Sprintf("%d more codes are ambiguous", n-mostNotes))
 	}
 	return notes
 }
@@ -149,14 +149,14 @@ func ambiguous(systems []string, rows [][]string) []string {
 func (s *dictionaries) Translate(name, from, to, code string) (client.Translated, error) {
 	d, err := s.dictionary(name)
 	if err != nil {
-		return client.Translated{}, odb.Errorf(odb.NotFound, "translate by dictionary", name, "this node has none of this name")
+		return client.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "not found on this node")
 	}
 	found, there, err := d.translate(from, to, code)
 	if err != nil {
 		return client.Translated{}, problem(err)
 	}
 	if !there {
-		return client.Translated{}, odb.Errorf(odb.NotFound, "translate by dictionary", name, "%s has no code for %q of %s", to, code, from)
+		return client.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "%s has no code for %q in %s", to, code, from)
 	}
 	return client.Translated{Code: found}, nil
 }

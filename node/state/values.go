@@ -81,7 +81,7 @@ func (v *values) set(ctx context.Context, in setting) (bool, error) {
 		return false, err
 	}
 	if in.Absent && in.Was != nil {
-		return false, fault(http.StatusInternalServerError, service.CodeArguments, "set %s: absent and was exclude each other", in.Key)
+		return false, fault(http.StatusInternalServerError, service.CodeArguments, "set %s: absent and was are mutually exclusive", in.Key)
 	}
 	if in.Was != nil {
 		return v.swap(ctx, in, text, ttl)
@@ -147,9 +147,9 @@ func (v *values) increment(ctx context.Context, in counting) (any, error) {
 		return nil, err
 	}
 	if ttl == 0 {
-		return v.do(ctx, "count up", "INCRBY", in.Key, in.by())
+		return v.do(ctx, "increment", "INCRBY", in.Key, in.by())
 	}
-	reply, err := v.eval(ctx, "count up", countScript, in.Key, in.by(), ttl.Milliseconds())
+	reply, err := v.eval(ctx, "increment", countScript, in.Key, in.by(), ttl.Milliseconds())
 	if text, ok := reply.(string); ok {
 		return jsonText(text), err
 	}
@@ -188,7 +188,7 @@ const mostKeys = 1000
 
 func (v *values) keys(ctx context.Context, prefix, after string, limit int) (keyPage, error) {
 	if limit < 0 || limit > mostKeys {
-		return keyPage{}, fault(http.StatusInternalServerError, service.CodeArguments, "the limit is %d; 1 to %d is possible", limit, mostKeys)
+		return keyPage{}, fault(http.StatusInternalServerError, service.CodeArguments, "the limit is %d; expected 1 to %d", limit, mostKeys)
 	}
 	if limit == 0 {
 		limit = 100

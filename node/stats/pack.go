@@ -7,7 +7,7 @@ import (
 )
 
 // errPacked says that packed figures are cut off or were never packed by this program.
-var errPacked = errors.New("packed figures are damaged")
+var errPacked = errors.New("the encoded statistics are corrupt")
 
 // writer packs numbers and texts. Bits are written from the lowest of a byte on.
 type writer struct {

@@ -21,12 +21,12 @@ func descs(scope Scope) metricSet {
 		return prometheus.NewDesc("signalbox_"+string(scope)+"_"+name, help, []string{string(scope)}, nil)
 	}
 	return metricSet{
-		took:     desc("duration_seconds", "How long calls took."),
-		errors:   desc("errors_total", "Calls that ended in an error."),
-		refused:  desc("refused_total", "Calls that were refused."),
-		inFlight: desc("in_flight", "Calls that have started and not ended."),
-		input:    desc("input_bytes_total", "Bytes that went into calls."),
-		output:   desc("output_bytes_total", "Bytes that came out of calls."),
+		took:     desc("duration_seconds", "Duration of calls in seconds."),
+		errors:   desc("errors_total", "Calls that failed."),
+		refused:  desc("refused_total", "Calls that were rejected."),
+		inFlight: desc("in_flight", "Calls in progress."),
+		input:    desc("input_bytes_total", "Total size of call inputs in bytes."),
+		output:   desc("output_bytes_total", "Total size of call outputs in bytes."),
 	}
 }
 

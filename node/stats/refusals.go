@@ -7,7 +7,7 @@ import "github.com/prometheus/client_golang/prometheus"
 type Refusals func() map[string]map[string]int64
 
 func refusedDesc() *prometheus.Desc {
-	return prometheus.NewDesc("signalbox_refused_total", "Requests that were refused, by who refused them and why.", []string{"part", "reason"}, nil)
+	return prometheus.NewDesc("signalbox_refused_total", "Rejected requests, by component and reason.", []string{"part", "reason"}, nil)
 }
 
 // Describe implements prometheus.Collector.

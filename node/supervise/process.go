@@ -60,12 +60,12 @@ type StatusError struct {
 	How    string // in words, such as "exit status 1"
 }
 
-func (e *StatusError) Error() string { return fmt.Sprintf("%s ended: %s", e.Name, e.How) }
+func (e *StatusError) Error() string { return fmt.Sprintf("%s exited: %s", e.Name, e.How) }
 
 // New checks cfg; nothing runs before Run.
 func New(cfg Config) (*Process, error) {
 	if cfg.Command == nil || cfg.Name == "" {
-		return nil, errors.New("supervise: Name and Command are needed")
+		return nil, errors.New("supervise: Name and Command are required")
 	}
 	cfg.Stop = cmp.Or(cfg.Stop, usualStop)
 	if cfg.Final == nil {

@@ -26,7 +26,7 @@ func (n *Notifier) HandTo(ctx context.Context, pid int) error {
 		return err
 	}
 	if err := n.barrier(); err != nil {
-		return fmt.Errorf("have systemd follow process %d: %w", pid, err)
+		return fmt.Errorf("report the new main process %d to systemd: %w", pid, err)
 	}
 	return nil
 }
@@ -48,7 +48,7 @@ func (n *Notifier) barrier() error {
 		return err
 	}
 	if _, err := read.Read(make([]byte, 1)); errors.Is(err, os.ErrDeadlineExceeded) {
-		return errors.New("systemd does not answer")
+		return errors.New("systemd does not respond")
 	}
 	return nil
 }

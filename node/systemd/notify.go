@@ -48,7 +48,7 @@ func (n *Notifier) Tell(ctx context.Context, assignments ...string) error {
 		_ = c.Close()
 	}
 	if err != nil {
-		return fmt.Errorf("tell systemd %q: %w", text, err)
+		return fmt.Errorf("notify systemd of %q: %w", text, err)
 	}
 	return nil
 }

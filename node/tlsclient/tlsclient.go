@@ -28,7 +28,7 @@ func Config(rules odb.TLSRules, now func() time.Time, openKey func(odb.Secret) (
 	if rules.CA != "" {
 		conf.RootCAs = x509.NewCertPool()
 		if !conf.RootCAs.AppendCertsFromPEM([]byte(rules.CA)) {
-			return nil, errors.New("the CA certificates are not PEM certificates")
+			return nil, errors.New("the CA certificates are not in PEM format")
 		}
 	}
 	if rules.Cert == "" {
@@ -36,7 +36,7 @@ func Config(rules odb.TLSRules, now func() time.Time, openKey func(odb.Secret) (
 	}
 	key, err := openKey(rules.Key)
 	if err != nil {
-		return nil, fmt.Errorf("open the client key: %w", err)
+		return nil, fmt.Errorf("read the client key: %w", err)
 	}
 	found, err := keypair.Read([]byte(rules.Cert + "\n" + key))
 	if err != nil {

@@ -51,10 +51,10 @@ func (p *Process) Begin(ctx context.Context, in client.BeginUpgrade, q Question)
 	within := cmp.Or(time.Duration(in.TimeoutSeconds)*time.Second, usualReady)
 	var faults odb.Faults
 	if !filepath.IsAbs(in.File) {
-		faults.Add("/file", "is no absolute path")
+		faults.Add("/file", "must be an absolute path")
 	}
 	if within < time.Second || within > longestWait {
-		faults.Add("/timeout_seconds", "is %d; 1 to %d are allowed", in.TimeoutSeconds, int(longestWait.Seconds()))
+		faults.Add("/timeout_seconds", "is %d; expected 1 to %d", in.TimeoutSeconds, int(longestWait.Seconds()))
 	}
 	if err := faults.Err(operation, ""); err != nil {
 		return client.Upgrade{}, err
@@ -73,7 +73,7 @@ func (p *Process) Begin(ctx context.Context, in client.BeginUpgrade, q Question)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.before != nil || !p.state.Over() {
-		return client.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "another one is under way")
+		return client.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "another upgrade is in progress")
 	}
 	next.Next = p.comes(in.File)
 	p.state, p.program, p.within = next, file, within
@@ -86,11 +86,11 @@ func (p *Process) able() error {
 	refuse := func(why string) error { return odb.Errorf(odb.Conflict, operation, "", "%s", why) }
 	switch {
 	case p == nil:
-		return refuse("the node is part of another program, which alone can change it")
+		return refuse("the node is embedded in another application and cannot be upgraded separately")
 	case !canHandOver:
-		return refuse("on " + runtime.GOOS + " a program cannot hand its ports to another; replace the file while the node is stopped")
+		return refuse("on " + runtime.GOOS + " a process cannot hand its ports over to another; stop the node and replace the binary")
 	case os.Getpid() == 1:
-		return refuse("the node is the first process of a container, whose program comes with its image; start a container of the new image")
+		return refuse("the node is the first process in a container, so its binary comes from the image; start a container from the new image")
 	}
 	return nil
 }
@@ -105,11 +105,11 @@ func fileOf(path string) (program, error) {
 	info, err := os.Stat(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		return program{}, fmt.Errorf("the node does not find %s; a service sees no home folders and has its own /tmp: put the program where it does, such as /usr/local/bin", path)
+		return program{}, fmt.Errorf("the node cannot find %s; a systemd service cannot see home directories and has a private /tmp, so put the binary in a directory such as /usr/local/bin", path)
 	case err != nil:
 		return program{}, err
 	case !info.Mode().IsRegular():
-		return program{}, fmt.Errorf("%s is no file", path)
+		return program{}, fmt.Errorf("%s is not a regular file", path)
 	}
 	return program{path, info}, nil
 }
@@ -118,7 +118,7 @@ func fileOf(path string) (program, error) {
 func (f program) unchanged() error {
 	now, err := os.Stat(f.path)
 	if err != nil || !os.SameFile(f.info, now) || !now.ModTime().Equal(f.info.ModTime()) || now.Size() != f.info.Size() {
-		return fmt.Errorf("%s was replaced while it was looked at; try again when it stays as it is", f.path)
+		return fmt.Errorf("%s was replaced while it was being checked; try again when it is no longer changing", f.path)
 	}
 	return nil
 }
@@ -134,15 +134,15 @@ func (p *Process) look(ctx context.Context, u *client.Upgrade, q Question) error
 	out, err := p.ask(ctx, u.File, nil, "version", "-o", "json")
 	switch {
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the node may not run %s: it needs the right to read and execute it", u.File)
+		return fmt.Errorf("the node cannot run %s: it needs read and execute permission", u.File)
 	case errors.Is(err, errNotStarted):
-		return fmt.Errorf("%s is no program for this machine (%s): %w", u.File, here, err)
+		return fmt.Errorf("%s is not an executable for this platform (%s): %w", u.File, here, err)
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%s does not say its version: %w", u.File, err)
+		return fmt.Errorf("%s did not report its version: %w", u.File, err)
 	case err != nil || json.Unmarshal(out, &about) != nil || about.Version == "" || about.Schema == 0:
-		return fmt.Errorf("%s is no signalbox: it does not say its version", u.File)
+		return fmt.Errorf("%s is not a signalbox binary: it did not report its version", u.File)
 	case about.Platform != here:
-		return fmt.Errorf("%s is for %s, this machine is %s", u.File, about.Platform, here)
+		return fmt.Errorf("%s is built for %s, but this host is %s", u.File, about.Platform, here)
 	}
 	u.To = about.Version
 	return p.try(ctx, u, q, about.Schema)
@@ -151,7 +151,7 @@ func (p *Process) look(ctx context.Context, u *client.Upgrade, q Question) error
 // try asks the program whether it could go on with this node.
 func (p *Process) try(ctx context.Context, u *client.Upgrade, q Question, schema int) error {
 	if schema < p.cfg.Schema {
-		return fmt.Errorf("signalbox %s is too old: it knows the ODB up to schema %d, and it is at %d", u.To, schema, p.cfg.Schema)
+		return fmt.Errorf("signalbox %s is too old: it supports ODB schemas up to version %d, but the ODB is at %d", u.To, schema, p.cfg.Schema)
 	}
 	question, err := json.Marshal(q)
 	if err != nil {
@@ -163,7 +163,7 @@ func (p *Process) try(ctx context.Context, u *client.Upgrade, q Question, schema
 		err = json.Unmarshal(out, &a)
 	}
 	if err != nil {
-		return fmt.Errorf("signalbox %s could not go on with this node: %w", u.To, err)
+		return fmt.Errorf("signalbox %s cannot take over this node: %w", u.To, err)
 	}
 	u.Migrations = a.Migrations
 	return nil
@@ -186,7 +186,7 @@ func (p *Process) ask(ctx context.Context, file string, in []byte, args ...strin
 	}
 	err = cmd.Wait()
 	if ctx.Err() != nil {
-		return nil, fmt.Errorf("it does not answer within %s: %w", checkTime, ctx.Err())
+		return nil, fmt.Errorf("it did not respond within %s: %w", checkTime, ctx.Err())
 	}
 	if _, why, ok := strings.Cut(said.String(), "error: "); err != nil && ok {
 		why, _, _ = strings.Cut(why, "\n")

@@ -158,10 +158,10 @@ func (s *successor) hear(ctx context.Context, want string, within time.Duration)
 		}
 		if !more {
 			s.kill()
-			return fmt.Errorf("it ended (%s); the log has what it said", s.cmd.ProcessState)
+			return fmt.Errorf("it exited (%s); see the log for its output", s.cmd.ProcessState)
 		}
 		if word != want {
-			return fmt.Errorf("it says %q, not that it %s", word, want)
+			return fmt.Errorf("it reported %q instead of %s", word, want)
 		}
 		return nil
 	case <-late.C:
@@ -232,7 +232,7 @@ func (b *predecessor) accepts(ctx context.Context) error {
 	go func() {
 		word, err := bufio.NewReader(b.hears).ReadString('\n')
 		if err == nil && word != wordGo+"\n" {
-			err = fmt.Errorf("it says %q", word)
+			err = fmt.Errorf("unexpected message %q", word)
 		}
 		heard <- err
 	}()

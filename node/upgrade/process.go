@@ -22,14 +22,14 @@ const Env = "SIGNALBOX_UPGRADE"
 const lookEvery = 10 * time.Millisecond
 
 // ErrMakeRoom ends a node that makes room for another program: its process goes on.
-var ErrMakeRoom = errors.New("the node makes room for another program")
+var ErrMakeRoom = errors.New("the node is handing over to a new process")
 
 // EndedError ends Run when the program that took over has ended: whoever follows this
 // process gets its exit status.
 type EndedError struct{ Status int }
 
 func (e *EndedError) Error() string {
-	return fmt.Sprintf("the program that took over ended with status %d", e.Status)
+	return fmt.Sprintf("the new process exited with status %d", e.Status)
 }
 
 // Config says what a process is.
@@ -77,7 +77,7 @@ func New(cfg Config) (*Process, error) {
 	for _, pair := range cfg.Environ {
 		if text, ok := strings.CutPrefix(pair, Env+"="); ok {
 			if err := p.inherit(text); err != nil {
-				return nil, fmt.Errorf("take over from the program before: %w", err)
+				return nil, fmt.Errorf("take over from the previous process: %w", err)
 			}
 		}
 	}
@@ -220,7 +220,7 @@ func (p *Process) feed(ctx context.Context) {
 	feeding.Go(func() {
 		p.cfg.Manager.Follow(ctx, systemd.FollowConfig{
 			Alive: func(context.Context) error { return nil }, Every: time.Second, Log: p.log,
-			Status: func() string { return "changing the program" },
+			Status: func() string { return "upgrading the binary" },
 		})
 	})
 	p.feeds = func() { stop(); feeding.Wait() }
@@ -251,7 +251,7 @@ func (p *Process) Ready(ctx context.Context) error {
 		return nil
 	}
 	if err := p.before.accepts(ctx); err != nil {
-		return fmt.Errorf("take over from the program before: %w", err)
+		return fmt.Errorf("take over from the previous process: %w", err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -57,7 +57,7 @@ func Join(ctx context.Context, cfg Config) error {
 	}
 	keys := filepath.Join(cfg.Dir, folder.Keys)
 	if err := os.MkdirAll(keys, 0o700); err != nil {
-		return fmt.Errorf("make witness in %s: %w", cfg.Dir, err)
+		return fmt.Errorf("create witness in %s: %w", cfg.Dir, err)
 	}
 	id, err := cluster.OpenIdentity(keys)
 	if err == nil {
@@ -92,7 +92,7 @@ func Join(ctx context.Context, cfg Config) error {
 func withPort(ctx context.Context, listen string) (string, error) {
 	l, err := new(net.ListenConfig).Listen(ctx, "tcp", listen)
 	if err != nil {
-		return "", fmt.Errorf("listen for the nodes: %w; choose another port with --listen", err)
+		return "", fmt.Errorf("listen for nodes: %w; choose another port with --listen", err)
 	}
 	host, _, err := net.SplitHostPort(listen)
 	if err != nil {
@@ -110,14 +110,14 @@ func addressFor(cfg Config, node string) (string, error) {
 	}
 	host, port, err := net.SplitHostPort(cfg.Listen)
 	if err != nil {
-		return "", fmt.Errorf("the address to listen at: %w", err)
+		return "", fmt.Errorf("invalid listen address: %w", err)
 	}
 	if ip := net.ParseIP(host); host != "" && (ip == nil || !ip.IsUnspecified()) {
 		return cfg.Listen, nil
 	}
 	c, err := net.Dial("udp", node) //nolint:noctx // nothing is sent: it only finds the way
 	if err != nil {
-		return "", fmt.Errorf("find out by which address the nodes reach this box: %w; say so with --address", err)
+		return "", fmt.Errorf("determine the address at which nodes reach this host: %w; set it with --address", err)
 	}
 	defer c.Close() //nolint:errcheck // it was a question
 	host, _, err = net.SplitHostPort(c.LocalAddr().String())
@@ -149,13 +149,13 @@ func (s *settled) keep(dir string) error {
 		err = cluster.WritePrivate(filepath.Join(dir, file), text)
 	}
 	if err != nil {
-		return fmt.Errorf("keep what the witness knows: %w", err)
+		return fmt.Errorf("store the witness state: %w", err)
 	}
 	return nil
 }
 
 // ErrRemoved is why a witness ends that the cluster does not have any more.
-var ErrRemoved = errors.New("the cluster does not have this witness any more: it was removed, or its authority was replaced; to take part again, join with a new token and an empty folder")
+var ErrRemoved = errors.New("this witness is no longer part of the cluster: it was removed, or its CA was replaced; to rejoin, use a new token and an empty directory")
 
 // renew gets another certificate, and what else has changed, from the first node that answers.
 func (s *settled) renew(ctx context.Context, id *cluster.Identity) error {
@@ -164,7 +164,7 @@ func (s *settled) renew(ctx context.Context, id *cluster.Identity) error {
 	if in.Request, err = id.Request(s.Name, nil); err != nil {
 		return err
 	}
-	errs := []error{errors.New("no node answers that its certificate proves")}
+	errs := []error{errors.New("no node with a valid certificate responded")}
 	for _, n := range s.Cluster.Nodes {
 		if !n.Removed.IsZero() || n.Control == "" {
 			continue

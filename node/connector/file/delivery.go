@@ -42,13 +42,13 @@ func (p *picker) deliver(ctx context.Context, f claim) (*connector.Delivery, err
 	}
 	if f.Size > int64(p.spec.MaxBody) {
 		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge,
-			"the file has %d bytes; at most %d are taken (max_body, or what the node has memory for); with body: none the service reads it in parts", f.Size, p.spec.MaxBody)
+			"the file is %d bytes; the limit is %d (set by max_body or the node's memory); use body: none to let the service read it in chunks", f.Size, p.spec.MaxBody)
 		return d, nil
 	}
 	var err error
 	d.Body, err = p.system.Read(ctx, f.Path, 0, f.Size)
 	if errors.Is(err, fs.ErrPermission) {
-		d.Fault = service.Errorf(http.StatusForbidden, codeFile, "the node may not read the file")
+		d.Fault = service.Errorf(http.StatusForbidden, codeFile, "the node has no permission to read the file")
 		return d, nil
 	}
 	return d, err

@@ -103,7 +103,7 @@ func (p *picker) fail(ctx context.Context, c claim, reason []byte) error {
 
 // Remedy implements [connector.Keeper].
 func (*picker) Remedy() string {
-	return "move it from the folder " + failedFolder + " back to have it tried again"
+	return "move it out of " + failedFolder + " and back into the channel's folder to retry it"
 }
 
 // Failures implements [connector.Keeper]. The ID of a failure is the name of its file in

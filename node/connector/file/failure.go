@@ -42,11 +42,11 @@ func refused(connection, verb, name string, err error) error {
 	}
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		reason, why = reasonMissing, "there is none"
+		reason, why = reasonMissing, "it does not exist"
 	case errors.Is(err, fs.ErrExist):
-		reason, why = reasonExists, "there is one already"
+		reason, why = reasonExists, "it already exists"
 	case errors.Is(err, fs.ErrPermission):
-		reason, why = reasonDenied, "the node may not"
+		reason, why = reasonDenied, "permission denied"
 	}
 	return &connector.Seen{Err: &service.Error{
 		Code: codeFile, Status: http.StatusInternalServerError, Cause: err,

@@ -34,19 +34,19 @@ const (
 // Operations returns the operations of every connector whose links are a [System].
 func Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		opList:   connector.Do(opList, "Lists the files and folders of a folder, by name.", list),
-		opStat:   connector.Do(opStat, "Tells size and time of a file; null when there is none.", stat),
-		opRead:   connector.Do(opRead, "Reads a file or a part of it.", read),
-		opWrite:  connector.Do(opWrite, "Writes a file, whole or not at all, and the folders above it.", write),
-		opMove:   connector.Do(opMove, "Gives a file another name or folder.", move),
-		opDelete: connector.Do(opDelete, "Removes a file or an empty folder; false when there was none.", remove),
+		opList:   connector.Do(opList, "Lists the files and folders in a folder, sorted by name.", list),
+		opStat:   connector.Do(opStat, "Returns the size and modification time of a file, or null if it does not exist.", stat),
+		opRead:   connector.Do(opRead, "Reads all or part of a file.", read),
+		opWrite:  connector.Do(opWrite, "Writes a file atomically and creates missing parent folders.", write),
+		opMove:   connector.Do(opMove, "Moves or renames a file.", move),
+		opDelete: connector.Do(opDelete, "Deletes a file or an empty folder. Returns false if it did not exist.", remove),
 	}
 }
 
 type listArgs struct {
 	connector.On
-	Path    string `json:"path" help:"The folder; left out: that of the connection."`
-	Pattern string `json:"pattern" help:"Which names: * stands for any characters, ? for one. Capital and small letters are the same."`
+	Path    string `json:"path" help:"Folder to list. Defaults to the connection's folder."`
+	Pattern string `json:"pattern" help:"Case-insensitive name pattern: * matches any characters and ? matches one."`
 }
 
 func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, error) {
@@ -55,7 +55,7 @@ func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, 
 		return nil, err
 	}
 	if _, err := match(a.Pattern, ""); err != nil {
-		return nil, connector.WrongArgs(opList, a.Connection, fmt.Errorf("pattern is %q; a pattern such as *.csv is needed", a.Pattern))
+		return nil, connector.WrongArgs(opList, a.Connection, fmt.Errorf("invalid pattern %q; expected a pattern such as *.csv", a.Pattern))
 	}
 	all, err := s.List(ctx, folder)
 	if err != nil {
@@ -66,7 +66,7 @@ func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, 
 		return !fits && a.Pattern != "" || isHalf(i.Name)
 	})
 	if len(all) > mostListed {
-		return nil, tooLarge(a.Connection, fmt.Sprintf("%s has %d files; at most %d are listed: name a pattern", folder, len(all), mostListed))
+		return nil, tooLarge(a.Connection, fmt.Sprintf("%s contains %d files; the limit for a listing is %d, so specify a pattern", folder, len(all), mostListed))
 	}
 	slices.SortFunc(all, byName)
 	return append([]Info{}, all...), nil
@@ -79,7 +79,7 @@ func match(pattern, name string) (bool, error) {
 
 type pathArgs struct {
 	connector.On
-	Path string `json:"path" help:"Below the connection's folder." required:"true"`
+	Path string `json:"path" help:"Path relative to the connection's folder." required:"true"`
 }
 
 func stat(ctx context.Context, s System, _ *service.Call, a *pathArgs) (*Info, error) {
@@ -92,23 +92,23 @@ func stat(ctx context.Context, s System, _ *service.Call, a *pathArgs) (*Info, e
 		return nil, nil
 	}
 	if err != nil {
-		return nil, failure(ctx, a.Connection, "look at", name, err)
+		return nil, failure(ctx, a.Connection, "stat", name, err)
 	}
 	return &info, nil
 }
 
 type readArgs struct {
 	pathArgs
-	Offset  int64  `json:"offset" help:"Byte at which to begin."`
-	Length  int64  `json:"length" help:"Most bytes to read; left out: to the end, which is an error beyond 8 MiB."`
-	Charset string `json:"charset" help:"Character set of the text when it is not UTF-8, such as windows-1252."`
+	Offset  int64  `json:"offset" help:"Byte offset at which to start reading."`
+	Length  int64  `json:"length" help:"Maximum number of bytes to read. By default, reads to the end and fails if that is more than 8 MiB."`
+	Charset string `json:"charset" help:"Character set of the text, such as windows-1252. Defaults to UTF-8."`
 }
 
 // content is what a file has in it.
 type content struct {
-	Text     *string   `json:"text,omitempty" help:"What was read, when it is text in the character set."`
-	Base64   *[]byte   `json:"base64,omitempty" help:"What was read, when it is not."`
-	Size     int64     `json:"size" help:"Of the whole file, in bytes."`
+	Text     *string   `json:"text,omitempty" help:"The content, if it is valid text in the character set."`
+	Base64   *[]byte   `json:"base64,omitempty" help:"The content, if it is not valid text."`
+	Size     int64     `json:"size" help:"Size of the whole file in bytes."`
 	Modified time.Time `json:"modified"`
 }
 
@@ -118,7 +118,7 @@ func read(ctx context.Context, s System, _ *service.Call, a *readArgs) (out cont
 		return out, err
 	}
 	if a.Offset < 0 || a.Length < 0 || a.Length > mostRead {
-		return out, connector.WrongArgs(opRead, a.Connection, fmt.Errorf("offset is %d and length %d; neither may be negative, and length at most %d", a.Offset, a.Length, mostRead))
+		return out, connector.WrongArgs(opRead, a.Connection, fmt.Errorf("offset is %d and length is %d; neither can be negative, and length must be at most %d", a.Offset, a.Length, mostRead))
 	}
 	info, err := s.Stat(ctx, name)
 	if err != nil {
@@ -127,7 +127,7 @@ func read(ctx context.Context, s System, _ *service.Call, a *readArgs) (out cont
 	length := a.Length
 	if length == 0 {
 		if length = info.Size - a.Offset; length > mostRead {
-			return out, tooLarge(a.Connection, fmt.Sprintf("%s has %d bytes; read it in parts of at most %d, by offset and length", name, info.Size, mostRead))
+			return out, tooLarge(a.Connection, fmt.Sprintf("%s is %d bytes; use offset and length to read it in chunks of at most %d", name, info.Size, mostRead))
 		}
 	}
 	body, err := s.Read(ctx, name, a.Offset, max(length, 0))
@@ -137,7 +137,7 @@ func read(ctx context.Context, s System, _ *service.Call, a *readArgs) (out cont
 	out = content{Size: info.Size, Modified: info.Modified}
 	text, err := charset.UTF8(a.Charset, body)
 	if err != nil && a.Charset != "" {
-		return content{}, refused(a.Connection, "read", name, fmt.Errorf("it is not in %s: %w", a.Charset, err))
+		return content{}, refused(a.Connection, "read", name, fmt.Errorf("it is not valid %s: %w", a.Charset, err))
 	}
 	if err != nil || !utf8.Valid(text) {
 		out.Base64 = &body
@@ -150,8 +150,8 @@ func read(ctx context.Context, s System, _ *service.Call, a *readArgs) (out cont
 
 type moveArgs struct {
 	pathArgs
-	To      string `json:"to" help:"The new path, below the connection's folder; folders that are missing are made." required:"true"`
-	Replace bool   `json:"replace" help:"Take the place of a file that has the name; else that is an error."`
+	To      string `json:"to" help:"New path, relative to the connection's folder. Missing folders are created." required:"true"`
+	Replace bool   `json:"replace" help:"Overwrite an existing file. Otherwise, an existing file is an error."`
 }
 
 func move(ctx context.Context, s System, _ *service.Call, a *moveArgs) (Info, error) {
@@ -193,7 +193,7 @@ func remove(ctx context.Context, s System, _ *service.Call, a *pathArgs) (bool, 
 func within(op, connection, given string) (string, error) {
 	name, ok := clean(given)
 	if !ok {
-		return "", connector.WrongArgs(op, connection, fmt.Errorf("%q is no path below the connection's folder", given))
+		return "", connector.WrongArgs(op, connection, fmt.Errorf("%q is not a path inside the connection's folder", given))
 	}
 	return name, nil
 }
@@ -202,7 +202,7 @@ func within(op, connection, given string) (string, error) {
 func toFile(op, connection, given string) (string, error) {
 	name, err := within(op, connection, given)
 	if err == nil && name == "." {
-		err = connector.WrongArgs(op, connection, errors.New("the path of a file is missing"))
+		err = connector.WrongArgs(op, connection, errors.New("a file path is required"))
 	}
 	return name, err
 }

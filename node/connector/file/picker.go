@@ -62,7 +62,7 @@ func Receive(ctx context.Context, s System, node string, channel odb.Named[*odb.
 	}
 	for _, folder := range []string{p.work, doneFolder, failedFolder} { // before a file is taken that could not go there
 		if err := s.MakeFolder(ctx, folder); err != nil {
-			return nil, fmt.Errorf("make the folder %s: %w", folder, err)
+			return nil, fmt.Errorf("create folder %s: %w", folder, err)
 		}
 	}
 	return p, nil
@@ -142,7 +142,7 @@ func (p *picker) look(ctx context.Context) error {
 func (p *picker) files(ctx context.Context, folder string) ([]Info, error) {
 	all, err := p.system.List(ctx, folder)
 	if err != nil {
-		return nil, fmt.Errorf("look into the folder %s: %w", folder, err)
+		return nil, fmt.Errorf("list folder %s: %w", folder, err)
 	}
 	all = slices.DeleteFunc(all, func(i Info) bool { return i.Folder || i.Link })
 	slices.SortFunc(all, byName)
@@ -211,7 +211,7 @@ func (p *picker) giveBack(ctx context.Context, name string) error {
 	if err == nil || errors.Is(err, fs.ErrExist) || errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
-	return fmt.Errorf("put the file %s back: %w", name, err)
+	return fmt.Errorf("move the file %s back: %w", name, err)
 }
 
 // Close implements [connector.Source]: what was not settled is there for every node again.

@@ -33,10 +33,10 @@ type System interface {
 // Info is what is known of a file.
 type Info struct {
 	Name     string    `json:"name"`
-	Path     string    `json:"path" help:"Below the connection's folder."`
+	Path     string    `json:"path" help:"Path relative to the connection's folder."`
 	Size     int64     `json:"size"`
 	Modified time.Time `json:"modified"`
-	Folder   bool      `json:"folder" help:"It is a folder."`
+	Folder   bool      `json:"folder" help:"True for a folder."`
 	Link     bool      `json:"-"` // to the file; only List tells
 }
 

@@ -18,11 +18,11 @@ import (
 
 type writeArgs struct {
 	pathArgs
-	Text    *string         `json:"text" help:"What is written: exactly one of text, json and base64."`
-	JSON    json.RawMessage `json:"json" help:"A value that is written as JSON."`
-	Base64  *string         `json:"base64" help:"Bytes that are written as they are."`
-	Charset string          `json:"charset" help:"Character set in which a text is written; left out: UTF-8."`
-	Replace bool            `json:"replace" help:"Take the place of a file that has the name; else that is an error."`
+	Text    *string         `json:"text" help:"Text to write. Set exactly one of text, json and base64."`
+	JSON    json.RawMessage `json:"json" help:"Value to write as JSON."`
+	Base64  *string         `json:"base64" help:"Bytes to write unchanged."`
+	Charset string          `json:"charset" help:"Character set in which to encode the text. Defaults to UTF-8."`
+	Replace bool            `json:"replace" help:"Overwrite an existing file. Otherwise, an existing file is an error."`
 }
 
 // body returns the bytes to write.
@@ -35,13 +35,13 @@ func (a *writeArgs) body() ([]byte, error) {
 	}
 	switch {
 	case given != 1:
-		return nil, errors.New("exactly one of text, json and base64 is needed")
+		return nil, errors.New("exactly one of text, json and base64 is required")
 	case a.Charset != "" && a.Text == nil:
-		return nil, errors.New("charset goes with text alone")
+		return nil, errors.New("charset can be used only with text")
 	case a.Base64 != nil:
 		body, err := base64.StdEncoding.DecodeString(*a.Base64)
 		if err != nil {
-			return nil, errors.New("base64 is not base64")
+			return nil, errors.New("base64 is not valid base64")
 		}
 		return body, nil
 	case a.Text == nil:
@@ -49,7 +49,7 @@ func (a *writeArgs) body() ([]byte, error) {
 	}
 	body, err := charset.Encode(a.Charset, []byte(*a.Text))
 	if err != nil {
-		return nil, fmt.Errorf("the text cannot be written: %w", err)
+		return nil, fmt.Errorf("the text cannot be encoded: %w", err)
 	}
 	return body, nil
 }

@@ -48,7 +48,7 @@ func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Lin
 		}
 	}
 	if best.root == "" {
-		return nil, fmt.Errorf("the folder %s is in none that definitions may use (%s); name it in file_roots of this node's node.toml, or in SIGNALBOX_FILE_ROOTS, and restart the node",
+		return nil, fmt.Errorf("the folder %s is outside the allowed roots (%s); add it to file_roots in this node's node.toml or to SIGNALBOX_FILE_ROOTS, and restart the node",
 			wanted, strings.Join(append([]string{c.Own}, c.Roots...), ", "))
 	}
 	return best, nil

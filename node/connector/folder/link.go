@@ -25,8 +25,8 @@ type link struct {
 }
 
 var (
-	errNoFile   = errors.New("it is no file")
-	errNoFolder = errors.New("it is no folder")
+	errNoFile   = errors.New("not a file")
+	errNoFolder = errors.New("not a folder")
 )
 
 // open returns the folder. What keeps it from that keeps everybody from using the link.

@@ -23,7 +23,7 @@ import (
 )
 
 // errTooLarge marks an answer that passes the definition's limit.
-var errTooLarge = errors.New("the answer is larger than it may be")
+var errTooLarge = errors.New("the response is too large")
 
 // response is the answer to a [request], read whole and unpacked.
 type response struct {
@@ -52,7 +52,7 @@ func (h *link) read(r *http.Response) (response, error) {
 	case int64(b.Len()) > limit:
 		return answer, tooLarge
 	case err != nil:
-		return answer, fmt.Errorf("the answer broke off: %w", err)
+		return answer, fmt.Errorf("the response was interrupted: %w", err)
 	}
 	answer.Body = b.Bytes()
 	return answer, nil

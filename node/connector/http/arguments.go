@@ -56,7 +56,7 @@ func (a arguments) request() (request, error) {
 		}
 	}
 	if a.TimeoutMS < 0 || a.TimeoutMS > int64(24*time.Hour/time.Millisecond) {
-		return r, fmt.Errorf("timeout_ms is %d; a positive number of milliseconds, at most a day, is needed", a.TimeoutMS)
+		return r, fmt.Errorf("timeout_ms is %d; expected a positive number of milliseconds, up to one day", a.TimeoutMS)
 	}
 	r.Timeout = time.Duration(a.TimeoutMS) * time.Millisecond
 	if a.Retry != nil {
@@ -80,12 +80,12 @@ func (a arguments) body(r *request) error {
 	if a.Base64 != nil {
 		b, err := base64.StdEncoding.DecodeString(*a.Base64)
 		if err != nil {
-			return errors.New("base64 is not base64")
+			return errors.New("base64 is not valid base64")
 		}
 		given, usual, r.Body = given+1, "application/octet-stream", b
 	}
 	if given > 1 {
-		return errors.New("at most one of json, text and base64 may be given")
+		return errors.New("only one of json, text and base64 can be set")
 	}
 	if r.ContentType == "" {
 		r.ContentType = usual
@@ -101,7 +101,7 @@ func (a arguments) body(r *request) error {
 	}
 	text, err := charset.Typed(kind, r.Body)
 	if err != nil {
-		return fmt.Errorf("the body cannot be written as %s: %w", kind, err)
+		return fmt.Errorf("the body cannot be encoded as %s: %w", kind, err)
 	}
 	r.Body = text
 	return nil
@@ -121,7 +121,7 @@ func scalars(what string, raw map[string]json.RawMessage) (map[string]string, er
 	return values, nil
 }
 
-var errNotScalar = errors.New("is not a text, a number or a boolean")
+var errNotScalar = errors.New("is not a string, number or boolean")
 
 func scalar(text json.RawMessage) (string, error) {
 	if len(text) == 0 {

@@ -30,7 +30,7 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		requestOp: connector.Do(requestOp, "Sends a request and answers what came back, whatever its status.", send),
+		requestOp: connector.Do(requestOp, "Sends a request and returns the response, regardless of its status.", send),
 	}
 }
 

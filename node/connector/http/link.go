@@ -45,7 +45,7 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	h := &link{name: host.Name(), spec: spec, base: base, header: http.Header{"User-Agent": {"signalbox"}}, breaker: newBreaker(spec.Breaker)}
 	headers, query, hidden, err := spec.Open(host.Secret)
 	if err != nil {
-		return nil, fmt.Errorf("open the credentials: %w", err)
+		return nil, fmt.Errorf("read the credentials: %w", err)
 	}
 	for _, text := range hidden {
 		h.hidden = append(h.hidden, credentialForms(text)...)
@@ -100,7 +100,7 @@ func (h *link) redirect(next *http.Request, via []*http.Request) error {
 	case !h.spec.FollowRedirect || next.URL.Scheme != first.Scheme || next.URL.Host != first.Host:
 		return http.ErrUseLastResponse
 	case len(via) > maxRedirects:
-		return fmt.Errorf("it redirected more than %d times", maxRedirects)
+		return fmt.Errorf("stopped after %d redirects", maxRedirects)
 	}
 	next.Host = via[0].Host
 	return nil
@@ -154,7 +154,7 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 }
 
 // errTooSlow is the error of an attempt that took longer than the definition allows.
-var errTooSlow = errors.New("it did not answer in time")
+var errTooSlow = errors.New("the request timed out")
 
 // verdict is what the breaker learns from an attempt.
 func (h *link) verdict(ctx context.Context, a attempt, took time.Duration) outcome {
@@ -178,7 +178,7 @@ func (h *link) failure(ctx context.Context, a attempt, sent bool) error {
 	}
 	switch guard, _ := errors.AsType[*netguard.Error](a.err); {
 	case a.refused:
-		return h.fail(http.StatusServiceUnavailable, service.CodeOutDown, "the circuit breaker is open: the far side kept failing",
+		return h.fail(http.StatusServiceUnavailable, service.CodeOutDown, "the circuit breaker is open after repeated failures of the remote system",
 			map[string]any{"retry_after_ms": h.breaker.retryAfter().Milliseconds()})
 	case ctx.Err() != nil:
 		return connector.Stopped(ctx, h.name)
@@ -187,7 +187,7 @@ func (h *link) failure(ctx context.Context, a attempt, sent bool) error {
 	case errors.Is(a.err, errTooLarge):
 		return &connector.Seen{Err: h.fail(http.StatusBadGateway, service.CodeTooLarge, a.err.Error(), details)}
 	case errors.Is(a.err, errTooSlow):
-		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("no answer within %s", h.spec.Timeout), details)}
+		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("no response within %s", h.spec.Timeout), details)}
 	}
 	return &connector.Seen{Down: true, Err: h.fail(http.StatusBadGateway, service.CodeOutgoing, reason(a.err), details)}
 }
@@ -203,7 +203,7 @@ func (h *link) fail(status int, code, message string, details map[string]any) *s
 
 // answeredDown notes an answer that says that the far side cannot serve.
 func (h *link) answeredDown(status int) error {
-	return &connector.Seen{Down: true, Answered: true, Err: h.fail(status, service.CodeOutgoing, fmt.Sprintf("it answered with status %d", status), nil)}
+	return &connector.Seen{Down: true, Answered: true, Err: h.fail(status, service.CodeOutgoing, fmt.Sprintf("the server responded with status %d", status), nil)}
 }
 
 // Ping sends the definition's health request; any answer below 500 is a sign of life.

@@ -23,8 +23,8 @@ type noReplay struct{ pool *http.Transport }
 
 var (
 	// errUnread says that the far side did not look at a request, so that any may be sent again.
-	errUnread = errors.New("it closed the connection before it read the request")
-	errReset  = errors.New("it broke the request off")
+	errUnread = errors.New("the server closed the connection before reading the request")
+	errReset  = errors.New("the server reset the request")
 )
 
 // RoundTrip implements http.RoundTripper.

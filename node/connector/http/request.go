@@ -87,7 +87,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	for name, value := range r.Header {
 		name = http.CanonicalHeaderKey(name)
 		if name == "Host" {
-			return plan{}, fmt.Errorf("the header Host may be set by the definition only")
+			return plan{}, fmt.Errorf("the Host header can be set only in the definition")
 		}
 		if err := setHeader(p.header, name, value); err != nil {
 			return plan{}, err
@@ -101,7 +101,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	p.safe = slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	if r.Retry == retryKeyed && !p.safe {
 		if p.header.Get("Idempotency-Key") == "" && p.header.Get("X-Idempotency-Key") == "" {
-			return plan{}, fmt.Errorf("retry of %s needs an Idempotency-Key header, by which the far side knows the request again", p.method)
+			return plan{}, fmt.Errorf("retrying %s requires an Idempotency-Key header, so that the remote system can detect duplicates", p.method)
 		}
 		p.safe = true
 	}
@@ -112,9 +112,9 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 func setHeader(header http.Header, name, value string) error {
 	switch {
 	case !httpguts.ValidHeaderFieldName(name) || !httpguts.ValidHeaderFieldValue(value):
-		return fmt.Errorf("the header %q is not valid", name)
+		return fmt.Errorf("invalid header %q", name)
 	case managed(name):
-		return fmt.Errorf("the header %s cannot be set: it belongs to the connection", name)
+		return fmt.Errorf("the header %s cannot be set: it is managed by the connection", name)
 	}
 	header.Set(name, value)
 	return nil
@@ -138,14 +138,14 @@ func (h *link) request(ctx context.Context, p plan, trace *attemptTrace) (*http.
 	}
 	r, err := http.NewRequestWithContext(ctx, p.method, p.url.String(), body)
 	if err != nil {
-		return nil, fmt.Errorf("make the request: %w", err)
+		return nil, fmt.Errorf("build the request: %w", err)
 	}
 	r.Header, r.Host = p.header.Clone(), p.host
 	if h.present != nil {
 		if err := h.present(r); err != nil {
 			return nil, &service.Error{
 				Code: service.CodeOutDown, Status: http.StatusServiceUnavailable, Cause: err, Details: map[string]any{"connection": h.name},
-				Message: fmt.Sprintf("the credential of the outgoing connection %q cannot be presented", h.name),
+				Message: fmt.Sprintf("the credentials of the outgoing connection %q cannot be used", h.name),
 			}
 		}
 	}

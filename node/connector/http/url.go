@@ -38,15 +38,15 @@ func parseBase(raw string) (baseURL, error) {
 	}
 	u, err := url.Parse(scheme + "://" + rest[:end])
 	if err != nil || !isPlainHTTP(u) {
-		return baseURL{}, errors.New("the URL is not an http or https address with a host and without credentials")
+		return baseURL{}, errors.New("the URL must use http or https, include a host and contain no credentials")
 	}
 	path, query, _ := strings.Cut(rest[end:], "?")
 	if strings.Contains(path+query, "#") {
-		return baseURL{}, errors.New("the URL has a fragment")
+		return baseURL{}, errors.New("the URL must not have a fragment")
 	}
 	values, err := url.ParseQuery(query)
 	if err != nil {
-		return baseURL{}, errors.New("the URL's query is broken")
+		return baseURL{}, errors.New("the URL has an invalid query")
 	}
 	if _, err := odb.PathParams(path); err != nil {
 		return baseURL{}, err
@@ -69,9 +69,9 @@ func (b baseURL) fixed() baseURL {
 func (b baseURL) build(path string, params map[string]string, query url.Values) (*url.URL, error) {
 	switch {
 	case hasScheme.MatchString(path) || strings.HasPrefix(path, "//"):
-		return nil, fmt.Errorf("the path %q is an address of its own; give the path below the connection's URL", path)
+		return nil, fmt.Errorf("the path %q is a full URL; use a path relative to the connection's URL", path)
 	case strings.ContainsAny(path, "?#"):
-		return nil, fmt.Errorf("the path %q has ? or # in it; hand in query parameters by query", path)
+		return nil, fmt.Errorf("the path %q contains ? or #; pass query parameters in query", path)
 	}
 	template := b.path
 	if path != "" {
@@ -84,21 +84,21 @@ func (b baseURL) build(path string, params map[string]string, query url.Values) 
 	}
 	for _, name := range slices.Sorted(maps.Keys(params)) {
 		if !used[name] {
-			return nil, fmt.Errorf("the parameter %q of params stands neither in the URL nor in the path", name)
+			return nil, fmt.Errorf("the parameter %q in params is not used in the URL or the path", name)
 		}
 	}
 	for step := range strings.SplitSeq(escaped, "/") {
 		if climbs(step) {
-			return nil, fmt.Errorf("the path %q has a step . or .., which is refused", template)
+			return nil, fmt.Errorf("the path %q must not contain . or .. segments", template)
 		}
 	}
 	plain, err := url.PathUnescape(escaped)
 	if err != nil {
-		return nil, fmt.Errorf("the path %q is broken: %w", template, err)
+		return nil, fmt.Errorf("invalid path %q: %w", template, err)
 	}
 	u := &url.URL{Scheme: b.scheme, Host: b.host, Path: plain, RawPath: escaped, RawQuery: b.merge(query).Encode()}
 	if u.EscapedPath() != escaped {
-		return nil, fmt.Errorf("the path %q cannot be written as a URL", template)
+		return nil, fmt.Errorf("the path %q cannot be encoded as a URL", template)
 	}
 	return u, nil
 }
@@ -128,13 +128,13 @@ func fillPath(template string, params map[string]string, used map[string]bool) (
 		}
 		end := strings.IndexByte(template, '}')
 		if end < 0 {
-			return "", errors.New("the path has a { that is not closed")
+			return "", errors.New("the path has an unclosed {")
 		}
 		name := template[1:end]
 		value, ok := params[name]
 		switch {
 		case name == "" || strings.ContainsAny(name, "{"):
-			return "", fmt.Errorf("the path has a parameter without a good name, %q", template[:end+1])
+			return "", fmt.Errorf("the path has an invalid parameter name: %q", template[:end+1])
 		case !ok:
 			return "", fmt.Errorf("params has no value for {%s}", name)
 		case value == "":

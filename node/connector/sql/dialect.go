@@ -81,7 +81,7 @@ func openDialect(cfg sqlConfig) (connectFunc, dialect, error) {
 	case "oracle":
 		return openOracle(cfg)
 	}
-	return nil, dialect{}, fmt.Errorf("the driver %q is unknown", cfg.spec.Driver)
+	return nil, dialect{}, fmt.Errorf("unknown driver %q", cfg.spec.Driver)
 }
 
 // connectFunc makes one connection.
@@ -109,7 +109,7 @@ func (c opener) Connect(ctx context.Context) (driver.Conn, error) {
 	case ended(ctx):
 		return nil, &connectError{ctx.Err()}
 	case ended(inner):
-		return nil, &connectError{fmt.Errorf("not connected within %s", c.timeout)}
+		return nil, &connectError{fmt.Errorf("could not connect within %s", c.timeout)}
 	}
 	return nil, &connectError{err}
 }

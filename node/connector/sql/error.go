@@ -68,11 +68,11 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 	case fromDB && f.stale:
 		details["sent"] = true
 		f.describe(details)
-		return fail(http.StatusBadGateway, service.CodeOutgoing, "the server does not do it now: "+f.message), true
+		return fail(http.StatusBadGateway, service.CodeOutgoing, "the database cannot run the statement right now: "+f.message), true
 	case fromDB || broken(err):
 		details["sent"] = true
 		f.describe(details)
-		return fail(http.StatusBadGateway, service.CodeOutgoing, "the connection to the database broke: "+err.Error()), true
+		return fail(http.StatusBadGateway, service.CodeOutgoing, "the connection to the database was lost: "+err.Error()), true
 	}
 	return fail(http.StatusInternalServerError, service.CodeSQL, err.Error()), false
 }

@@ -42,7 +42,7 @@ func open(spec *odb.OutgoingSpec, host connector.Host, files string) (*link, err
 	}
 	text, err := password()
 	if err != nil {
-		return nil, fmt.Errorf("open the password: %w", err)
+		return nil, fmt.Errorf("read the password: %w", err)
 	}
 	connect, d, err := openDialect(sqlConfig{spec: spec, password: password, dial: host.Dial, files: files, log: host.Log()})
 	if err != nil {

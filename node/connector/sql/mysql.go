@@ -26,7 +26,7 @@ func openMySQL(cfg sqlConfig) (connectFunc, dialect, error) {
 	options := map[string]string{"charset": "utf8mb4", "time_zone": "+00:00", "sql_mode": usualMode, "tls": "preferred"}
 	for name, value := range cfg.spec.Options {
 		if strings.ContainsAny(value, "'\\\x00") {
-			return nil, dialect{}, fmt.Errorf("the option %s has a quote or a backslash in it", name)
+			return nil, dialect{}, fmt.Errorf("the option %s must not contain quotes or backslashes", name)
 		}
 		options[name] = value
 	}
@@ -73,7 +73,7 @@ func mysqlTLS(conf *mysql.Config, mode, host string) error {
 		conf.TLS = &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS12} //nolint:gosec // the definition says so
 		conf.AllowFallbackToPlaintext = mode == "preferred"
 	default:
-		return fmt.Errorf("the option tls is %q; true, false, preferred or skip-verify is needed", mode)
+		return fmt.Errorf("the option tls is %q; expected true, false, preferred or skip-verify", mode)
 	}
 	return nil
 }

@@ -77,7 +77,7 @@ func (s *mysqlStmt) takes(args []driver.NamedValue) bool {
 func newMySQLSession(conn driver.Conn) (driver.Conn, error) {
 	c, ok := conn.(mysqlConn)
 	if !ok {
-		return nil, errors.Join(errors.New("the driver gave an unknown connection"), conn.Close())
+		return nil, errors.Join(errors.New("the driver returned an unexpected connection type"), conn.Close())
 	}
 	return &mysqlSession{c, newKept(func(s *mysqlStmt) { _ = s.Close() })}, nil
 }
@@ -148,7 +148,7 @@ func (c *mysqlSession) QueryContext(ctx context.Context, text string, args []dri
 	return rows, err
 }
 
-var errUnknownStmt = errors.New("the driver gave an unknown statement")
+var errUnknownStmt = errors.New("the driver returned an unexpected statement type")
 
 // drop forgets a statement that the server does not know any more.
 func (c *mysqlSession) drop(text string, err error) {

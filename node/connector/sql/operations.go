@@ -23,10 +23,10 @@ const (
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		opQuery:       connector.Do(opQuery, "Runs a statement and answers its rows.", runQuery),
-		opOne:         connector.Do(opOne, "Runs a statement and answers its only row, or null.", runOne),
-		opExec:        connector.Do(opExec, "Runs a statement and answers what it changed.", runExec),
-		opTransaction: connector.Do(opTransaction, "Runs statements in one transaction: all of them or none.", runTransaction),
+		opQuery:       connector.Do(opQuery, "Runs a statement and returns its rows.", runQuery),
+		opOne:         connector.Do(opOne, "Runs a statement and returns its single row, or null.", runOne),
+		opExec:        connector.Do(opExec, "Runs a statement and returns what it changed.", runExec),
+		opTransaction: connector.Do(opTransaction, "Runs statements atomically in one transaction.", runTransaction),
 	}
 }
 
@@ -76,7 +76,7 @@ func (a *arguments) Read(operation string) (err error) {
 func statementOf(text string, params map[string]json.RawMessage, maxRows int) (statement, error) {
 	values, err := paramsFromJSON(params)
 	if err == nil && maxRows < 0 {
-		err = errors.New("max_rows is negative")
+		err = errors.New("max_rows must not be negative")
 	}
 	return statement{SQL: text, Params: values, MaxRows: maxRows}, err
 }
@@ -110,7 +110,7 @@ func runOne(ctx context.Context, l *link, _ *service.Call, a *arguments) (json.R
 		return nil, &connector.Seen{Err: &service.Error{
 			Code: service.CodeSQL, Status: http.StatusInternalServerError,
 			Details: map[string]any{"connection": a.Connection, "many_rows": true},
-			Message: a.Connection + ": the query of sql.one yields more than one row",
+			Message: a.Connection + ": the sql.one query returned more than one row",
 		}}
 	}
 	switch {

@@ -98,7 +98,7 @@ func oracleValue(v any, typeName string) (any, error) {
 	case nil, bool, int64, uint64, float64, string, []byte:
 		return v, nil
 	}
-	return nil, fmt.Errorf("has the type %s, which cannot be given; convert it in the query", typeName)
+	return nil, fmt.Errorf("has the unsupported type %s; convert it in the query", typeName)
 }
 
 func oracleFault(err error) (dbFault, bool) {

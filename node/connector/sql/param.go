@@ -99,7 +99,7 @@ func matchParams(names []string, params map[string]any) error {
 	case len(missing) > 0:
 		return fmt.Errorf("params has no value for %s", strings.Join(missing, ", "))
 	case len(unused) > 0:
-		return fmt.Errorf("the statement does not use the parameter %s of params", strings.Join(unused, ", "))
+		return fmt.Errorf("the statement does not use the parameter %s in params", strings.Join(unused, ", "))
 	}
 	return nil
 }
@@ -123,17 +123,17 @@ func paramFromJSON(text json.RawMessage) (any, error) {
 	}
 	switch text[0] {
 	case '[':
-		return nil, errors.New("is a list; write one parameter an element, or hand in JSON.stringify of it")
+		return nil, errors.New("is an array; use one parameter per element, or pass it through JSON.stringify")
 	case '{':
 		var bytes struct {
 			Base64 *string `json:"base64"`
 		}
 		if err := json.Unmarshal(text, &bytes); err != nil || bytes.Base64 == nil {
-			return nil, errors.New(`is an object; only {"base64": "…"} is taken, for bytes`)
+			return nil, errors.New(`is an object; the only object allowed is {"base64": "…"}, for binary data`)
 		}
 		b, err := base64.StdEncoding.DecodeString(*bytes.Base64)
 		if err != nil {
-			return nil, errors.New("is not base64")
+			return nil, errors.New("is not valid base64")
 		}
 		return b, nil
 	case 'n':
@@ -174,7 +174,7 @@ func plainParam(v any) (any, error) {
 		return v, nil
 	case json.Number:
 		if !json.Valid([]byte(v)) {
-			return nil, fmt.Errorf("is %q, which is no number", string(v))
+			return nil, fmt.Errorf("is %q, which is not a number", string(v))
 		}
 		return numberParam(string(v)), nil
 	case int:
@@ -190,7 +190,7 @@ func plainParam(v any) (any, error) {
 	case float64:
 		return plainFloat(v, 64)
 	}
-	return nil, fmt.Errorf("has the type %T; nil, bool, numbers, text, []byte and time.Time are taken", v)
+	return nil, fmt.Errorf("has the unsupported type %T; use nil, bool, a number, string, []byte or time.Time", v)
 }
 
 func plainFloat(f float64, bits int) (any, error) {

@@ -36,7 +36,7 @@ func openPostgres(cfg sqlConfig) (connectFunc, dialect, error) {
 		}
 		c, ok := conn.(*stdlib.Conn)
 		if !ok {
-			return nil, errors.Join(errors.New("the driver gave an unknown connection"), conn.Close())
+			return nil, errors.Join(errors.New("the driver returned an unexpected connection type"), conn.Close())
 		}
 		return postgresSession{c}, nil
 	}, postgresDialect(conf.DefaultQueryExecMode == pgx.QueryExecModeCacheStatement), nil
@@ -46,7 +46,7 @@ func openPostgres(cfg sqlConfig) (connectFunc, dialect, error) {
 // none can add a setting.
 func postgresConfig(spec *odb.OutgoingSpec) (*pgx.ConnConfig, error) {
 	if strings.ContainsAny(spec.Host, "/,@ ") {
-		return nil, fmt.Errorf("the host %q is not one name or address", spec.Host)
+		return nil, fmt.Errorf("the host %q must be a single host name or address", spec.Host)
 	}
 	settings := map[string]string{
 		"host": spec.Host, "dbname": spec.Database, "user": spec.Username, "sslmode": "prefer",
@@ -71,7 +71,7 @@ func postgresConfig(spec *odb.OutgoingSpec) (*pgx.ConnConfig, error) {
 	case "false":
 		conf.DefaultQueryExecMode = pgx.QueryExecModeExec
 	default:
-		return nil, fmt.Errorf("the option %s is %q; true or false is needed", odb.OptionPrepare, prepare)
+		return nil, fmt.Errorf("the option %s is %q; expected true or false", odb.OptionPrepare, prepare)
 	}
 	delete(conf.RuntimeParams, "options") // PGOPTIONS of the process is not for this session
 	return conf, nil
@@ -190,7 +190,7 @@ func postgresFault(err error) (dbFault, bool) {
 		f.transient = f.undone
 	case "26000", "42P05":
 		f.stale = true
-		f.advice = "is there a PgBouncer before the server? Then set the option prepare=false of the connection"
+		f.advice = "if the server is behind PgBouncer, set the connection option prepare=false"
 	}
 	f.lost = f.lost || strings.HasPrefix(e.Code, "08")
 	return f, true

@@ -132,8 +132,8 @@ func readRows(rows *sql.Rows, limit int, convert func(v any, typeName string) (a
 		return resultSet{}, err
 	}
 	if more {
-		return resultSet{}, &resultError{"the statement gives more than one set of rows, and only one can be handed over; " +
-			"sql.exec runs it without its rows", false}
+		return resultSet{}, &resultError{"the statement returned more than one result set, which is not supported; use sql.exec to run it and discard " +
+			"the rows", false}
 	}
 	return r, nil
 }
@@ -191,14 +191,14 @@ func twoColumns(name string) error {
 }
 
 func errResultTooLarge() error {
-	return &resultError{fmt.Sprintf("the query yields more than %d MiB", maxResult>>20), true}
+	return &resultError{fmt.Sprintf("the query returned more than %d MiB", maxResult>>20), true}
 }
 
 // tooManyRows says that a query passes the limit of rows.
 type tooManyRows struct{ limit int }
 
 func (e *tooManyRows) Error() string {
-	return fmt.Sprintf("the query yields more than %d rows", e.limit)
+	return fmt.Sprintf("the query returned more than %d rows", e.limit)
 }
 
 func duplicate(names []string) (string, bool) {

@@ -131,8 +131,8 @@ func (s *link) shape(text string) (*shape, error) {
 	case parsed.keyword == "":
 		return nil, errors.New("the statement is empty")
 	case s.dialect.bans(parsed):
-		return nil, fmt.Errorf("%s is refused, since it changes a session that others use next: transactions are made with "+
-			"sql.transaction, settings with the definition's options", parsed.keyword)
+		return nil, fmt.Errorf("%s is not allowed because it changes a pooled session; use sql.transaction for transactions and the " +
+			"definition's options for settings", parsed.keyword)
 	}
 	sh := shapeOf(parsed, s.dialect.mark, s.dialect.once)
 	s.shapes.put(text, sh)

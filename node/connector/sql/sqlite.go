@@ -38,13 +38,13 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 			value = set
 		}
 		if !pragmaValue.MatchString(value) {
-			return nil, dialect{}, fmt.Errorf("the option %s is %q; a word or a number is needed", name, value)
+			return nil, dialect{}, fmt.Errorf("the option %s is %q; expected a word or a number", name, value)
 		}
 		query.Add("_pragma", name+"("+value+")")
 	}
 	path, err := filepath.Abs(filepath.Join(cfg.files, cfg.spec.Database))
 	if err != nil {
-		return nil, dialect{}, fmt.Errorf("find the data folder: %w", err)
+		return nil, dialect{}, fmt.Errorf("resolve the data folder: %w", err)
 	}
 	query.Set("modeof", path) // the write-ahead log gets the file's mode
 	// SQLite does not read a plus sign as a blank.
@@ -59,7 +59,7 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 	}
 	return func(ctx context.Context) (driver.Conn, error) {
 		if err := os.MkdirAll(cfg.files, 0o700); err != nil {
-			return nil, fmt.Errorf("make the data folder: %w", err)
+			return nil, fmt.Errorf("create the data folder: %w", err)
 		}
 		for _, name := range private {
 			if f, err := os.OpenFile(name, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600); err == nil { // the driver would let others read it
@@ -72,7 +72,7 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 		}
 		raw, ok := conn.(sqlite.Conn)
 		if !ok {
-			return nil, errors.Join(errors.New("the driver gave an unknown connection"), conn.Close())
+			return nil, errors.Join(errors.New("the driver returned an unexpected connection type"), conn.Close())
 		}
 		// No statement may reach another file of this machine.
 		raw.Raw().Limit(sqlite3.LIMIT_ATTACHED, 0)

@@ -93,7 +93,7 @@ func (c *sqliteSession) prepared(text string) (*sqliteStmt, error) {
 	return s, nil
 }
 
-var errSecond = errors.New("there is a second statement; one a call is taken")
+var errSecond = errors.New("only one statement is allowed per call")
 
 func bindTo(s *sqlite3.Stmt, i int, v any) error {
 	switch v := v.(type) {
@@ -110,7 +110,7 @@ func bindTo(s *sqlite3.Stmt, i int, v any) error {
 	case []byte:
 		return s.BindBlob(i, v)
 	}
-	return errors.New("the parameter has an unknown type")
+	return errors.New("the parameter has an unsupported type")
 }
 
 // ExecContext implements driver.ExecerContext.
@@ -229,7 +229,7 @@ func readOn(ctx context.Context, conn *sql.Conn, b bound, maxRows int) (r result
 	err = conn.Raw(func(inner any) error {
 		c, ok := inner.(*sqliteSession)
 		if !ok {
-			return errors.New("the driver gave an unknown connection")
+			return errors.New("the driver returned an unexpected connection type")
 		}
 		r, err = c.readAll(ctx, b, maxRows)
 		return err

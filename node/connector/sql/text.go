@@ -94,7 +94,7 @@ func (s *scanner) step() error {
 	case c == '$' && s.lex.dollar:
 		return s.dollarQuoted()
 	case strings.IndexByte(s.lex.refuse, c) >= 0 && (c == '?' || isNamePart(s.at(s.pos+1))):
-		return fmt.Errorf("the statement has the parameter %q at byte %d; parameters are written :name", s.shown(), s.pos)
+		return fmt.Errorf("the statement has the parameter %q at byte %d; write parameters as :name", s.shown(), s.pos)
 	}
 	s.pos++
 	return nil
@@ -147,12 +147,12 @@ func (s *scanner) colon() error {
 		}
 		name := s.text[s.pos+1 : end]
 		if !utf8.ValidString(name) {
-			return fmt.Errorf("the name of the parameter at byte %d is not UTF-8", s.pos)
+			return fmt.Errorf("the parameter name at byte %d is not valid UTF-8", s.pos)
 		}
 		s.out.parts = append(s.out.parts, part{name: name})
 		s.pos, s.from = end, end
 	case s.lex.colonDigit && next >= '0' && next <= '9':
-		return fmt.Errorf("the statement has the parameter %q at byte %d; a parameter's name starts with a letter", s.shown(), s.pos)
+		return fmt.Errorf("the statement has the parameter %q at byte %d; a parameter name must start with a letter", s.shown(), s.pos)
 	default:
 		s.pos++
 	}
@@ -253,7 +253,7 @@ func (s *scanner) dollarQuoted() error {
 	first := s.at(s.pos + 1)
 	switch {
 	case first >= '0' && first <= '9':
-		return fmt.Errorf("the statement has the parameter %q at byte %d; parameters are written :name", s.shown(), s.pos)
+		return fmt.Errorf("the statement has the parameter %q at byte %d; write parameters as :name", s.shown(), s.pos)
 	case s.at(end) != '$':
 		s.pos++
 		return nil

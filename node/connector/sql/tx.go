@@ -203,7 +203,7 @@ func (s *link) commitFailure(ctx context.Context, err error) error {
 		if details, ok := e.Details.(map[string]any); ok {
 			details["outcome"] = "unknown"
 		}
-		e.Message += "; whether the transaction was committed is not known"
+		e.Message += "; it is unknown whether the transaction was committed"
 	}
 	return report
 }

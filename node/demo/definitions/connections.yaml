@@ -1,5 +1,5 @@
-# The two other systems of the demo: a database and a partner's REST API.
-# Services know them by name; where they are and how patient we are is said here.
+# The demo's two external systems: a database and a partner's REST API.
+# Services refer to them by name; addresses and timeouts are configured here.
 
 kind: outgoing
 name: demo.db
@@ -8,7 +8,7 @@ spec:
   type: sql
   driver: sqlite
   database: demo.sqlite
-  init: # run when the connection is made the first time; they bear repeating
+  init: # run when the connection is first opened; they must be idempotent
   - |
     CREATE TABLE IF NOT EXISTS rate (
       day      TEXT NOT NULL,
@@ -52,7 +52,7 @@ spec:
 kind: outgoing
 name: demo.partner
 spec:
-  description: The forwarder that ships orders. signalbox up --demo serves a stand-in.
+  description: The freight forwarder that ships orders. signalbox up --demo runs a mock of it.
   type: http
   url: "{{.PartnerURL}}"
   timeout: 2s
@@ -60,4 +60,4 @@ spec:
   breaker: {failures: 5, open_for: 10s}
   ping_method: GET
   ping_path: /v1/health
-  allow: [127.0.0.0/8, "::1/128"] # the stand-in is on this machine; without this line it would be refused
+  allow: [127.0.0.0/8, "::1/128"] # the mock runs on this host, and loopback addresses are blocked by default

@@ -1,16 +1,16 @@
-# What is called by schedule. "signalbox jobs" shows how it stands.
+# Scheduled jobs. "signalbox jobs" shows their status.
 
 kind: job
 name: demo.orders.report
 spec:
-  description: Writes down every five minutes how many orders there are.
+  description: Records the number of orders every five minutes.
   service: orders.report
   cron: "*/5 * * * *"
 ---
 kind: job
 name: demo.rates.tidy
 spec:
-  description: Removes old rates at night, in Warsaw's time.
+  description: Deletes old rates every night (Warsaw time).
   service: rates.tidy
   payload: {days: 400}
   cron: "30 2 * * *"

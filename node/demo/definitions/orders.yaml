@@ -3,7 +3,7 @@
 kind: channel
 name: demo.orders.create
 spec:
-  description: Takes a UBL 2.1 Order (XML) or the same in JSON.
+  description: Accepts a UBL 2.1 Order (XML) or its JSON equivalent.
   method: POST
   path: /demo/orders
   service: orders.create
@@ -20,7 +20,7 @@ spec:
 kind: channel
 name: demo.orders.get
 spec:
-  description: One order with its lines and what the partner says of its shipment.
+  description: One order with its lines and the shipment status from the partner.
   method: GET
   path: /demo/orders/{id}
   service: orders.get

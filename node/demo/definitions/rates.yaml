@@ -3,18 +3,18 @@
 kind: channel
 name: demo.rates.store
 spec:
-  description: Takes the daily reference rates of the European Central Bank as they are published.
+  description: Accepts the European Central Bank's daily reference rates in their published format.
   method: POST
   path: /demo/rates
   service: rates.store
   body: xml
   params: separate # the input is the document and nothing else
   xml:
-    # Prefixes that the service sees, whatever the sender's are; _ is "no prefix".
+    # Prefixes that the service sees, regardless of the sender's; _ means "no prefix".
     namespaces:
       gesmes: http://www.gesmes.org/xml/2002-08-01
       _: http://www.ecb.int/vocabulary/2002-08-01/eurofxref
-    arrays: [Cube/Cube/Cube] # a list even when there is one
+    arrays: [Cube/Cube/Cube] # always an array, even with a single element
 ---
 kind: channel
 name: demo.rates.convert

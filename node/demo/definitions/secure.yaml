@@ -1,5 +1,5 @@
-# A channel that two different credentials open. They are for the demo only:
-# everybody can read them here.
+# A channel that accepts two different credentials. They are for the demo only:
+# anyone can read them here.
 
 kind: security
 name: demo.basic
@@ -21,7 +21,7 @@ spec:
 kind: channel
 name: demo.secure.whoami
 spec:
-  description: Tells callers who they are.
+  description: Returns the caller's identity.
   method: GET
   path: /demo/secure/whoami
   service: demo.whoami

@@ -79,8 +79,8 @@ func (p *Peers) prepareOn(ctx context.Context, v member.View, want []packageRef)
 
 // Why a node is not waited for.
 var (
-	errNotUp    = errors.New("it is not up any more")
-	errNoAnswer = errors.New("it counts as up, but does not answer this node: it was lost a moment ago, or the way between the two is cut")
+	errNotUp    = errors.New("it is no longer up")
+	errNoAnswer = errors.New("it is reported as up but does not respond to this node: it has just failed, or the two nodes are partitioned")
 )
 
 // whileThere returns a context that ends when a node is not held to be up any

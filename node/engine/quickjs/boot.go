@@ -82,7 +82,7 @@ func (m *machine) drain() error {
 }
 
 // errNeverSettled is the fault of a script that waits for nothing.
-var errNeverSettled = errors.New("the promise is never settled: it awaits something that nothing resolves")
+var errNeverSettled = errors.New("the promise never settles: it awaits something that is never resolved")
 
 // perform calls the script's entry and waits for an async outcome: host calls
 // block, so running the promise jobs settles all there is to settle. A rejection that
@@ -133,7 +133,7 @@ func callText(f quickjs.Value, args ...any) (string, error) {
 	}
 	text, ok := result.(string)
 	if !ok {
-		return "", fmt.Errorf("the script's entry answered %T", result)
+		return "", fmt.Errorf("the script's entry point returned %T", result)
 	}
 	return text, nil
 }

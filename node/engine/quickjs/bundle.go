@@ -109,9 +109,9 @@ func (b *bundler) resolve(a api.OnResolveArgs) (api.OnResolveResult, error) {
 		return b.resolveFile(path.Join(path.Dir(a.Importer), a.Path), a.Path)
 	}
 	if a.Path == testModule {
-		return refuse("%s is for tests: only files named *.test.ts may import it", testModule)
+		return refuse("%s can be imported only by files named *.test.ts", testModule)
 	}
-	return refuse("cannot import %q: a package may import its own files (by ./name) and %s; copy other code into the package", a.Path, sdkModule)
+	return refuse("cannot import %q: a package can import only its own files (as ./name) and %s; copy other code into the package", a.Path, sdkModule)
 }
 
 // resolveFile finds the file that an import of the package's own files means: as
@@ -130,7 +130,7 @@ func (b *bundler) resolveFile(name, written string) (api.OnResolveResult, error)
 			return api.OnResolveResult{Path: c, Namespace: namespaceFiles}, nil
 		}
 	}
-	return refuse("cannot find %q: the package has no file %s (nor with .ts or .js added)", written, name)
+	return refuse("cannot find %q: the package has no file %s (also tried .ts and .js)", written, name)
 }
 
 func refuse(format string, args ...any) (api.OnResolveResult, error) {

@@ -51,9 +51,9 @@ func (c Config) withDefaults() Config {
 
 func (c Config) check() error {
 	return errors.Join(
-		checkThat(c.MemoryPerVM >= 2<<20, "MemoryPerVM is %d bytes; at least 2 MiB are needed", c.MemoryPerVM),
-		checkThat(c.StackSize >= 200 && c.StackSize <= 5000, "StackSize is %d; 200 to 5000 are possible", c.StackSize),
-		checkThat(c.MaxVMs >= 1 && c.MaxVMsNode >= 1, "MaxVMs is %d and MaxVMsNode %d; both are at least 1", c.MaxVMs, c.MaxVMsNode),
+		checkThat(c.MemoryPerVM >= 2<<20, "MemoryPerVM is %d bytes; the minimum is 2 MiB", c.MemoryPerVM),
+		checkThat(c.StackSize >= 200 && c.StackSize <= 5000, "StackSize is %d; expected 200 to 5000", c.StackSize),
+		checkThat(c.MaxVMs >= 1 && c.MaxVMsNode >= 1, "MaxVMs is %d and MaxVMsNode is %d; both must be at least 1", c.MaxVMs, c.MaxVMsNode),
 		checkThat(c.IdleVMs >= 0 && c.IdleAfter > 0 && c.RecycleAfter > 0, "IdleVMs, IdleAfter and RecycleAfter must not be negative"),
 		checkThat(c.LoadTimeout > 0 && c.StuckAfter > 0, "LoadTimeout and StuckAfter must not be negative"),
 	)
@@ -158,7 +158,7 @@ func (e *Engine) compileSDK(ctx context.Context, entry string, namespaces ...str
 }
 
 // errTooMany says that no further machine may be made.
-var errTooMany = errors.New("the node has as many virtual machines as it may")
+var errTooMany = errors.New("the node has reached its limit of virtual machines")
 
 // newMachine starts a machine, within the node's bound.
 func (e *Engine) newMachine() (*machine, error) {

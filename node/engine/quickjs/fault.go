@@ -83,7 +83,7 @@ func (t *task) thrown(text string) *service.Error {
 	f, ok := decodeFault(text)
 	if !ok {
 		t.spoilt = true
-		return internal(errors.New("the script's fault is not readable"))
+		return internal(errors.New("cannot decode the script's error"))
 	}
 	switch f.Kind {
 	case "memory":

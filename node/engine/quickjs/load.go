@@ -45,7 +45,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	}
 	entries := src.names(isEntry)
 	if len(entries) == 0 {
-		return nil, buildError(src.Name, Message{Text: "there is no source: a package has .ts or .js files at its root or in src"})
+		return nil, buildError(src.Name, Message{Text: "no source files found: a package needs .ts or .js files in its root or in src"})
 	}
 	built, err := (&bundler{src: src, stubs: e.stubs, entry: serviceEntry(entries)}).run()
 	if err != nil {
@@ -78,7 +78,7 @@ func settingsOf(src Source) (json.RawMessage, error) {
 		return nil, buildError(src.Name, Message{Text: "the settings are not a JSON object: " + err.Error()})
 	}
 	if err := library.CheckDepth(src.Settings, 0); err != nil {
-		return nil, buildError(src.Name, Message{Text: "the settings: " + err.Error()})
+		return nil, buildError(src.Name, Message{Text: "invalid settings: " + err.Error()})
 	}
 	return src.Settings, nil
 }
@@ -97,7 +97,7 @@ func (e *Engine) loading(ctx context.Context, pkg string) func(op string, args [
 		}
 		run, ok := e.library[op]
 		if !ok {
-			return nil, service.Errorf(0, service.CodeOperation, "%s cannot be used while the package loads: call it inside of a handler", op)
+			return nil, service.Errorf(0, service.CodeOperation, "%s cannot be used while the package is loading: call it inside a handler", op)
 		}
 		if err := library.CheckDepth(args, 0); err != nil {
 			return nil, err
@@ -177,7 +177,7 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 	}
 	m.warnUnhandled(left)
 	if err := json.Unmarshal([]byte(said), &out); err != nil {
-		return nil, out, buildError(m.name, Message{Text: "the services cannot be described: " + err.Error()})
+		return nil, out, buildError(m.name, Message{Text: "cannot read the service declarations: " + err.Error()})
 	}
 	return code, out, nil
 }
@@ -204,11 +204,11 @@ func (e *Engine) loadError(ctx, loadCtx context.Context, m *module, err error) e
 	}
 	switch {
 	case loadCtx.Err() != nil:
-		msg.Text = fmt.Sprintf("the top level of the package runs for more than %v", e.cfg.LoadTimeout)
+		msg.Text = fmt.Sprintf("the package's top-level code ran for more than %v", e.cfg.LoadTimeout)
 	case !isThrown:
 		return fmt.Errorf("load package %s: %w", m.name, err)
 	case thrown.Error() == "":
-		msg.Text = "the top level of the package throws something that says nothing of itself"
+		msg.Text = "the package's top-level code threw a value without a message"
 	case thrown.Error() == "null":
 		msg.Text = fmt.Sprintf("the package needs more than %d MiB of memory to load", e.cfg.MemoryPerVM>>20)
 	default:
@@ -235,19 +235,19 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 			var err error
 			spec.Timeout, err = time.ParseDuration(s.Timeout)
 			if err != nil || spec.Timeout < time.Millisecond || spec.Timeout > maxTimeout {
-				fault(s.Stack, fmt.Sprintf("service %s: the timeout %q is not a time from 1ms to 24h, such as \"2s\" or \"1m30s\"", s.Name, s.Timeout))
+				fault(s.Stack, fmt.Sprintf("service %s: invalid timeout %q; expected a duration from 1ms to 24h, such as \"2s\" or \"1m30s\"", s.Name, s.Timeout))
 			}
 		}
 		for side, schema := range map[string]service.Spec{"input": {Name: s.Name, Input: s.Input}, "output": {Name: s.Name, Output: s.Output}} {
 			if err := checkSchema(schema); err != nil {
-				fault(s.Stack, fmt.Sprintf("service %s: the %s's schema is not valid: %v", s.Name, side, err))
+				fault(s.Stack, fmt.Sprintf("service %s: invalid %s schema: %v", s.Name, side, err))
 			}
 		}
 		place, _ := m.mapper.first(s.Stack)
 		services = append(services, &deployed{module: m, spec: spec, place: place})
 	}
 	if len(services) == 0 && len(messages) == 0 {
-		messages = append(messages, Message{Text: "no service is exported: export a value made by service({…}) from a file at the root or in src"})
+		messages = append(messages, Message{Text: "no service is exported: export the result of service({…}) from a file in the package root or in src"})
 	}
 	if len(messages) > 0 {
 		return nil, buildError(m.name, messages...)

@@ -25,7 +25,7 @@ func (e *Engine) holdMemory(ctx context.Context, input int) (leave func(), err e
 	}
 	n := e.cfg.needs(input)
 	if !e.memory.TryAcquire(n) && e.memory.Acquire(ctx, n) != nil { // Acquire alone fails on an ended ctx even with room
-		return nil, noRoom(ctx, "the memory of the node")
+		return nil, noRoom(ctx, "the node's memory")
 	}
 	return func() { e.memory.Release(n) }, nil
 }

@@ -7,7 +7,7 @@ import (
 
 // noLocales says what the engine does in place of ECMA-402, which it has not, and what to
 // use.
-const noLocales = "the engine knows no locales and no time zones"
+const noLocales = "the engine does not support locales or time zones"
 
 // missingOf finds where a bundle's code counts on locales: the engine has no Intl, and
 // functions such as toLocaleString ignore their arguments. Neither shows before a call.
@@ -61,7 +61,7 @@ func (u *uses) missing(i int, ownIntl bool) string {
 	switch name {
 	case "Intl":
 		if !ownIntl && u.needsGlobal(i) {
-			return "Intl is not there: " + noLocales + "; use decimal.format and date.format of @signalbox/sdk"
+			return "Intl is not available: " + noLocales + "; use decimal.format and date.format from @signalbox/sdk"
 		}
 	case "toLocaleString", "toLocaleDateString", "toLocaleTimeString":
 		if member && u.arguments(i+1) > 0 {
@@ -73,7 +73,7 @@ func (u *uses) missing(i int, ownIntl bool) string {
 		}
 	case "localeCompare":
 		if member && u.arguments(i+1) > 1 {
-			return name + " compares by the codes of characters and ignores all but its first argument: " + noLocales
+			return name + " compares character codes and ignores all but its first argument: " + noLocales
 		}
 	}
 	return ""

@@ -73,10 +73,10 @@ func (s *deployed) Spec() service.Spec { return s.spec }
 func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) {
 	numbers, err := ordered.Inspect(c.Input, 0)
 	if err != nil {
-		return nil, service.Errorf(http.StatusBadRequest, service.CodeInvalid, "the input of %s: %v", s.spec.Name, err)
+		return nil, service.Errorf(http.StatusBadRequest, service.CodeInvalid, "invalid input for %s: %v", s.spec.Name, err)
 	}
 	if most := s.MaxInput(); int64(len(c.Input)) > most {
-		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the input of %s has %d bytes; a virtual machine of %d MiB holds at most %d", s.spec.Name, len(c.Input), s.module.engine.cfg.MemoryPerVM>>20, most)
+		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the input of %s is %d bytes; the limit for a %d MiB virtual machine is %d", s.spec.Name, len(c.Input), s.module.engine.cfg.MemoryPerVM>>20, most)
 	}
 	t := &task{module: s.module, ctx: ctx, call: c, name: s.spec.Name, numbers: numbers}
 	leave, err := s.module.admit(ctx, t)
@@ -192,7 +192,7 @@ func noRoom(ctx context.Context, where string) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return service.AsError(ctx.Err())
 	}
-	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "%s had as many calls under way as it may until the deadline passed", where)
+	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "%s had no capacity for another call before the deadline", where)
 }
 
 // take returns an idle machine or a new one, which the first call boots.

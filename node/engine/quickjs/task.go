@@ -70,7 +70,7 @@ func (t *task) host(op string, args []byte) ([]byte, error) {
 		return t.module.settings, nil
 	}
 	if err := library.CheckDepth(args, 0); err != nil {
-		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "the arguments of %s: %v", op, err)
+		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "invalid arguments for %s: %v", op, err)
 	}
 	result, err := t.operate(op, args)
 	if err != nil {
@@ -143,7 +143,7 @@ func (t *task) outcome(answer string, err error) ([]byte, *service.Error) {
 	}
 	out := t.digits.out([]byte(answer))
 	if err := library.CheckDepth(out, 0); err != nil {
-		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOutput, "the answer of %s: %v", t.name, err)
+		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOutput, "invalid output from %s: %v", t.name, err)
 	}
 	return out, nil
 }
@@ -175,18 +175,18 @@ func internal(cause error) *service.Error {
 }
 
 func overflow(stack string) *service.Error {
-	return &service.Error{Code: service.CodeStack, Status: http.StatusInternalServerError, Message: "the service called itself too deeply", Stack: stack}
+	return &service.Error{Code: service.CodeStack, Status: http.StatusInternalServerError, Message: "the service exceeded the maximum call stack depth", Stack: stack}
 }
 
 func (t *task) outOfMemory(stack string) *service.Error {
 	if cfg := t.module.engine.cfg; cfg.needs(len(t.call.Input)) == cfg.MemoryPerVM { // the sender's doing, not the service's
 		return &service.Error{
 			Code: service.CodeTooLarge, Status: http.StatusRequestEntityTooLarge, Stack: stack,
-			Message: fmt.Sprintf("the input has %d bytes; with it the service used more than the %d MiB of memory that a call may use (service_memory)", len(t.call.Input), cfg.MemoryPerVM>>20),
+			Message: fmt.Sprintf("the service exceeded its memory limit on an input of %d bytes (service_memory is %d MiB)", len(t.call.Input), cfg.MemoryPerVM>>20),
 		}
 	}
 	return &service.Error{
 		Code: service.CodeMemory, Status: http.StatusInternalServerError, Stack: stack,
-		Message: fmt.Sprintf("the service used more than the %d MiB of memory that a call may use", t.module.engine.cfg.MemoryPerVM>>20),
+		Message: fmt.Sprintf("the service exceeded the memory limit of %d MiB per call", t.module.engine.cfg.MemoryPerVM>>20),
 	}
 }

@@ -45,7 +45,7 @@ func (b *bench) host(op string, args []byte) ([]byte, error) {
 		return judgeEffect(args)
 	}
 	if _, ok := b.engine.library[op]; !ok {
-		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a test cannot use %s: give its context a fake", op)
+		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "%s is not available in tests: add a fake to the test's context", op)
 	}
 	return b.engine.loading(b.ctx, "test")(op, args)
 }

@@ -291,7 +291,7 @@ func (s *suite) judge(ctx context.Context, err error, said string) *TestError {
 	}
 	f, ok := decodeFault(said)
 	if !ok {
-		return &TestError{Message: "the test's fault is not readable"}
+		return &TestError{Message: "cannot decode the test's error"}
 	}
 	failure := &TestError{Message: f.text()}
 	switch f.Kind {
@@ -313,9 +313,9 @@ func (s *suite) failure(err error) *TestError {
 	failure := &TestError{Message: err.Error()}
 	switch thrown, ok := errors.AsType[*quickjs.Error](err); {
 	case errors.Is(err, errStuck):
-		failure.Message = "the script runs too long and cannot be stopped"
+		failure.Message = "the script timed out and cannot be stopped"
 	case ok && thrown.Error() == "null":
-		failure.Message = fmt.Sprintf("the test used more than the %d MiB of memory that a call may use", s.engine.cfg.MemoryPerVM>>20)
+		failure.Message = fmt.Sprintf("the test exceeded the memory limit of %d MiB per call", s.engine.cfg.MemoryPerVM>>20)
 	case ok:
 		s.place(failure, thrown.Stack)
 	}

@@ -62,14 +62,14 @@ func Convert(files []File, cfg Config) importer.Result {
 		c.general(files[i].Name, t)
 	}
 	if cfg.Current == nil && len(c.result.Documents) > 0 {
-		c.note("The job names were not compared with a cluster: check with signalbox plan that they replace or duplicate no existing job.")
+		c.note("Job names were not checked against a cluster. Run signalbox plan to confirm that they do not replace or duplicate existing jobs.")
 	}
 	if c.others > 1 && cfg.Service != "" && !cfg.Commands {
-		c.note("%d lines call %s, which does not learn for which command; --commands tells it.", c.others, cfg.Service)
+		c.note("%d lines call %s, which cannot tell them apart; use --commands to pass it the command.", c.others, cfg.Service)
 	}
 	for _, old := range slices.Sorted(maps.Keys(cfg.Services)) {
 		if !c.used[old] {
-			c.note("No line has the command or program %q, for which a service was named.", old)
+			c.note("No line matches the mapped command or program %q.", old)
 		}
 	}
 	return c.result
@@ -149,7 +149,7 @@ func (c *converter) entry(l *line) {
 		report.Counts.Left++
 		o.Outcome, o.Reason, o.Remedy, o.Notes = importer.Left, reason, remedy, nil
 		if l.existing != nil {
-			o.Notes = []importer.Note{{Text: fmt.Sprintf("the job %s from an earlier import stays as it is; review it", l.job)}}
+			o.Notes = []importer.Note{{Text: fmt.Sprintf("the job %s from an earlier import is unchanged; review it", l.job)}}
 		}
 	} else {
 		report.Counts.Changed++
@@ -161,13 +161,13 @@ func (c *converter) entry(l *line) {
 
 // obstacle returns why a line cannot become a job and what to do, or nothing.
 func (c *converter) obstacle(l *line) (reason, remedy string) {
-	const mapWhole = "write a service that does all of it and import again with --map 'WHOLE COMMAND=SERVICE'"
+	const mapWhole = "write a service that replaces the whole command and import again with --map 'WHOLE COMMAND=SERVICE'"
 	_, deployed := c.current["service/"+l.service]
 	switch {
 	case l.command == "":
-		return "it has no schedule with a command behind it", "correct it and import again"
+		return "it is not a schedule followed by a command", "correct it and import again"
 	case strings.EqualFold(l.schedule, "@reboot"):
-		return "it starts with the box; jobs go by the clock", ""
+		return "it runs at boot, but jobs run only on a schedule", ""
 	case sixthField.MatchString(l.command):
 		return "its schedule has more than five fields, which cron does not support", "remove the seconds or the year, or create the job with signalbox set job"
 	case l.invalid && !l.whole:
@@ -178,12 +178,12 @@ func (c *converter) obstacle(l *line) (reason, remedy string) {
 	case len(l.others) > 0 && !l.whole:
 		return "it also runs " + strings.Join(l.others, ", ") + ", which a job would omit", "split the line, map all its programs to one service, or " + mapWhole
 	case l.service == "":
-		return "it starts a command, and a job calls a service",
-			"write a service that does the same, and import again with --map " + importer.Quote(l.program+"=SERVICE")
+		return "it runs a command, but a job can only call a service",
+			"write an equivalent service and import again with --map " + importer.Quote(l.program+"=SERVICE")
 	case !deployed && c.cfg.Current != nil:
 		return fmt.Sprintf("its service %s is not in the cluster", l.service), "deploy it and import again"
 	case l.repeats != nil:
-		return "the same stands in " + l.repeats.place() + " already", ""
+		return "it duplicates " + l.repeats.place(), ""
 	case l.similar != nil:
 		return fmt.Sprintf("the existing job %s (%s, service %s) may be an earlier import of this line or another task", l.similar.name, l.similar.when(), l.similar.Service),
 			"if it is this line's job, change it with signalbox set job, or delete it and import again; otherwise import again with --add"
@@ -193,7 +193,7 @@ func (c *converter) obstacle(l *line) (reason, remedy string) {
 
 // differences lists what the job does differently from the line, or from its last import.
 func (l *line) differences() []string {
-	notes := []string{fmt.Sprintf("the service %s is called in place of the command", l.service)}
+	notes := []string{fmt.Sprintf("the service %s is called instead of the command", l.service)}
 	if l.whole && (l.conditional || l.invalid || len(l.others) > 0) {
 		notes = append(notes, "the job runs at every scheduled time; the service must check the command's conditions and do all its steps")
 	}
@@ -206,7 +206,7 @@ func (l *line) differences() []string {
 	case !old.sameSchedule(l):
 		notes = append(notes, fmt.Sprintf("the job's schedule changes from %s to %s in %s; --add creates a second job instead", old.when(), l.schedule, l.zone))
 	case old.command == "":
-		notes = append(notes, "the existing job with this name and schedule is taken to be this line's")
+		notes = append(notes, "an existing job with the same name and schedule is assumed to come from this line")
 	}
 	return notes
 }
@@ -229,7 +229,7 @@ func (c *converter) job(e *line, o *importer.Object) (raw json.RawMessage, reaso
 		spec["description"] = description
 	}
 	if e.user != "" {
-		say("the command ran as %s; services have no user of the system", e.user)
+		say("the command ran as %s; services do not run as a separate system user", e.user)
 	}
 	if c.cfg.Commands {
 		payload := map[string]string{"command": e.command}
@@ -238,14 +238,14 @@ func (c *converter) job(e *line, o *importer.Object) (raw json.RawMessage, reaso
 		}
 		spec["payload"] = payload
 	} else if e.input != "" {
-		say("what the command reads, after %%, is not carried over; --commands does it")
+		say("the command's standard input (after %%) is not imported; use --commands to include it")
 	}
 	raw, err := json.Marshal(spec)
 	if err == nil {
 		_, err = odb.Decode("job", raw)
 	}
 	if err != nil {
-		return nil, "it is not valid here: " + importer.Reasons(err), "correct it and import again"
+		return nil, "the resulting job is invalid: " + importer.Reasons(err), "correct it and import again"
 	}
 	return raw, "", ""
 }
@@ -267,16 +267,16 @@ func (c *converter) stored(name string) map[string]any {
 // general tells once what is different for all lines of a file.
 func (c *converter) general(file string, t table) {
 	if len(t.names) > 0 {
-		c.note("%s: %s are for commands; a service has no variables of them.", file, strings.Join(t.names, ", "))
+		c.note("%s: environment variables (%s) are not passed to services.", file, strings.Join(t.names, ", "))
 	}
 	if t.mail {
-		c.note("%s: nobody is mailed what a job says; signalbox runs JOB shows it.", file)
+		c.note("%s: job output is not emailed; view it with signalbox runs JOB.", file)
 	}
 	if c.local {
-		c.note("%s: its times are taken as those of %s; --zone names another time zone.", file, c.cfg.Zone)
+		c.note("%s: times are interpreted in %s; use --zone to choose another time zone.", file, c.cfg.Zone)
 		c.local = false
 	}
 	if len(t.entries) > 0 {
-		c.note("%s: cron starts a command though the last one still runs; a job leaves that call out, unless it has overlap=allow.", file)
+		c.note("%s: cron starts a command even if the previous run has not finished; a job skips that run unless it has overlap=allow.", file)
 	}
 }

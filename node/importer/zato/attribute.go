@@ -78,9 +78,9 @@ func common() []attribute {
 		mapped("the name", "name"),
 		mapped("enabled", "is_active"),
 		mapped("description", "description"),
-		barred(isTrue, "it is one of Zato's own", "is_internal"),
-		barred(isTrue, "the file wants it deleted", "should_delete"),
-		harmless("Zato's own number or bookkeeping", "id", "cluster_id", "cluster_name", "cluster", "opaque", "opaque1", "meta", "_meta", "is_source_external"),
+		barred(isTrue, "it is internal to Zato", "is_internal"),
+		barred(isTrue, "the file marks it for deletion", "should_delete"),
+		harmless("internal Zato ID or metadata", "id", "cluster_id", "cluster_name", "cluster", "opaque", "opaque1", "meta", "_meta", "is_source_external"),
 	)
 }
 

@@ -22,24 +22,24 @@ func channelAttributes() []attribute {
 		formed(isTruth, mapped("params", "merge_url_params_req")),
 		formed(isTruth, mapped("path", "match_slash")),
 		formed(nil, mapped("rate_limit, allow_ips", "rate_limiting", "rate_limit_def", "is_rate_limit_active")),
-		barred(func(v any) bool { return scalarText(v) == byRBAC }, "roles decide who may call it, and there are none here", "security_id"),
-		barred(isTrue, "roles decide who may call it, and there are none here", "has_rbac", "sec_use_rbac"),
-		barred(isSet, "it calls a service that the caller chooses, from a list", "service_whitelist", "gateway_service_list"),
-		noted(not("channel-params-over-msg"), "parameters of the path win over the body here", "params_pri"),
-		noted(not("*/*"), "the Accept header does not choose the channel here", "http_accept"),
-		noted(isSet, "answers are not compressed by the channel", "content_encoding"),
-		noted(not("utf-8", "utf8"), "answers are in UTF-8; requests in what their Content-Type says", "data_encoding"),
-		noted(isSet, "answers are not cached", "cache_id", "cache_name", "response_cache"),
-		noted(isSet, "the service must take it from the body", "json_path"),
-		noted(isTrue, "messages are not kept", "is_audit_log_received_active", "is_audit_log_sent_active", "audit_enabled"),
-		noted(isTrue, "answers have no headers that say so", "is_deprecated"),
-		harmless("goes with another attribute", "cache_type", "cache_expiry", "deprecation_sunset", "deprecation_successor", "rate_limit_type",
+		barred(func(v any) bool { return scalarText(v) == byRBAC }, "it uses role-based access control, which is not supported", "security_id"),
+		barred(isTrue, "it uses role-based access control, which is not supported", "has_rbac", "sec_use_rbac"),
+		barred(isSet, "it lets the caller choose the service from a list", "service_whitelist", "gateway_service_list"),
+		noted(not("channel-params-over-msg"), "path parameters take precedence over the body", "params_pri"),
+		noted(not("*/*"), "the Accept header is not used to select a channel", "http_accept"),
+		noted(isSet, "the channel does not compress responses", "content_encoding"),
+		noted(not("utf-8", "utf8"), "responses use UTF-8; requests are decoded according to their Content-Type", "data_encoding"),
+		noted(isSet, "responses are not cached", "cache_id", "cache_name", "response_cache"),
+		noted(isSet, "the service must extract the value from the body", "json_path"),
+		noted(isTrue, "messages are not stored", "is_audit_log_received_active", "is_audit_log_sent_active", "audit_enabled"),
+		noted(isTrue, "responses do not include deprecation headers", "is_deprecated"),
+		harmless("handled with another attribute", "cache_type", "cache_expiry", "deprecation_sunset", "deprecation_successor", "rate_limit_type",
 			"rate_limit_check_parent_def", "max_len_messages_received", "max_len_messages_sent", "max_bytes_per_message_received", "max_bytes_per_message_sent",
 			"audit_back_log", "audit_max_payload", "audit_repl_patt_type", "service_id", "sec_type", "security_group_count", "security_group_member_count"),
-		harmless("the path wins over the query here; said once for all", "url_params_pri"),
-		harmless("on by default in 4.x; the statistics and the log are always on", "is_audit_log_active"),
-		harmless("of the documents that Zato makes", "should_include_in_openapi"),
-		harmless("of outgoing or SOAP connections, which Zato keeps in the same table", "connection", "transport", "host", "ping_method", "pool_size",
+		harmless("the path takes precedence over the query; covered by a general note", "url_params_pri"),
+		harmless("enabled by default in 4.x; statistics and logging are always enabled", "is_audit_log_active"),
+		harmless("applies to documents that Zato generates", "should_include_in_openapi"),
+		harmless("applies to outgoing or SOAP connections, which Zato stores in the same table", "connection", "transport", "host", "ping_method", "pool_size",
 			"soap_action", "soap_version", "serialization_type", "sec_tls_ca_cert_id", "sec_tls_ca_cert_name", "hl7_version", "is_wrapper", "wrapper_type", "username", "password",
 			"validate_tls", "tls_verify", "should_parse_on_input", "should_validate", "should_return_errors"),
 	)
@@ -57,7 +57,7 @@ func (c *converter) channel(j *job) {
 		if d, ok := seconds(v); ok {
 			j.set("timeout", d)
 		} else {
-			j.note("timeout", "it is no number of seconds; the usual timeout holds")
+			j.note("timeout", "not a number of seconds; the default timeout applies")
 		}
 	}
 	j.limits()
@@ -74,12 +74,12 @@ var (
 func (j *job) path() {
 	path := j.text("url_path")
 	if path == "" {
-		j.leave("give it one", "it has no url_path")
+		j.leave("add a url_path", "it has no url_path")
 		return
 	}
 	if !strings.HasPrefix(path, "/") {
 		path = "/" + path
-		j.note("url_path", "it begins with a slash here")
+		j.note("url_path", "a leading slash was added")
 	}
 	renamed := false
 	path = lastParam.ReplaceAllStringFunc(path, func(m string) string {
@@ -91,12 +91,12 @@ func (j *job) path() {
 		return "{" + name + "}"
 	})
 	if renamed {
-		j.note("url_path", "parameters have letters, digits and _ in their names here; services see %s", path)
+		j.note("url_path", "parameter names can contain only letters, digits and _; services see %s", path)
 	}
 	j.set("path", path)
 	// On by default in 3.x and 4.x, so only who says it outright is told.
 	if slash, _ := truth(j.o.attrs["match_slash"]); slash && strings.Contains(path, "{") {
-		j.note("match_slash", "a parameter takes one segment here; {name...} as the last one takes slashes too")
+		j.note("match_slash", "a parameter matches one path segment; a final {name...} also matches slashes")
 	}
 }
 
@@ -125,10 +125,10 @@ func (j *job) format() {
 		j.set("body", "form")
 	case "", "none", "dict", "raw":
 		j.set("body", "auto")
-		j.note("data_format", "there is none: Zato hands the body over as it is; here JSON, XML, forms and CSV are taken apart; body=text hands a text over")
+		j.note("data_format", "not set, so Zato passes the body unparsed; Signalbox parses JSON, XML, forms and CSV; set body=text to receive a string")
 	default:
 		j.set("body", "text")
-		j.note("data_format", "there is no such format here; the service gets the body as a text")
+		j.note("data_format", "unsupported format; the service receives the body as a string")
 	}
 	if t := j.text("content_type"); t != "" && !slices.Contains([]string{"application/json", "application/xml", "text/xml"}, strings.ToLower(t)) {
 		j.set("headers", map[string]string{"Content-Type": t})
@@ -139,7 +139,7 @@ func (j *job) format() {
 func (c *converter) service(j *job) {
 	theirs := j.text("service", "service_name")
 	if theirs == "" {
-		j.leave("give it one", "it has no service")
+		j.leave("add a service", "it has no service")
 		return
 	}
 	name, mapped := c.cfg.Services[theirs]
@@ -151,15 +151,15 @@ func (c *converter) service(j *job) {
 	case c.exists("service", name):
 		j.set("service", name)
 		if name != theirs {
-			j.note("service", "it calls %s in place of %s", name, shownName(theirs))
+			j.note("service", "it calls %s instead of %s", name, shownName(theirs))
 		}
 	case c.cfg.Placeholder != "":
 		j.set("service", c.cfg.Placeholder)
-		j.note("service", "it calls the placeholder %s; when %s is deployed: signalbox set %s %s service=%s", c.cfg.Placeholder, shownName(name), j.o.typ.kind, importer.Quote(j.as), importer.Quote(shownName(name)))
+		j.note("service", "it calls the placeholder %s; after you deploy %s, run: signalbox set %s %s service=%s", c.cfg.Placeholder, shownName(name), j.o.typ.kind, importer.Quote(j.as), importer.Quote(shownName(name)))
 	case mapped:
-		j.leave("deploy it, or map to another one", "its service %s was mapped to %s, which is not in the cluster", shownName(theirs), shownName(name))
+		j.leave("deploy that service, or map to a different one", "its service %s was mapped to %s, which is not in the cluster", shownName(theirs), shownName(name))
 	default:
-		j.leave("deploy a service of that name, or map it to another with --map "+importer.Quote(shownName(theirs))+"=SERVICE, or give --placeholder SERVICE; then import again",
+		j.leave("deploy a service with that name, map it to another with --map "+importer.Quote(shownName(theirs))+"=SERVICE, or use --placeholder SERVICE; then import again",
 			"its service %s is not in the cluster", shownName(theirs))
 	}
 }
@@ -174,9 +174,9 @@ func (c *converter) callers(j *job) {
 	}
 	switch {
 	case name == byRBAC:
-		j.leave("name the credentials that may call it in security and import again", "roles decide who may call it, and there are none here")
+		j.leave("list the allowed credentials in security and import again", "it uses role-based access control, which is not supported")
 	case !noSecurity(name) && len(groups) > 0:
-		j.leave("name the credentials that may call it in one of them and import again", "it demands a credential and besides one of a group; here any one of those named opens a channel")
+		j.leave("list the allowed credentials in either security or groups and import again", "it requires both a credential and a group membership, but a Signalbox channel accepts any one of its credentials")
 	case !noSecurity(name):
 		if as := c.demanded(j, name); as != "" {
 			j.set("security", []string{as})
@@ -193,10 +193,10 @@ func (c *converter) demanded(j *job, name string) string {
 	case s == nil && c.credential(name) != "":
 		return c.credential(name)
 	case s == nil:
-		j.leave("add it to the files, or make it here, and import again", "its credential %s is neither in the files nor here", shownName(name))
+		j.leave("add it to the files or create it in the cluster, then import again", "its credential %s is not in the files or the cluster", shownName(name))
 		return ""
 	case s.left():
-		j.leave("make a credential of another type here, name it in the file and import again", "its credential %s was left out: %s", shownName(name), s.reason)
+		j.leave("create a credential of a supported type, reference it in the file and import again", "its credential %s was skipped: %s", shownName(name), s.reason)
 		return ""
 	}
 	return s.as
@@ -208,7 +208,7 @@ func (c *converter) grouped(j *job, groups []string) {
 	for _, name := range groups {
 		g := c.find(familyGroup, name)
 		if g == nil || g.left() {
-			j.note("groups", "the group %s is not there; its members do not open the channel", shownName(name))
+			j.note("groups", "the group %s was not found; its members have no access to the channel", shownName(name))
 			continue
 		}
 		for _, m := range g.members {
@@ -218,7 +218,7 @@ func (c *converter) grouped(j *job, groups []string) {
 		}
 	}
 	if len(members) == 0 {
-		j.leave("", "none of its groups has a member here, and without a credential everybody could call it")
+		j.leave("", "none of its groups has an available member, and without credentials the channel would be public")
 		return
 	}
 	j.set("security", members)

@@ -49,7 +49,7 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 		c.current[d.Key()] = d.Spec
 	}
 	if p := cfg.Placeholder; p != "" && !c.exists("service", p) {
-		return importer.Result{}, odb.Errorf(odb.NotFound, "convert", "service/"+p, "there is no such service to be the placeholder")
+		return importer.Result{}, odb.Errorf(odb.NotFound, "convert", "service/"+p, "the placeholder service does not exist")
 	}
 	c.notes = in.notes
 	c.prepare(in)
@@ -135,17 +135,17 @@ func (c *converter) prepare(in *Input) {
 		j := &job{o: o, spec: map[string]any{}}
 		c.jobs = append(c.jobs, j)
 		if o.typ.family == familyLeft {
-			j.leave(o.typ.do, "%s", cmp.Or(o.typ.why, "there is no kind for it here"))
+			j.leave(o.typ.do, "%s", cmp.Or(o.typ.why, "Signalbox has no equivalent kind"))
 			continue
 		}
 		c.overrides(o)
 		if attr, missing := c.resolve(o); missing != "" {
-			j.leave("set it and import again", "%s needs the environment variable %s, which is not set", attr, missing)
+			j.leave("set it and import again", "%s requires the environment variable %s, which is not set", attr, missing)
 			continue
 		}
 		o.name = strings.TrimSpace(scalarText(o.attrs["name"]))
 		if o.name == "" {
-			j.leave("give it one", "it has no name")
+			j.leave("add a name", "it has no name")
 			continue
 		}
 		c.register(j)
@@ -157,7 +157,7 @@ func (c *converter) prepare(in *Input) {
 func (c *converter) register(j *job) {
 	key := fmt.Sprintf("%d/%s", j.o.typ.family, j.o.name)
 	if other := c.byName[key]; other != nil {
-		j.leave("rename one of them", "the same name stands in %s already", place(other.o.file, other.o.line))
+		j.leave("rename one of them", "the same name is already used at %s", place(other.o.file, other.o.line))
 		return
 	}
 	c.byName[key] = j
@@ -194,7 +194,7 @@ func (c *converter) convert(j *job) {
 	if active, ok := truth(j.o.attrs["is_active"]); ok && !active {
 		j.set("enabled", false)
 	} else if v := j.o.attrs["is_active"]; !ok && isSet(v) {
-		j.note("is_active", "it is neither true nor false; the definition is disabled")
+		j.note("is_active", "neither true nor false; the definition is disabled")
 		j.set("enabled", false)
 	} else if !ok && (j.o.typ.family == familyChannel || j.o.typ.family == familyJob) {
 		c.silent(j)
@@ -221,7 +221,7 @@ func (c *converter) convert(j *job) {
 		return
 	}
 	if j.as != j.o.name {
-		j.note("name", "it is called %s here", j.as)
+		j.note("name", "renamed to %s", j.as)
 	}
 	c.check(j)
 }
@@ -247,11 +247,11 @@ func (j *job) attributes() {
 		value := j.o.attrs[name]
 		switch {
 		case !ok && isSet(value):
-			j.note(shownName(name), "this attribute is not known here; it is not carried over")
+			j.note(shownName(name), "unknown attribute; not imported")
 		case ok && a.form != nil && isSet(value) && !a.form(value) && a.stop:
-			j.leave("correct it and import again", "%s: its form is not known, and without it there would be less protection", name)
+			j.leave("correct it and import again", "%s has an unrecognized format, and omitting it would weaken security", name)
 		case ok && a.form != nil && isSet(value) && !a.form(value):
-			j.note(name, "its form is not known; it is not carried over")
+			j.note(name, "unrecognized format; not imported")
 		case !ok || a.lost == nil || !a.lost(value):
 		case a.stop:
 			j.leave(remedies[name], "%s: %s", name, a.why)
@@ -263,12 +263,12 @@ func (j *job) attributes() {
 
 // remedies say what to do about attributes that keep an object from being made.
 var remedies = map[string]string{
-	"should_delete":        "signalbox delete KIND NAME, if it is here",
-	"has_rbac":             "name the credentials that may call it in security, remove has_rbac and import again",
-	"sec_use_rbac":         "name the credentials that may call it in security, remove sec_use_rbac and import again",
-	"security_id":          "name the credentials that may call it in security, remove security_id and import again",
-	"service_whitelist":    "make a channel for each service",
-	"gateway_service_list": "make a channel for each service",
+	"should_delete":        "if it exists in the cluster, run signalbox delete KIND NAME",
+	"has_rbac":             "list the allowed credentials in security, remove has_rbac and import again",
+	"sec_use_rbac":         "list the allowed credentials in security, remove sec_use_rbac and import again",
+	"security_id":          "list the allowed credentials in security, remove security_id and import again",
+	"service_whitelist":    "create a channel for each service",
+	"gateway_service_list": "create a channel for each service",
 }
 
 // check holds a spec to the rules of its kind: what is not good there is left,
@@ -276,12 +276,12 @@ var remedies = map[string]string{
 func (c *converter) check(j *job) {
 	raw, err := json.Marshal(j.spec)
 	if err != nil {
-		j.leave("", "it cannot be written as JSON: %v", err)
+		j.leave("", "it cannot be encoded as JSON: %v", err)
 		return
 	}
 	spec, err := odb.Decode(j.o.typ.kind, raw)
 	if err != nil {
-		j.leave("correct it in the file and import again", "it is not valid here: %s", importer.Reasons(err))
+		j.leave("correct it in the file and import again", "the resulting definition is invalid: %s", importer.Reasons(err))
 		return
 	}
 	claimer, ok := spec.(odb.Claimer)
@@ -290,7 +290,7 @@ func (c *converter) check(j *job) {
 	}
 	for _, claim := range claimer.Claims() {
 		if other := c.claims[claim]; other != nil {
-			j.leave("give one of them another path or method", "channel %s already %s, and only one can; Zato chose by Accept or by the order of names", other.as, claim)
+			j.leave("change the path or method of one of them", "channel %s already %s, and routes must be unique; Zato chose by the Accept header or by name order", other.as, claim)
 			return
 		}
 		c.claims[claim] = j
@@ -351,34 +351,34 @@ func (c *converter) general(made map[family]bool) []string {
 	var out []string
 	if made[familyChannel] {
 		out = append(out,
-			"Channels: a parameter of the path wins over a field of the body, and that over a query parameter of the same name; in Zato query and path win over the body.",
-			"Channels: the most specific path answers, not the first by the channel's name; {name} takes one segment.",
-			"Channels: a body with another Content-Type than the channel's is refused with 415; body=auto or body=text takes more.")
+			"Channels: for parameters with the same name, the path takes precedence over the body, and the body over the query. In Zato, the query and path take precedence over the body.",
+			"Channels: the most specific path matches, not the first channel by name. {name} matches one segment.",
+			"Channels: a body whose Content-Type does not match the channel is rejected with 415. Set body=auto or body=text to accept more types.")
 	}
 	switch {
 	case made[familyChannel] && c.unsaid[familyChannel] && c.cfg.Disabled:
-		out = append(out, "Channels: the files do not say which are switched off (exports of 4.x never do). New ones are off here; switch on what you need: signalbox set channel NAME enabled=true")
+		out = append(out, "Channels: the files do not record which channels are disabled (4.x exports never do). New channels are disabled; enable each one you need with: signalbox set channel NAME enabled=true")
 	case made[familyChannel] && c.unsaid[familyChannel]:
-		out = append(out, "Channels: the files do not say which are switched off (exports of 4.x never do). New ones are ON here, also those that were off in Zato; import with --disabled to switch them on one by one.")
+		out = append(out, "Channels: the files do not record which channels are disabled (4.x exports never do). New channels are ENABLED, including those that were disabled in Zato. Import with --disabled to enable them one by one.")
 	}
 	if made[familyChannel] && c.cfg.Current == nil {
-		out = append(out, "Channels: no cluster was asked whether it has the services and credentials that the files name but do not have.")
+		out = append(out, "Channels: services and credentials that the files reference but do not define were not checked against a cluster.")
 	}
 	if made[familyREST] {
 		out = append(out,
-			"Outgoing REST: a connection without a timeout waits 30 s; in Zato 10 s or 60 s, by version.",
-			"Outgoing REST: the far side's certificate is verified unless the file says tls_verify: false.",
-			"Outgoing REST: a failed call is tried again twice where that is safe, and a far side that keeps failing is not asked for a while; retries=0 breaker.failures=0 switch it off.")
+			"Outgoing REST: the default timeout is 30 s. In Zato it is 10 s or 60 s, depending on the version.",
+			"Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.",
+			"Outgoing REST: a failed call is retried twice when that is safe, and a circuit breaker pauses calls after repeated failures. Set retries=0 breaker.failures=0 to disable both.")
 	}
 	if (made[familyREST] || made[familySQL]) && len(c.cfg.Allow) == 0 {
-		out = append(out, "Outgoing: private and loopback addresses are refused unless the connection allows them; import again with --allow NETWORK for hosts in your own networks.")
+		out = append(out, "Outgoing: private and loopback addresses are blocked unless the connection allows them. For hosts in your own networks, import again with --allow NETWORK.")
 	}
 	if made[familyJob] {
 		out = append(out, c.generalJobs()...)
 	}
 	for _, name := range sortedKeys(c.cfg.Services) {
 		if !c.used[name] {
-			out = append(out, fmt.Sprintf("Nothing in the files calls the service %q, which was given another name.", shownName(name)))
+			out = append(out, fmt.Sprintf("Nothing in the files calls the mapped service %q.", shownName(name)))
 		}
 	}
 	return out

@@ -18,9 +18,9 @@ const byRBAC = "ZATO_SEC_USE_RBAC"
 // groupAttributes says what becomes of the attributes of groups of credentials.
 func groupAttributes() []attribute {
 	return slices.Concat(
-		formed(isTexts, mapped("security of the channels that name the group", "members")),
-		noted(isSet, "there are no quotas of groups here", "quota_tier"),
-		harmless("Zato's own number or bookkeeping", "group_id", "member_count", "type", "group_type"),
+		formed(isTexts, mapped("security of the channels that reference the group", "members")),
+		noted(isSet, "group quotas are not supported", "quota_tier"),
+		harmless("internal Zato ID or metadata", "group_id", "member_count", "type", "group_type"),
 	)
 }
 
@@ -28,7 +28,7 @@ func groupAttributes() []attribute {
 // name it name its members.
 func (c *converter) group(j *job) {
 	if j.spec["enabled"] == false {
-		j.leave("", "it is not active, so it opens nothing")
+		j.leave("", "it is inactive, so it grants no access")
 		return
 	}
 	for _, name := range texts(j.o.attrs["members"]) {
@@ -37,19 +37,19 @@ func (c *converter) group(j *job) {
 		case member == nil && c.credential(name) != "":
 			member = &job{as: c.credential(name)}
 		case member == nil:
-			j.note("members", "%s is neither in the files nor here", shownName(name))
+			j.note("members", "%s is not in the files or the cluster", shownName(name))
 			continue
 		case member.left():
-			j.note("members", "%s was left out", shownName(name))
+			j.note("members", "%s was skipped", shownName(name))
 			continue
 		}
 		j.members = append(j.members, member)
 	}
 	if len(j.members) == 0 {
-		j.leave("", "it has no member that is here")
+		j.leave("", "none of its members are available")
 		return
 	}
-	j.note("", "groups are no definitions here: the channels that name it name its members")
+	j.note("", "groups are not imported as definitions; channels that reference the group list its members instead")
 }
 
 // credential returns the name of a credential of the cluster that is meant by a

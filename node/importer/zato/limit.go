@@ -47,7 +47,7 @@ func (j *job) limits() {
 	switch r := rules[0]; {
 	case !slices.ContainsFunc(rules, func(r limitRule) bool { return r.requests > 0 }):
 	case len(rules) > 1:
-		j.note(attr, "networks with limits of their own cannot be told here; the channel has no limit")
+		j.note(attr, "per-network limits are not supported; the channel has no limit")
 		return
 	case r.inexact != "":
 		j.note(attr, "%s; the channel has no limit", r.inexact)
@@ -58,7 +58,7 @@ func (j *job) limits() {
 			limit["burst"] = r.burst
 		}
 		j.set("rate_limit", limit)
-		j.note(attr, "the limit is counted per node, evenly over the time, and not from the full minute, hour or day")
+		j.note(attr, "the limit applies per node and is spread evenly over time; it does not reset at the start of each minute, hour or day")
 	}
 }
 
@@ -73,7 +73,7 @@ func (j *job) rulesOfText(text string) []limitRule {
 		from, rate, ok := strings.Cut(line, "=")
 		from, rate = strings.TrimSpace(from), strings.TrimSpace(rate)
 		if !ok || !network(from) {
-			j.leave("correct it and import again", "rate_limit_def: a line is not of the form NETWORK=REQUESTS/m, and it may be what keeps callers out")
+			j.leave("correct it and import again", "rate_limit_def: a line does not match NETWORK=REQUESTS/m, and it might restrict access")
 			return nil
 		}
 		var r limitRule
@@ -84,7 +84,7 @@ func (j *job) rulesOfText(text string) []limitRule {
 			n, unit, _ := strings.Cut(rate, "/")
 			requests, err := strconv.ParseInt(strings.TrimSpace(n), 10, 64)
 			if r.per = units(strings.TrimSpace(unit)); err != nil || requests < 1 || r.per == "" {
-				j.leave("correct it and import again", "rate_limit_def: a line is not of the form NETWORK=REQUESTS/m, and it may be what keeps callers out")
+				j.leave("correct it and import again", "rate_limit_def: a line does not match NETWORK=REQUESTS/m, and it might restrict access")
 				return nil
 			}
 			r.requests = requests
@@ -131,13 +131,13 @@ func (j *job) rulesOfList(v any) []limitRule {
 		rule, _ := x.(map[string]any)
 		ranges, _ := rule["time_range"].([]any)
 		if rule == nil {
-			j.leave("correct it and import again", "rate_limiting: a rule is no object")
+			j.leave("correct it and import again", "rate_limiting: a rule is not an object")
 			return nil
 		}
 		var r limitRule
 		for _, n := range texts(rule["cidr_list"]) {
 			if !network(n) {
-				j.leave("correct it and import again", "rate_limiting: cidr_list has something that is no network")
+				j.leave("correct it and import again", "rate_limiting: cidr_list contains an invalid network")
 				return nil
 			}
 			if everybody(n) {
@@ -159,7 +159,7 @@ func (j *job) timeRange(r *limitRule, ranges []any) bool {
 	for _, x := range ranges {
 		t, _ := x.(map[string]any)
 		if isTrue(t["disallowed"]) && !isTrue(t["disabled"]) {
-			j.leave("make the rule by hand", "rate_limiting: a rule refuses callers at some time, which a channel cannot say here")
+			j.leave("recreate the rule manually", "rate_limiting: a rule blocks callers at certain times, which channels do not support")
 			return false
 		}
 		if isTrue(t["disabled"]) {
@@ -172,7 +172,7 @@ func (j *job) timeRange(r *limitRule, ranges []any) bool {
 		}
 		r.requests, r.burst = number, burst
 		if r.per = units(orElse(scalarText(t["limit_unit"]), "second")); r.per == "" || !ok || len(ranges) > 1 {
-			r.inexact = "limits that differ by the time of day, or have no number, cannot be told here"
+			r.inexact = "limits that vary by time of day or have no number are not supported"
 			r.requests = max(r.requests, 1)
 		}
 	}

@@ -27,7 +27,7 @@ func (o *object) classify() {
 		o.sub = orElse(scalarText(o.attrs["type_"]), scalarText(o.attrs["type"]))
 	}
 	if o.typ == nil && o.section == "http_soap" {
-		o.typ = &objectType{family: familyLeft, why: "connection (channel or outgoing) and transport (plain_http or soap) do not say what it is"}
+		o.typ = &objectType{family: familyLeft, why: "its type cannot be determined from connection (channel or outgoing) and transport (plain_http or soap)"}
 	}
 	if o.typ == nil {
 		o.typ = &objectType{family: familyLeft, why: unknownType(section)}

@@ -81,9 +81,9 @@ func (r *reader) file(name string, raw []byte, under string, depth int) error {
 	case r.in.files > maxFiles:
 		return odb.Errorf(odb.Invalid, "read", name, "there are more than %d files", maxFiles)
 	case r.in.bytes > maxText:
-		return odb.Errorf(odb.Invalid, "read", name, "the files have together more than %d bytes", maxText)
+		return odb.Errorf(odb.Invalid, "read", name, "the files total more than %d bytes", maxText)
 	case depth > maxDepth:
-		return odb.Errorf(odb.Invalid, "read", name, "includes are nested deeper than %d", maxDepth)
+		return odb.Errorf(odb.Invalid, "read", name, "includes are nested more than %d levels deep", maxDepth)
 	}
 	text, err := textfile.Decode(raw)
 	if err != nil {
@@ -113,7 +113,7 @@ func parse(name, text string) ([]section, error) {
 			return nil, err
 		}
 		if len(trees) != 1 {
-			return nil, fmt.Errorf("there are %d JSON values; one object is needed", len(trees))
+			return nil, fmt.Errorf("found %d JSON values; expected one object", len(trees))
 		}
 		return sectionsOf(trees[0])
 	}
@@ -138,7 +138,7 @@ func asObject(sections []section) map[string]any {
 // section adds the objects of one top-level key.
 func (r *reader) section(file string, s section, depth int) error {
 	if s.scalar && s.key != "include" {
-		return odb.Errorf(odb.Invalid, "read", place(file, s.line), "%q is not a list of objects; an enmasse file has lists under the names of types", shown(s.key))
+		return odb.Errorf(odb.Invalid, "read", place(file, s.line), "%q is not a list of objects; an enmasse file maps type names to lists", shown(s.key))
 	}
 	for _, it := range s.items {
 		if include, ok := it.value.(string); ok && (s.key == "include" || isPath(include)) {
@@ -168,14 +168,14 @@ func isPath(text string) bool {
 func (r *reader) add(key, file string, it item) error {
 	attrs, ok := it.value.(map[string]any)
 	if !ok {
-		return odb.Errorf(odb.Invalid, "read", place(file, it.line), "under %q there is something that is no object", shown(key))
+		return odb.Errorf(odb.Invalid, "read", place(file, it.line), "%q contains an item that is not an object", shown(key))
 	}
 	if len(r.in.objects) == maxObjects {
 		return odb.Errorf(odb.Invalid, "read", place(file, it.line), "there are more than %d objects", maxObjects)
 	}
 	for name := range attrs {
 		if strings.ContainsAny(name, markOpen+markClose) {
-			return odb.Errorf(odb.Invalid, "read", place(file, it.line), "an attribute of %q has a variable for its name", shown(key))
+			return odb.Errorf(odb.Invalid, "read", place(file, it.line), "an attribute name in %q is a variable", shown(key))
 		}
 	}
 	o := &object{section: key, file: file, line: it.line, attrs: attrs}
@@ -191,10 +191,10 @@ func (r *reader) include(from, name string, line int, under string, depth int) e
 	at := place(from, line)
 	name = strings.TrimPrefix(name, "file://")
 	if name == "" || strings.Contains(name, "://") || strings.ContainsAny(name, "\\\x00"+markOpen) {
-		return odb.Errorf(odb.Invalid, "read", at, "an include that is no path of a file")
+		return odb.Errorf(odb.Invalid, "read", at, "an include must be a file path")
 	}
 	if r.open == nil {
-		return odb.Errorf(odb.Invalid, "read", at, "the file includes another one, which only a file on disk may do")
+		return odb.Errorf(odb.Invalid, "read", at, "includes are supported only in files read from disk")
 	}
 	tries := []string{path.Clean(name)}
 	if !path.IsAbs(name) {

@@ -17,21 +17,21 @@ func restAttributes() []attribute {
 		formed(isTruth, mapped("tls.skip_verify", "tls_verify", "validate_tls")),
 		formed(isWhole, mapped("retries", "max_retries")),
 		mapped("ping_method", "ping_method"),
-		noted(isSet, "the CA certificate or client certificate is not carried over: set tls.ca, or tls.cert and tls.key", "sec_tls_ca_cert_id", "sec_tls_ca_cert_name", "tls_client_cert", "tls_client_key"),
-		noted(not("utf-8", "utf8"), "texts are sent in UTF-8", "data_encoding"),
-		noted(isSet, "a service makes the request; nothing is called on a schedule", "request_method", "request_query_string", "request_path_params",
+		noted(isSet, "the CA or client certificate is not imported; set tls.ca, or tls.cert and tls.key", "sec_tls_ca_cert_id", "sec_tls_ca_cert_name", "tls_client_cert", "tls_client_key"),
+		noted(not("utf-8", "utf8"), "text is sent as UTF-8", "data_encoding"),
+		noted(isSet, "a service must send the request; the connection is not called on a schedule", "request_method", "request_query_string", "request_path_params",
 			"request_headers", "request_data", "response_map", "callback_type", "callback_name", "run_every", "health_check_run_every", "health_check_callback_name"),
 		noted(isTrue, "calls are not queued", "use_queue", "use_dlq"),
-		noted(isTrue, "messages are not kept", "is_audit_log_received_active", "is_audit_log_sent_active", "audit_enabled"),
-		noted(isSet, "it is not carried over: set the credential's own fields", "username", "password"),
-		harmless("goes with another attribute", "request_data_mode", "response_map_mode", "run_unit", "start_date", "health_check_run_unit", "health_check_notify_on",
+		noted(isTrue, "messages are not stored", "is_audit_log_received_active", "is_audit_log_sent_active", "audit_enabled"),
+		noted(isSet, "not imported; set it on the credential instead", "username", "password"),
+		harmless("handled with another attribute", "request_data_mode", "response_map_mode", "run_unit", "start_date", "health_check_run_unit", "health_check_notify_on",
 			"health_check_callback_type", "dlq_action", "dlq_retries", "dlq_retry_interval", "dlq_forward_to", "dlq_keep_header", "retry_sleep_time",
 			"retry_backoff_threshold", "retry_backoff_multiplier", "max_len_messages_received", "max_len_messages_sent", "max_bytes_per_message_received",
 			"max_bytes_per_message_sent", "audit_back_log", "audit_max_payload", "audit_repl_patt_type", "sec_type", "security_id", "rate_limit_def", "rate_limit_type", "rate_limit_check_parent_def"),
-		harmless("a service chooses it with each call", "method", "data_format", "serialization_type", "hl7_version"),
-		harmless("connections are opened as they are needed", "pool_size"),
-		harmless("on by default in 4.x; the statistics and the log are always on", "is_audit_log_active"),
-		harmless("of channels or SOAP connections, which Zato keeps in the same table", "connection", "transport", "soap_action", "soap_version", "service",
+		harmless("the service sets it for each call", "method", "data_format", "serialization_type", "hl7_version"),
+		harmless("connections are opened on demand", "pool_size"),
+		harmless("enabled by default in 4.x; statistics and logging are always enabled", "is_audit_log_active"),
+		harmless("applies to channels or SOAP connections, which Zato stores in the same table", "connection", "transport", "soap_action", "soap_version", "service",
 			"service_id", "service_name", "merge_url_params_req", "url_params_pri", "params_pri", "has_rbac", "sec_use_rbac", "cache_id", "cache_name", "cache_type",
 			"cache_expiry", "http_accept", "match_slash", "is_rate_limit_active", "is_wrapper", "wrapper_type", "json_path", "security_groups"),
 	)
@@ -45,7 +45,7 @@ func (c *converter) rest(j *job) {
 		if d, ok := seconds(v); ok {
 			j.set("timeout", d)
 		} else {
-			j.note("timeout", "it is no number of seconds; the usual timeout holds")
+			j.note("timeout", "not a number of seconds; the default timeout applies")
 		}
 	}
 	headers := map[string]string{}
@@ -65,7 +65,7 @@ func (c *converter) rest(j *job) {
 	if n, ok := integer(j.o.attrs["max_retries"]); ok {
 		j.set("retries", min(max(n, 0), 10))
 		if n < 0 || n > 10 {
-			j.note("max_retries", "at most 10 are made")
+			j.note("max_retries", "limited to 10 retries")
 		}
 	}
 	switch method := strings.ToUpper(j.text("ping_method")); method {
@@ -73,7 +73,7 @@ func (c *converter) rest(j *job) {
 	case "HEAD", "GET", "OPTIONS":
 		j.set("ping_method", method)
 	default:
-		j.note("ping_method", "health is looked at with HEAD, GET or OPTIONS only; HEAD is used")
+		j.note("ping_method", "health checks support only HEAD, GET and OPTIONS; HEAD is used")
 	}
 	c.presented(j)
 	c.allow(j, hostOf(scalarText(j.spec["url"])))
@@ -85,13 +85,13 @@ func (j *job) address() {
 	host, path := strings.TrimRight(j.text("host"), "/"), j.text("url_path")
 	switch {
 	case host == "":
-		j.leave("give it one", "it has no host")
+		j.leave("add a host", "it has no host")
 		return
 	case !strings.HasPrefix(host, "http://") && !strings.HasPrefix(host, "https://"):
-		j.leave("write it as https://HOST and import again", "host does not begin with http:// or https://")
+		j.leave("write it as https://HOST and import again", "host does not start with http:// or https://")
 		return
 	case strings.Contains(host, "@"):
-		j.leave("put them into a credential of type basic_auth, name it in security and import again", "host has a user or a password in it")
+		j.leave("move them to a basic_auth credential, reference it in security and import again", "host contains a user name or password")
 		return
 	}
 	if path != "" && !strings.HasPrefix(path, "/") {
@@ -107,10 +107,10 @@ func (j *job) address() {
 		return "{" + name + "}"
 	})
 	if renamed {
-		j.note("url_path", "parameters have letters, digits and _ in their names here")
+		j.note("url_path", "parameter names can contain only letters, digits and _")
 	}
 	if _, query, ok := strings.Cut(address, "?"); ok && query != "" {
-		j.leave("send the query with each call, or set query on the connection made by hand", "its address has a query in it")
+		j.leave("send the query with each call, or create the connection manually and set query", "its URL contains a query")
 		return
 	}
 	j.set("url", address)
@@ -127,7 +127,7 @@ func (c *converter) presented(j *job) {
 		return
 	}
 	if s := c.find(familySecurity, name); s != nil && s.spec["type"] == "jwt" {
-		j.leave("let a service fetch the token and send it", "its credential %s checks tokens here, but does not fetch any", shownName(name))
+		j.leave("fetch and send the token in a service", "its credential %s can verify tokens but cannot fetch them", shownName(name))
 		return
 	}
 	j.set("security", as)
@@ -148,11 +148,11 @@ func (c *converter) allow(j *job, host string) {
 	allow := slices.Clone(c.cfg.Allow)
 	if host == "localhost" {
 		allow = append(allow, "127.0.0.1", "::1")
-		j.note("host", "connections refuse private addresses; this one may reach localhost")
+		j.note("host", "private addresses are blocked by default; this connection is allowed to reach localhost")
 	}
 	if addr, err := netip.ParseAddr(host); err == nil && (addr.IsPrivate() || addr.IsLoopback()) {
 		allow = append(allow, addr.String())
-		j.note("host", "connections refuse private addresses; this one may reach %s", addr)
+		j.note("host", "private addresses are blocked by default; this connection is allowed to reach %s", addr)
 	}
 	if len(allow) > 0 {
 		j.set("allow", slices.Compact(allow))

@@ -24,11 +24,11 @@ func schedulerAttributes() []attribute {
 		formed(isWhole, mapped("timeout", "max_execution_time_ms")),
 		mapped("on_success", "on_success_job"),
 		mapped("on_error", "on_error_job"),
-		noted(isSet, "another job is called next here, not a service: make one with that service, and name it in on_success", "on_success_service"),
-		noted(isSet, "another job is called next here, not a service: make one with that service, and name it in on_error", "on_error_service"),
-		noted(isSet, "make a calendar of its days, and name it in except", "calendar"),
-		noted(isSet, "what becomes of missed calls is chosen by missed here; the last one is made up for", "on_missed"),
-		harmless("Zato's own number or bookkeeping", "service_id", "job_id"),
+		noted(isSet, "a job can trigger another job, but not a service; create a job for that service and set it in on_success", "on_success_service"),
+		noted(isSet, "a job can trigger another job, but not a service; create a job for that service and set it in on_error", "on_error_service"),
+		noted(isSet, "create a calendar with these days and set it in except", "calendar"),
+		noted(isSet, "the missed field controls missed runs; the most recent one is caught up", "on_missed"),
+		harmless("internal Zato ID or metadata", "service_id", "job_id"),
 	)
 }
 
@@ -50,12 +50,12 @@ func (c *converter) schedule(j *job) {
 	switch kind {
 	case "one_time":
 		if start == "" {
-			j.leave("give it one and import again", "it has no start_date")
+			j.leave("add a start_date and import again", "it has no start_date")
 		}
 		j.set("at", start)
 	case "interval_based":
 		if j.interval() == "" {
-			j.leave("give it one of weeks, days, hours, minutes and seconds and import again", "it has no interval")
+			j.leave("set weeks, days, hours, minutes or seconds and import again", "it has no interval")
 		}
 		j.set("interval", j.interval())
 		j.setText("start", start)
@@ -69,11 +69,11 @@ func (c *converter) schedule(j *job) {
 			j.note("cron_definition", "%s", warning)
 		}
 		if len(strings.Fields(spec.Cron)) == 6 {
-			j.note("cron_definition", "of six fields, the first is read as seconds here, while Zato's cron library reads the last as the year; check with signalbox next")
+			j.note("cron_definition", "Signalbox reads the first of six fields as seconds, but Zato's cron library reads the last as the year; check with signalbox next")
 		}
 		j.setText("start", start)
 	default:
-		j.leave("correct it and import again", "its job_type is not known")
+		j.leave("correct it and import again", "its job_type is unknown")
 	}
 	j.setText("zone", j.text("timezone"))
 	for attr, field := range map[string]string{"jitter_ms": "jitter", "max_execution_time_ms": "timeout"} {
@@ -87,14 +87,14 @@ func (c *converter) schedule(j *job) {
 // generalJobs tells once what is different for all jobs.
 func (c *converter) generalJobs() []string {
 	out := []string{
-		"Jobs: they are called from here as soon as they are on; switch them off in Zato, or both call.",
-		"Jobs: while a call runs the next one is left out; overlap=allow lets both run, as Zato 2.x and 3.x do.",
+		"Jobs: imported jobs run as soon as they are enabled. Disable them in Zato, or both systems will run them.",
+		"Jobs: a run is skipped while the previous one is in progress. Set overlap=allow to run both, as Zato 2.x and 3.x do.",
 	}
 	switch {
 	case c.unsaid[familyJob] && c.cfg.Disabled:
-		out = append(out, "Jobs: the files do not say which are switched off. New ones are off here; switch on what you need: signalbox set job NAME enabled=true")
+		out = append(out, "Jobs: the files do not record which jobs are disabled. New jobs are disabled; enable each one you need with: signalbox set job NAME enabled=true")
 	case c.unsaid[familyJob]:
-		out = append(out, "Jobs: the files do not say which are switched off (exports of 4.x never do). New ones are ON here; import with --disabled to switch them on one by one.")
+		out = append(out, "Jobs: the files do not record which jobs are disabled (4.x exports never do). New jobs are ENABLED. Import with --disabled to enable them one by one.")
 	}
 	return out
 }
@@ -158,9 +158,9 @@ func (c *converter) chain() {
 			}
 			switch {
 			case other != nil && other.left(), other == nil && !c.exists("job", name):
-				j.note(attr, "the job %s is not here; name another one in %s", shownName(theirs), field)
+				j.note(attr, "the job %s was not found; set another one in %s", shownName(theirs), field)
 			case reaches(next, name, j.as):
-				j.note(attr, "the jobs would call each other without an end; %s stays empty", field)
+				j.note(attr, "the jobs would trigger each other in a loop; %s is left empty", field)
 			default:
 				next[j.as] = append(next[j.as], name)
 				j.set(field, name)

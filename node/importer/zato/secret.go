@@ -21,7 +21,7 @@ func (c *converter) secret(j *job, field string, attrs ...string) {
 	}
 	value := j.o.attrs[attr]
 	if name, ok := c.variableOf(value); ok {
-		c.refer(j, field, name, "the file takes it from this variable")
+		c.refer(j, field, name, "the file reads it from this variable")
 		return
 	}
 	text := scalarText(value)
@@ -29,12 +29,12 @@ func (c *converter) secret(j *job, field string, attrs ...string) {
 	case why != "":
 		c.keep(j, attr, field, why)
 	case c.cfg.References:
-		c.refer(j, field, c.freshVariable(j, field), "the file has it in clear, which is not written to files")
-		j.note(attr, "it is not written in clear: it is taken from a variable")
+		c.refer(j, field, c.freshVariable(j, field), "the file has it in plaintext, and plaintext secrets are not written to files")
+		j.note(attr, "read from a variable instead of being written in plaintext")
 	default:
 		j.set(field, text)
 		if strings.HasPrefix(text, "$") {
-			j.note(attr, "it begins with $, but there is no such variable in the environment: it is taken as it is")
+			j.note(attr, "starts with $, but no such environment variable is set; the value is used literally")
 		}
 	}
 }
@@ -48,15 +48,15 @@ var (
 func missing(text string) string {
 	switch {
 	case strings.TrimSpace(text) == "":
-		return "the file does not have it"
+		return "the file does not contain it"
 	case maskForm.MatchString(text), placeholderForm.MatchString(text):
-		return "the file has only a placeholder"
+		return "the file contains only a placeholder"
 	case strings.HasPrefix(text, "Zato_Enmasse_Env."), strings.HasPrefix(text, "ZatoEnmasseEnv."):
-		return "the file names no good variable"
+		return "the file references an invalid variable name"
 	case strings.ContainsAny(text, markOpen+markClose):
-		return "the file joins a variable with text, which a reference cannot do"
+		return "the file combines a variable with text, which a reference does not support"
 	case strings.HasPrefix(text, "zato+secret://"), strings.HasPrefix(text, "zato.secret."), strings.HasPrefix(text, "gAAAAA"):
-		return "the file has it encrypted for a server of Zato"
+		return "the value is encrypted for a Zato server"
 	}
 	return ""
 }
@@ -70,7 +70,7 @@ func (c *converter) keep(j *job, attr, field, why string) {
 	raw := c.current[j.o.typ.kind+"/"+j.as]
 	if json.Unmarshal(raw, &stored) == nil && json.Unmarshal(stored[field], &ref) == nil && ref.Ref != "" && !strings.HasPrefix(ref.Ref, "env:") {
 		j.set(field, map[string]any{"ref": ref.Ref})
-		j.note(attr, "%s; the one that is set here stays", why)
+		j.note(attr, "%s; the existing value is kept", why)
 		return
 	}
 	name := c.freshVariable(j, field)

@@ -23,21 +23,21 @@ func securityTypes() map[string]string {
 		"basic_auth":         "",
 		"apikey":             "",
 		"bearer_token":       "",
-		"oauth":              "OAuth 1.0 signatures are not checked here",
-		"jwt":                "these tokens are handed out by Zato's own log-in service, which is not here; use basic, or jwt with the keys of an identity provider",
-		"ntlm":               "there is no NTLM here",
-		"wss":                "there is no WS-Security here",
-		"aws":                "there are no AWS signatures here",
-		"openstack":          "there is no OpenStack here",
-		"openstack_security": "there is no OpenStack here",
-		"xpath_sec":          "credentials are not taken from a message's body here",
-		"tech_acc":           "technical accounts have only a hash of their password",
-		"vault_conn_sec":     "credentials are not checked with a vault here",
-		"tls_channel_sec":    "it does not say which authority signs the certificates of clients; make one of type certificate with it",
-		"tls_key_cert":       "a client certificate is a field of the outgoing connection here: tls.cert and tls.key",
-		"tls_ca_cert":        "CA certificates are a field of the outgoing connection here: tls.ca",
-		"mtls":               "it does not say which authority signs the certificates of clients; make one of type certificate with it",
-		"spnego":             "there is no Kerberos here",
+		"oauth":              "OAuth 1.0 signatures are not supported",
+		"jwt":                "these tokens are issued by Zato's login service, which Signalbox does not have; use basic, or jwt with an identity provider's keys",
+		"ntlm":               "NTLM is not supported",
+		"wss":                "WS-Security is not supported",
+		"aws":                "AWS signatures are not supported",
+		"openstack":          "OpenStack is not supported",
+		"openstack_security": "OpenStack is not supported",
+		"xpath_sec":          "credentials in the message body are not supported",
+		"tech_acc":           "technical accounts contain only a password hash",
+		"vault_conn_sec":     "vault authentication is not supported",
+		"tls_channel_sec":    "it does not specify the CA for client certificates; create a credential of type certificate with that CA",
+		"tls_key_cert":       "client certificates are set on the outgoing connection, in tls.cert and tls.key",
+		"tls_ca_cert":        "CA certificates are set on the outgoing connection, in tls.ca",
+		"mtls":               "it does not specify the CA for client certificates; create a credential of type certificate with that CA",
+		"spnego":             "Kerberos is not supported",
 	}
 }
 
@@ -56,10 +56,10 @@ func securityAttributes() []attribute {
 		guarding(formed(isTexts, mapped("audience", "audience"))),
 		guarding(mapped("jwks_url", "jwks_url")),
 		formed(nil, mapped("claims", "claims")),
-		noted(isTrue, "the limit of the credential is not carried over; a channel has a rate_limit", "is_rate_limit_active"),
-		noted(isSet, "the limit of the credential is not carried over; a channel has a rate_limit", "rate_limiting", "quota_tier"),
-		harmless("goes with is_rate_limit_active", "rate_limit_def", "rate_limit_type", "rate_limit_check_parent_def"),
-		harmless("of how Zato stores the credential, or of another type", "password_type", "sec_type", "auth_server_url", "auth_endpoint",
+		noted(isTrue, "the credential's rate limit is not imported; set rate_limit on the channel", "is_rate_limit_active"),
+		noted(isSet, "the credential's rate limit is not imported; set rate_limit on the channel", "rate_limiting", "quota_tier"),
+		harmless("handled with is_rate_limit_active", "rate_limit_def", "rate_limit_type", "rate_limit_check_parent_def"),
+		harmless("a Zato storage detail, or applies to another credential type", "password_type", "sec_type", "auth_server_url", "auth_endpoint",
 			"client_id_field", "client_secret_field", "grant_type", "scopes", "extra_fields", "data_format", "client_auth_method", "jwt_algorithm",
 			"key_id", "private_key", "proto_version", "sig_method", "max_nonce_log", "ttl", "mode", "use_digest", "reject_empty_nonce_creat",
 			"reject_stale_tokens", "reject_expiry_limit", "nonce_freshness_time"),
@@ -71,9 +71,9 @@ func (c *converter) security(j *job) {
 	reason, known := securityTypes()[j.o.sub]
 	switch {
 	case j.o.sub == "":
-		j.leave("give it one", "it has no type")
+		j.leave("add a type", "it has no type")
 	case !known:
-		j.leave("", "there is no type %q of credentials that we know", shownName(j.o.sub))
+		j.leave("", "the credential type %q is unknown", shownName(j.o.sub))
 	case reason != "":
 		j.leave("", "%s", reason)
 	}
@@ -105,7 +105,7 @@ func (c *converter) apiKey(j *job) {
 	case j.o.old() || headerLike.MatchString(username):
 		header = username
 		if !j.o.old() {
-			j.note("username", "it looks like a header and is taken as one")
+			j.note("username", "looks like a header name and is used as one")
 		}
 	default:
 		j.set("username", username)
@@ -145,15 +145,15 @@ func (c *converter) bearer(j *job) {
 			j.set("audience", audience)
 		}
 		j.claims()
-		j.note("jwks_url", "tokens must be signed with RS256; other algorithms are named in algorithms")
+		j.note("jwks_url", "tokens must be signed with RS256; list other algorithms in algorithms")
 		for _, attr := range []string{"auth_endpoint", "auth_server_url"} {
 			if isSet(j.o.attrs[attr]) {
-				j.note(attr, "tokens are checked here, but not fetched for calls to others")
+				j.note(attr, "incoming tokens are verified, but tokens for outgoing calls are not fetched")
 			}
 		}
 	default:
-		j.leave("let a service fetch the token and send it, or give the connection a token that does not change",
-			"tokens are not fetched from an authorization server here")
+		j.leave("fetch and send the token in a service, or give the connection a static token",
+			"fetching tokens from an authorization server is not supported")
 	}
 }
 
@@ -169,13 +169,13 @@ func (j *job) claims() {
 		for _, claim := range texts(v) {
 			name, value, ok := strings.Cut(claim, "=")
 			if !ok {
-				j.leave("", "claims: one is not of the form name=value, and without it more callers would be let in")
+				j.leave("", "claims: an entry does not match name=value, and omitting it would admit more callers")
 				return
 			}
 			out[strings.TrimSpace(name)] = strings.TrimSpace(value)
 		}
 		if list, ok := v.([]any); ok && len(list) != len(out) {
-			j.leave("", "claims: one is not of the form name=value, and without it more callers would be let in")
+			j.leave("", "claims: an entry does not match name=value, and omitting it would admit more callers")
 		}
 	}
 	if len(out) > 0 {

@@ -18,10 +18,10 @@ func sqlAttributes() []attribute {
 		formed(isWhole, mapped("max_open", "pool_size")),
 		formed(nil, mapped("options, connect_timeout, max_lifetime", "extra")),
 		guarding(formed(isTruth, mapped("options", "ssl", "ssl_verify"))),
-		noted(isSet, "certificates of SQL connections are those of the system", "ssl_ca_file", "ssl_cert_file", "ssl_key_file"),
+		noted(isSet, "SQL connections use the system's certificates", "ssl_ca_file", "ssl_cert_file", "ssl_key_file"),
 		formed(isSeconds, mapped("query_timeout", "timeout")),
-		harmless("a name of the engine", "engine_display_name"),
-		harmless("of how Zato stores the connection", "is_zato", "repeats"),
+		harmless("display name of the engine", "engine_display_name"),
+		harmless("a Zato storage detail", "is_zato", "repeats"),
 	)
 }
 
@@ -39,10 +39,10 @@ func (c *converter) sql(j *job) {
 	driver := driverOf(engine)
 	switch {
 	case engine == "":
-		j.leave("give it one", "it has no engine")
+		j.leave("add an engine", "it has no engine")
 		return
 	case driver == "":
-		j.leave("", "there is no driver for %s here; there are PostgreSQL, MySQL, Oracle and SQLite", shownName(engine))
+		j.leave("", "%s is not supported; the available drivers are PostgreSQL, MySQL, Oracle and SQLite", shownName(engine))
 		return
 	}
 	j.set("type", "sql")
@@ -57,10 +57,10 @@ func (c *converter) sql(j *job) {
 	if n, ok := integer(j.o.attrs["pool_size"]); ok && n > 0 {
 		j.set("max_open", min(n, 1000))
 		if n > 1000 {
-			j.note("pool_size", "at most 1000 connections are opened")
+			j.note("pool_size", "limited to 1000 connections")
 		}
 	} else if n, given := integer(j.o.attrs["pool_size"]); given && n == 0 {
-		j.note("pool_size", "connections are always pooled; 10 are opened at most")
+		j.note("pool_size", "connections are always pooled; the pool size is 10")
 	}
 	if d, ok := seconds(j.o.attrs["timeout"]); ok {
 		j.set("query_timeout", d)
@@ -76,7 +76,7 @@ func (c *converter) server(j *job) {
 	if port, ok := integer(j.o.attrs["port"]); ok {
 		j.set("port", port)
 	} else if isSet(j.o.attrs["port"]) {
-		j.leave("correct it and import again", "port is no number")
+		j.leave("correct it and import again", "port is not a number")
 	}
 	if user := j.text("username"); user != "" {
 		j.set("username", user)
@@ -91,13 +91,13 @@ func (c *converter) server(j *job) {
 func (j *job) database(driver string, options map[string]string) {
 	name, query, _ := strings.Cut(j.text("db_name"), "?")
 	if driver == "sqlite" && strings.ContainsAny(name, `/\`) {
-		j.leave("copy the file into the node's data folder and name it there", "its database is a file outside of the node's data folder")
+		j.leave("copy the file into the node's data folder and reference it by name", "its database file is outside the node's data folder")
 		return
 	}
 	j.set("database", name)
 	values, err := url.ParseQuery(query)
 	if err != nil {
-		j.note("db_name", "what stands behind the question mark cannot be read and is not carried over")
+		j.note("db_name", "the options after the question mark cannot be parsed and are not imported")
 		return
 	}
 	for _, key := range sortedKeys(values) {
@@ -136,7 +136,7 @@ func (j *job) pairs(v any, pairs map[string]string) {
 	case map[string]any:
 		for _, key := range sortedKeys(v) {
 			if pairs[key] = scalarText(v[key]); pairs[key] == "" && isSet(v[key]) {
-				j.note("extra", "the form of the option %s is not known; it is not carried over", shownName(key))
+				j.note("extra", "the option %s has an unrecognized format and is not imported", shownName(key))
 				delete(pairs, key)
 			}
 		}
@@ -148,7 +148,7 @@ func (j *job) pairs(v any, pairs map[string]string) {
 			continue
 		}
 		if !ok || strings.ContainsAny(key, " \t") {
-			j.note("extra", "a line is not of the form key=value and is not carried over")
+			j.note("extra", "a line does not match key=value and is not imported")
 			continue
 		}
 		pairs[key] = strings.TrimSpace(value)
@@ -164,10 +164,10 @@ func (j *job) option(driver string, options map[string]string, attr string, pair
 	key, value := pair[0], pair[1]
 	if driver == "mysql" && key == "charset" && value == "utf8" {
 		value = "utf8mb4" // MySQL's utf8 lacks some characters
-		j.note(attr, "charset utf8 is utf8mb4 here, which has all characters")
+		j.note(attr, "charset utf8 becomes utf8mb4, which covers all of Unicode")
 	}
 	if !slices.Contains(same[driver], key) || value == "" {
-		j.note(attr, "the option %s is not carried over", shownName(key))
+		j.note(attr, "the option %s is not imported", shownName(key))
 		return
 	}
 	options[key] = value
@@ -186,6 +186,6 @@ func (j *job) tls(driver string, options map[string]string) {
 	case "mysql":
 		options["tls"] = map[bool]string{true: "true", false: "skip-verify"}[verify]
 	default:
-		j.note("ssl", "the connection is not encrypted: set its options by hand")
+		j.note("ssl", "the connection is not encrypted; set its TLS options manually")
 	}
 }

@@ -65,7 +65,7 @@ func unknownType(section string) string {
 		known = append(known, t.names...)
 	}
 	if near := odb.Nearest(section, known); near != "" {
-		return fmt.Sprintf("there is no type %q in enmasse files that we know; perhaps %q is meant", shown(section), near)
+		return fmt.Sprintf("%q is not a known enmasse type; did you mean %q?", shown(section), near)
 	}
-	return fmt.Sprintf("there is no type %q in enmasse files that we know", shown(section))
+	return fmt.Sprintf("%q is not a known enmasse type", shown(section))
 }

@@ -32,7 +32,7 @@ func sectionsOf(tree any) ([]section, error) {
 	}
 	obj, ok := tree.(map[string]any)
 	if !ok {
-		return nil, errors.New("it is not an object; an enmasse file has lists under the names of types")
+		return nil, errors.New("the document is not an object; an enmasse file maps type names to lists")
 	}
 	keys := make([]string, 0, len(obj))
 	for key := range obj {
@@ -118,7 +118,7 @@ func parsePieces(text string) ([]section, error) {
 			return nil, err
 		}
 		if seen[s.key] {
-			return nil, fmt.Errorf("line %d: the key %q is there twice, of which Zato reads only one", p.line+1, shown(s.key))
+			return nil, fmt.Errorf("line %d: duplicate key %q; Zato reads only one of them", p.line+1, shown(s.key))
 		}
 		seen[s.key] = true
 		out = append(out, s)
@@ -144,7 +144,7 @@ func cut(text string) ([]piece, error) {
 		case begun:
 			body.WriteString(l)
 		case !blank(l):
-			return nil, fmt.Errorf("line %d: there is no name of a type; an enmasse file has lists under the names of types", line+1)
+			return nil, fmt.Errorf("line %d: expected a type name; an enmasse file maps type names to lists", line+1)
 		}
 		line++
 	}
@@ -176,7 +176,7 @@ func (p piece) section() (section, error) {
 				}
 				list, ok := tree.([]any)
 				if !ok || len(list) != 1 {
-					return s, fmt.Errorf("line %d: this is no element of a list", e.line+1)
+					return s, fmt.Errorf("line %d: expected a list item", e.line+1)
 				}
 				s.items = append(s.items, item{value: list[0], line: e.line + 1})
 			}
@@ -189,7 +189,7 @@ func (p piece) section() (section, error) {
 	}
 	obj, ok := tree.(map[string]any)
 	if !ok || len(obj) != 1 {
-		return section{}, fmt.Errorf("line %d: there is no name of a type; an enmasse file has lists under the names of types", p.line+1)
+		return section{}, fmt.Errorf("line %d: expected a type name; an enmasse file maps type names to lists", p.line+1)
 	}
 	for key, value := range obj {
 		return sectionOf(key, value, p.line+1), nil

@@ -45,9 +45,9 @@ func EffectOf(name string, args int) (Effect, error) {
 	effect, known := commands[name]
 	switch {
 	case !known:
-		return 0, Error("ERR the command " + name + " cannot be used here: only those can that work on one key and end at once")
+		return 0, Error("ERR the command " + name + " is not supported: only non-blocking, single-key commands are allowed")
 	case manyKeys[name] && args > 0:
-		return 0, Error("ERR " + name + " takes one key here")
+		return 0, Error("ERR " + name + " supports only one key")
 	}
 	return effect, nil
 }

@@ -85,7 +85,7 @@ func (t *tail) send(to net.Conn) error {
 	}
 	frames, all := t.take()
 	if !all {
-		return errors.New("the node is too slow for what changes")
+		return errors.New("the replica cannot keep up with the writes")
 	}
 	if err := to.SetWriteDeadline(time.Now().Add(patience)); err != nil {
 		return err
@@ -163,7 +163,7 @@ func (d *Data) followers(change func([]*follower) []*follower) {
 }
 
 // ErrTooLarge ends following a node that holds more than this one may.
-var ErrTooLarge = errors.New("this node has too little memory for a copy")
+var ErrTooLarge = errors.New("this node has too little memory for a replica")
 
 // Follow takes the copy that another node gives by [Data.Copy], and then each change. What
 // was here counts until the copy is whole. from reads from conn. It calls level whenever all
@@ -178,11 +178,11 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, level func(relied bool)) er
 	complete := false
 	for {
 		if err := conn.SetReadDeadline(time.Now().Add(patience)); err != nil {
-			return fmt.Errorf("follow: %w", err)
+			return fmt.Errorf("replicate: %w", err)
 		}
 		r, _, err := readFrame(from)
 		if err != nil {
-			return fmt.Errorf("follow: %w", err)
+			return fmt.Errorf("replicate: %w", err)
 		}
 		if len(r.commands) > 0 {
 			d.in(parts, r.commands[0][1]).apply(r)
@@ -205,7 +205,7 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, level func(relied bool)) er
 			r.Position = Position{Term: unpersisted, Number: unpersisted}
 		}
 		if err := tell(conn, r.Position, r.fresh); err != nil {
-			return fmt.Errorf("follow: %w", err)
+			return fmt.Errorf("replicate: %w", err)
 		}
 	}
 }

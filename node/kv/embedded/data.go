@@ -193,7 +193,7 @@ func (d *Data) roomFor(effect Effect, command []string) error {
 	if need <= most {
 		return nil
 	}
-	return Error("OOM the embedded Redis is full: it may take " + sizeText(most) + ", as much as the smallest node allows; let keys expire, remove some, or use a Redis server")
+	return Error("OOM the embedded Redis is full: its limit is " + sizeText(most) + ", set by the smallest node; set keys to expire, delete some, or use a Redis server")
 }
 
 // Keys returns at most limit keys that begin with prefix and come after another one, in

@@ -30,7 +30,7 @@ const (
 
 var (
 	anyMagic    = regexp.MustCompile(`^signalbox redis \d+\n?$`)
-	errReplaced = errors.New("a copy from another node replaced the data")
+	errReplaced = errors.New("the data was replaced by a snapshot from another node")
 )
 
 // file is where data are kept on disk: a log of what was written, made anew when it has
@@ -67,10 +67,10 @@ func (k *file) load(d *Data) error {
 		return nil
 	}
 	if err != nil {
-		return fmt.Errorf("open the data of Redis: %w", err)
+		return fmt.Errorf("open the Redis data: %w", err)
 	}
 	if err := k.read(d, f); err != nil {
-		return errors.Join(fmt.Errorf("read the data of Redis in %s: %w; move the file away to start without them", k.path, err), f.Close())
+		return errors.Join(fmt.Errorf("read the Redis data in %s: %w; move the file away to start without it", k.path, err), f.Close())
 	}
 	if k.damaged {
 		k.log.Error("the log of the embedded Redis is damaged; the records after the damage are not loaded", "file", k.path, "offset", k.size)
@@ -91,7 +91,7 @@ func (k *file) read(d *Data, f *os.File) error {
 		return err
 	}
 	if k.damaged = string(head[:n]) != magic; k.damaged && anyMagic.Match(head[:n]) && n == len(magic) {
-		return errors.New("another version of the program wrote it")
+		return errors.New("it was written by a different release")
 	}
 	k.size = int64(n)
 	snapshot := true // every file starts with a complete snapshot, which ends with a position
@@ -217,7 +217,7 @@ func (k *file) flush() error {
 		err = k.f.Sync()
 	}
 	if err != nil {
-		return fmt.Errorf("write the data of Redis: %w", err)
+		return fmt.Errorf("write the Redis data: %w", err)
 	}
 	k.size += int64(len(k.rest))
 	k.rest = nil
@@ -246,13 +246,13 @@ func (k *file) renew(ctx context.Context, d *Data) (err error) {
 	path := k.path + ".new"
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_RDWR|os.O_TRUNC, 0o600)
 	if err != nil {
-		return fmt.Errorf("make the file of Redis anew: %w", err)
+		return fmt.Errorf("rewrite the Redis data file: %w", err)
 	}
 	next := &file{path: k.path, log: k.log, f: f, tail: newTail(d.mostWaiting())}
 	defer func() {
 		if err != nil {
 			d.leave(next.tail)
-			err = errors.Join(fmt.Errorf("make the file of Redis anew: %w", err), next.close(), os.Remove(path))
+			err = errors.Join(fmt.Errorf("rewrite the Redis data file: %w", err), next.close(), os.Remove(path))
 		}
 	}()
 	next.rest = []byte(magic)
@@ -273,7 +273,7 @@ func (k *file) renew(ctx context.Context, d *Data) (err error) {
 		return err
 	}
 	if next.behind {
-		return errors.New("the disk is too slow for what changes")
+		return errors.New("the disk cannot keep up with the writes")
 	}
 	if err := k.preserve(d.cfg.Now()); err != nil {
 		return err

@@ -36,7 +36,7 @@ const (
 
 var (
 	castagnoli = crc32.MakeTable(crc32.Castagnoli)
-	errTorn    = errors.New("the record is torn")
+	errTorn    = errors.New("the record is incomplete")
 )
 
 // appendFrame adds a record to b.

@@ -17,7 +17,7 @@ func (e Error) Error() string { return string(e) }
 func parse(b []byte) (reply any, rest []byte) {
 	line, rest, whole := bytes.Cut(b, []byte("\r\n"))
 	if !whole || len(line) == 0 {
-		return Error("ERR the reply is cut off"), nil
+		return Error("ERR the reply is truncated"), nil
 	}
 	text := string(line[1:])
 	switch line[0] {
@@ -29,7 +29,7 @@ func parse(b []byte) (reply any, rest []byte) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
 	case err != nil:
-		return Error("ERR the reply has no number where one must be"), nil
+		return Error("ERR expected a number in the reply"), nil
 	case line[0] == ':':
 		return n, rest
 	case n < 0:

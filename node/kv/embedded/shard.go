@@ -67,7 +67,7 @@ func (s *shard) guard(c *server.Peer, name string, args ...string) bool {
 	switch {
 	case err != nil:
 	case len(args) == 0 || args[0] != s.script:
-		err = Error("ERR a script works on its own key only")
+		err = Error("ERR a script can access only its own key")
 	case effect == Grows && s.full != nil && len(s.effects) == 0: // as in Redis, a script that has written runs to its end
 		err, s.refused = s.full, true
 	case s.overflows(c, name, args):

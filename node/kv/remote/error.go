@@ -13,9 +13,9 @@ import (
 
 var (
 	// ErrAway says that Redis cannot be reached now, and that nothing was done.
-	ErrAway = errors.New("the Redis is away")
+	ErrAway = errors.New("Redis is unavailable")
 	// ErrUnknown says that the answer of Redis was lost: what was asked may have been done.
-	ErrUnknown = errors.New("the answer of Redis was lost, so it may have been done or not")
+	ErrUnknown = errors.New("the response from Redis was lost, so the command may or may not have been applied")
 )
 
 // rejections are the error codes of a server that cannot run a valid command in its current

@@ -126,7 +126,7 @@ func Page(reply any) (keys []string, next string, err error) {
 	}
 	parts, _ := reply.([]any)
 	if len(parts) != 2 {
-		return nil, "", fmt.Errorf("%w: the answer to SCAN is not one", ErrAway)
+		return nil, "", fmt.Errorf("%w: invalid response to SCAN", ErrAway)
 	}
 	all, _ := parts[1].([]any)
 	for _, key := range all {

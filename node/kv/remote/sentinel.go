@@ -134,7 +134,7 @@ func (s *sentinels) askAll(ctx context.Context) (address, sentinel string, err e
 			if r.err == nil {
 				return r.address, r.sentinel, nil
 			}
-			failed = append(failed, fmt.Errorf("ask the Sentinel at %s where %s is: %w", r.sentinel, s.options.Master, r.err))
+			failed = append(failed, fmt.Errorf("query the Sentinel at %s for the address of %s: %w", r.sentinel, s.options.Master, r.err))
 		}
 	}
 	return "", "", errors.Join(failed...)

@@ -175,7 +175,7 @@ func pipeline(ctx context.Context, conn redis.Conn, commands [][]string) ([]any,
 	}
 	replies, _ := plain(reply).([]any)
 	if len(replies) != len(commands) {
-		return nil, errors.New("the server gave another number of answers")
+		return nil, errors.New("the server returned an unexpected number of replies")
 	}
 	return replies, nil
 }

@@ -153,7 +153,7 @@ func (s *Shared) positionOf(ctx context.Context, v member.View) (p sight, err er
 	}
 	numbers, _ := reply.([]any)
 	if len(numbers) < 3 {
-		return p, errors.New("it does not tell how new its copy is")
+		return p, errors.New("it did not report its replication position")
 	}
 	p.Term, _ = numbers[0].(int64)
 	p.Number, _ = numbers[1].(int64)

@@ -135,7 +135,7 @@ func (s *Shared) copyOf(ctx context.Context, v member.View) error {
 	}
 	from := bufio.NewReaderSize(conn, 64<<10)
 	if reply, err := from.ReadString('\n'); err != nil || reply != copyBegins {
-		return errors.Join(fmt.Errorf("it answers %q", strings.TrimSpace(reply)), err)
+		return errors.Join(fmt.Errorf("unexpected response %q", strings.TrimSpace(reply)), err)
 	}
 	return s.cfg.Data.Follow(conn, from, func(relied bool) {
 		now := time.Now()

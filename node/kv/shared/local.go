@@ -84,7 +84,7 @@ func (s *Shared) one(c []string) any {
 		return s.keys(c[1], c[2], c[3])
 	}
 	if len(c) < 2 {
-		return embedded.Error("ERR " + c[0] + " needs a key")
+		return embedded.Error("ERR " + c[0] + " requires a key")
 	}
 	return s.cfg.Data.Do(c...)
 }

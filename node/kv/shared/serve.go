@@ -32,7 +32,7 @@ const (
 const maxBatch = 1000
 
 // errAway is the reply of a node that is not the holder.
-const errAway = embedded.Error(remote.Away + " this node does not have the data now")
+const errAway = embedded.Error(remote.Away + " this node is not serving the data")
 
 // recheck is how often it is looked whether who is connected is still a member.
 const recheck = 5 * time.Second
@@ -153,7 +153,7 @@ func memoryOf(command []string) int64 {
 func (s *Shared) keys(prefix, after, limit string) any {
 	most, err := strconv.Atoi(limit)
 	if err != nil || most < 1 {
-		return embedded.Error(fmt.Sprintf("ERR the limit is %q; a number from 1 is needed", limit))
+		return embedded.Error(fmt.Sprintf("ERR the limit is %q; at least 1 is required", limit))
 	}
 	found := s.cfg.Data.Keys(prefix, after, most)
 	next := ""

@@ -27,7 +27,7 @@ func (s *Shared) noHolder() error {
 	if missing := s.waitsFor(); missing != "" {
 		return fmt.Errorf("%w: waiting for a node with its latest data: %s", remote.ErrAway, missing)
 	}
-	return fmt.Errorf("%w: no node has its data now", remote.ErrAway)
+	return fmt.Errorf("%w: no node is serving the data", remote.ErrAway)
 }
 
 // waitsFor names the unreachable nodes without which no node takes the free lease.

@@ -16,7 +16,7 @@ const (
 	mostWord  = 512 << 20 // that of Redis
 )
 
-var errNoCommand = errors.New("it is no command of Redis")
+var errNoCommand = errors.New("not a Redis command")
 
 // readCommand reads a command in the protocol of Redis: an array of texts.
 func readCommand(from *bufio.Reader) ([]string, error) {
@@ -79,5 +79,5 @@ func appendReply(b []byte, reply any) []byte {
 		}
 		return b
 	}
-	return fmt.Appendf(b, "-ERR a %T is no reply\r\n", reply)
+	return fmt.Appendf(b, "-ERR a %T is not a valid reply\r\n", reply)
 }

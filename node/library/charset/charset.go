@@ -91,7 +91,7 @@ func find(name, label string) (encoding.Encoding, error) {
 			return enc, nil
 		}
 	}
-	return nil, fault.New("charset.unknown", "character set %s is not known", fault.Quote(label))
+	return nil, fault.New("charset.unknown", "unknown character set %s", fault.Quote(label))
 }
 
 func invalid(name string, at int) error {

@@ -52,7 +52,7 @@ func Encode(label string, text []byte) ([]byte, error) {
 
 func noLetter(name string, text []byte, at int) error {
 	r, _ := utf8.DecodeRune(text[at:])
-	return fault.New("charset.letter", "%s (U+%04X) at byte %d cannot be written in %s; take utf-8 or another character set",
+	return fault.New("charset.letter", "%s (U+%04X) at byte %d cannot be encoded in %s; use utf-8 or another character set",
 		strconv.QuoteRune(r), r, at, name).With(map[string]any{"charset": name, "letter": string(r), "offset": at})
 }
 

@@ -26,12 +26,12 @@ const (
 func Add(t time.Time, a Amount) (time.Time, error) {
 	for _, n := range []int64{a.Years, a.Months, a.Weeks, a.Days} {
 		if n > maxDays || n < -maxDays {
-			return time.Time{}, fault.New("date.range", "%d is too far", n)
+			return time.Time{}, fault.New("date.range", "%d is out of range", n)
 		}
 	}
 	for _, n := range []int64{a.Hours, a.Minutes, a.Seconds, a.Milliseconds} {
 		if n > maxMillis || n < -maxMillis {
-			return time.Time{}, fault.New("date.range", "%d is too far", n)
+			return time.Time{}, fault.New("date.range", "%d is out of range", n)
 		}
 	}
 	t = calendar(t, int(12*a.Years+a.Months), int(7*a.Weeks+a.Days))
@@ -40,7 +40,7 @@ func Add(t time.Time, a Amount) (time.Time, error) {
 	}
 	seconds := float64(a.Hours)*3600 + float64(a.Minutes)*60 + float64(a.Seconds) + float64(a.Milliseconds)/1000
 	if math.Abs(seconds) > maxMillis/1000 {
-		return time.Time{}, fault.New("date.range", "%.0f seconds are too far", seconds)
+		return time.Time{}, fault.New("date.range", "%.0f seconds is out of range", seconds)
 	}
 	exact := t.Unix() + a.Hours*3600 + a.Minutes*60 + a.Seconds + a.Milliseconds/1000
 	nanos := int64(t.Nanosecond()) + a.Milliseconds%1000*int64(time.Millisecond)
@@ -113,7 +113,7 @@ func Diff(from, to time.Time, unit Unit, loc *time.Location) (int64, error) {
 		nanos := int64(to.Nanosecond()-from.Nanosecond()) + int64(time.Second)
 		return (to.Unix()-from.Unix()-1)*1000 + nanos/int64(time.Millisecond), nil
 	}
-	return 0, fault.New("date.unit", "%s is not a unit", fault.Quote(string(unit)))
+	return 0, fault.New("date.unit", "unknown unit %s", fault.Quote(string(unit)))
 }
 
 func seconds(from, to time.Time) int64 {

@@ -62,7 +62,7 @@ func daysIn(year, month int) int {
 func checkYear(t time.Time) (time.Time, error) {
 	const first, last = 1, 9999
 	if y, u := t.Year(), t.UTC().Year(); min(y, u) < first || max(y, u) > last {
-		return time.Time{}, fault.New("date.range", "the year is not %d to %d", first, last)
+		return time.Time{}, fault.New("date.range", "the year must be from %d to %d", first, last)
 	}
 	return t, nil
 }

@@ -135,17 +135,17 @@ func (r *reader) time(loc *time.Location) (time.Time, error) {
 		}
 	}
 	if w.month < 1 || w.month > 12 || w.day < 1 || w.day > daysIn(w.year, w.month) {
-		return time.Time{}, fault.New("date.text", "%s means no day of the calendar", fault.Quote(r.text))
+		return time.Time{}, fault.New("date.text", "%s is not a valid calendar date", fault.Quote(r.text))
 	}
 	if w.hour > 23 || w.minute > 59 || w.second > 59 {
-		return time.Time{}, fault.New("date.text", "%s means no time of a day", fault.Quote(r.text))
+		return time.Time{}, fault.New("date.text", "%s is not a valid time of day", fault.Quote(r.text))
 	}
 	if r.zone != nil {
 		loc = r.zone
 	}
 	t := w.in(loc)
 	if day := time.Date(w.year, time.Month(w.month), w.day, 0, 0, 0, 0, time.UTC).Weekday().String(); r.weekday != "" && r.weekday != day {
-		return time.Time{}, fault.New("date.text", "%s says %s, but the day is a %s", fault.Quote(r.text), r.weekday, day)
+		return time.Time{}, fault.New("date.text", "%s says %s, but that date is a %s", fault.Quote(r.text), r.weekday, day)
 	}
 	return checkYear(t)
 }

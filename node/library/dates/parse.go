@@ -52,7 +52,7 @@ func readable(tokens []token) error {
 			continue
 		}
 		if has[tok.letter] {
-			return fault.New("date.pattern", "the pattern reads %q twice", tok.letter)
+			return fault.New("date.pattern", "the pattern contains %q twice", tok.letter)
 		}
 		has[tok.letter] = true
 	}
@@ -60,9 +60,9 @@ func readable(tokens []token) error {
 	case !has['y']:
 		return fault.New("date.pattern", "the pattern has no year")
 	case has['V']:
-		return fault.New("date.pattern", "a zone's name cannot be read; use XXX for an offset, and the zone argument")
+		return fault.New("date.pattern", "time zone names cannot be parsed; use XXX for an offset, or the zone argument")
 	case has['h'] != has['a'] || has['h'] && has['H']:
-		return fault.New("date.pattern", "hours are HH alone, or hh with a")
+		return fault.New("date.pattern", "use either HH, or hh together with a")
 	case has['X'] && has['x']:
 		return fault.New("date.pattern", "the pattern has two offsets")
 	}
@@ -83,7 +83,7 @@ type reader struct {
 }
 
 func (r *reader) wrong() error {
-	return fault.New("date.text", "%s is not a date written as %s", fault.Quote(r.text), fault.Quote(r.what))
+	return fault.New("date.text", "%s does not match the date format %s", fault.Quote(r.text), fault.Quote(r.what))
 }
 
 func (r *reader) end() bool { return r.at == len(r.text) }

@@ -53,7 +53,7 @@ func compile(pattern string) ([]token, error) {
 		case c == '\'':
 			text, size, ok := quoted(pattern[i:])
 			if !ok {
-				return nil, fault.New("date.pattern", "a quote in %s is not closed", fault.Quote(pattern))
+				return nil, fault.New("date.pattern", "the pattern %s has an unterminated quote", fault.Quote(pattern))
 			}
 			list = append(list, token{text: text})
 			i += size
@@ -97,14 +97,14 @@ func quoted(s string) (text string, size int, ok bool) {
 }
 
 func unknownField(field, pattern string) error {
-	hint := "there are yyyy yy MMMM MMM MM M dd d EEEE EEE HH H hh h mm m ss s S a XXX XX xxx xx VV, and 'text'"
+	hint := "valid fields are yyyy yy MMMM MMM MM M dd d EEEE EEE HH H hh h mm m ss s S a XXX XX xxx xx VV and 'text'"
 	switch field[0] {
 	case 'Y':
-		hint = "the year is yyyy"
+		hint = "use yyyy for the year"
 	case 'D':
-		hint = "the day is dd"
+		hint = "use dd for the day"
 	case 'z', 'Z':
-		hint = "the offset is XXX (+02:00) or XX (+0200), the zone VV"
+		hint = "use XXX (+02:00) or XX (+0200) for the offset and VV for the zone"
 	}
-	return fault.New("date.pattern", "%s in pattern %s is not known; %s", fault.Quote(field), fault.Quote(pattern), hint)
+	return fault.New("date.pattern", "unknown field %s in pattern %s; %s", fault.Quote(field), fault.Quote(pattern), hint)
 }

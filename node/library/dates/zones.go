@@ -21,7 +21,7 @@ func Zone(name string) (*time.Location, error) {
 	} else if loc, err := timezone.Load(name); err == nil {
 		return loc, nil
 	}
-	return nil, fault.New("date.zone", "%s is not a time zone", fault.Quote(name))
+	return nil, fault.New("date.zone", "unknown time zone %s", fault.Quote(name))
 }
 
 // fixed is the zone of an offset in seconds.

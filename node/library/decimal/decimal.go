@@ -84,7 +84,7 @@ func isDigits(s string) bool {
 }
 
 func tooLong() error {
-	return fault.New("decimal.limit", "the number has more than %d digits before or after the point", MaxDigits)
+	return fault.New("decimal.limit", "the number has more than %d digits before or after the decimal point", MaxDigits)
 }
 
 // of checks the size of a number and removes a positive exponent.

@@ -11,7 +11,7 @@ import (
 // must differ, else the code is "decimal.format".
 func (n Number) Format(group, point string) (string, error) {
 	if point == "" || point == group || !mark(point) || !mark(group) {
-		return "", fault.New("decimal.format", "group %s and point %s cannot write a number", fault.Quote(group), fault.Quote(point))
+		return "", fault.New("decimal.format", "invalid separators: group %s and point %s", fault.Quote(group), fault.Quote(point))
 	}
 	text := n.String()
 	digits, negative := strings.CutPrefix(text, "-")

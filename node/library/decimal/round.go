@@ -24,7 +24,7 @@ func (m Mode) check() error {
 	case HalfEven, HalfUp, Down, Up, Floor, Ceiling:
 		return nil
 	}
-	return fault.New("decimal.mode", "%s is not a rounding mode; there are half_even, half_up, down, up, floor and ceiling", fault.Quote(string(m)))
+	return fault.New("decimal.mode", "unknown rounding mode %s; expected half_even, half_up, down, up, floor or ceiling", fault.Quote(string(m)))
 }
 
 // away says whether the quotient, cut towards zero, takes one more unit away from
@@ -50,7 +50,7 @@ func (m Mode) away(sign, half int, odd bool) bool {
 // "decimal.zero" when m is 0, "decimal.scale", "decimal.mode", "decimal.limit".
 func (n Number) Div(m Number, scale int, mode Mode) (Number, error) {
 	if scale < 0 || scale > MaxDigits {
-		return Number{}, fault.New("decimal.scale", "scale is %d, not 0 to %d", scale, MaxDigits)
+		return Number{}, fault.New("decimal.scale", "scale is %d; expected 0 to %d", scale, MaxDigits)
 	}
 	if m.d.IsZero() {
 		return Number{}, fault.New("decimal.zero", "division by zero")
@@ -63,7 +63,7 @@ func (n Number) Div(m Number, scale int, mode Mode) (Number, error) {
 // "decimal.mode", "decimal.limit".
 func (n Number) Round(scale int, mode Mode) (Number, error) {
 	if scale < -MaxDigits || scale > MaxDigits {
-		return Number{}, fault.New("decimal.scale", "scale is %d, not %d to %d", scale, -MaxDigits, MaxDigits)
+		return Number{}, fault.New("decimal.scale", "scale is %d; expected %d to %d", scale, -MaxDigits, MaxDigits)
 	}
 	return n.div(Number{decimal.New(1, 0)}, scale, mode)
 }

@@ -54,7 +54,7 @@ func Context(ctx context.Context) error {
 	if err == nil {
 		return nil
 	}
-	return &Error{Code: Deadline, Message: "the call ended before the operation did", cause: err}
+	return &Error{Code: Deadline, Message: "the call ended before the operation finished", cause: err}
 }
 
 // Code gives the code of err, or "" when err is not of this library.

@@ -37,10 +37,10 @@ func syntaxOf(data []byte) error {
 	var raw json.RawMessage
 	err := json.Unmarshal(data, &raw)
 	if se, ok := errors.AsType[*json.SyntaxError](err); ok {
-		return fault.New("json.syntax", "this is not JSON, at byte %d: %s", se.Offset, se.Error()).
+		return fault.New("json.syntax", "invalid JSON at byte %d: %s", se.Offset, se.Error()).
 			With(Of("offset", se.Offset))
 	}
-	return syntax(data, "this is not JSON")
+	return syntax(data, "invalid JSON")
 }
 
 func syntax(data []byte, msg string) error {

@@ -139,7 +139,7 @@ func (e *encoder) number(n json.Number) error {
 func (e *encoder) other(v any) error {
 	raw, err := json.Marshal(v)
 	if err != nil {
-		return fault.New("json.syntax", "the value has no JSON form: %v", err)
+		return fault.New("json.syntax", "the value cannot be encoded as JSON: %v", err)
 	}
 	e.out = append(e.out, raw...)
 	return e.check()

@@ -101,7 +101,7 @@ func (o *Object) UnmarshalJSON(data []byte) error {
 	}
 	got, ok := v.(*Object)
 	if !ok {
-		return syntax(data, "this is not an object")
+		return syntax(data, "expected a JSON object")
 	}
 	*o = *got
 	return nil

@@ -51,7 +51,7 @@ func (r *run) funcs() map[string]any {
 		"html":     escaper(template.HTMLEscapeString),
 		"js":       escaper(template.JSEscapeString),
 		"urlquery": escaper(func(s string) string { return template.URLQueryEscaper(s) }),
-		"call":     func(...any) (string, error) { return "", wrongArg("there is nothing to call") },
+		"call":     func(...any) (string, error) { return "", wrongArg("call is not supported") },
 	}
 }
 
@@ -107,7 +107,7 @@ func (r *run) replace(old, with string, v any) (string, error) {
 		return "", err
 	}
 	if grows := strings.Count(s, old) * (len(with) - len(old)); len(s)+grows > r.limit {
-		return "", tooMuch("a string of the template is larger than allowed")
+		return "", tooMuch("a string in the template exceeds the size limit")
 	}
 	return r.made(strings.ReplaceAll(s, old, with))
 }
@@ -123,7 +123,7 @@ func (r *run) join(sep string, v any) (string, error) {
 			list = append(list, s)
 		}
 	default:
-		return "", wrongArg("join wants a list")
+		return "", wrongArg("join requires a list")
 	}
 	args := make([]any, 0, 2*len(list))
 	for i, item := range list {
@@ -149,7 +149,7 @@ func (r *run) split(sep string, v any) ([]string, error) {
 func (r *run) indent(spaces int, v any) (string, error) {
 	const most = 100
 	if spaces < 0 || spaces > most {
-		return "", wrongArg("indent takes 0 to %d spaces", most)
+		return "", wrongArg("indent requires 0 to %d spaces", most)
 	}
 	pad := strings.Repeat(" ", spaces)
 	s, err := r.replace("\n", "\n"+pad, v)
@@ -190,7 +190,7 @@ func (r *run) date(format string, v any, zone ...string) (string, error) {
 	case int64:
 		at, err = dates.Millis(fmt.Sprint(v), loc)
 	default:
-		return "", wrongArg("date wants a date, as text or milliseconds")
+		return "", wrongArg("date requires a date string or milliseconds")
 	}
 	if err != nil {
 		return "", err
@@ -223,7 +223,7 @@ func (r *run) decimal(places int, v any, marks ...string) (string, error) {
 		}
 		return r.made(s)
 	}
-	return "", wrongArg("decimal takes the mark between thousands and the decimal point, or neither")
+	return "", wrongArg("decimal requires both a thousands separator and a decimal point, or neither")
 }
 
 // verb is what printf knows: short widths and the plain verbs.
@@ -248,7 +248,7 @@ func (r *run) printf(format string, args ...any) (string, error) {
 		}
 		args = args[1:]
 		if b.WriteString(s); b.Len() > r.limit {
-			return "", tooMuch("a string of the template is larger than allowed")
+			return "", tooMuch("a string in the template exceeds the size limit")
 		}
 	}
 	if len(args) > 0 {
@@ -289,5 +289,5 @@ func (r *run) verb(verb string, v any) (string, error) {
 			return text, nil
 		}
 	}
-	return "", wrongArg("printf cannot write %s by %s", fault.Quote(s), fault.Quote(verb))
+	return "", wrongArg("printf cannot format %s with %s", fault.Quote(s), fault.Quote(verb))
 }

@@ -84,7 +84,7 @@ func (r *run) step() (bool, error) { return false, r.spend(1) }
 // enter and leave are asked at the start and the end of every template.
 func (r *run) enter() (bool, error) {
 	if r.depth++; r.depth > maxNesting {
-		return false, tooMuch("templates use one another too deeply")
+		return false, tooMuch("templates are nested too deeply")
 	}
 	const cost = 5
 	return false, r.spend(cost)
@@ -98,7 +98,7 @@ func (r *run) leave() bool {
 // spend counts work and looks at the context.
 func (r *run) spend(steps int) error {
 	if r.left -= steps; r.left < 0 {
-		return tooMuch("the template does more work than allowed")
+		return tooMuch("the template exceeds the execution limit")
 	}
 	return fault.Context(r.ctx)
 }

@@ -121,7 +121,7 @@ var _ io.Writer = (*limited)(nil)
 
 func (l *limited) Write(p []byte) (int, error) {
 	if l.left -= len(p); l.left < 0 {
-		return 0, tooMuch("the output is larger than allowed")
+		return 0, tooMuch("the output exceeds the size limit")
 	}
 	return l.b.Write(p)
 }

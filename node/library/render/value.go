@@ -118,7 +118,7 @@ func (r *run) text(v any) (string, error) {
 	default:
 		raw, err := ordered.Append(nil, v, r.limit)
 		if err != nil {
-			return "", tooMuch("a value is larger than allowed")
+			return "", tooMuch("a value exceeds the size limit")
 		}
 		s = string(raw)
 	}
@@ -128,7 +128,7 @@ func (r *run) text(v any) (string, error) {
 // made checks a string that a function made.
 func (r *run) made(s string) (string, error) {
 	if len(s) > r.limit {
-		return "", tooMuch("a string of the template is larger than allowed")
+		return "", tooMuch("a string in the template exceeds the size limit")
 	}
 	return s, r.spend(len(s) / 64)
 }

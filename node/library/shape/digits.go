@@ -101,9 +101,9 @@ func (w *walk) number(s *Shape, n json.Number, at *place) any {
 	switch {
 	case !numeric || !w.floats:
 	case want&isNumber == 0:
-		w.faults = append(w.faults, Fault{at.pointer(), "has more digits than the service's whole numbers hold; it must be declared as t.int64()"})
+		w.faults = append(w.faults, Fault{at.pointer(), "has too many digits for an integer; the service must declare it as t.int64()"})
 	case whole:
-		w.faults = append(w.faults, Fault{at.pointer(), "has more digits than the service's numbers hold; it must be declared as t.decimal() or t.int64()"})
+		w.faults = append(w.faults, Fault{at.pointer(), "has too many digits for a number; the service must declare it as t.decimal() or t.int64()"})
 	}
 	return n
 }

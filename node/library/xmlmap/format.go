@@ -71,10 +71,10 @@ func rootOf(v any, o FormatOptions) (string, any, error) {
 	}
 	pairs, ok := pairsOf(v)
 	if !ok || len(pairs) != 1 || strings.HasPrefix(pairs[0].key, "@") || strings.HasPrefix(pairs[0].key, "#") {
-		return "", nil, fault.New("xml.value", "the value is not an object with one key, the root element; name the root in the options")
+		return "", nil, fault.New("xml.value", "the value must be an object with a single key, the root element; otherwise set the root in the options")
 	}
 	if list, isList = pairs[0].val.([]any); isList && len(list) != 1 {
-		return "", nil, fault.New("xml.value", "a document has one root element, not %d", len(list))
+		return "", nil, fault.New("xml.value", "a document must have one root element, not %d", len(list))
 	} else if isList {
 		return pairs[0].key, list[0], nil
 	}
@@ -162,7 +162,7 @@ func partsOf(pairs []pair) (parts, error) {
 		}
 	}
 	if p.children != nil && (p.text != "" || len(p.elements) > 0) {
-		return p, errValue("#children stands beside #text or other elements")
+		return p, errValue("#children cannot be combined with #text or other elements")
 	}
 	return p, nil
 }

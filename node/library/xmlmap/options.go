@@ -75,15 +75,15 @@ type ParseOptions struct {
 func (o ParseOptions) check() error {
 	switch {
 	case o.Strip && len(o.Namespaces) > 0:
-		return fault.New("xml.options", "names cannot both lose their prefixes and get chosen ones")
+		return fault.New("xml.options", "prefixes cannot be both stripped and mapped")
 	case len(o.Arrays) > maxArrays:
-		return fault.New("xml.options", "%d arrays are more than %d", len(o.Arrays), maxArrays)
+		return fault.New("xml.options", "arrays has %d entries; the limit is %d", len(o.Arrays), maxArrays)
 	case o.Preserve && len(o.Arrays) > 0:
-		return fault.New("xml.options", "arrays have no meaning when the order is preserved")
+		return fault.New("xml.options", "arrays cannot be used when order is preserved")
 	}
 	for _, a := range o.Arrays {
 		if strings.Trim(a, "/") == "" || len(a) > maxURI {
-			return fault.New("xml.options", "%s is not a name or a path of elements", fault.Quote(a))
+			return fault.New("xml.options", "%s is not an element name or path", fault.Quote(a))
 		}
 	}
 	return checkNamespaces(o.Namespaces)
@@ -110,25 +110,25 @@ type FormatOptions struct {
 
 func (o FormatOptions) check() error {
 	if o.Indent < 0 || o.Indent > 16 {
-		return fault.New("xml.options", "indent is %d, not 0 to 16", o.Indent)
+		return fault.New("xml.options", "indent is %d; expected 0 to 16", o.Indent)
 	}
 	return checkNamespaces(o.Namespaces)
 }
 
 func checkNamespaces(ns map[string]string) error {
 	if len(ns) > maxNamespaces {
-		return fault.New("xml.options", "%d namespaces are more than %d", len(ns), maxNamespaces)
+		return fault.New("xml.options", "namespaces has %d entries; the limit is %d", len(ns), maxNamespaces)
 	}
 	prefixOf := make(map[string]string, len(ns))
 	for _, prefix := range slices.Sorted(maps.Keys(ns)) {
 		uri := ns[prefix]
 		switch other, twice := prefixOf[uri]; {
 		case prefix != "" && (!isName(prefix) || len(prefix) > maxPrefix):
-			return fault.New("xml.options", "%s is not a namespace prefix", fault.Quote(prefix))
+			return fault.New("xml.options", "%s is not a valid namespace prefix", fault.Quote(prefix))
 		case prefix == "xml" || prefix == "xmlns":
 			return fault.New("xml.options", "the namespace prefix %s is reserved", prefix)
 		case uri == "" || uri == xmlURI || len(uri) > maxURI || !isText(uri):
-			return fault.New("xml.options", "%s is not a namespace that prefix %q can have", fault.Quote(uri), prefix)
+			return fault.New("xml.options", "%s is not a valid namespace for prefix %q", fault.Quote(uri), prefix)
 		case twice:
 			return fault.New("xml.options", "prefixes %q and %q have the same namespace", other, prefix)
 		}

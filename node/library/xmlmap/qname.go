@@ -86,7 +86,7 @@ func (w *writer) value(text string) (string, []pair, error) {
 		}
 		if space == "" {
 			if now, _ := w.scope.lookup(""); now != "" {
-				return "", nil, fault.New("xml.namespace", "the value %s has no namespace, which cannot be written where %s is the default one", fault.Quote(word), fault.Quote(now))
+				return "", nil, fault.New("xml.namespace", "the value %s has no namespace and cannot be written where the default namespace is %s", fault.Quote(word), fault.Quote(now))
 			}
 			list[i] = local + size
 			continue

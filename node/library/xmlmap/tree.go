@@ -130,7 +130,7 @@ func (r *reader) end() error {
 	case r.cur != r.doc:
 		return fault.New("xml.syntax", "the document ends inside element %s", fault.Quote(r.cur.name.key))
 	case len(r.doc.kids) == 0:
-		return fault.New("xml.syntax", "the document has no element")
+		return fault.New("xml.syntax", "the document has no root element")
 	}
 	return nil
 }
@@ -241,18 +241,18 @@ func unique[T any, K comparable](list []T, key func(T) K) error {
 
 func twice(key any) error {
 	if name, ok := key.([2]string); ok {
-		return fault.New("xml.syntax", "attribute %s of namespace %s is there twice, by two prefixes", fault.Quote(name[1]), fault.Quote(name[0]))
+		return fault.New("xml.syntax", "attribute %s in namespace %s appears twice with different prefixes", fault.Quote(name[1]), fault.Quote(name[0]))
 	}
-	return fault.New("xml.syntax", "attribute %s is there twice", fault.Quote(fmt.Sprint(key)))
+	return fault.New("xml.syntax", "duplicate attribute %s", fault.Quote(fmt.Sprint(key)))
 }
 
 func (r *reader) close(tok xml.EndElement) error {
 	if r.cur == r.doc {
-		return fault.New("xml.syntax", "</%s> closes no element", fault.Quote(tok.Name.Local))
+		return fault.New("xml.syntax", "unexpected closing tag </%s>", fault.Quote(tok.Name.Local))
 	}
 	last := len(r.raw) - 1
 	if r.raw[last] != tok.Name {
-		return fault.New("xml.syntax", "element %s is closed by another name, %s", fault.Quote(r.cur.name.key), fault.Quote(tok.Name.Local))
+		return fault.New("xml.syntax", "element %s has the mismatched closing tag %s", fault.Quote(r.cur.name.key), fault.Quote(tok.Name.Local))
 	}
 	if err := r.flush(); err != nil {
 		return err
@@ -283,7 +283,7 @@ func (r *reader) chars(text xml.CharData) error {
 		return nil
 	}
 	if !isSpace(string(text)) {
-		return fault.New("xml.syntax", "there is text outside the root element")
+		return fault.New("xml.syntax", "unexpected text outside the root element")
 	}
 	return nil
 }
@@ -308,14 +308,14 @@ func (r *reader) add(n *node) error {
 }
 
 func (r *reader) tooMany() error {
-	return fault.New("xml.limit", "the document has more than %d elements, attributes and texts", r.limit)
+	return fault.New("xml.limit", "the document has more than %d elements, attributes and text nodes", r.limit)
 }
 
 // directive takes a DOCTYPE that only names things and refuses one that defines any:
 // definitions are how entity bombs and file reads come in.
 func (r *reader) directive(text string) error {
 	if !strings.HasPrefix(text, "DOCTYPE") || r.cur != r.doc || len(r.doc.kids) > 0 {
-		return fault.New("xml.syntax", "<!%s does not belong here", fault.Quote(text))
+		return fault.New("xml.syntax", "<!%s is not allowed here", fault.Quote(text))
 	}
 	var quote rune
 	for _, c := range text {
@@ -327,7 +327,7 @@ func (r *reader) directive(text string) error {
 		case c == '"' || c == '\'':
 			quote = c
 		case c == '[':
-			return fault.New("xml.doctype", "a DOCTYPE with definitions is not taken; send the document without it")
+			return fault.New("xml.doctype", "a DOCTYPE with declarations is not allowed; remove it from the document")
 		}
 	}
 	return nil
@@ -335,7 +335,7 @@ func (r *reader) directive(text string) error {
 
 func (r *reader) instruction(pi xml.ProcInst) error {
 	if strings.EqualFold(pi.Target, "xml") && !r.first {
-		return fault.New("xml.syntax", "the XML declaration is not at the start")
+		return fault.New("xml.syntax", "the XML declaration must be at the start of the document")
 	}
 	return nil
 }

@@ -37,7 +37,7 @@ func (w *writer) element(name string, v any) error {
 	for _, item := range list {
 		if _, nested := item.([]any); nested {
 			w.path = append(w.path, name)
-			return errValue("an array inside an array has no XML form")
+			return errValue("nested arrays cannot be encoded as XML")
 		}
 		if err := w.one(name, item); err != nil {
 			return err
@@ -300,10 +300,10 @@ func (w *writer) resolve(key string, attr bool) (string, []pair, error) {
 		prefix, local = "", key
 	}
 	if !isName(local) || prefixed && !isName(prefix) {
-		return "", nil, errValue(fault.Quote(key) + " is not a name in XML")
+		return "", nil, errValue(fault.Quote(key) + " is not a valid XML name")
 	}
 	if _, known := w.scope.lookup(prefix); !known {
-		return "", nil, fault.New("xml.namespace", "the namespace prefix %s is not declared, neither in the options nor as %s",
+		return "", nil, fault.New("xml.namespace", "the namespace prefix %s is not declared in the options or as %s",
 			fault.Quote(prefix), fault.Quote("@xmlns:"+prefix))
 	}
 	if uri, fixed := w.chosen[""]; fixed && !prefixed && !attr {
@@ -324,7 +324,7 @@ func cutSpace(key string) (space, local string, ok bool) {
 // inSpace names something of a given namespace by a prefix in scope, or by a new one.
 func (w *writer) inSpace(space, local string, attr bool) (string, []pair, error) {
 	if !isName(local) {
-		return "", nil, errValue(fault.Quote(local) + " is not a name in XML")
+		return "", nil, errValue(fault.Quote(local) + " is not a valid XML name")
 	}
 	if space == "" && attr {
 		return local, nil, nil
@@ -362,7 +362,7 @@ func (w *writer) escape(s string, attr bool) error {
 		return tooLarge(w.limit)
 	}
 	if !isText(s) {
-		return errValue("the text holds a character that XML does not allow: " + fault.Quote(s))
+		return errValue("the text contains a character that XML does not allow: " + fault.Quote(s))
 	}
 	from := 0
 	for i := range len(s) {

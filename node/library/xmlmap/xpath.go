@@ -77,7 +77,7 @@ func (e *evaluation) spend(steps int) bool {
 		return false
 	}
 	if e.left -= steps; e.left < 0 {
-		e.err = fault.New("xml.limit", "the expression needs more steps than allowed")
+		e.err = fault.New("xml.limit", "the expression exceeds the step limit")
 		return false
 	}
 	const every = 4096
@@ -140,7 +140,7 @@ func (e *evaluation) value(at place, m *mapper) (any, error) {
 		at.n = at.n.kids[0] // the document: its root element
 	}
 	if e.room -= at.n.size(); e.room < 0 {
-		return nil, fault.New("xml.limit", "the expression finds too many nodes")
+		return nil, fault.New("xml.limit", "the expression matches too many nodes")
 	}
 	if !e.spend(1) {
 		return nil, e.err
@@ -158,7 +158,7 @@ func (n *node) size() int {
 
 // wrongExpr is the error of an expression that cannot be read.
 func wrongExpr(text, why string) error {
-	return fault.New("xpath.syntax", "%s is not an expression: %s", fault.Quote(text), why)
+	return fault.New("xpath.syntax", "invalid XPath expression %s: %s", fault.Quote(text), why)
 }
 
 // compile reads an expression; prefixes that ns does not have are refused, unless ns is
@@ -174,7 +174,7 @@ func compile(text string, ns map[string]string) (expr, error) {
 	p := &parser{tokens: tokens, prefixes: ns}
 	x := p.binary(0)
 	if p.err == nil && p.why == "" && p.now().kind != endToken {
-		p.fail("there is " + fault.Quote(p.now().text) + " after its end")
+		p.fail("unexpected " + fault.Quote(p.now().text) + " after the end of the expression")
 	}
 	if p.err != nil {
 		return nil, p.err

@@ -56,7 +56,7 @@ func (e *evaluation) keep(x *route, set nodes) {
 func (e *evaluation) toNodes(v any) nodes {
 	set, ok := v.(nodes)
 	if !ok {
-		e.fail("a step, a union, count() or sum() needs nodes, not a text, number or boolean")
+		e.fail("a step, union, count() or sum() requires a node set, not a string, number or boolean")
 	}
 	return set
 }

@@ -56,7 +56,7 @@ func (p *parser) take(sign string) bool {
 
 func (p *parser) need(sign string) {
 	if !p.take(sign) {
-		p.fail("there is no " + sign + " before " + p.here())
+		p.fail("expected " + sign + " before " + p.here())
 	}
 }
 
@@ -65,7 +65,7 @@ func (p *parser) here() string {
 	if t := p.now(); t.kind != endToken {
 		return fault.Quote(t.text)
 	}
-	return "its end"
+	return "the end"
 }
 
 // levels are the operators from the weakest to the strongest.
@@ -172,7 +172,7 @@ func (p *parser) operand() expr {
 	case t.kind == nameToken:
 		return p.call(t.text)
 	case t.text == "$":
-		p.fail("variables are not offered")
+		p.fail("variables are not supported")
 		return literal{}
 	}
 	x := p.binary(0)
@@ -185,9 +185,9 @@ func (p *parser) call(name string) expr {
 	f, ok := functions()[name]
 	if !ok {
 		if slices.Contains([]string{"matches", "replace", "string-join"}, name) && p.why == "" {
-			p.err = fault.New("xpath.value", "the function %s is not offered", name)
+			p.err = fault.New("xpath.value", "the function %s is not supported", name)
 		}
-		p.fail("there is no function " + fault.Quote(name))
+		p.fail("unknown function " + fault.Quote(name))
 		return literal{}
 	}
 	if name == "position" || name == "last" {
@@ -247,12 +247,12 @@ func (p *parser) step() *step {
 	case p.peek(1) == token{signToken, "::"}:
 		s.axis = p.now().text
 		if p.at += 2; !slices.Contains(axes, s.axis) {
-			p.fail("there is no axis " + fault.Quote(s.axis))
+			p.fail("unknown axis " + fault.Quote(s.axis))
 		}
 	}
 	t := p.now()
 	if t.kind != nameToken {
-		p.fail("there is no name before " + p.here())
+		p.fail("expected a name before " + p.here())
 		return s
 	}
 	p.at++
@@ -280,7 +280,7 @@ func (p *parser) name(s *step, text string) {
 		prefix, local = "", text
 	}
 	if _, known := p.prefixes[prefix]; prefixed && !known && len(p.prefixes) > 0 && prefix != "xml" {
-		p.fail("the namespaces have no prefix " + fault.Quote(prefix))
+		p.fail("undeclared namespace prefix " + fault.Quote(prefix))
 	}
 	s.prefix, s.local = prefix, local
 }

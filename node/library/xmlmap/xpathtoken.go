@@ -37,7 +37,7 @@ func tokensOf(text string) (list []token, why string) {
 		case c == '"' || c == '\'':
 			end := strings.IndexByte(text[1:], c)
 			if end < 0 {
-				return nil, "a text is not closed"
+				return nil, "unterminated string"
 			}
 			list, text = append(list, token{textToken, text[1 : 1+end]}), text[end+2:]
 			continue
@@ -51,7 +51,7 @@ func tokensOf(text string) (list []token, why string) {
 			i := slices.IndexFunc(signs, func(s string) bool { return strings.HasPrefix(text, s) })
 			if i < 0 {
 				r, _ := utf8.DecodeRuneInString(text)
-				return nil, "it has the character " + string(r)
+				return nil, "unexpected character " + string(r)
 			}
 			size = len(signs[i])
 		}

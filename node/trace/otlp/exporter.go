@@ -51,7 +51,7 @@ const (
 // New returns an exporter that tells nobody yet.
 func New(cfg Config) (*Exporter, error) {
 	if cfg.Tracer == nil || cfg.Open == nil {
-		return nil, errors.New("otlp config: the tracer and what opens secrets are needed")
+		return nil, errors.New("otlp config: a tracer and a secret opener are required")
 	}
 	if cfg.After == nil {
 		cfg.After = time.After
@@ -59,7 +59,7 @@ func New(cfg Config) (*Exporter, error) {
 	x := &Exporter{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "traces"), queue: newQueue()}
 	x.spans = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "signalbox_trace_spans_total",
-		Help: "Spans for the collector of traces by what became of them: sent, refused (by the collector) or lost (it was away or too slow).",
+		Help: "Trace spans by export outcome: sent, refused (by the collector) or lost (the collector was unavailable or too slow).",
 	}, []string{"outcome"})
 	for _, outcome := range []string{sent, refused, lost} {
 		x.spans.WithLabelValues(outcome)
@@ -136,5 +136,5 @@ func (x *Exporter) Problems() []odb.Problem {
 	if t == nil || x.trouble == "" {
 		return nil
 	}
-	return []odb.Problem{{Kind: "monitoring", Name: t.name, Reason: "the collector takes no traces since " + x.since.UTC().Format(time.RFC3339) + ": " + x.trouble}}
+	return []odb.Problem{{Kind: "monitoring", Name: t.name, Reason: "the collector has not accepted traces since " + x.since.UTC().Format(time.RFC3339) + ": " + x.trouble}}
 }

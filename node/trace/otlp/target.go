@@ -111,12 +111,12 @@ func (t *target) call(ctx context.Context, body []byte) answer {
 	case http.StatusOK, http.StatusAccepted, http.StatusNoContent:
 		return read(kind, text)
 	case http.StatusTooManyRequests, http.StatusBadGateway, http.StatusServiceUnavailable, http.StatusGatewayTimeout:
-		return answer{trouble: "it answers " + res.Status + t.reason(kind, text), again: true, after: pauseOf(res.Header.Get("Retry-After"))}
+		return answer{trouble: "it responded with " + res.Status + t.reason(kind, text), again: true, after: pauseOf(res.Header.Get("Retry-After"))}
 	}
 	if err != nil {
-		return answer{trouble: "its answer broke off: " + err.Error(), again: true}
+		return answer{trouble: "its response was interrupted: " + err.Error(), again: true}
 	}
-	return answer{trouble: "it refuses them with " + res.Status + t.reason(kind, text), refused: all}
+	return answer{trouble: "it rejected them with " + res.Status + t.reason(kind, text), refused: all}
 }
 
 // all is more spans than there are in a call.
@@ -126,7 +126,7 @@ const all = mostWaiting
 // refuses and why.
 func read(kind string, text []byte) answer {
 	if kind != "" && !strings.HasPrefix(kind, "application/") && len(text) > 0 {
-		return answer{trouble: fmt.Sprintf("what answers there is no collector: it sends %s", kind), refused: all}
+		return answer{trouble: fmt.Sprintf("the endpoint is not an OTLP collector: it returned %s", kind), refused: all}
 	}
 	if !strings.HasPrefix(kind, "application/x-protobuf") {
 		return answer{}
@@ -137,7 +137,7 @@ func read(kind string, text []byte) answer {
 	if n == 0 {
 		return answer{}
 	}
-	return answer{trouble: fmt.Sprintf("it refuses %d spans: %s", n, reason), refused: int(min(n, all))} //nolint:gosec // it is small
+	return answer{trouble: fmt.Sprintf("it rejected %d spans: %s", n, reason), refused: int(min(n, all))} //nolint:gosec // it is small
 }
 
 // pauseOf reads how long a collector wants to be left alone: seconds, or a date.

@@ -6,7 +6,7 @@ import { service, t } from "@signalbox/sdk";
  */
 export const whoami = service({
   name: "demo.whoami",
-  doc: "Tells who called and by which credential.",
+  doc: "Returns the caller's identity and the credential used.",
   output: t.object({ user: t.nullable(t.string()), security: t.nullable(t.string()) }),
 
   handle(ctx) {

@@ -48,7 +48,7 @@ export const open = (answer: string): unknown => (answer.startsWith(faultMark) ?
 
 /** Runs an operation in the node and returns the text for `open`. */
 export const nodeText = (op: string, args: unknown): string => {
-  if (bridge === undefined) throw new Error("this code runs outside of Signalbox: use `signalbox test`, or a fake for " + op);
+  if (bridge === undefined) throw new Error("this code is running outside Signalbox: use `signalbox test`, or a fake for " + op);
   return bridge(op, JSON.stringify(args) ?? "null");
 };
 

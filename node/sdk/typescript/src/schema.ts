@@ -114,7 +114,7 @@ function make<T, G = T>(json: Record<string, unknown>, options?: Described): Sch
 
 function source(pattern: string | RegExp): string {
   if (typeof pattern === "string") return pattern;
-  if (pattern.flags.replace(/[uv]/, "") !== "") throw new TypeError(`the pattern ${String(pattern)} has flags: JSON Schema knows none`);
+  if (pattern.flags.replace(/[uv]/, "") !== "") throw new TypeError(`the pattern ${String(pattern)} has flags, which JSON Schema does not support`);
   return pattern.source;
 }
 

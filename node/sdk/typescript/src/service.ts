@@ -54,15 +54,15 @@ export function placeOf(s: Service): string {
 const namePattern = /^[\p{L}\p{N}][\p{L}\p{N}\p{M} ._\-:()@+]*$/u;
 
 function check(def: Definition<AnySchema, AnySchema>): void {
-  if (typeof def !== "object" || def === null) throw new TypeError("service(): an object with name and handle is needed");
+  if (typeof def !== "object" || def === null) throw new TypeError("service(): expected an object with name and handle");
   if (typeof def.name !== "string" || def.name === "") throw new TypeError("service(): the name is missing");
   if (!namePattern.test(def.name) || def.name.length > 150 || def.name !== def.name.normalize("NFC").trim()) {
-    throw new TypeError(`service(): the name ${JSON.stringify(def.name)} is not valid: a name has up to 150 letters, digits, blanks and any of ._-:()@+, and starts with a letter or a digit`);
+    throw new TypeError(`service(): the name ${JSON.stringify(def.name)} is invalid: use up to 150 letters, digits, spaces and ._-:()@+, starting with a letter or digit`);
   }
   const where = `service ${def.name}: `;
   if (typeof def.handle !== "function") throw new TypeError(where + "handle is not a function");
-  if (def.doc !== undefined && typeof def.doc !== "string") throw new TypeError(where + "doc is not a text");
-  if (def.timeout !== undefined && typeof def.timeout !== "string") throw new TypeError(where + 'timeout is not a text such as "2s"');
+  if (def.doc !== undefined && typeof def.doc !== "string") throw new TypeError(where + "doc must be a string");
+  if (def.timeout !== undefined && typeof def.timeout !== "string") throw new TypeError(where + 'timeout must be a string such as "2s"');
   for (const side of ["input", "output"] as const) {
     const schema = def[side];
     if (schema !== undefined && (typeof schema.json !== "object" || schema.json === null)) {

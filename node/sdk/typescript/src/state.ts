@@ -256,7 +256,7 @@ export function once(host: Host, key: string, work: () => unknown, options?: Onc
   const end = (outcome: object): void => { host("once.end", { id: begun.id, keep: options?.keep, ...outcome }); };
   const done = (result: unknown): unknown => {
     try {
-      end({ value: storable(result, `the result of the work ${key}, which is done,`) ?? null });
+      end({ value: storable(result, `the result of the completed operation ${key}`) ?? null });
       return result;
     } catch (error) {
       try {

@@ -56,7 +56,7 @@ export interface DraftLine {
 const maxLines = 200;
 const currencyCode = /^[A-Z]{3}$/;
 const words = /^[^\p{Cc}]{1,200}$/u;
-const aText = "a text of at most 200 characters";
+const aText = "a string of at most 200 characters";
 const amount = /^(0|[1-9]\d{0,8})(\.\d{1,6})?$/;
 const moreThanZero = /^(?=.*[1-9])(0|[1-9]\d{0,8})(\.\d{1,6})?$/;
 
@@ -79,7 +79,7 @@ export function check(draft: Draft): Order {
     lines: draft.lines.items().slice(0, maxLines).map((at) => checkLine(draft.line(at), currency, faults)),
   };
   const count = draft.lines.items().length;
-  if (count < 1 || count > maxLines) faults.add(draft.lines, `has ${count} lines; 1 to ${maxLines} are needed`);
+  if (count < 1 || count > maxLines) faults.add(draft.lines, `has ${count} lines; expected 1 to ${maxLines}`);
   faults.refuse("the order");
   return { ...order, total: decimal.sum(order.lines.map((l) => l.total)) };
 }
@@ -94,11 +94,11 @@ function checkLine(draft: DraftLine, currency: string, faults: Faults): Line {
   };
   if (draft.currency && currency !== "" && line.price !== "") {
     const stated = faults.text(draft.currency, currencyCode, currency);
-    if (stated !== "" && stated !== currency) faults.add(draft.currency, `is ${stated}; ${currency} is needed, as in the whole order`);
+    if (stated !== "" && stated !== currency) faults.add(draft.currency, `is ${stated}; expected ${currency}, the currency of the order`);
   }
   if (draft.per?.value !== undefined) {
     const pieces = faults.text(draft.per, moreThanZero, "1");
-    if (pieces !== "" && !decimal.equal(pieces, "1")) faults.add(draft.per, `is ${pieces}; prices for one piece are needed`);
+    if (pieces !== "" && !decimal.equal(pieces, "1")) faults.add(draft.per, `is ${pieces}; prices must be per unit`);
   }
   if (line.quantity === "" || line.price === "") return { ...line, total: "" };
   const total = decimal.round(decimal.mul(line.quantity, line.price), 2, "half_up");

@@ -28,9 +28,9 @@ export function book(ctx: Ctx, order: Order): Shipment {
   if (answer.ok) return { id: answer.json.shipment_id, eta: answer.json.eta };
   ctx.log.warn("the partner did not book a shipment", { order: order.number, status: answer.status, answer: answer.json });
   if (answer.status >= 500) {
-    throw new ServiceError("orders.partner_failed", "the partner cannot take orders now; nothing was stored, send the order again later", 503);
+    throw new ServiceError("orders.partner_failed", "the partner is unavailable; nothing was stored, so retry the order later", 503);
   }
-  throw new ServiceError("orders.partner_refused", "the partner refused the order; nothing was stored", 502);
+  throw new ServiceError("orders.partner_refused", "the partner rejected the order; nothing was stored", 502);
 }
 
 /** The partner's word on a shipment. When it cannot be had, the order is shown without it. */

@@ -11,7 +11,7 @@ export function readOrder(body: unknown, contentType = ""): Order {
   if (ubl.value !== undefined) return check(fromUBL(ubl));
   if (/\bxml\b/.test(contentType)) {
     throw new ServiceError("invalid_input", "the document is not an order", 400,
-      [{ pointer: "", message: `the root element Order of the namespace ${namespace} is needed` }]);
+      [{ pointer: "", message: `expected the root element Order in the namespace ${namespace}` }]);
   }
   return check(fromJSON(doc));
 }

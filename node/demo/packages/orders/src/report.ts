@@ -7,7 +7,7 @@ import { decimal, service, ServiceError, t } from "@signalbox/sdk";
  */
 export const report = service({
   name: "orders.report",
-  doc: "Writes down how many orders there are; a job calls it.",
+  doc: "Records the number of orders. Called by a job.",
   output: t.object({ orders: t.int(), total_eur: t.decimal() }),
 
   handle(ctx) {

@@ -27,7 +27,7 @@ const OrderView = t.object({
  */
 export const create = service({
   name: "orders.create",
-  doc: "Takes an order (UBL 2.1 or JSON), prices it in euro, has the partner ship it and stores it.",
+  doc: "Accepts an order (UBL 2.1 or JSON), prices it in euros, books its shipment and stores it.",
   output: OrderView,
   timeout: "20s",
 
@@ -51,7 +51,7 @@ export const create = service({
 
     function again(row: Row) {
       if (row.fingerprint !== print) {
-        throw new ServiceError("orders.number_taken", `there is another order with the number ${row.id}`, 409);
+        throw new ServiceError("orders.number_taken", `a different order already has the number ${row.id}`, 409);
       }
       ctx.respond({ status: 200, headers: { Location: locationOf(row.id) } });
       return view(row, linesOf(ctx, row.id));
@@ -61,13 +61,13 @@ export const create = service({
 
 export const get = service({
   name: "orders.get",
-  doc: "Shows an order and what the partner says of its shipment.",
+  doc: "Returns an order and its shipment status from the partner.",
   input: t.object({ id: t.string() }),
   output: OrderView,
 
   handle(ctx, { id }) {
     const row = find(ctx, id);
-    if (!row) throw new ServiceError("orders.not_found", "there is no such order", 404);
+    if (!row) throw new ServiceError("orders.not_found", "order not found", 404);
     const order = view(row, linesOf(ctx, id));
     return { ...order, shipment: { ...order.shipment, status: statusOf(ctx, order.shipment.id) } };
   },

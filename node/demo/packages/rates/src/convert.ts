@@ -28,7 +28,7 @@ export const convert = service({
     if (!fromRate || !toRate) {
       const unknown = [...new Set([from, to])].filter((currency) => !perEuro(currency));
       throw new ServiceError("rates.unknown_currency",
-        `there is no reference rate of ${unknown.join(" and ")} for ${date}`, 422, { currencies: unknown, date });
+        `there is no reference rate for ${unknown.join(" and ")} on ${date}`, 422, { currencies: unknown, date });
     }
     return {
       from, to, amount, date,

@@ -7,7 +7,7 @@ const Rate = t.object({
   "@currency": Currency,
   "@rate": t.string({
     pattern: /^([1-9][0-9]*(\.[0-9]+)?|0\.[0-9]*[1-9][0-9]*)$/, maxLength: 20,
-    doc: "How much of the currency one euro is; more than 0",
+    doc: "Units of the currency per euro; greater than 0",
   }),
 });
 

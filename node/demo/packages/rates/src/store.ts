@@ -7,7 +7,7 @@ import { Document } from "./document";
  */
 export const store = service({
   name: "rates.store",
-  doc: "Stores the European Central Bank's reference rates of a day.",
+  doc: "Stores the European Central Bank's reference rates for one day.",
   input: Document,
   output: t.object({ date: t.date(), stored: t.int() }),
 
@@ -33,12 +33,12 @@ function refuseRepeats(currencies: string[]): void {
   const faults = currencies
     .map((currency, i) => ({
       pointer: `/gesmes:Envelope/Cube/Cube/Cube/${i}/@currency`,
-      message: `is ${currency} again; one rate a currency is needed`,
+      message: `repeats ${currency}; expected one rate per currency`,
       again: currencies.indexOf(currency) < i,
     }))
     .filter((fault) => fault.again)
     .map(({ pointer, message }) => ({ pointer, message }));
   if (faults.length > 0) {
-    throw new ServiceError("invalid_input", "a currency is in the document more than once", 400, faults);
+    throw new ServiceError("invalid_input", "a currency appears more than once in the document", 400, faults);
   }
 }

@@ -2,7 +2,7 @@ import { date, service, t } from "@signalbox/sdk";
 
 export const tidy = service({
   name: "rates.tidy",
-  doc: "Removes rates that are older than so many days, but never the newest; a job calls it.",
+  doc: "Deletes rates older than the given number of days, except the latest. Called by a job.",
   input: t.object({ days: t.int({ minimum: 1 }) }),
   output: t.object({ removed: t.int() }),
 

@@ -85,13 +85,13 @@ function settle(value: any): any {
   let outcome: { value?: unknown; error?: unknown; failed: boolean } | undefined;
   value.then((v: unknown) => { outcome = { value: v, failed: false }; }, (error: unknown) => { outcome = { error, failed: true }; });
   nodeHost("test.drain", {});
-  if (outcome === undefined) throw new Error("the handler's promise is never settled");
+  if (outcome === undefined) throw new Error("the handler's promise never settles");
   if (outcome.failed) throw outcome.error;
   return outcome.value;
 }
 
 function missing(what: string, how: string): never {
-  throw new Error(`the fake context knows nothing of ${what}: fakeCtx({ ${how} })`);
+  throw new Error(`the context has no fake for ${what}; add one with fakeCtx({ ${how} })`);
 }
 
 const emptyRequest: HttpInfo = { method: "GET", path: "/", pattern: "/", params: {}, query: {}, queryAll: {}, headers: {}, remote: "127.0.0.1" };
@@ -149,7 +149,7 @@ function sqlFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
   };
   const rows = (a: { connection: string; sql: string; params?: SqlParams }): Row[] => {
     const found = sql(a);
-    if (!Array.isArray(found)) throw new Error(`the fake of the SQL connection ${a.connection} must answer rows for a query`);
+    if (!Array.isArray(found)) throw new Error(`the fake for the SQL connection ${a.connection} must return rows for a query`);
     return copy(found);
   };
   const changed = (a: { connection: string; sql: string; params?: SqlParams }): unknown => {

@@ -21,7 +21,7 @@ interface Entry {
 const refuse = (status: number, code: string, message: string): never => { throw new ServiceError(code, message, status); };
 
 /** A value as it is kept: its JSON. */
-const text = (value: unknown): string => JSON.stringify(value) ?? refuse(500, "invalid_arguments", "the value is missing or undefined; null is a value");
+const text = (value: unknown): string => JSON.stringify(value) ?? refuse(500, "invalid_arguments", "the value is missing or undefined; use null to store an empty value");
 
 const found = (value: string | undefined): object => (value === undefined ? { found: false } : { found: true, value: parseExact(value) });
 
@@ -36,7 +36,7 @@ const units: { [unit: string]: number } = { ns: 1e-6, us: 1e-3, "µs": 1e-3, ms:
 
 /** The milliseconds of a length of time such as "1h30m". */
 function span(given: string): number {
-  if (!/^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(given) && given !== "0") refuse(500, "invalid_arguments", `${given} is not a duration; write for example 250ms, 2s or 1h30m`);
+  if (!/^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(given) && given !== "0") refuse(500, "invalid_arguments", `${given} is not a duration; expected a value such as 250ms, 2s or 1h30m`);
   let sum = 0;
   for (const [, n, unit] of given.matchAll(/([\d.]+)([a-zµ]+)/g)) sum += Number(n) * units[unit!]!;
   return sum;
@@ -73,7 +73,7 @@ const isInt64 = (digits: string): boolean => /^-?\d+$/.test(digits) && BigInt.as
 function add(key: string, value: string, by: unknown): bigint {
   if (!isInt64(text(by))) refuse(500, "invalid_arguments", `increment ${key}: ${text(by)} is not a 64-bit integer`);
   const sum = isInt64(value) ? String(BigInt(value) + BigInt(text(by))) : "";
-  return isInt64(sum) ? BigInt(sum) : refuse(500, "kv.number", `count up ${key}: only a whole number of at most 64 bits can be counted up`);
+  return isInt64(sum) ? BigInt(sum) : refuse(500, "kv.number", `increment ${key}: the value and the result must be 64-bit integers`);
 }
 
 const sized = (n: bigint): number | bigint => (Number.isSafeInteger(Number(n)) ? Number(n) : n);
@@ -103,7 +103,7 @@ class Entries {
       return empty;
     }
     if (typeof e.value !== typeof empty || Array.isArray(e.value) !== Array.isArray(empty)) {
-      refuse(500, "kv.type", `${key}: something of another type is there; a key has either a value, a list or a hash`);
+      refuse(500, "kv.type", `${key}: the key holds a different type; a key is either a value, a list or a hash`);
     }
     return e.value as T;
   }
@@ -128,7 +128,7 @@ function valueOps(all: Entries): { [op: string]: (args: Args) => unknown } {
     "kv.get": ({ key }) => found(value(key)),
     "kv.set": ({ key, value: next, expires, absent, was, keep_expiry }) => {
       const entry = { value: stored(next), ...until(expires) };
-      if (absent === true && was !== undefined) refuse(500, "invalid_arguments", `set ${key}: absent and was exclude each other`);
+      if (absent === true && was !== undefined) refuse(500, "invalid_arguments", `set ${key}: absent and was are mutually exclusive`);
       const now = was === undefined ? undefined : value(key);
       if (absent === true && all.entry(key) !== undefined) return false;
       if (was !== undefined && (now === undefined || canonical(parseExact(now)) !== canonical(was))) return false;
@@ -222,15 +222,15 @@ function cacheOps(): { [op: string]: (args: Args) => unknown } {
 /** Translates by the tables that the test gives. */
 function translate(tables: { [name: string]: string } | undefined, a: Args): unknown {
   const table = tables?.[a.dictionary];
-  if (table === undefined) return refuse(500, "dictionary.not_found", `there is no dictionary "${a.dictionary}": fakeCtx({ dictionaries: { "${a.dictionary}": "…" } })`);
+  if (table === undefined) return refuse(500, "dictionary.not_found", `dictionary "${a.dictionary}" not found; add it with fakeCtx({ dictionaries: { "${a.dictionary}": "…" } })`);
   const [systems = [], ...rows] = csv.rows(table).map((row) => row.map((code) => code.trim()));
   const [from, to] = [a.from, a.to].map((name: string) => {
     const i = systems.indexOf(name);
-    return i >= 0 ? i : refuse(500, "dictionary.system", `the dictionary ${a.dictionary} has no system "${name}"; it has ${systems.join(", ")}`);
+    return i >= 0 ? i : refuse(500, "dictionary.system", `the dictionary ${a.dictionary} has no system "${name}"; its systems are ${systems.join(", ")}`);
   }) as [number, number];
   const line = rows.find((row) => row[from] === a.code.trim() && row[to] !== "");
   if (line !== undefined) return line[to];
-  return a.default === undefined ? refuse(422, "dictionary.code", `the dictionary ${a.dictionary} has no code of ${a.to} for "${a.code}" of ${a.from}`) : a.default;
+  return a.default === undefined ? refuse(422, "dictionary.code", `the dictionary ${a.dictionary} has no ${a.to} code for "${a.code}" in ${a.from}`) : a.default;
 }
 
 /** Counts the operations of a test that may have changed another system. */
@@ -257,7 +257,7 @@ function holderOps(effects: Effects): { [op: string]: (args: Args) => unknown } 
   const works = new Map<string, Work>();
   return {
     "lock.take": ({ name }) => {
-      if ([...held.values()].includes(name)) refuse(500, "lock.own", `the lock ${name} is held by this call already, or by one that it belongs to`);
+      if ([...held.values()].includes(name)) refuse(500, "lock.own", `the lock ${name} is already held by this call or a parent call`);
       held.set(++last, name);
       return { id: last, fence: last };
     },
@@ -267,9 +267,9 @@ function holderOps(effects: Effects): { [op: string]: (args: Args) => unknown } 
       until(keep);
       const before = works.get(key);
       if (before?.value !== undefined) return found(before.value);
-      if (before?.state === "done") refuse(409, "once.no_answer", `the work ${key} was done; its result was not stored, because it was too large or not valid as JSON`);
-      if (before?.state === "lost" && lost !== "again") refuse(409, "once.lost", `the work ${key} was begun and did not come to its end: nobody knows whether it was done`);
-      if (before?.state === "begun") refuse(500, "once.own", `the work ${key} is being done by this call itself, or by one that it belongs to`);
+      if (before?.state === "done") refuse(409, "once.no_answer", `the operation ${key} completed; its result was not stored because it was too large or not valid JSON`);
+      if (before?.state === "lost" && lost !== "again") refuse(409, "once.lost", `the operation ${key} was interrupted, so its outcome is unknown`);
+      if (before?.state === "begun") refuse(500, "once.own", `the operation ${key} is already running in this call or a parent call`);
       effects.watched = true;
       works.set(key, { id: ++last, before: effects.seen, repeated: before !== undefined, state: "begun" });
       return { found: false, id: last };
