@@ -256,9 +256,9 @@ func inspectedBy(t *testing.T, n *nodetest.Node, file string, revision int64) {
 		content    []byte
 		want       string
 	}{
-		"another passphrase": {phrase + "x", content, "the passphrase does not open it"},
+		"another passphrase": {phrase + "x", content, "the passphrase is incorrect"},
 		"cut":                {phrase, content[:len(content)-100], "damaged"},
-		"no backup":          {phrase, []byte(strings.Repeat("nothing\n", 100)), "it is no backup"},
+		"no backup":          {phrase, []byte(strings.Repeat("nothing\n", 100)), "it is not a Signalbox backup"},
 	} {
 		_, err := n.API.InspectBackup(t.Context(), bad.passphrase, bytes.NewReader(bad.content))
 		if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnprocessableEntity || !strings.Contains(p.Detail, bad.want) {
@@ -419,7 +419,7 @@ func TestRestoreRefuses(t *testing.T) {
 		}, `"odb"`},
 		"bad setting": {func(_ *backup.Manifest, p map[string][]byte) {
 			p["settings"] = []byte(`{"cluster":"acme","settings":{"service_vms":"-1"}}`)
-		}, "a whole number from 1"},
+		}, "an integer from 1"},
 	} {
 		m, p := manifest, map[string][]byte{}
 		m.Names = append([]string(nil), manifest.Names...)
@@ -430,11 +430,11 @@ func TestRestoreRefuses(t *testing.T) {
 		}
 	}
 	busy := map[string]string{"traffic": "nonsense"}
-	if err := tryRestore(t, whole, phrase, busy); err == nil || !strings.Contains(err.Error(), "settings are not good") {
+	if err := tryRestore(t, whole, phrase, busy); err == nil || !strings.Contains(err.Error(), "invalid settings") {
 		t.Errorf("bad settings: %v", err)
 	}
 	err = restoreInto(t, whole, phrase, n.Dir, nil)
-	if err == nil || !strings.Contains(err.Error(), "there is a node in it already") {
+	if err == nil || !strings.Contains(err.Error(), "already contains a node") {
 		t.Errorf("into a folder with a node: %v", err)
 	}
 	half := t.TempDir()
@@ -564,7 +564,7 @@ func TestRestoreKilled(t *testing.T) {
 		if begun() {
 			killed++
 			err := bootstrap.Init(t.Context(), bootstrap.Config{Dir: dir})
-			if err == nil || !strings.Contains(err.Error(), "restore was interrupted") {
+			if err == nil || !strings.Contains(err.Error(), "contains an interrupted restore") {
 				t.Errorf("init into a half-restored folder: %v", err)
 			}
 		}
@@ -629,7 +629,7 @@ func TestRestoreGoesOn(t *testing.T) {
 	}
 	// And as if just after the ODB was filled, before that was noted.
 	killed(false)
-	if _, err := recovery.Restore(t.Context(), cfg); odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), "may have filled it") {
+	if _, err := recovery.Restore(t.Context(), cfg); odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), "may have written to this database") {
 		t.Errorf("into a database that an interrupted restore has filled: %v", err)
 	}
 }

@@ -147,7 +147,7 @@ func TestCopyODBLive(t *testing.T) {
 	n.Apply(helloChannel)
 	moveODB(t, n, "sqlite", "sqlite:second.sqlite", "a")
 	settings, err := os.ReadFile(filepath.Join(o.Dir, "node.toml"))
-	if err != nil || !strings.Contains(string(settings), "\nodb = \"sqlite:"+filepath.Join(o.Dir, "second.sqlite")+"\"\n") || !strings.Contains(string(settings), "# Where the operational") {
+	if err != nil || !strings.Contains(string(settings), "\nodb = \"sqlite:"+filepath.Join(o.Dir, "second.sqlite")+"\"\n") || !strings.Contains(string(settings), "# Location of the operational") {
 		t.Errorf("the settings are %s, %v", settings, err)
 	}
 	before := export(t, n)
@@ -155,7 +155,7 @@ func TestCopyODBLive(t *testing.T) {
 		dsn, want string
 		status    int
 	}{
-		"where it is":  {"sqlite:second.sqlite", "where the ODB is", http.StatusUnprocessableEntity},
+		"where it is":  {"sqlite:second.sqlite", "already at this location", http.StatusUnprocessableEntity},
 		"not empty":    {"sqlite:odb.sqlite", "an ODB in it already", http.StatusConflict},
 		"no DSN":       {"nonsense", "not a DSN", http.StatusUnprocessableEntity},
 		"not there":    {"postgres://me:planted-secret@127.0.0.1:1/x", "cannot be opened", http.StatusUnprocessableEntity},

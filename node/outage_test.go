@@ -116,7 +116,7 @@ func TestStartWithoutODB(t *testing.T) {
 
 	n = nodetest.Start(t, o)
 	greet(t, n)
-	if want := fmt.Sprintf("the ODB is away; serving revision %d of 20", revision); !strings.HasPrefix(n.Node.Info().Notice, want) {
+	if want := fmt.Sprintf("the ODB is unavailable; serving revision %d of 20", revision); !strings.HasPrefix(n.Node.Info().Notice, want) {
 		t.Errorf("notice %q, want %q …", n.Node.Info().Notice, want)
 	}
 	if got := status(t, n); got.ODB.State != "down" || got.ODB.Error == "" || got.ODB.Since.IsZero() || got.Level || got.Revision != revision {

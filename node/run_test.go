@@ -15,7 +15,7 @@ func TestWrongCertificateBeginsNothing(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(t.TempDir(), "node")
 	_, err := nodetest.TryStart(t, nodetest.Options{Dir: dir, Settings: map[string]string{"traffic_tls_cert": "none.pem", "traffic_tls_key": "none.key"}})
-	if err == nil || !strings.Contains(err.Error(), "certificate of the traffic port") {
+	if err == nil || !strings.Contains(err.Error(), "traffic port certificate") {
 		t.Fatalf("it ended with %v", err)
 	}
 	cfg, _, err := config.Load(dir, nil, nil)

@@ -144,7 +144,7 @@ func (n *Node) notice() string {
 	if err == nil || n.lastGood == nil || n.rec.Snapshot().Revision() == 0 {
 		return ""
 	}
-	state := "away"
+	state := "unavailable"
 	if odblink.IsBehind(err) {
 		state = "behind"
 	}

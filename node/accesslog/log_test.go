@@ -127,7 +127,7 @@ func TestLeftOut(t *testing.T) {
 		t.Errorf("%d records, and the first of the second second says %v", len(all), all[min(len(all)-1, failedASecond)])
 	}
 	want := `
-# HELP signalbox_access_log_records_total Requests by what became of their record in the log: written, sampled (left out by the settings) or dropped (too many in one second).
+# HELP signalbox_access_log_records_total Requests by access log outcome: written, sampled (omitted by the sampling settings) or dropped (too many in one second).
 # TYPE signalbox_access_log_records_total counter
 signalbox_access_log_records_total{outcome="dropped"} 40
 signalbox_access_log_records_total{outcome="sampled"} 0

@@ -281,7 +281,7 @@ func lostEntries(t *testing.T, entries []odb.AuditEntry) int {
 			continue
 		}
 		var n int
-		if _, err := fmt.Sscanf(e.Detail, "%d entries lost: the spool was full or not readable", &n); err != nil || e.Outcome != odb.AuditFailed {
+		if _, err := fmt.Sscanf(e.Detail, "%d entries lost: the spool was full or unreadable", &n); err != nil || e.Outcome != odb.AuditFailed {
 			t.Fatalf("an entry is %+v, %v", e, err)
 		}
 		sum += n
@@ -453,9 +453,9 @@ func TestFlood(t *testing.T) {
 			t.Errorf("the summary is %+v", e)
 		}
 	}
-	const from = " more refused attempts within a minute from 2026-11-23T12:00:00Z"
+	const from = " more rejected attempts in the minute from 2026-11-23T12:00:00Z"
 	want := []string{
-		" 202" + from + ", of addresses beyond the first 100: me 202",
+		" 202" + from + ", from addresses beyond the first 100: me 202",
 		"10.0.0.1 57" + from + ": others 13, signIn 37, x0 1, x1 1, x2 1, x3 1, x4 1, x5 1, x6 1",
 		"10.0.0.2 1" + from + ": me 1",
 	}

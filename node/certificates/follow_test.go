@@ -96,7 +96,7 @@ func TestFolder(t *testing.T) {
 	ca, _ := authority(t)
 	dir := t.TempDir()
 	one, two := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"a.example"}}), testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"b.example"}})
-	if _, err := New(Config{Folder: dir}); err == nil || !strings.Contains(err.Error(), "no certificate with its key in "+dir) {
+	if _, err := New(Config{Folder: dir}); err == nil || !strings.Contains(err.Error(), "no certificate with a matching key was found in "+dir) {
 		t.Errorf("an empty folder: %v", err)
 	}
 	if _, err := New(Config{Folder: filepath.Join(dir, "none")}); err == nil || !strings.Contains(err.Error(), "no such file") {
@@ -109,7 +109,7 @@ func TestFolder(t *testing.T) {
 	key := write(t, filepath.Join(dir, "b", "key.pem"), two.PKCS)
 	testkit.Eventually(t, "a key without a certificate is told", func() bool {
 		found := m.Problems()
-		return len(found) == 1 && strings.Contains(found[0].Reason, "key.pem: the private key has no certificate there")
+		return len(found) == 1 && strings.Contains(found[0].Reason, "key.pem: no certificate matches the private key")
 	})
 	write(t, filepath.Join(dir, "b", "cert.pem"), two.Cert)
 	testkit.Eventually(t, "the second is in force", func() bool { return gets(t, m, "b.example", one, two) == 1 && len(m.Problems()) == 0 })

@@ -156,15 +156,15 @@ func TestServiceErrors(t *testing.T) {
 		"ownserver": {500, "order.odd", "said on purpose", ""},
 		"inner":     {500, "internal", "", ""},
 		"sql":       {500, "sql_failed", "", ""},
-		"out":       {502, "outgoing_failed", "another system failed", ""},
-		"down":      {503, "outgoing_down", "another system is down; try again later", "5"},
-		"busy":      {503, "service_busy", "the service has as many calls as it may; try again", "1"},
+		"out":       {502, "outgoing_failed", "a remote system failed", ""},
+		"down":      {503, "outgoing_down", "a remote system is unavailable; try again later", "5"},
+		"busy":      {503, "service_busy", "the service has reached its concurrency limit; try again", "1"},
 		"details":   {400, "x", "m", ""},
 		"odd":       {500, "x", "m", ""},
 		"nested":    {500, "internal", "", ""},
 		"host":      {500, "xml.syntax", "", ""},
 		"broken":    {500, "internal", "", ""},
-		"gone":      {503, "service_unavailable", "the service is not available; try again later", "5"},
+		"gone":      {503, "service_unavailable", "the service is unavailable; try again later", "5"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -180,7 +180,7 @@ func TestServiceErrors(t *testing.T) {
 			}
 			want := tc.detail
 			if want == "" {
-				want = "the request failed inside; whoever runs this system sees why with: signalbox trace CID, where CID is this correlation id"
+				want = "internal error; an operator can see the cause with: signalbox trace CID, where CID is this correlation id"
 			}
 			if a.status != tc.status || doc.Status != tc.status || doc.Code != tc.code || doc.Detail != want || doc.CID != "my-id-4711" || a.header.Get("Retry-After") != tc.retry {
 				t.Errorf("got %d %s, Retry-After %q", a.status, a.body, a.header.Get("Retry-After"))

@@ -128,7 +128,7 @@ func TestBodiesShareMemory(t *testing.T) {
 			t.Errorf("the largest body that may pass: %d %s", a.status, a.body)
 		}
 		a := r.do("POST", "/a", largest+" ", "Content-Type", "application/json")
-		if a.status != 413 || !strings.Contains(a.body, "2097152 bytes that the service behind this channel has memory for") {
+		if a.status != 413 || !strings.Contains(a.body, "2097152 bytes that this channel's service has memory for") {
 			t.Errorf("one that cannot: %d %s", a.status, a.body)
 		}
 	})

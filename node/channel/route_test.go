@@ -134,7 +134,7 @@ func TestApply(t *testing.T) {
 	expect("/b", "2")
 	bad := ch("a", `"path":"/c","service":"one","xml":{"root":"1 bad"}`)
 	for range 2 {
-		if p := apply(1, bad, ch("d", `"path":"/d","service":"one"`)); p[0].Name != "a" || !strings.Contains(p[0].Reason, "last working state") {
+		if p := apply(1, bad, ch("d", `"path":"/d","service":"one"`)); p[0].Name != "a" || !strings.Contains(p[0].Reason, "last working configuration") {
 			t.Errorf("problem = %+v", p)
 		}
 		expect("/b", "2")

@@ -186,7 +186,7 @@ func TestRestart(t *testing.T) {
 	for _, name := range []string{"test", "second"} {
 		testkit.Succeeds(t, func() error { // once the first node sees the second as up
 			_, err := first.API.RestartNode(t.Context(), name)
-			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "nothing would start it again") {
+			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "nothing would restart it") {
 				return fmt.Errorf("restart %s: %w", name, err)
 			}
 			return nil

@@ -178,7 +178,7 @@ func TestFaultsOfAllPlacesAtOnce(t *testing.T) {
 	if err == nil {
 		t.Fatal("Load() accepted faults")
 	}
-	for _, want := range []string{`node.toml:1: there is no setting "nam"`, "node.toml:2: log_level is", "SIGNALBOX_LOG_LEVEL is", "SIGNALBOX_DEPLOY_FOLDER is", "--control is"} {
+	for _, want := range []string{`node.toml:1: unknown setting "nam"`, "node.toml:2: log_level is", "SIGNALBOX_LOG_LEVEL is", "SIGNALBOX_DEPLOY_FOLDER is", "--control is"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error lacks %q:\n%v", want, err)
 		}
@@ -214,7 +214,7 @@ func TestFileAsEditorsSaveIt(t *testing.T) {
 			t.Errorf("%s: Load() = name %q, %v; want %q, %q", name, cfg.Name, err, tc.want, tc.fault)
 		}
 	}
-	if _, _, err := Load(t.TempDir(), nil, map[string]string{"cluster": "caf\xe9"}); err == nil || !strings.Contains(err.Error(), "is not in UTF-8") {
+	if _, _, err := Load(t.TempDir(), nil, map[string]string{"cluster": "caf\xe9"}); err == nil || !strings.Contains(err.Error(), "is not valid UTF-8") {
 		t.Errorf("a flag that is not in UTF-8 gave %v", err)
 	}
 }

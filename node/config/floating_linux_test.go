@@ -15,13 +15,13 @@ func TestFloating(t *testing.T) {
 		" 10.0.0.100/24   eth0 ":      "10.0.0.100/24 eth0",
 		"fd00::64/64 enp1s0":          "fd00::64/64 enp1s0",
 		"10.0.0.100/32 eth0":          "10.0.0.100/32 eth0",
-		"10.0.0.100":                  "an address with its network is needed",
-		"10.0.0.100/24 eth0 eth1":     "an address with its network is needed",
-		"10.0.0.0/24":                 "which is the network; the address in it is needed, such as 10.0.0.1/24",
-		"127.0.0.1/8":                 "that a box can have in its network",
-		"fe80::1/64":                  "that a box can have in its network",
-		"::ffff:10.0.0.100/120":       "that a box can have in its network",
-		"10.0.0.100/24; rm -rf / eth": "an address with its network is needed",
+		"10.0.0.100":                  "expected an address with a prefix length",
+		"10.0.0.100/24 eth0 eth1":     "expected an address with a prefix length",
+		"10.0.0.0/24":                 "which is the network address; expected a host address, such as 10.0.0.1/24",
+		"127.0.0.1/8":                 "that can be assigned to a host",
+		"fe80::1/64":                  "that can be assigned to a host",
+		"::ffff:10.0.0.100/120":       "that can be assigned to a host",
+		"10.0.0.100/24; rm -rf / eth": "expected an address with a prefix length",
 	} {
 		cfg, _, err := config.Load(t.TempDir(), func(key string) (string, bool) { return text, key == "SIGNALBOX_FLOATING_ADDRESS" }, nil)
 		address, on := cfg.Floating()
@@ -36,7 +36,7 @@ func TestFloating(t *testing.T) {
 	_, _, err := config.Load(t.TempDir(), func(key string) (string, bool) {
 		return map[string]string{"SIGNALBOX_FLOATING_ADDRESS": "10.0.0.100/24", "SIGNALBOX_ADVERTISE": "10.0.0.100"}[key], true
 	}, nil)
-	if err == nil || !strings.Contains(err.Error(), "an address that stays with this box") {
+	if err == nil || !strings.Contains(err.Error(), "an address that always belongs to this host") {
 		t.Errorf("a node that tells others the floating address: %v", err)
 	}
 }

@@ -28,7 +28,7 @@ func TestFileRoots(t *testing.T) {
 		cfg, _, err := Load(dir, env, nil)
 		switch {
 		case tc.want == nil:
-			if err == nil || !strings.Contains(err.Error(), "where the node has its keys") {
+			if err == nil || !strings.Contains(err.Error(), "would expose the node's keys") {
 				t.Errorf("%s: %v", name, err)
 			}
 		case err != nil || !slices.Equal(cfg.Roots(), tc.want):

@@ -46,9 +46,9 @@ func TestOperationArguments(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ args, want string }{
 		"unknown field": {`{"connection":"front","time":2}`, `unknown field "time"`},
-		"no connection": {`{"times":2}`, "connection is missing"},
+		"no connection": {`{"times":2}`, "connection is required"},
 		"wrong type":    {`{"connection":"front","times":"2"}`, "times"},
-		"no object":     {`[]`, "arguments of door.open"},
+		"no object":     {`[]`, "invalid arguments for door.open"},
 	}
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {

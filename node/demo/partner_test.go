@@ -56,11 +56,11 @@ func TestPartnerRefuses(t *testing.T) {
 		status             int
 		want               []string // parts of the answer
 	}{
-		"unknown shipment": {"GET", "/v1/shipments/SHP-0", "", 404, []string{"no such shipment"}},
+		"unknown shipment": {"GET", "/v1/shipments/SHP-0", "", 404, []string{"shipment not found"}},
 		"other method":     {"DELETE", "/v1/shipments", "", 405, nil},
 		"other path":       {"GET", "/v2/shipments", "", 404, nil},
-		"no JSON":          {"POST", "/v1/shipments", "<order/>", 400, []string{"not the JSON object"}},
-		"two objects":      {"POST", "/v1/shipments", goodShipment + goodShipment, 400, []string{"after the end"}},
+		"no JSON":          {"POST", "/v1/shipments", "<order/>", 400, []string{"not the expected JSON object"}},
+		"two objects":      {"POST", "/v1/shipments", goodShipment + goodShipment, 400, []string{"after the JSON object"}},
 		"unknown field":    {"POST", "/v1/shipments", `{"ref":"1"}`, 400, []string{"ref"}},
 		"too large":        {"POST", "/v1/shipments", `{"reference":"` + strings.Repeat("x", maxPartnerBody) + `"}`, 413, []string{"65536"}},
 		"empty": {"POST", "/v1/shipments", `{}`, 422, []string{

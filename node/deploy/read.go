@@ -259,7 +259,7 @@ func (r *reader) file(name string) error {
 		return readFault(r.given, "it has more than %d files", maxFiles)
 	}
 	if r.size += info.Size(); r.size > maxPackage {
-		return readFault(r.given, "the package exceeds the size limit at %s; the limit is %d bytes", name, maxPackage)
+		return readFault(r.given, "with %s, the package exceeds the size limit of %d bytes", name, maxPackage)
 	}
 	f, err := r.root.Open(name)
 	if err != nil {

@@ -160,18 +160,18 @@ func TestReadPackagesRefuses(t *testing.T) {
 		kind  odb.ErrorKind
 	}{
 		"missing":          {nil, []string{"x.ts"}, "no such file", odb.NotFound},
-		"other type":       {map[string]string{"a.py": ""}, []string{"a.py"}, "neither a .ts or .js file nor a folder", odb.Invalid},
-		"types only":       {map[string]string{"a.d.ts": ""}, []string{"a.d.ts"}, "neither a .ts or .js file", odb.Invalid},
-		"lonely test":      {map[string]string{"a.test.ts": ""}, []string{"a.test.ts"}, "a.ts is not beside it", odb.Invalid},
-		"no sources":       {map[string]string{"p/a.test.ts": "", "p/b.xml": ""}, []string{"p"}, "no .ts or .js file at its root or in src", odb.Invalid},
-		"folder of them":   {map[string]string{"p/one/a.ts": "", "p/two/src/b.ts": ""}, []string{"p"}, "a package of its own (one, two)", odb.Invalid},
-		"too large":        {map[string]string{"p/a.ts": strings.Repeat("x", maxPackage+1)}, []string{"p"}, "more than 8388608 bytes", odb.Invalid},
+		"other type":       {map[string]string{"a.py": ""}, []string{"a.py"}, "expected a .ts or .js file, or a directory", odb.Invalid},
+		"types only":       {map[string]string{"a.d.ts": ""}, []string{"a.d.ts"}, "expected a .ts or .js file", odb.Invalid},
+		"lonely test":      {map[string]string{"a.test.ts": ""}, []string{"a.test.ts"}, "a.ts is not in the same directory", odb.Invalid},
+		"no sources":       {map[string]string{"p/a.test.ts": "", "p/b.xml": ""}, []string{"p"}, "no .ts or .js files found in its root or in src", odb.Invalid},
+		"folder of them":   {map[string]string{"p/one/a.ts": "", "p/two/src/b.ts": ""}, []string{"p"}, "separate packages (one, two)", odb.Invalid},
+		"too large":        {map[string]string{"p/a.ts": strings.Repeat("x", maxPackage+1)}, []string{"p"}, "size limit of 8388608 bytes", odb.Invalid},
 		"too many":         {many, []string{"p"}, "more than 2000 files", odb.Invalid},
 		"link out":         {map[string]string{"p/a.ts": "", "p/b.ts": "-> ../secret", "secret": "s"}, []string{"p"}, "p/b.ts: ", odb.Invalid},
 		"absolute link":    {map[string]string{"p/a.ts": "", "p/b.ts": "-> /etc/hostname"}, []string{"p"}, "p/b.ts: ", odb.Invalid},
-		"link to a folder": {map[string]string{"p/a.ts": "", "p/lib/b.ts": "", "p/l": "-> lib"}, []string{"p"}, "p/l: it is not a plain file", odb.Invalid},
+		"link to a folder": {map[string]string{"p/a.ts": "", "p/lib/b.ts": "", "p/l": "-> lib"}, []string{"p"}, "p/l: not a regular file", odb.Invalid},
 		"dangling link":    {map[string]string{"p/a.ts": "", "p/b.ts": "-> c.ts"}, []string{"p"}, "p/b.ts: ", odb.NotFound},
-		"same name":        {map[string]string{"a.ts": "", "x/a/b.ts": ""}, []string{"a.ts", "x/a"}, "its name a is also that of", odb.Invalid},
+		"same name":        {map[string]string{"a.ts": "", "x/a/b.ts": ""}, []string{"a.ts", "x/a"}, "the package name a is also used by", odb.Invalid},
 		"bad settings":     {map[string]string{"p/a.ts": "", "p/signalbox.yaml": "nam: x\n"}, []string{"p"}, "signalbox.yaml", odb.Invalid},
 		"bad name":         {map[string]string{"p/a.ts": "", "p/signalbox.yaml": "name: '/'\n"}, []string{"p"}, "name", odb.Invalid},
 	}
@@ -220,7 +220,7 @@ func TestReadPackagesRefusesSocket(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer l.Close()
-	if _, err := readPackages(dir); err == nil || !strings.Contains(err.Error(), "not a plain file") {
+	if _, err := readPackages(dir); err == nil || !strings.Contains(err.Error(), "not a regular file") {
 		t.Errorf("readPackages() = %v, want a refusal of the socket", err)
 	}
 }

@@ -80,7 +80,7 @@ func TestMissingInterfaceIsReported(t *testing.T) {
 	t.Parallel()
 	f := idle()
 	f.look()
-	if p := f.Problems(); len(p) != 1 || !strings.Contains(p[0].Reason, "no interface none0") || f.isAble() {
+	if p := f.Problems(); len(p) != 1 || !strings.Contains(p[0].Reason, "interface none0 in floating_address does not exist") || f.isAble() {
 		t.Errorf("problems are %+v, want the missing interface", p)
 	}
 }

@@ -259,7 +259,7 @@ func TestFailures(t *testing.T) {
 			t.Errorf("the reason is %s, %v", why, err)
 		}
 		problems := fmt.Sprint(n.Problems())
-		if !strings.Contains(problems, "3 failed") || !strings.Contains(problems, "orders") || !strings.Contains(problems, ", or move it from the folder failed back to have it tried again") {
+		if !strings.Contains(problems, "3 failed") || !strings.Contains(problems, "orders") || !strings.Contains(problems, ", or move it out of failed and back into the channel's folder to retry it") {
 			t.Errorf("an administrator sees %s", problems)
 		}
 		i.answers(nil)
@@ -411,7 +411,7 @@ func TestNotGivenBack(t *testing.T) {
 		}
 		n.takes.Store(false)
 		time.Sleep(10 * time.Second)
-		if log := n.log.String(); !strings.Contains(log, "could not be given back") || !strings.Contains(log, "look into the folder work/a/orders") {
+		if log := n.log.String(); !strings.Contains(log, "could not be given back") || !strings.Contains(log, "list folder work/a/orders") {
 			t.Errorf("the log says\n%s", log)
 		}
 	})
@@ -424,7 +424,7 @@ func TestWrongConnection(t *testing.T) {
 		specs := connectortest.Specs{"service/orders.import": serviceSpec, "channel/orders": "{" + strings.Replace(channelSpec, "inbox", "crm", 1) + "}", "crm": connectortest.HTTPSpec("http://127.0.0.1:1", "")}
 		n.Apply(t.Context(), connectortest.Snapshot(t, specs))
 		time.Sleep(time.Minute)
-		if problems := fmt.Sprint(n.Problems()); !strings.Contains(problems, `no outgoing connection "crm"`) {
+		if problems := fmt.Sprint(n.Problems()); !strings.Contains(problems, `outgoing connection "crm" not found`) {
 			t.Errorf("an administrator sees %s", problems)
 		}
 	})

@@ -139,7 +139,7 @@ func TestJoinRefused(t *testing.T) {
 	if err := first.API.DecideJoin(t.Context(), r.ID, client.DecideJoin{}); err != nil {
 		t.Fatal(err)
 	}
-	if err := <-j.done; err == nil || !strings.Contains(err.Error(), "refused it") {
+	if err := <-j.done; err == nil || !strings.Contains(err.Error(), "rejected the request") {
 		t.Errorf("the box hears %v", err)
 	}
 	if _, err := os.Stat(filepath.Join(j.dir, "node.toml")); err == nil {
@@ -348,19 +348,19 @@ func TestJoinFromAnotherBox(t *testing.T) {
 	token := first.JoinToken(client.CreateJoinToken{}).Token
 	dir := filepath.Join(t.TempDir(), "box")
 	in := joining.Config{Dir: dir, Values: map[string]string{"name": "box"}, Token: token}
-	_, err := joining.Join(t.Context(), joining.FromBox(in, "another box"))
+	_, err := joining.Join(t.Context(), joining.FromBox(in, "another host"))
 	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "signalbox odb copy --to") {
 		t.Errorf("from another box: %v", err)
 	}
 	in.Values = map[string]string{"name": "test"}
-	if _, err := joining.Join(t.Context(), in); err == nil || !strings.Contains(err.Error(), `has the name "test"`) {
+	if _, err := joining.Join(t.Context(), in); err == nil || !strings.Contains(err.Error(), `is already named "test"`) {
 		t.Errorf("with a name that is taken: %v", err)
 	}
 	in.Values = map[string]string{"name": "box"}
 	if _, err := joining.Join(t.Context(), in); err != nil {
 		t.Errorf("from this box: %v", err)
 	}
-	if _, err := joining.Join(t.Context(), in); err == nil || !strings.Contains(err.Error(), "there is a node in") {
+	if _, err := joining.Join(t.Context(), in); err == nil || !strings.Contains(err.Error(), "already contains a node") {
 		t.Errorf("into the same folder: %v", err)
 	}
 }

@@ -18,8 +18,8 @@ func TestCheckLost(t *testing.T) {
 		probe  error
 		want   string
 	}{
-		"running":             {cluster.Up, nil, "it answers"},
-		"gossip port blocked": {cluster.Unknown, nil, "it answers"},
+		"running":             {cluster.Up, nil, "it is still responding"},
+		"gossip port blocked": {cluster.Unknown, nil, "it is still responding"},
 		"just killed":         {cluster.Up, fmt.Errorf("dial: %w", syscall.ECONNREFUSED), "<nil>"},
 		"just powered off":    {cluster.Up, context.DeadlineExceeded, "retry in a minute"},
 		"long gone":           {cluster.Unknown, context.DeadlineExceeded, "<nil>"},

@@ -171,16 +171,16 @@ func TestFileRefuses(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, tc := range map[string]struct{ text, want string }{
-		"empty":          {"", "not such a file"},
-		"other file":     {"name: test\n", "not such a file"},
-		"head only":      {head, "does not have the form"},
-		"torn":           {string(good[:len(good)/2]), "open sealed value"},
-		"torn early":     {string(good[:len(head)+30]), "cut or damaged"},
-		"changed":        {head + "\n" + string(flipped), "open sealed value"},
-		"newer form":     {strings.Replace(string(good), "form 1", "form 2", 1), `has form "2"`},
-		"older form":     {strings.Replace(string(good), "form 1", "form 0", 1), `has form "0"`},
-		"not ours":       {head + "\n" + garbage + "\n", "cannot be read"},
-		"of other place": {head + "\n" + elsewhere + "\n", "belongs to another place"},
+		"empty":          {"", "wrong type or a corrupt header"},
+		"other file":     {"name: test\n", "wrong type or a corrupt header"},
+		"head only":      {head, "expected the format"},
+		"torn":           {string(good[:len(good)/2]), "decrypt value"},
+		"torn early":     {string(good[:len(head)+30]), "truncated or corrupt"},
+		"changed":        {head + "\n" + string(flipped), "decrypt value"},
+		"newer form":     {strings.Replace(string(good), "form 1", "form 2", 1), `its format is "2"`},
+		"older form":     {strings.Replace(string(good), "form 1", "form 0", 1), `its format is "0"`},
+		"not ours":       {head + "\n" + garbage + "\n", "decrypted content is invalid"},
+		"of other place": {head + "\n" + elsewhere + "\n", "for a different location"},
 	} {
 		if err := os.WriteFile(path, []byte(tc.text), 0o600); err != nil {
 			t.Fatal(err)
@@ -192,7 +192,7 @@ func TestFileRefuses(t *testing.T) {
 	if err := os.WriteFile(path, good, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := file(t, keys, path, "other").Read(); err == nil || !strings.Contains(err.Error(), "belongs to another place") {
+	if _, err := file(t, keys, path, "other").Read(); err == nil || !strings.Contains(err.Error(), "for a different location") {
 		t.Errorf("another cluster's file: %v", err)
 	}
 	if _, err := file(t, ring(t), path, "shop").Read(); err == nil || !strings.Contains(err.Error(), "not in the key ring") {

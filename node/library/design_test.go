@@ -73,7 +73,7 @@ func probe(t *testing.T, op Op) (known, missing []string) {
 	}
 	faults, _ := e.Details.([]argumentFault)
 	for _, f := range faults {
-		if list, ok := strings.CutPrefix(f.Problem, "is unknown; known are "); ok {
+		if list, ok := strings.CutPrefix(f.Problem, "is unknown; valid arguments are "); ok {
 			known = strings.Split(list, ", ")
 		} else {
 			missing = append(missing, f.Argument)

@@ -202,13 +202,13 @@ func b64(s string) string { return base64.StdEncoding.EncodeToString([]byte(s)) 
 func TestArgumentFaults(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ op, args, code, want string }{
-		"all at once":      {"decimal.div", `{"a":1,"scale":"2","skale":3}`, "library.arguments", `argument "b" is missing; "scale" is not a whole number; "skale" is unknown; known are a, b, scale, mode`},
+		"all at once":      {"decimal.div", `{"a":1,"scale":"2","skale":3}`, "library.arguments", `argument "b" is missing; "scale" is not an integer; "skale" is unknown; valid arguments are a, b, scale, mode`},
 		"not an object":    {"decimal.add", `[1,2]`, "library.arguments", "the arguments are not a JSON object"},
 		"not JSON":         {"decimal.add", `{"a":`, "library.arguments", "the arguments are not a JSON object"},
 		"null is missing":  {"date.parse", `{"text":null}`, "library.arguments", `argument "text" is missing`},
-		"neither data":     {"hash", `{"algorithm":"md5"}`, "library.arguments", `argument "text" or "base64" must be there, one of them`},
-		"both data":        {"hash", `{"algorithm":"md5","text":"","base64":""}`, "library.arguments", `argument "text" or "base64" must be there, one of them`},
-		"bad base64":       {"hash", `{"algorithm":"md5","base64":"*"}`, "library.arguments", `argument "base64" is not base64`},
+		"neither data":     {"hash", `{"algorithm":"md5"}`, "library.arguments", `argument "text" or "base64" is required, but not both`},
+		"both data":        {"hash", `{"algorithm":"md5","text":"","base64":""}`, "library.arguments", `argument "text" or "base64" is required, but not both`},
+		"bad base64":       {"hash", `{"algorithm":"md5","base64":"*"}`, "library.arguments", `argument "base64" is not valid base64`},
 		"wrong types":      {"xml.parse", `{"text":1,"arrays":"a","trim":"yes"}`, "library.arguments", `argument "text" is not a string; "arrays" is not an array of strings; "trim" is not true or false`},
 		"value is missing": {"json.canonical", `{}`, "library.arguments", `argument "value" is missing`},
 		"too deep":         {"json.canonical", `{"value":` + strings.Repeat("[", 201) + strings.Repeat("]", 201) + `}`, "json.depth", ""},

@@ -120,10 +120,10 @@ func TestSecondOpinion(t *testing.T) {
 		want   member.State
 		why    string
 	}{
-		nodeID(2): {nil, cluster.Up, "it answers, but gossip does not reach it: is the gossip port open?"},
-		nodeID(3): {fmt.Errorf("dial: %w", syscall.ECONNREFUSED), cluster.Down, "nothing listens at its address"},
-		nodeID(4): {context.DeadlineExceeded, cluster.Unknown, "neither gossip nor a direct question reaches it: context deadline exceeded"},
-		nodeID(5): {errors.New("it is another"), cluster.Unknown, "neither gossip nor a direct question reaches it: it is another"},
+		nodeID(2): {nil, cluster.Up, "it responds, but gossip does not reach it; check that the gossip port is open"},
+		nodeID(3): {fmt.Errorf("dial: %w", syscall.ECONNREFUSED), cluster.Down, "nothing is listening at its address"},
+		nodeID(4): {context.DeadlineExceeded, cluster.Unknown, "it is unreachable by both gossip and a direct probe: context deadline exceeded"},
+		nodeID(5): {errors.New("it is another"), cluster.Unknown, "it is unreachable by both gossip and a direct probe: it is another"},
 	}
 	var asked atomic.Int64
 	r := run(t, newStore(t, 1, 2, 3, 4, 5), func(cfg *member.Config) {
@@ -299,7 +299,7 @@ func TestChangesAreTold(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]bool{"node-3 joined the cluster": true, "node-2 is given draining": true, "node-2 has the weight 50": true, "node-3 was removed from the cluster": true}
+	want := map[string]bool{"node-3 joined the cluster": true, "node-2 is given draining": true, "node-2 now has weight 50": true, "node-3 was removed from the cluster": true}
 	testkit.Succeeds(t, func() error { // a background refresh may be the one that reports a change
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -27,11 +27,11 @@ func TestWhoIsNoBackend(t *testing.T) {
 		state  lb.State
 		why    string
 	}{
-		"older":     {func() { one.views[1].Meta = cluster.Meta{} }, lb.Down, "its program is older"},
+		"older":     {func() { one.views[1].Meta = cluster.Meta{} }, lb.Down, "it runs an older release"},
 		"stopped":   {func() { one.views[1].State, one.views[1].Why = cluster.Down, "it said that it stops" }, lb.Down, "it said that it stops"},
 		"drained":   {func() { one.views[1].Rotation = odb.Draining }, lb.Draining, "drained it"},
-		"away":      {func() { one.views[1].Rotation = odb.Maintenance }, lb.Maintenance, "for maintenance"},
-		"no server": {func() { one.views[1].Meta.Roles = []string{"balancer", "scheduler"} }, lb.Maintenance, "role server"},
+		"away":      {func() { one.views[1].Rotation = odb.Maintenance }, lb.Maintenance, "into maintenance"},
+		"no server": {func() { one.views[1].Meta.Roles = []string{"balancer", "scheduler"} }, lb.Maintenance, "server role"},
 		"unknown":   {func() { one.views[1].Control = "" }, lb.Down, "address"},
 	} {
 		one.see(one, two)
@@ -94,7 +94,7 @@ func TestLeave(t *testing.T) {
 	// test looks for the reason that only the notice gives.
 	testkit.Succeeds(t, func() error {
 		two.mesh.Leave(t.Context())
-		if f := one.balancer.Backends()[1]; f.State != lb.Draining || !strings.Contains(f.Why, "stops") {
+		if f := one.balancer.Backends()[1]; f.State != lb.Draining || !strings.Contains(f.Why, "is stopping") {
 			return fmt.Errorf("the other one holds it to be %s because %q", f.State, f.Why)
 		}
 		return nil

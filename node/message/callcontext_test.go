@@ -65,7 +65,7 @@ func TestIncompleteRequestIsSkipped(t *testing.T) {
 	t.Parallel()
 	large := request()
 	large.Header.Set("X-Large", strings.Repeat("x", leastContextRoom))
-	const cut = "skipped fields of it were left out"
+	const cut = "skipped some of its fields were redacted"
 	node := peertest.New(t, "one")[0]
 	r := newRig(t, node, t.TempDir(), snapshotOf(t, `{}`))
 	for name, c := range map[string]struct {

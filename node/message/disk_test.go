@@ -126,7 +126,7 @@ func TestNoDisk(t *testing.T) {
 	r.pass("first", nil)
 	testkit.Eventually(t, "health tells of it", func() bool {
 		p := r.Problems()
-		return len(p) == 1 && strings.Contains(p[0].Reason, "messages cannot be kept")
+		return len(p) == 1 && strings.Contains(p[0].Reason, "messages have not been stored")
 	})
 	for i := range 20_000 { // more than may wait
 		r.clock.add(time.Microsecond)

@@ -101,7 +101,7 @@ func TestSearch(t *testing.T) {
 			t.Errorf("%s: %d messages, not %d", name, len(got), c.want)
 		}
 	}
-	if _, err := rigs[0].List(t.Context(), client.MessageQuery{Search: "number=42"}, false); err == nil || !strings.Contains(err.Error(), "which your role may not read") {
+	if _, err := rigs[0].List(t.Context(), client.MessageQuery{Search: "number=42"}, false); err == nil || !strings.Contains(err.Error(), "which your role does not have") {
 		t.Errorf("who may not read content searches it: %v", err)
 	}
 	if page, err := rigs[0].List(t.Context(), client.MessageQuery{Search: "łódź"}, false); err != nil || len(page.Items) != 0 {

@@ -69,7 +69,7 @@ func TestSentOnce(t *testing.T) {
 		t.Errorf("who wants it again is told %q", got)
 	}
 	nodes[0].Off.Store(true)
-	if got := two.resend(t, client.Resend{IDs: ids, Key: "third"}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped one, which has the message, did not answer") {
+	if got := two.resend(t, client.Resend{IDs: ids, Key: "third"}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped one, which has the message, did not respond") {
 		t.Errorf("while its node is down: %q", got)
 	}
 }
@@ -88,7 +88,7 @@ func TestResendByCorrelationID(t *testing.T) {
 			t.Errorf("%s: %q, and the service was called %d times", cid, got, one.called()-before)
 		}
 	}
-	if got := one.resend(t, client.Resend{IDs: []string{"nothing"}}); len(got) != 1 || !strings.Contains(got[0], "no id of a message") {
+	if got := one.resend(t, client.Resend{IDs: []string{"nothing"}}); len(got) != 1 || !strings.Contains(got[0], "not a message id") {
 		t.Errorf("an unknown one: %q", got)
 	}
 }
@@ -147,8 +147,8 @@ func TestNotSentAgain(t *testing.T) {
 		in         client.Resend
 		want       string
 	}{
-		"went well":    {`{}`, nil, client.Resend{}, "skipped what went into it was not kept"},
-		"left out":     {`{"messages":{"redact":["IBAN"]}}`, fail, client.Resend{}, "skipped fields of it were left out"},
+		"went well":    {`{}`, nil, client.Resend{}, "skipped its input was not stored"},
+		"left out":     {`{"messages":{"redact":["IBAN"]}}`, fail, client.Resend{}, "skipped some of its fields were redacted"},
 		"code is away": {`{}`, func(e *trace.Exchange) { fail(e); e.Version = "abc" }, client.Resend{Version: "then"}, "skipped the code abc of orders was removed"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -171,7 +171,7 @@ func TestNotSentAgain(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if got := r.resend(t, client.Resend{IDs: []string{"nonsense", "1abc-000000"}}); len(got) != 2 || !strings.Contains(got[0], "no id of a message") || !strings.Contains(got[1], "no node has it") {
+	if got := r.resend(t, client.Resend{IDs: []string{"nonsense", "1abc-000000"}}); len(got) != 2 || !strings.Contains(got[0], "not a message id") || !strings.Contains(got[1], "not found on any node") {
 		t.Errorf("of unknown messages is told %q", got)
 	}
 }

@@ -50,7 +50,7 @@ func TestCheck(t *testing.T) {
 		"192.168":                       {"192.168.0.1", nil, "private"},
 		"unique local":                  {"fd12::1", nil, "private"},
 		"site local":                    {"fec0::1", nil, "private"},
-		"carrier":                       {"100.64.0.1", nil, "shared by a carrier"},
+		"carrier":                       {"100.64.0.1", nil, "carrier-grade NAT"},
 		"next to carrier":               {"100.128.0.1", nil, ""},
 		"link-local":                    {"169.254.1.1", nil, "link-local"},
 		"link-local v6":                 {"fe80::1", nil, "link-local"},

@@ -140,7 +140,7 @@ func TestBadLinks(t *testing.T) {
 		reach(t, "a third node sees the whole cluster", func() bool { p := topology(t, d.Boxes[2]); return missing(p) == 0 && !p.Split })
 		pkg := client.NewPackage("other", map[string][]byte{"main.ts": []byte(otherCode)})
 		_, err := d.Boxes[1].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}})
-		if err == nil || !strings.Contains(err.Error(), "node box1 cannot run it: it counts as up, but does not answer") {
+		if err == nil || !strings.Contains(err.Error(), "node box1 cannot run it: it is reported as up but does not respond") {
 			t.Errorf("deployed by a node that does not reach another: %v", err)
 		}
 		d.Change(d.Boxes[2])

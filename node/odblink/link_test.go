@@ -94,7 +94,7 @@ func TestLinkAway(t *testing.T) {
 		}
 	}
 	closed := New("sqlite:x", slog.New(slog.DiscardHandler), nil)
-	check(closed, "not opened yet")
+	check(closed, "not been opened yet")
 	l := linkTo(t, filepath.Join(t.TempDir(), "odb.sqlite"))
 	if _, err := l.Revision(ctx); err != nil {
 		t.Fatal(err)

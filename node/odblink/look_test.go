@@ -56,7 +56,7 @@ func TestLookAsksAgain(t *testing.T) {
 		"another node says too much":    {old: at(3), anew: at(3), served: 3, told: 9, rev: 3},
 		"a connection that was lost":    {old: silence, anew: at(9), served: 9, rev: 9},
 		"an ODB that is older":          {old: at(3), anew: at(4), served: 9, rev: 4, why: "behind revision 9"},
-		"a server that does not answer": {old: silence, anew: silence, served: 9, why: "does not answer", abandoned: true},
+		"a server that does not answer": {old: silence, anew: silence, served: 9, why: "does not respond", abandoned: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -253,7 +253,7 @@ func TestPings(t *testing.T) {
 	})
 	b.Becomes("crm", outgoing.Down)
 	b.Becomes("db", outgoing.Up)
-	if h := b.HealthOf("crm"); h.LastError != "crm: it answered with status 503" || h.InFlight != 0 {
+	if h := b.HealthOf("crm"); h.LastError != "crm: the server responded with status 503" || h.InFlight != 0 {
 		t.Errorf("health = %+v", h)
 	}
 	status.Store(404) // it lives
@@ -267,7 +267,7 @@ func TestPings(t *testing.T) {
 		t.Errorf("a connection that is known by use only: %+v", h)
 	}
 	out := b.Must("outgoing.ping", `{"connection":"use"}`)
-	if !strings.Contains(out, `"name":"use","type":"http","enabled":true,"state":"down","since":"`) || !strings.Contains(out, `"last_error":"use: it answered with status 500"`) || !strings.Contains(out, `"breaker":"closed"`) {
+	if !strings.Contains(out, `"name":"use","type":"http","enabled":true,"state":"down","since":"`) || !strings.Contains(out, `"last_error":"use: the server responded with status 500"`) || !strings.Contains(out, `"breaker":"closed"`) {
 		t.Errorf("outgoing.ping = %s", out)
 	}
 	names := []string{}
@@ -338,7 +338,7 @@ func TestUnreadableCallsAreNotCounted(t *testing.T) {
 		`{"connection":"CONN","statements":[{"sql":"select 1"},{"sql":"select 1","max_rows":-1}]}`: "sql.transaction",
 	} {
 		for _, conn := range []string{"crm", "db", "nobody"} {
-			b.Refused(name, strings.ReplaceAll(args, "CONN", conn), service.CodeArguments, "the arguments of "+name+" are wrong: ")
+			b.Refused(name, strings.ReplaceAll(args, "CONN", conn), service.CodeArguments, "invalid arguments for "+name+": ")
 		}
 	}
 	families, err := b.Metrics.Gather()

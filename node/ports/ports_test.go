@@ -23,7 +23,7 @@ func TestPortFault(t *testing.T) {
 		t.Fatalf("%s could be taken twice", address)
 	}
 	got := portFault(t.Context(), "traffic", address, err)
-	want := []string{"the traffic port " + address + " is taken by ", "; choose another with --traffic 127.0.0.1:"}
+	want := []string{"the traffic port " + address + " is in use by ", "; choose another with --traffic 127.0.0.1:"}
 	if runtime.GOOS == "linux" {
 		want = append(want, fmt.Sprintf("(process %d)", os.Getpid()))
 	}

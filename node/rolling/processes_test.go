@@ -309,7 +309,7 @@ func TestRollingRestartEnds(t *testing.T) {
 	if now := restartIs(t, second.Restart, draining); now.ID != begun.ID || now.Driver != "box1" {
 		t.Errorf("it is %+v, begun was %+v", now, begun)
 	}
-	if _, err := second.BeginRestart(t.Context(), client.BeginRestart{Nodes: []string{"box3"}}); err == nil || !strings.Contains(err.Error(), "under way") {
+	if _, err := second.BeginRestart(t.Context(), client.BeginRestart{Nodes: []string{"box3"}}); err == nil || !strings.Contains(err.Error(), "in progress") {
 		t.Errorf("a second restart: %v", err)
 	}
 	if out, err := b.cli(3, "restart", "--abort"); err != nil {
@@ -357,7 +357,7 @@ func (b *threeBoxes) driverDies(second *client.Client) {
 		}
 		return now, err
 	}, client.RollingRestart.Over)
-	if now.State != client.RestartFailed || now.Driver == "box1" || !strings.Contains(now.Error, "box1: it does not answer") {
+	if now.State != client.RestartFailed || now.Driver == "box1" || !strings.Contains(now.Error, "box1: it does not respond") {
 		t.Errorf("without its driver it ended as %+v", now)
 	}
 	for i, want := range []string{client.StepDone, client.StepDone, client.StepFailed} {

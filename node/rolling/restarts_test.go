@@ -72,7 +72,7 @@ func (c seenBy) Look(ctx context.Context, id string) (client.Node, error) {
 			return n, nil
 		}
 	}
-	return client.Node{}, errors.New("it is no member of the cluster any more")
+	return client.Node{}, errors.New("it is no longer a member of the cluster")
 }
 
 func (c seenBy) Refresh(context.Context) error { return nil }
@@ -196,7 +196,7 @@ func TestOldRestartIsForgotten(t *testing.T) {
 	ended := make(chan client.RollingRestart, 1)
 	newFleet("one", "two").on(t, "one", store, ended)
 	got := await(t, ended)
-	if got.State != client.RestartFailed || !strings.Contains(got.Error, "nobody carried it on") {
+	if got.State != client.RestartFailed || !strings.Contains(got.Error, "no node has continued it") {
 		t.Errorf("it ended as %+v", got)
 	}
 	if first := got.Nodes[0]; first.State != client.StepFailed || !strings.Contains(first.Error, "may still be drained") {

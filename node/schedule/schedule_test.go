@@ -172,7 +172,7 @@ func TestTrouble(t *testing.T) {
 	t.Parallel()
 	s := openBoxes(t, 0, "a", "b")["a"].Schedule
 	late := scheduler.Status{Leads: true, LastTick: time.Now().Add(-time.Minute)}
-	if why := s.trouble(late); !strings.Contains(why, "has not looked for jobs") {
+	if why := s.trouble(late); !strings.Contains(why, "has not checked for due jobs") {
 		t.Errorf("a late tick is told as %q", why)
 	}
 	testkit.Eventually(t, "the node has started to watch for a leader", func() bool { // which sets alone
@@ -183,7 +183,7 @@ func TestTrouble(t *testing.T) {
 	s.watch.mu.Lock()
 	s.watch.alone = time.Now().Add(-time.Minute)
 	s.watch.mu.Unlock()
-	if why := s.trouble(scheduler.Status{}); !strings.Contains(why, "no node schedules jobs since") {
+	if why := s.trouble(scheduler.Status{}); !strings.Contains(why, "no node has scheduled jobs since") {
 		t.Errorf("a cluster without a leader is told as %q", why)
 	}
 }

@@ -266,7 +266,7 @@ func TestPresent(t *testing.T) {
 		"odd":     {"Authorization", "Token key-12345678", ""},
 		"off":     {"", "", "disabled"},
 		"tokens":  {"", "", "type jwt"},
-		"gone":    {"", "", "no security definition"},
+		"gone":    {"", "", `security definition "gone" not found`},
 	}
 	for name, tc := range tests {
 		add, err := h.Present(name)

@@ -49,14 +49,14 @@ func TestClientCertificates(t *testing.T) {
 		"signed":             {[]*testkit.Issued{acme}, "partners", "acme"},
 		"its own":            {[]*testkit.Issued{alone}, "partners", "alone"},
 		"with the middle":    {[]*testkit.Issued{below, middle}, "partners", "below"},
-		"without the middle": {[]*testkit.Issued{below}, "partners", "no authority that is trusted here"},
-		"of others":          {[]*testkit.Issued{stranger}, "partners", "no authority that is trusted here"},
+		"without the middle": {[]*testkit.Issued{below}, "partners", "not signed for client authentication by a trusted CA"},
+		"of others":          {[]*testkit.Issued{stranger}, "partners", "not signed for client authentication by a trusted CA"},
 		"revoked":            {[]*testkit.Issued{gone}, "partners", "revoked"},
 		"expired":            {[]*testkit.Issued{late}, "partners", "expired"},
-		"none":               {nil, "partners", "a client certificate is needed"},
+		"none":               {nil, "partners", "a client certificate is required"},
 		"of the subject":     {[]*testkit.Issued{acme}, "acme", "acme"},
-		"another subject":    {[]*testkit.Issued{below, middle}, "acme", "good, but not for this"},
-		"switched off":       {[]*testkit.Issued{stranger}, "off", "needed"},
+		"another subject":    {[]*testkit.Issued{below, middle}, "acme", "valid but do not grant access"},
+		"switched off":       {[]*testkit.Issued{stranger}, "off", "required"},
 	} {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
 		r.TLS = &tls.ConnectionState{}
@@ -71,7 +71,7 @@ func TestClientCertificates(t *testing.T) {
 			t.Errorf("%s: is %+v, want %q", name, id, tc.want)
 		}
 	}
-	if _, err := m.Present("partners"); err == nil || !strings.Contains(err.Error(), "not presented") {
+	if _, err := m.Present("partners"); err == nil || !strings.Contains(err.Error(), "only for incoming requests") {
 		t.Errorf("presenting it: %v", err)
 	}
 }

@@ -368,7 +368,7 @@ func TestKeysThatAreRefused(t *testing.T) {
 		"other curve":          {"ES384", pemOf(t, ec.Public()), "none of its 1"},
 		"alg of the key":       {"ES256", jwksOf(t, jose.JSONWebKey{Key: ec.Public(), Algorithm: "ES384"}), "none of its 1"},
 		"no keys":              {"RS256", `{"keys":[]}`, "none of its 0"},
-		"no list":              {"RS256", `{}`, "no list"},
+		"no list":              {"RS256", `{}`, "list of keys is missing"},
 		"cut JWKS":             {"RS256", `{"keys":`, "decode JWKS"},
 		"other PEM":            {"RS256", "-----BEGIN X-----\nAAAA\n-----END X-----\n", "neither a public key"},
 		"broken PEM":           {"RS256", "-----BEGIN PUBLIC KEY-----\nAAAA\n-----END PUBLIC KEY-----\n", "parse public key"},
@@ -388,7 +388,7 @@ func TestKeysThatAreRefused(t *testing.T) {
 	h := newHarness(t)
 	h.env["HS"] = secret32
 	problems := h.Apply(t.Context(), snapshot(t, jwtDef(t, "tokens", map[string]any{"algorithms": []string{"HS512"}, "secret": map[string]any{"ref": "env:HS"}})))
-	if len(problems) != 1 || !strings.Contains(problems[0].Reason, "needs at least 64") || strings.Contains(problems[0].Reason, secret32) {
+	if len(problems) != 1 || !strings.Contains(problems[0].Reason, "requires at least 64") || strings.Contains(problems[0].Reason, secret32) {
 		t.Errorf("short secret: %+v", problems)
 	}
 }

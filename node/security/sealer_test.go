@@ -205,16 +205,16 @@ func TestOpen(t *testing.T) {
 		"file in cp1252":      {odb.SecretRef("file:" + file("w", "gr\xfc\xdfe")), "", "w: line 1, column 3: the text is not in UTF-8"},
 		"variable in cp1252":  {odb.SecretRef("env:ANSI"), "", "env:ANSI: line 1, column 1"},
 		"empty file":          {odb.SecretRef("file:" + file("d", "\n")), "", "empty"},
-		"large file":          {odb.SecretRef("file:" + file("e", strings.Repeat("x", maxSecretFile+1))), "", "more than"},
+		"large file":          {odb.SecretRef("file:" + file("e", strings.Repeat("x", maxSecretFile+1))), "", "larger than"},
 		"no file":             {odb.SecretRef("file:/nonexistent/x"), "", "no such file"},
-		"folder":              {odb.SecretRef("file:" + dir), "", "not a plain file"},
+		"folder":              {odb.SecretRef("file:" + dir), "", "not a regular file"},
 		"relative":            {odb.SecretRef("file:x"), "", "absolute"},
-		"the key ring":        {odb.SecretRef("file:" + s.ring.Path()), "", "own keys"},
-		"a link to the ring":  {odb.SecretRef("file:" + link), "", "own keys"},
-		"dots to the ring":    {odb.SecretRef("file:" + filepath.Dir(s.ring.Path()) + "/../keys/secrets.keys"), "", "own keys"},
+		"the key ring":        {odb.SecretRef("file:" + s.ring.Path()), "", "node's key directory"},
+		"a link to the ring":  {odb.SecretRef("file:" + link), "", "node's key directory"},
+		"dots to the ring":    {odb.SecretRef("file:" + filepath.Dir(s.ring.Path()) + "/../keys/secrets.keys"), "", "node's key directory"},
 		"credential":          {odb.SecretRef("cred:pw"), "from-systemd", ""},
 		"no credential":       {odb.SecretRef("cred:other"), "", "LoadCredential=other:"},
-		"credential folder":   {odb.SecretRef("cred:dir"), "", "not a plain file"},
+		"credential folder":   {odb.SecretRef("cred:dir"), "", "not a regular file"},
 		"credential link out": {odb.SecretRef("cred:out"), "", "escapes"},
 		"credential dots":     {odb.SecretRef("cred:../a"), "", "escapes"},
 		"unknown scheme":      {odb.SecretRef("vault:x"), "", "unknown scheme"},
@@ -256,7 +256,7 @@ func TestCredentialOutsideOfSystemd(t *testing.T) {
 		}
 	}
 	env := map[string]string{"CREDENTIALS_DIRECTORY": filepath.Join(t.TempDir(), "gone")}
-	if _, err := newSealer(t, env).Open("security", "partner", "/password", odb.SecretRef("cred:pw")); err == nil || !strings.Contains(err.Error(), "folder of credentials") {
+	if _, err := newSealer(t, env).Open("security", "partner", "/password", odb.SecretRef("cred:pw")); err == nil || !strings.Contains(err.Error(), "open the credentials directory") {
 		t.Errorf("a folder that is gone: %v", err)
 	}
 }

@@ -204,9 +204,9 @@ func TestKeyURLRefuses(t *testing.T) {
 		"good":              {"/jwks", good, []string{"127.0.0.0/8"}, ""},
 		"redirect":          {"/moved", good, []string{"127.0.0.0/8"}, ""},
 		"endless redirects": {"/round", good, []string{"127.0.0.0/8"}, "redirect"},
-		"not allowed":       {"/jwks", good, nil, "not allowed: it is loopback"},
+		"not allowed":       {"/jwks", good, nil, "not allowed (loopback)"},
 		"other network":     {"/jwks", good, []string{"10.0.0.0/8"}, "not allowed"},
-		"too large":         {"/jwks", good + strings.Repeat(" ", maxKeyText), []string{"127.0.0.0/8"}, "more than"},
+		"too large":         {"/jwks", good + strings.Repeat(" ", maxKeyText), []string{"127.0.0.0/8"}, "larger than"},
 		"not a key set":     {"/jwks", "<html>", []string{"127.0.0.0/8"}, "neither PEM"},
 	}
 	for name, tc := range tests {

@@ -135,19 +135,19 @@ func TestMetrics(t *testing.T) {
 	r.ChannelStart("in")
 	r.ChannelEnd("in", 404, 2*time.Minute, 0, 0)
 	want := `
-# HELP signalbox_service_errors_total Calls that ended in an error.
+# HELP signalbox_service_errors_total Calls that failed.
 # TYPE signalbox_service_errors_total counter
 signalbox_service_errors_total{service="orders"} 1
 signalbox_service_errors_total{service="strict"} 1
-# HELP signalbox_service_in_flight Calls that have started and not ended.
+# HELP signalbox_service_in_flight Calls in progress.
 # TYPE signalbox_service_in_flight gauge
 signalbox_service_in_flight{service="orders"} 1
 signalbox_service_in_flight{service="strict"} 0
-# HELP signalbox_service_refused_total Calls that were refused.
+# HELP signalbox_service_refused_total Calls that were rejected.
 # TYPE signalbox_service_refused_total counter
 signalbox_service_refused_total{service="orders"} 0
 signalbox_service_refused_total{service="strict"} 1
-# HELP signalbox_channel_refused_total Calls that were refused.
+# HELP signalbox_channel_refused_total Calls that were rejected.
 # TYPE signalbox_channel_refused_total counter
 signalbox_channel_refused_total{channel="in"} 1
 `

@@ -118,7 +118,7 @@ func TestMigrationWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = syscall.Kill(pid, syscall.SIGKILL)
-	if text := <-said; !strings.Contains(text, "it ended (signal: killed)") || !strings.Contains(text, "serves on") {
+	if text := <-said; !strings.Contains(text, "it exited (signal: killed)") || !strings.Contains(text, "serves on") {
 		t.Errorf("the command says %s", text)
 	}
 	if err := b.look(); err != nil || b.PID != old || b.schema() != before {
@@ -139,7 +139,7 @@ func (b *box) migrates(later string, schema int) {
 	if err != nil || !strings.Contains(string(out), `"schema": `+strconv.Itoa(schema)) {
 		b.T.Errorf("the ODB is not at schema %d: %s (%v)", schema, out, err)
 	}
-	if code, said := b.upgrade(builder.Binary(b.T)); code == 0 || !strings.Contains(said, "is too old: it knows the ODB up to schema "+strconv.Itoa(schema-1)) {
+	if code, said := b.upgrade(builder.Binary(b.T)); code == 0 || !strings.Contains(said, "is too old: it supports ODB schemas up to version "+strconv.Itoa(schema-1)) {
 		b.T.Errorf("back to the old program: exit code %d: %s", code, said)
 	}
 }

@@ -64,13 +64,13 @@ func TestRefusedPrograms(t *testing.T) {
 	}
 	for name, c := range map[string]struct{ file, want string }{
 		"missing":         {filepath.Join(b.tmp, "nothing"), "no such file"},
-		"folder":          {b.tmp, "is no file"},
-		"text":            {plain, "is no program for this machine"},
-		"another program": {b.program("echo hello"), "is no signalbox"},
-		"other system":    {says("9", "plan9/arm", 99), "is for plan9/arm"},
-		"older":           {says("0.1", runtime.GOOS+"/"+runtime.GOARCH, 3), "signalbox 0.1 is too old: it knows the ODB up to schema 3"},
+		"folder":          {b.tmp, "is not a regular file"},
+		"text":            {plain, "is not an executable for this platform"},
+		"another program": {b.program("echo hello"), "is not a signalbox binary"},
+		"other system":    {says("9", "plan9/arm", 99), "is built for plan9/arm"},
+		"older":           {says("0.1", runtime.GOOS+"/"+runtime.GOARCH, 3), "signalbox 0.1 is too old: it supports ODB schemas up to version 3"},
 		"other settings":  {b.program(`case "$*" in *--try*) echo 'error: unknown setting idle_timeout' >&2; exit 2;; esac; exec "$REAL" "$@"`), "unknown setting idle_timeout"},
-		"replaced":        {b.program(`case "$*" in *--try*) cp "$REAL" "$0.new"; mv "$0.new" "$0";; esac; exec "$REAL" "$@"`), "was replaced while it was looked at"},
+		"replaced":        {b.program(`case "$*" in *--try*) cp "$REAL" "$0.new"; mv "$0.new" "$0";; esac; exec "$REAL" "$@"`), "was replaced while it was being checked"},
 	} {
 		code, said := b.upgrade(c.file)
 		if code == 0 || !strings.Contains(said, c.want) {
@@ -93,7 +93,7 @@ func TestOldProgramServesOn(t *testing.T) {
 		"ends":          {`exit 3`, "it ended (exit status 3)"},
 		"hangs":         {`sleep 60`, "it took longer than 1s"},
 		"says why":      {`exec "$REAL" "$@" --control 203.0.113.1:1`, "listen on the control port 203.0.113.1:1"},
-		"dies at start": {`kill -9 $$`, "it ended (signal: killed)"},
+		"dies at start": {`kill -9 $$`, "it exited (signal: killed)"},
 	} {
 		code, said := b.upgrade(b.program(runs+c.script), "--timeout", map[bool]string{true: "1s", false: "30s"}[name == "hangs"])
 		if code != 1 || !strings.Contains(said, c.want) || !strings.Contains(said, "serves on") {

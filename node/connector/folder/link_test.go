@@ -89,19 +89,19 @@ func TestRefusals(t *testing.T) {
 	b.Must("file.write", `{"connection":"out","path":"a","text":"first"}`)
 	b.Must("file.write", `{"connection":"out","path":"b","text":"other"}`)
 	for _, tc := range []struct{ op, args, code, part, reason string }{
-		{"file.write", `"path":"a","text":"x"`, "file_failed", "cannot write a: there is one already", "exists"},
-		{"file.move", `"path":"b","to":"a"`, "file_failed", "cannot move b to a: there is one already", "exists"},
+		{"file.write", `"path":"a","text":"x"`, "file_failed", "cannot write a: it already exists", "exists"},
+		{"file.move", `"path":"b","to":"a"`, "file_failed", "cannot move b to a: it already exists", "exists"},
 		{"file.move", `"path":"c","to":"new/c"`, "file_failed", "cannot move c: there is none", "not_found"},
 		{"file.read", `"path":"c"`, "file_failed", "cannot read c: there is none", "not_found"},
-		{"file.read", `"path":"."`, service.CodeArguments, "path of a file is missing", ""},
-		{"file.read", `"path":"a","length":-1`, service.CodeArguments, "may be negative", ""},
-		{"file.list", `"path":"a"`, "file_failed", "it is no folder", "failed"},
+		{"file.read", `"path":"."`, service.CodeArguments, "a file path is required", ""},
+		{"file.read", `"path":"a","length":-1`, service.CodeArguments, "can be negative", ""},
+		{"file.list", `"path":"a"`, "file_failed", "not a folder", "failed"},
 		{"file.list", `"pattern":"["`, service.CodeArguments, "such as *.csv", ""},
-		{"file.write", `"path":"a/b","text":"x"`, "file_failed", "it is no folder", "failed"},
+		{"file.write", `"path":"a/b","text":"x"`, "file_failed", "not a folder", "failed"},
 		{"file.write", `"path":"x"`, service.CodeArguments, "exactly one", ""},
 		{"file.write", `"path":"x","text":"","json":1`, service.CodeArguments, "exactly one", ""},
-		{"file.write", `"path":"x","text":"ж","charset":"latin1"`, service.CodeArguments, "cannot be written", ""},
-		{"file.write", `"path":"x","base64":"?"`, service.CodeArguments, "is not base64", ""},
+		{"file.write", `"path":"x","text":"ж","charset":"latin1"`, service.CodeArguments, "cannot be encoded", ""},
+		{"file.write", `"path":"x","base64":"?"`, service.CodeArguments, "is not valid base64", ""},
 	} {
 		err := b.Refused(tc.op, `{"connection":"out",`+tc.args+`}`, tc.code, tc.part)
 		if got := connectortest.Detail(err, "reason"); got != tc.reason {
@@ -133,16 +133,16 @@ func TestNothingOutside(t *testing.T) {
 		}
 	}
 	for _, path := range []string{"../secret", secret, "a/../../secret", ".."} {
-		b.Refused("file.read", `{"connection":"out","path":"`+path+`"}`, service.CodeArguments, "no path below the connection's folder")
-		b.Refused("file.write", `{"connection":"out","text":"x","replace":true,"path":"`+path+`"}`, service.CodeArguments, "no path below the connection's folder")
-		b.Refused("file.move", `{"connection":"out","path":"real","to":"`+path+`"}`, service.CodeArguments, "no path below the connection's folder")
+		b.Refused("file.read", `{"connection":"out","path":"`+path+`"}`, service.CodeArguments, "not a path inside the connection's folder")
+		b.Refused("file.write", `{"connection":"out","text":"x","replace":true,"path":"`+path+`"}`, service.CodeArguments, "not a path inside the connection's folder")
+		b.Refused("file.move", `{"connection":"out","path":"real","to":"`+path+`"}`, service.CodeArguments, "not a path inside the connection's folder")
 	}
 	for _, path := range []string{"file", "folder/secret"} {
 		b.Refused("file.read", `{"connection":"out","path":"`+path+`"}`, "file_failed", "escapes")
 	}
 	b.Refused("file.write", `{"connection":"out","text":"x","path":"folder/new"}`, "file_failed", "escapes")
 	b.Refused("file.delete", `{"connection":"out","path":"folder/secret"}`, "file_failed", "escapes")
-	b.Refused("file.read", `{"connection":"out","path":"pipe"}`, "file_failed", "it is no file")
+	b.Refused("file.read", `{"connection":"out","path":"pipe"}`, "file_failed", "not a file")
 	if got := b.Must("file.read", `{"connection":"out","path":"inner"}`); !strings.Contains(got, `"text":"r"`) {
 		t.Errorf("a link within the folder gives %s", got)
 	}

@@ -121,24 +121,24 @@ func TestWrongRequestsAreRefused(t *testing.T) {
 	b := httpBox(t, s.URL+"/{id}", "")
 	for args, want := range map[string]string{
 		``:                             "no value for {id}",
-		`,"params":{"id":"x","b":"y"}`: `"b" of params`,
-		`,"params":{"id":{}}`:          "params.id is not a text",
-		`,"params":{"id":null}`:        "params.id is not a text",
-		`,"params":{"id":"x"},"path":"http://other/"`:                                       "address of its own",
-		`,"params":{"id":"x"},"path":"../admin"`:                                            "step . or ..",
-		`,"params":{"id":"x"},"query":{"a":{}}`:                                             "query.a is not a text",
-		`,"params":{"id":"x"},"query":{"a":[[]]}`:                                           "query.a is not a text",
+		`,"params":{"id":"x","b":"y"}`: `"b" in params`,
+		`,"params":{"id":{}}`:          "params.id is not a string",
+		`,"params":{"id":null}`:        "params.id is not a string",
+		`,"params":{"id":"x"},"path":"http://other/"`:                                       "is a full URL",
+		`,"params":{"id":"x"},"path":"../admin"`:                                            ". or .. segments",
+		`,"params":{"id":"x"},"query":{"a":{}}`:                                             "query.a is not a string",
+		`,"params":{"id":"x"},"query":{"a":[[]]}`:                                           "query.a is not a string",
 		`,"params":{"id":"x"},"method":"TRACE"`:                                             "TRACE",
 		`,"params":{"id":"x"},"method":"get /x HTTP/1.1"`:                                   "method",
-		`,"params":{"id":"x"},"json":1,"text":"x"`:                                          "at most one of",
+		`,"params":{"id":"x"},"json":1,"text":"x"`:                                          "only one of",
 		`,"params":{"id":"x"},"base64":"!"`:                                                 "base64",
 		`,"params":{"id":"x"},"text":"5 €","content_type":"text/plain; charset=iso-8859-1"`: "'€' (U+20AC)",
 		`,"params":{"id":"x"},"text":"x","content_type":"text/plain; charset=klingon"`:      "klingon",
 		`,"params":{"id":"x"},"timeout_ms":-1`:                                              "timeout_ms",
 		`,"params":{"id":"x"},"headers":{"Host":"x"}`:                                       "Host",
 		`,"params":{"id":"x"},"headers":{"connection":"x"}`:                                 "Connection cannot be set",
-		`,"params":{"id":"x"},"headers":{"a b":"x"}`:                                        "not valid",
-		`,"params":{"id":"x"},"headers":{"a":"x\r\nb: y"}`:                                  "not valid",
+		`,"params":{"id":"x"},"headers":{"a b":"x"}`:                                        "invalid header",
+		`,"params":{"id":"x"},"headers":{"a":"x\r\nb: y"}`:                                  "invalid header",
 		`,"params":{"id":"x"},"headers":{"Proxy-X":"y"}`:                                    "Proxy-X cannot be set",
 		`,"params":{"id":"x"},"headers":{"content-length":1}`:                               "Content-Length cannot be set",
 		`,"params":{"id":"x"},"method":"POST","retry":true`:                                 "Idempotency-Key",
@@ -148,8 +148,8 @@ func TestWrongRequestsAreRefused(t *testing.T) {
 	} {
 		b.Refused("http.request", `{"connection":"crm"`+args+`}`, service.CodeArguments, want)
 	}
-	b.Refused("http.request", `{}`, service.CodeArguments, "connection is missing")
-	b.Refused("http.request", `{"connection":"other"}`, service.CodeNoOut, `no outgoing connection "other"`)
+	b.Refused("http.request", `{}`, service.CodeArguments, "connection is required")
+	b.Refused("http.request", `{"connection":"other"}`, service.CodeNoOut, `outgoing connection "other" not found`)
 }
 
 func TestAnswersComeAsTheirType(t *testing.T) {
@@ -236,7 +236,7 @@ func TestLargeAnswersAreErrors(t *testing.T) {
 		if !strings.Contains(got, strings.Repeat("eHh4", 100)) && !strings.Contains(got, strings.Repeat("x", 1000)) {
 			t.Errorf("%s: %s", path, got)
 		}
-		b.Refused("http.request", `{"connection":"crm","path":"`+path+`","query":{"large":1}}`, service.CodeTooLarge, "larger than it may be: more than 1000B")
+		b.Refused("http.request", `{"connection":"crm","path":"`+path+`","query":{"large":1}}`, service.CodeTooLarge, "too large: more than 1000B")
 	}
 	err := b.Refused("http.request", `{"connection":"crm","path":"/bomb"}`, service.CodeTooLarge, "1000B")
 	if connectortest.Detail(err, "attempts") != "1" {
@@ -377,7 +377,7 @@ func TestRedirects(t *testing.T) {
 			t.Errorf("%s: %s", path, got)
 		}
 	}
-	b.Refused("http.request", `{"connection":"crm","path":"/loop","retry":false}`, service.CodeOutgoing, "redirected more than 10 times")
+	b.Refused("http.request", `{"connection":"crm","path":"/loop","retry":false}`, service.CodeOutgoing, "stopped after 10 redirects")
 	if n := elsewhere.Load(); n != 0 {
 		t.Errorf("another host was asked %d times", n)
 	}

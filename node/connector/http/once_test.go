@@ -204,7 +204,7 @@ func TestForgottenConnectionsAreGivenUp(t *testing.T) {
 				before = proxy.Served()
 				proxy.Forget()
 				_, err := b.Do(context.Background(), "http.request", `{"connection":"crm"}`)
-				return err != nil && err.Code == service.CodeTimeout && strings.Contains(err.Message, "no answer")
+				return err != nil && err.Code == service.CodeTimeout && strings.Contains(err.Message, "no response")
 			})
 			failed = 1
 			testkit.Succeeds(t, call)

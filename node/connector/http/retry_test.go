@@ -251,12 +251,12 @@ func TestDeadlines(t *testing.T) {
 	b := newBox(t)
 	b.Put(connectortest.Specs{"crm": connectortest.HTTPSpec(s.URL, `,"timeout":"60ms","retries":0`), "patient": connectortest.HTTPSpec(s.URL, "")})
 	for _, path := range []string{"/", "/body"} {
-		err := b.Refused("http.request", `{"connection":"crm","path":"`+path+`"}`, service.CodeTimeout, "no answer within 60ms")
+		err := b.Refused("http.request", `{"connection":"crm","path":"`+path+`"}`, service.CodeTimeout, "no response within 60ms")
 		if err.Status != http.StatusGatewayTimeout || b.HealthOf("crm").State != outgoing.Down {
 			t.Errorf("%s: %+v, health %+v", path, err, b.HealthOf("crm"))
 		}
 	}
-	b.Refused("http.request", `{"connection":"patient","timeout_ms":50}`, service.CodeTimeout, "did not answer in time")
+	b.Refused("http.request", `{"connection":"patient","timeout_ms":50}`, service.CodeTimeout, "did not respond in time")
 	ctx, cancel := context.WithCancel(context.Background())
 	time.AfterFunc(20*time.Millisecond, cancel)
 	if _, err := b.Do(ctx, "http.request", `{"connection":"patient"}`); err == nil || err.Code != service.CodeCanceled {

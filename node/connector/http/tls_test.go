@@ -121,14 +121,14 @@ func TestBadTLSDefinitions(t *testing.T) {
 		"fine": connectortest.HTTPSpec("https://crm.example", ``),
 	}))
 	want := map[string]string{
-		"ca": "not PEM", "key": "does not belong to the certificate", "gone": "open the client key", "who": "nobody", "head": "Connection", "frag": "fragment", "ping": "ping path",
+		"ca": "not in PEM format", "key": "does not belong to the certificate", "gone": "read the client key", "who": "nobody", "head": "Connection", "frag": "fragment", "ping": "ping path",
 	}
 	for _, p := range problems {
 		if p.Kind != "outgoing" || want[p.Name] == "" || !strings.Contains(p.Reason, want[p.Name]) || strings.Contains(p.Reason, "PRIVATE") {
 			t.Errorf("problem %+v, want %q", p, want[p.Name])
 		}
 		delete(want, p.Name)
-		err := b.Refused("http.request", `{"connection":"`+p.Name+`"}`, service.CodeOutDown, "is not in force")
+		err := b.Refused("http.request", `{"connection":"`+p.Name+`"}`, service.CodeOutDown, "is not active")
 		if h := b.HealthOf(p.Name); h.State != outgoing.Unknown || h.LastError != p.Reason || strings.Contains(err.Message, p.Reason) {
 			t.Errorf("%s: health %+v, error %v", p.Name, h, err)
 		}

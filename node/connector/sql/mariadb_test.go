@@ -52,7 +52,7 @@ func mariadbProcedures(t *testing.T, b *box) {
 		b.Refused(op, `{"connection":"db","sql":"call refuses(:n)","params":{"n":1}}`, service.CodeSQL, "credit limit reached")
 		b.Refused(op, `{"connection":"db","sql":"call refuses(1)"}`, service.CodeSQL, "credit limit reached")
 		b.Refused(op, `{"connection":"db","sql":"call breaks()"}`, service.CodeSQL, "no_such_column")
-		b.Refused(op, `{"connection":"db","sql":"call gives_two()"}`, service.CodeSQL, "more than one set of rows")
+		b.Refused(op, `{"connection":"db","sql":"call gives_two()"}`, service.CodeSQL, "more than one result set")
 	}
 	for _, call := range []string{"call refuses(1)", "call breaks()", "call gives_two()"} {
 		_, err := b.Do(context.Background(), "sql.transaction", `{"connection":"db","statements":[{"sql":"insert into journal values (7, 'begun')"},
@@ -104,8 +104,8 @@ func mariadbSessions(t *testing.T, _ *box, s *testservers.Server) {
 			}
 		}
 		b.Must("sql.exec", `{"connection":"db","sql":"insert into worn values (0)"}`) // every session
-		err := b.Refused("sql.exec", `{"connection":"db",`+insert[1:], service.CodeOutgoing, "the server does not do it now")
-		if h := b.HealthOf("db"); h.State != outgoing.Down || err.Status != 502 || !strings.Contains(h.LastError, "does not do it now") {
+		err := b.Refused("sql.exec", `{"connection":"db",`+insert[1:], service.CodeOutgoing, "the database cannot run the statement right now")
+		if h := b.HealthOf("db"); h.State != outgoing.Down || err.Status != 502 || !strings.Contains(h.LastError, "cannot run the statement right now") {
 			t.Errorf("%s everywhere: status %d, health %+v", name, err.Status, h)
 		}
 		b.Must("sql.exec", `{"connection":"db","sql":"delete from worn"}`)

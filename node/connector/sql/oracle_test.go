@@ -85,7 +85,7 @@ func TestOracleAgainstStrangePeers(t *testing.T) {
 		"empty ACCEPT":    {answer: tns(2, ""), code: service.CodeOutgoing, want: "the driver broke down"},
 		"HTTP":            {answer: "HTTP/1.1 400 Bad Request\r\n\r\n", code: service.CodeOutgoing, want: "connect"},
 		"closes":          {answer: "", code: service.CodeOutgoing, want: "is this an Oracle listener?"},
-		"silent":          {silent: true, code: service.CodeOutgoing, want: "not connected within 300ms"},
+		"silent":          {silent: true, code: service.CodeOutgoing, want: "could not connect within 300ms"},
 		"denied redirect": {answer: tns(5, "\x00\x3b(ADDRESS=(PROTOCOL=tcp)(HOST=127.100.100.100)(PORT=1521))\x00"), code: service.CodeNotAllow, want: "127.100.100.100"},
 	}
 	for name, tc := range tests {

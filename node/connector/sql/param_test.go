@@ -39,9 +39,9 @@ func TestGoValuesBecomePlain(t *testing.T) {
 		{float32(0.1), decimal("0.1")},
 		{2.0, int64(2)},
 		{1e300, decimal("1e+300")},
-		{json.Number("x"), errors.New("no number")},
-		{json.Number(""), errors.New("no number")},
-		{json.Number("1; drop"), errors.New("no number")},
+		{json.Number("x"), errors.New("not a number")},
+		{json.Number(""), errors.New("not a number")},
+		{json.Number("1; drop"), errors.New("not a number")},
 		{math.NaN(), errors.New("not a finite")},
 		{math.Inf(1), errors.New("not a finite")},
 		{[]string{"a"}, errors.New("[]string")},
@@ -126,8 +126,8 @@ func TestPostgresOptions(t *testing.T) {
 		"plain":       {odb.OutgoingSpec{Host: "db.example", Options: map[string]string{"sslmode": "verify-full", "search_path": "a,b"}}, ""},
 		"injection":   {odb.OutgoingSpec{Host: "db.example", Database: `x' sslmode='disable' host='evil`, Username: `\`}, ""},
 		"bad mode":    {odb.OutgoingSpec{Host: "db.example", Options: map[string]string{"sslmode": "perhaps"}}, "sslmode"},
-		"unix socket": {odb.OutgoingSpec{Host: "/var/run/postgresql"}, "not one name"},
-		"two hosts":   {odb.OutgoingSpec{Host: "a,b"}, "not one name"},
+		"unix socket": {odb.OutgoingSpec{Host: "/var/run/postgresql"}, "a single host name"},
+		"two hosts":   {odb.OutgoingSpec{Host: "a,b"}, "a single host name"},
 	} {
 		conf, err := postgresConfig(&tc.spec)
 		if err == nil && (conf.Host != "db.example" || conf.Database != tc.spec.Database || conf.Port != 5432 || tc.spec.Username != "" && conf.User != tc.spec.Username) {

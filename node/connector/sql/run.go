@@ -131,7 +131,7 @@ func (s *link) shape(text string) (*shape, error) {
 	case parsed.keyword == "":
 		return nil, errors.New("the statement is empty")
 	case s.dialect.bans(parsed):
-		return nil, fmt.Errorf("%s is not allowed because it changes a pooled session; use sql.transaction for transactions and the " +
+		return nil, fmt.Errorf("%s is not allowed because it changes a pooled session; use sql.transaction for transactions and the "+
 			"definition's options for settings", parsed.keyword)
 	}
 	sh := shapeOf(parsed, s.dialect.mark, s.dialect.once)

@@ -151,7 +151,7 @@ func changes(t *testing.T, driver string, s *testservers.Server) {
 		t.Errorf("the new pool has %d in flight", n)
 	}
 	b.Put(connectortest.Specs{})
-	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeNoOut, "no outgoing connection")
+	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeNoOut, `outgoing connection "db" not found`)
 	release()
 	wg.Wait()
 }
@@ -328,7 +328,7 @@ func lostCommit(t *testing.T, b *box, s *testservers.Server) {
 	b.Must("sql.exec", `{"connection":"db","sql":"create table d (a integer)"}`)
 	b.Must("sql.exec", `{"connection":"db","sql":"create function die() returns trigger language plpgsql as $$ begin perform pg_terminate_backend(pg_backend_pid()); return null; end $$"}`)
 	b.Must("sql.exec", `{"connection":"db","sql":"create constraint trigger late after insert on d deferrable initially deferred for each row execute function die()"}`)
-	err := b.Refused("sql.transaction", `{"connection":"db","statements":[{"sql":"insert into d values (1)"}]}`, service.CodeOutgoing, "not known")
+	err := b.Refused("sql.transaction", `{"connection":"db","statements":[{"sql":"insert into d values (1)"}]}`, service.CodeOutgoing, "unknown whether the transaction was committed")
 	if connectortest.Detail(err, "outcome") != "unknown" || connectortest.Detail(err, "sqlstate") != "57P01" {
 		t.Errorf("details = %v", err.Details)
 	}

@@ -59,15 +59,15 @@ func TestParametersAreRewritten(t *testing.T) {
 		"unicode string":         {only: "postgres", in: `select U&'\0041:a', :b`, want: `select U&'\0041:a', ?`, params: "b"},
 		"nested comment":         {only: "postgres", in: "/* /* */ :a */ select :b", want: "/* /* */ :a */ select ?", params: "b"},
 		"json operators":         {only: "postgres", in: "select x ? 'k', x @> :a, x ?| y", want: "select x ? 'k', x @> ?, x ?| y", params: "a"},
-		"begin":                  {only: "postgres", in: "begin", want: "error: changes a session"},
-		"hidden commit":          {only: "postgres", in: "/* x */ commit", want: "error: changes a session"},
-		"set":                    {only: "postgres", in: "set search_path to x", want: "error: SET is refused"},
+		"begin":                  {only: "postgres", in: "begin", want: "error: changes a pooled session"},
+		"hidden commit":          {only: "postgres", in: "/* x */ commit", want: "error: changes a pooled session"},
+		"set":                    {only: "postgres", in: "set search_path to x", want: "error: SET is not allowed"},
 		"set local":              {only: "postgres", in: "set local search_path to x", want: "set local search_path to x"},
-		"copy":                   {only: "postgres", in: "copy x to program 'y'", want: "error: COPY is refused"},
-		"mysql set":              {only: "mysql", in: "set autocommit = 0", want: "error: SET is refused"},
-		"mysql use":              {only: "mysql", in: "use x", want: "error: USE is refused"},
-		"sqlite pragma":          {only: "sqlite", in: "pragma foreign_keys = off", want: "error: PRAGMA is refused"},
-		"oracle session":         {only: "oracle", in: "alter session set nls_language = 'x'", want: "error: ALTER is refused"},
+		"copy":                   {only: "postgres", in: "copy x to program 'y'", want: "error: COPY is not allowed"},
+		"mysql set":              {only: "mysql", in: "set autocommit = 0", want: "error: SET is not allowed"},
+		"mysql use":              {only: "mysql", in: "use x", want: "error: USE is not allowed"},
+		"sqlite pragma":          {only: "sqlite", in: "pragma foreign_keys = off", want: "error: PRAGMA is not allowed"},
+		"oracle session":         {only: "oracle", in: "alter session set nls_language = 'x'", want: "error: ALTER is not allowed"},
 		"oracle table":           {only: "oracle", in: "alter table x add y int", want: "alter table x add y int"},
 		"mysql backslash":        {only: "mysql", in: `select '\':a', "\":a", :b`, want: `select '\':a', "\":a", ?`, params: "b"},
 		"mysql backtick":         {only: "mysql", in: "select `:a`, `x``:a`, :b", want: "select `:a`, `x``:a`, ?", params: "b"},
@@ -162,7 +162,7 @@ func TestParametersMustMatch(t *testing.T) {
 	}{
 		"missing": {nil, "params has no value for :a, :b"},
 		"unused":  {map[string]any{"a": 1, "b": 2, "c": 3}, `does not use the parameter "c"`},
-		"list":    {map[string]any{"a": 1, "b": []int{1}}, "the parameter :b has the type []int"},
+		"list":    {map[string]any{"a": 1, "b": []int{1}}, "the parameter :b has the unsupported type []int"},
 	} {
 		_, err := s.bind(statement{SQL: "select :b, :a", Params: tc.params})
 		if err == nil || !strings.Contains(err.Error(), tc.want) {

@@ -56,7 +56,7 @@ test("recurses", () => { const f = (): number => 1 + f(); f(); });
 test("reaches out", () => { hello.def.handle(fakeCtx(), null); fakeCtx().conn.http("crm").get("/"); });
 test("bad input", () => { call(hello, 1 as any); });
 test("bad answer", () => { call(hello, { name: "bad" }); });
-test("refuses to reach out", () => { expect(() => call(hello, { name: "out" })).toThrow("fake context knows nothing of the service x"); });
+test("refuses to reach out", () => { expect(() => call(hello, { name: "out" })).toThrow("context has no fake for the service x"); });
 test.skip("left out", () => { throw 1; });
 describe("group", () => {
   beforeEach(() => { log.push("inner"); console.warn("ready", { n: 1 }); });
@@ -76,12 +76,12 @@ func TestReport(t *testing.T) {
 		"throws":                   {"TypeError: cannot read property", "src/a.test.ts:15:"},
 		"fails later":              {"expected 1 not to be 1", "src/a.test.ts:17:"},
 		"service error":            {`a.b: c {"d":1}`, "src/a.test.ts:18:"},
-		"never":                    {"the promise is never settled", ""},
+		"never":                    {"the promise never settles", ""},
 		"bombs":                    {"out of memory", ""},
 		"recurses":                 {"stack overflow", "src/a.test.ts:21:"},
-		"reaches out":              {`the fake context knows nothing of the HTTP connection crm: fakeCtx({ conn: { http: { "crm": … } } })`, "src/a.test.ts:22:"},
-		"bad input":                {`invalid_input: the input of hello does not fit the schema`, "src/a.test.ts:23:"},
-		"bad answer":               {`invalid_output: the answer of hello does not fit the schema`, "src/a.test.ts:24:"},
+		"reaches out":              {`the context has no fake for the HTTP connection crm; add one with fakeCtx({ conn: { http: { "crm": … } } })`, "src/a.test.ts:22:"},
+		"bad input":                {`invalid_input: the input of hello does not match the schema`, "src/a.test.ts:23:"},
+		"bad answer":               {`invalid_output: the output of hello does not match the schema`, "src/a.test.ts:24:"},
 		"refuses to reach out":     {},
 		"left out":                 {},
 		"group > inner > both ran": {},

@@ -51,7 +51,7 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"npm package": {
 			[]string{"src/a.ts", `import _ from "lodash"; _;`},
-			[]string{`src/a.ts:1:15: cannot import "lodash": a package may import its own files`},
+			[]string{`src/a.ts:1:15: cannot import "lodash": a package can import only its own files`},
 		},
 		"node module": {
 			[]string{"src/a.ts", `import fs from "node:fs"; fs;`},
@@ -79,7 +79,7 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"test kit in deployed code": {
 			[]string{"src/a.ts", `import { fakeCtx } from "@signalbox/sdk/test"; fakeCtx;`},
-			[]string{"src/a.ts:1:25: @signalbox/sdk/test is for tests: only files named *.test.ts may import it"},
+			[]string{"src/a.ts:1:25: @signalbox/sdk/test can be imported only by files named *.test.ts"},
 		},
 		"inside of the SDK": {
 			[]string{"src/a.ts", `import { x } from "@signalbox/sdk/src/host"; x;`},
@@ -103,7 +103,7 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"endless loop at load": {
 			[]string{"src/a.ts", "for (;;) {}"},
-			[]string{"src/a.ts:1:1: the top level of the package runs for more than "},
+			[]string{"src/a.ts:1:1: the package's top-level code ran for more than "},
 		},
 		"memory at load": {
 			[]string{"src/a.ts", "const a = []; for (;;) a.push({});"},
@@ -111,11 +111,11 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"no source": {
 			[]string{"lib/a.ts", hello, "src/a.test.ts", hello, "src/types.d.ts", "export {}", "README.md", "x"},
-			[]string{"there is no source: a package has .ts or .js files at its root or in src"},
+			[]string{"no source files found: a package needs .ts or .js files in its root or in src"},
 		},
 		"no service": {
 			[]string{"src/a.ts", "export const a = 1;"},
-			[]string{"no service is exported: export a value made by service({…})"},
+			[]string{"no service is exported: export the result of service({…})"},
 		},
 		"service not exported": {
 			[]string{"src/a.ts", head + `const a = service({ name: "a.b", handle: () => 1 });`},
@@ -131,7 +131,7 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"bad name": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a/b", handle: () => 1 });`},
-			[]string{`src/a.ts:2:18: TypeError: service(): the name "a/b" is not valid`},
+			[]string{`src/a.ts:2:18: TypeError: service(): the name "a/b" is invalid`},
 		},
 		"no handle": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a" } as any);`},
@@ -147,15 +147,15 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"bad time-outs": {
 			[]string{"src/a.ts", head + "export const a = service({ name: \"a\", timeout: \"soon\", handle: () => 1 });\nexport const b = service({ name: \"b\", timeout: \"-1s\", handle: () => 1 });\nexport const c = service({ name: \"c\", timeout: \"48h\", handle: () => 1 });"},
-			[]string{`src/a.ts:2:18: service a: the timeout "soon" is not a time`, `src/a.ts:3:18: service b: the timeout "-1s"`, `src/a.ts:4:18: service c: the timeout "48h"`},
+			[]string{`src/a.ts:2:18: service a: invalid timeout "soon"; expected a duration`, `src/a.ts:3:18: service b: the timeout "-1s"`, `src/a.ts:4:18: service c: the timeout "48h"`},
 		},
 		"bad pattern": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a", input: t.object({ x: t.string({ pattern: "(" }) }), handle: () => 1 });`},
-			[]string{"src/a.ts:2:18: service a: the input's schema is not valid: "},
+			[]string{"src/a.ts:2:18: service a: invalid input schema: "},
 		},
 		"look-ahead in a pattern": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a", output: t.string({ pattern: /(?=a)b/ }), handle: () => "b" });`},
-			[]string{"src/a.ts:2:18: service a: the output's schema is not valid: "},
+			[]string{"src/a.ts:2:18: service a: invalid output schema: "},
 		},
 		"pattern with flags": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a", input: t.string({ pattern: /a/i }), handle: () => "b" });`},
@@ -163,11 +163,11 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"bad schema by hand": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a", input: t.schema({ type: "strange" }), handle: () => 1 });`},
-			[]string{"src/a.ts:2:18: service a: the input's schema is not valid: "},
+			[]string{"src/a.ts:2:18: service a: invalid input schema: "},
 		},
 		"schema from elsewhere": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a", input: t.schema({ $ref: "https://example.com/x.json" }), handle: () => 1 });`},
-			[]string{"src/a.ts:2:18: service a: the input's schema is not valid: "},
+			[]string{"src/a.ts:2:18: service a: invalid input schema: "},
 		},
 		"schema that is no JSON": {
 			[]string{"src/a.ts", head + `const c: any = {}; c.c = c; export const a = service({ name: "a", input: t.schema(c), handle: () => 1 });`},

@@ -87,8 +87,8 @@ export const caller = service({ name: "caller", handle: (ctx) => ctx.invoke(s, {
 	}
 	n.want("caller", `null`, `{"id":"7205759403792793601","price":"1.5","d":3}`)
 	for in, want := range map[string]string{
-		`{"n":7205759403792793601}`: "/n: has more digits than the service's whole numbers hold; it must be declared as t.int64()",
-		`{"x":7205759403792793601}`: "/x: has more digits than the service's numbers hold; it must be declared as t.decimal() or t.int64()",
+		`{"n":7205759403792793601}`: "/n: has too many digits for an integer; the service must declare it as t.int64()",
+		`{"x":7205759403792793601}`: "/x: has too many digits for a number; the service must declare it as t.decimal() or t.int64()",
 		`{"price":6.301}`:           "/price",
 		`{"id":1e400}`:              "/id",
 	} {

@@ -87,7 +87,7 @@ func TestNames(t *testing.T) {
 	t.Parallel()
 	lines := []string{"0 1 * * * /a/run.sh", "0 2 * * * /b/run.sh x", "0 3 * * * /b/run.sh x", "0 4 * * * ./other", "0 5 * * * ???"}
 	twice := crontab.Convert([]crontab.File{{Name: "x", Text: "0 1 * * * a\n\n0 1 * * * a"}}, crontab.Config{Service: "s", Zone: "UTC"})
-	if got := twice.Report.Objects[1]; got.Reason != "the same stands in x:1 already" {
+	if got := twice.Report.Objects[1]; got.Reason != "it duplicates x:1" {
 		t.Errorf("a line that is there twice: %+v", got)
 	}
 	names := func(lines ...string) map[string]string {

@@ -17,7 +17,7 @@ func outcome(command string, cfg crontab.Config) string {
 
 func TestShellCommands(t *testing.T) {
 	t.Parallel()
-	const plain, condition = "changed pay:  [{ the service s is called in place of the command}]", "left : its command has a condition"
+	const plain, condition = "changed pay:  [{ the service s is called instead of the command}]", "left : its command has a condition"
 	for want, commands := range map[string][]string{
 		plain: {
 			`cd /srv && nice -n 10 ./pay.sh --key planted >> /var/log/pay.$(date +\%F) 2>&1`, `sudo -u www KEY=planted /usr/bin/php8.2 -d a=b pay.sh`,
@@ -34,7 +34,7 @@ func TestShellCommands(t *testing.T) {
 		"left : it also runs date, grep,":    {`date +\%a | grep -q Mon && pay.sh`},
 		"left : its command is not valid":    {`[ "$(date +%u)" = 1 ] && pay.sh`, `pay.sh 'planted`, strings.Repeat("(", 20_000)},
 		"left : its schedule has more than":  {`* pay.sh`, `? pay.sh`, `2-6 pay.sh`, `MON-FRI pay.sh`, `2027 pay.sh`},
-		"left : it starts a command":         {`rsync -a /data /pay`, `python3 -c 'planted'`},
+		"left : it runs a command":           {`rsync -a /data /pay`, `python3 -c 'planted'`},
 		"} { sleep is omitted":               {`sleep 30; pay.sh`, `sleep $((RANDOM \% 60)) && pay.sh`},
 		"} { flock is omitted":               {`flock -n -w 5 /run/l pay.sh`, `/usr/bin/flock /run/l -c "pay.sh planted"`},
 		"} { timeout is omitted":             {`timeout -k 5 10m pay.sh`},

@@ -54,13 +54,13 @@ func TestExportsOf4x(t *testing.T) {
 		}
 		got := golden(t, result)
 		for _, part := range []string{
-			"is security/maps\n    static_token: the file does not have it; set it with: signalbox set security maps key=-",
+			"is security/maps\n    static_token: the file does not contain it; set it with: signalbox set security maps key=-",
 			"taken outgoing_rest \"maps\"", "taken outgoing_rest \"headed\"",
-			"left outgoing_rest \"odd\"", "security: its form is not known, and without it there would be less protection",
-			"left channel_rest \"listed\"", "pool_size: its form is not known; it is not carried over",
+			"left outgoing_rest \"odd\"", "security has an unrecognized format, and omitting it would weaken security",
+			"left channel_rest \"listed\"", "pool_size: unrecognized format; not imported",
 			"header: X-Maps", "prefix: Token", "sslmode: verify-full", "application_name: zato", "connect_timeout: 7s",
 			"name: closed\nspec:\n  enabled: false", "name: new\nspec:\n  method: ANY", "name: shop\nspec:" + want,
-			"note: Channels: the files do not say which are switched off",
+			"note: Channels: the files do not record which channels are disabled",
 		} {
 			if !strings.Contains(got, part) {
 				t.Errorf("disabled %t: there is no %q in\n%s", disabled, part, got)

@@ -22,7 +22,7 @@ func TestTyped(t *testing.T) {
 		"utf-16le":              {"text/plain; charset=utf-16le", "ü", "\xfc\x00", ""},
 		"of the web's list":     {"text/plain; charset=shift_jis", "日本", "\x93\xfa\x96\x7b", ""},
 		"not in the web's list": {"text/plain; charset=shift_jis", "a ü", "'ü' (U+00FC) at byte 2", "charset.letter"},
-		"unknown":               {"text/plain; charset=klingon", "a", `"klingon" is not known`, "charset.unknown"},
+		"unknown":               {"text/plain; charset=klingon", "a", `unknown character set "klingon"`, "charset.unknown"},
 		"json":                  {"application/json", `{"a":"ü"}`, `{"a":"ü"}`, ""},
 		"json in latin 1":       {"application/json; charset=iso-8859-1", `{"a":"ü😀"}`, `{"a":"\u00fc\ud83d\ude00"}`, ""},
 		"xml that declares":     {"application/xml", `<?xml version="1.0" encoding="ISO-8859-1"?><a>ü</a>`, `<?xml version="1.0" encoding="ISO-8859-1"?><a>` + "\xfc</a>", ""},

@@ -224,10 +224,10 @@ func TestBadCollector(t *testing.T) {
 		"echoes the key": {[]http.HandlerFunc{answer(401, "text/plain", "bad key\n/traces/headers/Authorization")}, 0, 3, "401 Unauthorized: bad key ***}", 0},
 		"its fault":      {[]http.HandlerFunc{answer(500, pb, "")}, 0, 3, "500 Internal", 0},
 		"elsewhere":      {[]http.HandlerFunc{answer(302, pb, "", "Location", "/x")}, 0, 3, "302 Found", 0},
-		"takes a part":   {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08\x02\x12\x03old")}, 1, 2, "it refuses 2 spans: old", 0},
+		"takes a part":   {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08\x02\x12\x03old")}, 1, 2, "it rejected 2 spans: old", 0},
 		"warns":          {[]http.HandlerFunc{answer(200, pb, "\x0a\x05\x12\x03old")}, 3, 0, "", 0},
 		"cut":            {[]http.HandlerFunc{answer(200, pb, "\x0a\x07\x08")}, 3, 0, "", 0},
-		"a web page":     {[]http.HandlerFunc{answer(200, "text/html", "<html>")}, 0, 3, "no collector", 0},
+		"a web page":     {[]http.HandlerFunc{answer(200, "text/html", "<html>")}, 0, 3, "not an OTLP collector", 0},
 		"JSON":           {[]http.HandlerFunc{answer(200, "application/json", "{}")}, 3, 0, "", 0},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -236,7 +236,7 @@ func TestBadCollector(t *testing.T) {
 			x := start(t, fmt.Sprintf(anywhere, far.URL))
 			x.work("")
 			want := fmt.Sprintf(`
-# HELP signalbox_trace_spans_total Spans for the collector of traces by what became of them: sent, refused (by the collector) or lost (it was away or too slow).
+# HELP signalbox_trace_spans_total Trace spans by export outcome: sent, refused (by the collector) or lost (the collector was unavailable or too slow).
 # TYPE signalbox_trace_spans_total counter
 signalbox_trace_spans_total{outcome="lost"} 0
 signalbox_trace_spans_total{outcome="refused"} %d

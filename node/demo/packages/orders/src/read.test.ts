@@ -38,12 +38,12 @@ describe("an order in UBL", () => {
     delete second["cac:LineItem"]["cac:Item"]["cac:SellersItemIdentification"];
     const line = (n: number, rest: string) => `/ubl:Order/cac:OrderLine/${n}/cac:LineItem/${rest}`;
     expect(faults(doc)).toEqual({
-      "/ubl:Order/cbc:ID": "is missing; an order number such as PO-1001 is needed",
-      "/ubl:Order/cbc:IssueDate": 'is "20.11.2025"; a day such as 2025-11-20 is needed',
-      [line(0, "cac:Price/cbc:PriceAmount/@currencyID")]: "is EUR; USD is needed, as in the whole order",
+      "/ubl:Order/cbc:ID": "is missing; expected an order number such as PO-1001",
+      "/ubl:Order/cbc:IssueDate": 'is "20.11.2025"; expected a date such as 2025-11-20',
+      [line(0, "cac:Price/cbc:PriceAmount/@currencyID")]: "is EUR; expected USD, the currency of the order",
       [line(0, "cbc:LineExtensionAmount")]: "is 1500.00; 120 × 12.45 is 1494.00",
-      [line(1, "cac:Price/cbc:BaseQuantity")]: "is 100; prices for one piece are needed",
-      [line(1, "cac:Item/cac:SellersItemIdentification/cbc:ID")]: "is missing; an article number is needed",
+      [line(1, "cac:Price/cbc:BaseQuantity")]: "is 100; prices must be per unit",
+      [line(1, "cac:Item/cac:SellersItemIdentification/cbc:ID")]: "is missing; expected an article number",
     });
   });
 });
@@ -71,7 +71,7 @@ describe("an order in JSON", () => {
   test("is refused when nothing is right", () => {
     const nothing = Object.keys(faults(null));
     expect(nothing).toHaveLength(10);
-    expect(faults({ lines: {} })["/lines"]).toBe("has 0 lines; 1 to 200 are needed");
+    expect(faults({ lines: {} })["/lines"]).toBe("has 0 lines; expected 1 to 200");
     for (const body of [[], 1, "order", true]) expect(Object.keys(faults(body))).toEqual(nothing);
   });
 

@@ -51,8 +51,8 @@ describe("rates.store", () => {
     expect(() => call(store, document("2025-11-20", ["USD", "1"], ["CHF", "2"], ["USD", "3"], ["CHF", "4"]), ctx)).toThrow({
       code: "invalid_input", status: 400,
       details: [
-        { pointer: "/gesmes:Envelope/Cube/Cube/Cube/2/@currency", message: "is USD again; one rate a currency is needed" },
-        { pointer: "/gesmes:Envelope/Cube/Cube/Cube/3/@currency", message: "is CHF again; one rate a currency is needed" },
+        { pointer: "/gesmes:Envelope/Cube/Cube/Cube/2/@currency", message: "repeats USD; expected one rate per currency" },
+        { pointer: "/gesmes:Envelope/Cube/Cube/Cube/3/@currency", message: "repeats CHF; expected one rate per currency" },
       ],
     });
     expect(statements).toHaveLength(0);
