@@ -299,7 +299,7 @@ func TestChangesAreTold(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := map[string]bool{"node-3 joined the cluster": true, "node-2 is given draining": true, "node-2 now has weight 50": true, "node-3 was removed from the cluster": true}
+	want := map[string]bool{"node-3 joined the cluster": true, "node-2 was set to draining": true, "node-2 now has weight 50": true, "node-3 was removed from the cluster": true}
 	testkit.Succeeds(t, func() error { // a background refresh may be the one that reports a change
 		r.mu.Lock()
 		defer r.mu.Unlock()

@@ -90,7 +90,7 @@ func TestOldProgramServesOn(t *testing.T) {
 	end := b.load()
 	before := b.PID
 	for name, c := range map[string]struct{ script, want string }{
-		"ends":          {`exit 3`, "it ended (exit status 3)"},
+		"ends":          {`exit 3`, "it exited (exit status 3)"},
 		"hangs":         {`sleep 60`, "it took longer than 1s"},
 		"says why":      {`exec "$REAL" "$@" --control 203.0.113.1:1`, "listen on the control port 203.0.113.1:1"},
 		"dies at start": {`kill -9 $$`, "it exited (signal: killed)"},

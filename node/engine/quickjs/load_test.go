@@ -147,7 +147,7 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"bad time-outs": {
 			[]string{"src/a.ts", head + "export const a = service({ name: \"a\", timeout: \"soon\", handle: () => 1 });\nexport const b = service({ name: \"b\", timeout: \"-1s\", handle: () => 1 });\nexport const c = service({ name: \"c\", timeout: \"48h\", handle: () => 1 });"},
-			[]string{`src/a.ts:2:18: service a: invalid timeout "soon"; expected a duration`, `src/a.ts:3:18: service b: the timeout "-1s"`, `src/a.ts:4:18: service c: the timeout "48h"`},
+			[]string{`src/a.ts:2:18: service a: invalid timeout "soon"; expected a duration`, `src/a.ts:3:18: service b: invalid timeout "-1s"`, `src/a.ts:4:18: service c: invalid timeout "48h"`},
 		},
 		"bad pattern": {
 			[]string{"src/a.ts", head + `export const a = service({ name: "a", input: t.object({ x: t.string({ pattern: "(" }) }), handle: () => 1 });`},

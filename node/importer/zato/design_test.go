@@ -12,7 +12,7 @@ import (
 // attributeTable writes the attributes of a type for DESIGN.md.
 func attributeTable(list []attribute) string {
 	var b strings.Builder
-	b.WriteString("| attribute | becomes | otherwise |\n|---|---|---|\n")
+	b.WriteString("| attribute | imported as | explanation |\n|---|---|---|\n")
 	var names []string
 	for i, a := range list {
 		names = append(names, "`"+a.name+"`")
@@ -27,7 +27,7 @@ func attributeTable(list []attribute) string {
 				to = a.to
 			}
 		case a.stop:
-			to = "the object is left"
+			to = "the object is skipped"
 		case a.lost != nil:
 			to = "a note"
 		case to == "":
@@ -47,17 +47,17 @@ func design() string {
 		fmt.Fprintf(&b, "\n`%s`", strings.Join(t.names, "`, `"))
 		switch t.family {
 		case familyChannel, familyREST:
-			b.WriteString(" (and `http_soap` of their `connection` and `transport` `plain_http`)")
+			b.WriteString(" (and `http_soap` with the matching `connection` and the `transport` `plain_http`)")
 		case familySecurity:
-			b.WriteString(" (and sections named after a type of credential)")
+			b.WriteString(" (and sections named after a credential type)")
 		case familyGroup, familySQL, familyJob, familyLeft:
 		}
 		if t.kind != "" {
-			b.WriteString(", which become the kind " + t.kind)
+			b.WriteString(", imported as the kind " + t.kind)
 		}
 		b.WriteString(":\n\n" + attributeTable(t.attrs()))
 	}
-	b.WriteString("\nTypes of credentials: `basic_auth` becomes basic; `apikey` becomes apikey; `bearer_token` becomes apikey (with `static_token`, `is_static_token` or `static_header`) or jwt (with `jwks_url`). Left are:\n\n")
+	b.WriteString("\nCredential types: `basic_auth` becomes basic; `apikey` becomes apikey; `bearer_token` becomes apikey (with `static_token`, `is_static_token` or `static_header`) or jwt (with `jwks_url`). These types are skipped:\n\n")
 	for _, name := range sortedKeys(securityTypes()) {
 		if why := securityTypes()[name]; why != "" {
 			fmt.Fprintf(&b, "- `%s`: %s\n", name, why)
