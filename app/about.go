@@ -10,14 +10,14 @@ import (
 // About tells of the running program.
 type About struct {
 	Version  string    `json:"version"`
-	Go       string    `json:"go" jsonschema:"version of Go that built it"`
-	System   string    `json:"system" jsonschema:"operating system and processor"`
+	Go       string    `json:"go" jsonschema:"Go version used for the build"`
+	System   string    `json:"system" jsonschema:"operating system and architecture"`
 	PID      int       `json:"pid"`
 	Started  time.Time `json:"started"`
-	RSSBytes int64     `json:"rss_bytes,omitempty" jsonschema:"memory of this process that is in RAM; absent where the system does not tell"`
-	Heap     int64     `json:"heap_bytes" jsonschema:"of it, what Go holds"`
-	Dir      string    `json:"dir" jsonschema:"folder of the app's files"`
-	Clusters int       `json:"clusters" jsonschema:"in the list"`
+	RSSBytes int64     `json:"rss_bytes,omitempty" jsonschema:"resident memory of this process; absent if the system does not report it"`
+	Heap     int64     `json:"heap_bytes" jsonschema:"size of the Go heap"`
+	Dir      string    `json:"dir" jsonschema:"application data directory"`
+	Clusters int       `json:"clusters" jsonschema:"number of saved clusters"`
 }
 
 func (a *App) about(*http.Request) (any, error) {

@@ -72,13 +72,13 @@ type App struct {
 }
 
 // ErrInUse says that another app uses the folder.
-var ErrInUse = errors.New("it is used by another app")
+var ErrInUse = errors.New("in use by another instance of the app")
 
 // Open reads what is saved; it asks nobody, neither clusters nor the keyring. One app
 // at a time may use a folder; Run gives it back, or Close when Run is never called.
 func Open(cfg Config) (*App, error) {
 	if cfg.Dir == "" {
-		return nil, errors.New("app config: the folder is missing")
+		return nil, errors.New("app config: the directory is required")
 	}
 	cfg.Mode, cfg.Version = cmp.Or(cfg.Mode, api.ModeDesktop), cmp.Or(cfg.Version, "dev")
 	cfg.Log = cmp.Or(cfg.Log, slog.Default())
@@ -89,11 +89,11 @@ func Open(cfg Config) (*App, error) {
 		cfg.Environ = func() []string { return nil }
 	}
 	if err := os.MkdirAll(filepath.Join(cfg.Dir, stateDir), 0o700); err != nil {
-		return nil, fmt.Errorf("make folder: %w", err)
+		return nil, fmt.Errorf("create directory: %w", err)
 	}
 	a := &App{cfg: cfg, log: cfg.Log.With("component", "app"), lock: flock.New(filepath.Join(cfg.Dir, lockFile), flock.SetPermissions(0o600)), conns: map[string]*conn{}, removed: map[string]*removedCluster{}, language: language.New(cfg.Now, cfg.Environ), started: cfg.Now().UTC()}
 	if ok, err := a.lock.TryLock(); err != nil || !ok {
-		return nil, errors.Join(fmt.Errorf("the folder %s: %w", cfg.Dir, ErrInUse), err)
+		return nil, errors.Join(fmt.Errorf("directory %s: %w", cfg.Dir, ErrInUse), err)
 	}
 	a.changes = newChanges(newID()[:8])
 	a.reports = newReports(cfg, a.log)
@@ -138,7 +138,7 @@ func (a *App) Run(ctx context.Context) error {
 	a.mu.Lock()
 	if a.ctx != nil {
 		a.mu.Unlock()
-		return errors.New("run app: it runs, or has run, already")
+		return errors.New("run app: already started")
 	}
 	a.ctx = ctx
 	a.workers.Go(func() {
@@ -196,7 +196,7 @@ func (a *App) conn(id string) (*conn, error) {
 	if c, ok := a.conns[id]; ok {
 		return c, nil
 	}
-	return nil, problem.Refuse(404, "not_found", "there is no saved cluster with this id")
+	return nil, problem.Refuse(404, "not_found", "no saved cluster has this ID")
 }
 
 // add saves a new cluster and starts its worker.
@@ -301,7 +301,7 @@ func newID() string {
 func DefaultDir() (string, error) {
 	dir, err := os.UserConfigDir()
 	if err != nil {
-		return "", fmt.Errorf("find configuration folder: %w", err)
+		return "", fmt.Errorf("find configuration directory: %w", err)
 	}
 	return filepath.Join(dir, "signalbox"), nil
 }

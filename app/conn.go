@@ -126,7 +126,7 @@ func (c *conn) recall() error {
 	}
 	var mem remembered
 	if err := json.Unmarshal(text, &mem); err != nil || mem.Version != rememberedVersion { // a newer cluster may say more
-		return errors.Join(errors.New("it is of another version, or damaged"), err)
+		return errors.Join(errors.New("the file is corrupt or has an unsupported version"), err)
 	}
 	c.mem = mem
 	return nil
@@ -166,7 +166,7 @@ func (c *conn) show() api.Cluster {
 			left := c.mem.Expires.Sub(now)
 			out.ExpiresSoon = left < soon
 			if left <= 0 {
-				out.SignedInAs, out.SignInEnded = "", "it has expired"
+				out.SignedInAs, out.SignInEnded = "", "the session has expired"
 			}
 		}
 	}
@@ -249,7 +249,7 @@ func (c *conn) enter(ctx context.Context) error {
 	case c.slots <- struct{}{}:
 		return nil
 	case <-t.C:
-		p := problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%d calls to this cluster are under way already", maxCalls)
+		p := problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "too many concurrent requests to this cluster (limit %d)", maxCalls)
 		p.RetryAfter = time.Second
 		return p
 	case <-ctx.Done():

@@ -48,11 +48,11 @@ type Console struct {
 // NewConsole checks cfg; nothing is served before Run.
 func NewConsole(cfg ConsoleConfig) (*Console, error) {
 	if cfg.API == nil || cfg.Listener == nil {
-		return nil, errors.New("console config: API and Listener are needed")
+		return nil, errors.New("console config: API and Listener are required")
 	}
 	addr, err := netip.ParseAddrPort(cfg.Listener.Addr().String())
 	if err != nil || !addr.Addr().IsLoopback() {
-		return nil, fmt.Errorf("console config: it listens on the loopback interface only, not on %s", cfg.Listener.Addr())
+		return nil, fmt.Errorf("console config: can listen only on a loopback address, not on %s", cfg.Listener.Addr())
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -112,13 +112,13 @@ func (c *Console) guard() http.Handler {
 		start := r.URL.Query().Get("start")
 		switch {
 		case !c.ownHost(r.Host):
-			problem.Write(w, problem.Refuse(http.StatusMisdirectedRequest, client.CodeForbidden, "this is not the name of the console"))
+			problem.Write(w, problem.Refuse(http.StatusMisdirectedRequest, client.CodeForbidden, "the Host header does not match the console's address"))
 		case start != "" && r.URL.Path == "/" && r.Method == http.MethodGet:
 			c.start(w, start)
 		case !page.Own(r, "http://"+r.Host):
-			problem.Write(w, problem.Refuse(http.StatusForbidden, client.CodeForbidden, "another site may not call the console"))
+			problem.Write(w, problem.Refuse(http.StatusForbidden, client.CodeForbidden, "cross-site requests to the console are not allowed"))
 		case !c.known(r):
-			problem.Write(w, problem.Refuse(http.StatusUnauthorized, client.CodeUnauthorized, "this browser was not let in, or the console was started anew: open the link that it printed"))
+			problem.Write(w, problem.Refuse(http.StatusUnauthorized, client.CodeUnauthorized, "this browser is not authorized, or the console was restarted: open the link that the console printed"))
 		default:
 			pages.ServeHTTP(w, r)
 		}
@@ -145,7 +145,7 @@ func (c *Console) start(w http.ResponseWriter, token string) {
 	}
 	c.mu.Unlock()
 	if !good {
-		problem.Write(w, problem.Refuse(http.StatusUnauthorized, client.CodeUnauthorized, "the link was used already, or is too old: start the console anew"))
+		problem.Write(w, problem.Refuse(http.StatusUnauthorized, client.CodeUnauthorized, "the link has expired or was already used: restart the console"))
 		return
 	}
 	http.SetCookie(w, &http.Cookie{ //nolint:gosec // plain HTTP on the loopback interface has no Secure cookies

@@ -21,10 +21,10 @@ const mostFound = 100
 // FoundCluster is a cluster that announced itself on the local network. Nothing of it is
 // proved: its fingerprint is to be compared with what a node's console shows.
 type FoundCluster struct {
-	Cluster SaveCluster `json:"cluster" jsonschema:"as it could be saved"`
-	Nodes   []string    `json:"nodes" jsonschema:"names of the nodes that answered"`
-	From    []string    `json:"from" jsonschema:"addresses that the announcements came from"`
-	Exists  string      `json:"exists,omitempty" jsonschema:"id of a saved cluster with the same authority"`
+	Cluster SaveCluster `json:"cluster" jsonschema:"the cluster, ready to be saved"`
+	Nodes   []string    `json:"nodes" jsonschema:"names of the nodes that responded"`
+	From    []string    `json:"from" jsonschema:"source addresses of the announcements"`
+	Exists  string      `json:"exists,omitempty" jsonschema:"ID of a saved cluster with the same CA"`
 }
 
 // discover asks on the local networks which clusters are there. It takes two seconds.
@@ -34,7 +34,7 @@ func (a *App) discover(r *http.Request) (any, error) {
 	found, err := a.ask(r.Context())
 	if err != nil {
 		a.log.Warn("clusters on the local network cannot be looked for", "error", err)
-		return nil, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "this machine cannot listen for announcements: %v", err)
+		return nil, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot listen for cluster announcements: %v", err)
 	}
 	return client.List[FoundCluster]{Items: a.foundClusters(found)}, nil
 }

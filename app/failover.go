@@ -61,7 +61,7 @@ func newFailover(s SaveCluster, now func() time.Time, changed func()) (*failover
 		f.notes.all = append(f.notes.all, api.Address{URL: u.String(), State: api.StateUnknown})
 	}
 	if len(f.urls) == 0 {
-		return nil, errors.New("read address: there is none")
+		return nil, errors.New("read address: no address is saved")
 	}
 	return f, nil
 }

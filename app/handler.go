@@ -67,10 +67,10 @@ func (a *App) handler() http.Handler {
 		a.shell.routes(r)
 	}
 	r.NotFound(func(w http.ResponseWriter, _ *http.Request) {
-		problem.Write(w, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "there is nothing at this path"))
+		problem.Write(w, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "path not found"))
 	})
 	r.MethodNotAllowed(func(w http.ResponseWriter, _ *http.Request) {
-		problem.Write(w, problem.Refuse(http.StatusMethodNotAllowed, client.CodeMethod, "the path does not take this method"))
+		problem.Write(w, problem.Refuse(http.StatusMethodNotAllowed, client.CodeMethod, "method not allowed for this path"))
 	})
 	return r
 }
@@ -87,7 +87,7 @@ func (a *App) contain(next http.Handler) http.Handler {
 				panic(v) // an answer broke off half-way; net/http tells the browser
 			}
 			a.reports.panicked("request", v)
-			problem.Write(w, problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "the app made a mistake; its log says which"))
+			problem.Write(w, problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "internal error; see the app's log for details"))
 		}()
 		h := w.Header()
 		h.Set("Content-Security-Policy", apiPolicy)

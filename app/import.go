@@ -15,9 +15,9 @@ import (
 
 // ImportClusters is a file with clusters, and what of it shall be taken.
 type ImportClusters struct {
-	Text   string `json:"text" jsonschema:"of the file: an exported list, the run file of a node, or links one a line"`
-	DryRun bool   `json:"dry_run,omitempty" jsonschema:"only say what each would be"`
-	Take   []int  `json:"take,omitempty" jsonschema:"places in the file, from 0: those that are new are added, those that differ replace what is saved; absent: all that are new"`
+	Text   string `json:"text" jsonschema:"file contents: an exported list, a node's run file, or one link per line"`
+	DryRun bool   `json:"dry_run,omitempty" jsonschema:"report the result for each entry without importing"`
+	Take   []int  `json:"take,omitempty" jsonschema:"zero-based positions of the entries to import: new clusters are added and differing ones replace the saved entry; defaults to all new clusters"`
 }
 
 // ImportKind says what a cluster of a file is to the list.
@@ -38,12 +38,12 @@ type Imported struct {
 
 // ImportedCluster is one cluster of a file.
 type ImportedCluster struct {
-	Cluster SaveCluster    `json:"cluster" jsonschema:"as it would be saved; one that is new gets a name that is free"`
+	Cluster SaveCluster    `json:"cluster" jsonschema:"the cluster as it would be saved; a new cluster gets an unused name"`
 	Is      ImportKind     `json:"is"`
-	ID      string         `json:"id,omitempty" jsonschema:"of the saved cluster"`
-	Changes []ImportChange `json:"changes,omitempty" jsonschema:"of one that differs"`
-	Taken   bool           `json:"taken" jsonschema:"it was added or replaced; in a dry run always false"`
-	Error   string         `json:"error,omitempty" jsonschema:"why it cannot be read or was not taken, in words"`
+	ID      string         `json:"id,omitempty" jsonschema:"ID of the saved cluster"`
+	Changes []ImportChange `json:"changes,omitempty" jsonschema:"differences from the saved cluster"`
+	Taken   bool           `json:"taken" jsonschema:"whether it was added or replaced; always false in a dry run"`
+	Error   string         `json:"error,omitempty" jsonschema:"why the entry could not be read or imported"`
 }
 
 // ImportChange is a field that a file would change.
@@ -104,7 +104,7 @@ func (a *App) compare(items []ImportedCluster) {
 			continue
 		}
 		if seen[one.Cluster.Fingerprint] {
-			one.Is, one.Error = ImportBroken, "the file has a cluster with this authority already"
+			one.Is, one.Error = ImportBroken, "duplicate: the file already contains a cluster with this CA"
 			continue
 		}
 		seen[one.Cluster.Fingerprint] = true
@@ -187,7 +187,7 @@ func parseClusters(text string) ([]ImportedCluster, error) {
 	case text == "":
 		return nil, errors.New("the file is empty")
 	case len(text) > maxPaste || !utf8.ValidString(text):
-		return nil, errors.New("it is no file with clusters: it is too large, or no text")
+		return nil, errors.New("not a cluster list: the file is too large or is not text")
 	case strings.HasPrefix(text, "{"):
 		return parseListFile(text)
 	}
@@ -199,11 +199,11 @@ func parseClusters(text string) ([]ImportedCluster, error) {
 		}
 		out = append(out, parseLine(line))
 		if len(out) > maxClusters {
-			return nil, fmt.Errorf("the file has more than %d lines with clusters", maxClusters)
+			return nil, fmt.Errorf("the file lists more than %d clusters", maxClusters)
 		}
 	}
 	if len(out) == 0 {
-		return nil, errors.New("there is no link in it")
+		return nil, errors.New("the file contains no links")
 	}
 	return out, nil
 }
@@ -214,7 +214,7 @@ func parseLine(line string) ImportedCluster {
 	case err != nil:
 		return broken(SaveCluster{Name: printable(line, maxName)}, err)
 	case p.Cluster.Fingerprint == "":
-		return broken(p.Cluster, errors.New("an address alone names no authority to trust; add it by hand and compare the fingerprint"))
+		return broken(p.Cluster, errors.New("an address alone does not identify a CA to trust; add the cluster manually and verify the fingerprint"))
 	}
 	return ImportedCluster{Cluster: p.Cluster}
 }
@@ -234,16 +234,16 @@ func parseListFile(text string) ([]ImportedCluster, error) {
 		Clusters  []json.RawMessage `json:"clusters"`
 	}
 	if err := json.Unmarshal([]byte(text), &file); err != nil {
-		return nil, errors.New("the file is not JSON")
+		return nil, errors.New("the file is not valid JSON")
 	}
 	if file.Signalbox == "" && strings.HasPrefix(file.Link, "signalbox:") {
 		return []ImportedCluster{parseLine(file.Link)}, nil
 	}
 	if file.Signalbox != fileMark {
-		return nil, errors.New("it is neither a list of clusters of this version nor the run file of a node")
+		return nil, errors.New("the file is neither a supported cluster list nor a node's run file")
 	}
 	if len(file.Clusters) == 0 || len(file.Clusters) > maxClusters {
-		return nil, fmt.Errorf("the list has no cluster in it, or more than %d", maxClusters)
+		return nil, fmt.Errorf("the list must contain between 1 and %d clusters", maxClusters)
 	}
 	var out []ImportedCluster
 	for i, raw := range file.Clusters {

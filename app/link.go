@@ -35,7 +35,7 @@ func parsePaste(text string) (Parsed, error) {
 	text = strings.TrimSpace(text)
 	switch {
 	case text == "" || len(text) > maxPaste || !utf8.ValidString(text):
-		return Parsed{}, errors.New("there is no link in it; it begins with signalbox://connect")
+		return Parsed{}, errors.New("no link found; a link starts with signalbox://connect")
 	case strings.HasPrefix(text, "{"):
 		return parseDocument(text)
 	case strings.HasPrefix(strings.ToLower(text), "signalbox:"):
@@ -47,7 +47,7 @@ func parsePaste(text string) (Parsed, error) {
 	}
 	u, err := url.Parse(address)
 	if err != nil {
-		return Parsed{}, errors.New("it is no address")
+		return Parsed{}, errors.New("invalid address")
 	}
 	return Parsed{Cluster: SaveCluster{Name: printable(u.Hostname(), maxName), URLs: []string{address}}}, nil
 }
@@ -56,11 +56,11 @@ func parsePaste(text string) (Parsed, error) {
 func parseLink(text string) (Parsed, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Host != "connect" || strings.Trim(u.Path, "/") != "" || u.User != nil {
-		return Parsed{}, errors.New("it is not a link of the form signalbox://connect?url=…&ca=…")
+		return Parsed{}, errors.New("expected a link of the form signalbox://connect?url=…&ca=…")
 	}
 	q, err := url.ParseQuery(u.RawQuery)
 	if err != nil {
-		return Parsed{}, errors.New("the link is damaged; copy it whole")
+		return Parsed{}, errors.New("the link is malformed; copy the entire link")
 	}
 	p := Parsed{Code: printable(q.Get("code"), maxWord), Cluster: SaveCluster{Name: printable(q.Get("cluster"), maxName)}}
 	for _, raw := range q["url"] {
@@ -71,7 +71,7 @@ func parseLink(text string) (Parsed, error) {
 		p.Cluster.URLs = append(p.Cluster.URLs, address)
 	}
 	if n := len(p.Cluster.URLs); n == 0 || n > maxURLs {
-		return Parsed{}, errors.New("the link names no address, or too many")
+		return Parsed{}, errors.New("the link contains no address, or too many")
 	}
 	if p.Cluster.Fingerprint, err = parseFingerprint(q.Get("ca")); err != nil {
 		return Parsed{}, err
@@ -89,7 +89,7 @@ func parseDocument(text string) (Parsed, error) {
 		Link      string `json:"link"`
 	}
 	if err := json.Unmarshal([]byte(text), &seen); err != nil {
-		return Parsed{}, errors.New("the file is not JSON")
+		return Parsed{}, errors.New("the file is not valid JSON")
 	}
 	if seen.Signalbox == "" && strings.HasPrefix(seen.Link, "signalbox:") {
 		return parseLink(seen.Link)
@@ -105,10 +105,10 @@ func parseDocument(text string) (Parsed, error) {
 func parseFile(text string) ([]SaveCluster, error) {
 	var file ClusterFile
 	if err := private.Decode([]byte(text), &file); err != nil || file.Signalbox != fileMark {
-		return nil, errors.New("it is neither a list of clusters of this version nor the run file of a node")
+		return nil, errors.New("the file is neither a supported cluster list nor a node's run file")
 	}
 	if len(file.Clusters) == 0 {
-		return nil, errors.New("the list has no cluster in it")
+		return nil, errors.New("the list contains no clusters")
 	}
 	for i := range file.Clusters {
 		if err := file.Clusters[i].clean(); err != nil {
@@ -126,13 +126,13 @@ func parseAddress(raw string) (string, error) {
 	}
 	u, err := url.Parse(raw)
 	if err != nil || u.Scheme != "https" || u.Hostname() == "" || u.Hostname() != printable(u.Hostname(), maxHost) {
-		return "", errors.New("an address looks like https://node-1.example:8183")
+		return "", errors.New("expected an address such as https://node-1.example:8183")
 	}
 	if u.Port() == "" {
 		u.Host = strings.TrimSuffix(u.Host, ":") + ":" + defaultPort
 	}
 	if _, err := client.New(client.Config{URLs: []string{u.String()}}); err != nil {
-		return "", errors.New("an address looks like https://node-1.example:8183, without a path and without credentials")
+		return "", errors.New("expected an address such as https://node-1.example:8183, without a path or credentials")
 	}
 	return u.String(), nil
 }
@@ -149,7 +149,7 @@ func hostOf(address string) string {
 func parseFingerprint(raw string) (string, error) {
 	digits := strings.ToLower(strings.NewReplacer(":", "", " ", "").Replace(strings.TrimPrefix(strings.ToLower(strings.TrimSpace(raw)), "sha256:")))
 	if sum, err := hex.DecodeString(digits); err != nil || len(sum) != sha256.Size {
-		return "", errors.New("the fingerprint of the authority is sha256: and 64 hexadecimal digits; signalbox status shows it")
+		return "", errors.New("the CA fingerprint must be sha256: followed by 64 hexadecimal digits; signalbox status shows it")
 	}
 	return "sha256:" + digits, nil
 }
@@ -159,10 +159,10 @@ func (s *SaveCluster) clean() error {
 	var f problem.Faults
 	s.Name = strings.TrimSpace(s.Name)
 	if s.Name == "" || s.Name != printable(s.Name, maxName) {
-		f.Add("/name", "give a name of at most %d characters, all of them printable", maxName)
+		f.Add("/name", "must be 1 to %d printable characters", maxName)
 	}
 	if len(s.URLs) == 0 || len(s.URLs) > maxURLs {
-		f.Add("/urls", "give at least one address and at most %d", maxURLs)
+		f.Add("/urls", "must contain 1 to %d addresses", maxURLs)
 	}
 	urls := []string{}
 	for _, raw := range s.URLs {
@@ -180,11 +180,11 @@ func (s *SaveCluster) clean() error {
 	s.Fingerprint = fingerprint
 	s.Colour = strings.ToLower(s.Colour)
 	if s.Colour != "" && !isColour(s.Colour) {
-		f.Add("/colour", "write a colour as #rrggbb")
+		f.Add("/colour", "must be a colour in the form #rrggbb")
 	}
 	for pointer, word := range map[string]*string{"/tag": &s.Tag, "/environment": &s.Environment} {
 		if *word = strings.TrimSpace(*word); *word != printable(*word, maxWord) {
-			f.Add(pointer, "at most %d characters, all of them printable", maxWord)
+			f.Add(pointer, "must be at most %d printable characters", maxWord)
 		}
 	}
 	return f.Err()

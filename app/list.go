@@ -62,12 +62,12 @@ func openList(dir string, now time.Time) (l *list, notice string, err error) {
 
 func (s *saved) check() error {
 	if s.Version != listVersion {
-		return fmt.Errorf("it has version %d, and this app reads version %d", s.Version, listVersion)
+		return fmt.Errorf("the file has version %d, but this app supports version %d", s.Version, listVersion)
 	}
 	for i := range s.Clusters {
 		e := &s.Clusters[i]
 		if !isID(e.ID) || slices.ContainsFunc(s.Clusters[:i], func(o entry) bool { return o.ID == e.ID }) {
-			return fmt.Errorf("cluster %d has a wrong id", i+1)
+			return fmt.Errorf("cluster %d has an invalid ID", i+1)
 		}
 		if err := e.clean(); err != nil {
 			return fmt.Errorf("cluster %d: %w", i+1, err)
@@ -105,7 +105,7 @@ func (l *list) put(e entry) error {
 	for _, o := range l.entries {
 		if o.ID != e.ID && strings.EqualFold(o.Name, e.Name) {
 			var f problem.Faults
-			f.Add("/name", "another cluster has this name already")
+			f.Add("/name", "another cluster already has this name")
 			return f.Err()
 		}
 	}
@@ -116,7 +116,7 @@ func (l *list) put(e entry) error {
 		next = append(next, e)
 	}
 	if len(next) > maxClusters {
-		return problem.Refuse(409, "conflict", "the list has %d clusters already", maxClusters)
+		return problem.Refuse(409, "conflict", "the list is full (%d clusters)", maxClusters)
 	}
 	return l.write(next)
 }

@@ -18,7 +18,7 @@ func look(ctx context.Context, s SaveCluster) *Shown {
 	ctx, cancel := context.WithTimeout(ctx, lookTime)
 	defer cancel()
 	found := lookAll(ctx, s.URLs)
-	best := Shown{Why: "there is no address"}
+	best := Shown{Why: "no address given"}
 	for i, one := range found {
 		if i == 0 || one.Reachable && !best.Reachable {
 			best = one
@@ -30,7 +30,7 @@ func look(ctx context.Context, s SaveCluster) *Shown {
 			return &one
 		}
 		if one.Reachable && one.Fingerprint != best.Fingerprint {
-			one.Why = "the addresses belong to different authorities"
+			one.Why = "the addresses present different certificate authorities"
 			return &one
 		}
 	}
@@ -52,7 +52,7 @@ func lookAll(ctx context.Context, urls []string) []Shown {
 func lookAt(ctx context.Context, raw string) Shown {
 	u, err := url.Parse(raw)
 	if err != nil {
-		return Shown{Why: "it is no address"}
+		return Shown{Why: "invalid address"}
 	}
 	shown := Shown{URL: raw}
 	d := tls.Dialer{

@@ -16,24 +16,24 @@ const maxCopied = 100
 // CopyPackages asks for the code of services of another cluster, which the definitions
 // of these services point to by its hash.
 type CopyPackages struct {
-	From     string            `json:"from" jsonschema:"id of the saved cluster that has the code"`
-	Services []ServiceVersion  `json:"services" jsonschema:"one of each package is enough"`
-	DryRun   bool              `json:"dry_run,omitempty" jsonschema:"only say what the deployment would do"`
-	Base     map[string]string `json:"base,omitempty" jsonschema:"by package: version in force, as the dry run said; another one by now is a conflict"`
+	From     string            `json:"from" jsonschema:"ID of the saved cluster to copy the code from"`
+	Services []ServiceVersion  `json:"services" jsonschema:"services to copy; one per package is sufficient"`
+	DryRun   bool              `json:"dry_run,omitempty" jsonschema:"report what would be deployed without deploying it"`
+	Base     map[string]string `json:"base,omitempty" jsonschema:"active version of each package, as reported by the dry run; the request conflicts if it has changed"`
 	Reason   string            `json:"reason,omitempty"`
 }
 
 // ServiceVersion is the code of a service.
 type ServiceVersion struct {
 	Service string `json:"service"`
-	Hash    string `json:"hash" jsonschema:"version of its package"`
+	Hash    string `json:"hash" jsonschema:"package version"`
 }
 
 // CopiedPackages says what the packages would do at the cluster that they are copied to,
 // and what they did.
 type CopiedPackages struct {
-	Checked  []client.CheckedPackage `json:"checked" jsonschema:"by the cluster that they are copied to"`
-	Deployed *client.Deployed        `json:"deployed,omitempty" jsonschema:"absent of a dry run"`
+	Checked  []client.CheckedPackage `json:"checked" jsonschema:"validation results from the target cluster"`
+	Deployed *client.Deployed        `json:"deployed,omitempty" jsonschema:"absent in a dry run"`
 }
 
 // copyPackages deploys packages of another cluster here, byte by byte. The page never
@@ -49,7 +49,7 @@ func (a *App) copyPackages(r *http.Request, to *conn) (any, error) {
 	}
 	if n := len(in.Services); n == 0 || n > maxCopied {
 		var f problem.Faults
-		f.Add("/services", "there are %d; 1 to %d are needed", n, maxCopied)
+		f.Add("/services", "got %d services; expected 1 to %d", n, maxCopied)
 		return nil, f.Err()
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), callTime)
@@ -121,7 +121,7 @@ func deployChecked(ctx context.Context, c *client.Client, in CopyPackages, code 
 	}
 	for i, p := range out.Checked {
 		if !p.OK || i >= len(code) || p.Hash != code[i].Hash {
-			return out, problem.Refuse(http.StatusConflict, client.CodeConflict, "the package %s cannot be deployed there as it is here; nothing was changed", p.Package)
+			return out, problem.Refuse(http.StatusConflict, client.CodeConflict, "package %s cannot be deployed unchanged to the target cluster; nothing was changed", p.Package)
 		}
 	}
 	d, err := c.Deploy(ctx, client.DeployRequest{Packages: packages, Reason: in.Reason, Base: in.Base})

@@ -58,9 +58,9 @@ type foreignAuthorityError struct{ want, got string }
 
 func (e *foreignAuthorityError) Error() string {
 	if e.got == "" {
-		return "the server shows no certificate authority: it is not a node's control port, or somebody sits in between; nothing was sent"
+		return "the server presented no certificate authority: this is not a node's control port, or the connection is being intercepted; nothing was sent"
 	}
-	return fmt.Sprintf("the server belongs to the authority %.23s…, not to %.23s…: it is another cluster, its keys were replaced, or somebody sits in between; nothing was sent", e.got, e.want)
+	return fmt.Sprintf("the server's CA is %.23s…, expected %.23s…: this is another cluster, its keys were replaced, or the connection is being intercepted; nothing was sent", e.got, e.want)
 }
 
 // presented returns the fingerprint of the authority in a chain.
@@ -86,7 +86,7 @@ func chainsTo(chain []*x509.Certificate, ca *x509.Certificate) error {
 		Roots: pool, CurrentTime: time.Now(), KeyUsages: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth},
 	})
 	if err != nil {
-		return fmt.Errorf("check the server's certificate: %w", err)
+		return fmt.Errorf("verify the server's certificate: %w", err)
 	}
 	return nil
 }

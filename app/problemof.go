@@ -27,11 +27,11 @@ func problemOf(err error) *client.Problem {
 	case errors.Is(err, client.ErrUnreachable):
 		return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "%s", reason(err))
 	case errors.Is(err, context.DeadlineExceeded):
-		return problem.Refuse(http.StatusGatewayTimeout, client.CodeTimeout, "the cluster did not answer in time")
+		return problem.Refuse(http.StatusGatewayTimeout, client.CodeTimeout, "timed out waiting for the cluster to respond")
 	case errors.Is(err, context.Canceled):
-		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the call was ended")
+		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the request was cancelled")
 	}
-	return problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "the app could not do that; its log says why")
+	return problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "internal error; see the app's log for details")
 }
 
 // problemText returns what is wrong with an input in one line.

@@ -75,11 +75,11 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 // mayPass holds a request to what the user saved of the cluster.
 func (c *conn) mayPass(r *http.Request, path string) error {
 	if page.Hidden(path) {
-		return problem.Refuse(http.StatusForbidden, api.CodeNotHere, "this route is not passed on: sign in, sign out and claim by /api/clusters/%s/…", c.id)
+		return problem.Refuse(http.StatusForbidden, api.CodeNotHere, "this route is not proxied: use /api/clusters/%s/… to sign in, sign out or claim", c.id)
 	}
 	for part := range strings.SplitSeq(path, "/") {
 		if clear, err := url.PathUnescape(part); err != nil || clear == "." || clear == ".." {
-			return problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "the path is not one of the admin API")
+			return problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "not an admin API path")
 		}
 	}
 	c.mu.Lock()
@@ -95,9 +95,9 @@ func (c *conn) mayPass(r *http.Request, path string) error {
 	case what == reads:
 		return nil
 	case saved.ReadOnly:
-		return problem.Refuse(http.StatusForbidden, api.CodeReadOnly, "%s is saved as read-only here; nothing was sent", saved.Name)
+		return problem.Refuse(http.StatusForbidden, api.CodeReadOnly, "the connection to %s is read-only; nothing was sent", saved.Name)
 	case what == destructive && saved.Protected && !confirms(r.Header.Get(confirmHeader), saved.Name):
-		return problem.Refuse(http.StatusPreconditionRequired, api.CodeConfirm, "%s is protected: this needs its name in the header %s; nothing was sent", saved.Name, confirmHeader)
+		return problem.Refuse(http.StatusPreconditionRequired, api.CodeConfirm, "%s is protected: confirm with its name in the %s header; nothing was sent", saved.Name, confirmHeader)
 	}
 	return nil
 }
@@ -114,10 +114,10 @@ func peek(r *http.Request) ([]byte, error) {
 	}
 	text, err := io.ReadAll(io.LimitReader(r.Body, problem.MaxBody+1))
 	if err != nil {
-		return nil, problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "the body ended before its end")
+		return nil, problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is truncated")
 	}
 	if len(text) > problem.MaxBody {
-		return nil, problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the body is larger than %d MiB", problem.MaxBody>>20)
+		return nil, problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", problem.MaxBody>>20)
 	}
 	r.Body = io.NopCloser(bytes.NewReader(text))
 	return text, nil
@@ -134,7 +134,7 @@ func (c *conn) tokenFor(r *http.Request, path string) (string, error) {
 	case err != nil:
 		return "", err
 	case token == "":
-		return "", problem.Refuse(http.StatusUnauthorized, api.CodeSignedOut, "nobody is signed in to this cluster")
+		return "", problem.Refuse(http.StatusUnauthorized, api.CodeSignedOut, "not signed in to this cluster")
 	}
 	return token, nil
 }
@@ -204,15 +204,15 @@ func (c *conn) check(resp *http.Response, token string) error {
 	return nil
 }
 
-var errRedirect = errors.New("the cluster sent the request elsewhere")
+var errRedirect = errors.New("the cluster responded with a redirect")
 
 // passProblem says why a request could not be passed on.
 func (c *conn) passProblem(r *http.Request, err error) *client.Problem {
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the body is larger than %d MiB", maxUpload>>20)
+		return problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", maxUpload>>20)
 	}
 	if errors.Is(err, errRedirect) {
-		return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "what answers at the address sends the request elsewhere; it is no node. It was not followed")
+		return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "the server responded with a redirect, so it is not a node; the redirect was not followed")
 	}
 	c.log.Debug("a request could not be passed on", "method", r.Method, "error", err)
 	c.poke() // its health may have changed

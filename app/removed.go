@@ -77,7 +77,7 @@ func (a *App) takeRemoved(id string) *removedCluster {
 func (a *App) restore(r *http.Request) (any, error) {
 	g := a.takeRemoved(chi.URLParam(r, "id"))
 	if g == nil {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "it cannot come back any more: it was removed too long ago, or before the last start; add it anew")
+		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the cluster can no longer be restored: it was removed too long ago or before the app restarted; add it again")
 	}
 	c, err := a.newConn(g.entry)
 	if err == nil {

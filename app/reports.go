@@ -66,7 +66,7 @@ func describe(v any) string {
 	if err, ok := v.(runtime.Error); ok { //nolint:errorlint // the value of a panic, not a wrapped error
 		return "panic: " + err.Error()
 	}
-	return fmt.Sprintf("panic: a value of type %T (its text is left out)", v)
+	return fmt.Sprintf("panic: a value of type %T (message omitted)", v)
 }
 
 // page reports a mistake of the page.
@@ -138,7 +138,7 @@ func (r *reports) collect() string {
 	if err := os.Remove(path); err != nil {
 		r.log.Warn("a report cannot be removed", "error", err)
 	}
-	return "The app ended by a mistake of its own. A report without any of your data is in " + report + "."
+	return "The app crashed. A report that contains none of your data was saved to " + report + "."
 }
 
 // withoutWords drops from what the runtime writes all that the program gave to it: the
@@ -156,7 +156,7 @@ func withoutWords(crash string) string {
 			strings.HasPrefix(s, "SIG"), strings.HasPrefix(s, "PC="), strings.HasPrefix(s, "runtime: "):
 			b.WriteString(s + "\n")
 		case strings.HasPrefix(s, "panic: "):
-			b.WriteString("panic: (its text is left out)\n")
+			b.WriteString("panic: (message omitted)\n")
 		}
 	}
 	b.WriteString("\n" + strings.Join(lines[begin:], "\n"))

@@ -24,7 +24,7 @@ const (
 // Settings are the app's own on this machine. Language and look belong to the page, what
 // concerns the window to the shell.
 type Settings struct {
-	IdleLockMinutes int `json:"idle_lock_minutes" jsonschema:"credentials that a passphrase protects are locked after so many minutes without a key or a pointer; 0: never"`
+	IdleLockMinutes int `json:"idle_lock_minutes" jsonschema:"minutes of inactivity after which passphrase-protected credentials are locked; 0 disables locking"`
 }
 
 func standardSettings() Settings {
@@ -34,7 +34,7 @@ func standardSettings() Settings {
 func (s *Settings) check() error {
 	var f problem.Faults
 	if s.IdleLockMinutes < 0 || s.IdleLockMinutes > maxIdleMinutes {
-		f.Add("/idle_lock_minutes", "0 to %d minutes", maxIdleMinutes)
+		f.Add("/idle_lock_minutes", "must be 0 to %d minutes", maxIdleMinutes)
 	}
 	return f.Err()
 }
@@ -63,7 +63,7 @@ func openSettings(dir string, now time.Time) (s *settings, notice string, err er
 		return s, "", nil
 	}
 	if err == nil && file.Version != settingsVersion {
-		err = errors.New("it is of another version of this app")
+		err = errors.New("the file was written by a different version of this app")
 	}
 	if err == nil {
 		err = file.check()

@@ -125,7 +125,7 @@ func (s *shell) putSettings(r *http.Request) (any, error) {
 	case GPUNever, GPUOnDemand, GPUAlways:
 	default:
 		var f problem.Faults
-		f.Add("/gpu", "it is never, on-demand or always")
+		f.Add("/gpu", "must be never, on-demand or always")
 		return nil, f.Err()
 	}
 	return in, s.SetSettings(in)
@@ -138,11 +138,11 @@ func (s *shell) putPage(r *http.Request) (any, error) {
 	}
 	var f problem.Faults
 	if len(in.Texts) > maxTexts || in.Language != printable(in.Language, maxWord) {
-		f.Add("/texts", "at most %d texts in a language with a short name", maxTexts)
+		f.Add("/texts", "must contain at most %d texts, with a short language name", maxTexts)
 	}
 	for key, text := range in.Texts {
 		if text != printable(text, maxText) || key != printable(key, maxWord) || !utf8.ValidString(key) {
-			f.Add("/texts/"+printable(key, maxWord), "at most %d characters, all of them printable", maxText)
+			f.Add("/texts/"+printable(key, maxWord), "must be at most %d printable characters", maxText)
 		}
 	}
 	if err := f.Err(); err != nil {
@@ -159,7 +159,7 @@ func (s *shell) browse(r *http.Request) (any, error) {
 	u, err := url.Parse(in.URL)
 	if err != nil || !isWebAddress(u) {
 		var f problem.Faults
-		f.Add("/url", "only addresses that begin with https:// or http:// are opened")
+		f.Add("/url", "only https:// and http:// URLs can be opened")
 		return nil, f.Err()
 	}
 	return nil, s.Browse(u.String())
@@ -194,7 +194,7 @@ func (s *shell) fault(r *http.Request) (any, error) {
 
 // DialogOpen is what a window answers that has a dialog open already.
 func DialogOpen() error {
-	return problem.Refuse(http.StatusConflict, client.CodeUnavailable, "a dialog for files is open already")
+	return problem.Refuse(http.StatusConflict, client.CodeUnavailable, "a file dialog is already open")
 }
 
 // Command tells the page that an item of the menu was chosen.

@@ -166,7 +166,7 @@ func TestPickedBounds(t *testing.T) {
 	for _, s := range got.Skipped {
 		why = append(why, filepath.Base(s.Path)+": "+s.Why)
 	}
-	const want = "[e: these are more than 64 MiB large: it is larger than 16 MiB missing: it cannot be read]"
+	const want = "[e: exceeds the total limit of 64 MiB large: larger than 16 MiB missing: cannot be read]"
 	if fmt.Sprint(why) != want || len(got.Items) != 5 {
 		t.Errorf("left out %v, want %s; %d were taken", why, want, len(got.Items))
 	}
@@ -178,7 +178,7 @@ func TestPickedBounds(t *testing.T) {
 		if f.Name == "small" {
 			got := r.do("GET", "/api/shell/files/"+f.ID, nil)
 			r.refused(got, http.StatusRequestEntityTooLarge, "too_large")
-			if !strings.Contains(got.body, "small has become larger than 16 MiB") {
+			if !strings.Contains(got.body, "small has grown beyond 16 MiB") {
 				t.Errorf("the refusal is %s", got.body)
 			}
 		}

@@ -62,7 +62,7 @@ func (s *shellFiles) add(paths []string) Picked {
 		info, err := os.Stat(p)
 		switch {
 		case err != nil:
-			w.skip(filepath.Base(p), "it cannot be read")
+			w.skip(filepath.Base(p), "cannot be read")
 		case info.IsDir():
 			w.folder(p, len(paths) == 1)
 		default:
@@ -87,7 +87,7 @@ func (w *walk) skip(name, why string) {
 	case n < maxSkipped:
 		w.out.Skipped = append(w.out.Skipped, SkippedFile{Path: name, Why: why})
 	case n == maxSkipped:
-		w.out.Skipped = append(w.out.Skipped, SkippedFile{Path: "…", Why: "more than these were left out"})
+		w.out.Skipped = append(w.out.Skipped, SkippedFile{Path: "…", Why: "more files were skipped"})
 	}
 }
 
@@ -100,7 +100,7 @@ func (w *walk) folder(dir string, only bool) {
 	err := filepath.WalkDir(dir, func(p string, d fs.DirEntry, err error) error {
 		rel, relErr := filepath.Rel(dir, p)
 		if err != nil || relErr != nil {
-			w.skip(path.Join(base, filepath.ToSlash(rel)), "it cannot be read")
+			w.skip(path.Join(base, filepath.ToSlash(rel)), "cannot be read")
 			return nil
 		}
 		if rel == "." {
@@ -121,14 +121,14 @@ func (w *walk) folder(dir string, only bool) {
 		shown := path.Join(base, filepath.ToSlash(rel))
 		info, err := d.Info()
 		if err != nil {
-			w.skip(shown, "it cannot be read")
+			w.skip(shown, "cannot be read")
 			return nil
 		}
 		w.add(dir, rel, shown, info)
 		return nil
 	})
 	if err != nil {
-		w.skip(base, "it has too many files; the rest was left out")
+		w.skip(base, "too many files; the rest were skipped")
 	}
 }
 
@@ -138,13 +138,13 @@ var errTooMany = errors.New("too many files")
 func (w *walk) add(dir, p, shown string, info fs.FileInfo) {
 	switch {
 	case !info.Mode().IsRegular():
-		w.skip(shown, "it is no plain file")
+		w.skip(shown, "not a regular file")
 	case info.Size() > maxPickedFile:
-		w.skip(shown, fmt.Sprintf("it is larger than %d MiB", maxPickedFile>>20))
+		w.skip(shown, fmt.Sprintf("larger than %d MiB", maxPickedFile>>20))
 	case len(w.out.Items) >= maxPicked:
-		w.skip(shown, fmt.Sprintf("these are more than %d files", maxPicked))
+		w.skip(shown, fmt.Sprintf("exceeds the limit of %d files", maxPicked))
 	case w.total+info.Size() > maxPickedTotal:
-		w.skip(shown, fmt.Sprintf("these are more than %d MiB", maxPickedTotal>>20))
+		w.skip(shown, fmt.Sprintf("exceeds the total limit of %d MiB", maxPickedTotal>>20))
 	default:
 		w.total += info.Size()
 		id := newID()
@@ -159,7 +159,7 @@ func (s *shellFiles) open(id string) (*os.File, error) {
 	f, ok := s.held[id]
 	s.mu.Unlock()
 	if !ok || s.now().After(f.until) {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this file was not picked, or too long ago: pick it again")
+		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this file was not selected, or the selection has expired: select it again")
 	}
 	if f.dir != "" {
 		return os.OpenInRoot(f.dir, f.path)
@@ -176,7 +176,7 @@ func (s *shell) open(r *http.Request) (any, error) {
 	var f problem.Faults
 	for _, ending := range in.Accept {
 		if !isEnding(ending) {
-			f.Add("/accept", "an ending looks like .yaml")
+			f.Add("/accept", "must be a file extension such as .yaml")
 		}
 	}
 	if err := f.Err(); err != nil {
@@ -205,7 +205,7 @@ func (s *shell) file(w http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		p := problemOf(err)
 		if p.Code == client.CodeInternal {
-			p = problem.Refuse(http.StatusGone, client.CodeNotFound, "the file cannot be read any more")
+			p = problem.Refuse(http.StatusGone, client.CodeNotFound, "the file can no longer be read")
 		}
 		problem.Write(w, p)
 	}
@@ -217,14 +217,14 @@ func sendFile(w http.ResponseWriter, f *os.File) error {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		return problem.Refuse(http.StatusGone, client.CodeNotFound, "%s is no plain file any more", filepath.Base(f.Name()))
+		return problem.Refuse(http.StatusGone, client.CodeNotFound, "%s is no longer a regular file", filepath.Base(f.Name()))
 	}
 	content, err := io.ReadAll(io.LimitReader(f, maxPickedFile+1)) // it may grow meanwhile
 	if err != nil {
 		return err
 	}
 	if len(content) > maxPickedFile {
-		return problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "%s has become larger than %d MiB", filepath.Base(f.Name()), maxPickedFile>>20)
+		return problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "%s has grown beyond %d MiB", filepath.Base(f.Name()), maxPickedFile>>20)
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Content-Type", "application/octet-stream")

@@ -99,7 +99,7 @@ func (s *shell) ask(ctx context.Context, in SaveFile) (*target, error) {
 	in.Title = printable(in.Title, maxName)
 	if !plainName(in.Name) {
 		var f problem.Faults
-		f.Add("/name", "propose a plain name for the file")
+		f.Add("/name", "must be a file name without a directory")
 		return nil, f.Err()
 	}
 	path, err := s.PickTarget(ctx, in)
@@ -152,7 +152,7 @@ func (s *shellSaves) get(id string, end bool) (*target, error) {
 	defer s.mu.Unlock()
 	t, ok := s.open[id]
 	if !ok {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this file is not being saved any more: save it again")
+		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this save is no longer in progress: save the file again")
 	}
 	t.at = s.now()
 	if end {
@@ -180,7 +180,7 @@ func (s *shell) write(r *http.Request) (any, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if at := r.URL.Query().Get("at"); at != strconv.FormatInt(t.size, 10) {
-		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the next piece begins at %d", t.size)
+		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the next chunk must start at offset %d", t.size)
 	}
 	if _, err := io.Copy(t, http.MaxBytesReader(nil, r.Body, problem.MaxBody)); err != nil {
 		return nil, notSaved(t.path, err)
@@ -197,7 +197,7 @@ func (s *shell) finish(r *http.Request) (any, error) {
 	defer t.mu.Unlock()
 	if want := r.URL.Query().Get("size"); want != strconv.FormatInt(t.size, 10) {
 		t.drop()
-		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "of %s bytes %d arrived; nothing was saved", printable(want, maxWord), t.size)
+		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "expected %s bytes but received %d; nothing was saved", printable(want, maxWord), t.size)
 	}
 	return t.keep()
 }
@@ -241,17 +241,17 @@ func (s *shell) download(r *http.Request) (any, error) {
 func (q Request) make(ctx context.Context) (*http.Request, error) {
 	var f problem.Faults
 	if !strings.HasPrefix(q.Path, "/api/clusters/") {
-		f.Add("/request/path", "it begins with /api/clusters/")
+		f.Add("/request/path", "must start with /api/clusters/")
 	}
 	if q.Method != "" && q.Method != http.MethodGet && q.Method != http.MethodPost {
-		f.Add("/request/method", "it is GET or POST")
+		f.Add("/request/method", "must be GET or POST")
 	}
 	if err := f.Err(); err != nil {
 		return nil, err
 	}
 	req, err := http.NewRequestWithContext(context.WithValue(ctx, http.ServerContextKey, &http.Server{}), q.Method, q.Path, strings.NewReader(q.Body)) //nolint:gosec // it serves nothing: with it the proxy tells when an answer breaks off
 	if err != nil {
-		f.Add("/request/path", "it is no path")
+		f.Add("/request/path", "is not a valid path")
 		return nil, f.Err()
 	}
 	req.RequestURI = q.Path
@@ -303,7 +303,7 @@ func (o *intoFile) Write(p []byte) (int, error) {
 		return n, err
 	}
 	if room := problem.MaxBody - o.problem.Len(); len(p) > room {
-		return 0, errors.New("the refusal is too long")
+		return 0, errors.New("the error response is too large")
 	}
 	return o.problem.Write(p)
 }
@@ -333,7 +333,7 @@ func (o *intoFile) trailer(name string) error {
 	value := func(name string) string { return o.header.Get(name) + o.header.Get(http.TrailerPrefix+name) }
 	good, bad := strings.CutSuffix(name, "-Error")
 	if why := value(good + "-Error"); why != "" {
-		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster could not finish it: %s", why)
+		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster could not complete the download: %s", why)
 	}
 	if !bad && value(name) == "" {
 		return brokeOff()
@@ -342,13 +342,13 @@ func (o *intoFile) trailer(name string) error {
 }
 
 func brokeOff() error {
-	return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "the answer broke off; nothing was saved")
+	return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "the response was interrupted; nothing was saved")
 }
 
 func (o *intoFile) refusal() error {
 	var p client.Problem
 	if err := json.Unmarshal(o.problem.Bytes(), &p); err != nil || p.Code == "" {
-		return fmt.Errorf("answer with status %d", o.status)
+		return fmt.Errorf("response status %d", o.status)
 	}
 	p.Status = o.status
 	return &p

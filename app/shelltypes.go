@@ -3,24 +3,24 @@ package app
 // PickFiles asks the user for files to open.
 type PickFiles struct {
 	Title    string   `json:"title,omitempty"`
-	Accept   []string `json:"accept,omitempty" jsonschema:"endings such as .yaml; none: any file"`
+	Accept   []string `json:"accept,omitempty" jsonschema:"file extensions such as .yaml; empty accepts any file"`
 	Multiple bool     `json:"multiple,omitempty"`
-	Folder   bool     `json:"folder,omitempty" jsonschema:"a folder instead of files: all that is in it is picked"`
+	Folder   bool     `json:"folder,omitempty" jsonschema:"select a folder and all its contents instead of files"`
 }
 
 // Picked is what the user picked or dropped; nothing when he thought better of it.
 type Picked struct {
 	Items   []PickedFile  `json:"items"`
-	Skipped []SkippedFile `json:"skipped,omitempty" jsonschema:"what was left out, and why"`
-	Root    string        `json:"root,omitempty" jsonschema:"name of the folder, when exactly one was given"`
+	Skipped []SkippedFile `json:"skipped,omitempty" jsonschema:"skipped files and the reasons"`
+	Root    string        `json:"root,omitempty" jsonschema:"folder name, if exactly one folder was selected"`
 }
 
 // PickedFile is a file that the user picked or dropped. Its content can be read for an
 // hour at /api/shell/files/{id}, and only what the user gave can be read so.
 type PickedFile struct {
 	ID   string `json:"id"`
-	Name string `json:"name" jsonschema:"without its folder"`
-	Path string `json:"path" jsonschema:"below the folder that was given, with /; the name of a file that was given itself"`
+	Name string `json:"name" jsonschema:"file name without its directory"`
+	Path string `json:"path" jsonschema:"slash-separated path relative to the selected folder, or the name of a directly selected file"`
 	Size int64  `json:"size"`
 }
 
@@ -32,7 +32,7 @@ type SkippedFile struct {
 
 // SaveFile asks the user where to save a file.
 type SaveFile struct {
-	Name  string `json:"name" jsonschema:"proposed name, without a folder"`
+	Name  string `json:"name" jsonschema:"suggested file name, without a directory"`
 	Title string `json:"title,omitempty"`
 }
 
@@ -44,15 +44,15 @@ type Saving struct {
 // Download asks the user where to save, and saves the answer of a request there. The
 // bytes never come to the page.
 type Download struct {
-	Name    string  `json:"name" jsonschema:"proposed name, without a folder"`
+	Name    string  `json:"name" jsonschema:"suggested file name, without a directory"`
 	Title   string  `json:"title,omitempty"`
 	Request Request `json:"request"`
 }
 
 // Request is a request below /api/clusters.
 type Request struct {
-	Method string `json:"method,omitempty" jsonschema:"GET when it is absent, or POST"`
-	Path   string `json:"path" jsonschema:"begins with /api/clusters/"`
+	Method string `json:"method,omitempty" jsonschema:"GET (default) or POST"`
+	Path   string `json:"path" jsonschema:"must start with /api/clusters/"`
 	Body   string `json:"body,omitempty" jsonschema:"JSON"`
 }
 
@@ -65,9 +65,9 @@ type Saved struct {
 // ShellEvent is something that the window tells its page, once.
 type ShellEvent struct {
 	Type    ShellEventType `json:"type"`
-	Command string         `json:"command,omitempty" jsonschema:"of the menu"`
+	Command string         `json:"command,omitempty" jsonschema:"menu command"`
 	Link    string         `json:"link,omitempty" jsonschema:"a signalbox:// link that was opened"`
-	Cluster string         `json:"cluster,omitempty" jsonschema:"id of the cluster whose notification was clicked"`
+	Cluster string         `json:"cluster,omitempty" jsonschema:"ID of the cluster whose notification was clicked"`
 	Dropped *Picked        `json:"dropped,omitempty"`
 }
 
@@ -94,8 +94,8 @@ const (
 
 // WindowSettings is what the user sets of the window.
 type WindowSettings struct {
-	Notifications bool      `json:"notifications" jsonschema:"tell when a cluster goes down and when it comes back"`
-	GPU           GPUPolicy `json:"gpu" jsonschema:"holds from the next start on"`
+	Notifications bool      `json:"notifications" jsonschema:"notify when a cluster goes down or recovers"`
+	GPU           GPUPolicy `json:"gpu" jsonschema:"takes effect after a restart"`
 }
 
 // ShellPage says how the page is, so that the window around it is the same, at the next
@@ -103,7 +103,7 @@ type WindowSettings struct {
 type ShellPage struct {
 	Language string            `json:"language"`
 	Dark     bool              `json:"dark"`
-	Texts    map[string]string `json:"texts" jsonschema:"of the menu and of notifications, in the page's language"`
+	Texts    map[string]string `json:"texts" jsonschema:"menu and notification texts in the page's language"`
 }
 
 // Browse opens an address in the system's browser.
@@ -118,6 +118,6 @@ type CopyText struct {
 
 // PageFault is a mistake of the page, for a report that stays on this machine.
 type PageFault struct {
-	Name  string `json:"name" jsonschema:"of the error, such as TypeError; never its message, which may quote what it was given"`
-	Stack string `json:"stack" jsonschema:"names of functions, files and lines"`
+	Name  string `json:"name" jsonschema:"error name, such as TypeError; never the message, which may contain user data"`
+	Stack string `json:"stack" jsonschema:"function names, files and line numbers"`
 }

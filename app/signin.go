@@ -46,7 +46,7 @@ func (c *conn) token(ctx context.Context) (string, error) {
 		return c.cred.Token, nil
 	}
 	if err != nil || cred.Token == "" {
-		c.gone = "its credential is not where credentials are kept now; sign in again"
+		c.gone = "the credential is missing from the current credential store; sign in again"
 		c.tell(api.ChangeSignIn)
 		return "", nil
 	}
@@ -68,13 +68,13 @@ func (c *conn) signIn(ctx context.Context, in api.SignIn) error {
 	var f problem.Faults
 	switch {
 	case in.Token != "" && (in.Account != "" || in.Password != ""):
-		f.Add("/token", "give a token, or account and password, not both")
+		f.Add("/token", "provide either a token or an account and password, not both")
 	case len(in.Token) > 1024 || strings.ContainsFunc(in.Token, func(r rune) bool { return r <= ' ' || r > '~' }):
-		f.Add("/token", "it is not a token; copy it whole")
+		f.Add("/token", "is not a valid token; copy the entire token")
 	case in.Token == "" && in.Account == "":
-		f.Add("/account", "give account and password, or a token")
+		f.Add("/account", "provide an account and password, or a token")
 	case in.Token == "" && in.Password == "":
-		f.Add("/password", "give the password")
+		f.Add("/password", "is required")
 	}
 	if err := f.Err(); err != nil {
 		return err
@@ -131,7 +131,7 @@ func (c *conn) signInAs(ctx context.Context, cl *client.Client, account, passwor
 		return err
 	}
 	if me.Bearer == "" {
-		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster signed in without giving a token; it is too old for this app")
+		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster returned no token at sign-in; its release is too old for this app")
 	}
 	return c.signedIn(ctx, credential{Token: me.Bearer, Session: true}, me)
 }
@@ -213,9 +213,9 @@ func (c *conn) signOut(ctx context.Context, in api.SignOut) (api.SignedOut, erro
 	var out api.SignedOut
 	switch {
 	case cred.Token == "":
-		out.Why = "there was no credential"
+		out.Why = "no credential was stored"
 	case !cred.Session && !in.Revoke:
-		out.Why = "the token was made elsewhere and may be in use there; it is only forgotten here"
+		out.Why = "the token was created elsewhere and may still be in use, so it was only removed from this machine"
 	default:
 		out = c.endToken(ctx, cred.Token)
 	}
@@ -233,7 +233,7 @@ func (c *conn) endToken(ctx context.Context, token string) api.SignedOut {
 	if err == nil || refused && p.Status == http.StatusUnauthorized {
 		return api.SignedOut{Revoked: true}
 	}
-	return api.SignedOut{Why: "the cluster did not take it back: " + reason(err)}
+	return api.SignedOut{Why: "the cluster did not revoke the token: " + reason(err)}
 }
 
 // forget drops the credential; why is shown to the user and empty when it was wished.
@@ -259,7 +259,7 @@ func (c *conn) refused(ctx context.Context, token, detail string) {
 		return // an answer to the token before
 	}
 	if detail == "" {
-		detail = "the cluster takes the credential no more"
+		detail = "the cluster no longer accepts the credential"
 	}
 	if err := c.forget(ctx, detail); err != nil {
 		c.log.Warn("a credential that is no longer good cannot be removed", "error", err)

@@ -2,38 +2,38 @@ package app
 
 // SaveCluster is a saved cluster as the user describes it.
 type SaveCluster struct {
-	Name        string   `json:"name" jsonschema:"unique in the list; typed to confirm destructive acts on a protected cluster"`
-	URLs        []string `json:"urls" jsonschema:"control addresses, https://host:8183; tried in turn"`
-	Fingerprint string   `json:"fingerprint" jsonschema:"sha256: and the SHA-256 of the certificate of the cluster's authority, in hexadecimal digits"`
+	Name        string   `json:"name" jsonschema:"unique in the list; entered to confirm destructive actions on a protected cluster"`
+	URLs        []string `json:"urls" jsonschema:"control addresses such as https://host:8183, tried in order"`
+	Fingerprint string   `json:"fingerprint" jsonschema:"sha256: followed by the hexadecimal SHA-256 of the cluster's CA certificate"`
 	Colour      string   `json:"colour,omitempty" jsonschema:"#rrggbb"`
 	Tag         string   `json:"tag,omitempty"`
-	Environment string   `json:"environment,omitempty" jsonschema:"such as production or test"`
-	Protected   bool     `json:"protected,omitempty" jsonschema:"destructive acts need the header X-Confirm with the name, percent-encoded"`
-	ReadOnly    bool     `json:"read_only,omitempty" jsonschema:"every change is refused"`
+	Environment string   `json:"environment,omitempty" jsonschema:"for example production or test"`
+	Protected   bool     `json:"protected,omitempty" jsonschema:"destructive actions require the percent-encoded name in the X-Confirm header"`
+	ReadOnly    bool     `json:"read_only,omitempty" jsonschema:"reject all changes"`
 }
 
 // Paste is what a user pasted or dropped: a signalbox:// link, a control address, the
 // run file of a node, or an exported list.
 type Paste struct {
-	Link string `json:"link" jsonschema:"the text"`
+	Link string `json:"link" jsonschema:"the text to parse"`
 }
 
 // Parsed is what a pasted text holds.
 type Parsed struct {
-	Cluster  SaveCluster   `json:"cluster" jsonschema:"ready to be saved; of a bare address the fingerprint is the one that the server shows"`
-	Code     string        `json:"code,omitempty" jsonschema:"one-time code of the first administrator"`
-	Exists   string        `json:"exists,omitempty" jsonschema:"id of a saved cluster with the same authority"`
-	Shown    *Shown        `json:"shown,omitempty" jsonschema:"what answers at the addresses; absent of an exported list"`
-	Clusters []SaveCluster `json:"clusters,omitempty" jsonschema:"of an exported list: all its clusters, to be saved one by one or by import"`
+	Cluster  SaveCluster   `json:"cluster" jsonschema:"ready to be saved; for a bare address, the fingerprint is the one that the server presents"`
+	Code     string        `json:"code,omitempty" jsonschema:"one-time code for creating the first administrator"`
+	Exists   string        `json:"exists,omitempty" jsonschema:"ID of a saved cluster with the same CA"`
+	Shown    *Shown        `json:"shown,omitempty" jsonschema:"result of probing the addresses; absent for an exported list"`
+	Clusters []SaveCluster `json:"clusters,omitempty" jsonschema:"all clusters of an exported list, to be saved individually or imported"`
 }
 
 // Shown is what answers at the addresses of a link.
 type Shown struct {
 	Reachable   bool   `json:"reachable"`
-	URL         string `json:"url,omitempty" jsonschema:"the address that answered"`
-	Fingerprint string `json:"fingerprint,omitempty" jsonschema:"of the authority that it shows"`
-	Matches     bool   `json:"matches" jsonschema:"the fingerprint is the link's; false when the link has none: compare it with what the node's console shows"`
-	Why         string `json:"why,omitempty" jsonschema:"what is wrong, in words"`
+	URL         string `json:"url,omitempty" jsonschema:"the address that responded"`
+	Fingerprint string `json:"fingerprint,omitempty" jsonschema:"fingerprint of the CA that the server presents"`
+	Matches     bool   `json:"matches" jsonschema:"whether the fingerprint matches the link; false if the link has none, in which case compare it with the node's console"`
+	Why         string `json:"why,omitempty" jsonschema:"description of the problem"`
 }
 
 // ClusterFile is the list of clusters as a file: import and export. It has no secret.

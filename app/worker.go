@@ -168,7 +168,7 @@ func (c *conn) ask(ctx context.Context, way *failover, token string) (*client.St
 }
 
 // errSilent says that an address took a connection and then said nothing.
-var errSilent = errors.New("it did not answer in time")
+var errSilent = errors.New("timed out waiting for a response")
 
 // unreachable says whether no node answered. One that answers with a problem does.
 func unreachable(err error) (down bool, why string) {

@@ -35,10 +35,10 @@ func main() {
 
 func run(ctx context.Context, args []string) error {
 	flags := flag.NewFlagSet("console", flag.ContinueOnError)
-	dir := flags.String("dir", "", "folder of the saved clusters; the user's own when empty")
-	ui := flags.String("ui", "", "folder of the built user interface; empty serves the API alone")
+	dir := flags.String("dir", "", "directory of the saved clusters; defaults to the user's configuration directory")
+	ui := flags.String("ui", "", "directory of the built user interface; if empty, only the API is served")
 	listen := flags.String("listen", "127.0.0.1:0", "loopback address and port")
-	port := flags.Int("discovery-port", 0, "UDP port of announcements; 0 is the usual one")
+	port := flags.Int("discovery-port", 0, "UDP port for cluster announcements; 0 uses the default")
 	level := flags.String("log", "info", "debug, info, warn or error")
 	if err := flags.Parse(args); err != nil {
 		return err

@@ -49,9 +49,9 @@ func parse(args []string, stderr io.Writer) (options, error) {
 		fmt.Fprintln(stderr, "usage: signalbox-desktop [flags] [signalbox://LINK or FILE ...]")
 		f.PrintDefaults()
 	}
-	f.StringVar(&o.dir, "dir", "", "folder of the saved clusters; the user's own when empty")
+	f.StringVar(&o.dir, "dir", "", "directory of the saved clusters; defaults to the user's configuration directory")
 	f.TextVar(&o.level, "log", slog.LevelInfo, "debug, info, warn or error")
-	f.BoolVar(&o.version, "version", false, "print the version and end")
+	f.BoolVar(&o.version, "version", false, "print the version and exit")
 	err := f.Parse(args)
 	o.rest = f.Args()
 	return o, err
@@ -93,7 +93,7 @@ func Run(cfg Config) error {
 		if handErr == nil {
 			return nil
 		}
-		err = fmt.Errorf("%w, which does not answer (%w)", err, handErr)
+		err = fmt.Errorf("%w, which is not responding (%w)", err, handErr)
 	}
 	if err != nil {
 		log.Error("the app cannot start", "error", err)

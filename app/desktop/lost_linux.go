@@ -29,7 +29,7 @@ const (
 )
 
 // errPageLost ends a program whose page is gone for good.
-var errPageLost = errors.New("the process that shows the page ended twice within half a minute: free some memory, or look for WebKitWebProcess in the system's journal")
+var errPageLost = errors.New("the web view process crashed twice within 30 seconds: free some memory, or search the system journal for WebKitWebProcess")
 
 // watchPage quits when the process of the page has ended: WebKit goes on showing its last
 // picture, which answers nothing, and Wails tells nobody. It returns with ctx.
@@ -95,16 +95,16 @@ func runsPage(pid int) bool {
 // on disk; the new start finds what to report.
 func startAgain(cfg Config, o options) error {
 	if err := os.WriteFile(app.CrashFile(o.dir), []byte(lostReport), 0o600); err != nil {
-		return fmt.Errorf("report that the page was lost: %w", err)
+		return fmt.Errorf("report the web view crash: %w", err)
 	}
 	if last, err := strconv.ParseInt(cfg.Getenv(lostBefore), 10, 64); err == nil && time.Since(time.Unix(last, 0)) < lostAgain {
 		return errPageLost
 	}
 	self, err := os.Executable()
 	if err != nil {
-		return fmt.Errorf("find this program to start it again: %w", err)
+		return fmt.Errorf("locate the executable to restart it: %w", err)
 	}
 	args := []string{filepath.Base(self), "-dir", o.dir, "-log", o.level.String()}
 	env := append(cfg.Environ(), lostBefore+"="+strconv.FormatInt(time.Now().Unix(), 10))
-	return fmt.Errorf("start %s again: %w", self, syscall.Exec(self, args, env)) //nolint:gosec // this program itself
+	return fmt.Errorf("restart %s: %w", self, syscall.Exec(self, args, env)) //nolint:gosec // this program itself
 }

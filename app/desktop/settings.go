@@ -48,7 +48,7 @@ func loadSettings(dir string) (settings, error) {
 	case err != nil:
 		return first, err
 	case s.Version != settingsVersion:
-		return first, errors.New("it is of another version")
+		return first, errors.New("unsupported file version")
 	}
 	if s.Width < leastWidth || s.Height < leastHeight || s.Width > mostSide || s.Height > mostSide {
 		s.Width, s.Height = firstWidth, firstHeight

@@ -97,7 +97,7 @@ func handOver(ctx context.Context, dir string, given []string) (err error) {
 	}
 	answer, err := io.ReadAll(io.LimitReader(c, 16))
 	if err == nil && string(answer) != "ok\n" {
-		err = errors.New("it did not take the link")
+		err = errors.New("the running app did not accept the link")
 	}
 	return err
 }

@@ -167,7 +167,7 @@ func readMessage(r *bufio.Reader) (rpcMessage, error) {
 	for lines := 0; ; lines++ {
 		line, err := r.ReadSlice('\n') // at most the reader's buffer
 		if err != nil || lines > 20 {
-			return m, errors.Join(err, errors.New("the header is not well-formed"))
+			return m, errors.Join(err, errors.New("malformed header"))
 		}
 		text := strings.TrimSpace(string(line))
 		if text == "" {
@@ -180,7 +180,7 @@ func readMessage(r *bufio.Reader) (rpcMessage, error) {
 		}
 	}
 	if length < 0 || length > maxMessage {
-		return m, fmt.Errorf("a message of %d bytes", length)
+		return m, fmt.Errorf("invalid message length: %d bytes", length)
 	}
 	body := make([]byte, length)
 	if _, err := io.ReadFull(r, body); err != nil {
@@ -232,7 +232,7 @@ func (p *process) call(ctx context.Context, method string, params, into any) err
 		}
 		return json.Unmarshal(m.Result, into)
 	case <-p.done:
-		return errors.New("it has ended")
+		return errors.New("the process has exited")
 	case <-ctx.Done():
 		return ctx.Err()
 	}

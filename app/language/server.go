@@ -74,7 +74,7 @@ func (l *Server) Ask(ctx context.Context, q api.LanguageAsk) (api.LanguageAnswer
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if ctx.Err() != nil { // nobody waits any more
-		return api.LanguageAnswer{}, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the question was given up")
+		return api.LanguageAnswer{}, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the request was cancelled")
 	}
 	end := time.Now().Add(answerTime)
 	if sooner, ok := ctx.Deadline(); ok && sooner.Before(end) {
@@ -83,10 +83,10 @@ func (l *Server) Ask(ctx context.Context, q api.LanguageAsk) (api.LanguageAnswer
 	ctx, cancel := context.WithDeadline(context.WithoutCancel(ctx), end)
 	defer cancel()
 	if !l.look(ctx).Available || l.closed {
-		return api.LanguageAnswer{}, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this machine has no compiler whose language server could be asked: TypeScript 7 or later as tsc on the PATH")
+		return api.LanguageAnswer{}, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "no language server found: install TypeScript 7 or later so that tsc is on the PATH")
 	}
 	if now := l.now(); now.Before(l.paused) {
-		return api.LanguageAnswer{}, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the language server failed and is not tried again before %s", l.paused.Format(time.TimeOnly))
+		return api.LanguageAnswer{}, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the language server failed and will not be restarted before %s", l.paused.Format(time.TimeOnly))
 	}
 	if l.proc == nil {
 		proc, err := startProcess(ctx, l.args, l.environ())
@@ -109,7 +109,7 @@ func (l *Server) Ask(ctx context.Context, q api.LanguageAsk) (api.LanguageAnswer
 		if ended {
 			l.paused = l.now().Add(pauseTime)
 		}
-		return api.LanguageAnswer{}, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the language server does not answer: %v", err)
+		return api.LanguageAnswer{}, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the language server is not responding: %v", err)
 	}
 	return answer, nil
 }
@@ -153,11 +153,11 @@ func check(q api.LanguageAsk) error {
 		return problem.Refuse(http.StatusUnprocessableEntity, client.CodeInvalid, format, args...)
 	}
 	if len(q.Files) == 0 || len(q.Files) > maxFiles {
-		return bad("there are %d files; 1 to %d are needed", len(q.Files), maxFiles)
+		return bad("got %d files; expected 1 to %d", len(q.Files), maxFiles)
 	}
 	for name := range q.Files {
 		if !insidePackage(name) {
-			return bad("the path %.50q is not a plain relative one", name)
+			return bad("the path %.50q is not a clean relative path", name)
 		}
 	}
 	switch q.Ask {
@@ -165,9 +165,9 @@ func check(q api.LanguageAsk) error {
 		return nil
 	case "completion", "hover":
 		if _, there := q.Files[q.Path]; !there || q.Line < 0 || q.Character < 0 {
-			return bad("the place asked about is in none of the files")
+			return bad("the requested position is not in any of the files")
 		}
 		return nil
 	}
-	return bad("ask is %.30q; diagnostics, completion and hover are possible", q.Ask)
+	return bad("invalid ask %.30q; expected diagnostics, completion or hover", q.Ask)
 }

@@ -171,7 +171,7 @@ func TestLanguageServerThatFails(t *testing.T) {
 			if _, err := l.Ask(ctx, q); err == nil || !strings.Contains(err.Error(), "language server") {
 				t.Errorf("error is %v", err)
 			}
-			if _, err := l.Ask(t.Context(), q); err == nil || !strings.Contains(err.Error(), "not tried again") {
+			if _, err := l.Ask(t.Context(), q); err == nil || !strings.Contains(err.Error(), "will not be restarted") {
 				t.Errorf("the second error is %v", err)
 			}
 		})
@@ -191,7 +191,7 @@ func TestLanguageServerThatStopsReading(t *testing.T) {
 	defer cancel()
 	begun := time.Now()
 	q := api.LanguageAsk{Package: "p", Files: map[string]string{"a.ts": strings.Repeat("1;", 1<<19)}, Ask: "diagnostics"}
-	if _, err := l.Ask(ctx, q); err == nil || !strings.Contains(err.Error(), "does not answer") {
+	if _, err := l.Ask(ctx, q); err == nil || !strings.Contains(err.Error(), "is not responding") {
 		t.Errorf("error is %v", err)
 	}
 	took := time.Since(begun)

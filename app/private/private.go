@@ -66,7 +66,7 @@ func Load(path string, v any) error {
 		return err
 	}
 	if len(text) > MaxFile {
-		return errors.New("it is too large")
+		return errors.New("the file is too large")
 	}
 	return Decode(text, v)
 }
@@ -79,7 +79,7 @@ func Decode(text []byte, v any) error {
 		return err
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return errors.New("there is something after its end")
+		return errors.New("unexpected trailing data")
 	}
 	return nil
 }
@@ -96,9 +96,9 @@ func SetAside(path string, now time.Time, cause error) (string, error) {
 			continue
 		}
 		if err := os.Rename(path, aside); err != nil {
-			return "", fmt.Errorf("set %s aside: %w", filepath.Base(path), err)
+			return "", fmt.Errorf("move %s aside: %w", filepath.Base(path), err)
 		}
-		return fmt.Sprintf("%s could not be read (%v). It was set aside as %s; nothing in it is lost.", filepath.Base(path), cause, aside), nil
+		return fmt.Sprintf("%s could not be read (%v). The file was preserved as %s.", filepath.Base(path), cause, aside), nil
 	}
-	return "", fmt.Errorf("set %s aside: too many broken ones lie there already", filepath.Base(path))
+	return "", fmt.Errorf("move %s aside: too many corrupt copies already exist", filepath.Base(path))
 }

@@ -43,7 +43,7 @@ func (f *Faults) Err() error {
 	if len(f.p.Errors) == 0 {
 		return nil
 	}
-	f.p.Status, f.p.Code, f.p.Detail = http.StatusUnprocessableEntity, client.CodeInvalid, "the input is not right"
+	f.p.Status, f.p.Code, f.p.Detail = http.StatusUnprocessableEntity, client.CodeInvalid, "invalid input"
 	return &f.p
 }
 
@@ -68,18 +68,18 @@ func Decode[T any](r *http.Request) (T, error) {
 	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, MaxBody))
 	if err != nil {
 		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-			return in, Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the body is larger than %d MiB", MaxBody>>20)
+			return in, Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", MaxBody>>20)
 		}
-		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "the body ended before its end")
+		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is truncated")
 	}
 	if len(bytes.TrimSpace(text)) == 0 {
 		return in, nil
 	}
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return in, Refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "a body is application/json")
+		return in, Refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "the request body must be application/json")
 	}
 	if err := private.Decode(text, &in); err != nil {
-		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "the body is not as it should be: %v", err)
+		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid request body: %v", err)
 	}
 	return in, nil
 }

@@ -56,7 +56,7 @@ func (k *kdf) check() error {
 	memory := 8 <= k.MiB && k.MiB <= 1024
 	threads := 1 <= k.Threads && k.Threads <= 16
 	if len(k.Salt) != 16 || !passes || !memory || !threads {
-		return errors.New("its key cannot be made as it says")
+		return errors.New("invalid key derivation parameters")
 	}
 	return nil
 }
@@ -114,7 +114,7 @@ func openFile(path string, now time.Time) (f *file, notice string, err error) {
 
 func (s *sealedFile) open(path string) (*file, error) {
 	if s.Version != fileVersion {
-		return nil, fmt.Errorf("it has version %d, and this app reads version %d", s.Version, fileVersion)
+		return nil, fmt.Errorf("the file has version %d, but this app supports version %d", s.Version, fileVersion)
 	}
 	f := &file{path: path, kdf: s.KDF, sealed: s.Sealed}
 	if f.kdf != nil {
@@ -122,7 +122,7 @@ func (s *sealedFile) open(path string) (*file, error) {
 	}
 	key, err := os.ReadFile(path + keySuffix)
 	if err != nil {
-		return nil, fmt.Errorf("its key is missing: %w", err)
+		return nil, fmt.Errorf("the key is missing: %w", err)
 	}
 	if err := f.decrypt(key); err != nil {
 		return nil, err
@@ -141,7 +141,7 @@ func (f *file) locked() bool { return f.key == nil }
 
 func (f *file) unlock(passphrase string) error {
 	if err := f.decrypt(f.kdf.key(passphrase)); err != nil {
-		return problem.Refuse(http.StatusForbidden, client.CodeForbidden, "the passphrase is wrong")
+		return problem.Refuse(http.StatusForbidden, client.CodeForbidden, "incorrect passphrase")
 	}
 	return nil
 }
@@ -168,22 +168,22 @@ func (f *file) header() ([]byte, error) {
 func (f *file) decrypt(key []byte) error {
 	aead, err := chacha20poly1305.NewX(key)
 	if err != nil {
-		return errors.New("its key is damaged")
+		return errors.New("the key is corrupt")
 	}
 	head, err := f.header()
 	if err != nil {
 		return err
 	}
 	if len(f.sealed.Nonce) != aead.NonceSize() {
-		return errors.New("it is damaged")
+		return errors.New("the file is corrupt")
 	}
 	text, err := aead.Open(nil, f.sealed.Nonce, f.sealed.Text, head)
 	if err != nil {
-		return errors.New("it is damaged, or was encrypted with another key")
+		return errors.New("the file is corrupt or was encrypted with a different key")
 	}
 	secrets := map[string]string{}
 	if err := json.Unmarshal(text, &secrets); err != nil {
-		return errors.New("it is damaged inside")
+		return errors.New("the decrypted contents are corrupt")
 	}
 	f.key, f.secrets = key, secrets
 	return nil

@@ -67,7 +67,7 @@ type timedRing struct {
 	within time.Duration
 }
 
-var errRingSilent = errors.New("the keyring did not answer; it may be asking for its password")
+var errRingSilent = errors.New("the keyring did not respond; it may be prompting for its password")
 
 func (t *timedRing) do(call func() (string, error)) (string, error) {
 	if t.within == 0 {
@@ -124,7 +124,7 @@ func (t *timedRing) probe() error {
 		return fmt.Errorf("read from the keyring: %w", err)
 	}
 	if got != value {
-		return errors.New("the keyring answers with something else than it was given")
+		return errors.New("the keyring returned a different value than was stored")
 	}
 	return nil
 }

@@ -152,7 +152,7 @@ func (v *Vault) instead(in api.SetVault) (done bool, err error) {
 		err = file.save()
 	}
 	if err != nil {
-		return false, broken("the file for credentials cannot be made", err)
+		return false, broken("the credentials file cannot be created", err)
 	}
 	v.settle(file)
 	return true, nil

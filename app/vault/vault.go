@@ -23,9 +23,9 @@ import (
 
 // What each kind of vault is worth, in words for its owner.
 const (
-	protectsKeyring = "The operating system's keyring keeps the credentials. Other users and stolen disks cannot read them; programs that run as you can, while your session is open."
-	protectsFile    = "The credentials are encrypted, but the key lies in a file beside them. Other users of this machine cannot read the two; whoever gets your files (a backup, a stolen disk that is not encrypted, a program that runs as you) can. Set a passphrase to change that."
-	protectsPhrase  = "The credentials are encrypted to your passphrase. Whoever gets your files cannot read them without it; programs that run as you can, while the app is open. A forgotten passphrase cannot be recovered: sign in anew."
+	protectsKeyring = "Credentials are stored in the operating system's keyring. They are safe from other users and disk theft, but programs running as you can read them while you are logged in."
+	protectsFile    = "Credentials are encrypted, but the key is stored in a file next to them. Other users of this machine cannot read either file. Anyone who obtains your files can, for example from a backup, a stolen unencrypted disk or a program running as you. Set a passphrase to prevent this."
+	protectsPhrase  = "Credentials are encrypted with your passphrase and cannot be read from your files without it. Programs running as you can read them while the app is open. A forgotten passphrase cannot be recovered; you would have to sign in again."
 )
 
 // Error says why a credential cannot be kept or read.
@@ -49,7 +49,7 @@ func (e *Error) Unwrap() error { return e.err }
 
 // LockedError says that the passphrase is needed first.
 func LockedError() error {
-	return &Error{Status: http.StatusLocked, Code: api.CodeVaultLocked, text: "the credentials are locked; give the passphrase first"}
+	return &Error{Status: http.StatusLocked, Code: api.CodeVaultLocked, text: "the credentials are locked; enter the passphrase first"}
 }
 
 func broken(text string, err error) error {
@@ -82,7 +82,7 @@ func (v *Vault) Await(ctx context.Context) error {
 	case <-v.ready:
 		return nil
 	case <-ctx.Done():
-		return broken("the keyring waits for its password; unlock it, or keep credentials in a file instead", context.Cause(ctx))
+		return broken("the keyring is waiting for its password; unlock it, or store credentials in a file instead", context.Cause(ctx))
 	}
 }
 
@@ -122,7 +122,7 @@ func (v *Vault) Store(ctx context.Context, id, secret string) error {
 	defer v.mu.Unlock()
 	if v.kind == api.VaultKeyring {
 		if err := v.ring.put(id, secret); err != nil {
-			return broken("the keyring takes no credential", err)
+			return broken("the credential cannot be stored in the keyring", err)
 		}
 		return nil
 	}
@@ -132,7 +132,7 @@ func (v *Vault) Store(ctx context.Context, id, secret string) error {
 		}
 		file, err := newFile(filepath.Join(v.dir, fileName), "")
 		if err != nil {
-			return broken("the file for credentials cannot be made", err)
+			return broken("the credentials file cannot be created", err)
 		}
 		v.file = file
 	}
@@ -181,7 +181,7 @@ func (v *Vault) Lock() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.file == nil || v.file.kind() != api.VaultPassphrase {
-		return problem.Refuse(http.StatusConflict, client.CodeConflict, "only credentials that a passphrase protects can be locked; set one first")
+		return problem.Refuse(http.StatusConflict, client.CodeConflict, "only passphrase-protected credentials can be locked; set a passphrase first")
 	}
 	v.file.lock()
 	return nil
@@ -226,7 +226,7 @@ func (v *Vault) Move(ctx context.Context, in api.SetVault, ids []string) error {
 	}
 	file, err := newFile(filepath.Join(v.dir, fileName), in.Passphrase)
 	if err != nil {
-		return broken("the file for credentials cannot be made", err)
+		return broken("the credentials file cannot be created", err)
 	}
 	file.secrets = all
 	if err := file.save(); err != nil {
@@ -244,24 +244,24 @@ func (v *Vault) mayMove(in api.SetVault) error {
 	switch in.Kind {
 	case api.VaultKeyring:
 		if !v.ringOK {
-			return problem.Refuse(http.StatusConflict, client.CodeConflict, "this machine has no keyring that can be used now")
+			return problem.Refuse(http.StatusConflict, client.CodeConflict, "no system keyring is available")
 		}
 	case api.VaultFile:
 		if in.Passphrase != "" {
-			f.Add("/passphrase", "only kind passphrase has one")
+			f.Add("/passphrase", "applies only to kind passphrase")
 		}
 	case api.VaultPassphrase:
 		if len([]rune(in.Passphrase)) < minPassphrase || len(in.Passphrase) > 1024 {
-			f.Add("/passphrase", "at least %d characters", minPassphrase)
+			f.Add("/passphrase", "must be at least %d characters", minPassphrase)
 		}
 	default:
-		f.Add("/kind", "keyring, file or passphrase")
+		f.Add("/kind", "must be keyring, file or passphrase")
 	}
 	if err := f.Err(); err != nil {
 		return err
 	}
 	if v.file != nil && v.file.kind() == api.VaultPassphrase && !v.file.opensWith(in.Current) {
-		f.Add("/current", "the passphrase of now is needed, and this is not it")
+		f.Add("/current", "does not match the current passphrase")
 	}
 	return f.Err()
 }
@@ -269,12 +269,12 @@ func (v *Vault) mayMove(in api.SetVault) error {
 func (v *Vault) toKeyring(all map[string]string) error {
 	for id, secret := range all {
 		if err := v.ring.put(id, secret); err != nil {
-			return broken("the keyring takes no credential", err)
+			return broken("the credential cannot be stored in the keyring", err)
 		}
 	}
 	if v.file != nil {
 		if err := v.file.remove(); err != nil {
-			return broken("the file for credentials cannot be removed", err)
+			return broken("the credentials file cannot be removed", err)
 		}
 	}
 	v.file, v.kind, v.problem = nil, api.VaultKeyring, ""
@@ -298,7 +298,7 @@ func (v *Vault) Reset(ctx context.Context, ids []string) error {
 	defer v.mu.Unlock()
 	if v.file != nil {
 		if err := v.file.remove(); err != nil {
-			return broken("the file for credentials cannot be removed", err)
+			return broken("the credentials file cannot be removed", err)
 		}
 		v.file = nil
 	}

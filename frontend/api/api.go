@@ -35,25 +35,25 @@ const (
 // AppInfo says what answers below /api.
 type AppInfo struct {
 	Mode    Mode   `json:"mode"`
-	Version string `json:"version" jsonschema:"empty: it is told to those who have signed in only"`
-	Fixed   bool   `json:"fixed,omitempty" jsonschema:"there is exactly one cluster, which can be neither changed nor removed: a node serves its own"`
-	Notice  string `json:"notice,omitempty" jsonschema:"what the user should know, such as a file that could not be read and was set aside"`
+	Version string `json:"version" jsonschema:"empty unless the caller is signed in"`
+	Fixed   bool   `json:"fixed,omitempty" jsonschema:"a node is serving its own cluster: the list has exactly one entry, which cannot be changed or removed"`
+	Notice  string `json:"notice,omitempty" jsonschema:"a notice for the user, such as an unreadable file that was moved aside"`
 
-	Shell *ShellInfo `json:"shell,omitempty" jsonschema:"what the window around the page can do; absent in a plain browser"`
+	Shell *ShellInfo `json:"shell,omitempty" jsonschema:"capabilities of the desktop window; absent in a browser"`
 }
 
 // ShellInfo says what the window around the page can do. A plain browser has no window
 // of ours, and the page does with what a browser has.
 type ShellInfo struct {
-	Dialogs       bool `json:"dialogs" jsonschema:"files are opened and saved by the system's own dialogs"`
-	Drop          bool `json:"drop" jsonschema:"the window reads what is dropped on it; the page need not"`
+	Dialogs       bool `json:"dialogs" jsonschema:"files are opened and saved with native dialogs"`
+	Drop          bool `json:"drop" jsonschema:"the window handles dropped files instead of the page"`
 	Notifications bool `json:"notifications" jsonschema:"the system can show notifications"`
-	GPU           bool `json:"gpu" jsonschema:"the use of the graphics processor can be set"`
+	GPU           bool `json:"gpu" jsonschema:"hardware acceleration can be configured"`
 }
 
 // Cluster is a saved cluster and how it is.
 type Cluster struct {
-	ID          string   `json:"id" jsonschema:"of this list; never changes"`
+	ID          string   `json:"id" jsonschema:"stable ID within this list"`
 	Name        string   `json:"name"`
 	URLs        []string `json:"urls"`
 	Fingerprint string   `json:"fingerprint"`
@@ -64,28 +64,28 @@ type Cluster struct {
 	ReadOnly    bool     `json:"read_only"`
 
 	State   State      `json:"state"`
-	Since   time.Time  `json:"since" jsonschema:"since when it is in this state"`
-	Seen    *time.Time `json:"seen,omitempty" jsonschema:"when a node last answered; absent: never"`
-	Why     string     `json:"why,omitempty" jsonschema:"why it is not up, in words"`
-	NextTry *time.Time `json:"next_try,omitempty" jsonschema:"when it is asked again by itself; absent while it is up or being asked"`
-	URL     string     `json:"url,omitempty" jsonschema:"the address that answered last"`
+	Since   time.Time  `json:"since" jsonschema:"when the cluster entered this state"`
+	Seen    *time.Time `json:"seen,omitempty" jsonschema:"when a node last responded; absent if never"`
+	Why     string     `json:"why,omitempty" jsonschema:"why the cluster is not up"`
+	NextTry *time.Time `json:"next_try,omitempty" jsonschema:"time of the next automatic retry; absent while the cluster is up or a request is in progress"`
+	URL     string     `json:"url,omitempty" jsonschema:"the address that responded last"`
 
-	Addresses        []Address `json:"addresses" jsonschema:"in the order of urls"`
-	ForeignAuthority string    `json:"foreign_authority,omitempty" jsonschema:"fingerprint of what answers in place of the cluster; nothing was sent to it"`
+	Addresses        []Address `json:"addresses" jsonschema:"in the same order as urls"`
+	ForeignAuthority string    `json:"foreign_authority,omitempty" jsonschema:"fingerprint of an unexpected CA presented instead of the cluster's; nothing was sent to that server"`
 
-	SignedInAs  string     `json:"signed_in_as,omitempty" jsonschema:"account; absent: nobody is signed in"`
-	Role        string     `json:"role,omitempty" jsonschema:"of the account, as it was at sign-in"`
-	Expires     *time.Time `json:"expires,omitempty" jsonschema:"when the sign-in ends; absent: never"`
-	ExpiresSoon bool       `json:"expires_soon,omitempty" jsonschema:"it ends within a quarter of an hour"`
-	SignInEnded string     `json:"sign_in_ended,omitempty" jsonschema:"why the last sign-in is no longer good, in words"`
+	SignedInAs  string     `json:"signed_in_as,omitempty" jsonschema:"account name; absent if not signed in"`
+	Role        string     `json:"role,omitempty" jsonschema:"the account's role at sign-in"`
+	Expires     *time.Time `json:"expires,omitempty" jsonschema:"when the session expires; absent if never"`
+	ExpiresSoon bool       `json:"expires_soon,omitempty" jsonschema:"the session expires within 15 minutes"`
+	SignInEnded string     `json:"sign_in_ended,omitempty" jsonschema:"why the last session is no longer valid"`
 
-	Status *Known `json:"status,omitempty" jsonschema:"the last known state; absent: nothing was ever read"`
+	Status *Known `json:"status,omitempty" jsonschema:"the last known state; absent if none was ever read"`
 }
 
 // Known is what a cluster last said of itself.
 type Known struct {
 	At         time.Time     `json:"at" jsonschema:"when it was read"`
-	AgeSeconds float64       `json:"age_seconds" jsonschema:"how old it is now"`
+	AgeSeconds float64       `json:"age_seconds" jsonschema:"current age in seconds"`
 	Status     client.Status `json:"status"`
 	Nodes      []client.Node `json:"nodes"`
 }
@@ -93,37 +93,37 @@ type Known struct {
 // Address is one address of a cluster and what came of the last try to use it.
 type Address struct {
 	URL   string     `json:"url"`
-	InUse bool       `json:"in_use,omitempty" jsonschema:"requests go here first"`
-	State State      `json:"state" jsonschema:"up: it answered; down: it did not; unknown: not tried since the start"`
-	At    *time.Time `json:"at,omitempty" jsonschema:"of the last try"`
-	Why   string     `json:"why,omitempty" jsonschema:"what failed, in words"`
+	InUse bool       `json:"in_use,omitempty" jsonschema:"this address is tried first"`
+	State State      `json:"state" jsonschema:"up if it responded, down if it did not, unknown if not tried since startup"`
+	At    *time.Time `json:"at,omitempty" jsonschema:"time of the last attempt"`
+	Why   string     `json:"why,omitempty" jsonschema:"why the attempt failed"`
 	// Authority is set when something of another authority answers there.
-	Authority string `json:"authority,omitempty" jsonschema:"fingerprint of the foreign authority that answers there; nothing was sent to it"`
+	Authority string `json:"authority,omitempty" jsonschema:"fingerprint of an unexpected CA presented at this address; nothing was sent to that server"`
 }
 
 // SignIn signs in by account and password, or by token.
 type SignIn struct {
 	Account  string `json:"account,omitempty"`
 	Password string `json:"password,omitempty"`
-	Token    string `json:"token,omitempty" jsonschema:"a bearer token, in place of account and password"`
+	Token    string `json:"token,omitempty" jsonschema:"a bearer token, instead of account and password"`
 }
 
 // SignOut ends a sign-in.
 type SignOut struct {
-	Revoke bool `json:"revoke,omitempty" jsonschema:"revoke also a token that was pasted; one that came from a sign-in always is"`
+	Revoke bool `json:"revoke,omitempty" jsonschema:"also revoke a pasted token; a token obtained by signing in is always revoked"`
 }
 
 // SignedOut says what became of the token. It is forgotten in any case.
 type SignedOut struct {
-	Revoked bool   `json:"revoked" jsonschema:"the cluster takes the token no more"`
-	Why     string `json:"why,omitempty" jsonschema:"why it was not revoked, in words"`
+	Revoked bool   `json:"revoked" jsonschema:"the cluster no longer accepts the token"`
+	Why     string `json:"why,omitempty" jsonschema:"why the token was not revoked"`
 }
 
 // Change is something that changed in the list of clusters or in the health of one.
 // Read the object itself for the truth.
 type Change struct {
 	Type    ChangeType `json:"type"`
-	Cluster string     `json:"cluster,omitempty" jsonschema:"id; absent: the whole list or the app"`
+	Cluster string     `json:"cluster,omitempty" jsonschema:"cluster ID; absent if the change concerns the whole list or the app"`
 }
 
 // ChangeType says what changed.
@@ -144,6 +144,6 @@ const (
 // Changes is what changed after a cursor.
 type Changes struct {
 	Changes []Change `json:"changes"`
-	Cursor  string   `json:"cursor" jsonschema:"value of ?after= for the next call"`
-	Reset   bool     `json:"reset,omitempty" jsonschema:"the cursor is too old or of another run: read everything anew"`
+	Cursor  string   `json:"cursor" jsonschema:"value of ?after= for the next request"`
+	Reset   bool     `json:"reset,omitempty" jsonschema:"the cursor has expired or predates a restart: reload everything"`
 }

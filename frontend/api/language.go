@@ -10,13 +10,13 @@ type LanguageInfo struct {
 
 // LanguageAsk is a question about a package as it is being written.
 type LanguageAsk struct {
-	Package string            `json:"package" jsonschema:"which one, of this page: another one begins anew"`
-	Files   map[string]string `json:"files" jsonschema:"texts by path within the package"`
+	Package string            `json:"package" jsonschema:"identifies the package within this page; a different value starts a new workspace"`
+	Files   map[string]string `json:"files" jsonschema:"file contents by path within the package"`
 	Ask     string            `json:"ask" jsonschema:"diagnostics, completion or hover"`
-	Path    string            `json:"path,omitempty" jsonschema:"of completion and hover: the file"`
+	Path    string            `json:"path,omitempty" jsonschema:"the file, for completion and hover"`
 	// Line and Character are of completion and hover.
-	Line      int `json:"line,omitempty" jsonschema:"from 0"`
-	Character int `json:"character,omitempty" jsonschema:"from 0, in UTF-16 units"`
+	Line      int `json:"line,omitempty" jsonschema:"zero-based"`
+	Character int `json:"character,omitempty" jsonschema:"zero-based, in UTF-16 code units"`
 }
 
 // LanguageAnswer is what the language server says; of what was asked only.
@@ -40,7 +40,7 @@ type LanguageDiagnostic struct {
 // LanguageCompletion is something that fits at a place.
 type LanguageCompletion struct {
 	Label  string `json:"label"`
-	Kind   int    `json:"kind" jsonschema:"as the Language Server Protocol counts them"`
+	Kind   int    `json:"kind" jsonschema:"as numbered by the Language Server Protocol"`
 	Detail string `json:"detail,omitempty"`
-	Sort   string `json:"sort,omitempty" jsonschema:"orders them; the label when absent"`
+	Sort   string `json:"sort,omitempty" jsonschema:"sort key; defaults to the label"`
 }

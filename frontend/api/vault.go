@@ -12,12 +12,12 @@ const (
 
 // Vault says where credentials are kept and what that is worth.
 type Vault struct {
-	Kind     VaultKind `json:"kind,omitempty" jsonschema:"absent while it is being found out"`
-	Waiting  bool      `json:"waiting,omitempty" jsonschema:"the keyring waits for its owner to unlock it; setting kind keyring asks it anew, another kind goes on without it"`
-	Locked   bool      `json:"locked" jsonschema:"the passphrase is needed before anybody is signed in"`
-	Protects string    `json:"protects,omitempty" jsonschema:"what this protects from and what not, in words"`
-	Problem  string    `json:"problem,omitempty" jsonschema:"why it cannot be used as it is"`
-	Keyring  bool      `json:"keyring" jsonschema:"the operating system's keyring can be used"`
+	Kind     VaultKind `json:"kind,omitempty" jsonschema:"absent while detection is in progress"`
+	Waiting  bool      `json:"waiting,omitempty" jsonschema:"the keyring is waiting to be unlocked; set kind to keyring to retry, or to another kind to continue without it"`
+	Locked   bool      `json:"locked" jsonschema:"the passphrase is required before any credential can be used"`
+	Protects string    `json:"protects,omitempty" jsonschema:"what this storage does and does not protect against"`
+	Problem  string    `json:"problem,omitempty" jsonschema:"why the storage is currently unusable"`
+	Keyring  bool      `json:"keyring" jsonschema:"the operating system's keyring is available"`
 }
 
 // UnlockVault opens a vault.
@@ -28,6 +28,6 @@ type UnlockVault struct {
 // SetVault moves the credentials to another vault.
 type SetVault struct {
 	Kind       VaultKind `json:"kind"`
-	Current    string    `json:"current,omitempty" jsonschema:"the passphrase of now; needed when the credentials are kept by one"`
-	Passphrase string    `json:"passphrase,omitempty" jsonschema:"of kind passphrase: the new one, at least 10 characters"`
+	Current    string    `json:"current,omitempty" jsonschema:"the current passphrase; required if the credentials are protected by one"`
+	Passphrase string    `json:"passphrase,omitempty" jsonschema:"the new passphrase for kind passphrase; at least 10 characters"`
 }

@@ -149,7 +149,7 @@ export default async function clusters(kit) {
     await look('locked')
     await field('Passphrase').fill('wrong passphrase')
     await button('Unlock').click()
-    await page.getByText('the passphrase is wrong').waitFor()
+    await page.getByText('incorrect passphrase').waitFor()
     await field('Passphrase').fill(password)
     await button('Unlock').click()
     await page.getByText('Your credentials are locked').waitFor({ state: 'detached' })

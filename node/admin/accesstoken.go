@@ -71,16 +71,16 @@ func checkToken(in client.CreateToken, most odb.Role) error {
 	var faults odb.Faults
 	checkRole(in.Role, &faults)
 	if in.Role.Level() > most.Level() {
-		faults.Add("/role", "is %s, more than the account's role %s", in.Role, most)
+		faults.Add("/role", "role %s exceeds the account's role %s", in.Role, most)
 	}
 	switch {
 	case in.NoExpiry && in.TTLSeconds != 0:
-		faults.Add("/no_expiry", "does not go together with ttl_seconds")
+		faults.Add("/no_expiry", "cannot be combined with ttl_seconds")
 	case !in.NoExpiry && (in.TTLSeconds < 1 || in.TTLSeconds > int64(longestTTL/time.Second)):
-		faults.Add("/ttl_seconds", "is %d; 1 to %d are allowed, or set no_expiry", in.TTLSeconds, int64(longestTTL/time.Second))
+		faults.Add("/ttl_seconds", "%d is out of range; use 1 to %d, or set no_expiry", in.TTLSeconds, int64(longestTTL/time.Second))
 	}
 	if utf8.RuneCountInString(in.Note) > maxNote {
-		faults.Add("/note", "has more than %d characters", maxNote)
+		faults.Add("/note", "must be at most %d characters", maxNote)
 	}
 	return faults.Err("create token", "")
 }

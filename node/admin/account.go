@@ -74,7 +74,7 @@ func checkAccountName(name string, faults *odb.Faults) {
 		faults.Add("/name", "%v", err)
 	}
 	if reserved(name) {
-		faults.Add("/name", "the name %q stands for the product itself in the change log; choose another", name)
+		faults.Add("/name", "the name %q is reserved for Signalbox itself in the change log; choose another", name)
 	}
 }
 
@@ -87,7 +87,7 @@ func reserved(name string) bool {
 
 func checkRole(r odb.Role, faults *odb.Faults) {
 	if r.Level() == 0 {
-		faults.Add("/role", "is %.40q; one of viewer, operator, developer, admin is needed", r)
+		faults.Add("/role", "invalid role %.40q; expected viewer, operator, developer or admin", r)
 	}
 }
 
@@ -170,7 +170,7 @@ func (a *API) keepsAdmin(ctx context.Context, without string) error {
 	was := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name == without && isAdmin(x) })
 	others := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name != without && isAdmin(x) })
 	if was && !others {
-		return refuse(http.StatusConflict, client.CodeConflict, "%s is the last account with the role admin; give the role to another one first", without)
+		return refuse(http.StatusConflict, client.CodeConflict, "%s is the last account with the admin role; grant the role to another account first", without)
 	}
 	return nil
 }

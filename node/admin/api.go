@@ -101,7 +101,7 @@ func (a *API) contain(w http.ResponseWriter, r *http.Request) {
 }
 
 func (a *API) notFound(w http.ResponseWriter, r *http.Request) {
-	writeProblem(w, r, refuse(http.StatusNotFound, client.CodeNotFound, "there is no such address in the admin API; its description is at %s/openapi.json", client.Prefix))
+	writeProblem(w, r, refuse(http.StatusNotFound, client.CodeNotFound, "unknown admin API path; see %s/openapi.json for the available routes", client.Prefix))
 }
 
 // methodNotAllowed tells which methods the address takes.
@@ -119,7 +119,7 @@ func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) {
 	slices.Sort(allowed)
 	list := strings.Join(allowed, ", ")
 	w.Header().Set("Allow", list)
-	writeProblem(w, r, refuse(http.StatusMethodNotAllowed, client.CodeMethod, "this address takes %s", list))
+	writeProblem(w, r, refuse(http.StatusMethodNotAllowed, client.CodeMethod, "method not allowed; this path accepts %s", list))
 }
 
 // validCID reports whether a correlation id from outside may be kept.

@@ -59,10 +59,10 @@ func (o *outcomes) begin(cid, name, account string) (*outcome, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.under >= maxUnderWay {
-		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%d calls are under way for which nobody waits, as many as the node takes", o.under)
+		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the node has reached its limit of %d concurrent asynchronous calls", o.under)
 	}
 	if _, taken := o.byCID[cid]; taken {
-		return nil, refuse(http.StatusConflict, client.CodeConflict, "there is a call with the correlation id %s already", cid)
+		return nil, refuse(http.StatusConflict, client.CodeConflict, "a call with correlation ID %s already exists", cid)
 	}
 	o.forget()
 	one := &outcome{Invocation: client.Invocation{CID: cid, Service: name, State: "running", Started: o.now().UTC()}, account: account}
@@ -134,7 +134,7 @@ func (a *API) showInvocation(c *call) (any, error) {
 	seen, ok := a.outcomes.look(cid, c.who)
 	if !ok {
 		return nil, refuse(http.StatusNotFound, client.CodeNotFound,
-			"this node knows no call %.64q of yours: outcomes are kept for %v by the node that ran the call; its log has the rest", cid, outcomeLife)
+			"call %.64q not found on this node for your account: results are retained for %v on the node that ran the call; see its log for older calls", cid, outcomeLife)
 	}
 	return seen, nil
 }
@@ -142,7 +142,7 @@ func (a *API) showInvocation(c *call) (any, error) {
 // invokeLater starts a call and answers at once.
 func (a *API) invokeLater(c *call, run *service.Call) (any, error) {
 	if _, ok := a.cfg.Services.Get(run.Service); !ok {
-		return nil, refuse(http.StatusNotFound, service.CodeNotFound, "there is no service %q", run.Service)
+		return nil, refuse(http.StatusNotFound, service.CodeNotFound, "service %q does not exist", run.Service)
 	}
 	who, done, ok := a.outcomes.detach(c)
 	if !ok {

@@ -47,24 +47,24 @@ func TestAuditTellsOf(t *testing.T) {
 		want               string // empty: no entry
 	}{
 		{"POST", "/definitions/channel", channel, nil, 201, `createDefinition by "admin" (api) on "channel/c" done r2: 201: configuration changed, changes 1, first channel/c, reason for the shop`},
-		{"POST", "/definitions/channel", channel, append(as(odb.Developer), "User-Agent", "signalbox-cli/1"), 409, `createDefinition by "developer" (cli) on "channel/c" refused r0: 409: the channel "c" exists already`},
+		{"POST", "/definitions/channel", channel, append(as(odb.Developer), "User-Agent", "signalbox-cli/1"), 409, `createDefinition by "developer" (cli) on "channel/c" refused r0: 409: channel "c" already exists`},
 		{"DELETE", "/definitions/channel/c", "", nil, 428, `deleteDefinition by "admin" (api) on "channel/c" refused r0: 428`},
 		{"PUT", "/definitions/channel/c", `{"spec":{"path":"x"}}`, []string{"If-Match", `"1"`}, 422, `putDefinition by "admin" (api) on "channel/c" refused r0: 422: invalid`},
 		{"PUT", "/definitions/channel/c", `{"spec":`, []string{"If-Match", `"1"`}, 400, `putDefinition by "admin" (api) on "channel/c" refused r0: 400: bad_request`},
-		{"DELETE", "/definitions/channel/c", "", append(as(odb.Operator), "If-Match", `"1"`), 403, `deleteDefinition by "operator" (api) on "channel/c" refused r0: 403: the role developer is needed; operator has the role operator`},
+		{"DELETE", "/definitions/channel/c", "", append(as(odb.Operator), "If-Match", `"1"`), 403, `deleteDefinition by "operator" (api) on "channel/c" refused r0: 403: this requires the role developer; operator has the role operator`},
 		{"GET", "/definitions/channel/c", "", as(odb.Viewer), 200, ""},
 		{"GET", "/definitions/channel/none", "", as(odb.Viewer), 404, ""},
-		{"GET", "/accounts", "", as(odb.Viewer), 403, `listAccounts by "viewer" (api) on "" refused r0: 403: the role admin is needed`},
+		{"GET", "/accounts", "", as(odb.Viewer), 403, `listAccounts by "viewer" (api) on "" refused r0: 403: this requires the role admin`},
 		{"GET", "/status", "", []string{"Authorization", "Bearer sb_wrong"}, 401, `status by "" (api) on "" refused r0: 401: the token is not valid`},
-		{"GET", "/status", "", []string{"Authorization", "Basic eDp5"}, 401, `status by "" (api) on "" refused r0: 401: the header Authorization is not of the form`},
+		{"GET", "/status", "", []string{"Authorization", "Basic eDp5"}, 401, `status by "" (api) on "" refused r0: 401: the Authorization header must have the form`},
 		{"GET", "/status", "", expired, 401, `status by "viewer" (api) on "" refused r0: 401: the token expired at`},
 		{"GET", "/status", "", nobody, 401, ""}, // only counted
 		{"POST", "/apply", `{"documents":[]}`, nobody, 401, `apply by "" (api) on "" refused r0: 401`},
 		{"POST", "/services/demo.echo/invoke", "1", as(odb.Operator), 200, ""},
 		{"POST", "/services/demo.fail/invoke", "1", as(odb.Operator), 409, ""},
 		{"POST", "/services/demo.echo/invoke", "1", as(odb.Viewer), 403, `invoke by "viewer" (api) on "service/demo.echo" refused r0: 403`},
-		{"POST", "/session", `{"account":"bob","password":"not this one"}`, nobody, 401, `signIn by "" (api) on "account/bob" refused r0: 401: account or password is wrong`},
-		{"POST", "/session", `{"account":"oops my password","password":"x"}`, nobody, 401, `signIn by "" (api) on "" refused r0: 401: account or password is wrong`},
+		{"POST", "/session", `{"account":"bob","password":"not this one"}`, nobody, 401, `signIn by "" (api) on "account/bob" refused r0: 401: incorrect account name or password`},
+		{"POST", "/session", `{"account":"oops my password","password":"x"}`, nobody, 401, `signIn by "" (api) on "" refused r0: 401: incorrect account name or password`},
 		{"POST", "/session", `{"account":"bob","password":"` + hashed + `"}`, nobody, 201, `signIn by "bob" (api) on "account/bob" done r0: 201`},
 		{"POST", "/accounts", `{"name":"ann","role":"viewer"}`, nil, 201, `createAccount by "admin" (api) on "account/ann" done r0: 201: account created, role viewer`},
 		{"PUT", "/accounts/ann", `{"role":"operator","password":"another password"}`, nil, 200, `updateAccount by "admin" (api) on "account/ann" done r0: 200: account changed, role operator, disabled false, password true`},
@@ -125,7 +125,7 @@ func TestAuditOfSessions(t *testing.T) {
 	r.call(t, "DELETE", "/api/v1/session", "", "Authorization", "", "Cookie", cookie, "X-CSRF-Token", csrf)
 	want := []string{
 		`signIn by "bob" (api) on "account/bob" done r0: 201`,
-		`signOut by "bob" (api) on "" refused r0: 403: the header X-CSRF-Token does not belong to the session`,
+		`signOut by "bob" (api) on "" refused r0: 403: the X-CSRF-Token header does not match the session`,
 		`signOut by "bob" (api) on "" done r0: 204`,
 		`signOut by "" (api) on "" refused r0: 401: the session has ended`,
 	}

@@ -15,26 +15,26 @@ const pageBytes = 32 << 20
 func (a *API) auditRoutes() []route {
 	get := http.MethodGet
 	after := []param{
-		{"after", "integer", "only what is above this number; 0 begins with the first", false},
-		{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
+		{"after", "integer", "return items after this sequence number; 0 starts at the beginning", false},
+		{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 	}
 	return []route{
 		{
 			method: get, path: "/audit", role: odb.Admin, id: "listAudit", audited: true, answer: client.List[odb.AuditEntry]{}, handle: a.listAudit,
-			summary: "The audit log, newest first: who did or tried what. Reading it is in it, once a minute and caller.",
+			summary: "List audit log entries, newest first. Reading the log is itself audited, at most once per minute per caller.",
 			query: []param{
-				{"actor", "string", "only of this account", false},
-				{"action", "string", "only this operation, such as createDefinition", false},
-				{"subject", "string", "only about this, such as channel/orders or account/bob", false},
+				{"actor", "string", "filter by account", false},
+				{"action", "string", "filter by operation, such as createDefinition", false},
+				{"subject", "string", "filter by subject, such as channel/orders or account/bob", false},
 				{"outcome", "string", "done, refused or failed", false},
-				{"from", "string", "not before this time (RFC 3339)", false},
-				{"to", "string", "before this time (RFC 3339)", false},
-				{"before", "integer", "only entries below this one; next of the page before", false},
-				{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
+				{"from", "string", "start of the time range, inclusive (RFC 3339)", false},
+				{"to", "string", "end of the time range, exclusive (RFC 3339)", false},
+				{"before", "integer", "return entries before this one; use next from the previous page", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 			},
 		},
-		{method: get, path: "/audit/chain", role: odb.Admin, id: "auditChain", audited: true, query: after, answer: client.AuditPage{}, handle: a.auditChain, summary: "Entries of the audit log, oldest first, with the log's head: for checking its chain."},
-		{method: get, path: "/audit/revisions", role: odb.Admin, id: "auditRevisions", audited: true, query: after, answer: client.RevisionPage{}, handle: a.auditRevisions, summary: "Revisions as the change log has them, oldest first: for checking its chain. Secrets are sealed."},
+		{method: get, path: "/audit/chain", role: odb.Admin, id: "auditChain", audited: true, query: after, answer: client.AuditPage{}, handle: a.auditChain, summary: "List audit log entries, oldest first, with the head of the log, to verify the hash chain."},
+		{method: get, path: "/audit/revisions", role: odb.Admin, id: "auditRevisions", audited: true, query: after, answer: client.RevisionPage{}, handle: a.auditRevisions, summary: "List raw change log revisions, oldest first, to verify the hash chain. Secrets remain encrypted."},
 	}
 }
 
@@ -45,7 +45,7 @@ func (a *API) listAudit(c *call) (any, error) {
 	switch q.Outcome {
 	case "", odb.AuditDone, odb.AuditRefused, odb.AuditFailed:
 	default:
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter outcome is %.50q; done, refused or failed is needed", q.Outcome)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter outcome %.50q; expected done, refused or failed", q.Outcome)
 	}
 	var err error
 	if q.From, err = c.queryTime("from"); err != nil {
@@ -86,7 +86,7 @@ func (c *call) queryTime(name string) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return t, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter %s is %.50q; a time such as 2026-11-23T15:04:05Z is needed", name, text)
+		return t, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter %s %.50q; expected a time such as 2026-11-23T15:04:05Z", name, text)
 	}
 	return t, nil
 }

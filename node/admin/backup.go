@@ -37,7 +37,7 @@ func (a *API) backup(c *call) (any, error) {
 		return nil, err
 	}
 	if !a.backing.TryLock() { // one costs the memory and the read of a whole ODB
-		p := refuse(http.StatusConflict, client.CodeConflict, "another backup is being made through this node")
+		p := refuse(http.StatusConflict, client.CodeConflict, "another backup is in progress on this node")
 		p.RetryAfter = time.Minute
 		return nil, p
 	}
@@ -87,7 +87,7 @@ func (a *API) inspectBackup(c *call) (any, error) {
 		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the header %s is missing or not percent-encoded", client.PassphraseHeader)
 	}
 	if !a.backing.TryLock() {
-		p := refuse(http.StatusConflict, client.CodeConflict, "another backup is being made or read through this node")
+		p := refuse(http.StatusConflict, client.CodeConflict, "another backup is being created or inspected on this node")
 		p.RetryAfter = time.Minute
 		return nil, p
 	}

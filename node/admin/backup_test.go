@@ -85,10 +85,10 @@ func TestBackupBreaks(t *testing.T) {
 		err   error
 		want  string
 	}{
-		"at once":       {0, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB cannot be reached now"},
-		"soon":          {1000, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB cannot be reached now"},
-		"in the middle": {1 << 20, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB cannot be reached now"},
-		"inside":        {1 << 20, errors.New("hush: inner reason"), "log has the reason"},
+		"at once":       {0, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB is unreachable"},
+		"soon":          {1000, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB is unreachable"},
+		"in the middle": {1 << 20, odb.Errorf(odb.Unavailable, "dump ODB", "", "gone"), "the ODB is unreachable"},
+		"inside":        {1 << 20, errors.New("hush: inner reason"), "search the node's log"},
 	} {
 		r := newRigWith(t, func(cfg *admin.Config, _ *box) {
 			cfg.Backups = backupsFunc(func(_ context.Context, w io.Writer) error {

@@ -8,11 +8,11 @@ import (
 )
 
 func (a *API) balancerRoutes() []route {
-	one := []param{{"cid", "string", "only requests with this correlation id", false}}
+	one := []param{{"cid", "string", "filter by correlation ID", false}}
 	return []route{
-		{method: http.MethodGet, path: "/balancer", role: odb.Viewer, id: "balancer", summary: "How requests are spread over the nodes: each node's state, what it has done and why it gets fewer than its share, for all together and as each node sees it.", answer: client.Balancer{}, handle: a.balancer},
-		{method: http.MethodGet, path: "/balancer/running", role: odb.Operator, id: "runningRequests", summary: "Requests that have not ended, of all nodes that answer, the oldest first.", query: one, answer: client.RequestRecords{}, handle: a.running},
-		{method: http.MethodGet, path: "/balancer/failed", role: odb.Operator, id: "failedRequests", summary: "The last requests that were refused, failed, broke off, needed a second node or a second for their answer to begin, of all nodes that answer, the newest first.", query: one, answer: client.RequestRecords{}, handle: a.failed},
+		{method: http.MethodGet, path: "/balancer", role: odb.Viewer, id: "balancer", summary: "Get load balancing status: each node's state, its request metrics and why it receives less than its share, both cluster-wide and as seen by each node.", answer: client.Balancer{}, handle: a.balancer},
+		{method: http.MethodGet, path: "/balancer/running", role: odb.Operator, id: "runningRequests", summary: "List in-flight requests on all responding nodes, oldest first.", query: one, answer: client.RequestRecords{}, handle: a.running},
+		{method: http.MethodGet, path: "/balancer/failed", role: odb.Operator, id: "failedRequests", summary: "List recent requests that were rejected, failed, aborted or retried on another node, or that waited a second or more for a response. Covers all responding nodes, newest first.", query: one, answer: client.RequestRecords{}, handle: a.failed},
 	}
 }
 

@@ -42,16 +42,16 @@ func (a *API) bundle() []bundled {
 		return client.SupportPart{Name: name, Files: files, Help: help}
 	}
 	return []bundled{
-		{part("status", "status.json", "the cluster at a glance: versions, nodes, warnings, addresses"), asJSON(a.status), ""},
-		{part("nodes", "nodes.json", "each node: health, connections, definitions that are not in force, figures"), asJSON(a.bundledNodes), ""},
-		{part("problems", "problems.json", "definitions that a node could not put into force, and why"), asJSON(a.problems), ""},
+		{part("status", "status.json", "cluster summary: versions, nodes, warnings and addresses"), asJSON(a.status), ""},
+		{part("nodes", "nodes.json", "each node's health, connections, inactive definitions and metrics"), asJSON(a.bundledNodes), ""},
+		{part("problems", "problems.json", "definitions that a node could not activate, and why"), asJSON(a.problems), ""},
 		{part("configuration", "configuration.yaml", "all definitions, without their secrets"), a.bundledDefinitions, ""},
-		{part("changes", "changes.json", "the last changes: who, when, what and why, without what was in them"), asJSON(a.bundledChanges), ""},
-		{part("logs", "logs.jsonl", "the newest lines of the logs of all nodes"), a.bundledLogs, ""},
-		{part("messages", "messages.json", "the last messages that failed, without their content"), asJSON(a.bundledMessages), ""},
-		{part("system", "NODE/system.json", "each node's system, memory, disk and own settings"), nil, "system"},
-		{part("figures", "NODE/metrics.txt", "each node's figures, as Prometheus reads them"), nil, "metrics"},
-		{part("goroutines", "NODE/goroutines.txt", "what each node's process does right now, without any value"), nil, "goroutines"},
+		{part("changes", "changes.json", "recent changes: actor, time, subject and reason, without their content"), asJSON(a.bundledChanges), ""},
+		{part("logs", "logs.jsonl", "recent log lines from all nodes"), a.bundledLogs, ""},
+		{part("messages", "messages.json", "recent failed messages, without their content"), asJSON(a.bundledMessages), ""},
+		{part("system", "NODE/system.json", "each node's system information, memory, disk and local settings"), nil, "system"},
+		{part("figures", "NODE/metrics.txt", "each node's metrics in Prometheus format"), nil, "metrics"},
+		{part("goroutines", "NODE/goroutines.txt", "each node's goroutine stacks, without any values"), nil, "goroutines"},
 	}
 }
 

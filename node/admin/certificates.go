@@ -10,7 +10,7 @@ import (
 func (a *API) certificateRoutes() []route {
 	return []route{{
 		method: http.MethodGet, path: "/certificates", role: odb.Viewer, id: "listCertificates", answer: client.Certificates{}, handle: a.listCertificates,
-		summary: "The certificate authority and the certificates that each node shows: names, serial numbers, ends; never a key.",
+		summary: "List the certificate authority and each node's certificates with names, serial numbers and expiry dates. Keys are never returned.",
 	}}
 }
 

@@ -32,7 +32,7 @@ func (a *API) checkSlot(ctx context.Context) (done func(), err error) {
 	case a.checking <- struct{}{}:
 		return func() { <-a.checking }, nil
 	case <-ctx.Done():
-		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the node has as many packages to check as it takes at a time; try again")
+		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "too many package checks are in progress on this node; retry later")
 	}
 }
 
@@ -77,7 +77,7 @@ func (a *API) testPackage(c *call) (any, error) {
 		return nil, err
 	}
 	if in.TimeoutMS < 0 || in.TimeoutMS > maxTestEach.Milliseconds() {
-		return nil, refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "timeout_ms is %d; 1 to %d are possible", in.TimeoutMS, maxTestEach.Milliseconds())
+		return nil, refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.TimeoutMS, maxTestEach.Milliseconds())
 	}
 	c.about("package", sources[0].Name)
 	done, err := a.checkSlot(c.Context())
@@ -95,7 +95,7 @@ func (a *API) testPackage(c *call) (any, error) {
 	report.OK = err == nil && report.Failed == 0 && len(report.Messages) == 0
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) && c.Context().Err() == nil:
-		report.Cut = fmt.Sprintf("the tests took longer than %v in all; those that are missing did not run", maxTestTime)
+		report.Cut = fmt.Sprintf("the tests exceeded the total time limit of %v; the remaining tests did not run", maxTestTime)
 	case err != nil:
 		return nil, a.deployProblem(c, err)
 	}
@@ -107,13 +107,13 @@ func (a *API) testPackage(c *call) (any, error) {
 func truncate(r *client.TestReport) {
 	if n := len(r.Tests); n > maxTests {
 		r.Tests = r.Tests[:maxTests]
-		r.Cut = cmp.Or(r.Cut, fmt.Sprintf("there are %d tests; the first %d are shown", n, maxTests))
+		r.Cut = cmp.Or(r.Cut, fmt.Sprintf("found %d tests; showing the first %d", n, maxTests))
 	}
 	left := maxTestOutput
 	take := func(s string) string {
 		if len(s) > left {
 			s = strings.ToValidUTF8(s[:left], "")
-			r.Cut = cmp.Or(r.Cut, "the tests say more than is shown")
+			r.Cut = cmp.Or(r.Cut, "the test output was truncated")
 		}
 		left -= len(s)
 		return s

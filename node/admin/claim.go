@@ -103,13 +103,13 @@ func (a *API) NewClaimCode(ctx context.Context) (client.ClaimCode, error) {
 	}
 	if claimed {
 		a.claim.void()
-		return client.ClaimCode{}, odb.Errorf(odb.Conflict, "make claim code", "", "%s", claimedAlready)
+		return client.ClaimCode{}, odb.Errorf(odb.Conflict, "create claim code", "", "%s", claimedAlready)
 	}
 	code, expires := a.claim.renew()
 	return client.ClaimCode{Code: code, Expires: expires.UTC().Truncate(time.Second)}, nil
 }
 
-const claimedAlready = "the cluster is claimed already: an account has a password; sign in with it, or let an administrator make an account for you"
+const claimedAlready = "the cluster is already claimed: an account has a password; sign in with it, or ask an administrator to create an account for you"
 
 // claimed reports whether any account has a password.
 func (a *API) claimed(ctx context.Context) (bool, error) {
@@ -138,7 +138,7 @@ func (a *API) claimCluster(c *call) (any, error) {
 		return nil, err
 	}
 	if !sameOrigin(c.Request) {
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "another site may not claim the cluster")
+		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "cross-site claim requests are not allowed")
 	}
 	if err := a.checkCode(c, in.Code); err != nil {
 		return nil, err
@@ -187,7 +187,7 @@ func (a *API) checkCode(c *call, code string) error {
 	a.guard.failed(key)
 	a.counters.refused("claim")
 	if there {
-		return refuse(http.StatusForbidden, client.CodeForbidden, "the code is wrong; it stands on the console of this node. After %d wrong ones it is void", maxClaimTries)
+		return refuse(http.StatusForbidden, client.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
 	}
 	claimed, err := a.claimed(c.Context())
 	if err != nil {
@@ -196,7 +196,7 @@ func (a *API) checkCode(c *call, code string) error {
 	if claimed {
 		return refuse(http.StatusConflict, client.CodeConflict, claimedAlready)
 	}
-	return refuse(http.StatusForbidden, client.CodeForbidden, "the node has no code now, or it was void: after %s or %d wrong ones. On the node's own box, signalbox claim --new-code makes another one", claimLife, maxClaimTries)
+	return refuse(http.StatusForbidden, client.CodeForbidden, "the node has no valid claim code: a code expires after %s or %d failed attempts. To generate a new one, run signalbox claim --new-code on the node's host", claimLife, maxClaimTries)
 }
 
 // claimedAs signs the new administrator in. The cluster is claimed by now: that

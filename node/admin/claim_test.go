@@ -45,7 +45,7 @@ func TestClaim(t *testing.T) {
 		"again":    second(claim(code.Code, "", "long enough")),
 		"new code": second(r.with(t, r.local).NewClaimCode(t.Context())),
 	} {
-		if p := problemOf(t, err, 409); !strings.Contains(p.Detail, "claimed already") {
+		if p := problemOf(t, err, 409); !strings.Contains(p.Detail, "already claimed") {
 			t.Errorf("%s: %q", name, p.Detail)
 		}
 	}
@@ -80,7 +80,7 @@ func TestClaimCodeEnds(t *testing.T) {
 				end(t, r)
 			}
 			p := problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: code, Password: "long enough"})), 403)
-			if want := map[bool]string{true: "wrong", false: "--new-code"}[name == "new"]; !strings.Contains(p.Detail, want) {
+			if want := map[bool]string{true: "incorrect code", false: "--new-code"}[name == "new"]; !strings.Contains(p.Detail, want) {
 				t.Errorf("%q, want %q", p.Detail, want)
 			}
 			fresh := must2(r.api.NewClaimCode(t.Context()))(t)

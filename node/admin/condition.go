@@ -24,11 +24,11 @@ func (c *call) condition() (condition, error) {
 	switch {
 	case len(match)+len(none) == 0:
 		return condition{}, refuse(http.StatusPreconditionRequired, client.CodePrecondition,
-			"say which version the change is based on: If-Match with the ETag of the definition; PUT also takes If-None-Match: * to create it")
+			"a precondition is required: send If-Match with the definition's ETag, or If-None-Match: * with PUT to create it")
 	case len(match)+len(none) > 1:
-		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "only one of If-Match and If-None-Match may be there, once")
+		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "send exactly one If-Match or If-None-Match header")
 	case len(none) == 1 && strings.TrimSpace(none[0]) != "*":
-		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-None-Match takes only *")
+		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-None-Match accepts only *")
 	case len(none) == 1:
 		return condition{create: true}, nil
 	}
@@ -37,7 +37,7 @@ func (c *call) condition() (condition, error) {
 	inner, closed := strings.CutSuffix(inner, `"`)
 	version, err := strconv.ParseInt(inner, 10, 64)
 	if err != nil || !quoted || !closed || version < 1 {
-		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-Match is %.40q; one version in quotes is needed, such as \"3\"", text)
+		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid If-Match %.40q; expected one quoted version, such as \"3\"", text)
 	}
 	return condition{version: version}, nil
 }
@@ -47,11 +47,11 @@ func (c *call) condition() (condition, error) {
 func (k condition) holds(kind, name string, def odb.Definition, exists bool) error {
 	switch {
 	case k.create && exists:
-		return conflict(def, "the %s %q exists already", kind, name)
+		return conflict(def, "%s %q already exists", kind, name)
 	case !k.create && !exists:
 		return missing(kind, name)
 	case exists && def.Version != k.version:
-		return conflict(def, "the %s %q is at version %d, the change is based on version %d: someone else changed it; look at the current state and try again", kind, name, def.Version, k.version)
+		return conflict(def, "%s %q is at version %d, but the change is based on version %d: another user changed it; review the current state and retry", kind, name, def.Version, k.version)
 	}
 	return nil
 }

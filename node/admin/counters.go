@@ -16,10 +16,10 @@ type counters struct {
 func newCounters(reg prometheus.Registerer) (*counters, error) {
 	c := &counters{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "signalbox_admin_requests_total", Help: "Requests to the admin API by route and class of status.",
+			Name: "signalbox_admin_requests_total", Help: "Admin API requests by route and status class.",
 		}, []string{"method", "route", "status"}),
 		refusals: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "signalbox_admin_refused_total", Help: "Requests to the admin API that were refused because of who called, by reason.",
+			Name: "signalbox_admin_refused_total", Help: "Admin API requests rejected by access control, by reason.",
 		}, []string{"reason"}),
 	}
 	if reg == nil {

@@ -37,30 +37,30 @@ func decodeStrict(text []byte, into any) error {
 		return notJSON(text, err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the body has text after its JSON")
+		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body has trailing data after the JSON value")
 	}
 	var faults odb.Faults
 	checkType(tree, reflect.TypeOf(into).Elem(), "", &faults)
-	if err := faults.Err("read", "the body"); err != nil {
+	if err := faults.Err("read", "the request body"); err != nil {
 		return err
 	}
 	if err := json.Unmarshal(text, into); err != nil {
 		faults.Add("", "%v", err)
 	}
-	return faults.Err("read", "the body")
+	return faults.Err("read", "the request body")
 }
 
 func notJSON(text []byte, err error) error {
 	if len(bytes.TrimSpace(text)) == 0 {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the body is empty; JSON is needed")
+		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is empty; expected JSON")
 	}
 	if se, ok := errors.AsType[*json.SyntaxError](err); ok {
 		before := text[:min(int64(len(text)), se.Offset)]
 		line := bytes.Count(before, []byte("\n")) + 1
 		column := len(before) - bytes.LastIndexByte(before, '\n') - 1
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the body is not JSON: line %d, column %d: %v", line, column, err)
+		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is not valid JSON: line %d, column %d: %v", line, column, err)
 	}
-	return refuse(http.StatusBadRequest, client.CodeBadRequest, "the body is not JSON: it ends too early")
+	return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is not valid JSON: unexpected end of input")
 }
 
 // checkType compares decoded JSON with the type that it shall become.
@@ -71,15 +71,15 @@ func checkType(value any, t reflect.Type, at string, faults *odb.Faults) {
 	switch {
 	case value == nil || t == reflect.TypeFor[json.RawMessage]() || t.Kind() == reflect.Interface:
 	case t == reflect.TypeFor[time.Time]():
-		if text, ok := expect[string](value, "a text", at, faults); ok {
+		if text, ok := expect[string](value, "a string", at, faults); ok {
 			fitTime(text, at, faults)
 		}
 	case t == reflect.TypeFor[[]byte](), t.Kind() == reflect.String:
-		expect[string](value, "a text", at, faults)
+		expect[string](value, "a string", at, faults)
 	case t.Kind() == reflect.Bool:
-		expect[bool](value, "true or false", at, faults)
+		expect[bool](value, "a boolean", at, faults)
 	case t.Kind() == reflect.Slice:
-		if list, ok := expect[[]any](value, "a list", at, faults); ok {
+		if list, ok := expect[[]any](value, "an array", at, faults); ok {
 			for i, v := range list {
 				checkType(v, t.Elem(), at+"/"+strconv.Itoa(i), faults)
 			}
@@ -118,14 +118,14 @@ func fitStruct(obj map[string]any, t reflect.Type, at string, faults *odb.Faults
 	}
 	for _, key := range keys(obj) {
 		if !slices.Contains(known, key) {
-			faults.Add(at+"/"+escape(key), "there is no field %.50q%s", key, hint(key, known))
+			faults.Add(at+"/"+escape(key), "unknown field %.50q%s", key, hint(key, known))
 		}
 	}
 }
 
 func fitTime(text, at string, faults *odb.Faults) {
 	if _, err := time.Parse(time.RFC3339, text); err != nil {
-		faults.Add(at, "is %.40q; a time such as 2026-11-23T15:04:05Z is needed", text)
+		faults.Add(at, "invalid time %.40q; expected one such as 2026-11-23T15:04:05Z", text)
 	}
 }
 
@@ -135,14 +135,14 @@ func fitNumber(value any, at string, faults *odb.Faults) {
 		return
 	}
 	if _, err := n.Int64(); err != nil {
-		faults.Add(at, "is %.40s; a whole number is needed", n)
+		faults.Add(at, "got %.40s; expected an integer", n)
 	}
 }
 
 func expect[T any](value any, what, at string, faults *odb.Faults) (T, bool) {
 	v, ok := value.(T)
 	if !ok {
-		faults.Add(at, "is %s; %s is needed", typeName(value), what)
+		faults.Add(at, "got %s; expected %s", typeName(value), what)
 	}
 	return v, ok
 }
@@ -151,13 +151,13 @@ func expect[T any](value any, what, at string, faults *odb.Faults) (T, bool) {
 func typeName(value any) string {
 	switch value.(type) {
 	case string:
-		return "a text"
+		return "a string"
 	case json.Number:
 		return "a number"
 	case bool:
-		return "true or false"
+		return "a boolean"
 	case []any:
-		return "a list"
+		return "an array"
 	default:
 		return "an object"
 	}

@@ -101,7 +101,7 @@ func sortedBy(name string) (func(a, b odb.Definition) int, error) {
 	}
 	order, ok := orders[field]
 	if !ok {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "sort is %.40q; name, version or updated is needed, with - before it for the other way round", name)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid sort %.40q; expected name, version or updated, with a - prefix for descending order", name)
 	}
 	if down {
 		return func(a, b odb.Definition) int { return order(b, a) }, nil
@@ -133,7 +133,7 @@ func readCursor(text, sort string) (*odb.Definition, error) {
 		err = json.Unmarshal(decoded, &cur)
 	}
 	if err != nil || cur.Sort != sort {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "after is not the next of a list in this order")
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "after must be the next value from a list with the same sort order")
 	}
 	return &cur.Last, nil
 }

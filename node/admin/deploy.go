@@ -49,7 +49,7 @@ func (a *API) deployProblem(c *call, err error) error {
 		return a.staleProblem(c, stale)
 	}
 	if stuck, ok := errors.AsType[*deploy.NotPreparedError](err); ok {
-		return refuse(http.StatusConflict, client.CodeConflict, "deploy: %s; nothing was switched. Mend that node, or deploy with force to take it out of rotation", stuck.Error())
+		return refuse(http.StatusConflict, client.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment to take it out of rotation", stuck.Error())
 	}
 	p := problemOf(err)
 	if p.Status >= http.StatusInternalServerError {
@@ -92,10 +92,10 @@ func serviceOfPackage(snap *odb.Snapshot, pkg string) string {
 func sourcesOf(in []client.Package) ([]deploy.Source, error) {
 	var faults odb.Faults
 	if len(in) == 0 {
-		faults.Add("/packages", "there is no package to deploy")
+		faults.Add("/packages", "at least one package is required")
 	}
 	if len(in) > maxPackages {
-		faults.Add("/packages", "there are %d packages; at most %d are allowed", len(in), maxPackages)
+		faults.Add("/packages", "got %d packages; at most %d are allowed", len(in), maxPackages)
 		return nil, faults.Err("deploy", "")
 	}
 	out := make([]deploy.Source, len(in))
@@ -107,7 +107,7 @@ func sourcesOf(in []client.Package) ([]deploy.Source, error) {
 			faults.Add(at+"/name", "%v", err)
 		}
 		if seen[name] {
-			faults.Add(at+"/name", "the package %.50q is there twice", name)
+			faults.Add(at+"/name", "duplicate package %.50q", name)
 		}
 		seen[name] = true
 		if len(p.Files) == 0 {
@@ -124,10 +124,10 @@ func sourcesOf(in []client.Package) ([]deploy.Source, error) {
 
 func checkFile(name string, content client.File, at string, faults *odb.Faults) {
 	if !deploy.IsPlainPath(name) {
-		faults.Add(at, "the path is not a plain relative one with slashes")
+		faults.Add(at, "must be a clean, slash-separated relative path")
 	}
 	if content.Text != "" && len(content.Base64) > 0 {
-		faults.Add(at, "only one of text and base64 may be there")
+		faults.Add(at, "text and base64 are mutually exclusive")
 	}
 }
 
@@ -167,7 +167,7 @@ func (a *API) inForce(ctx context.Context, result deploy.Result) error {
 	ctx, cancel := context.WithTimeout(ctx, settle)
 	defer cancel()
 	if err := a.cfg.Changed(ctx, result.Revision); err != nil {
-		return fmt.Errorf("revision %d is stored, but this node does not run it: %w", result.Revision, err)
+		return fmt.Errorf("revision %d was saved, but this node has not applied it: %w", result.Revision, err)
 	}
 	problems := a.serviceProblems()
 	for _, p := range result.Packages {
@@ -176,7 +176,7 @@ func (a *API) inForce(ctx context.Context, result deploy.Result) error {
 				return fmt.Errorf("service %s: %s", name, reason)
 			}
 			if info, ok := a.cfg.Services.Get(name); !ok || info.Hash != p.Hash {
-				return fmt.Errorf("service %s: this node does not run the version %.12s", name, p.Hash)
+				return fmt.Errorf("service %s: this node is not running version %.12s", name, p.Hash)
 			}
 		}
 	}
@@ -233,5 +233,5 @@ func (a *API) versionBefore(c *call, name, now string) (string, error) {
 			}
 		}
 	}
-	return "", refuse(http.StatusConflict, client.CodeConflict, "the service %s has run no other version", name)
+	return "", refuse(http.StatusConflict, client.CodeConflict, "service %s has no previous version", name)
 }

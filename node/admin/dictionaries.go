@@ -23,16 +23,16 @@ func (a *API) dictionaryRoutes() []route {
 	return []route{
 		{
 			method: http.MethodPost, path: one + "/import", role: odb.Developer, id: "importDictionary", limit: 4 * smallBody, body: client.ImportDictionary{}, answer: client.ImportedDictionary{}, handle: a.importDictionary,
-			summary: "Make the table of a dictionary that of a file, CSV or JSON, in one revision; without a dictionary of the name one is made.",
+			summary: "Replace a dictionary's table from a CSV or JSON file in one revision. Creates the dictionary if it does not exist.",
 		},
 		{
 			method: http.MethodGet, path: one + "/export", role: odb.Viewer, id: "exportDictionary", media: "text/csv", handle: a.exportDictionary,
-			summary: "The table of a dictionary as CSV or JSON.", query: []param{{"format", "string", "csv or json; csv when absent", false}},
+			summary: "Export a dictionary's table as CSV or JSON.", query: []param{{"format", "string", "csv (default) or json", false}},
 		},
 		{
 			method: http.MethodGet, path: one + "/translate", role: odb.Viewer, id: "translate", answer: client.Translated{}, handle: a.translate,
-			summary: "The code that a system has for that of another one, as services get it; 404 when there is none.",
-			query:   []param{{"from", "string", "the system that has the code", true}, {"to", "string", "the system whose code is wanted", true}, {"code", "string", "the code", true}},
+			summary: "Translate a code from one system to another, as a service would. Returns 404 if there is no match.",
+			query:   []param{{"from", "string", "source system", true}, {"to", "string", "target system", true}, {"code", "string", "code to translate", true}},
 		},
 	}
 }
@@ -115,7 +115,7 @@ func (a *API) exportDictionary(c *call) (any, error) {
 	format := c.URL.Query().Get("format")
 	types := map[string]string{"": "text/csv; charset=utf-8", "csv": "text/csv; charset=utf-8", "json": "application/json"}
 	if types[format] == "" {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter format is %.20q; csv or json is needed", format)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", format)
 	}
 	snap, err := a.readable(c)
 	if err != nil {

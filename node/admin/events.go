@@ -152,7 +152,7 @@ func (e *Events) leave() {
 // events is the long poll of live views.
 func (a *API) events(c *call) (any, error) {
 	if !a.cfg.Events.enter() {
-		p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%d callers wait for events already", maxPollers)
+		p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "too many clients are waiting for events (limit %d)", maxPollers)
 		p.RetryAfter = 5 * time.Second
 		return nil, p
 	}

@@ -17,23 +17,23 @@ const maxPoints = 1000
 
 func (a *API) figureRoutes() []route {
 	query := []param{
-		{"scope", "string", "service (the usual), channel, outgoing or node", false},
-		{"name", "string", "only this one", false},
-		{"from", "string", "not before this time (RFC 3339); an hour before to when absent", false},
-		{"to", "string", "before this time (RFC 3339); now when absent", false},
-		{"points", "integer", "draw the time in at most so many parts; none when absent", false},
-		{"compare", "string", "with the same length of time just before, or a day, week or year earlier: before, day, week or year", false},
-		{"by", "string", "what comes first: time (all that was spent, the usual), count, failed, slowest or name", false},
-		{"limit", "integer", "at most so many names; all when absent", false},
+		{"scope", "string", "service (default), channel, outgoing or node", false},
+		{"name", "string", "filter by name", false},
+		{"from", "string", "start of the time range, inclusive (RFC 3339); defaults to one hour before to", false},
+		{"to", "string", "end of the time range, exclusive (RFC 3339); defaults to now", false},
+		{"points", "integer", "maximum number of time series points; by default none are returned", false},
+		{"compare", "string", "comparison period of the same length: before (immediately preceding), day, week or year", false},
+		{"by", "string", "sort order: time (total time spent, default), count, failed, slowest or name", false},
+		{"limit", "integer", "maximum number of names; defaults to all", false},
 	}
 	return []route{
 		{
 			method: http.MethodGet, path: "/figures", role: odb.Viewer, id: "figures", answer: client.FiguresRange{}, handle: a.figures, query: query,
-			summary: "Counts, errors and times of any length of time, of all nodes together.",
+			summary: "Get call counts, errors and latency for any period, aggregated across all nodes.",
 		},
 		{
 			method: http.MethodGet, path: "/figures.csv", role: odb.Viewer, id: "figuresTable", media: "text/csv", handle: a.figuresTable, query: query,
-			summary: "The same as a table for spreadsheets, a name a row.",
+			summary: "Get the statistics as CSV, with one row per name.",
 		},
 	}
 }
@@ -75,7 +75,7 @@ func (c *call) figuresQuery(now time.Time) (q client.FiguresQuery, err error) {
 	} {
 		text := c.URL.Query().Get(choice.name)
 		if text != "" && !slices.Contains(choice.of, text) {
-			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter %s is %.50q; possible are %s", choice.name, text, strings.TrimPrefix(strings.Join(choice.of, ", "), ", "))
+			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter %s %.50q; expected one of %s", choice.name, text, strings.TrimPrefix(strings.Join(choice.of, ", "), ", "))
 		}
 		*choice.to = cmp.Or(text, choice.of[0])
 	}
@@ -89,7 +89,7 @@ func (c *call) figuresQuery(now time.Time) (q client.FiguresQuery, err error) {
 			return q, err
 		}
 		if n > number.most {
-			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "%s is %d; at most %d is allowed", number.name, n, number.most)
+			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "%s %d exceeds the maximum of %d", number.name, n, number.most)
 		}
 		*number.to = int(n)
 	}
@@ -111,7 +111,7 @@ func (c *call) figuresTime(q *client.FiguresQuery, now time.Time) (err error) {
 		q.From = q.To.Add(-time.Hour)
 	}
 	if !q.From.Before(q.To) {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "from is %s, which is not before %s", q.From.Format(time.RFC3339), q.To.Format(time.RFC3339))
+		return refuse(http.StatusBadRequest, client.CodeBadRequest, "from (%s) must be before %s", q.From.Format(time.RFC3339), q.To.Format(time.RFC3339))
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (a *API) applyFiles(c *call) (any, error) {
 	}
 	if in.Revision != 0 && in.Revision != snap.Revision() {
 		return nil, refuse(http.StatusConflict, client.CodeConflict,
-			"the ODB is at revision %d, the plan was made at revision %d: someone else changed something; plan again", snap.Revision(), in.Revision)
+			"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), in.Revision)
 	}
 	planned, warnings, err := a.planFiles(snap, in.Documents, in.Prune)
 	if err != nil {
@@ -68,7 +68,7 @@ func (a *API) unchanged(snap *odb.Snapshot) client.Applied {
 // planFiles reads the files and plans; the faults of all files come together.
 func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
 	if len(files) > maxFiles {
-		return nil, nil, refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "there are %d files; at most %d are allowed", len(files), maxFiles)
+		return nil, nil, refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
 	var docs []odb.Document
 	var faults odb.Faults
@@ -84,7 +84,7 @@ func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool)
 		docs = append(docs, parsed...)
 	}
 	if len(files) > 0 && len(docs) == 0 && len(faults) == 0 {
-		faults.Add("/documents", "there is no definition in it")
+		faults.Add("/documents", "the documents contain no definitions")
 	}
 	if err := faults.Err("plan", ""); err != nil {
 		return nil, nil, err

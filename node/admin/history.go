@@ -20,7 +20,7 @@ func (a *API) history(c *call) (any, error) {
 		}
 	}
 	if q.Name != "" && q.Kind == "" {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "name needs kind: two kinds may have definitions of one name")
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
 	}
 	withDiff, err := c.queryBool("diff")
 	if err != nil {
@@ -175,7 +175,7 @@ func (a *API) rollback(c *call) (any, error) {
 		return nil, err
 	}
 	if in.Revision < 1 {
-		return nil, odb.Faults{{Pointer: "/revision", Message: "a revision from 1 up is needed"}}.Err("roll back", "")
+		return nil, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
 	}
 	now, err := a.reader.newest(c.Context())
 	if err != nil {
@@ -210,7 +210,7 @@ func (a *API) lostSecrets(target *odb.Snapshot, planned []odb.PlannedChange) []s
 			continue
 		}
 		if slices.ContainsFunc(keysIn(def.Spec), func(id string) bool { return !slices.Contains(known, id) }) {
-			out = append(out, def.Key()+": its secret was sealed with a key that was forgotten since; it has to be given again")
+			out = append(out, def.Key()+": its secret was encrypted with a key that has since been deleted and must be entered again")
 		}
 	}
 	return out

@@ -28,7 +28,7 @@ func (a *API) runJob(c *call) (any, error) {
 		return nil, err
 	}
 	if len(planned) == 0 {
-		return nil, odb.Errorf(odb.Conflict, "run job", j.Name, "it is asked for at this very moment; ask again")
+		return nil, odb.Errorf(odb.Conflict, "run job", j.Name, "another run was requested at the same instant; retry")
 	}
 	a.audit(c, "job run", "job", j.Name, "run", planned[0].ID)
 	a.cfg.Scheduler.Nudge(c.Context())
@@ -47,7 +47,7 @@ func (a *API) readPause(c *call) (odb.JobState, error) {
 	}
 	var faults odb.Faults
 	if !in.Until.IsZero() && !in.Until.After(a.cfg.Now()) {
-		faults.Add("/until", "is %s, which has passed", in.Until.UTC().Format(time.RFC3339))
+		faults.Add("/until", "%s is in the past", in.Until.UTC().Format(time.RFC3339))
 	}
 	return odb.JobState{Paused: true, Until: in.Until, By: c.who.account, Why: why}, faults.Err("pause", "")
 }
@@ -129,12 +129,12 @@ func (a *API) backfill(c *call) (any, error) {
 	var faults odb.Faults
 	switch now := a.cfg.Now(); {
 	case !in.From.Before(in.To):
-		faults.Add("/to", "is not after from")
+		faults.Add("/to", "must be after from")
 	case in.To.After(now):
-		faults.Add("/to", "is to come; a backfill is for times that have passed")
+		faults.Add("/to", "must not be in the future; a backfill covers past times only")
 	default:
 		if n := j.Count(in.From, in.To); n > odb.MaxAskedRuns {
-			faults.Add("/from", "the job has %d calls until then; at most %d are planned at once", n, odb.MaxAskedRuns)
+			faults.Add("/from", "the range contains %d runs; at most %d can be scheduled at once", n, odb.MaxAskedRuns)
 		}
 	}
 	if err := faults.Err("backfill", j.Name); err != nil {

@@ -72,7 +72,7 @@ func (a *API) listJobs(c *call) (any, error) {
 	text, state, after := strings.ToLower(query.Get("q")), query.Get("state"), query.Get("after")
 	known := []string{"", jobWaiting, jobRunning, jobPaused, jobDisabled, jobOver}
 	if !slices.Contains(known, state) {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter state is %.50q; one of %s is needed", state, strings.Join(known[1:], ", "))
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", state, strings.Join(known[1:], ", "))
 	}
 	page := client.List[client.Job]{Items: []client.Job{}}
 	for _, j := range all.Jobs() {
@@ -183,7 +183,7 @@ func (c *call) howMany() (int, error) {
 
 func callCount(n int64) (int, error) {
 	if n < 0 || n > 1000 {
-		return 0, refuse(http.StatusBadRequest, client.CodeBadRequest, "n is %d; 1 to 1000 are allowed", n)
+		return 0, refuse(http.StatusBadRequest, client.CodeBadRequest, "n %d is out of range; use 1 to 1000", n)
 	}
 	if n == 0 {
 		return 10, nil

@@ -147,7 +147,7 @@ func TestStatusTellsOfJobs(t *testing.T) {
 	must(t, j.store.WriteRuns(ctx, j.lead, odb.RunSet{States: []odb.JobState{{Job: hourly, Failures: 2}}}))
 	must2(j.PauseSchedule(ctx, client.PauseJobs{Why: "audit"}))(t)
 	got := strings.Join(must2(j.Status(ctx))(t).Warnings, "; ")
-	if want := "jobs: all are paused by operator: audit; jobs: the last call failed of hourly"; got != want {
+	if want := "jobs: all jobs are paused by operator: audit; jobs: the last run failed for hourly"; got != want {
 		t.Errorf("warnings are %q, want %q", got, want)
 	}
 }
@@ -198,7 +198,7 @@ func TestDriveJobs(t *testing.T) {
 	problemOf(t, err, http.StatusConflict)
 	j.write(t, "off", odb.Run{Planned: j.base, State: odb.RunDone})
 	_, err = j.CancelRun(ctx, must2(j.Runs(ctx, client.RunQuery{States: []string{"done"}}))(t).Items[0].ID)
-	if p := problemOf(t, err, http.StatusConflict); !strings.Contains(p.Detail, "it is over (done)") {
+	if p := problemOf(t, err, http.StatusConflict); !strings.Contains(p.Detail, "already finished (done)") {
 		t.Errorf("the refusal is %q", p.Detail)
 	}
 	until := time.Now().Add(3 * time.Hour).UTC().Truncate(time.Second)

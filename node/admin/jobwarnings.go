@@ -24,16 +24,16 @@ func (a *API) jobWarnings(ctx context.Context) []string {
 	var out []string
 	states, now := outlook.StatesOf(list), a.cfg.Now()
 	if s := a.cfg.Scheduler.Schedule(ctx); s.State != "up" {
-		out = append(out, fmt.Sprintf("jobs: the schedule is %s: %s", s.State, s.Why))
+		out = append(out, fmt.Sprintf("jobs: the scheduler is %s: %s", s.State, s.Why))
 	}
 	if p, paused := states.Pause(odb.AllJobs, now); paused {
-		out = append(out, "jobs: all are paused"+pausedBy(p))
+		out = append(out, "jobs: all jobs are paused"+pausedBy(p))
 	}
 	var failing []string
 	for _, d := range snap.List("job") {
 		switch s := states[d.ID]; {
 		case s.Paused && s.By == "":
-			out = append(out, fmt.Sprintf("jobs: %s is paused, since it failed again and again", d.Name))
+			out = append(out, fmt.Sprintf("jobs: %s was paused after repeated failures", d.Name))
 		case s.Failures > 0:
 			failing = append(failing, d.Name)
 		}
@@ -46,7 +46,7 @@ func (a *API) jobWarnings(ctx context.Context) []string {
 	if rest := len(failing) - most; rest > 0 {
 		text += fmt.Sprintf(" and %d more", rest)
 	}
-	return append(out, "jobs: the last call failed of "+text)
+	return append(out, "jobs: the last run failed for "+text)
 }
 
 func pausedBy(s odb.JobState) string {

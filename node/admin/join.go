@@ -20,22 +20,22 @@ func (a *API) joinRoutes() []route {
 	return []route{
 		{
 			method: post, path: "/join/commit", id: "commitToJoin", timeout: 15 * time.Second, body: client.JoinCommit{}, answer: client.JoinSalt{}, handle: a.commitToJoin,
-			summary: "Bind a box that has no join token to its key, before it asks to join. Needs no token.",
+			summary: "Commit a node that has no join token to its key before it requests to join. No authentication required.",
 		},
 		{
 			method: post, path: "/join", id: "join", timeout: 30 * time.Second, body: client.JoinAsk{}, answer: client.JoinAnswer{}, handle: a.join,
-			summary: "Become a node, by a join token or by an administrator's approval; asked again, it tells how far that is. Needs no token of an account.",
+			summary: "Join the cluster with a join token or an administrator's approval. Repeat the request to poll its status. No access token required.",
 		},
 		{
 			method: post, path: "/join/witness", id: "joinAsWitness", timeout: 30 * time.Second, body: client.WitnessAsk{}, answer: client.WitnessAnswer{}, handle: a.joinAsWitness,
-			summary: "Take part as a witness of the ODB that the nodes keep, by a join token for witnesses; or get another certificate. Needs no token of an account.",
+			summary: "Join the replicated ODB as a witness with a witness join token, or renew a witness certificate. No access token required.",
 		},
-		{method: http.MethodDelete, path: "/odb/witnesses/{name}", role: odb.Admin, id: "removeWitness", summary: "Take a witness out of the group that keeps the ODB, by its name or id.", handle: a.removeWitness},
-		{method: get, path: "/join-tokens", role: odb.Admin, id: "listJoinTokens", summary: "Join tokens without their secrets.", answer: client.List[odb.JoinToken]{}, handle: a.listJoinTokens},
-		{method: post, path: "/join-tokens", role: odb.Admin, id: "createJoinToken", summary: "Make a join token; the answer shows its secret this once.", status: http.StatusCreated, body: client.CreateJoinToken{}, answer: client.NewJoinToken{}, handle: a.createJoinToken},
+		{method: http.MethodDelete, path: "/odb/witnesses/{name}", role: odb.Admin, id: "removeWitness", summary: "Remove a witness from the replicated ODB by name or ID.", handle: a.removeWitness},
+		{method: get, path: "/join-tokens", role: odb.Admin, id: "listJoinTokens", summary: "List join tokens, without their secrets.", answer: client.List[odb.JoinToken]{}, handle: a.listJoinTokens},
+		{method: post, path: "/join-tokens", role: odb.Admin, id: "createJoinToken", summary: "Create a join token. The secret is returned only in this response.", status: http.StatusCreated, body: client.CreateJoinToken{}, answer: client.NewJoinToken{}, handle: a.createJoinToken},
 		{method: http.MethodDelete, path: "/join-tokens/{id}", role: odb.Admin, id: "deleteJoinToken", summary: "Revoke a join token.", handle: a.deleteJoinToken},
-		{method: get, path: "/join-requests", role: odb.Admin, id: "listJoinRequests", summary: "Boxes that ask to join.", answer: client.List[client.WaitingBox]{}, handle: a.listJoinRequests},
-		{method: post, path: "/join-requests/{id}", role: odb.Admin, id: "decideJoin", summary: "Approve or refuse a box that asks to join.", body: client.DecideJoin{}, handle: a.decideJoin},
+		{method: get, path: "/join-requests", role: odb.Admin, id: "listJoinRequests", summary: "List pending join requests.", answer: client.List[client.WaitingBox]{}, handle: a.listJoinRequests},
+		{method: post, path: "/join-requests/{id}", role: odb.Admin, id: "decideJoin", summary: "Approve or deny a join request.", body: client.DecideJoin{}, handle: a.decideJoin},
 	}
 }
 
@@ -142,10 +142,10 @@ func (a *API) createJoinToken(c *call) (any, error) {
 	}
 	var faults odb.Faults
 	if life < time.Minute || life > longestJoinTokenLife {
-		faults.Add("/ttl_seconds", "is %d; 60 to %d are allowed", in.TTLSeconds, int64(longestJoinTokenLife/time.Second))
+		faults.Add("/ttl_seconds", "%d is out of range; use 60 to %d", in.TTLSeconds, int64(longestJoinTokenLife/time.Second))
 	}
 	if in.Witness && in.Approve {
-		faults.Add("/approve", "nobody approves a witness: its token suffices")
+		faults.Add("/approve", "does not apply to a witness, which needs only its token")
 	}
 	if err := faults.Err("create join token", ""); err != nil {
 		return nil, err
@@ -195,7 +195,7 @@ func (a *API) decideJoin(c *call) (any, error) {
 		return nil, err
 	}
 	if in.Code != "" && !strings.EqualFold(typedCode(in.Code), typedCode(r.Code)) {
-		return nil, refuse(http.StatusConflict, client.CodeConflict, "the box that waits as %s shows another code than %s: it is not the box that you mean, or somebody sits in between", r.Name, in.Code)
+		return nil, refuse(http.StatusConflict, client.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
 	}
 	state := odb.JoinRefused
 	if in.Approve {

@@ -27,16 +27,16 @@ func (a *API) keyValueRoutes() []route {
 	return []route{
 		{
 			method: http.MethodGet, path: "/kv", role: odb.Operator, id: "listKeyValues", answer: client.KeyValues{}, handle: a.listKeyValues,
-			summary: "Entries of the key/value store by their keys, page by page, without their values.",
+			summary: "List key/value store entries in key order, without their values. Paginated.",
 			query: []param{
-				{"prefix", "string", "only keys that begin with it", false},
-				{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
-				{"after", "string", "next of the page before", false},
+				{"prefix", "string", "filter by key prefix", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+				{"after", "string", "next from the previous page", false},
 			},
 		},
-		{method: http.MethodGet, path: one, role: odb.Operator, id: "showKeyValue", summary: "An entry of the key/value store with its value.", answer: client.KeyValue{}, handle: a.showKeyValue},
-		{method: http.MethodPut, path: one, role: odb.Operator, id: "putKeyValue", limit: 4 * smallBody, summary: "Store a value under a key. With absent or was a conflict when something else is there.", body: client.SetKeyValue{}, answer: client.KeyValue{}, handle: a.putKeyValue},
-		{method: http.MethodDelete, path: one, role: odb.Operator, id: "deleteKeyValue", summary: "Delete an entry of the key/value store: a value, a list or a hash.", handle: a.deleteKeyValue},
+		{method: http.MethodGet, path: one, role: odb.Operator, id: "showKeyValue", summary: "Get a key/value store entry and its value.", answer: client.KeyValue{}, handle: a.showKeyValue},
+		{method: http.MethodPut, path: one, role: odb.Operator, id: "putKeyValue", limit: 4 * smallBody, summary: "Store a value under a key. Returns a conflict if the absent or was condition is not met.", body: client.SetKeyValue{}, answer: client.KeyValue{}, handle: a.putKeyValue},
+		{method: http.MethodDelete, path: one, role: odb.Operator, id: "deleteKeyValue", summary: "Delete a key/value store entry: a value, list or hash.", handle: a.deleteKeyValue},
 	}
 }
 

@@ -72,7 +72,7 @@ func (a *API) ping(c *call) (any, error) {
 		return nil, err
 	}
 	if kind, _ := odb.KindNamed(def.Kind); !kind.Pings {
-		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "only an outgoing connection has a far side to ping; %s is a %s", def.Name, def.Kind)
+		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
 	}
 	return a.cfg.Outgoings.Ping(c.Context(), def.Name)
 }

@@ -104,7 +104,7 @@ func (l *lockouts) forget(ctx context.Context, name string) error {
 // and of every password, right or wrong.
 func refuseLocked(wait time.Duration) error {
 	p := refuse(http.StatusTooManyRequests, client.CodeTooMany,
-		"too many wrong passwords for this account: it takes none for another %s. An administrator can unlock it; tokens go on working", wholeMinutes(wait))
+		"too many failed sign-in attempts: the account is locked for another %s. An administrator can unlock it; tokens still work", wholeMinutes(wait))
 	p.RetryAfter = wait
 	return p
 }

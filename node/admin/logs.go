@@ -11,20 +11,20 @@ func (a *API) logRoutes() []route {
 	return []route{
 		{
 			method: http.MethodGet, path: "/logs", role: odb.Operator, id: "logs", answer: client.LogLines{}, handle: a.logs,
-			summary: "Lines of the logs of all nodes that answer, as one log: the newest ones, the oldest first.",
+			summary: "Get the most recent log lines from all responding nodes, merged in chronological order.",
 			query: []param{
-				{"node", "string", "only of this node, by name or id", false},
-				{"cid", "string", "only lines with this correlation id", false},
-				{"level", "string", "the least level: debug, info, warn or error", false},
-				{"component", "string", "only of this component", false},
-				{"q", "string", "a text anywhere in the line, in any case", false},
-				{"from", "string", "not before this time (RFC 3339)", false},
-				{"to", "string", "before this time (RFC 3339)", false},
-				{"limit", "integer", "at most so many; 500 when absent, at most 5000", false},
-				{"oldest", "boolean", "the oldest ones in the place of the newest", false},
-				{"before", "string", "older of an answer: the newest lines before those that it had", false},
-				{"after", "string", "cursor of an answer: the oldest lines since", false},
-				{"wait", "boolean", "with after: wait up to 20 s for a line", false},
+				{"node", "string", "filter by node name or ID", false},
+				{"cid", "string", "filter by correlation ID", false},
+				{"level", "string", "minimum level: debug, info, warn or error", false},
+				{"component", "string", "filter by component", false},
+				{"q", "string", "case-insensitive text to find anywhere in the line", false},
+				{"from", "string", "start of the time range, inclusive (RFC 3339)", false},
+				{"to", "string", "end of the time range, exclusive (RFC 3339)", false},
+				{"limit", "integer", "maximum number of lines; default 500, at most 5000", false},
+				{"oldest", "boolean", "return the oldest lines instead of the newest", false},
+				{"before", "string", "older from a previous response; returns the lines that precede it", false},
+				{"after", "string", "cursor from a previous response; returns the lines that follow it", false},
+				{"wait", "boolean", "with after, wait up to 20 s for a new line", false},
 			},
 		},
 	}
@@ -39,7 +39,7 @@ func (a *API) logs(c *call) (any, error) {
 	switch q.Level {
 	case "", "debug", "info", "warn", "error":
 	default:
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter level is %.50q; debug, info, warn or error is needed", q.Level)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", q.Level)
 	}
 	var err error
 	if q.From, err = c.queryTime("from"); err != nil {

@@ -33,38 +33,38 @@ func (a *API) messageRoutes() []route {
 	return []route{
 		{
 			method: get, path: "/messages", role: odb.Operator, id: "listMessages", answer: client.Messages{}, handle: a.listMessages,
-			summary: "What came through the cluster, page by page, the newest first: one row per message, with its attempts.",
+			summary: "List messages, newest first, with one row per message including its attempts. Paginated.",
 			query: []param{
-				{"cid", "string", "only with this correlation id", false},
-				{"node", "string", "only on this node", false},
-				{"channel", "string", "only through this channel", false},
-				{"transport", "string", "only brought by this: http, file, scheduler, admin and others", false},
-				{"service", "string", "only for this service", false},
-				{"outgoing", "string", "only those that called this connection", false},
-				{"outcome", "array", "done, failed, refused or slow; any of them when given several times", false},
-				{"unresolved", "boolean", "only failed messages that need a resend or a discard", false},
-				{"from", "string", "at this time (RFC 3339) or later", false},
-				{"to", "string", "before this time", false},
-				{"search", "string", "a text in the error or the path; FIELD=VALUE looks into the content that is kept, which takes the role that may read it", false},
-				{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
-				{"after", "string", "next of the page before", false},
+				{"cid", "string", "filter by correlation ID", false},
+				{"node", "string", "filter by node", false},
+				{"channel", "string", "filter by channel", false},
+				{"transport", "string", "filter by transport, such as http, file, scheduler or admin", false},
+				{"service", "string", "filter by service", false},
+				{"outgoing", "string", "only messages that called this connection", false},
+				{"outcome", "array", "done, failed, refused or slow; repeat to match any of several", false},
+				{"unresolved", "boolean", "only failed messages that have not been resent or discarded", false},
+				{"from", "string", "start of the time range, inclusive (RFC 3339)", false},
+				{"to", "string", "end of the time range, exclusive (RFC 3339)", false},
+				{"search", "string", "text to find in the error or path; FIELD=VALUE searches stored content and requires the role that can read it", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+				{"after", "string", "next from the previous page", false},
 			},
 		},
 		{
 			method: get, path: "/messages/{id}/content", role: odb.Operator, id: "messageContent", audited: true, answer: client.MessageContent{}, handle: a.messageContent,
-			summary: "What is kept of what went into a service and came out of it. The definition of the monitoring says which role it takes.",
+			summary: "Get the stored input and output of a message. The monitoring definition sets the required role.",
 		},
 		{
 			method: get, path: "/trace/{cid}", role: odb.Operator, id: "trace", answer: client.Trace{}, handle: a.trace,
-			summary: "All that is known of a correlation id on all nodes: messages, what was done for them, requests that the balancer refused, runs of jobs.",
+			summary: "Get the trace for a correlation ID across all nodes: messages, spans, requests rejected by the load balancer and job runs.",
 		},
 		{
 			method: http.MethodPost, path: "/messages/resend", role: odb.Operator, id: "resendMessages", timeout: resendTime, body: client.Resend{}, answer: client.ResentMessages{}, handle: a.resendMessages,
-			summary: "Send messages again, each under a new correlation id, and wait for what becomes of them. Under one key no message is sent twice.",
+			summary: "Resend messages, each with a new correlation ID, and wait for the outcomes. No message is sent twice under the same key.",
 		},
 		{
 			method: http.MethodPost, path: "/messages/discard", role: odb.Operator, id: "discardMessages", timeout: resendTime, body: client.Discard{}, answer: client.DiscardedMessages{}, handle: a.discardMessages,
-			summary: "Resolve failed messages without processing them. A failed file moves to the folder discarded.",
+			summary: "Resolve failed messages without processing them. A failed file is moved to the discarded folder.",
 		},
 	}
 }
@@ -95,7 +95,7 @@ func checkOutcomes(outcomes []string) error {
 	known := []string{"done", "failed", "refused", "slow"}
 	for _, one := range outcomes {
 		if !slices.Contains(known, one) {
-			return refuse(http.StatusBadRequest, client.CodeBadRequest, "the outcome is %.50q%s", one, hint(one, known))
+			return refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid outcome %.50q%s", one, hint(one, known))
 		}
 	}
 	return nil
@@ -118,7 +118,7 @@ func (a *API) mayReadContent(c *call) error {
 		need = odb.Role(odb.MonitoringOf(snap).Messages.ReadRole)
 	}
 	if c.who.role.Level() < need.Level() {
-		return refuse(http.StatusForbidden, client.CodeForbidden, "the content of messages takes the role %s; %s has the role %s", need, c.who.account, c.who.role)
+		return refuse(http.StatusForbidden, client.CodeForbidden, "message content requires the role %s; %s has the role %s", need, c.who.account, c.who.role)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func TestContentOfMessages(t *testing.T) {
 	}
 	create(t, admin, "monitoring", "main", `{"messages":{"read_role":"admin"}}`)
 	_, err := operator.MessageContent(t.Context(), "known")
-	if p := problemOf(t, err, http.StatusForbidden); !strings.Contains(p.Detail, "takes the role admin") {
+	if p := problemOf(t, err, http.StatusForbidden); !strings.Contains(p.Detail, "requires the role admin") {
 		t.Errorf("the refusal says %q", p.Detail)
 	}
 	if got := must2(operator.Messages(t.Context(), client.MessageQuery{Search: "name=Ada"}))(t); len(got.Items) != 0 {

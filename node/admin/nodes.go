@@ -12,14 +12,14 @@ func (a *API) nodeRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	one := "/nodes/{name}"
 	return []route{
-		{method: get, path: "/topology", role: odb.Viewer, id: "topology", summary: "The nodes, the ways between them with round trip, loss and clock difference, who sees whom, and whether the cluster is split.", answer: client.Topology{}, handle: a.topology},
-		{method: get, path: one, role: odb.Viewer, id: "getNode", summary: "One node: how it is, its connections and live figures, and what it could not put into force and why, as it tells itself.", answer: client.NodeDetail{}, handle: a.getNode},
-		{method: http.MethodPut, path: one + "/rotation", role: odb.Operator, id: "setRotation", summary: "Put a node online, drain it, or take it out for maintenance. Answers how it is; in_flight says what still runs.", body: client.SetRotation{}, answer: client.Node{}, handle: a.setRotation},
-		{method: http.MethodPut, path: one + "/weight", role: odb.Operator, id: "setWeight", summary: "Give a node another share of the cluster's requests. Answers how it is.", body: client.SetWeight{}, answer: client.Node{}, handle: a.setWeight},
-		{method: http.MethodDelete, path: one, role: odb.Admin, id: "removeNode", summary: "Shut a node out of the cluster for ever: no other node speaks to it any more.", handle: a.removeNode},
-		{method: post, path: one + "/restart", role: odb.Operator, id: "restartNode", summary: "Have a node end gracefully and be started again by what supervises it. Answers how it was before; started of the new process is another.", answer: client.Node{}, handle: a.restartNode},
-		{method: get, path: "/gossip-keys", role: odb.Viewer, id: "listGossipKeys", summary: "Ids of the keys that each node encrypts and decrypts gossip with, that of the one in use first.", answer: client.List[client.KeyedNode]{}, handle: a.listGossipKeys},
-		{method: post, path: "/gossip-keys/rotate", role: odb.Admin, id: "rotateGossipKeys", summary: "Change the key that encrypts gossip: install on all nodes, confirm, use, confirm, remove the old one.", timeout: 2 * time.Minute, answer: client.KeyRotation{}, handle: a.rotateGossipKeys},
+		{method: get, path: "/topology", role: odb.Viewer, id: "topology", summary: "Get the cluster topology: nodes, link round-trip time, packet loss and clock skew, reachability, and whether the cluster is partitioned.", answer: client.Topology{}, handle: a.topology},
+		{method: get, path: one, role: odb.Viewer, id: "getNode", summary: "Get a node's self-reported state, connections, live metrics and the definitions it could not activate.", answer: client.NodeDetail{}, handle: a.getNode},
+		{method: http.MethodPut, path: one + "/rotation", role: odb.Operator, id: "setRotation", summary: "Bring a node online, drain it or put it into maintenance. Returns the node; in_flight counts its remaining requests.", body: client.SetRotation{}, answer: client.Node{}, handle: a.setRotation},
+		{method: http.MethodPut, path: one + "/weight", role: odb.Operator, id: "setWeight", summary: "Set a node's relative share of the cluster's requests. Returns the node.", body: client.SetWeight{}, answer: client.Node{}, handle: a.setWeight},
+		{method: http.MethodDelete, path: one, role: odb.Admin, id: "removeNode", summary: "Permanently evict a node. The other nodes stop communicating with it.", handle: a.removeNode},
+		{method: post, path: one + "/restart", role: odb.Operator, id: "restartNode", summary: "Shut down a node gracefully so that its supervisor restarts it. Returns the node's previous state; started changes once the new process is running.", answer: client.Node{}, handle: a.restartNode},
+		{method: get, path: "/gossip-keys", role: odb.Viewer, id: "listGossipKeys", summary: "List the IDs of each node's gossip encryption keys, the active key first.", answer: client.List[client.KeyedNode]{}, handle: a.listGossipKeys},
+		{method: post, path: "/gossip-keys/rotate", role: odb.Admin, id: "rotateGossipKeys", summary: "Rotate the gossip encryption key: install a new key on all nodes, switch to it and remove the old one, confirming each step before the next.", timeout: 2 * time.Minute, answer: client.KeyRotation{}, handle: a.rotateGossipKeys},
 	}
 }
 
@@ -36,7 +36,7 @@ func (a *API) setRotation(c *call) (any, error) {
 	}
 	var faults odb.Faults
 	if !in.Rotation.Valid() {
-		faults.Add("/rotation", "is %.40q; one of online, draining, maintenance is needed", in.Rotation)
+		faults.Add("/rotation", "invalid rotation %.40q; expected online, draining or maintenance", in.Rotation)
 	}
 	if err := faults.Err("set rotation", c.param("name")); err != nil {
 		return nil, err
@@ -57,7 +57,7 @@ func (a *API) setWeight(c *call) (any, error) {
 	}
 	var faults odb.Faults
 	if in.Weight == nil {
-		faults.Add("/weight", "is needed: 0 to %d, %d is usual", odb.MaxWeight, odb.UsualWeight)
+		faults.Add("/weight", "is required and must be 0 to %d; the default weight is %d", odb.MaxWeight, odb.UsualWeight)
 	}
 	if err := faults.Err("set weight", c.param("name")); err != nil {
 		return nil, err

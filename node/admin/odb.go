@@ -21,15 +21,15 @@ type ODBTools interface {
 
 func (a *API) odbRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/odb/check", role: odb.Admin, id: "checkODB", timeout: 5 * time.Minute, summary: "Look the ODB over: where it is, its settings, its change log, its references. What is wrong is in the answer.", answer: odb.CheckReport{}, handle: a.checkODB},
-		{method: http.MethodGet, path: "/odb/group", role: odb.Viewer, id: "showODBGroup", summary: "The boxes that keep the ODB themselves: who votes, leads, lags or is silent, and how many more may fail. Any node answers, also without a majority. 404 when the ODB is a file or a server.", answer: client.ODBGroup{}, handle: a.showODBGroup},
+		{method: http.MethodGet, path: "/odb/check", role: odb.Admin, id: "checkODB", timeout: 5 * time.Minute, summary: "Check the ODB's location, settings, change log and references. Findings are returned in the response.", answer: odb.CheckReport{}, handle: a.checkODB},
+		{method: http.MethodGet, path: "/odb/group", role: odb.Viewer, id: "showODBGroup", summary: "Get the members of the replicated ODB: voters, leader, lag, reachability and how many more failures are tolerated. Any node responds, even without quorum. Returns 404 if the ODB is a file or a database server.", answer: client.ODBGroup{}, handle: a.showODBGroup},
 		{
 			method: http.MethodPost, path: "/odb/rescue", role: odb.Admin, id: "rescueODB", timeout: time.Minute, body: client.RescueODB{}, answer: client.RescuedODB{}, handle: a.rescueODB,
-			summary: "When a majority of the nodes that keep the ODB is gone for good, go on with what the node that answers has. The others that are left, and lost ones that return, take that over; what only the lost ones had is gone. A conflict while there is a majority.",
+			summary: "Recover from permanent loss of quorum using the replica on the responding node. Surviving nodes, and lost nodes that return, adopt this replica; data held only by the lost nodes is gone. Returns a conflict if there is a quorum.",
 		},
 		{
 			method: http.MethodPost, path: "/odb/copy", role: odb.Admin, id: "copyODB", timeout: time.Hour, body: client.CopyODB{}, media: "application/x-ndjson", handle: a.copyODB,
-			summary: "Move the ODB to another database while the cluster runs. Each line of the answer is a CopyStep; the last has done or problem. While it copies, changes wait; ending the request before the switch undoes it.",
+			summary: "Migrate the ODB to another database while the cluster runs. Each response line is a CopyStep, and the last contains done or problem. Changes are paused during the copy. Cancelling the request before the switchover aborts the migration.",
 		},
 	}
 }
@@ -39,7 +39,7 @@ func (a *API) checkODB(c *call) (any, error) { return a.cfg.ODB.CheckODB(c.Conte
 func (a *API) showODBGroup(c *call) (any, error) {
 	g := a.cfg.Cluster.ODBGroup(c.Context())
 	if g == nil {
-		return nil, odb.Errorf(odb.NotFound, "show the boxes that keep the ODB", "", "this cluster's ODB is a file or on a server; \"signalbox odb copy --to replicated\" gives it to the boxes")
+		return nil, odb.Errorf(odb.NotFound, "show ODB members", "", "this cluster's ODB is a file or a database server; run \"signalbox odb copy --to replicated\" to have the nodes host it")
 	}
 	return *g, nil
 }

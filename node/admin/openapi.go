@@ -35,17 +35,17 @@ func document(routes []route) ([]byte, error) {
 		"openapi": "3.1.0",
 		"info": object{
 			"title": "Signalbox admin API", "version": strings.TrimPrefix(client.Prefix, "/api/"),
-			"description": "Errors are application/problem+json with a stable code and the correlation id. " +
+			"description": "Errors are returned as application/problem+json with a stable code and the correlation ID. " +
 				"Each role includes the ones before it: viewer, operator, developer, admin. " +
-				"Why a change is made goes into the field reason or, percent-encoded, into the header X-Change-Reason.",
+				"To record the reason for a change, set the reason field or send it percent-encoded in the X-Change-Reason header.",
 		},
 		"jsonSchemaDialect": "https://json-schema.org/draft/2020-12/schema",
 		"paths":             paths,
 		"components": object{
 			"schemas": schemas.components,
 			"securitySchemes": object{
-				"token":   object{"type": "http", "scheme": "bearer", "description": "a bearer token of an account"},
-				"session": object{"type": "apiKey", "in": "cookie", "name": SessionCookie, "description": "a browser's session; writes send X-CSRF-Token too"},
+				"token":   object{"type": "http", "scheme": "bearer", "description": "an account's bearer token"},
+				"session": object{"type": "apiKey", "in": "cookie", "name": SessionCookie, "description": "a browser session; writes must also send X-CSRF-Token"},
 			},
 		},
 	})
@@ -61,7 +61,7 @@ func operation(rt route, schemas *schemas) object {
 	} else {
 		op["security"] = []any{object{"token": []string{}}, object{"session": []string{}}}
 		op["x-role"] = rt.role
-		op["description"] = "Needs the role " + string(rt.role) + "."
+		op["description"] = "Requires the role " + string(rt.role) + "."
 	}
 	if rt.body != nil {
 		op["requestBody"] = object{"required": rt.id != "invoke", "content": object{"application/json": object{"schema": schemas.ref(rt.body)}}}
@@ -103,7 +103,7 @@ func parameters(rt route) []object {
 
 func responses(rt route, schemas *schemas) object {
 	good := object{"description": http.StatusText(rt.status), "headers": object{
-		"X-Correlation-ID": object{"description": "also in the node's log", "schema": object{"type": "string"}},
+		"X-Correlation-ID": object{"description": "also recorded in the node's log", "schema": object{"type": "string"}},
 	}}
 	switch {
 	case rt.media != "":
@@ -121,7 +121,7 @@ func responses(rt route, schemas *schemas) object {
 	if rt.id == "health" {
 		out["503"] = object{"description": "not ready", "content": good["content"]}
 	}
-	out["default"] = object{"description": "any other fault", "content": object{problem.ContentType: object{"schema": schemas.ref(client.Problem{})}}}
+	out["default"] = object{"description": "any other error", "content": object{problem.ContentType: object{"schema": schemas.ref(client.Problem{})}}}
 	return out
 }
 

@@ -298,10 +298,10 @@ func TestWordsWithoutODB(t *testing.T) {
 		err  error
 		want string
 	}{
-		"away":    {&odb.Away{Since: at, Err: errAway}, "needs the ODB, which is away since 2026-11-23T12:30:00Z; nothing was changed"},
+		"away":    {&odb.Away{Since: at, Err: errAway}, "requires the ODB, which has been unavailable since 2026-11-23T12:30:00Z; nothing was changed"},
 		"behind":  {&odb.Away{Since: at, Err: &odb.Behind{Known: 57, At: 3}}, "at revision 3 since 2026-11-23T12:30:00Z, behind revision 57 of this node; nothing was changed"},
-		"missing": {&odb.Away{Since: at, Err: &odb.Behind{Known: 57, Missing: "/10.9.8.7/odb.sqlite"}}, "because its file is not there; nothing was changed"},
-		"unknown": {errAway, "Look at the state before you repeat a change"},
+		"missing": {&odb.Away{Since: at, Err: &odb.Behind{Known: 57, Missing: "/10.9.8.7/odb.sqlite"}}, "because its file is missing; nothing was changed"},
+		"unknown": {errAway, "Check the current state before retrying a change"},
 	} {
 		r := newRigWith(t, func(cfg *admin.Config, _ *box) {
 			cfg.AcceptODB = func(context.Context) (int64, []string, error) {

@@ -17,11 +17,11 @@ func (a *API) changePassword(c *call) (any, error) {
 		return nil, err
 	}
 	if c.who.local {
-		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "the node's own token belongs to no account; an administrator sets the password of one")
+		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
 	}
 	c.about("account", c.who.account)
 	if in.Password == "" {
-		return nil, odb.Faults{{Pointer: "/password", Message: "is missing; an administrator takes a password away"}}.Err("change", "password")
+		return nil, odb.Faults{{Pointer: "/password", Message: "is required; only an administrator can remove a password"}}.Err("change", "password")
 	}
 	account, err := a.verify(c, c.who.account, in.Current)
 	if p := problemOf(err); err != nil && p.Status == http.StatusUnauthorized {
@@ -53,7 +53,7 @@ func (a *API) changePassword(c *call) (any, error) {
 }
 
 func wrongCurrent() error {
-	return odb.Faults{{Pointer: "/current", Message: "is not the password of this account, or it has none and an administrator sets the first"}}.Err("change", "password")
+	return odb.Faults{{Pointer: "/current", Message: "is not the password of this account; if the account has none, an administrator must set the first one"}}.Err("change", "password")
 }
 
 // endOthers ends every session of an account whose password was changed, but the one

@@ -27,7 +27,7 @@ const (
 // HashPassword returns the argon2id hash of a password in PHC form, with a fresh salt.
 func HashPassword(password string) (string, error) {
 	if n := utf8.RuneCountInString(password); n < minPassword || n > maxPassword {
-		return "", odb.Faults{{Pointer: "/password", Message: fmt.Sprintf("has %d characters; %d to %d are needed", n, minPassword, maxPassword)}}.Err("set", "password")
+		return "", odb.Faults{{Pointer: "/password", Message: fmt.Sprintf("has %d characters; must have %d to %d", n, minPassword, maxPassword)}}.Err("set", "password")
 	}
 	var salt [16]byte
 	_, _ = rand.Read(salt[:]) // documented never to fail

@@ -56,7 +56,7 @@ func (a *API) admit(c *call) error {
 	}
 	if who.role.Level() < c.route.role.Level() {
 		a.counters.refused("role")
-		return refuse(http.StatusForbidden, client.CodeForbidden, "the role %s is needed; %s has the role %s", c.route.role, who.account, who.role)
+		return refuse(http.StatusForbidden, client.CodeForbidden, "this requires the role %s; %s has the role %s", c.route.role, who.account, who.role)
 	}
 	return nil
 }
@@ -69,14 +69,14 @@ func (a *API) authenticate(c *call) (principal, error) {
 			return a.bySession(c, cookie.Value)
 		}
 		a.counters.refused("missing")
-		return principal{}, a.unauthorized(c, "sign in with a bearer token: send the header Authorization: Bearer TOKEN")
+		return principal{}, a.unauthorized(c, "authentication required: send the header Authorization: Bearer TOKEN")
 	}
 	scheme, token, _ := strings.Cut(header[0], " ")
 	token = strings.TrimSpace(token)
 	if len(header) > 1 || !strings.EqualFold(scheme, "Bearer") || token == "" || len(token) > 200 {
 		a.guard.failed(addrKey(c.addr()))
 		a.counters.refused("malformed")
-		return principal{}, a.unauthorized(c, "the header Authorization is not of the form Bearer TOKEN")
+		return principal{}, a.unauthorized(c, "the Authorization header must have the form Bearer TOKEN")
 	}
 	return a.byToken(c, HashToken(token))
 }
@@ -140,7 +140,7 @@ func (a *API) unauthorized(c *call, detail string) error {
 }
 
 func tooMany(wait time.Duration) error {
-	p := refuse(http.StatusTooManyRequests, client.CodeTooMany, "too many wrong tokens or passwords; wait %s", max(wait, time.Second).Round(time.Second))
+	p := refuse(http.StatusTooManyRequests, client.CodeTooMany, "too many failed authentication attempts; retry in %s", max(wait, time.Second).Round(time.Second))
 	p.RetryAfter = wait
 	return p
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // internalDetail is all that callers learn of what went wrong inside.
-const internalDetail = "the request failed inside the node, whose log has the reason under this correlation id"
+const internalDetail = "internal error; search the node's log for this correlation ID"
 
 // refuse makes a problem.
 func refuse(status int, code, format string, args ...any) *client.Problem {
@@ -48,9 +48,9 @@ func problemOf(err error) *client.Problem {
 	case ours && e.Kind == odb.Denied:
 		return refuse(http.StatusForbidden, client.CodeForbidden, "%s", e.Error())
 	case errors.Is(err, context.DeadlineExceeded):
-		return refuse(http.StatusGatewayTimeout, client.CodeTimeout, "the request took longer than it may; look at the state before you repeat a change")
+		return refuse(http.StatusGatewayTimeout, client.CodeTimeout, "the request timed out; check the current state before retrying a change")
 	case errors.Is(err, context.Canceled):
-		return refuse(499, client.CodeTimeout, "the caller went away")
+		return refuse(499, client.CodeTimeout, "the client disconnected")
 	case closedODB(err) != nil:
 		p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%s", closedODB(err).Error())
 		p.RetryAfter = 5 * time.Second
@@ -81,9 +81,9 @@ func invalid(e *odb.Error) *client.Problem {
 	if e.Key != "" {
 		what += " " + e.Key
 	}
-	count := fmt.Sprintf("%d faults", len(e.Faults))
+	count := fmt.Sprintf("%d validation errors", len(e.Faults))
 	if len(e.Faults) == 1 {
-		count = "1 fault"
+		count = "1 validation error"
 	}
 	p := refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "%s: the input has %s", what, count)
 	p.Errors = e.Faults
@@ -130,7 +130,7 @@ func marshal(v any) ([]byte, error) {
 	e := json.NewEncoder(&b)
 	e.SetEscapeHTML(false)
 	if err := e.Encode(v); err != nil {
-		return nil, fmt.Errorf("encode answer: %w", err)
+		return nil, fmt.Errorf("encode response: %w", err)
 	}
 	return b.Bytes(), nil
 }

@@ -13,10 +13,10 @@ import (
 func (a *API) replacementRoutes() []route {
 	at := "/keys/replacement"
 	return []route{
-		{method: http.MethodGet, path: at, role: odb.Viewer, id: "getKeyReplacement", summary: "How far the last replacement of the authority and of all keys that the nodes share has come, and what others have to change.", answer: client.KeyReplacement{}, handle: a.getKeyReplacement},
+		{method: http.MethodGet, path: at, role: odb.Viewer, id: "getKeyReplacement", summary: "Get the progress of the latest replacement of the CA and all shared keys, and the credentials that must be changed separately.", answer: client.KeyReplacement{}, handle: a.getKeyReplacement},
 		{
 			method: http.MethodPost, path: at, role: odb.Admin, id: "replaceKeys", status: http.StatusAccepted, timeout: time.Minute, body: client.ReplaceKeys{}, answer: client.KeyReplacement{}, handle: a.replaceKeys,
-			summary: "After a theft: shut nodes out, end tokens, and replace the authority and all keys that the nodes share while they work. The cluster drives it; GET tells how far it is.",
+			summary: "Recover from a compromise: evict nodes, revoke tokens, and replace the CA and all shared keys while the cluster runs. The cluster coordinates the replacement; poll GET for progress.",
 		},
 	}
 }

@@ -17,12 +17,12 @@ const (
 
 func (a *API) restartRoutes() []route {
 	get := http.MethodGet
-	of := param{name: "node", kind: "array", help: "Name or id of a node; several times for several, absent for all."}
+	of := param{name: "node", kind: "array", help: "Node name or ID. Repeat for several nodes; defaults to all."}
 	return []route{
-		{method: get, path: "/restart", role: odb.Viewer, id: "getRestart", summary: "How far the last rolling restart has come, node by node.", answer: client.RollingRestart{}, handle: a.getRestart},
-		{method: get, path: "/restart/plan", role: odb.Viewer, id: "planRestart", summary: "What a rolling restart would do, in which order, and what speaks against it. Changes nothing.", query: []param{of}, answer: client.RestartPlan{}, handle: a.planRestart},
-		{method: http.MethodPost, path: "/restart", role: odb.Operator, id: "beginRestart", summary: "Restart nodes, one at a time: drained, restarted, level and back in its rotation before the next. The cluster drives it; GET /restart tells how far it is.", status: http.StatusAccepted, body: client.BeginRestart{}, answer: client.RollingRestart{}, handle: a.beginRestart},
-		{method: http.MethodPost, path: "/restart/abort", role: odb.Operator, id: "abortRestart", summary: "End a rolling restart: the node at work gets back into its rotation, the others are left alone.", answer: client.RollingRestart{}, handle: a.abortRestart},
+		{method: get, path: "/restart", role: odb.Viewer, id: "getRestart", summary: "Get the per-node progress of the latest rolling restart.", answer: client.RollingRestart{}, handle: a.getRestart},
+		{method: get, path: "/restart/plan", role: odb.Viewer, id: "planRestart", summary: "Preview a rolling restart: the node order and the preflight checks. Changes nothing.", query: []param{of}, answer: client.RestartPlan{}, handle: a.planRestart},
+		{method: http.MethodPost, path: "/restart", role: odb.Operator, id: "beginRestart", summary: "Start a rolling restart. Each node drains, restarts, catches up and returns to its rotation state before the next. The cluster coordinates the restart; poll GET /restart for progress.", status: http.StatusAccepted, body: client.BeginRestart{}, answer: client.RollingRestart{}, handle: a.beginRestart},
+		{method: http.MethodPost, path: "/restart/abort", role: odb.Operator, id: "abortRestart", summary: "Abort a rolling restart. The current node returns to its previous rotation state, and the remaining nodes are skipped.", answer: client.RollingRestart{}, handle: a.abortRestart},
 	}
 }
 
@@ -43,9 +43,9 @@ func (a *API) beginRestart(c *call) (any, error) {
 	}
 	var faults odb.Faults
 	if in.TimeoutSeconds < 0 || in.TimeoutSeconds > int64(longestRestartWait/time.Second) {
-		faults.Add("/timeout_seconds", "is %d; 1 to %d are allowed", in.TimeoutSeconds, int64(longestRestartWait/time.Second))
+		faults.Add("/timeout_seconds", "%d is out of range; use 1 to %d", in.TimeoutSeconds, int64(longestRestartWait/time.Second))
 	}
-	if err := faults.Err("begin restart", ""); err != nil {
+	if err := faults.Err("start restart", ""); err != nil {
 		return nil, err
 	}
 	r, err := a.cfg.Restarts.Begin(c.Context(), in.Nodes, wait, c.who.account)

@@ -140,7 +140,7 @@ func TestForbiddenNamesTheRole(t *testing.T) {
 	r := newRig(t)
 	got := r.call(t, http.MethodGet, "/api/v1/accounts", "", "Authorization", "Bearer "+r.tokens[odb.Operator])
 	p := got.problem(t)
-	if got.status != http.StatusForbidden || !strings.Contains(p.Detail, "role admin is needed") || !strings.Contains(p.Detail, "operator has the role operator") {
+	if got.status != http.StatusForbidden || !strings.Contains(p.Detail, "requires the role admin") || !strings.Contains(p.Detail, "operator has the role operator") {
 		t.Errorf("answer is %d %q", got.status, p.Detail)
 	}
 	if !strings.Contains(r.log.String(), `"msg":"request refused"`) {

@@ -28,14 +28,14 @@ const (
 func (a *API) secretRoutes() []route {
 	post := http.MethodPost
 	return []route{
-		{method: http.MethodGet, path: "/secrets", role: odb.Viewer, id: "listSecrets", summary: "Where the secrets of the configuration lie and which keys seal them; no secret is shown.", answer: client.Secrets{}, handle: a.listSecrets},
+		{method: http.MethodGet, path: "/secrets", role: odb.Viewer, id: "listSecrets", summary: "List the locations of the configuration's secrets and the keys that encrypt them. Secret values are never returned.", answer: client.Secrets{}, handle: a.listSecrets},
 		{
 			method: post, path: "/secrets/rotate", role: odb.Admin, id: "rotateKeys", timeout: 2 * time.Minute, body: client.RotateKeys{}, answer: client.Rotation{}, handle: a.rotateKeys,
-			summary: "Make a new key and seal secrets anew with it, some definitions a request; ask again with the key of the answer until it is finished.",
+			summary: "Generate a new key and re-encrypt secrets with it, one batch of definitions per request. Repeat with the returned key until the rotation is finished.",
 		},
 		{
 			method: post, path: "/secrets/forget", role: odb.Admin, id: "forgetKeys", timeout: 5 * time.Minute, body: client.ForgetKeys{}, answer: client.ForgottenKeys{}, handle: a.forgetKeys,
-			summary: "Take all keys but the primary away, once nothing of the configuration needs them. A dry run tells which earlier states do.",
+			summary: "Delete all keys except the primary, once the current configuration no longer needs them. A dry run reports which earlier revisions still do.",
 		},
 	}
 }
@@ -136,7 +136,7 @@ func (a *API) rotateKeys(c *call) (any, error) {
 func (a *API) rotationKey(c *call, asked string) (string, error) {
 	primary := a.cfg.Keys.Primary()
 	if asked != "" && asked != primary {
-		return "", refuse(http.StatusConflict, client.CodeConflict, "that key does not seal any more: another rotation has begun since")
+		return "", refuse(http.StatusConflict, client.CodeConflict, "that key is no longer the primary: another rotation has started")
 	}
 	mark, err := a.cfg.Store.Mark(c.Context(), rotationMark)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
@@ -236,7 +236,7 @@ func (a *API) forgetKeys(c *call) (any, error) {
 	primary := a.cfg.Keys.Primary()
 	for def := range snap.All() {
 		if _, stale := sealedWith(snap, def, primary); stale {
-			return nil, refuse(http.StatusConflict, client.CodeConflict, "%s is still sealed with another key than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
+			return nil, refuse(http.StatusConflict, client.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
 		}
 	}
 	needed, err := a.neededKeys(c.Context())

@@ -83,41 +83,41 @@ func (a *API) table() []route {
 func (a *API) statusRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
-		{method: get, path: "/health", id: "health", summary: "Whether this node serves; 503 while it does not. Needs no token.", answer: client.Health{}, handle: a.health},
-		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "This description.", media: "application/json", handle: a.describe},
-		{method: get, path: "/me", role: odb.Viewer, id: "me", summary: "Who the caller is to the API.", answer: client.Me{}, handle: a.me},
-		{method: get, path: "/status", role: odb.Viewer, id: "status", summary: "The cluster at a glance.", answer: client.Status{}, handle: a.status},
-		{method: get, path: "/nodes", role: odb.Viewer, id: "listNodes", summary: "The nodes of the cluster.", answer: client.List[client.Node]{}, handle: a.nodes},
+		{method: get, path: "/health", id: "health", summary: "Check whether this node is serving. Returns 503 if it is not. No authentication required.", answer: client.Health{}, handle: a.health},
+		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "Get this OpenAPI description.", media: "application/json", handle: a.describe},
+		{method: get, path: "/me", role: odb.Viewer, id: "me", summary: "Get the caller's identity and role.", answer: client.Me{}, handle: a.me},
+		{method: get, path: "/status", role: odb.Viewer, id: "status", summary: "Get a summary of the cluster's status.", answer: client.Status{}, handle: a.status},
+		{method: get, path: "/nodes", role: odb.Viewer, id: "listNodes", summary: "List the cluster's nodes.", answer: client.List[client.Node]{}, handle: a.nodes},
 		{
 			method: get, path: "/stats", role: odb.Viewer, id: "stats", answer: client.Stats{}, handle: a.stats,
-			summary: "Live figures of services and channels: since the start and in the last minute, on this node or on all.",
-			query:   []param{{"all", "boolean", "add up the figures of all nodes; who does not answer within a second is named as missing", false}},
+			summary: "Get live service and channel metrics, since startup and for the last minute, for this node or all nodes.",
+			query:   []param{{"all", "boolean", "aggregate the metrics of all nodes; nodes that do not respond within one second are listed as missing", false}},
 		},
 		{
 			method: get, path: "/connections", role: odb.Viewer, id: "listConnections", answer: client.List[client.Connection]{}, handle: a.connections,
-			summary: "Health of the outgoing connections, for this node or for all.",
-			query:   []param{{"all", "boolean", "for all nodes that answer together: down when it is down for any of them", false}},
+			summary: "Get the health of outgoing connections, for this node or all nodes.",
+			query:   []param{{"all", "boolean", "combine all responding nodes; a connection is down if it is down on any of them", false}},
 		},
-		{method: get, path: "/problems", role: odb.Viewer, id: "listProblems", summary: "Definitions that a node could not put into force, and why, of all nodes that answer.", answer: client.List[client.NodeProblem]{}, handle: a.problems},
+		{method: get, path: "/problems", role: odb.Viewer, id: "listProblems", summary: "List definitions that could not be activated, with the reasons, for all responding nodes.", answer: client.List[client.NodeProblem]{}, handle: a.problems},
 		{
 			method: get, path: "/events", role: odb.Viewer, id: "events", answer: client.Events{}, handle: a.events,
-			summary: "What happened after a cursor; waits up to 25 s for something to happen. Without a cursor it answers at once with the present one.",
-			query:   []param{{"after", "string", "cursor of the answer before", false}},
+			summary: "Long-poll for events after a cursor, waiting up to 25 s. Without a cursor, returns the current cursor immediately.",
+			query:   []param{{"after", "string", "cursor from the previous response", false}},
 		},
-		{method: get, path: "/metrics", role: odb.Viewer, id: "metrics", summary: "Figures of this node in Prometheus' text format.", media: "text/plain", handle: a.metrics},
+		{method: get, path: "/metrics", role: odb.Viewer, id: "metrics", summary: "Get this node's metrics in Prometheus text format.", media: "text/plain", handle: a.metrics},
 		{
 			method: post, path: "/session", id: "signIn", status: http.StatusCreated, timeout: 15 * time.Second, body: client.SignIn{}, answer: client.Me{}, handle: a.signIn,
-			summary: "Sign in with a password or a bearer token. A browser gets a cookie and the CSRF token that each write sends as X-CSRF-Token; with token set the answer has a bearer token. Needs no token.",
+			summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if token is set. No prior authentication required.",
 		},
 		{
 			method: post, path: "/odb/accept", role: odb.Admin, id: "acceptODB", answer: client.AcceptedODB{}, handle: a.acceptODB,
-			summary: "Take an ODB that is behind this node (restored from an older copy, emptied) as it is: the node gives up its last good configuration for it. A conflict when it is not behind.",
+			summary: "Accept an ODB that is behind this node, for example after it was restored from an older backup or emptied. The node discards its last known good configuration. Returns a conflict if the ODB is not behind.",
 		},
 		{
 			method: http.MethodDelete, path: "/session", role: odb.Viewer, id: "signOut",
-			summary: "End the session of the cookie, or revoke the bearer token of the call.",
+			summary: "Sign out: end the cookie session, or revoke the request's bearer token.",
 			handle:  a.signOut,
-			query:   []param{{"revoke", "boolean", "of a session that was opened with a bearer token: revoke the token, too", false}},
+			query:   []param{{"revoke", "boolean", "for a session opened with a bearer token, also revoke the token", false}},
 		},
 	}
 }
@@ -125,71 +125,71 @@ func (a *API) statusRoutes() []route {
 func (a *API) definitionRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	one := "/definitions/{kind}/{name}"
-	match := param{"If-Match", "string", "ETag of the definition that the change is based on; a stale one is a conflict", true}
+	match := param{"If-Match", "string", "ETag of the definition that the change is based on; a stale ETag causes a conflict", true}
 	return []route{
-		{method: get, path: "/kinds", role: odb.Viewer, id: "listKinds", summary: "The kinds of definitions with their fields and schemas.", answer: client.List[client.Kind]{}, handle: a.listKinds},
-		{method: get, path: "/kinds/{kind}", role: odb.Viewer, id: "showKind", summary: "One kind.", answer: client.Kind{}, handle: a.showKind},
+		{method: get, path: "/kinds", role: odb.Viewer, id: "listKinds", summary: "List the definition kinds with their fields and schemas.", answer: client.List[client.Kind]{}, handle: a.listKinds},
+		{method: get, path: "/kinds/{kind}", role: odb.Viewer, id: "showKind", summary: "Get a definition kind.", answer: client.Kind{}, handle: a.showKind},
 		{
 			method: get, path: "/definitions/{kind}", role: odb.Viewer, id: "listDefinitions", answer: client.List[odb.Definition]{}, handle: a.listDefinitions,
-			summary: "Definitions of a kind, page by page. Secrets are references, never clear text.",
+			summary: "List the definitions of a kind. Paginated. Secrets are returned as references, never in plaintext.",
 			query: []param{
-				{"q", "string", "part of the name or of a value in the spec, in any case", false},
-				{"sort", "string", "name, version or updated; with - before it the other way round", false},
-				{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
-				{"after", "string", "next of the page before", false},
+				{"q", "string", "case-insensitive substring of the name or of a value in the spec", false},
+				{"sort", "string", "name, version or updated; prefix with - for descending order", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+				{"after", "string", "next from the previous page", false},
 			},
 		},
-		{method: post, path: "/definitions/{kind}", role: odb.Developer, id: "createDefinition", summary: "Make a definition.", limit: 4 * smallBody, status: http.StatusCreated, body: client.CreateDefinition{}, answer: client.Written{}, handle: a.createDefinition},
-		{method: get, path: one, role: odb.Viewer, id: "showDefinition", summary: "One definition; its version is the ETag. Secrets are references, never clear text.", answer: odb.Definition{}, handle: a.showDefinition},
+		{method: post, path: "/definitions/{kind}", role: odb.Developer, id: "createDefinition", summary: "Create a definition.", limit: 4 * smallBody, status: http.StatusCreated, body: client.CreateDefinition{}, answer: client.Written{}, handle: a.createDefinition},
+		{method: get, path: one, role: odb.Viewer, id: "showDefinition", summary: "Get a definition. The ETag is its version. Secrets are returned as references, never in plaintext.", answer: odb.Definition{}, handle: a.showDefinition},
 		{
 			method: http.MethodPut, path: one, role: odb.Developer, id: "putDefinition", limit: 4 * smallBody, body: client.UpdateDefinition{}, answer: client.Written{}, handle: a.putDefinition,
-			summary: "Replace a definition, or create it (201) with If-None-Match: *. One of the two headers is needed.",
+			summary: "Replace a definition with If-Match, or create it (201) with If-None-Match: *. One of the two headers is required.",
 			headers: []param{
-				{"If-Match", "string", "ETag of the definition that the change is based on; a stale one is a conflict", false},
-				{"If-None-Match", "string", "* creates a definition that must not exist", false},
+				{"If-Match", "string", "ETag of the definition that the change is based on; a stale ETag causes a conflict", false},
+				{"If-None-Match", "string", "* creates the definition only if it does not exist", false},
 			},
 		},
 		{
-			method: http.MethodDelete, path: one, role: odb.Developer, id: "deleteDefinition", summary: "Delete a definition that nothing refers to.",
+			method: http.MethodDelete, path: one, role: odb.Developer, id: "deleteDefinition", summary: "Delete a definition that no other definition references.",
 			answer: client.Applied{}, handle: a.deleteDefinition,
-			headers: []param{match, {"X-Change-Reason", "string", "why, for the change log; percent-encoded", false}},
+			headers: []param{match, {"X-Change-Reason", "string", "percent-encoded reason recorded in the change log", false}},
 		},
-		{method: post, path: one + "/rename", role: odb.Developer, id: "renameDefinition", summary: "Give a definition another name; what refers to it follows in the same revision.", headers: []param{match}, body: client.RenameDefinition{}, answer: client.Written{}, handle: a.renameDefinition},
-		{method: get, path: one + "/history", role: odb.Viewer, id: "definitionHistory", summary: "Revisions that touched the definition, newest first, with what they changed in it.", query: pages(), answer: client.List[client.Revision]{}, handle: a.definitionHistory},
-		{method: get, path: one + "/references", role: odb.Viewer, id: "listReferences", summary: "Where the definition is used.", answer: client.List[client.Reference]{}, handle: a.showReferences},
-		{method: post, path: one + "/ping", role: odb.Operator, id: "ping", summary: "Ask the far side of an outgoing connection now.", answer: client.Ping{}, handle: a.ping},
+		{method: post, path: one + "/rename", role: odb.Developer, id: "renameDefinition", summary: "Rename a definition. References to it are updated in the same revision.", headers: []param{match}, body: client.RenameDefinition{}, answer: client.Written{}, handle: a.renameDefinition},
+		{method: get, path: one + "/history", role: odb.Viewer, id: "definitionHistory", summary: "List the revisions that changed a definition, newest first, with their changes.", query: pages(), answer: client.List[client.Revision]{}, handle: a.definitionHistory},
+		{method: get, path: one + "/references", role: odb.Viewer, id: "listReferences", summary: "List the references to a definition.", answer: client.List[client.Reference]{}, handle: a.showReferences},
+		{method: post, path: one + "/ping", role: odb.Operator, id: "ping", summary: "Ping the remote system of an outgoing connection.", answer: client.Ping{}, handle: a.ping},
 	}
 }
 
 // pages are the query parameters of lists of revisions.
 func pages(more ...param) []param {
 	return append([]param{
-		{"before", "integer", "only revisions below this one; next of the page before", false},
-		{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
+		{"before", "integer", "return revisions before this one; use next from the previous page", false},
+		{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 	}, more...)
 }
 
 func (a *API) changeRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
-		{method: post, path: "/plan", role: odb.Developer, id: "plan", summary: "Compare files of definitions with the configuration; changes nothing. Faults have pointers into the spec of the document that the message names.", limit: largeBody, timeout: 2 * time.Minute, body: client.PlanRequest{}, answer: client.Plan{}, handle: a.plan},
-		{method: post, path: "/apply", role: odb.Developer, id: "apply", summary: "Make the configuration what files say: one revision or nothing.", limit: largeBody, timeout: 2 * time.Minute, body: client.ApplyRequest{}, answer: client.Applied{}, handle: a.applyFiles},
-		{method: get, path: "/export", role: odb.Viewer, id: "export", summary: "Definitions as YAML documents; equal configurations give equal bytes.", query: []param{{"kind", "array", "only these kinds; may be repeated", false}, {"definition", "array", "only these definitions, KIND/NAME; may be repeated and adds to kind", false}}, media: "application/yaml", handle: a.export},
+		{method: post, path: "/plan", role: odb.Developer, id: "plan", summary: "Compare definition files with the configuration without changing anything. Each validation error names a document and points into its spec.", limit: largeBody, timeout: 2 * time.Minute, body: client.PlanRequest{}, answer: client.Plan{}, handle: a.plan},
+		{method: post, path: "/apply", role: odb.Developer, id: "apply", summary: "Apply definition files atomically as one revision.", limit: largeBody, timeout: 2 * time.Minute, body: client.ApplyRequest{}, answer: client.Applied{}, handle: a.applyFiles},
+		{method: get, path: "/export", role: odb.Viewer, id: "export", summary: "Export definitions as YAML documents. Identical configurations produce identical output.", query: []param{{"kind", "array", "filter by kind; may be repeated", false}, {"definition", "array", "include a definition as KIND/NAME, in addition to kind; may be repeated", false}}, media: "application/yaml", handle: a.export},
 		{
-			method: get, path: "/history", role: odb.Viewer, id: "history", summary: "Revisions, newest first.", answer: client.List[client.Revision]{}, handle: a.history,
+			method: get, path: "/history", role: odb.Viewer, id: "history", summary: "List revisions, newest first.", answer: client.List[client.Revision]{}, handle: a.history,
 			query: pages(
-				param{"kind", "string", "only revisions that touched this kind", false},
-				param{"name", "string", "with kind: only revisions that touched this definition", false},
-				param{"diff", "boolean", "with what changed in each definition", false},
-				param{"actor", "string", "only of this account", false},
-				param{"q", "string", "part of the actor, the reason or of kind/name of what was changed, in any case", false},
-				param{"from", "string", "not before this time (RFC 3339)", false},
-				param{"to", "string", "before this time (RFC 3339)", false},
+				param{"kind", "string", "only revisions that changed this kind", false},
+				param{"name", "string", "with kind, only revisions that changed this definition", false},
+				param{"diff", "boolean", "include the changes to each definition", false},
+				param{"actor", "string", "filter by account", false},
+				param{"q", "string", "case-insensitive substring of the actor, the reason or a changed kind/name", false},
+				param{"from", "string", "start of the time range, inclusive (RFC 3339)", false},
+				param{"to", "string", "end of the time range, exclusive (RFC 3339)", false},
 			),
 		},
-		{method: get, path: "/diff", role: odb.Viewer, id: "diff", summary: "What differs between two revisions.", query: []param{{"from", "integer", "revision to compare with; 0 is the empty ODB", true}, {"to", "integer", "revision to compare; the newest when absent", false}}, answer: client.Diff{}, handle: a.compare},
-		{method: get, path: "/state", role: odb.Viewer, id: "state", summary: "Every definition as of a revision.", query: []param{{"revision", "integer", "the newest when absent", false}}, answer: client.State{}, handle: a.state},
-		{method: post, path: "/rollback", role: odb.Developer, id: "rollback", summary: "Restore the state of an earlier revision in a new one. A dry run says what would change, deletes included.", timeout: 2 * time.Minute, body: client.RollbackRequest{}, answer: client.Applied{}, handle: a.rollback},
+		{method: get, path: "/diff", role: odb.Viewer, id: "diff", summary: "Compare two revisions.", query: []param{{"from", "integer", "base revision; 0 is the empty ODB", true}, {"to", "integer", "target revision; defaults to the latest", false}}, answer: client.Diff{}, handle: a.compare},
+		{method: get, path: "/state", role: odb.Viewer, id: "state", summary: "Get all definitions as of a revision.", query: []param{{"revision", "integer", "defaults to the latest revision", false}}, answer: client.State{}, handle: a.state},
+		{method: post, path: "/rollback", role: odb.Developer, id: "rollback", summary: "Restore an earlier revision as a new revision. A dry run reports the changes, including deletions.", timeout: 2 * time.Minute, body: client.RollbackRequest{}, answer: client.Applied{}, handle: a.rollback},
 	}
 }
 
@@ -197,61 +197,61 @@ func (a *API) serviceRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	one := "/services/{name}"
 	return []route{
-		{method: get, path: "/services", role: odb.Viewer, id: "listServices", summary: "The services, with what runs on this node and how it does.", answer: client.List[client.Service]{}, handle: a.listServices},
-		{method: get, path: one, role: odb.Viewer, id: "showService", summary: "One service.", answer: client.Service{}, handle: a.showService},
+		{method: get, path: "/services", role: odb.Viewer, id: "listServices", summary: "List services with their state and metrics on this node.", answer: client.List[client.Service]{}, handle: a.listServices},
+		{method: get, path: one, role: odb.Viewer, id: "showService", summary: "Get a service.", answer: client.Service{}, handle: a.showService},
 		{
 			method: post, path: one + "/invoke", role: odb.Operator, id: "invoke", limit: inputBody, timeout: 10 * time.Minute,
 			body: json.RawMessage{}, media: "*/*", handle: a.invoke,
-			summary: "Call a service with the body as its input; the answer is the service's as it is, with X-Service-Status when it set one. Why it failed inside is told to developers.",
-			query:   []param{{"async", "boolean", "start the call and answer 202 with its correlation id at once; GET /invocations/{id} tells its outcome", false}},
-			headers: []param{{"X-Correlation-ID", "string", "8 to 64 letters, digits and . _ -; the answer carries it", false}},
+			summary: "Invoke a service with the request body as input. Returns the service's response unchanged, with X-Service-Status if the service set a status. Internal failure details are returned only to developers.",
+			query:   []param{{"async", "boolean", "return 202 with the correlation ID immediately; poll GET /invocations/{id} for the result", false}},
+			headers: []param{{"X-Correlation-ID", "string", "8 to 64 letters, digits and . _ -; echoed in the response", false}},
 		},
-		{method: get, path: "/invocations/{id}", role: odb.Operator, id: "showInvocation", summary: "How a call ended that was started with async, by its correlation id: kept for 15 minutes by the node that ran it, for who started it and for developers.", answer: client.Invocation{}, handle: a.showInvocation},
-		{method: get, path: one + "/versions", role: odb.Viewer, id: "listVersions", summary: "Versions of the service's package, newest first.", answer: client.List[client.Version]{}, handle: a.listVersions},
-		{method: get, path: one + "/source", role: odb.Viewer, id: "showSource", summary: "Files of a version of the service's package.", query: []param{{"hash", "string", "the current version when absent", false}}, answer: client.Source{}, handle: a.showSource},
-		{method: post, path: one + "/rollback", role: odb.Developer, id: "rollbackService", summary: "Put an earlier version of the service's package into force.", timeout: 5 * time.Minute, body: client.RollbackService{}, answer: client.Deployed{}, handle: a.rollbackService},
+		{method: get, path: "/invocations/{id}", role: odb.Operator, id: "showInvocation", summary: "Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers.", answer: client.Invocation{}, handle: a.showInvocation},
+		{method: get, path: one + "/versions", role: odb.Viewer, id: "listVersions", summary: "List the versions of a service's package, newest first.", answer: client.List[client.Version]{}, handle: a.listVersions},
+		{method: get, path: one + "/source", role: odb.Viewer, id: "showSource", summary: "Get the files of a version of a service's package.", query: []param{{"hash", "string", "defaults to the current version", false}}, answer: client.Source{}, handle: a.showSource},
+		{method: post, path: one + "/rollback", role: odb.Developer, id: "rollbackService", summary: "Activate an earlier version of a service's package.", timeout: 5 * time.Minute, body: client.RollbackService{}, answer: client.Deployed{}, handle: a.rollbackService},
 		{
 			method: get, path: one + "/calls", role: odb.Viewer, id: "listCalls", answer: client.Calls{}, handle: a.listCalls,
-			summary: "What the code of a service calls and which services call it, as the code in force on this node names them, and the definitions that call it.",
+			summary: "Get a service's dependencies and callers, based on the code active on this node, and the definitions that call it.",
 		},
 		{
 			method: post, path: "/services/check", role: odb.Developer, id: "checkPackages", limit: largeBody, timeout: 2 * time.Minute, body: client.CheckRequest{}, answer: client.List[client.CheckedPackage]{}, handle: a.checkPackages, quiet: true,
-			summary: "Compile and load packages as a deployment does and say what it would change, with every fault at its place; changes nothing.",
+			summary: "Compile and load packages as a deployment would, and report the resulting changes and the location of every error. Changes nothing.",
 		},
 		{
 			method: post, path: "/services/test", role: odb.Developer, id: "testPackage", limit: largeBody, timeout: 2 * time.Minute, body: client.TestRequest{}, answer: client.TestReport{}, handle: a.testPackage,
-			summary: "Run the tests (*.test.ts) of a package that need not be deployed, in the sandbox that runs services. They reach no service and no connection; changes nothing.",
+			summary: "Run a package's tests (*.test.ts) in the service sandbox, without deploying it. Tests cannot reach services or connections. Changes nothing.",
 		},
-		{method: post, path: "/deploy", role: odb.Developer, id: "deploy", summary: "Deploy packages of services: all in one revision, or none. Answers when this node runs them.", limit: largeBody, timeout: 5 * time.Minute, body: client.DeployRequest{}, answer: client.Deployed{}, handle: a.deploy},
+		{method: post, path: "/deploy", role: odb.Developer, id: "deploy", summary: "Deploy service packages atomically as one revision. Returns once this node is running them.", limit: largeBody, timeout: 5 * time.Minute, body: client.DeployRequest{}, answer: client.Deployed{}, handle: a.deploy},
 	}
 }
 
 func (a *API) accountRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
-		{method: get, path: "/accounts", role: odb.Admin, id: "listAccounts", summary: "Who may use the API.", answer: client.List[client.Account]{}, handle: a.listAccounts},
-		{method: post, path: "/accounts", role: odb.Admin, id: "createAccount", summary: "Make an account.", status: http.StatusCreated, body: client.CreateAccount{}, answer: client.Account{}, handle: a.createAccount},
-		{method: http.MethodPut, path: "/accounts/{name}", role: odb.Admin, id: "updateAccount", summary: "Change role, password or disabled of an account; the last administrator stays.", body: client.UpdateAccount{}, answer: client.Account{}, handle: a.updateAccount},
-		{method: post, path: "/accounts/{name}/unlock", role: odb.Admin, id: "unlockAccount", summary: "Let an account that is locked after wrong passwords try again.", answer: client.Account{}, handle: a.unlockAccount},
-		{method: http.MethodDelete, path: "/accounts/{name}", role: odb.Admin, id: "deleteAccount", summary: "Remove an account and its tokens; the last administrator stays.", handle: a.deleteAccount},
+		{method: get, path: "/accounts", role: odb.Admin, id: "listAccounts", summary: "List accounts.", answer: client.List[client.Account]{}, handle: a.listAccounts},
+		{method: post, path: "/accounts", role: odb.Admin, id: "createAccount", summary: "Create an account.", status: http.StatusCreated, body: client.CreateAccount{}, answer: client.Account{}, handle: a.createAccount},
+		{method: http.MethodPut, path: "/accounts/{name}", role: odb.Admin, id: "updateAccount", summary: "Update an account's role, password or disabled flag. The last administrator cannot be demoted or disabled.", body: client.UpdateAccount{}, answer: client.Account{}, handle: a.updateAccount},
+		{method: post, path: "/accounts/{name}/unlock", role: odb.Admin, id: "unlockAccount", summary: "Unlock an account that was locked after failed sign-in attempts.", answer: client.Account{}, handle: a.unlockAccount},
+		{method: http.MethodDelete, path: "/accounts/{name}", role: odb.Admin, id: "deleteAccount", summary: "Delete an account and its tokens. The last administrator cannot be deleted.", handle: a.deleteAccount},
 		{
 			method: post, path: "/me/password", role: odb.Viewer, id: "changePassword", timeout: 15 * time.Second, body: client.ChangePassword{}, handle: a.changePassword,
-			summary: "Give the caller's own account another password; the present one is needed. Other browsers are signed out, tokens stay.",
+			summary: "Change the caller's password. Requires the current password. Other browser sessions are signed out; tokens remain valid.",
 		},
 		{
 			method: post, path: "/claim", id: "claim", status: http.StatusCreated, timeout: 15 * time.Second, body: client.Claim{}, answer: client.Claimed{}, handle: a.claimCluster,
-			summary: "Make the first administrator with the one-time code from this node's console, while no account has a password. Needs no token.",
+			summary: "Create the first administrator with the one-time code from this node's console. Available only while no account has a password. No authentication required.",
 		},
-		{method: post, path: "/claim-code", role: odb.Admin, id: "newClaimCode", summary: "Make another one-time code for the claim at this node; the one before is void.", status: http.StatusCreated, answer: client.ClaimCode{}, handle: a.newClaimCode},
-		{method: get, path: "/access-tokens", role: odb.Admin, id: "listTokens", summary: "Bearer tokens without their secrets.", answer: client.List[client.Token]{}, handle: a.listTokens},
-		{method: post, path: "/access-tokens", role: odb.Admin, id: "createToken", summary: "Make a bearer token; the answer shows its secret this once.", status: http.StatusCreated, body: client.CreateToken{}, answer: client.NewToken{}, handle: a.createToken},
+		{method: post, path: "/claim-code", role: odb.Admin, id: "newClaimCode", summary: "Generate a new one-time claim code on this node, invalidating the previous one.", status: http.StatusCreated, answer: client.ClaimCode{}, handle: a.newClaimCode},
+		{method: get, path: "/access-tokens", role: odb.Admin, id: "listTokens", summary: "List bearer tokens, without their secrets.", answer: client.List[client.Token]{}, handle: a.listTokens},
+		{method: post, path: "/access-tokens", role: odb.Admin, id: "createToken", summary: "Create a bearer token. The secret is returned only in this response.", status: http.StatusCreated, body: client.CreateToken{}, answer: client.NewToken{}, handle: a.createToken},
 		{
 			method: post, path: "/backup", role: odb.Admin, id: "backup", timeout: backupTime, body: client.BackupRequest{}, media: "application/octet-stream", handle: a.backup,
-			summary: "The whole cluster in one file: ODB with its history, keys and settings, encrypted to the passphrase (age). The trailer X-Backup says that it is whole and what is in it, X-Backup-Error why it is not.",
+			summary: "Download a backup of the whole cluster (the ODB with its history, keys and settings), encrypted with the passphrase using age. The X-Backup trailer confirms that it is complete and describes its contents; X-Backup-Error reports a failure.",
 		},
 		{
 			method: post, path: "/backup/inspect", role: odb.Admin, id: "inspectBackup", timeout: backupTime, limit: maxBackup, takes: "application/octet-stream", answer: client.InspectedBackup{}, handle: a.inspectBackup,
-			summary: "Read the backup in the body to its last byte and tell what is in it. Nothing of it is kept.",
+			summary: "Verify the backup in the request body and describe its contents. Nothing is stored.",
 			headers: []param{{client.PassphraseHeader, "string", "the passphrase, percent-encoded", true}},
 		},
 		{method: http.MethodDelete, path: "/access-tokens/{id}", role: odb.Admin, id: "deleteToken", summary: "Revoke a bearer token.", handle: a.deleteToken},

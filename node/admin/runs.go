@@ -135,12 +135,12 @@ func (c *call) runQuery() (odb.RunQuery, error) {
 	q := odb.RunQuery{Origin: odb.RunOrigin(query.Get("origin")), Before: query.Get("before")}
 	origins := []odb.RunOrigin{"", odb.BySchedule, odb.ByBackfill, odb.ByHand, odb.ByJob}
 	if !slices.Contains(origins, q.Origin) {
-		return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter origin is %.50q; schedule, backfill, hand or job is needed", q.Origin)
+		return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter origin %.50q; expected schedule, backfill, hand or job", q.Origin)
 	}
 	for _, text := range query["state"] {
 		state := odb.RunState(text)
 		if state != odb.RunPlanned && !slices.Contains(begun(), state) {
-			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter state is %.50q; planned, claimed, started, done, failed, timed_out, unknown or skipped is needed", text)
+			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
 		}
 		if !slices.Contains(q.States, state) {
 			q.States = append(q.States, state)
@@ -177,16 +177,16 @@ func (a *API) cancelRun(c *call) (any, error) {
 	case err != nil:
 		return nil, err
 	case !r.State.Open():
-		return nil, odb.Errorf(odb.Conflict, op, r.ID, "it is over (%s)", strings.ReplaceAll(string(r.State), "_", " "))
+		return nil, odb.Errorf(odb.Conflict, op, r.ID, "the run has already finished (%s)", strings.ReplaceAll(string(r.State), "_", " "))
 	case r.Own:
-		return nil, odb.Errorf(odb.Conflict, op, r.ID, "it is one of the cluster's own, which are not cancelled")
+		return nil, odb.Errorf(odb.Conflict, op, r.ID, "runs of built-in jobs cannot be cancelled")
 	}
 	known, err := a.cfg.Scheduler.Cancel(c.Context(), r.ID, c.who.account)
 	if err != nil {
 		return nil, fmt.Errorf("%s %s: %w", op, r.ID, err)
 	}
 	if !known {
-		return nil, odb.Errorf(odb.Conflict, op, r.ID, "the node that schedules does not know it: it has just ended or was just asked for, or no node schedules; look at it and try again")
+		return nil, odb.Errorf(odb.Conflict, op, r.ID, "the scheduler leader does not know this run: it has just finished or was just requested, or there is no leader; check its state and retry")
 	}
 	a.audit(c, "run cancelled", "job", r.Name, "run", r.ID)
 	r, err = a.cfg.Store.RunByID(c.Context(), r.ID)

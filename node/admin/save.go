@@ -117,7 +117,7 @@ func (a *API) renameDefinition(c *call) (any, error) {
 	}
 	kind, name, to := c.param("kind"), odb.CleanName(c.param("name")), odb.CleanName(in.Name)
 	if k, ok := odb.KindNamed(kind); ok && k.Fixed {
-		return nil, odb.Errorf(odb.Invalid, "rename", kind+"/"+name, "a %s is called what its code calls it; rename it there and deploy", kind)
+		return nil, odb.Errorf(odb.Invalid, "rename", kind+"/"+name, "the name of a %s is set in its code; rename it there and redeploy", kind)
 	}
 	if err := odb.CheckName(to); err != nil {
 		return nil, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("rename", kind+"/"+name)
@@ -127,7 +127,7 @@ func (a *API) renameDefinition(c *call) (any, error) {
 		return nil, err
 	}
 	if other, taken := snap.Get(kind, to); taken {
-		return nil, conflict(other, "the %s %q exists already", kind, to)
+		return nil, conflict(other, "%s %q already exists", kind, to)
 	}
 	spec, err := odb.Decode(kind, def.Spec)
 	if err != nil {
@@ -149,7 +149,7 @@ func (a *API) basis(c *call, kind, name string, cond condition) (*odb.Snapshot, 
 		return nil, odb.Definition{}, odb.UnknownKind(kind)
 	}
 	if cond.create {
-		return nil, odb.Definition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-None-Match does not apply here; If-Match is needed")
+		return nil, odb.Definition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-None-Match does not apply here; use If-Match")
 	}
 	snap, err := a.reader.newest(c.Context())
 	if err != nil {
@@ -192,7 +192,7 @@ func (a *API) written(c *call, reason string, change odb.Change) (any, error) {
 	}
 	i := slices.IndexFunc(rev.Changes, func(e odb.LogEntry) bool { return e.Kind == change.Kind && e.Name == name })
 	if i < 0 {
-		return nil, errors.New("the committed revision " + strconv.FormatInt(rev.Revision, 10) + " does not hold its own change")
+		return nil, errors.New("the committed revision " + strconv.FormatInt(rev.Revision, 10) + " does not contain its own change")
 	}
 	e := rev.Changes[i]
 	def := odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Version: e.Version, Revision: rev.Revision, Spec: e.After, Updated: rev.At}

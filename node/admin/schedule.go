@@ -12,20 +12,20 @@ import (
 
 func (a *API) scheduleRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
-	n := param{"n", "integer", "how many: 1 to 1000; 10 when absent", false}
+	n := param{"n", "integer", "number of runs, 1 to 1000; default 10", false}
 	return []route{
-		{method: get, path: "/schedule", role: odb.Viewer, id: "schedule", summary: "How the scheduler stands: which node schedules, what waits and runs, and how late calls begin.", answer: client.Schedule{}, handle: a.schedule},
-		{method: post, path: "/schedule/pause", role: odb.Operator, id: "pauseSchedule", summary: "Keep all jobs from being called by their schedule. Calls by hand go on.", body: client.PauseJobs{}, answer: client.Schedule{}, handle: a.pauseSchedule},
-		{method: post, path: "/schedule/resume", role: odb.Operator, id: "resumeSchedule", summary: "End the pause of all jobs. A job that is paused by itself stays so.", answer: client.Schedule{}, handle: a.resumeSchedule},
+		{method: get, path: "/schedule", role: odb.Viewer, id: "schedule", summary: "Get the scheduler's status: its leader, queued and running jobs, and start delay.", answer: client.Schedule{}, handle: a.schedule},
+		{method: post, path: "/schedule/pause", role: odb.Operator, id: "pauseSchedule", summary: "Pause scheduled runs of all jobs. Manual runs are still allowed.", body: client.PauseJobs{}, answer: client.Schedule{}, handle: a.pauseSchedule},
+		{method: post, path: "/schedule/resume", role: odb.Operator, id: "resumeSchedule", summary: "Lift the pause on all jobs. Individually paused jobs remain paused.", answer: client.Schedule{}, handle: a.resumeSchedule},
 		{
-			method: get, path: "/schedule/next", role: odb.Viewer, id: "nextCalls", summary: "The next calls of all jobs, or of one, in the order of time.", answer: client.List[client.Planned]{}, handle: a.nextCalls,
-			query: []param{n, {"from", "string", "only after this time (RFC 3339); now when absent", false}, {"job", "string", "only of this job", false}},
+			method: get, path: "/schedule/next", role: odb.Viewer, id: "nextCalls", summary: "List upcoming runs of all jobs, or of one, in chronological order.", answer: client.List[client.Planned]{}, handle: a.nextCalls,
+			query: []param{n, {"from", "string", "list runs after this time (RFC 3339); defaults to now", false}, {"job", "string", "filter by job", false}},
 		},
 		{
-			method: get, path: "/schedule/load", role: odb.Viewer, id: "scheduleLoad", summary: "How many calls are planned in each hour of the next days; hours without any are left out.", answer: client.List[client.HourLoad]{}, handle: a.scheduleLoad,
-			query: []param{{"days", "integer", "1 to 30; 30 when absent", false}},
+			method: get, path: "/schedule/load", role: odb.Viewer, id: "scheduleLoad", summary: "Get the number of scheduled runs per hour for the coming days. Hours without runs are omitted.", answer: client.List[client.HourLoad]{}, handle: a.scheduleLoad,
+			query: []param{{"days", "integer", "1 to 30; default 30", false}},
 		},
-		{method: post, path: "/schedule/preview", role: odb.Developer, id: "previewJob", quiet: true, summary: "When a job would be called that is not saved, or what is wrong with it. Changes nothing.", body: client.PreviewJob{}, answer: client.JobPreview{}, handle: a.previewJob},
+		{method: post, path: "/schedule/preview", role: odb.Developer, id: "previewJob", quiet: true, summary: "Preview the runs of an unsaved job, or list its validation errors. Changes nothing.", body: client.PreviewJob{}, answer: client.JobPreview{}, handle: a.previewJob},
 	}
 }
 
@@ -34,24 +34,24 @@ func (a *API) jobRoutes() []route {
 	one := "/jobs/{name}"
 	return []route{
 		{
-			method: get, path: "/jobs", role: odb.Viewer, id: "listJobs", summary: "How the jobs stand, page by page, by name. What they do is in their definitions.", answer: client.List[client.Job]{}, handle: a.listJobs,
+			method: get, path: "/jobs", role: odb.Viewer, id: "listJobs", summary: "List the status of jobs in name order. Paginated. See the job definitions for their settings.", answer: client.List[client.Job]{}, handle: a.listJobs,
 			query: []param{
-				{"q", "string", "part of the name, the service or the description, in any case", false},
+				{"q", "string", "case-insensitive substring of the name, service or description", false},
 				{"state", "string", "waiting, running, paused, disabled or over", false},
-				{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
-				{"after", "string", "next of the page before", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+				{"after", "string", "next from the previous page", false},
 			},
 		},
-		{method: get, path: one, role: odb.Viewer, id: "showJob", summary: "How a job stands.", answer: client.Job{}, handle: a.showJob},
-		{method: get, path: one + "/next", role: odb.Viewer, id: "nextOfJob", summary: "The next calls of a job.", query: []param{{"n", "integer", "how many: 1 to 1000; 10 when absent", false}}, answer: client.List[client.Planned]{}, handle: a.nextOfJob},
+		{method: get, path: one, role: odb.Viewer, id: "showJob", summary: "Get a job's status.", answer: client.Job{}, handle: a.showJob},
+		{method: get, path: one + "/next", role: odb.Viewer, id: "nextOfJob", summary: "List a job's upcoming runs.", query: []param{{"n", "integer", "number of runs, 1 to 1000; default 10", false}}, answer: client.List[client.Planned]{}, handle: a.nextOfJob},
 		{
-			method: get, path: one + "/why", role: odb.Viewer, id: "whyNot", summary: "Why a job was or was not called at a time, in a sentence, with what it rests on.", answer: client.WhyNot{}, handle: a.whyNot,
-			query: []param{{"at", "string", "a time in the job's time zone, such as 2027-03-28 02:30, yesterday 02:30 or 02:30; or one of RFC 3339; the last time it should have been called when absent", false}},
+			method: get, path: one + "/why", role: odb.Viewer, id: "whyNot", summary: "Explain why a job did or did not run at a given time, with supporting facts.", answer: client.WhyNot{}, handle: a.whyNot,
+			query: []param{{"at", "string", "a time in the job's time zone, such as 2027-03-28 02:30, yesterday 02:30 or 02:30, or an RFC 3339 time; defaults to the last scheduled time", false}},
 		},
-		{method: post, path: one + "/run", role: odb.Operator, id: "runJob", status: http.StatusAccepted, summary: "Call a job now, a disabled or paused one, too. GET /runs/{id} tells what becomes of it.", body: client.RunJob{}, answer: client.Run{}, handle: a.runJob},
-		{method: post, path: one + "/pause", role: odb.Operator, id: "pauseJob", summary: "Keep a job from being called by its schedule. Calls by hand go on.", body: client.PauseJobs{}, answer: client.Job{}, handle: a.pauseJob},
-		{method: post, path: one + "/resume", role: odb.Operator, id: "resumeJob", summary: "End the pause of a job.", answer: client.Job{}, handle: a.resumeJob},
-		{method: post, path: one + "/backfill", role: odb.Operator, id: "backfill", summary: "Call a job for the times of its rule that have passed; each time once, however often this is asked.", body: client.Backfill{}, answer: client.Backfilled{}, handle: a.backfill},
+		{method: post, path: one + "/run", role: odb.Operator, id: "runJob", status: http.StatusAccepted, summary: "Run a job now, even if it is disabled or paused. Poll GET /runs/{id} for the result.", body: client.RunJob{}, answer: client.Run{}, handle: a.runJob},
+		{method: post, path: one + "/pause", role: odb.Operator, id: "pauseJob", summary: "Pause a job's scheduled runs. Manual runs are still allowed.", body: client.PauseJobs{}, answer: client.Job{}, handle: a.pauseJob},
+		{method: post, path: one + "/resume", role: odb.Operator, id: "resumeJob", summary: "Resume a paused job.", answer: client.Job{}, handle: a.resumeJob},
+		{method: post, path: one + "/backfill", role: odb.Operator, id: "backfill", summary: "Run a job for past scheduled times. Each time is backfilled once, even if the request is repeated.", body: client.Backfill{}, answer: client.Backfilled{}, handle: a.backfill},
 	}
 }
 
@@ -59,20 +59,20 @@ func (a *API) runRoutes() []route {
 	get := http.MethodGet
 	return []route{
 		{
-			method: get, path: "/runs", role: odb.Viewer, id: "listRuns", summary: "Calls of jobs and what became of them, newest first.", answer: client.List[client.Run]{}, handle: a.listRuns,
+			method: get, path: "/runs", role: odb.Viewer, id: "listRuns", summary: "List job runs and their outcomes, newest first.", answer: client.List[client.Run]{}, handle: a.listRuns,
 			query: []param{
-				{"job", "string", "only of this job", false},
-				{"state", "array", "only in this state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated", false},
-				{"origin", "string", "only by schedule, backfill, hand or job", false},
-				{"from", "string", "not planned before this time (RFC 3339)", false},
-				{"to", "string", "planned before this time (RFC 3339)", false},
-				{"own", "boolean", "only of the product's own jobs, or only of the others; both when absent", false},
-				{"before", "string", "next of the page before", false},
-				{"limit", "integer", "at most so many; 100 when absent, at most 1000", false},
+				{"job", "string", "filter by job", false},
+				{"state", "array", "filter by state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated", false},
+				{"origin", "string", "filter by origin: schedule, backfill, hand or job", false},
+				{"from", "string", "only runs scheduled at or after this time (RFC 3339)", false},
+				{"to", "string", "only runs scheduled before this time (RFC 3339)", false},
+				{"own", "boolean", "true for built-in jobs only, false to exclude them; defaults to all jobs", false},
+				{"before", "string", "next from the previous page", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 			},
 		},
-		{method: get, path: "/runs/{id}", role: odb.Viewer, id: "showRun", summary: "One call of a job, with the end of the service's answer.", answer: client.Run{}, handle: a.showRun},
-		{method: http.MethodPost, path: "/runs/{id}/cancel", role: odb.Operator, id: "cancelRun", summary: "End a call that waits or runs. It is not made again.", answer: client.Run{}, handle: a.cancelRun},
+		{method: get, path: "/runs/{id}", role: odb.Viewer, id: "showRun", summary: "Get a job run, including the end of the service's response.", answer: client.Run{}, handle: a.showRun},
+		{method: http.MethodPost, path: "/runs/{id}/cancel", role: odb.Operator, id: "cancelRun", summary: "Cancel a pending or running job run. It is not retried.", answer: client.Run{}, handle: a.cancelRun},
 	}
 }
 
@@ -115,7 +115,7 @@ func (a *API) scheduleLoad(c *call) (any, error) {
 		return nil, err
 	}
 	if days > 30 {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "days is %d; 1 to 30 are allowed", days)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "days %d is out of range; use 1 to 30", days)
 	}
 	all, states, err := a.jobs(c)
 	if err != nil {

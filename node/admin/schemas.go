@@ -38,7 +38,7 @@ func newSchemas(routes []route) (*schemas, error) {
 			return nil, fmt.Errorf("describe %s: %w", t, err)
 		}
 		if _, twice := s.components[name]; twice {
-			return nil, fmt.Errorf("describe %s: the name %s is taken", t, name)
+			return nil, fmt.Errorf("describe %s: the name %s is already in use", t, name)
 		}
 		s.components[name] = schema
 	}
@@ -49,7 +49,7 @@ func newSchemas(routes []route) (*schemas, error) {
 		s.components["spec."+k.Name] = schema
 		specs = append(specs, object{"$ref": refTo("spec." + k.Name)})
 	}
-	s.components["Spec"] = object{"description": "the spec of the kind in question", "anyOf": specs}
+	s.components["Spec"] = object{"description": "a spec that matches the definition's kind", "anyOf": specs}
 	return s, nil
 }
 

@@ -180,14 +180,14 @@ func (a *API) showSource(c *call) (any, error) {
 // checkVersion refuses a hash that is not a version of the service.
 func (a *API) checkVersion(c *call, name string, spec *odb.ServiceSpec, hash string) error {
 	if spec.Package == "" {
-		return refuse(http.StatusBadRequest, client.CodeNotApplicable, "the service %s is compiled into the node; it has no other versions", name)
+		return refuse(http.StatusBadRequest, client.CodeNotApplicable, "service %s is compiled into the node and has no other versions", name)
 	}
 	pkgs, err := a.cfg.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(pkgs, func(p odb.Package) bool { return p.Hash == hash && slices.Contains(p.Services, name) }) {
-		return refuse(http.StatusNotFound, client.CodeNotFound, "the service %s has no version %.64q; GET %s/services/%s/versions lists them", name, hash, client.Prefix, name)
+		return refuse(http.StatusNotFound, client.CodeNotFound, "service %s has no version %.64q; GET %s/services/%s/versions lists the versions", name, hash, client.Prefix, name)
 	}
 	return nil
 }

@@ -129,7 +129,7 @@ func (a *API) bySession(c *call, value string) (principal, error) {
 		token := c.Header.Get("X-CSRF-Token")
 		if subtle.ConstantTimeCompare([]byte(token), []byte(x.csrf)) != 1 || !sameOrigin(c.Request) {
 			a.counters.refused("csrf")
-			return principal{}, refuse(http.StatusForbidden, client.CodeForbidden, "the header X-CSRF-Token does not belong to the session; GET %s/me tells it", client.Prefix)
+			return principal{}, refuse(http.StatusForbidden, client.CodeForbidden, "the X-CSRF-Token header does not match the session; GET %s/me returns the token", client.Prefix)
 		}
 	}
 	if x.token != "" {
@@ -192,7 +192,7 @@ func (a *API) signIn(c *call) (any, error) {
 		return nil, err
 	}
 	if !sameOrigin(c.Request) {
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "another site may not sign in here")
+		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
 	if in.Bearer != "" {
 		return a.signInBearer(c, in)
@@ -217,7 +217,7 @@ func (a *API) signIn(c *call) (any, error) {
 // stands for.
 func (a *API) signInBearer(c *call, in client.SignIn) (any, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "give a bearer token, or account and password, not both")
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
 	hash := HashToken(strings.TrimSpace(in.Bearer))
 	who, err := a.byToken(c, hash)
@@ -225,7 +225,7 @@ func (a *API) signInBearer(c *call, in client.SignIn) (any, error) {
 		return nil, err
 	}
 	if who.local { // it is new at each start of the node, and is nobody's account
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "the node's own token is for programs on its box; sign in with an account's")
+		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
 	}
 	c.notes.tried = who.account
 	c.about("account", who.account)
@@ -289,7 +289,7 @@ func (a *API) verify(c *call, name, password string) (odb.Account, error) {
 			a.recordLock(c, name)
 		}
 		a.counters.refused("password")
-		return odb.Account{}, refuse(http.StatusUnauthorized, client.CodeUnauthorized, "account or password is wrong")
+		return odb.Account{}, refuse(http.StatusUnauthorized, client.CodeUnauthorized, "incorrect account name or password")
 	}
 	if failures {
 		if err := a.locks.forget(c.Context(), name); err != nil && odb.KindOf(err) != odb.Unavailable {
@@ -331,7 +331,7 @@ func (a *API) signOut(c *call) (any, error) {
 		}
 	}
 	if c.who.session == nil {
-		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "there is nothing to sign out of on the node's own box")
+		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "the node's local token has no session to sign out of")
 	}
 	if cookie, err := sessionCookie(c.Request); err == nil {
 		a.sessions.end(cookie.Value)

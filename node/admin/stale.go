@@ -65,12 +65,12 @@ func (a *API) account(c *call, name string) (odb.Account, error) {
 // Where the ODB is, and what its driver says, is for the log.
 func unavailable(err error) *client.Problem {
 	if full, ok := errors.AsType[*odb.Unwritable](err); ok {
-		return refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the ODB takes no changes: %s; nothing was changed", full.Why)
+		return refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the ODB is not accepting changes: %s; nothing was changed", full.Why)
 	}
-	const goesOn = "; the node goes on with its last good configuration"
-	detail := "the ODB cannot be reached now" + goesOn + ". Look at the state before you repeat a change"
+	const goesOn = "; the node continues to serve its last known good configuration"
+	detail := "the ODB is unreachable" + goesOn + ". Check the current state before retrying a change"
 	if away, ok := errors.AsType[*odb.Away](err); ok {
-		detail = "this needs the ODB, which is " + awayBecause(away) + "; nothing was changed" + goesOn
+		detail = "this request requires the ODB, which has been " + awayBecause(away) + "; nothing was changed" + goesOn
 	}
 	p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%s", detail)
 	p.RetryAfter = 5 * time.Second
@@ -87,11 +87,11 @@ func awayBecause(away *odb.Away) string {
 	b, behind := errors.AsType[*odb.Behind](away.Err)
 	switch {
 	case behind && b.Missing != "":
-		return "away" + since + " because its file is not there"
+		return "unavailable" + since + " because its file is missing"
 	case behind:
 		return "at revision " + strconv.FormatInt(b.At, 10) + since + ", behind revision " + strconv.FormatInt(b.Known, 10) + " of this node"
 	}
-	return "away" + since
+	return "unavailable" + since
 }
 
 // acceptODB takes an ODB that is behind the node as it is.

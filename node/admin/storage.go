@@ -10,9 +10,9 @@ import (
 
 func (a *API) storageRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/odb/storage", role: odb.Admin, id: "showStorage", timeout: 5 * time.Minute, answer: odb.Storage{}, handle: a.showStorage, summary: "What the ODB keeps of the past, about what it takes, and what of it nothing needs and the retention lets go."},
-		{method: http.MethodPut, path: "/odb/storage", role: odb.Admin, id: "setRetention", body: client.RetentionChange{}, answer: odb.Retention{}, handle: a.setRetention, summary: "How much of the past the ODB keeps. Nodes remove the rest by themselves, every hour."},
-		{method: http.MethodPost, path: "/odb/storage/free", role: odb.Admin, id: "freeStorage", timeout: time.Hour, answer: odb.Storage{}, handle: a.freeStorage, summary: "Remove now what the retention lets go. The answer has as spare what was removed. Packages that a definition, a revision that stays or a node needs stay."},
+		{method: http.MethodGet, path: "/odb/storage", role: odb.Admin, id: "showStorage", timeout: 5 * time.Minute, answer: odb.Storage{}, handle: a.showStorage, summary: "Get the ODB's retained history, its approximate size, and the unused data that the retention policy allows to be removed."},
+		{method: http.MethodPut, path: "/odb/storage", role: odb.Admin, id: "setRetention", body: client.RetentionChange{}, answer: odb.Retention{}, handle: a.setRetention, summary: "Set the ODB's retention policy. Nodes remove expired data automatically every hour."},
+		{method: http.MethodPost, path: "/odb/storage/free", role: odb.Admin, id: "freeStorage", timeout: time.Hour, answer: odb.Storage{}, handle: a.freeStorage, summary: "Remove expired data now. In the response, spare reports what was removed. Packages needed by a definition, a retained revision or a node are kept."},
 	}
 }
 

@@ -20,18 +20,18 @@ type Diagnosis interface {
 
 func (a *API) supportRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/support/parts", role: odb.Admin, id: "listSupportParts", summary: "What the support bundle has in it.", answer: client.List[client.SupportPart]{}, handle: a.supportParts},
+		{method: http.MethodGet, path: "/support/parts", role: odb.Admin, id: "listSupportParts", summary: "List the parts of the support bundle.", answer: client.List[client.SupportPart]{}, handle: a.supportParts},
 		{
 			method: http.MethodGet, path: "/support", role: odb.Admin, id: "support", audited: true, timeout: 2 * time.Minute, media: "application/zip", handle: a.support,
-			summary: "The support bundle: what helps somebody else to understand a problem, of all nodes that answer, without secrets and without the content of messages.",
-			query:   []param{{"without", "array", "leave out this part; may be repeated", false}},
+			summary: "Download a support bundle with diagnostics from all responding nodes. It contains no secrets or message content.",
+			query:   []param{{"without", "array", "exclude this part; may be repeated", false}},
 		},
 		{
 			method: http.MethodGet, path: "/nodes/{name}/profile", role: odb.Admin, id: "profile", audited: true, timeout: 2 * time.Minute, media: "application/octet-stream", handle: a.profile,
-			summary: "A profile of the process of a node, for go tool pprof.",
+			summary: "Download a profile of a node's process for go tool pprof.",
 			query: []param{
-				{"kind", "string", "cpu, heap, allocs or goroutine; cpu when absent", false},
-				{"seconds", "integer", "how long the processor is watched; 10 when absent, at most 60", false},
+				{"kind", "string", "cpu (default), heap, allocs or goroutine", false},
+				{"seconds", "integer", "CPU profile duration; default 10, at most 60", false},
 			},
 		},
 	}
@@ -51,7 +51,7 @@ func (a *API) support(c *call) (any, error) {
 	for _, name := range c.URL.Query()["without"] {
 		i := slices.IndexFunc(parts, func(p bundled) bool { return p.Name == name })
 		if i < 0 {
-			return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the support bundle has no part %.50q, or it is named twice; GET %s/support/parts lists them", name, client.Prefix)
+			return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "unknown or duplicate support bundle part %.50q; GET %s/support/parts lists the parts", name, client.Prefix)
 		}
 		parts = slices.Delete(parts, i, i+1)
 	}
@@ -65,7 +65,7 @@ func (a *API) profile(c *call) (any, error) {
 		return nil, err
 	}
 	if seconds > 60 {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "seconds is %d; at most 60 is allowed", seconds)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "seconds %d exceeds the maximum of 60", seconds)
 	}
 	if seconds == 0 {
 		seconds = 10
@@ -75,7 +75,7 @@ func (a *API) profile(c *call) (any, error) {
 		kind = "cpu"
 	}
 	if !slices.Contains([]string{"cpu", "heap", "allocs", "goroutine"}, kind) {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter kind is %.50q; cpu, heap, allocs or goroutine is needed", kind)
+		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter kind %.50q; expected cpu, heap, allocs or goroutine", kind)
 	}
 	text, err := a.cfg.Diagnosis.Profile(c.Context(), c.param("name"), kind, time.Duration(seconds)*time.Second)
 	return raw{"application/octet-stream", text}, err

@@ -10,10 +10,10 @@ import (
 
 func (a *API) upgradeRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/upgrade", role: odb.Viewer, id: "getUpgrade", summary: "How far the last change of this node's program has come. The question waits while the node switches.", answer: client.Upgrade{}, handle: a.getUpgrade},
+		{method: http.MethodGet, path: "/upgrade", role: odb.Viewer, id: "getUpgrade", summary: "Get the progress of this node's latest binary upgrade. The request blocks during the switchover.", answer: client.Upgrade{}, handle: a.getUpgrade},
 		{
 			method: http.MethodPost, path: "/upgrade", role: odb.Admin, id: "beginUpgrade", status: http.StatusAccepted, timeout: time.Minute, body: client.BeginUpgrade{}, answer: client.Upgrade{}, handle: a.beginUpgrade,
-			summary: "Have another program of this node's own box take the node over: it gets the listening ports, and gives them back when it does not become ready. Only the token of that box may. Answers when the program was looked at; GET /upgrade tells how far it is.",
+			summary: "Upgrade the node to another binary on its host. The new process takes over the listening ports and returns them if it does not become ready. Requires the node's local token. Returns once the binary has been checked; poll GET /upgrade for progress.",
 		},
 	}
 }
@@ -26,7 +26,7 @@ func (a *API) beginUpgrade(c *call) (any, error) {
 		return nil, err
 	}
 	if !c.who.local {
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "the program of a node is changed on its own box, by whoever runs the node there: signalbox upgrade FILE")
+		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
 	}
 	u, err := a.cfg.Upgrades.Begin(c.Context(), in)
 	if err != nil {

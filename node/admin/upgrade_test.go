@@ -26,7 +26,7 @@ func TestUpgradeIsForTheBox(t *testing.T) {
 	r := newRig(t)
 	const in = `{"file":"/usr/bin/signalbox"}`
 	got := r.call(t, http.MethodPost, "/api/v1/upgrade", in)
-	if got.status != http.StatusForbidden || !strings.Contains(got.problem(t).Detail, "on its own box") {
+	if got.status != http.StatusForbidden || !strings.Contains(got.problem(t).Detail, "only from its own host") {
 		t.Errorf("an administrator gets %d", got.status)
 	}
 	got = r.call(t, http.MethodPost, "/api/v1/upgrade", in, "Authorization", "Bearer "+r.local)

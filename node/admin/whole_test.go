@@ -30,15 +30,15 @@ func TestPlanRefusesWhatIsNoText(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	got := r.call(t, http.MethodPost, "/api/v1/plan", "{\"documents\":[{\"name\":\"a\",\"text\":\"kind: caf\xe9\"}]}")
-	if got.status != http.StatusBadRequest || !strings.Contains(string(got.body), "not in UTF-8") {
+	if got.status != http.StatusBadRequest || !strings.Contains(string(got.body), "not valid UTF-8") {
 		t.Errorf("a body in windows-1252 gave %d %s", got.status, got.body)
 	}
 	dev := r.as(t, odb.Developer)
 	_, err := dev.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a", Text: "# nothing\n"}}})
-	if p := problemOf(t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Message != "there is no definition in it" {
+	if p := problemOf(t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Message != "the documents contain no definitions" {
 		t.Errorf("an empty file gave %+v", p)
 	}
-	if _, err := dev.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a", Text: "kind: caf\xe9"}}}); err == nil || !strings.Contains(err.Error(), "not in UTF-8") {
+	if _, err := dev.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a", Text: "kind: caf\xe9"}}}); err == nil || !strings.Contains(err.Error(), "not valid UTF-8") {
 		t.Errorf("the client sent a text in windows-1252: %v", err)
 	}
 }

@@ -47,7 +47,7 @@ const maxStrangers = 100
 // New checks cfg and reads the list of pages.
 func New(cfg Config) (*Console, error) {
 	if cfg.API == nil || cfg.Pages == nil || cfg.Fingerprint == nil || len(cfg.ID) < 16 {
-		return nil, errors.New("console config: API, Pages, ID and Fingerprint are needed")
+		return nil, errors.New("console config: API, Pages, ID and Fingerprint are required")
 	}
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -88,7 +88,7 @@ func (c *Console) serveAPI(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	if !page.Own(r, "https://"+r.Host) {
-		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: client.CodeForbidden, Detail: "another site may not call the node"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: client.CodeForbidden, Detail: "cross-site requests to the node are not allowed"})
 		return
 	}
 	r = admin.FromOwnPage(r)
@@ -104,14 +104,14 @@ func (c *Console) serveAPI(w http.ResponseWriter, r *http.Request) {
 // and joining is not for browsers.
 func (c *Console) pass(w http.ResponseWriter, r *http.Request, path string) {
 	if page.Hidden(path) {
-		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: api.CodeNotHere, Detail: "this route is not passed on: sign in, sign out and claim by /api/clusters/" + c.id + "/…"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: api.CodeNotHere, Detail: "this route is not proxied: to sign in, sign out or claim, use /api/clusters/" + c.id + "/…"})
 		return
 	}
 	r2 := r.WithContext(r.Context())
 	r2.URL = &url.URL{RawPath: client.Prefix + path, RawQuery: r.URL.RawQuery}
 	var err error
 	if r2.URL.Path, err = url.PathUnescape(r2.URL.RawPath); err != nil {
-		problem.Write(w, r, problem.Doc{Status: http.StatusBadRequest, Code: client.CodeBadRequest, Detail: "the path is not one of the admin API"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusBadRequest, Code: client.CodeBadRequest, Detail: "not an admin API path"})
 		return
 	}
 	c.cfg.API.ServeHTTP(w, r2)

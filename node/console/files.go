@@ -50,7 +50,7 @@ func openFiles(pages fs.FS) (*files, error) {
 		return nil, fmt.Errorf("read the pages: %w", err)
 	}
 	if f.byPath["/"] = f.byPath["/index.html"]; f.byPath["/"] == nil {
-		return nil, errors.New("read the pages: there is no index.html")
+		return nil, errors.New("read the pages: index.html is missing")
 	}
 	return f, nil
 }

@@ -28,7 +28,7 @@ func (c *Console) routes() *http.ServeMux {
 	mux.HandleFunc("POST "+one+"/sign-out", c.signOut)
 	mux.HandleFunc("POST "+one+"/claim", c.claim)
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) {
-		problem.Write(w, r, problem.Doc{Status: http.StatusNotFound, Code: client.CodeNotFound, Detail: "a node has nothing at this path, or does not take this method"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusNotFound, Code: client.CodeNotFound, Detail: "path not found, or method not allowed"})
 	})
 	return mux
 }
@@ -45,16 +45,16 @@ func read(w http.ResponseWriter, r *http.Request, into any) bool {
 		return false
 	}
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "a body is application/json")
+		return refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "the request body must be application/json")
 	}
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the body is too large")
+		return refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body is too large")
 	}
 	if err != nil || d.More() {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the body is not as it should be")
+		return refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid request body")
 	}
 	return true
 }
@@ -110,7 +110,7 @@ func (c *Console) signOut(w http.ResponseWriter, r *http.Request) {
 	}
 	me, in2 := c.signedIn(r)
 	if !in2 {
-		answer(w, api.SignedOut{Why: "there was no session"})
+		answer(w, api.SignedOut{Why: "no active session"})
 		return
 	}
 	t := target{method: http.MethodDelete, path: "/session"}
@@ -125,7 +125,7 @@ func (c *Console) signOut(w http.ResponseWriter, r *http.Request) {
 	got.giveCookies(w)
 	out := api.SignedOut{Revoked: true}
 	if me.Token != "" && !in.Revoke {
-		out = api.SignedOut{Why: "the token was made elsewhere and may be in use there; only the session has ended"}
+		out = api.SignedOut{Why: "the token was created elsewhere and may still be in use, so only the session was ended"}
 	}
 	answer(w, out)
 }

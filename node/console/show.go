@@ -147,7 +147,7 @@ func (c *Console) strange(w http.ResponseWriter, r *http.Request, cursor string)
 		case c.waiting <- struct{}{}:
 			defer func() { <-c.waiting }()
 		default:
-			problem.Write(w, r, problem.Doc{Status: http.StatusServiceUnavailable, Code: client.CodeUnavailable, Detail: "too many browsers wait for somebody to sign in", RetryAfter: 5 * time.Second})
+			problem.Write(w, r, problem.Doc{Status: http.StatusServiceUnavailable, Code: client.CodeUnavailable, Detail: "too many browsers are waiting for a sign-in", RetryAfter: 5 * time.Second})
 			return
 		}
 		select {

@@ -20,15 +20,15 @@ type AuditQuery struct {
 // AuditPage is a part of the audit log, oldest first.
 type AuditPage struct {
 	Entries []odb.AuditEntry `json:"entries"`
-	Head    odb.AuditHead    `json:"head" jsonschema:"the end of the log, read after the entries"`
-	Start   *odb.LogStart    `json:"start,omitempty" jsonschema:"where the log begins, when entries were removed: the chain goes on from its hash"`
+	Head    odb.AuditHead    `json:"head" jsonschema:"head of the log, read after the entries"`
+	Start   *odb.LogStart    `json:"start,omitempty" jsonschema:"start of the log if older entries were removed; the chain continues from its hash"`
 }
 
 // RevisionPage is a part of the change log, oldest first.
 type RevisionPage struct {
 	Revisions []ChainedRevision `json:"revisions"`
-	Newest    int64             `json:"newest" jsonschema:"the newest revision, read after the others"`
-	Start     *odb.LogStart     `json:"start,omitempty" jsonschema:"where the log begins, when revisions were removed: the chain goes on from its hash"`
+	Newest    int64             `json:"newest" jsonschema:"the latest revision, read after the others"`
+	Start     *odb.LogStart     `json:"start,omitempty" jsonschema:"start of the log if older revisions were removed; the chain continues from its hash"`
 }
 
 // ChainedRevision is a revision with all that its hash is made of.
@@ -37,7 +37,7 @@ type ChainedRevision struct {
 	At       time.Time       `json:"at"`
 	Actor    odb.Actor       `json:"actor"`
 	Reason   string          `json:"reason,omitempty"`
-	Hash     string          `json:"hash,omitempty" jsonschema:"absent when it was made before the ODB kept hashes"`
+	Hash     string          `json:"hash,omitempty" jsonschema:"absent for revisions created before the ODB stored hashes"`
 	Changes  []ChainedChange `json:"changes"`
 }
 

@@ -15,7 +15,7 @@ import (
 
 // BackupRequest asks for a backup of the whole cluster.
 type BackupRequest struct {
-	Passphrase string `json:"passphrase" jsonschema:"what the backup is encrypted to: at least 12 characters that do not repeat themselves. It is kept nowhere"`
+	Passphrase string `json:"passphrase" jsonschema:"passphrase that encrypts the backup: at least 12 characters, not repetitive; it is never stored"`
 }
 
 // Backup says what a backup holds.
@@ -36,15 +36,15 @@ type BackupPart struct {
 // InspectedBackup says what is in a backup, read to its last byte.
 type InspectedBackup struct {
 	Backup
-	By      string `json:"by,omitempty" jsonschema:"account that made it; absent: it was made while the node was stopped"`
+	By      string `json:"by,omitempty" jsonschema:"account that created the backup; absent if it was created while the node was stopped"`
 	Node    string `json:"node"`
-	Version string `json:"version" jsonschema:"of the program that made it"`
+	Version string `json:"version" jsonschema:"Signalbox version that created the backup"`
 	ODBKind string `json:"odb_kind"`
 	Schema  int    `json:"schema"`
-	CA      string `json:"ca" jsonschema:"SHA-256 of the certificate of the cluster's authority"`
-	Bytes   int64  `json:"bytes" jsonschema:"size of the file"`
+	CA      string `json:"ca" jsonschema:"SHA-256 of the cluster's CA certificate"`
+	Bytes   int64  `json:"bytes" jsonschema:"file size"`
 
-	Missing []MissingPackage `json:"missing,omitempty" jsonschema:"code that its services need and that is not in it: restored, they do not run; absent: all is there"`
+	Missing []MissingPackage `json:"missing,omitempty" jsonschema:"service code missing from the backup; these services will not run after a restore; absent if complete"`
 }
 
 // MissingPackage is code that definitions of services name and that is not there.
@@ -69,9 +69,9 @@ const PassphraseHeader = "X-Passphrase"
 // LastBackup tells of the newest backup.
 type LastBackup struct {
 	At       time.Time `json:"at"`
-	By       string    `json:"by" jsonschema:"account that made it; empty: it was made while the node was stopped"`
+	By       string    `json:"by" jsonschema:"account that created the backup; empty if it was created while the node was stopped"`
 	Revision int64     `json:"revision"`
-	Bytes    int64     `json:"bytes,omitempty" jsonschema:"of the file; absent: not known, as after a restore"`
+	Bytes    int64     `json:"bytes,omitempty" jsonschema:"file size; absent if unknown, such as after a restore"`
 }
 
 // The trailers of a backup's answer: one of them comes after the last byte.
@@ -95,7 +95,7 @@ func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (Ba
 	if resp.StatusCode != http.StatusOK {
 		raw, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 		if err != nil {
-			return Backup{}, fmt.Errorf("read refusal of the backup: %w", err)
+			return Backup{}, fmt.Errorf("read backup error response: %w", err)
 		}
 		return Backup{}, readProblem(resp, raw)
 	}
@@ -111,11 +111,11 @@ func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (Ba
 // readBackup reads what comes after the last byte.
 func readBackup(trailer http.Header) (Backup, error) {
 	if why := trailer.Get(BackupFailed); why != "" {
-		return Backup{}, fmt.Errorf("the node could not finish the backup: %s", why)
+		return Backup{}, fmt.Errorf("the node could not complete the backup: %s", why)
 	}
 	var b Backup
 	if text := trailer.Get(BackupDone); text == "" || json.Unmarshal([]byte(text), &b) != nil {
-		return Backup{}, errors.New("read backup: it ended before its end")
+		return Backup{}, errors.New("read backup: the download is truncated")
 	}
 	return b, nil
 }

@@ -8,62 +8,62 @@ import (
 
 // Balancer is how requests are spread over the nodes.
 type Balancer struct {
-	Nodes    []Backend        `json:"nodes" jsonschema:"each node as it is for all together"`
-	Views    []Backend        `json:"views" jsonschema:"each node as each one that answers sees it, itself too"`
-	Queued   int64            `json:"queued" jsonschema:"requests that wait for their turn, on all nodes"`
-	Refused  map[string]int64 `json:"refused" jsonschema:"requests that no node answered, by the code of the refusal, since each node started"`
+	Nodes    []Backend        `json:"nodes" jsonschema:"cluster-wide view of each node"`
+	Views    []Backend        `json:"views" jsonschema:"each responding node's view of every node, including itself"`
+	Queued   int64            `json:"queued" jsonschema:"queued requests on all nodes"`
+	Refused  map[string]int64 `json:"refused" jsonschema:"requests that no node served since each node started, by rejection code"`
 	Coverage Coverage         `json:"coverage"`
 }
 
 // Backend is a node as one that gets requests.
 type Backend struct {
 	Name       string    `json:"name"`
-	By         string    `json:"by,omitempty" jsonschema:"name of the node that sees it so"`
+	By         string    `json:"by,omitempty" jsonschema:"name of the node that reports this view"`
 	State      string    `json:"state" jsonschema:"up, down, draining or maintenance"`
 	Since      time.Time `json:"since"`
-	Why        string    `json:"why,omitempty" jsonschema:"it gets no requests, or fewer than its share"`
+	Why        string    `json:"why,omitempty" jsonschema:"why the node receives no requests, or less than its share"`
 	Weight     int       `json:"weight"`
-	InFlight   int64     `json:"in_flight" jsonschema:"requests that it works on; in a view of another node, those that this one sent there"`
+	InFlight   int64     `json:"in_flight" jsonschema:"in-flight requests; in another node's view, only those that the other node forwarded"`
 	Requests   int64     `json:"requests"`
-	PerSecond  float64   `json:"per_second" jsonschema:"requests in the last half minute to minute"`
-	Errors     int64     `json:"errors" jsonschema:"requests that it failed to answer to the end"`
-	Retries    int64     `json:"retries" jsonschema:"requests that it got after another node had failed them"`
-	Ejections  int64     `json:"ejections" jsonschema:"times that it was taken out for failing or slow answers"`
+	PerSecond  float64   `json:"per_second" jsonschema:"request rate over the last 30 to 60 seconds"`
+	Errors     int64     `json:"errors" jsonschema:"requests for which the node returned no complete response"`
+	Retries    int64     `json:"retries" jsonschema:"requests retried on this node after they failed on another"`
+	Ejections  int64     `json:"ejections" jsonschema:"number of times the node was ejected for failed or slow responses"`
 	P50MS      float64   `json:"p50_ms"`
 	P95MS      float64   `json:"p95_ms"`
 	P99MS      float64   `json:"p99_ms"`
-	CheckedAt  time.Time `json:"checked_at,omitzero" jsonschema:"when another node last asked how it is"`
+	CheckedAt  time.Time `json:"checked_at,omitzero" jsonschema:"time of the last health check by another node"`
 	CheckMS    float64   `json:"check_ms,omitempty"`
 	CheckError string    `json:"check_error,omitempty"`
 }
 
 // RequestRecord is what is known of a request that runs, or what became of it.
 type RequestRecord struct {
-	Node        string    `json:"node" jsonschema:"name of the node that took it from the client"`
-	Backend     string    `json:"backend,omitempty" jsonschema:"name of the node that works on it, or did so last; empty: none"`
+	Node        string    `json:"node" jsonschema:"name of the node that received the request from the client"`
+	Backend     string    `json:"backend,omitempty" jsonschema:"name of the node that is handling or last handled the request; empty if none"`
 	Began       time.Time `json:"began"`
 	Client      string    `json:"client" jsonschema:"address and port"`
 	Method      string    `json:"method"`
 	Host        string    `json:"host"`
 	Path        string    `json:"path"`
 	Proto       string    `json:"proto"`
-	CID         string    `json:"cid" jsonschema:"correlation id"`
-	Status      int       `json:"status,omitempty" jsonschema:"of the answer; 0: there is none"`
-	End         string    `json:"end,omitempty" jsonschema:"done, cut (the answer broke off), canceled (the client went away) or the code of a refusal; empty: it has not ended"`
-	Why         string    `json:"why,omitempty" jsonschema:"what went wrong"`
+	CID         string    `json:"cid" jsonschema:"correlation ID"`
+	Status      int       `json:"status,omitempty" jsonschema:"response status; 0 if there was no response"`
+	End         string    `json:"end,omitempty" jsonschema:"done, cut (the response was interrupted), canceled (the client disconnected) or a rejection code; empty while in flight"`
+	Why         string    `json:"why,omitempty" jsonschema:"cause of the failure"`
 	BytesIn     int64     `json:"bytes_in,omitempty"`
 	BytesOut    int64     `json:"bytes_out,omitempty"`
-	Retries     int       `json:"retries,omitempty" jsonschema:"nodes that had it before"`
-	QueueMS     float64   `json:"queue_ms,omitempty" jsonschema:"until it was handed to the backend"`
-	ConnectMS   float64   `json:"connect_ms,omitempty" jsonschema:"the making of a connection to another node; absent when there was one"`
-	FirstByteMS float64   `json:"first_byte_ms,omitempty" jsonschema:"until the answer began"`
-	TotalMS     float64   `json:"total_ms" jsonschema:"until now, while it runs"`
+	Retries     int       `json:"retries,omitempty" jsonschema:"number of nodes tried earlier"`
+	QueueMS     float64   `json:"queue_ms,omitempty" jsonschema:"time until the request was dispatched to the backend"`
+	ConnectMS   float64   `json:"connect_ms,omitempty" jsonschema:"time to connect to another node; absent if a connection was reused"`
+	FirstByteMS float64   `json:"first_byte_ms,omitempty" jsonschema:"time to the first byte of the response"`
+	TotalMS     float64   `json:"total_ms" jsonschema:"total duration, or elapsed time while in flight"`
 }
 
 // RequestRecords are requests of all nodes.
 type RequestRecords struct {
 	Items    []RequestRecord `json:"items"`
-	Count    int             `json:"count" jsonschema:"how many there are; items has no more than 1000 of them"`
+	Count    int             `json:"count" jsonschema:"total number of requests; items contains at most 1000"`
 	Coverage Coverage        `json:"coverage"`
 }
 

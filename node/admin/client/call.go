@@ -55,7 +55,7 @@ func (c *Client) call(ctx context.Context, req request, into any) error {
 		return err
 	}
 	if err := json.Unmarshal(raw, into); err != nil {
-		return fmt.Errorf("read answer of %s %s: %w", req.method, req.path, err)
+		return fmt.Errorf("read response to %s %s: %w", req.method, req.path, err)
 	}
 	return nil
 }
@@ -74,7 +74,7 @@ func (c *Client) raw(ctx context.Context, req request) (http.Header, []byte, err
 	case err != nil:
 		return nil, nil, &Unreachable{URL: resp.Request.URL.Scheme + "://" + resp.Request.URL.Host, Sent: req.method != http.MethodGet, Err: err}
 	case len(raw) > MaxAnswer:
-		return nil, nil, fmt.Errorf("read answer of %s %s: it is larger than %d MiB", req.method, req.path, MaxAnswer>>20)
+		return nil, nil, fmt.Errorf("read response to %s %s: exceeds %d MiB", req.method, req.path, MaxAnswer>>20)
 	case resp.StatusCode < 200 || resp.StatusCode > 299:
 		return nil, nil, readProblem(resp, raw)
 	}
@@ -92,7 +92,7 @@ func encode(body any) ([]byte, error) {
 		return nil, fmt.Errorf("encode request: %w", err)
 	}
 	if bytes.Contains(b.Bytes(), []byte(replaced)) && !allUTF8(reflect.ValueOf(body)) {
-		return nil, errors.New("encode request: there is a text in it that is not in UTF-8")
+		return nil, errors.New("encode request: a string is not valid UTF-8")
 	}
 	return b.Bytes(), nil
 }
@@ -125,7 +125,7 @@ func setInt[N int | int64](q url.Values, name string, value N) {
 }
 
 // ErrUnreachable is what every [*Unreachable] is, for errors.Is.
-var ErrUnreachable = errors.New("the admin API cannot be reached")
+var ErrUnreachable = errors.New("the admin API is unreachable")
 
 // Unreachable says that no node answered; URL is the last one tried.
 type Unreachable struct {
@@ -138,7 +138,7 @@ type Unreachable struct {
 func (u *Unreachable) Error() string {
 	s := fmt.Sprintf("cannot reach %s: %v", u.URL, u.Err)
 	if u.Sent {
-		s += " (whether the change was made is not known)"
+		s += " (the change may or may not have been applied)"
 	}
 	return s
 }

@@ -15,24 +15,24 @@ type Certificates struct {
 type Certificate struct {
 	Subject string    `json:"subject"`
 	Issuer  string    `json:"issuer"`
-	Serial  string    `json:"serial" jsonschema:"hexadecimal digits"`
-	SHA256  string    `json:"sha256" jsonschema:"of the certificate, in hexadecimal digits; of the authority it is the fingerprint that is pinned"`
+	Serial  string    `json:"serial" jsonschema:"in hexadecimal"`
+	SHA256  string    `json:"sha256" jsonschema:"certificate hash in hexadecimal; for the CA, this is the pinned fingerprint"`
 	From    time.Time `json:"from"`
 	Until   time.Time `json:"until"`
-	Hosts   []string  `json:"hosts,omitempty" jsonschema:"names and addresses that it is good for"`
-	Source  string    `json:"source,omitempty" jsonschema:"of the traffic port: where it comes from, a file or folder of the node, or certificate/NAME"`
-	Default bool      `json:"default,omitempty" jsonschema:"of the traffic port: clients get it that name no host, or one that no certificate is for"`
+	Hosts   []string  `json:"hosts,omitempty" jsonschema:"host names and addresses for which the certificate is valid"`
+	Source  string    `json:"source,omitempty" jsonschema:"origin of a traffic port certificate: a file or directory on the node, or certificate/NAME"`
+	Default bool      `json:"default,omitempty" jsonschema:"the traffic port serves this certificate to clients that send no host name or one that matches no certificate"`
 }
 
 // NodeCertificate is what one node shows at its ports.
 type NodeCertificate struct {
 	Node    string       `json:"node"`
-	Control *Certificate `json:"control,omitempty" jsonschema:"of the control port, issued by the cluster's authority"`
-	Renews  *time.Time   `json:"renews,omitempty" jsonschema:"when the node renews it by itself"`
-	Traffic *Certificate `json:"traffic,omitempty" jsonschema:"the default of the traffic port; absent: it is plain HTTP. An administrator renews it"`
+	Control *Certificate `json:"control,omitempty" jsonschema:"control port certificate, issued by the cluster's CA"`
+	Renews  *time.Time   `json:"renews,omitempty" jsonschema:"when the node renews it automatically"`
+	Traffic *Certificate `json:"traffic,omitempty" jsonschema:"default traffic port certificate, which an administrator must renew; absent for plain HTTP"`
 	// Serves has all of the traffic port; an older node tells only Traffic.
-	Serves []Certificate `json:"serves,omitempty" jsonschema:"all certificates of the traffic port, the default first"`
-	Error  string        `json:"error,omitempty" jsonschema:"why it is not known"`
+	Serves []Certificate `json:"serves,omitempty" jsonschema:"all traffic port certificates, the default first"`
+	Error  string        `json:"error,omitempty" jsonschema:"why the certificates are unavailable"`
 }
 
 // Certificates lists the cluster's certificates. Role viewer.

@@ -13,22 +13,22 @@ import (
 
 // Document is one file of definitions, YAML or JSON.
 type Document struct {
-	Name string `json:"name" jsonschema:"of the file, for messages"`
-	Text string `json:"text" jsonschema:"YAML or JSON, one or many documents"`
+	Name string `json:"name" jsonschema:"file name, used in error messages"`
+	Text string `json:"text" jsonschema:"YAML or JSON with one or more documents"`
 }
 
 // PlanRequest is the configuration as it shall be.
 type PlanRequest struct {
 	Documents []Document `json:"documents"`
-	Prune     bool       `json:"prune,omitempty" jsonschema:"delete definitions of the documents' kinds that no document has"`
+	Prune     bool       `json:"prune,omitempty" jsonschema:"for each kind in the documents, delete definitions that no document contains"`
 }
 
 // ApplyRequest is a plan that is to be carried out.
 type ApplyRequest struct {
 	Documents []Document `json:"documents"`
-	Prune     bool       `json:"prune,omitempty" jsonschema:"delete definitions of the documents' kinds that no document has"`
-	Revision  int64      `json:"revision,omitempty" jsonschema:"refuse unless the ODB is at this revision, the one of the plan; 0 does not care"`
-	Reason    string     `json:"reason,omitempty" jsonschema:"why, for the change log"`
+	Prune     bool       `json:"prune,omitempty" jsonschema:"for each kind in the documents, delete definitions that no document contains"`
+	Revision  int64      `json:"revision,omitempty" jsonschema:"reject the request unless the ODB is at this revision, taken from the plan; 0 skips the check"`
+	Reason    string     `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
 }
 
 // Change is one definition that a plan, an apply or a diff touches.
@@ -36,25 +36,25 @@ type Change struct {
 	Op      odb.Op          `json:"op"`
 	Kind    string          `json:"kind"`
 	Name    string          `json:"name"`
-	NewName string          `json:"new_name,omitempty" jsonschema:"of a rename"`
-	Diff    []odb.FieldDiff `json:"diff" jsonschema:"field by field; sealed secrets are shown as dots"`
+	NewName string          `json:"new_name,omitempty" jsonschema:"the new name, for a rename"`
+	Diff    []odb.FieldDiff `json:"diff" jsonschema:"per-field differences; encrypted secrets are masked"`
 }
 
 // Plan says what would change.
 type Plan struct {
-	Revision int64    `json:"revision" jsonschema:"the revision that was compared with"`
+	Revision int64    `json:"revision" jsonschema:"the revision that the documents were compared with"`
 	Changes  []Change `json:"changes"`
 	Warnings []string `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
 }
 
 // Applied says what changed.
 type Applied struct {
-	Revision int64         `json:"revision" jsonschema:"the new revision; the old one when nothing changed or in a dry run"`
+	Revision int64         `json:"revision" jsonschema:"the new revision, or the current one if nothing changed or in a dry run"`
 	Changes  []Change      `json:"changes"`
 	DryRun   bool          `json:"dry_run,omitempty" jsonschema:"nothing was changed"`
-	Running  bool          `json:"running" jsonschema:"whether the node that answered runs the revision already"`
-	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot put into force"`
-	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous; in a dry run also what cannot be restored"`
+	Running  bool          `json:"running" jsonschema:"whether the responding node has already applied the revision"`
+	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot activate"`
+	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous; in a dry run, also anything that cannot be restored"`
 }
 
 // Revision is one committed change set.
@@ -63,7 +63,7 @@ type Revision struct {
 	At       time.Time      `json:"at"`
 	Actor    string         `json:"actor" jsonschema:"account, or the node itself"`
 	Source   string         `json:"source,omitempty" jsonschema:"cli, api, desktop, browser, deploy folder, node start"`
-	Addr     string         `json:"addr,omitempty" jsonschema:"the actor's address; empty on the node's own box"`
+	Addr     string         `json:"addr,omitempty" jsonschema:"the actor's address; empty for requests from the node's own host"`
 	Reason   string         `json:"reason,omitempty"`
 	Changes  []LoggedChange `json:"changes"`
 }
@@ -72,10 +72,10 @@ type Revision struct {
 type LoggedChange struct {
 	Op      odb.Op          `json:"op"`
 	Kind    string          `json:"kind"`
-	Name    string          `json:"name" jsonschema:"after the change; of a delete, before it"`
-	OldName string          `json:"old_name,omitempty" jsonschema:"of a rename"`
+	Name    string          `json:"name" jsonschema:"name after the change, or before it for a delete"`
+	OldName string          `json:"old_name,omitempty" jsonschema:"the previous name, for a rename"`
 	Version int64           `json:"version"`
-	Diff    []odb.FieldDiff `json:"diff,omitempty" jsonschema:"with ?diff=true"`
+	Diff    []odb.FieldDiff `json:"diff,omitempty" jsonschema:"included with ?diff=true"`
 }
 
 // HistoryQuery selects revisions; zero fields do not restrict.
@@ -123,9 +123,9 @@ type State struct {
 
 // RollbackRequest asks for the state of an earlier revision again.
 type RollbackRequest struct {
-	Revision int64  `json:"revision" jsonschema:"the revision whose state shall be restored"`
-	DryRun   bool   `json:"dry_run,omitempty" jsonschema:"only say what would change, deletes included"`
-	Reason   string `json:"reason,omitempty" jsonschema:"why, for the change log"`
+	Revision int64  `json:"revision" jsonschema:"the revision to restore"`
+	DryRun   bool   `json:"dry_run,omitempty" jsonschema:"report the changes, including deletions, without applying them"`
+	Reason   string `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
 }
 
 // Plan compares documents with the configuration and changes nothing.

@@ -12,13 +12,13 @@ type CheckRequest struct {
 
 // CheckedPackage is what the deployment of a package would do.
 type CheckedPackage struct {
-	Package  string           `json:"package" jsonschema:"its name, which signalbox.yaml may give"`
-	OK       bool             `json:"ok" jsonschema:"it can be deployed"`
-	Hash     string           `json:"hash,omitempty" jsonschema:"version that it would be"`
-	Current  string           `json:"current,omitempty" jsonschema:"version in force now"`
+	Package  string           `json:"package" jsonschema:"package name, which may come from signalbox.yaml"`
+	OK       bool             `json:"ok" jsonschema:"the package can be deployed"`
+	Hash     string           `json:"hash,omitempty" jsonschema:"version that a deployment would create"`
+	Current  string           `json:"current,omitempty" jsonschema:"currently active version"`
 	Services []CheckedService `json:"services"`
-	Changes  []ServiceChange  `json:"changes" jsonschema:"of service definitions; none when this code is in force"`
-	Messages []BuildMessage   `json:"messages" jsonschema:"why it cannot be deployed"`
+	Changes  []ServiceChange  `json:"changes" jsonschema:"changes to service definitions; empty if this code is already active"`
+	Messages []BuildMessage   `json:"messages" jsonschema:"why the package cannot be deployed"`
 	Warnings []BuildMessage   `json:"warnings"`
 }
 
@@ -26,9 +26,9 @@ type CheckedPackage struct {
 type CheckedService struct {
 	Name      string          `json:"name"`
 	Doc       string          `json:"doc,omitempty"`
-	Input     json.RawMessage `json:"input,omitempty" jsonschema:"JSON Schema; absent takes any JSON"`
-	Output    json.RawMessage `json:"output,omitempty" jsonschema:"JSON Schema; absent promises nothing"`
-	TimeoutMS int64           `json:"timeout_ms,omitempty" jsonschema:"absent: the node's default"`
+	Input     json.RawMessage `json:"input,omitempty" jsonschema:"JSON Schema; absent if any JSON is accepted"`
+	Output    json.RawMessage `json:"output,omitempty" jsonschema:"JSON Schema; absent if the output is unspecified"`
+	TimeoutMS int64           `json:"timeout_ms,omitempty" jsonschema:"absent if the node's default applies"`
 	File      string          `json:"file"`
 	Line      int             `json:"line"`
 	Column    int             `json:"column"`
@@ -44,7 +44,7 @@ type ServiceChange struct {
 // ServiceCall is a place in the code of a service where it calls something.
 type ServiceCall struct {
 	Kind   string `json:"kind" jsonschema:"service, or the type of the outgoing connection: http, sql"`
-	Name   string `json:"name" jsonschema:"empty: the code makes it up as it runs"`
+	Name   string `json:"name" jsonschema:"empty if the name is computed at run time"`
 	File   string `json:"file"`
 	Line   int    `json:"line"`
 	Column int    `json:"column"`
@@ -52,10 +52,10 @@ type ServiceCall struct {
 
 // Calls says what a service calls and what calls it.
 type Calls struct {
-	Known   bool          `json:"known" jsonschema:"false: it is compiled into the node or does not run, and its code does not tell"`
-	Calls   []ServiceCall `json:"calls" jsonschema:"what the service's code names, also in what it uses of its package"`
-	Callers []Caller      `json:"callers" jsonschema:"services whose code names it"`
-	Used    []Reference   `json:"used" jsonschema:"definitions that refer to it, such as channels"`
+	Known   bool          `json:"known" jsonschema:"false if the code cannot be analysed because the service is compiled into the node or is not running"`
+	Calls   []ServiceCall `json:"calls" jsonschema:"services and connections that the code references, including in the package files it uses"`
+	Callers []Caller      `json:"callers" jsonschema:"services whose code references this service"`
+	Used    []Reference   `json:"used" jsonschema:"definitions that reference this service, such as channels"`
 }
 
 // Caller is a place where another service calls one.
@@ -69,14 +69,14 @@ type Caller struct {
 // TestRequest is a package whose tests are to run.
 type TestRequest struct {
 	Package   Package `json:"package"`
-	Filter    string  `json:"filter,omitempty" jsonschema:"only tests that have this text in \"file: name\""`
-	TimeoutMS int64   `json:"timeout_ms,omitempty" jsonschema:"longest time of one test, up to 30000; 5000 when absent"`
+	Filter    string  `json:"filter,omitempty" jsonschema:"run only tests whose \"file: name\" contains this text"`
+	TimeoutMS int64   `json:"timeout_ms,omitempty" jsonschema:"timeout per test; default 5000, at most 30000"`
 }
 
 // TestReport is the outcome of a package's tests.
 type TestReport struct {
 	Package    string         `json:"package"`
-	OK         bool           `json:"ok" jsonschema:"it compiles and no test failed"`
+	OK         bool           `json:"ok" jsonschema:"the package compiles and no test failed"`
 	Passed     int            `json:"passed"`
 	Failed     int            `json:"failed"`
 	Skipped    int            `json:"skipped"`
@@ -89,8 +89,8 @@ type TestReport struct {
 // TestResult is the outcome of one test.
 type TestResult struct {
 	File       string     `json:"file"`
-	Name       string     `json:"name" jsonschema:"with the groups it is in: prices > rounds"`
-	Line       int        `json:"line,omitempty" jsonschema:"where the test begins"`
+	Name       string     `json:"name" jsonschema:"test name including its groups, such as prices > rounds"`
+	Line       int        `json:"line,omitempty" jsonschema:"line on which the test starts"`
 	OK         bool       `json:"ok"`
 	Skipped    bool       `json:"skipped,omitempty"`
 	DurationMS float64    `json:"duration_ms"`

@@ -49,7 +49,7 @@ func New(cfg Config) (*Client, error) {
 	c := &Client{token: strings.TrimSpace(cfg.Token), agent: cmp.Or(cfg.UserAgent, "signalbox-client"), http: cfg.HTTP}
 	var faults []error
 	if len(cfg.URLs) == 0 {
-		faults = append(faults, errors.New("no URL is given"))
+		faults = append(faults, errors.New("the URL is required"))
 	}
 	for _, raw := range cfg.URLs {
 		u, err := parseURL(raw)
@@ -60,7 +60,7 @@ func New(cfg Config) (*Client, error) {
 		c.urls = append(c.urls, u)
 	}
 	if strings.ContainsAny(c.token+c.agent, "\r\n\x00") {
-		faults = append(faults, errors.New("the token or the user agent has a line break"))
+		faults = append(faults, errors.New("the token or user agent contains a line break"))
 	}
 	if err := errors.Join(faults...); err != nil {
 		return nil, fmt.Errorf("admin client config: %w", err)
@@ -90,11 +90,11 @@ func parseURL(raw string) (*url.URL, error) {
 	}
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%q is not a URL", raw)
+		return nil, fmt.Errorf("%q is not a valid URL", raw)
 	case u.User != nil:
-		return nil, errors.New("the URL has credentials in it; hand them in as a token")
+		return nil, errors.New("the URL must not contain credentials; use a token instead")
 	case !isAddress():
-		return nil, fmt.Errorf("%q is not a control address; write for example https://node-1.example:8183", raw)
+		return nil, fmt.Errorf("%q is not a control address; expected one such as https://node-1.example:8183", raw)
 	case u.Scheme == "http" && !loopback(u.Hostname()):
 		return nil, fmt.Errorf("%q is not encrypted; use https", raw)
 	}

@@ -72,7 +72,7 @@ func TestNewRefuses(t *testing.T) {
 		cfg  Config
 		says string // empty: it is good
 	}{
-		"none":          {Config{}, "no URL"},
+		"none":          {Config{}, "URL is required"},
 		"no scheme":     {Config{URLs: []string{"box:8183"}}, "control address"},
 		"path":          {Config{URLs: []string{"https://box/api"}}, "control address"},
 		"clear":         {Config{URLs: []string{"http://box:8183"}}, "not encrypted"},
@@ -223,7 +223,7 @@ func TestWriteIsNotRepeated(t *testing.T) {
 	c := dial(t, cut, cut.URL, n.URL)
 	_, err := c.Apply(t.Context(), ApplyRequest{})
 	u, ok := errors.AsType[*Unreachable](err)
-	if !ok || !u.Sent || !strings.Contains(err.Error(), "not known") || n.calls.Load() != 0 {
+	if !ok || !u.Sent || !strings.Contains(err.Error(), "may or may not have been applied") || n.calls.Load() != 0 {
 		t.Errorf("error is %v, the other node saw %d calls", err, n.calls.Load())
 	}
 }

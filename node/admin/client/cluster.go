@@ -19,10 +19,10 @@ type Health struct {
 type Me struct {
 	Account string     `json:"account"`
 	Role    odb.Role   `json:"role"`
-	Token   string     `json:"token,omitempty" jsonschema:"id of the token, not the token"`
-	Expires *time.Time `json:"expires,omitempty" jsonschema:"when token or session end; absent: never"`
-	Bearer  string     `json:"bearer,omitempty" jsonschema:"only of a sign-in that asked for it: the bearer token; it is not kept and cannot be shown again"`
-	CSRF    string     `json:"csrf,omitempty" jsonschema:"of a cookie session: value of X-CSRF-Token that each write sends"`
+	Token   string     `json:"token,omitempty" jsonschema:"token ID, not the secret"`
+	Expires *time.Time `json:"expires,omitempty" jsonschema:"when the token or session expires; absent if never"`
+	Bearer  string     `json:"bearer,omitempty" jsonschema:"the bearer token, if requested at sign-in; it is not stored and cannot be shown again"`
+	CSRF    string     `json:"csrf,omitempty" jsonschema:"for a cookie session, the X-CSRF-Token value to send with every write"`
 }
 
 // Status is the cluster at a glance.
@@ -30,25 +30,25 @@ type Status struct {
 	Cluster  string     `json:"cluster"`
 	Revision int64      `json:"revision"`
 	Nodes    NodeCounts `json:"nodes"`
-	Level    bool       `json:"level" jsonschema:"all nodes that are up are at the revision"`
+	Level    bool       `json:"level" jsonschema:"all nodes that are up are at the current revision"`
 	Leader   string     `json:"leader,omitempty"`
 	Term     int64      `json:"term,omitempty"`
-	LastTick time.Time  `json:"last_tick,omitzero" jsonschema:"when the leader last looked for jobs that are due"`
+	LastTick time.Time  `json:"last_tick,omitzero" jsonschema:"when the leader last checked for due jobs"`
 	ODB      Part       `json:"odb"`
-	ODBGroup *ODBGroup  `json:"odb_group,omitempty" jsonschema:"absent: the ODB is a file or on a server"`
+	ODBGroup *ODBGroup  `json:"odb_group,omitempty" jsonschema:"absent if the ODB is a file or a database server"`
 	Redis    *Part      `json:"redis,omitempty"`
-	Problems int        `json:"problems" jsonschema:"definitions that are not in force, counted on each node"`
+	Problems int        `json:"problems" jsonschema:"number of inactive definitions, counted per node"`
 	Version  string     `json:"version"`
 
-	Requests   *Requests   `json:"requests,omitempty" jsonschema:"what channels did on all nodes in the last minute"`
-	LastChange *LastChange `json:"last_change,omitempty" jsonschema:"absent: nothing was ever changed, or the ODB is away"`
-	LastBackup *LastBackup `json:"last_backup,omitempty" jsonschema:"absent: the cluster was never backed up, or the ODB is away"`
+	Requests   *Requests   `json:"requests,omitempty" jsonschema:"channel traffic on all nodes in the last minute"`
+	LastChange *LastChange `json:"last_change,omitempty" jsonschema:"absent if nothing has ever changed or the ODB is unavailable"`
+	LastBackup *LastBackup `json:"last_backup,omitempty" jsonschema:"absent if the cluster has never been backed up or the ODB is unavailable"`
 
-	ConnectionsDown []Connection `json:"connections_down,omitempty" jsonschema:"outgoing connections whose far side is down for a node that answers"`
+	ConnectionsDown []Connection `json:"connections_down,omitempty" jsonschema:"outgoing connections that are down on at least one responding node"`
 
-	Floating *Floating `json:"floating,omitempty" jsonschema:"absent: the settings of the node that answers name none"`
+	Floating *Floating `json:"floating,omitempty" jsonschema:"absent if the responding node has no floating address configured"`
 
-	Warnings []string `json:"warnings,omitempty" jsonschema:"what an administrator has to see to, though all is in force: code that the ODB lacks, accounts that were lost with an ODB"`
+	Warnings []string `json:"warnings,omitempty" jsonschema:"conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB"`
 }
 
 // Requests is what the channels of the whole cluster did.
@@ -60,11 +60,11 @@ type Requests struct {
 // Recent is what happened in about the last minute. Of several nodes the times are
 // of all their calls together.
 type Recent struct {
-	Seconds         float64 `json:"seconds" jsonschema:"how long it covers"`
+	Seconds         float64 `json:"seconds" jsonschema:"length of the period covered"`
 	Count           int64   `json:"count"`
-	Errors          int64   `json:"errors" jsonschema:"of channels: answers from 500 up; of services: all errors, refused calls too"`
-	Refused         int64   `json:"refused" jsonschema:"the caller was at fault: status 400 to 499"`
-	Failed          int64   `json:"failed" jsonschema:"the cluster or a far side was at fault: status from 500 up"`
+	Errors          int64   `json:"errors" jsonschema:"for channels, responses with status 500 or higher; for services, all errors including rejected calls"`
+	Refused         int64   `json:"refused" jsonschema:"client errors: status 400 to 499"`
+	Failed          int64   `json:"failed" jsonschema:"errors in the cluster or a remote system: status 500 or higher"`
 	PerSecond       float64 `json:"per_second"`
 	ErrorsPerSecond float64 `json:"errors_per_second"`
 	MeanMS          float64 `json:"mean_ms"`
@@ -76,9 +76,9 @@ type Recent struct {
 // Coverage tells whose figures were added up: what a node that did not answer did is
 // not in them.
 type Coverage struct {
-	Nodes   int      `json:"nodes" jsonschema:"so many answered"`
+	Nodes   int      `json:"nodes" jsonschema:"number of nodes that responded"`
 	Of      int      `json:"of"`
-	Missing []string `json:"missing" jsonschema:"names of those that did not"`
+	Missing []string `json:"missing" jsonschema:"names of the nodes that did not respond"`
 }
 
 // LastChange tells of the newest revision.
@@ -99,7 +99,7 @@ type NodeCounts struct {
 // Part is something that the cluster depends on.
 type Part struct {
 	Kind  string    `json:"kind"`
-	State string    `json:"state" jsonschema:"up, down or unknown; of the ODB also behind: it is there, but older than what the node has served, and read-only: it takes no changes, as error says"`
+	State string    `json:"state" jsonschema:"up, down or unknown; the ODB can also be behind (older than what the node has served) or read-only (rejects changes; see error)"`
 	Since time.Time `json:"since"`
 	Where string    `json:"where,omitempty" jsonschema:"file or host, without credentials"`
 	Error string    `json:"error,omitempty"`
@@ -107,10 +107,10 @@ type Part struct {
 
 // AcceptedODB says what was given up for an ODB that was behind.
 type AcceptedODB struct {
-	Revision int64 `json:"revision" jsonschema:"in force now"`
-	Was      int64 `json:"was" jsonschema:"in force before"`
+	Revision int64 `json:"revision" jsonschema:"the revision that is now active"`
+	Was      int64 `json:"was" jsonschema:"the previously active revision"`
 
-	LostAccounts []string `json:"lost_accounts,omitempty" jsonschema:"accounts that the node knew and the ODB does not have"`
+	LostAccounts []string `json:"lost_accounts,omitempty" jsonschema:"accounts that the node knew but the ODB does not contain"`
 }
 
 // NodeProblem is a definition that one node could not put into force.
@@ -126,7 +126,7 @@ type Node struct {
 	State    string    `json:"state" jsonschema:"up, down or unknown"`
 	Since    time.Time `json:"since"`
 	Rotation string    `json:"rotation" jsonschema:"online, draining or maintenance"`
-	Weight   int       `json:"weight" jsonschema:"its share of the cluster's requests beside that of the others, 0 to 1000; 100 is usual"`
+	Weight   int       `json:"weight" jsonschema:"relative share of the cluster's requests, 0 to 1000; default 100"`
 	InFlight int64     `json:"in_flight"`
 	Roles    []string  `json:"roles"`
 	Leader   bool      `json:"leader"`
@@ -139,28 +139,28 @@ type Node struct {
 	PID      int       `json:"pid"`
 	Gossip   string    `json:"gossip"`
 	Joined   time.Time `json:"joined"`
-	Heard    time.Time `json:"heard" jsonschema:"last sign of life; the year 1: none since the answering node started"`
-	SeenBy   []string  `json:"seen_by" jsonschema:"names of the other nodes that hear it"`
-	Why      string    `json:"why,omitempty" jsonschema:"why it is not up or not ready, in words"`
-	Problems int       `json:"problems" jsonschema:"definitions that it could not put into force"`
-	Local    bool      `json:"local" jsonschema:"it is the node that answers"`
-	Started  time.Time `json:"started" jsonschema:"start of its process; the year 1: it does not answer"`
+	Heard    time.Time `json:"heard" jsonschema:"when the node was last seen; year 1 if not since the responding node started"`
+	SeenBy   []string  `json:"seen_by" jsonschema:"names of the other nodes that can see this node"`
+	Why      string    `json:"why,omitempty" jsonschema:"why the node is not up or not ready"`
+	Problems int       `json:"problems" jsonschema:"number of definitions that the node could not activate"`
+	Local    bool      `json:"local" jsonschema:"this is the responding node"`
+	Started  time.Time `json:"started" jsonschema:"process start time; year 1 if the node is not responding"`
 	// CertificateEnds is of the certificate that it shows; it renews it before.
-	CertificateEnds *time.Time `json:"certificate_ends,omitempty" jsonschema:"end of the certificate that it shows; absent: it does not answer"`
+	CertificateEnds *time.Time `json:"certificate_ends,omitempty" jsonschema:"expiry of the node's certificate; absent if the node is not responding"`
 	// Supervised says whether it may be told to restart.
-	Supervised bool `json:"supervised" jsonschema:"something starts it again when it ends to be restarted"`
+	Supervised bool `json:"supervised" jsonschema:"a supervisor restarts the node when it exits for a restart"`
 	// ProxyProtocol is the node's setting of that name.
-	ProxyProtocol string `json:"proxy_protocol,omitempty" jsonschema:"peers that must send the PROXY protocol to its traffic port; absent: none, or it does not respond"`
+	ProxyProtocol string `json:"proxy_protocol,omitempty" jsonschema:"peers that must use the PROXY protocol on the traffic port; absent if there are none or the node is not responding"`
 	// Floating is told by the node itself: it has the address when that names it.
-	Floating *Floating `json:"floating,omitempty" jsonschema:"the floating address as this node knows it; absent: its settings name none, or it does not answer"`
+	Floating *Floating `json:"floating,omitempty" jsonschema:"this node's view of the floating address; absent if none is configured or the node is not responding"`
 }
 
 // Floating is the floating address, which one node of the cluster has at a time, as the node
 // knows it that tells.
 type Floating struct {
-	Address string `json:"address" jsonschema:"without its prefix"`
-	Node    string `json:"node" jsonschema:"name of the node that has it; empty: none has"`
-	Why     string `json:"why,omitempty" jsonschema:"what keeps the node that tells from taking it, and what mends that; empty: nothing"`
+	Address string `json:"address" jsonschema:"without the prefix length"`
+	Node    string `json:"node" jsonschema:"name of the node that holds the address; empty if none"`
+	Why     string `json:"why,omitempty" jsonschema:"why the reporting node cannot take over the address, and how to fix it; empty if it can"`
 }
 
 // Figures are live counts and times of one service or channel, since from.
@@ -168,18 +168,18 @@ type Figures struct {
 	Service  string    `json:"service,omitempty"`
 	Channel  string    `json:"channel,omitempty"`
 	Count    int64     `json:"count"`
-	Errors   int64     `json:"errors" jsonschema:"of a channel: answers from 500 up; of a service: all errors, refused calls too"`
-	Refused  int64     `json:"refused" jsonschema:"the caller was at fault: status 400 to 499"`
-	Failed   int64     `json:"failed" jsonschema:"the cluster or a far side was at fault: status from 500 up"`
+	Errors   int64     `json:"errors" jsonschema:"for a channel, responses with status 500 or higher; for a service, all errors including rejected calls"`
+	Refused  int64     `json:"refused" jsonschema:"client errors: status 400 to 499"`
+	Failed   int64     `json:"failed" jsonschema:"errors in the cluster or a remote system: status 500 or higher"`
 	InFlight int64     `json:"in_flight"`
 	MeanMS   float64   `json:"mean_ms"`
 	P50MS    float64   `json:"p50_ms"`
 	P95MS    float64   `json:"p95_ms"`
 	P99MS    float64   `json:"p99_ms"`
 	MaxMS    float64   `json:"max_ms"`
-	From     time.Time `json:"from" jsonschema:"of several nodes the earliest"`
+	From     time.Time `json:"from" jsonschema:"start of the period; the earliest if several nodes are combined"`
 	To       time.Time `json:"to"`
-	Recent   Recent    `json:"recent" jsonschema:"the same of the last minute only"`
+	Recent   Recent    `json:"recent" jsonschema:"the same metrics for the last minute only"`
 }
 
 // Stats are the live figures of one node, or of all of them together.
@@ -196,8 +196,8 @@ type Connection struct {
 	Enabled bool      `json:"enabled"`
 	State   string    `json:"state" jsonschema:"up, down or unknown"`
 	Since   time.Time `json:"since"`
-	Error   string    `json:"error,omitempty" jsonschema:"the last error, while it is down"`
-	DownOn  []string  `json:"down_on,omitempty" jsonschema:"of all nodes together: names of those for which it is down"`
+	Error   string    `json:"error,omitempty" jsonschema:"the last error, while the connection is down"`
+	DownOn  []string  `json:"down_on,omitempty" jsonschema:"in cluster-wide results, names of the nodes on which the connection is down"`
 }
 
 // Ping is the answer of the far side of a connection, or the lack of one.
@@ -215,15 +215,15 @@ type Event struct {
 	Type     string    `json:"type" jsonschema:"revision, deploy, problems or node"`
 	Revision int64     `json:"revision,omitempty"`
 	Actor    string    `json:"actor,omitempty"`
-	Node     string    `json:"node,omitempty" jsonschema:"that it happened to"`
+	Node     string    `json:"node,omitempty" jsonschema:"the node that the event concerns"`
 	Text     string    `json:"text,omitempty"`
 }
 
 // Events is what happened after a cursor.
 type Events struct {
 	Events []Event `json:"events"`
-	Cursor string  `json:"cursor" jsonschema:"value of ?after= for the next call"`
-	Reset  bool    `json:"reset,omitempty" jsonschema:"the cursor is too old or of another run of the node: read everything anew"`
+	Cursor string  `json:"cursor" jsonschema:"value of ?after= for the next request"`
+	Reset  bool    `json:"reset,omitempty" jsonschema:"the cursor has expired or predates a restart of the node: reload everything"`
 }
 
 // Health asks whether the node serves; it needs no token. A node that answers

@@ -9,7 +9,7 @@ import (
 // Package is the source of one package of services.
 type Package struct {
 	Name  string          `json:"name"`
-	Files map[string]File `json:"files" jsonschema:"by path within the package, with slashes"`
+	Files map[string]File `json:"files" jsonschema:"files by slash-separated path within the package"`
 }
 
 // NewPackage makes a package of files by path.
@@ -24,28 +24,28 @@ func NewPackage(name string, files map[string][]byte) Package {
 // DeployRequest is code to be deployed: all packages in one revision, or none.
 type DeployRequest struct {
 	Packages []Package `json:"packages"`
-	Reason   string    `json:"reason,omitempty" jsonschema:"why, for the change log"`
-	Force    bool      `json:"force,omitempty" jsonschema:"deploy though a node cannot run it: that one is taken out of rotation"`
+	Reason   string    `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
+	Force    bool      `json:"force,omitempty" jsonschema:"deploy even if a node cannot run the code; that node is taken out of rotation"`
 
 	// Base makes a deployment that overwrites another one a conflict.
-	Base map[string]string `json:"base,omitempty" jsonschema:"by package: version that the code began from, empty for a package that must be new. When another is in force by now, the answer is 409 and current is a DeployedVersion"`
+	Base map[string]string `json:"base,omitempty" jsonschema:"base version of each package, or empty if the package must be new; if another version is active, the response is 409 and current is a DeployedVersion"`
 }
 
 // DeployedVersion is what is in force of a package, in a conflict.
 type DeployedVersion struct {
 	Package  string    `json:"package"`
-	Hash     string    `json:"hash" jsonschema:"empty: nothing of it is in force"`
-	Service  string    `json:"service,omitempty" jsonschema:"one of its services"`
-	Revision int64     `json:"revision,omitempty" jsonschema:"that put it into force"`
+	Hash     string    `json:"hash" jsonschema:"empty if no version of the package is active"`
+	Service  string    `json:"service,omitempty" jsonschema:"one of the package's services"`
+	Revision int64     `json:"revision,omitempty" jsonschema:"the revision that activated this version"`
 	At       time.Time `json:"at"`
 	By       string    `json:"by,omitempty"`
 }
 
 // Deployed says what a deployment did, and which nodes run it.
 type Deployed struct {
-	Package  string            `json:"package" jsonschema:"name of the package; several are separated by commas"`
+	Package  string            `json:"package" jsonschema:"package name, or several separated by commas"`
 	Revision int64             `json:"revision"`
-	Services []string          `json:"services" jsonschema:"of all packages"`
+	Services []string          `json:"services" jsonschema:"services of all packages"`
 	Packages []DeployedPackage `json:"packages"`
 	Nodes    []DeployedNode    `json:"nodes"`
 }
@@ -55,9 +55,9 @@ type DeployedPackage struct {
 	Package  string   `json:"package"`
 	Hash     string   `json:"hash"`
 	Services []string `json:"services"`
-	Changed  bool     `json:"changed" jsonschema:"false when exactly this code was deployed already"`
+	Changed  bool     `json:"changed" jsonschema:"false if identical code was already deployed"`
 
-	Warnings []BuildMessage `json:"warnings,omitempty" jsonschema:"places that do something else than they seem to"`
+	Warnings []BuildMessage `json:"warnings,omitempty" jsonschema:"code that may not behave as it appears to"`
 }
 
 // DeployedNode says whether a node runs the new code.
@@ -74,8 +74,8 @@ type DeployedNode struct {
 type BuildMessage struct {
 	Package string `json:"package,omitempty"`
 	File    string `json:"file"`
-	Line    int    `json:"line" jsonschema:"from 1; 0 when it is not known"`
-	Column  int    `json:"column" jsonschema:"from 1; 0 when it is not known"`
+	Line    int    `json:"line" jsonschema:"one-based; 0 if unknown"`
+	Column  int    `json:"column" jsonschema:"one-based; 0 if unknown"`
 	Text    string `json:"text"`
 }
 

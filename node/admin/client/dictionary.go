@@ -8,20 +8,20 @@ import (
 
 // ImportDictionary makes the table of a dictionary that of a file.
 type ImportDictionary struct {
-	Table   []byte `json:"table" jsonschema:"the file in base64: CSV whose first line names the systems, or a JSON list of objects"`
-	Charset string `json:"charset,omitempty" jsonschema:"of CSV, such as windows-1250; absent: as the file says, else UTF-8"`
-	DryRun  bool   `json:"dry_run,omitempty" jsonschema:"only say what would change"`
-	Reason  string `json:"reason,omitempty" jsonschema:"for the change log"`
+	Table   []byte `json:"table" jsonschema:"base64-encoded file: CSV with system names in the header row, or a JSON array of objects"`
+	Charset string `json:"charset,omitempty" jsonschema:"CSV encoding, such as windows-1250; defaults to the encoding that the file declares, then UTF-8"`
+	DryRun  bool   `json:"dry_run,omitempty" jsonschema:"report the changes without applying them"`
+	Reason  string `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
 }
 
 // ImportedDictionary says what an import changed, or would change.
 type ImportedDictionary struct {
 	Dictionary string   `json:"dictionary"`
-	Revision   int64    `json:"revision" jsonschema:"that of the ODB, also when nothing changed"`
-	Lines      int      `json:"lines" jsonschema:"how many the table has, without the first one"`
-	Added      int      `json:"added" jsonschema:"lines that were not there"`
-	Removed    int      `json:"removed" jsonschema:"lines that are there no more"`
-	Notes      []string `json:"notes" jsonschema:"codes that stand for several others"`
+	Revision   int64    `json:"revision" jsonschema:"the ODB's revision, even if nothing changed"`
+	Lines      int      `json:"lines" jsonschema:"number of rows, excluding the header"`
+	Added      int      `json:"added" jsonschema:"number of rows added"`
+	Removed    int      `json:"removed" jsonschema:"number of rows removed"`
+	Notes      []string `json:"notes" jsonschema:"codes that map to several other codes"`
 	DryRun     bool     `json:"dry_run,omitempty"`
 }
 

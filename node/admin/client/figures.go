@@ -23,21 +23,21 @@ type FiguresQuery struct {
 // FiguresRange is what was counted in a length of time, on all nodes together.
 type FiguresRange struct {
 	Scope   string         `json:"scope"`
-	From    time.Time      `json:"from" jsonschema:"as asked, or moved to where what is kept begins: warning says so"`
+	From    time.Time      `json:"from" jsonschema:"the requested start, or the start of the retained data if later; see warning"`
 	To      time.Time      `json:"to"`
 	Items   []RangeFigures `json:"items"`
-	All     RangeFigures   `json:"all" jsonschema:"of all names together"`
-	Points  []FiguresPoint `json:"points,omitempty" jsonschema:"of all items together, in the order of time"`
-	Warning string         `json:"warning,omitempty" jsonschema:"what is missing, and why"`
+	All     RangeFigures   `json:"all" jsonschema:"totals across all names"`
+	Points  []FiguresPoint `json:"points,omitempty" jsonschema:"time series across all items, in chronological order"`
+	Warning string         `json:"warning,omitempty" jsonschema:"which data is missing, and why"`
 }
 
 // RangeFigures are the figures of one name.
 type RangeFigures struct {
 	Name      string        `json:"name"`
 	Count     int64         `json:"count"`
-	Failed    int64         `json:"failed" jsonschema:"the cluster or a far side was at fault: status from 500 up"`
-	Refused   int64         `json:"refused" jsonschema:"the caller was at fault: status 400 to 499"`
-	InFlight  int64         `json:"in_flight" jsonschema:"now, when the time reaches until now"`
+	Failed    int64         `json:"failed" jsonschema:"errors in the cluster or a remote system: status 500 or higher"`
+	Refused   int64         `json:"refused" jsonschema:"client errors: status 400 to 499"`
+	InFlight  int64         `json:"in_flight" jsonschema:"current value, if the period extends to the present"`
 	PerSecond float64       `json:"per_second"`
 	MinMS     float64       `json:"min_ms"`
 	MeanMS    float64       `json:"mean_ms"`
@@ -47,15 +47,15 @@ type RangeFigures struct {
 	P99MS     float64       `json:"p99_ms"`
 	P999MS    float64       `json:"p999_ms"`
 	MaxMS     float64       `json:"max_ms"`
-	TotalMS   float64       `json:"total_ms" jsonschema:"count times mean"`
+	TotalMS   float64       `json:"total_ms" jsonschema:"count multiplied by mean"`
 	BytesIn   int64         `json:"bytes_in"`
 	BytesOut  int64         `json:"bytes_out"`
-	Before    *RangeFigures `json:"before,omitempty" jsonschema:"of the time that it is compared with"`
+	Before    *RangeFigures `json:"before,omitempty" jsonschema:"metrics for the comparison period"`
 }
 
 // FiguresPoint is one part of a range.
 type FiguresPoint struct {
-	At      time.Time `json:"at" jsonschema:"its beginning"`
+	At      time.Time `json:"at" jsonschema:"start of the interval"`
 	Count   int64     `json:"count"`
 	Failed  int64     `json:"failed"`
 	Refused int64     `json:"refused"`

@@ -22,12 +22,12 @@ type Invocation struct {
 	Started     time.Time       `json:"started"`
 	Finished    *time.Time      `json:"finished,omitempty"`
 	DurationMS  float64         `json:"duration_ms"`
-	Status      int             `json:"status,omitempty" jsonschema:"that the service set for a channel"`
+	Status      int             `json:"status,omitempty" jsonschema:"status that the service set for a channel response"`
 	ContentType string          `json:"content_type,omitempty"`
-	Answer      json.RawMessage `json:"answer,omitempty" jsonschema:"what the service answered, when it is JSON"`
-	Body        *File           `json:"body,omitempty" jsonschema:"what it answered otherwise"`
-	Cut         bool            `json:"cut,omitempty" jsonschema:"the answer is too large to be kept"`
-	Problem     *Problem        `json:"problem,omitempty" jsonschema:"of a failed one: why"`
+	Answer      json.RawMessage `json:"answer,omitempty" jsonschema:"the service's response, if it is JSON"`
+	Body        *File           `json:"body,omitempty" jsonschema:"the service's response, if it is not JSON"`
+	Cut         bool            `json:"cut,omitempty" jsonschema:"the response was too large to store"`
+	Problem     *Problem        `json:"problem,omitempty" jsonschema:"the error, if the call failed"`
 }
 
 // Start calls a service without waiting for its answer; cid may be empty.

@@ -9,21 +9,21 @@ import (
 
 // Schedule is how the scheduler of the cluster stands.
 type Schedule struct {
-	Leader      string        `json:"leader,omitempty" jsonschema:"name of the node that schedules; empty: none does"`
-	Term        int64         `json:"term" jsonschema:"number of its leadership"`
+	Leader      string        `json:"leader,omitempty" jsonschema:"name of the scheduler leader; empty if there is none"`
+	Term        int64         `json:"term" jsonschema:"leadership term"`
 	Since       time.Time     `json:"since,omitzero" jsonschema:"when the leader took over"`
-	LastTick    time.Time     `json:"last_tick,omitzero" jsonschema:"when it last looked for jobs that are due"`
-	Until       time.Time     `json:"until,omitzero" jsonschema:"every call planned up to here is in the ledger"`
+	LastTick    time.Time     `json:"last_tick,omitzero" jsonschema:"when the leader last checked for due jobs"`
+	Until       time.Time     `json:"until,omitzero" jsonschema:"all runs scheduled up to this time are recorded in the ledger"`
 	State       string        `json:"state" jsonschema:"up, late, paused or down"`
 	Why         string        `json:"why,omitempty"`
-	Candidates  []string      `json:"candidates" jsonschema:"names of the nodes that may schedule"`
-	Waiting     int           `json:"waiting" jsonschema:"runs that wait for their turn"`
+	Candidates  []string      `json:"candidates" jsonschema:"names of the nodes eligible to lead the scheduler"`
+	Waiting     int           `json:"waiting" jsonschema:"number of queued runs"`
 	Running     int           `json:"running"`
-	DelayP50MS  float64       `json:"delay_p50_ms" jsonschema:"from planned to started, of the last runs"`
+	DelayP50MS  float64       `json:"delay_p50_ms" jsonschema:"median delay from scheduled time to start, over recent runs"`
 	DelayP99MS  float64       `json:"delay_p99_ms"`
-	ClockOffMS  float64       `json:"clock_off_ms" jsonschema:"how far the leader's clock is from that of the ODB"`
-	Pause       *Pause        `json:"pause,omitempty" jsonschema:"of all jobs"`
-	Housekeeper []Housekeeper `json:"housekeeping" jsonschema:"the product's own jobs"`
+	ClockOffMS  float64       `json:"clock_off_ms" jsonschema:"offset between the leader's clock and the ODB's"`
+	Pause       *Pause        `json:"pause,omitempty" jsonschema:"the pause that applies to all jobs"`
+	Housekeeper []Housekeeper `json:"housekeeping" jsonschema:"built-in maintenance jobs"`
 }
 
 // Housekeeper is one of the product's own jobs.
@@ -37,10 +37,10 @@ type Housekeeper struct {
 // Pause says that jobs are not called by their schedule.
 type Pause struct {
 	Since time.Time `json:"since"`
-	Until time.Time `json:"until,omitzero" jsonschema:"when it ends by itself; absent: never"`
-	By    string    `json:"by,omitempty" jsonschema:"absent: the scheduler itself, after too many failures"`
+	Until time.Time `json:"until,omitzero" jsonschema:"when the pause ends automatically; absent if never"`
+	By    string    `json:"by,omitempty" jsonschema:"absent if the scheduler paused the job after too many failures"`
 	Why   string    `json:"why,omitempty"`
-	All   bool      `json:"all,omitempty" jsonschema:"it is a pause of all jobs"`
+	All   bool      `json:"all,omitempty" jsonschema:"the pause applies to all jobs"`
 }
 
 // Job is how a job stands; its definition says what it does.
@@ -48,14 +48,14 @@ type Job struct {
 	Job      string    `json:"job"`
 	ID       string    `json:"id"`
 	Service  string    `json:"service"`
-	When     string    `json:"when" jsonschema:"its rule, as the definition has it"`
+	When     string    `json:"when" jsonschema:"the schedule as written in the definition"`
 	Zone     string    `json:"zone"`
 	State    string    `json:"state" jsonschema:"waiting, running, paused, disabled or over"`
 	Next     time.Time `json:"next,omitzero"`
-	Last     *Run      `json:"last,omitempty" jsonschema:"the last one that was begun or left out"`
+	Last     *Run      `json:"last,omitempty" jsonschema:"the most recent run that started or was skipped"`
 	Running  int       `json:"running"`
 	Waiting  int       `json:"waiting"`
-	Failures int       `json:"failures" jsonschema:"in a row, up to now"`
+	Failures int       `json:"failures" jsonschema:"current number of consecutive failures"`
 	Pause    *Pause    `json:"pause,omitempty"`
 	Text     string    `json:"description,omitempty"`
 	Warning  string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
@@ -63,42 +63,42 @@ type Job struct {
 
 // PauseJobs keeps jobs from being called by their schedule.
 type PauseJobs struct {
-	Until time.Time `json:"until,omitzero" jsonschema:"when it ends by itself; absent: never"`
+	Until time.Time `json:"until,omitzero" jsonschema:"when the pause ends automatically; absent if never"`
 	Why   string    `json:"why,omitempty"`
 }
 
 // RunJob has a job called now, a disabled or paused one too.
 type RunJob struct {
-	Payload json.RawMessage `json:"payload,omitempty" jsonschema:"the service's input, in the place of the job's own"`
+	Payload json.RawMessage `json:"payload,omitempty" jsonschema:"service input that overrides the job's payload"`
 }
 
 // Backfill has a job called for the times of its rule that have passed.
 type Backfill struct {
-	From   time.Time `json:"from" jsonschema:"the first time that counts"`
-	To     time.Time `json:"to" jsonschema:"the first time that counts no more; at most now"`
-	DryRun bool      `json:"dry_run,omitempty" jsonschema:"only say what would be planned"`
+	From   time.Time `json:"from" jsonschema:"start of the range, inclusive"`
+	To     time.Time `json:"to" jsonschema:"end of the range, exclusive; must not be in the future"`
+	DryRun bool      `json:"dry_run,omitempty" jsonschema:"report the runs without scheduling them"`
 }
 
 // Backfilled says what a backfill planned, or would plan.
 type Backfilled struct {
 	Job    string    `json:"job"`
-	Calls  int       `json:"calls" jsonschema:"how many are planned"`
-	Before int       `json:"before" jsonschema:"how many were left out, because a backfill had them before"`
-	First  []Planned `json:"first" jsonschema:"the first ones, at most a hundred"`
+	Calls  int       `json:"calls" jsonschema:"number of runs scheduled"`
+	Before int       `json:"before" jsonschema:"number of runs skipped because an earlier backfill scheduled them"`
+	First  []Planned `json:"first" jsonschema:"the first runs, at most 100"`
 	DryRun bool      `json:"dry_run,omitempty"`
 }
 
 // PreviewJob asks when a job would be called that is not saved.
 type PreviewJob struct {
-	Spec json.RawMessage `json:"spec" jsonschema:"as the schema of the kind job says"`
-	N    int             `json:"n,omitempty" jsonschema:"how many calls: 1 to 1000; 10 when absent"`
-	From time.Time       `json:"from,omitzero" jsonschema:"calls after it; absent: now"`
+	Spec json.RawMessage `json:"spec" jsonschema:"must match the schema of the job kind"`
+	N    int             `json:"n,omitempty" jsonschema:"number of runs, 1 to 1000; default 10"`
+	From time.Time       `json:"from,omitzero" jsonschema:"list runs after this time; defaults to now"`
 }
 
 // JobPreview is when a job would be called, or what is wrong with it.
 type JobPreview struct {
-	Next     []Planned  `json:"next" jsonschema:"empty when it is never called by itself"`
-	Faults   odb.Faults `json:"faults,omitempty" jsonschema:"what is wrong with the spec"`
+	Next     []Planned  `json:"next" jsonschema:"empty if the job never runs automatically"`
+	Faults   odb.Faults `json:"faults,omitempty" jsonschema:"validation errors in the spec"`
 	Warnings []string   `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
 }
 
@@ -112,7 +112,7 @@ type Run struct {
 	Reason   string          `json:"reason,omitempty"`
 	Started  time.Time       `json:"started,omitzero"`
 	Finished time.Time       `json:"finished,omitzero"`
-	DelayMS  float64         `json:"delay_ms,omitempty" jsonschema:"from planned to started"`
+	DelayMS  float64         `json:"delay_ms,omitempty" jsonschema:"delay from scheduled time to start"`
 	TookMS   float64         `json:"took_ms,omitempty"`
 	Node     string          `json:"node,omitempty"`
 	Term     int64           `json:"term,omitempty"`
@@ -120,21 +120,21 @@ type Run struct {
 	CID      string          `json:"cid,omitempty"`
 	Service  string          `json:"service,omitempty"`
 	Version  string          `json:"version,omitempty"`
-	By       string          `json:"by,omitempty" jsonschema:"who asked for it"`
-	After    string          `json:"after,omitempty" jsonschema:"id of the run that it follows"`
+	By       string          `json:"by,omitempty" jsonschema:"account that requested the run"`
+	After    string          `json:"after,omitempty" jsonschema:"ID of the preceding run"`
 	Payload  json.RawMessage `json:"payload,omitempty"`
 	Size     int64           `json:"output_size,omitempty"`
-	Output   string          `json:"output,omitempty" jsonschema:"the end of the service's answer"`
-	Late     bool            `json:"late,omitempty" jsonschema:"it began more than ten seconds after its time"`
-	Own      bool            `json:"own,omitempty" jsonschema:"of the product's own jobs"`
+	Output   string          `json:"output,omitempty" jsonschema:"the end of the service's response"`
+	Late     bool            `json:"late,omitempty" jsonschema:"the run started more than 10 seconds late"`
+	Own      bool            `json:"own,omitempty" jsonschema:"the run belongs to a built-in job"`
 }
 
 // Planned is a call that is to come.
 type Planned struct {
 	Job     string    `json:"job"`
 	Planned time.Time `json:"planned"`
-	Local   string    `json:"local" jsonschema:"in the job's time zone, with its offset"`
-	Note    string    `json:"note,omitempty" jsonschema:"what a change of the clocks does to it"`
+	Local   string    `json:"local" jsonschema:"in the job's time zone, with UTC offset"`
+	Note    string    `json:"note,omitempty" jsonschema:"how a clock change affects this run"`
 	Warning string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
 }
 
@@ -142,15 +142,15 @@ type Planned struct {
 type WhyNot struct {
 	Job    string    `json:"job"`
 	At     time.Time `json:"at"`
-	Answer string    `json:"answer" jsonschema:"one sentence"`
-	Facts  []string  `json:"facts" jsonschema:"what it rests on, in the order of time"`
-	Run    *Run      `json:"run,omitempty" jsonschema:"the one that was planned then, or nearest to it"`
-	Zone   string    `json:"zone" jsonschema:"the job's time zone, whose clocks show the times in answer and facts"`
+	Answer string    `json:"answer" jsonschema:"one-sentence explanation"`
+	Facts  []string  `json:"facts" jsonschema:"supporting facts in chronological order"`
+	Run    *Run      `json:"run,omitempty" jsonschema:"the run scheduled at or nearest to that time"`
+	Zone   string    `json:"zone" jsonschema:"the job's time zone, used for the times in answer and facts"`
 }
 
 // HourLoad is how many calls are planned within an hour.
 type HourLoad struct {
 	At    time.Time `json:"at"`
 	Calls int       `json:"calls"`
-	Jobs  []string  `json:"jobs" jsonschema:"the ones with the most calls, at most ten"`
+	Jobs  []string  `json:"jobs" jsonschema:"the jobs with the most runs, at most 10"`
 }

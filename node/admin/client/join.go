@@ -9,13 +9,13 @@ import (
 
 // JoinAsk is what a box sends that wants to become a node.
 type JoinAsk struct {
-	Token   string `json:"token,omitempty" jsonschema:"id of the join token; absent: an administrator has to approve"`
-	Secret  string `json:"secret,omitempty" jsonschema:"of the join token"`
-	Name    string `json:"name" jsonschema:"that the node is to have"`
-	Request []byte `json:"request" jsonschema:"certificate signing request of the node's key, DER"`
-	Nonce   []byte `json:"nonce" jsonschema:"32 random bytes; the same when it asks again"`
-	Box     string `json:"box,omitempty" jsonschema:"tells whether both are on one machine"`
-	Replace bool   `json:"replace,omitempty" jsonschema:"it takes the place of the node of that name, which is lost"`
+	Token   string `json:"token,omitempty" jsonschema:"join token ID; if absent, an administrator must approve the request"`
+	Secret  string `json:"secret,omitempty" jsonschema:"join token secret"`
+	Name    string `json:"name" jsonschema:"requested node name"`
+	Request []byte `json:"request" jsonschema:"certificate signing request for the node's key, in DER"`
+	Nonce   []byte `json:"nonce" jsonschema:"32 random bytes; reuse the same value when polling"`
+	Box     string `json:"box,omitempty" jsonschema:"used to detect whether both nodes are on the same host"`
+	Replace bool   `json:"replace,omitempty" jsonschema:"replace the lost node of the same name"`
 }
 
 // JoinCommit goes before a JoinAsk without a token: it binds the box to its key
@@ -32,7 +32,7 @@ type JoinSalt struct {
 // JoinAnswer is how far a join has come.
 type JoinAnswer struct {
 	State  odb.JoinState `json:"state" jsonschema:"waiting or approved"`
-	Code   string        `json:"code,omitempty" jsonschema:"to be compared with what the box shows"`
+	Code   string        `json:"code,omitempty" jsonschema:"verification code to compare with the one that the joining node shows"`
 	Bundle *JoinBundle   `json:"bundle,omitempty"`
 }
 
@@ -48,17 +48,17 @@ type JoinBundle struct {
 	ODB              string   `json:"odb" jsonschema:"DSN"`
 	Network          string   `json:"network"`
 	FloatingAddress  string   `json:"floating_address,omitempty"`
-	Gossip           []string `json:"gossip" jsonschema:"addresses of members"`
+	Gossip           []string `json:"gossip" jsonschema:"gossip addresses of cluster members"`
 	// Members are all nodes: a box that keeps the ODB with them knows them before it has it.
 	Members []odb.Member `json:"members,omitempty"`
 }
 
 // CreateJoinToken asks for a join token.
 type CreateJoinToken struct {
-	TTLSeconds int64  `json:"ttl_seconds,omitempty" jsonschema:"how long it is good for; 3600 when absent"`
-	Uses       int    `json:"uses,omitempty" jsonschema:"how many boxes may join with it; 1 when absent"`
-	Approve    bool   `json:"approve,omitempty" jsonschema:"an administrator approves each box besides"`
-	Witness    bool   `json:"witness,omitempty" jsonschema:"it lets a witness in, and no node"`
+	TTLSeconds int64  `json:"ttl_seconds,omitempty" jsonschema:"lifetime in seconds; default 3600"`
+	Uses       int    `json:"uses,omitempty" jsonschema:"number of nodes that can join with the token; default 1"`
+	Approve    bool   `json:"approve,omitempty" jsonschema:"also require administrator approval for each node"`
+	Witness    bool   `json:"witness,omitempty" jsonschema:"the token admits a witness instead of a node"`
 	Note       string `json:"note,omitempty"`
 }
 
@@ -71,7 +71,7 @@ type NewJoinToken struct {
 // DecideJoin is an administrator's word on a box that waits.
 type DecideJoin struct {
 	Approve bool   `json:"approve"`
-	Code    string `json:"code,omitempty" jsonschema:"that the box shows; when given it must be the one of the request"`
+	Code    string `json:"code,omitempty" jsonschema:"code shown by the joining node; if given, it must match the request"`
 }
 
 // CommitToJoin sends a commitment and returns the cluster's part of the code.

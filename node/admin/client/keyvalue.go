@@ -12,16 +12,16 @@ import (
 type KeyValue struct {
 	Key     string          `json:"key"`
 	Type    string          `json:"type" jsonschema:"value, list or hash"`
-	Value   json.RawMessage `json:"value,omitempty" jsonschema:"any JSON; absent in lists of entries"`
-	Size    int64           `json:"size" jsonschema:"bytes of a value, items of a list, fields of a hash"`
-	Partial bool            `json:"partial,omitempty" jsonschema:"the list or hash is longer: value has only a part of it"`
-	Expires time.Time       `json:"expires,omitzero" jsonschema:"absent: never"`
+	Value   json.RawMessage `json:"value,omitempty" jsonschema:"any JSON; omitted in entry lists"`
+	Size    int64           `json:"size" jsonschema:"number of bytes in a value, items in a list or fields in a hash"`
+	Partial bool            `json:"partial,omitempty" jsonschema:"value contains only part of the list or hash"`
+	Expires time.Time       `json:"expires,omitzero" jsonschema:"absent if it never expires"`
 }
 
 // KeyValues are entries by their keys.
 type KeyValues struct {
 	Items []KeyValue `json:"items"`
-	Next  string     `json:"next,omitempty" jsonschema:"there are more: value of after for them"`
+	Next  string     `json:"next,omitempty" jsonschema:"value of after for the next page; absent on the last page"`
 }
 
 // KeyValueQuery selects entries; zero fields do not restrict.
@@ -34,9 +34,9 @@ type KeyValueQuery struct {
 // SetKeyValue stores a value.
 type SetKeyValue struct {
 	Value   json.RawMessage `json:"value" jsonschema:"any JSON"`
-	Expires string          `json:"expires_in,omitempty" jsonschema:"a length of time such as 10m; absent: never"`
-	Absent  bool            `json:"absent,omitempty" jsonschema:"only if nothing is there"`
-	Was     json.RawMessage `json:"was,omitempty" jsonschema:"only if this value is there, as it was read"`
+	Expires string          `json:"expires_in,omitempty" jsonschema:"a duration such as 10m; omit for no expiry"`
+	Absent  bool            `json:"absent,omitempty" jsonschema:"store only if the key does not exist"`
+	Was     json.RawMessage `json:"was,omitempty" jsonschema:"store only if the current value equals this one, as it was read"`
 }
 
 // KeyValues lists entries of the key/value store by their keys, without their values.

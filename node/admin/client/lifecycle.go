@@ -26,7 +26,7 @@ type Resolution struct {
 	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again) or discarded"`
 	At  time.Time `json:"at,omitzero"`
 	By  string    `json:"by,omitempty" jsonschema:"the account that resent or discarded it"`
-	CID string    `json:"cid,omitempty" jsonschema:"correlation id of the attempt that succeeded"`
+	CID string    `json:"cid,omitempty" jsonschema:"correlation ID of the successful attempt"`
 }
 
 // MessageAttempt is one delivery of a message to its service.
@@ -37,12 +37,12 @@ type MessageAttempt struct {
 	Node    string    `json:"node"`
 	Outcome string    `json:"outcome" jsonschema:"done, failed or refused"`
 	Error   string    `json:"error,omitempty" jsonschema:"truncated; the trace has the full text"`
-	Resend  bool      `json:"resend,omitempty" jsonschema:"a user resent it"`
+	Resend  bool      `json:"resend,omitempty" jsonschema:"a user resent the message"`
 }
 
 // Discard selects failed messages to resolve without processing them.
 type Discard struct {
-	IDs []string `json:"ids" jsonschema:"1 to 1000; a correlation id stands for its failed messages"`
+	IDs []string `json:"ids" jsonschema:"1 to 1000 IDs; a correlation ID selects its failed messages"`
 }
 
 // Discarded is the result of discarding one message.
@@ -51,7 +51,7 @@ type Discarded struct {
 	Service string `json:"service,omitempty"`
 	Outcome string `json:"outcome" jsonschema:"discarded, or skipped for the reason in error"`
 	Error   string `json:"error,omitempty"`
-	Warning string `json:"warning,omitempty" jsonschema:"it was discarded, but its source may still have it"`
+	Warning string `json:"warning,omitempty" jsonschema:"the message was discarded, but its source may still hold it"`
 }
 
 // DiscardedMessages are the results of one request.

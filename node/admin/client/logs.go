@@ -20,7 +20,7 @@ type LogLine struct {
 	Component string          `json:"component,omitempty"`
 	Message   string          `json:"message"`
 	CID       string          `json:"cid,omitempty"`
-	Fields    json.RawMessage `json:"fields,omitempty" jsonschema:"an object with the rest"`
+	Fields    json.RawMessage `json:"fields,omitempty" jsonschema:"object with the remaining fields"`
 }
 
 // LogQuery selects lines; zero fields do not restrict.
@@ -41,9 +41,9 @@ type LogQuery struct {
 // LogLines are those of all nodes that answered, the oldest first.
 type LogLines struct {
 	Items    []LogLine `json:"items"`
-	Older    string    `json:"older,omitempty" jsonschema:"there are older lines: value of before for them"`
-	Cursor   string    `json:"cursor,omitempty" jsonschema:"value of after for what comes next; absent in answers to before"`
-	More     bool      `json:"more,omitempty" jsonschema:"with after or oldest: there are more lines already"`
+	Older    string    `json:"older,omitempty" jsonschema:"value of before for older lines; absent if there are none"`
+	Cursor   string    `json:"cursor,omitempty" jsonschema:"value of after for subsequent lines; absent in responses to before"`
+	More     bool      `json:"more,omitempty" jsonschema:"with after or oldest, more lines are already available"`
 	Coverage Coverage  `json:"coverage"`
 }
 

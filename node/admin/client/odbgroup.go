@@ -8,28 +8,28 @@ import (
 // ODBGroup is how the boxes are that keep the ODB themselves, as the node that answers can
 // tell: also without a majority.
 type ODBGroup struct {
-	Majority bool        `json:"majority" jsonschema:"a majority of those that vote answers: changes can be made"`
-	Spare    int         `json:"spare" jsonschema:"so many more that vote may fail at once before changes wait"`
-	Needed   []string    `json:"needed" jsonschema:"names of those of which none may fail now, else changes wait; empty when one more may fail"`
-	Leader   string      `json:"leader,omitempty" jsonschema:"name of the one that writes for all; absent: there is none"`
-	Since    time.Time   `json:"since" jsonschema:"it leads, or there is none"`
-	Term     int64       `json:"term" jsonschema:"grows with each election"`
+	Majority bool        `json:"majority" jsonschema:"a quorum of voters is responding, so changes can be made"`
+	Spare    int         `json:"spare" jsonschema:"number of additional voters that can fail at once without losing quorum"`
+	Needed   []string    `json:"needed" jsonschema:"names of the voters whose failure would lose quorum; empty if one more failure is tolerated"`
+	Leader   string      `json:"leader,omitempty" jsonschema:"name of the leader; absent if there is none"`
+	Since    time.Time   `json:"since" jsonschema:"when the current leader was elected, or since when there has been none"`
+	Term     int64       `json:"term" jsonschema:"increases with each election"`
 	Members  []ODBMember `json:"members"`
 }
 
 // ODBMember is one box that keeps the ODB.
 type ODBMember struct {
-	Name    string    `json:"name" jsonschema:"its id when its name is not known"`
-	ID      string    `json:"id" jsonschema:"of the node"`
-	Votes   bool      `json:"votes" jsonschema:"its copy counts for the majority; others only follow"`
+	Name    string    `json:"name" jsonschema:"the member's name, or its ID if the name is unknown"`
+	ID      string    `json:"id" jsonschema:"node ID"`
+	Votes   bool      `json:"votes" jsonschema:"the replica counts towards quorum; non-voters only replicate"`
 	Leader  bool      `json:"leader"`
 	Answers bool      `json:"answers"`
-	Heard   time.Time `json:"heard" jsonschema:"the last time; the year 1: not since the answering node started"`
-	Behind  int64     `json:"behind" jsonschema:"so many entries of the log it lacks; of one that does not answer it is not known"`
-	Stopped string    `json:"stopped,omitempty" jsonschema:"why it keeps no copy now, though it answers: disk, newer-program or fault"`
-	Error   string    `json:"error,omitempty" jsonschema:"the same in detail"`
-	Local   bool      `json:"local" jsonschema:"it is the node that answers"`
-	Witness bool      `json:"witness,omitempty" jsonschema:"it only votes, and is no node"`
+	Heard   time.Time `json:"heard" jsonschema:"when the member was last seen; year 1 if not since the responding node started"`
+	Behind  int64     `json:"behind" jsonschema:"replication lag in log entries; unknown if the member is not responding"`
+	Stopped string    `json:"stopped,omitempty" jsonschema:"why a responding member has stopped replicating: disk, newer-program or fault"`
+	Error   string    `json:"error,omitempty" jsonschema:"details of why it stopped"`
+	Local   bool      `json:"local" jsonschema:"this is the responding node"`
+	Witness bool      `json:"witness,omitempty" jsonschema:"the member only votes and is not a node"`
 }
 
 // ODBGroup tells how the boxes are that keep the ODB. It is NotFound when the ODB is a
@@ -41,17 +41,17 @@ func (c *Client) ODBGroup(ctx context.Context) (ODBGroup, error) {
 
 // RescueODB asks for the ODB to go on with what one node has.
 type RescueODB struct {
-	Node   string `json:"node" jsonschema:"name or id of that node, which must be the one that answers"`
-	DryRun bool   `json:"dry_run,omitempty" jsonschema:"only say what would come of it"`
+	Node   string `json:"node" jsonschema:"name or ID of the surviving node, which must be the one that receives the request"`
+	DryRun bool   `json:"dry_run,omitempty" jsonschema:"report the outcome without changing anything"`
 }
 
 // RescuedODB says with what the ODB went on, or would.
 type RescuedODB struct {
 	Node   string    `json:"node"`
-	Newest time.Time `json:"newest,omitzero" jsonschema:"when the last entry of its log was written: what the lost ones wrote later is gone; absent: not known"`
-	Lost   []string  `json:"lost" jsonschema:"names of the nodes that do not answer"`
-	Follow []string  `json:"follow" jsonschema:"names of those that answer: they take over what this one has, by themselves"`
-	Saved  string    `json:"saved,omitempty" jsonschema:"folder on the node's box that has its part of the ODB as it was"`
+	Newest time.Time `json:"newest,omitzero" jsonschema:"time of the node's last log entry; later writes on the lost nodes are gone; absent if unknown"`
+	Lost   []string  `json:"lost" jsonschema:"names of the nodes that are not responding"`
+	Follow []string  `json:"follow" jsonschema:"names of the responding nodes, which adopt this node's replica automatically"`
+	Saved  string    `json:"saved,omitempty" jsonschema:"directory on the node's host that holds its replica as it was before the rescue"`
 }
 
 // RescueODB has the ODB go on with what one node has, when a majority of those that keep it

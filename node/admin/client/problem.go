@@ -35,19 +35,19 @@ const (
 // Problem is what the API answers when it refuses or fails
 // (application/problem+json, RFC 9457). As an error it is a [*Problem].
 type Problem struct {
-	Type     string          `json:"type" jsonschema:"always about:blank; the code tells problems apart"`
-	Title    string          `json:"title" jsonschema:"the status in words"`
+	Type     string          `json:"type" jsonschema:"always about:blank; use code to distinguish errors"`
+	Title    string          `json:"title" jsonschema:"HTTP status text"`
 	Status   int             `json:"status" jsonschema:"HTTP status"`
-	Code     string          `json:"code" jsonschema:"stable, for programs"`
-	Detail   string          `json:"detail,omitempty" jsonschema:"what failed, on what and why, for people"`
-	CID      string          `json:"cid,omitempty" jsonschema:"correlation id, the same as in the node's log"`
-	Errors   []odb.Fault     `json:"errors,omitempty" jsonschema:"every fault of the input with its JSON pointer"`
-	Current  json.RawMessage `json:"current,omitempty" jsonschema:"of a conflict: the object as it is now"`
-	Messages []BuildMessage  `json:"messages,omitempty" jsonschema:"of a deployment that does not compile: what the compiler says"`
-	Service  string          `json:"service,omitempty" jsonschema:"of a failed service: its name; without it the API itself speaks"`
-	Details  json.RawMessage `json:"details,omitempty" jsonschema:"of a failed service: what it says beyond the message"`
-	Cause    string          `json:"cause,omitempty" jsonschema:"of a failed service or deployment: what lies behind; only for developers"`
-	Stack    string          `json:"stack,omitempty" jsonschema:"of a failed service: where it happened; only for developers"`
+	Code     string          `json:"code" jsonschema:"stable, machine-readable error code"`
+	Detail   string          `json:"detail,omitempty" jsonschema:"human-readable description of what failed and why"`
+	CID      string          `json:"cid,omitempty" jsonschema:"correlation ID, also recorded in the node's log"`
+	Errors   []odb.Fault     `json:"errors,omitempty" jsonschema:"every validation error with its JSON pointer"`
+	Current  json.RawMessage `json:"current,omitempty" jsonschema:"for a conflict, the current object"`
+	Messages []BuildMessage  `json:"messages,omitempty" jsonschema:"compiler messages, if a deployment does not compile"`
+	Service  string          `json:"service,omitempty" jsonschema:"name of the failed service; absent if the error comes from the API itself"`
+	Details  json.RawMessage `json:"details,omitempty" jsonschema:"additional details provided by the failed service"`
+	Cause    string          `json:"cause,omitempty" jsonschema:"underlying cause of a service or deployment failure; returned only to developers"`
+	Stack    string          `json:"stack,omitempty" jsonschema:"stack trace of the failed service; returned only to developers"`
 
 	RetryAfter time.Duration `json:"-"` // from the header Retry-After; 0 when there is none
 }
@@ -57,7 +57,7 @@ func (p *Problem) Error() string {
 	var b strings.Builder
 	b.WriteString(p.Detail)
 	if p.Detail == "" {
-		fmt.Fprintf(&b, "the admin API answered %d %s", p.Status, p.Title)
+		fmt.Fprintf(&b, "the admin API returned %d %s", p.Status, p.Title)
 	}
 	if len(p.Errors) > 0 {
 		b.WriteString(": " + odb.Faults(p.Errors).Error())
@@ -74,7 +74,7 @@ func readProblem(resp *http.Response, raw []byte) *Problem {
 	p := &Problem{}
 	isProblem := strings.HasPrefix(resp.Header.Get("Content-Type"), "application/problem+json")
 	if !isProblem || json.Unmarshal(raw, p) != nil {
-		*p = Problem{Detail: fmt.Sprintf("%s answered %s without a problem document; is it the control address of a node?", resp.Request.URL.Host, resp.Status)}
+		*p = Problem{Detail: fmt.Sprintf("%s returned %s without a problem document; is this the control address of a node?", resp.Request.URL.Host, resp.Status)}
 	}
 	p.Status = resp.StatusCode
 	if p.Title == "" {

@@ -28,8 +28,8 @@ const AuthorityHeader = "X-Signalbox-Authority"
 
 // ReplaceKeys asks for new keys in the place of all that the nodes share.
 type ReplaceKeys struct {
-	Without    []string `json:"without,omitempty" jsonschema:"names or ids of nodes that are shut out first: those in strange hands, and those that cannot take part"`
-	KeepTokens bool     `json:"keep_tokens,omitempty" jsonschema:"access tokens stay good; else all end but the caller's"`
+	Without    []string `json:"without,omitempty" jsonschema:"names or IDs of nodes to evict first: those that are compromised or cannot take part"`
+	KeepTokens bool     `json:"keep_tokens,omitempty" jsonschema:"keep access tokens valid; otherwise all are revoked except the caller's"`
 }
 
 // KeyReplacement is how far the last replacement of the cluster's keys has come. The
@@ -38,24 +38,24 @@ type KeyReplacement struct {
 	ID      string     `json:"id,omitempty"`
 	State   string     `json:"state" jsonschema:"none, running or done"`
 	Step    string     `json:"step,omitempty" jsonschema:"trust, gossip, secrets, show or drop"`
-	Since   time.Time  `json:"since,omitzero" jsonschema:"when the step began"`
-	By      string     `json:"by,omitempty" jsonschema:"account that began it"`
+	Since   time.Time  `json:"since,omitzero" jsonschema:"when the step started"`
+	By      string     `json:"by,omitempty" jsonschema:"account that started the replacement"`
 	Begun   time.Time  `json:"begun,omitzero"`
 	Ended   *time.Time `json:"ended,omitempty"`
-	Driver  string     `json:"driver,omitempty" jsonschema:"node that carries it on"`
-	Without []string   `json:"without,omitempty" jsonschema:"nodes that were shut out for it"`
+	Driver  string     `json:"driver,omitempty" jsonschema:"node that coordinates the replacement"`
+	Without []string   `json:"without,omitempty" jsonschema:"nodes that were evicted"`
 
 	Waiting []WaitingNode `json:"waiting,omitempty" jsonschema:"nodes that have not confirmed the step, at most 10"`
 
-	Authority string `json:"authority,omitempty" jsonschema:"SHA-256 of the certificate of the new authority, in hexadecimal digits"`
-	Before    string `json:"before,omitempty" jsonschema:"SHA-256 of the certificate of the one that it replaces"`
-	Key       string `json:"key,omitempty" jsonschema:"id of the new key that seals secrets"`
-	Resealed  int    `json:"resealed,omitempty" jsonschema:"specs whose secrets were sealed anew, those of the history too"`
-	Tokens    int    `json:"tokens,omitempty" jsonschema:"access tokens that were ended"`
+	Authority string `json:"authority,omitempty" jsonschema:"hexadecimal SHA-256 of the new CA certificate"`
+	Before    string `json:"before,omitempty" jsonschema:"SHA-256 of the CA certificate being replaced"`
+	Key       string `json:"key,omitempty" jsonschema:"ID of the new secret encryption key"`
+	Resealed  int    `json:"resealed,omitempty" jsonschema:"number of specs whose secrets were re-encrypted, including those in the history"`
+	Tokens    int    `json:"tokens,omitempty" jsonschema:"number of access tokens revoked"`
 
-	CACert  string   `json:"ca_cert,omitempty" jsonschema:"certificate of the new authority in PEM form, for clients"`
-	Secrets []string `json:"secrets,omitempty" jsonschema:"definitions with credentials that the old keys opened: others have to change those"`
-	ODB     string   `json:"odb,omitempty" jsonschema:"database server whose password each node knows; absent: there is none"`
+	CACert  string   `json:"ca_cert,omitempty" jsonschema:"new CA certificate in PEM format, for clients"`
+	Secrets []string `json:"secrets,omitempty" jsonschema:"definitions with credentials that the old keys could decrypt; these credentials must be changed separately"`
+	ODB     string   `json:"odb,omitempty" jsonschema:"database server whose password every node knows; absent if there is none"`
 }
 
 // Over reports whether nothing happens any more.
@@ -64,7 +64,7 @@ func (r KeyReplacement) Over() bool { return r.State != ReplacementRunning }
 // WaitingNode is a node that a replacement of keys waits for.
 type WaitingNode struct {
 	Name  string `json:"name"`
-	Error string `json:"error" jsonschema:"why it has not confirmed"`
+	Error string `json:"error" jsonschema:"why the node has not confirmed"`
 }
 
 // KeyReplacement returns how far the last replacement of the cluster's keys has come.

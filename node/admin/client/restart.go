@@ -32,16 +32,16 @@ const (
 type RollingRestart struct {
 	ID        string     `json:"id,omitempty"`
 	State     string     `json:"state" jsonschema:"none, running, aborting, done, failed or aborted"`
-	By        string     `json:"by,omitempty" jsonschema:"account that began it"`
-	Begun     time.Time  `json:"begun" jsonschema:"the year 1: there was none yet"`
+	By        string     `json:"by,omitempty" jsonschema:"account that started the restart"`
+	Begun     time.Time  `json:"begun" jsonschema:"year 1 if there has been none"`
 	Ended     *time.Time `json:"ended,omitempty"`
 	AbortedBy string     `json:"aborted_by,omitempty"`
 	// TimeoutSeconds is for each of the two waits of a node.
-	TimeoutSeconds int64  `json:"timeout_seconds" jsonschema:"longest time for a node to drain, and again to come back"`
-	Driver         string `json:"driver,omitempty" jsonschema:"node that carries it on"`
-	Error          string `json:"error,omitempty" jsonschema:"why it stopped"`
+	TimeoutSeconds int64  `json:"timeout_seconds" jsonschema:"timeout for a node to drain, and separately for it to return"`
+	Driver         string `json:"driver,omitempty" jsonschema:"node that coordinates the restart"`
+	Error          string `json:"error,omitempty" jsonschema:"why the restart stopped"`
 
-	Nodes []RestartStep `json:"nodes" jsonschema:"in the order of their turns"`
+	Nodes []RestartStep `json:"nodes" jsonschema:"in restart order"`
 }
 
 // Over reports whether nothing happens any more.
@@ -52,37 +52,37 @@ type RestartStep struct {
 	Name     string     `json:"name"`
 	ID       string     `json:"id"`
 	State    string     `json:"state" jsonschema:"waiting, draining, restarting, returning, done, failed or left"`
-	Since    time.Time  `json:"since" jsonschema:"of state"`
-	Begun    *time.Time `json:"begun,omitempty" jsonschema:"of its turn"`
-	Ended    *time.Time `json:"ended,omitempty" jsonschema:"of its turn"`
-	Rotation string     `json:"rotation,omitempty" jsonschema:"that it had before its turn, and gets back"`
-	Drained  bool       `json:"drained,omitempty" jsonschema:"it was taken out of rotation for this"`
-	Before   time.Time  `json:"before" jsonschema:"start of the process that was there before"`
-	Started  time.Time  `json:"started" jsonschema:"start of its process, as last seen"`
-	Revision int64      `json:"revision,omitempty" jsonschema:"that it has to reach again"`
-	InFlight int64      `json:"in_flight" jsonschema:"requests that run on it, as last seen"`
-	Error    string     `json:"error,omitempty" jsonschema:"why it failed or was left alone"`
+	Since    time.Time  `json:"since" jsonschema:"when the node entered this state"`
+	Begun    *time.Time `json:"begun,omitempty" jsonschema:"when the node's restart started"`
+	Ended    *time.Time `json:"ended,omitempty" jsonschema:"when the node's restart ended"`
+	Rotation string     `json:"rotation,omitempty" jsonschema:"rotation state before the restart, which is restored afterwards"`
+	Drained  bool       `json:"drained,omitempty" jsonschema:"the node was taken out of rotation for this restart"`
+	Before   time.Time  `json:"before" jsonschema:"start time of the previous process"`
+	Started  time.Time  `json:"started" jsonschema:"process start time, as last seen"`
+	Revision int64      `json:"revision,omitempty" jsonschema:"revision that the node must catch up to"`
+	InFlight int64      `json:"in_flight" jsonschema:"in-flight requests, as last seen"`
+	Error    string     `json:"error,omitempty" jsonschema:"why the node failed or was skipped"`
 }
 
 // BeginRestart asks for a rolling restart.
 type BeginRestart struct {
-	Nodes          []string `json:"nodes,omitempty" jsonschema:"names or ids; absent: all nodes"`
-	TimeoutSeconds int64    `json:"timeout_seconds,omitempty" jsonschema:"longest time for a node to drain, and again to come back: 1 to 86400; 300 when absent"`
+	Nodes          []string `json:"nodes,omitempty" jsonschema:"node names or IDs; defaults to all nodes"`
+	TimeoutSeconds int64    `json:"timeout_seconds,omitempty" jsonschema:"timeout for a node to drain, and separately for it to return; 1 to 86400, default 300"`
 }
 
 // RestartPlan says what a rolling restart would do, and what speaks against it.
 type RestartPlan struct {
-	Possible bool           `json:"possible" jsonschema:"no check that fails keeps it from beginning"`
+	Possible bool           `json:"possible" jsonschema:"no failed check blocks the restart"`
 	Checks   []RestartCheck `json:"checks"`
-	Nodes    []RestartStep  `json:"nodes" jsonschema:"in the order of their turns"`
+	Nodes    []RestartStep  `json:"nodes" jsonschema:"in restart order"`
 }
 
 // RestartCheck is one thing that is looked at before.
 type RestartCheck struct {
 	ID     string `json:"id" jsonschema:"idle, answers, supervised, up, level, whole, spare or rotation"`
 	OK     bool   `json:"ok"`
-	Blocks bool   `json:"blocks" jsonschema:"unless it is ok a restart is refused"`
-	Text   string `json:"text,omitempty" jsonschema:"what is not ok"`
+	Blocks bool   `json:"blocks" jsonschema:"the restart is rejected if this check fails"`
+	Text   string `json:"text,omitempty" jsonschema:"why the check failed"`
 }
 
 // PlanRestart returns what a rolling restart of nodes, by name or id, would do; of

@@ -6,17 +6,17 @@ import (
 
 // Secrets tells where the secrets of the configuration lie; none of them is shown.
 type Secrets struct {
-	Keys     []SealKey     `json:"keys" jsonschema:"the keys that seal, oldest first; the last in the ring is the primary"`
+	Keys     []SealKey     `json:"keys" jsonschema:"encryption keys, oldest first; the last key in the ring is the primary"`
 	Secrets  []SecretPlace `json:"secrets"`
-	Rotating bool          `json:"rotating" jsonschema:"a rotation of keys was begun and has not ended"`
+	Rotating bool          `json:"rotating" jsonschema:"a key rotation was started and has not completed"`
 }
 
 // SealKey is a key that seals, by its id.
 type SealKey struct {
 	ID      string `json:"id"`
-	Primary bool   `json:"primary" jsonschema:"what is sealed from now on is sealed with it"`
-	Missing bool   `json:"missing,omitempty" jsonschema:"it is not in this node's key ring: what it sealed cannot be opened"`
-	Secrets int    `json:"secrets" jsonschema:"how many secrets of the configuration it seals"`
+	Primary bool   `json:"primary" jsonschema:"new secrets are encrypted with this key"`
+	Missing bool   `json:"missing,omitempty" jsonschema:"the key is not in this node's key ring, so its secrets cannot be decrypted"`
+	Secrets int    `json:"secrets" jsonschema:"number of secrets in the configuration encrypted with this key"`
 }
 
 // SecretPlace is where one secret of a definition lies.
@@ -25,24 +25,24 @@ type SecretPlace struct {
 	Name    string `json:"name"`
 	Pointer string `json:"pointer"`
 	Scheme  string `json:"scheme" jsonschema:"sealed, env, file or cred"`
-	Ref     string `json:"ref,omitempty" jsonschema:"the reference, when it is not sealed"`
-	Key     string `json:"key,omitempty" jsonschema:"id of the key that sealed it"`
+	Ref     string `json:"ref,omitempty" jsonschema:"the reference, unless the scheme is sealed"`
+	Key     string `json:"key,omitempty" jsonschema:"ID of the key that encrypted the secret"`
 }
 
 // RotateKeys begins a rotation, goes on with one that was begun, or with Key goes
 // on with that one and no other.
 type RotateKeys struct {
-	Key string `json:"key,omitempty" jsonschema:"key of the answer before; absent begins a rotation, or takes up one that did not end"`
+	Key string `json:"key,omitempty" jsonschema:"key from the previous response; omit to start a rotation or resume an incomplete one"`
 }
 
 // Rotation is how far a rotation is. Ask again with its key until it is finished.
 type Rotation struct {
-	Key      string          `json:"key" jsonschema:"id of the new primary key"`
-	Total    int             `json:"total" jsonschema:"definitions with sealed secrets"`
-	Done     int             `json:"done" jsonschema:"those of them that are sealed with the key"`
-	Failed   []UnsealProblem `json:"failed" jsonschema:"definitions that could not be sealed anew; they are as they were"`
+	Key      string          `json:"key" jsonschema:"ID of the new primary key"`
+	Total    int             `json:"total" jsonschema:"number of definitions with encrypted secrets"`
+	Done     int             `json:"done" jsonschema:"number of those definitions encrypted with the new key"`
+	Failed   []UnsealProblem `json:"failed" jsonschema:"definitions that could not be re-encrypted and are unchanged"`
 	Finished bool            `json:"finished"`
-	Revision int64           `json:"revision" jsonschema:"the last revision that the rotation made or saw"`
+	Revision int64           `json:"revision" jsonschema:"the last revision that the rotation created or observed"`
 }
 
 // UnsealProblem says why a definition's secrets could not be sealed anew.
@@ -54,7 +54,7 @@ type UnsealProblem struct {
 
 // ForgetKeys takes all keys but the primary out of the key ring.
 type ForgetKeys struct {
-	DryRun bool `json:"dry_run,omitempty" jsonschema:"only tell what would become unreadable"`
+	DryRun bool `json:"dry_run,omitempty" jsonschema:"report what would become unreadable without deleting keys"`
 }
 
 // ForgottenKeys are the keys that were taken away, or would be.
@@ -67,8 +67,8 @@ type ForgottenKeys struct {
 // roll-back to one of them its secrets have to be given again.
 type ForgottenKey struct {
 	ID    string `json:"id"`
-	First int64  `json:"first,omitempty" jsonschema:"first revision with a secret that only this key opens; absent: there is none"`
-	Last  int64  `json:"last,omitempty" jsonschema:"last revision with one"`
+	First int64  `json:"first,omitempty" jsonschema:"first revision with a secret that only this key can decrypt; absent if none"`
+	Last  int64  `json:"last,omitempty" jsonschema:"last revision with such a secret"`
 }
 
 // Secrets tells where the secrets of the configuration lie.

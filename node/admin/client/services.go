@@ -20,13 +20,13 @@ type Service struct {
 	Hash           string          `json:"hash,omitempty" jsonschema:"content address of the package; empty for code compiled into the node"`
 	Engine         string          `json:"engine"`
 	Enabled        bool            `json:"enabled"`
-	Running        bool            `json:"running" jsonschema:"false when it is defined but the node cannot run it; problem says why"`
+	Running        bool            `json:"running" jsonschema:"false if the service is defined but the node cannot run it; see problem"`
 	Problem        string          `json:"problem,omitempty"`
-	TimeoutMS      int64           `json:"timeout_ms,omitempty" jsonschema:"absent: the node's default"`
+	TimeoutMS      int64           `json:"timeout_ms,omitempty" jsonschema:"absent if the node's default applies"`
 	MaxInFlight    int             `json:"max_in_flight,omitempty"`
 	ValidateOutput bool            `json:"validate_output,omitempty"`
-	Input          json.RawMessage `json:"input,omitempty" jsonschema:"JSON Schema; absent takes any JSON"`
-	Output         json.RawMessage `json:"output,omitempty" jsonschema:"JSON Schema; absent promises nothing"`
+	Input          json.RawMessage `json:"input,omitempty" jsonschema:"JSON Schema; absent if any JSON is accepted"`
+	Output         json.RawMessage `json:"output,omitempty" jsonschema:"JSON Schema; absent if the output is unspecified"`
 	InFlight       int64           `json:"in_flight"`
 	Figures        *Figures        `json:"figures,omitempty"`
 }
@@ -69,13 +69,13 @@ func (f File) Bytes() []byte {
 type Source struct {
 	Package string          `json:"package"`
 	Hash    string          `json:"hash"`
-	Files   map[string]File `json:"files" jsonschema:"by path within the package"`
+	Files   map[string]File `json:"files" jsonschema:"files by path within the package"`
 }
 
 // RollbackService asks for an earlier version of the package that a service is in.
 type RollbackService struct {
-	Hash   string `json:"hash,omitempty" jsonschema:"empty: the version that the service ran before the current one"`
-	Reason string `json:"reason,omitempty" jsonschema:"why, for the change log"`
+	Hash   string `json:"hash,omitempty" jsonschema:"defaults to the version that the service ran before the current one"`
+	Reason string `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
 }
 
 // Answer is what a service answered.
@@ -116,7 +116,7 @@ func (c *Client) Invoke(ctx context.Context, name string, input json.RawMessage,
 	}
 	status, err := strconv.Atoi(cmp.Or(header.Get("X-Service-Status"), "200"))
 	if err != nil {
-		return Answer{}, fmt.Errorf("read answer of %s: %w", name, err)
+		return Answer{}, fmt.Errorf("read response of %s: %w", name, err)
 	}
 	return Answer{Body: raw, ContentType: header.Get("Content-Type"), Status: status, CID: header.Get("X-Correlation-ID")}, nil
 }

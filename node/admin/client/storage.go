@@ -15,11 +15,11 @@ func (c *Client) Storage(ctx context.Context) (odb.Storage, error) {
 
 // RetentionChange is a retention as a request sets it: older programs do not know of runs.
 type RetentionChange struct {
-	HistoryDays      int  `json:"history_days" jsonschema:"revisions of the change log that are older go"`
-	HistoryRevisions int  `json:"history_revisions" jsonschema:"revisions beyond so many go, the oldest first"`
-	AuditDays        int  `json:"audit_days" jsonschema:"entries of the audit log that are older go"`
-	PackageVersions  int  `json:"package_versions" jsonschema:"of each package the newest so many stay, though nothing needs them"`
-	RunDays          *int `json:"run_days,omitempty" jsonschema:"runs of jobs that ended earlier go; absent: as it is"`
+	HistoryDays      int  `json:"history_days" jsonschema:"days to retain change log revisions"`
+	HistoryRevisions int  `json:"history_revisions" jsonschema:"maximum number of revisions to retain; the oldest are removed first"`
+	AuditDays        int  `json:"audit_days" jsonschema:"days to retain audit log entries"`
+	PackageVersions  int  `json:"package_versions" jsonschema:"number of recent versions to retain per package, even if unused"`
+	RunDays          *int `json:"run_days,omitempty" jsonschema:"days to retain finished job runs; omit to leave unchanged"`
 }
 
 // SetRetention says how much of the past the ODB keeps.

@@ -10,16 +10,16 @@ import (
 
 // SupportPart is a part of the support bundle.
 type SupportPart struct {
-	Name  string `json:"name" jsonschema:"what leaves it out"`
-	Files string `json:"files" jsonschema:"where it is in the bundle"`
-	Help  string `json:"help" jsonschema:"what is in it"`
+	Name  string `json:"name" jsonschema:"name used to exclude the part"`
+	Files string `json:"files" jsonschema:"location in the bundle"`
+	Help  string `json:"help" jsonschema:"description of the contents"`
 }
 
 // NodeText is what the process of a node told.
 type NodeText struct {
 	Node  string `json:"node"`
 	Text  []byte `json:"text,omitempty"`
-	Error string `json:"error,omitempty" jsonschema:"why it told nothing"`
+	Error string `json:"error,omitempty" jsonschema:"why no data was collected"`
 }
 
 // SupportParts lists what the support bundle has.

@@ -18,21 +18,21 @@ const (
 // Upgrade is the last change of the program that a node runs, while it ran.
 type Upgrade struct {
 	State      string        `json:"state" jsonschema:"none, leaving, switching, migrating, done or failed"`
-	File       string        `json:"file,omitempty" jsonschema:"the new program, on the node's box"`
-	From       string        `json:"from,omitempty" jsonschema:"version of the old program"`
-	To         string        `json:"to,omitempty" jsonschema:"version of the new program"`
-	Begun      time.Time     `json:"begun" jsonschema:"the year 1: there was none yet"`
-	Error      string        `json:"error,omitempty" jsonschema:"why the old program serves on, or what keeps the ODB from being brought up to date"`
-	Messages   int64         `json:"messages" jsonschema:"messages from files, queues and the like, and runs of jobs, that services of the node work on"`
-	Migrations []string      `json:"migrations,omitempty" jsonschema:"what the new program has to change in the ODB; it does so when it has taken over"`
+	File       string        `json:"file,omitempty" jsonschema:"path of the new binary on the node's host"`
+	From       string        `json:"from,omitempty" jsonschema:"version of the old binary"`
+	To         string        `json:"to,omitempty" jsonschema:"version of the new binary"`
+	Begun      time.Time     `json:"begun" jsonschema:"year 1 if there has been none"`
+	Error      string        `json:"error,omitempty" jsonschema:"why the old binary is still serving, or why the ODB cannot be migrated"`
+	Messages   int64         `json:"messages" jsonschema:"messages from files, queues and similar sources, and job runs, that the node's services are processing"`
+	Migrations []string      `json:"migrations,omitempty" jsonschema:"ODB migrations that the new binary applies after it takes over"`
 	Next       ProgramToCome `json:"next"`
 }
 
 // ProgramToCome says what runs when the node is started the next time.
 type ProgramToCome struct {
-	Program string `json:"program,omitempty" jsonschema:"path by which the node is started"`
-	Manager string `json:"manager,omitempty" jsonschema:"who starts it: systemd or another supervisor; empty: a person"`
-	Same    bool   `json:"same" jsonschema:"that is the new program"`
+	Program string `json:"program,omitempty" jsonschema:"path used to start the node"`
+	Manager string `json:"manager,omitempty" jsonschema:"systemd or another supervisor; empty if the node was started manually"`
+	Same    bool   `json:"same" jsonschema:"that path already points to the new binary"`
 }
 
 // Over reports whether nothing happens any more.
@@ -42,8 +42,8 @@ func (u Upgrade) Over() bool {
 
 // BeginUpgrade asks for another program on a node's own box.
 type BeginUpgrade struct {
-	File           string `json:"file" jsonschema:"absolute path of the program"`
-	TimeoutSeconds int64  `json:"timeout_seconds,omitempty" jsonschema:"longest time for the new program to become ready: 1 to 600; 30 when absent"`
+	File           string `json:"file" jsonschema:"absolute path of the binary"`
+	TimeoutSeconds int64  `json:"timeout_seconds,omitempty" jsonschema:"timeout for the new binary to become ready; 1 to 600, default 30"`
 }
 
 // BeginUpgrade has a node hand its ports to another program on its box. Only the token of
