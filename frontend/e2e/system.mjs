@@ -130,7 +130,7 @@ async function storage(kit) {
     await page.getByText(/^Written to /).waitFor()
     await page.getByText('Last backup').waitFor()
     const path = await download.path()
-    assert.match(execFileSync(kit.node, ['backup', 'inspect', path], { encoding: 'utf8', env: { ...process.env, SIGNALBOX_PASSPHRASE: 'hush-umbrella-kiosk-parade' } }), /is whole/)
+    assert.match(execFileSync(kit.node, ['backup', 'inspect', path], { encoding: 'utf8', env: { ...process.env, SIGNALBOX_PASSPHRASE: 'hush-umbrella-kiosk-parade' } }), /is complete/)
     const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Choose a backup').click()])
     await chooser.setFiles({ name: 'cluster.sbx', mimeType: 'application/octet-stream', buffer: readFileSync(path) })
     const inspect = page.locator('form').nth(1)
