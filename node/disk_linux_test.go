@@ -90,13 +90,13 @@ func TestDiskWithoutRoom(t *testing.T) {
 	fill(t, ballast)
 	full := func(state string) {
 		t.Helper()
-		if s := odbState(t, n, state); !strings.Contains(s.ODB.Error, "tmpfs at "+disk) || !strings.Contains(s.ODB.Error, "make room") {
+		if s := odbState(t, n, state); !strings.Contains(s.ODB.Error, "tmpfs at "+disk) || !strings.Contains(s.ODB.Error, "free up space") {
 			t.Errorf("status %+v", s)
 		}
-		refusedNoRoom(t, n, filepath.Join(o.Dir, "odb.sqlite"), "tmpfs at "+disk, "bytes of 12.0 MiB are free", "make room")
+		refusedNoRoom(t, n, filepath.Join(o.Dir, "odb.sqlite"), "tmpfs at "+disk, "bytes of 12.0 MiB free", "free up space")
 		greet(t, n)
 		nodetest.Eventually(t, func() error {
-			if problems := problemsExceptScheduler(t, n); len(problems) != 1 || !strings.Contains(problems[0].Reason, "make room") {
+			if problems := problemsExceptScheduler(t, n); len(problems) != 1 || !strings.Contains(problems[0].Reason, "free up space") {
 				return fmt.Errorf("problems %+v", problems)
 			}
 			return nil

@@ -156,8 +156,8 @@ func TestCopyODBLive(t *testing.T) {
 		status    int
 	}{
 		"where it is":  {"sqlite:second.sqlite", "already at this location", http.StatusUnprocessableEntity},
-		"not empty":    {"sqlite:odb.sqlite", "an ODB in it already", http.StatusConflict},
-		"no DSN":       {"nonsense", "not a DSN", http.StatusUnprocessableEntity},
+		"not empty":    {"sqlite:odb.sqlite", "already contains an ODB", http.StatusConflict},
+		"no DSN":       {"nonsense", "has an invalid format", http.StatusUnprocessableEntity},
 		"not there":    {"postgres://me:planted-secret@127.0.0.1:1/x", "cannot be opened", http.StatusUnprocessableEntity},
 		"not a server": {"mysql://me:planted-secret@" + strings.TrimPrefix(n.Traffic, "http://") + "/x?connect_timeout=2", "cannot be opened", http.StatusUnprocessableEntity},
 	} {

@@ -176,7 +176,7 @@ func readsWithoutODB(t *testing.T, n *nodetest.Node, token string, revision int6
 		if err := json.Unmarshal([]byte(body), &p); err != nil {
 			t.Error(err)
 		}
-		if code != http.StatusServiceUnavailable || p.Code != client.CodeUnavailable || !strings.Contains(p.Detail, "needs the ODB, which is away since 20") || header.Get("X-Stale-Revision") != "" {
+		if code != http.StatusServiceUnavailable || p.Code != client.CodeUnavailable || !strings.Contains(p.Detail, "requires the ODB, which has been unavailable since 20") || header.Get("X-Stale-Revision") != "" {
 			t.Errorf("GET %s: %d %s", path, code, body)
 		}
 	}
@@ -306,7 +306,7 @@ func TestMissingDatabaseFile(t *testing.T) {
 	if _, err := os.Stat(file); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the file was made anew: %v", err)
 	}
-	refusedBehind(t, n, "file is not there")
+	refusedBehind(t, n, "file is missing")
 	mustRename(t, file+".away", file)
 	if s := odbState(t, n, "up"); s.Revision != revision {
 		t.Errorf("when the file is back: %+v", s)
@@ -314,7 +314,7 @@ func TestMissingDatabaseFile(t *testing.T) {
 	// The same under the running node.
 	mustRename(t, file, file+".away")
 	odbState(t, n, "behind")
-	refusedBehind(t, n, "file is not there")
+	refusedBehind(t, n, "file is missing")
 	greet(t, n)
 	mustRename(t, file+".away", file)
 	odbState(t, n, "up")

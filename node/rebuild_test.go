@@ -79,7 +79,7 @@ func TestLostCodeIsTold(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	n.Apply("kind: service\nname: ghost.say\nspec: {package: ghost, hash: " + strings.Repeat("ab", 32) + "}\n")
-	const want = "package ghost at abababababab, of ghost.say"
+	const want = "package ghost at abababababab (used by ghost.say)"
 	nodetest.Eventually(t, func() error {
 		if s := status(t, n); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], want) {
 			return fmt.Errorf("warnings %q", s.Warnings)

@@ -63,7 +63,7 @@ func TestODBOnServers(t *testing.T) {
 				if !ok || p.Status != http.StatusServiceUnavailable || strings.Contains(err.Error(), s.Password) {
 					t.Fatalf("without its ODB the admin API says %v, want 503", err)
 				}
-				if !strings.Contains(p.Detail, "away since 20") {
+				if !strings.Contains(p.Detail, "unavailable since 20") {
 					return err
 				}
 				return nil

@@ -26,7 +26,7 @@ export default async function definitions(kit) {
     await page.getByText('The server found 1 validation error').waitFor()
     await look('review-fault')
     await button('Show in form').click()
-    await page.locator('[data-pointer="/url"] .fault').getByText('an address such as').waitFor()
+    await page.locator('[data-pointer="/url"] .fault').getByText('must be a URL such as').waitFor()
     await look('form-fault')
   })
   await step('a definition is made, and the server has it', async () => {

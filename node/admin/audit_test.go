@@ -106,7 +106,7 @@ func TestAuditTellsOf(t *testing.T) {
 	}
 	r.endAudit()
 	last := r.audited(t)
-	if e := last[len(last)-1]; !strings.HasPrefix(told(e), `refusedAttempts by "" () on "" refused r0: 1 more refused attempts`) || !strings.HasSuffix(e.Detail, ": status 1") {
+	if e := last[len(last)-1]; !strings.HasPrefix(told(e), `refusedAttempts by "" () on "" refused r0: 1 more rejected attempts`) || !strings.HasSuffix(e.Detail, ": status 1") {
 		t.Errorf("the call without a token is told as %s", told(e))
 	}
 }
@@ -162,7 +162,7 @@ func TestAuditOfGuessing(t *testing.T) {
 	}
 	r.endAudit()
 	got = r.audited(t)
-	if last := got[len(got)-1]; len(got) != 21 || last.Addr != "127.0.0.1" || !strings.HasPrefix(last.Detail, "50 more refused attempts within a minute") {
+	if last := got[len(got)-1]; len(got) != 21 || last.Addr != "127.0.0.1" || !strings.HasPrefix(last.Detail, "50 more rejected attempts in the minute") {
 		t.Errorf("at the end there are %d entries, the last is %+v", len(got), last)
 	}
 }

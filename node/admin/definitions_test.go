@@ -188,7 +188,7 @@ func TestFaultsHavePointers(t *testing.T) {
 		"twice":         {"GET", "/api/v1/definitions/channel?limit=5&limit=6", "", 400, nil, "duplicate"},
 		"sort":          {"GET", "/api/v1/definitions/channel?sort=size", "", 400, nil, "updated"},
 		"cursor":        {"GET", "/api/v1/definitions/channel?after=%21%21", "", 400, nil, "after"},
-		"kind":          {"GET", "/api/v1/definitions/chanel", "", 404, nil, "the kinds are"},
+		"kind":          {"GET", "/api/v1/definitions/chanel", "", 404, nil, "valid kinds are"},
 		"reason":        {"POST", "/api/v1/definitions/channel", `{"name":"x","spec":{"path":"/a","service":"demo.echo"},"reason":"` + strings.Repeat("x", 501) + `"}`, 422, nil, "500"},
 		"rollback":      {"POST", "/api/v1/rollback", `{"revision":0}`, 422, []string{"/revision"}, ""},
 		"diff":          {"GET", "/api/v1/diff", "", 400, nil, "from is required"},

@@ -49,8 +49,8 @@ func TestImportDictionary(t *testing.T) {
 		"nothing":       {"", "", "table"},
 		"one system":    {"erp\nPL\n", "", "at least two"},
 		"not UTF-8":     {"erp,shop\nPL,\xa3\xf3d\xbc\n", "", "windows-1252"},
-		"no objects":    {"[1]", "", "entry 1 is no object"},
-		"lists within":  {`[{"a":[1],"b":2}]`, "", "a text or a number"},
+		"no objects":    {"[1]", "", "entry 1 must be an object"},
+		"lists within":  {`[{"a":[1],"b":2}]`, "", "a string or a number"},
 		"a code more":   {"a,b\n1,2\n1,2,3\n", "", "line 3 has 3 fields"},
 		"no such chars": {"a,b\n", "klingon", "klingon"},
 	} {

@@ -173,7 +173,7 @@ func TestNextCalls(t *testing.T) {
 	preview := must2(j.as(t, odb.Developer).PreviewJob(ctx, client.PreviewJob{
 		Spec: json.RawMessage(`{"service":"x","cron":"30 2 * * *","zone":"Europe/Warsaw"}`), N: 1, From: time.Date(2035, 3, 24, 12, 0, 0, 0, time.UTC),
 	}))(t)
-	if len(preview.Next) != 1 || !strings.Contains(preview.Next[0].Note, "02:30 is left out") {
+	if len(preview.Next) != 1 || !strings.Contains(preview.Next[0].Note, "02:30 does not exist") {
 		t.Errorf("the preview is %+v", preview)
 	}
 	for spec, pointer := range map[string]string{`{"service":"x"}`: "/cron", `{"service":"x","cron":"99 * * * *"}`: "/cron", `{"service":"x","cron":"0 0 * * *","zone":"Warsaw"}`: "/zone", `{"service":"x","att":"2035-01-01"}`: "/att"} {
@@ -251,10 +251,10 @@ func TestWhyNot(t *testing.T) {
 			t.Errorf("%s at %q: %q with %q, want %q", name, at, w.Answer, w.Facts, want)
 		}
 	}
-	why("nightly", "2020-01-01 02:30", "There was no job nightly yet: it was made at")
-	why("nightly", "2099-01-01 02:30", "It is still to come")
-	why("nightly", "2099-01-01 03:30", "Its rule (30 2 * * *) has no 2099-01-01 03:30")
-	why("off", "2099-01-01 02:00", "It is disabled, since")
+	why("nightly", "2020-01-01 02:30", "Job nightly did not exist yet: it was created at")
+	why("nightly", "2099-01-01 02:30", "The job is not due yet")
+	why("nightly", "2099-01-01 03:30", "The schedule (30 2 * * *) does not include 2099-01-01 03:30")
+	why("off", "2099-01-01 02:00", "The job has been disabled since")
 	j.clock.freeze()
 	j.clock.advance(48 * time.Hour)
 	now := j.clock.now().UTC().Truncate(time.Hour)
@@ -264,7 +264,7 @@ func TestWhyNot(t *testing.T) {
 	def := must2(dev.Definition(ctx, "job", "hourly"))(t)
 	must2(dev.DeleteDefinition(ctx, def, ""))(t)
 	why("hourly", now.Format("2006-01-02 15:04"), "but failed: no disk")
-	why("hourly", "2099-01-01 02:00", "There was no job hourly any more: it was deleted at")
+	why("hourly", "2099-01-01 02:00", "Job hourly no longer existed: it was deleted at")
 	_, err := j.WhyNot(ctx, "nightly", "some day")
 	if p := problemOf(t, err, http.StatusBadRequest); !strings.Contains(p.Detail, "yesterday 02:30") {
 		t.Errorf("the refusal is %q", p.Detail)

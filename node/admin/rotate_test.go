@@ -213,7 +213,7 @@ func TestRotateTellsWhatDoesNotOpen(t *testing.T) {
 	_, err := r.store.Apply(t.Context(), odb.ChangeSet{Changes: []odb.Change{{Op: odb.Create, Kind: "security", Name: "lost", Spec: []byte(lost)}}})
 	must(t, err)
 	done := rotate(t, adm)
-	if done.Total != 3 || done.Done != 2 || len(done.Failed) != 1 || done.Failed[0].Name != "lost" || !strings.Contains(done.Failed[0].Reason, "cannot be opened") {
+	if done.Total != 3 || done.Done != 2 || len(done.Failed) != 1 || done.Failed[0].Name != "lost" || !strings.Contains(done.Failed[0].Reason, "cannot be decrypted") {
 		t.Errorf("rotated %+v", done)
 	}
 	list := must2(adm.Secrets(t.Context()))(t)

@@ -72,8 +72,8 @@ func TestWrongFiles(t *testing.T) {
 		change func()
 		want   string
 	}{
-		{"the certificate alone is new", func() { write(t, cert, next.Cert) }, "does not belong to the certificate of box.example"},
-		{"half a key", func() { write(t, key, next.PKCS[:90]) }, "box.key: 1 of its 1 PEM blocks"},
+		{"the certificate alone is new", func() { write(t, cert, next.Cert) }, "does not match the certificate for box.example"},
+		{"half a key", func() { write(t, key, next.PKCS[:90]) }, "box.key: 1 of 1 PEM blocks"},
 		{"no key", func() { _ = os.Remove(key) }, "no such file"},
 	} {
 		tc.change()

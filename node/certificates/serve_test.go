@@ -77,7 +77,7 @@ func TestBesidePlainHTTP(t *testing.T) {
 	apply(t, m, certificate, definition(t, "security", "partners", map[string]any{"type": "certificate", "authority": partners.Cert}))
 	expect("HTTP/1.1", "HTTP/2.0 TLS acme")
 	apply(t, m, certificate, definition(t, "balancer", "balancer", map[string]any{"https_only": true}))
-	expect("this port speaks HTTPS, and the request came without TLS\n", "HTTP/2.0 TLS")
+	expect("a plain HTTP request was sent to an HTTPS port\n", "HTTP/2.0 TLS")
 	apply(t, m)
 	expect("HTTP/1.1", "refused")
 }

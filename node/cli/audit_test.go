@@ -88,7 +88,7 @@ func TestAuditVerifyFindsTampering(t *testing.T) {
 	}
 	restart(func(db *sql.DB) { exec(db, `UPDATE odb_audit SET actor = 'somebody' WHERE seq = 4`) })
 	if code, v, stderr := verify(); code != 1 || v.OK || v.Audit.Fault == nil || v.Audit.Fault.Seq != 4 || !v.Revisions.OK ||
-		!strings.Contains(stderr, "audit log verification failed: entry 4 was changed") {
+		!strings.Contains(stderr, "audit log verification failed: entry 4 has a hash mismatch") {
 		t.Errorf("a changed entry: exit code %d, %+v, %s", code, v, stderr)
 	}
 	restart(func(db *sql.DB) {

@@ -26,8 +26,8 @@ func TestPages(t *testing.T) {
 	for name, answers := range map[string][]string{
 		"files.md": {`{"orders":2,"total":"39.80"}`},
 		"scheduler.md": {
-			"2035-03-24 02:30:00 +01:00", "2035-03-25 03:00:00 +02:00  clocks go forward: 02:30 is left out, so 03:00", `{"counted":1000,`,
-			"There was no job nightly yet", "job sheep is paused until", "job sheep is called next at", "calls would be planned", "all jobs are paused",
+			"2035-03-24 02:30:00 +01:00", "2035-03-25 03:00:00 +02:00  clocks go forward: 02:30 does not exist, so the run moves to 03:00", `{"counted":1000,`,
+			"Job nightly did not exist yet", "job sheep is paused until", "job sheep runs next at", "runs would be scheduled", "all jobs are paused",
 		},
 	} {
 		page, err := os.ReadFile("../../docs/guides/" + name)

@@ -203,7 +203,7 @@ func TestFileAsEditorsSaveIt(t *testing.T) {
 		"mark, Windows lines": {"\ufeff# ä\r\nname = \"hall-2\"\r\n", "hall-2", ""},
 		"UTF-16":              {"\xff\xfen\x00a\x00m\x00e\x00=\x00'\x00h\x00'\x00\r\x00\n\x00", "h", ""},
 		"lines of old Macs":   {"# ä\rname = \"hall-2\"\r", "hall-2", ""},
-		"windows-1252":        {"name = \"hall-2\"\r\n# \xe4\r\n", "", "node.toml: line 2, column 3: the text is not in UTF-8"},
+		"windows-1252":        {"name = \"hall-2\"\r\n# \xe4\r\n", "", "node.toml: line 2, column 3: the text is not valid UTF-8"},
 	} {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, FileName), []byte(tc.text), 0o600); err != nil {

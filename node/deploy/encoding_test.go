@@ -22,7 +22,7 @@ func TestSourceOfAnotherEncoding(t *testing.T) {
 		t.Errorf("the settings gave %v", err)
 	}
 	code := deploy.Source{Name: "new", Files: map[string][]byte{"a.ts": src.Files["a.ts"]}}
-	if _, err := w.deploy(code); err == nil || !strings.Contains(err.Error(), "a.ts:2:61: the text is not in UTF-8") {
+	if _, err := w.deploy(code); err == nil || !strings.Contains(err.Error(), "a.ts:2:61: the text is not valid UTF-8") {
 		t.Errorf("the code gave %v", err)
 	}
 	archive, hash, err := src.Archive()

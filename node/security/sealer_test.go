@@ -202,7 +202,7 @@ func TestOpen(t *testing.T) {
 		"file with CRLF":      {odb.SecretRef("file:" + file("c", "two\n\r\n")), "two\n", ""},
 		"file with a mark":    {odb.SecretRef("file:" + file("m", "\ufeffżółć\r\n")), "żółć", ""},
 		"file in UTF-16":      {odb.SecretRef("file:" + file("u", "\xff\xfep\x00w\x00\r\x00\n\x00")), "pw", ""},
-		"file in cp1252":      {odb.SecretRef("file:" + file("w", "gr\xfc\xdfe")), "", "w: line 1, column 3: the text is not in UTF-8"},
+		"file in cp1252":      {odb.SecretRef("file:" + file("w", "gr\xfc\xdfe")), "", "w: line 1, column 3: the text is not valid UTF-8"},
 		"variable in cp1252":  {odb.SecretRef("env:ANSI"), "", "env:ANSI: line 1, column 1"},
 		"empty file":          {odb.SecretRef("file:" + file("d", "\n")), "", "empty"},
 		"large file":          {odb.SecretRef("file:" + file("e", strings.Repeat("x", maxSecretFile+1))), "", "larger than"},

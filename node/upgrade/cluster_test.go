@@ -50,7 +50,7 @@ func TestSupervisorsNextStart(t *testing.T) {
 	mark := filepath.Join(b.tmp, "mark")
 	fresh := b.program(`case "$*" in version*|*--try*) ;; *) echo $$ >>` + mark + `;; esac; exec "$REAL" "$@"`)
 	b.linkTo(fresh)
-	if code, said := b.upgrade(fresh); code != 0 || !strings.Contains(said, "by its supervisor is with "+b.link+": the same program") {
+	if code, said := b.upgrade(fresh); code != 0 || !strings.Contains(said, "by its supervisor will use "+b.link+", which is the same binary") {
 		t.Fatalf("exit code %d: %s", code, said)
 	}
 	if err := b.look(); err != nil {

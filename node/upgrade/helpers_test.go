@@ -88,7 +88,7 @@ func startBy(t *testing.T, command string, env ...string) *box {
 	t.Cleanup(b.end)
 	if strings.Contains(command, "--nodes") {
 		b.dir = filepath.Join(b.dir, "node-1")
-		testkit.Eventually(t, "all nodes are ready", func() bool { return strings.Contains(b.log(), "is ready after") })
+		testkit.Eventually(t, "all nodes are ready", func() bool { return strings.Contains(b.log(), "Signalbox is ready") })
 	}
 	testkit.Eventually(t, "the node is ready", func() bool { return b.look() == nil })
 	token, err := os.ReadFile(filepath.Join(b.dir, "keys", "admin.token"))

@@ -51,7 +51,7 @@ func TestKillAtAnyTime(t *testing.T) {
 		testkit.Eventually(t, "the killed program has ended", func() bool { return isGone(victim) })
 		said := <-ended
 		b.works()
-		if strings.Contains(said, "wrong tokens") {
+		if strings.Contains(said, "failed authentication attempts") {
 			t.Error("the command tries its token on a node that was started anew")
 		}
 		t.Logf("process %d killed after %s (the new one: %t); now it is %d: %s", victim, after, killNew, b.PID, said)

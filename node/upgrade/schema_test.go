@@ -104,7 +104,7 @@ func TestMigrationWaits(t *testing.T) {
 		said <- text
 	}()
 	testkit.Eventually(t, "the new program is ready without its ODB", func() bool {
-		return strings.Contains(b.log(), "is not to be changed to "+strconv.Itoa(before+1)+" yet")
+		return strings.Contains(b.log(), "must not be migrated to "+strconv.Itoa(before+1)+" yet")
 	})
 	if now := b.schema(); now != before {
 		t.Errorf("the ODB is at schema %d before the new program was accepted, and was at %d", now, before)
@@ -118,7 +118,7 @@ func TestMigrationWaits(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = syscall.Kill(pid, syscall.SIGKILL)
-	if text := <-said; !strings.Contains(text, "it exited (signal: killed)") || !strings.Contains(text, "serves on") {
+	if text := <-said; !strings.Contains(text, "it exited (signal: killed)") || !strings.Contains(text, "is still serving") {
 		t.Errorf("the command says %s", text)
 	}
 	if err := b.look(); err != nil || b.PID != old || b.schema() != before {
@@ -153,7 +153,7 @@ func TestMigrationFails(t *testing.T) {
 	before, old := b.schema(), b.PID
 	end := b.load()
 	code, said := b.upgrade(later)
-	if code != 1 || !strings.Contains(said, "cannot bring the database up to date") || !strings.Contains(said, "(later)") {
+	if code != 1 || !strings.Contains(said, "cannot migrate the database") || !strings.Contains(said, "(later)") {
 		t.Errorf("exit code %d: %s", code, said)
 	}
 	if err := b.look(); err != nil || b.PID == old || b.schema() != before {

@@ -36,7 +36,7 @@ func TestUpgradeUnderLoad(t *testing.T) {
 	for range 2 {
 		before := b.PID
 		code, said := b.upgrade(builder.Binary(t))
-		if code != 0 || !strings.Contains(said, "the same program") {
+		if code != 0 || !strings.Contains(said, "the same binary") {
 			t.Fatalf("exit code %d: %s", code, said)
 		}
 		if err := b.look(); err != nil || b.PID == before {
@@ -96,7 +96,7 @@ func TestOldProgramServesOn(t *testing.T) {
 		"dies at start": {`kill -9 $$`, "it exited (signal: killed)"},
 	} {
 		code, said := b.upgrade(b.program(runs+c.script), "--timeout", map[bool]string{true: "1s", false: "30s"}[name == "hangs"])
-		if code != 1 || !strings.Contains(said, c.want) || !strings.Contains(said, "serves on") {
+		if code != 1 || !strings.Contains(said, c.want) || !strings.Contains(said, "is still serving") {
 			t.Errorf("%s: exit code %d, %s; want %q", name, code, said, c.want)
 		}
 		if err := b.look(); err != nil || b.PID != before {

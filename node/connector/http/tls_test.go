@@ -121,7 +121,7 @@ func TestBadTLSDefinitions(t *testing.T) {
 		"fine": connectortest.HTTPSpec("https://crm.example", ``),
 	}))
 	want := map[string]string{
-		"ca": "not in PEM format", "key": "does not belong to the certificate", "gone": "read the client key", "who": "nobody", "head": "Connection", "frag": "fragment", "ping": "ping path",
+		"ca": "not in PEM format", "key": "does not match the certificate", "gone": "read the client key", "who": "nobody", "head": "Connection", "frag": "fragment", "ping": "ping path",
 	}
 	for _, p := range problems {
 		if p.Kind != "outgoing" || want[p.Name] == "" || !strings.Contains(p.Reason, want[p.Name]) || strings.Contains(p.Reason, "PRIVATE") {

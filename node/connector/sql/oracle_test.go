@@ -80,9 +80,9 @@ func TestOracleAgainstStrangePeers(t *testing.T) {
 	}{
 		"unknown service": {answer: refusal(12514), code: service.CodeOutgoing, want: "ORA-12514"},
 		"unknown SID":     {answer: refusal(12505), code: service.CodeOutgoing, want: "12505"},
-		"broken refusal":  {answer: tns(4, "\x22\x00"), code: service.CodeOutgoing, want: "the driver broke down"},
-		"broken ACCEPT":   {answer: tns(2, "\x01\x36"), code: service.CodeOutgoing, want: "the driver broke down"},
-		"empty ACCEPT":    {answer: tns(2, ""), code: service.CodeOutgoing, want: "the driver broke down"},
+		"broken refusal":  {answer: tns(4, "\x22\x00"), code: service.CodeOutgoing, want: "the driver panicked"},
+		"broken ACCEPT":   {answer: tns(2, "\x01\x36"), code: service.CodeOutgoing, want: "the driver panicked"},
+		"empty ACCEPT":    {answer: tns(2, ""), code: service.CodeOutgoing, want: "the driver panicked"},
 		"HTTP":            {answer: "HTTP/1.1 400 Bad Request\r\n\r\n", code: service.CodeOutgoing, want: "connect"},
 		"closes":          {answer: "", code: service.CodeOutgoing, want: "is this an Oracle listener?"},
 		"silent":          {silent: true, code: service.CodeOutgoing, want: "could not connect within 300ms"},

@@ -83,7 +83,7 @@ func TestObjects(t *testing.T) {
 		told            string // in reason or notes
 	}{
 		"method of any":         {"channel_rest", `service: s, url_path: /x`, importer.Taken, `"method":"ANY"`, ""},
-		"method that is none":   {"channel_rest", `service: s, url_path: /x, method: HEAD`, importer.Left, "", `"HEAD"; one of GET`},
+		"method that is none":   {"channel_rest", `service: s, url_path: /x, method: HEAD`, importer.Left, "", `"HEAD"; must be one of GET`},
 		"json since 3.2":        {"channel_rest", `service: s, url_path: /x`, importer.Taken, `"body":"json"`, ""},
 		"no format before":      {"channel_plain_http", `service: s, url_path: /x`, importer.Changed, `"body":"auto"`, "data_format"},
 		"xml":                   {"channel_rest", `service: s, url_path: /x, data_format: xml`, importer.Taken, `"answer":"xml","body":"xml"`, ""},
@@ -96,7 +96,7 @@ func TestObjects(t *testing.T) {
 		"no path":               {"channel_rest", `service: s`, importer.Left, "", "no url_path"},
 		"no slash":              {"channel_rest", `service: s, url_path: x`, importer.Changed, `"path":"/x"`, "slash"},
 		"half a segment":        {"channel_rest", `service: s, url_path: "/x/{a}.json"`, importer.Left, "", "mixes text and a parameter"},
-		"our own path":          {"channel_rest", `service: s, url_path: /signalbox/x`, importer.Left, "", "belong to the product"},
+		"our own path":          {"channel_rest", `service: s, url_path: /signalbox/x`, importer.Left, "", "are reserved"},
 		"not active":            {"channel_rest", `service: s, url_path: /x, is_active: no`, importer.Taken, `"enabled":false`, ""},
 		"active or not":         {"channel_rest", `service: s, url_path: /x, is_active: perhaps`, importer.Changed, `"enabled":false`, "neither true nor false"},
 		"timeout":               {"channel_rest", `service: s, url_path: /x, timeout: 1.5`, importer.Taken, `"timeout":"1500ms"`, ""},
@@ -132,7 +132,7 @@ func TestObjects(t *testing.T) {
 		"bad network":        {"channel_rest", `service: s, url_path: /x, rate_limiting: [{cidr_list: [home], time_range: []}]`, importer.Left, "", "invalid network"},
 
 		"user with a colon":  {"security", `type: basic_auth, username: "a:b", password: planted-x`, importer.Left, "", "colon"},
-		"no user":            {"security", `type: basic_auth, password: planted-x`, importer.Left, "", "a user without colon"},
+		"no user":            {"security", `type: basic_auth, password: planted-x`, importer.Left, "", "a user name without colons"},
 		"no type":            {"security", `username: a`, importer.Left, "", "no type"},
 		"type of nobody":     {"security", `type: magic`, importer.Left, "", `type "magic" is unknown`},
 		"short key":          {"security", `type: apikey, password: planted`, importer.Left, "", "at least 8 characters"},
@@ -328,7 +328,7 @@ func TestReadErrors(t *testing.T) {
 		"section twice":   {"security:\n  - {name: a}\nsecurity:\n  - {name: b}\n", "line 3"},
 		"include":         {"include: [a.yaml]\n", "only in files read from disk"},
 		"address":         {"include: ['https://x.example/planted']\n", "must be a file path"},
-		"not UTF-8":       {"security:\n  - name: \xff\n", "not in UTF-8"},
+		"not UTF-8":       {"security:\n  - name: \xff\n", "not valid UTF-8"},
 		"JSON, cut":       {`{"security": ["planted`, "line 1"},
 		"JSON, twice":     {`{"security": [], "security": ["planted"]}`, "duplicate key"},
 	}
