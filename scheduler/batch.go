@@ -1,6 +1,7 @@
 package scheduler
 
 import (
+	"cmp"
 	"time"
 
 	"signalbox.internal/odb"
@@ -10,18 +11,32 @@ import (
 // the measured speed of the ODB.
 const (
 	batchTime  = 500 * time.Millisecond // a small part of the time within which the lease must be renewed
+	maxLatency = time.Second            // the most that the latency of a commit adds to batchTime
 	firstBatch = 50
 	leastBatch = 10
 	mostBatch  = 500
 )
 
-// resize returns the size of the next batch, given how long the rows of the last one took.
-func resize(size, rows int, took time.Duration) int {
-	fitting := int(min(mostBatch, int64(rows)*int64(batchTime)/int64(max(1, took))))
-	if took > batchTime {
-		return max(leastBatch, min(size, fitting))
+// batchSize is the size of the next batch.
+type batchSize struct {
+	rows    int           // 0 means firstBatch
+	latency time.Duration // of the last minimal batch: fewer rows would not have been faster
+}
+
+func (b *batchSize) next() int { return cmp.Or(b.rows, firstBatch) }
+
+// observe adjusts the size to the time that a batch took.
+func (b *batchSize) observe(rows int, took time.Duration) {
+	if rows <= leastBatch+1 { // a job's counters can exceed the size by one row
+		b.latency = min(took, maxLatency)
 	}
-	return max(size, fitting)
+	budget := batchTime + b.latency
+	fitting := int(min(mostBatch, int64(rows)*int64(budget)/int64(max(1, took))))
+	if took > budget {
+		b.rows = max(leastBatch, min(b.next(), fitting))
+	} else {
+		b.rows = max(b.next(), fitting)
+	}
 }
 
 // take removes about size rows from the draft. A job's counters go into the same transaction

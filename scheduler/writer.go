@@ -1,7 +1,6 @@
 package scheduler
 
 import (
-	"cmp"
 	"time"
 
 	"signalbox.internal/odb"
@@ -23,7 +22,7 @@ type draft struct {
 	states map[string]*job // whose counters changed
 	fired  bool            // firings were decided: the ledger has to know how far they go
 	marked time.Time       // until when the ledger knows
-	size   int             // of the next batch, in rows; 0 means firstBatch
+	size   batchSize
 }
 
 // line is a row that is to be written.
@@ -57,8 +56,7 @@ func (l *leader) flush() {
 	if l.writing || (len(d.lines) == 0 && len(d.states) == 0 && !due) {
 		return
 	}
-	d.size = cmp.Or(d.size, firstBatch)
-	lines, set := d.take(d.size)
+	lines, set := d.take(d.size.next())
 	if due && len(d.lines) == 0 && len(d.states) == 0 {
 		set.Progress = &odb.Progress{Until: l.until, Revision: l.revision}
 		d.fired, d.marked = false, l.until
@@ -71,7 +69,7 @@ func (l *leader) flush() {
 		took := time.Since(began)
 		if l.ctx.Err() == nil { // else it is not written, or nobody knows: nothing may follow from it
 			l.post(func() {
-				d.size = resize(d.size, rowsOf(set), took)
+				d.size.observe(rowsOf(set), took)
 				l.written(lines, refused)
 			})
 		}
