@@ -49,7 +49,7 @@ func (n *Node) openPeers(context.Context) error {
 // openCluster builds what concerns all nodes: how they are, their keys, restarts.
 func (n *Node) openCluster(context.Context) error {
 	n.mesh = mesh.New(mesh.Config{
-		ID: n.identity.ID(), Trust: n.trust, Nodes: n.peers, Balancer: n.balancer, OnlyHandsOn: !n.cfg.HasRole(config.RoleServer), Plain: !n.cfg.EncryptRequests, MaxHeader: int(n.cfg.MaxHeader), Log: n.log,
+		ID: n.identity.ID(), Trust: n.trust, Profile: cluster.Profile(n.cfg.Network), Nodes: n.peers, Balancer: n.balancer, OnlyHandsOn: !n.cfg.HasRole(config.RoleServer), Plain: !n.cfg.EncryptRequests, MaxHeader: int(n.cfg.MaxHeader), Log: n.log,
 		Revision: func() (int64, bool) {
 			_, away := n.rec.Health()
 			return n.rec.Snapshot().Revision(), away == nil

@@ -26,6 +26,7 @@ const followEvery = 100 * time.Millisecond
 type Config struct {
 	ID       string // of this node
 	Trust    cluster.PeerConfig
+	Profile  cluster.Profile
 	Nodes    *peer.Nodes
 	Balancer *lb.Balancer
 	// OnlyHandsOn says that this node has not the role server: others answer its requests.

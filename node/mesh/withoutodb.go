@@ -4,13 +4,20 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
 	"signalbox.internal/node/member"
 )
 
 // odbGrace is how long a node must lack the ODB, while another has it, before it leaves the
-// rotation. When the ODB fails or returns for all, the nodes learn that of each other in this time.
-const odbGrace = 3 * time.Second
+// rotation. When the ODB fails or returns for all, the nodes learn that of each other in this
+// time: it is three intervals of the profile's metadata updates.
+func odbGrace(p cluster.Profile) time.Duration {
+	if p == cluster.Radio {
+		return 15 * time.Second
+	}
+	return 3 * time.Second
+}
 
 // yields reports whether this node leaves its requests to others because they have the ODB and
 // it does not. The caller holds mu.
@@ -22,7 +29,7 @@ func (m *Mesh) yields(views []member.View) bool {
 	if m.outdone.IsZero() {
 		m.outdone = time.Now()
 	}
-	return time.Since(m.outdone) >= odbGrace
+	return time.Since(m.outdone) >= odbGrace(m.cfg.Profile)
 }
 
 // reachesNodeWithODB reports whether a node that has the ODB accepts this one's requests. Gossip

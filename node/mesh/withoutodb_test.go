@@ -18,6 +18,12 @@ import (
 // A node without the ODB leaves the rotation only while another node can do better.
 func TestNodeWithoutODB(t *testing.T) {
 	t.Parallel()
+	testNodeWithoutODB(t, cluster.Wired, 3*time.Second)
+	testNodeWithoutODB(t, cluster.Radio, 15*time.Second)
+}
+
+func testNodeWithoutODB(t *testing.T, profile cluster.Profile, grace time.Duration) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		views := make([]member.View, 2)
 		for i, id := range []string{"self", "other"} {
@@ -29,7 +35,7 @@ func TestNodeWithoutODB(t *testing.T) {
 		b := newBalancer(t, func(http.ResponseWriter, *http.Request) {})
 		defer b.SetRemotes(nil)
 		m := mesh.New(mesh.Config{
-			Balancer: b, Nodes: peer.NewNodes(nil, func() []member.View { return views }),
+			Profile: profile, Balancer: b, Nodes: peer.NewNodes(nil, func() []member.View { return views }),
 			Revision: func() (int64, bool) { return 1, hasODB }, Log: slog.New(slog.DiscardHandler),
 		})
 		m.Enter(t.Context())
@@ -39,14 +45,14 @@ func TestNodeWithoutODB(t *testing.T) {
 			after  time.Duration
 			want   lb.State
 		}{
-			{"it has just lost the ODB", func() { hasODB = false }, time.Second, lb.Up},
+			{"it has just lost the ODB", func() { hasODB = false }, grace - time.Second, lb.Up},
 			{"the other has lost it too", func() { other.Meta.ODB = false }, time.Minute, lb.Up},
-			{"the other has just regained it", func() { other.Meta.ODB = true }, time.Second, lb.Up},
-			{"only the other has it", func() {}, 3 * time.Second, lb.Down},
+			{"the other has just regained it", func() { other.Meta.ODB = true }, grace - time.Second, lb.Up},
+			{"only the other has it", func() {}, grace, lb.Down},
 			{"the other is drained", func() { other.Rotation = odb.Draining }, 0, lb.Up},
-			{"the other is back", func() { other.Rotation = odb.Online }, 3 * time.Second, lb.Down},
+			{"the other is back", func() { other.Rotation = odb.Online }, grace, lb.Down},
 			{"the other is down", func() { other.State = cluster.Down }, 0, lb.Up},
-			{"the other is up", func() { other.State = cluster.Up }, 3 * time.Second, lb.Down},
+			{"the other is up", func() { other.State = cluster.Up }, grace, lb.Down},
 			{"it has the ODB again", func() { hasODB = true }, 0, lb.Up},
 		} {
 			step.change()
@@ -54,7 +60,7 @@ func TestNodeWithoutODB(t *testing.T) {
 			<-time.After(step.after)
 			m.Follow()
 			if got := b.Local().State(); got != step.want {
-				t.Errorf("%s: the node is %s, want %s", step.what, got, step.want)
+				t.Errorf("%s, %s: the node is %s, want %s", profile, step.what, got, step.want)
 			}
 		}
 	})
