@@ -135,10 +135,27 @@ func (f *feed) call(ctx context.Context, c *service.Call) ([]byte, *service.Erro
 	var fault *service.Error
 	if err != nil {
 		fault = service.AsError(err)
+	} else {
+		fault = errorStatus(c)
+	}
+	if fault != nil {
 		status = fault.HTTPStatus()
 	}
 	f.m.cfg.Observer.ChannelEnd(f.channel.Name, status, time.Since(start), int64(len(c.Input)), int64(len(answer)))
 	return answer, fault
+}
+
+// errorStatus returns the error status that a service set without failing. A source has no
+// caller who would see it, so it fails the attempt.
+func errorStatus(c *service.Call) *service.Error {
+	if c.Reply.Status < http.StatusBadRequest {
+		return nil
+	}
+	fault := service.Errorf(c.Reply.Status, "error_status", "the service responded with status %d", c.Reply.Status)
+	if c.Exchange != nil {
+		c.Exchange.Fault = fault.Fault()
+	}
+	return fault
 }
 
 // settled tells the source what became of a message. It does so also when the node stops.

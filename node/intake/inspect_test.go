@@ -51,3 +51,21 @@ func TestUnknownNestedServiceBlocksNoFile(t *testing.T) {
 		wantFiles(t, dir, "done/DAY/2.csv", "failed/1.csv", "failed/1.csv.error.json")
 	})
 }
+
+// A status that the service sets without failing decides where the file goes.
+func TestErrorStatusFailsFile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		i := &importer{do: func(c *service.Call) error {
+			_, err := fmt.Sscanf(string(c.Input), `[{"status":"%d"}]`, &c.Reply.Status)
+			return err
+		}}
+		start(t, "a", dir, i, `,"attempts":2,"file":{"settle":"0s"}`)
+		for _, status := range []string{"202", "422", "503"} {
+			write(t, filepath.Join(dir, status+".csv"), "status\n"+status+"\n")
+		}
+		time.Sleep(time.Minute)
+		wantCalls(t, i, `[{"status":"202"}]`, `[{"status":"422"}]`, `[{"status":"503"}]`, `[{"status":"503"}]`)
+		wantFiles(t, dir, "done/DAY/202.csv", "failed/422.csv", "failed/422.csv.error.json", "failed/503.csv", "failed/503.csv.error.json")
+	})
+}
