@@ -49,7 +49,8 @@ function until(expires: string | undefined): { until?: number } {
 }
 
 /** The size of a text in UTF-8. */
-const bytes = (given: string): number => (/[\u0080-\uffff]/.test(given) ? unescape(encodeURIComponent(given.replaceAll(/\p{Cs}/gu, "\ufffd"))).length : given.length);
+const bytes = (given: string): number =>
+  /[\u0080-\uffff]/.test(given) ? encodeURIComponent(given.replaceAll(/\p{Cs}/gu, "\ufffd")).replaceAll(/%../g, "%").length : given.length;
 
 /** The JSON of a value of the key/value store. */
 function stored(value: unknown): string {
