@@ -68,6 +68,7 @@ func TestRestoreKeepsSharedState(t *testing.T) {
 	if got := reserve(t, restored, "unknown"); got.Fence <= unknown.Fence {
 		t.Errorf("got %+v after %+v, want a higher fence", got, unknown)
 	}
+	known = reserve(t, restored, "known") // the restore of the newer backup must exceed this one too
 	done, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
 		File: stopped, Passphrase: phrase, Dir: filepath.Join(t.TempDir(), "node"), Values: map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0"},
 	})

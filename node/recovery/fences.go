@@ -16,3 +16,7 @@ const (
 func fenceMargin(madeAt, now time.Time) int64 {
 	return (max(0, now.Sub(madeAt)) + fenceSlack).Milliseconds() * (locksPerSecond / 1000)
 }
+
+// fenceFloor orders the restores of different backups: an older backup gets a larger margin,
+// so a newer one that is restored after it would otherwise start lower.
+func fenceFloor(now time.Time) int64 { return now.UnixMilli() * (locksPerSecond / 1000) }

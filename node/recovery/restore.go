@@ -237,7 +237,8 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 		err = fmt.Errorf("%w. A restore was interrupted here and may have filled it: if so, remove its tables, or give another --odb", err)
 	}
 	if err == nil {
-		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, time.Now()))
+		now := time.Now()
+		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, now), fenceFloor(now))
 	}
 	if err == nil && !r.begun.group {
 		r.begun.Filled = true

@@ -27,7 +27,7 @@ func (m *machine) advanceFences(ctx context.Context) error {
 	if !last.IsZero() {
 		missed += max(0, m.clock().Sub(last).Milliseconds())
 	}
-	err = m.db.AdvanceFences(ctx, missed*locksPerMilli)
+	err = m.db.AdvanceFences(ctx, missed*locksPerMilli, 0)
 	if _, moved := errors.AsType[*odb.Moved](err); moved { // it grants no more locks
 		return nil
 	}

@@ -7,8 +7,8 @@ import (
 )
 
 // AdvanceFences makes the next term of every lock, known or not, exceed the highest term
-// of any lock by more than margin. No node may be using the database.
-func (db *DB) AdvanceFences(ctx context.Context, margin int64) error {
+// of any lock by more than margin, and exceed floor. No node may be using the database.
+func (db *DB) AdvanceFences(ctx context.Context, margin, floor int64) error {
 	return db.change(ctx, "advance lock fences", "", func(t *tx) error {
 		if err := t.seedLockFloor(); err != nil {
 			return err
@@ -17,7 +17,7 @@ func (db *DB) AdvanceFences(ctx context.Context, margin int64) error {
 		if err := t.one(highestLock, nil, &highest); err != nil {
 			return err
 		}
-		_, err := t.run(advanceLocks, highest+max(0, margin))
+		_, err := t.run(advanceLocks, max(floor, highest+max(0, margin)))
 		return err
 	})
 }
