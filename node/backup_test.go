@@ -401,7 +401,7 @@ func TestRestoreRefuses(t *testing.T) {
 		edit func(m *backup.Manifest, parts map[string][]byte)
 		want string
 	}{
-		"unknown part": {func(m *backup.Manifest, p map[string][]byte) { m.Names, p["kv"] = append(m.Names, "kv"), []byte("x") }, "part kv"},
+		"unknown part": {func(m *backup.Manifest, p map[string][]byte) { m.Names, p["new"] = append(m.Names, "new"), []byte("x") }, "part new"},
 		"no key ring": {func(m *backup.Manifest, _ map[string][]byte) {
 			m.Names = []string{"settings", "odb", "ca.crt", "ca.key"}
 		}, "no part secrets.keys"},

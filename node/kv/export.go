@@ -24,16 +24,27 @@ const (
 	exportArguments = 1000
 )
 
-// Embedded reports whether the nodes store the data themselves rather than in a Redis server.
-func (s *Store) Embedded() bool { return s.State().Kind == "embedded" }
+// Exportable reports whether the embedded Redis is in use, or has keys of ctx.kv that have not
+// moved to the server yet.
+func (s *Store) Exportable() bool {
+	return s.server.Load() == nil || len(s.own.Keys(exportedKeys, "", 1)) > 0
+}
 
 // Export writes the keys of ctx.kv from the embedded Redis to w, in the format of
 // [Config.File]. Each value is read atomically; different keys are read at different times.
 func (s *Store) Export(ctx context.Context, w io.Writer) error {
+	if s.server.Load() != nil { // the holder would forward the reads to the server
+		return exportData(ctx, s.own, w)
+	}
+	return exportFrom(ctx, s.shared, w)
+}
+
+func exportFrom(ctx context.Context, from way, w io.Writer) error {
+	pages := pageReader{from: from, size: exportPage}
 	out, err := embedded.NewLogWriter(w)
 	for after := ""; err == nil; {
 		var page exported
-		if page, err = s.readPageRetrying(ctx, after); err != nil {
+		if page, err = pages.read(ctx, after); err != nil {
 			break
 		}
 		if err = page.write(out); page.next == "" {
@@ -53,6 +64,13 @@ func ExportFile(ctx context.Context, file string, log *slog.Logger, w io.Writer)
 	if data.Incomplete() { // Open has closed the file
 		return fmt.Errorf("%s is damaged, so keys would be missing; back up another node, or move the file away to back up without ctx.kv", file)
 	}
+	err = exportData(ctx, data, w)
+	closed, cancel := context.WithCancel(ctx)
+	cancel()
+	return errors.Join(err, data.Run(closed)) // closes the file
+}
+
+func exportData(ctx context.Context, data *embedded.Data, w io.Writer) error {
 	out, err := embedded.NewLogWriter(w)
 	for keys := data.Keys(exportedKeys, "", exportPage); err == nil && len(keys) > 0; keys = data.Keys(exportedKeys, keys[len(keys)-1], exportPage) {
 		page := exported{at: time.Now()}
@@ -61,9 +79,7 @@ func ExportFile(ctx context.Context, file string, log *slog.Logger, w io.Writer)
 		}
 		err = errors.Join(page.write(out), ctx.Err())
 	}
-	closed, cancel := context.WithCancel(ctx)
-	cancel()
-	return errors.Join(err, data.Run(closed)) // closes the file
+	return err
 }
 
 // exported is one page of keys, each as the commands that create it.
@@ -85,17 +101,25 @@ func (e exported) write(out *embedded.LogWriter) error {
 	return nil
 }
 
-func (s *Store) readPageRetrying(ctx context.Context, after string) (exported, error) {
+// pageReader reads pages with retries. A failure makes the pages smaller, because large values
+// on a slow link can exceed the timeout of a call.
+type pageReader struct {
+	from way
+	size int
+}
+
+func (p *pageReader) read(ctx context.Context, after string) (exported, error) {
 	retry := time.NewTicker(exportRetry)
 	defer retry.Stop()
 	for deadline := time.Now().Add(exportWait); ; {
-		page, err := readPage(ctx, s.shared, after)
+		page, err := readPage(ctx, p.from, after, p.size)
 		if !errors.Is(err, ErrAway) && !errors.Is(err, ErrUnknown) {
 			return page, err
 		}
 		if time.Now().After(deadline) {
 			return page, fmt.Errorf("read the key/value store: %w; check Redis with signalbox status, then retry", err)
 		}
+		p.size = max(1, p.size/4)
 		select {
 		case <-ctx.Done():
 			return page, ctx.Err()
@@ -106,8 +130,8 @@ func (s *Store) readPageRetrying(ctx context.Context, after string) (exported, e
 
 // readPage reads a page of keys in two round trips. It requests each key as a string, a list
 // and a hash, because its type can change at any time; the wrong ones fail with WRONGTYPE.
-func readPage(ctx context.Context, from way, after string) (exported, error) {
-	keys, next, err := from.Keys(ctx, exportedKeys, after, exportPage)
+func readPage(ctx context.Context, from way, after string, size int) (exported, error) {
+	keys, next, err := from.Keys(ctx, exportedKeys, after, size)
 	if err != nil || len(keys) == 0 {
 		return exported{}, err
 	}

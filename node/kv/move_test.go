@@ -225,9 +225,13 @@ func TestSwitchToServerThatRejectsKeys(t *testing.T) {
 	if got := len(list(t, s, "kv:k", after)); got < 140 {
 		t.Errorf("a listing from before the switch continues with %d keys", got)
 	}
+	var backup strings.Builder
+	if err := s.Export(t.Context(), &backup); err != nil || !s.Exportable() || !strings.Contains(backup.String(), "kv:a") {
+		t.Errorf("a backup omits the key that has not moved: %v", err)
+	}
 	server.Say("ACL SETUSER default +rpush")
 	ops.want(t, "kv.range", `{"key":"a"}`, "[1,2]")
-	testkit.Eventually(t, "the problem is gone", func() bool { return len(s.Problems()) == 0 })
+	testkit.Eventually(t, "the problem is gone", func() bool { return len(s.Problems()) == 0 && !s.Exportable() })
 }
 
 // A server that is in use works on a node that finds no holder, as when the ODB is unavailable.

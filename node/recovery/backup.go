@@ -95,7 +95,7 @@ func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest
 	}
 	names := []string{partSettings, partODB}
 	if j.keyValues != nil {
-		names = append(names, partKV)
+		names = []string{partSettings, partKV, partODB}
 	}
 	return backup.Manifest{
 		Cluster: j.cfg.Cluster, CA: ca.Fingerprint(), MadeAt: time.Now().UTC().Truncate(time.Millisecond), By: j.by,
@@ -108,6 +108,9 @@ func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest
 // come after the ODB, so that the ring has every key that the ODB needs.
 func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFiles) (int64, error) {
 	err := out.Part(partSettings, func(w io.Writer) error { return json.NewEncoder(w).Encode(carried(j.cfg)) })
+	if err == nil && j.keyValues != nil { // before the ODB: a restore can remove a file, but cannot empty a database again
+		err = out.Part(partKV, func(w io.Writer) error { return j.keyValues(ctx, w) })
+	}
 	if err != nil {
 		return 0, err
 	}
@@ -117,9 +120,6 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 		dump, err = j.store.Dump(ctx, w, nil)
 		return err
 	})
-	if err == nil && j.keyValues != nil {
-		err = out.Part(partKV, func(w io.Writer) error { return j.keyValues(ctx, w) })
-	}
 	if err != nil {
 		return 0, err
 	}
@@ -231,7 +231,7 @@ func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer)
 		n.Log.WarnContext(ctx, "the ODB lacks code and cannot be given it", "error", err)
 	}
 	job := backupJob{cfg: n.Settings, store: n.Store, passphrase: passphrase, by: by, version: n.Version, log: n.Log}
-	if n.Redis.Embedded() {
+	if n.Redis.Exportable() {
 		job.keyValues = n.Redis.Export
 	}
 	sum, err := job.write(ctx, w)
