@@ -21,8 +21,7 @@ to the folder discarded; nothing is deleted.
 
 An ID is that of a message, or a correlation id, which stands for its failed messages.`,
 		Example: `  signalbox messages discard 1k2m3n4p5q6r-a1b2c3
-  signalbox messages --unresolved --service orders.save -o json |
-    jq -r '.[].id' | xargs signalbox messages discard`,
+  signalbox messages --unresolved -o json | jq -r '.[].id' | xargs signalbox messages discard`,
 		Args: command.Args(1, 1000, "ID…"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			var all client.DiscardedMessages
