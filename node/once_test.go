@@ -78,6 +78,18 @@ export const fail = service({ name: "once.fail", handle(ctx, key: string) {
   const work: any = { WORK };
   ctx.once(key, () => { try { work[key](); } catch {} throw new Error("replaced"); });
 } });
+export const branches = service({ name: "once.branches", handle(ctx, key: string) {
+  const fail = async () => { throw new Error("bad row"); };
+  const late = async (work: () => unknown) => { for (let i = 0; i < 20; i++) await null; work(); };
+  const post = () => ctx.conn.http("p").post("/200");
+  const work: any = {
+    post: () => Promise.all([fail(), late(post)]),
+    nested: () => Promise.all([fail(), late(() => ctx.once("inner", fail).catch(() => late(post)))]),
+    detached: () => { void late(post); throw new Error("bad row"); },
+    read: () => Promise.all([fail(), late(() => ctx.conn.http("p").get("/200"))]),
+  };
+  return ctx.once(key, work[key]);
+} });
 export const response = service({ name: "once.response", handle(ctx) {
   const get = () => ctx.conn.http("p").get("/200");
   return [ctx.once("response", get), ctx.cache("rates").fetch("response", () => [get()])[0]!].map((r) => [r.ok, r.xml()]);
@@ -149,6 +161,10 @@ func TestOnceWithConnections(t *testing.T) {
 	for _, body := range slices.Sorted(maps.Keys(onceWork)) {
 		want("once.fail", strconv.Quote(body), "internal")
 		want("once.fail", strconv.Quote(body), map[bool]string{true: "internal", false: "once.lost"}[onceWork[body]])
+	}
+	for key, again := range map[string]string{"post": "once.lost", "nested": "once.lost", "detached": "once.lost", "read": "internal"} {
+		want("once.branches", strconv.Quote(key), "internal")
+		want("once.branches", strconv.Quote(key), again)
 	}
 	for range 2 {
 		want("once.response", "", `[[true,{"a":"1"}],[true,{"a":"1"}]]`)

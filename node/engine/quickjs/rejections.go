@@ -19,6 +19,7 @@ import (
 // reads the wrapper's private fields. trackRejections checks their layout first.
 type rejections struct {
 	vm        *quickjs.VM
+	runtime   uintptr
 	next      int
 	unhandled map[lib.TJSValue]rejection // by promise
 	// tracker is referenced here because the collector does not see the engine's pointer to it.
@@ -44,7 +45,7 @@ func trackRejections(vm *quickjs.VM) (*rejections, error) {
 	if !ok || value.NumField() != 2 || value.Field(0).Type != reflect.TypeFor[*quickjs.VM]() || value.Field(1).Type != reflect.TypeFor[lib.TJSValue]() {
 		return nil, errors.New("track promise rejections: this version of modernc.org/quickjs is not supported; build with the one in Signalbox's go.mod")
 	}
-	r := &rejections{vm: vm, unhandled: map[lib.TJSValue]rejection{}}
+	r := &rejections{vm: vm, runtime: runtime, unhandled: map[lib.TJSValue]rejection{}}
 	r.tracker = r.track
 	// Translated C takes a function pointer as the word of a Go func value. The setter uses no TLS.
 	lib.XJS_SetHostPromiseRejectionTracker(nil, runtime, *(*uintptr)(unsafe.Pointer(&r.tracker)), 0)
@@ -94,6 +95,9 @@ func (r *rejections) reset() {
 	}
 	r.next = 0
 }
+
+// jobsPending is the SDK's __signalbox_jobs_pending. The engine's function uses no TLS.
+func (r *rejections) jobsPending() bool { return lib.XJS_IsJobPending(nil, r.runtime) != 0 }
 
 // count is the SDK's __signalbox_rejections.
 func (r *rejections) count() int { return r.next }

@@ -1,5 +1,6 @@
 import type { ServiceError } from "./error";
 import type { Host } from "./host";
+import { idle, jobsPending } from "./jobs";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { parseStored, storable } from "./stored";
 
@@ -267,5 +268,16 @@ export function once(host: Host, key: string, work: () => unknown, options?: Onc
       throw error;
     }
   };
-  return settle(work, done, (error) => { end(outcomeUnknown(error) ? { unknown: true } : { failed: true }); });
+  // Branches of failed work, as in Promise.all, keep running and can still change another system.
+  let ownsJobs = !jobsPending();
+  const awaitBranches = async (error: unknown): Promise<never> => {
+    await idle();
+    ownsJobs = false;
+    throw error;
+  };
+  const whole = (): unknown => {
+    const result = work();
+    return isThenable(result) ? result.then(undefined, awaitBranches) : result;
+  };
+  return settle(whole, done, (error) => { end(outcomeUnknown(error) || (ownsJobs && jobsPending()) ? { unknown: true } : { failed: true }); });
 }
