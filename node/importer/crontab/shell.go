@@ -102,8 +102,36 @@ func (w *walker) statements(r role, list ...*syntax.Stmt) {
 	for _, s := range list {
 		if s != nil && s.Cmd != nil {
 			w.command(s.Cmd, r)
+			w.substitutions(s)
 		}
 	}
+}
+
+// formatters only compute a part of an argument, so a job loses no work without them.
+var formatters = strings.Fields("date dirname basename hostname pwd echo printf expr cat which readlink realpath id whoami uname")
+
+// substitutions records the programs that a statement runs with $(…), backquotes or <(…).
+func (w *walker) substitutions(statement *syntax.Stmt) {
+	syntax.Walk(statement, func(n syntax.Node) bool {
+		inner := walker{service: w.service, source: w.source}
+		switch n := n.(type) {
+		case *syntax.Stmt:
+			return n == statement // nested statements are walked on their own
+		case *syntax.CmdSubst:
+			inner.statements(sequential, n.Stmts...)
+		case *syntax.ProcSubst:
+			inner.statements(sequential, n.Stmts...)
+		default:
+			return true
+		}
+		for _, s := range inner.steps {
+			if s.role != piped && !slices.Contains(formatters, s.program) {
+				w.others = append(w.others, s.program)
+			}
+		}
+		w.others = append(w.others, inner.others...)
+		return false
+	})
 }
 
 func (w *walker) command(cmd syntax.Command, r role) {

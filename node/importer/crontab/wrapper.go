@@ -40,6 +40,10 @@ var wrappers = map[string]wrapper{
 	"node":   {valued: "-r", inline: "-e -p"},
 }
 
+// utilities take the name of a program as an argument without running it.
+var utilities = strings.Fields(`rm cp mv ln chmod chown touch cat ls stat find grep tar gzip rsync scp curl wget git
+	pkill pgrep killall pidof echo printf logger mail tee sed awk head tail diff md5sum sha256sum`)
+
 var (
 	commandOption = regexp.MustCompile(`^(-[a-z]*c[a-z]*|--command)$`)
 	wrapperName   = regexp.MustCompile(`(?i)lock|wrap|run|cron|once|exec|with`)
@@ -80,7 +84,7 @@ func (w *walker) unwrap(name string, args []string, r role) bool {
 // unwrapUnknown treats a program without a service as a wrapper if one of its arguments is
 // a program with a service.
 func (w *walker) unwrapUnknown(name string, args []string, r role) bool {
-	if w.service(name) != "" {
+	if w.service(name) != "" || slices.Contains(utilities, name) {
 		return false
 	}
 	for i, arg := range args {
