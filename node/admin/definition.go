@@ -195,10 +195,14 @@ func (a *API) showDefinition(c *call) (any, error) {
 // showReferences lists what refers to a definition, with the places.
 func (a *API) showReferences(c *call) (any, error) {
 	snap, def, err := a.find(c)
-	if err != nil {
-		return nil, err
+	inCode := a.namedInCode(c.param("kind"), odb.CleanName(c.param("name")))
+	switch {
+	case err == nil:
+		return client.List[client.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil
+	case snap != nil && len(inCode) > 0: // code can use a definition that does not exist
+		return client.List[client.Reference]{Items: inCode}, nil
 	}
-	return client.List[client.Reference]{Items: append(references(snap, def.Kind, def.Name), a.namedInCode(def.Kind, def.Name)...)}, nil
+	return nil, err
 }
 
 // references lists what refers to a definition, with the places.

@@ -77,7 +77,7 @@ func (a *API) readable(c *call) (*odb.Snapshot, error) {
 	return running, nil
 }
 
-// find returns the definition that the path names.
+// find returns the definition that the path names. If it does not exist, the snapshot comes with the error.
 func (a *API) find(c *call) (*odb.Snapshot, odb.Definition, error) {
 	kind, name := c.param("kind"), odb.CleanName(c.param("name"))
 	if _, ok := odb.KindNamed(kind); !ok {
@@ -89,7 +89,7 @@ func (a *API) find(c *call) (*odb.Snapshot, odb.Definition, error) {
 	}
 	def, ok := snap.Get(kind, name)
 	if !ok {
-		return nil, odb.Definition{}, missing(kind, name)
+		return snap, odb.Definition{}, missing(kind, name)
 	}
 	return snap, def, nil
 }
