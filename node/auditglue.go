@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/audit"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/folder"
@@ -33,18 +33,18 @@ func (n *Node) acted(action, outcome, subject, detail string) {
 }
 
 // restartEnded tells the audit log, and who watches the node, of a rolling restart.
-func (n *Node) restartEnded(r client.RollingRestart) {
+func (n *Node) restartEnded(r api.RollingRestart) {
 	outcome := odb.AuditDone
-	if r.State != client.RestartDone {
+	if r.State != api.RestartDone {
 		outcome = odb.AuditFailed
 	}
 	n.acted("rollingRestart", outcome, "restart/"+r.ID, cmp.Or(r.Error, r.State))
-	n.events.Publish(client.Event{Type: admin.EventNode, Text: "rolling restart is " + r.State})
+	n.events.Publish(api.Event{Type: admin.EventNode, Text: "rolling restart is " + r.State})
 }
 
 // keysReplaced tells the audit log, and who watches the node, that the keys of the cluster
 // are replaced.
-func (n *Node) keysReplaced(r client.KeyReplacement) {
+func (n *Node) keysReplaced(r api.KeyReplacement) {
 	n.acted("replaceKeys", odb.AuditDone, "authority/"+r.Authority, "started by "+r.By)
 	n.authorityChanged()
 }
@@ -54,7 +54,7 @@ func (n *Node) authorityChanged() {
 	if err := n.writeRunFile(); err != nil { // it has a link with the authority
 		n.log.Warn("description of the node cannot be written", "error", err)
 	}
-	n.events.Publish(client.Event{Type: admin.EventNode, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
+	n.events.Publish(api.Event{Type: admin.EventNode, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
 }
 
 // deployedFromFolder tells the audit log what the deploy folder has led to.

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/cluster/discovery"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/member"
@@ -40,7 +40,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 		Report: n.report, Meta: n.meta, Probe: n.peers.Probe, OnHint: n.hinted,
 		OnChange: func(node, what string) {
 			n.peerServer.Expel()
-			n.events.Publish(client.Event{Type: admin.EventNode, Node: node, Text: what})
+			n.events.Publish(api.Event{Type: admin.EventNode, Node: node, Text: what})
 		},
 		Seeds: n.seeds.List, Clock: n.clock, Cache: filepath.Join(n.cfg.Dir, folder.Members), Log: n.log,
 	})

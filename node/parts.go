@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/lb"
 	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/channel"
 	"signalbox.internal/node/connector/all"
 	"signalbox.internal/node/demo"
@@ -270,9 +270,9 @@ func (n *Node) changed(ctx context.Context, revision int64) error {
 
 // publish tells those who watch the node that its configuration moved on.
 func (n *Node) publish(revision int64, problems []odb.Problem, problemsChanged bool) {
-	n.events.Publish(client.Event{Type: admin.EventRevision, Revision: revision})
+	n.events.Publish(api.Event{Type: admin.EventRevision, Revision: revision})
 	if problemsChanged {
-		n.events.Publish(client.Event{Type: admin.EventProblems, Revision: revision, Text: fmt.Sprintf("%d definitions could not be applied", len(problems))})
+		n.events.Publish(api.Event{Type: admin.EventProblems, Revision: revision, Text: fmt.Sprintf("%d definitions could not be applied", len(problems))})
 	}
 }
 

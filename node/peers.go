@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/clusterview"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/deploy/distribute"
@@ -76,7 +76,7 @@ func (n *Node) openCluster(context.Context) error {
 			Warnings: func(ctx context.Context) []string {
 				return slices.Concat(n.certificates.Warnings(), n.cache.Warnings(ctx, n.store), n.replacement.Warnings(ctx))
 			},
-			LastBackup: func(ctx context.Context) (*client.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
+			LastBackup: func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
 		},
 		Recorder: n.recorder, Figures: n.figures, Outgoings: n.outgoing, Balancer: n.balancer, Requests: n.access, Leader: n.schedule.Leader, LastTick: n.schedule.LastTick, Restart: n.Restart, Rotated: n.mesh.Follow, Redis: n.redisState, Floating: n.floating.View, Log: n.log,
 	})

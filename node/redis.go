@@ -4,7 +4,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/kv"
 )
@@ -19,9 +19,9 @@ func (n *Node) openRedis(context.Context) (err error) {
 }
 
 // redisState is how Redis is, for the status.
-func (n *Node) redisState() *client.Part {
+func (n *Node) redisState() *api.Part {
 	s := n.redis.State()
-	part := &client.Part{Kind: s.Kind, Where: s.Where, State: "up", Since: s.Since}
+	part := &api.Part{Kind: s.Kind, Where: s.Where, State: "up", Since: s.Since}
 	if s.Err != nil {
 		part.State, part.Error = "down", s.Err.Error()
 	}

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/retention"
 	"signalbox.internal/node/schedule"
@@ -20,7 +20,7 @@ func (n *Node) openSchedule(context.Context) (err error) {
 		Stops: n.stopping.Load, Revision: func() int64 { return n.rec.Snapshot().Revision() }, Payloads: n.opts.Memory.Bodies / 2, Clock: n.clock.Now, Log: n.log,
 		Own: []scheduler.Own{retention.Job(retention.Config{Store: n.store, Running: n.lowestRunning, Log: n.log, Acted: n.acted}), n.figures.Job()},
 		OnNews: func(node, what string) {
-			n.events.Publish(client.Event{Type: admin.EventNode, Node: node, Text: what})
+			n.events.Publish(api.Event{Type: admin.EventNode, Node: node, Text: what})
 		},
 	})
 	if err == nil {

@@ -4,18 +4,21 @@ import (
 	"errors"
 	"fmt"
 	"go/ast"
-	"path/filepath"
 	"reflect"
 	"strconv"
 	"strings"
 )
 
 // packages are read in this order; the first that has a name keeps it as it is.
-var packages = []struct{ dir, prefix string }{
-	{"node/admin/client", ""},
-	{"frontend/api", "App"},
-	{"app", "App"},
-	{"odb", "Odb"},
+// node/api and the client that aliases its types count as one package, named client.
+var packages = []struct {
+	dirs   []string
+	prefix string
+}{
+	{[]string{"node/api", "node/admin/client"}, ""},
+	{[]string{"frontend/api"}, "App"},
+	{[]string{"app"}, "App"},
+	{[]string{"odb"}, "Odb"},
 }
 
 // foreign are the types of other packages, and those that write their own JSON.
@@ -56,7 +59,7 @@ func (r ref) String() string { return r.src.name + "." + r.name }
 func generate(root string) (string, error) {
 	g := &generator{names: map[string]string{}, done: map[string]bool{}}
 	for _, p := range packages {
-		s, err := read(filepath.Join(root, filepath.FromSlash(p.dir)), p.prefix)
+		s, err := read(root, p.dirs, p.prefix)
 		if err != nil {
 			return "", err
 		}

@@ -1,6 +1,6 @@
 // Command typegen writes the TypeScript types of the admin API's and the app's JSON
-// from the Go types that make it: every exported struct of node/admin/client,
-// frontend/api and app that has JSON fields, and what those reach in odb.
+// from the Go types that make it: every exported struct of node/api, frontend/api
+// and app that has JSON fields, and what those and the admin client reach in odb.
 //
 // It reads Go source and nothing else, so that no type can be forgotten in a list.
 // Run it in the repository's top folder: go run ./app/typegen. A test fails when the

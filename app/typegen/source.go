@@ -26,15 +26,28 @@ type source struct {
 
 type constant struct{ name, value string }
 
-// read parses the package in dir.
-func read(dir, prefix string) (*source, error) {
+// read parses the packages in dirs as one source, which is named after the last.
+func read(root string, dirs []string, prefix string) (*source, error) {
 	s := &source{
-		name: filepath.Base(dir), prefix: prefix,
+		name: filepath.Base(dirs[len(dirs)-1]), prefix: prefix,
 		types: map[string]*ast.TypeSpec{}, docs: map[string]string{}, enums: map[string][]string{}, custom: map[string]bool{},
 	}
+	for _, dir := range dirs {
+		if err := s.parse(filepath.Join(root, filepath.FromSlash(dir))); err != nil {
+			return nil, err
+		}
+	}
+	if len(s.types) == 0 {
+		return nil, fmt.Errorf("package %s declares no types", s.name)
+	}
+	return s, nil
+}
+
+// parse adds the declarations of the package in dir.
+func (s *source) parse(dir string) error {
 	files, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	for _, f := range files {
 		if f.IsDir() || !strings.HasSuffix(f.Name(), ".go") || strings.HasSuffix(f.Name(), "_test.go") {
@@ -42,16 +55,13 @@ func read(dir, prefix string) (*source, error) {
 		}
 		parsed, err := parser.ParseFile(token.NewFileSet(), filepath.Join(dir, f.Name()), nil, parser.ParseComments|parser.SkipObjectResolution)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		for _, d := range parsed.Decls {
 			s.declare(d)
 		}
 	}
-	if len(s.types) == 0 {
-		return nil, fmt.Errorf("package %s declares no types", dir)
-	}
-	return s, nil
+	return nil
 }
 
 func (s *source) declare(d ast.Decl) {
@@ -69,6 +79,9 @@ func (s *source) declare(d ast.Decl) {
 		for _, spec := range d.Specs {
 			switch spec := spec.(type) {
 			case *ast.TypeSpec:
+				if spec.Assign.IsValid() && s.types[spec.Name.Name] != nil {
+					continue // an alias for a type that was already read
+				}
 				s.order = append(s.order, spec.Name.Name)
 				s.types[spec.Name.Name] = spec
 				doc := spec.Doc

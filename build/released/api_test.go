@@ -26,8 +26,8 @@ import (
 // publicPackages are the packages that a new baseline covers. An existing baseline lists its own.
 var publicPackages = []string{
 	"cluster/...", "lb/...", "odb/...", "scheduler/...",
-	"node", "node/admin/client", "node/cli/...", "node/config", "node/library/...", "node/nodetest", "node/ports",
-	"node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace", "node/upgrade",
+	"node", "node/admin/client", "node/api", "node/cli/...", "node/config", "node/library/...", "node/nodetest",
+	"node/ports", "node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace", "node/upgrade",
 }
 
 const baselineFile = "api.txt"

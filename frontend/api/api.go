@@ -2,7 +2,7 @@
 // app for each cluster of its list, a node for its own.
 //
 // It holds JSON and nothing that acts. What else the app alone answers is in package app; what
-// the cluster itself answers below /api/clusters/{id}/v1 is in node/admin/client, the one
+// the cluster itself answers below /api/clusters/{id}/v1 is in node/api, the one
 // package of ours that this one imports. TypeScript has all of them by app/typegen.
 package api
 

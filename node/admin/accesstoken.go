@@ -5,7 +5,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -15,8 +15,8 @@ const (
 	maxNote    = 200 // characters
 )
 
-func tokenOf(t odb.Token) client.Token {
-	out := client.Token{ID: t.ID, Account: t.Account, Role: t.Role, Note: t.Note, Created: t.Created}
+func tokenOf(t odb.Token) api.Token {
+	out := api.Token{ID: t.ID, Account: t.Account, Role: t.Role, Note: t.Note, Created: t.Created}
 	if !t.Expires.IsZero() {
 		out.Expires = &t.Expires
 	}
@@ -31,16 +31,16 @@ func (a *API) listTokens(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	items := make([]client.Token, len(all))
+	items := make([]api.Token, len(all))
 	for i, x := range all {
 		items[i] = tokenOf(x)
 	}
-	return client.List[client.Token]{Items: items}, nil
+	return api.List[api.Token]{Items: items}, nil
 }
 
 // createToken makes a token of an account and shows its secret this once.
 func (a *API) createToken(c *call) (any, error) {
-	in, err := decode[client.CreateToken](c)
+	in, err := decode[api.CreateToken](c)
 	if err != nil {
 		return nil, err
 	}
@@ -64,10 +64,10 @@ func (a *API) createToken(c *call) (any, error) {
 		return nil, err
 	}
 	a.audit(c, "token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
-	return client.NewToken{Token: tokenOf(t), Secret: secret}, nil
+	return api.NewToken{Token: tokenOf(t), Secret: secret}, nil
 }
 
-func checkToken(in client.CreateToken, most odb.Role) error {
+func checkToken(in api.CreateToken, most odb.Role) error {
 	var faults odb.Faults
 	checkRole(in.Role, &faults)
 	if in.Role.Level() > most.Level() {

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
-func accountOf(a odb.Account, l odb.Lockout) client.Account {
-	out := client.Account{Name: a.Name, Role: a.Role, HasPassword: a.Password != "", Disabled: a.Disabled, Created: a.Created}
+func accountOf(a odb.Account, l odb.Lockout) api.Account {
+	out := api.Account{Name: a.Name, Role: a.Role, HasPassword: a.Password != "", Disabled: a.Disabled, Created: a.Created}
 	if l.Left > 0 {
 		out.LockedUntil = &l.Until
 	}
@@ -34,15 +34,15 @@ func (a *API) listAccounts(c *call) (any, error) {
 	for _, l := range lockouts {
 		locks[l.Account] = l
 	}
-	items := make([]client.Account, len(all))
+	items := make([]api.Account, len(all))
 	for i, x := range all {
 		items[i] = accountOf(x, locks[x.Name])
 	}
-	return client.List[client.Account]{Items: items}, nil
+	return api.List[api.Account]{Items: items}, nil
 }
 
 func (a *API) createAccount(c *call) (any, error) {
-	in, err := decode[client.CreateAccount](c)
+	in, err := decode[api.CreateAccount](c)
 	if err != nil {
 		return nil, err
 	}
@@ -101,7 +101,7 @@ func (a *API) hash(ctx context.Context, password string) (string, error) {
 }
 
 func (a *API) updateAccount(c *call) (any, error) {
-	in, err := decode[client.UpdateAccount](c)
+	in, err := decode[api.UpdateAccount](c)
 	if err != nil {
 		return nil, err
 	}
@@ -170,7 +170,7 @@ func (a *API) keepsAdmin(ctx context.Context, without string) error {
 	was := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name == without && isAdmin(x) })
 	others := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name != without && isAdmin(x) })
 	if was && !others {
-		return refuse(http.StatusConflict, client.CodeConflict, "%s is the last account with the admin role; grant the role to another account first", without)
+		return refuse(http.StatusConflict, api.CodeConflict, "%s is the last account with the admin role; grant the role to another account first", without)
 	}
 	return nil
 }

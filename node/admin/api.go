@@ -10,7 +10,7 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -83,7 +83,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	if a.cfg.Authorities != nil {
-		h.Set(client.AuthorityHeader, strings.Join(a.cfg.Authorities(), ","))
+		h.Set(api.AuthorityHeader, strings.Join(a.cfg.Authorities(), ","))
 	}
 	defer a.contain(w, r)
 	a.router.ServeHTTP(w, r)
@@ -97,11 +97,11 @@ func (a *API) contain(w http.ResponseWriter, r *http.Request) {
 	}
 	a.cfg.Log.ErrorContext(r.Context(), "request panicked", "cid", r.Header.Get("X-Correlation-ID"), "method", r.Method,
 		"panic", fmt.Sprint(p), "stack", string(debug.Stack()))
-	writeProblem(w, r, refuse(http.StatusInternalServerError, client.CodeInternal, internalDetail))
+	writeProblem(w, r, refuse(http.StatusInternalServerError, api.CodeInternal, internalDetail))
 }
 
 func (a *API) notFound(w http.ResponseWriter, r *http.Request) {
-	writeProblem(w, r, refuse(http.StatusNotFound, client.CodeNotFound, "unknown admin API path; see %s/openapi.json for the available routes", client.Prefix))
+	writeProblem(w, r, refuse(http.StatusNotFound, api.CodeNotFound, "unknown admin API path; see %s/openapi.json for the available routes", api.Prefix))
 }
 
 // methodNotAllowed tells which methods the address takes.
@@ -119,7 +119,7 @@ func (a *API) methodNotAllowed(w http.ResponseWriter, r *http.Request) {
 	slices.Sort(allowed)
 	list := strings.Join(allowed, ", ")
 	w.Header().Set("Allow", list)
-	writeProblem(w, r, refuse(http.StatusMethodNotAllowed, client.CodeMethod, "method not allowed; this path accepts %s", list))
+	writeProblem(w, r, refuse(http.StatusMethodNotAllowed, api.CodeMethod, "method not allowed; this path accepts %s", list))
 }
 
 // validCID reports whether a correlation id from outside may be kept.

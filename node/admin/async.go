@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -39,7 +39,7 @@ type outcomes struct {
 }
 
 type outcome struct {
-	client.Invocation
+	api.Invocation
 	account string
 }
 
@@ -59,13 +59,13 @@ func (o *outcomes) begin(cid, name, account string) (*outcome, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.under >= maxUnderWay {
-		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the node has reached its limit of %d concurrent asynchronous calls", o.under)
+		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the node has reached its limit of %d concurrent asynchronous calls", o.under)
 	}
 	if _, taken := o.byCID[cid]; taken {
-		return nil, refuse(http.StatusConflict, client.CodeConflict, "a call with correlation ID %s already exists", cid)
+		return nil, refuse(http.StatusConflict, api.CodeConflict, "a call with correlation ID %s already exists", cid)
 	}
 	o.forget()
-	one := &outcome{Invocation: client.Invocation{CID: cid, Service: name, State: "running", Started: o.now().UTC()}, account: account}
+	one := &outcome{Invocation: api.Invocation{CID: cid, Service: name, State: "running", Started: o.now().UTC()}, account: account}
 	o.byCID[cid] = one
 	o.order = append(o.order, cid)
 	o.under++
@@ -106,18 +106,18 @@ func (o *outcomes) finish(one *outcome, answer raw, status int, err error) {
 	case answer.contentType == "application/json" && json.Valid(answer.body):
 		one.Answer = bytes.TrimSpace(answer.body)
 	default:
-		file := client.NewFile(answer.body)
+		file := api.NewFile(answer.body)
 		one.Body = &file
 	}
 }
 
 // look returns how a call is, to who started it and to developers.
-func (o *outcomes) look(cid string, who principal) (client.Invocation, bool) {
+func (o *outcomes) look(cid string, who principal) (api.Invocation, bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	one, ok := o.byCID[cid]
 	if !ok || one.account != who.account && who.role.Level() < odb.Developer.Level() {
-		return client.Invocation{}, false
+		return api.Invocation{}, false
 	}
 	seen := one.Invocation
 	if p := seen.Problem; p != nil && who.role.Level() < odb.Developer.Level() {
@@ -133,7 +133,7 @@ func (a *API) showInvocation(c *call) (any, error) {
 	cid := c.param("id")
 	seen, ok := a.outcomes.look(cid, c.who)
 	if !ok {
-		return nil, refuse(http.StatusNotFound, client.CodeNotFound,
+		return nil, refuse(http.StatusNotFound, api.CodeNotFound,
 			"call %.64q not found on this node for your account: results are retained for %v on the node that ran the call; see its log for older calls", cid, outcomeLife)
 	}
 	return seen, nil
@@ -146,7 +146,7 @@ func (a *API) invokeLater(c *call, run *service.Call) (any, error) {
 	}
 	who, done, ok := a.outcomes.detach(c)
 	if !ok {
-		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the node is stopping; retry on another node")
+		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the node is stopping; retry on another node")
 	}
 	one, err := a.outcomes.begin(run.CID, run.Service, c.who.account)
 	if err != nil {
@@ -159,7 +159,7 @@ func (a *API) invokeLater(c *call, run *service.Call) (any, error) {
 		answer, status, err := a.run(who, run)
 		a.outcomes.finish(one, answer, status, err)
 	}()
-	return client.Started{CID: run.CID, Service: run.Service}, nil
+	return api.Started{CID: run.CID, Service: run.Service}, nil
 }
 
 // run calls a service and makes of its answer what the API sends.

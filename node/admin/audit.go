@@ -9,7 +9,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -60,7 +60,7 @@ func (c *call) about(kind string, names ...string) {
 // before the answer is sent, so that nobody knows of a change that the log does not.
 func (a *API) record(c *call, err error) {
 	status := c.status
-	var p *client.Problem
+	var p *api.Problem
 	if err != nil {
 		p = problemOf(err)
 		status = p.Status
@@ -82,7 +82,7 @@ func (a *API) record(c *call, err error) {
 }
 
 // entry describes a call for the audit log.
-func (a *API) entry(c *call, status int, p *client.Problem) odb.AuditEntry {
+func (a *API) entry(c *call, status int, p *api.Problem) odb.AuditEntry {
 	actor := c.actor()
 	if actor.Name == "" {
 		actor.Name = c.notes.tried
@@ -124,7 +124,7 @@ func (c *call) subject() string {
 	if c.notes.subject != "" {
 		return c.notes.subject
 	}
-	first, _, _ := strings.Cut(strings.TrimPrefix(c.route.path, client.Prefix+"/"), "/")
+	first, _, _ := strings.Cut(strings.TrimPrefix(c.route.path, api.Prefix+"/"), "/")
 	kind, name, id, key := c.param("kind"), c.param("name"), c.param("id"), c.param("key")
 	switch {
 	case kind != "" && name != "":

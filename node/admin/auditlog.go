@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +20,7 @@ func (a *API) auditRoutes() []route {
 	}
 	return []route{
 		{
-			method: get, path: "/audit", role: odb.Admin, id: "listAudit", audited: true, answer: client.List[odb.AuditEntry]{}, handle: a.listAudit,
+			method: get, path: "/audit", role: odb.Admin, id: "listAudit", audited: true, answer: api.List[odb.AuditEntry]{}, handle: a.listAudit,
 			summary: "List audit log entries, newest first. Reading the log is itself audited, at most once per minute per caller.",
 			query: []param{
 				{"actor", "string", "filter by account", false},
@@ -33,8 +33,8 @@ func (a *API) auditRoutes() []route {
 				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 			},
 		},
-		{method: get, path: "/audit/chain", role: odb.Admin, id: "auditChain", audited: true, query: after, answer: client.AuditPage{}, handle: a.auditChain, summary: "List audit log entries, oldest first, with the head of the log, to verify the hash chain."},
-		{method: get, path: "/audit/revisions", role: odb.Admin, id: "auditRevisions", audited: true, query: after, answer: client.RevisionPage{}, handle: a.auditRevisions, summary: "List raw change log revisions, oldest first, to verify the hash chain. Secrets remain encrypted."},
+		{method: get, path: "/audit/chain", role: odb.Admin, id: "auditChain", audited: true, query: after, answer: api.AuditPage{}, handle: a.auditChain, summary: "List audit log entries, oldest first, with the head of the log, to verify the hash chain."},
+		{method: get, path: "/audit/revisions", role: odb.Admin, id: "auditRevisions", audited: true, query: after, answer: api.RevisionPage{}, handle: a.auditRevisions, summary: "List raw change log revisions, oldest first, to verify the hash chain. Secrets remain encrypted."},
 	}
 }
 
@@ -45,7 +45,7 @@ func (a *API) listAudit(c *call) (any, error) {
 	switch q.Outcome {
 	case "", odb.AuditDone, odb.AuditRefused, odb.AuditFailed:
 	default:
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter outcome %.50q; expected done, refused or failed", q.Outcome)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter outcome %.50q; expected done, refused or failed", q.Outcome)
 	}
 	var err error
 	if q.From, err = c.queryTime("from"); err != nil {
@@ -67,7 +67,7 @@ func (a *API) listAudit(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.List[odb.AuditEntry]{Items: entries}
+	out := api.List[odb.AuditEntry]{Items: entries}
 	if len(entries) > limit {
 		out.Items = entries[:limit]
 		out.Next = strconv.FormatInt(entries[limit-1].Seq, 10)
@@ -86,7 +86,7 @@ func (c *call) queryTime(name string) (time.Time, error) {
 	}
 	t, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		return t, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter %s %.50q; expected a time such as 2026-11-23T15:04:05Z", name, text)
+		return t, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected a time such as 2026-11-23T15:04:05Z", name, text)
 	}
 	return t, nil
 }
@@ -119,7 +119,7 @@ func (a *API) auditChain(c *call) (any, error) {
 		return nil, err
 	}
 	_, start, err := a.cfg.Store.LogStarts(c.Context())
-	return client.AuditPage{Entries: entries, Head: head, Start: begins(start)}, err
+	return api.AuditPage{Entries: entries, Head: head, Start: begins(start)}, err
 }
 
 // auditRevisions answers revisions, oldest first, and the newest one's number,
@@ -133,7 +133,7 @@ func (a *API) auditRevisions(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.RevisionPage{Revisions: []client.ChainedRevision{}}
+	out := api.RevisionPage{Revisions: []api.ChainedRevision{}}
 	size := 0
 	for _, r := range revisions {
 		for _, e := range r.Changes {
@@ -142,7 +142,7 @@ func (a *API) auditRevisions(c *call) (any, error) {
 		if size > pageBytes && len(out.Revisions) > 0 {
 			break
 		}
-		out.Revisions = append(out.Revisions, client.NewChainedRevision(r))
+		out.Revisions = append(out.Revisions, api.NewChainedRevision(r))
 	}
 	start, _, err := a.cfg.Store.LogStarts(c.Context())
 	if err != nil {

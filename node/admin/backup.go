@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // How long a backup may take, and how long its reader may keep it waiting.
@@ -23,21 +23,21 @@ type Backups interface {
 	// Backup streams the whole cluster to w, encrypted to the passphrase; by is the
 	// account that asks. A passphrase that is too weak is Invalid, before anything
 	// is written. The passphrase is neither kept nor logged.
-	Backup(ctx context.Context, passphrase, by string, w io.Writer) (client.Backup, error)
+	Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error)
 	// InspectBackup reads a backup to its end and tells what is in it. A file that is
 	// none, is damaged or that the passphrase does not open is Invalid.
-	InspectBackup(ctx context.Context, passphrase string, r io.Reader) (client.InspectedBackup, error)
+	InspectBackup(ctx context.Context, passphrase string, r io.Reader) (api.InspectedBackup, error)
 }
 
 // backup answers with an encrypted backup. What is wrong before its first bytes
 // is a problem; later it is told in a trailer, and the file has no end.
 func (a *API) backup(c *call) (any, error) {
-	in, err := decode[client.BackupRequest](c)
+	in, err := decode[api.BackupRequest](c)
 	if err != nil {
 		return nil, err
 	}
 	if !a.backing.TryLock() { // one costs the memory and the read of a whole ODB
-		p := refuse(http.StatusConflict, client.CodeConflict, "another backup is in progress on this node")
+		p := refuse(http.StatusConflict, api.CodeConflict, "another backup is in progress on this node")
 		p.RetryAfter = time.Minute
 		return nil, p
 	}
@@ -54,7 +54,7 @@ func (a *API) backup(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	c.w.Header().Set(client.BackupDone, strings.TrimSpace(string(trailer)))
+	c.w.Header().Set(api.BackupDone, strings.TrimSpace(string(trailer)))
 	a.audit(c, "cluster backed up", "of_revision", done.Revision)
 	return handled{}, nil
 }
@@ -68,7 +68,7 @@ func (s backupStream) Write(b []byte) (int, error) {
 		s.c.begun = true
 		h := s.c.w.Header()
 		h.Set("Content-Type", s.c.route.media)
-		h.Set("Trailer", client.BackupDone+", "+client.BackupFailed)
+		h.Set("Trailer", api.BackupDone+", "+api.BackupFailed)
 		s.c.w.WriteHeader(s.c.status)
 	}
 	// A reader that stands still must not hold the ODB's moment open; see serve.
@@ -82,12 +82,12 @@ const maxBackup = 1 << 40
 // inspectBackup reads the backup in the body and tells what is in it; nothing of
 // it is kept.
 func (a *API) inspectBackup(c *call) (any, error) {
-	passphrase, err := url.PathUnescape(c.Header.Get(client.PassphraseHeader))
+	passphrase, err := url.PathUnescape(c.Header.Get(api.PassphraseHeader))
 	if err != nil || passphrase == "" {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the header %s is missing or not percent-encoded", client.PassphraseHeader)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not percent-encoded", api.PassphraseHeader)
 	}
 	if !a.backing.TryLock() {
-		p := refuse(http.StatusConflict, client.CodeConflict, "another backup is being created or inspected on this node")
+		p := refuse(http.StatusConflict, api.CodeConflict, "another backup is being created or inspected on this node")
 		p.RetryAfter = time.Minute
 		return nil, p
 	}

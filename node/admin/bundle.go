@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/redact"
 	"signalbox.internal/odb"
 )
@@ -22,7 +22,7 @@ const (
 
 // bundled is a part of the support bundle: a file, or one of each node.
 type bundled struct {
-	client.SupportPart
+	api.SupportPart
 	file  func(*call) ([]byte, error)
 	nodes string // what each node is asked for
 }
@@ -38,8 +38,8 @@ func (a *API) bundle() []bundled {
 			return json.MarshalIndent(v, "", "  ")
 		}
 	}
-	part := func(name, files, help string) client.SupportPart {
-		return client.SupportPart{Name: name, Files: files, Help: help}
+	part := func(name, files, help string) api.SupportPart {
+		return api.SupportPart{Name: name, Files: files, Help: help}
 	}
 	return []bundled{
 		{part("status", "status.json", "cluster summary: versions, nodes, warnings and addresses"), asJSON(a.status), ""},
@@ -100,11 +100,11 @@ func (a *API) zipped(c *call, parts []bundled) ([]byte, error) {
 }
 
 func (a *API) bundledNodes(c *call) (any, error) {
-	var out []client.NodeDetail
+	var out []api.NodeDetail
 	for _, n := range a.cfg.Cluster.Nodes(c.Context()) {
 		d, err := a.cfg.Cluster.Node(c.Context(), n.Name)
 		if err != nil {
-			d = client.NodeDetail{Node: n, Error: err.Error()}
+			d = api.NodeDetail{Node: n, Error: err.Error()}
 		}
 		out = append(out, d)
 	}
@@ -117,7 +117,7 @@ func (a *API) bundledDefinitions(*call) ([]byte, error) {
 
 func (a *API) bundledChanges(c *call) (any, error) {
 	revisions, err := a.cfg.Store.History(c.Context(), odb.HistoryQuery{Limit: bundledChanges})
-	out := make([]client.Revision, len(revisions))
+	out := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
 		out[i] = revisionOf(r, false, nil)
 	}
@@ -125,13 +125,13 @@ func (a *API) bundledChanges(c *call) (any, error) {
 }
 
 func (a *API) bundledMessages(c *call) (any, error) {
-	return a.cfg.Messages.List(c.Context(), client.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, false)
+	return a.cfg.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, false)
 }
 
 // bundledLogs writes one JSON object a line, the oldest first.
 func (a *API) bundledLogs(c *call) ([]byte, error) {
-	var pages [][]client.LogLine
-	for n, q := 0, (client.LogQuery{Limit: 5000}); n < bundledLines; {
+	var pages [][]api.LogLine
+	for n, q := 0, (api.LogQuery{Limit: 5000}); n < bundledLines; {
 		page, err := a.cfg.Logs.Lines(c.Context(), q)
 		if err != nil {
 			return nil, err

@@ -17,7 +17,7 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -131,7 +131,7 @@ func (a *API) fail(c *call, err error) int {
 			"account", c.who.account, "status", p.Status, "error", err.Error())
 	}
 	if c.begun {
-		c.w.Header().Set(client.BackupFailed, p.Detail)
+		c.w.Header().Set(api.BackupFailed, p.Detail)
 		return p.Status
 	}
 	writeProblem(c.w, c.Request, p)
@@ -193,7 +193,7 @@ func (c *call) actor() odb.Actor {
 func (c *call) checkQuery() error {
 	values, err := url.ParseQuery(c.URL.RawQuery)
 	if err != nil {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "malformed query string")
+		return refuse(http.StatusBadRequest, api.CodeBadRequest, "malformed query string")
 	}
 	var known []string
 	for _, p := range c.route.query {
@@ -201,10 +201,10 @@ func (c *call) checkQuery() error {
 	}
 	for name, v := range values {
 		if !slices.Contains(known, name) {
-			return refuse(http.StatusBadRequest, client.CodeBadRequest, "unknown query parameter %.50q%s", name, hint(name, known))
+			return refuse(http.StatusBadRequest, api.CodeBadRequest, "unknown query parameter %.50q%s", name, hint(name, known))
 		}
 		if len(v) > 1 && !c.route.repeats(name) {
-			return refuse(http.StatusBadRequest, client.CodeBadRequest, "duplicate query parameter %s", name)
+			return refuse(http.StatusBadRequest, api.CodeBadRequest, "duplicate query parameter %s", name)
 		}
 	}
 	return nil
@@ -229,7 +229,7 @@ func (c *call) queryInt(name string) (int64, error) {
 	}
 	n, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || n < 0 {
-		return 0, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter %s %.50q; expected a non-negative integer", name, text)
+		return 0, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected a non-negative integer", name, text)
 	}
 	return n, nil
 }
@@ -242,7 +242,7 @@ func (c *call) queryBool(name string) (bool, error) {
 	case "true":
 		return true, nil
 	default:
-		return false, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter %s %.50q; expected true or false", name, text)
+		return false, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected true or false", name, text)
 	}
 }
 
@@ -255,7 +255,7 @@ func (c *call) limit() (int, error) {
 	case n == 0:
 		return 100, nil
 	case n > 1000:
-		return 0, refuse(http.StatusBadRequest, client.CodeBadRequest, "limit %d exceeds the maximum of 1000", n)
+		return 0, refuse(http.StatusBadRequest, api.CodeBadRequest, "limit %d exceeds the maximum of 1000", n)
 	}
 	return int(n), nil
 }
@@ -266,13 +266,13 @@ func (c *call) reason(fromBody string) (string, error) {
 	if text == "" {
 		decoded, err := url.QueryUnescape(c.Header.Get("X-Change-Reason"))
 		if err != nil {
-			return "", refuse(http.StatusBadRequest, client.CodeBadRequest, "X-Change-Reason is not percent-encoded")
+			return "", refuse(http.StatusBadRequest, api.CodeBadRequest, "X-Change-Reason is not percent-encoded")
 		}
 		text = decoded
 	}
 	text = strings.TrimSpace(strings.Map(printable, text))
 	if utf8.RuneCountInString(text) > maxReason {
-		return "", refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "the reason must be at most %d characters", maxReason)
+		return "", refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "the reason must be at most %d characters", maxReason)
 	}
 	return text, nil
 }
@@ -289,7 +289,7 @@ func printable(r rune) rune {
 func (c *call) body() ([]byte, error) {
 	media, _, err := mime.ParseMediaType(c.Header.Get("Content-Type"))
 	if err != nil || media != "application/json" {
-		return nil, refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "the request body must be application/json")
+		return nil, refuse(http.StatusUnsupportedMediaType, api.CodeMediaType, "the request body must be application/json")
 	}
 	if c.ContentLength > c.route.limit {
 		return nil, c.tooLarge()
@@ -301,15 +301,15 @@ func (c *call) body() ([]byte, error) {
 		return nil, c.tooLarge()
 	}
 	if err != nil {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is truncated or took too long to arrive")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is truncated or took too long to arrive")
 	}
 	_ = rc.SetReadDeadline(time.Time{}) // else the deadline would end the handler
 	if !utf8.Valid(text) {              // the decoder would put U+FFFD in the place of letters
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is not valid UTF-8, which JSON requires")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid UTF-8, which JSON requires")
 	}
 	return text, nil
 }
 
 func (c *call) tooLarge() error {
-	return refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %s", odb.Size(c.route.limit))
+	return refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the request body exceeds %s", odb.Size(c.route.limit))
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/odb"
 )
@@ -32,13 +32,13 @@ func (a *API) checkSlot(ctx context.Context) (done func(), err error) {
 	case a.checking <- struct{}{}:
 		return func() { <-a.checking }, nil
 	case <-ctx.Done():
-		return nil, refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "too many package checks are in progress on this node; retry later")
+		return nil, refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "too many package checks are in progress on this node; retry later")
 	}
 }
 
 // checkPackages says what the deployment of packages would do.
 func (a *API) checkPackages(c *call) (any, error) {
-	in, err := decode[client.CheckRequest](c)
+	in, err := decode[api.CheckRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -59,25 +59,25 @@ func (a *API) checkPackages(c *call) (any, error) {
 	if err != nil {
 		return nil, a.deployProblem(c, err)
 	}
-	items := make([]client.CheckedPackage, len(checked))
+	items := make([]api.CheckedPackage, len(checked))
 	for i, p := range checked {
 		items[i] = checkedOf(p)
 	}
-	return client.List[client.CheckedPackage]{Items: items}, nil
+	return api.List[api.CheckedPackage]{Items: items}, nil
 }
 
 // testPackage runs a package's tests.
 func (a *API) testPackage(c *call) (any, error) {
-	in, err := decode[client.TestRequest](c)
+	in, err := decode[api.TestRequest](c)
 	if err != nil {
 		return nil, err
 	}
-	sources, err := sourcesOf([]client.Package{in.Package})
+	sources, err := sourcesOf([]api.Package{in.Package})
 	if err != nil {
 		return nil, err
 	}
 	if in.TimeoutMS < 0 || in.TimeoutMS > maxTestEach.Milliseconds() {
-		return nil, refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.TimeoutMS, maxTestEach.Milliseconds())
+		return nil, refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.TimeoutMS, maxTestEach.Milliseconds())
 	}
 	c.about("package", sources[0].Name)
 	done, err := a.checkSlot(c.Context())
@@ -104,7 +104,7 @@ func (a *API) testPackage(c *call) (any, error) {
 }
 
 // truncate cuts a report that nobody would read to its end.
-func truncate(r *client.TestReport) {
+func truncate(r *api.TestReport) {
 	if n := len(r.Tests); n > maxTests {
 		r.Tests = r.Tests[:maxTests]
 		r.Cut = cmp.Or(r.Cut, fmt.Sprintf("found %d tests; showing the first %d", n, maxTests))
@@ -141,13 +141,13 @@ func (a *API) listCalls(c *call) (any, error) {
 	if _, runs := a.cfg.Services.Get(name); !defined && !runs {
 		return nil, missing("service", name)
 	}
-	out := client.Calls{Callers: []client.Caller{}, Used: references(snap, "service", name)}
+	out := api.Calls{Callers: []api.Caller{}, Used: references(snap, "service", name)}
 	uses, known := a.cfg.Services.Uses(name)
 	out.Known, out.Calls = known, callsOf(uses)
 	callers := a.cfg.Services.Callers(name)
 	for _, caller := range slices.Sorted(maps.Keys(callers)) {
 		for _, u := range callers[caller] {
-			out.Callers = append(out.Callers, client.Caller{Service: caller, File: u.File, Line: u.Line, Column: u.Column})
+			out.Callers = append(out.Callers, api.Caller{Service: caller, File: u.File, Line: u.Line, Column: u.Column})
 		}
 	}
 	return out, nil

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -96,17 +96,17 @@ func (k *claimCode) void() {
 // NewClaimCode makes a one-time code with which the first administrator gets a
 // password, and makes the one before void. The caller shows it to whoever is at
 // the node, and to nobody else. A Conflict says that the cluster is claimed.
-func (a *API) NewClaimCode(ctx context.Context) (client.ClaimCode, error) {
+func (a *API) NewClaimCode(ctx context.Context) (api.ClaimCode, error) {
 	claimed, err := a.claimed(ctx)
 	if err != nil {
-		return client.ClaimCode{}, err
+		return api.ClaimCode{}, err
 	}
 	if claimed {
 		a.claim.void()
-		return client.ClaimCode{}, odb.Errorf(odb.Conflict, "create claim code", "", "%s", claimedAlready)
+		return api.ClaimCode{}, odb.Errorf(odb.Conflict, "create claim code", "", "%s", claimedAlready)
 	}
 	code, expires := a.claim.renew()
-	return client.ClaimCode{Code: code, Expires: expires.UTC().Truncate(time.Second)}, nil
+	return api.ClaimCode{Code: code, Expires: expires.UTC().Truncate(time.Second)}, nil
 }
 
 const claimedAlready = "the cluster is already claimed: an account has a password; sign in with it, or ask an administrator to create an account for you"
@@ -133,12 +133,12 @@ func (a *API) newClaimCode(c *call) (any, error) {
 
 // claimCluster makes the first administrator for whoever has the code.
 func (a *API) claimCluster(c *call) (any, error) {
-	in, err := decode[client.Claim](c)
+	in, err := decode[api.Claim](c)
 	if err != nil {
 		return nil, err
 	}
 	if !sameOrigin(c.Request) {
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "cross-site claim requests are not allowed")
+		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "cross-site claim requests are not allowed")
 	}
 	if err := a.checkCode(c, in.Code); err != nil {
 		return nil, err
@@ -161,7 +161,7 @@ func (a *API) claimCluster(c *call) (any, error) {
 	account, err := a.cfg.Store.ClaimAccount(c.Context(), name, hash)
 	if odb.KindOf(err) == odb.Conflict {
 		a.claim.void()
-		return nil, refuse(http.StatusConflict, client.CodeConflict, claimedAlready)
+		return nil, refuse(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
 	if err != nil {
 		return nil, err
@@ -187,22 +187,22 @@ func (a *API) checkCode(c *call, code string) error {
 	a.guard.failed(key)
 	a.counters.refused("claim")
 	if there {
-		return refuse(http.StatusForbidden, client.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
+		return refuse(http.StatusForbidden, api.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
 	}
 	claimed, err := a.claimed(c.Context())
 	if err != nil {
 		return err
 	}
 	if claimed {
-		return refuse(http.StatusConflict, client.CodeConflict, claimedAlready)
+		return refuse(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
-	return refuse(http.StatusForbidden, client.CodeForbidden, "the node has no valid claim code: a code expires after %s or %d failed attempts. To generate a new one, run signalbox claim --new-code on the node's host", claimLife, maxClaimTries)
+	return refuse(http.StatusForbidden, api.CodeForbidden, "the node has no valid claim code: a code expires after %s or %d failed attempts. To generate a new one, run signalbox claim --new-code on the node's host", claimLife, maxClaimTries)
 }
 
 // claimedAs signs the new administrator in. The cluster is claimed by now: that
 // the token cannot be made is no failure of the claim.
 func (a *API) claimedAs(c *call, account odb.Account, browser bool) (any, error) {
-	out := client.Claimed{Account: account.Name, Role: account.Role}
+	out := api.Claimed{Account: account.Name, Role: account.Role}
 	if browser {
 		x := a.openSession(c, session{account: account.Name, password: account.Password})
 		out.CSRF, out.Expires = x.csrf, &x.expires

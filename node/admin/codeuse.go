@@ -3,19 +3,19 @@ package admin
 import (
 	"strconv"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 )
 
 // namedInCode lists the places where the code of a service names a definition. Unlike references
 // in definitions, these do not block a deletion or follow a rename.
-func (a *API) namedInCode(kind, name string) []client.Reference {
-	var items []client.Reference
+func (a *API) namedInCode(kind, name string) []api.Reference {
+	var items []api.Reference
 	for _, s := range a.cfg.Services.List() {
 		uses, _ := a.cfg.Services.Uses(s.Name)
 		for _, u := range uses {
 			if u.Name == name && definitionKind(u) == kind {
-				items = append(items, client.Reference{Kind: "service", Name: s.Name, Code: u.File + ":" + strconv.Itoa(u.Line)})
+				items = append(items, api.Reference{Kind: "service", Name: s.Name, Code: u.File + ":" + strconv.Itoa(u.Line)})
 			}
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -23,12 +23,12 @@ func (c *call) condition() (condition, error) {
 	match, none := c.Header.Values("If-Match"), c.Header.Values("If-None-Match")
 	switch {
 	case len(match)+len(none) == 0:
-		return condition{}, refuse(http.StatusPreconditionRequired, client.CodePrecondition,
+		return condition{}, refuse(http.StatusPreconditionRequired, api.CodePrecondition,
 			"a precondition is required: send If-Match with the definition's ETag, or If-None-Match: * with PUT to create it")
 	case len(match)+len(none) > 1:
-		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "send exactly one If-Match or If-None-Match header")
+		return condition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "send exactly one If-Match or If-None-Match header")
 	case len(none) == 1 && strings.TrimSpace(none[0]) != "*":
-		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-None-Match accepts only *")
+		return condition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "If-None-Match accepts only *")
 	case len(none) == 1:
 		return condition{create: true}, nil
 	}
@@ -37,7 +37,7 @@ func (c *call) condition() (condition, error) {
 	inner, closed := strings.CutSuffix(inner, `"`)
 	version, err := strconv.ParseInt(inner, 10, 64)
 	if err != nil || !quoted || !closed || version < 1 {
-		return condition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid If-Match %.40q; expected one quoted version, such as \"3\"", text)
+		return condition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid If-Match %.40q; expected one quoted version, such as \"3\"", text)
 	}
 	return condition{version: version}, nil
 }
@@ -58,7 +58,7 @@ func (k condition) holds(kind, name string, def odb.Definition, exists bool) err
 
 // conflict makes the problem that carries the current state.
 func conflict(def odb.Definition, format string, args ...any) error {
-	p := refuse(http.StatusConflict, client.CodeConflict, format, args...)
+	p := refuse(http.StatusConflict, api.CodeConflict, format, args...)
 	if current, err := marshal(def); err == nil {
 		p.Current = current
 	}

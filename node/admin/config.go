@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/service"
@@ -65,13 +65,13 @@ type Config struct {
 	KeyValues    KeyValues
 	Dictionaries Dictionaries
 	// Stats are the live figures of this node, or of all nodes.
-	Stats func(ctx context.Context, all bool) client.Stats
+	Stats func(ctx context.Context, all bool) api.Stats
 	// Figures are those of a length of time that may lie back, of all nodes together.
-	Figures func(ctx context.Context, q client.FiguresQuery) (client.FiguresRange, error)
+	Figures func(ctx context.Context, q api.FiguresQuery) (api.FiguresRange, error)
 	// Metrics answers /metrics.
 	Metrics http.Handler
 	// RotateGossipKeys changes the key that encrypts gossip on all nodes.
-	RotateGossipKeys func(ctx context.Context) (client.KeyRotation, error)
+	RotateGossipKeys func(ctx context.Context) (api.KeyRotation, error)
 
 	// Authorities are the SHA-256 of the authorities that the cluster trusts, that of the one
 	// which issues first; every answer tells clients. nil: none does.
@@ -109,75 +109,75 @@ type Keys interface {
 type Cluster interface {
 	// Ready reports whether this node serves.
 	Ready() bool
-	Status(ctx context.Context) client.Status
-	Nodes(ctx context.Context) []client.Node
+	Status(ctx context.Context) api.Status
+	Nodes(ctx context.Context) []api.Node
 	// Problems are the definitions that are not in force, on every node that answers.
-	Problems(ctx context.Context) []client.NodeProblem
+	Problems(ctx context.Context) []api.NodeProblem
 	// Node asks a node, by name or id, what it tells of itself.
-	Node(ctx context.Context, name string) (client.NodeDetail, error)
+	Node(ctx context.Context, name string) (api.NodeDetail, error)
 	// Topology shows the nodes and the ways between them.
-	Topology(ctx context.Context) client.Topology
+	Topology(ctx context.Context) api.Topology
 	// Rotate gives a node, by name or id, something else to do and returns how it is.
-	Rotate(ctx context.Context, name string, r odb.Rotation) (client.Node, error)
+	Rotate(ctx context.Context, name string, r odb.Rotation) (api.Node, error)
 	// Weigh gives a node, by name or id, another share of the requests and returns how it is.
-	Weigh(ctx context.Context, name string, weight int) (client.Node, error)
+	Weigh(ctx context.Context, name string, weight int) (api.Node, error)
 	// Remove shuts a node out for ever.
 	Remove(ctx context.Context, name string) error
 	// Restart has a node end gracefully so that what supervises it starts it again,
 	// and returns how it was before. Conflict when nothing would start it again.
-	Restart(ctx context.Context, name string) (client.Node, error)
+	Restart(ctx context.Context, name string) (api.Node, error)
 	// Certificates tells what the authority's and the nodes' certificates say.
-	Certificates(ctx context.Context) client.Certificates
+	Certificates(ctx context.Context) api.Certificates
 	// Balancer tells how requests are spread over the nodes.
-	Balancer(ctx context.Context) client.Balancer
+	Balancer(ctx context.Context) api.Balancer
 	// Running are the requests that have not ended, Failed the last ones that went wrong;
 	// with a correlation id only those that have it.
-	Running(ctx context.Context, cid string) client.RequestRecords
-	Failed(ctx context.Context, cid string) client.RequestRecords
+	Running(ctx context.Context, cid string) api.RequestRecords
+	Failed(ctx context.Context, cid string) api.RequestRecords
 	// ODBGroup tells how the nodes are that keep the ODB; nil when it is a file or a server.
-	ODBGroup(ctx context.Context) *client.ODBGroup
+	ODBGroup(ctx context.Context) *api.ODBGroup
 	// RescueODB has the ODB go on with what this node has; node must name it. Conflict when
 	// there is no need, or another node has more.
-	RescueODB(ctx context.Context, node string, dry bool) (client.RescuedODB, error)
+	RescueODB(ctx context.Context, node string, dry bool) (api.RescuedODB, error)
 	// GossipKeys lists the ids of each node's keys.
-	GossipKeys(ctx context.Context) []client.KeyedNode
+	GossipKeys(ctx context.Context) []api.KeyedNode
 }
 
 // Restarts restarts nodes one after the other, whichever node is asked.
 type Restarts interface {
 	// Plan says what a restart of nodes, by name or id, would do; of all when none is given.
-	Plan(ctx context.Context, names []string) (client.RestartPlan, error)
+	Plan(ctx context.Context, names []string) (api.RestartPlan, error)
 	// Begin begins one; wait is for a node to drain, and again to come back. Conflict
 	// when something of the plan blocks it.
-	Begin(ctx context.Context, names []string, wait time.Duration, by string) (client.RollingRestart, error)
+	Begin(ctx context.Context, names []string, wait time.Duration, by string) (api.RollingRestart, error)
 	// State tells how far the last one has come.
-	State(ctx context.Context) (client.RollingRestart, error)
+	State(ctx context.Context) (api.RollingRestart, error)
 	// Abort ends it after the node at work; Conflict when none is under way.
-	Abort(ctx context.Context, by string) (client.RollingRestart, error)
+	Abort(ctx context.Context, by string) (api.RollingRestart, error)
 }
 
 // Replacement replaces the authority and all keys that the nodes share.
 type Replacement interface {
 	// Begin begins one, or goes on with one that was begun; keep is the id of the one access
 	// token that stays good. Conflict when a node that is not shut out cannot take part.
-	Begin(ctx context.Context, in client.ReplaceKeys, by, keep string) (client.KeyReplacement, error)
+	Begin(ctx context.Context, in api.ReplaceKeys, by, keep string) (api.KeyReplacement, error)
 	// State tells how far the last one has come.
-	State(ctx context.Context) (client.KeyReplacement, error)
+	State(ctx context.Context) (api.KeyReplacement, error)
 }
 
 // Upgrades changes the program that this node runs.
 type Upgrades interface {
 	// Begin looks at a program of this box and has it take the node over. The error says
 	// what speaks against it; then nothing has changed.
-	Begin(ctx context.Context, in client.BeginUpgrade) (client.Upgrade, error)
+	Begin(ctx context.Context, in api.BeginUpgrade) (api.Upgrade, error)
 	// State tells how far the last one has come.
-	State() client.Upgrade
+	State() api.Upgrade
 }
 
 // Scheduler has the calls of jobs made; the ledger of the store remembers them.
 type Scheduler interface {
 	// Schedule tells how it stands, whichever node is asked. Pauses and runs are not in it.
-	Schedule(ctx context.Context) client.Schedule
+	Schedule(ctx context.Context) api.Schedule
 	// Nudge has the leader look at once for what people want.
 	Nudge(ctx context.Context)
 	// Cancel has the leader end a run; false when it does not know the run.
@@ -187,19 +187,19 @@ type Scheduler interface {
 // Logs shows what the nodes log; *logbook.Reader is one.
 type Logs interface {
 	// Lines answers a query. Invalid means that a cursor is none.
-	Lines(ctx context.Context, q client.LogQuery) (client.LogLines, error)
+	Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error)
 }
 
 // Joins lets boxes into the cluster.
 type Joins interface {
 	// Commit keeps a box's commitment and answers the cluster's part of the code.
-	Commit(ctx context.Context, in client.JoinCommit) (client.JoinSalt, error)
+	Commit(ctx context.Context, in api.JoinCommit) (api.JoinSalt, error)
 	// Join lets a box in, or tells how far that is. Denied means that it guesses.
-	Join(ctx context.Context, in client.JoinAsk, addr string) (client.JoinAnswer, error)
+	Join(ctx context.Context, in api.JoinAsk, addr string) (api.JoinAnswer, error)
 	// Token makes a join token for a pass with a fresh id and secret, for nodes or for a witness.
 	Token(witness bool) (id, hash, text string, err error)
 	// Witness takes a witness in. Denied means that it guesses, or was removed.
-	Witness(ctx context.Context, in client.WitnessAsk) (client.WitnessAnswer, error)
+	Witness(ctx context.Context, in api.WitnessAsk) (api.WitnessAnswer, error)
 	// RemoveWitness takes one out, by its name or id.
 	RemoveWitness(ctx context.Context, name string) error
 }
@@ -222,10 +222,10 @@ type Services interface {
 // Outgoings tells how the outgoing connections are.
 type Outgoings interface {
 	// Connections tells it of this node, or of all nodes together.
-	Connections(ctx context.Context, all bool) []client.Connection
+	Connections(ctx context.Context, all bool) []api.Connection
 	// Ping asks the far side now. An error means that there is no such connection;
 	// a far side that does not answer is a result.
-	Ping(ctx context.Context, name string) (client.Ping, error)
+	Ping(ctx context.Context, name string) (api.Ping, error)
 }
 
 // Deployer deploys packages of services; *deploy.Deployer is one. Its methods return

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -37,7 +37,7 @@ func decodeStrict(text []byte, into any) error {
 		return notJSON(text, err)
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body has trailing data after the JSON value")
+		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body has trailing data after the JSON value")
 	}
 	var faults odb.Faults
 	checkType(tree, reflect.TypeOf(into).Elem(), "", &faults)
@@ -52,15 +52,15 @@ func decodeStrict(text []byte, into any) error {
 
 func notJSON(text []byte, err error) error {
 	if len(bytes.TrimSpace(text)) == 0 {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is empty; expected JSON")
+		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is empty; expected JSON")
 	}
 	if se, ok := errors.AsType[*json.SyntaxError](err); ok {
 		before := text[:min(int64(len(text)), se.Offset)]
 		line := bytes.Count(before, []byte("\n")) + 1
 		column := len(before) - bytes.LastIndexByte(before, '\n') - 1
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is not valid JSON: line %d, column %d: %v", line, column, err)
+		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid JSON: line %d, column %d: %v", line, column, err)
 	}
-	return refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is not valid JSON: unexpected end of input")
+	return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is not valid JSON: unexpected end of input")
 }
 
 // checkType compares decoded JSON with the type that it shall become.

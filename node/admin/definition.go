@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -17,7 +17,7 @@ func (a *API) listKinds(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	var items []client.Kind
+	var items []api.Kind
 	for _, k := range odb.Kinds() {
 		kind, err := kindOf(k, snap)
 		if err != nil {
@@ -25,7 +25,7 @@ func (a *API) listKinds(c *call) (any, error) {
 		}
 		items = append(items, kind)
 	}
-	return client.List[client.Kind]{Items: items}, nil
+	return api.List[api.Kind]{Items: items}, nil
 }
 
 func (a *API) showKind(c *call) (any, error) {
@@ -40,9 +40,9 @@ func (a *API) showKind(c *call) (any, error) {
 	return kindOf(k, snap)
 }
 
-func kindOf(k odb.Kind, snap *odb.Snapshot) (client.Kind, error) {
+func kindOf(k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
 	schema, err := marshal(odb.Schema(k))
-	return client.Kind{
+	return api.Kind{
 		Name: k.Name, Title: k.Title, Help: k.Help, Fields: odb.Fields(k.New()),
 		Schema: schema, Count: len(snap.List(k.Name)), Fixed: k.Fixed, Pings: k.Pings,
 	}, err
@@ -82,7 +82,7 @@ func (a *API) listDefinitions(c *call) (any, error) {
 		})
 		items = items[from:]
 	}
-	page := client.List[odb.Definition]{Items: items}
+	page := api.List[odb.Definition]{Items: items}
 	if len(items) > limit {
 		page.Items = items[:limit]
 		page.Next = writeCursor(items[limit-1], cmp.Or(query.Get("sort"), "name"))
@@ -101,7 +101,7 @@ func sortedBy(name string) (func(a, b odb.Definition) int, error) {
 	}
 	order, ok := orders[field]
 	if !ok {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid sort %.40q; expected name, version or updated, with a - prefix for descending order", name)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid sort %.40q; expected name, version or updated, with a - prefix for descending order", name)
 	}
 	if down {
 		return func(a, b odb.Definition) int { return order(b, a) }, nil
@@ -133,7 +133,7 @@ func readCursor(text, sort string) (*odb.Definition, error) {
 		err = json.Unmarshal(decoded, &cur)
 	}
 	if err != nil || cur.Sort != sort {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "after must be the next value from a list with the same sort order")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "after must be the next value from a list with the same sort order")
 	}
 	return &cur.Last, nil
 }
@@ -198,16 +198,16 @@ func (a *API) showReferences(c *call) (any, error) {
 	inCode := a.namedInCode(c.param("kind"), odb.CleanName(c.param("name")))
 	switch {
 	case err == nil:
-		return client.List[client.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil
+		return api.List[api.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil
 	case snap != nil && len(inCode) > 0: // code can use a definition that does not exist
-		return client.List[client.Reference]{Items: inCode}, nil
+		return api.List[api.Reference]{Items: inCode}, nil
 	}
 	return nil, err
 }
 
 // references lists what refers to a definition, with the places.
-func references(snap *odb.Snapshot, kind, name string) []client.Reference {
-	items := []client.Reference{}
+func references(snap *odb.Snapshot, kind, name string) []api.Reference {
+	items := []api.Reference{}
 	for _, d := range snap.Referrers(kind, name) {
 		spec, ok := odb.Find[odb.Spec](snap, d.Kind, d.Name)
 		if !ok {
@@ -215,7 +215,7 @@ func references(snap *odb.Snapshot, kind, name string) []client.Reference {
 		}
 		for _, ref := range odb.Refs(spec) {
 			if ref.Kind == kind && ref.Name == name {
-				items = append(items, client.Reference{Kind: d.Kind, Name: d.Name, Pointer: ref.Pointer})
+				items = append(items, api.Reference{Kind: d.Kind, Name: d.Name, Pointer: ref.Pointer})
 			}
 		}
 	}

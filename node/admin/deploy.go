@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/odb"
 )
@@ -18,7 +18,7 @@ const maxPackages = 5000
 
 // deploy deploys packages and answers when this node runs them.
 func (a *API) deploy(c *call) (any, error) {
-	in, err := decode[client.DeployRequest](c)
+	in, err := decode[api.DeployRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func (a *API) deployProblem(c *call, err error) error {
 		return a.staleProblem(c, stale)
 	}
 	if stuck, ok := errors.AsType[*deploy.NotPreparedError](err); ok {
-		return refuse(http.StatusConflict, client.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment to take it out of rotation", stuck.Error())
+		return refuse(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment to take it out of rotation", stuck.Error())
 	}
 	p := problemOf(err)
 	if p.Status >= http.StatusInternalServerError {
@@ -61,8 +61,8 @@ func (a *API) deployProblem(c *call, err error) error {
 
 // staleProblem is the conflict with another deployment, and says who made that one.
 func (a *API) staleProblem(c *call, stale *deploy.StaleError) error {
-	p := refuse(http.StatusConflict, client.CodeConflict, "deploy: %s; nothing was changed", stale.Error())
-	now := client.DeployedVersion{Package: stale.Package, Hash: stale.Current}
+	p := refuse(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was changed", stale.Error())
+	now := api.DeployedVersion{Package: stale.Package, Hash: stale.Current}
 	if snap, err := a.readable(c); err == nil {
 		now.Service = serviceOfPackage(snap, stale.Package)
 	}
@@ -89,7 +89,7 @@ func serviceOfPackage(snap *odb.Snapshot, pkg string) string {
 }
 
 // sourcesOf checks names and paths and decodes the files.
-func sourcesOf(in []client.Package) ([]deploy.Source, error) {
+func sourcesOf(in []api.Package) ([]deploy.Source, error) {
 	var faults odb.Faults
 	if len(in) == 0 {
 		faults.Add("/packages", "at least one package is required")
@@ -122,7 +122,7 @@ func sourcesOf(in []client.Package) ([]deploy.Source, error) {
 	return out, faults.Err("deploy", "")
 }
 
-func checkFile(name string, content client.File, at string, faults *odb.Faults) {
+func checkFile(name string, content api.File, at string, faults *odb.Faults) {
 	if !deploy.IsPlainPath(name) {
 		faults.Add(at, "must be a clean, slash-separated relative path")
 	}
@@ -132,8 +132,8 @@ func checkFile(name string, content client.File, at string, faults *odb.Faults) 
 }
 
 // deployed makes the answer and says whether this node runs the new code.
-func (a *API) deployed(c *call, result deploy.Result, reason string) client.Deployed {
-	out := client.Deployed{Revision: result.Revision, Services: []string{}, Packages: deployedOf(result.Packages), Nodes: []client.DeployedNode{}}
+func (a *API) deployed(c *call, result deploy.Result, reason string) api.Deployed {
+	out := api.Deployed{Revision: result.Revision, Services: []string{}, Packages: deployedOf(result.Packages), Nodes: []api.DeployedNode{}}
 	var names []string
 	changed := false
 	for _, p := range result.Packages {
@@ -142,14 +142,14 @@ func (a *API) deployed(c *call, result deploy.Result, reason string) client.Depl
 		changed = changed || p.Changed
 	}
 	out.Package = strings.Join(names, ",")
-	node := client.DeployedNode{Name: a.cfg.Node, OK: true}
+	node := api.DeployedNode{Name: a.cfg.Node, OK: true}
 	if err := a.inForce(c.Context(), result); err != nil {
 		node.OK, node.Error = false, err.Error()
 	}
 	out.Nodes = append(out.Nodes, node)
 	if changed {
 		a.audit(c, "packages deployed", "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
-		a.cfg.Events.Publish(client.Event{Type: EventDeploy, Revision: result.Revision, Actor: c.who.account, Text: shorten(names)})
+		a.cfg.Events.Publish(api.Event{Type: EventDeploy, Revision: result.Revision, Actor: c.who.account, Text: shorten(names)})
 	}
 	return out
 }
@@ -185,7 +185,7 @@ func (a *API) inForce(ctx context.Context, result deploy.Result) error {
 
 // rollbackService puts an earlier version of the service's package into force.
 func (a *API) rollbackService(c *call) (any, error) {
-	in, err := decode[client.RollbackService](c)
+	in, err := decode[api.RollbackService](c)
 	if err != nil {
 		return nil, err
 	}
@@ -233,5 +233,5 @@ func (a *API) versionBefore(c *call, name, now string) (string, error) {
 			}
 		}
 	}
-	return "", refuse(http.StatusConflict, client.CodeConflict, "service %s has no previous version", name)
+	return "", refuse(http.StatusConflict, api.CodeConflict, "service %s has no previous version", name)
 }

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -15,14 +15,14 @@ type Dictionaries interface {
 	// WriteTable writes the table of a definition as csv or json.
 	WriteTable(spec *odb.DictionarySpec, format string) ([]byte, error)
 	// Translate translates as services have it done on this node.
-	Translate(name, from, to, code string) (client.Translated, error)
+	Translate(name, from, to, code string) (api.Translated, error)
 }
 
 func (a *API) dictionaryRoutes() []route {
 	one := "/dictionaries/{name}"
 	return []route{
 		{
-			method: http.MethodPost, path: one + "/import", role: odb.Developer, id: "importDictionary", limit: 4 * smallBody, body: client.ImportDictionary{}, answer: client.ImportedDictionary{}, handle: a.importDictionary,
+			method: http.MethodPost, path: one + "/import", role: odb.Developer, id: "importDictionary", limit: 4 * smallBody, body: api.ImportDictionary{}, answer: api.ImportedDictionary{}, handle: a.importDictionary,
 			summary: "Replace a dictionary's table from a CSV or JSON file in one revision. Creates the dictionary if it does not exist.",
 		},
 		{
@@ -30,7 +30,7 @@ func (a *API) dictionaryRoutes() []route {
 			summary: "Export a dictionary's table as CSV or JSON.", query: []param{{"format", "string", "csv (default) or json", false}},
 		},
 		{
-			method: http.MethodGet, path: one + "/translate", role: odb.Viewer, id: "translate", answer: client.Translated{}, handle: a.translate,
+			method: http.MethodGet, path: one + "/translate", role: odb.Viewer, id: "translate", answer: api.Translated{}, handle: a.translate,
 			summary: "Translate a code from one system to another, as a service would. Returns 404 if there is no match.",
 			query:   []param{{"from", "string", "source system", true}, {"to", "string", "target system", true}, {"code", "string", "code to translate", true}},
 		},
@@ -38,7 +38,7 @@ func (a *API) dictionaryRoutes() []route {
 }
 
 func (a *API) importDictionary(c *call) (any, error) {
-	in, err := decode[client.ImportDictionary](c)
+	in, err := decode[api.ImportDictionary](c)
 	if err != nil {
 		return nil, err
 	}
@@ -60,13 +60,13 @@ func (a *API) importDictionary(c *call) (any, error) {
 		return nil, err
 	}
 	next := &odb.DictionarySpec{Table: table}
-	out := client.ImportedDictionary{Dictionary: name, Revision: snap.Revision(), Notes: append([]string{}, notes...), DryRun: in.DryRun}
+	out := api.ImportedDictionary{Dictionary: name, Revision: snap.Revision(), Notes: append([]string{}, notes...), DryRun: in.DryRun}
 	out.Lines, out.Added, out.Removed = compareTables(now, next)
 	if in.DryRun || now.Table == table {
 		return out, nil
 	}
 	applied, err := a.apply(c, reason, []odb.Change{change})
-	if done, ok := applied.(client.Applied); ok {
+	if done, ok := applied.(api.Applied); ok {
 		out.Revision = done.Revision
 	}
 	return out, err
@@ -115,7 +115,7 @@ func (a *API) exportDictionary(c *call) (any, error) {
 	format := c.URL.Query().Get("format")
 	types := map[string]string{"": "text/csv; charset=utf-8", "csv": "text/csv; charset=utf-8", "json": "application/json"}
 	if types[format] == "" {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", format)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", format)
 	}
 	snap, err := a.readable(c)
 	if err != nil {

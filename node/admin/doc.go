@@ -6,7 +6,7 @@
 // document is made from the same table. It checks who calls (bearer tokens of
 // accounts, the node's own token, cookie sessions), keeps every write to the
 // version that it was based on, and answers with the types of
-// node/admin/client. [Events] is what live views wait for.
+// node/api. [Events] is what live views wait for.
 //
 // It stores nothing itself (odb.Store does), runs no service (the invoker does)
 // and puts nothing into force: after a write it tells the node, which reconciles
@@ -14,5 +14,5 @@
 // [Config].
 //
 // It imports odb, node/service, node/deploy, node/engine/quickjs, node/security,
-// node/problem and node/admin/client.
+// node/problem and node/api.
 package admin

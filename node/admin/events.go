@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -33,10 +33,10 @@ type Events struct {
 	now    func() time.Time
 	epoch  string // of this run; a cursor of another run is no good
 	mu     sync.Mutex
-	ring   []client.Event // the newest is the last
-	next   int64          // number of the next event
-	newest int64          // newest revision published
-	wake   chan struct{}  // closed at the next event
+	ring   []api.Event   // the newest is the last
+	next   int64         // number of the next event
+	newest int64         // newest revision published
+	wake   chan struct{} // closed at the next event
 	closed bool
 	poll   int // who waits
 }
@@ -52,7 +52,7 @@ func NewEvents(now func() time.Time) *Events {
 
 // Publish adds an event. A revision that was published already is left out, so
 // that both the API and the reconciler may tell of it.
-func (e *Events) Publish(ev client.Event) {
+func (e *Events) Publish(ev api.Event) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if ev.Type == EventRevision {
@@ -87,7 +87,7 @@ func (e *Events) Close() {
 
 // After returns what happened after a cursor, and waits for something until ctx
 // ends. An empty cursor gives the present one at once.
-func (e *Events) After(ctx context.Context, cursor string) client.Events {
+func (e *Events) After(ctx context.Context, cursor string) api.Events {
 	for {
 		got, wake := e.since(cursor)
 		if wake == nil {
@@ -111,10 +111,10 @@ func (e *Events) isClosed() bool {
 }
 
 // since returns what there is; wake is nil when that is an answer already.
-func (e *Events) since(cursor string) (got client.Events, wake chan struct{}) {
+func (e *Events) since(cursor string) (got api.Events, wake chan struct{}) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	got = client.Events{Events: []client.Event{}, Cursor: e.epoch + "-" + strconv.FormatInt(e.next, 10)}
+	got = api.Events{Events: []api.Event{}, Cursor: e.epoch + "-" + strconv.FormatInt(e.next, 10)}
 	if cursor == "" {
 		return got, nil
 	}
@@ -152,7 +152,7 @@ func (e *Events) leave() {
 // events is the long poll of live views.
 func (a *API) events(c *call) (any, error) {
 	if !a.cfg.Events.enter() {
-		p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "too many clients are waiting for events (limit %d)", maxPollers)
+		p := refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "too many clients are waiting for events (limit %d)", maxPollers)
 		p.RetryAfter = 5 * time.Second
 		return nil, p
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -28,7 +28,7 @@ func (a *API) figureRoutes() []route {
 	}
 	return []route{
 		{
-			method: http.MethodGet, path: "/figures", role: odb.Viewer, id: "figures", answer: client.FiguresRange{}, handle: a.figures, query: query,
+			method: http.MethodGet, path: "/figures", role: odb.Viewer, id: "figures", answer: api.FiguresRange{}, handle: a.figures, query: query,
 			summary: "Get call counts, errors and latency for any period, aggregated across all nodes.",
 		},
 		{
@@ -56,13 +56,13 @@ func (a *API) figures(c *call) (any, error) {
 	}
 	out, err := a.cfg.Figures(c.Context(), q)
 	if out.Items == nil {
-		out.Items = []client.RangeFigures{}
+		out.Items = []api.RangeFigures{}
 	}
 	return orError(out, err)
 }
 
 // figuresQuery reads what is asked; all that may be absent is filled in.
-func (c *call) figuresQuery(now time.Time) (q client.FiguresQuery, err error) {
+func (c *call) figuresQuery(now time.Time) (q api.FiguresQuery, err error) {
 	q.Name = c.URL.Query().Get("name")
 	for _, choice := range []struct {
 		name string
@@ -75,7 +75,7 @@ func (c *call) figuresQuery(now time.Time) (q client.FiguresQuery, err error) {
 	} {
 		text := c.URL.Query().Get(choice.name)
 		if text != "" && !slices.Contains(choice.of, text) {
-			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter %s %.50q; expected one of %s", choice.name, text, strings.TrimPrefix(strings.Join(choice.of, ", "), ", "))
+			return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected one of %s", choice.name, text, strings.TrimPrefix(strings.Join(choice.of, ", "), ", "))
 		}
 		*choice.to = cmp.Or(text, choice.of[0])
 	}
@@ -89,7 +89,7 @@ func (c *call) figuresQuery(now time.Time) (q client.FiguresQuery, err error) {
 			return q, err
 		}
 		if n > number.most {
-			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "%s %d exceeds the maximum of %d", number.name, n, number.most)
+			return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "%s %d exceeds the maximum of %d", number.name, n, number.most)
 		}
 		*number.to = int(n)
 	}
@@ -97,7 +97,7 @@ func (c *call) figuresQuery(now time.Time) (q client.FiguresQuery, err error) {
 }
 
 // figuresTime reads from when to when is asked.
-func (c *call) figuresTime(q *client.FiguresQuery, now time.Time) (err error) {
+func (c *call) figuresTime(q *api.FiguresQuery, now time.Time) (err error) {
 	if q.From, err = c.queryTime("from"); err != nil {
 		return err
 	}
@@ -111,7 +111,7 @@ func (c *call) figuresTime(q *client.FiguresQuery, now time.Time) (err error) {
 		q.From = q.To.Add(-time.Hour)
 	}
 	if !q.From.Before(q.To) {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "from (%s) must be before %s", q.From.Format(time.RFC3339), q.To.Format(time.RFC3339))
+		return refuse(http.StatusBadRequest, api.CodeBadRequest, "from (%s) must be before %s", q.From.Format(time.RFC3339), q.To.Format(time.RFC3339))
 	}
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +15,7 @@ const maxFiles = 10_000
 
 // plan compares files with the configuration and changes nothing.
 func (a *API) plan(c *call) (any, error) {
-	in, err := decode[client.PlanRequest](c)
+	in, err := decode[api.PlanRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -27,12 +27,12 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings}, nil
+	return api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings}, nil
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
 func (a *API) applyFiles(c *call) (any, error) {
-	in, err := decode[client.ApplyRequest](c)
+	in, err := decode[api.ApplyRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (a *API) applyFiles(c *call) (any, error) {
 		return nil, err
 	}
 	if in.Revision != 0 && in.Revision != snap.Revision() {
-		return nil, refuse(http.StatusConflict, client.CodeConflict,
+		return nil, refuse(http.StatusConflict, api.CodeConflict,
 			"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), in.Revision)
 	}
 	planned, warnings, err := a.planFiles(snap, in.Documents, in.Prune)
@@ -61,14 +61,14 @@ func (a *API) applyFiles(c *call) (any, error) {
 }
 
 // unchanged is the answer to a write that changes nothing.
-func (a *API) unchanged(snap *odb.Snapshot) client.Applied {
-	return client.Applied{Revision: snap.Revision(), Changes: []client.Change{}, Running: a.runs(snap.Revision())}
+func (a *API) unchanged(snap *odb.Snapshot) api.Applied {
+	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: a.runs(snap.Revision())}
 }
 
 // planFiles reads the files and plans; the faults of all files come together.
-func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
+func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
 	if len(files) > maxFiles {
-		return nil, nil, refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
+		return nil, nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
 	var docs []odb.Document
 	var faults odb.Faults
@@ -96,10 +96,10 @@ func (a *API) planFiles(snap *odb.Snapshot, files []client.Document, prune bool)
 	return planned, warnings, err
 }
 
-func changesOf(planned []odb.PlannedChange) []client.Change {
-	out := make([]client.Change, len(planned))
+func changesOf(planned []odb.PlannedChange) []api.Change {
+	out := make([]api.Change, len(planned))
 	for i, p := range planned {
-		out[i] = client.Change{Op: p.Op, Kind: p.Kind, Name: p.Name, NewName: p.NewName, Diff: p.Diff}
+		out[i] = api.Change{Op: p.Op, Kind: p.Kind, Name: p.Name, NewName: p.NewName, Diff: p.Diff}
 		if p.Diff == nil {
 			out[i].Diff = []odb.FieldDiff{}
 		}

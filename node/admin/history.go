@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strconv"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +20,7 @@ func (a *API) history(c *call) (any, error) {
 		}
 	}
 	if q.Name != "" && q.Kind == "" {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
 	}
 	withDiff, err := c.queryBool("diff")
 	if err != nil {
@@ -34,11 +34,11 @@ func (a *API) history(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	items := make([]client.Revision, len(revisions))
+	items := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
 		items[i] = revisionOf(r, withDiff, nil)
 	}
-	return client.List[client.Revision]{Items: items, Next: next}, nil
+	return api.List[api.Revision]{Items: items, Next: next}, nil
 }
 
 // definitionHistory lists the revisions that touched one definition, with what
@@ -68,11 +68,11 @@ func (a *API) definitionHistory(c *call) (any, error) {
 			}
 		}
 	}
-	items := make([]client.Revision, len(revisions))
+	items := make([]api.Revision, len(revisions))
 	for i, r := range revisions {
 		items[i] = revisionOf(r, true, func(e odb.LogEntry) bool { return ids[e.ID] })
 	}
-	return client.List[client.Revision]{Items: items, Next: next}, nil
+	return api.List[api.Revision]{Items: items, Next: next}, nil
 }
 
 // maxRevisions is one less than what the store answers at a time, so that it
@@ -101,16 +101,16 @@ func (a *API) revisions(c *call, q odb.HistoryQuery, f *historyFilter) (page []o
 }
 
 // revisionOf shows a revision; only is nil for all of its changes.
-func revisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) client.Revision {
-	out := client.Revision{
+func revisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) api.Revision {
+	out := api.Revision{
 		Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Source: r.Actor.Source, Addr: r.Actor.Addr,
-		Reason: r.Reason, Changes: []client.LoggedChange{},
+		Reason: r.Reason, Changes: []api.LoggedChange{},
 	}
 	for _, e := range r.Changes {
 		if only != nil && !only(e) {
 			continue
 		}
-		change := client.LoggedChange{Op: e.Op, Kind: e.Kind, Name: e.Name, OldName: e.OldName, Version: e.Version}
+		change := api.LoggedChange{Op: e.Op, Kind: e.Kind, Name: e.Name, OldName: e.OldName, Version: e.Version}
 		if withDiff {
 			change.Diff = diff(e.Before, e.After)
 		}
@@ -126,7 +126,7 @@ func (a *API) compare(c *call) (any, error) {
 		return nil, err
 	}
 	if c.URL.Query().Get("from") == "" {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the query parameter from is required: the revision to compare with")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the query parameter from is required: the revision to compare with")
 	}
 	before, err := a.reader.at(c.Context(), from)
 	if err != nil {
@@ -136,7 +136,7 @@ func (a *API) compare(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.Diff{From: from, To: after.Revision(), Changes: changesOf(odb.PlanTo(before, after))}, nil
+	return api.Diff{From: from, To: after.Revision(), Changes: changesOf(odb.PlanTo(before, after))}, nil
 }
 
 // stateAt returns the state that a query parameter names; without it the newest.
@@ -157,7 +157,7 @@ func (a *API) state(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.State{Revision: snap.Revision(), Definitions: []odb.Definition{}}
+	out := api.State{Revision: snap.Revision(), Definitions: []odb.Definition{}}
 	for d := range snap.All() {
 		out.Definitions = append(out.Definitions, d)
 	}
@@ -166,7 +166,7 @@ func (a *API) state(c *call) (any, error) {
 
 // rollback restores the state of an earlier revision in a new one.
 func (a *API) rollback(c *call) (any, error) {
-	in, err := decode[client.RollbackRequest](c)
+	in, err := decode[api.RollbackRequest](c)
 	if err != nil {
 		return nil, err
 	}
@@ -192,7 +192,7 @@ func (a *API) rollback(c *call) (any, error) {
 		for _, p := range planned {
 			warnings = append(warnings, specWarnings(p.Kind, p.Name, p.Spec)...)
 		}
-		return client.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
+		return api.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:
 		return a.unchanged(now), nil
 	}

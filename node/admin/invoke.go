@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -20,7 +20,7 @@ func (a *API) invoke(c *call) (any, error) {
 		return nil, err
 	}
 	if len(bytes.TrimSpace(input)) > 0 && !json.Valid(input) {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "the input is not valid JSON")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the input is not valid JSON")
 	}
 	name := odb.CleanName(c.param("name"))
 	later, err := c.queryBool("async")

@@ -4,14 +4,14 @@ import (
 	"bytes"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 // runJob has a job called now.
 func (a *API) runJob(c *call) (any, error) {
-	in, err := decode[client.RunJob](c)
+	in, err := decode[api.RunJob](c)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +37,7 @@ func (a *API) runJob(c *call) (any, error) {
 
 // readPause reads a pause that somebody wants.
 func (a *API) readPause(c *call) (odb.JobState, error) {
-	in, err := decode[client.PauseJobs](c)
+	in, err := decode[api.PauseJobs](c)
 	if err != nil {
 		return odb.JobState{}, err
 	}
@@ -118,7 +118,7 @@ const firstShown = 100
 
 // backfill has a job called for times that have passed.
 func (a *API) backfill(c *call) (any, error) {
-	in, err := decode[client.Backfill](c)
+	in, err := decode[api.Backfill](c)
 	if err != nil {
 		return nil, err
 	}
@@ -145,13 +145,13 @@ func (a *API) backfill(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.Backfilled{Job: j.Name, Calls: len(fresh), Before: len(due) - len(fresh), DryRun: in.DryRun}
+	out := api.Backfilled{Job: j.Name, Calls: len(fresh), Before: len(due) - len(fresh), DryRun: in.DryRun}
 	out.First = calls(fresh[:min(len(fresh), firstShown)]).Items
 	return out, nil
 }
 
 // fillBack plans the calls that no backfill has planned before, or only finds them.
-func (a *API) fillBack(c *call, j *outlook.Job, due []outlook.Call, in client.Backfill) ([]outlook.Call, error) {
+func (a *API) fillBack(c *call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
 	if in.DryRun {
 		a.audit(c, "backfill looked at", "job", j.Name)
 		return a.notFilled(c, j, due, in)
@@ -174,7 +174,7 @@ func (a *API) fillBack(c *call, j *outlook.Job, due []outlook.Call, in client.Ba
 }
 
 // notFilled returns the calls that no backfill has planned.
-func (a *API) notFilled(c *call, j *outlook.Job, due []outlook.Call, in client.Backfill) ([]outlook.Call, error) {
+func (a *API) notFilled(c *call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
 	there := map[int64]bool{}
 	for q := (odb.RunQuery{Job: j.ID, Origin: odb.ByBackfill, From: in.From, To: in.To, Limit: 1000}); ; {
 		page, err := a.cfg.Store.ListRuns(c.Context(), q)

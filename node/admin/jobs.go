@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -72,9 +72,9 @@ func (a *API) listJobs(c *call) (any, error) {
 	text, state, after := strings.ToLower(query.Get("q")), query.Get("state"), query.Get("after")
 	known := []string{"", jobWaiting, jobRunning, jobPaused, jobDisabled, jobOver}
 	if !slices.Contains(known, state) {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", state, strings.Join(known[1:], ", "))
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", state, strings.Join(known[1:], ", "))
 	}
-	page := client.List[client.Job]{Items: []client.Job{}}
+	page := api.List[api.Job]{Items: []api.Job{}}
 	for _, j := range all.Jobs() {
 		if j.Name <= after || !strings.Contains(strings.ToLower(j.Name+"\n"+j.Spec.Service+"\n"+j.Spec.Description), text) {
 			continue
@@ -105,7 +105,7 @@ func (a *API) shownJob(ctx context.Context, j *outlook.Job, states outlook.State
 	if err != nil {
 		return nil, err
 	}
-	one := []client.Job{jobOf(j, states, open, a.cfg.Now())}
+	one := []api.Job{jobOf(j, states, open, a.cfg.Now())}
 	if err := a.lastRuns(ctx, one); err != nil {
 		return nil, err
 	}
@@ -122,8 +122,8 @@ const (
 )
 
 // jobOf tells how a job stands, but for its last run.
-func jobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) client.Job {
-	out := client.Job{
+func jobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) api.Job {
+	out := api.Job{
 		Job: j.Name, ID: j.ID, Service: j.Spec.Service, When: j.When(), Zone: j.Spec.Zone, State: jobWaiting,
 		Failures: states[j.ID].Failures, Text: j.Spec.Description, Warning: j.Spec.Warning(),
 	}
@@ -156,15 +156,15 @@ func jobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time)
 	return out
 }
 
-func pauseOf(s odb.JobState) *client.Pause {
-	return &client.Pause{Since: s.Since, Until: s.Until, By: s.By, Why: s.Why, All: s.Job == odb.AllJobs}
+func pauseOf(s odb.JobState) *api.Pause {
+	return &api.Pause{Since: s.Since, Until: s.Until, By: s.By, Why: s.Why, All: s.Job == odb.AllJobs}
 }
 
 // calls answers calls that are to come.
-func calls(list []outlook.Call) client.List[client.Planned] {
-	out := client.List[client.Planned]{Items: []client.Planned{}}
+func calls(list []outlook.Call) api.List[api.Planned] {
+	out := api.List[api.Planned]{Items: []api.Planned{}}
 	for _, one := range list {
-		out.Items = append(out.Items, client.Planned{
+		out.Items = append(out.Items, api.Planned{
 			Job: one.Job.Name, Planned: one.At, Local: one.At.In(one.Job.Zone()).Format("2006-01-02 15:04:05 -07:00"), Note: one.Job.Note(one.At),
 			Warning: one.Job.Spec.Warning(),
 		})
@@ -183,7 +183,7 @@ func (c *call) howMany() (int, error) {
 
 func callCount(n int64) (int, error) {
 	if n < 0 || n > 1000 {
-		return 0, refuse(http.StatusBadRequest, client.CodeBadRequest, "n %d is out of range; use 1 to 1000", n)
+		return 0, refuse(http.StatusBadRequest, api.CodeBadRequest, "n %d is out of range; use 1 to 1000", n)
 	}
 	if n == 0 {
 		return 10, nil

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -38,7 +38,7 @@ func (a *API) whyNot(c *call) (any, error) {
 		return nil, err
 	}
 	answer := outlook.Why(q)
-	out := client.WhyNot{Job: q.Name, At: q.Span.From.UTC(), Answer: answer.Text, Facts: answer.Facts, Zone: answer.Zone}
+	out := api.WhyNot{Job: q.Name, At: q.Span.From.UTC(), Answer: answer.Text, Facts: answer.Facts, Zone: answer.Zone}
 	if answer.Run != nil {
 		run := runOf(*answer.Run)
 		out.Run = &run
@@ -106,7 +106,7 @@ func (a *API) askedSpan(c *call, versions []outlook.Version, now time.Time) (out
 	if text := c.URL.Query().Get("at"); text != "" {
 		span, err := outlook.ParseSpan(text, zone, now)
 		if err != nil {
-			return span, refuse(http.StatusBadRequest, client.CodeBadRequest, "%s", err)
+			return span, refuse(http.StatusBadRequest, api.CodeBadRequest, "%s", err)
 		}
 		return span, nil
 	}

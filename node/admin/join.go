@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -19,28 +19,28 @@ func (a *API) joinRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
 		{
-			method: post, path: "/join/commit", id: "commitToJoin", timeout: 15 * time.Second, body: client.JoinCommit{}, answer: client.JoinSalt{}, handle: a.commitToJoin,
+			method: post, path: "/join/commit", id: "commitToJoin", timeout: 15 * time.Second, body: api.JoinCommit{}, answer: api.JoinSalt{}, handle: a.commitToJoin,
 			summary: "Commit a node that has no join token to its key before it requests to join. No authentication required.",
 		},
 		{
-			method: post, path: "/join", id: "join", timeout: 30 * time.Second, body: client.JoinAsk{}, answer: client.JoinAnswer{}, handle: a.join,
+			method: post, path: "/join", id: "join", timeout: 30 * time.Second, body: api.JoinAsk{}, answer: api.JoinAnswer{}, handle: a.join,
 			summary: "Join the cluster with a join token or an administrator's approval. Repeat the request to poll its status. No access token required.",
 		},
 		{
-			method: post, path: "/join/witness", id: "joinAsWitness", timeout: 30 * time.Second, body: client.WitnessAsk{}, answer: client.WitnessAnswer{}, handle: a.joinAsWitness,
+			method: post, path: "/join/witness", id: "joinAsWitness", timeout: 30 * time.Second, body: api.WitnessAsk{}, answer: api.WitnessAnswer{}, handle: a.joinAsWitness,
 			summary: "Join the replicated ODB as a witness with a witness join token, or renew a witness certificate. No access token required.",
 		},
 		{method: http.MethodDelete, path: "/odb/witnesses/{name}", role: odb.Admin, id: "removeWitness", summary: "Remove a witness from the replicated ODB by name or ID.", handle: a.removeWitness},
-		{method: get, path: "/join-tokens", role: odb.Admin, id: "listJoinTokens", summary: "List join tokens, without their secrets.", answer: client.List[odb.JoinToken]{}, handle: a.listJoinTokens},
-		{method: post, path: "/join-tokens", role: odb.Admin, id: "createJoinToken", summary: "Create a join token. The secret is returned only in this response.", status: http.StatusCreated, body: client.CreateJoinToken{}, answer: client.NewJoinToken{}, handle: a.createJoinToken},
+		{method: get, path: "/join-tokens", role: odb.Admin, id: "listJoinTokens", summary: "List join tokens, without their secrets.", answer: api.List[odb.JoinToken]{}, handle: a.listJoinTokens},
+		{method: post, path: "/join-tokens", role: odb.Admin, id: "createJoinToken", summary: "Create a join token. The secret is returned only in this response.", status: http.StatusCreated, body: api.CreateJoinToken{}, answer: api.NewJoinToken{}, handle: a.createJoinToken},
 		{method: http.MethodDelete, path: "/join-tokens/{id}", role: odb.Admin, id: "deleteJoinToken", summary: "Revoke a join token.", handle: a.deleteJoinToken},
-		{method: get, path: "/join-requests", role: odb.Admin, id: "listJoinRequests", summary: "List pending join requests.", answer: client.List[client.WaitingBox]{}, handle: a.listJoinRequests},
-		{method: post, path: "/join-requests/{id}", role: odb.Admin, id: "decideJoin", summary: "Approve or deny a join request.", body: client.DecideJoin{}, handle: a.decideJoin},
+		{method: get, path: "/join-requests", role: odb.Admin, id: "listJoinRequests", summary: "List pending join requests.", answer: api.List[api.WaitingBox]{}, handle: a.listJoinRequests},
+		{method: post, path: "/join-requests/{id}", role: odb.Admin, id: "decideJoin", summary: "Approve or deny a join request.", body: api.DecideJoin{}, handle: a.decideJoin},
 	}
 }
 
 func (a *API) commitToJoin(c *call) (any, error) {
-	in, err := decode[client.JoinCommit](c)
+	in, err := decode[api.JoinCommit](c)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +61,7 @@ func orError[T any](v T, err error) (any, error) {
 
 // join lets a box in. Whoever guesses secrets has to wait.
 func (a *API) join(c *call) (any, error) {
-	in, err := decode[client.JoinAsk](c)
+	in, err := decode[api.JoinAsk](c)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (a *API) join(c *call) (any, error) {
 
 // joinAsWitness lets a witness in. Whoever guesses secrets has to wait.
 func (a *API) joinAsWitness(c *call) (any, error) {
-	in, err := decode[client.WitnessAsk](c)
+	in, err := decode[api.WitnessAsk](c)
 	if err != nil {
 		return nil, err
 	}
@@ -125,11 +125,11 @@ func (a *API) listJoinTokens(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return client.List[odb.JoinToken]{Items: append([]odb.JoinToken{}, all...)}, nil
+	return api.List[odb.JoinToken]{Items: append([]odb.JoinToken{}, all...)}, nil
 }
 
 func (a *API) createJoinToken(c *call) (any, error) {
-	in, err := decode[client.CreateJoinToken](c)
+	in, err := decode[api.CreateJoinToken](c)
 	if err != nil {
 		return nil, err
 	}
@@ -162,7 +162,7 @@ func (a *API) createJoinToken(c *call) (any, error) {
 		return nil, err
 	}
 	a.audit(c, "join token created", "token", id, "uses", in.Uses, "approve", in.Approve)
-	return client.NewJoinToken{JoinToken: p, Token: text}, nil
+	return api.NewJoinToken{JoinToken: p, Token: text}, nil
 }
 
 func (a *API) deleteJoinToken(c *call) (any, error) {
@@ -178,15 +178,15 @@ func (a *API) listJoinRequests(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.List[client.WaitingBox]{Items: []client.WaitingBox{}}
+	out := api.List[api.WaitingBox]{Items: []api.WaitingBox{}}
 	for _, r := range all {
-		out.Items = append(out.Items, client.WaitingBox{JoinRequest: r})
+		out.Items = append(out.Items, api.WaitingBox{JoinRequest: r})
 	}
 	return out, nil
 }
 
 func (a *API) decideJoin(c *call) (any, error) {
-	in, err := decode[client.DecideJoin](c)
+	in, err := decode[api.DecideJoin](c)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +195,7 @@ func (a *API) decideJoin(c *call) (any, error) {
 		return nil, err
 	}
 	if in.Code != "" && !strings.EqualFold(typedCode(in.Code), typedCode(r.Code)) {
-		return nil, refuse(http.StatusConflict, client.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
+		return nil, refuse(http.StatusConflict, api.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
 	}
 	state := odb.JoinRefused
 	if in.Approve {

@@ -4,19 +4,19 @@ import (
 	"context"
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
-// KeyValues is the key/value store of the cluster. Its errors are [*client.Problem] or
+// KeyValues is the key/value store of the cluster. Its errors are [*api.Problem] or
 // [*odb.Error].
 type KeyValues interface {
 	// List returns entries by their keys, without their values.
-	List(ctx context.Context, prefix, after string, limit int) (client.KeyValues, error)
+	List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error)
 	// Show returns an entry with its value; NotFound when there is none.
-	Show(ctx context.Context, key string) (client.KeyValue, error)
+	Show(ctx context.Context, key string) (api.KeyValue, error)
 	// Put stores a value; Conflict when something else is there than the caller wants.
-	Put(ctx context.Context, key string, in client.SetKeyValue) (client.KeyValue, error)
+	Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error)
 	// Remove removes an entry of any type; NotFound when there is none.
 	Remove(ctx context.Context, key string) error
 }
@@ -26,7 +26,7 @@ func (a *API) keyValueRoutes() []route {
 	one := "/kv/{key}"
 	return []route{
 		{
-			method: http.MethodGet, path: "/kv", role: odb.Operator, id: "listKeyValues", answer: client.KeyValues{}, handle: a.listKeyValues,
+			method: http.MethodGet, path: "/kv", role: odb.Operator, id: "listKeyValues", answer: api.KeyValues{}, handle: a.listKeyValues,
 			summary: "List key/value store entries in key order, without their values. Paginated.",
 			query: []param{
 				{"prefix", "string", "filter by key prefix", false},
@@ -34,8 +34,8 @@ func (a *API) keyValueRoutes() []route {
 				{"after", "string", "next from the previous page", false},
 			},
 		},
-		{method: http.MethodGet, path: one, role: odb.Operator, id: "showKeyValue", summary: "Get a key/value store entry and its value.", answer: client.KeyValue{}, handle: a.showKeyValue},
-		{method: http.MethodPut, path: one, role: odb.Operator, id: "putKeyValue", limit: 4 * smallBody, summary: "Store a value under a key. Returns a conflict if the absent or was condition is not met.", body: client.SetKeyValue{}, answer: client.KeyValue{}, handle: a.putKeyValue},
+		{method: http.MethodGet, path: one, role: odb.Operator, id: "showKeyValue", summary: "Get a key/value store entry and its value.", answer: api.KeyValue{}, handle: a.showKeyValue},
+		{method: http.MethodPut, path: one, role: odb.Operator, id: "putKeyValue", limit: 4 * smallBody, summary: "Store a value under a key. Returns a conflict if the absent or was condition is not met.", body: api.SetKeyValue{}, answer: api.KeyValue{}, handle: a.putKeyValue},
 		{method: http.MethodDelete, path: one, role: odb.Operator, id: "deleteKeyValue", summary: "Delete a key/value store entry: a value, list or hash.", handle: a.deleteKeyValue},
 	}
 }
@@ -54,7 +54,7 @@ func (a *API) showKeyValue(c *call) (any, error) {
 }
 
 func (a *API) putKeyValue(c *call) (any, error) {
-	in, err := decode[client.SetKeyValue](c)
+	in, err := decode[api.SetKeyValue](c)
 	if err != nil {
 		return nil, err
 	}

@@ -3,7 +3,7 @@ package admin
 import (
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -13,7 +13,7 @@ func (a *API) health(c *call) (any, error) {
 	if !ready {
 		c.status = http.StatusServiceUnavailable
 	}
-	return client.Health{Ready: ready}, nil
+	return api.Health{Ready: ready}, nil
 }
 
 func (a *API) status(c *call) (any, error) {
@@ -26,9 +26,9 @@ func (a *API) status(c *call) (any, error) {
 func (a *API) nodes(c *call) (any, error) {
 	items := a.cfg.Cluster.Nodes(c.Context())
 	if items == nil {
-		items = []client.Node{}
+		items = []api.Node{}
 	}
-	return client.List[client.Node]{Items: items}, nil
+	return api.List[api.Node]{Items: items}, nil
 }
 
 func (a *API) stats(c *call) (any, error) {
@@ -38,10 +38,10 @@ func (a *API) stats(c *call) (any, error) {
 	}
 	s := a.cfg.Stats(c.Context(), all)
 	if s.Services == nil {
-		s.Services = []client.Figures{}
+		s.Services = []api.Figures{}
 	}
 	if s.Channels == nil {
-		s.Channels = []client.Figures{}
+		s.Channels = []api.Figures{}
 	}
 	if s.Coverage.Missing == nil {
 		s.Coverage.Missing = []string{}
@@ -56,13 +56,13 @@ func (a *API) connections(c *call) (any, error) {
 	}
 	items := a.cfg.Outgoings.Connections(c.Context(), all)
 	if items == nil {
-		items = []client.Connection{}
+		items = []api.Connection{}
 	}
-	return client.List[client.Connection]{Items: items}, nil
+	return api.List[api.Connection]{Items: items}, nil
 }
 
 func (a *API) problems(c *call) (any, error) {
-	return client.List[client.NodeProblem]{Items: append([]client.NodeProblem{}, a.cfg.Cluster.Problems(c.Context())...)}, nil
+	return api.List[api.NodeProblem]{Items: append([]api.NodeProblem{}, a.cfg.Cluster.Problems(c.Context())...)}, nil
 }
 
 // ping asks the far side of an outgoing connection.
@@ -72,7 +72,7 @@ func (a *API) ping(c *call) (any, error) {
 		return nil, err
 	}
 	if kind, _ := odb.KindNamed(def.Kind); !kind.Pings {
-		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only outgoing connections can be pinged; %s is a %s", def.Name, def.Kind)
 	}
 	return a.cfg.Outgoings.Ping(c.Context(), def.Name)
 }

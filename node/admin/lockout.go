@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -103,17 +103,17 @@ func (l *lockouts) forget(ctx context.Context, name string) error {
 // refuseLocked says the same of every name, whether an account has it or not,
 // and of every password, right or wrong.
 func refuseLocked(wait time.Duration) error {
-	p := refuse(http.StatusTooManyRequests, client.CodeTooMany,
+	p := refuse(http.StatusTooManyRequests, api.CodeTooMany,
 		"too many failed sign-in attempts: the account is locked for another %s. An administrator can unlock it; tokens still work", wholeMinutes(wait))
 	p.RetryAfter = wait
 	return p
 }
 
 // shown is an account as the API shows it, with its lock.
-func (a *API) shown(ctx context.Context, account odb.Account) (client.Account, error) {
+func (a *API) shown(ctx context.Context, account odb.Account) (api.Account, error) {
 	l, err := a.cfg.Store.Lockout(ctx, account.Name)
 	if err != nil {
-		return client.Account{}, err
+		return api.Account{}, err
 	}
 	return accountOf(account, l), nil
 }

@@ -3,14 +3,14 @@ package admin
 import (
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 func (a *API) logRoutes() []route {
 	return []route{
 		{
-			method: http.MethodGet, path: "/logs", role: odb.Operator, id: "logs", answer: client.LogLines{}, handle: a.logs,
+			method: http.MethodGet, path: "/logs", role: odb.Operator, id: "logs", answer: api.LogLines{}, handle: a.logs,
 			summary: "Get the most recent log lines from all responding nodes, merged in chronological order.",
 			query: []param{
 				{"node", "string", "filter by node name or ID", false},
@@ -32,14 +32,14 @@ func (a *API) logRoutes() []route {
 
 func (a *API) logs(c *call) (any, error) {
 	query := c.URL.Query()
-	q := client.LogQuery{
+	q := api.LogQuery{
 		Node: query.Get("node"), CID: query.Get("cid"), Level: query.Get("level"), Component: query.Get("component"), Search: query.Get("q"),
 		Before: query.Get("before"), After: query.Get("after"),
 	}
 	switch q.Level {
 	case "", "debug", "info", "warn", "error":
 	default:
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", q.Level)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", q.Level)
 	}
 	var err error
 	if q.From, err = c.queryTime("from"); err != nil {

@@ -7,22 +7,22 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 // Messages are what came through the cluster; every node is asked.
 type Messages interface {
 	// List answers one page, the newest first. Only with content may the search look into it.
-	List(ctx context.Context, q client.MessageQuery, content bool) (client.Messages, error)
+	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
 	// Content returns what is kept of the content of a message.
-	Content(ctx context.Context, id string) (client.MessageContent, error)
+	Content(ctx context.Context, id string) (api.MessageContent, error)
 	// Trace tells what the nodes noted under a correlation id; without requests and runs.
-	Trace(ctx context.Context, cid string) (client.Trace, error)
+	Trace(ctx context.Context, cid string) (api.Trace, error)
 	// Resend sends messages again on behalf of an account.
-	Resend(ctx context.Context, in client.Resend, by string) (client.ResentMessages, error)
+	Resend(ctx context.Context, in api.Resend, by string) (api.ResentMessages, error)
 	// Discard resolves failed messages on behalf of an account without processing them.
-	Discard(ctx context.Context, in client.Discard, by string) (client.DiscardedMessages, error)
+	Discard(ctx context.Context, in api.Discard, by string) (api.DiscardedMessages, error)
 }
 
 // resendTime is how long a request may take that sends messages again.
@@ -32,7 +32,7 @@ func (a *API) messageRoutes() []route {
 	get := http.MethodGet
 	return []route{
 		{
-			method: get, path: "/messages", role: odb.Operator, id: "listMessages", answer: client.Messages{}, handle: a.listMessages,
+			method: get, path: "/messages", role: odb.Operator, id: "listMessages", answer: api.Messages{}, handle: a.listMessages,
 			summary: "List messages, newest first, with one row per message including its attempts. Paginated.",
 			query: []param{
 				{"cid", "string", "filter by correlation ID", false},
@@ -51,28 +51,28 @@ func (a *API) messageRoutes() []route {
 			},
 		},
 		{
-			method: get, path: "/messages/{id}/content", role: odb.Operator, id: "messageContent", audited: true, answer: client.MessageContent{}, handle: a.messageContent,
+			method: get, path: "/messages/{id}/content", role: odb.Operator, id: "messageContent", audited: true, answer: api.MessageContent{}, handle: a.messageContent,
 			summary: "Get the stored input and output of a message. The monitoring definition sets the required role.",
 		},
 		{
-			method: get, path: "/trace/{cid}", role: odb.Operator, id: "trace", answer: client.Trace{}, handle: a.trace,
+			method: get, path: "/trace/{cid}", role: odb.Operator, id: "trace", answer: api.Trace{}, handle: a.trace,
 			summary: "Get the trace for a correlation ID across all nodes: messages, spans, requests rejected by the load balancer and job runs.",
 		},
 		{
-			method: http.MethodPost, path: "/messages/resend", role: odb.Operator, id: "resendMessages", timeout: resendTime, body: client.Resend{}, answer: client.ResentMessages{}, handle: a.resendMessages,
+			method: http.MethodPost, path: "/messages/resend", role: odb.Operator, id: "resendMessages", timeout: resendTime, body: api.Resend{}, answer: api.ResentMessages{}, handle: a.resendMessages,
 			summary: "Resend messages, each with a new correlation ID, and wait for the outcomes. No message is sent twice under the same key.",
 		},
 		{
-			method: http.MethodPost, path: "/messages/discard", role: odb.Operator, id: "discardMessages", timeout: resendTime, body: client.Discard{}, answer: client.DiscardedMessages{}, handle: a.discardMessages,
+			method: http.MethodPost, path: "/messages/discard", role: odb.Operator, id: "discardMessages", timeout: resendTime, body: api.Discard{}, answer: api.DiscardedMessages{}, handle: a.discardMessages,
 			summary: "Resolve failed messages without processing them. A failed file is moved to the discarded folder.",
 		},
 	}
 }
 
 // messageQuery reads which messages are wanted.
-func (c *call) messageQuery() (q client.MessageQuery, err error) {
+func (c *call) messageQuery() (q api.MessageQuery, err error) {
 	v := c.URL.Query()
-	q = client.MessageQuery{
+	q = api.MessageQuery{
 		CID: v.Get("cid"), Node: v.Get("node"), Channel: v.Get("channel"), Transport: v.Get("transport"), Service: v.Get("service"), Outgoing: v.Get("outgoing"),
 		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"),
 	}
@@ -95,7 +95,7 @@ func checkOutcomes(outcomes []string) error {
 	known := []string{"done", "failed", "refused", "slow"}
 	for _, one := range outcomes {
 		if !slices.Contains(known, one) {
-			return refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid outcome %.50q%s", one, hint(one, known))
+			return refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid outcome %.50q%s", one, hint(one, known))
 		}
 	}
 	return nil
@@ -118,7 +118,7 @@ func (a *API) mayReadContent(c *call) error {
 		need = odb.Role(odb.MonitoringOf(snap).Messages.ReadRole)
 	}
 	if c.who.role.Level() < need.Level() {
-		return refuse(http.StatusForbidden, client.CodeForbidden, "message content requires the role %s; %s has the role %s", need, c.who.account, c.who.role)
+		return refuse(http.StatusForbidden, api.CodeForbidden, "message content requires the role %s; %s has the role %s", need, c.who.account, c.who.role)
 	}
 	return nil
 }
@@ -150,7 +150,7 @@ func (a *API) trace(c *call) (any, error) {
 }
 
 func (a *API) resendMessages(c *call) (any, error) {
-	in, err := decode[client.Resend](c)
+	in, err := decode[api.Resend](c)
 	if err != nil {
 		return nil, err
 	}
@@ -176,7 +176,7 @@ func (a *API) resendMessages(c *call) (any, error) {
 const mostAuditedIDs = 20
 
 func (a *API) discardMessages(c *call) (any, error) {
-	in, err := decode[client.Discard](c)
+	in, err := decode[api.Discard](c)
 	if err != nil {
 		return nil, err
 	}
@@ -186,7 +186,7 @@ func (a *API) discardMessages(c *call) (any, error) {
 	}
 	var ids []string
 	for _, d := range out.Items {
-		if d.Outcome == client.ResolvedByDiscard {
+		if d.Outcome == api.ResolvedByDiscard {
 			ids = append(ids, d.ID)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -16,19 +16,19 @@ type ODBTools interface {
 	CheckODB(ctx context.Context) (odb.CheckReport, error)
 	// CopyODB moves the ODB to the database of a DSN, on behalf of somebody. No
 	// error and no progress shows the DSN's password.
-	CopyODB(ctx context.Context, dsn, by string, progress func(client.CopyStep)) (client.CopiedODB, error)
+	CopyODB(ctx context.Context, dsn, by string, progress func(api.CopyStep)) (api.CopiedODB, error)
 }
 
 func (a *API) odbRoutes() []route {
 	return []route{
 		{method: http.MethodGet, path: "/odb/check", role: odb.Admin, id: "checkODB", timeout: 5 * time.Minute, summary: "Check the ODB's location, settings, change log and references. Findings are returned in the response.", answer: odb.CheckReport{}, handle: a.checkODB},
-		{method: http.MethodGet, path: "/odb/group", role: odb.Viewer, id: "showODBGroup", summary: "Get the members of the replicated ODB: voters, leader, lag, reachability and how many more failures are tolerated. Any node responds, even without quorum. Returns 404 if the ODB is a file or a database server.", answer: client.ODBGroup{}, handle: a.showODBGroup},
+		{method: http.MethodGet, path: "/odb/group", role: odb.Viewer, id: "showODBGroup", summary: "Get the members of the replicated ODB: voters, leader, lag, reachability and how many more failures are tolerated. Any node responds, even without quorum. Returns 404 if the ODB is a file or a database server.", answer: api.ODBGroup{}, handle: a.showODBGroup},
 		{
-			method: http.MethodPost, path: "/odb/rescue", role: odb.Admin, id: "rescueODB", timeout: time.Minute, body: client.RescueODB{}, answer: client.RescuedODB{}, handle: a.rescueODB,
+			method: http.MethodPost, path: "/odb/rescue", role: odb.Admin, id: "rescueODB", timeout: time.Minute, body: api.RescueODB{}, answer: api.RescuedODB{}, handle: a.rescueODB,
 			summary: "Recover from permanent loss of quorum using the replica on the responding node. Surviving nodes, and lost nodes that return, adopt this replica; data held only by the lost nodes is gone. Returns a conflict if there is a quorum.",
 		},
 		{
-			method: http.MethodPost, path: "/odb/copy", role: odb.Admin, id: "copyODB", timeout: time.Hour, body: client.CopyODB{}, media: "application/x-ndjson", handle: a.copyODB,
+			method: http.MethodPost, path: "/odb/copy", role: odb.Admin, id: "copyODB", timeout: time.Hour, body: api.CopyODB{}, media: "application/x-ndjson", handle: a.copyODB,
 			summary: "Migrate the ODB to another database while the cluster runs. Each response line is a CopyStep, and the last contains done or problem. Changes are paused during the copy. Cancelling the request before the switchover aborts the migration.",
 		},
 	}
@@ -45,7 +45,7 @@ func (a *API) showODBGroup(c *call) (any, error) {
 }
 
 func (a *API) rescueODB(c *call) (any, error) {
-	in, err := decode[client.RescueODB](c)
+	in, err := decode[api.RescueODB](c)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func (a *API) rescueODB(c *call) (any, error) {
 // copyODB answers line by line from the first row on; what fails before is an
 // answer of its own.
 func (a *API) copyODB(c *call) (any, error) {
-	body, err := decode[client.CopyODB](c)
+	body, err := decode[api.CopyODB](c)
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +70,7 @@ func (a *API) copyODB(c *call) (any, error) {
 	lines := json.NewEncoder(c.w)
 	lines.SetEscapeHTML(false)
 	rc := http.NewResponseController(c.w)
-	say := func(step client.CopyStep) {
+	say := func(step api.CopyStep) {
 		if !c.begun {
 			c.begun = true
 			c.w.Header().Set("Content-Type", c.route.media)
@@ -79,7 +79,7 @@ func (a *API) copyODB(c *call) (any, error) {
 		_ = lines.Encode(step) // who has gone away ends the context
 		_ = rc.Flush()
 	}
-	done, err := a.cfg.ODB.CopyODB(c.Context(), body.To, by, func(step client.CopyStep) {
+	done, err := a.cfg.ODB.CopyODB(c.Context(), body.To, by, func(step api.CopyStep) {
 		if step.Phase != "freeze" {
 			say(step)
 		}
@@ -88,11 +88,11 @@ func (a *API) copyODB(c *call) (any, error) {
 		if c.begun {
 			p := problemOf(err)
 			p.CID = c.cid()
-			say(client.CopyStep{Problem: p})
+			say(api.CopyStep{Problem: p})
 		}
 		return nil, err
 	}
 	a.audit(c, "ODB copied", "to", done.To, "of_revision", done.Revision, "rows", done.Rows, "frozen_ms", done.FrozenMS)
-	say(client.CopyStep{Done: &done})
+	say(api.CopyStep{Done: &done})
 	return handled{}, nil
 }

@@ -8,7 +8,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/problem"
 	"signalbox.internal/odb"
 )
@@ -34,7 +34,7 @@ func document(routes []route) ([]byte, error) {
 	return marshal(object{
 		"openapi": "3.1.0",
 		"info": object{
-			"title": "Signalbox admin API", "version": strings.TrimPrefix(client.Prefix, "/api/"),
+			"title": "Signalbox admin API", "version": strings.TrimPrefix(api.Prefix, "/api/"),
 			"description": "Errors are returned as application/problem+json with a stable code and the correlation ID. " +
 				"Each role includes the ones before it: viewer, operator, developer, admin. " +
 				"To record the reason for a change, set the reason field or send it percent-encoded in the X-Change-Reason header.",
@@ -74,7 +74,7 @@ func operation(rt route, schemas *schemas) object {
 
 // tag groups routes by their first word.
 func tag(path string) string {
-	word, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, client.Prefix), "/"), "/")
+	word, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimPrefix(path, api.Prefix), "/"), "/")
 	return strings.TrimSuffix(word, ".json")
 }
 
@@ -121,7 +121,7 @@ func responses(rt route, schemas *schemas) object {
 	if rt.id == "health" {
 		out["503"] = object{"description": "not ready", "content": good["content"]}
 	}
-	out["default"] = object{"description": "any other error", "content": object{problem.ContentType: object{"schema": schemas.ref(client.Problem{})}}}
+	out["default"] = object{"description": "any other error", "content": object{problem.ContentType: object{"schema": schemas.ref(api.Problem{})}}}
 	return out
 }
 
@@ -152,6 +152,6 @@ func refusals(rt route) []int {
 func problemResponse(status int, schemas *schemas) object {
 	return object{
 		"description": fmt.Sprintf("%s, as a problem document", problem.StatusText(status)),
-		"content":     object{problem.ContentType: object{"schema": schemas.ref(client.Problem{})}},
+		"content":     object{problem.ContentType: object{"schema": schemas.ref(api.Problem{})}},
 	}
 }

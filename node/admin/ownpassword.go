@@ -3,7 +3,7 @@ package admin
 import (
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -12,12 +12,12 @@ import (
 // more work than a sign-in; wrong ones count as those of a sign-in do. Other browsers
 // are signed out; tokens stay.
 func (a *API) changePassword(c *call) (any, error) {
-	in, err := decode[client.ChangePassword](c)
+	in, err := decode[api.ChangePassword](c)
 	if err != nil {
 		return nil, err
 	}
 	if c.who.local {
-		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
 	}
 	c.about("account", c.who.account)
 	if in.Password == "" {

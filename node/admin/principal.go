@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -56,7 +56,7 @@ func (a *API) admit(c *call) error {
 	}
 	if who.role.Level() < c.route.role.Level() {
 		a.counters.refused("role")
-		return refuse(http.StatusForbidden, client.CodeForbidden, "this requires the role %s; %s has the role %s", c.route.role, who.account, who.role)
+		return refuse(http.StatusForbidden, api.CodeForbidden, "this requires the role %s; %s has the role %s", c.route.role, who.account, who.role)
 	}
 	return nil
 }
@@ -136,18 +136,18 @@ func (a *API) usable(c *call, name string) (odb.Account, error) {
 
 func (a *API) unauthorized(c *call, detail string) error {
 	c.w.Header().Set("WWW-Authenticate", `Bearer realm="signalbox"`)
-	return refuse(http.StatusUnauthorized, client.CodeUnauthorized, "%s", detail)
+	return refuse(http.StatusUnauthorized, api.CodeUnauthorized, "%s", detail)
 }
 
 func tooMany(wait time.Duration) error {
-	p := refuse(http.StatusTooManyRequests, client.CodeTooMany, "too many failed authentication attempts; retry in %s", max(wait, time.Second).Round(time.Second))
+	p := refuse(http.StatusTooManyRequests, api.CodeTooMany, "too many failed authentication attempts; retry in %s", max(wait, time.Second).Round(time.Second))
 	p.RetryAfter = wait
 	return p
 }
 
 // me tells the caller who it is.
 func (a *API) me(c *call) (any, error) {
-	m := client.Me{Account: c.who.account, Role: c.who.role, Token: c.who.token}
+	m := api.Me{Account: c.who.account, Role: c.who.role, Token: c.who.token}
 	if !c.who.expires.IsZero() {
 		m.Expires = &c.who.expires
 	}

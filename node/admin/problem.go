@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/problem"
 	"signalbox.internal/odb"
@@ -20,18 +20,18 @@ import (
 const internalDetail = "internal error; search the node's log for this correlation ID"
 
 // refuse makes a problem.
-func refuse(status int, code, format string, args ...any) *client.Problem {
-	return &client.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
+func refuse(status int, code, format string, args ...any) *api.Problem {
+	return &api.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
 // problemOf makes a problem of any error. What is not meant for callers is
 // replaced by the hint to look under the cid.
-func problemOf(err error) *client.Problem {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+func problemOf(err error) *api.Problem {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p
 	}
 	if builds := deploy.BuildErrors(err); len(builds) > 0 {
-		p := refuse(http.StatusUnprocessableEntity, client.CodeBuild, "the code does not compile; nothing was changed")
+		p := refuse(http.StatusUnprocessableEntity, api.CodeBuild, "the code does not compile; nothing was changed")
 		for _, b := range builds {
 			p.Messages = append(p.Messages, messagesOf(b.Package, b.Messages)...)
 		}
@@ -42,23 +42,23 @@ func problemOf(err error) *client.Problem {
 	case ours && e.Kind == odb.Invalid:
 		return invalid(e)
 	case ours && e.Kind == odb.NotFound:
-		return refuse(http.StatusNotFound, client.CodeNotFound, "%s", e.Error())
+		return refuse(http.StatusNotFound, api.CodeNotFound, "%s", e.Error())
 	case ours && e.Kind == odb.Conflict:
-		return refuse(http.StatusConflict, client.CodeConflict, "%s", e.Error())
+		return refuse(http.StatusConflict, api.CodeConflict, "%s", e.Error())
 	case ours && e.Kind == odb.Denied:
-		return refuse(http.StatusForbidden, client.CodeForbidden, "%s", e.Error())
+		return refuse(http.StatusForbidden, api.CodeForbidden, "%s", e.Error())
 	case errors.Is(err, context.DeadlineExceeded):
-		return refuse(http.StatusGatewayTimeout, client.CodeTimeout, "the request timed out; check the current state before retrying a change")
+		return refuse(http.StatusGatewayTimeout, api.CodeTimeout, "the request timed out; check the current state before retrying a change")
 	case errors.Is(err, context.Canceled):
-		return refuse(499, client.CodeTimeout, "the client disconnected")
+		return refuse(499, api.CodeTimeout, "the client disconnected")
 	case closedODB(err) != nil:
-		p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%s", closedODB(err).Error())
+		p := refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "%s", closedODB(err).Error())
 		p.RetryAfter = 5 * time.Second
 		return p
 	case ours && e.Kind == odb.Unavailable:
 		return unavailable(err)
 	}
-	return refuse(http.StatusInternalServerError, client.CodeInternal, internalDetail)
+	return refuse(http.StatusInternalServerError, api.CodeInternal, internalDetail)
 }
 
 // closedODB returns why the ODB takes no changes now, when that is the reason.
@@ -73,9 +73,9 @@ func closedODB(err error) error {
 }
 
 // invalid makes the problem of a faulty input.
-func invalid(e *odb.Error) *client.Problem {
+func invalid(e *odb.Error) *api.Problem {
 	if len(e.Faults) == 0 {
-		return refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "%s", e.Error())
+		return refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Error())
 	}
 	what := e.Op
 	if e.Key != "" {
@@ -85,13 +85,13 @@ func invalid(e *odb.Error) *client.Problem {
 	if len(e.Faults) == 1 {
 		count = "1 validation error"
 	}
-	p := refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "%s: the input has %s", what, count)
+	p := refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s: the input has %s", what, count)
 	p.Errors = e.Faults
 	return p
 }
 
 // writeProblem answers with p and the request's correlation id.
-func writeProblem(w http.ResponseWriter, r *http.Request, p *client.Problem) {
+func writeProblem(w http.ResponseWriter, r *http.Request, p *api.Problem) {
 	out := *p
 	out.Type = "about:blank"
 	out.Title = problem.StatusText(out.Status)

@@ -6,16 +6,16 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 func (a *API) replacementRoutes() []route {
 	at := "/keys/replacement"
 	return []route{
-		{method: http.MethodGet, path: at, role: odb.Viewer, id: "getKeyReplacement", summary: "Get the progress of the latest replacement of the CA and all shared keys, and the credentials that must be changed separately.", answer: client.KeyReplacement{}, handle: a.getKeyReplacement},
+		{method: http.MethodGet, path: at, role: odb.Viewer, id: "getKeyReplacement", summary: "Get the progress of the latest replacement of the CA and all shared keys, and the credentials that must be changed separately.", answer: api.KeyReplacement{}, handle: a.getKeyReplacement},
 		{
-			method: http.MethodPost, path: at, role: odb.Admin, id: "replaceKeys", status: http.StatusAccepted, timeout: time.Minute, body: client.ReplaceKeys{}, answer: client.KeyReplacement{}, handle: a.replaceKeys,
+			method: http.MethodPost, path: at, role: odb.Admin, id: "replaceKeys", status: http.StatusAccepted, timeout: time.Minute, body: api.ReplaceKeys{}, answer: api.KeyReplacement{}, handle: a.replaceKeys,
 			summary: "Recover from a compromise: evict nodes, revoke tokens, and replace the CA and all shared keys while the cluster runs. The cluster coordinates the replacement; poll GET for progress.",
 		},
 	}
@@ -30,7 +30,7 @@ func (a *API) getKeyReplacement(c *call) (any, error) {
 }
 
 func (a *API) replaceKeys(c *call) (any, error) {
-	in, err := decode[client.ReplaceKeys](c)
+	in, err := decode[api.ReplaceKeys](c)
 	if err != nil {
 		return nil, err
 	}
@@ -43,7 +43,7 @@ func (a *API) replaceKeys(c *call) (any, error) {
 }
 
 // withExposed adds what whoever has a node's folder knows and new keys do not change.
-func (a *API) withExposed(c *call, r client.KeyReplacement) (any, error) {
+func (a *API) withExposed(c *call, r api.KeyReplacement) (any, error) {
 	snap, err := a.readable(c)
 	if err != nil {
 		return nil, err

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -19,10 +19,10 @@ func (a *API) restartRoutes() []route {
 	get := http.MethodGet
 	of := param{name: "node", kind: "array", help: "Node name or ID. Repeat for several nodes; defaults to all."}
 	return []route{
-		{method: get, path: "/restart", role: odb.Viewer, id: "getRestart", summary: "Get the per-node progress of the latest rolling restart.", answer: client.RollingRestart{}, handle: a.getRestart},
-		{method: get, path: "/restart/plan", role: odb.Viewer, id: "planRestart", summary: "Preview a rolling restart: the node order and the preflight checks. Changes nothing.", query: []param{of}, answer: client.RestartPlan{}, handle: a.planRestart},
-		{method: http.MethodPost, path: "/restart", role: odb.Operator, id: "beginRestart", summary: "Start a rolling restart. Each node drains, restarts, catches up and returns to its rotation state before the next. The cluster coordinates the restart; poll GET /restart for progress.", status: http.StatusAccepted, body: client.BeginRestart{}, answer: client.RollingRestart{}, handle: a.beginRestart},
-		{method: http.MethodPost, path: "/restart/abort", role: odb.Operator, id: "abortRestart", summary: "Abort a rolling restart. The current node returns to its previous rotation state, and the remaining nodes are skipped.", answer: client.RollingRestart{}, handle: a.abortRestart},
+		{method: get, path: "/restart", role: odb.Viewer, id: "getRestart", summary: "Get the per-node progress of the latest rolling restart.", answer: api.RollingRestart{}, handle: a.getRestart},
+		{method: get, path: "/restart/plan", role: odb.Viewer, id: "planRestart", summary: "Preview a rolling restart: the node order and the preflight checks. Changes nothing.", query: []param{of}, answer: api.RestartPlan{}, handle: a.planRestart},
+		{method: http.MethodPost, path: "/restart", role: odb.Operator, id: "beginRestart", summary: "Start a rolling restart. Each node drains, restarts, catches up and returns to its rotation state before the next. The cluster coordinates the restart; poll GET /restart for progress.", status: http.StatusAccepted, body: api.BeginRestart{}, answer: api.RollingRestart{}, handle: a.beginRestart},
+		{method: http.MethodPost, path: "/restart/abort", role: odb.Operator, id: "abortRestart", summary: "Abort a rolling restart. The current node returns to its previous rotation state, and the remaining nodes are skipped.", answer: api.RollingRestart{}, handle: a.abortRestart},
 	}
 }
 
@@ -33,7 +33,7 @@ func (a *API) planRestart(c *call) (any, error) {
 }
 
 func (a *API) beginRestart(c *call) (any, error) {
-	in, err := decode[client.BeginRestart](c)
+	in, err := decode[api.BeginRestart](c)
 	if err != nil {
 		return nil, err
 	}

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
@@ -28,13 +28,13 @@ const (
 func (a *API) secretRoutes() []route {
 	post := http.MethodPost
 	return []route{
-		{method: http.MethodGet, path: "/secrets", role: odb.Viewer, id: "listSecrets", summary: "List the locations of the configuration's secrets and the keys that encrypt them. Secret values are never returned.", answer: client.Secrets{}, handle: a.listSecrets},
+		{method: http.MethodGet, path: "/secrets", role: odb.Viewer, id: "listSecrets", summary: "List the locations of the configuration's secrets and the keys that encrypt them. Secret values are never returned.", answer: api.Secrets{}, handle: a.listSecrets},
 		{
-			method: post, path: "/secrets/rotate", role: odb.Admin, id: "rotateKeys", timeout: 2 * time.Minute, body: client.RotateKeys{}, answer: client.Rotation{}, handle: a.rotateKeys,
+			method: post, path: "/secrets/rotate", role: odb.Admin, id: "rotateKeys", timeout: 2 * time.Minute, body: api.RotateKeys{}, answer: api.Rotation{}, handle: a.rotateKeys,
 			summary: "Generate a new key and re-encrypt secrets with it, one batch of definitions per request. Repeat with the returned key until the rotation is finished.",
 		},
 		{
-			method: post, path: "/secrets/forget", role: odb.Admin, id: "forgetKeys", timeout: 5 * time.Minute, body: client.ForgetKeys{}, answer: client.ForgottenKeys{}, handle: a.forgetKeys,
+			method: post, path: "/secrets/forget", role: odb.Admin, id: "forgetKeys", timeout: 5 * time.Minute, body: api.ForgetKeys{}, answer: api.ForgottenKeys{}, handle: a.forgetKeys,
 			summary: "Delete all keys except the primary, once the current configuration no longer needs them. A dry run reports which earlier revisions still do.",
 		},
 	}
@@ -45,10 +45,10 @@ func (a *API) listSecrets(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.Secrets{Keys: []client.SealKey{}, Secrets: []client.SecretPlace{}}
+	out := api.Secrets{Keys: []api.SealKey{}, Secrets: []api.SecretPlace{}}
 	uses := map[string]int{}
 	eachSecret(snap, func(def odb.Definition, pointer, ref string) {
-		p := client.SecretPlace{Kind: def.Kind, Name: def.Name, Pointer: pointer}
+		p := api.SecretPlace{Kind: def.Kind, Name: def.Name, Pointer: pointer}
 		if p.Scheme, _, _ = strings.Cut(ref, ":"); p.Scheme == "sealed" {
 			p.Key = security.SealedBy(ref)
 			uses[p.Key]++
@@ -58,11 +58,11 @@ func (a *API) listSecrets(c *call) (any, error) {
 		out.Secrets = append(out.Secrets, p)
 	})
 	for _, id := range a.cfg.Keys.IDs() {
-		out.Keys = append(out.Keys, client.SealKey{ID: id, Primary: id == a.cfg.Keys.Primary(), Secrets: uses[id]})
+		out.Keys = append(out.Keys, api.SealKey{ID: id, Primary: id == a.cfg.Keys.Primary(), Secrets: uses[id]})
 		delete(uses, id)
 	}
 	for _, id := range keysOf(uses) {
-		out.Keys = append(out.Keys, client.SealKey{ID: id, Missing: true, Secrets: uses[id]})
+		out.Keys = append(out.Keys, api.SealKey{ID: id, Missing: true, Secrets: uses[id]})
 	}
 	if mark, err := a.cfg.Store.Mark(c.Context(), rotationMark); err == nil {
 		out.Rotating = strings.HasPrefix(mark.Value, rotationBegun)
@@ -95,7 +95,7 @@ func keysOf(m map[string]int) []string {
 
 // rotateKeys does one part of a rotation.
 func (a *API) rotateKeys(c *call) (any, error) {
-	in, err := decode[client.RotateKeys](c)
+	in, err := decode[api.RotateKeys](c)
 	if err != nil {
 		return nil, err
 	}
@@ -136,7 +136,7 @@ func (a *API) rotateKeys(c *call) (any, error) {
 func (a *API) rotationKey(c *call, asked string) (string, error) {
 	primary := a.cfg.Keys.Primary()
 	if asked != "" && asked != primary {
-		return "", refuse(http.StatusConflict, client.CodeConflict, "that key is no longer the primary: another rotation has started")
+		return "", refuse(http.StatusConflict, api.CodeConflict, "that key is no longer the primary: another rotation has started")
 	}
 	mark, err := a.cfg.Store.Mark(c.Context(), rotationMark)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
@@ -155,13 +155,13 @@ func (a *API) rotationKey(c *call, asked string) (string, error) {
 
 // part is one part of a rotation: how far it is, and what comes next.
 type part struct {
-	client.Rotation
+	api.Rotation
 	changes []odb.Change
 }
 
 // nextPart re-seals at most n definitions that another key has sealed.
 func (a *API) nextPart(snap *odb.Snapshot, key string, n int) part {
-	p := part{Rotation: client.Rotation{Key: key, Failed: []client.UnsealProblem{}, Revision: snap.Revision()}}
+	p := part{Rotation: api.Rotation{Key: key, Failed: []api.UnsealProblem{}, Revision: snap.Revision()}}
 	for def := range snap.All() {
 		sealed, stale := sealedWith(snap, def, key)
 		switch {
@@ -172,7 +172,7 @@ func (a *API) nextPart(snap *odb.Snapshot, key string, n int) part {
 		case len(p.changes) < max(n, 1):
 			spec, err := a.resealed(def)
 			if err != nil {
-				p.Failed = append(p.Failed, client.UnsealProblem{Kind: def.Kind, Name: def.Name, Reason: problemText(err)})
+				p.Failed = append(p.Failed, api.UnsealProblem{Kind: def.Kind, Name: def.Name, Reason: problemText(err)})
 				break
 			}
 			p.changes = append(p.changes, odb.Change{Op: odb.Update, Kind: def.Kind, Name: def.Name, Base: def.Version, Spec: spec})
@@ -223,7 +223,7 @@ func problemText(err error) string {
 
 // forgetKeys takes the old keys away, or tells what that would make unreadable.
 func (a *API) forgetKeys(c *call) (any, error) {
-	in, err := decode[client.ForgetKeys](c)
+	in, err := decode[api.ForgetKeys](c)
 	if err != nil {
 		return nil, err
 	}
@@ -236,19 +236,19 @@ func (a *API) forgetKeys(c *call) (any, error) {
 	primary := a.cfg.Keys.Primary()
 	for def := range snap.All() {
 		if _, stale := sealedWith(snap, def, primary); stale {
-			return nil, refuse(http.StatusConflict, client.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
+			return nil, refuse(http.StatusConflict, api.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
 		}
 	}
 	needed, err := a.neededKeys(c.Context())
 	if err != nil {
 		return nil, err
 	}
-	out := client.ForgottenKeys{Keys: []client.ForgottenKey{}}
+	out := api.ForgottenKeys{Keys: []api.ForgottenKey{}}
 	var ids []string
 	for _, id := range a.cfg.Keys.IDs() {
 		if id != primary {
 			ids = append(ids, id)
-			out.Keys = append(out.Keys, client.ForgottenKey{ID: id, First: needed[id].first, Last: needed[id].last})
+			out.Keys = append(out.Keys, api.ForgottenKey{ID: id, First: needed[id].first, Last: needed[id].last})
 		}
 	}
 	if in.DryRun || len(ids) == 0 {

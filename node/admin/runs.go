@@ -10,7 +10,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -18,8 +18,8 @@ import (
 const lateAfter = 10 * time.Second
 
 // runOf shows a run.
-func runOf(r odb.Run) client.Run {
-	out := client.Run{
+func runOf(r odb.Run) api.Run {
+	out := api.Run{
 		ID: r.ID, Job: r.Name, Planned: r.Planned, Origin: string(r.Origin), State: string(r.State), Reason: r.Reason,
 		Started: r.Started, Finished: r.Finished, Node: r.Node, Term: r.Term, Attempt: r.Attempt, CID: r.CID, Service: r.Service, Version: r.Version,
 		By: r.By, After: r.After, Payload: r.Payload, Size: r.Size, Output: r.Output, Own: r.Own,
@@ -47,7 +47,7 @@ func (a *API) openRuns(ctx context.Context, id string) ([]odb.Run, error) {
 
 // lastRuns adds to jobs the last run that was begun or left out. Those that ran lately are
 // found together.
-func (a *API) lastRuns(ctx context.Context, jobs []client.Job) error {
+func (a *API) lastRuns(ctx context.Context, jobs []api.Job) error {
 	last := map[string]odb.Run{}
 	if len(jobs) > 1 {
 		lately, err := a.cfg.Store.ListRuns(ctx, odb.RunQuery{Own: new(bool), Limit: 1000})
@@ -80,7 +80,7 @@ func (a *API) lastRuns(ctx context.Context, jobs []client.Job) error {
 }
 
 // lastOf shows a run in a list of jobs.
-func lastOf(r odb.Run) *client.Run {
+func lastOf(r odb.Run) *api.Run {
 	shown := runOf(r)
 	shown.Output, shown.Payload = "", nil
 	return &shown
@@ -118,7 +118,7 @@ func (a *API) listRuns(c *call) (any, error) {
 	case len(runs) == 0 && !known && q.Before == "":
 		return nil, missing("job", name)
 	}
-	out := client.List[client.Run]{Items: []client.Run{}}
+	out := api.List[api.Run]{Items: []api.Run{}}
 	for i, r := range runs {
 		if i == limit {
 			out.Next = runs[limit-1].ID
@@ -135,12 +135,12 @@ func (c *call) runQuery() (odb.RunQuery, error) {
 	q := odb.RunQuery{Origin: odb.RunOrigin(query.Get("origin")), Before: query.Get("before")}
 	origins := []odb.RunOrigin{"", odb.BySchedule, odb.ByBackfill, odb.ByHand, odb.ByJob}
 	if !slices.Contains(origins, q.Origin) {
-		return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter origin %.50q; expected schedule, backfill, hand or job", q.Origin)
+		return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter origin %.50q; expected schedule, backfill, hand or job", q.Origin)
 	}
 	for _, text := range query["state"] {
 		state := odb.RunState(text)
 		if state != odb.RunPlanned && !slices.Contains(begun(), state) {
-			return q, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
+			return q, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected planned, claimed, started, done, failed, timed_out, unknown or skipped", text)
 		}
 		if !slices.Contains(q.States, state) {
 			q.States = append(q.States, state)

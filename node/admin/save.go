@@ -11,7 +11,7 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +20,7 @@ const settle = 15 * time.Second
 
 // createDefinition makes a definition that must not exist.
 func (a *API) createDefinition(c *call) (any, error) {
-	in, err := decode[client.CreateDefinition](c)
+	in, err := decode[api.CreateDefinition](c)
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (a *API) putDefinition(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	in, err := decode[client.UpdateDefinition](c)
+	in, err := decode[api.UpdateDefinition](c)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +80,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	}
 	if exists && bytes.Equal(def.Spec, after) {
 		c.w.Header().Set("ETag", etag(def.Version))
-		return client.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
+		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
 	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
@@ -107,7 +107,7 @@ func (a *API) renameDefinition(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	in, err := decode[client.RenameDefinition](c)
+	in, err := decode[api.RenameDefinition](c)
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func (a *API) basis(c *call, kind, name string, cond condition) (*odb.Snapshot, 
 		return nil, odb.Definition{}, odb.UnknownKind(kind)
 	}
 	if cond.create {
-		return nil, odb.Definition{}, refuse(http.StatusBadRequest, client.CodeBadRequest, "If-None-Match does not apply here; use If-Match")
+		return nil, odb.Definition{}, refuse(http.StatusBadRequest, api.CodeBadRequest, "If-None-Match does not apply here; use If-Match")
 	}
 	snap, err := a.reader.newest(c.Context())
 	if err != nil {
@@ -200,9 +200,9 @@ func (a *API) written(c *call, reason string, change odb.Change) (any, error) {
 	c.w.Header().Set("ETag", etag(def.Version))
 	if change.Op == odb.Create {
 		c.status = http.StatusCreated
-		c.w.Header().Set("Location", client.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
+		c.w.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
-	return client.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
+	return api.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
 }
 
 // apply applies changes and answers with what became of them.
@@ -211,7 +211,7 @@ func (a *API) apply(c *call, reason string, changes []odb.Change) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.Applied{Revision: rev.Revision, Running: a.force(c, rev.Revision)}
+	out := api.Applied{Revision: rev.Revision, Running: a.force(c, rev.Revision)}
 	var touched []odb.Definition
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, changeOf(e))
@@ -223,8 +223,8 @@ func (a *API) apply(c *call, reason string, changes []odb.Change) (any, error) {
 }
 
 // changeOf shows a logged change field by field.
-func changeOf(e odb.LogEntry) client.Change {
-	out := client.Change{Op: e.Op, Kind: e.Kind, Name: e.Name, Diff: diff(e.Before, e.After)}
+func changeOf(e odb.LogEntry) api.Change {
+	out := api.Change{Op: e.Op, Kind: e.Kind, Name: e.Name, Diff: diff(e.Before, e.After)}
 	if e.Op == odb.Rename {
 		out.Name, out.NewName = e.OldName, e.Name
 	}
@@ -256,7 +256,7 @@ func (a *API) commit(c *call, reason string, changes []odb.Change) (odb.Revision
 		c.notes.subject = rev.Changes[0].Kind + "/" + rev.Changes[0].Name
 	}
 	a.audit(c, "configuration changed", "revision", rev.Revision, "changes", len(rev.Changes), "first", rev.Changes[0].Kind+"/"+rev.Changes[0].Name, "reason", reason)
-	a.cfg.Events.Publish(client.Event{Type: EventRevision, Revision: rev.Revision, Actor: c.who.account, Text: reason})
+	a.cfg.Events.Publish(api.Event{Type: EventRevision, Revision: rev.Revision, Actor: c.who.account, Text: reason})
 	return rev, nil
 }
 

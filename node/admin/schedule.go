@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -14,18 +14,18 @@ func (a *API) scheduleRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	n := param{"n", "integer", "number of runs, 1 to 1000; default 10", false}
 	return []route{
-		{method: get, path: "/schedule", role: odb.Viewer, id: "schedule", summary: "Get the scheduler's status: its leader, queued and running jobs, and start delay.", answer: client.Schedule{}, handle: a.schedule},
-		{method: post, path: "/schedule/pause", role: odb.Operator, id: "pauseSchedule", summary: "Pause scheduled runs of all jobs. Manual runs are still allowed.", body: client.PauseJobs{}, answer: client.Schedule{}, handle: a.pauseSchedule},
-		{method: post, path: "/schedule/resume", role: odb.Operator, id: "resumeSchedule", summary: "Lift the pause on all jobs. Individually paused jobs remain paused.", answer: client.Schedule{}, handle: a.resumeSchedule},
+		{method: get, path: "/schedule", role: odb.Viewer, id: "schedule", summary: "Get the scheduler's status: its leader, queued and running jobs, and start delay.", answer: api.Schedule{}, handle: a.schedule},
+		{method: post, path: "/schedule/pause", role: odb.Operator, id: "pauseSchedule", summary: "Pause scheduled runs of all jobs. Manual runs are still allowed.", body: api.PauseJobs{}, answer: api.Schedule{}, handle: a.pauseSchedule},
+		{method: post, path: "/schedule/resume", role: odb.Operator, id: "resumeSchedule", summary: "Lift the pause on all jobs. Individually paused jobs remain paused.", answer: api.Schedule{}, handle: a.resumeSchedule},
 		{
-			method: get, path: "/schedule/next", role: odb.Viewer, id: "nextCalls", summary: "List upcoming runs of all jobs, or of one, in chronological order.", answer: client.List[client.Planned]{}, handle: a.nextCalls,
+			method: get, path: "/schedule/next", role: odb.Viewer, id: "nextCalls", summary: "List upcoming runs of all jobs, or of one, in chronological order.", answer: api.List[api.Planned]{}, handle: a.nextCalls,
 			query: []param{n, {"from", "string", "list runs after this time (RFC 3339); defaults to now", false}, {"job", "string", "filter by job", false}},
 		},
 		{
-			method: get, path: "/schedule/load", role: odb.Viewer, id: "scheduleLoad", summary: "Get the number of scheduled runs per hour for the coming days. Hours without runs are omitted.", answer: client.List[client.HourLoad]{}, handle: a.scheduleLoad,
+			method: get, path: "/schedule/load", role: odb.Viewer, id: "scheduleLoad", summary: "Get the number of scheduled runs per hour for the coming days. Hours without runs are omitted.", answer: api.List[api.HourLoad]{}, handle: a.scheduleLoad,
 			query: []param{{"days", "integer", "1 to 30; default 30", false}},
 		},
-		{method: post, path: "/schedule/preview", role: odb.Developer, id: "previewJob", quiet: true, summary: "Preview the runs of an unsaved job, or list its validation errors. Changes nothing.", body: client.PreviewJob{}, answer: client.JobPreview{}, handle: a.previewJob},
+		{method: post, path: "/schedule/preview", role: odb.Developer, id: "previewJob", quiet: true, summary: "Preview the runs of an unsaved job, or list its validation errors. Changes nothing.", body: api.PreviewJob{}, answer: api.JobPreview{}, handle: a.previewJob},
 	}
 }
 
@@ -34,7 +34,7 @@ func (a *API) jobRoutes() []route {
 	one := "/jobs/{name}"
 	return []route{
 		{
-			method: get, path: "/jobs", role: odb.Viewer, id: "listJobs", summary: "List the status of jobs in name order. Paginated. See the job definitions for their settings.", answer: client.List[client.Job]{}, handle: a.listJobs,
+			method: get, path: "/jobs", role: odb.Viewer, id: "listJobs", summary: "List the status of jobs in name order. Paginated. See the job definitions for their settings.", answer: api.List[api.Job]{}, handle: a.listJobs,
 			query: []param{
 				{"q", "string", "case-insensitive substring of the name, service or description", false},
 				{"state", "string", "waiting, running, paused, disabled or over", false},
@@ -42,16 +42,16 @@ func (a *API) jobRoutes() []route {
 				{"after", "string", "next from the previous page", false},
 			},
 		},
-		{method: get, path: one, role: odb.Viewer, id: "showJob", summary: "Get a job's status.", answer: client.Job{}, handle: a.showJob},
-		{method: get, path: one + "/next", role: odb.Viewer, id: "nextOfJob", summary: "List a job's upcoming runs.", query: []param{{"n", "integer", "number of runs, 1 to 1000; default 10", false}}, answer: client.List[client.Planned]{}, handle: a.nextOfJob},
+		{method: get, path: one, role: odb.Viewer, id: "showJob", summary: "Get a job's status.", answer: api.Job{}, handle: a.showJob},
+		{method: get, path: one + "/next", role: odb.Viewer, id: "nextOfJob", summary: "List a job's upcoming runs.", query: []param{{"n", "integer", "number of runs, 1 to 1000; default 10", false}}, answer: api.List[api.Planned]{}, handle: a.nextOfJob},
 		{
-			method: get, path: one + "/why", role: odb.Viewer, id: "whyNot", summary: "Explain why a job did or did not run at a given time, with supporting facts.", answer: client.WhyNot{}, handle: a.whyNot,
+			method: get, path: one + "/why", role: odb.Viewer, id: "whyNot", summary: "Explain why a job did or did not run at a given time, with supporting facts.", answer: api.WhyNot{}, handle: a.whyNot,
 			query: []param{{"at", "string", "a time in the job's time zone, such as 2027-03-28 02:30, yesterday 02:30 or 02:30, or an RFC 3339 time; defaults to the last scheduled time", false}},
 		},
-		{method: post, path: one + "/run", role: odb.Operator, id: "runJob", status: http.StatusAccepted, summary: "Run a job now, even if it is disabled or paused. Poll GET /runs/{id} for the result.", body: client.RunJob{}, answer: client.Run{}, handle: a.runJob},
-		{method: post, path: one + "/pause", role: odb.Operator, id: "pauseJob", summary: "Pause a job's scheduled runs. Manual runs are still allowed.", body: client.PauseJobs{}, answer: client.Job{}, handle: a.pauseJob},
-		{method: post, path: one + "/resume", role: odb.Operator, id: "resumeJob", summary: "Resume a paused job.", answer: client.Job{}, handle: a.resumeJob},
-		{method: post, path: one + "/backfill", role: odb.Operator, id: "backfill", summary: "Run a job for past scheduled times. Each time is backfilled once, even if the request is repeated.", body: client.Backfill{}, answer: client.Backfilled{}, handle: a.backfill},
+		{method: post, path: one + "/run", role: odb.Operator, id: "runJob", status: http.StatusAccepted, summary: "Run a job now, even if it is disabled or paused. Poll GET /runs/{id} for the result.", body: api.RunJob{}, answer: api.Run{}, handle: a.runJob},
+		{method: post, path: one + "/pause", role: odb.Operator, id: "pauseJob", summary: "Pause a job's scheduled runs. Manual runs are still allowed.", body: api.PauseJobs{}, answer: api.Job{}, handle: a.pauseJob},
+		{method: post, path: one + "/resume", role: odb.Operator, id: "resumeJob", summary: "Resume a paused job.", answer: api.Job{}, handle: a.resumeJob},
+		{method: post, path: one + "/backfill", role: odb.Operator, id: "backfill", summary: "Run a job for past scheduled times. Each time is backfilled once, even if the request is repeated.", body: api.Backfill{}, answer: api.Backfilled{}, handle: a.backfill},
 	}
 }
 
@@ -59,7 +59,7 @@ func (a *API) runRoutes() []route {
 	get := http.MethodGet
 	return []route{
 		{
-			method: get, path: "/runs", role: odb.Viewer, id: "listRuns", summary: "List job runs and their outcomes, newest first.", answer: client.List[client.Run]{}, handle: a.listRuns,
+			method: get, path: "/runs", role: odb.Viewer, id: "listRuns", summary: "List job runs and their outcomes, newest first.", answer: api.List[api.Run]{}, handle: a.listRuns,
 			query: []param{
 				{"job", "string", "filter by job", false},
 				{"state", "array", "filter by state: planned, claimed, started, done, failed, timed_out, unknown or skipped; may be repeated", false},
@@ -71,8 +71,8 @@ func (a *API) runRoutes() []route {
 				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 			},
 		},
-		{method: get, path: "/runs/{id}", role: odb.Viewer, id: "showRun", summary: "Get a job run, including the end of the service's response.", answer: client.Run{}, handle: a.showRun},
-		{method: http.MethodPost, path: "/runs/{id}/cancel", role: odb.Operator, id: "cancelRun", summary: "Cancel a pending or running job run. It is not retried.", answer: client.Run{}, handle: a.cancelRun},
+		{method: get, path: "/runs/{id}", role: odb.Viewer, id: "showRun", summary: "Get a job run, including the end of the service's response.", answer: api.Run{}, handle: a.showRun},
+		{method: http.MethodPost, path: "/runs/{id}/cancel", role: odb.Operator, id: "cancelRun", summary: "Cancel a pending or running job run. It is not retried.", answer: api.Run{}, handle: a.cancelRun},
 	}
 }
 
@@ -83,7 +83,7 @@ func (a *API) schedule(c *call) (any, error) {
 		s.Candidates = []string{}
 	}
 	if s.Housekeeper == nil {
-		s.Housekeeper = []client.Housekeeper{}
+		s.Housekeeper = []api.Housekeeper{}
 	}
 	states, err := a.cfg.Store.JobStates(c.Context())
 	if err != nil {
@@ -115,7 +115,7 @@ func (a *API) scheduleLoad(c *call) (any, error) {
 		return nil, err
 	}
 	if days > 30 {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "days %d is out of range; use 1 to 30", days)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "days %d is out of range; use 1 to 30", days)
 	}
 	all, states, err := a.jobs(c)
 	if err != nil {
@@ -125,9 +125,9 @@ func (a *API) scheduleLoad(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.List[client.HourLoad]{Items: make([]client.HourLoad, len(hours))}
+	out := api.List[api.HourLoad]{Items: make([]api.HourLoad, len(hours))}
 	for i, h := range hours {
-		out.Items[i] = client.HourLoad{At: h.At.UTC(), Calls: h.Calls, Jobs: make([]string, len(h.Most))}
+		out.Items[i] = api.HourLoad{At: h.At.UTC(), Calls: h.Calls, Jobs: make([]string, len(h.Most))}
 		for k, j := range h.Most {
 			out.Items[i].Jobs[k] = j.Name
 		}
@@ -137,7 +137,7 @@ func (a *API) scheduleLoad(c *call) (any, error) {
 
 // previewJob tells when a job would be called, or what is wrong with it.
 func (a *API) previewJob(c *call) (any, error) {
-	in, err := decode[client.PreviewJob](c)
+	in, err := decode[api.PreviewJob](c)
 	if err != nil {
 		return nil, err
 	}
@@ -149,7 +149,7 @@ func (a *API) previewJob(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.JobPreview{Next: []client.Planned{}}
+	out := api.JobPreview{Next: []api.Planned{}}
 	spec, err := odb.Decode("job", in.Spec)
 	if e, ok := errors.AsType[*odb.Error](err); ok {
 		out.Faults = e.Faults

@@ -10,7 +10,7 @@ import (
 
 	"github.com/google/jsonschema-go/jsonschema"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -31,7 +31,7 @@ func newSchemas(routes []route) (*schemas, error) {
 		s.collect(reflect.TypeOf(rt.body), true)
 		s.collect(reflect.TypeOf(rt.answer), false)
 	}
-	s.collect(reflect.TypeFor[client.Problem](), false)
+	s.collect(reflect.TypeFor[api.Problem](), false)
 	for t, name := range s.names {
 		schema, err := s.reflect(t)
 		if err != nil {
@@ -86,10 +86,10 @@ func (s *schemas) collect(t reflect.Type, strict bool) {
 	}
 }
 
-// nameOf names a schema: Definition, or DefinitionList for client.List of it.
+// nameOf names a schema: Definition, or DefinitionList for api.List of it.
 // The answer to a refusal is not an odb.Problem and has a name of its own.
 func nameOf(t reflect.Type) string {
-	if t == reflect.TypeFor[client.Problem]() {
+	if t == reflect.TypeFor[api.Problem]() {
 		return "ProblemDocument"
 	}
 	name, element, generic := strings.Cut(t.Name(), "[")
@@ -135,7 +135,7 @@ func (s *schemas) reflect(t reflect.Type) (object, error) {
 	if !s.strict[t] {
 		delete(out, "additionalProperties")
 	}
-	if props, ok := out["properties"].(object); ok && props["spec"] != nil && t != reflect.TypeFor[client.State]() {
+	if props, ok := out["properties"].(object); ok && props["spec"] != nil && t != reflect.TypeFor[api.State]() {
 		props["spec"] = object{"$ref": refTo("Spec")}
 	}
 	return out, nil

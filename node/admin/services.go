@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"slices"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -17,7 +17,7 @@ func (a *API) listServices(c *call) (any, error) {
 		return nil, err
 	}
 	figures := a.serviceFigures(c.Context())
-	items := []client.Service{}
+	items := []api.Service{}
 	running := map[string]bool{}
 	for _, info := range a.cfg.Services.List() {
 		running[info.Name] = true
@@ -32,8 +32,8 @@ func (a *API) listServices(c *call) (any, error) {
 	for i := range items {
 		items[i].Problem = problems[items[i].Name]
 	}
-	slices.SortFunc(items, func(x, y client.Service) int { return compareText(x.Name, y.Name) })
-	return client.List[client.Service]{Items: items}, nil
+	slices.SortFunc(items, func(x, y api.Service) int { return compareText(x.Name, y.Name) })
+	return api.List[api.Service]{Items: items}, nil
 }
 
 func compareText(a, b string) int {
@@ -66,12 +66,12 @@ func (a *API) showService(c *call) (any, error) {
 	return idleService(name, spec, problems), nil
 }
 
-func serviceOf(info service.Info, figures map[string]client.Figures) client.Service {
+func serviceOf(info service.Info, figures map[string]api.Figures) api.Service {
 	timeout := info.Settings.Timeout
 	if timeout == 0 {
 		timeout = info.Timeout
 	}
-	s := client.Service{
+	s := api.Service{
 		Name: info.Name, Doc: info.Doc, Package: info.Package, Hash: info.Hash, Engine: info.Engine,
 		Enabled: !info.Settings.Disabled, Running: true, TimeoutMS: timeout.Milliseconds(),
 		MaxInFlight: info.Settings.MaxInFlight, ValidateOutput: info.Settings.ValidateOutput,
@@ -84,8 +84,8 @@ func serviceOf(info service.Info, figures map[string]client.Figures) client.Serv
 }
 
 // idleService describes a service that is defined but that the node does not run.
-func idleService(name string, spec *odb.ServiceSpec, problems map[string]string) client.Service {
-	s := client.Service{
+func idleService(name string, spec *odb.ServiceSpec, problems map[string]string) api.Service {
+	s := api.Service{
 		Name: name, Package: spec.Package, Hash: spec.Hash, Engine: spec.Engine, Enabled: spec.Enabled,
 		TimeoutMS: spec.Timeout.Std().Milliseconds(), MaxInFlight: spec.MaxInFlight, ValidateOutput: spec.ValidateOutput,
 		Problem: problems[name],
@@ -93,8 +93,8 @@ func idleService(name string, spec *odb.ServiceSpec, problems map[string]string)
 	return s
 }
 
-func (a *API) serviceFigures(ctx context.Context) map[string]client.Figures {
-	out := map[string]client.Figures{}
+func (a *API) serviceFigures(ctx context.Context) map[string]api.Figures {
+	out := map[string]api.Figures{}
 	for _, f := range a.cfg.Stats(ctx, false).Services {
 		out[f.Service] = f
 	}
@@ -131,10 +131,10 @@ func (a *API) listVersions(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	items := []client.Version{}
+	items := []api.Version{}
 	if spec.Package == "" { // compiled into the node: there is one version, the binary's
-		items = append(items, client.Version{Engine: spec.Engine, Services: []string{name}, Current: true})
-		return client.List[client.Version]{Items: items}, nil
+		items = append(items, api.Version{Engine: spec.Engine, Services: []string{name}, Current: true})
+		return api.List[api.Version]{Items: items}, nil
 	}
 	pkgs, err := a.cfg.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
@@ -142,13 +142,13 @@ func (a *API) listVersions(c *call) (any, error) {
 	}
 	for _, p := range pkgs {
 		if slices.Contains(p.Services, name) {
-			items = append(items, client.Version{
+			items = append(items, api.Version{
 				Hash: p.Hash, Package: p.Name, Engine: p.Engine, Size: p.Size, Services: p.Services,
 				Uploaded: p.Uploaded, By: p.By, Current: p.Hash == spec.Hash,
 			})
 		}
 	}
-	return client.List[client.Version]{Items: items}, nil
+	return api.List[api.Version]{Items: items}, nil
 }
 
 // showSource returns the files of a version of the service's package.
@@ -170,9 +170,9 @@ func (a *API) showSource(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := client.Source{Package: src.Name, Hash: hash, Files: make(map[string]client.File, len(src.Files))}
+	out := api.Source{Package: src.Name, Hash: hash, Files: make(map[string]api.File, len(src.Files))}
 	for path, content := range src.Files {
-		out.Files[path] = client.NewFile(content)
+		out.Files[path] = api.NewFile(content)
 	}
 	return out, nil
 }
@@ -180,14 +180,14 @@ func (a *API) showSource(c *call) (any, error) {
 // checkVersion refuses a hash that is not a version of the service.
 func (a *API) checkVersion(c *call, name string, spec *odb.ServiceSpec, hash string) error {
 	if spec.Package == "" {
-		return refuse(http.StatusBadRequest, client.CodeNotApplicable, "service %s is compiled into the node and has no other versions", name)
+		return refuse(http.StatusBadRequest, api.CodeNotApplicable, "service %s is compiled into the node and has no other versions", name)
 	}
 	pkgs, err := a.cfg.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
 		return err
 	}
 	if !slices.ContainsFunc(pkgs, func(p odb.Package) bool { return p.Hash == hash && slices.Contains(p.Services, name) }) {
-		return refuse(http.StatusNotFound, client.CodeNotFound, "service %s has no version %.64q; GET %s/services/%s/versions lists the versions", name, hash, client.Prefix, name)
+		return refuse(http.StatusNotFound, api.CodeNotFound, "service %s has no version %.64q; GET %s/services/%s/versions lists the versions", name, hash, api.Prefix, name)
 	}
 	return nil
 }

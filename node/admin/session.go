@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -129,7 +129,7 @@ func (a *API) bySession(c *call, value string) (principal, error) {
 		token := c.Header.Get("X-CSRF-Token")
 		if subtle.ConstantTimeCompare([]byte(token), []byte(x.csrf)) != 1 || !sameOrigin(c.Request) {
 			a.counters.refused("csrf")
-			return principal{}, refuse(http.StatusForbidden, client.CodeForbidden, "the X-CSRF-Token header does not match the session; GET %s/me returns the token", client.Prefix)
+			return principal{}, refuse(http.StatusForbidden, api.CodeForbidden, "the X-CSRF-Token header does not match the session; GET %s/me returns the token", api.Prefix)
 		}
 	}
 	if x.token != "" {
@@ -157,7 +157,7 @@ func (s *sessions) passwordOf(x *session) string {
 // whose token is gone goes as well: its cookie must not count as guessing.
 func (a *API) byTokensSession(c *call, value string, x *session) (principal, error) {
 	who, err := a.byToken(c, x.token)
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusUnauthorized {
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusUnauthorized {
 		a.sessions.end(value)
 	}
 	who.session, who.expires = x, x.expires
@@ -187,12 +187,12 @@ func sameOrigin(r *http.Request) bool {
 // signIn opens a session for an account and its password. Wrong ones are counted
 // by address, which has to wait longer each time, and by account, which locks.
 func (a *API) signIn(c *call) (any, error) {
-	in, err := decode[client.SignIn](c)
+	in, err := decode[api.SignIn](c)
 	if err != nil {
 		return nil, err
 	}
 	if !sameOrigin(c.Request) {
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "cross-site sign-in requests are not allowed")
+		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
 	if in.Bearer != "" {
 		return a.signInBearer(c, in)
@@ -210,14 +210,14 @@ func (a *API) signIn(c *call) (any, error) {
 		return a.signInToken(c, account)
 	}
 	x := a.openSession(c, session{account: account.Name, password: account.Password})
-	return client.Me{Account: account.Name, Role: account.Role, Expires: &x.expires, CSRF: x.csrf}, nil
+	return api.Me{Account: account.Name, Role: account.Role, Expires: &x.expires, CSRF: x.csrf}, nil
 }
 
 // signInBearer opens a session for a token: what a page must not keep, its cookie
 // stands for.
-func (a *API) signInBearer(c *call, in client.SignIn) (any, error) {
+func (a *API) signInBearer(c *call, in api.SignIn) (any, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "provide either a bearer token or an account and password, not both")
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
 	hash := HashToken(strings.TrimSpace(in.Bearer))
 	who, err := a.byToken(c, hash)
@@ -225,12 +225,12 @@ func (a *API) signInBearer(c *call, in client.SignIn) (any, error) {
 		return nil, err
 	}
 	if who.local { // it is new at each start of the node, and is nobody's account
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
+		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
 	}
 	c.notes.tried = who.account
 	c.about("account", who.account)
 	x := a.openSession(c, session{account: who.account, token: hash, expires: who.expires})
-	return client.Me{Account: who.account, Role: who.role, Token: who.token, Expires: &x.expires, CSRF: x.csrf}, nil
+	return api.Me{Account: who.account, Role: who.role, Token: who.token, Expires: &x.expires, CSRF: x.csrf}, nil
 }
 
 // openSession opens a session and gives its cookie to the browser.
@@ -289,7 +289,7 @@ func (a *API) verify(c *call, name, password string) (odb.Account, error) {
 			a.recordLock(c, name)
 		}
 		a.counters.refused("password")
-		return odb.Account{}, refuse(http.StatusUnauthorized, client.CodeUnauthorized, "incorrect account name or password")
+		return odb.Account{}, refuse(http.StatusUnauthorized, api.CodeUnauthorized, "incorrect account name or password")
 	}
 	if failures {
 		if err := a.locks.forget(c.Context(), name); err != nil && odb.KindOf(err) != odb.Unavailable {
@@ -307,7 +307,7 @@ func (a *API) signInToken(c *call, account odb.Account) (any, error) {
 	}
 	c.who.account, c.who.role = account.Name, account.Role
 	a.audit(c, "token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
-	return client.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: secret}, nil
+	return api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: secret}, nil
 }
 
 // mint makes a token of an account that has just signed in, as long as a session.
@@ -331,7 +331,7 @@ func (a *API) signOut(c *call) (any, error) {
 		}
 	}
 	if c.who.session == nil {
-		return nil, refuse(http.StatusBadRequest, client.CodeNotApplicable, "the node's local token has no session to sign out of")
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token has no session to sign out of")
 	}
 	if cookie, err := sessionCookie(c.Request); err == nil {
 		a.sessions.end(cookie.Value)

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -63,16 +63,16 @@ func (a *API) account(c *call, name string) (odb.Account, error) {
 
 // unavailable makes the problem of a call that needs the ODB while it is away.
 // Where the ODB is, and what its driver says, is for the log.
-func unavailable(err error) *client.Problem {
+func unavailable(err error) *api.Problem {
 	if full, ok := errors.AsType[*odb.Unwritable](err); ok {
-		return refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the ODB is not accepting changes: %s; nothing was changed", full.Why)
+		return refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "the ODB is not accepting changes: %s; nothing was changed", full.Why)
 	}
 	const goesOn = "; the node continues to serve its last known good configuration"
 	detail := "the ODB is unreachable" + goesOn + ". Check the current state before retrying a change"
 	if away, ok := errors.AsType[*odb.Away](err); ok {
 		detail = "this request requires the ODB, which has been " + awayBecause(away) + "; nothing was changed" + goesOn
 	}
-	p := refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "%s", detail)
+	p := refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "%s", detail)
 	p.RetryAfter = 5 * time.Second
 	return p
 }
@@ -104,5 +104,5 @@ func (a *API) acceptODB(c *call) (any, error) {
 		return nil, err
 	}
 	a.audit(c, "ODB accepted", "revision", revision, "was", was, "lost_accounts", lost)
-	return client.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
+	return api.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
 }

@@ -4,14 +4,14 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 func (a *API) storageRoutes() []route {
 	return []route{
 		{method: http.MethodGet, path: "/odb/storage", role: odb.Admin, id: "showStorage", timeout: 5 * time.Minute, answer: odb.Storage{}, handle: a.showStorage, summary: "Get the ODB's retained history, its approximate size, and the unused data that the retention policy allows to be removed."},
-		{method: http.MethodPut, path: "/odb/storage", role: odb.Admin, id: "setRetention", body: client.RetentionChange{}, answer: odb.Retention{}, handle: a.setRetention, summary: "Set the ODB's retention policy. Nodes remove expired data automatically every hour."},
+		{method: http.MethodPut, path: "/odb/storage", role: odb.Admin, id: "setRetention", body: api.RetentionChange{}, answer: odb.Retention{}, handle: a.setRetention, summary: "Set the ODB's retention policy. Nodes remove expired data automatically every hour."},
 		{method: http.MethodPost, path: "/odb/storage/free", role: odb.Admin, id: "freeStorage", timeout: time.Hour, answer: odb.Storage{}, handle: a.freeStorage, summary: "Remove expired data now. In the response, spare reports what was removed. Packages needed by a definition, a retained revision or a node are kept."},
 	}
 }
@@ -21,7 +21,7 @@ func (a *API) storageRoutes() []route {
 const heardLately = 24 * time.Hour
 
 // Running returns the lowest revision that a node runs; 0 when none is known.
-func Running(nodes []client.Node, now time.Time) int64 {
+func Running(nodes []api.Node, now time.Time) int64 {
 	var least int64
 	for _, n := range nodes {
 		runs := n.State == "up" || now.Sub(n.Heard) < heardLately
@@ -41,7 +41,7 @@ func (a *API) showStorage(c *call) (any, error) {
 }
 
 func (a *API) setRetention(c *call) (any, error) {
-	in, err := decode[client.RetentionChange](c)
+	in, err := decode[api.RetentionChange](c)
 	if err != nil {
 		return nil, err
 	}

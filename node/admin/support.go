@@ -6,21 +6,21 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 // Diagnosis tells what the processes of the nodes are like; *diagnosis.Nodes is one.
 type Diagnosis interface {
 	// Tell asks all nodes for one thing: system, metrics or goroutines.
-	Tell(ctx context.Context, what string) []client.NodeText
+	Tell(ctx context.Context, what string) []api.NodeText
 	// Profile makes a profile of a node; that of the processor takes as long as d says.
 	Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error)
 }
 
 func (a *API) supportRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/support/parts", role: odb.Admin, id: "listSupportParts", summary: "List the parts of the support bundle.", answer: client.List[client.SupportPart]{}, handle: a.supportParts},
+		{method: http.MethodGet, path: "/support/parts", role: odb.Admin, id: "listSupportParts", summary: "List the parts of the support bundle.", answer: api.List[api.SupportPart]{}, handle: a.supportParts},
 		{
 			method: http.MethodGet, path: "/support", role: odb.Admin, id: "support", audited: true, timeout: 2 * time.Minute, media: "application/zip", handle: a.support,
 			summary: "Download a support bundle with diagnostics from all responding nodes. It contains no secrets or message content.",
@@ -38,7 +38,7 @@ func (a *API) supportRoutes() []route {
 }
 
 func (a *API) supportParts(*call) (any, error) {
-	out := client.List[client.SupportPart]{}
+	out := api.List[api.SupportPart]{}
 	for _, p := range a.bundle() {
 		out.Items = append(out.Items, p.SupportPart)
 	}
@@ -51,7 +51,7 @@ func (a *API) support(c *call) (any, error) {
 	for _, name := range c.URL.Query()["without"] {
 		i := slices.IndexFunc(parts, func(p bundled) bool { return p.Name == name })
 		if i < 0 {
-			return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "unknown or duplicate support bundle part %.50q; GET %s/support/parts lists the parts", name, client.Prefix)
+			return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "unknown or duplicate support bundle part %.50q; GET %s/support/parts lists the parts", name, api.Prefix)
 		}
 		parts = slices.Delete(parts, i, i+1)
 	}
@@ -65,7 +65,7 @@ func (a *API) profile(c *call) (any, error) {
 		return nil, err
 	}
 	if seconds > 60 {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "seconds %d exceeds the maximum of 60", seconds)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "seconds %d exceeds the maximum of 60", seconds)
 	}
 	if seconds == 0 {
 		seconds = 10
@@ -75,7 +75,7 @@ func (a *API) profile(c *call) (any, error) {
 		kind = "cpu"
 	}
 	if !slices.Contains([]string{"cpu", "heap", "allocs", "goroutine"}, kind) {
-		return nil, refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid query parameter kind %.50q; expected cpu, heap, allocs or goroutine", kind)
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter kind %.50q; expected cpu, heap, allocs or goroutine", kind)
 	}
 	text, err := a.cfg.Diagnosis.Profile(c.Context(), c.param("name"), kind, time.Duration(seconds)*time.Second)
 	return raw{"application/octet-stream", text}, err

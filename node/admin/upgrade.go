@@ -4,15 +4,15 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 func (a *API) upgradeRoutes() []route {
 	return []route{
-		{method: http.MethodGet, path: "/upgrade", role: odb.Viewer, id: "getUpgrade", summary: "Get the progress of this node's latest binary upgrade. The request blocks during the switchover.", answer: client.Upgrade{}, handle: a.getUpgrade},
+		{method: http.MethodGet, path: "/upgrade", role: odb.Viewer, id: "getUpgrade", summary: "Get the progress of this node's latest binary upgrade. The request blocks during the switchover.", answer: api.Upgrade{}, handle: a.getUpgrade},
 		{
-			method: http.MethodPost, path: "/upgrade", role: odb.Admin, id: "beginUpgrade", status: http.StatusAccepted, timeout: time.Minute, body: client.BeginUpgrade{}, answer: client.Upgrade{}, handle: a.beginUpgrade,
+			method: http.MethodPost, path: "/upgrade", role: odb.Admin, id: "beginUpgrade", status: http.StatusAccepted, timeout: time.Minute, body: api.BeginUpgrade{}, answer: api.Upgrade{}, handle: a.beginUpgrade,
 			summary: "Upgrade the node to another binary on its host. The new process takes over the listening ports and returns them if it does not become ready. Requires the node's local token. Returns once the binary has been checked; poll GET /upgrade for progress.",
 		},
 	}
@@ -21,12 +21,12 @@ func (a *API) upgradeRoutes() []route {
 func (a *API) getUpgrade(*call) (any, error) { return a.cfg.Upgrades.State(), nil }
 
 func (a *API) beginUpgrade(c *call) (any, error) {
-	in, err := decode[client.BeginUpgrade](c)
+	in, err := decode[api.BeginUpgrade](c)
 	if err != nil {
 		return nil, err
 	}
 	if !c.who.local {
-		return nil, refuse(http.StatusForbidden, client.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
+		return nil, refuse(http.StatusForbidden, api.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
 	}
 	u, err := a.cfg.Upgrades.Begin(c.Context(), in)
 	if err != nil {

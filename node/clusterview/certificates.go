@@ -5,22 +5,22 @@ import (
 	"crypto/x509"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 )
 
 // Certificates tells what the authority's and the nodes' certificates say: each node is
 // asked for its own.
-func (c *Cluster) Certificates(ctx context.Context) client.Certificates {
+func (c *Cluster) Certificates(ctx context.Context) api.Certificates {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
-	out := client.Certificates{Authority: describeCertificate(c.cfg.Authority())}
-	own := func(ctx context.Context) (client.NodeCertificate, error) { return c.ownCertificates(ctx), nil }
+	out := api.Certificates{Authority: describeCertificate(c.cfg.Authority())}
+	own := func(ctx context.Context) (api.NodeCertificate, error) { return c.ownCertificates(ctx), nil }
 	for _, r := range peer.AskAll(ctx, c.cfg.Nodes, "/certificates", nil, own) {
 		cert := r.Answer
 		cert.Node = r.Node.Name
 		if r.Err != nil {
-			cert = client.NodeCertificate{Node: r.Node.Name, Error: r.Err.Error()}
+			cert = api.NodeCertificate{Node: r.Node.Name, Error: r.Err.Error()}
 		}
 		out.Nodes = append(out.Nodes, cert)
 	}
@@ -28,8 +28,8 @@ func (c *Cluster) Certificates(ctx context.Context) client.Certificates {
 }
 
 // ownCertificates tells what this node shows at its ports.
-func (c *Cluster) ownCertificates(context.Context) client.NodeCertificate {
-	out := client.NodeCertificate{Node: c.cfg.Self.Name}
+func (c *Cluster) ownCertificates(context.Context) api.NodeCertificate {
+	out := api.NodeCertificate{Node: c.cfg.Self.Name}
 	if control := c.cfg.Control(); control != nil {
 		shown := describeCertificate(control.Leaf)
 		renews := shown.Until.Add(-cluster.RenewBefore())
@@ -46,8 +46,8 @@ func (c *Cluster) ownCertificates(context.Context) client.NodeCertificate {
 	return out
 }
 
-func describeCertificate(cert *x509.Certificate) client.Certificate {
-	out := client.Certificate{
+func describeCertificate(cert *x509.Certificate) api.Certificate {
+	out := api.Certificate{
 		Subject: cert.Subject.String(), Issuer: cert.Issuer.String(), Serial: cert.SerialNumber.Text(16),
 		SHA256: cluster.Fingerprint(cert), From: cert.NotBefore.UTC(), Until: cert.NotAfter.UTC(), Hosts: cert.DNSNames,
 	}

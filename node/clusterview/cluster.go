@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/accesslog"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/certificates"
 	"signalbox.internal/node/figures"
 	"signalbox.internal/node/member"
@@ -75,8 +75,8 @@ type Config struct {
 	LastTick   func(context.Context) time.Time  // when the leader last looked for jobs that are due; zero: not known
 	Restart    func() error                     // has this node end gracefully, to be started again
 	Rotated    func()                           // is told that this node may have another rotation
-	Redis      func() *client.Part              // how it is for this node
-	Floating   func() *client.Floating          // the floating address as this node knows it; nil: its settings name none
+	Redis      func() *api.Part                 // how it is for this node
+	Floating   func() *api.Floating             // the floating address as this node knows it; nil: its settings name none
 	Log        *slog.Logger
 }
 

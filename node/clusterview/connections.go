@@ -6,13 +6,13 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/odb"
 )
 
 // Connections tells how the outgoing connections are, of this node or of all together.
-func (c *Cluster) Connections(ctx context.Context, all bool) []client.Connection {
+func (c *Cluster) Connections(ctx context.Context, all bool) []api.Connection {
 	if all {
 		return c.allConnections(ctx)
 	}
@@ -21,11 +21,11 @@ func (c *Cluster) Connections(ctx context.Context, all bool) []client.Connection
 
 // Ping asks the far side of a connection now. An error means that there is no such
 // connection; a far side that does not answer is a result.
-func (c *Cluster) Ping(ctx context.Context, name string) (client.Ping, error) {
+func (c *Cluster) Ping(ctx context.Context, name string) (api.Ping, error) {
 	start := time.Now()
 	h, err := c.cfg.Outgoings.Ping(ctx, name)
 	c.figures.connections.drop()
-	p := client.Ping{Name: name, OK: err == nil, State: string(h.State), TookMS: milliseconds(time.Since(start))}
+	p := api.Ping{Name: name, OK: err == nil, State: string(h.State), TookMS: milliseconds(time.Since(start))}
 	if err == nil {
 		return p, nil
 	}
@@ -36,10 +36,10 @@ func (c *Cluster) Ping(ctx context.Context, name string) (client.Ping, error) {
 	return p, nil
 }
 
-func (c *Cluster) ownConnections() []client.Connection {
-	var out []client.Connection
+func (c *Cluster) ownConnections() []api.Connection {
+	var out []api.Connection
 	for _, h := range c.cfg.Outgoings.Health() {
-		out = append(out, client.Connection{
+		out = append(out, api.Connection{
 			Name: h.Name, Type: h.Type, Enabled: h.Enabled, State: string(h.State), Since: h.Since, Error: h.LastError,
 		})
 	}
@@ -48,8 +48,8 @@ func (c *Cluster) ownConnections() []client.Connection {
 
 // connectionsOf is how the outgoing connections are for one node.
 type connectionsOf struct {
-	Node string              `json:"node"`
-	All  []client.Connection `json:"all"`
+	Node string           `json:"node"`
+	All  []api.Connection `json:"all"`
 }
 
 func (c *Cluster) namedConnections(context.Context) connectionsOf {
@@ -57,8 +57,8 @@ func (c *Cluster) namedConnections(context.Context) connectionsOf {
 }
 
 // allConnections tells how they are for all nodes that answer, together.
-func (c *Cluster) allConnections(ctx context.Context) []client.Connection {
-	return c.figures.connections.get(func() []client.Connection {
+func (c *Cluster) allConnections(ctx context.Context) []api.Connection {
+	return c.figures.connections.get(func() []api.Connection {
 		got, _ := gather(ctx, c.cfg.Nodes, "/connections", c.namedConnections)
 		return mergeConnections(got)
 	})
@@ -66,9 +66,9 @@ func (c *Cluster) allConnections(ctx context.Context) []client.Connection {
 
 // mergeConnections makes one of each name, in order of names. The worst state counts:
 // a far side that one node cannot reach is down, however many others reach it.
-func mergeConnections(nodes []connectionsOf) []client.Connection {
+func mergeConnections(nodes []connectionsOf) []api.Connection {
 	fromGoodToBad := []string{string(outgoing.Unknown), string(outgoing.Up), string(outgoing.Down)}
-	byName := map[string]client.Connection{}
+	byName := map[string]api.Connection{}
 	for _, node := range nodes {
 		for _, conn := range node.All {
 			if isDown(conn) {
@@ -81,17 +81,17 @@ func mergeConnections(nodes []connectionsOf) []client.Connection {
 			byName[conn.Name] = conn
 		}
 	}
-	out := make([]client.Connection, 0, len(byName))
+	out := make([]api.Connection, 0, len(byName))
 	for _, conn := range byName {
 		slices.Sort(conn.DownOn)
 		out = append(out, conn)
 	}
-	slices.SortFunc(out, func(a, b client.Connection) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(out, func(a, b api.Connection) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 
 // mergeTwo takes b when it is worse than a, of equal ones that which began first.
-func mergeTwo(a, b client.Connection, worse int) client.Connection {
+func mergeTwo(a, b api.Connection, worse int) api.Connection {
 	downOn := slices.Concat(a.DownOn, b.DownOn)
 	if worse > 0 || worse == 0 && b.Since.Before(a.Since) {
 		a = b
@@ -100,9 +100,9 @@ func mergeTwo(a, b client.Connection, worse int) client.Connection {
 	return a
 }
 
-func isDown(c client.Connection) bool { return c.Enabled && c.State == string(outgoing.Down) }
+func isDown(c api.Connection) bool { return c.Enabled && c.State == string(outgoing.Down) }
 
 // down returns those whose far side is down.
-func down(all []client.Connection) []client.Connection {
-	return slices.DeleteFunc(slices.Clone(all), func(c client.Connection) bool { return !isDown(c) })
+func down(all []api.Connection) []api.Connection {
+	return slices.DeleteFunc(slices.Clone(all), func(c api.Connection) bool { return !isDown(c) })
 }

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -18,7 +18,7 @@ func TestNodeDetail(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", nodetest.Hello)
 	first.Apply(nodetest.HelloAt("/hi"))
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(api.CreateJoinToken{}).Token)
 	nodetest.Eventually(t, func() error {
 		d, err := first.API.Node(t.Context(), "second")
 		if err == nil && (!d.Node.Ready || len(d.Node.SeenBy) != 1) {

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/node/stats"
@@ -23,19 +23,19 @@ const (
 
 // asked is what was asked of all nodes a moment ago.
 type asked struct {
-	requests    cached[*client.Requests]
+	requests    cached[*api.Requests]
 	series      cached[seriesOfAll]
-	connections cached[[]client.Connection]
+	connections cached[[]api.Connection]
 	lastChange  struct {
 		sync.Mutex
-		known *client.LastChange
+		known *api.LastChange
 	}
 }
 
 // seriesOfAll is what the nodes count, together.
 type seriesOfAll struct {
 	series   []stats.Series
-	coverage client.Coverage
+	coverage api.Coverage
 }
 
 // cached keeps an answer for a while. Who asks while it is fetched waits for it.
@@ -64,12 +64,12 @@ func (s *cached[T]) drop() {
 
 // gather asks every node for figures of one kind. The answer serves others, too, so
 // it does not end with the request that began it.
-func gather[T any](ctx context.Context, nodes *peer.Nodes, path string, own func(context.Context) T) ([]T, client.Coverage) {
+func gather[T any](ctx context.Context, nodes *peer.Nodes, path string, own func(context.Context) T) ([]T, api.Coverage) {
 	return gatherOf(ctx, nodes, path, nil, own)
 }
 
 // gatherOf does the same with a question that has a body.
-func gatherOf[T any](ctx context.Context, nodes *peer.Nodes, path string, in any, own func(context.Context) T) ([]T, client.Coverage) {
+func gatherOf[T any](ctx context.Context, nodes *peer.Nodes, path string, in any, own func(context.Context) T) ([]T, api.Coverage) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), figuresPatience)
 	defer cancel()
 	all := peer.Each(ctx, nodes, func(ctx context.Context) (T, error) { return own(ctx), nil },
@@ -83,7 +83,7 @@ func gatherOf[T any](ctx context.Context, nodes *peer.Nodes, path string, in any
 			return out, err
 		})
 	var got []T
-	coverage := client.Coverage{Of: len(all), Missing: []string{}}
+	coverage := api.Coverage{Of: len(all), Missing: []string{}}
 	for _, r := range all {
 		if r.Err != nil {
 			coverage.Missing = append(coverage.Missing, r.Node.Name)
@@ -106,21 +106,21 @@ func (c *Cluster) ownSeries(context.Context) []stats.Series {
 }
 
 // requests is what the channels of all nodes did in the last minute.
-func (c *Cluster) requests(ctx context.Context) *client.Requests {
-	return c.figures.requests.get(func() *client.Requests {
+func (c *Cluster) requests(ctx context.Context) *api.Requests {
+	return c.figures.requests.get(func() *api.Requests {
 		got, coverage := gather(ctx, c.cfg.Nodes, "/requests", c.ownRequests)
 		var sum stats.Recent
 		for _, one := range got {
 			sum.Add(one)
 		}
-		return &client.Requests{Recent: recentOf(stats.Channel, sum), Coverage: coverage}
+		return &api.Requests{Recent: recentOf(stats.Channel, sum), Coverage: coverage}
 	})
 }
 
 // Stats are the live figures of this node, or of all nodes.
-func (c *Cluster) Stats(ctx context.Context, all bool) client.Stats {
+func (c *Cluster) Stats(ctx context.Context, all bool) api.Stats {
 	if !all {
-		return statsOf(seriesOfAll{c.ownSeries(ctx), client.Coverage{Nodes: 1, Of: 1}})
+		return statsOf(seriesOfAll{c.ownSeries(ctx), api.Coverage{Nodes: 1, Of: 1}})
 	}
 	return statsOf(c.figures.series.get(func() seriesOfAll {
 		got, coverage := gather(ctx, c.cfg.Nodes, "/figures", c.ownSeries)
@@ -130,7 +130,7 @@ func (c *Cluster) Stats(ctx context.Context, all bool) client.Stats {
 
 // lastChange tells of the newest revision; nil when there is none. It is read once
 // for each revision, because one may hold thousands of changes.
-func (c *Cluster) lastChange(ctx context.Context) (*client.LastChange, error) {
+func (c *Cluster) lastChange(ctx context.Context) (*api.LastChange, error) {
 	revision, err := c.cfg.Store.Revision(ctx)
 	if err != nil || revision == 0 {
 		return nil, err
@@ -146,16 +146,16 @@ func (c *Cluster) lastChange(ctx context.Context) (*client.LastChange, error) {
 		return nil, err
 	}
 	r := newest[0]
-	last.known = &client.LastChange{Revision: r.Revision, At: r.At, By: r.Actor.Name, Reason: r.Reason}
+	last.known = &api.LastChange{Revision: r.Revision, At: r.At, By: r.Actor.Name, Reason: r.Reason}
 	return last.known, nil
 }
 
 // statsOf turns series into the API's figures.
-func statsOf(of seriesOfAll) client.Stats {
+func statsOf(of seriesOfAll) api.Stats {
 	now := time.Now()
-	out := client.Stats{Coverage: of.coverage}
+	out := api.Stats{Coverage: of.coverage}
 	for _, s := range of.series {
-		f := client.Figures{
+		f := api.Figures{
 			Count: s.Total.Count, Errors: s.Total.Errors, Refused: s.Total.Refused, Failed: s.Total.Failed(s.Scope), InFlight: s.Total.InFlight, MeanMS: milliseconds(s.Total.Mean()),
 			P50MS: milliseconds(s.Total.Quantile(0.50)), P95MS: milliseconds(s.Total.Quantile(0.95)), P99MS: milliseconds(s.Total.Quantile(0.99)),
 			MaxMS: milliseconds(time.Duration(s.Total.MaxNS)), From: s.Since, To: now, Recent: recentOf(s.Scope, s.Recent),
@@ -171,8 +171,8 @@ func statsOf(of seriesOfAll) client.Stats {
 	return out
 }
 
-func recentOf(scope stats.Scope, r stats.Recent) client.Recent {
-	return client.Recent{
+func recentOf(scope stats.Scope, r stats.Recent) api.Recent {
+	return api.Recent{
 		Seconds: r.Seconds, Count: r.Count, Errors: r.Errors, Refused: r.Refused, Failed: r.Failed(scope), PerSecond: r.PerSecond, ErrorsPerSecond: r.ErrorsPerSecond,
 		MeanMS: milliseconds(r.Mean()), P50MS: milliseconds(r.Quantile(0.50)), P95MS: milliseconds(r.Quantile(0.95)), P99MS: milliseconds(r.Quantile(0.99)),
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -18,7 +18,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", nodetest.Hello)
 	first.Apply(nodetest.HelloAt("/hi"))
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(api.CreateJoinToken{}).Token)
 	for range 5 {
 		first.Do("POST", "/hi", `{"name":"Ala"}`)
 	}
@@ -26,7 +26,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 		second.Do("POST", "/hi", `{"name":"Ala"}`)
 	}
 	second.Do("POST", "/hi", `{"name":`)
-	both := client.Coverage{Nodes: 2, Of: 2, Missing: []string{}}
+	both := api.Coverage{Nodes: 2, Of: 2, Missing: []string{}}
 	nodetest.Eventually(t, func() error {
 		s, err := first.API.Status(t.Context())
 		if err != nil {
@@ -58,7 +58,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	}
 	// A node forwards a request that arrives before the previous one has ended, so the split
 	// between the nodes can differ from what was sent to each.
-	var own [2]client.Stats
+	var own [2]api.Stats
 	for i, n := range []*nodetest.Node{first, second} {
 		var err error
 		if own[i], err = n.API.Stats(t.Context()); err != nil || own[i].Coverage.Of != 1 {
@@ -76,7 +76,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 			return err
 		}
 		testkit.Within(t, "the status without the second node", time.Since(begun), 2*time.Second)
-		if !sameCoverage(s.Requests.Coverage, client.Coverage{Nodes: 1, Of: 2, Missing: []string{"second"}}) || s.Requests.Recent.Count != figuresOf(own[0].Channels, "hi").Count {
+		if !sameCoverage(s.Requests.Coverage, api.Coverage{Nodes: 1, Of: 2, Missing: []string{"second"}}) || s.Requests.Recent.Count != figuresOf(own[0].Channels, "hi").Count {
 			return fmt.Errorf("without the second node: %+v", s.Requests)
 		}
 		return nil
@@ -93,7 +93,7 @@ func TestStatusSaysWhatIsDown(t *testing.T) {
 	dead := testkit.Address(t)
 	first.Apply(nodetest.HelloAt("/hi") + "---\nkind: outgoing\nname: gone\nspec: {url: 'http://" + dead + "', allow: [127.0.0.0/8]}\n" +
 		"---\nkind: outgoing\nname: off\nspec: {url: 'http://" + dead + "', allow: [127.0.0.0/8], enabled: false}\n")
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(api.CreateJoinToken{}).Token)
 	second.Do("POST", "/hi", `{"name":5}`)
 	nodetest.Eventually(t, func() error {
 		s, err := first.API.Status(t.Context())
@@ -118,15 +118,15 @@ func TestStatusSaysWhatIsDown(t *testing.T) {
 	})
 }
 
-func sameCoverage(a, b client.Coverage) bool {
+func sameCoverage(a, b api.Coverage) bool {
 	return a.Nodes == b.Nodes && a.Of == b.Of && slices.Equal(a.Missing, b.Missing)
 }
 
-func figuresOf(all []client.Figures, name string) client.Figures {
+func figuresOf(all []api.Figures, name string) api.Figures {
 	for _, f := range all {
 		if f.Service == name || f.Channel == name {
 			return f
 		}
 	}
-	return client.Figures{}
+	return api.Figures{}
 }

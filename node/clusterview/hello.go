@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -34,8 +34,8 @@ type hello struct {
 	Certificate time.Time      `json:"certificate"` // its end
 	Scheme      string         `json:"scheme"`      // that its traffic port speaks; empty in a program that does not say
 
-	ProxyProtocol string           `json:"proxy_protocol,omitempty"`
-	Floating      *client.Floating `json:"floating,omitempty"`
+	ProxyProtocol string        `json:"proxy_protocol,omitempty"`
+	Floating      *api.Floating `json:"floating,omitempty"`
 }
 
 // hello tells how this node is.
@@ -63,7 +63,7 @@ func (c *Cluster) hello() hello {
 }
 
 // floating is the floating address as this node knows it; nil: there is none.
-func (c *Cluster) floating() *client.Floating {
+func (c *Cluster) floating() *api.Floating {
 	if c.cfg.Floating == nil {
 		return nil
 	}

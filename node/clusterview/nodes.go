@@ -9,31 +9,31 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
 
 // Nodes tells how all nodes are: what gossip, the ODB and each node itself say.
-func (c *Cluster) Nodes(ctx context.Context) []client.Node { return c.describeAll(c.hellos(ctx)) }
+func (c *Cluster) Nodes(ctx context.Context) []api.Node { return c.describeAll(c.hellos(ctx)) }
 
 // Problems are the definitions that are not in force, on every node that answers.
-func (c *Cluster) Problems(ctx context.Context) []client.NodeProblem {
-	var out []client.NodeProblem
+func (c *Cluster) Problems(ctx context.Context) []api.NodeProblem {
+	var out []api.NodeProblem
 	for _, r := range c.hellos(ctx) {
 		for _, p := range r.Answer.Problems {
-			out = append(out, client.NodeProblem{Node: r.Node.Name, Problem: p})
+			out = append(out, api.NodeProblem{Node: r.Node.Name, Problem: p})
 		}
 	}
 	return out
 }
 
 // GossipKeys lists the ids of each node's keys.
-func (c *Cluster) GossipKeys(ctx context.Context) []client.KeyedNode {
-	var out []client.KeyedNode
+func (c *Cluster) GossipKeys(ctx context.Context) []api.KeyedNode {
+	var out []api.KeyedNode
 	for _, r := range c.hellos(ctx) {
-		k := client.KeyedNode{Name: r.Node.Name, Keys: r.Answer.GossipKeys}
+		k := api.KeyedNode{Name: r.Node.Name, Keys: r.Answer.GossipKeys}
 		if r.Err != nil {
 			k.Error = r.Err.Error()
 		}
@@ -46,10 +46,10 @@ func (c *Cluster) GossipKeys(ctx context.Context) []client.KeyedNode {
 }
 
 // Look asks a node, by id, how it is. An error means that it is no member.
-func (c *Cluster) Look(ctx context.Context, id string) (client.Node, error) {
+func (c *Cluster) Look(ctx context.Context, id string) (api.Node, error) {
 	v, ok := c.cfg.Nodes.View(id)
 	if !ok {
-		return client.Node{}, errors.New("it is no longer a member of the cluster")
+		return api.Node{}, errors.New("it is no longer a member of the cluster")
 	}
 	r := peer.Reply[hello]{Node: v}
 	if v.Local {
@@ -64,8 +64,8 @@ func (c *Cluster) Look(ctx context.Context, id string) (client.Node, error) {
 }
 
 // describeAll describes the nodes and who of them hears whom.
-func (c *Cluster) describeAll(all []peer.Reply[hello]) []client.Node {
-	var out []client.Node
+func (c *Cluster) describeAll(all []peer.Reply[hello]) []api.Node {
+	var out []api.Node
 	for _, r := range all {
 		n := c.describe(r)
 		n.SeenBy = seenBy(all, n.ID)
@@ -88,9 +88,9 @@ func seenBy(all []peer.Reply[hello], id string) []string {
 }
 
 // describe joins what is known of a node with what it says itself.
-func (c *Cluster) describe(r peer.Reply[hello]) client.Node {
+func (c *Cluster) describe(r peer.Reply[hello]) api.Node {
 	v, h := r.Node, r.Answer
-	n := client.Node{
+	n := api.Node{
 		Name: v.Name, ID: v.ID, State: string(v.State), Since: v.Since, Rotation: string(v.Rotation), Weight: v.Weight, Roles: v.Roles,
 		Revision: v.Meta.Revision, Ready: v.Meta.Ready && v.State == cluster.Up, Version: cmp.Or(v.Meta.Version, v.Version),
 		InFlight: int64(v.Meta.Load), Traffic: c.trafficURL(v, h.Scheme), Control: url("https", v.Control), Gossip: v.Gossip, Joined: v.Joined,

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -18,22 +18,22 @@ type ODB struct {
 	Where  func() string                        // its DSN
 	NoRoom func() (since time.Time, why *odb.Unwritable)
 	// Group tells how the nodes are that keep the ODB; nil when it is a file or a server.
-	Group func(ctx context.Context) *client.ODBGroup
+	Group func(ctx context.Context) *api.ODBGroup
 	// Rescue has it go on with what this node has, or says what would come of it.
-	Rescue func(ctx context.Context, dry bool) (client.RescuedODB, error)
+	Rescue func(ctx context.Context, dry bool) (api.RescuedODB, error)
 	// Warnings say what an administrator has to see to, though all is in force.
 	Warnings   func(ctx context.Context) []string
-	LastBackup func(ctx context.Context) (*client.LastBackup, error) // nil: there was none
+	LastBackup func(ctx context.Context) (*api.LastBackup, error) // nil: there was none
 }
 
 // ODBGroup tells how the nodes are that keep the ODB; nil when it is a file or a server.
-func (c *Cluster) ODBGroup(ctx context.Context) *client.ODBGroup { return c.cfg.ODB.Group(ctx) }
+func (c *Cluster) ODBGroup(ctx context.Context) *api.ODBGroup { return c.cfg.ODB.Group(ctx) }
 
 // RescueODB has the ODB go on with what this node has; node is its name or id, so that no
 // other one does it by mistake.
-func (c *Cluster) RescueODB(ctx context.Context, node string, dry bool) (client.RescuedODB, error) {
+func (c *Cluster) RescueODB(ctx context.Context, node string, dry bool) (api.RescuedODB, error) {
 	if self := c.cfg.Self; node != self.Name && node != self.ID {
-		return client.RescuedODB{}, odb.Errorf(odb.Conflict, "rescue ODB", node, "this is node %s; send the request to the node that should take over", self.Name)
+		return api.RescuedODB{}, odb.Errorf(odb.Conflict, "rescue ODB", node, "this is node %s; send the request to the node that should take over", self.Name)
 	}
 	done, err := c.cfg.ODB.Rescue(ctx, dry)
 	if err == nil && !dry {
@@ -61,11 +61,11 @@ func (c *Cluster) awaitODB(ctx context.Context) {
 }
 
 // odbState tells how the ODB is, and whether this node runs its newest revision.
-func (c *Cluster) odbState(ctx context.Context, running int64) (part client.Part, level bool) {
+func (c *Cluster) odbState(ctx context.Context, running int64) (part api.Part, level bool) {
 	ctx, cancel := context.WithTimeout(ctx, odbPatience)
 	defer cancel()
 	since, err := c.cfg.ODB.Health()
-	part = client.Part{State: "up", Since: since}
+	part = api.Part{State: "up", Since: since}
 	if dsn, dsnErr := odb.ParseDSN(c.cfg.ODB.Where()); dsnErr == nil {
 		part.Kind, part.Where = dsn.Kind, dsn.Where()
 	}

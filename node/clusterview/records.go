@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/lb"
 	"signalbox.internal/node/accesslog"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // mostRecords is how many requests are told at a time.
@@ -17,43 +17,43 @@ const mostRecords = 1000
 
 // Running lists the requests that have not ended, the oldest first; with a correlation id
 // only those that have it.
-func (c *Cluster) Running(ctx context.Context, cid string) client.RequestRecords {
-	return c.records(ctx, "/running", cid, c.ownRunning, func(a, b client.RequestRecord) int { return a.Began.Compare(b.Began) })
+func (c *Cluster) Running(ctx context.Context, cid string) api.RequestRecords {
+	return c.records(ctx, "/running", cid, c.ownRunning, func(a, b api.RequestRecord) int { return a.Began.Compare(b.Began) })
 }
 
 // Failed lists the last requests that went wrong, the newest first; with a correlation id
 // only those that have it.
-func (c *Cluster) Failed(ctx context.Context, cid string) client.RequestRecords {
-	return c.records(ctx, "/failed", cid, c.ownFailed, func(a, b client.RequestRecord) int { return b.Began.Compare(a.Began) })
+func (c *Cluster) Failed(ctx context.Context, cid string) api.RequestRecords {
+	return c.records(ctx, "/failed", cid, c.ownFailed, func(a, b api.RequestRecord) int { return b.Began.Compare(a.Began) })
 }
 
-func (c *Cluster) records(ctx context.Context, path, cid string, own func(context.Context) []client.RequestRecord, order func(a, b client.RequestRecord) int) client.RequestRecords {
+func (c *Cluster) records(ctx context.Context, path, cid string, own func(context.Context) []api.RequestRecord, order func(a, b api.RequestRecord) int) api.RequestRecords {
 	all, coverage := gather(ctx, c.cfg.Nodes, path, own)
 	items := slices.Concat(all...)
 	if cid != "" {
-		items = slices.DeleteFunc(items, func(p client.RequestRecord) bool { return p.CID != cid })
+		items = slices.DeleteFunc(items, func(p api.RequestRecord) bool { return p.CID != cid })
 	}
 	slices.SortStableFunc(items, order)
-	return client.RequestRecords{Items: append([]client.RequestRecord{}, items[:min(len(items), mostRecords)]...), Count: len(items), Coverage: coverage}
+	return api.RequestRecords{Items: append([]api.RequestRecord{}, items[:min(len(items), mostRecords)]...), Count: len(items), Coverage: coverage}
 }
 
-func (c *Cluster) ownRunning(context.Context) []client.RequestRecord {
+func (c *Cluster) ownRunning(context.Context) []api.RequestRecord {
 	return c.told(c.cfg.Balancer.Running())
 }
 
-func (c *Cluster) ownFailed(context.Context) []client.RequestRecord {
+func (c *Cluster) ownFailed(context.Context) []api.RequestRecord {
 	return c.told(c.cfg.Requests.Last())
 }
 
 // told returns records of this node as the others get them.
-func (c *Cluster) told(all []lb.Record) []client.RequestRecord {
-	out := make([]client.RequestRecord, 0, len(all))
+func (c *Cluster) told(all []lb.Record) []api.RequestRecord {
+	out := make([]api.RequestRecord, 0, len(all))
 	for _, r := range all {
 		backend := r.Backend
 		if r.Local {
 			backend = c.cfg.Self.Name
 		}
-		out = append(out, client.RequestRecord{
+		out = append(out, api.RequestRecord{
 			Node: c.cfg.Self.Name, Backend: backend, Began: r.Began, Client: r.Client, Method: r.Method,
 			Host: r.Host, Path: r.Path, Proto: r.Proto, CID: r.CID, Status: r.Status, End: r.End, Why: why(&r),
 			BytesIn: r.In, BytesOut: r.Out, Retries: r.Retries, QueueMS: milliseconds(r.Queue), ConnectMS: milliseconds(r.Connect),

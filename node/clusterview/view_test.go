@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/node/peer/peertest"
@@ -39,17 +39,17 @@ func TestParts(t *testing.T) {
 func TestMergeConnections(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	conn := func(name, state string, age time.Duration) client.Connection {
-		return client.Connection{Name: name, Enabled: true, State: state, Since: now.Add(-age)}
+	conn := func(name, state string, age time.Duration) api.Connection {
+		return api.Connection{Name: name, Enabled: true, State: state, Since: now.Add(-age)}
 	}
 	got := mergeConnections([]connectionsOf{
-		{"two", []client.Connection{conn("crm", "down", time.Minute), conn("bank", "up", time.Minute)}},
-		{"one", []client.Connection{conn("crm", "down", time.Hour), conn("bank", "up", time.Hour), conn("alone", "unknown", 0)}},
-		{"three", []client.Connection{conn("crm", "up", 2*time.Hour), conn("bank", "unknown", 2*time.Hour)}},
+		{"two", []api.Connection{conn("crm", "down", time.Minute), conn("bank", "up", time.Minute)}},
+		{"one", []api.Connection{conn("crm", "down", time.Hour), conn("bank", "up", time.Hour), conn("alone", "unknown", 0)}},
+		{"three", []api.Connection{conn("crm", "up", 2*time.Hour), conn("bank", "unknown", 2*time.Hour)}},
 	})
 	crm := conn("crm", "down", time.Hour)
 	crm.DownOn = []string{"one", "two"}
-	if want := []client.Connection{conn("alone", "unknown", 0), conn("bank", "up", time.Hour), crm}; !reflect.DeepEqual(got, want) {
+	if want := []api.Connection{conn("alone", "unknown", 0), conn("bank", "up", time.Hour), crm}; !reflect.DeepEqual(got, want) {
 		t.Errorf("together they are %+v, want %+v", got, want)
 	}
 	if d := down(got); len(d) != 1 || d[0].Name != "crm" {
@@ -69,7 +69,7 @@ func TestGather(t *testing.T) {
 		if len(got) != 2 || got[0].Count+got[1].Count != 7 {
 			return fmt.Errorf("figures are %+v", got)
 		}
-		if want := (client.Coverage{Nodes: 2, Of: 4, Missing: []string{"three", "off"}}); !reflect.DeepEqual(coverage, want) {
+		if want := (api.Coverage{Nodes: 2, Of: 4, Missing: []string{"three", "off"}}); !reflect.DeepEqual(coverage, want) {
 			return fmt.Errorf("they cover %+v, want %+v", coverage, want)
 		}
 		return nil
@@ -94,7 +94,7 @@ func TestDescribe(t *testing.T) {
 // Only the node that is meant takes the ODB for its own.
 func TestRescueODB(t *testing.T) {
 	t.Parallel()
-	rescued := func(context.Context, bool) (client.RescuedODB, error) { return client.RescuedODB{Node: "one"}, nil }
+	rescued := func(context.Context, bool) (api.RescuedODB, error) { return api.RescuedODB{Node: "one"}, nil }
 	c := New(Config{Self: Self{Name: "one", ID: "1"}, ODB: ODB{Rescue: rescued, Health: func() (time.Time, error) { return time.Time{}, nil }}})
 	if _, err := c.RescueODB(t.Context(), "two", false); odb.KindOf(err) != odb.Conflict || err == nil {
 		t.Errorf("another one does it: %v", err)

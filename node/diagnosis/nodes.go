@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -24,13 +24,13 @@ const path = "/diagnosis"
 func (n *Nodes) Handle(mux *http.ServeMux) { mux.HandleFunc("POST "+path, peer.Take(n.Own.answer)) }
 
 // Tell asks all nodes for one thing; who does not answer has an error.
-func (n *Nodes) Tell(ctx context.Context, what string) []client.NodeText {
+func (n *Nodes) Tell(ctx context.Context, what string) []api.NodeText {
 	ctx, cancel := context.WithTimeout(ctx, 5*peer.Patience)
 	defer cancel()
 	q := question{What: what}
-	var out []client.NodeText
+	var out []api.NodeText
 	for _, r := range peer.AskAll(ctx, n.Nodes, path, q, func(ctx context.Context) ([]byte, error) { return n.Own.answer(ctx, q) }) {
-		one := client.NodeText{Node: r.Node.Name, Text: r.Answer}
+		one := api.NodeText{Node: r.Node.Name, Text: r.Answer}
 		if r.Err != nil {
 			one.Error = r.Err.Error()
 		}

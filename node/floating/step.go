@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -255,14 +255,14 @@ func (f *Floating) Problems() []odb.Problem {
 }
 
 // View tells who has the address, as this node knows it; nil: there is none.
-func (f *Floating) View() *client.Floating {
+func (f *Floating) View() *api.Floating {
 	if !f.cfg.Address.IsValid() {
 		return nil
 	}
 	seen := f.keeper.Seen()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	out := &client.Floating{Address: f.cfg.Address.Addr().String(), Why: f.hindrance()}
+	out := &api.Floating{Address: f.cfg.Address.Addr().String(), Why: f.hindrance()}
 	holder := seen.Holder[:max(0, strings.LastIndexByte(seen.Holder, ' '))]
 	switch {
 	case f.on:

@@ -6,30 +6,30 @@ import (
 	"encoding/hex"
 	"slices"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 // joinWithoutToken has a box wait for approval. Both sides make the code of what the box
 // was bound to before it heard the salt, so nobody in between can choose keys until two
 // codes are equal.
-func (a *Admission) joinWithoutToken(ctx context.Context, id string, in client.JoinAsk, addr string) (client.JoinAnswer, error) {
+func (a *Admission) joinWithoutToken(ctx context.Context, id string, in api.JoinAsk, addr string) (api.JoinAnswer, error) {
 	key := hex.EncodeToString(commitmentTo(in.Request, in.Nonce))
 	a.mu.Lock()
 	c, ok := a.commitments[key]
 	delete(a.commitments, key)
 	a.mu.Unlock()
 	if !ok {
-		return client.JoinAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "this node has no pending join request from the host; start the join again, or use a join token")
+		return api.JoinAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "this node has no pending join request from the host; start the join again, or use a join token")
 	}
 	code := codeOf(in.Request, a.cfg.CA(), in.Nonce, c.salt)
 	return a.awaitApproval(ctx, odb.JoinRequest{ID: id, Name: in.Name, Code: code, Addr: addr}, in)
 }
 
 // awaitApproval has a box wait for an administrator.
-func (a *Admission) awaitApproval(ctx context.Context, r odb.JoinRequest, in client.JoinAsk) (client.JoinAnswer, error) {
+func (a *Admission) awaitApproval(ctx context.Context, r odb.JoinRequest, in api.JoinAsk) (api.JoinAnswer, error) {
 	if err := a.cfg.Store.AskToJoin(ctx, r, waitAtMost); err != nil {
-		return client.JoinAnswer{}, err
+		return api.JoinAnswer{}, err
 	}
 	a.mu.Lock()
 	if len(a.waiting) > mostCommitments {
@@ -38,7 +38,7 @@ func (a *Admission) awaitApproval(ctx context.Context, r odb.JoinRequest, in cli
 	a.waiting[r.ID] = waiter{nonce: in.Nonce, token: in.Token}
 	a.mu.Unlock()
 	a.cfg.Log.InfoContext(ctx, "box asks to join; compare its code and approve it", "name", r.Name, "addr", r.Addr, "code", r.Code)
-	return client.JoinAnswer{State: odb.JoinWaiting, Code: r.Code}, nil
+	return api.JoinAnswer{State: odb.JoinWaiting, Code: r.Code}, nil
 }
 
 // spent reports whether a box that waits has used a token already, so that one
@@ -58,10 +58,10 @@ func (a *Admission) forget(id string) {
 
 // askedBefore answers a box that asked before: one that is a member gets its bundle
 // again when it still holds a good token, one that waits hears how far that is.
-func (a *Admission) askedBefore(ctx context.Context, id string, in client.JoinAsk, holdsToken bool) (bool, client.JoinAnswer, error) {
+func (a *Admission) askedBefore(ctx context.Context, id string, in api.JoinAsk, holdsToken bool) (bool, api.JoinAnswer, error) {
 	all, err := a.cfg.Store.ListMembers(ctx)
 	if err != nil {
-		return false, client.JoinAnswer{}, err
+		return false, api.JoinAnswer{}, err
 	}
 	if holdsToken && slices.ContainsFunc(all, func(m odb.Member) bool { return m.ID == id && m.Removed.IsZero() }) {
 		out, err := a.bundle()
@@ -71,14 +71,14 @@ func (a *Admission) askedBefore(ctx context.Context, id string, in client.JoinAs
 	w, waits := a.waiting[id]
 	a.mu.Unlock()
 	if !waits || subtle.ConstantTimeCompare(w.nonce, in.Nonce) != 1 {
-		return false, client.JoinAnswer{}, nil
+		return false, api.JoinAnswer{}, nil
 	}
 	r, err := a.cfg.Store.JoinRequestOf(ctx, id)
 	if err != nil {
 		if odb.KindOf(err) == odb.NotFound {
 			a.forget(id)
 		}
-		return true, client.JoinAnswer{}, err
+		return true, api.JoinAnswer{}, err
 	}
 	switch r.State {
 	case odb.JoinApproved:
@@ -86,8 +86,8 @@ func (a *Admission) askedBefore(ctx context.Context, id string, in client.JoinAs
 		return true, out, err
 	case odb.JoinRefused:
 		a.forget(id)
-		return true, client.JoinAnswer{}, odb.Errorf(odb.Denied, op, r.Name, "%s rejected the request", r.By)
+		return true, api.JoinAnswer{}, odb.Errorf(odb.Denied, op, r.Name, "%s rejected the request", r.By)
 	case odb.JoinWaiting:
 	}
-	return true, client.JoinAnswer{State: odb.JoinWaiting, Code: r.Code}, nil
+	return true, api.JoinAnswer{State: odb.JoinWaiting, Code: r.Code}, nil
 }

@@ -17,7 +17,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
@@ -47,7 +47,7 @@ func startJoin(t *testing.T, name string, in joining.Config) *applicant {
 }
 
 // waits returns the request of the box at the cluster, with the code that the box shows.
-func (j *applicant) waits(t *testing.T, n *nodetest.Node) (client.WaitingBox, string) {
+func (j *applicant) waits(t *testing.T, n *nodetest.Node) (api.WaitingBox, string) {
 	t.Helper()
 	var code string
 	select {
@@ -65,7 +65,7 @@ func (j *applicant) waits(t *testing.T, n *nodetest.Node) (client.WaitingBox, st
 		}
 	}
 	t.Fatalf("it is not among those who wait: %+v", all)
-	return client.WaitingBox{}, ""
+	return api.WaitingBox{}, ""
 }
 
 // An administrator lets a box in that shows the same code, and no other.
@@ -73,7 +73,7 @@ func TestJoinByApproval(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	for name, in := range map[string]joining.Config{
-		"token":      {Token: first.JoinToken(client.CreateJoinToken{Approve: true}).Token},
+		"token":      {Token: first.JoinToken(api.CreateJoinToken{Approve: true}).Token},
 		"address":    {Addresses: []string{testkit.Address(t), first.ControlAddress()}},
 		"discovered": {Addresses: []string{first.ControlAddress()}, CA: first.Fingerprint()},
 	} {
@@ -83,11 +83,11 @@ func TestJoinByApproval(t *testing.T) {
 			if r.Code != code || len(code) != 9 {
 				t.Fatalf("the box shows %q, the cluster %q", code, r.Code)
 			}
-			err := first.API.DecideJoin(t.Context(), r.ID, client.DecideJoin{Approve: true, Code: "2222-2222"})
-			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict {
+			err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{Approve: true, Code: "2222-2222"})
+			if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 				t.Errorf("another code let it in: %v", err)
 			}
-			if err := first.API.DecideJoin(t.Context(), r.ID, client.DecideJoin{Approve: true, Code: strings.ToLower(code)}); err != nil {
+			if err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{Approve: true, Code: strings.ToLower(code)}); err != nil {
 				t.Fatal(err)
 			}
 			if err := <-j.done; err != nil {
@@ -105,7 +105,7 @@ func TestJoinByApproval(t *testing.T) {
 func TestJoinGoesOnAfterAnInterrupt(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	token := first.JoinToken(client.CreateJoinToken{Approve: true}).Token
+	token := first.JoinToken(api.CreateJoinToken{Approve: true}).Token
 	dir := filepath.Join(t.TempDir(), "box")
 	ctx, interrupt := context.WithCancel(t.Context())
 	in := joining.Config{Dir: dir, Values: map[string]string{"name": "box"}, Token: token, Waiting: func(string, string) { interrupt() }}
@@ -119,7 +119,7 @@ func TestJoinGoesOnAfterAnInterrupt(t *testing.T) {
 			err = fmt.Errorf("the box shows %s, there wait %+v", code, all)
 		}
 		if err == nil {
-			err = first.API.DecideJoin(t.Context(), all[0].ID, client.DecideJoin{Approve: true, Code: code})
+			err = first.API.DecideJoin(t.Context(), all[0].ID, api.DecideJoin{Approve: true, Code: code})
 		}
 		approve <- err
 	}
@@ -136,7 +136,7 @@ func TestJoinRefused(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	j := startJoin(t, "box", joining.Config{Addresses: []string{first.ControlAddress()}})
 	r, _ := j.waits(t, first)
-	if err := first.API.DecideJoin(t.Context(), r.ID, client.DecideJoin{}); err != nil {
+	if err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{}); err != nil {
 		t.Fatal(err)
 	}
 	if err := <-j.done; err == nil || !strings.Contains(err.Error(), "rejected the request") {
@@ -149,8 +149,8 @@ func TestJoinRefused(t *testing.T) {
 		t.Error("the cluster's key is there")
 	}
 	// A decision is one: another is a conflict.
-	err := first.API.DecideJoin(t.Context(), r.ID, client.DecideJoin{Approve: true})
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict {
+	err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{Approve: true})
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 		t.Errorf("after the refusal: %v", err)
 	}
 }
@@ -170,11 +170,11 @@ func TestJoinTokenIsNotGood(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	good, err := cluster.ParseJoinToken(first.JoinToken(client.CreateJoinToken{}).Token)
+	good, err := cluster.ParseJoinToken(first.JoinToken(api.CreateJoinToken{}).Token)
 	if err != nil {
 		t.Fatal(err)
 	}
-	revoked, err := cluster.ParseJoinToken(first.JoinToken(client.CreateJoinToken{}).Token)
+	revoked, err := cluster.ParseJoinToken(first.JoinToken(api.CreateJoinToken{}).Token)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -199,7 +199,7 @@ func TestJoinTokenIsNotGood(t *testing.T) {
 	for i := 3; ; i++ {
 		begun := time.Now()
 		err := try(guess)
-		if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusTooManyRequests {
+		if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusTooManyRequests {
 			if i < 5 || i > 15 || p.RetryAfter <= 0 {
 				t.Errorf("guess %d has to wait %s", i, p.RetryAfter)
 			}
@@ -289,7 +289,7 @@ func certificateOf(t *testing.T, dir, name string) (tls.Certificate, *x509.Certi
 func TestJoinSendsNothingToStrangers(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	token, err := cluster.ParseJoinToken(first.JoinToken(client.CreateJoinToken{}).Token)
+	token, err := cluster.ParseJoinToken(first.JoinToken(api.CreateJoinToken{}).Token)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -345,11 +345,11 @@ func TestJoinSendsNothingToStrangers(t *testing.T) {
 func TestJoinFromAnotherBox(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	token := first.JoinToken(client.CreateJoinToken{}).Token
+	token := first.JoinToken(api.CreateJoinToken{}).Token
 	dir := filepath.Join(t.TempDir(), "box")
 	in := joining.Config{Dir: dir, Values: map[string]string{"name": "box"}, Token: token}
 	_, err := joining.Join(t.Context(), joining.FromBox(in, "another host"))
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "signalbox odb copy --to") {
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "signalbox odb copy --to") {
 		t.Errorf("from another box: %v", err)
 	}
 	in.Values = map[string]string{"name": "test"}

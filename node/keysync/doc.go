@@ -3,6 +3,6 @@
 // nodes at once; a node that was off meanwhile gets what it missed from the others, by
 // mutual TLS, which needs neither.
 //
-// It imports odb, cluster, node/admin/client (whose words it answers with),
+// It imports odb, cluster, node/api (whose words it answers with),
 // node/peer and node/security.
 package keysync

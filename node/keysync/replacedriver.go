@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
@@ -53,7 +53,7 @@ func (r *Replacement) carryOn(ctx context.Context) {
 // replacing is a replacement in the hands of the node that drives it.
 type replacing struct {
 	*Replacement
-	now     client.KeyReplacement
+	now     api.KeyReplacement
 	entered time.Time       // the present step, by this driver
 	life    context.Context //nolint:containedctx // of the node: what takes long does not end with the lease, and may be done twice
 }
@@ -97,7 +97,7 @@ func (r *Replacement) drive(ctx, life context.Context) bool {
 
 // step takes the present step and, when all nodes have confirmed it, goes to the next one.
 func (d *replacing) step(ctx context.Context) error {
-	if d.now.Step == client.ReplaceTrust {
+	if d.now.Step == api.ReplaceTrust {
 		before := d.now
 		if err := d.draw(&d.now); err != nil {
 			return err
@@ -106,29 +106,29 @@ func (d *replacing) step(ctx context.Context) error {
 			return nil // nobody hears of them before they are written down
 		}
 	}
-	if d.now.Step == client.ReplaceGossip {
+	if d.now.Step == api.ReplaceGossip {
 		return d.replaceGossip(ctx)
 	}
-	if d.now.Step == client.ReplaceShow && time.Since(d.entered) < d.cfg.Notice {
+	if d.now.Step == api.ReplaceShow && time.Since(d.entered) < d.cfg.Notice {
 		return nil // clients that are connected learn of the new authority meanwhile
 	}
 	if d.now.Waiting = d.confirm(ctx); len(d.now.Waiting) > 0 {
 		return nil
 	}
 	switch d.now.Step {
-	case client.ReplaceTrust:
-		d.enter(client.ReplaceGossip)
-	case client.ReplaceSecrets:
+	case api.ReplaceTrust:
+		d.enter(api.ReplaceGossip)
+	case api.ReplaceSecrets:
 		if err := d.reseal(ctx); err != nil {
 			return err
 		}
-		d.enter(client.ReplaceShow)
-	case client.ReplaceShow:
-		d.enter(client.ReplaceDrop)
+		d.enter(api.ReplaceShow)
+	case api.ReplaceShow:
+		d.enter(api.ReplaceDrop)
 	default:
-		d.enter(client.ReplaceDrop)
+		d.enter(api.ReplaceDrop)
 		ended := d.now.Since
-		d.now.State, d.now.Ended = client.ReplacementDone, &ended
+		d.now.State, d.now.Ended = api.ReplacementDone, &ended
 	}
 	return nil
 }
@@ -139,22 +139,22 @@ func (d *replacing) enter(step string) {
 }
 
 // confirm has every node take the present step and returns those that have not.
-func (d *replacing) confirm(ctx context.Context) []client.WaitingNode {
+func (d *replacing) confirm(ctx context.Context) []api.WaitingNode {
 	pair, there := d.cfg.Authority.Pair(d.now.Authority)
 	if !there {
-		return []client.WaitingNode{{Name: d.cfg.Node, Error: "it does not have the new CA; another node will take over"}}
+		return []api.WaitingNode{{Name: d.cfg.Node, Error: "it does not have the new CA; another node will take over"}}
 	}
 	if err := d.cfg.Refresh(ctx); err != nil {
-		return []client.WaitingNode{{Name: d.cfg.Node, Error: shorten(err.Error())}}
+		return []api.WaitingNode{{Name: d.cfg.Node, Error: shorten(err.Error())}}
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTime)
 	defer cancel()
 	order := replaceOrder{Step: d.now.Step, Authority: pair, Ring: d.cfg.Ring.Text(), Key: d.now.Key}
 	own := func(ctx context.Context) ([]string, error) { return d.obey(ctx, order) }
-	var waiting []client.WaitingNode
+	var waiting []api.WaitingNode
 	for _, a := range peer.AskAll(ctx, d.cfg.Nodes, replacePath, order, own) {
 		if a.Err != nil && len(waiting) < mostWaiting {
-			waiting = append(waiting, client.WaitingNode{Name: a.Node.Name, Error: shorten(a.Err.Error())})
+			waiting = append(waiting, api.WaitingNode{Name: a.Node.Name, Error: shorten(a.Err.Error())})
 		}
 	}
 	return waiting
@@ -166,14 +166,14 @@ func (d *replacing) replaceGossip(ctx context.Context) error {
 	d.now.Waiting = nil
 	for _, n := range out.Nodes {
 		if n.Error != "" && len(d.now.Waiting) < mostWaiting {
-			d.now.Waiting = append(d.now.Waiting, client.WaitingNode{Name: n.Name, Error: shorten(n.Error)})
+			d.now.Waiting = append(d.now.Waiting, api.WaitingNode{Name: n.Name, Error: shorten(n.Error)})
 		}
 	}
 	if err != nil || !out.Complete {
 		return err
 	}
 	d.now.Waiting = nil
-	d.enter(client.ReplaceSecrets)
+	d.enter(api.ReplaceSecrets)
 	return nil
 }
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
@@ -59,7 +59,7 @@ type ReplacementConfig struct {
 	Trusts func()
 	Active func() bool // it serves and is not about to stop: it may drive a replacement
 	// Ended is told of a replacement that is over, by the node that drove it last.
-	Ended  func(client.KeyReplacement)
+	Ended  func(api.KeyReplacement)
 	Notice time.Duration // how long clients have to learn of the new authority; 0: the usual time
 	Log    *slog.Logger
 }
@@ -80,7 +80,7 @@ func NewReplacement(cfg ReplacementConfig) *Replacement {
 }
 
 // State tells how far the last replacement has come.
-func (r *Replacement) State(ctx context.Context) (client.KeyReplacement, error) {
+func (r *Replacement) State(ctx context.Context) (api.KeyReplacement, error) {
 	now, err := r.load(ctx)
 	if own, ok := r.cfg.Authority.Pair(now.Authority); ok {
 		now.CACert = string(own.Cert)
@@ -104,7 +104,7 @@ func (r *Replacement) Warnings(ctx context.Context) (out []string) {
 // void, and begins to replace the keys. keep is the id of the one token that stays. One that
 // is under way goes on, without those nodes. Conflict, before anything happens, when a node
 // that is not named does not answer: it would be shut out without a word.
-func (r *Replacement) Begin(ctx context.Context, in client.ReplaceKeys, by, keep string) (client.KeyReplacement, error) {
+func (r *Replacement) Begin(ctx context.Context, in api.ReplaceKeys, by, keep string) (api.KeyReplacement, error) {
 	now, err := r.load(ctx)
 	if err == nil && now.Over() {
 		err = r.allAnswer(ctx, in.Without)
@@ -121,8 +121,8 @@ func (r *Replacement) Begin(ctx context.Context, in client.ReplaceKeys, by, keep
 	if !now.Over() {
 		return r.State(ctx)
 	}
-	now = client.KeyReplacement{
-		ID: odb.NewID(), State: client.ReplacementRunning, Step: client.ReplaceTrust, By: by, Begun: time.Now().UTC(), Driver: r.cfg.Node,
+	now = api.KeyReplacement{
+		ID: odb.NewID(), State: api.ReplacementRunning, Step: api.ReplaceTrust, By: by, Begun: time.Now().UTC(), Driver: r.cfg.Node,
 		Without: in.Without, Before: r.cfg.Authority.Fingerprint(),
 	}
 	now.Since = now.Begun
@@ -190,7 +190,7 @@ func (r *Replacement) endTokens(ctx context.Context, keepAll bool, keep string) 
 
 // draw makes the new authority and the new key that seals secrets, unless this node has
 // those that a replacement names.
-func (r *Replacement) draw(now *client.KeyReplacement) error {
+func (r *Replacement) draw(now *api.KeyReplacement) error {
 	if _, there := r.cfg.Authority.Pair(now.Authority); !there {
 		next, err := r.cfg.Authority.Successor()
 		if err == nil {
@@ -210,8 +210,8 @@ func (r *Replacement) draw(now *client.KeyReplacement) error {
 	return err
 }
 
-func (r *Replacement) load(ctx context.Context) (client.KeyReplacement, error) {
-	now := client.KeyReplacement{State: client.ReplacementNone}
+func (r *Replacement) load(ctx context.Context) (api.KeyReplacement, error) {
+	now := api.KeyReplacement{State: api.ReplacementNone}
 	m, err := r.cfg.Store.Mark(ctx, replacementMark)
 	if odb.KindOf(err) == odb.NotFound {
 		return now, nil
@@ -225,7 +225,7 @@ func (r *Replacement) load(ctx context.Context) (client.KeyReplacement, error) {
 	return now, nil
 }
 
-func (r *Replacement) save(ctx context.Context, now client.KeyReplacement) error {
+func (r *Replacement) save(ctx context.Context, now api.KeyReplacement) error {
 	text, err := json.Marshal(now)
 	if err != nil {
 		return fmt.Errorf("write key replacement state: %w", err)

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 )
 
@@ -40,25 +40,25 @@ func (r *Replacement) obey(_ context.Context, o replaceOrder) ([]string, error) 
 		do   func() error
 	}
 	steps := []step{
-		{client.ReplaceTrust, func() error {
+		{api.ReplaceTrust, func() error {
 			if _, err := r.cfg.Ring.Adopt(o.Ring, nil); err != nil {
 				return err
 			}
 			return r.cfg.Authority.Install(o.Authority)
 		}},
-		{client.ReplaceSecrets, func() error {
+		{api.ReplaceSecrets, func() error {
 			if r.cfg.Ring.Primary() == o.Key {
 				return nil
 			}
 			return r.cfg.Ring.Promote(o.Key)
 		}},
-		{client.ReplaceShow, func() error {
+		{api.ReplaceShow, func() error {
 			if err := r.cfg.Authority.Use(id); err != nil {
 				return err
 			}
 			return r.cfg.Renew()
 		}},
-		{client.ReplaceDrop, func() error {
+		{api.ReplaceDrop, func() error {
 			if err := r.cfg.Authority.Keep(id); err != nil {
 				return err
 			}

@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // nobody is the component of lines that name none.
@@ -15,7 +15,7 @@ const nobody = "node"
 // numbered is a line with its place in the book of its node.
 type numbered struct {
 	Seq uint64 `json:"seq"`
-	client.LogLine
+	api.LogLine
 }
 
 // numberOf reads the number of a line without reading the rest.
@@ -31,7 +31,7 @@ func numberOf(text []byte) (uint64, bool) {
 
 // read takes a line apart; false when it is damaged.
 func read(text []byte) (numbered, bool) {
-	out := numbered{LogLine: client.LogLine{Component: nobody}}
+	out := numbered{LogLine: api.LogLine{Component: nobody}}
 	d := json.NewDecoder(bytes.NewReader(text))
 	if t, err := d.Token(); err != nil || t != json.Delim('{') {
 		return out, false

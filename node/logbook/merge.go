@@ -3,7 +3,7 @@ package logbook
 import (
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // told is what one node answered, and how much of it was taken.
@@ -15,7 +15,7 @@ type told struct {
 
 // merge takes up to limit lines by their time; those of one node stay in their order. Where
 // a node has more than it told, nothing is taken beyond that.
-func merge(all []*told, limit int, onward bool) (lines []client.LogLine, more bool) {
+func merge(all []*told, limit int, onward bool) (lines []api.LogLine, more bool) {
 	for len(lines) < limit {
 		best, at := (*told)(nil), time.Time{}
 		for _, t := range all {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // question is what one node is asked.
@@ -44,5 +44,5 @@ func contains(l *numbered, text string) bool {
 	if strings.Contains(strings.ToLower(l.Message), text) || strings.Contains(strings.ToLower(l.Component), text) || strings.Contains(strings.ToLower(l.CID), text) {
 		return true
 	}
-	return l.Fields != nil && strings.Contains(strings.ToLower(client.LogFields(l.Fields)), text)
+	return l.Fields != nil && strings.Contains(strings.ToLower(api.LogFields(l.Fields)), text)
 }

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
@@ -53,14 +53,14 @@ func (r *Reader) wait(ctx context.Context, after uint64) {
 }
 
 // Lines answers a query for all nodes, or for one.
-func (r *Reader) Lines(ctx context.Context, q client.LogQuery) (client.LogLines, error) {
+func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error) {
 	at, err := place(q)
 	if err != nil {
-		return client.LogLines{}, err
+		return api.LogLines{}, err
 	}
 	if q.Node != "" {
 		if _, ok := r.Nodes.View(q.Node); !ok {
-			return client.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
+			return api.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
 		}
 	}
 	out := r.ask(ctx, q, at)
@@ -78,7 +78,7 @@ func (r *Reader) Lines(ctx context.Context, q client.LogQuery) (client.LogLines,
 }
 
 // place reads where a query begins, and checks what it must not mix.
-func place(q client.LogQuery) (cursor, error) {
+func place(q api.LogQuery) (cursor, error) {
 	switch {
 	case q.After != "" && q.Before != "":
 		return cursor{}, odb.Errorf(odb.Invalid, "read logs", "", "after and before are mutually exclusive")
@@ -120,7 +120,7 @@ func (r *Reader) waitForAny(ctx context.Context, node string, at cursor) {
 func isWanted(v member.View, node string) bool { return node == "" || v.Name == node || v.ID == node }
 
 // ask puts one question to the nodes and merges what they tell.
-func (r *Reader) ask(ctx context.Context, q client.LogQuery, at cursor) client.LogLines {
+func (r *Reader) ask(ctx context.Context, q api.LogQuery, at cursor) api.LogLines {
 	limit := min(cmp.Or(max(q.Limit, 0), usualLines), mostLines)
 	onward := q.After != "" || q.Oldest
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
@@ -129,7 +129,7 @@ func (r *Reader) ask(ctx context.Context, q client.LogQuery, at cursor) client.L
 		return questionOf(q, at, v.ID, limit, onward)
 	}
 	var all []*told
-	out := client.LogLines{Items: []client.LogLine{}, Coverage: client.Coverage{Missing: []string{}}}
+	out := api.LogLines{Items: []api.LogLine{}, Coverage: api.Coverage{Missing: []string{}}}
 	for _, reply := range r.askEach(ctx, q.Node, questionTo) {
 		out.Coverage.Of++
 		if reply.Err != nil {
@@ -187,7 +187,7 @@ func (r *Reader) askEach(ctx context.Context, node string, q func(member.View) q
 }
 
 // questionOf is what a node is asked. One that the cursor does not know goes by the time.
-func questionOf(q client.LogQuery, at cursor, id string, limit int, onward bool) question {
+func questionOf(q api.LogQuery, at cursor, id string, limit int, onward bool) question {
 	out := question{
 		CID: q.CID, Level: q.Level, Component: q.Component, Search: q.Search, From: q.From, To: q.To, Limit: limit, Onward: onward,
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer/peertest"
 )
 
@@ -37,7 +37,7 @@ func boxes(t *testing.T, names ...string) []*box {
 }
 
 // follow reads on from a cursor until nothing more has come.
-func follow(t *testing.T, b *box, q client.LogQuery) (lines []string, cursor string) {
+func follow(t *testing.T, b *box, q api.LogQuery) (lines []string, cursor string) {
 	t.Helper()
 	for {
 		page, err := b.reader.Lines(t.Context(), q)
@@ -55,10 +55,10 @@ func follow(t *testing.T, b *box, q client.LogQuery) (lines []string, cursor str
 	}
 }
 
-func messages(page client.LogLines) []string {
+func messages(page api.LogLines) []string {
 	var out []string
 	for _, l := range page.Items {
-		out = append(out, strings.TrimSpace(l.Node+" "+l.Message+" "+client.LogFields(l.Fields)))
+		out = append(out, strings.TrimSpace(l.Node+" "+l.Message+" "+api.LogFields(l.Fields)))
 	}
 	return out
 }
@@ -76,12 +76,12 @@ func TestPages(t *testing.T) {
 		want = append(want, fmt.Sprintf("%s line i=%d", b.Name, i))
 	}
 	for _, limit := range []int{1, 7, 50, 1000} {
-		got, _ := follow(t, all[0], client.LogQuery{Limit: limit, Oldest: true})
+		got, _ := follow(t, all[0], api.LogQuery{Limit: limit, Oldest: true})
 		if !slices.Equal(got, want) {
 			t.Errorf("onward by %d: %q, want %q", limit, got, want)
 		}
 		got = nil
-		for q := (client.LogQuery{Limit: limit}); ; {
+		for q := (api.LogQuery{Limit: limit}); ; {
 			page, err := all[1].reader.Lines(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
@@ -106,17 +106,17 @@ func TestFollow(t *testing.T) {
 	all[1].Off.Store(true)
 	all[0].log.Info("first")
 	all[1].log.Info("unseen")
-	page, err := all[0].reader.Lines(t.Context(), client.LogQuery{})
+	page, err := all[0].reader.Lines(t.Context(), api.LogQuery{})
 	if err != nil || !slices.Equal(messages(page), []string{"one first"}) || !slices.Equal(page.Coverage.Missing, []string{"two"}) {
 		t.Fatalf("%+v, %v", page, err)
 	}
 	all[1].Off.Store(false)
-	got, cursor := follow(t, all[0], client.LogQuery{Limit: 10, After: page.Cursor})
+	got, cursor := follow(t, all[0], api.LogQuery{Limit: 10, After: page.Cursor})
 	if want := []string{"two unseen"}; !slices.Equal(got, want) {
 		t.Errorf("after it came back: %q, want %q", got, want)
 	}
 	time.AfterFunc(50*time.Millisecond, func() { all[1].log.Warn("news") })
-	page, err = all[0].reader.Lines(t.Context(), client.LogQuery{After: cursor, Wait: true})
+	page, err = all[0].reader.Lines(t.Context(), api.LogQuery{After: cursor, Wait: true})
 	if want := []string{"two news"}; err != nil || !slices.Equal(messages(page), want) {
 		t.Errorf("waited for: %+v, %v, want %q", page, err, want)
 	}

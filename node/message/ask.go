@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -28,11 +28,11 @@ func (l *Log) Handle(mux *http.ServeMux) {
 }
 
 // ask puts a question to all nodes.
-func ask[In, Out any](ctx context.Context, l *Log, path string, in In, own func(context.Context, In) (Out, error)) ([]peer.Reply[Out], client.Coverage) {
+func ask[In, Out any](ctx context.Context, l *Log, path string, in In, own func(context.Context, In) (Out, error)) ([]peer.Reply[Out], api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	all := peer.AskAll(ctx, l.cfg.Nodes, path, in, func(ctx context.Context) (Out, error) { return own(ctx, in) })
-	coverage := client.Coverage{Of: len(all), Missing: []string{}}
+	coverage := api.Coverage{Of: len(all), Missing: []string{}}
 	for _, r := range all {
 		if r.Err != nil {
 			l.cfg.Log.DebugContext(ctx, "node tells nothing of its messages", "name", r.Node.Name, "error", r.Err)
@@ -45,25 +45,25 @@ func ask[In, Out any](ctx context.Context, l *Log, path string, in In, own func(
 }
 
 // List answers one page, the newest first. Only with content may the search look into it.
-func (l *Log) List(ctx context.Context, q client.MessageQuery, content bool) (client.Messages, error) {
+func (l *Log) List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error) {
 	if !content {
 		if field, _, ok := cutField(q.Search); ok {
-			return client.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "searching by %s requires access to message content, which your role does not have", field)
+			return api.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "searching by %s requires access to message content, which your role does not have", field)
 		}
 	}
 	return l.messages(ctx, question{MessageQuery: q, Content: content})
 }
 
 // page asks all nodes for their part of a page and brings it into one order.
-func (l *Log) page(ctx context.Context, q question) (client.Messages, error) {
+func (l *Log) page(ctx context.Context, q question) (api.Messages, error) {
 	q.Limit = cmp.Or(q.Limit, 100)
 	if q.After != "" {
 		if _, _, err := parseID(q.After); err != nil {
-			return client.Messages{}, odb.Errorf(odb.Invalid, "list messages", "", "after is %.50q; expected the next value from the previous page", q.After)
+			return api.Messages{}, odb.Errorf(odb.Invalid, "list messages", "", "after is %.50q; expected the next value from the previous page", q.After)
 		}
 	}
 	replies, coverage := ask(ctx, l, "/messages", q, l.ownPage)
-	out := client.Messages{Items: []client.Message{}, Coverage: coverage}
+	out := api.Messages{Items: []api.Message{}, Coverage: coverage}
 	order := func(a, b cursor) int {
 		sign := -1
 		if q.Oldest {
@@ -78,9 +78,9 @@ func (l *Log) page(ctx context.Context, q question) (client.Messages, error) {
 			end = &at
 		}
 	}
-	slices.SortFunc(out.Items, func(a, b client.Message) int { return order(placeOf(a), placeOf(b)) })
+	slices.SortFunc(out.Items, func(a, b api.Message) int { return order(placeOf(a), placeOf(b)) })
 	if end != nil {
-		out.Items = slices.DeleteFunc(out.Items, func(m client.Message) bool { return order(placeOf(m), *end) > 0 })
+		out.Items = slices.DeleteFunc(out.Items, func(m api.Message) bool { return order(placeOf(m), *end) > 0 })
 		out.Next = end.String()
 	}
 	if len(out.Items) > q.Limit {
@@ -91,7 +91,7 @@ func (l *Log) page(ctx context.Context, q question) (client.Messages, error) {
 }
 
 // placeOf returns where a message stands in the list.
-func placeOf(m client.Message) cursor { return placeOfID(m.ID) }
+func placeOf(m api.Message) cursor { return placeOfID(m.ID) }
 
 func placeOfID(text string) cursor {
 	id, tag, _ := parseID(text) // a node made it
@@ -105,7 +105,7 @@ func (c cursor) compare(other cursor) int {
 
 // ownPage answers for this node.
 func (l *Log) ownPage(ctx context.Context, q question) (page, error) {
-	p := page{Items: []client.Message{}}
+	p := page{Items: []api.Message{}}
 	if q.Node != "" && q.Node != l.cfg.Node && q.Node != l.cfg.ID {
 		return p, nil
 	}
@@ -149,14 +149,14 @@ type one struct {
 
 // kept is what a node has of the content of a message.
 type kept struct {
-	Found   bool                  `json:"found"`
-	Content client.MessageContent `json:"content"`
+	Found   bool               `json:"found"`
+	Content api.MessageContent `json:"content"`
 }
 
 // Content returns what is kept of the content of a message.
-func (l *Log) Content(ctx context.Context, id string) (client.MessageContent, error) {
+func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error) {
 	if _, _, err := parseID(id); err != nil {
-		return client.MessageContent{}, err
+		return api.MessageContent{}, err
 	}
 	replies, coverage := ask(ctx, l, "/messages/content", one{id}, l.ownContent)
 	for _, r := range replies {
@@ -164,7 +164,7 @@ func (l *Log) Content(ctx context.Context, id string) (client.MessageContent, er
 			return r.Answer.Content, nil
 		}
 	}
-	return client.MessageContent{}, notFound(id, coverage.Missing)
+	return api.MessageContent{}, notFound(id, coverage.Missing)
 }
 
 func notFound(id string, missing []string) error {
@@ -179,16 +179,16 @@ func (l *Log) ownContent(ctx context.Context, m one) (kept, error) {
 	if r == nil || err != nil {
 		return kept{}, err
 	}
-	return kept{Found: true, Content: client.MessageContent{
+	return kept{Found: true, Content: api.MessageContent{
 		Input: shownContent(input, r.summary.InType, r.summary.HasIn), Output: shownContent(output, r.summary.OutType, r.summary.HasOut),
 	}}, nil
 }
 
-func shownContent(content []byte, media string, there bool) *client.Content {
+func shownContent(content []byte, media string, there bool) *api.Content {
 	if !there || content == nil {
 		return nil
 	}
-	out := &client.Content{Type: cmp.Or(media, "application/json"), Size: int64(len(content))}
+	out := &api.Content{Type: cmp.Or(media, "application/json"), Size: int64(len(content))}
 	if utf8.Valid(content) {
 		out.Text = string(content)
 	} else {

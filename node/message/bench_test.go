@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -68,8 +68,8 @@ type nobody struct{}
 func (nobody) Take(*trace.Exchange) {}
 
 // lookups are what people look for; each finds what is rare or not there at all.
-func lookups(n int) map[string]client.MessageQuery {
-	return map[string]client.MessageQuery{
+func lookups(n int) map[string]api.MessageQuery {
+	return map[string]api.MessageQuery{
 		"cid":     {CID: fmt.Sprintf("%032x", uint64(n/3)*0x9E3779B97F4A7C15)},
 		"service": {Service: "orders.other"},
 		"failed":  {Outcome: []string{"failed"}, Service: "orders.service-8"},

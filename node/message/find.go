@@ -9,7 +9,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
 )
 
@@ -18,7 +18,7 @@ const longestLook = time.Second
 
 // question is what the nodes are asked for a list.
 type question struct {
-	client.MessageQuery
+	api.MessageQuery
 	Content bool  `json:"in_content"` // the search may look into content
 	Oldest  bool  `json:"oldest"`     // oldest first
 	Handed  bool  `json:"handed"`     // also those that another node answered
@@ -28,9 +28,9 @@ type question struct {
 
 // page is what one node answers.
 type page struct {
-	Items []client.Message `json:"items"`
-	More  bool             `json:"more"` // there may be others beyond At
-	At    int64            `json:"at"`   // id of the last message that was looked at
+	Items []api.Message `json:"items"`
+	More  bool          `json:"more"` // there may be others beyond At
+	At    int64         `json:"at"`   // id of the last message that was looked at
 }
 
 // scan reads one file in the order of ids.

@@ -3,7 +3,7 @@ package message
 import (
 	"context"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // get returns one message of this node with its content; nil when it is not here.
@@ -78,15 +78,15 @@ func (l *Log) unseal(text, cid, side string) []byte {
 
 // known is what a node noted under a correlation id.
 type known struct {
-	Messages []client.Message `json:"messages"`
-	Spans    []client.Span    `json:"spans"`
-	Missing  int              `json:"missing"`
+	Messages []api.Message `json:"messages"`
+	Spans    []api.Span    `json:"spans"`
+	Missing  int           `json:"missing"`
 }
 
 // mostTraced is how many messages of one correlation id a node tells.
 const mostTraced = 200
 
-func (l *Log) ownTrace(ctx context.Context, of client.MessageQuery) (known, error) {
+func (l *Log) ownTrace(ctx context.Context, of api.MessageQuery) (known, error) {
 	q := question{MessageQuery: of, Oldest: true, Handed: true}
 	q.Limit = mostTraced
 	l.catchUp(ctx)

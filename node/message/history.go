@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // runPrefix starts the identity of a job's message; the run's id follows.
@@ -42,10 +42,10 @@ type historyQuery struct {
 
 // attempt is a record as the life cycle needs it.
 type attempt struct {
-	client.MessageAttempt
-	Retrying   bool               `json:"retrying,omitempty"`
-	Matches    bool               `json:"matches,omitempty"`
-	Resolution *client.Resolution `json:"resolution,omitempty"` // by its marks
+	api.MessageAttempt
+	Retrying   bool            `json:"retrying,omitempty"`
+	Matches    bool            `json:"matches,omitempty"`
+	Resolution *api.Resolution `json:"resolution,omitempty"` // by its marks
 }
 
 // history is the attempts at one message.
@@ -62,8 +62,8 @@ const (
 	longestAttemptError = 200
 )
 
-func attemptOf(m client.Message) attempt {
-	a := attempt{Retrying: m.State == client.MessageRetrying, MessageAttempt: client.MessageAttempt{
+func attemptOf(m api.Message) attempt {
+	a := attempt{Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
 	}}
 	if len(a.Error) > longestAttemptError {

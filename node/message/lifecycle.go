@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -19,7 +19,7 @@ const mostPerRound = 200
 
 // histories collects the attempts at some messages from all nodes, by identity and the oldest
 // first. It sets the identity of rows that have none, and adds unavailable nodes to coverage.
-func (l *Log) histories(ctx context.Context, rows []client.Message, filter question, coverage *client.Coverage) map[string]*history {
+func (l *Log) histories(ctx context.Context, rows []api.Message, filter question, coverage *api.Coverage) map[string]*history {
 	all := map[string]*history{}
 	for part := range slices.Chunk(rows, mostPerRound) {
 		q := historyQuery{Filter: filter}
@@ -56,7 +56,7 @@ func (l *Log) histories(ctx context.Context, rows []client.Message, filter quest
 	return all
 }
 
-func (l *Log) askHistories(ctx context.Context, q historyQuery, into map[string]*history, coverage *client.Coverage) {
+func (l *Log) askHistories(ctx context.Context, q historyQuery, into map[string]*history, coverage *api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	own := func(ctx context.Context) (map[string]history, error) { return l.ownHistories(ctx, q) }
@@ -79,7 +79,7 @@ func isOldNode(err error) bool {
 	return ok && refusal.Status == http.StatusNotFound
 }
 
-func addMissing(c *client.Coverage, nodes ...string) {
+func addMissing(c *api.Coverage, nodes ...string) {
 	for _, name := range nodes {
 		if !slices.Contains(c.Missing, name) {
 			c.Missing, c.Nodes = append(c.Missing, name), c.Nodes-1
@@ -113,15 +113,15 @@ func (h *history) row() (id string) {
 }
 
 // resolution returns the first success after the subject, else its discard, else nil.
-func (h *history) resolution() (discard *client.Resolution) {
+func (h *history) resolution() (discard *api.Resolution) {
 	for _, a := range h.Attempts[h.subject():] {
 		switch {
 		case a.Outcome == outcomes[done] && a.Resend:
-			return &client.Resolution{How: client.ResolvedByResend, At: a.At, CID: a.CID}
+			return &api.Resolution{How: api.ResolvedByResend, At: a.At, CID: a.CID}
 		case a.Outcome == outcomes[done]:
-			return &client.Resolution{How: client.ResolvedByRetry, At: a.At, CID: a.CID}
+			return &api.Resolution{How: api.ResolvedByRetry, At: a.At, CID: a.CID}
 		case a.Resolution == nil:
-		case a.Resolution.How == client.ResolvedByDiscard:
+		case a.Resolution.How == api.ResolvedByDiscard:
 			discard = a.Resolution
 		default:
 			return a.Resolution
@@ -131,7 +131,7 @@ func (h *history) resolution() (discard *client.Resolution) {
 }
 
 // describe sets the life cycle fields of a row.
-func (h *history) describe(m *client.Message) {
+func (h *history) describe(m *api.Message) {
 	m.Attempts = h.Count
 	if h.Count > 1 {
 		for _, a := range h.Attempts {
@@ -141,29 +141,29 @@ func (h *history) describe(m *client.Message) {
 	subject, resolution := h.Attempts[h.subject()], h.resolution()
 	switch {
 	case subject.Outcome == outcomes[done]:
-		m.State = client.MessageDone
+		m.State = api.MessageDone
 	case resolution != nil:
-		m.State, m.Resolved, m.Resolution = client.MessageResolved, true, resolution
+		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
 	case subject.Retrying:
-		m.State = client.MessageRetrying
+		m.State = api.MessageRetrying
 	case subject.Outcome == outcomes[refused] && hasCaller(m.Transport):
-		m.State = client.MessageRefused
+		m.State = api.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state
 	default:
-		m.State = client.MessageFailed
+		m.State = api.MessageFailed
 	}
 }
 
 // checkRuns corrects the state of jobs' failed messages from the ledger, which alone knows whether
 // another attempt follows, and knows of a success on a node that is unavailable.
-func (l *Log) checkRuns(ctx context.Context, rows []client.Message) {
+func (l *Log) checkRuns(ctx context.Context, rows []api.Message) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	for i := range rows {
 		m := &rows[i]
 		id, isRun := strings.CutPrefix(m.Identity, runPrefix)
-		if !isRun || m.State != client.MessageFailed {
+		if !isRun || m.State != api.MessageFailed {
 			continue
 		}
 		switch run, err := l.cfg.Runs.RunByID(ctx, id); {
@@ -172,15 +172,15 @@ func (l *Log) checkRuns(ctx context.Context, rows []client.Message) {
 			l.cfg.Log.DebugContext(ctx, "read run of message", "run", id, "error", err)
 			return
 		case run.State.Open():
-			m.State = client.MessageRetrying
+			m.State = api.MessageRetrying
 		case run.State == odb.RunDone:
-			m.State, m.Resolved, m.Resolution = client.MessageResolved, true, &client.Resolution{How: client.ResolvedByRetry, CID: run.CID}
+			m.State, m.Resolved, m.Resolution = api.MessageResolved, true, &api.Resolution{How: api.ResolvedByRetry, CID: run.CID}
 		}
 	}
 }
 
 // describeAll sets the life cycle fields of rows, and returns their histories.
-func (l *Log) describeAll(ctx context.Context, rows []client.Message, filter question, coverage *client.Coverage) map[string]*history {
+func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter question, coverage *api.Coverage) map[string]*history {
 	all := l.histories(ctx, rows, filter, coverage)
 	for i := range rows {
 		all[rows[i].Identity].describe(&rows[i])
@@ -191,22 +191,22 @@ func (l *Log) describeAll(ctx context.Context, rows []client.Message, filter que
 
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [longestLook] has passed.
-func (l *Log) messages(ctx context.Context, q question) (client.Messages, error) {
+func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 	if q.Unresolved && len(q.Outcome) == 0 {
 		q.Outcome = []string{outcomes[failed], outcomes[refused]}
 	}
 	want, start := cmp.Or(q.Limit, 100), time.Now()
-	out := client.Messages{Items: []client.Message{}}
+	out := api.Messages{Items: []api.Message{}}
 	for q.Limit = want; ; q.Limit = mostPerRound {
 		part, err := l.page(ctx, q)
 		if err != nil {
-			return client.Messages{}, err
+			return api.Messages{}, err
 		}
 		addMissing(&part.Coverage, out.Coverage.Missing...)
 		out.Next, out.Coverage = part.Next, part.Coverage
 		all := l.describeAll(ctx, part.Items, q, &out.Coverage)
 		for _, m := range part.Items {
-			if all[m.Identity].row() != m.ID || q.Unresolved && m.State != client.MessageFailed {
+			if all[m.Identity].row() != m.ID || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
 			if len(out.Items) == want {

@@ -16,7 +16,7 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/service"
@@ -25,12 +25,12 @@ import (
 )
 
 var (
-	onlyUnresolved = client.MessageQuery{Unresolved: true}
-	onlyFailed     = client.MessageQuery{Outcome: []string{"failed"}}
+	onlyUnresolved = api.MessageQuery{Unresolved: true}
+	onlyFailed     = api.MessageQuery{Outcome: []string{"failed"}}
 )
 
 // expect compares the rows of a query, each as "cid outcome state attempts [resolution]".
-func (r *rig) expect(t *testing.T, q client.MessageQuery, want ...string) {
+func (r *rig) expect(t *testing.T, q api.MessageQuery, want ...string) {
 	t.Helper()
 	var got []string
 	for _, m := range r.list(t, q) {
@@ -78,33 +78,33 @@ func TestResendResolves(t *testing.T) {
 	inThePast(one)
 	one.record(t, "a", fail)
 	one.record(t, "b", fail)
-	a := idsOf(two.list(t, client.MessageQuery{CID: "a"}))
+	a := idsOf(two.list(t, api.MessageQuery{CID: "a"}))
 
 	one.fails = service.Errorf(500, "internal", "still broken")
-	two.resend(t, client.Resend{IDs: a, Key: "1"})
+	two.resend(t, api.Resend{IDs: a, Key: "1"})
 	one.settled(t)
 	two.expect(t, onlyUnresolved, "b failed failed 1", "a failed failed 2")
 
 	one.fails = nil
-	first, err := two.Resend(t.Context(), client.Resend{IDs: a, Key: "2"}, "ann")
+	first, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "2"}, "ann")
 	if err != nil || first.Items[0].Outcome != "done" || first.Items[0].Resolved {
 		t.Fatalf("resend: %+v, %v", first, err)
 	}
 	one.settled(t)
 	two.expect(t, onlyUnresolved, "b failed failed 1")
-	for _, q := range []client.MessageQuery{{}, onlyFailed, {Limit: 1}} {
+	for _, q := range []api.MessageQuery{{}, onlyFailed, {Limit: 1}} {
 		two.expect(t, q, "b failed failed 1", "a failed resolved 3 resent")
 	}
-	if r := two.list(t, client.MessageQuery{CID: "a"})[0].Resolution; r.CID != first.Items[0].CID || r.By != "ann" {
+	if r := two.list(t, api.MessageQuery{CID: "a"})[0].Resolution; r.CID != first.Items[0].CID || r.By != "ann" {
 		t.Errorf("the resolution %+v does not link the resend", r)
 	}
 
-	for _, in := range []client.Resend{{IDs: a, SkipResolved: true, Key: "3"}, {IDs: []string{"a"}, Key: "4"}} {
+	for _, in := range []api.Resend{{IDs: a, SkipResolved: true, Key: "3"}, {IDs: []string{"a"}, Key: "4"}} {
 		if got := two.resend(t, in); len(got) != 1 || !strings.HasPrefix(got[0], "skipped it is already resolved") || one.called() != 2 {
 			t.Errorf("%+v: %q after %d calls, want a skip", in, got, one.called())
 		}
 	}
-	repeat, err := two.Resend(t.Context(), client.Resend{IDs: a, Key: "5"}, "ann")
+	repeat, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "5"}, "ann")
 	if err != nil || !repeat.Items[0].Resolved || !strings.Contains(repeat.Items[0].Warning, "already resolved: resent") || one.called() != 3 {
 		t.Errorf("a repeat by id returned %+v, %v, want a call and a warning", repeat, err)
 	}
@@ -122,25 +122,25 @@ func TestAttemptsAcrossNodes(t *testing.T) {
 	two.expect(t, onlyFailed, "first failed retrying 12")
 	two.expect(t, onlyUnresolved)
 	early := idsOf(one.list(t, onlyFailed))
-	if got := one.resend(t, client.Resend{IDs: early}); len(got) != 1 || !strings.Contains(got[0], "still being retried") {
+	if got := one.resend(t, api.Resend{IDs: early}); len(got) != 1 || !strings.Contains(got[0], "still being retried") {
 		t.Errorf("a resend during the retries: %q", got)
 	}
 
 	two.record(t, "second", fail, fileAttempt(1, false))
 	one.expect(t, onlyUnresolved, "second failed failed 13")
 	two.record(t, "moved back", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
-	one.expect(t, client.MessageQuery{}, "moved back done resolved 14 retried")
+	one.expect(t, api.MessageQuery{}, "moved back done resolved 14 retried")
 	one.expect(t, onlyFailed, "second failed resolved 14 retried")
-	one.expect(t, client.MessageQuery{Node: "one"}, "first failed resolved 14 retried")
+	one.expect(t, api.MessageQuery{Node: "one"}, "first failed resolved 14 retried")
 	one.clock.add(3 * time.Hour)
-	if got := one.resend(t, client.Resend{Query: &client.MessageQuery{Service: "orders"}}); len(got) != 0 {
+	if got := one.resend(t, api.Resend{Query: &api.MessageQuery{Service: "orders"}}); len(got) != 0 {
 		t.Errorf("a resend by service repeats the resolved message: %q", got)
 	}
 
 	two.record(t, "again", fail, fileAttempt(1, false))
 	one.expect(t, onlyUnresolved, "again failed failed 15")
 	both := slices.Concat(early, idsOf(one.list(t, onlyUnresolved)))
-	if got := one.resend(t, client.Resend{IDs: both, Key: "k"}); !slices.Equal(got, []string{"done", "done"}) || one.called() != 0 || two.called() != 1 {
+	if got := one.resend(t, api.Resend{IDs: both, Key: "k"}); !slices.Equal(got, []string{"done", "done"}) || one.called() != 0 || two.called() != 1 {
 		t.Errorf("two attempts at one message: %q after %d and %d calls, want one call on the last node", got, one.called(), two.called())
 	}
 }
@@ -180,7 +180,7 @@ func TestJobAttempts(t *testing.T) {
 	runs.set(odb.RunDone) // on a node that is unavailable
 	r.expect(t, onlyFailed, "cid2 failed resolved 2 retried")
 	runs.set(odb.RunFailed)
-	if got := r.resend(t, client.Resend{Query: &onlyUnresolved}); !slices.Equal(got, []string{"done"}) {
+	if got := r.resend(t, api.Resend{Query: &onlyUnresolved}); !slices.Equal(got, []string{"done"}) {
 		t.Fatalf("resend: %q", got)
 	}
 	if got := r.calls[0].Job; got.Run != job.Run || !got.Planned.Equal(job.Planned) || got.Origin != job.Origin {
@@ -191,7 +191,7 @@ func TestJobAttempts(t *testing.T) {
 
 func (r *rig) discarded(t *testing.T, ids ...string) (out []string) {
 	t.Helper()
-	got, err := r.Discard(t.Context(), client.Discard{IDs: ids}, "ann")
+	got, err := r.Discard(t.Context(), api.Discard{IDs: ids}, "ann")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,17 +211,17 @@ func TestDiscard(t *testing.T) {
 	one.record(t, "b", fail)
 	one.record(t, "well")
 	one.clock.add(48 * time.Hour) // the mark goes into a new file that has no messages
-	well := idsOf(two.list(t, client.MessageQuery{CID: "well"}))[0]
+	well := idsOf(two.list(t, api.MessageQuery{CID: "well"}))[0]
 	got := two.discarded(t, "a", "a", well, "", "unknown")
 	for i, want := range []string{"discarded", "discarded", "skipped it has already succeeded", "skipped", "skipped"} {
 		if len(got) != 5 || !strings.HasPrefix(got[i], want) {
 			t.Fatalf("discard: %q, want %q at %d", got, want, i)
 		}
 	}
-	if _, err := two.Discard(t.Context(), client.Discard{}, "ann"); odb.KindOf(err) != odb.Invalid {
+	if _, err := two.Discard(t.Context(), api.Discard{}, "ann"); odb.KindOf(err) != odb.Invalid {
 		t.Errorf("discard without ids: %v", err)
 	}
-	if got := two.resend(t, client.Resend{Query: &client.MessageQuery{CID: "a"}}); len(got) != 0 || one.called() != 0 {
+	if got := two.resend(t, api.Resend{Query: &api.MessageQuery{CID: "a"}}); len(got) != 0 || one.called() != 0 {
 		t.Errorf("a resend by query processes the discarded message: %q", got)
 	}
 	one.stop()
@@ -247,9 +247,9 @@ func TestConcurrentResends(t *testing.T) {
 	r.cfg.Sender.Invoker = b
 	r.record(t, "a", fail)
 	var first sync.WaitGroup
-	first.Go(func() { _, _ = r.Resend(t.Context(), client.Resend{IDs: []string{"a"}, Key: "ann"}, "ann") })
+	first.Go(func() { _, _ = r.Resend(t.Context(), api.Resend{IDs: []string{"a"}, Key: "ann"}, "ann") })
 	<-b.entered
-	got := append(r.resend(t, client.Resend{Query: &onlyUnresolved, Key: "bob"}), r.discarded(t, "a")...)
+	got := append(r.resend(t, api.Resend{Query: &onlyUnresolved, Key: "bob"}), r.discarded(t, "a")...)
 	close(b.release)
 	first.Wait()
 	if want := "skipped " + errBusy.Error(); !slices.Equal(got, []string{want, want}) {
@@ -262,9 +262,9 @@ func TestOldNode(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "new", "old")
 	r, now := newRig(t, nodes[0], t.TempDir(), snapshotOf(t, `{}`)), firstID(time.Now())
-	var rows []client.Message
+	var rows []api.Message
 	for n := 2; n > 0; n-- {
-		rows = append(rows, client.Message{ID: idOf(now+int64(n), newTag(nodes[1].ID)), CID: "c", Transport: "file", Channel: "in", Source: "a.csv", Attempt: n, Outcome: "failed"})
+		rows = append(rows, api.Message{ID: idOf(now+int64(n), newTag(nodes[1].ID)), CID: "c", Transport: "file", Channel: "in", Source: "a.csv", Attempt: n, Outcome: "failed"})
 	}
 	nodes[1].Mux.Handle("POST /messages", peer.Take(func(context.Context, question) (page, error) { return page{Items: rows}, nil }))
 	r.expect(t, onlyUnresolved, "c failed failed 2")
@@ -300,7 +300,7 @@ func TestFileWithoutAttemptIndex(t *testing.T) {
 	node.Mux = http.NewServeMux()
 	r = newRig(t, node, dir, snap)
 	r.settled(t)
-	r.expect(t, client.MessageQuery{Unresolved: true, Limit: 1}, "c failed failed 2")
+	r.expect(t, api.MessageQuery{Unresolved: true, Limit: 1}, "c failed failed 2")
 	r.record(t, "d", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
 	r.expect(t, onlyFailed, "c failed resolved 3 retried")
 	if _, err := os.Stat(filepath.Join(dir, unreadable)); err == nil {
@@ -315,7 +315,7 @@ func TestQueryRepeatsSuccessOnce(t *testing.T) {
 	inThePast(r)
 	r.record(t, "a")
 	for _, key := range []string{"1", "2"} {
-		r.resend(t, client.Resend{Query: &client.MessageQuery{Outcome: []string{"done"}}, Key: key})
+		r.resend(t, api.Resend{Query: &api.MessageQuery{Outcome: []string{"done"}}, Key: key})
 	}
 	if r.called() != 1 {
 		t.Errorf("the service was called %d times, want once", r.called())

@@ -8,7 +8,7 @@ import (
 	"os"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // discardKey is the key of a discard's mark. A resend's key comes from JSON, so it is valid UTF-8
@@ -18,7 +18,7 @@ const discardKey = "\xffdiscard"
 // mark is a row of the table resent: a resend or discard of one attempt. Unlike attempts, marks
 // are written before the request returns.
 type mark struct {
-	client.Resent
+	api.Resent
 	At time.Time `json:"at,omitzero"`
 	By string    `json:"by,omitempty"`
 }
@@ -27,15 +27,15 @@ type mark struct {
 type marks map[string]mark
 
 // resolution returns the first successful resend, else the discard, else nil.
-func (all marks) resolution() *client.Resolution {
-	var first *client.Resolution
+func (all marks) resolution() *api.Resolution {
+	var first *api.Resolution
 	for _, m := range all {
 		if m.Outcome == outcomes[done] && (first == nil || m.At.Before(first.At)) {
-			first = &client.Resolution{How: client.ResolvedByResend, At: m.At, By: m.By, CID: m.CID}
+			first = &api.Resolution{How: api.ResolvedByResend, At: m.At, By: m.By, CID: m.CID}
 		}
 	}
 	if m, ok := all[discardKey]; ok && first == nil {
-		return &client.Resolution{How: client.ResolvedByDiscard, At: m.At, By: m.By}
+		return &api.Resolution{How: api.ResolvedByDiscard, At: m.At, By: m.By}
 	}
 	return first
 }
@@ -102,7 +102,7 @@ func readMarks(path, ids string, into map[int64]marks) error {
 }
 
 // mark stores a mark of an attempt.
-func (l *Log) mark(ctx context.Context, id int64, key, by string, result client.Resent) error {
+func (l *Log) mark(ctx context.Context, id int64, key, by string, result api.Resent) error {
 	text, err := json.Marshal(mark{Resent: result, At: l.cfg.Now().UTC(), By: by})
 	if err != nil {
 		return err

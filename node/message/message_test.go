@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/trace"
 )
@@ -40,7 +40,7 @@ func TestWhatIsKept(t *testing.T) {
 			r.pass("missing", func(e *trace.Exchange) { e.Status = 404 })
 			r.settled(t)
 			var got []string
-			for _, m := range r.list(t, client.MessageQuery{}) {
+			for _, m := range r.list(t, api.MessageQuery{}) {
 				one := m.CID
 				if m.Input {
 					one += "*"
@@ -63,7 +63,7 @@ func TestFoundAtOnce(t *testing.T) {
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
 	for _, cid := range []string{"failed-1", "failed-2", "failed-3"} {
 		r.pass(cid, fail)
-		if found := r.list(t, client.MessageQuery{CID: cid}); len(found) != 1 {
+		if found := r.list(t, api.MessageQuery{CID: cid}); len(found) != 1 {
 			t.Fatalf("%d messages are found of %s, not one", len(found), cid)
 		}
 	}

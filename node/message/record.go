@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
@@ -169,9 +169,9 @@ func (r *record) size() int64 {
 }
 
 // shown returns a message as the API has it.
-func (r *record) shown(node, tag string) client.Message {
+func (r *record) shown(node, tag string) api.Message {
 	s := &r.summary
-	m := client.Message{
+	m := api.Message{
 		ID: idOf(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Place,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
@@ -179,7 +179,7 @@ func (r *record) shown(node, tag string) client.Message {
 	}
 	m.Identity = cmp.Or(s.sharedIdentity(), m.ID)
 	if s.Retrying {
-		m.State = client.MessageRetrying
+		m.State = api.MessageRetrying
 	}
 	return m
 }
@@ -187,7 +187,7 @@ func (r *record) shown(node, tag string) client.Message {
 func millis(us int64) float64 { return float64(us) / 1000 }
 
 // phases tells what the time went to: of each service without what it called.
-func phases(spans []event) []client.Phase {
+func phases(spans []event) []api.Phase {
 	own := make([]int64, len(spans))
 	for i, s := range spans {
 		own[i] += s.Took
@@ -195,7 +195,7 @@ func phases(spans []event) []client.Phase {
 			own[s.Parent] -= s.Took
 		}
 	}
-	var out []client.Phase
+	var out []api.Phase
 	at := map[[2]string]int{}
 	for i, s := range spans {
 		key := [2]string{s.Kind, s.Name}
@@ -203,7 +203,7 @@ func phases(spans []event) []client.Phase {
 		if !known {
 			place = len(out)
 			at[key] = place
-			out = append(out, client.Phase{Kind: s.Kind, Name: s.Name})
+			out = append(out, api.Phase{Kind: s.Kind, Name: s.Name})
 		}
 		out[place].TookMS += millis(max(0, own[i]))
 	}
@@ -211,18 +211,18 @@ func phases(spans []event) []client.Phase {
 }
 
 // spans returns the message itself and all that was done for it.
-func (r *record) spans(node, tag string) []client.Span {
+func (r *record) spans(node, tag string) []api.Span {
 	s, id := &r.summary, idOf(r.id, tag)
 	name := cmp.Or(s.Source, s.Channel, s.Transport)
 	if s.Path != "" {
 		name = s.Method + " " + s.Path
 	}
-	out := []client.Span{{
+	out := []api.Span{{
 		ID: s.Trace, Parent: s.Caller, Message: id, Node: node, Kind: "message", Name: name, Start: r.at.UTC(), TookMS: millis(s.Took),
 		Code: s.Code, Error: s.Error, Place: s.Place,
 	}}
 	for i, e := range s.Spans {
-		out = append(out, client.Span{
+		out = append(out, api.Span{
 			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Does, Version: e.Version,
 			Start: r.at.Add(time.Duration(e.Began) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Place,
 		})

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -22,7 +22,7 @@ const (
 	waiting = "waiting"
 )
 
-// The values of [client.Resend.Version].
+// The values of [api.Resend.Version].
 const (
 	versionNow  = "now"
 	versionThen = "then"
@@ -35,20 +35,20 @@ const longestResend = 45 * time.Second
 const mostResent = 1000
 
 // Resend sends messages again on behalf of an account, one after the other, the oldest first.
-func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.ResentMessages, error) {
+func (l *Log) Resend(ctx context.Context, in api.Resend, by string) (api.ResentMessages, error) {
 	const op = "resend messages"
 	in.Version = cmp.Or(in.Version, versionNow)
 	switch {
 	case in.Version != versionNow && in.Version != versionThen:
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; expected now or then", in.Version)
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; expected now or then", in.Version)
 	case (len(in.IDs) > 0) == (in.Query != nil):
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is required")
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is required")
 	case len(in.IDs) > mostResent:
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "got %d ids; the limit is %d", len(in.IDs), mostResent)
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "got %d ids; the limit is %d", len(in.IDs), mostResent)
 	case len(in.Key) > 100:
-		return client.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
+		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
 	}
-	out := client.ResentMessages{Items: []client.Resent{}}
+	out := api.ResentMessages{Items: []api.Resent{}}
 	until := time.Now().Add(longestResend)
 	orders := make([]order, 0, len(in.IDs))
 	for _, id := range in.IDs {
@@ -73,7 +73,7 @@ func (l *Log) Resend(ctx context.Context, in client.Resend, by string) (client.R
 	for i, o := range orders {
 		if ctx.Err() != nil || time.Now().After(until) {
 			for _, rest := range orders[i:] {
-				out.Items = append(out.Items, client.Resent{ID: rest.ID, Outcome: waiting})
+				out.Items = append(out.Items, api.Resent{ID: rest.ID, Outcome: waiting})
 			}
 			break
 		}
@@ -98,11 +98,11 @@ func (l *Log) named(ctx context.Context, id string) ([]order, error) {
 	if id == "" { // an empty filter would select every message
 		return []order{{}}, nil
 	}
-	found, err := l.selected(ctx, client.MessageQuery{CID: id, Outcome: []string{outcomes[failed], outcomes[refused]}})
+	found, err := l.selected(ctx, api.MessageQuery{CID: id, Outcome: []string{outcomes[failed], outcomes[refused]}})
 	if err != nil {
 		return nil, err
 	}
-	found.Items = slices.DeleteFunc(found.Items, func(m client.Message) bool {
+	found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool {
 		return m.Outcome == outcomes[refused] && hasCaller(m.Transport) && m.Resent == ""
 	})
 	if orders := l.unsent(ctx, found.Items); len(orders) > 0 {
@@ -123,7 +123,7 @@ func (l *Log) isOfNode(tag string) bool {
 }
 
 // unsent returns orders that resend each message unless it is resolved.
-func (l *Log) unsent(ctx context.Context, found []client.Message) (orders []order) {
+func (l *Log) unsent(ctx context.Context, found []api.Message) (orders []order) {
 	for _, m := range found {
 		if m.Identity != m.ID || m.Resent == "" && !l.triedAgain(ctx, m) {
 			orders = append(orders, order{ID: m.ID, Once: true})
@@ -133,8 +133,8 @@ func (l *Log) unsent(ctx context.Context, found []client.Message) (orders []orde
 }
 
 // coverage tells which nodes can be asked.
-func (l *Log) coverage() client.Coverage {
-	c := client.Coverage{Missing: []string{}}
+func (l *Log) coverage() api.Coverage {
+	c := api.Coverage{Missing: []string{}}
 	for _, v := range l.cfg.Nodes.Views() {
 		c.Of++
 		if v.Local || v.State == cluster.Up {
@@ -148,7 +148,7 @@ func (l *Log) coverage() client.Coverage {
 
 // selected lists what a query is for. What comes after its first page is not part of it, or
 // messages that fail again would never come to an end.
-func (l *Log) selected(ctx context.Context, q client.MessageQuery) (client.Messages, error) {
+func (l *Log) selected(ctx context.Context, q api.MessageQuery) (api.Messages, error) {
 	if len(q.Outcome) == 0 && !q.Unresolved {
 		q.Outcome = []string{outcomes[failed]}
 	}
@@ -168,7 +168,7 @@ func (l *Log) selected(ctx context.Context, q client.MessageQuery) (client.Messa
 
 // triedAgain reports whether another attempt followed a job's message that an earlier release
 // stored without its run. The run has the correlation id of its last attempt.
-func (l *Log) triedAgain(ctx context.Context, m client.Message) bool {
+func (l *Log) triedAgain(ctx context.Context, m api.Message) bool {
 	if m.Transport != scheduled || m.Attempt == 0 {
 		return false
 	}
@@ -189,7 +189,7 @@ type order struct {
 
 // answer is what became of an order.
 type answer struct {
-	client.Resent
+	api.Resent
 	Before bool `json:"before"` // it was resolved, and once was wanted
 }
 
@@ -197,7 +197,7 @@ type answer struct {
 func (l *Log) order(ctx context.Context, o order) answer {
 	out, err := atOwner(ctx, l, "/messages/resend", o, l.ownResend)
 	if err != nil {
-		out = answer{Resent: client.Resent{Outcome: skipped, Error: err.Error()}}
+		out = answer{Resent: api.Resent{Outcome: skipped, Error: err.Error()}}
 	}
 	out.ID = o.ID
 	return out
@@ -205,7 +205,7 @@ func (l *Log) order(ctx context.Context, o order) answer {
 
 // ownResend resends a message of which this node has an attempt, at most once per key.
 func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
-	out := answer{Resent: client.Resent{ID: o.ID, Outcome: skipped}}
+	out := answer{Resent: api.Resent{ID: o.ID, Outcome: skipped}}
 	t, err := l.target(ctx, o.ID)
 	if err != nil {
 		out.Error = err.Error()
@@ -235,7 +235,7 @@ func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
 }
 
 // resendLocked fills out with the result of a resend. After an error the service was not called.
-func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *client.Resent) error {
+func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *api.Resent) error {
 	r, err := l.prepare(ctx, t, trace.NewCID())
 	out.Warning = strings.Join(r.warnings, "; ")
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/security"
 	"signalbox.internal/node/service"
@@ -160,9 +160,9 @@ func (r *rig) settled(t testing.TB) {
 }
 
 // list returns the messages that a query selects, over all pages.
-func (r *rig) list(t testing.TB, q client.MessageQuery) []client.Message {
+func (r *rig) list(t testing.TB, q api.MessageQuery) []api.Message {
 	t.Helper()
-	var all []client.Message
+	var all []api.Message
 	for {
 		page, err := r.List(t.Context(), q, true)
 		if err != nil {

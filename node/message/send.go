@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -71,7 +71,7 @@ func (l *Log) prepare(ctx context.Context, t *target, cid string) (*resend, erro
 		return r, nil
 	case needsSource && err != nil:
 		return r, err
-	case t.message.State == client.MessageRetrying:
+	case t.message.State == api.MessageRetrying:
 		return r, errRetrying
 	case needsSource && t.settled() == "":
 		return r, errors.New("its source no longer has it among the failed messages: it was moved or removed; discard the message if it needs no further action")
@@ -107,7 +107,7 @@ func whyNot(r *record, input []byte) error {
 
 // send calls the service of a message again, and fills out with the result. then selects the code
 // of the first call. After an error the service was not called.
-func (s *Sender) send(ctx context.Context, r *resend, then bool, out *client.Resent) error {
+func (s *Sender) send(ctx context.Context, r *resend, then bool, out *api.Resent) error {
 	invoker := s.Invoker
 	if then && r.summary.Version != "" {
 		before, release, err := s.Then(ctx, r.summary.Service, r.summary.Version)
@@ -160,7 +160,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, invalid
 
 // report fills out with the result of a call. An error status counts also if the service set it
 // without failing.
-func report(out *client.Resent, c *service.Call, err error) {
+func report(out *api.Resent, c *service.Call, err error) {
 	out.Service, out.Outcome, out.Error, out.Status = c.Service, outcomes[done], "", cmp.Or(c.Reply.Status, http.StatusOK)
 	switch {
 	case err != nil:

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 // target is an attempt on this node that a resend or discard names.
 type target struct {
 	*record
-	input   []byte         // nil: not stored
-	message client.Message // with its life cycle
-	subject string         // id of the attempt to act on; see [history.subject]
+	input   []byte      // nil: not stored
+	message api.Message // with its life cycle
+	subject string      // id of the attempt to act on; see [history.subject]
 }
 
 // target loads an attempt of this node.
@@ -30,10 +30,10 @@ func (l *Log) target(ctx context.Context, id string) (*target, error) {
 	if r.handed {
 		return nil, errors.New("it was processed by another node, which stores it")
 	}
-	rows := []client.Message{r.shown(l.cfg.Node, l.tag)}
-	h := l.describeAll(ctx, rows, question{}, &client.Coverage{})[rows[0].Identity]
+	rows := []api.Message{r.shown(l.cfg.Node, l.tag)}
+	h := l.describeAll(ctx, rows, question{}, &api.Coverage{})[rows[0].Identity]
 	t := &target{record: r, input: input, message: rows[0], subject: id}
-	if t.message.State != client.MessageDone {
+	if t.message.State != api.MessageDone {
 		t.subject = h.Attempts[h.subject()].ID
 	}
 	return t, nil
@@ -54,8 +54,8 @@ func (l *Log) lock(t *target) (all marks, unlock func(), err error) {
 		}
 	}
 	found, err := l.store.marksOf(t.id)
-	if r := found[t.id].resolution(); r != nil && !t.message.Resolved && t.message.State != client.MessageDone {
-		t.message.State, t.message.Resolved, t.message.Resolution = client.MessageResolved, true, r
+	if r := found[t.id].resolution(); r != nil && !t.message.Resolved && t.message.State != api.MessageDone {
+		t.message.State, t.message.Resolved, t.message.Resolution = api.MessageResolved, true, r
 	}
 	if busy && err == nil {
 		err = errBusy
@@ -67,7 +67,7 @@ func (l *Log) lock(t *target) (all marks, unlock func(), err error) {
 func (t *target) settled() string {
 	r := t.message.Resolution
 	if r == nil {
-		if t.message.State == client.MessageDone {
+		if t.message.State == api.MessageDone {
 			return "it has already succeeded"
 		}
 		return ""

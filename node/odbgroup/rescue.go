@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
@@ -21,10 +21,10 @@ const rescue = "rescue ODB"
 // Rescue has the ODB go on with what this node has, when a majority of the others is gone
 // for good; see [replica.Store.Alone]. A dry run only says what would come of it. It is a
 // Conflict while there is a majority, or when another node that answers has more.
-func (g *Group) Rescue(ctx context.Context, dry bool) (client.RescuedODB, error) {
+func (g *Group) Rescue(ctx context.Context, dry bool) (api.RescuedODB, error) {
 	o := g.open()
 	if o == nil {
-		return client.RescuedODB{}, odb.Errorf(odb.NotFound, rescue, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
+		return api.RescuedODB{}, odb.Errorf(odb.NotFound, rescue, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
 	}
 	done, err := goOn(ctx, o.Store, g.cfg.ID, g.nameOf, dry)
 	g.seen.mu.Lock()
@@ -35,7 +35,7 @@ func (g *Group) Rescue(ctx context.Context, dry bool) (client.RescuedODB, error)
 
 // RescueStopped is [Group.Rescue] for a node that does not run, in its folder. It cannot ask
 // whether the others are there.
-func RescueStopped(ctx context.Context, dir, dsn string, dry bool, log *slog.Logger) (done client.RescuedODB, err error) {
+func RescueStopped(ctx context.Context, dir, dsn string, dry bool, log *slog.Logger) (done api.RescuedODB, err error) {
 	at, err := odb.ParseDSN(dsn)
 	if err != nil {
 		return done, err
@@ -63,9 +63,9 @@ func RescueStopped(ctx context.Context, dir, dsn string, dry bool, log *slog.Log
 	return goOn(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dry)
 }
 
-func goOn(ctx context.Context, s *replica.Store, self string, name func(id string) string, dry bool) (client.RescuedODB, error) {
+func goOn(ctx context.Context, s *replica.Store, self string, name func(id string) string, dry bool) (api.RescuedODB, error) {
 	now := s.Standing(ctx)
-	done := client.RescuedODB{Node: name(self), Lost: []string{}, Follow: []string{}}
+	done := api.RescuedODB{Node: name(self), Lost: []string{}, Follow: []string{}}
 	others := func(m replica.Condition) bool { return m.Voter && m.ID != self }
 	if len(now.Members) == 1 && now.Members[0].Stopped != replica.StopNone {
 		return done, odb.Errorf(odb.Conflict, rescue, done.Node, "this node has no usable replica: %s", now.Members[0].Error)

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/member"
 	"signalbox.internal/odb/replica"
 )
@@ -20,13 +20,13 @@ type seen struct {
 	mu    sync.Mutex // held while the others are asked
 	at    time.Time
 	of    *opened
-	group client.ODBGroup
+	group api.ODBGroup
 }
 
 // View tells how the nodes are that keep the ODB; nil while the ODB is
 // another one. It answers within a few seconds, also without a majority, and may be as old as
 // that.
-func (g *Group) View(ctx context.Context) *client.ODBGroup {
+func (g *Group) View(ctx context.Context) *api.ODBGroup {
 	o := g.open()
 	if o == nil {
 		return g.unopened()
@@ -45,7 +45,7 @@ func (g *Group) View(ctx context.Context) *client.ODBGroup {
 }
 
 // unopened shows why this node cannot open its replica; nil if the ODB is of another kind.
-func (g *Group) unopened() *client.ODBGroup {
+func (g *Group) unopened() *api.ODBGroup {
 	g.mu.RLock()
 	why := g.failed
 	g.mu.RUnlock()
@@ -58,13 +58,13 @@ func (g *Group) unopened() *client.ODBGroup {
 }
 
 // show says what a replica knows in the words of the API.
-func (g *Group) show(s replica.Standing) client.ODBGroup {
-	v := client.ODBGroup{Majority: s.Majority, Spare: s.Spare, Needed: []string{}, Since: s.Since, Term: int64(s.Term), Members: []client.ODBMember{}} //nolint:gosec // there are not so many elections
+func (g *Group) show(s replica.Standing) api.ODBGroup {
+	v := api.ODBGroup{Majority: s.Majority, Spare: s.Spare, Needed: []string{}, Since: s.Since, Term: int64(s.Term), Members: []api.ODBMember{}} //nolint:gosec // there are not so many elections
 	if s.Leader != "" {
 		v.Leader = g.nameOf(s.Leader)
 	}
 	for _, m := range s.Members {
-		shown := client.ODBMember{
+		shown := api.ODBMember{
 			Name: g.nameOf(m.ID), ID: m.ID, Votes: m.Voter, Leader: m.Leader, Answers: m.Answers, Heard: m.Heard, Behind: int64(m.Behind), //nolint:gosec // nor entries
 			Stopped: string(m.Stopped), Error: m.Error, Local: m.ID == g.cfg.ID,
 		}
@@ -81,7 +81,7 @@ func (g *Group) show(s replica.Standing) client.ODBGroup {
 		}
 	}
 	slices.Sort(v.Needed)
-	slices.SortFunc(v.Members, func(a, b client.ODBMember) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(v.Members, func(a, b api.ODBMember) int { return cmp.Compare(a.Name, b.Name) })
 	return v
 }
 

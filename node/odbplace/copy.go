@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/odb"
@@ -23,28 +23,28 @@ type copying struct {
 	source   sqldb.Source // nil: the database of from
 	to       string       // as it was written; then where the nodes will find it
 	by       string       //
-	progress func(client.CopyStep)
+	progress func(api.CopyStep)
 }
 
 // copy moves an ODB to another place, and makes c.to the DSN by which nodes open it.
-func (p *Place) copy(ctx context.Context, c *copying) (client.CopiedODB, error) {
+func (p *Place) copy(ctx context.Context, c *copying) (api.CopiedODB, error) {
 	const op = "copy ODB"
 	c.to = p.absolute(c.to)
 	target, err := odb.ParseDSN(c.to)
 	switch {
 	case err != nil:
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, "", "the DSN of the new database %w", err)
+		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, "", "the DSN of the new database %w", err)
 	case isGroup(c.from) && isGroup(c.to):
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, odb.Replicated, "the ODB is already replicated")
+		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, odb.Replicated, "the ODB is already replicated")
 	case address(c.from) == address(c.to):
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.Where(), "the ODB is already at this location")
+		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.Where(), "the ODB is already at this location")
 	case target.Group != "":
-		return client.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.String(), "the group name is assigned automatically; specify only %s", odb.Replicated)
+		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.String(), "the group name is assigned automatically; specify only %s", odb.Replicated)
 	}
 	if c.source == nil {
 		source, err := sqldb.Open(ctx, sqldb.Config{DSN: c.from, Clock: p.Clock, Log: p.Log})
 		if err != nil {
-			return client.CopiedODB{}, err
+			return api.CopiedODB{}, err
 		}
 		defer func() { _ = source.Close() }() //nolint:contextcheck // all is committed
 		c.source = source
@@ -52,7 +52,7 @@ func (p *Place) copy(ctx context.Context, c *copying) (client.CopiedODB, error) 
 	cfg := sqldb.CopyConfig{
 		From: c.source, Target: target, DSN: c.to, Seal: p.seal, By: c.by,
 		Progress: func(phase sqldb.CopyPhase, at sqldb.Progress) {
-			c.progress(client.CopyStep{Phase: string(phase), Table: at.Table, Rows: at.Rows})
+			c.progress(api.CopyStep{Phase: string(phase), Table: at.Table, Rows: at.Rows})
 		},
 	}
 	if target.Kind == odb.Replicated {
@@ -63,7 +63,7 @@ func (p *Place) copy(ctx context.Context, c *copying) (client.CopiedODB, error) 
 		if odb.KindOf(err) == odb.Unavailable { // said of the other one, not of ours
 			err = odb.Errorf(odb.Invalid, op, target.Where(), "the new database cannot be opened: %w", errors.Unwrap(err))
 		}
-		return client.CopiedODB{}, err
+		return api.CopiedODB{}, err
 	}
 	defer func() { _ = cfg.To.Close() }() //nolint:contextcheck // all is committed
 	return copied(ctx, c, cfg)
@@ -71,7 +71,7 @@ func (p *Place) copy(ctx context.Context, c *copying) (client.CopiedODB, error) 
 
 // copyToGroup has this node begin a group with the ODB. The others get replicas of it when
 // they follow.
-func (p *Place) copyToGroup(ctx context.Context, c *copying, cfg sqldb.CopyConfig) (done client.CopiedODB, err error) {
+func (p *Place) copyToGroup(ctx context.Context, c *copying, cfg sqldb.CopyConfig) (done api.CopiedODB, err error) {
 	identity, err := cluster.OpenIdentity(filepath.Join(p.Dir, folder.Keys))
 	if err != nil {
 		return done, err
@@ -106,14 +106,14 @@ func (p *Place) tidy(ctx context.Context, group string) {
 	}
 }
 
-func copied(ctx context.Context, c *copying, cfg sqldb.CopyConfig) (client.CopiedODB, error) {
+func copied(ctx context.Context, c *copying, cfg sqldb.CopyConfig) (api.CopiedODB, error) {
 	res, err := sqldb.Copy(ctx, cfg)
 	if err != nil {
-		return client.CopiedODB{}, err
+		return api.CopiedODB{}, err
 	}
-	done := client.CopiedODB{ID: res.ID, From: address(c.from), To: cfg.Target.String(), Revision: res.Sum.Revision, Rows: res.Sum.Rows, FrozenMS: res.Frozen.Milliseconds()}
+	done := api.CopiedODB{ID: res.ID, From: address(c.from), To: cfg.Target.String(), Revision: res.Sum.Revision, Rows: res.Sum.Rows, FrozenMS: res.Frozen.Milliseconds()}
 	for _, s := range res.Sum.Tables {
-		done.Tables = append(done.Tables, client.TableSum(s))
+		done.Tables = append(done.Tables, api.TableSum(s))
 	}
 	return done, nil
 }

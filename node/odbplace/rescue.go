@@ -3,16 +3,16 @@ package odbplace
 import (
 	"context"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/odbgroup"
 )
 
 // Rescue has an ODB that the nodes keep themselves go on with what this one has; see
 // [odbgroup.RescueStopped].
-func (s *Stopped) Rescue(ctx context.Context, dry bool) (client.RescuedODB, error) {
+func (s *Stopped) Rescue(ctx context.Context, dry bool) (api.RescuedODB, error) {
 	dsn, err := s.DSN(ctx)
 	if err != nil {
-		return client.RescuedODB{}, err
+		return api.RescuedODB{}, err
 	}
 	return odbgroup.RescueStopped(ctx, s.place.Dir, dsn, dry, s.place.Log)
 }

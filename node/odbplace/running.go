@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/odblink"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -82,12 +82,12 @@ func (r Running) CheckODB(ctx context.Context) (report odb.CheckReport, err erro
 }
 
 // CopyODB implements admin.ODBTools: it returns when this node uses the new database.
-func (r Running) CopyODB(ctx context.Context, to, by string, progress func(client.CopyStep)) (client.CopiedODB, error) {
+func (r Running) CopyODB(ctx context.Context, to, by string, progress func(api.CopyStep)) (api.CopiedODB, error) {
 	if err := r.reachable(ctx, to); err != nil {
-		return client.CopiedODB{}, err
+		return api.CopiedODB{}, err
 	}
 	c := copying{from: r.Link.Where(), to: to, by: by, progress: progress}
-	var done client.CopiedODB
+	var done api.CopiedODB
 	var err error
 	if isGroup(c.from) {
 		uerr := r.Link.Use("copy ODB", func(s odb.Store) {

@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"path/filepath"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/odbgroup"
@@ -101,16 +101,16 @@ func (s *Stopped) moved(ctx context.Context, dsn string) *odb.Moved {
 
 // Copy moves the ODB to another database; see [sqldb.Copy]. The node starts there
 // from now on.
-func (s *Stopped) Copy(ctx context.Context, to string, progress func(client.CopyStep)) (client.CopiedODB, error) {
+func (s *Stopped) Copy(ctx context.Context, to string, progress func(api.CopyStep)) (api.CopiedODB, error) {
 	from, err := s.DSN(ctx)
 	if err != nil {
-		return client.CopiedODB{}, err
+		return api.CopiedODB{}, err
 	}
 	c := copying{from: from, to: to, by: "a local user on the node's host", progress: progress}
 	if isGroup(from) {
 		group, err := s.place.alone(ctx, from)
 		if err != nil {
-			return client.CopiedODB{}, err
+			return api.CopiedODB{}, err
 		}
 		defer func() { _ = group.Close() }() //nolint:contextcheck // all is committed
 		c.source = group

@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/odbplace"
@@ -39,7 +39,7 @@ func TestStoppedMoves(t *testing.T) {
 	if _, err := odbplace.OpenStopped(cfg, log); !errors.Is(err, odbplace.ErrRunning) {
 		t.Errorf("the folder is in use, yet: %v", err)
 	}
-	done, err := s.Copy(t.Context(), "sqlite:new.sqlite", func(client.CopyStep) {})
+	done, err := s.Copy(t.Context(), "sqlite:new.sqlite", func(api.CopyStep) {})
 	if err != nil || !done.Followed {
 		t.Fatalf("copy: %+v, %v", done, err)
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/backup"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/folder"
@@ -22,7 +22,7 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// markBackup is the mark of the last backup: a [client.LastBackup].
+// markBackup is the mark of the last backup: a [api.LastBackup].
 const markBackup = "last_backup"
 
 // Store is an ODB that can be written out whole.
@@ -144,7 +144,7 @@ func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFile
 
 // setLastBackup remembers a backup of so many bytes in the ODB; 0: that is not known.
 func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
-	text, err := json.Marshal(client.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
+	text, err := json.Marshal(api.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
 	if err != nil {
 		return fmt.Errorf("record the backup: %w", err)
 	}
@@ -152,7 +152,7 @@ func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, byt
 }
 
 // LastBackup tells of the last backup that the ODB remembers; nil when there was none.
-func LastBackup(ctx context.Context, store odb.Store) (*client.LastBackup, error) {
+func LastBackup(ctx context.Context, store odb.Store) (*api.LastBackup, error) {
 	m, err := store.Mark(ctx, markBackup)
 	if odb.KindOf(err) == odb.NotFound {
 		return nil, nil //nolint:nilnil // none is a good answer
@@ -160,7 +160,7 @@ func LastBackup(ctx context.Context, store odb.Store) (*client.LastBackup, error
 	if err != nil {
 		return nil, err
 	}
-	var last client.LastBackup
+	var last api.LastBackup
 	if err := json.Unmarshal([]byte(m.Value), &last); err != nil {
 		return nil, fmt.Errorf("read the record of the last backup: %w", err)
 	}
@@ -226,7 +226,7 @@ type Running struct {
 }
 
 // Backup implements admin.Backups.
-func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (client.Backup, error) {
+func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
 	if err := n.PutBack(ctx); err != nil {
 		n.Log.WarnContext(ctx, "the ODB lacks code and cannot be given it", "error", err)
 	}
@@ -236,34 +236,34 @@ func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer)
 	}
 	sum, err := job.write(ctx, w)
 	if err != nil {
-		return client.Backup{}, err
+		return api.Backup{}, err
 	}
 	return ShownBackup(sum), nil
 }
 
 // ShownBackup is a summary as the API shows it.
-func ShownBackup(sum backup.Summary) client.Backup {
-	out := client.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision}
+func ShownBackup(sum backup.Summary) api.Backup {
+	out := api.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision}
 	for _, p := range sum.Parts {
-		out.Parts = append(out.Parts, client.BackupPart{Name: p.Name, Bytes: p.Bytes, SHA256: p.SHA256})
+		out.Parts = append(out.Parts, api.BackupPart{Name: p.Name, Bytes: p.Bytes, SHA256: p.SHA256})
 	}
 	return out
 }
 
 // InspectBackup implements admin.Backups.
-func (Running) InspectBackup(ctx context.Context, passphrase string, r io.Reader) (client.InspectedBackup, error) {
+func (Running) InspectBackup(ctx context.Context, passphrase string, r io.Reader) (api.InspectedBackup, error) {
 	var read backup.Counter
 	sum, lost, err := Verify(ctx, io.TeeReader(r, &read), passphrase)
 	for _, bad := range []error{backup.ErrForeign, backup.ErrPassphrase, backup.ErrDamaged, backup.ErrNewer} {
 		if errors.Is(err, bad) {
-			return client.InspectedBackup{}, odb.Errorf(odb.Invalid, "read", "backup", "%w", err)
+			return api.InspectedBackup{}, odb.Errorf(odb.Invalid, "read", "backup", "%w", err)
 		}
 	}
 	if err != nil {
-		return client.InspectedBackup{}, fmt.Errorf("read backup: %w", err)
+		return api.InspectedBackup{}, fmt.Errorf("read backup: %w", err)
 	}
-	return client.InspectedBackup{
+	return api.InspectedBackup{
 		Backup: ShownBackup(sum), By: sum.By, Node: sum.Node, Version: sum.Version, ODBKind: sum.ODBKind, Schema: sum.Schema, CA: sum.CA, Bytes: read.N,
-		Missing: client.NewMissing(lost),
+		Missing: api.NewMissing(lost),
 	}, nil
 }

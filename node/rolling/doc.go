@@ -3,6 +3,6 @@
 // and carries it on when the one that drives it restarts or dies.
 //
 // It offers [Restarts]. How a node is and how it is told to restart it learns from
-// [Cluster]. It imports odb, node/admin/client (whose words it answers with) and
+// [Cluster]. It imports odb, node/api (whose words it answers with) and
 // node/peer (for what a node refuses).
 package rolling

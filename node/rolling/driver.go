@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -15,7 +15,7 @@ type driver struct {
 	lease   odb.Lease
 	renewed time.Time
 	saved   time.Time
-	now     client.RollingRestart
+	now     api.RollingRestart
 	told    time.Time // when the node at work was told to restart
 	leave   bool      // this node is to restart: somebody else goes on
 }
@@ -85,7 +85,7 @@ func (d *driver) save(ctx context.Context) error {
 
 // saveNews notes how a node is and saves it when that is news, and now and then though
 // it is none: a long wait must not look forgotten to who takes over.
-func (d *driver) saveNews(ctx context.Context, s *client.RestartStep, seen client.Node) error {
+func (d *driver) saveNews(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	newStep := time.Since(s.Since) < 2*lookEvery
 	newProcess := answers(seen) && !s.Started.Equal(seen.Started)
 	newLoad := s.InFlight != seen.InFlight
@@ -101,7 +101,7 @@ func (d *driver) saveNews(ctx context.Context, s *client.RestartStep, seen clien
 }
 
 // rotate gives the node at work another rotation, if the lease is still this driver's.
-func (d *driver) rotate(ctx context.Context, s *client.RestartStep, to odb.Rotation) error {
+func (d *driver) rotate(ctx context.Context, s *api.RestartStep, to odb.Rotation) error {
 	if err := d.hold(ctx, 0); err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -14,23 +14,23 @@ import (
 const mostNodes = 200
 
 // Plan says what a restart of nodes, by name or id, would do; of all when none is given.
-func (r *Restarts) Plan(ctx context.Context, names []string) (client.RestartPlan, error) {
+func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, error) {
 	last, err := r.State(ctx)
 	if err != nil {
-		return client.RestartPlan{}, err
+		return api.RestartPlan{}, err
 	}
 	t := r.cfg.Cluster.Topology(ctx)
 	todo, err := choose(t.Nodes, names)
 	if err != nil {
-		return client.RestartPlan{}, err
+		return api.RestartPlan{}, err
 	}
-	p := client.RestartPlan{Possible: true, Nodes: []client.RestartStep{}, Checks: checks(last, t, todo)}
+	p := api.RestartPlan{Possible: true, Nodes: []api.RestartStep{}, Checks: checks(last, t, todo)}
 	for _, c := range p.Checks {
 		p.Possible = p.Possible && (c.OK || !c.Blocks)
 	}
 	for _, n := range todo {
-		p.Nodes = append(p.Nodes, client.RestartStep{
-			Name: n.Name, ID: n.ID, State: client.StepWaiting, Since: t.At, Rotation: n.Rotation, Before: n.Started, Started: n.Started,
+		p.Nodes = append(p.Nodes, api.RestartStep{
+			Name: n.Name, ID: n.ID, State: api.StepWaiting, Since: t.At, Rotation: n.Rotation, Before: n.Started, Started: n.Started,
 			Revision: n.Revision, InFlight: n.InFlight,
 		})
 	}
@@ -38,7 +38,7 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (client.RestartPlan
 }
 
 // checks looks at what speaks against a restart of todo.
-func checks(last client.RollingRestart, t client.Topology, todo []client.Node) []client.RestartCheck {
+func checks(last api.RollingRestart, t api.Topology, todo []api.Node) []api.RestartCheck {
 	var busy, split string
 	if !last.Over() {
 		busy = underWay(last)
@@ -46,12 +46,12 @@ func checks(last client.RollingRestart, t client.Topology, todo []client.Node) [
 	if len(t.Parts) > 1 {
 		split = "the cluster is partitioned: some nodes cannot reach each other"
 	}
-	silent := func(n client.Node) bool { return !answers(n) }
-	byHand := func(n client.Node) bool { return answers(n) && !n.Supervised }
-	notUp := func(n client.Node) bool { return n.State != "up" }
-	notOnline := func(n client.Node) bool { return !isOnline(n.Rotation) }
+	silent := func(n api.Node) bool { return !answers(n) }
+	byHand := func(n api.Node) bool { return answers(n) && !n.Supervised }
+	notUp := func(n api.Node) bool { return n.State != "up" }
+	notOnline := func(n api.Node) bool { return !isOnline(n.Rotation) }
 	blocks, warns := true, false
-	return []client.RestartCheck{
+	return []api.RestartCheck{
 		check("idle", blocks, busy),
 		check("answers", blocks, describeMatching(todo, silent, "does not respond")),
 		check("supervised", blocks, describeMatching(todo, byHand, "was started manually, so nothing would restart it")),
@@ -63,21 +63,21 @@ func checks(last client.RollingRestart, t client.Topology, todo []client.Node) [
 	}
 }
 
-func check(id string, blocks bool, text string) client.RestartCheck {
-	return client.RestartCheck{ID: id, OK: text == "", Blocks: blocks, Text: text}
+func check(id string, blocks bool, text string) api.RestartCheck {
+	return api.RestartCheck{ID: id, OK: text == "", Blocks: blocks, Text: text}
 }
 
-func underWay(r client.RollingRestart) string {
+func underWay(r api.RollingRestart) string {
 	return "a rolling restart is in progress, started by " + r.By
 }
 
 // choose returns the nodes to restart, the one that answers last: it drives until its
 // own turn.
-func choose(all []client.Node, names []string) ([]client.Node, error) {
+func choose(all []api.Node, names []string) ([]api.Node, error) {
 	const op = "plan restart"
-	var out []client.Node
+	var out []api.Node
 	for _, name := range names {
-		if !slices.ContainsFunc(all, func(n client.Node) bool { return n.Name == name || n.ID == name }) {
+		if !slices.ContainsFunc(all, func(n api.Node) bool { return n.Name == name || n.ID == name }) {
 			return nil, odb.Errorf(odb.NotFound, op, name, "no such node")
 		}
 	}
@@ -90,12 +90,12 @@ func choose(all []client.Node, names []string) ([]client.Node, error) {
 		return nil, odb.Errorf(odb.Invalid, op, "", "%d nodes exceed the limit of %d per rolling restart; specify which nodes to restart", len(out), mostNodes)
 	}
 	turn := map[bool]int{false: 0, true: 1} // by whether it is this node
-	slices.SortStableFunc(out, func(a, b client.Node) int { return cmp.Compare(turn[a.Local], turn[b.Local]) })
+	slices.SortStableFunc(out, func(a, b api.Node) int { return cmp.Compare(turn[a.Local], turn[b.Local]) })
 	return out, nil
 }
 
 // describeMatching says of which nodes something is true; empty for none.
-func describeMatching(nodes []client.Node, is func(client.Node) bool, what string) string {
+func describeMatching(nodes []api.Node, is func(api.Node) bool, what string) string {
 	var out []string
 	for _, n := range nodes {
 		if is(n) {
@@ -106,21 +106,21 @@ func describeMatching(nodes []client.Node, is func(client.Node) bool, what strin
 }
 
 // notLevel reports whether a node that answers runs an older revision than another.
-func notLevel(nodes []client.Node) func(client.Node) bool {
+func notLevel(nodes []api.Node) func(api.Node) bool {
 	var newest int64
 	for _, n := range nodes {
 		newest = max(newest, n.Revision)
 	}
-	return func(n client.Node) bool { return answers(n) && n.Revision < newest }
+	return func(n api.Node) bool { return answers(n) && n.Revision < newest }
 }
 
 // irreplaceable reports whether a node takes requests and no other does.
-func irreplaceable(all []client.Node) func(client.Node) bool {
-	return func(n client.Node) bool {
-		standsIn := func(o client.Node) bool { return o.ID != n.ID && o.Ready && isOnline(o.Rotation) && isServer(o) }
+func irreplaceable(all []api.Node) func(api.Node) bool {
+	return func(n api.Node) bool {
+		standsIn := func(o api.Node) bool { return o.ID != n.ID && o.Ready && isOnline(o.Rotation) && isServer(o) }
 		return isOnline(n.Rotation) && isServer(n) && !slices.ContainsFunc(all, standsIn)
 	}
 }
 
 // isServer reports whether a node answers requests itself.
-func isServer(n client.Node) bool { return len(n.Roles) == 0 || slices.Contains(n.Roles, "server") }
+func isServer(n api.Node) bool { return len(n.Roles) == 0 || slices.Contains(n.Roles, "server") }

@@ -4,19 +4,19 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 // State tells how far the last rolling restart has come.
-func (r *Restarts) State(ctx context.Context) (client.RollingRestart, error) {
+func (r *Restarts) State(ctx context.Context) (api.RollingRestart, error) {
 	last, _, err := load(ctx, r.cfg.Store)
-	if err != nil || last.State != client.RestartRunning {
+	if err != nil || last.State != api.RestartRunning {
 		return last, err
 	}
 	by, err := abortWantedBy(ctx, r.cfg.Store, last.ID)
 	if by != "" {
-		last.State, last.AbortedBy = client.RestartAborting, by
+		last.State, last.AbortedBy = api.RestartAborting, by
 	}
 	return last, err
 }
@@ -24,19 +24,19 @@ func (r *Restarts) State(ctx context.Context) (client.RollingRestart, error) {
 // Begin begins a restart of nodes, by name or id, or of all when none is given; wait is
 // for a node to drain, and again to come back. Conflict when something of the plan
 // blocks it.
-func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration, by string) (client.RollingRestart, error) {
+func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration, by string) (api.RollingRestart, error) {
 	p, err := r.Plan(ctx, names)
 	if err != nil {
-		return client.RollingRestart{}, err
+		return api.RollingRestart{}, err
 	}
 	for _, c := range p.Checks {
 		if c.Blocks && !c.OK {
-			return client.RollingRestart{}, notBegun(c.Text)
+			return api.RollingRestart{}, notBegun(c.Text)
 		}
 	}
 	lease, err := r.awaitLease(ctx)
 	if err != nil {
-		return client.RollingRestart{}, err
+		return api.RollingRestart{}, err
 	}
 	d := &driver{Restarts: r, lease: lease}
 	defer r.lookNow()
@@ -46,10 +46,10 @@ func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration
 		err = notBegun(underWay(last))
 	}
 	if err != nil {
-		return client.RollingRestart{}, err
+		return api.RollingRestart{}, err
 	}
-	d.now = client.RollingRestart{
-		ID: odb.NewID(), State: client.RestartRunning, By: by, Begun: time.Now().UTC(), TimeoutSeconds: int64(wait / time.Second),
+	d.now = api.RollingRestart{
+		ID: odb.NewID(), State: api.RestartRunning, By: by, Begun: time.Now().UTC(), TimeoutSeconds: int64(wait / time.Second),
 		Driver: r.cfg.Node, Nodes: p.Nodes,
 	}
 	return d.now, d.save(ctx)
@@ -85,14 +85,14 @@ func (r *Restarts) awaitLease(ctx context.Context) (odb.Lease, error) {
 }
 
 // Abort ends a restart after the node at work; Conflict when none is under way.
-func (r *Restarts) Abort(ctx context.Context, by string) (client.RollingRestart, error) {
+func (r *Restarts) Abort(ctx context.Context, by string) (api.RollingRestart, error) {
 	now, err := r.State(ctx)
 	if err != nil {
 		return now, err
 	}
 	if now.Over() {
 		last := "the last one is " + now.State
-		if now.State == client.RestartNone {
+		if now.State == api.RestartNone {
 			last = "none has been started"
 		}
 		return now, odb.Errorf(odb.Conflict, "abort restart", "", "no rolling restart is in progress: %s", last)
@@ -101,6 +101,6 @@ func (r *Restarts) Abort(ctx context.Context, by string) (client.RollingRestart,
 		return now, err
 	}
 	r.lookNow()
-	now.State, now.AbortedBy = client.RestartAborting, by
+	now.State, now.AbortedBy = api.RestartAborting, by
 	return now, nil
 }

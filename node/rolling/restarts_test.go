@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -20,14 +20,14 @@ import (
 // fleet is a cluster in memory: its nodes do at once what they are told.
 type fleet struct {
 	mu      sync.Mutex
-	nodes   []client.Node
+	nodes   []api.Node
 	refusal string // why no node restarts; empty: they do
 }
 
 func newFleet(names ...string) *fleet {
 	f := &fleet{}
 	for i, name := range names {
-		f.nodes = append(f.nodes, client.Node{
+		f.nodes = append(f.nodes, api.Node{
 			Name: name, ID: "id-" + name, State: "up", Rotation: string(odb.Online), Ready: true, Supervised: true,
 			Revision: 7, Started: time.Now().Add(-time.Hour - time.Duration(i)*time.Second).UTC(),
 		})
@@ -36,7 +36,7 @@ func newFleet(names ...string) *fleet {
 }
 
 // change calls f with a node, whose name or id is given.
-func (f *fleet) change(name string, change func(*client.Node)) {
+func (f *fleet) change(name string, change func(*api.Node)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.nodes {
@@ -47,7 +47,7 @@ func (f *fleet) change(name string, change func(*client.Node)) {
 }
 
 func (f *fleet) restart(name string) {
-	f.change(name, func(n *client.Node) { n.Started = time.Now().UTC() })
+	f.change(name, func(n *api.Node) { n.Started = time.Now().UTC() })
 }
 
 // seenBy is the cluster as one of its nodes sees it.
@@ -56,29 +56,29 @@ type seenBy struct {
 	name string
 }
 
-func (c seenBy) Topology(context.Context) client.Topology {
+func (c seenBy) Topology(context.Context) api.Topology {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	t := client.Topology{At: time.Now().UTC(), Nodes: slices.Clone(c.nodes)}
+	t := api.Topology{At: time.Now().UTC(), Nodes: slices.Clone(c.nodes)}
 	for i := range t.Nodes {
 		t.Nodes[i].Local = t.Nodes[i].Name == c.name
 	}
 	return t
 }
 
-func (c seenBy) Look(ctx context.Context, id string) (client.Node, error) {
+func (c seenBy) Look(ctx context.Context, id string) (api.Node, error) {
 	for _, n := range c.Topology(ctx).Nodes {
 		if n.ID == id {
 			return n, nil
 		}
 	}
-	return client.Node{}, errors.New("it is no longer a member of the cluster")
+	return api.Node{}, errors.New("it is no longer a member of the cluster")
 }
 
 func (c seenBy) Refresh(context.Context) error { return nil }
 
 func (c seenBy) SetRotation(_ context.Context, id string, to odb.Rotation) error {
-	c.change(id, func(n *client.Node) { n.Rotation, n.Ready = string(to), to == odb.Online })
+	c.change(id, func(n *api.Node) { n.Rotation, n.Ready = string(to), to == odb.Online })
 	return nil
 }
 
@@ -91,12 +91,12 @@ func (c seenBy) RestartProcess(_ context.Context, id string, _ time.Time) error 
 }
 
 // on runs the restarts of a node until the test ends; ended hears what it drove to its end.
-func (f *fleet) on(t *testing.T, name string, store Store, ended chan<- client.RollingRestart) *Restarts {
+func (f *fleet) on(t *testing.T, name string, store Store, ended chan<- api.RollingRestart) *Restarts {
 	t.Helper()
 	r := New(Config{
 		Node: name, Store: store, Cluster: seenBy{f, name}, Active: func() bool { return true },
 		Restart: func() error { f.restart(name); return nil },
-		Ended:   func(r client.RollingRestart) { ended <- r }, Log: slog.New(slog.DiscardHandler),
+		Ended:   func(r api.RollingRestart) { ended <- r }, Log: slog.New(slog.DiscardHandler),
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
@@ -110,14 +110,14 @@ func (f *fleet) on(t *testing.T, name string, store Store, ended chan<- client.R
 	return r
 }
 
-func await(t *testing.T, ended <-chan client.RollingRestart) client.RollingRestart {
+func await(t *testing.T, ended <-chan api.RollingRestart) api.RollingRestart {
 	t.Helper()
 	select {
 	case r := <-ended:
 		return r
 	case <-time.After(testkit.Patience):
 		t.Fatal("the restart does not end")
-		return client.RollingRestart{}
+		return api.RollingRestart{}
 	}
 }
 
@@ -125,16 +125,16 @@ func await(t *testing.T, ended <-chan client.RollingRestart) client.RollingResta
 func TestAllNodesRestart(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
-	f, ended := newFleet("one", "two", "three"), make(chan client.RollingRestart, 3)
+	f, ended := newFleet("one", "two", "three"), make(chan api.RollingRestart, 3)
 	first := f.on(t, "one", store, ended)
 	f.on(t, "two", store, ended)
-	f.change("three", func(n *client.Node) { n.Rotation, n.Ready = string(odb.Maintenance), false })
+	f.change("three", func(n *api.Node) { n.Rotation, n.Ready = string(odb.Maintenance), false })
 	begun := time.Now()
 	if _, err := first.Begin(t.Context(), nil, time.Minute, "ann"); err != nil {
 		t.Fatal(err)
 	}
 	got := await(t, ended)
-	if got.State != client.RestartDone || got.By != "ann" || len(got.Nodes) != 3 || got.Nodes[2].Name != "one" {
+	if got.State != api.RestartDone || got.By != "ann" || len(got.Nodes) != 3 || got.Nodes[2].Name != "one" {
 		t.Fatalf("it ended as %+v", got)
 	}
 	for i, n := range (seenBy{f, "one"}).Topology(t.Context()).Nodes {
@@ -142,11 +142,11 @@ func TestAllNodesRestart(t *testing.T) {
 		if n.Name == "three" {
 			want = string(odb.Maintenance)
 		}
-		if n.Started.Before(begun) || n.Rotation != want || got.Nodes[i].State != client.StepDone {
+		if n.Started.Before(begun) || n.Rotation != want || got.Nodes[i].State != api.StepDone {
 			t.Errorf("%s runs since %s and is %s; its step is %+v", n.Name, n.Started, n.Rotation, got.Nodes[i])
 		}
 	}
-	if last, err := first.State(t.Context()); err != nil || last.ID != got.ID || last.State != client.RestartDone {
+	if last, err := first.State(t.Context()); err != nil || last.ID != got.ID || last.State != api.RestartDone {
 		t.Errorf("afterwards it is %+v, %v", last, err)
 	}
 }
@@ -155,13 +155,13 @@ func TestAllNodesRestart(t *testing.T) {
 func TestRefusalEndsTheRestart(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
-	f, ended := newFleet("one", "two"), make(chan client.RollingRestart, 1)
+	f, ended := newFleet("one", "two"), make(chan api.RollingRestart, 1)
 	f.refusal = "nothing would start it again"
 	if _, err := f.on(t, "one", store, ended).Begin(t.Context(), nil, time.Minute, "ann"); err != nil {
 		t.Fatal(err)
 	}
 	got := await(t, ended)
-	if got.State != client.RestartFailed || got.Error != "two: "+f.refusal || got.Nodes[0].Drained || got.Nodes[1].State != client.StepLeft {
+	if got.State != api.RestartFailed || got.Error != "two: "+f.refusal || got.Nodes[0].Drained || got.Nodes[1].State != api.StepLeft {
 		t.Errorf("it ended as %+v", got)
 	}
 	if n, err := (seenBy{f, "one"}).Look(t.Context(), "id-two"); err != nil || n.Rotation != string(odb.Online) {
@@ -175,12 +175,12 @@ func TestOldRestartIsForgotten(t *testing.T) {
 	t.Parallel()
 	store, file := newStore(t)
 	now := time.Now().UTC()
-	step := func(name, state string, begun *time.Time) client.RestartStep {
-		return client.RestartStep{Name: name, ID: "id-" + name, State: state, Since: now, Begun: begun, Drained: begun != nil, Rotation: "online", Before: now, Started: now}
+	step := func(name, state string, begun *time.Time) api.RestartStep {
+		return api.RestartStep{Name: name, ID: "id-" + name, State: state, Since: now, Begun: begun, Drained: begun != nil, Rotation: "online", Before: now, Started: now}
 	}
-	err := save(t.Context(), store, client.RollingRestart{
-		ID: "x", State: client.RestartRunning, By: "ann", Begun: now, TimeoutSeconds: 60,
-		Nodes: []client.RestartStep{step("one", client.StepDraining, &now), step("two", client.StepWaiting, nil)},
+	err := save(t.Context(), store, api.RollingRestart{
+		ID: "x", State: api.RestartRunning, By: "ann", Begun: now, TimeoutSeconds: 60,
+		Nodes: []api.RestartStep{step("one", api.StepDraining, &now), step("two", api.StepWaiting, nil)},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -193,16 +193,16 @@ func TestOldRestartIsForgotten(t *testing.T) {
 	if err = errors.Join(err, db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	ended := make(chan client.RollingRestart, 1)
+	ended := make(chan api.RollingRestart, 1)
 	newFleet("one", "two").on(t, "one", store, ended)
 	got := await(t, ended)
-	if got.State != client.RestartFailed || !strings.Contains(got.Error, "no node has continued it") {
+	if got.State != api.RestartFailed || !strings.Contains(got.Error, "no node has continued it") {
 		t.Errorf("it ended as %+v", got)
 	}
-	if first := got.Nodes[0]; first.State != client.StepFailed || !strings.Contains(first.Error, "may still be drained") {
+	if first := got.Nodes[0]; first.State != api.StepFailed || !strings.Contains(first.Error, "may still be drained") {
 		t.Errorf("the node at work is %+v", first)
 	}
-	if second := got.Nodes[1]; second.State != client.StepLeft {
+	if second := got.Nodes[1]; second.State != api.StepLeft {
 		t.Errorf("the other node is %+v", second)
 	}
 }
@@ -212,20 +212,20 @@ func TestOldRestartIsForgotten(t *testing.T) {
 func TestAbortPutsBackWhatADeadDriverDrained(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
-	f, ended := newFleet("one", "two"), make(chan client.RollingRestart, 1)
+	f, ended := newFleet("one", "two"), make(chan api.RollingRestart, 1)
 	if err := (seenBy{f, "one"}).SetRotation(t.Context(), "id-two", odb.Draining); err != nil {
 		t.Fatal(err)
 	}
 	now := time.Now().UTC()
-	err := save(t.Context(), store, client.RollingRestart{
-		ID: "x", State: client.RestartAborting, By: "ann", AbortedBy: "ann", Begun: now, TimeoutSeconds: 60,
-		Nodes: []client.RestartStep{{Name: "two", ID: "id-two", State: client.StepDraining, Since: now, Begun: &now, Rotation: "online", Before: now, Started: now}},
+	err := save(t.Context(), store, api.RollingRestart{
+		ID: "x", State: api.RestartAborting, By: "ann", AbortedBy: "ann", Begun: now, TimeoutSeconds: 60,
+		Nodes: []api.RestartStep{{Name: "two", ID: "id-two", State: api.StepDraining, Since: now, Begun: &now, Rotation: "online", Before: now, Started: now}},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	f.on(t, "one", store, ended)
-	if got := await(t, ended); got.State != client.RestartAborted || got.Nodes[0].State != client.StepLeft {
+	if got := await(t, ended); got.State != api.RestartAborted || got.Nodes[0].State != api.StepLeft {
 		t.Errorf("it ended as %+v", got)
 	}
 	if n, err := (seenBy{f, "one"}).Look(t.Context(), "id-two"); err != nil || n.Rotation != string(odb.Online) {
@@ -238,15 +238,15 @@ func TestPlan(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
 	for name, tc := range map[string]struct {
-		trouble func(*client.Node) // of the node two
-		failed  string             // ids of checks
+		trouble func(*api.Node) // of the node two
+		failed  string          // ids of checks
 		blocked bool
 	}{
-		"nothing":       {func(*client.Node) {}, "", false},
-		"silent":        {func(n *client.Node) { n.Started, n.State, n.Ready = time.Time{}, "unknown", false }, "answers up spare", true},
-		"by hand":       {func(n *client.Node) { n.Supervised = false }, "supervised", true},
-		"behind":        {func(n *client.Node) { n.Revision-- }, "level", false},
-		"does not help": {func(n *client.Node) { n.Rotation, n.Ready = string(odb.Draining), false }, "spare rotation", false},
+		"nothing":       {func(*api.Node) {}, "", false},
+		"silent":        {func(n *api.Node) { n.Started, n.State, n.Ready = time.Time{}, "unknown", false }, "answers up spare", true},
+		"by hand":       {func(n *api.Node) { n.Supervised = false }, "supervised", true},
+		"behind":        {func(n *api.Node) { n.Revision-- }, "level", false},
+		"does not help": {func(n *api.Node) { n.Rotation, n.Ready = string(odb.Draining), false }, "spare rotation", false},
 	} {
 		f := newFleet("one", "two")
 		f.change("two", tc.trouble)

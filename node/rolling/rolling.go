@@ -5,7 +5,7 @@ import (
 	"log/slog"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -30,10 +30,10 @@ type Store interface {
 
 // Cluster is how the nodes are seen and told from here. Nodes are named by id.
 type Cluster interface {
-	Topology(ctx context.Context) client.Topology
+	Topology(ctx context.Context) api.Topology
 	// Look asks a node how it is. One that does not answer has no Started; an error
 	// means that it is no member any more.
-	Look(ctx context.Context, id string) (client.Node, error)
+	Look(ctx context.Context, id string) (api.Node, error)
 	// Refresh reads the list of members from the ODB.
 	Refresh(ctx context.Context) error
 	// SetRotation gives a node another rotation and has all nodes hear of it.
@@ -51,7 +51,7 @@ type Config struct {
 	Active  func() bool  // it serves and is not about to stop: it may drive a restart
 	Restart func() error // has it end gracefully, to be started again
 	// Ended is told of a restart that is over, by the node that drove it last.
-	Ended func(client.RollingRestart)
+	Ended func(api.RollingRestart)
 	Log   *slog.Logger
 }
 

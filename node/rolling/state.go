@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -34,7 +34,7 @@ var errTorn = errors.New("the state of the rolling restart changed while it was 
 
 // load reads the state of the last rolling restart and when it was written. There is
 // always one; that of a cluster without any is RestartNone.
-func load(ctx context.Context, marks odb.Marks) (client.RollingRestart, time.Time, error) {
+func load(ctx context.Context, marks odb.Marks) (api.RollingRestart, time.Time, error) {
 	for attempt := 1; ; attempt++ {
 		r, at, err := read(ctx, marks)
 		if err == nil || !errors.Is(err, errTorn) || attempt == 5 {
@@ -43,8 +43,8 @@ func load(ctx context.Context, marks odb.Marks) (client.RollingRestart, time.Tim
 	}
 }
 
-func read(ctx context.Context, marks odb.Marks) (client.RollingRestart, time.Time, error) {
-	r := client.RollingRestart{State: client.RestartNone, Nodes: []client.RestartStep{}}
+func read(ctx context.Context, marks odb.Marks) (api.RollingRestart, time.Time, error) {
+	r := api.RollingRestart{State: api.RestartNone, Nodes: []api.RestartStep{}}
 	h, at, err := readHead(ctx, marks)
 	if err != nil || h.Parts == 0 {
 		return r, at, err
@@ -82,7 +82,7 @@ func readHead(ctx context.Context, marks odb.Marks) (h head, at time.Time, err e
 }
 
 // save writes the state. Only who holds the lease may.
-func save(ctx context.Context, marks odb.Marks, r client.RollingRestart) error {
+func save(ctx context.Context, marks odb.Marks, r api.RollingRestart) error {
 	old, _, err := readHead(ctx, marks)
 	if err != nil {
 		return err

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -30,15 +30,15 @@ func TestStateOfManyNodes(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
 	none, _, err := load(t.Context(), store)
-	if err != nil || none.State != client.RestartNone || !none.Over() {
+	if err != nil || none.State != api.RestartNone || !none.Over() {
 		t.Errorf("before the first it is %+v, %v", none, err)
 	}
 	now := time.Now().UTC()
 	for _, nodes := range []int{200, 1, 50, 3} {
-		want := client.RollingRestart{ID: "x", State: client.RestartRunning, Begun: now, Nodes: []client.RestartStep{}}
+		want := api.RollingRestart{ID: "x", State: api.RestartRunning, Begun: now, Nodes: []api.RestartStep{}}
 		for i := range nodes {
-			want.Nodes = append(want.Nodes, client.RestartStep{
-				Name: fmt.Sprintf("box-%d", i), ID: strings.Repeat("i", 26), State: client.StepFailed, Since: now, Begun: &now, Before: now, Started: now,
+			want.Nodes = append(want.Nodes, api.RestartStep{
+				Name: fmt.Sprintf("box-%d", i), ID: strings.Repeat("i", 26), State: api.StepFailed, Since: now, Begun: &now, Before: now, Started: now,
 				Error: "es kam nicht zurück – «" + strings.Repeat("ö", 80) + "»",
 			})
 		}

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
@@ -24,18 +24,18 @@ func (d *driver) step(ctx context.Context) error {
 	}
 	s := d.atWork()
 	if s == nil {
-		return d.finish(ctx, client.RestartDone, "")
+		return d.finish(ctx, api.RestartDone, "")
 	}
 	seen, err := d.cfg.Cluster.Look(ctx, s.ID)
 	if err != nil {
 		return d.fail(ctx, s, err.Error())
 	}
 	switch s.State {
-	case client.StepWaiting:
+	case api.StepWaiting:
 		return d.begin(ctx, s, seen)
-	case client.StepDraining:
+	case api.StepDraining:
 		return d.drain(ctx, s, seen)
-	case client.StepRestarting:
+	case api.StepRestarting:
 		return d.restart(ctx, s, seen)
 	default:
 		return d.awaitReturn(ctx, s, seen)
@@ -45,15 +45,15 @@ func (d *driver) step(ctx context.Context) error {
 // heedAbort notes that somebody wants the restart to end.
 func (d *driver) heedAbort(ctx context.Context) error {
 	by, err := abortWantedBy(ctx, d.cfg.Store, d.now.ID)
-	if err != nil || by == "" || d.now.State != client.RestartRunning {
+	if err != nil || by == "" || d.now.State != api.RestartRunning {
 		return err
 	}
-	d.now.State, d.now.AbortedBy = client.RestartAborting, by
+	d.now.State, d.now.AbortedBy = api.RestartAborting, by
 	return d.save(ctx)
 }
 
 // atWork is the node whose turn it is; nil when all have had theirs.
-func (d *driver) atWork() *client.RestartStep {
+func (d *driver) atWork() *api.RestartStep {
 	for i := range d.now.Nodes {
 		if s := &d.now.Nodes[i]; s.Ended == nil {
 			return s
@@ -63,34 +63,34 @@ func (d *driver) atWork() *client.RestartStep {
 }
 
 // answers reports whether a node told how it is.
-func answers(n client.Node) bool { return !n.Started.IsZero() }
+func answers(n api.Node) bool { return !n.Started.IsZero() }
 
 func isOnline(rotation string) bool   { return rotation == string(odb.Online) }
 func isDraining(rotation string) bool { return rotation == string(odb.Draining) }
 
 // begin gives a node its turn.
-func (d *driver) begin(ctx context.Context, s *client.RestartStep, seen client.Node) error {
+func (d *driver) begin(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	switch {
-	case d.now.State == client.RestartAborting:
-		return d.finish(ctx, client.RestartAborted, "")
+	case d.now.State == api.RestartAborting:
+		return d.finish(ctx, api.RestartAborted, "")
 	case !answers(seen):
 		return d.fail(ctx, s, "it does not respond: "+cmp.Or(seen.Why, seen.State))
 	}
 	now := time.Now().UTC()
 	s.Begun, s.Rotation, s.Before, s.Started, s.InFlight = &now, seen.Rotation, seen.Started, seen.Started, seen.InFlight
-	enter(s, client.StepDraining)
+	enter(s, api.StepDraining)
 	return d.save(ctx) // what it gets back is written before it is taken
 }
 
 // drain takes a node out of rotation and waits for its requests.
-func (d *driver) drain(ctx context.Context, s *client.RestartStep, seen client.Node) error {
+func (d *driver) drain(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	toDrain := isOnline(s.Rotation) && !s.Drained
 	idle := answers(seen) && !seen.Ready && seen.InFlight == 0
 	switch {
-	case d.now.State == client.RestartAborting:
+	case d.now.State == api.RestartAborting:
 		// A driver that died may have drained it and not written so.
 		s.Drained = s.Drained || toDrain && isDraining(seen.Rotation)
-		return d.putBack(ctx, s, client.StepLeft, client.RestartAborted, "it was returned to its previous state without a restart")
+		return d.putBack(ctx, s, api.StepLeft, api.RestartAborted, "it was returned to its previous state without a restart")
 	case toDrain:
 		if isOnline(seen.Rotation) {
 			if err := d.rotate(ctx, s, odb.Draining); err != nil {
@@ -103,20 +103,20 @@ func (d *driver) drain(ctx context.Context, s *client.RestartStep, seen client.N
 		return d.heedOnline(ctx, s)
 	case idle:
 		s.Before, s.Revision = seen.Started, seen.Revision
-		enter(s, client.StepRestarting)
+		enter(s, api.StepRestarting)
 		d.told = time.Time{}
 		return d.saveNews(ctx, s, seen)
 	case !d.late(s):
 		return d.saveNews(ctx, s, seen)
 	case !answers(seen):
-		return d.putBack(ctx, s, client.StepFailed, client.RestartFailed, "it does not respond, so its state is unknown: "+cmp.Or(seen.Why, seen.State))
+		return d.putBack(ctx, s, api.StepFailed, api.RestartFailed, "it does not respond, so its state is unknown: "+cmp.Or(seen.Why, seen.State))
 	}
-	return d.putBack(ctx, s, client.StepFailed, client.RestartFailed, fmt.Sprintf("it still had %d requests in flight after %s; it was not restarted", seen.InFlight, d.wait()))
+	return d.putBack(ctx, s, api.StepFailed, api.RestartFailed, fmt.Sprintf("it still had %d requests in flight after %s; it was not restarted", seen.InFlight, d.wait()))
 }
 
 // heedOnline ends the restart when somebody really put the node online that is drained
 // for it: this node may only have an old list.
-func (d *driver) heedOnline(ctx context.Context, s *client.RestartStep) error {
+func (d *driver) heedOnline(ctx context.Context, s *api.RestartStep) error {
 	if err := d.cfg.Cluster.Refresh(ctx); err != nil {
 		return err
 	}
@@ -127,11 +127,11 @@ func (d *driver) heedOnline(ctx context.Context, s *client.RestartStep) error {
 }
 
 // restart tells a node to restart until another process answers.
-func (d *driver) restart(ctx context.Context, s *client.RestartStep, seen client.Node) error {
+func (d *driver) restart(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	gone, old := !answers(seen), seen.Started.Equal(s.Before)
 	switch {
 	case !gone && !old:
-		enter(s, client.StepReturning)
+		enter(s, api.StepReturning)
 		return d.saveNews(ctx, s, seen)
 	case d.late(s) && gone:
 		return d.fail(ctx, s, fmt.Sprintf("it did not come back within %s (%s); it remains %s", d.wait(), cmp.Or(seen.Why, seen.State), stays(s)))
@@ -150,19 +150,19 @@ func (d *driver) restart(ctx context.Context, s *client.RestartStep, seen client
 	}
 	err := d.cfg.Cluster.RestartProcess(ctx, s.ID, s.Before)
 	if refusal, ok := errors.AsType[*peer.Refusal](err); ok {
-		return d.putBack(ctx, s, client.StepFailed, client.RestartFailed, refusal.Reason)
+		return d.putBack(ctx, s, api.StepFailed, api.RestartFailed, refusal.Reason)
 	}
 	return d.saveNews(ctx, s, seen) // it is asked again, or has gone
 }
 
 // awaitReturn waits until a new process is level, then gives it its rotation.
-func (d *driver) awaitReturn(ctx context.Context, s *client.RestartStep, seen client.Node) error {
+func (d *driver) awaitReturn(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	level := answers(seen) && seen.Revision >= s.Revision
 	// In maintenance it was put meanwhile, and takes no requests.
 	inRotation := !isDraining(seen.Rotation) && (seen.Ready || seen.Rotation == string(odb.Maintenance))
 	switch {
 	case level && (!s.Drained || inRotation):
-		enter(s, client.StepDone)
+		enter(s, api.StepDone)
 		s.Started, s.InFlight = seen.Started, seen.InFlight
 		ended := s.Since
 		s.Ended = &ended
@@ -178,7 +178,7 @@ func (d *driver) awaitReturn(ctx context.Context, s *client.RestartStep, seen cl
 }
 
 // stays names the rotation in which a node is left.
-func stays(s *client.RestartStep) string {
+func stays(s *api.RestartStep) string {
 	if s.Drained {
 		return "drained"
 	}
@@ -188,7 +188,7 @@ func stays(s *client.RestartStep) string {
 func (d *driver) wait() time.Duration { return time.Duration(d.now.TimeoutSeconds) * time.Second }
 
 // late reports whether the node at work has had its time for its step.
-func (d *driver) late(s *client.RestartStep) bool { return time.Since(s.Since) > d.wait() }
+func (d *driver) late(s *api.RestartStep) bool { return time.Since(s.Since) > d.wait() }
 
 // enter has a node begin another step.
-func enter(s *client.RestartStep, state string) { s.State, s.Since = state, time.Now().UTC() }
+func enter(s *api.RestartStep, state string) { s.State, s.Since = state, time.Now().UTC() }

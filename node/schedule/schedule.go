@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
@@ -151,7 +151,7 @@ func (s *Schedule) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST /schedule/cancel", peer.Take(func(ctx context.Context, q cancelling) (bool, error) {
 		return s.scheduler.Cancel(ctx, q.Run, q.By), nil
 	}))
-	mux.HandleFunc("GET /schedule", peer.Tell(func(context.Context) client.Schedule { return s.own() }))
+	mux.HandleFunc("GET /schedule", peer.Tell(func(context.Context) api.Schedule { return s.own() }))
 }
 
 // Nudge has the leader look at once for what people want.

@@ -7,20 +7,20 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/kv"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // List tells administrators which entries there are; see admin.KeyValues.
-func (v *values) List(ctx context.Context, prefix, after string, limit int) (client.KeyValues, error) {
+func (v *values) List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error) {
 	page, err := v.keys(ctx, prefix, after, limit)
 	if err != nil {
-		return client.KeyValues{}, problem(err)
+		return api.KeyValues{}, problem(err)
 	}
 	items, err := v.described(ctx, page.Keys)
-	return client.KeyValues{Items: items, Next: page.Next}, problem(err)
+	return api.KeyValues{Items: items, Next: page.Next}, problem(err)
 }
 
 // sizeOf is the command that measures a type of Redis, and our word for it.
@@ -29,8 +29,8 @@ var sizeOf = map[string]struct{ command, word string }{
 }
 
 // described tells the type, size and end of entries. Those that have gone are left out.
-func (v *values) described(ctx context.Context, keys []string) ([]client.KeyValue, error) {
-	out := make([]client.KeyValue, 0, len(keys))
+func (v *values) described(ctx context.Context, keys []string) ([]api.KeyValue, error) {
+	out := make([]api.KeyValue, 0, len(keys))
 	asked := make([]kv.Command, 0, 2*len(keys))
 	for _, key := range keys {
 		asked = append(asked, kv.Command{Name: "TYPE", Key: space + key}, kv.Command{Name: "PTTL", Key: space + key})
@@ -46,7 +46,7 @@ func (v *values) described(ctx context.Context, keys []string) ([]client.KeyValu
 		if !known {
 			continue
 		}
-		one := client.KeyValue{Key: key, Type: kind.word}
+		one := api.KeyValue{Key: key, Type: kind.word}
 		if left, _ := told[2*i+1].(int64); left > 0 {
 			one.Expires = now.Add(time.Duration(left) * time.Millisecond).Truncate(time.Millisecond).UTC()
 		}
@@ -74,16 +74,16 @@ func (v *values) ask(ctx context.Context, commands []kv.Command) ([]any, error) 
 const mostShown = 1000
 
 // Show returns an entry with its value; see admin.KeyValues.
-func (v *values) Show(ctx context.Context, key string) (client.KeyValue, error) {
+func (v *values) Show(ctx context.Context, key string) (api.KeyValue, error) {
 	if err := checkKey(key); err != nil {
-		return client.KeyValue{}, problem(err)
+		return api.KeyValue{}, problem(err)
 	}
 	all, err := v.described(ctx, []string{key})
 	if err != nil {
-		return client.KeyValue{}, problem(err)
+		return api.KeyValue{}, problem(err)
 	}
 	if len(all) == 0 {
-		return client.KeyValue{}, noEntry("read", key)
+		return api.KeyValue{}, noEntry("read", key)
 	}
 	one := all[0]
 	var value any
@@ -97,7 +97,7 @@ func (v *values) Show(ctx context.Context, key string) (client.KeyValue, error) 
 	default:
 		item, gerr := v.get(ctx, key)
 		if gerr == nil && !item.Found {
-			return client.KeyValue{}, noEntry("read", key)
+			return api.KeyValue{}, noEntry("read", key)
 		}
 		one.Value = item.Value
 		return one, problem(gerr)
@@ -113,15 +113,15 @@ func noEntry(op, key string) error {
 }
 
 // Put stores a value; see admin.KeyValues.
-func (v *values) Put(ctx context.Context, key string, in client.SetKeyValue) (client.KeyValue, error) {
+func (v *values) Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error) {
 	done, err := v.set(ctx, setting{Key: key, Value: in.Value, Expires: in.Expires, Absent: in.Absent, Was: in.Was})
 	switch {
 	case err != nil:
-		return client.KeyValue{}, problem(err)
+		return api.KeyValue{}, problem(err)
 	case !done && in.Absent:
-		return client.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the key already exists")
+		return api.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the key already exists")
 	case !done:
-		return client.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the value has changed; read it again")
+		return api.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the value has changed; read it again")
 	}
 	return v.Show(ctx, key)
 }
@@ -142,12 +142,12 @@ func problem(err error) error {
 	if !ok {
 		return err
 	}
-	p := &client.Problem{Status: f.Status, Code: client.CodeInvalid, Detail: f.Message}
+	p := &api.Problem{Status: f.Status, Code: api.CodeInvalid, Detail: f.Message}
 	switch f.Status {
 	case http.StatusServiceUnavailable:
-		p.Code = client.CodeUnavailable
+		p.Code = api.CodeUnavailable
 	case http.StatusRequestEntityTooLarge:
-		p.Code = client.CodeTooLarge
+		p.Code = api.CodeTooLarge
 	case http.StatusInternalServerError:
 		p.Status = http.StatusUnprocessableEntity
 	}

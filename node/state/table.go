@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/odb"
@@ -146,19 +146,19 @@ func ambiguous(systems []string, rows [][]string) []string {
 }
 
 // Translate tells administrators what services get; see admin.Dictionaries.
-func (s *dictionaries) Translate(name, from, to, code string) (client.Translated, error) {
+func (s *dictionaries) Translate(name, from, to, code string) (api.Translated, error) {
 	d, err := s.dictionary(name)
 	if err != nil {
-		return client.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "not found on this node")
+		return api.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "not found on this node")
 	}
 	found, there, err := d.translate(from, to, code)
 	if err != nil {
-		return client.Translated{}, problem(err)
+		return api.Translated{}, problem(err)
 	}
 	if !there {
-		return client.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "%s has no code for %q in %s", to, code, from)
+		return api.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "%s has no code for %q in %s", to, code, from)
 	}
-	return client.Translated{Code: found}, nil
+	return api.Translated{Code: found}, nil
 }
 
 // WriteTable writes a table as CSV or, for "json", as a list of objects.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -18,16 +18,16 @@ type API struct {
 }
 
 // Begin has the node go on with another program; see [Process.Begin].
-func (a API) Begin(ctx context.Context, in client.BeginUpgrade) (client.Upgrade, error) {
+func (a API) Begin(ctx context.Context, in api.BeginUpgrade) (api.Upgrade, error) {
 	return a.Process.Begin(ctx, in, Question{ODB: a.ODB()})
 }
 
 // State tells how far that has come.
-func (a API) State() client.Upgrade {
+func (a API) State() api.Upgrade {
 	s := a.Process.State()
 	s.Messages = a.Messages()
-	if _, away := a.Health(); away != nil && s.State == client.UpgradeDone && len(s.Migrations) > 0 {
-		s.State = client.UpgradeMigrating
+	if _, away := a.Health(); away != nil && s.State == api.UpgradeDone && len(s.Migrations) > 0 {
+		s.State = api.UpgradeMigrating
 		if _, untried := errors.AsType[*odb.Unmigrated](away); !untried {
 			s.Error = away.Error()
 		}

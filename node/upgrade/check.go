@@ -17,7 +17,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -44,9 +44,9 @@ type Answer struct {
 
 // Begin looks at the program of in.File and has the node make room for it. The error says
 // what speaks against it; then nothing has changed.
-func (p *Process) Begin(ctx context.Context, in client.BeginUpgrade, q Question) (client.Upgrade, error) {
+func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (api.Upgrade, error) {
 	if err := p.able(); err != nil {
-		return client.Upgrade{}, err
+		return api.Upgrade{}, err
 	}
 	within := cmp.Or(time.Duration(in.TimeoutSeconds)*time.Second, usualReady)
 	var faults odb.Faults
@@ -57,9 +57,9 @@ func (p *Process) Begin(ctx context.Context, in client.BeginUpgrade, q Question)
 		faults.Add("/timeout_seconds", "is %d; expected 1 to %d", in.TimeoutSeconds, int(longestWait.Seconds()))
 	}
 	if err := faults.Err(operation, ""); err != nil {
-		return client.Upgrade{}, err
+		return api.Upgrade{}, err
 	}
-	next := client.Upgrade{State: client.UpgradeLeaving, File: in.File, From: p.cfg.Version, Begun: time.Now()}
+	next := api.Upgrade{State: api.UpgradeLeaving, File: in.File, From: p.cfg.Version, Begun: time.Now()}
 	file, err := fileOf(in.File)
 	if err == nil {
 		err = p.look(ctx, &next, q)
@@ -68,12 +68,12 @@ func (p *Process) Begin(ctx context.Context, in client.BeginUpgrade, q Question)
 		err = file.unchanged()
 	}
 	if err != nil {
-		return client.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "%w; nothing was changed", err)
+		return api.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "%w; nothing was changed", err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.before != nil || !p.state.Over() {
-		return client.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "another upgrade is in progress")
+		return api.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "another upgrade is in progress")
 	}
 	next.Next = p.comes(in.File)
 	p.state, p.program, p.within = next, file, within
@@ -124,7 +124,7 @@ func (f program) unchanged() error {
 }
 
 // look asks the program what it is and whether it could go on with the node.
-func (p *Process) look(ctx context.Context, u *client.Upgrade, q Question) error {
+func (p *Process) look(ctx context.Context, u *api.Upgrade, q Question) error {
 	var about struct {
 		Version  string `json:"version"`
 		Platform string `json:"platform"`
@@ -149,7 +149,7 @@ func (p *Process) look(ctx context.Context, u *client.Upgrade, q Question) error
 }
 
 // try asks the program whether it could go on with this node.
-func (p *Process) try(ctx context.Context, u *client.Upgrade, q Question, schema int) error {
+func (p *Process) try(ctx context.Context, u *api.Upgrade, q Question, schema int) error {
 	if schema < p.cfg.Schema {
 		return fmt.Errorf("signalbox %s is too old: it supports ODB schemas up to version %d, but the ODB is at %d", u.To, schema, p.cfg.Schema)
 	}
@@ -222,8 +222,8 @@ func (p *Process) environ() []string {
 }
 
 // comes says what runs when the node is started the next time.
-func (p *Process) comes(file string) client.ProgramToCome {
-	next := client.ProgramToCome{Program: cmp.Or(p.state.Next.Program, p.cfg.Program)}
+func (p *Process) comes(file string) api.ProgramToCome {
+	next := api.ProgramToCome{Program: cmp.Or(p.state.Next.Program, p.cfg.Program)}
 	switch {
 	case p.cfg.Manager != nil:
 		next.Manager = "systemd"

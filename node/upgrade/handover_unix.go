@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/supervise"
 )
 
@@ -41,8 +41,8 @@ const (
 
 // handOver is what the new program gets by [Env].
 type handOver struct {
-	Sockets []socket       `json:"sockets"`
-	Upgrade client.Upgrade `json:"upgrade"`
+	Sockets []socket    `json:"sockets"`
+	Upgrade api.Upgrade `json:"upgrade"`
 }
 
 // successor is the new program.
@@ -54,7 +54,7 @@ type successor struct {
 }
 
 // launch starts the new program with the sockets.
-func (p *Process) launch(u client.Upgrade) (*successor, error) {
+func (p *Process) launch(u api.Upgrade) (*successor, error) {
 	from, says, err := os.Pipe()
 	if err != nil {
 		return nil, err

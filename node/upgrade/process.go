@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/systemd"
 )
 
@@ -59,7 +59,7 @@ type Process struct {
 	mu      sync.Mutex
 	before  *predecessor // nil: there was none, or it has made room for good
 	trial   bool         // the program before may still take its place back
-	state   client.Upgrade
+	state   api.Upgrade
 	program program       // the new one
 	rest    *Rest         // answers clients until another node does
 	within  time.Duration // for the new program to become ready
@@ -72,7 +72,7 @@ type Process struct {
 func New(cfg Config) (*Process, error) {
 	p := &Process{
 		cfg: cfg, log: cfg.Log.With("component", "upgrade"), wanted: make(chan struct{}, 1), feeds: func() {},
-		state: client.Upgrade{State: client.UpgradeNone},
+		state: api.Upgrade{State: api.UpgradeNone},
 	}
 	for _, pair := range cfg.Environ {
 		if text, ok := strings.CutPrefix(pair, Env+"="); ok {
@@ -85,9 +85,9 @@ func New(cfg Config) (*Process, error) {
 }
 
 // State tells how far the last change of the program has come.
-func (p *Process) State() client.Upgrade {
+func (p *Process) State() api.Upgrade {
 	if p == nil {
-		return client.Upgrade{State: client.UpgradeNone}
+		return api.Upgrade{State: api.UpgradeNone}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -132,7 +132,7 @@ func (p *Process) MakesRoom(ctx context.Context, within time.Duration, work func
 		}
 		break
 	}
-	p.set(client.UpgradeSwitching, nil)
+	p.set(api.UpgradeSwitching, nil)
 	return nil
 }
 
@@ -145,13 +145,13 @@ func (p *Process) Leaves(rest Rest) {
 
 // fails notes why the program before serves on.
 func (p *Process) fails(why error) {
-	p.set(client.UpgradeFailed, why)
+	p.set(api.UpgradeFailed, why)
 	p.log.Warn("the node keeps its program", "error", why)
 }
 
 // TakenOver reports whether the node goes on with what another one has left, in this
 // process or the one before.
-func (p *Process) TakenOver() bool { return p.State().State != client.UpgradeNone }
+func (p *Process) TakenOver() bool { return p.State().State != api.UpgradeNone }
 
 // Run runs a node until it ends for good. When the node makes room, the new program is
 // started beside what is left of it; node is run again when that does not become ready.
@@ -273,7 +273,7 @@ func (p *Process) Serves(ctx context.Context) {
 	}
 	p.mu.Lock()
 	p.before = nil
-	p.state.State = client.UpgradeDone
+	p.state.State = api.UpgradeDone
 	from := p.state.From
 	p.mu.Unlock()
 	before.replaced()

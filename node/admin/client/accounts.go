@@ -3,73 +3,33 @@ package client
 import (
 	"context"
 	"net/http"
-	"time"
 
-	"signalbox.internal/odb"
+	"signalbox.internal/node/api"
 )
 
-// Account is a person or program that may use the API.
-type Account struct {
-	Name        string     `json:"name"`
-	Role        odb.Role   `json:"role"`
-	HasPassword bool       `json:"has_password" jsonschema:"the account can sign in with a password as well as with tokens"`
-	Disabled    bool       `json:"disabled"`
-	LockedUntil *time.Time `json:"locked_until,omitempty" jsonschema:"password sign-in is locked until this time after too many failures; tokens still work"`
-	Created     time.Time  `json:"created"`
-}
+// Account is an alias for [api.Account].
+type Account = api.Account
 
-// CreateAccount is an account to be made.
-type CreateAccount struct {
-	Name     string   `json:"name"`
-	Role     odb.Role `json:"role"`
-	Password string   `json:"password,omitempty" jsonschema:"at least 10 characters; empty creates a token-only account"`
-}
+// CreateAccount is an alias for [api.CreateAccount].
+type CreateAccount = api.CreateAccount
 
-// UpdateAccount replaces what an account may do.
-type UpdateAccount struct {
-	Role     odb.Role `json:"role"`
-	Disabled bool     `json:"disabled,omitempty"`
-	Password *string  `json:"password,omitempty" jsonschema:"omit to keep the password; empty removes it"`
-}
+// UpdateAccount is an alias for [api.UpdateAccount].
+type UpdateAccount = api.UpdateAccount
 
-// Token is a bearer token without its secret.
-type Token struct {
-	ID      string     `json:"id"`
-	Account string     `json:"account"`
-	Role    odb.Role   `json:"role" jsonschema:"the effective role is the lower of this and the account's role"`
-	Note    string     `json:"note,omitempty"`
-	Created time.Time  `json:"created"`
-	Expires *time.Time `json:"expires,omitempty" jsonschema:"absent if it never expires"`
-}
+// Token is an alias for [api.Token].
+type Token = api.Token
 
-// CreateToken is a token to be made.
-type CreateToken struct {
-	Account    string   `json:"account"`
-	Role       odb.Role `json:"role,omitempty" jsonschema:"cannot exceed the account's role, which is the default"`
-	Note       string   `json:"note,omitempty" jsonschema:"purpose of the token"`
-	TTLSeconds int64    `json:"ttl_seconds,omitempty" jsonschema:"lifetime in seconds"`
-	NoExpiry   bool     `json:"no_expiry,omitempty" jsonschema:"valid until revoked; either this or ttl_seconds is required"`
-}
+// CreateToken is an alias for [api.CreateToken].
+type CreateToken = api.CreateToken
 
-// NewToken is a token just made: the only time that its secret is shown.
-type NewToken struct {
-	Token
-	Secret string `json:"token" jsonschema:"the bearer token; it is not stored and cannot be shown again"`
-}
+// NewToken is an alias for [api.NewToken].
+type NewToken = api.NewToken
 
-// SignIn is an account's name and password, or a bearer token.
-type SignIn struct {
-	Account  string `json:"account,omitempty"`
-	Password string `json:"password,omitempty"`
-	Bearer   string `json:"bearer,omitempty" jsonschema:"a bearer token instead of account and password; the session has the token's permissions and ends with it"`
-	Token    bool   `json:"token,omitempty" jsonschema:"return a bearer token valid for 12 hours instead of a cookie, for non-browser clients"`
-}
+// SignIn is an alias for [api.SignIn].
+type SignIn = api.SignIn
 
-// ChangePassword gives the caller's own account another password.
-type ChangePassword struct {
-	Current  string `json:"current" jsonschema:"the current password"`
-	Password string `json:"password" jsonschema:"the new password, at least 10 characters"`
-}
+// ChangePassword is an alias for [api.ChangePassword].
+type ChangePassword = api.ChangePassword
 
 // ChangePassword changes the password of the caller's own account. Role viewer.
 func (c *Client) ChangePassword(ctx context.Context, in ChangePassword) error {

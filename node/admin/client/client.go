@@ -16,10 +16,12 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"signalbox.internal/node/api"
 )
 
-// Prefix is the path below which every route of the API lies.
-const Prefix = "/api/v1"
+// Prefix equals [api.Prefix].
+const Prefix = api.Prefix
 
 // MaxAnswer is the largest answer that the client reads, in bytes.
 const MaxAnswer = 256 << 20

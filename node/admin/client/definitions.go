@@ -2,74 +2,36 @@ package client
 
 import (
 	"context"
-	"encoding/json"
 	"net/http"
 	"net/url"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
-// List is one page of a list, or all of a short one.
-type List[T any] struct {
-	Items []T    `json:"items"`
-	Next  string `json:"next,omitempty" jsonschema:"value of ?after= for the next page; empty on the last page"`
-}
+// List is an alias for [api.List].
+type List[T any] = api.List[T]
 
-// Kind describes a type of definition.
-type Kind struct {
-	Name   string          `json:"name"`
-	Title  string          `json:"title"`
-	Help   string          `json:"help"`
-	Fields []odb.Field     `json:"fields" jsonschema:"spec fields in display order"`
-	Schema json.RawMessage `json:"schema" jsonschema:"JSON Schema of a spec"`
-	Count  int             `json:"count" jsonschema:"number of definitions of this kind"`
-	Fixed  bool            `json:"fixed,omitempty" jsonschema:"names are set in code, so definitions cannot be renamed"`
-	Pings  bool            `json:"pings,omitempty" jsonschema:"definitions of this kind have a remote system that can be pinged"`
-}
+// Kind is an alias for [api.Kind].
+type Kind = api.Kind
 
-// Query selects and orders definitions; zero fields do not restrict.
-type Query struct {
-	Text  string // part of the name or of the spec, in any case
-	Sort  string // "name" (default), "updated", "version"; with "-" before it the other way round
-	Limit int    // at most so many; 0 means 100, at most 1000
-	After string // List.Next of the page before
-}
+// Query is an alias for [api.Query].
+type Query = api.Query
 
-// CreateDefinition is a definition to be made.
-type CreateDefinition struct {
-	Name   string          `json:"name"`
-	Spec   json.RawMessage `json:"spec" jsonschema:"must match the kind's schema; secrets may be plaintext and are encrypted before they are stored"`
-	Reason string          `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
-}
+// CreateDefinition is an alias for [api.CreateDefinition].
+type CreateDefinition = api.CreateDefinition
 
-// UpdateDefinition replaces a spec.
-type UpdateDefinition struct {
-	Spec   json.RawMessage `json:"spec" jsonschema:"must match the kind's schema; secrets may be plaintext and are encrypted before they are stored"`
-	Reason string          `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
-}
+// UpdateDefinition is an alias for [api.UpdateDefinition].
+type UpdateDefinition = api.UpdateDefinition
 
-// RenameDefinition gives a definition another name.
-type RenameDefinition struct {
-	Name   string `json:"name" jsonschema:"the new name"`
-	Reason string `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
-}
+// RenameDefinition is an alias for [api.RenameDefinition].
+type RenameDefinition = api.RenameDefinition
 
-// Written is a definition after a write, and what became of it.
-type Written struct {
-	odb.Definition
-	Changed  bool          `json:"changed" jsonschema:"false if the definition was already identical, in which case no revision is created"`
-	Running  bool          `json:"running" jsonschema:"whether the responding node has already applied the revision"`
-	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"why the node cannot activate the definition"`
-	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
-}
+// Written is an alias for [api.Written].
+type Written = api.Written
 
-// Reference is a definition that refers to another.
-type Reference struct {
-	Kind    string `json:"kind"`
-	Name    string `json:"name"`
-	Pointer string `json:"pointer" jsonschema:"location of the reference in the spec; empty for a reference in code"`
-	Code    string `json:"code,omitempty" jsonschema:"file:line of the reference in the service's code"`
-}
+// Reference is an alias for [api.Reference].
+type Reference = api.Reference
 
 // Kinds lists the kinds of definitions.
 func (c *Client) Kinds(ctx context.Context) ([]Kind, error) {
@@ -178,7 +140,7 @@ func (c *Client) RenameDefinition(ctx context.Context, d odb.Definition, in Rena
 // first, with what they changed in it.
 func (c *Client) DefinitionHistory(ctx context.Context, kind, name string, q HistoryQuery) (List[Revision], error) {
 	var l List[Revision]
-	err := c.get(ctx, path("definitions", kind, name, "history"), q.values(), &l)
+	err := c.get(ctx, path("definitions", kind, name, "history"), historyValues(q), &l)
 	return l, err
 }
 

@@ -2,63 +2,40 @@ package client
 
 import (
 	"context"
-	"time"
+
+	"signalbox.internal/node/api"
 )
 
-// The values of [Message.State].
+// These constants are documented in package [api].
 const (
-	MessageDone     = "done"     // it succeeded at the first attempt
-	MessageRefused  = "refused"  // it was rejected, and its sender received the error
-	MessageRetrying = "retrying" // its source will deliver it again
-	MessageFailed   = "failed"   // it needs a resend or a discard
-	MessageResolved = "resolved" // see [Message.Resolution]
+	MessageDone     = api.MessageDone
+	MessageRefused  = api.MessageRefused
+	MessageRetrying = api.MessageRetrying
+	MessageFailed   = api.MessageFailed
+	MessageResolved = api.MessageResolved
 )
 
-// The values of [Resolution.How].
+// These constants are documented in package [api].
 const (
-	ResolvedByResend  = "resent"
-	ResolvedByRetry   = "retried"
-	ResolvedByDiscard = "discarded"
+	ResolvedByResend  = api.ResolvedByResend
+	ResolvedByRetry   = api.ResolvedByRetry
+	ResolvedByDiscard = api.ResolvedByDiscard
 )
 
-// Resolution says why a failed message needs no further action.
-type Resolution struct {
-	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again) or discarded"`
-	At  time.Time `json:"at,omitzero"`
-	By  string    `json:"by,omitempty" jsonschema:"the account that resent or discarded it"`
-	CID string    `json:"cid,omitempty" jsonschema:"correlation ID of the successful attempt"`
-}
+// Resolution is an alias for [api.Resolution].
+type Resolution = api.Resolution
 
-// MessageAttempt is one delivery of a message to its service.
-type MessageAttempt struct {
-	ID      string    `json:"id"`
-	CID     string    `json:"cid"`
-	At      time.Time `json:"at"`
-	Node    string    `json:"node"`
-	Outcome string    `json:"outcome" jsonschema:"done, failed or refused"`
-	Error   string    `json:"error,omitempty" jsonschema:"truncated; the trace has the full text"`
-	Resend  bool      `json:"resend,omitempty" jsonschema:"a user resent the message"`
-}
+// MessageAttempt is an alias for [api.MessageAttempt].
+type MessageAttempt = api.MessageAttempt
 
-// Discard selects failed messages to resolve without processing them.
-type Discard struct {
-	IDs []string `json:"ids" jsonschema:"1 to 1000 IDs; a correlation ID selects its failed messages"`
-}
+// Discard is an alias for [api.Discard].
+type Discard = api.Discard
 
-// Discarded is the result of discarding one message.
-type Discarded struct {
-	ID      string `json:"id"`
-	Service string `json:"service,omitempty"`
-	Outcome string `json:"outcome" jsonschema:"discarded, or skipped for the reason in error"`
-	Error   string `json:"error,omitempty"`
-	Warning string `json:"warning,omitempty" jsonschema:"the message was discarded, but its source may still hold it"`
-}
+// Discarded is an alias for [api.Discarded].
+type Discarded = api.Discarded
 
-// DiscardedMessages are the results of one request.
-type DiscardedMessages struct {
-	Items    []Discarded `json:"items"`
-	Coverage Coverage    `json:"coverage"`
-}
+// DiscardedMessages is an alias for [api.DiscardedMessages].
+type DiscardedMessages = api.DiscardedMessages
 
 // Discard resolves failed messages without processing them. It is idempotent.
 func (c *Client) Discard(ctx context.Context, in Discard) (DiscardedMessages, error) {

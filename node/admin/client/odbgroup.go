@@ -2,35 +2,15 @@ package client
 
 import (
 	"context"
-	"time"
+
+	"signalbox.internal/node/api"
 )
 
-// ODBGroup is how the boxes are that keep the ODB themselves, as the node that answers can
-// tell: also without a majority.
-type ODBGroup struct {
-	Majority bool        `json:"majority" jsonschema:"a quorum of voters is responding, so changes can be made"`
-	Spare    int         `json:"spare" jsonschema:"number of additional voters that can fail at once without losing quorum"`
-	Needed   []string    `json:"needed" jsonschema:"names of the voters whose failure would lose quorum; empty if one more failure is tolerated"`
-	Leader   string      `json:"leader,omitempty" jsonschema:"name of the leader; absent if there is none"`
-	Since    time.Time   `json:"since" jsonschema:"when the current leader was elected, or since when there has been none"`
-	Term     int64       `json:"term" jsonschema:"increases with each election"`
-	Members  []ODBMember `json:"members"`
-}
+// ODBGroup is an alias for [api.ODBGroup].
+type ODBGroup = api.ODBGroup
 
-// ODBMember is one box that keeps the ODB.
-type ODBMember struct {
-	Name    string    `json:"name" jsonschema:"the member's name, or its ID if the name is unknown"`
-	ID      string    `json:"id" jsonschema:"node ID"`
-	Votes   bool      `json:"votes" jsonschema:"the replica counts towards quorum; non-voters only replicate"`
-	Leader  bool      `json:"leader"`
-	Answers bool      `json:"answers"`
-	Heard   time.Time `json:"heard" jsonschema:"when the member was last seen; year 1 if not since the responding node started"`
-	Behind  int64     `json:"behind" jsonschema:"replication lag in log entries; unknown if the member is not responding"`
-	Stopped string    `json:"stopped,omitempty" jsonschema:"why a responding member has stopped replicating: disk, newer-program or fault"`
-	Error   string    `json:"error,omitempty" jsonschema:"details of why it stopped"`
-	Local   bool      `json:"local" jsonschema:"this is the responding node"`
-	Witness bool      `json:"witness,omitempty" jsonschema:"the member only votes and is not a node"`
-}
+// ODBMember is an alias for [api.ODBMember].
+type ODBMember = api.ODBMember
 
 // ODBGroup tells how the boxes are that keep the ODB. It is NotFound when the ODB is a
 // file or a server.
@@ -39,20 +19,11 @@ func (c *Client) ODBGroup(ctx context.Context) (ODBGroup, error) {
 	return out, c.get(ctx, path("odb", "group"), nil, &out)
 }
 
-// RescueODB asks for the ODB to go on with what one node has.
-type RescueODB struct {
-	Node   string `json:"node" jsonschema:"name or ID of the surviving node, which must be the one that receives the request"`
-	DryRun bool   `json:"dry_run,omitempty" jsonschema:"report the outcome without changing anything"`
-}
+// RescueODB is an alias for [api.RescueODB].
+type RescueODB = api.RescueODB
 
-// RescuedODB says with what the ODB went on, or would.
-type RescuedODB struct {
-	Node   string    `json:"node"`
-	Newest time.Time `json:"newest,omitzero" jsonschema:"time of the node's last log entry; later writes on the lost nodes are gone; absent if unknown"`
-	Lost   []string  `json:"lost" jsonschema:"names of the nodes that are not responding"`
-	Follow []string  `json:"follow" jsonschema:"names of the responding nodes, which adopt this node's replica automatically"`
-	Saved  string    `json:"saved,omitempty" jsonschema:"directory on the node's host that holds its replica as it was before the rescue"`
-}
+// RescuedODB is an alias for [api.RescuedODB].
+type RescuedODB = api.RescuedODB
 
 // RescueODB has the ODB go on with what one node has, when a majority of those that keep it
 // is gone for good. The client must reach that very node.

@@ -8,83 +8,30 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
-	"time"
-	"unicode/utf8"
+
+	"signalbox.internal/node/api"
 )
 
-// Service is a service as the node runs it.
-type Service struct {
-	Name           string          `json:"name"`
-	Doc            string          `json:"doc,omitempty"`
-	Package        string          `json:"package"`
-	Hash           string          `json:"hash,omitempty" jsonschema:"content address of the package; empty for code compiled into the node"`
-	Engine         string          `json:"engine"`
-	Enabled        bool            `json:"enabled"`
-	Running        bool            `json:"running" jsonschema:"false if the service is defined but the node cannot run it; see problem"`
-	Problem        string          `json:"problem,omitempty"`
-	TimeoutMS      int64           `json:"timeout_ms,omitempty" jsonschema:"absent if the node's default applies"`
-	MaxInFlight    int             `json:"max_in_flight,omitempty"`
-	ValidateOutput bool            `json:"validate_output,omitempty"`
-	Input          json.RawMessage `json:"input,omitempty" jsonschema:"JSON Schema; absent if any JSON is accepted"`
-	Output         json.RawMessage `json:"output,omitempty" jsonschema:"JSON Schema; absent if the output is unspecified"`
-	InFlight       int64           `json:"in_flight"`
-	Figures        *Figures        `json:"figures,omitempty"`
-}
+// Service is an alias for [api.Service].
+type Service = api.Service
 
-// Version is one version of the package that a service is in.
-type Version struct {
-	Hash     string    `json:"hash"`
-	Package  string    `json:"package"`
-	Engine   string    `json:"engine"`
-	Size     int64     `json:"size"`
-	Services []string  `json:"services"`
-	Uploaded time.Time `json:"uploaded"`
-	By       string    `json:"by,omitempty"`
-	Current  bool      `json:"current" jsonschema:"the service runs this version"`
-}
+// Version is an alias for [api.Version].
+type Version = api.Version
 
-// File is the content of a file: as text, or as base64 when it is not UTF-8.
-type File struct {
-	Text   string `json:"text,omitempty"`
-	Base64 []byte `json:"base64,omitempty"`
-}
+// File is an alias for [api.File].
+type File = api.File
 
-// NewFile picks the form that fits the content.
-func NewFile(content []byte) File {
-	if utf8.Valid(content) {
-		return File{Text: string(content)}
-	}
-	return File{Base64: content}
-}
+// NewFile calls [api.NewFile].
+func NewFile(content []byte) File { return api.NewFile(content) }
 
-// Bytes returns the content.
-func (f File) Bytes() []byte {
-	if len(f.Base64) > 0 {
-		return f.Base64
-	}
-	return []byte(f.Text)
-}
+// Source is an alias for [api.Source].
+type Source = api.Source
 
-// Source is the code of one version of a package.
-type Source struct {
-	Package string          `json:"package"`
-	Hash    string          `json:"hash"`
-	Files   map[string]File `json:"files" jsonschema:"files by path within the package"`
-}
+// RollbackService is an alias for [api.RollbackService].
+type RollbackService = api.RollbackService
 
-// RollbackService asks for an earlier version of the package that a service is in.
-type RollbackService struct {
-	Hash   string `json:"hash,omitempty" jsonschema:"defaults to the version that the service ran before the current one"`
-	Reason string `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
-}
-
-// Answer is what a service answered.
-type Answer struct {
-	Body        []byte
-	ContentType string // "application/json" unless the service chose another
-	Status      int    // what a channel would answer with
-	CID         string
-}
+// Answer is an alias for [api.Answer].
+type Answer = api.Answer
 
 // Services lists the services.
 func (c *Client) Services(ctx context.Context) ([]Service, error) {

@@ -4,27 +4,14 @@ import (
 	"context"
 	"net/http"
 
-	"signalbox.internal/odb"
+	"signalbox.internal/node/api"
 )
 
-// WitnessAsk is what a witness sends that wants to take part, or another certificate.
-type WitnessAsk struct {
-	Token   string `json:"token,omitempty" jsonschema:"join token ID; absent if the witness is already a member"`
-	Secret  string `json:"secret,omitempty" jsonschema:"join token secret"`
-	Name    string `json:"name" jsonschema:"display name"`
-	Address string `json:"address" jsonschema:"host:port at which the nodes reach the witness"`
-	Request []byte `json:"request" jsonschema:"certificate signing request for the witness's key, in DER"`
-}
+// WitnessAsk is an alias for [api.WitnessAsk].
+type WitnessAsk = api.WitnessAsk
 
-// WitnessAnswer is what a witness has of the cluster. It has no key in it.
-type WitnessAnswer struct {
-	Cluster     string       `json:"cluster"`
-	Group       string       `json:"group,omitempty" jsonschema:"ODB replication group; the first group has no name"`
-	Network     string       `json:"network"`
-	Authorities []byte       `json:"authorities" jsonschema:"CA certificates that the nodes trust, in PEM"`
-	Certificate []byte       `json:"certificate" jsonschema:"the witness's certificate, in PEM"`
-	Nodes       []odb.Member `json:"nodes"`
-}
+// WitnessAnswer is an alias for [api.WitnessAnswer].
+type WitnessAnswer = api.WitnessAnswer
 
 // Witness asks to take part as a witness, or for another certificate.
 func (c *Client) Witness(ctx context.Context, in WitnessAsk) (WitnessAnswer, error) {

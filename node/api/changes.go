@@ -1,0 +1,105 @@
+package api
+
+import (
+	"time"
+
+	"signalbox.internal/odb"
+)
+
+// Document is one file of definitions, YAML or JSON.
+type Document struct {
+	Name string `json:"name" jsonschema:"file name, used in error messages"`
+	Text string `json:"text" jsonschema:"YAML or JSON with one or more documents"`
+}
+
+// PlanRequest is the configuration as it shall be.
+type PlanRequest struct {
+	Documents []Document `json:"documents"`
+	Prune     bool       `json:"prune,omitempty" jsonschema:"for each kind in the documents, delete definitions that no document contains"`
+}
+
+// ApplyRequest is a plan that is to be carried out.
+type ApplyRequest struct {
+	Documents []Document `json:"documents"`
+	Prune     bool       `json:"prune,omitempty" jsonschema:"for each kind in the documents, delete definitions that no document contains"`
+	Revision  int64      `json:"revision,omitempty" jsonschema:"reject the request unless the ODB is at this revision, taken from the plan; 0 skips the check"`
+	Reason    string     `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
+}
+
+// Change is one definition that a plan, an apply or a diff touches.
+type Change struct {
+	Op      odb.Op          `json:"op"`
+	Kind    string          `json:"kind"`
+	Name    string          `json:"name"`
+	NewName string          `json:"new_name,omitempty" jsonschema:"the new name, for a rename"`
+	Diff    []odb.FieldDiff `json:"diff" jsonschema:"per-field differences; encrypted secrets are masked"`
+}
+
+// Plan says what would change.
+type Plan struct {
+	Revision int64    `json:"revision" jsonschema:"the revision that the documents were compared with"`
+	Changes  []Change `json:"changes"`
+	Warnings []string `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
+}
+
+// Applied says what changed.
+type Applied struct {
+	Revision int64         `json:"revision" jsonschema:"the new revision, or the current one if nothing changed or in a dry run"`
+	Changes  []Change      `json:"changes"`
+	DryRun   bool          `json:"dry_run,omitempty" jsonschema:"nothing was changed"`
+	Running  bool          `json:"running" jsonschema:"whether the responding node has already applied the revision"`
+	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot activate"`
+	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous; in a dry run, also anything that cannot be restored"`
+}
+
+// Revision is one committed change set.
+type Revision struct {
+	Revision int64          `json:"revision"`
+	At       time.Time      `json:"at"`
+	Actor    string         `json:"actor" jsonschema:"account, or the node itself"`
+	Source   string         `json:"source,omitempty" jsonschema:"cli, api, desktop, browser, deploy folder, node start"`
+	Addr     string         `json:"addr,omitempty" jsonschema:"the actor's address; empty for requests from the node's own host"`
+	Reason   string         `json:"reason,omitempty"`
+	Changes  []LoggedChange `json:"changes"`
+}
+
+// LoggedChange is one change of a revision.
+type LoggedChange struct {
+	Op      odb.Op          `json:"op"`
+	Kind    string          `json:"kind"`
+	Name    string          `json:"name" jsonschema:"name after the change, or before it for a delete"`
+	OldName string          `json:"old_name,omitempty" jsonschema:"the previous name, for a rename"`
+	Version int64           `json:"version"`
+	Diff    []odb.FieldDiff `json:"diff,omitempty" jsonschema:"included with ?diff=true"`
+}
+
+// HistoryQuery selects revisions; zero fields do not restrict.
+type HistoryQuery struct {
+	Kind, Name string // only revisions that touched this kind, or this definition
+	Before     int64  // only revisions below it
+	Limit      int    // at most so many; 0 means 100, at most 1000
+	Diff       bool   // with what changed in each definition
+	Actor      string // only of this account
+	Search     string // part of the actor, the reason or of kind/name of what was changed
+	From, To   time.Time
+}
+
+// Diff is what differs between two revisions.
+type Diff struct {
+	From    int64    `json:"from"`
+	To      int64    `json:"to"`
+	Changes []Change `json:"changes"`
+}
+
+// State is the configuration as of a revision.
+type State struct {
+	Revision    int64            `json:"revision"`
+	Definitions []odb.Definition `json:"definitions"`
+}
+
+// RollbackRequest asks for the state of an earlier revision again.
+type RollbackRequest struct {
+	Revision int64  `json:"revision" jsonschema:"the revision to restore"`
+	DryRun   bool   `json:"dry_run,omitempty" jsonschema:"report the changes, including deletions, without applying them"`
+	Reason   string `json:"reason,omitempty" jsonschema:"reason recorded in the change log"`
+}

@@ -1,0 +1,58 @@
+package api
+
+import "time"
+
+// The values of [Message.State].
+const (
+	MessageDone     = "done"     // it succeeded at the first attempt
+	MessageRefused  = "refused"  // it was rejected, and its sender received the error
+	MessageRetrying = "retrying" // its source will deliver it again
+	MessageFailed   = "failed"   // it needs a resend or a discard
+	MessageResolved = "resolved" // see [Message.Resolution]
+)
+
+// The values of [Resolution.How].
+const (
+	ResolvedByResend  = "resent"
+	ResolvedByRetry   = "retried"
+	ResolvedByDiscard = "discarded"
+)
+
+// Resolution says why a failed message needs no further action.
+type Resolution struct {
+	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again) or discarded"`
+	At  time.Time `json:"at,omitzero"`
+	By  string    `json:"by,omitempty" jsonschema:"the account that resent or discarded it"`
+	CID string    `json:"cid,omitempty" jsonschema:"correlation ID of the successful attempt"`
+}
+
+// MessageAttempt is one delivery of a message to its service.
+type MessageAttempt struct {
+	ID      string    `json:"id"`
+	CID     string    `json:"cid"`
+	At      time.Time `json:"at"`
+	Node    string    `json:"node"`
+	Outcome string    `json:"outcome" jsonschema:"done, failed or refused"`
+	Error   string    `json:"error,omitempty" jsonschema:"truncated; the trace has the full text"`
+	Resend  bool      `json:"resend,omitempty" jsonschema:"a user resent the message"`
+}
+
+// Discard selects failed messages to resolve without processing them.
+type Discard struct {
+	IDs []string `json:"ids" jsonschema:"1 to 1000 IDs; a correlation ID selects its failed messages"`
+}
+
+// Discarded is the result of discarding one message.
+type Discarded struct {
+	ID      string `json:"id"`
+	Service string `json:"service,omitempty"`
+	Outcome string `json:"outcome" jsonschema:"discarded, or skipped for the reason in error"`
+	Error   string `json:"error,omitempty"`
+	Warning string `json:"warning,omitempty" jsonschema:"the message was discarded, but its source may still hold it"`
+}
+
+// DiscardedMessages are the results of one request.
+type DiscardedMessages struct {
+	Items    []Discarded `json:"items"`
+	Coverage Coverage    `json:"coverage"`
+}

@@ -1,0 +1,148 @@
+package api
+
+import "time"
+
+// Message is one that came through the cluster, and what became of it.
+type Message struct {
+	ID        string    `json:"id" jsonschema:"unique in the cluster"`
+	CID       string    `json:"cid" jsonschema:"correlation ID, shared by everything that the message caused"`
+	At        time.Time `json:"at"`
+	Node      string    `json:"node" jsonschema:"name of the node that processed the message"`
+	Transport string    `json:"transport" jsonschema:"how the message arrived, such as http, file, scheduler or admin"`
+	Channel   string    `json:"channel,omitempty" jsonschema:"absent if the message did not arrive through a channel"`
+	Source    string    `json:"source,omitempty" jsonschema:"the calling job, or the message's ID at the source connection"`
+	Attempt   int       `json:"attempt,omitempty" jsonschema:"one-based attempt number, for messages that are retried"`
+	Service   string    `json:"service,omitempty" jsonschema:"absent if the message was rejected before a service was called"`
+	Version   string    `json:"version,omitempty" jsonschema:"hash of the service's package"`
+	Outcome   string    `json:"outcome" jsonschema:"done, failed or refused (a client error)"`
+	Status    int       `json:"status,omitempty"`
+	TookMS    float64   `json:"took_ms"`
+	Slow      bool      `json:"slow,omitempty"`
+	Code      string    `json:"code,omitempty"`
+	Error     string    `json:"error,omitempty"`
+	Place     string    `json:"place,omitempty" jsonschema:"file:line of the failure in the service's source"`
+	User      string    `json:"user,omitempty" jsonschema:"the sender, as identified by its credential"`
+	Client    string    `json:"client,omitempty" jsonschema:"client address"`
+	Method    string    `json:"method,omitempty"`
+	Path      string    `json:"path,omitempty"`
+	BytesIn   int64     `json:"bytes_in,omitempty"`
+	BytesOut  int64     `json:"bytes_out,omitempty"`
+	Phases    []Phase   `json:"phases,omitempty" jsonschema:"time spent in each phase"`
+	Input     bool      `json:"input,omitempty" jsonschema:"the input is stored"`
+	Output    bool      `json:"output,omitempty" jsonschema:"the output is stored"`
+	Resent    string    `json:"resent,omitempty" jsonschema:"correlation ID of the original message, for a resend"`
+
+	// The life cycle belongs to the message; the fields above describe one of its attempts.
+	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
+	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`
+	Resolved   bool             `json:"resolved,omitempty" jsonschema:"the message failed and later succeeded or was discarded"`
+	Resolution *Resolution      `json:"resolution,omitempty"`
+	Attempts   int              `json:"attempts,omitempty" jsonschema:"number of stored attempts, including resends"`
+	History    []MessageAttempt `json:"history,omitempty" jsonschema:"attempts, oldest first, if there are several; a long history omits the oldest"`
+}
+
+// Phase is a part of the time that a message took.
+type Phase struct {
+	Kind   string  `json:"kind" jsonschema:"queue, security, input, service, outgoing or hop"`
+	Name   string  `json:"name,omitempty" jsonschema:"connection or node name"`
+	TookMS float64 `json:"took_ms" jsonschema:"summed over multiple calls; for a service, excludes the calls that it made"`
+}
+
+// MessageQuery selects messages; zero fields do not restrict.
+type MessageQuery struct {
+	CID       string    `json:"cid,omitempty"`
+	Node      string    `json:"node,omitempty"`
+	Channel   string    `json:"channel,omitempty"`
+	Transport string    `json:"transport,omitempty"`
+	Service   string    `json:"service,omitempty"`
+	Outgoing  string    `json:"outgoing,omitempty" jsonschema:"only messages that called this connection"`
+	Outcome   []string  `json:"outcome,omitempty" jsonschema:"any of done, failed, refused or slow"`
+	From      time.Time `json:"from,omitzero"`
+	To        time.Time `json:"to,omitzero" jsonschema:"end of the time range, exclusive"`
+	Search    string    `json:"search,omitempty" jsonschema:"text to find in the error, path or stored content; FIELD=VALUE matches a field"`
+	Limit     int       `json:"limit,omitempty" jsonschema:"1 to 1000; default 100"`
+	After     string    `json:"after,omitempty" jsonschema:"next from the previous response"`
+
+	Unresolved bool `json:"unresolved,omitempty" jsonschema:"only failed messages that have not been resent or discarded"`
+}
+
+// Messages are those of all nodes that answered, the newest first.
+type Messages struct {
+	Items    []Message `json:"items"`
+	Next     string    `json:"next,omitempty" jsonschema:"value of after for the next page; absent on the last page"`
+	Coverage Coverage  `json:"coverage"`
+}
+
+// Content is what went into a service or came out of it.
+type Content struct {
+	Type   string `json:"type" jsonschema:"media type"`
+	Size   int64  `json:"size"`
+	Text   string `json:"text,omitempty"`
+	Base64 []byte `json:"base64,omitempty" jsonschema:"used if the content is not text"`
+}
+
+// MessageContent is what is kept of the content of a message.
+type MessageContent struct {
+	Input  *Content `json:"input,omitempty"`
+	Output *Content `json:"output,omitempty"`
+}
+
+// Trace is all that is known of one correlation id, on all nodes that answered.
+type Trace struct {
+	CID      string          `json:"cid"`
+	Messages []Message       `json:"messages" jsonschema:"in order of arrival"`
+	Spans    []Span          `json:"spans" jsonschema:"in order of start time"`
+	Missing  int             `json:"missing,omitempty" jsonschema:"number of spans dropped because of the storage limit"`
+	Requests []RequestRecord `json:"requests,omitempty" jsonschema:"load balancer records of requests that were rejected, failed, aborted or slow"`
+	Runs     []Run           `json:"runs,omitempty" jsonschema:"job runs"`
+	Coverage Coverage        `json:"coverage"`
+}
+
+// Span is one thing that was done.
+type Span struct {
+	ID        string    `json:"id"`
+	Parent    string    `json:"parent,omitempty" jsonschema:"ID of the parent span"`
+	Message   string    `json:"message" jsonschema:"ID of the message that the span belongs to"`
+	Node      string    `json:"node"`
+	Kind      string    `json:"kind" jsonschema:"message, queue, security, input, service, outgoing or hop"`
+	Name      string    `json:"name"`
+	Operation string    `json:"operation,omitempty" jsonschema:"operation on a connection, such as sql.query"`
+	Version   string    `json:"version,omitempty"`
+	Start     time.Time `json:"start"`
+	TookMS    float64   `json:"took_ms"`
+	Code      string    `json:"code,omitempty"`
+	Error     string    `json:"error,omitempty"`
+	Place     string    `json:"place,omitempty" jsonschema:"file:line of the failure in the service's source"`
+}
+
+// Resend has messages sent again, each under a new correlation id.
+type Resend struct {
+	IDs     []string      `json:"ids,omitempty" jsonschema:"at most 1000 IDs; a correlation ID selects its failed messages"`
+	Query   *MessageQuery `json:"query,omitempty" jsonschema:"resend all matching messages, oldest first, instead of ids; limit and after apply to a single request"`
+	Key     string        `json:"key,omitempty" jsonschema:"idempotency key chosen by the caller: no message is sent twice under the same key. Without a key, a message is resent once"`
+	Version string        `json:"version,omitempty" jsonschema:"service version to use: now (the active one, default) or then (the original)"`
+	DryRun  bool          `json:"dry_run,omitempty" jsonschema:"list the messages without sending them"`
+
+	SkipResolved bool `json:"skip_resolved,omitempty" jsonschema:"skip resolved messages in ids instead of resending them; a query always omits them"`
+}
+
+// Resent is what became of a message that was sent again.
+type Resent struct {
+	ID      string `json:"id" jsonschema:"ID of the original message"`
+	Was     string `json:"was,omitempty" jsonschema:"correlation ID of the original message"`
+	Service string `json:"service,omitempty"`
+	CID     string `json:"cid,omitempty" jsonschema:"correlation ID of the new message; absent if it was not sent"`
+	Outcome string `json:"outcome" jsonschema:"done, failed, refused, skipped (cannot be sent; see error) or waiting (not sent yet; retry with the same key)"`
+	Status  int    `json:"status,omitempty"`
+	Error   string `json:"error,omitempty"`
+
+	Resolved bool   `json:"resolved,omitempty" jsonschema:"the message had already succeeded or been discarded before this request"`
+	Warning  string `json:"warning,omitempty" jsonschema:"the resend repeats work or differs from the original call"`
+}
+
+// ResentMessages is what became of the messages of one request.
+type ResentMessages struct {
+	Items    []Resent `json:"items"`
+	Next     string   `json:"next,omitempty" jsonschema:"value of the query's after for the next page; absent on the last page"`
+	Coverage Coverage `json:"coverage" jsonschema:"messages on missing nodes were not sent"`
+}
