@@ -250,13 +250,13 @@ func (n *Node) openTrust(context.Context) error {
 // one that is there goes on, as when the node only gets another program.
 func (n *Node) makeLocalToken() {
 	if old := folder.Token(n.cfg.Dir, folder.LocalToken); old != "" && n.opts.Upgrade.TakenOver() {
-		n.localHash = admin.HashToken(old)
+		n.localHash = security.HashToken(old)
 		return
 	}
-	token, hash := admin.NewToken()
+	token, hash := security.NewToken()
 	if err := n.folder.Write(folder.LocalToken, []byte(token+"\n")); err != nil {
 		if old := folder.Token(n.cfg.Dir, folder.LocalToken); old != "" {
-			n.localHash = admin.HashToken(old)
+			n.localHash = security.HashToken(old)
 			return
 		}
 		n.folder.Keep(folder.LocalToken, []byte(token+"\n"))

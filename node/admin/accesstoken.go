@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
 
@@ -54,7 +55,7 @@ func (a *API) createToken(c *call) (any, error) {
 	if err := checkToken(in, account.Role); err != nil {
 		return nil, err
 	}
-	secret, hash := NewToken()
+	secret, hash := security.NewToken()
 	now := a.cfg.Now().UTC().Truncate(time.Second)
 	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: in.Role, Note: strings.Map(printable, in.Note), Hash: hash, Created: now}
 	if !in.NoExpiry {

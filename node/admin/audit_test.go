@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
 
@@ -147,7 +148,7 @@ func TestAuditOfGuessing(t *testing.T) {
 	r.clock.freeze()
 	const tries = 70
 	for range tries {
-		token, _ := admin.NewToken()
+		token, _ := security.NewToken()
 		r.call(t, "GET", "/api/v1/me", "", "Authorization", "Bearer "+token)
 	}
 	got := r.audited(t)

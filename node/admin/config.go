@@ -77,7 +77,7 @@ type Config struct {
 	// which issues first; every answer tells clients. nil: none does.
 	Authorities func() []string
 
-	LocalTokenHash string                // [HashToken] of the node's own admin token; empty: there is none
+	LocalTokenHash string                // security.HashToken of the node's own admin token; empty: there is none
 	Events         *Events               // nil makes one; hand one in to publish what others do
 	Registerer     prometheus.Registerer // takes the API's own counters; nil counts nothing
 	Log            *slog.Logger          // nil means slog.Default()

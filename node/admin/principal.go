@@ -1,21 +1,15 @@
 package admin
 
 import (
-	"crypto/rand"
-	"crypto/sha256"
 	"crypto/subtle"
-	"encoding/base64"
-	"encoding/hex"
 	"net/http"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
-
-// tokenPrefix lets people and secret scanners know a token when they see one.
-const tokenPrefix = "sb_"
 
 // principal is who makes a call.
 type principal struct {
@@ -25,20 +19,6 @@ type principal struct {
 	expires time.Time // zero: never
 	local   bool      // the node's own token
 	session *session  // nil unless a cookie was presented
-}
-
-// NewToken makes a bearer token of 32 random bytes and the hash to be stored.
-func NewToken() (token, hash string) {
-	var b [32]byte
-	_, _ = rand.Read(b[:]) // documented never to fail
-	token = tokenPrefix + base64.RawURLEncoding.EncodeToString(b[:])
-	return token, HashToken(token)
-}
-
-// HashToken returns what is stored of a token: its SHA-256 in hexadecimal.
-func HashToken(token string) string {
-	sum := sha256.Sum256([]byte(token))
-	return hex.EncodeToString(sum[:])
 }
 
 // admit finds out who calls and whether the route takes the role.
@@ -78,7 +58,7 @@ func (a *API) authenticate(c *call) (principal, error) {
 		a.counters.refused("malformed")
 		return principal{}, a.unauthorized(c, "the Authorization header must have the form Bearer TOKEN")
 	}
-	return a.byToken(c, HashToken(token))
+	return a.byToken(c, security.HashToken(token))
 }
 
 // byToken looks the token up. An address that keeps presenting wrong ones has to

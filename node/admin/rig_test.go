@@ -92,7 +92,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 	t.Helper()
 	r := &rig{box: newBox(t), log: &testkit.Buffer{}, clock: &clock{}, tokens: map[odb.Role]string{}}
 	var hash string
-	r.local, hash = admin.NewToken()
+	r.local, hash = security.NewToken()
 	reg := prometheus.NewRegistry()
 	log := slog.New(slog.NewJSONHandler(r.log, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	r.events = admin.NewEvents(r.clock.now)
@@ -152,7 +152,7 @@ func must(t testing.TB, err error) {
 // mint stores a token of an account.
 func (r *rig) mint(t testing.TB, account string, role odb.Role, expires time.Time) string {
 	t.Helper()
-	token, hash := admin.NewToken()
+	token, hash := security.NewToken()
 	must(t, r.store.CreateToken(t.Context(), odb.Token{ID: odb.NewID(), Account: account, Role: role, Hash: hash, Expires: expires}))
 	return token
 }

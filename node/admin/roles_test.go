@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin"
+	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
 
@@ -186,7 +186,7 @@ func TestGuessingTokensIsSlowed(t *testing.T) {
 	r.clock.freeze()
 	must2(r.as(t, odb.Viewer).Me(t.Context()))(t)
 	wrong := func() reply {
-		token, _ := admin.NewToken()
+		token, _ := security.NewToken()
 		return r.call(t, http.MethodGet, "/api/v1/me", "", "Authorization", "Bearer "+token)
 	}
 	for i := range 10 {

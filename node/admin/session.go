@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
 
@@ -46,8 +47,8 @@ func newSessions(now func() time.Time) *sessions {
 
 // open starts a session and returns the cookie's value.
 func (s *sessions) open(one session) (string, *session) {
-	value, hash := NewToken()
-	one.csrf, _ = NewToken()
+	value, hash := security.NewToken()
+	one.csrf, _ = security.NewToken()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	now := s.now()
@@ -90,7 +91,7 @@ func (s *sessions) alive(x *session, now time.Time) bool {
 func (s *sessions) find(value string) (*session, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	x, ok := s.byHash[HashToken(value)]
+	x, ok := s.byHash[security.HashToken(value)]
 	if !ok || !s.alive(x, s.now()) {
 		return nil, false
 	}
@@ -102,7 +103,7 @@ func (s *sessions) find(value string) (*session, bool) {
 func (s *sessions) end(value string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.byHash, HashToken(value))
+	delete(s.byHash, security.HashToken(value))
 }
 
 // endAll ends every session of an account.
@@ -219,7 +220,7 @@ func (a *API) signInBearer(c *call, in api.SignIn) (any, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
 		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
-	hash := HashToken(strings.TrimSpace(in.Bearer))
+	hash := security.HashToken(strings.TrimSpace(in.Bearer))
 	who, err := a.byToken(c, hash)
 	if err != nil {
 		return nil, err
@@ -312,7 +313,7 @@ func (a *API) signInToken(c *call, account odb.Account) (any, error) {
 
 // mint makes a token of an account that has just signed in, as long as a session.
 func (a *API) mint(c *call, account odb.Account) (string, odb.Token, error) {
-	secret, hash := NewToken()
+	secret, hash := security.NewToken()
 	expires := a.cfg.Now().UTC().Truncate(time.Second).Add(sessionLife)
 	t := odb.Token{ID: odb.NewID(), Account: account.Name, Role: account.Role, Note: "sign-in", Hash: hash, Expires: expires}
 	return secret, t, a.cfg.Store.CreateToken(c.Context(), t)

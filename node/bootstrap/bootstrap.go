@@ -9,11 +9,11 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/cluster/clock"
-	"signalbox.internal/node/admin"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/folder"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/node/recovery"
+	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -92,7 +92,7 @@ func makeFirstAdmin(ctx context.Context, dir string, settings config.Config, sto
 	if err != nil && odb.KindOf(err) != odb.Conflict {
 		return err
 	}
-	text, hash := admin.NewToken()
+	text, hash := security.NewToken()
 	token := odb.Token{ID: odb.NewID(), Account: FirstAdmin, Role: odb.Admin, Note: "created with the node", Hash: hash}
 	if err := store.CreateToken(ctx, token); err != nil {
 		return err
