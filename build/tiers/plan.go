@@ -34,7 +34,7 @@ var race = []string{
 }
 
 // allPackages starts the slowest packages first, so that no core idles at the end.
-var allPackages = []string{"./odb/sqldb", "./node", "./node/cli", "./node/nodetest", "./odb/replica", "./..."}
+var allPackages = []string{"./odb/sqldb", "./node/tests", "./node/cli", "./node/nodetest", "./odb/replica", "./..."}
 
 // plan returns the suites of a tier.
 func plan(tier testkit.Tier, seed string) ([]suite, error) {

@@ -1,0 +1,89 @@
+package tests_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/folder"
+	"signalbox.internal/node/member"
+	"signalbox.internal/node/nodetest"
+)
+
+// whole waits until a node sees a group in which one more may fail.
+func whole(t *testing.T, n *nodetest.Node) {
+	t.Helper()
+	nodetest.Eventually(t, func() error {
+		g, err := n.API.ODBGroup(t.Context())
+		if err == nil && (!g.Majority || g.Spare != 1 || len(g.Members) != 3) {
+			err = fmt.Errorf("%s sees %+v", n.Name, g)
+		}
+		return err
+	})
+}
+
+// Two of three nodes that keep the ODB are lost. The last one says so, serves on, and goes on
+// with what it has when it is told to; one that comes back with its old folder follows it.
+func TestLostMajority(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	nodes := trio(t, map[string]string{"network": "bench", "odb": "replicated"})
+	for _, n := range nodes {
+		whole(t, n)
+	}
+	last := nodes[2]
+	_, err := last.API.RescueODB(t.Context(), client.RescueODB{Node: last.Name})
+	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Code != client.CodeConflict {
+		t.Errorf("rescued while there is a majority: %v", err)
+	}
+	serveAll(t, nodes, "/hello")
+	nodetest.Eventually(t, func() error { // it has other ports when it comes back
+		text, err := os.ReadFile(filepath.Join(nodes[0].Dir, folder.Members))
+		if err == nil && !bytes.Contains(text, []byte(last.ControlAddress())) {
+			err = fmt.Errorf("%s does not keep where %s is", nodes[0].Name, last.Name)
+		}
+		return err
+	})
+	for _, n := range nodes[:2] {
+		if err := n.Stop(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	nodetest.Eventually(t, func() error {
+		s := status(t, last)
+		if g := s.ODBGroup; g == nil || g.Majority || g.Leader != "" || len(g.Members) != 3 || s.ODB.State != "down" {
+			return fmt.Errorf("it sees %+v, %+v", g, s.ODB)
+		}
+		return nil
+	})
+	serveAll(t, nodes[2:], "/hello")
+
+	for _, dry := range []bool{true, false} {
+		done, err := last.API.RescueODB(t.Context(), client.RescueODB{Node: last.Name, DryRun: dry})
+		if err != nil || len(done.Lost) != 2 || len(done.Follow) != 0 || done.Newest.IsZero() || (done.Saved == "") != dry {
+			t.Fatalf("dry %v: %+v, %v", dry, done, err)
+		}
+	}
+	last.Apply(nodetest.HelloAt("/alone"))
+	back := nodetest.Start(t, nodetest.Options{Dir: nodes[0].Dir})
+	nodetest.Eventually(t, func() error {
+		if s := status(t, back); s.ODB.State != "up" || !s.Level {
+			return fmt.Errorf("%s has the ODB %+v", back.Name, s.ODB)
+		}
+		return nil
+	})
+	serveAll(t, []*nodetest.Node{last, back}, "/alone")
+
+	if err := last.API.RemoveNode(t.Context(), back.Name); err != nil {
+		t.Fatal(err)
+	}
+	if err := back.Ended(testkit.Patience); !errors.Is(err, member.ErrRemoved) {
+		t.Errorf("a node that was removed ends with %v", err)
+	}
+}
