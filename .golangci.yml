@@ -50,14 +50,14 @@ linters:
               desc: this package is a leaf and imports nothing of ours; let node join the two
         only-odb:
           list-mode: lax
-          files: ["**/odb/sqldb/**", "**/scheduler/**", "**/node/admin/client/**", "!$test"]
-          allow: ["signalbox.internal/odb$", "signalbox.internal/odb/oraconn$", "signalbox.internal/odb/textfile$", "signalbox.internal/odb/timetable$", signalbox.internal/odb/sqldb/, "signalbox.internal/odb/lease$", signalbox.internal/scheduler/]
+          files: ["**/odb/sqldb/**", "**/scheduler/**", "**/node/api/**", "**/node/admin/client/**", "!$test"]
+          allow: ["signalbox.internal/node/api$", "signalbox.internal/odb$", "signalbox.internal/odb/oraconn$", "signalbox.internal/odb/textfile$", "signalbox.internal/odb/timetable$", signalbox.internal/odb/sqldb/, "signalbox.internal/odb/lease$", signalbox.internal/scheduler/]
           deny:
             - pkg: signalbox.internal
               desc: this package knows of ours only odb
         root:
           list-mode: lax
-          files: ["**", "!**/node/*.go", "!**/node/cli/**", "!**/node/cmd/**", "!**/node/nodetest/**", "!**/build/**", "!$test"]
+          files: ["**", "!**/node/*.go", "!**/node/cli/**", "!**/node/cmd/**", "!**/node/nodetest/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
           deny:
             - pkg: signalbox.internal/node$
               desc: node is where the parts meet; take an interface of the few methods you need instead
@@ -65,7 +65,7 @@ linters:
               desc: only the main package imports the command line
         storage:
           list-mode: lax
-          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/folder/**", "!**/node/joining/**", "!**/node/message/**", "!**/node/odblink/**", "!**/node/odbplace/**", "!**/node/recovery/**", "!**/odb/**", "!**/build/**", "!$test"]
+          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/folder/**", "!**/node/joining/**", "!**/node/message/**", "!**/node/odblink/**", "!**/node/odbplace/**", "!**/node/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
           deny:
             - pkg: signalbox.internal/odb/sqldb
               desc: only node chooses how the ODB is stored; everyone else takes an interface in odb's words
@@ -85,7 +85,7 @@ linters:
               desc: only node/engine/quickjs bundles TypeScript
         drivers:
           list-mode: lax
-          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/connector/sql/**", "!**/node/message/**", "!**/build/**"]
+          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/connector/sql/**", "!**/node/message/**", "!**/node/tests/bench/**", "!**/build/**"]
           deny:
             - pkg: github.com/ncruces/go-sqlite3
               desc: database drivers are for odb/sqldb, odb/replica, node/connector/sql and the files of node/message
@@ -190,7 +190,7 @@ linters:
       - path: ^app/desktop/
         linters: [contextcheck]
       # The edge of the process: the command line, its main, and the developer's programs.
-      - path: ^(node/cli|node/cmd|build|app/console|app/typegen|node/connector/sdkgen)/|^main\.go$
+      - path: ^(node/cli|node/cmd|node/tests/bench|build|app/console|app/typegen|node/connector/sdkgen)/|^main\.go$
         linters: [forbidigo]
 
 formatters:

@@ -22,8 +22,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/demo"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/releasekit"
 )
 
 // firstRelease has no replicated ODB, jobs, messages, shared state or Go API baseline. Every
@@ -255,6 +255,6 @@ func servePartners(t *testing.T, dir string) {
 			return err
 		})
 		partners.serving[address] = true
-		go http.Serve(l, demo.NewPartner())
+		go http.Serve(l, releasekit.NewPartner())
 	}
 }

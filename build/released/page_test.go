@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/backup"
+	"signalbox.internal/node/tests/releasekit"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -17,7 +17,7 @@ func TestPage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, row := range []string{fmt.Sprintf("| ODB | schema %d |", sqldb.SchemaVersion()), fmt.Sprintf("| backup | %d |", backup.Format)} {
+	for _, row := range []string{fmt.Sprintf("| ODB | schema %d |", sqldb.SchemaVersion()), fmt.Sprintf("| backup | %d |", releasekit.BackupFormat)} {
 		if !strings.Contains(string(page), row) {
 			t.Errorf("docs/reference/compatibility.md has no row that begins with %q", row)
 		}

@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/recovery"
+	"signalbox.internal/node/tests/releasekit"
 	"signalbox.internal/odb"
 )
 
@@ -76,7 +76,7 @@ func TestBackup(t *testing.T) {
 			testkit.NoRerun(t)
 			t.Parallel()
 			dir := filepath.Join(t.TempDir(), "node")
-			_, err := recovery.Restore(t.Context(), recovery.RestoreConfig{
+			err := releasekit.Restore(t.Context(), releasekit.RestoreConfig{
 				File: filepath.Join(release, "cluster.sbx"), Passphrase: "correct horse battery staple", Dir: dir,
 				Values: map[string]string{"name": "again", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
 			})

@@ -1,0 +1,27 @@
+// Package releasekit gives the tests in build/released access to the few internal parts
+// of a node that they need. Code outside node cannot import those parts directly.
+package releasekit
+
+import (
+	"context"
+	"net/http"
+
+	"signalbox.internal/node/backup"
+	"signalbox.internal/node/demo"
+	"signalbox.internal/node/recovery"
+)
+
+// BackupFormat is the version of the backup format that this release writes.
+const BackupFormat = backup.Format
+
+// RestoreConfig describes a restore.
+type RestoreConfig = recovery.RestoreConfig
+
+// Restore creates a node's data directory from a backup.
+func Restore(ctx context.Context, cfg RestoreConfig) error {
+	_, err := recovery.Restore(ctx, cfg)
+	return err
+}
+
+// NewPartner returns the partner API that the demo calls.
+func NewPartner() http.Handler { return demo.NewPartner() }
