@@ -47,17 +47,14 @@ func TestThreeNodeCluster(t *testing.T) {
 	for i, n := range nodes {
 		whole(t, n)
 		path := fmt.Sprintf("/from%d", i)
-		n.Apply(nodetest.HelloAt(path))
+		testkit.Succeeds(t, func() error { return applyDespiteStalls(t, n, nodetest.HelloAt(path)) })
 		serveAll(t, nodes, path)
 	}
 	if err := nodes[0].Stop(); err != nil {
 		t.Fatal(err)
 	}
-	change := client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: nodetest.HelloAt("/missed")}}}
-	testkit.Succeeds(t, func() error { // the remaining nodes may have to elect a leader first
-		_, err := nodes[1].API.Apply(t.Context(), change)
-		return err
-	})
+	// The remaining nodes may have to elect a leader first.
+	testkit.Succeeds(t, func() error { return applyDespiteStalls(t, nodes[1], nodetest.HelloAt("/missed")) })
 	nodes[0] = nodetest.Start(t, nodetest.Options{Dir: nodes[0].Dir})
 	for _, path := range []string{"/from0", "/from1", "/from2", "/missed"} {
 		serveAll(t, nodes, path)

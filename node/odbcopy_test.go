@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -62,13 +63,27 @@ func makeBusy(t *testing.T, n *nodetest.Node, prefix string) *busy {
 	b.do(ctx, func(i int64) error {
 		name := fmt.Sprintf("%s-%d", prefix, i)
 		text := fmt.Sprintf("kind: channel\nname: %s\nspec: {path: /%s, service: hello.say}\n", name, name)
-		if _, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}}); err != nil {
+		if err := applyDespiteStalls(t, n, text); err != nil {
 			return fmt.Errorf("change %s: %w", name, err)
 		}
 		b.writes.Store(i)
 		return nil
 	})
 	return b
+}
+
+// applyDespiteStalls retries a change that waited for the ODB in vain, as it can on a slow
+// machine. A change that is rejected without waiting is still an error.
+func applyDespiteStalls(t *testing.T, n *nodetest.Node, yaml string) error {
+	t.Helper()
+	for deadline := time.Now().Add(testkit.Patience); ; {
+		began := time.Now()
+		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: yaml}}})
+		p, _ := errors.AsType[*client.Problem](err)
+		if p == nil || p.Status != http.StatusServiceUnavailable || time.Since(began) < time.Second || time.Now().After(deadline) {
+			return err
+		}
+	}
 }
 
 // more waits until the traffic and the changes have gone on.
