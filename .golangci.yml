@@ -43,7 +43,7 @@ linters:
       rules:
         leaves:
           list-mode: lax
-          files: ["**/odb/*.go", "**/cluster/**", "**/lb/**", "**/node/library/**", "**/node/netguard/**", "**/node/problem/**", "!$test"]
+          files: ["**/odb/*.go", "**/cluster/**", "**/lb/**", "**/node/library/**", "**/node/internal/platform/netguard/**", "**/node/internal/platform/problem/**", "!$test"]
           allow: [signalbox.internal/cluster/clock$, signalbox.internal/node/library/, signalbox.internal/lb/socket$, signalbox.internal/lb/upstream$, signalbox.internal/odb/keypair$, signalbox.internal/odb/textfile$, signalbox.internal/odb/timetable$, signalbox.internal/odb/timezone$]
           deny:
             - pkg: signalbox.internal
@@ -65,7 +65,7 @@ linters:
               desc: only the main package imports the command line
         storage:
           list-mode: lax
-          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/folder/**", "!**/node/joining/**", "!**/node/message/**", "!**/node/odblink/**", "!**/node/odbplace/**", "!**/node/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
+          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/internal/platform/datadir/**", "!**/node/joining/**", "!**/node/message/**", "!**/node/odblink/**", "!**/node/odbplace/**", "!**/node/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
           deny:
             - pkg: signalbox.internal/odb/sqldb
               desc: only node chooses how the ODB is stored; everyone else takes an interface in odb's words

@@ -9,14 +9,14 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/audit"
 	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 )
 
 func (n *Node) openAudit() error {
 	var err error
 	n.audit, err = audit.Open(audit.Config{
-		Node: n.cfg.Name, Store: n.store, Spool: filepath.Join(n.cfg.Dir, folder.AuditSpool), Registerer: n.metrics, Now: n.clock.Now, Log: n.log,
+		Node: n.cfg.Name, Store: n.store, Spool: filepath.Join(n.cfg.Dir, datadir.AuditSpool), Registerer: n.metrics, Now: n.clock.Now, Log: n.log,
 	})
 	if err != nil {
 		return err

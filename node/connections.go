@@ -5,9 +5,9 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/certificates"
+	"signalbox.internal/node/internal/platform/advertise"
+	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/ports"
-	"signalbox.internal/node/reach"
 	"signalbox.internal/node/upgrade"
 )
 
@@ -31,7 +31,7 @@ func (n *Node) openListeners(ctx context.Context) error {
 		return err
 	}
 	floating, _ := n.cfg.Floating()
-	n.reach = reach.Node{
+	n.reach = advertise.Node{
 		Advertise: n.cfg.Advertise, Traffic: n.traffic.Addr(), Control: n.control.Addr(), TrafficTLS: n.certificates.HasFiles(), Floating: floating.Addr(),
 	}
 	n.certs, err = cluster.NewRenewal(n.authority, n.identity, n.cfg.Name, n.reach.CertificateHosts, n.log)

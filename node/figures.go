@@ -5,14 +5,14 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/figures"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 )
 
 // openFigures builds what keeps the figures of the node and reads those of all.
 func (n *Node) openFigures(context.Context) error {
 	n.figures = figures.New(figures.Config{
-		Node: n.cfg.Name, Recorder: n.recorder, Redis: n.redis, Dir: filepath.Join(n.cfg.Dir, folder.Data, "figures"), Log: n.log,
+		Node: n.cfg.Name, Recorder: n.recorder, Redis: n.redis, Dir: filepath.Join(n.cfg.Dir, datadir.Data, "figures"), Log: n.log,
 		Room: func() int64 {
 			if n.redis.State().Kind == "embedded" {
 				return n.opts.Memory.State() / 2 // the rest is the services'

@@ -9,9 +9,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/node/ports"
-	"signalbox.internal/node/problem"
 	"signalbox.internal/odb"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/frontend"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -46,7 +46,7 @@ func (n *Node) Info() Info {
 		CA: n.authority.CertPath(), Link: link.String(), PID: os.Getpid(), Version: n.opts.Version, Started: n.started,
 		Claim: n.claim,
 		UI:    frontend.Built, Partner: partner,
-		Token:  folder.Token(n.cfg.Dir, folder.AdminToken),
+		Token:  datadir.Token(n.cfg.Dir, datadir.AdminToken),
 		Notice: n.notice(),
 	}
 }
@@ -76,6 +76,6 @@ func (n *Node) writeRunFile() error {
 	if err != nil {
 		return fmt.Errorf("write run file: %w", err)
 	}
-	n.folder.Keep(folder.Info, append(text, '\n'))
+	n.folder.Keep(datadir.Info, append(text, '\n'))
 	return nil
 }

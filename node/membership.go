@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/cluster/discovery"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/member"
 	"signalbox.internal/odb"
@@ -19,7 +19,7 @@ import (
 
 // openGossip binds the gossip port and builds what follows the cluster's members.
 func (n *Node) openGossip(ctx context.Context) error {
-	keys, err := cluster.OpenGossipKeys(filepath.Join(n.cfg.Dir, folder.GossipKeys))
+	keys, err := cluster.OpenGossipKeys(filepath.Join(n.cfg.Dir, datadir.GossipKeys))
 	if err != nil {
 		return err
 	}
@@ -42,7 +42,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 			n.peerServer.Expel()
 			n.events.Publish(api.Event{Type: admin.EventNode, Node: node, Text: what})
 		},
-		Seeds: n.seeds.List, Clock: n.clock, Cache: filepath.Join(n.cfg.Dir, folder.Members), Log: n.log,
+		Seeds: n.seeds.List, Clock: n.clock, Cache: filepath.Join(n.cfg.Dir, datadir.Members), Log: n.log,
 	})
 	if err != nil {
 		if udp != nil {

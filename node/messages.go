@@ -4,7 +4,7 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/message"
 	"signalbox.internal/odb"
 )
@@ -12,7 +12,7 @@ import (
 // openMessages builds what remembers messages and sends them again.
 func (n *Node) openMessages(context.Context) error {
 	n.messages = message.New(message.Config{
-		Node: n.cfg.Name, ID: n.identity.ID(), Dir: filepath.Join(n.cfg.Dir, folder.Messages), Nodes: n.peers, Sealer: n.keyring, Runs: n.store, Log: n.log,
+		Node: n.cfg.Name, ID: n.identity.ID(), Dir: filepath.Join(n.cfg.Dir, datadir.Messages), Nodes: n.peers, Sealer: n.keyring, Runs: n.store, Log: n.log,
 		Sender: &message.Sender{
 			Tracer: n.tracer, Invoker: n.invoker, Services: n.registry, Then: n.callThen, Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
 			Sources: func() message.Sources { return n.intake },

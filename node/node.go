@@ -21,7 +21,6 @@ import (
 	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/audit"
-	"signalbox.internal/node/certificates"
 	"signalbox.internal/node/channel"
 	"signalbox.internal/node/clusterview"
 	"signalbox.internal/node/config"
@@ -33,8 +32,11 @@ import (
 	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/figures"
 	"signalbox.internal/node/floating"
-	"signalbox.internal/node/folder"
 	"signalbox.internal/node/intake"
+	"signalbox.internal/node/internal/platform/advertise"
+	"signalbox.internal/node/internal/platform/certificates"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/keysync"
 	"signalbox.internal/node/kv"
@@ -49,12 +51,10 @@ import (
 	"signalbox.internal/node/odbplace"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/peer"
-	"signalbox.internal/node/reach"
 	"signalbox.internal/node/reconcile"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/rolling"
 	"signalbox.internal/node/schedule"
-	"signalbox.internal/node/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/state"
 	"signalbox.internal/node/stats"
@@ -99,7 +99,7 @@ type Node struct {
 	log     *slog.Logger
 	started time.Time
 	closers []func() error // in the order of opening
-	folder  *folder.Folder
+	folder  *datadir.Folder
 
 	clock     *clock.Clock
 	authority *cluster.Authority
@@ -171,7 +171,7 @@ type Node struct {
 	traffic                    net.Listener
 	control                    net.Listener
 	door                       *upgrade.Door // of the traffic port
-	reach                      reach.Node
+	reach                      advertise.Node
 	certs                      *cluster.Renewal
 	certificates               *certificates.Manager // of the traffic port
 	trafficConns, controlConns *lb.Connections
@@ -186,7 +186,7 @@ type Node struct {
 func Open(ctx context.Context, opts Options) (*Node, error) {
 	n := &Node{
 		cfg: opts.Config, opts: opts, started: time.Now(), ready: make(chan struct{}), configured: make(chan struct{}), restarts: make(chan struct{}, 1),
-		book: logbook.Open(filepath.Join(opts.Config.Dir, folder.Logs)),
+		book: logbook.Open(filepath.Join(opts.Config.Dir, datadir.Logs)),
 	}
 	n.log = slog.New(n.book.Handler(cmp.Or(opts.Log, slog.Default()).With("node", opts.Config.Name).Handler()))
 	n.onClose(n.book.Close)
@@ -218,7 +218,7 @@ func (n *Node) openFolder(context.Context) error {
 		return fmt.Errorf("open node in %s: the directory contains no node; create one with: signalbox init --dir %s", n.cfg.Dir, n.cfg.Dir)
 	}
 	var err error
-	if n.folder, err = folder.Open(n.cfg.Dir, n.log); err != nil {
+	if n.folder, err = datadir.Open(n.cfg.Dir, n.log); err != nil {
 		return err
 	}
 	n.onClose(n.folder.Close)
@@ -228,14 +228,14 @@ func (n *Node) openFolder(context.Context) error {
 func (n *Node) openTrust(context.Context) error {
 	var err error
 	n.clock = clock.Open(clock.Config{Floor: n.folder.Floor(), LookupEnv: n.opts.LookupEnv, Log: n.log})
-	if n.authority, err = cluster.OpenAuthority(filepath.Join(n.cfg.Dir, folder.Keys), n.cfg.Cluster); err != nil {
+	if n.authority, err = cluster.OpenAuthority(filepath.Join(n.cfg.Dir, datadir.Keys), n.cfg.Cluster); err != nil {
 		return err
 	}
 	n.authority.Now = n.clock.Now
-	if n.identity, err = cluster.OpenIdentity(filepath.Join(n.cfg.Dir, folder.Keys)); err != nil {
+	if n.identity, err = cluster.OpenIdentity(filepath.Join(n.cfg.Dir, datadir.Keys)); err != nil {
 		return err
 	}
-	n.keyring, err = security.OpenKeyring(filepath.Join(n.cfg.Dir, folder.SecretKeys))
+	n.keyring, err = security.OpenKeyring(filepath.Join(n.cfg.Dir, datadir.SecretKeys))
 	if err != nil {
 		return err
 	}
@@ -249,17 +249,17 @@ func (n *Node) openTrust(context.Context) error {
 // makeLocalToken makes the token that lets this box in. Where it cannot be written, the
 // one that is there goes on, as when the node only gets another program.
 func (n *Node) makeLocalToken() {
-	if old := folder.Token(n.cfg.Dir, folder.LocalToken); old != "" && n.opts.Upgrade.TakenOver() {
+	if old := datadir.Token(n.cfg.Dir, datadir.LocalToken); old != "" && n.opts.Upgrade.TakenOver() {
 		n.localHash = security.HashToken(old)
 		return
 	}
 	token, hash := security.NewToken()
-	if err := n.folder.Write(folder.LocalToken, []byte(token+"\n")); err != nil {
-		if old := folder.Token(n.cfg.Dir, folder.LocalToken); old != "" {
+	if err := n.folder.Write(datadir.LocalToken, []byte(token+"\n")); err != nil {
+		if old := datadir.Token(n.cfg.Dir, datadir.LocalToken); old != "" {
 			n.localHash = security.HashToken(old)
 			return
 		}
-		n.folder.Keep(folder.LocalToken, []byte(token+"\n"))
+		n.folder.Keep(datadir.LocalToken, []byte(token+"\n"))
 	}
 	n.localHash = hash
 }

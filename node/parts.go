@@ -20,16 +20,16 @@ import (
 	"signalbox.internal/node/demo"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/engine/quickjs"
-	"signalbox.internal/node/folder"
 	"signalbox.internal/node/intake"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/limits"
 	"signalbox.internal/node/mesh"
 	"signalbox.internal/node/outgoing"
-	"signalbox.internal/node/problem"
 	"signalbox.internal/node/reconcile"
 	"signalbox.internal/node/resources"
-	"signalbox.internal/node/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/state"
 	"signalbox.internal/node/stats"
@@ -121,7 +121,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.outgoing, err = outgoing.New(outgoing.Config{
 		Secrets: n.sealer, Credentials: n.security, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
-			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, folder.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name,
+			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name,
 		}),
 	})
 	if err != nil {
@@ -191,7 +191,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.front = n.trafficServer()
 	if n.cfg.DeployFolder {
 		n.watcher = deploy.NewWatcher(deploy.WatcherConfig{
-			Dir: filepath.Join(n.cfg.Dir, folder.Deploy), Every: n.cfg.DeployEvery, Node: n.cfg.Name, Deployer: n.deployer, Log: n.log,
+			Dir: filepath.Join(n.cfg.Dir, datadir.Deploy), Every: n.cfg.DeployEvery, Node: n.cfg.Name, Deployer: n.deployer, Log: n.log,
 			OnDeploy: n.deployedFromFolder,
 		})
 	}

@@ -5,14 +5,14 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/kv"
 )
 
 // openRedis builds what holds the state that changes fast.
 func (n *Node) openRedis(context.Context) (err error) {
 	n.redis, err = kv.New(kv.Config{ //nolint:contextcheck // it ends with its Close
-		Node: n.cfg.Name, Cluster: n.cfg.Cluster, Memory: n.opts.Memory.State(), File: filepath.Join(n.cfg.Dir, folder.RedisLog),
+		Node: n.cfg.Name, Cluster: n.cfg.Cluster, Memory: n.opts.Memory.State(), File: filepath.Join(n.cfg.Dir, datadir.RedisLog),
 		Leases: n.store, Nodes: n.peers, Trust: n.trust, Begun: n.ready, Secrets: n.sealer, Log: n.log,
 	})
 	return err

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/lb/front"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/odblink"
 	"signalbox.internal/node/peer"
 	"signalbox.internal/node/ports"
@@ -93,7 +93,7 @@ func (n *Node) run(ctx context.Context) error {
 	err := errors.Join(n.shutdownPeers(time.Until(over)), ports.Shutdown(time.Until(over), n.front, control)) //nolint:contextcheck // as above
 	n.acted("nodeStop", odb.AuditDone, "", "")
 	stop()
-	return errors.Join(why, g.Wait(), err, folder.Remove(n.cfg.Dir, folder.Info))
+	return errors.Join(why, g.Wait(), err, datadir.Remove(n.cfg.Dir, datadir.Info))
 }
 
 // awaitEnd returns when the node has to end, with the error that tells what comes then.

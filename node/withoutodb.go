@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/lastgood"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/odblink"
 	"signalbox.internal/node/odbplace"
-	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
@@ -26,7 +26,7 @@ const firstOpen = 10 * time.Second
 // openStore opens the ODB. A node that has a last good configuration starts
 // without it, and the link goes on trying.
 func (n *Node) openStore(ctx context.Context) error {
-	file, err := lastgood.NewFile(lastgood.Config{Path: filepath.Join(n.cfg.Dir, folder.LastGood), Box: n.keyring, Cluster: n.cfg.Cluster})
+	file, err := lastgood.NewFile(lastgood.Config{Path: filepath.Join(n.cfg.Dir, datadir.LastGood), Box: n.keyring, Cluster: n.cfg.Cluster})
 	if err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (n *Node) openStore(ctx context.Context) error {
 	n.store = odblink.New(place.Start(ctx), n.log, func(ctx context.Context, dsn string) (odb.Store, error) { return place.Open(ctx, dsn) })
 	n.onClose(n.store.Close)
 	n.place = odbplace.Running{Place: &place, Link: n.store}
-	n.code = deploy.NewCache(filepath.Join(n.cfg.Dir, folder.Packages), n.store, n.log)
+	n.code = deploy.NewCache(filepath.Join(n.cfg.Dir, datadir.Packages), n.store, n.log)
 	n.cache = lastgood.NewCache(lastgood.CacheConfig{
 		Node: n.cfg.Name, Accounts: n.store, File: file, Code: n.code, Key: n.keyring.Primary, Log: n.log,
 	})

@@ -14,7 +14,7 @@ import (
 // reference: `{"ref": "sealed:…"}`, `{"ref": "env:NAME"}`, `{"ref": "file:PATH"}`
 // or, of a systemd credential, `{"ref": "cred:NAME"}`.
 // A caller may hand in a plain string; it lives in memory until it is sealed
-// (node/security does that) and is never printed, logged or encoded.
+// (node/internal/platform/security does that) and is never printed, logged or encoded.
 type Secret struct {
 	ref   string
 	clear string

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
 

@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
 

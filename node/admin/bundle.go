@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/redact"
+	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/odb"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/odb"
 )
 

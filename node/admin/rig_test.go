@@ -32,7 +32,7 @@ import (
 	"signalbox.internal/node/audit"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/engine/quickjs"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/stats"
 	"signalbox.internal/odb"

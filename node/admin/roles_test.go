@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
 

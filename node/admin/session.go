@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 )
 

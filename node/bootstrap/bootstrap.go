@@ -10,10 +10,10 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/node/recovery"
-	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -40,13 +40,13 @@ func Init(ctx context.Context, cfg Config) error {
 	if config.Exists(dir) {
 		return fmt.Errorf("create node in %s: the directory already contains a node; run it with: signalbox run --dir %s", dir, dir)
 	}
-	if err := folder.Make(dir); err != nil {
+	if err := datadir.Make(dir); err != nil {
 		return err
 	}
 	if err := recovery.NoRestore(dir); err != nil {
 		return err
 	}
-	release, err := folder.Lock(dir)
+	release, err := datadir.Lock(dir)
 	if err != nil {
 		return err
 	}
@@ -55,7 +55,7 @@ func Init(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	if _, err := cluster.OpenAuthority(filepath.Join(dir, folder.Keys), settings.Cluster); err != nil {
+	if _, err := cluster.OpenAuthority(filepath.Join(dir, datadir.Keys), settings.Cluster); err != nil {
 		return err
 	}
 	store, err := openODB(ctx, settings, cfg.Log)
@@ -65,7 +65,7 @@ func Init(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return fmt.Errorf("create node in %s: %w", dir, err)
 	}
-	if err := folder.Remove(dir, folder.LastGood); err != nil {
+	if err := datadir.Remove(dir, datadir.LastGood); err != nil {
 		return fmt.Errorf("create node in %s: %w", dir, err)
 	}
 	// The settings file comes last: it is what says that there is a node.
@@ -78,7 +78,7 @@ func openODB(ctx context.Context, settings config.Config, log *slog.Logger) (odb
 	if err != nil || dsn.Kind != odb.Replicated {
 		return sqldb.Open(ctx, sqldb.Config{DSN: settings.ODB, Clock: clock.Now, Log: log})
 	}
-	id, err := cluster.OpenIdentity(filepath.Join(settings.Dir, folder.Keys))
+	id, err := cluster.OpenIdentity(filepath.Join(settings.Dir, datadir.Keys))
 	if err != nil {
 		return nil, err
 	}
@@ -104,5 +104,5 @@ func makeFirstAdmin(ctx context.Context, dir string, settings config.Config, sto
 	if err != nil {
 		return err
 	}
-	return cluster.WritePrivate(filepath.Join(dir, folder.AdminToken), []byte(text+"\n"))
+	return cluster.WritePrivate(filepath.Join(dir, datadir.AdminToken), []byte(text+"\n"))
 }

@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"strings"
 
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 )
 
 // format is how an answer is written.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/charset"
-	"signalbox.internal/node/problem"
 )
 
 // Answers from this size on get a time in which the client must take them: so much

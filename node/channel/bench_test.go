@@ -14,9 +14,9 @@ import (
 
 	"signalbox.internal/lb"
 	"signalbox.internal/node/channel"
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/sdk"
-	"signalbox.internal/node/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -6,9 +6,9 @@
 // of body and parameters, calls the service and writes the answer. What it refuses
 // is told as a problem document and counted by code.
 //
-// It runs no service (node/service does), checks no password (node/security does)
+// It runs no service (node/service does), checks no password (node/internal/platform/security does)
 // and admits no more than the balancer lets in (lb does). It expects the balancer
 // before it, which has given the request its correlation id and its client address.
 //
-// It imports odb, node/service, node/security, node/library and node/problem.
+// It imports odb, node/service, node/internal/platform/security, node/library and node/internal/platform/problem.
 package channel

@@ -12,8 +12,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/problem"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )

@@ -16,7 +16,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/channel"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -11,7 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"

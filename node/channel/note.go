@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/trace"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/problem"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/frontend/page"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 )
 
 // Config is what a console is of.

@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 )
 
 // maxBody is the largest body of a call that is not passed on.

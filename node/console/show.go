@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/problem"
+	"signalbox.internal/node/internal/platform/problem"
 )
 
 const (

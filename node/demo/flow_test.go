@@ -19,8 +19,8 @@ import (
 	"signalbox.internal/node/connector/all"
 	"signalbox.internal/node/demo"
 	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/outgoing"
-	"signalbox.internal/node/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

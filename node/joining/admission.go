@@ -17,7 +17,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/member"
 	"signalbox.internal/odb"
 )
@@ -276,7 +276,7 @@ func (a *Admission) bundle() (api.JoinAnswer, error) {
 		}
 	}
 	for file, to := range map[string]*[]byte{
-		folder.CACert: &b.CACert, folder.CAKey: &b.CAKey, folder.SecretKeys: &b.Secrets,
+		datadir.CACert: &b.CACert, datadir.CAKey: &b.CAKey, datadir.SecretKeys: &b.Secrets,
 	} {
 		var err error
 		if *to, err = os.ReadFile(filepath.Join(a.cfg.Dir, file)); err != nil {

@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -103,16 +103,16 @@ func newJoiner(cfg Config) (*joiner, func(), error) {
 			return nil, nil, err
 		}
 	}
-	if err := folder.Make(dir); err != nil {
+	if err := datadir.Make(dir); err != nil {
 		return nil, nil, err
 	}
-	unlock, err := folder.Lock(dir)
+	unlock, err := datadir.Lock(dir)
 	if err != nil {
 		return nil, nil, err
 	}
 	release := func() { _ = unlock() }
 	if j.settings, _, err = config.Load(dir, cfg.Env, cfg.Values); err == nil {
-		j.identity, err = cluster.OpenIdentity(filepath.Join(dir, folder.Keys))
+		j.identity, err = cluster.OpenIdentity(filepath.Join(dir, datadir.Keys))
 	}
 	if err == nil {
 		j.request, err = j.identity.Request(j.settings.Name, nil)
@@ -244,18 +244,18 @@ func (j *joiner) checkBundle(b *client.JoinBundle) error {
 // settle writes the node's folder, node.toml last: it is what says that there is a node.
 func (j *joiner) settle(ctx context.Context, b *client.JoinBundle) (Joined, error) {
 	for file, content := range map[string][]byte{
-		folder.CACert: b.CACert, folder.CAKey: b.CAKey, folder.SecretKeys: b.Secrets,
+		datadir.CACert: b.CACert, datadir.CAKey: b.CAKey, datadir.SecretKeys: b.Secrets,
 	} {
 		if err := cluster.WritePrivate(filepath.Join(j.cfg.Dir, file), content); err != nil {
 			return Joined{}, fmt.Errorf("store the cluster's keys: %w", err)
 		}
 	}
-	if err := cluster.WriteGossipKeys(filepath.Join(j.cfg.Dir, folder.GossipKeys), cluster.GossipRing{Generation: b.GossipGeneration, Keys: b.GossipKeys}); err != nil {
+	if err := cluster.WriteGossipKeys(filepath.Join(j.cfg.Dir, datadir.GossipKeys), cluster.GossipRing{Generation: b.GossipGeneration, Keys: b.GossipKeys}); err != nil {
 		return Joined{}, fmt.Errorf("store the cluster's keys: %w", err)
 	}
 	seeds, err := json.Marshal(b.Gossip)
 	if err == nil {
-		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, folder.Seeds), seeds)
+		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, datadir.Seeds), seeds)
 	}
 	if err != nil {
 		return Joined{}, fmt.Errorf("store the members' addresses: %w", err)
@@ -290,7 +290,7 @@ func (j *joiner) keepMembers(all []odb.Member) error {
 	}
 	text, err := json.Marshal(all)
 	if err == nil {
-		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, folder.Members), text)
+		err = cluster.WritePrivate(filepath.Join(j.cfg.Dir, datadir.Members), text)
 	}
 	if err != nil {
 		return fmt.Errorf("store the node list: %w", err)

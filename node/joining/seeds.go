@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 )
 
 // mostHeard is how many announced addresses are kept: anybody may announce.
@@ -32,7 +32,7 @@ func (s *Seeds) List() []string {
 	s.mu.Lock()
 	out := slices.Clone(s.heard)
 	s.mu.Unlock()
-	text, err := os.ReadFile(filepath.Join(s.dir, folder.Seeds))
+	text, err := os.ReadFile(filepath.Join(s.dir, datadir.Seeds))
 	if err != nil {
 		return out
 	}

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -75,7 +75,7 @@ func (a *Admission) witnessAnswer(request []byte) (api.WitnessAnswer, error) {
 	if out.Certificate, err = a.cfg.Certify(request); err != nil {
 		return out, err
 	}
-	if out.Authorities, err = os.ReadFile(filepath.Join(a.cfg.Dir, folder.CACert)); err != nil {
+	if out.Authorities, err = os.ReadFile(filepath.Join(a.cfg.Dir, datadir.CACert)); err != nil {
 		return out, fmt.Errorf("send the CA certificate: %w", err)
 	}
 	for _, v := range a.cfg.Roster.Views() {

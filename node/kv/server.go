@@ -10,8 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/node/kv/remote"
-	"signalbox.internal/node/tlsclient"
 	"signalbox.internal/odb"
 )
 

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/lastgood"
-	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 )
 

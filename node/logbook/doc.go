@@ -3,5 +3,5 @@
 //
 // It offers [Book], whose [Book.Handler] stands before whatever writes the node's log, and
 // [Reader], which answers the admin API. Of ours it imports odb, node/member, node/peer,
-// node/redact, node/trace and node/api.
+// node/internal/platform/redact, node/trace and node/api.
 package logbook

@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"log/slog"
 
-	"signalbox.internal/node/redact"
+	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/trace"
 )
 

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/joining"
 )
 
@@ -227,7 +227,7 @@ func (b *Box) Await() error {
 	if err := b.await(startTimeout); err != nil {
 		return err
 	}
-	token, err := os.ReadFile(filepath.Join(b.Dir, folder.LocalToken))
+	token, err := os.ReadFile(filepath.Join(b.Dir, datadir.LocalToken))
 	if err != nil {
 		return err
 	}

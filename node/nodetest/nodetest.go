@@ -25,7 +25,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/service"
 )
 
@@ -112,7 +112,7 @@ func open(t testing.TB, o Options) (*Node, error) {
 		t.Fatalf("the node is not ready after %v", startTimeout)
 	}
 	if n.Token == "" { // a node that joined has no first administrator
-		text, err := os.ReadFile(filepath.Join(o.Dir, folder.LocalToken))
+		text, err := os.ReadFile(filepath.Join(o.Dir, datadir.LocalToken))
 		if err != nil {
 			return nil, err
 		}

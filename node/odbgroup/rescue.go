@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -43,7 +43,7 @@ func RescueStopped(ctx context.Context, dir, dsn string, dry bool, log *slog.Log
 	if at.Kind != odb.Replicated {
 		return done, odb.Errorf(odb.NotFound, rescue, "", "this cluster does not use a replicated ODB")
 	}
-	identity, err := cluster.OpenIdentity(filepath.Join(dir, folder.Keys))
+	identity, err := cluster.OpenIdentity(filepath.Join(dir, datadir.Keys))
 	if err != nil {
 		return done, err
 	}

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -18,7 +18,7 @@ func OpenStopped(ctx context.Context, dir, dsn string, log *slog.Logger) (*repli
 	if err != nil {
 		return nil, err
 	}
-	identity, err := cluster.OpenIdentity(filepath.Join(dir, folder.Keys))
+	identity, err := cluster.OpenIdentity(filepath.Join(dir, datadir.Keys))
 	if err != nil {
 		return nil, err
 	}

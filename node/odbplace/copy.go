@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
@@ -72,7 +72,7 @@ func (p *Place) copy(ctx context.Context, c *copying) (api.CopiedODB, error) {
 // copyToGroup has this node begin a group with the ODB. The others get replicas of it when
 // they follow.
 func (p *Place) copyToGroup(ctx context.Context, c *copying, cfg sqldb.CopyConfig) (done api.CopiedODB, err error) {
-	identity, err := cluster.OpenIdentity(filepath.Join(p.Dir, folder.Keys))
+	identity, err := cluster.OpenIdentity(filepath.Join(p.Dir, datadir.Keys))
 	if err != nil {
 		return done, err
 	}

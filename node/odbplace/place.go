@@ -14,10 +14,10 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/odblink"
 	"signalbox.internal/node/peer"
-	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -82,7 +82,7 @@ func address(text string) string {
 }
 
 func (p *Place) moves() moves {
-	text, err := os.ReadFile(filepath.Join(p.Dir, folder.MovedODB))
+	text, err := os.ReadFile(filepath.Join(p.Dir, datadir.MovedODB))
 	m := moves{}
 	if errors.Is(err, fs.ErrNotExist) {
 		return m
@@ -91,7 +91,7 @@ func (p *Place) moves() moves {
 		err = json.Unmarshal(text, &m)
 	}
 	if err != nil || m == nil {
-		p.Log.Warn("it is not known where the ODB was moved to; the database that is set up counts", "file", folder.MovedODB, "error", err)
+		p.Log.Warn("it is not known where the ODB was moved to; the database that is set up counts", "file", datadir.MovedODB, "error", err)
 		return moves{}
 	}
 	return m
@@ -189,7 +189,7 @@ func (p *Place) keep(known moves) error {
 	if err != nil {
 		return err
 	}
-	return cluster.WritePrivate(filepath.Join(p.Dir, folder.MovedODB), append(text, '\n'))
+	return cluster.WritePrivate(filepath.Join(p.Dir, datadir.MovedODB), append(text, '\n'))
 }
 
 // absolute makes the file of a sqlite DSN begin in the node's folder.

@@ -9,10 +9,10 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/node/odblink"
-	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/sqldb"
@@ -33,11 +33,11 @@ func OpenStopped(cfg config.Config, log *slog.Logger) (*Stopped, error) {
 	if !config.Exists(cfg.Dir) {
 		return nil, fmt.Errorf("%s contains no node", cfg.Dir)
 	}
-	unlock, err := folder.Lock(cfg.Dir)
+	unlock, err := datadir.Lock(cfg.Dir)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrRunning, err)
 	}
-	keyring, err := security.OpenKeyring(filepath.Join(cfg.Dir, folder.SecretKeys))
+	keyring, err := security.OpenKeyring(filepath.Join(cfg.Dir, datadir.SecretKeys))
 	if err != nil {
 		return nil, errors.Join(err, unlock())
 	}

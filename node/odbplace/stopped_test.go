@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/odbplace"
 )
 
@@ -21,7 +21,7 @@ func TestStoppedMoves(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	dir, log := t.TempDir(), slog.New(slog.DiscardHandler)
-	err := errors.Join(folder.Make(dir), config.WriteTemplate(dir, map[string]string{"name": "a", "cluster": "c"}))
+	err := errors.Join(datadir.Make(dir), config.WriteTemplate(dir, map[string]string{"name": "a", "cluster": "c"}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,5 +9,5 @@
 // pinged, and heals by itself. Addresses that are not of the public internet
 // need an explicit allow. No credential is ever part of a message.
 //
-// It imports odb, node/service, node/connector and node/netguard.
+// It imports odb, node/service, node/connector and node/internal/platform/netguard.
 package outgoing

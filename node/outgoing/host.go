@@ -10,8 +10,8 @@ import (
 	"net/netip"
 	"time"
 
-	"signalbox.internal/node/netguard"
-	"signalbox.internal/node/tlsclient"
+	"signalbox.internal/node/internal/platform/netguard"
+	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/odb"
 )
 

@@ -15,9 +15,9 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/backup"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/kv"
-	"signalbox.internal/node/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -89,7 +89,7 @@ func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest
 	if err != nil {
 		return backup.Manifest{}, err
 	}
-	ca, err := cluster.OpenAuthority(filepath.Join(j.cfg.Dir, folder.Keys), j.cfg.Cluster)
+	ca, err := cluster.OpenAuthority(filepath.Join(j.cfg.Dir, datadir.Keys), j.cfg.Cluster)
 	if err != nil {
 		return backup.Manifest{}, err
 	}
@@ -187,13 +187,13 @@ func BackupStopped(ctx context.Context, cfg StoppedConfig, w io.Writer) (backup.
 	if !config.Exists(settings.Dir) {
 		return backup.Summary{}, odb.Errorf(odb.NotFound, "back up", settings.Dir, "the directory contains no node")
 	}
-	release, err := folder.Lock(settings.Dir)
+	release, err := datadir.Lock(settings.Dir)
 	if err != nil {
 		return backup.Summary{}, err
 	}
 	defer func() { _ = release() }()
 	// A node that never ran has no ring yet.
-	if _, err := security.OpenKeyring(filepath.Join(settings.Dir, folder.SecretKeys)); err != nil {
+	if _, err := security.OpenKeyring(filepath.Join(settings.Dir, datadir.SecretKeys)); err != nil {
 		return backup.Summary{}, err
 	}
 	store, err := openStopped(ctx, settings, cfg.Log)

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/backup"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -32,7 +32,7 @@ func Verify(ctx context.Context, src io.Reader, passphrase string) (backup.Summa
 func putBackStopped(ctx context.Context, cfg config.Config, store odb.Store, log *slog.Logger) {
 	snap, err := store.Load(ctx)
 	if snap != nil {
-		_, err = deploy.NewCache(filepath.Join(cfg.Dir, folder.Packages), store, log).PutBack(ctx, snap, "node "+cfg.Name)
+		_, err = deploy.NewCache(filepath.Join(cfg.Dir, datadir.Packages), store, log).PutBack(ctx, snap, "node "+cfg.Name)
 	}
 	if err != nil {
 		log.WarnContext(ctx, "code that the ODB lacks cannot be put back", "error", err)

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/kv"
 	"signalbox.internal/odb"
 )
@@ -29,7 +29,7 @@ func (j backupJob) stoppedKeyValues(ctx context.Context) exporter {
 	}
 }
 
-func redisLog(cfg config.Config) string { return filepath.Join(cfg.Dir, folder.RedisLog) }
+func redisLog(cfg config.Config) string { return filepath.Join(cfg.Dir, datadir.RedisLog) }
 
 // restoreKeyValues stores the part "kv" as the log of the node's embedded Redis.
 func (r *restorer) restoreKeyValues(content io.Reader) error {

@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 )
 
 // Parts of a backup that are no files.
@@ -35,11 +35,11 @@ type keyPart struct {
 
 func keyParts() []keyPart {
 	return []keyPart{
-		{"ca.crt", folder.CACert, true},
-		{"ca.key", folder.CAKey, true},
-		{"secrets.keys", folder.SecretKeys, true},
-		{"gossip.keys", folder.GossipKeys, false}, // a folder from before gossip has none
-		{"admin.token", folder.AdminToken, false}, // it may be taken away
+		{"ca.crt", datadir.CACert, true},
+		{"ca.key", datadir.CAKey, true},
+		{"secrets.keys", datadir.SecretKeys, true},
+		{"gossip.keys", datadir.GossipKeys, false}, // a folder from before gossip has none
+		{"admin.token", datadir.AdminToken, false}, // it may be taken away
 	}
 }
 

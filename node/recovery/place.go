@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
@@ -26,8 +26,8 @@ func openStopped(ctx context.Context, settings config.Config, log *slog.Logger) 
 
 // bringODB fills the place of the ODB, with the restored node as its only member.
 func (r *restorer) bringODB(ctx context.Context) error {
-	r.made.file(filepath.Join(r.settings.Dir, folder.NodeKey))
-	identity, err := cluster.OpenIdentity(filepath.Join(r.settings.Dir, folder.Keys))
+	r.made.file(filepath.Join(r.settings.Dir, datadir.NodeKey))
+	identity, err := cluster.OpenIdentity(filepath.Join(r.settings.Dir, datadir.Keys))
 	if err != nil {
 		return err
 	}

@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/backup"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
-	"signalbox.internal/node/security"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -58,7 +58,7 @@ func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
 		return Restored{}, fmt.Errorf("restore into %s: %w", r.settings.Dir, err)
 	}
 	return Restored{
-		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, folder.CACert), TrafficTLS: r.carried.TrafficTLS,
+		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, datadir.CACert), TrafficTLS: r.carried.TrafficTLS,
 		Missing: r.missing, KeyValues: slices.Contains(r.sum.Names, partKV), FloatingAddress: r.carried.FloatingAddress,
 	}, nil
 }
@@ -148,17 +148,17 @@ func (r *restorer) settle(dir string) error {
 // restore takes the folder and makes everything in it.
 func (r *restorer) restore(ctx context.Context) error {
 	dir := r.settings.Dir
-	for _, d := range folder.All(dir) {
+	for _, d := range datadir.All(dir) {
 		if err := r.made.folder(d); err != nil {
 			return errors.Join(err, r.made.undo())
 		}
 	}
-	release, err := folder.Lock(dir)
+	release, err := datadir.Lock(dir)
 	if err != nil {
 		return errors.Join(err, r.made.undo())
 	}
 	defer func() { _ = release() }()
-	r.made.file(folder.LockFiles(dir)...)
+	r.made.file(datadir.LockFiles(dir)...)
 	err = r.make(ctx)
 	if err != nil && r.begun.Filled && r.begun.File == "" {
 		return fmt.Errorf("%w; the database has already been restored, so run the same command again to resume", err)
@@ -181,13 +181,13 @@ func (r *restorer) make(ctx context.Context) error {
 	if err := r.bringODB(ctx); err != nil {
 		return err
 	}
-	if err := folder.Remove(r.settings.Dir, folder.LastGood); err != nil {
+	if err := datadir.Remove(r.settings.Dir, datadir.LastGood); err != nil {
 		return err
 	}
 	if err := config.WriteTemplate(r.settings.Dir, r.values); err != nil {
 		return err
 	}
-	_ = os.Remove(filepath.Join(r.settings.Dir, folder.Restore)) // beside node.toml it says nothing
+	_ = os.Remove(filepath.Join(r.settings.Dir, datadir.Restore)) // beside node.toml it says nothing
 	return nil
 }
 
@@ -204,14 +204,14 @@ func (r *restorer) writeKeys() error {
 			return err
 		}
 	}
-	ca, err := cluster.OpenAuthority(filepath.Join(r.settings.Dir, folder.Keys), r.settings.Cluster)
+	ca, err := cluster.OpenAuthority(filepath.Join(r.settings.Dir, datadir.Keys), r.settings.Cluster)
 	if err != nil {
 		return err
 	}
 	if ca.Fingerprint() != r.sum.CA {
 		return errors.New("the certificate authority in the backup does not match its manifest")
 	}
-	_, err = security.OpenKeyring(filepath.Join(r.settings.Dir, folder.SecretKeys))
+	_, err = security.OpenKeyring(filepath.Join(r.settings.Dir, datadir.SecretKeys))
 	return err
 }
 

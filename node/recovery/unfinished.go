@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/backup"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 )
 
@@ -31,12 +31,12 @@ func (u unfinished) write(dir string) error {
 	if err != nil {
 		return fmt.Errorf("record the restore: %w", err)
 	}
-	return cluster.WritePrivate(filepath.Join(dir, folder.Restore), append(text, '\n'))
+	return cluster.WritePrivate(filepath.Join(dir, datadir.Restore), append(text, '\n'))
 }
 
 // NoRestore refuses a folder that a restore was killed in.
 func NoRestore(dir string) error {
-	_, err := os.Stat(filepath.Join(dir, folder.Restore))
+	_, err := os.Stat(filepath.Join(dir, datadir.Restore))
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -54,7 +54,7 @@ func (r *restorer) begin() error {
 	}
 	part := r.sum.Parts[slices.IndexFunc(r.sum.Parts, func(p backup.Part) bool { return p.Name == partODB })]
 	now := unfinished{Part: part.SHA256, ODB: dsn.Where(), group: dsn.Kind == odb.Replicated}
-	text, err := os.ReadFile(filepath.Join(dir, folder.Restore))
+	text, err := os.ReadFile(filepath.Join(dir, datadir.Restore))
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		if err := r.noKeys(); err != nil {
@@ -65,7 +65,7 @@ func (r *restorer) begin() error {
 	default:
 		var before unfinished
 		if err := json.Unmarshal(text, &before); err != nil {
-			return fmt.Errorf("its %s cannot be read; remove the directory: %w", folder.Restore, err)
+			return fmt.Errorf("its %s cannot be read; remove the directory: %w", datadir.Restore, err)
 		}
 		now.again = true
 		if before.Filled && before.Part == now.Part && before.ODB == now.ODB {
@@ -81,7 +81,7 @@ func (r *restorer) begin() error {
 		r.made.file(databaseFiles(now.File)...)
 	}
 	r.begun = now
-	r.made.file(filepath.Join(dir, folder.Restore))
+	r.made.file(filepath.Join(dir, datadir.Restore))
 	return now.write(dir)
 }
 
@@ -147,7 +147,7 @@ func (l *leftovers) undo() error {
 	}
 	for _, path := range slices.Backward(l.paths) {
 		err := os.Remove(path)
-		if info, lerr := os.Lstat(path); err != nil && lerr == nil && !info.IsDir() && !slices.Contains(folder.LockFiles(filepath.Dir(path)), path) {
+		if info, lerr := os.Lstat(path); err != nil && lerr == nil && !info.IsDir() && !slices.Contains(datadir.LockFiles(filepath.Dir(path)), path) {
 			errs = append(errs, err)
 		}
 	}

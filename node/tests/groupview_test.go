@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/nodetest"
 )
@@ -44,7 +44,7 @@ func TestLostMajority(t *testing.T) {
 	}
 	serveAll(t, nodes, "/hello")
 	nodetest.Eventually(t, func() error { // it has other ports when it comes back
-		text, err := os.ReadFile(filepath.Join(nodes[0].Dir, folder.Members))
+		text, err := os.ReadFile(filepath.Join(nodes[0].Dir, datadir.Members))
 		if err == nil && !bytes.Contains(text, []byte(last.ControlAddress())) {
 			err = fmt.Errorf("%s does not keep where %s is", nodes[0].Name, last.Name)
 		}

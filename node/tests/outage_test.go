@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 )
@@ -199,7 +199,7 @@ func noSecretIn(t *testing.T, dir string, secrets ...string) {
 		}
 		return err
 	}
-	for _, name := range []string{folder.LastGood, "data/packages"} {
+	for _, name := range []string{datadir.LastGood, "data/packages"} {
 		if err := filepath.WalkDir(filepath.Join(dir, name), look); err != nil {
 			t.Error(err)
 		}
@@ -223,7 +223,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	sealed := filepath.Join(dir, folder.LastGood)
+	sealed := filepath.Join(dir, datadir.LastGood)
 	good, err := os.ReadFile(sealed)
 	if err != nil {
 		t.Fatal(err)

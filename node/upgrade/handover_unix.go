@@ -19,7 +19,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/supervise"
+	"signalbox.internal/node/internal/platform/supervise"
 )
 
 const canHandOver = true

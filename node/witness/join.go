@@ -18,7 +18,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 )
 
@@ -55,7 +55,7 @@ func Join(ctx context.Context, cfg Config) error {
 	if err != nil {
 		return err
 	}
-	keys := filepath.Join(cfg.Dir, folder.Keys)
+	keys := filepath.Join(cfg.Dir, datadir.Keys)
 	if err := os.MkdirAll(keys, 0o700); err != nil {
 		return fmt.Errorf("create witness in %s: %w", cfg.Dir, err)
 	}

@@ -18,7 +18,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/member"
 	"signalbox.internal/node/odbgroup"
 	"signalbox.internal/node/peer"
@@ -60,7 +60,7 @@ func Open(ctx context.Context, dir string, log *slog.Logger) (*Witness, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open witness: %w", err)
 	}
-	if w.unlock, err = folder.Lock(dir); err != nil {
+	if w.unlock, err = datadir.Lock(dir); err != nil {
 		return nil, err
 	}
 	if err := w.open(ctx); err != nil {
@@ -70,7 +70,7 @@ func Open(ctx context.Context, dir string, log *slog.Logger) (*Witness, error) {
 }
 
 func (w *Witness) open(ctx context.Context) (err error) {
-	if w.identity, err = cluster.OpenIdentity(filepath.Join(w.dir, folder.Keys)); err != nil {
+	if w.identity, err = cluster.OpenIdentity(filepath.Join(w.dir, datadir.Keys)); err != nil {
 		return err
 	}
 	if err = w.use(w.s); err != nil {

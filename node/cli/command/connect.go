@@ -18,7 +18,7 @@ import (
 
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
@@ -131,7 +131,7 @@ type runFile struct {
 func (a *App) boxTarget(dir string) (Target, error) {
 	var running []string
 	for _, one := range OpenBox(dir).Folders {
-		if _, err := os.Stat(filepath.Join(one, folder.Info)); err == nil {
+		if _, err := os.Stat(filepath.Join(one, datadir.Info)); err == nil {
 			running = append(running, one)
 		}
 	}
@@ -177,7 +177,7 @@ func answers(t Target) bool {
 // NodeTarget is the running node of a node's own folder. Its token is readable
 // only by whoever runs the node; others need one of their own.
 func (a *App) NodeTarget(dir string) (Target, error) {
-	path := filepath.Join(dir, folder.Info)
+	path := filepath.Join(dir, datadir.Info)
 	text, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return Target{}, Failf(ExitUnreachable, "no node is running in %s: %s does not exist", dir, path).
@@ -195,7 +195,7 @@ func (a *App) NodeTarget(dir string) (Target, error) {
 	if t.CA != "" && !filepath.IsAbs(t.CA) {
 		t.CA = filepath.Join(dir, t.CA)
 	}
-	token, err := os.ReadFile(filepath.Join(dir, folder.LocalToken))
+	token, err := os.ReadFile(filepath.Join(dir, datadir.LocalToken))
 	switch {
 	case err == nil:
 		t.Token = strings.TrimSpace(string(token))

@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/recovery"
 	"signalbox.internal/odb"
 )
@@ -230,7 +230,7 @@ func (a *app) stoppedNode(ctx context.Context) (dir string, stopped bool) {
 	if !config.Exists(dir) {
 		return dir, false // connect says what is wrong
 	}
-	if _, err := os.Stat(filepath.Join(dir, folder.Info)); err != nil {
+	if _, err := os.Stat(filepath.Join(dir, datadir.Info)); err != nil {
 		return dir, errors.Is(err, os.ErrNotExist)
 	}
 	c, err := a.Connect()

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/logwriter"
+	"signalbox.internal/node/internal/platform/logwriter"
 )
 
 // app is what all commands share; the methods are those of this room.

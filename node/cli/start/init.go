@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 )
 
 // made is what init tells scripts.
@@ -50,7 +50,7 @@ The node is not started; use "signalbox run".`,
 		a.HandOver(cfg.Dir)
 		m := made{
 			Dir: cfg.Dir, Node: cfg.Name, Cluster: cfg.Cluster, Config: filepath.Join(cfg.Dir, config.FileName),
-			CA: filepath.Join(cfg.Dir, folder.CACert), Token: filepath.Join(cfg.Dir, folder.AdminToken),
+			CA: filepath.Join(cfg.Dir, datadir.CACert), Token: filepath.Join(cfg.Dir, datadir.AdminToken),
 		}
 		return a.Show(m, func(o *screen.Screen) {
 			o.Line("Created cluster %s with its first node, %s.", m.Cluster, m.Node)

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/logwriter"
+	"signalbox.internal/node/internal/platform/logwriter"
 	"signalbox.internal/node/systemd"
 )
 

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/odbplace"
 	"signalbox.internal/node/systemd"
 	"signalbox.internal/node/upgrade"
@@ -49,7 +49,7 @@ func (a *app) try(ctx context.Context, cfg config.Config) error {
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(cfg.Dir, folder.LastGood)); err != nil && len(steps) > 0 {
+	if _, err := os.Stat(filepath.Join(cfg.Dir, datadir.LastGood)); err != nil && len(steps) > 0 {
 		return fmt.Errorf("the database must be migrated, and the node has no saved configuration to serve in the meantime: %w", err)
 	}
 	text, err := json.Marshal(upgrade.Answer{Migrations: steps})

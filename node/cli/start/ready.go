@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/demo"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 )
 
 // readyLine is what up tells scripts. Its form is fixed.
@@ -125,7 +125,7 @@ type started struct {
 	took   time.Duration
 }
 
-func deployFolder(dir string) string { return filepath.Join(dir, folder.Deploy) }
+func deployFolder(dir string) string { return filepath.Join(dir, datadir.Deploy) }
 
 // announce tells people that all is ready and what they can do with it.
 func (a *app) announce(s started) error {
@@ -161,7 +161,7 @@ func (a *app) announce(s started) error {
 	showBrowser(o, s.line)
 	o.Line("")
 	if s.line.Token != "" {
-		o.Line("Sign in as %s with the token in %s.", bootstrap.FirstAdmin, filepath.Join(s.first, folder.AdminToken))
+		o.Line("Sign in as %s with the token in %s.", bootstrap.FirstAdmin, filepath.Join(s.first, datadir.AdminToken))
 	}
 	o.Line("Local commands need no token:    signalbox status --dir %s", screen.Quote(command.ShownDir(s.dir)))
 	if s.deploy != "" {

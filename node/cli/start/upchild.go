@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/supervise"
+	"signalbox.internal/node/internal/platform/supervise"
 )
 
 // afterDrain is how long a node may take to end beside waiting for its requests.

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 )
 
 const upgradeLong = `Switches the node running on this host to another binary without dropping
@@ -91,7 +91,7 @@ func (a *app) running() []string {
 	box := command.OpenBox(a.NodeDir())
 	var out []string
 	for _, dir := range box.Folders {
-		if _, err := os.Stat(filepath.Join(dir, folder.Info)); err == nil {
+		if _, err := os.Stat(filepath.Join(dir, datadir.Info)); err == nil {
 			out = append(out, dir)
 		}
 	}

@@ -20,8 +20,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/folder"
-	"signalbox.internal/node/supervise"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/supervise"
 )
 
 // boxRun is one run of up --nodes: the nodes of a box and the processes they are.
@@ -48,7 +48,7 @@ func (a *app) upNodes(ctx context.Context, b command.Box, f upFlags, given map[s
 	if err != nil {
 		return err
 	}
-	release, err := folder.LockBox(b.Dir)
+	release, err := datadir.LockBox(b.Dir)
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/connector"
-	"signalbox.internal/node/netguard"
+	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/netguard"
+	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/service"
 )
 

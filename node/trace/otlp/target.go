@@ -18,7 +18,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"signalbox.internal/node/netguard"
+	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/odb"
 )
 

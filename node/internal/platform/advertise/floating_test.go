@@ -1,4 +1,4 @@
-package reach_test
+package advertise_test
 
 import (
 	"net"
@@ -6,14 +6,14 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/reach"
+	"signalbox.internal/node/internal/platform/advertise"
 )
 
 // The floating address is in the certificate, and others are not told of it, also when it is
 // the first address of the box.
 func TestFloating(t *testing.T) {
 	t.Parallel()
-	n := reach.Node{Traffic: at("::", 80), Control: at("10.0.0.5", 81), Floating: netip.MustParseAddr("10.0.0.100")}
+	n := advertise.Node{Traffic: at("::", 80), Control: at("10.0.0.5", 81), Floating: netip.MustParseAddr("10.0.0.100")}
 	if hosts := n.CertificateHosts(); !slices.Contains(hosts, "10.0.0.100") {
 		t.Errorf("its certificate is for %v", hosts)
 	}

@@ -190,7 +190,7 @@ func (m *Manager) build() {
 }
 
 // config is what connections get that begin now. Certificates of clients are asked for, but
-// judged for each request, by node/security: a port has channels for everybody, too.
+// judged for each request, by node/internal/platform/security: a port has channels for everybody, too.
 func (m *Manager) config(t *table) *tls.Config {
 	conf := &tls.Config{
 		MinVersion: tls.VersionTLS12, NextProtos: []string{"h2", "http/1.1"},

@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"signalbox.internal/node/logwriter"
+	"signalbox.internal/node/internal/platform/logwriter"
 )
 
 // stream takes lines while it is open.

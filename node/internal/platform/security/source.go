@@ -17,7 +17,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/netguard"
+	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/odb"
 )
 

@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// opener opens what stands in files, as node/security does.
+// opener opens what stands in files, as node/internal/platform/security does.
 type opener struct{}
 
 func (opener) Open(_, _, _ string, secret odb.Secret) (string, error) {

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/redact"
+	"signalbox.internal/node/internal/platform/redact"
 )
 
 func TestText(t *testing.T) {

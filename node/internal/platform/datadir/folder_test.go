@@ -1,4 +1,4 @@
-package folder_test
+package datadir_test
 
 import (
 	"errors"
@@ -11,12 +11,12 @@ import (
 	"testing/synctest"
 	"time"
 
-	"signalbox.internal/node/folder"
+	"signalbox.internal/node/internal/platform/datadir"
 )
 
-func open(t *testing.T, dir string) *folder.Folder {
+func open(t *testing.T, dir string) *datadir.Folder {
 	t.Helper()
-	f, err := folder.Open(dir, slog.New(slog.DiscardHandler))
+	f, err := datadir.Open(dir, slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -29,25 +29,25 @@ func TestLock(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	f := open(t, dir)
-	_, err := folder.Lock(dir)
+	_, err := datadir.Lock(dir)
 	if err == nil || !strings.Contains(err.Error(), "in use by process "+strconv.Itoa(os.Getpid())) {
 		t.Errorf("a folder that is in use: %v", err)
 	}
-	box, err := folder.LockBox(dir) // the box of this node is another matter
+	box, err := datadir.LockBox(dir) // the box of this node is another matter
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := errors.Join(box(), f.Close()); err != nil {
 		t.Fatal(err)
 	}
-	again, err := folder.Lock(dir)
+	again, err := datadir.Lock(dir)
 	if err != nil {
 		t.Fatalf("a folder that was let go of: %v", err)
 	}
 	if err := again(); err != nil {
 		t.Error(err)
 	}
-	for _, name := range folder.LockFiles(dir) {
+	for _, name := range datadir.LockFiles(dir) {
 		if _, err := os.Stat(name); err != nil {
 			t.Error(err)
 		}
@@ -58,11 +58,11 @@ func TestLock(t *testing.T) {
 func TestHalfFilesGo(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := folder.Make(dir); err != nil {
+	if err := datadir.Make(dir); err != nil {
 		t.Fatal(err)
 	}
-	half := []string{folder.Keys + "/.secrets-123", folder.Keys + "/.ca.key-9", folder.Data + "/.members.json-77", ".snapshot.sealed-1"}
-	whole := []string{folder.SecretKeys, folder.Keys + "/.hidden", folder.Deploy + "/.orders.json-5", "notes-1"}
+	half := []string{datadir.Keys + "/.secrets-123", datadir.Keys + "/.ca.key-9", datadir.Data + "/.members.json-77", ".snapshot.sealed-1"}
+	whole := []string{datadir.SecretKeys, datadir.Keys + "/.hidden", datadir.Deploy + "/.orders.json-5", "notes-1"}
 	for _, name := range append(half, whole...) {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte("x"), 0o600); err != nil {
 			t.Fatal(err)
@@ -86,13 +86,13 @@ func TestHalfFilesGo(t *testing.T) {
 func TestKeepWaits(t *testing.T) {
 	dir := t.TempDir()
 	f := open(t, dir)
-	run := filepath.Join(dir, folder.Run)
+	run := filepath.Join(dir, datadir.Run)
 	if err := os.Remove(run); err != nil {
 		t.Fatal(err)
 	}
 	synctest.Test(t, func(t *testing.T) {
-		f.Keep(folder.Info, []byte("old\n"))
-		f.Keep(folder.Info, []byte("new\n"))
+		f.Keep(datadir.Info, []byte("old\n"))
+		f.Keep(datadir.Info, []byte("new\n"))
 		go func() { _ = f.Run(t.Context()) }()
 		time.Sleep(5 * time.Second)
 		if _, err := os.Stat(run); err == nil {
@@ -102,7 +102,7 @@ func TestKeepWaits(t *testing.T) {
 			t.Fatal(err)
 		}
 		time.Sleep(5 * time.Second)
-		text, err := os.ReadFile(filepath.Join(dir, folder.Info))
+		text, err := os.ReadFile(filepath.Join(dir, datadir.Info))
 		if err != nil || string(text) != "new\n" {
 			t.Errorf("after the folder is there the file has %q, %v", text, err)
 		}
@@ -116,13 +116,13 @@ func TestToken(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	f := open(t, dir)
-	if got := folder.Token(dir, folder.LocalToken); got != "" {
+	if got := datadir.Token(dir, datadir.LocalToken); got != "" {
 		t.Errorf("a token that is not there is %q", got)
 	}
-	if err := f.Write(folder.LocalToken, []byte("abc\n")); err != nil {
+	if err := f.Write(datadir.LocalToken, []byte("abc\n")); err != nil {
 		t.Fatal(err)
 	}
-	if got := folder.Token(dir, folder.LocalToken); got != "abc" {
+	if got := datadir.Token(dir, datadir.LocalToken); got != "abc" {
 		t.Errorf("the token is %q", got)
 	}
 }

@@ -1,11 +1,11 @@
-package reach_test
+package advertise_test
 
 import (
 	"net"
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/reach"
+	"signalbox.internal/node/internal/platform/advertise"
 )
 
 func at(host string, port int) net.Addr { return &net.TCPAddr{IP: net.ParseIP(host), Port: port} }
@@ -13,24 +13,24 @@ func at(host string, port int) net.Addr { return &net.TCPAddr{IP: net.ParseIP(ho
 func TestNode(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
-		node             reach.Node
+		node             advertise.Node
 		traffic, control string // URLs on the box
 		others           string // control port for others; empty: that of the box
 		local            bool
 	}{
 		"loopback": {
-			node: reach.Node{Traffic: at("127.0.0.1", 80), Control: at("127.0.0.1", 81)}, traffic: "http://127.0.0.1:80", control: "https://127.0.0.1:81",
+			node: advertise.Node{Traffic: at("127.0.0.1", 80), Control: at("127.0.0.1", 81)}, traffic: "http://127.0.0.1:80", control: "https://127.0.0.1:81",
 			others: "127.0.0.1:81", local: true,
 		},
 		"all addresses": {
-			node: reach.Node{Traffic: at("::", 80), Control: at("0.0.0.0", 81), TrafficTLS: true}, traffic: "https://127.0.0.1:80", control: "https://127.0.0.1:81",
+			node: advertise.Node{Traffic: at("::", 80), Control: at("0.0.0.0", 81), TrafficTLS: true}, traffic: "https://127.0.0.1:80", control: "https://127.0.0.1:81",
 		},
 		"one address": {
-			node: reach.Node{Traffic: at("10.0.0.5", 80), Control: at("fd00::5", 81)}, traffic: "http://10.0.0.5:80", control: "https://[fd00::5]:81",
+			node: advertise.Node{Traffic: at("10.0.0.5", 80), Control: at("fd00::5", 81)}, traffic: "http://10.0.0.5:80", control: "https://[fd00::5]:81",
 			others: "[fd00::5]:81",
 		},
 		"advertised": {
-			node: reach.Node{Advertise: "box.example", Traffic: at("127.0.0.1", 80), Control: at("127.0.0.1", 81)}, traffic: "http://127.0.0.1:80", control: "https://127.0.0.1:81",
+			node: advertise.Node{Advertise: "box.example", Traffic: at("127.0.0.1", 80), Control: at("127.0.0.1", 81)}, traffic: "http://127.0.0.1:80", control: "https://127.0.0.1:81",
 			others: "box.example:81",
 		},
 	} {

@@ -1,4 +1,4 @@
-// Package folder is a node's own folder: which folders and files are in it by name, who
+// Package datadir is a node's own folder: which folders and files are in it by name, who
 // has it, and how files are written there.
 //
 // One process has a folder at a time: [Lock] is held by the node that runs, and by
@@ -7,4 +7,4 @@
 // memory, and [Folder.Problems] says why.
 //
 // What is in the files is known to those who write them.
-package folder
+package datadir

@@ -7,5 +7,5 @@
 // presents credentials to other systems.
 //
 // It opens no endpoint and answers no request: node/channel asks it and tells the
-// client. It imports odb, node/netguard and nothing else of this module.
+// client. It imports odb, node/internal/platform/netguard and nothing else of this module.
 package security

@@ -1,7 +1,7 @@
-// Package reach knows how a node is reached: by others, by programs of its own box,
+// Package advertise knows how a node is reached: by others, by programs of its own box,
 // and by which names its certificate has to answer for. It offers [Node] and imports
 // cluster.
-package reach
+package advertise
 
 import (
 	"net"

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/supervise"
+	"signalbox.internal/node/internal/platform/supervise"
 )
 
 // TestMain makes this test binary the supervised program too.

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/odb/keypair"
 )
 
-// Opener opens secrets; node/security has one.
+// Opener opens secrets; node/internal/platform/security has one.
 type Opener interface {
 	Open(kind, name, pointer string, secret odb.Secret) (string, error)
 }
@@ -103,7 +103,7 @@ func clientAuthorities(snap *odb.Snapshot) []*x509.Certificate {
 		if s.S.Type != "certificate" || !s.S.Enabled {
 			continue
 		}
-		found, _ := keypair.Read([]byte(s.S.Authority)) // node/security tells what is wrong with it
+		found, _ := keypair.Read([]byte(s.S.Authority)) // node/internal/platform/security tells what is wrong with it
 		all = append(all, found.Certificates...)
 	}
 	slices.SortFunc(all, func(a, b *x509.Certificate) int { return bytes.Compare(a.Raw, b.Raw) })
