@@ -85,14 +85,14 @@ linters:
               desc: only node/engine/quickjs bundles TypeScript
         drivers:
           list-mode: lax
-          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/connector/sql/**", "!**/node/message/**", "!**/node/tests/bench/**", "!**/build/**"]
+          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/internal/connector/sql/**", "!**/node/message/**", "!**/node/tests/bench/**", "!**/build/**"]
           deny:
             - pkg: github.com/ncruces/go-sqlite3
-              desc: database drivers are for odb/sqldb, odb/replica, node/connector/sql and the files of node/message
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/message
             - pkg: github.com/jackc/pgx
-              desc: database drivers are for odb/sqldb, odb/replica, node/connector/sql and the files of node/message
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/message
             - pkg: github.com/go-sql-driver/mysql
-              desc: database drivers are for odb/sqldb, odb/replica, node/connector/sql and the files of node/message
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/message
         oracle:
           list-mode: lax
           files: ["**", "!**/odb/oraconn/**", "!$test"]
@@ -190,7 +190,7 @@ linters:
       - path: ^app/desktop/
         linters: [contextcheck]
       # The edge of the process: the command line, its main, and the developer's programs.
-      - path: ^(node/cli|node/cmd|node/tests/bench|build|app/console|app/typegen|node/connector/sdkgen)/|^main\.go$
+      - path: ^(node/cli|node/cmd|node/tests/bench|build|app/console|app/typegen|node/internal/connector/sdkgen)/|^main\.go$
         linters: [forbidigo]
 
 formatters:

@@ -91,7 +91,7 @@ func chaos(flags []string) ([]suite, error) {
 	versions, _ := filepath.Glob(prefix + "*") // the pattern is valid
 	for _, dir := range versions[:max(0, len(versions)-1)] {
 		version := strings.TrimPrefix(dir, prefix)
-		s := goSuite("MySQL "+version, append(slices.Clone(flags), "-run=TestServers/^mysql$|TestMySQL/^mysql$"), "./odb/sqldb", "./node/connector/sql")
+		s := goSuite("MySQL "+version, append(slices.Clone(flags), "-run=TestServers/^mysql$|TestMySQL/^mysql$"), "./odb/sqldb", "./node/internal/connector/sql")
 		s.env = append(s.env, "SIGNALBOX_TEST_MYSQL="+version)
 		suites = append(suites, s)
 	}

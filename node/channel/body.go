@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/platform/problem"
-	"signalbox.internal/node/payload"
 )
 
 // firstChunk is how much memory a body gets on its word alone, in bytes.

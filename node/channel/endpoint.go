@@ -11,8 +11,8 @@ import (
 
 	"github.com/rs/cors"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/library"
-	"signalbox.internal/node/payload"
 	"signalbox.internal/odb"
 )
 

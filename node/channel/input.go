@@ -6,10 +6,10 @@ import (
 	"net/http"
 	"strings"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/shape"
-	"signalbox.internal/node/payload"
 )
 
 // input makes the JSON that the service gets of body, query and path.

@@ -9,8 +9,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/platform/problem"
-	"signalbox.internal/node/payload"
 )
 
 const (

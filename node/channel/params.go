@@ -6,9 +6,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/library"
-	"signalbox.internal/node/payload"
 )
 
 const paramsMerge = "merge"

@@ -14,8 +14,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -16,9 +16,9 @@ import (
 	"testing"
 
 	"signalbox.internal/node/channel"
-	"signalbox.internal/node/connector/all"
 	"signalbox.internal/node/demo"
 	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/service"

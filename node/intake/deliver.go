@@ -9,8 +9,8 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/connector"
-	"signalbox.internal/node/payload"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )

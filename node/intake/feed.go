@@ -11,8 +11,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/connector"
-	"signalbox.internal/node/payload"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

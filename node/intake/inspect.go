@@ -3,7 +3,7 @@ package intake
 import (
 	"context"
 
-	"signalbox.internal/node/connector"
+	"signalbox.internal/node/internal/connector"
 )
 
 // inspect polls a source for stuck messages until ctx is canceled.

@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/connector/connectortest"
-	"signalbox.internal/node/connector/folder"
 	"signalbox.internal/node/intake"
+	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/internal/connector/folder"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )

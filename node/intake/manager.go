@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
-	"signalbox.internal/node/connector"
-	"signalbox.internal/node/payload"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"

@@ -8,7 +8,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/connector"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 )
 

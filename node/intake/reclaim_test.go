@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/connector"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 )
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/library"
-	"signalbox.internal/node/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

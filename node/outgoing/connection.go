@@ -11,7 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/connector"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"

@@ -17,8 +17,8 @@ import (
 	"go.uber.org/goleak"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/connector/all"
-	"signalbox.internal/node/connector/connectortest"
+	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/connector"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )

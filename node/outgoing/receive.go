@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"net/http"
 
-	"signalbox.internal/node/connector"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

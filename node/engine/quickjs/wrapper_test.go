@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/connector/all"
 	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/sdk/typescript"
 	"signalbox.internal/node/service"

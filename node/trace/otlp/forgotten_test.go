@@ -11,7 +11,7 @@ import (
 	traces "go.opentelemetry.io/proto/otlp/trace/v1"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/connector/connectortest"
+	"signalbox.internal/node/internal/connector/connectortest"
 )
 
 // TestForgottenConnection: after a NAT silently drops the connection to the collector, the

@@ -1,0 +1,101 @@
+package all_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+)
+
+// TestAddedProtocol adds a protocol to the sources, as CONTRIBUTING.md says, and runs
+// testdata/tide_test.go with it: nothing else has to change.
+func TestAddedProtocol(t *testing.T) {
+	testkit.Needs(t, testkit.Integration) // compiles two binaries
+	t.Parallel()
+	root, err := filepath.Abs("../../..")
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := sources{t: t, root: root, scratch: t.TempDir(), replaced: map[string]string{}}
+	s.add("odb/outgoingtide.go", "testdata/outgoingtide.go")
+	s.line("odb/outgoing.go", "\tConnectTimeout ", "\tTide TideRules `json:\"tide\" title:\"Tide\" help:\"The gauge.\" when:\"type=tide\"`")
+	s.add("node/internal/connector/tide/tide.go", "testdata/tide/tide.go")
+	s.line("node/internal/connector/all/all.go", "\t\thttp.Connector{}", "\t\ttide.Connector{},")
+	s.line("node/internal/connector/all/all.go", ")", "\t\"signalbox.internal/node/internal/connector/tide\"")
+
+	if err := os.MkdirAll(filepath.Join(s.scratch, "node/sdk/typescript/src"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	s.run("run", "./node/internal/connector/sdkgen", s.scratch)
+	for _, made := range []string{"node/sdk/typescript/src/operations.ts", "node/sdk/typescript/groups.go"} {
+		s.add(made, filepath.Join(s.scratch, made))
+	}
+
+	s.add("node/internal/connector/all/tide_test.go", "testdata/tide_test.go")
+	if out := s.run("test", "-run", "^TestTide$", "-v", "./node/internal/connector/all"); !strings.Contains(out, "--- PASS: TestTide ") {
+		t.Errorf("the test of the added protocol did not run:\n%s", out)
+	}
+}
+
+// sources are those of the repository with some files added or changed, for the go
+// command alone.
+type sources struct {
+	t             *testing.T
+	root, scratch string
+	replaced      map[string]string // file by place
+}
+
+// add puts a file in a place.
+func (s *sources) add(place, file string) {
+	s.t.Helper()
+	file, err := filepath.Abs(file)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	s.replaced[filepath.Join(s.root, place)] = file
+}
+
+// line gives the file in a place one more line, before the one that begins with next.
+func (s *sources) line(place, next, more string) {
+	s.t.Helper()
+	file := filepath.Join(s.root, place)
+	if changed, ok := s.replaced[file]; ok {
+		file = changed
+	}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	before, after, ok := strings.Cut(string(text), "\n"+next)
+	if !ok {
+		s.t.Fatalf("%s has no line that begins with %q", place, next)
+	}
+	changed := filepath.Join(s.scratch, strings.ReplaceAll(place, "/", "-"))
+	if err := os.WriteFile(changed, []byte(before+"\n"+more+"\n"+next+after), 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	s.add(place, changed)
+}
+
+// run runs a go command with these sources and returns what it writes.
+func (s *sources) run(verb string, args ...string) string {
+	s.t.Helper()
+	overlay, err := json.Marshal(map[string]any{"Replace": s.replaced})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	listed := filepath.Join(s.scratch, "overlay.json")
+	if err := os.WriteFile(listed, overlay, 0o600); err != nil {
+		s.t.Fatal(err)
+	}
+	cmd := testkit.Go(s.t, append([]string{verb, "-overlay", listed}, args...)...)
+	cmd.Dir = s.root
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		s.t.Fatalf("go %s with the added protocol: %v\n%s", verb, err, out)
+	}
+	return string(out)
+}

@@ -1,0 +1,27 @@
+// Package all is the list of the protocols that a node speaks. It imports every
+// connector.
+package all
+
+import (
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/folder"
+	"signalbox.internal/node/internal/connector/http"
+	"signalbox.internal/node/internal/connector/sql"
+)
+
+// Config is what connectors need of the node besides their definitions.
+type Config struct {
+	DataFolder string   // of SQLite files and of nothing else; made when missing
+	Files      string   // folder of the node's own for files; made when missing
+	FileRoots  []string // other folders whose files definitions may use
+	Node       string   // name of the node
+}
+
+// Connectors returns the protocols. One more is a line here.
+func Connectors(cfg Config) []connector.Connector {
+	return []connector.Connector{
+		http.Connector{},
+		sql.Connector{Files: cfg.DataFolder},
+		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},
+	}
+}

@@ -1,0 +1,72 @@
+// Package tide is a protocol that nobody speaks: it proves that one more needs nothing
+// but its folder, its settings and its lines in the lists.
+package tide
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"sync/atomic"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// Connector reads tide gauges.
+type Connector struct{}
+
+// Type implements [connector.Connector].
+func (Connector) Type() string { return "tide" }
+
+// Transport implements [connector.Connector].
+func (Connector) Transport() string { return "" }
+
+// Open implements [connector.Connector].
+func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	key, err := h.Secret("/tide/key", spec.Tide.Key)
+	if err != nil {
+		return nil, err
+	}
+	return &gauge{rules: spec.Tide, key: key}, nil
+}
+
+// Operations implements [connector.Connector].
+func (Connector) Operations() map[string]connector.Operation {
+	return map[string]connector.Operation{"tide.level": connector.Do("tide.level", "Reads the gauge.", level)}
+}
+
+type gauge struct {
+	rules odb.TideRules
+	key   string
+	dry   atomic.Bool
+}
+
+// Ping implements [connector.Link].
+func (g *gauge) Ping(context.Context) error {
+	if g.dry.Load() {
+		return errors.New("the harbour is dry")
+	}
+	return nil
+}
+
+// Close implements [connector.Link].
+func (*gauge) Close() error { return nil }
+
+type levelArgs struct {
+	connector.On
+	HoursAhead int `json:"hours_ahead,omitempty" help:"How far to look into the future; the harbour falls dry after a day."`
+}
+
+type levelResult struct {
+	Harbour    string `json:"harbour" help:"Where it was measured."`
+	AboveFloor int    `json:"above_floor" help:"In metres."`
+}
+
+func level(_ context.Context, g *gauge, _ *service.Call, a *levelArgs) (levelResult, error) {
+	if a.HoursAhead > 24 || g.key != "k" {
+		g.dry.Store(true)
+		return levelResult{}, &connector.Seen{Down: true, Err: service.Errorf(http.StatusBadGateway, service.CodeOutgoing, "no water")}
+	}
+	return levelResult{g.rules.Harbour, g.rules.Depth + a.HoursAhead%12}, nil
+}

@@ -1,0 +1,109 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+	"path"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+)
+
+// claim is a file in this node's work folder.
+type claim struct {
+	Info
+	id       string // of its message
+	failedAs string // the name that it has, or would get, in the failed folder
+	previous []byte // its error record, if it was reclaimed from the failed folder
+}
+
+// messageID identifies a file by its name, size and modification time.
+func messageID(f Info) string {
+	return fmt.Sprintf("%s/%d/%s", f.Name, f.Size, f.Modified.Format(time.RFC3339Nano))
+}
+
+// deliver reads a file of the work folder for the service.
+func (p *picker) deliver(ctx context.Context, f claim) (*connector.Delivery, error) {
+	d := &connector.Delivery{
+		ID: f.id, Type: p.mediaType(f.Name),
+		Meta: map[string]any{"file": map[string]any{"name": f.Name, "path": f.Path, "size": f.Size, "modified": f.Modified}},
+		Settle: func(ctx context.Context, v connector.Verdict, reply []byte) error {
+			p.finish(ctx, f.Name, func(ctx context.Context) error { return p.settle(ctx, f, v, reply) })
+			return nil
+		},
+	}
+	if p.spec.Body == "none" {
+		return d, nil
+	}
+	if f.Size > int64(p.spec.MaxBody) {
+		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge,
+			"the file is %d bytes; the limit is %d (set by max_body or the node's memory); use body: none to let the service read it in chunks", f.Size, p.spec.MaxBody)
+		return d, nil
+	}
+	var err error
+	d.Body, err = p.system.Read(ctx, f.Path, 0, f.Size)
+	if errors.Is(err, fs.ErrPermission) {
+		d.Fault = service.Errorf(http.StatusForbidden, codeFile, "the node has no permission to read the file")
+		return d, nil
+	}
+	return d, err
+}
+
+// mediaType tells what a file has in it, by the channel's settings, else by its name.
+func (p *picker) mediaType(name string) string {
+	kind := map[string]string{
+		"json": "application/json", "xml": "application/xml", "csv": "text/csv", "form": "application/x-www-form-urlencoded", "text": "text/plain",
+	}[p.spec.Body]
+	if p.spec.Body == "auto" {
+		kind = map[string]string{
+			".json": "application/json", ".xml": "application/xml", ".csv": "text/csv", ".tsv": "text/csv", ".txt": "text/plain",
+		}[strings.ToLower(path.Ext(name))]
+	}
+	if kind != "" && p.spec.File.Charset != "" {
+		kind += "; charset=" + p.spec.File.Charset
+	}
+	return kind
+}
+
+// settle moves or deletes a file when the service is done with it. It can be retried.
+func (p *picker) settle(ctx context.Context, c claim, v connector.Verdict, reply []byte) error {
+	switch {
+	case v == connector.Done:
+		if err := p.clearFailure(ctx, c); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return p.complete(ctx, c)
+	case v == connector.Dead:
+		return p.fail(ctx, c, reply)
+	case c.previous != nil:
+		return p.fail(ctx, c, c.previous)
+	}
+	return nil
+}
+
+// complete archives or deletes a file that was processed successfully.
+func (p *picker) complete(ctx context.Context, c claim) error {
+	if p.spec.File.After == "delete" {
+		return p.system.Remove(ctx, c.Path)
+	}
+	_, err := p.archive(ctx, c.Path, doneFolder, c.Name)
+	return err
+}
+
+// archive moves a file into today's subfolder of folder and returns its new path. The name
+// is stamped if it is in use.
+func (p *picker) archive(ctx context.Context, from, folder, name string) (string, error) {
+	folder = path.Join(folder, time.Now().Format(time.DateOnly))
+	to := path.Join(folder, name)
+	err := place(ctx, p.system, from, to, false)
+	if errors.Is(err, fs.ErrExist) {
+		to = path.Join(folder, stamped(name))
+		err = place(ctx, p.system, from, to, false)
+	}
+	return to, err
+}

@@ -1,0 +1,63 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/http"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+)
+
+// codeFile is the code of the error of a file that cannot be used as asked. Its details
+// have the reason, so that a service can tell what is missing from what is there already.
+const codeFile = "file_failed"
+
+// The reasons.
+const (
+	reasonMissing = "not_found"
+	reasonExists  = "exists"
+	reasonDenied  = "not_allowed"
+	reasonOther   = "failed"
+)
+
+// failure makes the error that a service sees out of what a [System] said.
+func failure(ctx context.Context, connection, verb, name string, err error) error {
+	if seen, ok := errors.AsType[*connector.Seen](err); ok {
+		return seen
+	}
+	if ctx.Err() != nil {
+		return connector.Stopped(ctx, connection)
+	}
+	return refused(connection, verb, name, err)
+}
+
+// refused is the error of a file; the connection is as it should be.
+func refused(connection, verb, name string, err error) error {
+	reason, why := reasonOther, err.Error()
+	if in, ok := errors.AsType[*fs.PathError](err); ok { // without the path on the disk
+		why = in.Err.Error()
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		reason, why = reasonMissing, "it does not exist"
+	case errors.Is(err, fs.ErrExist):
+		reason, why = reasonExists, "it already exists"
+	case errors.Is(err, fs.ErrPermission):
+		reason, why = reasonDenied, "permission denied"
+	}
+	return &connector.Seen{Err: &service.Error{
+		Code: codeFile, Status: http.StatusInternalServerError, Cause: err,
+		Message: fmt.Sprintf("%s: cannot %s %s: %s", connection, verb, name, why),
+		Details: map[string]any{"connection": connection, "path": name, "reason": reason},
+	}}
+}
+
+func tooLarge(connection, why string) error {
+	return &connector.Seen{Err: &service.Error{
+		Code: service.CodeTooLarge, Status: http.StatusInternalServerError,
+		Message: connection + ": " + why, Details: map[string]any{"connection": connection},
+	}}
+}

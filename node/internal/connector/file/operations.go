@@ -1,0 +1,208 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/service"
+)
+
+// The names of the operations.
+const (
+	opList   = "file.list"
+	opStat   = "file.stat"
+	opRead   = "file.read"
+	opWrite  = "file.write"
+	opMove   = "file.move"
+	opDelete = "file.delete"
+)
+
+const (
+	mostListed = 10_000
+	mostRead   = 8 << 20 // bytes: a service holds them several times
+)
+
+// Operations returns the operations of every connector whose links are a [System].
+func Operations() map[string]connector.Operation {
+	return map[string]connector.Operation{
+		opList:   connector.Do(opList, "Lists the files and folders in a folder, sorted by name.", list),
+		opStat:   connector.Do(opStat, "Returns the size and modification time of a file, or null if it does not exist.", stat),
+		opRead:   connector.Do(opRead, "Reads all or part of a file.", read),
+		opWrite:  connector.Do(opWrite, "Writes a file atomically and creates missing parent folders.", write),
+		opMove:   connector.Do(opMove, "Moves or renames a file.", move),
+		opDelete: connector.Do(opDelete, "Deletes a file or an empty folder. Returns false if it did not exist.", remove),
+	}
+}
+
+type listArgs struct {
+	connector.On
+	Path    string `json:"path" help:"Folder to list. Defaults to the connection's folder."`
+	Pattern string `json:"pattern" help:"Case-insensitive name pattern: * matches any characters and ? matches one."`
+}
+
+func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, error) {
+	folder, err := within(opList, a.Connection, a.Path)
+	if err != nil {
+		return nil, err
+	}
+	if _, err := match(a.Pattern, ""); err != nil {
+		return nil, connector.WrongArgs(opList, a.Connection, fmt.Errorf("invalid pattern %q; expected a pattern such as *.csv", a.Pattern))
+	}
+	all, err := s.List(ctx, folder)
+	if err != nil {
+		return nil, failure(ctx, a.Connection, "list", folder, err)
+	}
+	all = slices.DeleteFunc(all, func(i Info) bool {
+		fits, _ := match(a.Pattern, i.Name)
+		return !fits && a.Pattern != "" || isHalf(i.Name)
+	})
+	if len(all) > mostListed {
+		return nil, tooLarge(a.Connection, fmt.Sprintf("%s contains %d files; the limit for a listing is %d, so specify a pattern", folder, len(all), mostListed))
+	}
+	slices.SortFunc(all, byName)
+	return append([]Info{}, all...), nil
+}
+
+// match reports whether a name fits a pattern of [path.Match], whatever its case.
+func match(pattern, name string) (bool, error) {
+	return path.Match(strings.ToLower(DecodeName(pattern)), strings.ToLower(DecodeName(name)))
+}
+
+type pathArgs struct {
+	connector.On
+	Path string `json:"path" help:"Path relative to the connection's folder." required:"true"`
+}
+
+func stat(ctx context.Context, s System, _ *service.Call, a *pathArgs) (*Info, error) {
+	name, err := toFile(opStat, a.Connection, a.Path)
+	if err != nil {
+		return nil, err
+	}
+	info, err := s.Stat(ctx, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+	if err != nil {
+		return nil, failure(ctx, a.Connection, "stat", name, err)
+	}
+	return &info, nil
+}
+
+type readArgs struct {
+	pathArgs
+	Offset  int64  `json:"offset" help:"Byte offset at which to start reading."`
+	Length  int64  `json:"length" help:"Maximum number of bytes to read. By default, reads to the end and fails if that is more than 8 MiB."`
+	Charset string `json:"charset" help:"Character set of the text, such as windows-1252. Defaults to UTF-8."`
+}
+
+// content is what a file has in it.
+type content struct {
+	Text     *string   `json:"text,omitempty" help:"The content, if it is valid text in the character set."`
+	Base64   *[]byte   `json:"base64,omitempty" help:"The content, if it is not valid text."`
+	Size     int64     `json:"size" help:"Size of the whole file in bytes."`
+	Modified time.Time `json:"modified"`
+}
+
+func read(ctx context.Context, s System, _ *service.Call, a *readArgs) (out content, err error) {
+	name, err := toFile(opRead, a.Connection, a.Path)
+	if err != nil {
+		return out, err
+	}
+	if a.Offset < 0 || a.Length < 0 || a.Length > mostRead {
+		return out, connector.WrongArgs(opRead, a.Connection, fmt.Errorf("offset is %d and length is %d; neither can be negative, and length must be at most %d", a.Offset, a.Length, mostRead))
+	}
+	info, err := s.Stat(ctx, name)
+	if err != nil {
+		return out, failure(ctx, a.Connection, "read", name, err)
+	}
+	length := a.Length
+	if length == 0 {
+		if length = info.Size - a.Offset; length > mostRead {
+			return out, tooLarge(a.Connection, fmt.Sprintf("%s is %d bytes; use offset and length to read it in chunks of at most %d", name, info.Size, mostRead))
+		}
+	}
+	body, err := s.Read(ctx, name, a.Offset, max(length, 0))
+	if err != nil {
+		return out, failure(ctx, a.Connection, "read", name, err)
+	}
+	out = content{Size: info.Size, Modified: info.Modified}
+	text, err := charset.UTF8(a.Charset, body)
+	if err != nil && a.Charset != "" {
+		return content{}, refused(a.Connection, "read", name, fmt.Errorf("it is not valid %s: %w", a.Charset, err))
+	}
+	if err != nil || !utf8.Valid(text) {
+		out.Base64 = &body
+		return out, nil
+	}
+	plain := string(text)
+	out.Text = &plain
+	return out, nil
+}
+
+type moveArgs struct {
+	pathArgs
+	To      string `json:"to" help:"New path, relative to the connection's folder. Missing folders are created." required:"true"`
+	Replace bool   `json:"replace" help:"Overwrite an existing file. Otherwise, an existing file is an error."`
+}
+
+func move(ctx context.Context, s System, _ *service.Call, a *moveArgs) (Info, error) {
+	from, err := toFile(opMove, a.Connection, a.Path)
+	if err != nil {
+		return Info{}, err
+	}
+	to, err := toFile(opMove, a.Connection, a.To)
+	if err != nil {
+		return Info{}, err
+	}
+	info, err := s.Stat(ctx, from) // first: a consumer may remove the file as soon as it has moved
+	if err != nil {
+		return Info{}, failure(ctx, a.Connection, "move", from, err)
+	}
+	if err := place(ctx, s, from, to, a.Replace); err != nil {
+		return Info{}, failure(ctx, a.Connection, "move "+from+" to", to, err)
+	}
+	info.Name, info.Path = path.Base(to), to
+	return info, nil
+}
+
+func remove(ctx context.Context, s System, _ *service.Call, a *pathArgs) (bool, error) {
+	name, err := toFile(opDelete, a.Connection, a.Path)
+	if err != nil {
+		return false, err
+	}
+	err = s.Remove(ctx, name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return false, nil
+	}
+	if err != nil {
+		return false, failure(ctx, a.Connection, "delete", name, err)
+	}
+	return true, nil
+}
+
+// within checks the path of a folder.
+func within(op, connection, given string) (string, error) {
+	name, ok := clean(given)
+	if !ok {
+		return "", connector.WrongArgs(op, connection, fmt.Errorf("%q is not a path inside the connection's folder", given))
+	}
+	return name, nil
+}
+
+// toFile checks a path that cannot be the connection's folder itself.
+func toFile(op, connection, given string) (string, error) {
+	name, err := within(op, connection, given)
+	if err == nil && name == "." {
+		err = connector.WrongArgs(op, connection, errors.New("a file path is required"))
+	}
+	return name, err
+}

@@ -1,0 +1,123 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+
+	"signalbox.internal/node/internal/connector"
+)
+
+// unsettled is a file whose service call has ended but which could not be moved or deleted.
+// It stays held, so only the move is retried and never the call.
+type unsettled struct {
+	retry func(context.Context) error
+	err   error
+}
+
+// fatal reports whether an error concerns the whole connection rather than one file.
+func fatal(ctx context.Context, err error) bool {
+	_, down := errors.AsType[*connector.Seen](err)
+	return down || ctx.Err() != nil
+}
+
+// finish runs move, which takes a held file out of the work folder, and schedules a retry
+// if that fails. A file that the service or an operator has removed counts as moved.
+func (p *picker) finish(ctx context.Context, name string, move func(context.Context) error) {
+	err := move(ctx)
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		p.unsettled[name] = unsettled{move, err}
+		return
+	}
+	delete(p.unsettled, name)
+	delete(p.held, name)
+}
+
+// retryUnsettled retries the failed moves and returns the files that remain.
+func (p *picker) retryUnsettled(ctx context.Context) map[string]unsettled {
+	for name, u := range p.unsettledFiles() {
+		p.finish(ctx, name, u.retry)
+	}
+	return p.unsettledFiles()
+}
+
+func (p *picker) unsettledFiles() map[string]unsettled {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return maps.Clone(p.unsettled)
+}
+
+// noteTake records why a file could not be taken; nil clears the record.
+func (p *picker) noteTake(name string, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err == nil {
+		delete(p.skipped, name)
+	} else {
+		p.skipped[name] = err
+	}
+}
+
+// forgetSkipped drops the records of skipped files that are no longer queued.
+func (p *picker) forgetSkipped() {
+	queued := make(map[string]bool, len(p.queue))
+	for _, c := range p.queue {
+		queued[c.Name] = true
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	maps.DeleteFunc(p.skipped, func(name string, _ error) bool { return !queued[name] })
+}
+
+// Inspect implements [connector.Inspector].
+func (p *picker) Inspect(ctx context.Context) []connector.Stuck {
+	return append(p.ownStuck(), p.otherClaims(ctx)...)
+}
+
+func (p *picker) ownStuck() (stuck []connector.Stuck) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if names := slices.Sorted(maps.Keys(p.skipped)); len(names) > 0 {
+		stuck = append(stuck, connector.Stuck{Reason: fmt.Sprintf(
+			"skipping %s: %v; check the permissions and whether another program has the file open; the node keeps retrying",
+			summary(names[0], len(names)), p.skipped[names[0]])})
+	}
+	if names := slices.Sorted(maps.Keys(p.unsettled)); len(names) > 0 {
+		stuck = append(stuck, connector.Stuck{Reason: fmt.Sprintf(
+			"processed %s but cannot move it out of %s: %v; check the permissions and free space of %s and %s; the node keeps retrying",
+			summary(names[0], len(names)), p.work, p.unsettled[names[0]].err, doneFolder, failedFolder)})
+	}
+	return stuck
+}
+
+// otherClaims lists the channel's files in the work folders of other nodes.
+func (p *picker) otherClaims(ctx context.Context) (stuck []connector.Stuck) {
+	nodes, _ := p.system.List(ctx, workFolder) // Next reports a folder that is unavailable
+	slices.SortFunc(nodes, byName)
+	for _, node := range nodes {
+		folder := path.Join(workFolder, node.Name, p.channel)
+		if folder == p.work {
+			continue
+		}
+		if files, _ := p.files(ctx, folder); len(files) > 0 { // the folder need not exist
+			stuck = append(stuck, connector.Stuck{Node: node.Name, Reason: fmt.Sprintf(
+				"node %s is not up and left %s in %s, possibly partly processed; start that node or, if it will not return, move the files back into the channel's folder",
+				node.Name, summary(files[0].Name, len(files)), folder)})
+		}
+	}
+	return stuck
+}
+
+// summary names the first of count files.
+func summary(first string, count int) string {
+	if count == 1 {
+		return first
+	}
+	return fmt.Sprintf("%s (and %d more)", first, count-1)
+}

@@ -1,0 +1,117 @@
+package file
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"path"
+	"strings"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/service"
+)
+
+type writeArgs struct {
+	pathArgs
+	Text    *string         `json:"text" help:"Text to write. Set exactly one of text, json and base64."`
+	JSON    json.RawMessage `json:"json" help:"Value to write as JSON."`
+	Base64  *string         `json:"base64" help:"Bytes to write unchanged."`
+	Charset string          `json:"charset" help:"Character set in which to encode the text. Defaults to UTF-8."`
+	Replace bool            `json:"replace" help:"Overwrite an existing file. Otherwise, an existing file is an error."`
+}
+
+// body returns the bytes to write.
+func (a *writeArgs) body() ([]byte, error) {
+	given := 0
+	for _, is := range []bool{a.Text != nil, len(a.JSON) > 0, a.Base64 != nil} {
+		if is {
+			given++
+		}
+	}
+	switch {
+	case given != 1:
+		return nil, errors.New("exactly one of text, json and base64 is required")
+	case a.Charset != "" && a.Text == nil:
+		return nil, errors.New("charset can be used only with text")
+	case a.Base64 != nil:
+		body, err := base64.StdEncoding.DecodeString(*a.Base64)
+		if err != nil {
+			return nil, errors.New("base64 is not valid base64")
+		}
+		return body, nil
+	case a.Text == nil:
+		return a.JSON, nil
+	}
+	body, err := charset.Encode(a.Charset, []byte(*a.Text))
+	if err != nil {
+		return nil, fmt.Errorf("the text cannot be encoded: %w", err)
+	}
+	return body, nil
+}
+
+func write(ctx context.Context, s System, _ *service.Call, a *writeArgs) (Info, error) {
+	name, err := toFile(opWrite, a.Connection, a.Path)
+	if err != nil {
+		return Info{}, err
+	}
+	body, err := a.body()
+	if err != nil {
+		return Info{}, connector.WrongArgs(opWrite, a.Connection, err)
+	}
+	info, err := writeWhole(ctx, s, name, body, a.Replace)
+	if err != nil {
+		return Info{}, failure(ctx, a.Connection, "write", name, err)
+	}
+	return info, nil
+}
+
+// writeWhole writes a file, whole or not at all, and the folders above it. Without replace a
+// file that has the name is fs.ErrExist.
+func writeWhole(ctx context.Context, s System, name string, body []byte, replace bool) (info Info, err error) {
+	half := path.Join(path.Dir(name), halfBegin+rand.Text()+halfEnd)
+	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
+		return Info{}, err
+	}
+	err = s.Create(ctx, half, body)
+	if err == nil {
+		info, err = s.Stat(ctx, half) // first: a consumer may remove the file as soon as it is published
+	}
+	if err == nil {
+		err = place(ctx, s, half, name, replace)
+	}
+	if err != nil {
+		_ = s.Remove(context.WithoutCancel(ctx), half) // what could not be written may not be there
+		return Info{}, err
+	}
+	info.Name, info.Path = path.Base(name), name
+	return info, nil
+}
+
+// Names of files that are being written begin and end so.
+const (
+	halfBegin = "."
+	halfEnd   = ".part"
+)
+
+func isHalf(name string) bool {
+	return strings.HasPrefix(name, halfBegin) && strings.HasSuffix(name, halfEnd)
+}
+
+// place moves a file to its name and makes the folders above it.
+func place(ctx context.Context, s System, from, to string, replace bool) error {
+	if err := s.MakeFolder(ctx, path.Dir(to)); err != nil {
+		return err
+	}
+	if !replace {
+		return s.Rename(ctx, from, to)
+	}
+	if there, err := s.Stat(ctx, to); err == nil && there.Folder {
+		return fs.ErrExist
+	}
+	return s.Replace(ctx, from, to)
+}

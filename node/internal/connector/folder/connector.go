@@ -1,0 +1,55 @@
+// Package folder is the connector for folders of the box: what outgoing definitions of
+// type "folder" lead to. Its operations are those of node/internal/connector/file.
+//
+// No path leaves the folders that the node's settings name, whatever links are in them.
+package folder
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/odb"
+)
+
+// Connector opens folders.
+type Connector struct {
+	Own   string   // the node's own folder for files, where relative paths begin; made when missing
+	Roots []string // others that definitions may use; absolute
+	Node  string   // name of the node, for the files that it works on
+}
+
+// Type implements [connector.Connector].
+func (Connector) Type() string { return "folder" }
+
+// Transport implements [connector.Connector].
+func (Connector) Transport() string { return "file" }
+
+// Operations implements [connector.Connector].
+func (Connector) Operations() map[string]connector.Operation { return file.Operations() }
+
+// Open implements [connector.Connector].
+func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	wanted := filepath.FromSlash(spec.Folder.Root)
+	if !filepath.IsAbs(wanted) {
+		l := &link{name: h.Name(), node: c.Node, root: c.Own, below: filepath.Clean(wanted), own: true}
+		if folder, err := l.open(); err == nil { // people find it at once; else its use says why not
+			_ = folder.Close()
+		}
+		return l, nil
+	}
+	best := &link{}
+	for _, root := range append([]string{c.Own}, c.Roots...) {
+		below, err := filepath.Rel(root, wanted)
+		if err == nil && filepath.IsLocal(below) && len(root) > len(best.root) {
+			best = &link{name: h.Name(), node: c.Node, root: root, below: below, own: root == c.Own}
+		}
+	}
+	if best.root == "" {
+		return nil, fmt.Errorf("the folder %s is outside the allowed roots (%s); add it to file_roots in this node's node.toml or to SIGNALBOX_FILE_ROOTS, and restart the node",
+			wanted, strings.Join(append([]string{c.Own}, c.Roots...), ", "))
+	}
+	return best, nil
+}

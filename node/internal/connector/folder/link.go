@@ -1,0 +1,260 @@
+package folder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"os"
+	"path"
+	"path/filepath"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// link is a folder. It is opened for each use: a disk that was away is there again.
+type link struct {
+	name, node  string
+	root, below string // nothing leads out of root
+	own         bool   // below the node's own folder: made when missing
+}
+
+var (
+	errNoFile   = errors.New("not a file")
+	errNoFolder = errors.New("not a folder")
+)
+
+// open returns the folder. What keeps it from that keeps everybody from using the link.
+func (l *link) open() (*os.Root, error) {
+	if l.own {
+		if err := os.MkdirAll(l.root, 0o700); err != nil {
+			return nil, l.down(err)
+		}
+	}
+	root, err := os.OpenRoot(l.root)
+	if err != nil {
+		return nil, l.down(err)
+	}
+	if l.below == "." {
+		return root, nil
+	}
+	defer root.Close() //nolint:errcheck // nothing was written through it
+	if l.own {
+		if err := root.MkdirAll(l.below, 0o700); err != nil {
+			return nil, l.down(err)
+		}
+	}
+	folder, err := root.OpenRoot(l.below)
+	if err != nil {
+		return nil, l.down(err)
+	}
+	return folder, nil
+}
+
+func (l *link) down(err error) error {
+	return &connector.Seen{Down: true, Err: &service.Error{
+		Code: service.CodeOutgoing, Status: http.StatusBadGateway, Cause: err,
+		Message: fmt.Sprintf("%s: the folder %s cannot be used: %v", l.name, filepath.Join(l.root, l.below), reason(err)),
+		Details: map[string]any{"connection": l.name, "sent": false},
+	}}
+}
+
+// reason is an error without the path, which the sentence has.
+func reason(err error) error {
+	if in, ok := errors.AsType[*fs.PathError](err); ok {
+		return in.Err
+	}
+	return err
+}
+
+// use runs f in the folder.
+func (l *link) use(ctx context.Context, f func(*os.Root) error) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	folder, err := l.open()
+	if err != nil {
+		return err
+	}
+	return errors.Join(f(folder), folder.Close())
+}
+
+// Ping implements [connector.Link].
+func (l *link) Ping(ctx context.Context) error {
+	return l.use(ctx, func(r *os.Root) error { _, err := r.Stat("."); return err })
+}
+
+// Receive implements [connector.Receiver].
+func (l *link) Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (connector.Source, error) {
+	return file.Receive(ctx, l, l.node, channel)
+}
+
+// Close implements [connector.Link].
+func (l *link) Close() error { return nil }
+
+func infoOf(name string, i fs.FileInfo) file.Info {
+	name = file.EncodeName(name)
+	return file.Info{Name: path.Base(name), Path: name, Size: i.Size(), Modified: i.ModTime().UTC(), Folder: i.IsDir()}
+}
+
+// List implements [file.System], as the methods below do. What is neither a file nor a
+// folder is left out, and so is a link out of the folder.
+func (l *link) List(ctx context.Context, folder string) (all []file.Info, err error) {
+	folder = file.DecodeName(folder)
+	err = l.use(ctx, func(r *os.Root) error {
+		dir, err := r.Open(folder)
+		if err != nil {
+			return err
+		}
+		defer dir.Close() //nolint:errcheck // only read
+		names, err := dir.Readdirnames(-1)
+		if err != nil {
+			return errNoFolder
+		}
+		for _, name := range names {
+			name = path.Join(folder, name)
+			info, err := r.Lstat(name)
+			isLink := err == nil && info.Mode()&fs.ModeSymlink != 0
+			if isLink {
+				info, err = r.Stat(name)
+			}
+			if err == nil && (info.Mode().IsRegular() || info.IsDir()) {
+				one := infoOf(name, info)
+				one.Link = isLink
+				all = append(all, one)
+			}
+		}
+		return nil
+	})
+	return all, err
+}
+
+func (l *link) Stat(ctx context.Context, name string) (info file.Info, err error) {
+	name = file.DecodeName(name)
+	err = l.use(ctx, func(r *os.Root) error {
+		i, err := r.Stat(name)
+		if err != nil {
+			return err
+		}
+		info = infoOf(name, i)
+		return nil
+	})
+	return info, err
+}
+
+func (l *link) Read(ctx context.Context, name string, offset, length int64) (body []byte, err error) {
+	name = file.DecodeName(name)
+	err = l.use(ctx, func(r *os.Root) error {
+		if i, err := r.Stat(name); err != nil || !i.Mode().IsRegular() { // a pipe would wait for its other end
+			return errors.Join(err, errNoFile)
+		}
+		f, err := r.Open(name)
+		if err != nil {
+			return err
+		}
+		defer f.Close() //nolint:errcheck // only read
+		body, err = io.ReadAll(io.NewSectionReader(f, offset, length))
+		return err
+	})
+	return body, err
+}
+
+// Create writes a file that those may read and write who may do so with its folder.
+func (l *link) Create(ctx context.Context, name string, body []byte) error {
+	name = file.DecodeName(name)
+	return l.use(ctx, func(r *os.Root) error {
+		folder, err := r.Stat(path.Dir(name))
+		if err != nil {
+			return err
+		}
+		f, err := r.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+		if err != nil {
+			return err
+		}
+		inheritGroup(r, name, folder)
+		_ = f.Chmod(folder.Mode().Perm()&0o666 | 0o600) // some network disks have no such rights
+		_, err = f.Write(body)
+		if err == nil {
+			err = f.Sync()
+		}
+		return errors.Join(err, f.Close())
+	})
+}
+
+func (l *link) Rename(ctx context.Context, from, to string) error {
+	from, to = file.DecodeName(from), file.DecodeName(to)
+	return l.use(ctx, func(r *os.Root) error {
+		err := renameNoReplace(r, from, to)
+		if errors.Is(err, errors.ErrUnsupported) {
+			err = renameByLink(r, from, to)
+		}
+		if err == nil {
+			syncParent(r, to)
+		}
+		return err
+	})
+}
+
+func (l *link) Replace(ctx context.Context, from, to string) error {
+	from, to = file.DecodeName(from), file.DecodeName(to)
+	return l.use(ctx, func(r *os.Root) error {
+		err := r.Rename(from, to)
+		if err == nil {
+			syncParent(r, to)
+		}
+		return err
+	})
+}
+
+// syncParent flushes the new name of a file to disk where possible. It reports no error,
+// because the file is already published and a retry would deliver it twice.
+func syncParent(r *os.Root, name string) {
+	if folder, err := r.Open(path.Dir(name)); err == nil {
+		_ = folder.Sync()
+		_ = folder.Close()
+	}
+}
+
+func (l *link) Remove(ctx context.Context, name string) error {
+	return l.use(ctx, func(r *os.Root) error { return r.Remove(file.DecodeName(name)) })
+}
+
+func (l *link) MakeFolder(ctx context.Context, name string) error {
+	return l.use(ctx, func(r *os.Root) error { return makeFolder(r, file.DecodeName(name)) })
+}
+
+// makeFolder makes a folder with the rights of the one that it is in.
+func makeFolder(r *os.Root, name string) error {
+	if info, err := r.Stat(name); err == nil {
+		if !info.IsDir() {
+			return errNoFolder
+		}
+		return nil
+	}
+	parent := path.Dir(name)
+	if err := makeFolder(r, parent); err != nil {
+		return err
+	}
+	above, err := r.Stat(parent)
+	if err != nil {
+		return err
+	}
+	err = r.Mkdir(name, 0o700)
+	if errors.Is(err, fs.ErrExist) {
+		return nil // somebody else was faster
+	}
+	if err != nil {
+		return err
+	}
+	inheritGroup(r, name, above)
+	rights := above.Mode().Perm() | 0o700
+	if r.Chmod(name, rights|above.Mode()&fs.ModeSetgid) != nil { // systemd may forbid that bit
+		_ = r.Chmod(name, rights) // some network disks have no rights at all
+	}
+	return nil
+}

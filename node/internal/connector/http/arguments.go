@@ -1,0 +1,166 @@
+package http
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/url"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/library/number"
+)
+
+// arguments are those of http.request.
+type arguments struct {
+	connector.On
+	Method      string                     `json:"method"`
+	Path        string                     `json:"path"`
+	Params      map[string]json.RawMessage `json:"params"`
+	Query       map[string]json.RawMessage `json:"query"`
+	Headers     map[string]json.RawMessage `json:"headers"`
+	JSON        json.RawMessage            `json:"json"`
+	Text        *string                    `json:"text"`
+	Base64      *string                    `json:"base64"`
+	ContentType string                     `json:"content_type"`
+	TimeoutMS   int64                      `json:"timeout_ms"`
+	Retry       *bool                      `json:"retry"`
+
+	read request // what they say
+}
+
+// Read implements [connector.Reader].
+func (a *arguments) Read(operation string) (err error) {
+	if a.read, err = a.request(); err != nil {
+		return connector.WrongArgs(operation, a.Connection, err)
+	}
+	return nil
+}
+
+// request turns the arguments into what Go code would hand in.
+func (a arguments) request() (request, error) {
+	r := request{Method: a.Method, Path: a.Path, ContentType: a.ContentType, Query: url.Values{}}
+	var err error
+	if r.Params, err = scalars("params", a.Params); err != nil {
+		return r, err
+	}
+	if r.Header, err = scalars("headers", a.Headers); err != nil {
+		return r, err
+	}
+	for name, raw := range a.Query {
+		if r.Query[name], err = scalarList(raw); err != nil {
+			return r, fmt.Errorf("query.%s %w", name, err)
+		}
+	}
+	if a.TimeoutMS < 0 || a.TimeoutMS > int64(24*time.Hour/time.Millisecond) {
+		return r, fmt.Errorf("timeout_ms is %d; expected a positive number of milliseconds, up to one day", a.TimeoutMS)
+	}
+	r.Timeout = time.Duration(a.TimeoutMS) * time.Millisecond
+	if a.Retry != nil {
+		r.Retry = retryNever
+		if *a.Retry {
+			r.Retry = retryKeyed
+		}
+	}
+	return r, a.body(&r)
+}
+
+// body fills in the body and the default of its type.
+func (a arguments) body(r *request) error {
+	given, usual := 0, ""
+	if len(a.JSON) > 0 {
+		given, usual, r.Body = given+1, "application/json", a.JSON
+	}
+	if a.Text != nil {
+		given, usual, r.Body = given+1, "text/plain; charset=utf-8", []byte(*a.Text)
+	}
+	if a.Base64 != nil {
+		b, err := base64.StdEncoding.DecodeString(*a.Base64)
+		if err != nil {
+			return errors.New("base64 is not valid base64")
+		}
+		given, usual, r.Body = given+1, "application/octet-stream", b
+	}
+	if given > 1 {
+		return errors.New("only one of json, text and base64 can be set")
+	}
+	if r.ContentType == "" {
+		r.ContentType = usual
+	}
+	kind := r.ContentType
+	for name, value := range r.Header {
+		if strings.EqualFold(name, "Content-Type") && a.ContentType == "" {
+			r.ContentType, kind = "", value // the header says it
+		}
+	}
+	if a.Base64 != nil || r.Body == nil || a.JSON != nil && !strings.Contains(strings.ToLower(kind), "charset") {
+		return nil
+	}
+	text, err := charset.Typed(kind, r.Body)
+	if err != nil {
+		return fmt.Errorf("the body cannot be encoded as %s: %w", kind, err)
+	}
+	r.Body = text
+	return nil
+}
+
+// scalars reads an object of texts, numbers and booleans as texts; numbers get no
+// exponent.
+func scalars(what string, raw map[string]json.RawMessage) (map[string]string, error) {
+	values := make(map[string]string, len(raw))
+	for name, text := range raw {
+		v, err := scalar(text)
+		if err != nil {
+			return nil, fmt.Errorf("%s.%s %w", what, name, err)
+		}
+		values[name] = v
+	}
+	return values, nil
+}
+
+var errNotScalar = errors.New("is not a string, number or boolean")
+
+func scalar(text json.RawMessage) (string, error) {
+	if len(text) == 0 {
+		return "", errNotScalar
+	}
+	switch text[0] {
+	case '{', '[', 'n':
+		return "", errNotScalar
+	case '"':
+		var s string
+		err := json.Unmarshal(text, &s)
+		return s, err
+	}
+	if text[0] == 't' || text[0] == 'f' {
+		return string(text), nil
+	}
+	return number.Plain(string(text)), nil
+}
+
+// scalarList reads a scalar, a list of them, or null, which is an empty list.
+func scalarList(text json.RawMessage) ([]string, error) {
+	if len(text) == 0 || text[0] == 'n' {
+		return nil, nil
+	}
+	if text[0] != '[' {
+		v, err := scalar(text)
+		return []string{v}, err
+	}
+	var elements []json.RawMessage
+	if err := json.Unmarshal(text, &elements); err != nil {
+		return nil, err
+	}
+	values := make([]string, len(elements))
+	for i, e := range elements {
+		v, err := scalar(e)
+		if err != nil {
+			return nil, err
+		}
+		values[i] = v
+	}
+	return values, nil
+}

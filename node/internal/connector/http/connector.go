@@ -1,0 +1,50 @@
+// Package http is the connector for HTTP: what outgoing definitions of type "http"
+// lead to, and the operation http.request.
+//
+// It imports node/internal/connector and what a connector may import.
+package http
+
+import (
+	"context"
+	"encoding/json"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// Connector opens HTTP connections.
+type Connector struct{}
+
+// Type implements [connector.Connector].
+func (Connector) Type() string { return "http" }
+
+// Transport implements [connector.Connector]: requests come in at the traffic port.
+func (Connector) Transport() string { return "" }
+
+// Open implements [connector.Connector].
+func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	return open(spec, h)
+}
+
+// Operations implements [connector.Connector].
+func (Connector) Operations() map[string]connector.Operation {
+	return map[string]connector.Operation{
+		requestOp: connector.Do(requestOp, "Sends a request and returns the response, regardless of its status.", send),
+	}
+}
+
+const requestOp = "http.request"
+
+func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
+	r := a.read
+	r.CID, r.NoteEffect = c.CID, c.NoteEffect
+	answer, err := l.do(ctx, r)
+	if err != nil {
+		return nil, err
+	}
+	if unavailable(answer.Status) {
+		err = l.answeredDown(answer.Status)
+	}
+	return answer.encode(), err
+}

@@ -1,0 +1,238 @@
+package http
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/netguard"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+const (
+	maxRedirects     = 10
+	maxAnswerHeaders = 256 << 10
+	mostConnections  = 256         // to one host
+	fairTime         = time.Second // a caller that leaves the far side less time proves nothing
+)
+
+// link is the client of one HTTP definition.
+type link struct {
+	name    string
+	spec    *odb.OutgoingSpec
+	base    baseURL
+	header  http.Header // of every request
+	host    string      // Host header, when the definition sets it
+	client  *http.Client
+	pool    *http.Transport
+	present func(*http.Request) error // nil without a credential
+	breaker *breaker
+	hidden  connector.Redactor
+}
+
+// open makes the client of a definition. It does not connect.
+func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
+	base, err := parseBase(spec.URL)
+	if err != nil {
+		return nil, err
+	}
+	h := &link{name: host.Name(), spec: spec, base: base, header: http.Header{"User-Agent": {"signalbox"}}, breaker: newBreaker(spec.Breaker)}
+	headers, query, hidden, err := spec.Open(host.Secret)
+	if err != nil {
+		return nil, fmt.Errorf("read the credentials: %w", err)
+	}
+	for _, text := range hidden {
+		h.hidden = append(h.hidden, credentialForms(text)...)
+	}
+	for key, value := range query {
+		h.base.query.Set(key, value)
+	}
+	for key, value := range headers {
+		if key = http.CanonicalHeaderKey(key); key == "Host" {
+			h.host = value
+		} else if err := setHeader(h.header, key, value); err != nil {
+			return nil, err
+		}
+	}
+	if h.present, err = host.Present(); err != nil {
+		return nil, err
+	}
+	if _, err := h.base.fixed().build(spec.PingPath, nil, nil); err != nil {
+		return nil, fmt.Errorf("read the ping path: %w", err)
+	}
+	tlsConfig, err := host.TLS(spec.TLS)
+	if err != nil {
+		return nil, err
+	}
+	h.pool = &http.Transport{
+		// No Proxy: the environment of the process decides nothing.
+		DialContext: host.Dial, TLSClientConfig: tlsConfig, TLSHandshakeTimeout: spec.ConnectTimeout.Std(),
+		// As many wait for the next call as were used: to open one costs more than a call.
+		ForceAttemptHTTP2: true, MaxConnsPerHost: mostConnections, MaxIdleConnsPerHost: mostConnections,
+		IdleConnTimeout: 90 * time.Second, MaxResponseHeaderBytes: maxAnswerHeaders,
+		HTTP2: signsOfLife(spec),
+	}
+	h.client = &http.Client{Transport: noReplay{h.pool}, CheckRedirect: h.redirect}
+	return h, nil
+}
+
+// credentialForms returns how messages may have a credential: whole, without its
+// scheme, and escaped. One that is too short to be told from other words is left.
+func credentialForms(text string) []string {
+	forms := connector.Hide(text)
+	if i := strings.LastIndexByte(text, ' '); i >= 0 {
+		forms = append(forms, connector.Hide(text[i+1:])...)
+	}
+	return slices.DeleteFunc(forms, func(form string) bool { return len(form) < 4 })
+}
+
+// redirect lets a redirect be followed where the definition allows it and it
+// stays with the host that the credentials are for; else it is the answer.
+func (h *link) redirect(next *http.Request, via []*http.Request) error {
+	first := via[0].URL
+	switch {
+	case !h.spec.FollowRedirect || next.URL.Scheme != first.Scheme || next.URL.Host != first.Host:
+		return http.ErrUseLastResponse
+	case len(via) > maxRedirects:
+		return fmt.Errorf("stopped after %d redirects", maxRedirects)
+	}
+	next.Host = via[0].Host
+	return nil
+}
+
+// attempt is one try of a request.
+type attempt struct {
+	answer  response
+	err     error
+	sent    bool // the far side may have read the request
+	stale   bool // a connection that was used before broke without an answer
+	refused bool // the breaker let nothing through
+	number  int
+}
+
+// try makes one attempt, when the breaker lets it.
+func (h *link) try(ctx context.Context, p plan) attempt {
+	done, err := h.breaker.allow()
+	if err != nil {
+		return attempt{err: err, refused: true}
+	}
+	start := time.Now()
+	a := h.send(ctx, p)
+	done(h.verdict(ctx, a, time.Since(start)))
+	return a
+}
+
+// send makes one attempt and reads the answer whole.
+func (h *link) send(ctx context.Context, p plan) (a attempt) {
+	limited, cancel := context.WithTimeoutCause(ctx, h.spec.Timeout.Std(), errTooSlow)
+	defer cancel()
+	var trace attemptTrace
+	defer func() {
+		a.sent = trace.sent.Load() && !errors.Is(a.err, errUnread)
+		if a.err != nil && ctx.Err() == nil && limited.Err() != nil {
+			a.err, a.stale = errTooSlow, false
+			h.pool.CloseIdleConnections() // what silenced this one may have silenced them
+		}
+	}()
+	r, err := h.request(limited, p, &trace)
+	if err != nil {
+		return attempt{err: err}
+	}
+	answer, err := h.client.Do(r)
+	if err != nil {
+		return attempt{err: err, stale: trace.used.Load()}
+	}
+	defer answer.Body.Close()
+	a.answer, a.err = h.read(answer)
+	return a
+}
+
+// errTooSlow is the error of an attempt that took longer than the definition allows.
+var errTooSlow = errors.New("the request timed out")
+
+// verdict is what the breaker learns from an attempt.
+func (h *link) verdict(ctx context.Context, a attempt, took time.Duration) outcome {
+	_, ours := errors.AsType[*service.Error](a.err)
+	switch {
+	case a.err == nil && unavailable(a.answer.Status):
+		return failed
+	case a.err == nil || errors.Is(a.err, errTooLarge):
+		return succeeded
+	case ours, ctx.Err() != nil && (!errors.Is(ctx.Err(), context.DeadlineExceeded) || took < fairTime):
+		return noVerdict
+	}
+	return failed
+}
+
+// failure makes the error that a service sees out of the last attempt.
+func (h *link) failure(ctx context.Context, a attempt, sent bool) error {
+	details := map[string]any{"attempts": a.number, "sent": sent}
+	if known, ok := errors.AsType[*service.Error](a.err); ok {
+		return known
+	}
+	switch guard, _ := errors.AsType[*netguard.Error](a.err); {
+	case a.refused:
+		return h.fail(http.StatusServiceUnavailable, service.CodeOutDown, "the circuit breaker is open after repeated failures of the remote system",
+			map[string]any{"retry_after_ms": h.breaker.retryAfter().Milliseconds()})
+	case ctx.Err() != nil:
+		return connector.Stopped(ctx, h.name)
+	case guard != nil:
+		return &connector.Seen{Down: true, Err: h.fail(http.StatusInternalServerError, service.CodeNotAllow, guard.Error(), details)}
+	case errors.Is(a.err, errTooLarge):
+		return &connector.Seen{Err: h.fail(http.StatusBadGateway, service.CodeTooLarge, a.err.Error(), details)}
+	case errors.Is(a.err, errTooSlow):
+		return &connector.Seen{Down: true, Err: h.fail(http.StatusGatewayTimeout, service.CodeTimeout, fmt.Sprintf("no response within %s", h.spec.Timeout), details)}
+	}
+	return &connector.Seen{Down: true, Err: h.fail(http.StatusBadGateway, service.CodeOutgoing, reason(a.err), details)}
+}
+
+// fail makes an error with the connection in its details.
+func (h *link) fail(status int, code, message string, details map[string]any) *service.Error {
+	if details == nil {
+		details = map[string]any{}
+	}
+	details["connection"] = h.name
+	return &service.Error{Status: status, Code: code, Message: h.name + ": " + h.hidden.Clean(message), Details: details}
+}
+
+// answeredDown notes an answer that says that the far side cannot serve.
+func (h *link) answeredDown(status int) error {
+	return &connector.Seen{Down: true, Answered: true, Err: h.fail(status, service.CodeOutgoing, fmt.Sprintf("the server responded with status %d", status), nil)}
+}
+
+// Ping sends the definition's health request; any answer below 500 is a sign of life.
+func (h *link) Ping(ctx context.Context) error {
+	u, err := h.base.fixed().build(h.spec.PingPath, nil, nil)
+	if err != nil {
+		return h.fail(http.StatusInternalServerError, service.CodeArguments, err.Error(), nil)
+	}
+	p := plan{method: h.spec.PingMethod, url: u, header: h.header, host: h.host, safe: true}
+	a := h.send(ctx, p)
+	a.number = 1
+	if a.stale { // closed while it was idle, perhaps: that says nothing of the far side
+		a = h.send(ctx, p)
+		a.number = 2
+	}
+	switch {
+	case a.err != nil && !errors.Is(a.err, errTooLarge):
+		return h.failure(ctx, a, a.sent)
+	case a.answer.Status >= http.StatusInternalServerError:
+		return h.answeredDown(a.answer.Status)
+	}
+	return nil
+}
+
+// Breaker tells the state of the circuit breaker: "closed", "open" or "half_open".
+func (h *link) Breaker() string { return h.breaker.state() }
+
+// Close implements [connector.Link].
+func (h *link) Close() error {
+	h.pool.CloseIdleConnections()
+	return nil
+}

@@ -1,0 +1,41 @@
+// Command sdkgen writes what @signalbox/sdk has of the operations of connections, from
+// the Go types of their arguments and results: the types, the methods of ctx.conn, and
+// by them what stands for connections in tests.
+//
+// Run it in the repository's top folder: go run ./node/internal/connector/sdkgen. A test fails
+// when the files are not what it would write. Another folder to write into may be named.
+// It imports the connectors.
+package main
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"signalbox.internal/node/internal/connector/all"
+)
+
+func main() {
+	root := "."
+	if len(os.Args) > 1 {
+		root = os.Args[1]
+	}
+	if err := write(root); err != nil {
+		fmt.Fprintln(os.Stderr, "sdkgen:", err)
+		os.Exit(1)
+	}
+}
+
+// write writes the files for all protocols below root.
+func write(root string) error {
+	files, err := generate(all.Connectors(all.Config{}))
+	if err != nil {
+		return err
+	}
+	for name, text := range files {
+		if err := os.WriteFile(filepath.Join(root, filepath.FromSlash(name)), []byte(text), 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}

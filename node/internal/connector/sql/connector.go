@@ -1,0 +1,26 @@
+// Package sql is the connector for databases: what outgoing definitions of type "sql"
+// lead to, and the operations sql.query, sql.one, sql.exec and sql.transaction.
+//
+// It imports node/internal/connector, what a connector may import, and odb/oraconn.
+package sql
+
+import (
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// Connector opens pools of database connections.
+type Connector struct {
+	Files string // folder of SQLite files and of nothing else; made when missing
+}
+
+// Type implements [connector.Connector].
+func (Connector) Type() string { return "sql" }
+
+// Transport implements [connector.Connector]: tables feed no channels.
+func (Connector) Transport() string { return "" }
+
+// Open implements [connector.Connector].
+func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	return open(spec, h, c.Files)
+}

@@ -1,0 +1,120 @@
+package sql
+
+import (
+	"context"
+	"database/sql/driver"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/netguard"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb/oraconn"
+)
+
+// The kinds of constraints that details.constraint names.
+const (
+	constraintUnique     = "unique"
+	constraintForeignKey = "foreign_key"
+	constraintNotNull    = "not_null"
+	constraintCheck      = "check"
+)
+
+// failure makes the error that a service sees out of whatever a statement
+// ended with. down says that the database cannot be used now.
+func (s *link) failure(ctx context.Context, err error) (e *service.Error, down bool) {
+	details := map[string]any{"connection": s.name}
+	fail := func(status int, code, message string) *service.Error {
+		return &service.Error{
+			Status: status, Code: code, Message: s.name + ": " + s.hidden.Clean(message), Details: details,
+			Cause: errors.New(s.hidden.Clean(err.Error())),
+		}
+	}
+	if known, ok := errors.AsType[*service.Error](err); ok {
+		return known, false
+	}
+	if r, ok := errors.AsType[*resultError](err); ok {
+		if r.tooLarge {
+			return fail(http.StatusInternalServerError, service.CodeTooLarge, r.message), false
+		}
+		return fail(http.StatusInternalServerError, service.CodeSQL, r.message), false
+	}
+	if r, ok := errors.AsType[*tooManyRows](err); ok {
+		e := fail(http.StatusInternalServerError, service.CodeTooLarge, r.Error())
+		e.Cause = r
+		return e, false
+	}
+	if ended(ctx) {
+		return connector.Stopped(ctx, s.name), false
+	}
+	if g, ok := errors.AsType[*netguard.Error](err); ok {
+		return fail(http.StatusInternalServerError, service.CodeNotAllow, g.Error()), true
+	}
+	f, fromDB := s.dialect.fault(err)
+	c, connecting := errors.AsType[*connectError](err)
+	switch {
+	case connecting:
+		details["sent"] = false
+		return fail(http.StatusBadGateway, service.CodeOutgoing, "the database could not be reached: "+c.err.Error()), true
+	case fromDB && !f.lost:
+		f.describe(details)
+		if f.advice != "" {
+			f.message += "; " + f.advice
+		}
+		return fail(http.StatusInternalServerError, service.CodeSQL, f.message), false
+	case fromDB && f.stale:
+		details["sent"] = true
+		f.describe(details)
+		return fail(http.StatusBadGateway, service.CodeOutgoing, "the database cannot run the statement right now: "+f.message), true
+	case fromDB || broken(err):
+		details["sent"] = true
+		f.describe(details)
+		return fail(http.StatusBadGateway, service.CodeOutgoing, "the connection to the database was lost: "+err.Error()), true
+	}
+	return fail(http.StatusInternalServerError, service.CodeSQL, err.Error()), false
+}
+
+// describe adds what the database told to the details of an error.
+func (f dbFault) describe(details map[string]any) {
+	if f.sqlstate != "" {
+		details["sqlstate"] = f.sqlstate
+	}
+	if f.number != 0 {
+		details["number"] = f.number
+	}
+	if f.constraint != "" {
+		details["constraint"] = f.constraint
+	}
+	if f.name != "" {
+		details["constraint_name"] = f.name
+	}
+	if f.transient {
+		details["transient"] = true
+	}
+}
+
+// broken reports whether err means that the session was lost.
+func broken(err error) bool {
+	if _, ok := errors.AsType[net.Error](err); ok {
+		return true
+	}
+	return errors.Is(err, driver.ErrBadConn) || errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) ||
+		errors.Is(err, net.ErrClosed) || errors.Is(err, oraconn.ErrPanic)
+}
+
+// ended reports whether ctx has ended. Sockets have its deadline as well, and may
+// tell of it a moment earlier.
+func ended(ctx context.Context) bool {
+	if at, ok := ctx.Deadline(); ok && !time.Now().Before(at) {
+		<-ctx.Done()
+	}
+	return ctx.Err() != nil
+}
+
+// late reports whether the time of ctx is over, other than by somebody's wish.
+func late(ctx context.Context) bool {
+	return ended(ctx) && errors.Is(ctx.Err(), context.DeadlineExceeded)
+}

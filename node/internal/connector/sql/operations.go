@@ -1,0 +1,174 @@
+package sql
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/service"
+)
+
+// The names of the operations.
+const (
+	opQuery       = "sql.query"
+	opOne         = "sql.one"
+	opExec        = "sql.exec"
+	opTransaction = "sql.transaction"
+)
+
+// Operations implements [connector.Connector].
+func (Connector) Operations() map[string]connector.Operation {
+	return map[string]connector.Operation{
+		opQuery:       connector.Do(opQuery, "Runs a statement and returns its rows.", runQuery),
+		opOne:         connector.Do(opOne, "Runs a statement and returns its single row, or null.", runOne),
+		opExec:        connector.Do(opExec, "Runs a statement and returns what it changed.", runExec),
+		opTransaction: connector.Do(opTransaction, "Runs statements atomically in one transaction.", runTransaction),
+	}
+}
+
+// arguments are what all statements have.
+type arguments struct {
+	connector.On
+	SQL    string                     `json:"sql" required:"true"`
+	Params map[string]json.RawMessage `json:"params"`
+
+	read statement // what they say
+}
+
+// ReadQuick implements [connector.Quick].
+func (a *arguments) ReadQuick(raw json.RawMessage) bool {
+	good := true
+	text := func(into *string, value json.RawMessage) {
+		once := *into == ""
+		*into, good = ordered.Text(value)
+		good = good && once
+	}
+	object := ordered.Members(raw, func(name string, value json.RawMessage) {
+		switch {
+		case !good:
+		case name == "connection":
+			text(&a.Connection, value)
+		case name == "sql":
+			text(&a.SQL, value)
+		case name == "params" && a.Params == nil:
+			a.Params = map[string]json.RawMessage{}
+			good = ordered.Members(value, func(name string, value json.RawMessage) { a.Params[name] = value })
+		default:
+			good = false
+		}
+	})
+	return object && good
+}
+
+// Read implements [connector.Reader].
+func (a *arguments) Read(operation string) (err error) {
+	if a.read, err = statementOf(a.SQL, a.Params, 0); err != nil {
+		return connector.WrongArgs(operation, a.Connection, err)
+	}
+	return nil
+}
+
+// statementOf reads the parameters of a statement.
+func statementOf(text string, params map[string]json.RawMessage, maxRows int) (statement, error) {
+	values, err := paramsFromJSON(params)
+	if err == nil && maxRows < 0 {
+		err = errors.New("max_rows must not be negative")
+	}
+	return statement{SQL: text, Params: values, MaxRows: maxRows}, err
+}
+
+type queryArgs struct {
+	arguments
+	MaxRows int `json:"max_rows"`
+}
+
+// Read implements [connector.Reader].
+func (a *queryArgs) Read(operation string) (err error) {
+	if a.read, err = statementOf(a.SQL, a.Params, a.MaxRows); err != nil {
+		return connector.WrongArgs(operation, a.Connection, err)
+	}
+	return nil
+}
+
+func runQuery(ctx context.Context, l *link, _ *service.Call, a *queryArgs) (json.RawMessage, error) {
+	r, err := l.Query(ctx, a.read)
+	if err != nil {
+		return nil, err
+	}
+	return r.json(), nil
+}
+
+func runOne(ctx context.Context, l *link, _ *service.Call, a *arguments) (json.RawMessage, error) {
+	st := a.read
+	st.MaxRows = 1
+	r, err := l.Query(ctx, st)
+	if _, more := errors.AsType[*tooManyRows](err); more {
+		return nil, &connector.Seen{Err: &service.Error{
+			Code: service.CodeSQL, Status: http.StatusInternalServerError,
+			Details: map[string]any{"connection": a.Connection, "many_rows": true},
+			Message: a.Connection + ": the sql.one query returned more than one row",
+		}}
+	}
+	switch {
+	case err != nil:
+		return nil, err
+	case len(r.Rows) == 0:
+		return json.RawMessage("null"), nil
+	}
+	return appendRow(make([]byte, 0, 2+32*len(r.Columns)), r.keys(), r.Rows[0]), nil
+}
+
+func runExec(ctx context.Context, l *link, _ *service.Call, a *arguments) (json.RawMessage, error) {
+	r, err := l.Exec(ctx, a.read)
+	if err != nil {
+		return nil, err
+	}
+	return encoded(r)
+}
+
+type transactionArgs struct {
+	connector.On
+	Statements []struct {
+		SQL     string                     `json:"sql" required:"true"`
+		Params  map[string]json.RawMessage `json:"params"`
+		Query   bool                       `json:"query"`
+		MaxRows int                        `json:"max_rows"`
+	} `json:"statements" required:"true"`
+
+	read []statement // what they say
+}
+
+// Read implements [connector.Reader].
+func (a *transactionArgs) Read(operation string) error {
+	a.read = make([]statement, len(a.Statements))
+	for i, s := range a.Statements {
+		st, err := statementOf(s.SQL, s.Params, s.MaxRows)
+		if err != nil {
+			return inStatement(connector.WrongArgs(operation, a.Connection, err), i)
+		}
+		st.Query = s.Query
+		a.read[i] = st
+	}
+	return nil
+}
+
+func runTransaction(ctx context.Context, l *link, _ *service.Call, a *transactionArgs) (json.RawMessage, error) {
+	results, err := l.Transaction(ctx, a.read)
+	if err != nil {
+		return nil, err
+	}
+	return encoded(results)
+}
+
+// encoded makes the result once; the host passes it on as it is.
+func encoded(v any) (json.RawMessage, error) {
+	text, err := json.Marshal(v)
+	if err != nil {
+		return nil, fmt.Errorf("encode the result: %w", err)
+	}
+	return text, nil
+}
