@@ -3,7 +3,7 @@ package node
 import (
 	"errors"
 
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 )
 
 // ErrRestart ends Run of a node that was told to restart: what supervises the

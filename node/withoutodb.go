@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/deploy"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/lastgood"
-	"signalbox.internal/node/member"
 	"signalbox.internal/node/odblink"
 	"signalbox.internal/node/odbplace"
 	"signalbox.internal/odb"

@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/peer"
 )
 
 // Certificates tells what the authority's and the nodes' certificates say: each node is

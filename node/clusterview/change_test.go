@@ -15,8 +15,8 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
 

@@ -12,10 +12,10 @@ import (
 	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/figures"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
-	"signalbox.internal/node/member"
 	"signalbox.internal/node/outgoing"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/node/stats"
 	"signalbox.internal/odb"
 )

@@ -4,6 +4,6 @@
 //
 // It offers [Cluster], which also gives nodes another rotation or weight, restarts and
 // removes them for administrators. It imports odb, cluster, lb, node/accesslog,
-// node/api (whose words it answers with), node/internal/platform/certificates, node/member,
-// node/peer, node/outgoing and node/stats.
+// node/api (whose words it answers with), node/internal/platform/certificates, node/internal/peering/member,
+// node/internal/peering/peer, node/outgoing and node/stats.
 package clusterview

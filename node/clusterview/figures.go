@@ -7,8 +7,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/stats"
 	"signalbox.internal/odb"
 )

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 )
 
 // silences remembers since when nodes that gossip reports as up have not responded.

@@ -8,8 +8,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 )
 
 // Gossip reports every node as up; the response to a direct request decides.

@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/peer"
 )
 
 // Status tells in short how the cluster is.

@@ -9,9 +9,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/stats"
 	"signalbox.internal/odb"
 )

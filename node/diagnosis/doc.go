@@ -2,5 +2,5 @@
 // fault: profiles, goroutines, figures, and the system that it runs on.
 //
 // It offers [Process], which tells it of this node, and [Nodes], which asks any node. Of ours
-// it imports odb, node/peer and node/api.
+// it imports odb, node/internal/peering/peer and node/api.
 package diagnosis

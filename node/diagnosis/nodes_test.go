@@ -8,7 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/diagnosis"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/odb"
 )
 

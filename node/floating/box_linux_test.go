@@ -19,7 +19,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/floating"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/odb"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )

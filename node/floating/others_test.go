@@ -7,8 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 )
 
 // idle returns node b of two. It does not run, so it has not reached the ODB.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
 )
 

@@ -17,8 +17,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/member"
 	"signalbox.internal/odb"
 )
 

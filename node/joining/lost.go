@@ -5,7 +5,7 @@ import (
 	"syscall"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
 )
 

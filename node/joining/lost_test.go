@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 )
 
 func TestCheckLost(t *testing.T) {

@@ -4,5 +4,5 @@
 // mutual TLS, which needs neither.
 //
 // It imports odb, cluster, node/api (whose words it answers with),
-// node/peer and node/internal/platform/security.
+// node/internal/peering/peer and node/internal/platform/security.
 package keysync

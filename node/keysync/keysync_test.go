@@ -14,9 +14,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/keysync"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/odb"
 )
 

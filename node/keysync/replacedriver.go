@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )

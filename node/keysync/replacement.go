@@ -11,8 +11,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
 

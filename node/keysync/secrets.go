@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
 

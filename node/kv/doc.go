@@ -4,5 +4,5 @@
 // It offers [Store], which does commands of Redis on one key each, runs scripts and lists
 // keys. Behind it is the server that the definition of the kind redis names, or without one
 // the data that the nodes keep themselves. It imports odb, cluster, node/internal/platform/tlsclient,
-// node/peer and the packages below it.
+// node/internal/peering/peer and the packages below it.
 package kv

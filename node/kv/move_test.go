@@ -18,10 +18,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/kv"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/shared"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/kv"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/odb"
 )
 

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 )
 
 // box is a node that logs.

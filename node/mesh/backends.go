@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/trunk"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
 )
 

@@ -3,5 +3,5 @@
 // over the members' mutual TLS on the control port.
 //
 // It offers [Mesh]. It chooses no node (lb does) and decides nothing about membership
-// (node/member does). It imports odb, cluster, lb, lb/front, lb/trunk, node/member and node/peer.
+// (node/internal/peering/member does). It imports odb, cluster, lb, lb/front, lb/trunk, node/internal/peering/member and node/internal/peering/peer.
 package mesh

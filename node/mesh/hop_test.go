@@ -20,10 +20,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/mesh"
-	"signalbox.internal/node/peer"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )

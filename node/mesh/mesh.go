@@ -14,8 +14,8 @@ import (
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/front"
 	"signalbox.internal/lb/trunk"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/odb"
 )
 

@@ -7,8 +7,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 )
 
 const (

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"testing"
 
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
 )
 

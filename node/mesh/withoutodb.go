@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 )
 
 // odbGrace is how long a node must lack the ODB, while another has it, before it leaves the

@@ -9,9 +9,9 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/mesh"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
 

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )

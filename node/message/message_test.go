@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer/peertest"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
 )
 

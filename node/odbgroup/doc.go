@@ -4,5 +4,5 @@
 // follow the list of members.
 //
 // It offers [Group], and [Found] for a box that makes a new cluster. It imports odb,
-// odb/replica, cluster, node/api, node/internal/platform/datadir, node/member and node/peer.
+// odb/replica, cluster, node/api, node/internal/platform/datadir, node/internal/peering/member and node/internal/peering/peer.
 package odbgroup

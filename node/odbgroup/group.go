@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )

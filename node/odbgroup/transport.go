@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )

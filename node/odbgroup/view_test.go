@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/odbgroup"
-	"signalbox.internal/node/peer"
 )
 
 // A node that cannot open its replica shows why, for as long as the ODB is a replicated one.

@@ -14,10 +14,10 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/odblink"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

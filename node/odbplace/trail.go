@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 

@@ -4,5 +4,5 @@
 //
 // It offers [Restarts]. How a node is and how it is told to restart it learns from
 // [Cluster]. It imports odb, node/api (whose words it answers with) and
-// node/peer (for what a node refuses).
+// node/internal/peering/peer (for what a node refuses).
 package rolling

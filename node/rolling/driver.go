@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 

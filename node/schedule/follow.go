@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )

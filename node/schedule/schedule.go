@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 	"signalbox.internal/scheduler/crew"

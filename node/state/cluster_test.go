@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/kv"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/state"
 	"signalbox.internal/odb"

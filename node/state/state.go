@@ -9,8 +9,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/kv"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

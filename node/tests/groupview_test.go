@@ -10,8 +10,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/member"
 	"signalbox.internal/node/nodetest"
 )
 

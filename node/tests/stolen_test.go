@@ -17,10 +17,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

@@ -18,10 +18,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/member"
 	"signalbox.internal/node/odbgroup"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 )
 

@@ -11,8 +11,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/transfer"
 )

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 )
 
 // A node that comes up while others prepare a deployment was not asked, and does not

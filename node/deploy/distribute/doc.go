@@ -3,6 +3,6 @@
 // the ODB cannot give.
 //
 // It offers [Peers], the other nodes as a deployment sees them, and [Handle], this
-// node's answers to them. It imports odb, odb/transfer, cluster, node/deploy, node/member
-// and node/peer.
+// node's answers to them. It imports odb, odb/transfer, cluster, node/deploy, node/internal/peering/member
+// and node/internal/peering/peer.
 package distribute

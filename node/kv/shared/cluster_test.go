@@ -14,12 +14,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/remote"
 	"signalbox.internal/node/kv/shared"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

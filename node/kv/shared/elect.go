@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/remote"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
 )
 
 const (

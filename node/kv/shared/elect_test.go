@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/kv/embedded"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/remote"
-	"signalbox.internal/node/member"
 )
 
 const (

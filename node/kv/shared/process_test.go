@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/remote"
 	"signalbox.internal/node/kv/shared"
-	"signalbox.internal/node/peer/peertest"
 	"signalbox.internal/odb/sqldb"
 )
 

@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/remote"
-	"signalbox.internal/node/peer"
 )
 
 // What nodes say to each other beside commands of Redis.

@@ -13,9 +13,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/kv/embedded"
 	"signalbox.internal/node/kv/remote"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 )
 
 // While the ODB is away nobody can renew the lease, and nobody take it. The node that had it

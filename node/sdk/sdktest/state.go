@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/kv"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
 	"signalbox.internal/node/state"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb" //nolint:depguard // a test has no node that would choose

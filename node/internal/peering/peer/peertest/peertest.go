@@ -1,6 +1,6 @@
 // Package peertest makes nodes that trust each other and answer each other on loopback,
 // for tests of what nodes ask. They have no ODB and no gossip. It imports odb, cluster,
-// node/member and node/peer.
+// node/internal/peering/member and node/internal/peering/peer.
 package peertest
 
 import (
@@ -16,8 +16,8 @@ import (
 	"testing"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 )
 
 // Patience is how long other nodes have to answer what an administrator waits for.

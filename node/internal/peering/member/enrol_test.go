@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

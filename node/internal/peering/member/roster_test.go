@@ -17,7 +17,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

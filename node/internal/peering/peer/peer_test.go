@@ -15,8 +15,8 @@ import (
 	"testing"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/member"
-	"signalbox.internal/node/peer"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 
