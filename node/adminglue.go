@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/frontend"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/console"
-	"signalbox.internal/node/odbplace"
+	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/recovery"
 	"signalbox.internal/node/upgrade"
 )
@@ -73,5 +73,5 @@ func (n *Node) odbAway() bool {
 
 var (
 	_ admin.Backups  = recovery.Running{}
-	_ admin.ODBTools = odbplace.Running{}
+	_ admin.ODBTools = placement.Running{}
 )

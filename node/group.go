@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/platform/problem"
-	"signalbox.internal/node/odbgroup"
+	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/ports"
 	"signalbox.internal/odb"
 )
@@ -24,7 +24,7 @@ func (n *Node) keepsODB() bool {
 // openGroup builds the node's part of such an ODB, and opens it: its replica needs the
 // control port and the list of nodes.
 func (n *Node) openGroup(ctx context.Context) error {
-	n.group = odbgroup.New(odbgroup.Config{
+	n.group = raftgroup.New(raftgroup.Config{
 		ID: n.identity.ID(), Dir: n.cfg.Dir, Profile: cluster.Profile(n.cfg.Network), Trust: n.trust, Nodes: n.peers, Known: n.roster.Known, Clock: n.clock.Now, AsItIs: n.opts.Upgrade.OnTrial, InUse: n.keepsODB, Log: n.log,
 	})
 	if n.keepsODB() {

@@ -39,19 +39,19 @@ import (
 	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/storage/lastgood"
+	"signalbox.internal/node/internal/storage/link"
+	"signalbox.internal/node/internal/storage/placement"
+	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/keysync"
-	"signalbox.internal/node/kv"
-	"signalbox.internal/node/lastgood"
 	"signalbox.internal/node/limits"
 	"signalbox.internal/node/logbook"
 	"signalbox.internal/node/mesh"
 	"signalbox.internal/node/message"
-	"signalbox.internal/node/odbgroup"
-	"signalbox.internal/node/odblink"
-	"signalbox.internal/node/odbplace"
 	"signalbox.internal/node/outgoing"
-	"signalbox.internal/node/reconcile"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/rolling"
 	"signalbox.internal/node/schedule"
@@ -106,10 +106,10 @@ type Node struct {
 	keyring   *security.Keyring
 	identity  *cluster.Identity
 	sealer    *security.Sealer
-	place     odbplace.Running
-	store     *odblink.Link
-	group     *odbgroup.Group // of the nodes, when they keep the ODB themselves
-	meet      func()          // starts what replicas need before the first configuration; nil: that is not to be done now
+	place     placement.Running
+	store     *link.Link
+	group     *raftgroup.Group // of the nodes, when they keep the ODB themselves
+	meet      func()           // starts what replicas need before the first configuration; nil: that is not to be done now
 	cache     *lastgood.Cache
 	code      *deploy.Cache
 	lastGood  *lastgood.State // from an earlier life of the node; nil: there is none

@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 )
 
 // openRedis builds what holds the state that changes fast.

@@ -20,7 +20,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/odblink"
+	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/ports"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/upgrade"
@@ -159,7 +159,7 @@ func (n *Node) lowestRunning(ctx context.Context) int64 {
 // Ready is closed.
 func (n *Node) announce(ctx context.Context) error {
 	if _, err := n.rec.Health(); n.demo != nil && err == nil {
-		if err := n.demo.Install(ctx); err != nil && !odblink.IsUnwritable(err) {
+		if err := n.demo.Install(ctx); err != nil && !link.IsUnwritable(err) {
 			return fmt.Errorf("install the demo: %w", err)
 		}
 	}

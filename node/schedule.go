@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/retention"
+	"signalbox.internal/node/internal/storage/retention"
 	"signalbox.internal/node/schedule"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"

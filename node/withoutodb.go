@@ -12,9 +12,9 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/lastgood"
-	"signalbox.internal/node/odblink"
-	"signalbox.internal/node/odbplace"
+	"signalbox.internal/node/internal/storage/lastgood"
+	"signalbox.internal/node/internal/storage/link"
+	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
@@ -30,13 +30,13 @@ func (n *Node) openStore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	place := odbplace.Place{
+	place := placement.Place{
 		Dir: n.cfg.Dir, DSN: n.cfg.ODB, Keyring: n.keyring, Log: n.log, AsItIs: n.opts.Upgrade.OnTrial, Clock: n.clock.Now,
 		Group: n.openReplica,
 	}
-	n.store = odblink.New(place.Start(ctx), n.log, func(ctx context.Context, dsn string) (odb.Store, error) { return place.Open(ctx, dsn) })
+	n.store = link.New(place.Start(ctx), n.log, func(ctx context.Context, dsn string) (odb.Store, error) { return place.Open(ctx, dsn) })
 	n.onClose(n.store.Close)
-	n.place = odbplace.Running{Place: &place, Link: n.store}
+	n.place = placement.Running{Place: &place, Link: n.store}
 	n.code = deploy.NewCache(filepath.Join(n.cfg.Dir, datadir.Packages), n.store, n.log)
 	n.cache = lastgood.NewCache(lastgood.CacheConfig{
 		Node: n.cfg.Name, Accounts: n.store, File: file, Code: n.code, Key: n.keyring.Primary, Log: n.log,
@@ -145,7 +145,7 @@ func (n *Node) notice() string {
 		return ""
 	}
 	state := "unavailable"
-	if odblink.IsBehind(err) {
+	if link.IsBehind(err) {
 		state = "behind"
 	}
 	return fmt.Sprintf("the ODB is %s; serving revision %d of %s", state,

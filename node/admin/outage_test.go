@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/lastgood"
+	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/odb"
 )
 

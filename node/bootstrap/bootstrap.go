@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
-	"signalbox.internal/node/odbgroup"
+	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/recovery"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -82,7 +82,7 @@ func openODB(ctx context.Context, settings config.Config, log *slog.Logger) (odb
 	if err != nil {
 		return nil, err
 	}
-	return odbgroup.Found(ctx, settings.Dir, dsn.Group, id.ID(), log)
+	return raftgroup.Found(ctx, settings.Dir, dsn.Group, id.ID(), log)
 }
 
 // makeFirstAdmin makes the first account and its token, unless an interrupted

@@ -4,7 +4,7 @@
 // It offers [Archive]. One of each node writes that node's minutes, and keeps them while Redis
 // is away; Job adds them up, once in the cluster; Range reads them, on any node. It does not
 // count, and knows nothing of other nodes: whoever asks brings what theirs have not written
-// yet. It imports node/stats, node/kv, odb/timetable and scheduler.
+// yet. It imports node/stats, node/internal/storage/kv, odb/timetable and scheduler.
 package figures
 
 import (
@@ -18,7 +18,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/stats"
 	"signalbox.internal/odb/timezone"
 )

@@ -15,8 +15,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/figures"
-	"signalbox.internal/node/kv"
-	"signalbox.internal/node/kv/embedded"
+	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/stats"
 )
 

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/stats"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/stats"
 	"signalbox.internal/odb/timetable"
 	"signalbox.internal/odb/timezone"

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/stats"
 )
 

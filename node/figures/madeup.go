@@ -7,7 +7,7 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/stats"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 )
 
 // stay is how long each level is kept, in seconds, and share which part of the room it may

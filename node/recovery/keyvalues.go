@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/odb"
 )
 

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/odbgroup"
+	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/sqldb"
@@ -19,7 +19,7 @@ import (
 // openStopped opens the ODB of a node that is stopped.
 func openStopped(ctx context.Context, settings config.Config, log *slog.Logger) (Store, error) {
 	if dsn, err := odb.ParseDSN(settings.ODB); err == nil && dsn.Kind == odb.Replicated {
-		return odbgroup.OpenStopped(ctx, settings.Dir, settings.ODB, log)
+		return raftgroup.OpenStopped(ctx, settings.Dir, settings.ODB, log)
 	}
 	return sqldb.Open(ctx, sqldb.Config{DSN: settings.ODB, Log: log})
 }
@@ -51,7 +51,7 @@ func (r *restorer) beginGroup(ctx context.Context, identity *cluster.Identity) e
 	if err != nil {
 		return err
 	}
-	place := odbgroup.Folder(r.settings.Dir, dsn.Group)
+	place := raftgroup.Folder(r.settings.Dir, dsn.Group)
 	if r.begun.again { // what was interrupted has left it
 		if err := os.RemoveAll(place); err != nil {
 			return err

@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/state"
 	"signalbox.internal/odb"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -10,7 +10,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

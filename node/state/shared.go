@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/odb"
 )
 

@@ -5,7 +5,7 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/kv"
+	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/service"
 )
 

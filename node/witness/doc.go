@@ -3,6 +3,6 @@
 // answers nothing but the replicas of the nodes.
 //
 // It offers [Join], which takes a folder into a group, and [Open], which runs it. It imports
-// odb, odb/replica, cluster, node/api, node/admin/client, node/internal/platform/datadir, node/internal/peering/member, node/odbgroup and
+// odb, odb/replica, cluster, node/api, node/admin/client, node/internal/platform/datadir, node/internal/peering/member, node/internal/storage/raftgroup and
 // node/internal/peering/peer.
 package witness

@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/odbgroup"
+	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
 )
 
@@ -41,7 +41,7 @@ type Witness struct {
 	unlock   func() error
 	listener net.Listener
 	client   *peer.Client
-	group    *odbgroup.Group
+	group    *raftgroup.Group
 	store    odb.Store
 
 	mu   sync.Mutex
@@ -81,7 +81,7 @@ func (w *Witness) open(ctx context.Context) (err error) {
 	}
 	trust := w.trust(func(id string) bool { is, _ := w.knows(id); return is })
 	w.client = peer.NewClient(trust)
-	w.group = odbgroup.New(odbgroup.Config{
+	w.group = raftgroup.New(raftgroup.Config{
 		ID: w.identity.ID(), Dir: w.dir, Profile: cluster.Profile(w.s.Cluster.Network), Trust: trust,
 		Nodes: peer.NewNodes(w.client, w.views), Known: w.knows, Log: w.log,
 	})

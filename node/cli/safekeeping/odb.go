@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/odbplace"
+	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/odb"
 )
 
@@ -33,14 +33,14 @@ func odbFlag(cmd *cobra.Command) *string {
 
 // onODB runs one of two bodies: over the admin API when a node runs, else on the
 // folder of one that is stopped.
-func (a *app) onODB(live func(*client.Client) error, stopped func(*odbplace.Stopped) error) error {
+func (a *app) onODB(live func(*client.Client) error, stopped func(*placement.Stopped) error) error {
 	box := len(a.Flags.URLs) == 0 && (a.Flags.Dir != "" || a.Getenv("SIGNALBOX_URL") == "")
 	if box && command.IsDir(a.NodeDir()) {
 		s, err := a.stoppedODB()
 		if err == nil {
 			return errors.Join(stopped(s), s.Close())
 		}
-		if !errors.Is(err, odbplace.ErrRunning) {
+		if !errors.Is(err, placement.ErrRunning) {
 			return err
 		}
 	}
@@ -52,12 +52,12 @@ func (a *app) onODB(live func(*client.Client) error, stopped func(*odbplace.Stop
 	return live(c)
 }
 
-func (a *app) stoppedODB() (*odbplace.Stopped, error) {
+func (a *app) stoppedODB() (*placement.Stopped, error) {
 	cfg, _, err := a.LoadConfig(nil)
 	if err != nil {
 		return nil, err
 	}
-	return odbplace.OpenStopped(cfg, command.NewLogger(a.Env.Stderr, "warn", cfg.LogFormat))
+	return placement.OpenStopped(cfg, command.NewLogger(a.Env.Stderr, "warn", cfg.LogFormat))
 }
 
 func newODBCheck(a *app) *cobra.Command {
@@ -87,7 +87,7 @@ With --odb, you can check any database, even before a node uses it.`,
 				return fmt.Errorf("check ODB: %w", err)
 			}
 			return a.showCheck(report)
-		}, func(s *odbplace.Stopped) error {
+		}, func(s *placement.Stopped) error {
 			report, err := s.Check(ctx)
 			if err != nil {
 				return err
@@ -99,7 +99,7 @@ With --odb, you can check any database, even before a node uses it.`,
 }
 
 func (a *app) checkDSN(ctx context.Context, dsn string) error {
-	report, err := odbplace.Check(ctx, dsn, command.NewLogger(a.Env.Stderr, "warn", "text"))
+	report, err := placement.Check(ctx, dsn, command.NewLogger(a.Env.Stderr, "warn", "text"))
 	if err != nil {
 		return command.Usagef("%w", err)
 	}
@@ -158,7 +158,7 @@ permission to create tables. Requires a stopped node (--dir) or --odb. With
 }
 
 func (a *app) migrate(ctx context.Context, dsn string, plan bool) error {
-	m, err := odbplace.Migrate(ctx, dsn, plan, command.NewLogger(a.Env.Stderr, "warn", "text"))
+	m, err := placement.Migrate(ctx, dsn, plan, command.NewLogger(a.Env.Stderr, "warn", "text"))
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,7 @@ func (a *app) copyODB(ctx context.Context, dsn string, target odb.DSN) error {
 	err := a.onODB(func(c *client.Client) (err error) {
 		done, err = c.CopyODB(ctx, dsn, progress)
 		return err
-	}, func(s *odbplace.Stopped) (err error) {
+	}, func(s *placement.Stopped) (err error) {
 		done, err = s.Copy(ctx, dsn, progress)
 		return err
 	})
@@ -278,7 +278,7 @@ instead.`,
 		if !*yes {
 			return command.Usagef("this database does not contain the changes made since the move; add --yes to confirm")
 		}
-		if err := odbplace.Reopen(cmd.Context(), *dsn, command.NewLogger(a.Env.Stderr, "warn", "text")); err != nil {
+		if err := placement.Reopen(cmd.Context(), *dsn, command.NewLogger(a.Env.Stderr, "warn", "text")); err != nil {
 			return err
 		}
 		a.Note("The database accepts changes again.")

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/odbplace"
+	"signalbox.internal/node/internal/storage/placement"
 )
 
 func newODBRescue(a *app) *cobra.Command {
@@ -82,7 +82,7 @@ func (a *app) rescue(ctx context.Context, dry bool) (done client.RescuedODB, err
 			}
 		}
 		return err
-	}, func(s *odbplace.Stopped) (err error) {
+	}, func(s *placement.Stopped) (err error) {
 		done, err = s.Rescue(ctx, dry)
 		return err
 	})

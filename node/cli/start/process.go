@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/odbplace"
+	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/systemd"
 	"signalbox.internal/node/upgrade"
 )
@@ -45,7 +45,7 @@ func (a *app) try(ctx context.Context, cfg config.Config) error {
 	if err := json.NewDecoder(a.Env.Stdin).Decode(&q); err != nil {
 		return command.Usagef("--%s is for internal use by the running node: %w", upgrade.TryFlag, err)
 	}
-	steps, err := odbplace.Plan(ctx, cfg.Dir, q.ODB, slog.New(slog.DiscardHandler))
+	steps, err := placement.Plan(ctx, cfg.Dir, q.ODB, slog.New(slog.DiscardHandler))
 	if err != nil {
 		return err
 	}

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/figures"
-	"signalbox.internal/node/kv"
-	"signalbox.internal/node/kv/embedded"
+	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/storage/kv/embedded"
 	"signalbox.internal/node/stats"
 )
 

@@ -1,0 +1,185 @@
+package kv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"slices"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/internal/storage/kv/embedded"
+)
+
+const (
+	// exportedKeys is the prefix of ctx.kv. Caches and statistics are not exported.
+	exportedKeys = "kv:"
+	exportPage   = 100
+	// exportWait covers a failover of the embedded Redis during an export.
+	exportWait  = 20 * time.Second
+	exportRetry = 200 * time.Millisecond
+	// exportArguments is the number of list items or hash words per command. It must be even.
+	exportArguments = 1000
+)
+
+// Exportable reports whether the embedded Redis is in use, or has keys of ctx.kv that have not
+// moved to the server yet.
+func (s *Store) Exportable() bool {
+	return s.server.Load() == nil || len(s.own.Keys(exportedKeys, "", 1)) > 0
+}
+
+// Export writes the keys of ctx.kv from the embedded Redis to w, in the format of
+// [Config.File]. Each value is read atomically; different keys are read at different times.
+func (s *Store) Export(ctx context.Context, w io.Writer) error {
+	if s.server.Load() != nil { // the holder would forward the reads to the server
+		return exportData(ctx, s.own, w)
+	}
+	return exportFrom(ctx, s.shared, w)
+}
+
+func exportFrom(ctx context.Context, from way, w io.Writer) error {
+	pages := pageReader{from: from, size: exportPage}
+	out, err := embedded.NewLogWriter(w)
+	for after := ""; err == nil; {
+		var page exported
+		if page, err = pages.read(ctx, after); err != nil {
+			break
+		}
+		if err = page.write(out); page.next == "" {
+			break
+		}
+		after = page.next
+	}
+	return err
+}
+
+// ExportFile is [Store.Export] for the file of a stopped node.
+func ExportFile(ctx context.Context, file string, log *slog.Logger, w io.Writer) error {
+	data, err := embedded.Open(embedded.Config{File: file, Log: log}) //nolint:contextcheck // loading has no context
+	if err != nil {
+		return err
+	}
+	if data.Incomplete() { // Open has closed the file
+		return fmt.Errorf("%s is damaged, so keys would be missing; back up another node, or move the file away to back up without ctx.kv", file)
+	}
+	err = exportData(ctx, data, w)
+	closed, cancel := context.WithCancel(ctx)
+	cancel()
+	return errors.Join(err, data.Run(closed)) // closes the file
+}
+
+func exportData(ctx context.Context, data *embedded.Data, w io.Writer) error {
+	out, err := embedded.NewLogWriter(w)
+	for keys := data.Keys(exportedKeys, "", exportPage); err == nil && len(keys) > 0; keys = data.Keys(exportedKeys, keys[len(keys)-1], exportPage) {
+		page := exported{at: time.Now()}
+		for _, key := range keys {
+			page.keys = append(page.keys, data.Whole(key))
+		}
+		err = errors.Join(page.write(out), ctx.Err())
+	}
+	return err
+}
+
+// exported is one page of keys, each as the commands that create it.
+type exported struct {
+	at   time.Time
+	keys [][][]string
+	next string // the cursor of the next page; empty after the last
+}
+
+func (e exported) write(out *embedded.LogWriter) error {
+	for _, commands := range e.keys {
+		if len(commands) == 0 { // deleted or expired since it was listed
+			continue
+		}
+		if err := out.Add(e.at, commands...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// pageReader reads pages with retries. A failure makes the pages smaller, because large values
+// on a slow link can exceed the timeout of a call.
+type pageReader struct {
+	from way
+	size int
+}
+
+func (p *pageReader) read(ctx context.Context, after string) (exported, error) {
+	retry := time.NewTicker(exportRetry)
+	defer retry.Stop()
+	for deadline := time.Now().Add(exportWait); ; {
+		page, err := readPage(ctx, p.from, after, p.size)
+		if !errors.Is(err, ErrAway) && !errors.Is(err, ErrUnknown) {
+			return page, err
+		}
+		if time.Now().After(deadline) {
+			return page, fmt.Errorf("read the key/value store: %w; check Redis with signalbox status, then retry", err)
+		}
+		p.size = max(1, p.size/4)
+		select {
+		case <-ctx.Done():
+			return page, ctx.Err()
+		case <-retry.C:
+		}
+	}
+}
+
+// readPage reads a page of keys in two round trips. It requests each key as a string, a list
+// and a hash, because its type can change at any time; the wrong ones fail with WRONGTYPE.
+func readPage(ctx context.Context, from way, after string, size int) (exported, error) {
+	keys, next, err := from.Keys(ctx, exportedKeys, after, size)
+	if err != nil || len(keys) == 0 {
+		return exported{}, err
+	}
+	const perKey = 4
+	var reads [][]string
+	for _, key := range keys {
+		reads = append(reads, []string{"GET", key}, []string{"LRANGE", key, "0", "-1"}, []string{"HGETALL", key}, []string{"PTTL", key})
+	}
+	page := exported{at: time.Now(), next: next}
+	replies, err := from.Do(ctx, reads...)
+	if err != nil {
+		return exported{}, err
+	}
+	for i, key := range keys {
+		page.keys = append(page.keys, recreate(key, page.at, replies[i*perKey:]))
+	}
+	return page, nil
+}
+
+// recreate turns the replies of readPage for one key into the commands that create it.
+func recreate(key string, at time.Time, replies []any) [][]string {
+	const missing = -2 // the reply of PTTL
+	ttl, _ := replies[3].(int64)
+	if ttl == missing {
+		return nil
+	}
+	commands := batches("RPUSH", key, replies[1])
+	if text, is := replies[0].(string); is {
+		commands = [][]string{{"SET", key, text}}
+	} else if commands == nil {
+		commands = batches("HSET", key, replies[2])
+	}
+	if commands != nil && ttl >= 0 {
+		commands = append(commands, []string{"PEXPIREAT", key, strconv.FormatInt(at.UnixMilli()+ttl, 10)})
+	}
+	return commands
+}
+
+// batches returns commands that add the items of an array reply; nil for any other reply.
+func batches(name, key string, reply any) (commands [][]string) {
+	items, _ := reply.([]any)
+	for batch := range slices.Chunk(items, exportArguments) {
+		command := []string{name, key}
+		for _, item := range batch {
+			text, _ := item.(string)
+			command = append(command, text)
+		}
+		commands = append(commands, command)
+	}
+	return commands
+}

@@ -1,0 +1,181 @@
+package remote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/gomodule/redigo/redis"
+
+	"signalbox.internal/node/internal/storage/kv/embedded"
+)
+
+const (
+	// mostConns is how many connections there are at most; more calls wait for one.
+	mostConns = 16
+	// staleAfter is how long a connection may be unused before it is asked whether it is
+	// still there: one that is not would lose the answer of what it is used for.
+	staleAfter = time.Second
+	idleFor    = time.Minute
+)
+
+// Single speaks to one server at a time. Any number of goroutines may use it.
+type Single struct {
+	dial      func(ctx context.Context) (redis.Conn, error)
+	pool      atomic.Pointer[redis.Pool]
+	probes    [][]string // nil for another node, which gets PING
+	sentinels *sentinels // nil without Sentinels
+	health
+}
+
+func newSingle(dial func(ctx context.Context) (redis.Conn, error)) *Single {
+	s := &Single{dial: dial, health: newHealth()}
+	s.pool.Store(newPool(dial))
+	return s
+}
+
+// NewServer returns a client of a standalone server, or of the master that Sentinels choose.
+// It has no connection yet.
+func NewServer(o Options) *Single {
+	s := newSingle(func(ctx context.Context) (redis.Conn, error) { return o.dial(ctx, o.Addresses[0]) })
+	if o.Master != "" {
+		group := newSentinels(o)
+		s = newSingle(group.dial)
+		s.sentinels, group.changed = group, s.reconnect
+	}
+	// These tags hash into the four quarters of the slots, which exposes a node of a Cluster.
+	for _, tag := range []string{"a", "b", "c", "d"} {
+		s.probes = append(s.probes, probes(probeKey(o.Prefix, tag))...)
+	}
+	return s
+}
+
+func probeKey(prefix, tag string) string { return prefix + "probe:{" + tag + "}" }
+
+// probes returns writes that change nothing. PING would not do: a server responds to it while
+// it rejects writes or scripts. Redis 6.2 does not apply min-replicas-to-write to scripts.
+func probes(key string) [][]string {
+	return [][]string{{"DEL", key}, {"EVAL", `return redis.call("DEL", KEYS[1])`, "1", key}}
+}
+
+// probeResult returns the error in the reply to a probe, if it has one.
+func probeResult(reply any) error {
+	if text, is := reply.(embedded.Error); is {
+		return cmp.Or(rejection(text), error(degradedError{text}))
+	}
+	return nil
+}
+
+func newPool(dial func(ctx context.Context) (redis.Conn, error)) *redis.Pool {
+	return &redis.Pool{
+		MaxIdle: mostConns, MaxActive: mostConns, Wait: true, IdleTimeout: idleFor, DialContext: dial,
+		TestOnBorrowContext: func(ctx context.Context, c redis.Conn, used time.Time) error {
+			if time.Since(used) < staleAfter {
+				return nil
+			}
+			ctx, cancel := context.WithTimeout(ctx, patience/2)
+			defer cancel()
+			_, err := redis.DoContext(c, ctx, "PING")
+			return err
+		},
+	}
+}
+
+// Run asks the server how it is while nobody uses it, until ctx ends. Then it ends the
+// connections.
+func (s *Single) Run(ctx context.Context) error {
+	var following sync.WaitGroup
+	if s.sentinels != nil {
+		following.Go(func() { s.sentinels.follow(ctx) })
+	}
+	s.watch(ctx, s.check)
+	following.Wait()
+	return s.pool.Load().Close()
+}
+
+// reconnect makes later calls use new connections. Commands in flight finish on their old ones.
+func (s *Single) reconnect() { _ = s.pool.Swap(newPool(s.dial)).Close() }
+
+// get borrows a connection. It retries if the pool is replaced while it waits.
+func (s *Single) get(ctx context.Context) (redis.Conn, error) {
+	for {
+		pool := s.pool.Load()
+		conn, err := pool.GetContext(ctx)
+		if err == nil || ctx.Err() != nil || s.pool.Load() == pool || errors.As(err, new(connectError)) {
+			return conn, err
+		}
+	}
+}
+
+func (s *Single) check(ctx context.Context) error {
+	conn, err := s.get(ctx)
+	if err != nil {
+		return err
+	}
+	defer conn.Close() //nolint:errcheck // what is wrong with it, the next call finds out
+	if s.probes == nil {
+		_, err = redis.DoContext(conn, ctx, "PING")
+		return err
+	}
+	replies, err := pipeline(ctx, conn, s.probes)
+	for _, reply := range replies {
+		if err := probeResult(reply); err != nil {
+			s.reconnect() // the address may lead to another server by now
+			return err
+		}
+	}
+	return err
+}
+
+// Do does commands in one round trip. Each is its name in capitals, its key and its further
+// arguments. A reply is nil, an int64, a string, a []any of those, or an [embedded.Error].
+func (s *Single) Do(ctx context.Context, commands ...[]string) ([]any, error) {
+	if err := s.away(); err != nil {
+		return nil, err
+	}
+	call, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	conn, err := s.get(call)
+	if err != nil {
+		s.note(ctx, err)
+		return nil, fmt.Errorf("%w: %w", ErrAway, err)
+	}
+	defer conn.Close() //nolint:errcheck // as above
+	replies, err := pipeline(call, conn, commands)
+	s.note(ctx, err)
+	if err != nil {
+		return nil, lost(commands, err)
+	}
+	ran, err := rejected(commands, replies)
+	if err == nil {
+		return replies, nil
+	}
+	if s.Health().Err == nil { // from then on, each failed probe reconnects
+		s.reconnect()
+	}
+	if s.probes != nil {
+		s.note(ctx, err)
+	}
+	return nil, lost(ran, err)
+}
+
+func pipeline(ctx context.Context, conn redis.Conn, commands [][]string) ([]any, error) {
+	for _, c := range commands {
+		if err := conn.Send(c[0], redis.Args{}.AddFlat(c[1:])...); err != nil {
+			return nil, err
+		}
+	}
+	reply, err := redis.DoContext(conn, ctx, "")
+	if err != nil {
+		return nil, err
+	}
+	replies, _ := plain(reply).([]any)
+	if len(replies) != len(commands) {
+		return nil, errors.New("the server returned an unexpected number of replies")
+	}
+	return replies, nil
+}

@@ -1,0 +1,116 @@
+package kv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/internal/storage/kv/remote"
+)
+
+// Nodes apply a new server's definition at different times. The holder of the embedded Redis
+// decides for all of them: until it has moved every key, they send it their commands, and it
+// moves each key before it forwards a command on it.
+
+// listWithin limits a forwarded listing, for which the calling node waits two seconds.
+const listWithin = 2 * time.Second
+
+// wayTo returns where this node sends commands while to is its server; nil: it has none.
+func (s *Store) wayTo(ctx context.Context, to *server) (way, error) {
+	if to == nil {
+		return s.shared, nil
+	}
+	if to.direct.Load() {
+		return to, nil
+	}
+	replies, err := s.shared.Do(ctx, []string{remote.Moved})
+	switch {
+	case err != nil && s.empty():
+		return to, nil // a server that is already in use must not depend on a holder
+	case err != nil:
+		return nil, outcomeError{"the keys of the embedded Redis cannot be moved to the server now: " + err.Error(), ErrAway}
+	case replies[0] == int64(0):
+		return s.shared, nil
+	}
+	to.direct.Store(true) // also if the holder is of an older release, which cannot forward
+	return to, nil
+}
+
+func (s *Store) empty() bool { return len(s.own.Keys("", "", 1)) == 0 }
+
+// route runs the commands of any node while this one is the holder.
+func (s *Store) route(ctx context.Context, commands ...[]string) ([]any, error) {
+	first := commands[0]
+	s.switching.RLock()
+	to := s.server.Load()
+	if to == nil && first[0] != remote.Moved {
+		defer s.switching.RUnlock()
+		return s.shared.Local(ctx, commands...)
+	}
+	s.switching.RUnlock()
+	switch {
+	case first[0] == remote.Moved && to != nil && s.empty():
+		return []any{int64(1)}, nil
+	case first[0] == remote.Moved:
+		return []any{int64(0)}, nil
+	case first[0] == remote.KeysFrom && len(first) == 4:
+		return s.forwardKeys(ctx, to, first[1], first[2], first[3])
+	}
+	return s.forward(ctx, to, commands)
+}
+
+// forward moves the keys of commands to the server and runs the commands there.
+func (s *Store) forward(ctx context.Context, to *server, commands [][]string) ([]any, error) {
+	keys := make([]string, len(commands))
+	for i, c := range commands {
+		if len(c) <= keyIndex(c) {
+			return notRun(len(commands), Error("ERR "+c[0]+" requires a key"))
+		}
+		keys[i] = c[keyIndex(c)]
+	}
+	slices.Sort(keys)
+	if err := s.moveKeys(ctx, to, slices.Compact(keys)...); err != nil {
+		return notRun(len(commands), err)
+	}
+	return to.Do(ctx, commands...)
+}
+
+// forwardKeys lists the keys that are still in the embedded Redis, then those of the server.
+// Keys move in that direction only, so it misses none.
+func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limit string) ([]any, error) {
+	size, err := strconv.Atoi(limit)
+	if err != nil || size < 1 {
+		return notRun(1, Error(fmt.Sprintf("ERR the limit is %q; at least 1 is required", limit)))
+	}
+	ctx, cancel := context.WithTimeout(ctx, listWithin)
+	defer cancel()
+	var keys []string
+	var next string
+	if !remote.IsCursor(after) {
+		keys = s.own.Keys(prefix, after, size)
+	}
+	if len(keys) == size {
+		next = keys[size-1]
+	} else if err = s.moveKeys(ctx, to, keys...); err == nil {
+		keys, next, err = to.Keys(ctx, prefix, after, size)
+	}
+	if err != nil {
+		return notRun(1, err)
+	}
+	page := make([]any, len(keys))
+	for i, key := range keys {
+		page[i] = key
+	}
+	return []any{[]any{next, page}}, nil
+}
+
+// notRun is the result of commands that were not run because of err.
+func notRun(commands int, err error) ([]any, error) {
+	if refusal, is := errors.AsType[Error](err); is && !errors.Is(err, ErrAway) && !errors.Is(err, ErrUnknown) {
+		return slices.Repeat([]any{refusal}, commands), nil
+	}
+	return nil, outcomeError{err.Error(), ErrAway}
+}

@@ -1,0 +1,197 @@
+package kv
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+
+	"signalbox.internal/node/internal/platform/tlsclient"
+	"signalbox.internal/node/internal/storage/kv/remote"
+	"signalbox.internal/odb"
+)
+
+// client is a connection to a server, with or without Sentinels, or to a Redis Cluster.
+type client interface {
+	way
+	Health() remote.Health
+	Run(ctx context.Context) error
+}
+
+// server is a Redis of its own, which a definition names.
+type server struct {
+	client client
+	settings
+	direct  atomic.Bool           // the embedded Redis has no keys left to move here
+	unmoved atomic.Pointer[error] // why the server rejects keys of the embedded Redis
+}
+
+// settings are a definition with its secrets opened. Equal settings share their connections.
+type settings struct {
+	name, kind string
+	options    remote.Options // without TLS, whose configuration cannot be compared
+	tls        *odb.TLSRules  // without the key; nil: no TLS
+	tlsKey     string
+}
+
+// Do runs commands with the cluster's prefix before their keys.
+func (s *server) Do(ctx context.Context, commands ...[]string) ([]any, error) {
+	prefixed := make([][]string, len(commands))
+	for i, c := range commands {
+		prefixed[i] = slices.Clone(c)
+		prefixed[i][keyIndex(c)] = s.options.Prefix + c[keyIndex(c)]
+	}
+	return s.client.Do(ctx, prefixed...)
+}
+
+// Keys lists keys without the cluster's prefix. A listing that began on the embedded Redis
+// starts again.
+func (s *server) Keys(ctx context.Context, prefix, after string, limit int) (keys []string, next string, err error) {
+	if strings.HasPrefix(after, prefix) && !remote.IsCursor(after) {
+		after = ""
+	}
+	keys, next, err = s.client.Keys(ctx, s.options.Prefix+prefix, after, limit)
+	for i, key := range keys {
+		keys[i] = key[len(s.options.Prefix):]
+	}
+	return keys, next, err
+}
+
+// keyIndex returns the position of the key in a command or a script.
+func keyIndex(command []string) int {
+	if command[0] == "EVAL" {
+		return 3
+	}
+	return 1
+}
+
+// Apply makes the server of the definition the one that is used; without a definition the
+// nodes keep the data themselves.
+func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
+	now, defs := s.server.Load(), odb.Each[*odb.RedisSpec](snap)
+	if len(defs) == 0 {
+		if now != nil {
+			s.use(nil)
+		}
+		return nil
+	}
+	d := defs[0] // there is one at most
+	wanted, err := s.settingsOf(d.Name, d.S)
+	if err == nil && (now == nil || !reflect.DeepEqual(now.settings, wanted)) {
+		var next *server
+		if next, err = s.newServer(wanted); err == nil {
+			next.direct.Store(now != nil && now.direct.Load())
+			s.use(next)
+		}
+	}
+	if err != nil {
+		return []odb.Problem{{Kind: d.Kind, Name: d.Name, Reason: err.Error()}}
+	}
+	return nil
+}
+
+// use has the next command go to another server.
+func (s *Store) use(next *server) {
+	s.switching.Lock()
+	s.server.Store(next)
+	s.switching.Unlock()
+	select {
+	case s.changed <- struct{}{}:
+	default:
+	}
+}
+
+func (s *Store) newServer(set settings) (_ *server, err error) {
+	o := set.options
+	if set.tls != nil {
+		if o.TLS, err = tlsclient.Config(*set.tls, s.cfg.Trust.Now, func(odb.Secret) (string, error) { return set.tlsKey, nil }); err != nil {
+			return nil, err
+		}
+	}
+	if set.kind == "cluster" {
+		return &server{settings: set, client: remote.NewCluster(o)}, nil
+	}
+	return &server{settings: set, client: remote.NewServer(o)}, nil
+}
+
+func (s *Store) settingsOf(name string, spec *odb.RedisSpec) (set settings, err error) {
+	open := func(pointer string, secret odb.Secret) string {
+		if secret.IsZero() {
+			return ""
+		}
+		text, failed := s.cfg.Secrets.Open("redis", name, pointer, secret)
+		if failed != nil {
+			err = errors.Join(err, fmt.Errorf("open %s: %w", pointer, failed))
+		}
+		return text
+	}
+	set = settings{name: name, kind: spec.Type, options: remote.Options{
+		Addresses: spec.Hosts(), Master: spec.Master, User: spec.User, Password: open("/password", spec.Password), Database: spec.Database,
+		SentinelUser: spec.SentinelUser, SentinelPassword: open("/sentinel_password", spec.SentinelPassword), ConnectTimeout: spec.ConnectTimeout.Std(),
+		Prefix: s.cfg.Cluster + ":",
+	}}
+	if spec.Encryption == "tls" {
+		rules := spec.TLS
+		rules.Key = odb.Secret{} // its reference changes when it is re-encrypted
+		set.tls, set.tlsKey = &rules, open("/tls/key", spec.TLS.Key)
+	}
+	return set, err
+}
+
+// runServers keeps the way to the present server, until ctx ends.
+func (s *Store) runServers(ctx context.Context) error {
+	for ctx.Err() == nil {
+		used, end := context.WithCancel(ctx)
+		ended := make(chan error, 1)
+		now := s.server.Load()
+		if now != nil {
+			go func() {
+				var moving sync.WaitGroup
+				moving.Go(func() { s.move(used, now) })
+				err := now.client.Run(used)
+				moving.Wait()
+				ended <- err
+			}()
+		} else {
+			ended <- nil
+		}
+		for ctx.Err() == nil && s.server.Load() == now { // it may have been told of this one
+			select {
+			case <-ctx.Done():
+			case <-s.changed:
+			}
+		}
+		end()
+		if err := <-ended; err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Problems tells what an administrator has to see to.
+func (s *Store) Problems() []odb.Problem {
+	var all []odb.Problem
+	if now := s.server.Load(); now != nil {
+		if h := now.client.Health(); h.Err != nil {
+			all = append(all, odb.Problem{Kind: "redis", Name: now.name, Reason: "it is unavailable: " + h.Err.Error()})
+		}
+		if err := now.unmoved.Load(); err != nil {
+			all = append(all, odb.Problem{Kind: "redis", Name: now.name, Reason: "it rejects keys of the embedded Redis, which remain there and cannot be used: " + (*err).Error()})
+		}
+	}
+	if now := s.server.Load(); now == nil || !now.direct.Load() && !s.empty() { // calls need the holder
+		all = append(all, s.shared.Problems()...)
+	}
+	if err := s.own.Damaged(); err != nil {
+		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error()})
+	}
+	if err := s.own.Unkept(); err != nil {
+		all = append(all, odb.Problem{Kind: "redis", Name: "embedded", Reason: err.Error() + "; service state and statistics will be lost if the node stops now"})
+	}
+	return all
+}

@@ -1,0 +1,173 @@
+package shared
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/storage/kv/embedded"
+	"signalbox.internal/node/internal/storage/kv/remote"
+)
+
+const (
+	// justNow is how long ago a copy that followed the last holder to its end may have been
+	// level.
+	justNow = 10 * time.Second
+	// forNewer and forSilent are how long a node with an older copy leaves the lease to one
+	// with a newer copy, and to those that do not say how new theirs is.
+	forNewer, forSilent = 10 * time.Second, 5 * time.Second
+	// askFor is how long a node has to tell how new its copy is.
+	askFor = 500 * time.Millisecond
+)
+
+// sight is what a node says of its data.
+type sight struct {
+	embedded.Position
+	holds bool // it does commands on them
+	live  bool // it has led or followed since it started, so it has more than its file
+	old   bool // its version ignores the in-sync set
+}
+
+// election is what a node knows when the lease is free.
+type election struct {
+	record
+	self     peer.Reply[sight]
+	others   []peer.Reply[sight]
+	free     time.Duration // how long the lease has been free
+	followed bool          // this node followed the last holder to its end
+}
+
+// wants reports whether to take the lease, which has been free for so long.
+func (s *Shared) wants(free time.Duration) bool {
+	var missing []string
+	defer func() { s.missing.Store(&missing) }()
+	if s.relied() {
+		return false
+	}
+	last, err := s.readRecord(context.Background(), s.keeper.Seen().Term)
+	if err != nil {
+		s.log.Warn("this node cannot take over the embedded Redis now", "error", err)
+		return false
+	}
+	s.elected = last
+	e := election{record: last, free: free, followed: time.Since(time.Unix(0, s.level.Load())) < justNow}
+	for _, r := range s.sights(context.Background()) {
+		if r.Node.Local {
+			e.self = r
+		} else {
+			e.others = append(e.others, r)
+		}
+	}
+	take, missing := e.decide()
+	return take
+}
+
+// decide reports whether this node takes over. If no node can, missing names those that must
+// return or be removed from the cluster.
+func (e election) decide() (take bool, missing []string) {
+	if slices.ContainsFunc(e.others, func(r peer.Reply[sight]) bool { return r.Answer.holds }) {
+		return false, nil
+	}
+	member := slices.Contains(e.Members, e.self.Node.ID)
+	members := slices.DeleteFunc(slices.Clone(e.others), func(r peer.Reply[sight]) bool { return !slices.Contains(e.Members, r.Node.ID) })
+	switch {
+	case !member && len(members) == 0, slices.ContainsFunc(e.others, func(r peer.Reply[sight]) bool { return r.Answer.old }):
+		return e.among(e.others, false) // there is no set, its members were removed, or a node ignores it
+	case (!member || lostLog(e.self)) && !slices.ContainsFunc(members, func(r peer.Reply[sight]) bool { return !lostLog(r) }):
+		return e.salvage()
+	case member:
+		return e.among(members, true)
+	}
+	for _, r := range members {
+		if r.Err == nil {
+			return false, nil
+		}
+		missing = append(missing, r.Node.Name)
+	}
+	return false, missing
+}
+
+// lostLog reports whether a node has restarted with a damaged or missing file.
+func lostLog(r peer.Reply[sight]) bool { return r.Err == nil && !r.Answer.live && r.Answer.Term == 0 }
+
+// salvage decides when every member of the set has lost its file. A node outside the set may then
+// have more, so the one with the most writes takes over. Terms do not count: a damaged file has none.
+func (e election) salvage() (take bool, missing []string) {
+	take = true
+	for _, r := range e.others {
+		if r.Err != nil {
+			missing = append(missing, r.Node.Name)
+		} else if r.Answer.Number > e.self.Answer.Number {
+			take = false
+		}
+	}
+	return take && len(missing) == 0, missing
+}
+
+// among decides between this node and its rivals, which are the in-sync set or all nodes.
+func (e election) among(rivals []peer.Reply[sight], inSync bool) (take bool, missing []string) {
+	own := e.self.Answer
+	// A member that has not restarted has every confirmed write. After a restart it may lack the
+	// last second, or much more if its file is damaged, missing or old, or if it has only just joined.
+	complete := inSync && own.live
+	doubtful := !own.live && (inSync && own.Term < e.Term || own.Position == embedded.Position{})
+	silent := false
+	for _, r := range rivals {
+		switch {
+		case r.Err != nil && doubtful && (inSync || r.Node.Joined.Before(e.self.Node.Joined)):
+			missing = append(missing, r.Node.Name)
+		case r.Err != nil:
+			silent = silent || r.Node.State != cluster.Down
+		case r.Answer.After(own.Position) && (e.free < forNewer || doubtful || inSync && !complete):
+			return false, nil
+		case r.Answer.Position == own.Position && r.Answer.live && !own.live && e.free < forNewer:
+			return false, nil // files of earlier versions can have gaps that their position does not show
+		}
+	}
+	return len(missing) == 0 && (!silent || complete || e.followed || e.free >= forSilent), missing
+}
+
+// sights asks all nodes about their data.
+func (s *Shared) sights(ctx context.Context) []peer.Reply[sight] {
+	ctx, cancel := context.WithTimeout(ctx, askFor)
+	defer cancel()
+	return peer.Each(ctx, s.cfg.Nodes, func(context.Context) (sight, error) {
+		return sight{Position: s.cfg.Data.Position(), live: s.live.Load()}, nil
+	}, s.positionOf)
+}
+
+// positionOf asks a node how new its copy is.
+func (s *Shared) positionOf(ctx context.Context, v member.View) (p sight, err error) {
+	conn, err := s.dial(ctx, v)
+	if err != nil {
+		return p, err
+	}
+	defer conn.Close() //nolint:errcheck // it was only asked
+	reply, err := remote.Ask(ctx, conn, position, honoursSet)
+	if err != nil {
+		return p, err
+	}
+	numbers, _ := reply.([]any)
+	if len(numbers) < 3 {
+		return p, errors.New("it did not report its replication position")
+	}
+	p.Term, _ = numbers[0].(int64)
+	p.Number, _ = numbers[1].(int64)
+	p.holds, p.old = numbers[2] == int64(1), len(numbers) == 3
+	p.live = p.old || numbers[3] == int64(1)
+	return p, nil
+}
+
+// describe responds to positionOf. Earlier versions accept exactly three numbers.
+func (s *Shared) describe(command []string) []any {
+	p, flag := s.cfg.Data.Position(), map[bool]int64{true: 1}
+	reply := []any{p.Term, p.Number, flag[s.Holds()]}
+	if slices.Contains(command, honoursSet) {
+		reply = append(reply, flag[s.live.Load()])
+	}
+	return reply
+}

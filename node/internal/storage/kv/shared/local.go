@@ -1,0 +1,103 @@
+package shared
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/storage/kv/embedded"
+	"signalbox.internal/node/internal/storage/kv/remote"
+)
+
+const (
+	// asyncPrefix starts the keys of statistics, whose commands do not wait for followers.
+	asyncPrefix = "stats:"
+	// shrinkTime is how much longer than maxLag commands wait, so that a follower that lags can be
+	// removed. The sum is shorter than the timeout of a calling node.
+	shrinkTime = 800 * time.Millisecond
+)
+
+var errNotHolder = fmt.Errorf("%w: this node is not the holder", remote.ErrAway)
+
+// route runs the commands that reach this node as the holder.
+func (s *Shared) route(ctx context.Context, commands [][]string) ([]any, error) {
+	if s.cfg.Route != nil {
+		return s.cfg.Route(ctx, commands...)
+	}
+	return s.Local(ctx, commands...)
+}
+
+// Local runs commands on this node's data; [remote.ErrAway] if it is not the holder. It returns
+// when the in-sync followers have everything that the commands wrote or could have read, so no
+// caller sees a value that a failover would take back. If they do not acknowledge in time, the
+// error is [remote.ErrUnknown], or ErrAway for reads.
+func (s *Shared) Local(ctx context.Context, commands ...[]string) ([]any, error) {
+	replies, reign := s.execute(commands)
+	if reign == nil {
+		return nil, errNotHolder
+	}
+	defer s.pending.Done()
+	number := s.cfg.Data.Position().Number
+	if !slices.ContainsFunc(commands, synchronous) || s.cfg.Data.Confirmed(number) {
+		return replies, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.maxLag+shrinkTime)
+	defer cancel()
+	defer context.AfterFunc(reign, cancel)() //nolint:contextcheck // either context ends the wait
+	if s.cfg.Data.Confirm(ctx, number) {
+		return replies, nil
+	}
+	return nil, fmt.Errorf("%w: the in-sync replicas did not acknowledge in time", outcome(commands))
+}
+
+// outcome is the error of commands that may have run but are not confirmed.
+func outcome(commands [][]string) error {
+	if slices.ContainsFunc(commands, writes) {
+		return remote.ErrUnknown
+	}
+	return remote.ErrAway
+}
+
+// execute runs commands and adds the call to s.pending. reign is nil if this node is not the holder.
+func (s *Shared) execute(commands [][]string) (replies []any, reign context.Context) {
+	s.gate.RLock()
+	defer s.gate.RUnlock()
+	// A process that was frozen gets here before it notices that its lease has expired.
+	if !s.holds || s.held != nil && time.Now().After(s.held.Until()) && !s.backed() {
+		return nil, nil
+	}
+	replies = make([]any, len(commands))
+	for i, c := range commands {
+		replies[i] = s.one(c)
+	}
+	s.pending.Add(1)
+	return replies, s.reign
+}
+
+func (s *Shared) one(c []string) any {
+	if c[0] == "EVAL" && len(c) > 3 {
+		return s.cfg.Data.Eval(c[1], c[3], c[4:]...)
+	}
+	if c[0] == remote.KeysFrom && len(c) == 4 {
+		return s.keys(c[1], c[2], c[3])
+	}
+	if len(c) < 2 {
+		return embedded.Error("ERR " + c[0] + " requires a key")
+	}
+	return s.cfg.Data.Do(c...)
+}
+
+func synchronous(c []string) bool {
+	key := 1
+	if c[0] == "EVAL" {
+		key = 3
+	}
+	return len(c) > key && !strings.HasPrefix(c[key], asyncPrefix)
+}
+
+func writes(c []string) bool {
+	effect, err := embedded.EffectOf(c[0], len(c)-2)
+	return c[0] == "EVAL" || err == nil && effect != embedded.Reads
+}

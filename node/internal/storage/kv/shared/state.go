@@ -1,0 +1,51 @@
+package shared
+
+import (
+	"fmt"
+	"strings"
+
+	"signalbox.internal/node/internal/storage/kv/remote"
+	"signalbox.internal/odb"
+)
+
+// State tells which node has the data, and whether they can be reached.
+func (s *Shared) State() (node string, h remote.Health) {
+	s.gate.RLock()
+	holds, since := s.holds, s.since
+	s.gate.RUnlock()
+	if holds {
+		return s.cfg.Node, remote.Health{Since: since}
+	}
+	if to := s.far.Load(); to != nil {
+		return to.name, to.Health()
+	}
+	return "", remote.Health{Since: since, Err: s.noHolder()}
+}
+
+// noHolder is the error of calls while no node has the data.
+func (s *Shared) noHolder() error {
+	if missing := s.waitsFor(); missing != "" {
+		return fmt.Errorf("%w: waiting for a node with its latest data: %s", remote.ErrAway, missing)
+	}
+	return fmt.Errorf("%w: no node is serving the data", remote.ErrAway)
+}
+
+// waitsFor names the unreachable nodes without which no node takes the free lease.
+func (s *Shared) waitsFor() string {
+	missing := s.missing.Load()
+	if missing == nil || s.keeper.Seen().Left > 0 || s.Holds() {
+		return ""
+	}
+	return strings.Join(*missing, ", ")
+}
+
+// Problems reports that no node can take over, and what an operator can do about it.
+func (s *Shared) Problems() []odb.Problem {
+	missing := s.waitsFor()
+	if missing == "" {
+		return nil
+	}
+	return []odb.Problem{{Kind: "redis", Name: "embedded", Reason: "unavailable: the nodes with its latest data are unreachable (" + missing + "); start them. " +
+		"If they are permanently lost, remove each with signalbox nodes remove NAME or replace it with signalbox join --replace NAME: " +
+		"the newest remaining replica then takes over, and the writes that it lacks are lost"}}
+}

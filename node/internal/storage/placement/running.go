@@ -1,0 +1,136 @@
+package placement
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/storage/link"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+// Running is the place of the ODB of a node that runs: it moves the node's link, and is
+// what administrators do with the ODB itself.
+type Running struct {
+	*Place
+	Link *link.Link
+}
+
+// Follow moves the node to where its ODB has gone; see [link.Link].
+func (r Running) Follow(ctx context.Context, m *odb.Moved) error {
+	from := r.Link.Where()
+	store, dsn, err := r.follow(ctx, m)
+	if err != nil {
+		return fmt.Errorf("follow the ODB to %s: %w", m.To, err)
+	}
+	if isGroup(dsn) { // calls wait meanwhile, and the old place can still be read
+		r.await(ctx, store)
+	}
+	if err := r.remember(from, dsn); err != nil {
+		r.Log.WarnContext(ctx, "the new address of the ODB cannot be remembered; the node follows the old database again at its next start", "error", err)
+	}
+	r.Log.InfoContext(ctx, "ODB has moved", "to", m.To, "by", m.By)
+	ctx, cancel := context.WithTimeout(ctx, link.MoveTimeout)
+	defer cancel()
+	if err := r.Link.Swap(ctx, dsn, store); err != nil {
+		r.Log.WarnContext(ctx, "the old database cannot be closed", "error", err)
+	}
+	return nil
+}
+
+// await gives the group time to begin and to take this node in.
+func (r Running) await(ctx context.Context, store odb.Store) {
+	ctx, cancel := context.WithTimeout(ctx, link.MoveTimeout*4/5)
+	defer cancel()
+	for ctx.Err() == nil {
+		if _, err := store.Revision(ctx); err == nil {
+			return
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(100 * time.Millisecond): // it may be refused at once
+		}
+	}
+	r.Log.WarnContext(ctx, "the nodes that keep the ODB have not taken this one in yet; it goes on trying")
+}
+
+// CheckODB implements admin.ODBTools.
+func (r Running) CheckODB(ctx context.Context) (report odb.CheckReport, err error) {
+	if !isGroup(r.Link.Where()) {
+		return sqldb.Check(ctx, sqldb.Config{DSN: r.Link.Where(), Log: r.Log})
+	}
+	err = r.Link.Use("check ODB", func(s odb.Store) {
+		if s, ok := s.(interface {
+			Check(ctx context.Context) odb.CheckReport
+		}); ok {
+			report = s.Check(ctx)
+		}
+	})
+	if r.Nodes == nil {
+		return report, err
+	}
+	for i := range report.Findings { // replicas have the ids of their nodes
+		for _, v := range r.Nodes.Views() {
+			report.Findings[i].Message = strings.ReplaceAll(report.Findings[i].Message, v.ID, v.Name)
+		}
+	}
+	return report, err
+}
+
+// CopyODB implements admin.ODBTools: it returns when this node uses the new database.
+func (r Running) CopyODB(ctx context.Context, to, by string, progress func(api.CopyStep)) (api.CopiedODB, error) {
+	if err := r.reachable(ctx, to); err != nil {
+		return api.CopiedODB{}, err
+	}
+	c := copying{from: r.Link.Where(), to: to, by: by, progress: progress}
+	var done api.CopiedODB
+	var err error
+	if isGroup(c.from) {
+		uerr := r.Link.Use("copy ODB", func(s odb.Store) {
+			c.source, _ = s.(sqldb.Source)
+			done, err = r.copy(ctx, &c)
+		})
+		if uerr != nil {
+			err = uerr
+		}
+	} else {
+		done, err = r.copy(ctx, &c)
+	}
+	if err != nil {
+		return done, err
+	}
+	if r.Link.LookNow != nil {
+		r.Link.LookNow()
+	}
+	wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), link.MoveTimeout)
+	defer cancel()
+	done.Followed = r.Link.Becomes(wait, c.to) == nil
+	return done, nil
+}
+
+// reachable refuses a file for nodes on several boxes: only one of them would have it.
+func (r Running) reachable(ctx context.Context, to string) error {
+	target, err := odb.ParseDSN(to)
+	if err != nil || target.Kind != "sqlite" {
+		return nil //nolint:nilerr // who copies says what is wrong with it
+	}
+	all, err := r.Link.ListMembers(ctx)
+	if err != nil {
+		return err
+	}
+	boxes := map[string]bool{}
+	for _, m := range all {
+		if host, _, err := net.SplitHostPort(m.Control); err == nil && m.Removed.IsZero() {
+			boxes[host] = true
+		}
+	}
+	if len(boxes) > 1 {
+		return odb.Errorf(odb.Invalid, "copy ODB", target.File,
+			"the nodes run on %d hosts, and the other hosts cannot access a file on this one; specify a database server or %s", len(boxes), odb.Replicated)
+	}
+	return nil
+}

@@ -1,0 +1,145 @@
+package reconcile_test
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"signalbox.internal/node/internal/storage/reconcile"
+	"signalbox.internal/odb"
+)
+
+// source is an ODB without a database.
+type source struct {
+	mu       sync.Mutex
+	revision int64
+	away     error
+	reads    int
+}
+
+func (s *source) set(revision int64, away error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.revision, s.away = revision, away
+}
+
+func (s *source) Look(context.Context) (int64, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.revision, s.away
+}
+
+func (s *source) Read(context.Context) (*odb.Snapshot, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.reads++
+	return odb.NewSnapshot(s.revision, nil)
+}
+
+func (s *source) Level(int64) error { return nil }
+func (s *source) Know(int64)        {}
+func (s *source) Heard(int64)       {}
+func (s *source) Health() (time.Time, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Time{}, s.away
+}
+
+// part puts into force what it is told, unless it has a fault.
+type part struct {
+	mu      sync.Mutex
+	fault   string
+	applied []int64
+}
+
+func (p *part) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.applied = append(p.applied, snap.Revision())
+	if p.fault != "" {
+		return []odb.Problem{{Kind: "channel", Name: "orders", Reason: p.fault}}
+	}
+	return nil
+}
+
+func (p *part) mend() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.fault = ""
+}
+
+func (p *part) times() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return len(p.applied)
+}
+
+func start(t *testing.T, s *source, parts ...reconcile.Manager) *reconcile.Reconciler {
+	t.Helper()
+	r, err := reconcile.New(reconcile.Config{ODB: s, Managers: parts, Log: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	go func() { _ = r.Run(t.Context()) }()
+	return r
+}
+
+// A revision is in force for whoever made it, at once; what did not work is tried again
+// until it does, and then left alone.
+func TestFollows(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, good, bad := &source{revision: 1}, &part{}, &part{fault: "the port is in use"}
+		r := start(t, s, bad, good)
+		time.Sleep(1500 * time.Millisecond)
+		s.set(2, nil)
+		began := time.Now()
+		if err := r.Changed(t.Context(), 2); err != nil || time.Since(began) > 0 {
+			t.Errorf("revision 2 is in force after %s: %v", time.Since(began), err)
+		}
+		if got := r.Problems(); len(got) != 1 || got[0].Reason != "the port is in use" {
+			t.Errorf("problems: %v", got)
+		}
+		bad.mend()
+		time.Sleep(1500 * time.Millisecond)
+		if got := r.Problems(); len(got) != 0 {
+			t.Errorf("problems after it was mended: %v", got)
+		}
+		before := good.times()
+		time.Sleep(time.Minute)
+		if got := good.times(); got != before || s.reads != 2 {
+			t.Errorf("nothing changed, yet it was applied %d times more; it was read %d times", got-before, s.reads)
+		}
+	})
+}
+
+// While the ODB is away the last configuration stays, nobody waits for another, and what
+// is not in force is tried on.
+func TestAway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, p := &source{revision: 7}, &part{fault: "no package"}
+		r := start(t, s, p)
+		time.Sleep(1500 * time.Millisecond)
+		away := &odb.Error{Kind: odb.Unavailable, Err: errors.New("connection refused")}
+		s.set(7, away)
+		if err := r.Changed(t.Context(), 8); !errors.Is(err, away) {
+			t.Errorf("waiting for a revision of an ODB that is away: %v", err)
+		}
+		p.mend()
+		time.Sleep(1500 * time.Millisecond)
+		if rev, problems := r.Snapshot().Revision(), r.Problems(); rev != 7 || len(problems) != 0 {
+			t.Errorf("revision %d is in force, problems %v", rev, problems)
+		}
+		if _, err := r.Health(); !errors.Is(err, away) {
+			t.Errorf("health: %v", err)
+		}
+		s.set(8, nil)
+		time.Sleep(1500 * time.Millisecond)
+		if _, err := r.Health(); err != nil || r.Snapshot().Revision() != 8 {
+			t.Errorf("when it is back: revision %d, %v", r.Snapshot().Revision(), err)
+		}
+	})
+}
