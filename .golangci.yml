@@ -65,7 +65,7 @@ linters:
               desc: only the main package imports the command line
         storage:
           list-mode: lax
-          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/internal/platform/datadir/**", "!**/node/joining/**", "!**/node/message/**", "!**/node/internal/storage/link/**", "!**/node/internal/storage/placement/**", "!**/node/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
+          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/internal/platform/datadir/**", "!**/node/joining/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/internal/storage/link/**", "!**/node/internal/storage/placement/**", "!**/node/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
           deny:
             - pkg: signalbox.internal/odb/sqldb
               desc: only node chooses how the ODB is stored; everyone else takes an interface in odb's words
@@ -85,14 +85,14 @@ linters:
               desc: only node/engine/quickjs bundles TypeScript
         drivers:
           list-mode: lax
-          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/internal/connector/sql/**", "!**/node/message/**", "!**/node/tests/bench/**", "!**/build/**"]
+          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/internal/connector/sql/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/tests/bench/**", "!**/build/**"]
           deny:
             - pkg: github.com/ncruces/go-sqlite3
-              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/message
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
             - pkg: github.com/jackc/pgx
-              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/message
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
             - pkg: github.com/go-sql-driver/mysql
-              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/message
+              desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
         oracle:
           list-mode: lax
           files: ["**", "!**/odb/oraconn/**", "!$test"]

@@ -7,9 +7,9 @@ import (
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/audit"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/odb"
 )
 

@@ -4,14 +4,14 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/figures"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/odb"
 )
 
 // openFigures builds what keeps the figures of the node and reads those of all.
 func (n *Node) openFigures(context.Context) error {
-	n.figures = figures.New(figures.Config{
+	n.figures = history.New(history.Config{
 		Node: n.cfg.Name, Recorder: n.recorder, Redis: n.redis, Dir: filepath.Join(n.cfg.Dir, datadir.Data, "figures"), Log: n.log,
 		Room: func() int64 {
 			if n.redis.State().Kind == "embedded" {

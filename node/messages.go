@@ -5,24 +5,24 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/message"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
 
 // openMessages builds what remembers messages and sends them again.
 func (n *Node) openMessages(context.Context) error {
-	n.messages = message.New(message.Config{
+	n.messages = messagelog.New(messagelog.Config{
 		Node: n.cfg.Name, ID: n.identity.ID(), Dir: filepath.Join(n.cfg.Dir, datadir.Messages), Nodes: n.peers, Sealer: n.keyring, Runs: n.store, Log: n.log,
-		Sender: &message.Sender{
+		Sender: &messagelog.Sender{
 			Tracer: n.tracer, Invoker: n.invoker, Services: n.registry, Then: n.callThen, Snapshot: func() *odb.Snapshot { return n.rec.Snapshot() },
-			Sources: func() message.Sources { return n.intake },
+			Sources: func() messagelog.Sources { return n.intake },
 		},
 	})
 	return nil
 }
 
 // callThen returns what calls a service as it was in the package with a hash.
-func (n *Node) callThen(ctx context.Context, service, hash string) (then message.Invoker, release func(), err error) {
+func (n *Node) callThen(ctx context.Context, service, hash string) (then messagelog.Invoker, release func(), err error) {
 	services, err := n.services.Then(ctx, service, hash)
 	if err != nil {
 		return nil, nil, err

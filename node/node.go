@@ -18,9 +18,7 @@ import (
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/front"
-	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/audit"
 	"signalbox.internal/node/channel"
 	"signalbox.internal/node/clusterview"
 	"signalbox.internal/node/config"
@@ -28,9 +26,7 @@ import (
 	"signalbox.internal/node/demo"
 	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/deploy/distribute"
-	"signalbox.internal/node/diagnosis"
 	"signalbox.internal/node/engine/quickjs"
-	"signalbox.internal/node/figures"
 	"signalbox.internal/node/floating"
 	"signalbox.internal/node/intake"
 	"signalbox.internal/node/internal/peering/member"
@@ -45,21 +41,25 @@ import (
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/internal/storage/reconcile"
+	"signalbox.internal/node/internal/telemetry/accesslog"
+	"signalbox.internal/node/internal/telemetry/audit"
+	"signalbox.internal/node/internal/telemetry/diagnostics"
+	"signalbox.internal/node/internal/telemetry/history"
+	"signalbox.internal/node/internal/telemetry/logstore"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/telemetry/otlp"
+	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/keysync"
 	"signalbox.internal/node/limits"
-	"signalbox.internal/node/logbook"
 	"signalbox.internal/node/mesh"
-	"signalbox.internal/node/message"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/rolling"
 	"signalbox.internal/node/schedule"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/state"
-	"signalbox.internal/node/stats"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/trace/otlp"
 	"signalbox.internal/node/upgrade"
 )
 
@@ -115,9 +115,9 @@ type Node struct {
 	lastGood  *lastgood.State // from an earlier life of the node; nil: there is none
 	metrics   *prometheus.Registry
 	recorder  *stats.Recorder
-	book      *logbook.Book
-	logs      *logbook.Reader // of all nodes
-	diagnosis *diagnosis.Nodes
+	book      *logstore.Book
+	logs      *logstore.Reader // of all nodes
+	diagnosis *diagnostics.Nodes
 	state     *state.State
 
 	security *security.Manager
@@ -155,8 +155,8 @@ type Node struct {
 	schedule     *schedule.Schedule
 	redis        *kv.Store
 	floating     *floating.Floating
-	figures      *figures.Archive
-	messages     *message.Log
+	figures      *history.Archive
+	messages     *messagelog.Log
 	seeds        *joining.Seeds
 	admission    *joining.Admission
 
@@ -186,7 +186,7 @@ type Node struct {
 func Open(ctx context.Context, opts Options) (*Node, error) {
 	n := &Node{
 		cfg: opts.Config, opts: opts, started: time.Now(), ready: make(chan struct{}), configured: make(chan struct{}), restarts: make(chan struct{}, 1),
-		book: logbook.Open(filepath.Join(opts.Config.Dir, datadir.Logs)),
+		book: logstore.Open(filepath.Join(opts.Config.Dir, datadir.Logs)),
 	}
 	n.log = slog.New(n.book.Handler(cmp.Or(opts.Log, slog.Default()).With("node", opts.Config.Name).Handler()))
 	n.onClose(n.book.Close)

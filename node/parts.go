@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/channel"
@@ -25,6 +24,9 @@ import (
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/reconcile"
+	"signalbox.internal/node/internal/telemetry/accesslog"
+	"signalbox.internal/node/internal/telemetry/otlp"
+	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/limits"
 	"signalbox.internal/node/mesh"
@@ -32,9 +34,7 @@ import (
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/state"
-	"signalbox.internal/node/stats"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/trace/otlp"
 	"signalbox.internal/odb"
 )
 

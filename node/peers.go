@@ -12,13 +12,13 @@ import (
 	"signalbox.internal/node/clusterview"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/deploy/distribute"
-	"signalbox.internal/node/diagnosis"
 	"signalbox.internal/node/floating"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/telemetry/diagnostics"
+	"signalbox.internal/node/internal/telemetry/logstore"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/keysync"
-	"signalbox.internal/node/logbook"
 	"signalbox.internal/node/mesh"
 	"signalbox.internal/node/recovery"
 	"signalbox.internal/node/rolling"
@@ -34,8 +34,8 @@ func (n *Node) openPeers(context.Context) error {
 	n.peers = peer.NewNodes(peer.NewClient(n.trust), func() []member.View { return n.roster.Views() })
 	n.place.Nodes, n.store.Seek = n.peers, n.place.Seek
 	n.onClose(func() error { n.peers.Close(); return nil })
-	n.logs = &logbook.Reader{Book: n.book, Nodes: n.peers}
-	n.diagnosis = &diagnosis.Nodes{Nodes: n.peers, Own: &diagnosis.Process{
+	n.logs = &logstore.Reader{Book: n.book, Nodes: n.peers}
+	n.diagnosis = &diagnostics.Nodes{Nodes: n.peers, Own: &diagnostics.Process{
 		Disk: n.folder.Disk, Version: n.opts.Version, Started: n.started, Settings: n.cfg.Shown(),
 		Metrics: func() prometheus.Gatherer { return n.metrics },
 	}}

@@ -10,12 +10,12 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/channel"
-	"signalbox.internal/node/message"
+	"signalbox.internal/node/internal/telemetry/accesslog"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/stats"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
@@ -117,7 +117,7 @@ func BenchmarkNoted(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			var cfg channel.Config
 			if c.traces {
-				kept := message.New(message.Config{Log: slog.New(slog.DiscardHandler)})
+				kept := messagelog.New(messagelog.Config{Log: slog.New(slog.DiscardHandler)})
 				snap, err := odb.NewSnapshot(1, nil)
 				if err != nil {
 					b.Fatal(err)

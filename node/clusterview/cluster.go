@@ -9,14 +9,14 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/figures"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
+	"signalbox.internal/node/internal/telemetry/accesslog"
+	"signalbox.internal/node/internal/telemetry/history"
+	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/outgoing"
-	"signalbox.internal/node/stats"
 	"signalbox.internal/odb"
 )
 
@@ -67,7 +67,7 @@ type Config struct {
 	Store      Store
 	ODB        ODB
 	Recorder   *stats.Recorder
-	Figures    *figures.Archive
+	Figures    *history.Archive
 	Outgoings  Outgoings
 	Balancer   Balancing
 	Requests   *accesslog.Log

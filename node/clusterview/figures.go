@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/stats"
+	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/odb"
 )
 

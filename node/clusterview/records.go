@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/accesslog"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/telemetry/accesslog"
 )
 
 // mostRecords is how many requests are told at a time.

@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
-	"signalbox.internal/node/stats"
+	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/odb"
 )
 

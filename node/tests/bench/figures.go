@@ -6,16 +6,16 @@ import (
 	"math/rand/v2"
 	"time"
 
-	"signalbox.internal/node/figures"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/kv/embedded"
-	"signalbox.internal/node/stats"
+	"signalbox.internal/node/internal/telemetry/history"
+	"signalbox.internal/node/internal/telemetry/stats"
 )
 
 // ownRedis is the embedded one in this process.
 type ownRedis struct{ data *embedded.Data }
 
-// Do implements figures.Redis.
+// Do implements history.Redis.
 func (r ownRedis) Do(_ context.Context, commands ...kv.Command) ([]any, error) {
 	out := make([]any, len(commands))
 	for i, c := range commands {
@@ -39,10 +39,10 @@ func (b *bench) ranges(ctx context.Context) error {
 		return err
 	}
 	redis, now := ownRedis{data}, time.Date(2026, 12, 23, 20, 41, 0, 0, time.UTC)
-	if err := figures.MakeUp(ctx, redis, now, 500); err != nil {
+	if err := history.MakeUp(ctx, redis, now, 500); err != nil {
 		return err
 	}
-	a := figures.New(figures.Config{Node: "bench", Redis: redis, Now: func() time.Time { return now }})
+	a := history.New(history.Config{Node: "bench", Redis: redis, Now: func() time.Time { return now }})
 	rounds := 50
 	if b.short {
 		rounds = 5
@@ -56,7 +56,7 @@ func (b *bench) ranges(ctx context.Context) error {
 			to = from.Add(time.Duration(rng.Int64N(int64(now.Sub(from)))))
 		}
 		began := time.Now()
-		a.Range(ctx, figures.Query{Of: stats.Key{Scope: stats.Service}, From: from, To: to, Points: 60})
+		a.Range(ctx, history.Query{Of: stats.Key{Scope: stats.Service}, From: from, To: to, Points: 60})
 		took := float64(time.Since(began).Microseconds()) / 1000
 		if i%2 == 1 {
 			part = append(part, took)

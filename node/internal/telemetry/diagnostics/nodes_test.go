@@ -1,0 +1,51 @@
+package diagnostics_test
+
+import (
+	"bytes"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/internal/telemetry/diagnostics"
+	"signalbox.internal/odb"
+)
+
+// TestNodes asks another node for what is in its process, also while one is away.
+func TestNodes(t *testing.T) {
+	t.Parallel()
+	var all []*diagnostics.Nodes
+	nodes := peertest.New(t, "one", "two", "away")
+	for _, n := range nodes {
+		d := &diagnostics.Nodes{Nodes: n.Nodes, Own: &diagnostics.Process{
+			Version: "of " + n.Name, Disk: func() string { return "" }, Metrics: func() prometheus.Gatherer { return prometheus.NewRegistry() },
+		}}
+		d.Handle(n.Mux)
+		all = append(all, d)
+	}
+	nodes[2].Off.Store(true)
+	for _, told := range all[0].Tell(t.Context(), diagnostics.System) {
+		if isThere := told.Node != "away"; isThere != bytes.Contains(told.Text, []byte(`"version": "of `+told.Node)) || isThere == (told.Error != "") {
+			t.Errorf("%s: %q, %s", told.Node, told.Error, told.Text)
+		}
+	}
+	profile, err := all[0].Profile(t.Context(), "two", "heap", 0)
+	if err != nil || !bytes.HasPrefix(profile, []byte{0x1f, 0x8b}) {
+		t.Errorf("the profile has %d bytes, %v", len(profile), err)
+	}
+	for name, c := range map[string]struct {
+		node, kind string
+		d          time.Duration
+		want       odb.ErrorKind
+	}{
+		"nobody":       {"three", "heap", 0, odb.NotFound},
+		"away":         {"away", "heap", 0, odb.Unavailable},
+		"for too long": {"one", "cpu", 2 * diagnostics.Longest, odb.Invalid},
+		"no kind":      {"one", "dreams", 0, odb.Invalid},
+	} {
+		if _, err := all[0].Profile(t.Context(), c.node, c.kind, c.d); odb.KindOf(err) != c.want {
+			t.Errorf("%s: %v, want the kind %v", name, err, c.want)
+		}
+	}
+}

@@ -1,0 +1,23 @@
+package history
+
+import "github.com/prometheus/client_golang/prometheus"
+
+var (
+	waitingDesc = prometheus.NewDesc("signalbox_figures_waiting", "Per-minute values buffered in memory until Redis accepts them.", nil, nil)
+	lostDesc    = prometheus.NewDesc("signalbox_figures_lost_calls_total", "Service calls missing from the statistics because Redis was unavailable for too long.", nil, nil)
+)
+
+// Describe implements prometheus.Collector.
+func (a *Archive) Describe(to chan<- *prometheus.Desc) {
+	to <- waitingDesc
+	to <- lostDesc
+}
+
+// Collect implements prometheus.Collector.
+func (a *Archive) Collect(to chan<- prometheus.Metric) {
+	a.mu.Lock()
+	waiting, lost := len(a.waiting), a.lost.Calls
+	a.mu.Unlock()
+	to <- prometheus.MustNewConstMetric(waitingDesc, prometheus.GaugeValue, float64(waiting))
+	to <- prometheus.MustNewConstMetric(lostDesc, prometheus.CounterValue, float64(lost))
+}

@@ -1,0 +1,59 @@
+package history_test
+
+import (
+	"math/rand/v2"
+	"syscall"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/telemetry/history"
+	"signalbox.internal/node/internal/telemetry/stats"
+)
+
+// worked is how long all processors have worked for this process.
+func worked(t *testing.T) time.Duration {
+	t.Helper()
+	var r syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
+		t.Fatal(err)
+	}
+	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
+}
+
+// Any range of a year of many services is read at once, and a small box keeps of them what
+// there is room for.
+func TestYearOfManyServices(t *testing.T) {
+	const services, room = 50, 4 << 20
+	r := newRedis(t)
+	now := time.Date(2026, 12, 23, 20, 41, 0, 0, time.UTC)
+	if err := history.MakeUp(t.Context(), r, now, services); err != nil {
+		t.Fatal(err)
+	}
+	a := history.New(history.Config{Node: "a", Redis: r, Now: func() time.Time { return now }, Room: func() int64 { return room }})
+	rng := rand.New(rand.NewPCG(1, 9))
+	for i := range 10 {
+		from, to := now.AddDate(-1, 0, 0), now
+		if i > 0 {
+			from = from.Add(time.Duration(rng.Int64N(int64(300 * 24 * time.Hour))))
+			to = from.Add(time.Duration(rng.Int64N(int64(now.Sub(from)))))
+		}
+		before := worked(t)
+		got := a.Range(t.Context(), history.Query{Of: stats.Key{Scope: stats.Service}, From: from, To: to, Points: 60})
+		testkit.Within(t, "reading a range (CPU time)", worked(t)-before, 200*time.Millisecond)
+		if len(got.Sums) != services || got.Sums.Total(stats.Service).Count == 0 || len(got.Points) == 0 {
+			t.Errorf("%v to %v has %d services and %d points", from, to, len(got.Sums), len(got.Points))
+		}
+	}
+	whole := r.data.Size().Bytes
+	if _, err := a.AddUp(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if size := r.data.Size().Bytes; size > room+room/4 || size > whole/2 {
+		t.Errorf("of %d bytes %d are left; there is room for %d", whole, size, room)
+	}
+	got := a.Range(t.Context(), history.Query{Of: stats.Key{Scope: stats.Service}, From: now.AddDate(0, -3, 0), To: now})
+	if len(got.Sums) != services || len(got.Notes) == 0 {
+		t.Errorf("the last quarter has %d services, and it says %q", len(got.Sums), got.Notes)
+	}
+}

@@ -1,0 +1,167 @@
+package logstore
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// everything returns the numbers in the field i of all lines, in their order.
+func everything(b *Book) string {
+	var out []string
+	for _, l := range b.find(question{Limit: 1 << 30, Onward: true}).Lines {
+		out = append(out, strings.Trim(string(l.Fields), `{"i:}`))
+	}
+	return strings.Join(out, " ")
+}
+
+func logTo(b *Book) *slog.Logger {
+	return slog.New(b.Handler(slog.NewTextHandler(new(bytes.Buffer), nil)))
+}
+
+// TestAnotherLife opens the book again after the process was killed and its file damaged:
+// what was written is there as far as it can be read, and numbers go on above the old ones.
+func TestAnotherLife(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "logs")
+	b := Open(dir)
+	for i := range 4 {
+		logTo(b).Info("line", "i", i)
+	}
+	b.save()
+	logTo(b).Info("lost with the process", "i", "x")
+	first := b.shelf.list()[0]
+	text, err := os.ReadFile(first.path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	text = bytes.Replace(text, []byte(`"i":1`), []byte("\x00\xff{"), 1)
+	if err := os.WriteFile(first.path, text[:len(text)-5], 0o600); err != nil {
+		t.Fatal(err)
+	}
+	again := Open(dir)
+	logTo(again).Info("line", "i", 4)
+	again.save()
+	if got, want := everything(again), "0 2 4"; got != want {
+		t.Errorf("lines %s, want %s", got, want)
+	}
+	if again.last <= b.last {
+		t.Errorf("the first number of the new life is %d, the last of the old one was %d", again.last, b.last)
+	}
+	if all := again.shelf.list(); len(all) != 2 {
+		t.Errorf("%d files, want 2: nothing is added to a damaged one", len(all))
+	}
+}
+
+// TestRoom logs more than the room on the disk: the newest lines are there, without a gap.
+func TestRoom(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	b := Open(filepath.Join(t.TempDir(), "logs"))
+	b.shelf.room.Store(2 << 20)
+	log := logTo(b).With("text", strings.Repeat("x", 1000))
+	const lines = 5000
+	for i := range lines {
+		log.Info("line", "i", i)
+		if i%50 == 0 {
+			b.save()
+		}
+	}
+	b.save()
+	var size int64
+	for _, f := range b.shelf.list() {
+		size += f.info.Size()
+	}
+	if size > 2<<20 || size < 3<<19 {
+		t.Errorf("the files have %d bytes, of 2 MiB", size)
+	}
+	found := b.find(question{Limit: lines, Onward: true}).Lines
+	for i, l := range found {
+		if want := fmt.Sprintf(`"i":%d}`, lines-len(found)+i); !strings.HasSuffix(string(l.Fields), want) {
+			t.Fatalf("line %d is %s, want %s", i, l.Fields, want)
+		}
+	}
+	if len(found) < 1500 {
+		t.Errorf("%d lines are left", len(found))
+	}
+}
+
+// TestNoDisk logs where no file can be made: the newest lines are in memory, and on the disk
+// as soon as that takes them.
+func TestNoDisk(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), "away", "logs")
+	b := Open(dir)
+	logTo(b).Info("line", "i", 1)
+	b.save()
+	if got := everything(b); got != "1" {
+		t.Errorf("lines %s, want 1", got)
+	}
+	if err := os.Mkdir(filepath.Dir(dir), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	b.save()
+	if got := everything(Open(dir)); got != "1" {
+		t.Errorf("on the disk: %s, want 1", got)
+	}
+}
+
+// TestLevels gives a component another level while it logs, and takes it away.
+func TestLevels(t *testing.T) {
+	t.Parallel()
+	b := Open(filepath.Join(t.TempDir(), "logs"))
+	var stream bytes.Buffer
+	log := slog.New(b.Handler(slog.NewTextHandler(&stream, nil)))
+	mesh, other := log.With("component", "mesh"), log.With("component", "other")
+	say := func(i int) {
+		mesh.Debug("line", "i", i)
+		other.Debug("line", "i", -i)
+	}
+	with := func(defs ...odb.Definition) {
+		snap, err := odb.NewSnapshot(1, defs)
+		if err != nil {
+			t.Fatal(err)
+		}
+		b.Apply(t.Context(), snap)
+	}
+	say(1)
+	with(odb.Definition{Kind: "monitoring", Name: "all", Spec: []byte(`{"logs":{"levels":{"mesh":"debug"}}}`)})
+	say(2)
+	with()
+	say(3)
+	if got := everything(b); got != "2" {
+		t.Errorf("lines %s, want 2", got)
+	}
+	if got := stream.String(); strings.Count(got, "\n") != 1 || !strings.Contains(got, "level=DEBUG msg=line component=mesh i=2") {
+		t.Errorf("the stream has %q", got)
+	}
+}
+
+// TestTidy logs what must not be read, and in the course of a message.
+func TestTidy(t *testing.T) {
+	t.Parallel()
+	b := Open(filepath.Join(t.TempDir(), "logs"))
+	var stream bytes.Buffer
+	log := slog.New(b.Handler(slog.NewTextHandler(&stream, nil)))
+	e := &trace.Exchange{CID: "some-cid-1"}
+	ctx := e.Within(t.Context(), trace.Root)
+	log.InfoContext(ctx, "service says", "fields", map[string]any{"user": "ann", "password": "hush-1"}, "i", 1)
+	log.Error("odb is away", "error", errors.New("dial postgres://odb:hush-2@db:5432/odb"), slog.Group("at", "dsn", "password=hush-3 host=db"))
+	got := b.find(question{Limit: 10}).Lines
+	if len(got) != 2 || got[0].CID != "some-cid-1" || !strings.Contains(string(got[0].Fields), `"user":"ann"`) || !strings.Contains(string(got[1].Fields), "host=db") {
+		t.Errorf("%+v", got)
+	}
+	if text := stream.String() + fmt.Sprint(got); strings.Contains(text, "hush") || !strings.Contains(stream.String(), "cid=some-cid-1") {
+		t.Errorf("%s", text)
+	}
+}

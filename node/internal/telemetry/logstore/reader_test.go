@@ -1,0 +1,123 @@
+package logstore
+
+import (
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer/peertest"
+)
+
+// box is a node that logs.
+type box struct {
+	*peertest.Node
+	book   *Book
+	reader *Reader
+	log    *slog.Logger
+}
+
+func boxes(t *testing.T, names ...string) []*box {
+	t.Helper()
+	var all []*box
+	for _, n := range peertest.New(t, names...) {
+		b := &box{Node: n, book: Open(filepath.Join(t.TempDir(), "logs"))}
+		b.reader = &Reader{Book: b.book, Nodes: n.Nodes}
+		b.reader.Handle(n.Mux)
+		b.log = slog.New(b.book.Handler(slog.DiscardHandler)).With("component", "test")
+		b.book.levelOf("test").Store(int64(slog.LevelDebug)) // the stream takes nothing
+		all = append(all, b)
+	}
+	return all
+}
+
+// follow reads on from a cursor until nothing more has come.
+func follow(t *testing.T, b *box, q api.LogQuery) (lines []string, cursor string) {
+	t.Helper()
+	for {
+		page, err := b.reader.Lines(t.Context(), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(page.Items) > q.Limit {
+			t.Fatalf("a page has %d lines, at most %d were wanted", len(page.Items), q.Limit)
+		}
+		lines = append(lines, messages(page)...)
+		q.After, q.Oldest = page.Cursor, false
+		if !page.More {
+			return lines, page.Cursor
+		}
+	}
+}
+
+func messages(page api.LogLines) []string {
+	var out []string
+	for _, l := range page.Items {
+		out = append(out, strings.TrimSpace(l.Node+" "+l.Message+" "+api.LogFields(l.Fields)))
+	}
+	return out
+}
+
+// TestPages reads the log of three nodes forth and back in small pages: each line comes
+// once, in the order of time.
+func TestPages(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	all := boxes(t, "one", "two", "three")
+	var want []string
+	for i := range 50 {
+		b := all[i*i%3]
+		b.log.Info("line", "i", i)
+		want = append(want, fmt.Sprintf("%s line i=%d", b.Name, i))
+	}
+	for _, limit := range []int{1, 7, 50, 1000} {
+		got, _ := follow(t, all[0], api.LogQuery{Limit: limit, Oldest: true})
+		if !slices.Equal(got, want) {
+			t.Errorf("onward by %d: %q, want %q", limit, got, want)
+		}
+		got = nil
+		for q := (api.LogQuery{Limit: limit}); ; {
+			page, err := all[1].reader.Lines(t.Context(), q)
+			if err != nil {
+				t.Fatal(err)
+			}
+			got = append(messages(page), got...)
+			if q.Before = page.Older; q.Before == "" {
+				break
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("back by %d: %q, want %q", limit, got, want)
+		}
+	}
+}
+
+// TestFollow follows the log while a node is away for a time: what it logged meanwhile comes
+// when it is back.
+func TestFollow(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	all := boxes(t, "one", "two")
+	all[1].Off.Store(true)
+	all[0].log.Info("first")
+	all[1].log.Info("unseen")
+	page, err := all[0].reader.Lines(t.Context(), api.LogQuery{})
+	if err != nil || !slices.Equal(messages(page), []string{"one first"}) || !slices.Equal(page.Coverage.Missing, []string{"two"}) {
+		t.Fatalf("%+v, %v", page, err)
+	}
+	all[1].Off.Store(false)
+	got, cursor := follow(t, all[0], api.LogQuery{Limit: 10, After: page.Cursor})
+	if want := []string{"two unseen"}; !slices.Equal(got, want) {
+		t.Errorf("after it came back: %q, want %q", got, want)
+	}
+	time.AfterFunc(50*time.Millisecond, func() { all[1].log.Warn("news") })
+	page, err = all[0].reader.Lines(t.Context(), api.LogQuery{After: cursor, Wait: true})
+	if want := []string{"two news"}; err != nil || !slices.Equal(messages(page), want) {
+		t.Errorf("waited for: %+v, %v, want %q", page, err, want)
+	}
+}

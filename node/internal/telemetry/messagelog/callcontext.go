@@ -1,0 +1,101 @@
+package messagelog
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"maps"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/service"
+)
+
+// callContext is what a service can read besides its input. It is stored encrypted with the input.
+type callContext struct {
+	HTTP   *service.HTTPInfo `json:"http,omitempty"`
+	Claims map[string]any    `json:"claims,omitempty"`
+	Job    *service.Job      `json:"job,omitempty"`
+	Meta   map[string]any    `json:"meta,omitempty"`
+	Time   time.Time         `json:"time,omitzero"` // when the node took the message from its source
+}
+
+// leastContextRoom is the size limit of a call context if max_content is lower.
+const leastContextRoom = 64 << 10
+
+// credentialHeader matches headers that are never stored. The channel has already removed those
+// of the security definitions; these are the ones that a service checks itself.
+var credentialHeader = regexp.MustCompile(`(?i)authori[sz]ation|cookie|token|secret|passw|credential|session|(api|access|private|auth)[-_]?key`)
+
+func isCredential(header string, _ []string) bool {
+	return credentialHeader.MatchString(header) && !strings.Contains(strings.ToLower(header), "idempoten")
+}
+
+// keepContext copies the context of a call into r, or notes why it cannot be stored.
+func (r *record) keepContext(c *service.Call, limit int64) {
+	cx := callContext{Job: c.Job}
+	if c.User != nil {
+		cx.Claims = c.User.Claims
+	}
+	if c.Message != nil {
+		cx.Meta, cx.Time = c.Message.Meta, c.Message.Time
+	}
+	named := []any{cx.Claims, cx.Meta}
+	if c.HTTP != nil {
+		info := *c.HTTP
+		info.Header = maps.Clone(info.Header)
+		maps.DeleteFunc(info.Header, isCredential)
+		cx.HTTP, named = &info, append(named, info.Params, info.Query, info.Header)
+	}
+	text, err := json.Marshal(cx)
+	switch {
+	case err != nil || int64(len(text)) > max(limit, leastContextRoom):
+		r.summary.ContextLost = true
+	case hasRedacted(named, r.redact):
+		r.summary.Cut = true
+	case string(text) != "{}":
+		r.context = text
+	}
+}
+
+func hasRedacted(values []any, names []string) bool {
+	if len(names) == 0 {
+		return false
+	}
+	text, err := json.Marshal(values)
+	_, changed := redacted(text, names)
+	return changed || err != nil
+}
+
+// redactPath hides the values of redacted path parameters in the stored path.
+func (r *record) redactPath(c *service.Call) {
+	if c.HTTP == nil || len(r.redact) == 0 {
+		return
+	}
+	for name, value := range c.HTTP.Params {
+		if value != "" && isAny(name, r.redact) {
+			r.summary.Path = strings.ReplaceAll(r.summary.Path, "/"+value, "/"+leftOut)
+		}
+	}
+}
+
+// contextOf decrypts the call context of a record; the zero value if it has none.
+func (l *Log) contextOf(r *record) (cx callContext, err error) {
+	if r.summary.ContextLost {
+		return cx, errors.New("its headers, query or metadata were too large to store; only its sender can resend it")
+	}
+	if r.summary.Context == "" {
+		return cx, nil
+	}
+	d := json.NewDecoder(bytes.NewReader(l.unseal(r.summary.Context, r.cid, "context")))
+	d.UseNumber()
+	if d.Decode(&cx) != nil {
+		return callContext{}, errors.New("its headers, query or metadata were encrypted with a key that has been removed")
+	}
+	if cx.HTTP != nil && cx.HTTP.Header == nil {
+		cx.HTTP.Header = http.Header{}
+	}
+	return cx, nil
+}

@@ -1,0 +1,93 @@
+package messagelog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// Discard resolves failed messages on behalf of an account without processing them, and removes
+// them from the dead messages of their sources.
+func (l *Log) Discard(ctx context.Context, in api.Discard, by string) (api.DiscardedMessages, error) {
+	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: l.coverage()}
+	if len(in.IDs) == 0 || len(in.IDs) > mostResent {
+		return out, odb.Errorf(odb.Invalid, "discard messages", "", "got %d ids; expected 1 to %d", len(in.IDs), mostResent)
+	}
+	until := time.Now().Add(longestResend)
+	for _, id := range in.IDs {
+		if ctx.Err() != nil || time.Now().After(until) {
+			out.Items = append(out.Items, api.Discarded{ID: id, Outcome: skipped, Error: "the request timed out; discard it again"})
+			continue
+		}
+		orders, err := l.named(ctx, id)
+		if err != nil {
+			return out, err
+		}
+		for _, o := range orders {
+			o.By = by
+			out.Items = append(out.Items, l.discard(ctx, o))
+		}
+	}
+	return out, nil
+}
+
+func (l *Log) discard(ctx context.Context, o order) api.Discarded {
+	out, err := atOwner(ctx, l, "/messages/discard", o, l.ownDiscard)
+	if err != nil {
+		out = api.Discarded{Outcome: skipped, Error: err.Error()}
+	}
+	out.ID = o.ID
+	return out
+}
+
+// ownDiscard discards a message of which this node has an attempt.
+func (l *Log) ownDiscard(ctx context.Context, o order) (api.Discarded, error) {
+	t, err := l.target(ctx, o.ID)
+	if err != nil {
+		return api.Discarded{Outcome: skipped, Error: err.Error()}, nil
+	}
+	if t.subject != o.ID && !o.Forwarded {
+		o.ID, o.Forwarded = t.subject, true
+		return l.discard(ctx, o), nil
+	}
+	out := api.Discarded{Service: t.summary.Service, Outcome: api.ResolvedByDiscard}
+	_, unlock, err := l.lock(t)
+	defer unlock()
+	if err == nil {
+		out.Warning, err = l.discardLocked(context.WithoutCancel(ctx), t, o.By)
+	}
+	if err != nil {
+		out.Outcome, out.Error = skipped, err.Error()
+	}
+	return out, nil
+}
+
+// discardLocked settles the source first, so that a repeated request completes an interrupted one.
+func (l *Log) discardLocked(ctx context.Context, t *target, by string) (warning string, err error) {
+	wasDead := false
+	if l.hasSource(t) && t.message.State != api.MessageDone {
+		wasDead, err = l.cfg.Sender.Sources().Discard(ctx, t.summary.Channel, t.summary.Source)
+		if err != nil && !errors.Is(err, errors.ErrUnsupported) {
+			if spec, ok := l.cfg.Sender.channel(t.record); ok && spec.Enabled {
+				return "", err
+			}
+			warning = fmt.Sprintf("channel %s is disabled or deleted, so its source still has the failed message", t.summary.Channel)
+		}
+	}
+	switch m := t.message; {
+	case m.Resolved && (wasDead || m.Resolution.How == api.ResolvedByDiscard):
+		return warning, nil
+	case t.settled() != "":
+		return "", errors.New(t.settled())
+	case m.State == api.MessageRetrying && !wasDead && warning == "":
+		return "", errRetrying
+	}
+	if err := l.mark(ctx, t.id, discardKey, by, api.Resent{ID: t.message.ID, Outcome: api.ResolvedByDiscard}); err != nil {
+		return "", fmt.Errorf("record the discard: %w", err)
+	}
+	return warning, nil
+}

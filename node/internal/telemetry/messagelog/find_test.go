@@ -1,0 +1,154 @@
+package messagelog
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/trace"
+)
+
+// three starts the logs of three nodes with messages of one time, and returns the cids in
+// the order of their arrival.
+func three(t *testing.T) (rigs []*rig, cids []string, start time.Time) {
+	t.Helper()
+	nodes := peertest.New(t, "one", "two", "three")
+	snap := snapshotOf(t, `{"messages":{"keep":"all","content":"all"}}`)
+	for _, n := range nodes {
+		rigs = append(rigs, newRig(t, n, t.TempDir(), snap))
+	}
+	start = time.Now().Add(-time.Hour)
+	for i := range 60 {
+		r := rigs[i*7%3]
+		cid := fmt.Sprintf("cid-%03d", i)
+		r.pass(cid, func(e *trace.Exchange) {
+			e.At = start.Add(time.Duration(i/2) * time.Second) // two at a time
+			e.Took = 0
+			if i%5 == 0 {
+				fail(e)
+				e.End(e.BeginOperation(trace.Root, "erp", "http.request"), e.Fault)
+			}
+			e.Input = fmt.Appendf(nil, `{"order":{"number":%d,"city":"Łódź"}}`, i)
+		})
+		cids = append(cids, cid)
+	}
+	for _, r := range rigs {
+		r.settled(t)
+	}
+	return rigs, cids, start
+}
+
+// Whichever node is asked has the messages of all, and pages of any length neither lose nor
+// repeat one.
+func TestPagesOfAllNodes(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	rigs, cids, _ := three(t)
+	want := slices.Clone(cids)
+	slices.Sort(want)
+	var first []string
+	for i, limit := range []int{1, 7, 60, 1000} {
+		var got []string
+		for _, m := range rigs[i%3].list(t, api.MessageQuery{Limit: limit}) {
+			got = append(got, m.CID)
+		}
+		if first == nil {
+			first = slices.Clone(got)
+		}
+		if !slices.Equal(got, first) {
+			t.Errorf("in pages of %d the order is another one: %v, not %v", limit, got, first)
+		}
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
+			t.Errorf("in pages of %d there are %d messages: %v", limit, len(got), got)
+		}
+	}
+	if first[0] < "cid-058" || first[59] > "cid-001" {
+		t.Errorf("the newest do not come first: %v", first)
+	}
+}
+
+func TestSearch(t *testing.T) {
+	t.Parallel()
+	rigs, _, start := three(t)
+	for name, c := range map[string]struct {
+		query api.MessageQuery
+		want  int
+	}{
+		"cid":                 {api.MessageQuery{CID: "cid-007"}, 1},
+		"node":                {api.MessageQuery{Node: "two"}, 20},
+		"failed":              {api.MessageQuery{Outcome: []string{"failed"}}, 12},
+		"failed or done":      {api.MessageQuery{Outcome: []string{"failed", "done"}}, 60},
+		"service":             {api.MessageQuery{Service: "orders"}, 60},
+		"another service":     {api.MessageQuery{Service: "other"}, 0},
+		"connection":          {api.MessageQuery{Outgoing: "erp"}, 12},
+		"another connection":  {api.MessageQuery{Outgoing: "orders"}, 0},
+		"time":                {api.MessageQuery{From: start.Add(time.Second), To: start.Add(11 * time.Second)}, 20},
+		"error":               {api.MessageQuery{Search: "No Such ORDER"}, 12},
+		"path":                {api.MessageQuery{Search: "/ord", Outcome: []string{"done"}}, 48},
+		"content":             {api.MessageQuery{Search: "łódź"}, 60},
+		"field":               {api.MessageQuery{Search: "number=42"}, 1},
+		"field in any case":   {api.MessageQuery{Search: "City=łódź", Node: "one"}, 20},
+		"a part of the value": {api.MessageQuery{Search: "city=łód"}, 0},
+		"another field":       {api.MessageQuery{Search: "town=42"}, 0},
+	} {
+		if got := rigs[1].list(t, c.query); len(got) != c.want {
+			t.Errorf("%s: %d messages, not %d", name, len(got), c.want)
+		}
+	}
+	if _, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "number=42"}, false); err == nil || !strings.Contains(err.Error(), "which your role does not have") {
+		t.Errorf("who may not read content searches it: %v", err)
+	}
+	if page, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "łódź"}, false); err != nil || len(page.Items) != 0 {
+		t.Errorf("who may not read content finds %d messages by it, %v", len(page.Items), err)
+	}
+}
+
+// The tree of a message goes over nodes, by the ids that they tell each other.
+func TestTrace(t *testing.T) {
+	t.Parallel()
+	nodes := peertest.New(t, "one", "two")
+	snap := snapshotOf(t, `{}`)
+	one, two := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
+	var handed [8]byte
+	one.pass("cid", func(e *trace.Exchange) {
+		e.Handed, e.Status = true, 500
+		handed = e.SpanID(e.Begin(trace.Root, trace.Hop, "two"))
+	})
+	two.pass("cid", func(e *trace.Exchange) {
+		fail(e)
+		e.Caller = handed
+		outer := e.BeginService(trace.Root, time.Now(), "orders", "abc")
+		inner := e.BeginService(outer, time.Now(), "credit", "abc")
+		e.End(inner, trace.Fault{Code: "internal", Message: e.Fault.Message, Place: "credit.ts:7"})
+		e.End(outer, e.Fault)
+	})
+	one.settled(t)
+	two.settled(t)
+	got, err := one.Trace(t.Context(), "cid")
+	if err != nil || len(got.Messages) != 1 || got.Messages[0].Node != "two" || got.Messages[0].Place != "credit.ts:7" {
+		t.Fatalf("the trace is %+v, %v", got, err)
+	}
+	names := map[string]string{"": ""}
+	for _, s := range got.Spans {
+		names[s.ID] = s.Node + " " + s.Name
+	}
+	var tree []string
+	for _, s := range got.Spans {
+		tree = append(tree, names[s.ID]+" < "+names[s.Parent])
+	}
+	for _, want := range []string{"one two < one POST /orders", "two POST /orders < one two", "two credit < two orders"} {
+		if !slices.Contains(tree, want) {
+			t.Errorf("the tree lacks %q: %q", want, tree)
+		}
+	}
+	nodes[1].Off.Store(true)
+	if got, err = one.Trace(t.Context(), "cid"); err != nil || !slices.Equal(got.Coverage.Missing, []string{"two"}) {
+		t.Errorf("while a node is down: %+v, %v", got.Coverage, err)
+	}
+}

@@ -1,0 +1,175 @@
+package messagelog
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"math"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+)
+
+// runPrefix starts the identity of a job's message; the run's id follows.
+const runPrefix = "run:"
+
+// sourceIdentity returns the identity of a message that a channel took from a connection; empty
+// for any other message.
+func sourceIdentity(channel, source string) string {
+	if channel == "" || source == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(channel + "\x00" + source))
+	return "source:" + hex.EncodeToString(sum[:12])
+}
+
+// sharedIdentity returns what links a record to other attempts. It is empty for the first attempt
+// at a request, whose identity is its own id.
+func (s *summary) sharedIdentity() string {
+	if s.Identity != "" {
+		return s.Identity
+	}
+	return sourceIdentity(s.Channel, s.Source)
+}
+
+// historyQuery asks a node for its attempts at some messages.
+type historyQuery struct {
+	Identities []string `json:"identities"`
+	CIDs       []string `json:"cids"`   // finds attempts that an earlier release stored without an index entry
+	Filter     question `json:"filter"` // decides attempt.Matches
+}
+
+// attempt is a record as the life cycle needs it.
+type attempt struct {
+	api.MessageAttempt
+	Retrying   bool            `json:"retrying,omitempty"`
+	Matches    bool            `json:"matches,omitempty"`
+	Resolution *api.Resolution `json:"resolution,omitempty"` // by its marks
+}
+
+// history is the attempts at one message.
+type history struct {
+	Attempts []attempt `json:"attempts"`
+	Count    int       `json:"count"` // including those that Attempts omits
+}
+
+const (
+	// mostAlike bounds a history. A message that waits for a disabled service has an attempt every
+	// few seconds; of attempts that mean the same for the life cycle only the newest are returned.
+	mostAlike = 10
+	// longestAttemptError is where an attempt's error is truncated, in bytes.
+	longestAttemptError = 200
+)
+
+func attemptOf(m api.Message) attempt {
+	a := attempt{Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
+		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
+	}}
+	if len(a.Error) > longestAttemptError {
+		a.Error = strings.ToValidUTF8(a.Error[:longestAttemptError], "") + "…"
+	}
+	return a
+}
+
+// ownHistories returns this node's attempts, by identity.
+func (l *Log) ownHistories(ctx context.Context, q historyQuery) (map[string]history, error) {
+	l.catchUp(ctx)
+	q.Filter.After = ""
+	l.between(&q.Filter)
+	var ids []int64
+	found, alike := map[string]history{}, map[[2]string]int{}
+	err := l.eachAttempt(ctx, q, func(r *record, matches bool) {
+		m := r.shown(l.cfg.Node, l.tag)
+		if !slices.Contains(q.Identities, m.Identity) {
+			return
+		}
+		h, a := found[m.Identity], attemptOf(m)
+		a.Matches = matches
+		h.Count++
+		kind := [2]string{m.Identity, a.kind()}
+		if alike[kind]++; alike[kind] <= mostAlike {
+			h.Attempts, ids = append(h.Attempts, a), append(ids, r.id)
+		}
+		found[m.Identity] = h
+	})
+	if err != nil {
+		return nil, err
+	}
+	marked, err := l.store.marksOf(ids...)
+	for _, h := range found {
+		for i, a := range h.Attempts {
+			id, _, _ := parseID(a.ID) // generated above
+			h.Attempts[i].Resolution = marked[id].resolution()
+		}
+	}
+	return found, err
+}
+
+// kind is equal for attempts that mean the same for the life cycle.
+func (a *attempt) kind() string {
+	kind := a.Outcome
+	if a.Resend {
+		kind += " resend"
+	}
+	if a.Matches {
+		kind += " match"
+	}
+	return kind
+}
+
+// eachAttempt visits the records that may belong to the messages of q, the newest first.
+func (l *Log) eachAttempt(ctx context.Context, q historyQuery, visit func(r *record, matches bool)) error {
+	var own []int64
+	for _, identity := range q.Identities {
+		if id, tag, err := parseID(identity); err == nil && tag == l.tag {
+			own = append(own, id)
+		}
+	}
+	const related = "m.kind < 8 AND m.id IN (SELECT value FROM json_each(?1) UNION SELECT id FROM message WHERE cid IN (SELECT value FROM json_each(?2))"
+	m, values := l.newMatcher(q.Filter), []any{jsonList(own), jsonList(q.CIDs)}
+	onNode := q.Filter.Node == "" || q.Filter.Node == l.cfg.Node || q.Filter.Node == l.cfg.ID
+	scans := l.store.scans(question{From: 1, To: math.MaxInt64})
+	defer closeAll(scans)
+	for _, s := range scans {
+		err := s.connect(ctx)
+		var indexed int64
+		if err == nil {
+			indexed, err = number(s.conn, "SELECT count(*) FROM sqlite_schema WHERE name = 'attempt'")
+		}
+		if err == nil && indexed == 0 {
+			err = s.query(m.selection(related+")", false), values)
+		} else if err == nil {
+			where := related + " UNION SELECT id FROM attempt WHERE identity IN (SELECT value FROM json_each(?3)))"
+			err = s.query(m.selection(where, false), append(values[:2:2], jsonList(q.Identities)))
+		}
+		if err != nil && !isRemoved(s.path) {
+			return err
+		} else if err != nil {
+			s.close()
+			s.next = 0
+		}
+	}
+	for s := first(scans, false); s != nil; s = first(scans, false) {
+		r, err := s.record()
+		if err != nil {
+			return err
+		}
+		visit(r, onNode && q.Filter.admits(r) && m.matches(r, s.stmt))
+		if err := s.step(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// admits applies the conditions of [matcher.statement] to a record.
+func (q *question) admits(r *record) bool {
+	for _, pair := range [][2]string{{q.CID, r.cid}, {q.Service, r.summary.Service}, {q.Channel, r.summary.Channel}, {q.Transport, r.summary.Transport}} {
+		if pair[0] != "" && pair[0] != pair[1] {
+			return false
+		}
+	}
+	outcome := len(q.Outcome) == 0 || slices.Contains(q.Outcome, outcomes[r.outcome]) || r.slow && slices.Contains(q.Outcome, "slow")
+	return outcome && r.id >= q.From && r.id < q.To && (r.matters || !q.Unresolved)
+}

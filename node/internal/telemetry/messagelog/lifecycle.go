@@ -1,0 +1,222 @@
+package messagelog
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/odb"
+)
+
+// mostPerRound is how many messages one history request names.
+const mostPerRound = 200
+
+// histories collects the attempts at some messages from all nodes, by identity and the oldest
+// first. It sets the identity of rows that have none, and adds unavailable nodes to coverage.
+func (l *Log) histories(ctx context.Context, rows []api.Message, filter question, coverage *api.Coverage) map[string]*history {
+	all := map[string]*history{}
+	for part := range slices.Chunk(rows, mostPerRound) {
+		q := historyQuery{Filter: filter}
+		for i := range part {
+			m := &part[i]
+			m.Identity = cmp.Or(m.Identity, sourceIdentity(m.Channel, m.Source), m.ID)
+			if all[m.Identity] != nil {
+				continue
+			}
+			all[m.Identity] = &history{}
+			if m.Outcome != outcomes[done] || m.Input || m.Identity != m.ID { // otherwise it has no other attempt
+				q.Identities = append(q.Identities, m.Identity)
+			}
+			if sourceIdentity(m.Channel, m.Source) != "" {
+				q.CIDs = append(q.CIDs, m.CID)
+			}
+		}
+		if len(q.Identities) > 0 {
+			l.askHistories(ctx, q, all, coverage)
+		}
+	}
+	for _, m := range rows { // of a node with an earlier release, or omitted from a long history
+		h := all[m.Identity]
+		if !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.ID == m.ID }) {
+			a := attemptOf(m)
+			a.Matches = true
+			h.Attempts = append(h.Attempts, a)
+		}
+	}
+	for _, h := range all {
+		slices.SortFunc(h.Attempts, func(a, b attempt) int { return placeOfID(a.ID).compare(placeOfID(b.ID)) })
+		h.Count = max(h.Count, len(h.Attempts))
+	}
+	return all
+}
+
+func (l *Log) askHistories(ctx context.Context, q historyQuery, into map[string]*history, coverage *api.Coverage) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	own := func(ctx context.Context) (map[string]history, error) { return l.ownHistories(ctx, q) }
+	for _, r := range peer.AskAll(ctx, l.cfg.Nodes, "/messages/history", q, own) {
+		if r.Err != nil && !isOldNode(r.Err) {
+			l.cfg.Log.DebugContext(ctx, "node returned no message history", "name", r.Node.Name, "error", r.Err)
+			addMissing(coverage, r.Node.Name)
+		}
+		for identity, part := range r.Answer {
+			if h := into[identity]; h != nil && r.Err == nil {
+				h.Attempts, h.Count = append(h.Attempts, part.Attempts...), h.Count+part.Count
+			}
+		}
+	}
+}
+
+// isOldNode reports whether a node's release lacks the requested route.
+func isOldNode(err error) bool {
+	refusal, ok := errors.AsType[*peer.Refusal](err)
+	return ok && refusal.Status == http.StatusNotFound
+}
+
+func addMissing(c *api.Coverage, nodes ...string) {
+	for _, name := range nodes {
+		if !slices.Contains(c.Missing, name) {
+			c.Missing, c.Nodes = append(c.Missing, name), c.Nodes-1
+		}
+	}
+}
+
+// subject returns the index of the attempt that a resend or discard acts on: the source's last
+// unsuccessful delivery, or else the first attempt.
+func (h *history) subject() int {
+	for i, a := range slices.Backward(h.Attempts) {
+		if !a.Resend && a.Outcome != outcomes[done] {
+			return i
+		}
+	}
+	return 0
+}
+
+// row returns the id of the attempt that represents the message in a list: the last one that
+// matches the filter, preferring the source's deliveries to resends.
+func (h *history) row() (id string) {
+	for _, a := range slices.Backward(h.Attempts) {
+		if a.Matches && !a.Resend {
+			return a.ID
+		}
+		if a.Matches && id == "" {
+			id = a.ID
+		}
+	}
+	return id
+}
+
+// resolution returns the first success after the subject, else its discard, else nil.
+func (h *history) resolution() (discard *api.Resolution) {
+	for _, a := range h.Attempts[h.subject():] {
+		switch {
+		case a.Outcome == outcomes[done] && a.Resend:
+			return &api.Resolution{How: api.ResolvedByResend, At: a.At, CID: a.CID}
+		case a.Outcome == outcomes[done]:
+			return &api.Resolution{How: api.ResolvedByRetry, At: a.At, CID: a.CID}
+		case a.Resolution == nil:
+		case a.Resolution.How == api.ResolvedByDiscard:
+			discard = a.Resolution
+		default:
+			return a.Resolution
+		}
+	}
+	return discard
+}
+
+// describe sets the life cycle fields of a row.
+func (h *history) describe(m *api.Message) {
+	m.Attempts = h.Count
+	if h.Count > 1 {
+		for _, a := range h.Attempts {
+			m.History = append(m.History, a.MessageAttempt)
+		}
+	}
+	subject, resolution := h.Attempts[h.subject()], h.resolution()
+	switch {
+	case subject.Outcome == outcomes[done]:
+		m.State = api.MessageDone
+	case resolution != nil:
+		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
+	case subject.Retrying:
+		m.State = api.MessageRetrying
+	case subject.Outcome == outcomes[refused] && hasCaller(m.Transport):
+		m.State = api.MessageRefused
+	case m.Resent != "" && m.Identity == m.ID:
+		m.State = "" // a resend by an earlier release: the original has the state
+	default:
+		m.State = api.MessageFailed
+	}
+}
+
+// checkRuns corrects the state of jobs' failed messages from the ledger, which alone knows whether
+// another attempt follows, and knows of a success on a node that is unavailable.
+func (l *Log) checkRuns(ctx context.Context, rows []api.Message) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for i := range rows {
+		m := &rows[i]
+		id, isRun := strings.CutPrefix(m.Identity, runPrefix)
+		if !isRun || m.State != api.MessageFailed {
+			continue
+		}
+		switch run, err := l.cfg.Runs.RunByID(ctx, id); {
+		case odb.KindOf(err) == odb.NotFound:
+		case err != nil:
+			l.cfg.Log.DebugContext(ctx, "read run of message", "run", id, "error", err)
+			return
+		case run.State.Open():
+			m.State = api.MessageRetrying
+		case run.State == odb.RunDone:
+			m.State, m.Resolved, m.Resolution = api.MessageResolved, true, &api.Resolution{How: api.ResolvedByRetry, CID: run.CID}
+		}
+	}
+}
+
+// describeAll sets the life cycle fields of rows, and returns their histories.
+func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter question, coverage *api.Coverage) map[string]*history {
+	all := l.histories(ctx, rows, filter, coverage)
+	for i := range rows {
+		all[rows[i].Identity].describe(&rows[i])
+	}
+	l.checkRuns(ctx, rows)
+	return all
+}
+
+// messages returns a page with one row per message. It reads pages of attempts until the page is
+// full or [longestLook] has passed.
+func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
+	if q.Unresolved && len(q.Outcome) == 0 {
+		q.Outcome = []string{outcomes[failed], outcomes[refused]}
+	}
+	want, start := cmp.Or(q.Limit, 100), time.Now()
+	out := api.Messages{Items: []api.Message{}}
+	for q.Limit = want; ; q.Limit = mostPerRound {
+		part, err := l.page(ctx, q)
+		if err != nil {
+			return api.Messages{}, err
+		}
+		addMissing(&part.Coverage, out.Coverage.Missing...)
+		out.Next, out.Coverage = part.Next, part.Coverage
+		all := l.describeAll(ctx, part.Items, q, &out.Coverage)
+		for _, m := range part.Items {
+			if all[m.Identity].row() != m.ID || q.Unresolved && m.State != api.MessageFailed {
+				continue
+			}
+			if len(out.Items) == want {
+				out.Next = out.Items[want-1].ID
+				return out, nil
+			}
+			out.Items = append(out.Items, m)
+		}
+		if q.After = out.Next; out.Next == "" || len(out.Items) == want || time.Since(start) > longestLook {
+			return out, nil
+		}
+	}
+}

@@ -1,0 +1,74 @@
+package messagelog
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/trace"
+)
+
+// What failed or was slow is kept with what went into it, of the rest as the rules say.
+func TestWhatIsKept(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		monitoring, channel string
+		want                string // cids, the newest first; a star: with its input, two: and its output
+	}{
+		"some":                 {`{}`, `{}`, "missing failed* well slow"},
+		"failed":               {`{"messages":{"keep":"failed"}}`, `{}`, "failed* slow"},
+		"none":                 {`{"messages":{"keep":"none"}}`, `{}`, ""},
+		"a channel's own":      {`{"messages":{"keep":"none"}}`, `{"messages":{"keep":"failed","content":"none"}}`, "failed slow"},
+		"all and content":      {`{"messages":{"keep":"all","content":"all"}}`, `{}`, "missing** failed** well** slow**"},
+		"no content":           {`{"messages":{"content":"none"}}`, `{}`, "missing failed well slow"},
+		"content is too long":  {`{"messages":{"max_content":"8B"}}`, `{}`, "missing failed well slow"},
+		"slow is another time": {`{"slow":"1h","messages":{"keep":"failed"}}`, `{}`, "failed*"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			channel := strings.Replace(c.channel, "{", `{"path":"/orders","service":"orders",`, 1)
+			channel = strings.Replace(channel, ",}", "}", 1)
+			r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, c.monitoring, channel))
+			r.pass("well", nil)
+			r.clock.add(time.Millisecond)
+			r.pass("failed", fail)
+			r.clock.add(time.Millisecond)
+			r.pass("slow", func(e *trace.Exchange) { e.At, e.Took = e.At.Add(-2*time.Second), 2*time.Second })
+			r.clock.add(time.Millisecond)
+			r.pass("missing", func(e *trace.Exchange) { e.Status = 404 })
+			r.settled(t)
+			var got []string
+			for _, m := range r.list(t, api.MessageQuery{}) {
+				one := m.CID
+				if m.Input {
+					one += "*"
+				}
+				if m.Output {
+					one += "*"
+				}
+				got = append(got, one)
+			}
+			if strings.Join(got, " ") != c.want {
+				t.Errorf("kept are %q, not %q", got, c.want)
+			}
+		})
+	}
+}
+
+// Who asks right after something failed finds it.
+func TestFoundAtOnce(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
+	for _, cid := range []string{"failed-1", "failed-2", "failed-3"} {
+		r.pass(cid, fail)
+		if found := r.list(t, api.MessageQuery{CID: cid}); len(found) != 1 {
+			t.Fatalf("%d messages are found of %s, not one", len(found), cid)
+		}
+	}
+	r.pass("failed-4", fail)
+	if known, err := r.Trace(t.Context(), "failed-4"); err != nil || len(known.Messages) != 1 {
+		t.Errorf("the trace has %d messages, %v", len(known.Messages), err)
+	}
+}

@@ -1,0 +1,176 @@
+package messagelog
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"path/filepath"
+	"sync"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// rig is the log of one node, which runs; its services count their calls.
+type rig struct {
+	*Log
+	tracer *trace.Tracer
+	dir    string
+	clock  *testClock
+	out    *testkit.Buffer
+	stop   func()
+
+	mu    sync.Mutex
+	calls []*service.Call
+	fails error // what the services answer
+}
+
+type testClock struct {
+	mu  sync.Mutex
+	now time.Time
+}
+
+func (c *testClock) get() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.now
+}
+
+func (c *testClock) add(d time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.now = c.now.Add(d)
+}
+
+// snapshotOf returns a configuration of a monitoring and some channels.
+func snapshotOf(t testing.TB, monitoring string, channels ...string) *odb.Snapshot {
+	t.Helper()
+	defs := []odb.Definition{{ID: "m", Kind: "monitoring", Name: "main", Version: 1, Spec: json.RawMessage(monitoring)}}
+	for i, spec := range channels {
+		name := fmt.Sprintf("channel-%d", i)
+		defs = append(defs, odb.Definition{ID: name, Kind: "channel", Name: name, Version: 1, Spec: json.RawMessage(spec)})
+	}
+	if len(channels) > 0 {
+		defs = append(defs, odb.Definition{ID: "s", Kind: "service", Name: "orders", Version: 1, Spec: json.RawMessage(`{"engine":"go"}`)})
+	}
+	snap, err := odb.NewSnapshot(1, defs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return snap
+}
+
+// newRig starts the log of a node in a folder.
+func newRig(t testing.TB, n *peertest.Node, dir string, snap *odb.Snapshot) *rig {
+	t.Helper()
+	ring, err := security.OpenKeyring(filepath.Join(t.TempDir(), "keys", "secrets"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	r := &rig{tracer: trace.New(), dir: dir, clock: &testClock{now: time.Now()}, out: &testkit.Buffer{}}
+	r.Log = New(Config{
+		Node: n.Name, ID: n.ID, Dir: dir, Nodes: n.Nodes, Sealer: ring, Runs: noRuns{}, Log: slog.New(slog.NewTextHandler(r.out, nil)), Now: r.clock.get,
+		Sender: &Sender{
+			Tracer: r.tracer, Invoker: r, Services: service.NewRegistry(), Snapshot: func() *odb.Snapshot { return snap },
+			Then: func(_ context.Context, service, hash string) (Invoker, func(), error) {
+				return nil, nil, fmt.Errorf("the code %s of %s was removed", hash, service)
+			},
+		},
+	})
+	r.tracer.Tell(r.Log)
+	r.Apply(t.Context(), snap)
+	r.Handle(n.Mux)
+	ctx, cancel := context.WithCancel(context.Background())
+	ended := make(chan error, 1)
+	go func() { ended <- r.Run(ctx) }()
+	r.stop = sync.OnceFunc(func() {
+		cancel()
+		if err := <-ended; err != nil {
+			t.Error(err)
+		}
+	})
+	t.Cleanup(func() {
+		r.stop()
+		if t.Failed() {
+			t.Log(r.out)
+		}
+	})
+	return r
+}
+
+// Invoke is what is called in the place of services.
+func (r *rig) Invoke(_ context.Context, c *service.Call) ([]byte, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.calls = append(r.calls, c)
+	if e := c.Exchange; e != nil {
+		e.Service, e.Input, e.Fault = c.Service, c.Input, service.AsError(r.fails).Fault()
+		if r.fails == nil {
+			e.Fault = trace.Fault{}
+		}
+	}
+	return []byte(`"done"`), r.fails
+}
+
+// called returns how often services were called.
+func (r *rig) called() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.calls)
+}
+
+type noRuns struct{ odb.Runs }
+
+func (noRuns) ListRuns(context.Context, odb.RunQuery) ([]odb.Run, error) { return nil, nil }
+
+// pass has a message come through.
+func (r *rig) pass(cid string, change func(*trace.Exchange)) {
+	e := r.tracer.Begin(cid, r.clock.get())
+	e.Transport, e.Channel, e.Service, e.Method, e.Path = "http", "channel-0", "orders", "POST", "/orders"
+	e.Status, e.Input, e.Output = http.StatusOK, []byte(`{"name":"Ada","iban":"DE1"}`), []byte(`{"id":1}`)
+	e.End(e.BeginService(trace.Root, time.Now(), "orders", "abc"), trace.Fault{})
+	e.Took = time.Millisecond // otherwise real time decides whether the message is slow
+	if change != nil {
+		change(e)
+	}
+	r.tracer.End(e)
+}
+
+// fail makes a message one that failed.
+func fail(e *trace.Exchange) {
+	e.Status, e.Fault = 500, trace.Fault{Status: 500, Code: "internal", Message: "the service failed: no such order", Place: "orders.ts:3"}
+}
+
+// settled has all that was taken written.
+func (r *rig) settled(t testing.TB) {
+	t.Helper()
+	testkit.Eventually(t, "all messages are written", func() bool {
+		err := r.do(t.Context(), func() error { r.flush(); return nil })
+		return err == nil && r.disk.calm()
+	})
+}
+
+// list returns the messages that a query selects, over all pages.
+func (r *rig) list(t testing.TB, q api.MessageQuery) []api.Message {
+	t.Helper()
+	var all []api.Message
+	for {
+		page, err := r.List(t.Context(), q, true)
+		if err != nil {
+			t.Fatal(err)
+		}
+		all = append(all, page.Items...)
+		if q.After = page.Next; q.After == "" {
+			return all
+		}
+	}
+}

@@ -1,0 +1,178 @@
+package messagelog
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// Invoker calls services; *service.Invoker is one.
+type Invoker interface {
+	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
+}
+
+// Sources hold the dead messages of channels that read from connections; *intake.Manager
+// implements it. The methods return [errors.ErrUnsupported] for a source that stores none.
+type Sources interface {
+	// IsDead reports whether the source of a channel has the dead message.
+	IsDead(ctx context.Context, channel, id string) (bool, error)
+	// Resend reclaims c.Message, completes c, calls run and settles the message by its result.
+	// invalid is set if the channel cannot read the message.
+	Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error
+	// Discard removes a dead message, and reports whether it was there.
+	Discard(ctx context.Context, channel, id string) (bool, error)
+}
+
+// Sender is what messages are sent again with. All but Sources is required.
+type Sender struct {
+	Tracer   *trace.Tracer
+	Invoker  Invoker
+	Services interface {
+		Get(name string) (service.Info, bool)
+	}
+	// Sources is a function because the channels are built after the log.
+	Sources func() Sources
+	// Then returns what calls a service as it was in the package with a hash; release ends it.
+	Then     func(ctx context.Context, service, hash string) (then Invoker, release func(), err error)
+	Snapshot func() *odb.Snapshot
+}
+
+// resend is a message that is ready to be resent.
+type resend struct {
+	*target
+	call       *service.Call
+	fromSource bool // the input comes from the source's dead message, not from the log
+	warnings   []string
+}
+
+// prepare rebuilds the call of a message. The error says why it cannot be resent.
+func (l *Log) prepare(ctx context.Context, t *target, cid string) (*resend, error) {
+	r := &resend{target: t}
+	if settled := t.settled(); settled != "" {
+		r.warnings = append(r.warnings, settled+"; a resend calls the service again")
+	}
+	cx, lost := l.contextOf(t.record)
+	r.call = callOf(t.record, cx, cid)
+	var err error
+	if l.hasSource(t) {
+		r.fromSource, err = l.cfg.Sender.Sources().IsDead(ctx, t.summary.Channel, t.summary.Source)
+	}
+	needsSource := l.hasSource(t) && !errors.Is(err, errors.ErrUnsupported)
+	switch {
+	case r.fromSource:
+		return r, nil
+	case needsSource && err != nil:
+		return r, err
+	case t.message.State == api.MessageRetrying:
+		return r, errRetrying
+	case needsSource && t.settled() == "":
+		return r, errors.New("its source no longer has it among the failed messages: it was moved or removed; discard the message if it needs no further action")
+	case needsSource && (len(t.input) == 0 || string(t.input) == "null" || cx.Meta == nil): // without an input the service reads the source
+		return r, errors.New("its source no longer has it, and no complete copy is stored; put it into the source again")
+	case needsSource:
+		r.warnings = append(r.warnings, "its source no longer has it, so the service gets the stored copy")
+	}
+	if err := cmp.Or(whyNot(t.record, t.input), lost); err != nil {
+		return r, err
+	}
+	warning, err := l.cfg.Sender.completeOld(r.call, t.record)
+	if warning != "" {
+		r.warnings = append(r.warnings, warning)
+	}
+	return r, err
+}
+
+// whyNot says why the stored input of a message cannot be resent; nil if it can.
+func whyNot(r *record, input []byte) error {
+	switch {
+	case r.summary.Service == "" && r.summary.InType == "":
+		return errors.New("it was rejected before its body was read; only its sender can resend it")
+	case input == nil && r.summary.HasIn:
+		return errors.New("its input was encrypted with a key that has been removed")
+	case input == nil:
+		return errors.New("its input was not stored; the monitoring definition controls which inputs are stored")
+	case r.summary.Cut:
+		return errors.New("some of its fields were redacted when it was stored; only its sender can resend it")
+	}
+	return nil
+}
+
+// send calls the service of a message again, and fills out with the result. then selects the code
+// of the first call. After an error the service was not called.
+func (s *Sender) send(ctx context.Context, r *resend, then bool, out *api.Resent) error {
+	invoker := s.Invoker
+	if then && r.summary.Version != "" {
+		before, release, err := s.Then(ctx, r.summary.Service, r.summary.Version)
+		if err != nil {
+			return err
+		}
+		defer release()
+		invoker = before
+	}
+	called := false
+	run := func(ctx context.Context, invalid error) ([]byte, error) {
+		called = true
+		reply, err := s.invoke(ctx, invoker, r, invalid)
+		report(out, r.call, err)
+		return reply, err
+	}
+	if !r.fromSource {
+		_, _ = run(ctx, s.fill(r.call, r.record, r.input)) // out has the result
+		return nil
+	}
+	err := s.Sources().Resend(ctx, r.call, run)
+	if err != nil && called {
+		r.warnings = append(r.warnings, fmt.Sprintf("its source may deliver it again: %v", err))
+		return nil
+	}
+	return err
+}
+
+// invoke makes the call, unless its input is invalid, and records it as an attempt.
+func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, invalid error) ([]byte, error) {
+	e := s.Tracer.Begin(r.call.CID, time.Now())
+	if e != nil {
+		e.Transport, e.Channel, e.Source, e.Method, e.Path = r.summary.Transport, r.summary.Channel, r.summary.Source, r.summary.Method, r.summary.Path
+		e.Security, e.User, e.Resent, e.Identity, e.Call = r.summary.Security, r.summary.User, r.cid, r.message.Identity, r.call
+		defer s.Tracer.End(e)
+	}
+	r.call.Exchange = e
+	if invalid == nil {
+		return invoker.Invoke(ctx, r.call)
+	}
+	if e != nil {
+		e.Fault = service.AsError(invalid).Fault()
+		e.Status = e.Fault.Status
+		if !r.fromSource {
+			e.Input, e.InputType = r.input, r.summary.InType
+		}
+	}
+	return nil, invalid
+}
+
+// report fills out with the result of a call. An error status counts also if the service set it
+// without failing.
+func report(out *api.Resent, c *service.Call, err error) {
+	out.Service, out.Outcome, out.Error, out.Status = c.Service, outcomes[done], "", cmp.Or(c.Reply.Status, http.StatusOK)
+	switch {
+	case err != nil:
+		f := service.AsError(err).Fault()
+		out.Status, out.Error = f.Status, f.Message
+	case out.Status >= http.StatusBadRequest:
+		out.Error = fmt.Sprintf("the service responded with status %d", out.Status)
+	default:
+		return
+	}
+	out.Outcome = outcomes[failed]
+	if out.Status < http.StatusInternalServerError {
+		out.Outcome = outcomes[refused]
+	}
+}

@@ -1,0 +1,115 @@
+package messagelog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// target is an attempt on this node that a resend or discard names.
+type target struct {
+	*record
+	input   []byte      // nil: not stored
+	message api.Message // with its life cycle
+	subject string      // id of the attempt to act on; see [history.subject]
+}
+
+// target loads an attempt of this node.
+func (l *Log) target(ctx context.Context, id string) (*target, error) {
+	r, input, _, err := l.get(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if r == nil {
+		return nil, notFound(id, nil)
+	}
+	if r.handed {
+		return nil, errors.New("it was processed by another node, which stores it")
+	}
+	rows := []api.Message{r.shown(l.cfg.Node, l.tag)}
+	h := l.describeAll(ctx, rows, question{}, &api.Coverage{})[rows[0].Identity]
+	t := &target{record: r, input: input, message: rows[0], subject: id}
+	if t.message.State != api.MessageDone {
+		t.subject = h.Attempts[h.subject()].ID
+	}
+	return t, nil
+}
+
+var (
+	errBusy     = errors.New("another request is resending or discarding it; check its state when that has finished")
+	errRetrying = errors.New("it is still being retried; wait until its last attempt has finished")
+)
+
+// lock gives the caller exclusive use of a target, and reloads its marks. With errBusy the marks
+// are returned too, and unlock does nothing.
+func (l *Log) lock(t *target) (all marks, unlock func(), err error) {
+	_, busy := l.busy.LoadOrStore(t.id, nil)
+	unlock = func() {
+		if !busy {
+			l.busy.Delete(t.id)
+		}
+	}
+	found, err := l.store.marksOf(t.id)
+	if r := found[t.id].resolution(); r != nil && !t.message.Resolved && t.message.State != api.MessageDone {
+		t.message.State, t.message.Resolved, t.message.Resolution = api.MessageResolved, true, r
+	}
+	if busy && err == nil {
+		err = errBusy
+	}
+	return found[t.id], unlock, err
+}
+
+// settled says why a message needs no action; empty if it does.
+func (t *target) settled() string {
+	r := t.message.Resolution
+	if r == nil {
+		if t.message.State == api.MessageDone {
+			return "it has already succeeded"
+		}
+		return ""
+	}
+	text := "it is already resolved: " + r.How
+	if !r.At.IsZero() {
+		text += " at " + r.At.UTC().Format(time.RFC3339)
+	}
+	if r.By != "" {
+		text += " by " + r.By
+	}
+	if r.CID != "" {
+		text += " (correlation id " + r.CID + ")"
+	}
+	return text
+}
+
+// hasSource reports whether a channel took the message from a connection.
+func (l *Log) hasSource(t *target) bool {
+	return l.cfg.Sender.Sources != nil && sourceIdentity(t.summary.Channel, t.summary.Source) != ""
+}
+
+// atOwner runs an order on the node that stores its message.
+func atOwner[Out any](ctx context.Context, l *Log, path string, o order, own func(context.Context, order) (Out, error)) (out Out, err error) {
+	_, tag, err := parseID(o.ID)
+	if err != nil {
+		return out, odb.Errorf(odb.NotFound, "find message", o.ID, "not a message id or the correlation id of a failed message")
+	}
+	if tag == l.tag {
+		return own(ctx, o)
+	}
+	for _, v := range l.cfg.Nodes.Views() {
+		if newTag(v.ID) != tag {
+			continue
+		}
+		switch err = l.cfg.Nodes.Ask(ctx, v, path, o, &out); {
+		case isOldNode(err):
+			err = fmt.Errorf("%s, which has the message, runs a release without this operation; upgrade it", v.Name)
+		case err != nil:
+			err = fmt.Errorf("%s, which has the message, did not respond; the outcome is unknown: %w", v.Name, err)
+		}
+		return out, err
+	}
+	return out, notFound(o.ID, nil)
+}

@@ -1,0 +1,34 @@
+package messagelog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+)
+
+// Trace tells what the nodes noted under a correlation id.
+func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
+	replies, coverage := ask(ctx, l, "/messages/trace", api.MessageQuery{CID: cid}, l.ownTrace)
+	out := api.Trace{CID: cid, Messages: []api.Message{}, Spans: []api.Span{}, Coverage: coverage}
+	for _, r := range replies {
+		out.Messages = append(out.Messages, r.Answer.Messages...)
+		out.Spans = append(out.Spans, r.Answer.Spans...)
+		out.Missing += r.Answer.Missing
+	}
+	l.describeAll(ctx, out.Messages, question{}, &out.Coverage)
+	slices.SortStableFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
+	slices.SortStableFunc(out.Spans, func(a, b api.Span) int { return a.Start.Compare(b.Start) })
+	there := map[string]bool{}
+	for _, s := range out.Spans {
+		there[s.ID] = true
+	}
+	for i := range out.Spans { // who called from outside has no span here
+		if !there[out.Spans[i].Parent] {
+			out.Spans[i].Parent = ""
+		}
+	}
+	return out, nil
+}
