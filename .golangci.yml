@@ -77,12 +77,12 @@ linters:
               desc: only cluster speaks gossip
         engine:
           list-mode: lax
-          files: ["**", "!**/node/engine/quickjs/**"]
+          files: ["**", "!**/node/internal/runtime/engine/quickjs/**"]
           deny:
             - pkg: modernc.org/quickjs
-              desc: only node/engine/quickjs runs JavaScript
+              desc: only node/internal/runtime/engine/quickjs runs JavaScript
             - pkg: github.com/evanw/esbuild
-              desc: only node/engine/quickjs bundles TypeScript
+              desc: only node/internal/runtime/engine/quickjs bundles TypeScript
         drivers:
           list-mode: lax
           files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/internal/connector/sql/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/tests/bench/**", "!**/build/**"]

@@ -7,8 +7,8 @@ import (
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/odb"
 )

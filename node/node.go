@@ -24,9 +24,6 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/console"
 	"signalbox.internal/node/demo"
-	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/deploy/distribute"
-	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/floating"
 	"signalbox.internal/node/intake"
 	"signalbox.internal/node/internal/peering/member"
@@ -35,6 +32,11 @@ import (
 	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/deploy/distribute"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/jobs"
+	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
@@ -56,9 +58,7 @@ import (
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/rolling"
-	"signalbox.internal/node/schedule"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/state"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/upgrade"
 )
@@ -152,7 +152,7 @@ type Node struct {
 	gossipSync   *keysync.Gossip
 	replacement  *keysync.Replacement
 	rolling      *rolling.Restarts
-	schedule     *schedule.Schedule
+	schedule     *jobs.Schedule
 	redis        *kv.Store
 	floating     *floating.Floating
 	figures      *history.Archive

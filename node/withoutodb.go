@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/placement"

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/odb"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/deploy"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/state"
+	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/odb"
 )
 

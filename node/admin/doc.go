@@ -13,6 +13,6 @@
 // and says when it is done. What it needs of the node's parts are interfaces in
 // [Config].
 //
-// It imports odb, node/service, node/deploy, node/engine/quickjs, node/internal/platform/security,
+// It imports odb, node/service, node/internal/runtime/deploy, node/internal/runtime/engine/quickjs, node/internal/platform/security,
 // node/internal/platform/problem and node/api.
 package admin

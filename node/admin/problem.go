@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )
 

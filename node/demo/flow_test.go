@@ -17,9 +17,9 @@ import (
 
 	"signalbox.internal/node/channel"
 	"signalbox.internal/node/demo"
-	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

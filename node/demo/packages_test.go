@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
 // The packages' own tests pass on the engine that runs their services.

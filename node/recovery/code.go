@@ -8,8 +8,8 @@ import (
 
 	"signalbox.internal/node/backup"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/deploy"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

@@ -7,6 +7,6 @@
 // switch), [Invoker] (validation, deadline, limits, panic containment, counts),
 // [Host] (the one way in which a service reaches the outside), and [Error].
 //
-// It runs no code of users (node/engine/… does) and opens no endpoint
+// It runs no code of users (node/internal/runtime/engine/… does) and opens no endpoint
 // (node/channel does). It imports odb and node/library.
 package service

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/deploy"
+	"signalbox.internal/node/internal/runtime/deploy"
 )
 
 const deployLong = `Deploys one or more service packages atomically, as one revision. PATH is either

@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/deploy"
+	"signalbox.internal/node/internal/runtime/deploy"
 )
 
 // dryRun has the cluster compile packages and shows what deploying them would do.

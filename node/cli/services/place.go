@@ -6,7 +6,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/deploy"
+	"signalbox.internal/node/internal/runtime/deploy"
 )
 
 // showPlace writes a message of the compiler as editors and terminals know it,

@@ -14,8 +14,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/deploy"
-	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
 func newTest(a *app) *cobra.Command {

@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/storage/kv"
-	"signalbox.internal/node/state"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb" //nolint:depguard // a test has no node that would choose
 )

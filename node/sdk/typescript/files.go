@@ -2,7 +2,7 @@
 // written against, as an npm-shaped package of sources.
 //
 // It offers [Files], the package's files for the engine that bundles them and
-// for editors. It runs nothing (node/engine/quickjs does) and imports no other
+// for editors. It runs nothing (node/internal/runtime/engine/quickjs does) and imports no other
 // package of this module.
 package typescript
 

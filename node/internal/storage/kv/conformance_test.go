@@ -14,11 +14,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/sdk/sdktest"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/state"
 )
 
 // operations are the host operations behind ctx.kv.

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/engine/quickjs"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

@@ -1,0 +1,8 @@
+// Package distribute brings code to all nodes of a cluster: it has them compile a
+// deployment before one revision switches all, and fetches packages from them that
+// the ODB cannot give.
+//
+// It offers [Peers], the other nodes as a deployment sees them, and [Handle], this
+// node's answers to them. It imports odb, odb/transfer, cluster, node/internal/runtime/deploy, node/internal/peering/member
+// and node/internal/peering/peer.
+package distribute

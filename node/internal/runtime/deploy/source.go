@@ -1,0 +1,208 @@
+package deploy
+
+import (
+	"archive/tar"
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/goccy/go-yaml"
+
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/textfile"
+)
+
+// Limits of a package.
+const (
+	maxFiles   = 2000
+	maxPackage = 8 << 20 // bytes of all files
+)
+
+// settingsFile is the optional file of a package with its name and settings.
+const settingsFile = "signalbox.yaml"
+
+// Source is a package of services as its author wrote it: file contents by path,
+// relative and with forward slashes.
+type Source struct {
+	Name   string
+	Files  map[string][]byte
+	stored bool // it comes from the ODB: what was taken once is taken as it is
+}
+
+// nameEntry is the entry of an archive that holds the package's name, so that
+// the hash speaks for the name as well.
+const nameEntry = ".package"
+
+// packageFile is the content of [settingsFile].
+type packageFile struct {
+	Name     string         `yaml:"name"`
+	Settings map[string]any `yaml:"settings"`
+}
+
+// Check reports what is wrong with a source, turns its files in UTF-16 into UTF-8, and
+// takes the name from its settings file when there is one. It returns the settings.
+func (s *Source) Check() (map[string]any, error) {
+	s.toUTF8()
+	file, err := s.settings()
+	if err != nil {
+		return nil, s.invalid("read %s: %s", settingsFile, yaml.FormatError(err, false, true))
+	}
+	if file.Name != "" {
+		s.Name = file.Name
+	}
+	s.Name = odb.CleanName(s.Name)
+	if err := odb.CheckName(s.Name); err != nil {
+		return nil, s.invalid("%w", err)
+	}
+	if len(s.Files) == 0 {
+		return nil, s.invalid("it has no files")
+	}
+	if len(s.Files) > maxFiles {
+		return nil, s.invalid("it has %d files; at most %d are allowed", len(s.Files), maxFiles)
+	}
+	size := 0
+	for name, text := range s.Files {
+		if !IsPlainPath(name) || name == nameEntry || !utf8.ValidString(name) || len(name) > 200 {
+			return nil, s.invalid("the file name %q is not a plain relative path", name)
+		}
+		size += len(text)
+	}
+	if size > maxPackage {
+		return nil, s.invalid("its files total %d bytes; the limit is %d", size, maxPackage)
+	}
+	return file.Settings, nil
+}
+
+// toUTF8 rewrites the texts that Windows has saved in UTF-16. All other files keep
+// their bytes, and with them the package keeps its hash.
+func (s *Source) toUTF8() {
+	if s.stored {
+		return
+	}
+	for name, raw := range s.Files {
+		if utf8.Valid(raw) || !quickjs.IsText(name) {
+			continue
+		}
+		if text, err := textfile.Decode(raw); err == nil {
+			s.Files[name] = []byte(text)
+		}
+	}
+}
+
+// IsPlainPath reports whether a name is a relative path with slashes that leads to a file
+// below the package's folder.
+func IsPlainPath(name string) bool {
+	return fs.ValidPath(name) && name != "." && !strings.ContainsAny(name, "\\\x00")
+}
+
+// settings reads the settings file; an error may be a [yaml.Error], with a place.
+func (s *Source) settings() (packageFile, error) {
+	var file packageFile
+	raw, ok := s.Files[settingsFile]
+	if !ok {
+		return file, nil
+	}
+	text, err := textfile.Decode(raw)
+	if err != nil && !s.stored {
+		return file, err
+	}
+	if err != nil {
+		text = string(raw)
+	}
+	text = textfile.Lines(text)
+	if err := yaml.UnmarshalWithOptions([]byte(text), &file, yaml.Strict()); err != nil || len(file.Settings) == 0 {
+		return file, err
+	}
+	if whole, err := odb.ParseYAML(text, 0); err == nil { // else its numbers stay as they are
+		if fields, ok := whole.(map[string]any); ok {
+			withDigits(file.Settings, fields["settings"])
+		}
+	}
+	return file, nil
+}
+
+// withDigits puts the digits that as has in the place of fractions within value, since a 64-bit
+// float does not hold all of them. It returns what takes the place of value itself.
+func withDigits(value, as any) any {
+	switch v := value.(type) {
+	case float64:
+		if n, ok := as.(json.Number); ok {
+			return n
+		}
+	case map[string]any:
+		from, _ := as.(map[string]any)
+		for name, one := range v {
+			v[name] = withDigits(one, from[name])
+		}
+	case []any:
+		from, _ := as.([]any)
+		for i, one := range v[:min(len(v), len(from))] {
+			v[i] = withDigits(one, from[i])
+		}
+	}
+	return value
+}
+
+func (s *Source) invalid(format string, args ...any) error {
+	return odb.Errorf(odb.Invalid, "check package", s.Name, format, args...)
+}
+
+// Archive returns the canonical archive of the source and its SHA-256: the same
+// files give the same bytes on every machine (sorted paths, no times or owners).
+func (s *Source) Archive() (archive []byte, hash string, err error) {
+	var b bytes.Buffer
+	w := tar.NewWriter(&b)
+	for _, name := range append([]string{nameEntry}, slices.Sorted(maps.Keys(s.Files))...) {
+		text := s.Files[name]
+		if name == nameEntry {
+			text = []byte(s.Name)
+		}
+		h := &tar.Header{Typeflag: tar.TypeReg, Name: name, Size: int64(len(text)), Mode: 0o644, Format: tar.FormatPAX}
+		if err := w.WriteHeader(h); err != nil {
+			return nil, "", fmt.Errorf("archive package %s: %w", s.Name, err)
+		}
+		if _, err := w.Write(text); err != nil {
+			return nil, "", fmt.Errorf("archive package %s: %w", s.Name, err)
+		}
+	}
+	if err := w.Close(); err != nil {
+		return nil, "", fmt.Errorf("archive package %s: %w", s.Name, err)
+	}
+	sum := sha256.Sum256(b.Bytes())
+	return b.Bytes(), hex.EncodeToString(sum[:]), nil
+}
+
+// Unpack reads an archive made by [Source.Archive]; an empty name means the
+// archive's own.
+func Unpack(name string, archive []byte) (Source, error) {
+	src := Source{Name: name, Files: map[string][]byte{}, stored: true}
+	r := tar.NewReader(bytes.NewReader(archive))
+	for {
+		h, err := r.Next()
+		if errors.Is(err, io.EOF) {
+			return src, nil
+		}
+		if err != nil {
+			return src, fmt.Errorf("unpack package %s: %w", name, err)
+		}
+		text, err := io.ReadAll(io.LimitReader(r, maxPackage+1))
+		if err != nil {
+			return src, fmt.Errorf("unpack package %s: read %s: %w", name, h.Name, err)
+		}
+		if h.Name != nameEntry {
+			src.Files[h.Name] = text
+		} else if name == "" {
+			src.Name = string(text)
+		}
+	}
+}

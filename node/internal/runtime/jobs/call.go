@@ -1,0 +1,69 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+	"signalbox.internal/scheduler/crew"
+)
+
+// channelName is what services see as the channel of a run.
+const channelName = "scheduler"
+
+// Invoker calls services; [*service.Invoker] is one.
+type Invoker interface {
+	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
+}
+
+// callFor returns what calls the service of an order.
+func callFor(invoker Invoker) func(context.Context, crew.Order) crew.Outcome {
+	return func(ctx context.Context, o crew.Order) crew.Outcome {
+		c := &service.Call{
+			CID: o.CID, Service: o.Service, Channel: channelName, Input: o.Payload,
+			Job: &service.Job{Name: o.Job, Run: o.Run, Planned: o.Planned.UTC(), Origin: string(o.Origin), Attempt: o.Attempt.Attempt},
+		}
+		if end, ok := ctx.Deadline(); ok {
+			c.Deadline = end
+		}
+		answer, err := invoker.Invoke(ctx, c)
+		out := crew.Outcome{State: odb.RunDone, Version: c.Version(), Output: answer}
+		if c.Reply.Raw != nil {
+			out.Output = c.Reply.Raw
+		}
+		if err == nil {
+			return out
+		}
+		fault := service.AsError(err)
+		out.State, out.Reason, out.Refused = odb.RunFailed, reasonOf(fault), fault.Code == service.CodeBusy && !c.Begun()
+		if fault.Code == service.CodeTimeout {
+			out.State = odb.RunTimedOut
+		}
+		return out
+	}
+}
+
+// longestReason bounds why a run failed, in bytes.
+const longestReason = 500
+
+// reasonOf says why a call failed, to people who look after the job: with the cause and the
+// place, which callers do not get.
+func reasonOf(e *service.Error) string {
+	text := e.Code + ": " + e.Message
+	if faults, ok := e.Details.(odb.Faults); ok {
+		text += ": " + faults.Error()
+	}
+	if e.Cause != nil && !errors.Is(e.Cause, context.DeadlineExceeded) {
+		text += ": " + e.Cause.Error()
+	}
+	if place, _, _ := strings.Cut(strings.TrimSpace(e.Stack), "\n"); place != "" && !strings.HasPrefix(place, "goroutine") {
+		text += fmt.Sprintf(" (%s)", strings.TrimSpace(place))
+	}
+	if len(text) > longestReason {
+		text = strings.ToValidUTF8(text[:longestReason], "") + "…"
+	}
+	return text
+}
