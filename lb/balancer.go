@@ -8,7 +8,7 @@
 //
 // A [Backend] is the server of this very process, which is called as a function, or
 // another node of the cluster, reached by lb/upstream. The package routes by no path
-// (node/channel does), writes no error document (the caller hands in how), and does not
+// (node/internal/traffic/channel does), writes no error document (the caller hands in how), and does not
 // find out who the other nodes are: it is told.
 package lb
 

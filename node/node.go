@@ -19,13 +19,10 @@ import (
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/front"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/channel"
 	"signalbox.internal/node/clusterview"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/console"
 	"signalbox.internal/node/demo"
-	"signalbox.internal/node/floating"
-	"signalbox.internal/node/intake"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/advertise"
@@ -51,11 +48,14 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/otlp"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/channel"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/floating"
+	"signalbox.internal/node/internal/traffic/limits"
+	"signalbox.internal/node/internal/traffic/mesh"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/joining"
 	"signalbox.internal/node/keysync"
-	"signalbox.internal/node/limits"
-	"signalbox.internal/node/mesh"
-	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/rolling"
 	"signalbox.internal/node/service"
@@ -122,7 +122,7 @@ type Node struct {
 
 	security *security.Manager
 	outgoing *outgoing.Manager
-	intake   *intake.Manager
+	intake   *consumer.Manager
 	registry *service.Registry
 	tracer   *trace.Tracer
 	traces   *otlp.Exporter

@@ -14,9 +14,7 @@ import (
 	"signalbox.internal/lb"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/channel"
 	"signalbox.internal/node/demo"
-	"signalbox.internal/node/intake"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/problem"
@@ -28,10 +26,12 @@ import (
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/otlp"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/channel"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/limits"
+	"signalbox.internal/node/internal/traffic/mesh"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/joining"
-	"signalbox.internal/node/limits"
-	"signalbox.internal/node/mesh"
-	"signalbox.internal/node/outgoing"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -171,7 +171,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.intake, err = intake.New(intake.Config{
+	n.intake, err = consumer.New(consumer.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
 		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})

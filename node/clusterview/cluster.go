@@ -16,7 +16,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/history"
 	"signalbox.internal/node/internal/telemetry/stats"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/odb"
 )
 

@@ -5,5 +5,5 @@
 // It offers [Cluster], which also gives nodes another rotation or weight, restarts and
 // removes them for administrators. It imports odb, cluster, lb, node/internal/telemetry/accesslog,
 // node/api (whose words it answers with), node/internal/platform/certificates, node/internal/peering/member,
-// node/internal/peering/peer, node/outgoing and node/internal/telemetry/stats.
+// node/internal/peering/peer, node/internal/traffic/outgoing and node/internal/telemetry/stats.
 package clusterview

@@ -15,12 +15,12 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/channel"
 	"signalbox.internal/node/demo"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/channel"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -8,5 +8,5 @@
 // [Host] (the one way in which a service reaches the outside), and [Error].
 //
 // It runs no code of users (node/internal/runtime/engine/… does) and opens no endpoint
-// (node/channel does). It imports odb and node/library.
+// (node/internal/traffic/channel does). It imports odb and node/library.
 package service

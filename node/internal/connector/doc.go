@@ -6,7 +6,7 @@
 // also feeds channels: its [Source] hands out one [Delivery] after the other, and
 // each is settled once, after its work is done.
 //
-// node/outgoing keeps links alive, measures them and runs the operations;
-// node/intake runs the sources. Neither knows a protocol. This package runs nothing
+// node/internal/traffic/outgoing keeps links alive, measures them and runs the operations;
+// node/internal/traffic/consumer runs the sources. Neither knows a protocol. This package runs nothing
 // itself and imports odb and node/service.
 package connector

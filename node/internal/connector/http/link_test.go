@@ -19,7 +19,7 @@ import (
 
 	"signalbox.internal/node/internal/connector/connectortest"
 	connector "signalbox.internal/node/internal/connector/http"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 )
 

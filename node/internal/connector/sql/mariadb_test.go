@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector/connectortest"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 )
 

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/connectortest"
 	connector "signalbox.internal/node/internal/connector/sql"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 )
 

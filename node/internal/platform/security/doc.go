@@ -6,6 +6,6 @@
 // (HTTP Basic, API keys, JSON Web Tokens with keys from text, file or URL) and
 // presents credentials to other systems.
 //
-// It opens no endpoint and answers no request: node/channel asks it and tells the
+// It opens no endpoint and answers no request: node/internal/traffic/channel asks it and tells the
 // client. It imports odb, node/internal/platform/netguard and nothing else of this module.
 package security

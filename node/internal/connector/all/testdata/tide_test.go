@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

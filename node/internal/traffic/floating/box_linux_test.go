@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/floating"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/internal/traffic/floating"
 	"signalbox.internal/odb"
 )
 

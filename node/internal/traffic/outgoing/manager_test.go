@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/connector/connectortest"
-	"signalbox.internal/node/outgoing"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -1,4 +1,4 @@
-package intake_test
+package consumer_test
 
 import (
 	"context"
@@ -16,9 +16,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/intake"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/folder"
+	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
@@ -61,7 +61,7 @@ func (i *importer) seen() []string {
 
 // node is a node whose channel orders watches a folder.
 type node struct {
-	*intake.Manager
+	*consumer.Manager
 	t        *testing.T
 	folder   string
 	registry *service.Registry
@@ -96,7 +96,7 @@ func start(t *testing.T, name, dir string, s service.Service, more string) *node
 		t.Fatal(err)
 	}
 	n.serve(false)
-	n.Manager, err = intake.New(intake.Config{
+	n.Manager, err = consumer.New(consumer.Config{
 		Node: name, Invoker: service.NewInvoker(service.Config{Registry: n.registry, Host: host}), Services: n.registry,
 		Connections: connections, Observer: observer{}, Tracer: trace.New(&n.noted), Takes: n.takes.Load, Drain: 30 * time.Second, BodyMemory: 1 << 20,
 		Log: slog.New(slog.NewTextHandler(&n.log, nil)), NodeUp: func(name string) bool { return name != "dead" },

@@ -11,7 +11,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/mesh"
+	"signalbox.internal/node/internal/traffic/mesh"
 )
 
 func newBalancer(t *testing.T, local http.HandlerFunc) *lb.Balancer {

@@ -15,8 +15,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/channel"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/lb"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/mesh"
+	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/odb"
 )
 

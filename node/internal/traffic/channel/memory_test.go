@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/channel"
+	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

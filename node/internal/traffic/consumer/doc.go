@@ -1,4 +1,4 @@
-// Package intake runs the channels whose messages come from connections: it takes a
+// Package consumer runs the channels whose messages come from connections: it takes a
 // message when there is room for one, calls the service, and settles the message by what
 // became of the call. It knows protocols by the contract of node/internal/connector alone.
 //
@@ -7,4 +7,4 @@
 // is left, is dead: its source keeps it with the reason, until it is resent or discarded.
 //
 // It imports odb, node/internal/connector, node/internal/payload and node/service.
-package intake
+package consumer

@@ -14,7 +14,7 @@ import (
 
 	"go.uber.org/goleak"
 
-	"signalbox.internal/node/channel"
+	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/limits"
+	"signalbox.internal/node/internal/traffic/limits"
 	"signalbox.internal/odb"
 )
 

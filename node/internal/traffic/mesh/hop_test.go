@@ -23,7 +23,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
-	"signalbox.internal/node/mesh"
+	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )

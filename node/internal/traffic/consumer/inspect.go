@@ -1,4 +1,4 @@
-package intake
+package consumer
 
 import (
 	"context"

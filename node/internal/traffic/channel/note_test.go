@@ -10,10 +10,10 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/channel"
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -69,7 +69,7 @@ func TestNoted(t *testing.T) {
 		for _, s := range spans {
 			text += fmt.Sprintf(" %s:%s", s.Kind, s.Fault.Code)
 		}
-		if e.Fault.Code == "price.lost" && !strings.Contains(e.Fault.Place, "node/channel/note_test.go:") {
+		if e.Fault.Code == "price.lost" && !strings.Contains(e.Fault.Place, "node/internal/traffic/channel/note_test.go:") {
 			t.Errorf("the place is %q", e.Fault.Place)
 		}
 		noted = append(noted, text)

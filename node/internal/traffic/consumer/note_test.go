@@ -1,4 +1,4 @@
-package intake_test
+package consumer_test
 
 import (
 	"fmt"

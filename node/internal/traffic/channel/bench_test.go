@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/channel"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
