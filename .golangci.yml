@@ -65,7 +65,7 @@ linters:
               desc: only the main package imports the command line
         storage:
           list-mode: lax
-          files: ["**", "!**/node/*.go", "!**/node/bootstrap/**", "!**/node/internal/platform/datadir/**", "!**/node/joining/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/internal/storage/link/**", "!**/node/internal/storage/placement/**", "!**/node/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
+          files: ["**", "!**/node/*.go", "!**/node/internal/ops/bootstrap/**", "!**/node/internal/platform/datadir/**", "!**/node/internal/ops/joining/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/internal/storage/link/**", "!**/node/internal/storage/placement/**", "!**/node/internal/ops/recovery/**", "!**/odb/**", "!**/node/tests/bench/**", "!**/build/**", "!$test"]
           deny:
             - pkg: signalbox.internal/odb/sqldb
               desc: only node chooses how the ODB is stored; everyone else takes an interface in odb's words

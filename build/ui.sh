@@ -53,7 +53,7 @@ test)
 lint)
 	echo "==> oxlint --type-aware (all TypeScript; .oxlintrc.json has the rules)"
 	PATH=$PWD/node_modules/.bin:$PATH
-	cd .. && oxlint --type-aware --quiet --deny-warnings frontend node/sdk/typescript node/demo build
+	cd .. && oxlint --type-aware --quiet --deny-warnings frontend node/sdk/typescript node/internal/ops/demo build
 	;;
 e2e)
 	../build/setup.sh chromium

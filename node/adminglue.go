@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/frontend"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/console"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/placement"
-	"signalbox.internal/node/recovery"
 	"signalbox.internal/node/upgrade"
 )
 

@@ -11,9 +11,9 @@ import (
 	"signalbox.internal/cluster/discovery"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/joining"
 	"signalbox.internal/odb"
 )
 

@@ -9,8 +9,12 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/clusterview"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/clusterview"
+	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/internal/ops/keysync"
+	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/runtime/deploy/distribute"
@@ -18,10 +22,6 @@ import (
 	"signalbox.internal/node/internal/telemetry/logstore"
 	"signalbox.internal/node/internal/traffic/floating"
 	"signalbox.internal/node/internal/traffic/mesh"
-	"signalbox.internal/node/joining"
-	"signalbox.internal/node/keysync"
-	"signalbox.internal/node/recovery"
-	"signalbox.internal/node/rolling"
 	"signalbox.internal/odb"
 )
 

@@ -6,7 +6,7 @@ import { request } from 'node:http'
 import { join } from 'node:path'
 
 const post = { method: 'POST', headers: { 'Content-Type': 'application/json' } }
-const demo = (name) => readFileSync(join(import.meta.dirname, '../../node/demo/samples', name), 'utf8')
+const demo = (name) => readFileSync(join(import.meta.dirname, '../../node/internal/ops/demo/samples', name), 'utf8')
 const sample = demo('order.json')
 let orders = 0
 const order = () => sample.replaceAll('PO-1002', `E2E-${++orders}`)

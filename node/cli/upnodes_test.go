@@ -214,7 +214,7 @@ func TestUpNodesHeals(t *testing.T) {
 func TestUpNodesDemo(t *testing.T) {
 	t.Parallel()
 	b := startBox(t, filepath.Join(t.TempDir(), "box"), 2, "--demo")
-	sample, err := os.ReadFile("../demo/samples/ecb-rates.xml")
+	sample, err := os.ReadFile("../internal/ops/demo/samples/ecb-rates.xml")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/joining"
 )
 
 // FleetConfig says what a fleet is made of.

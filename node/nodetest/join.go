@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/joining"
 )
 
 // JoinToken makes a token for boxes that join the node's cluster.

@@ -23,8 +23,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/service"
 )

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/bootstrap"
-	"signalbox.internal/node/recovery"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

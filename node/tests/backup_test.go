@@ -21,10 +21,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/backup"
-	"signalbox.internal/node/bootstrap"
+	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/recovery"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/bootstrap"
+	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/nodetest"
 )
 

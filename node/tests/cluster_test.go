@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/lb"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 )
 

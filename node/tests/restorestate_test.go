@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
-	"signalbox.internal/node/recovery"
 )
 
 const stockServices = `import { service } from "@signalbox/sdk";

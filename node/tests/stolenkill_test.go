@@ -9,8 +9,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/bootstrap"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 )
 

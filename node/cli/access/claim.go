@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/internal/ops/bootstrap"
 )
 
 func newClaim(a *app) *cobra.Command {

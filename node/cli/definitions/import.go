@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/importer"
-	"signalbox.internal/node/importer/zato"
+	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/node/internal/ops/importer/zato"
 	"signalbox.internal/odb"
 )
 

@@ -3,7 +3,7 @@ package definitions
 import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/importer"
+	"signalbox.internal/node/internal/ops/importer"
 )
 
 // done shows the result and fails when something was left out.

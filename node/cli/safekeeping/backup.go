@@ -15,12 +15,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/backup"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/recovery"
 	"signalbox.internal/odb"
 )
 

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/backup"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )

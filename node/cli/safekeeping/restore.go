@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/recovery"
+	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/odb"
 )
 

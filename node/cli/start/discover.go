@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/joining"
 )
 
 // listenFor is how long announcements are awaited: nodes answer within a second.

@@ -5,10 +5,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/platform/datadir"
 )
 

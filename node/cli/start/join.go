@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/joining"
 )
 
 const joinLong = `Joins this host to a cluster as a new node. The command obtains a certificate,

@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"signalbox.internal/node"
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
-	"signalbox.internal/node/demo"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/platform/datadir"
 )
 
@@ -190,7 +190,7 @@ func tryDemo(o *screen.Screen, s started) error {
 	o.Line("")
 	o.Line("Try the demo, in this order:")
 	for _, c := range demo.Tour(s.line.Traffic)[:tried] {
-		o.Line("  %s", strings.ReplaceAll(c, "@node/demo/samples/", "@"+command.ShownDir(dir)+"/"))
+		o.Line("  %s", strings.ReplaceAll(c, "@node/internal/ops/demo/samples/", "@"+command.ShownDir(dir)+"/"))
 	}
 	o.Line("")
 	o.Line("The demo calls a mock partner API at %s.", s.line.Partner)

@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node"
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
 )
 
 const upLong = `Starts a local cluster in the foreground, for evaluation and development. The

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/joining"
+	"signalbox.internal/node/internal/ops/joining"
 )
 
 // sharedODB and sharedData are where the nodes of a new box have their database

@@ -16,10 +16,10 @@ import (
 	"syscall"
 	"time"
 
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/supervise"
 )

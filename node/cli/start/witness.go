@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/witness"
+	"signalbox.internal/node/internal/ops/witness"
 )
 
 const witnessLong = `Runs a witness in the foreground. A witness is the third voter in a two-node

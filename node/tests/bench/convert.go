@@ -8,7 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
-	"signalbox.internal/node/demo"
+	"signalbox.internal/node/internal/ops/demo"
 )
 
 // pythonConvert is the demo's service rates.convert for gunicorn: the same two

@@ -14,8 +14,8 @@ import (
 
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/bootstrap"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"

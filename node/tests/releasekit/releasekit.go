@@ -6,9 +6,9 @@ import (
 	"context"
 	"net/http"
 
-	"signalbox.internal/node/backup"
-	"signalbox.internal/node/demo"
-	"signalbox.internal/node/recovery"
+	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/ops/demo"
+	"signalbox.internal/node/internal/ops/recovery"
 )
 
 // BackupFormat is the version of the backup format that this release writes.

@@ -49,7 +49,7 @@ func BenchmarkConvert(b *testing.B) {
 	})
 	src := quickjs.Source{Name: "rates", Hash: "1", Files: map[string][]byte{}}
 	for _, name := range []string{"src/convert.ts", "src/document.ts"} {
-		text, err := os.ReadFile("../../../../demo/packages/rates/" + name)
+		text, err := os.ReadFile("../../../ops/demo/packages/rates/" + name)
 		if err != nil {
 			b.Fatal(err)
 		}

@@ -1,5 +1,0 @@
-// Package bootstrap makes a new cluster: the folder of its first node, with keys, ODB and
-// first administrator.
-//
-// Further nodes come by node/joining, and those of a backup by node/recovery.
-package bootstrap

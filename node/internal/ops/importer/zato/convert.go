@@ -1,0 +1,393 @@
+package zato
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/ops/importer"
+	"signalbox.internal/odb"
+)
+
+// Config says how to convert.
+type Config struct {
+	// Current are the definitions of the cluster; nil means that they are not known:
+	// then what a channel refers to is believed to be there.
+	Current []odb.Definition
+	// Services gives services another name: Zato's to ours.
+	Services map[string]string
+	// Placeholder is a service that takes the place of those that are not in the
+	// cluster; empty leaves their channels out.
+	Placeholder string
+	// Allow are networks that every outgoing connection may reach besides public ones.
+	Allow []string
+	// References replaces secrets in clear by references to variables, so that the
+	// documents may be kept in a file.
+	References bool
+	// Disabled switches channels and jobs off of which neither the files nor the cluster say
+	// whether they are on.
+	Disabled  bool
+	LookupEnv func(string) (string, bool) // nil finds no variable
+}
+
+// Convert makes definitions of an input. It changes the input, which must not be
+// used again. What cannot be converted is in the report; an error means that the
+// configuration is wrong.
+func Convert(in *Input, cfg Config) (importer.Result, error) {
+	if cfg.LookupEnv == nil {
+		cfg.LookupEnv = func(string) (string, bool) { return "", false }
+	}
+	for i, a := range cfg.Allow {
+		if _, err := odb.ParsePrefix(a); err != nil {
+			return importer.Result{}, odb.Errorf(odb.Invalid, "convert", "", "allowed network %d: %w", i+1, err)
+		}
+	}
+	c := &converter{cfg: cfg, current: map[string]json.RawMessage{}, byName: map[string]*job{}, claims: map[string]*job{}, used: map[string]bool{}, made: map[string]bool{}, unsaid: map[family]bool{}}
+	for _, d := range cfg.Current {
+		c.current[d.Key()] = d.Spec
+	}
+	if p := cfg.Placeholder; p != "" && !c.exists("service", p) {
+		return importer.Result{}, odb.Errorf(odb.NotFound, "convert", "service/"+p, "the placeholder service does not exist")
+	}
+	c.notes = in.notes
+	c.prepare(in)
+	c.nameAll()
+	c.claimed()
+	for _, f := range []family{familySecurity, familyGroup, familyREST, familySQL, familyChannel, familyJob} {
+		for _, j := range c.jobs {
+			if j.o.typ.family == f && !j.left() {
+				c.convert(j)
+			}
+		}
+	}
+	c.chain()
+	return c.result(), nil
+}
+
+// converter is one conversion.
+type converter struct {
+	cfg     Config
+	current map[string]json.RawMessage // specs of the cluster, by kind/name
+	jobs    []*job
+	byName  map[string]*job // credentials and groups, by "security/" or "group/" and Zato's name
+	claims  map[string]*job // what channels answer
+	used    map[string]bool // keys of Config.Services
+	vars    []need
+	made    map[string]bool // names of variables that we made up
+	notes   []string
+	unsaid  map[family]bool // of one of them the files do not say whether it is on
+}
+
+// need is a variable with the object that needs it.
+type need struct {
+	importer.Variable
+	of *job
+}
+
+// job is one object on its way to a definition.
+type job struct {
+	o       *object
+	as      string
+	spec    map[string]any
+	notes   []importer.Note
+	reason  string
+	remedy  string
+	members []*job // of a group
+}
+
+func (j *job) left() bool { return j.reason != "" }
+
+// leave gives up on an object. The first reason counts.
+func (j *job) leave(remedy, reason string, args ...any) {
+	if j.reason == "" {
+		j.reason, j.remedy = fmt.Sprintf(reason, args...), remedy
+	}
+}
+
+func (j *job) note(attr, text string, args ...any) {
+	j.notes = append(j.notes, importer.Note{Attribute: attr, Text: fmt.Sprintf(text, args...)})
+}
+
+func (j *job) set(field string, value any) { j.spec[field] = value }
+
+// text returns an attribute that is a text or a number, without blanks around it.
+func (j *job) text(names ...string) string {
+	for _, name := range names {
+		if s := strings.TrimSpace(scalarText(j.o.attrs[name])); s != "" {
+			return s
+		}
+	}
+	return ""
+}
+
+// exists reports whether the cluster has a definition; of a cluster that is not
+// known it has any.
+func (c *converter) exists(kind, name string) bool {
+	_, ok := c.current[kind+"/"+name]
+	return ok || c.cfg.Current == nil
+}
+
+// prepare makes the jobs: variables filled in, and left what can be seen at once.
+func (c *converter) prepare(in *Input) {
+	for _, o := range in.objects {
+		j := &job{o: o, spec: map[string]any{}}
+		c.jobs = append(c.jobs, j)
+		if o.typ.family == familyLeft {
+			j.leave(o.typ.do, "%s", cmp.Or(o.typ.why, "Signalbox has no equivalent kind"))
+			continue
+		}
+		c.overrides(o)
+		if attr, missing := c.resolve(o); missing != "" {
+			j.leave("set it and import again", "%s requires the environment variable %s, which is not set", attr, missing)
+			continue
+		}
+		o.name = strings.TrimSpace(scalarText(o.attrs["name"]))
+		if o.name == "" {
+			j.leave("add a name", "it has no name")
+			continue
+		}
+		c.register(j)
+	}
+}
+
+// register lets others find a credential or a group by name, and refuses the
+// second object of a name.
+func (c *converter) register(j *job) {
+	key := fmt.Sprintf("%d/%s", j.o.typ.family, j.o.name)
+	if other := c.byName[key]; other != nil {
+		j.leave("rename one of them", "the same name is already used at %s", place(other.o.file, other.o.line))
+		return
+	}
+	c.byName[key] = j
+}
+
+// claimed notes what channels of the cluster answer that the files say nothing of.
+func (c *converter) claimed() {
+	ours := map[string]bool{}
+	for _, j := range c.jobs {
+		ours[j.o.typ.kind+"/"+j.as] = true
+	}
+	for _, d := range c.cfg.Current {
+		if ours[d.Key()] {
+			continue
+		}
+		spec, err := odb.Decode(d.Kind, d.Spec)
+		if claimer, ok := spec.(odb.Claimer); ok && err == nil && d.Kind == "channel" {
+			for _, claim := range claimer.Claims() {
+				c.claims[claim] = &job{as: d.Name}
+			}
+		}
+	}
+}
+
+// find returns the object of a family by its name in Zato; nil when there is none.
+func (c *converter) find(f family, name string) *job { return c.byName[fmt.Sprintf("%d/%s", f, name)] }
+
+// convert makes the spec of one object.
+func (c *converter) convert(j *job) {
+	j.attributes()
+	if j.left() {
+		return
+	}
+	if active, ok := truth(j.o.attrs["is_active"]); ok && !active {
+		j.set("enabled", false)
+	} else if v := j.o.attrs["is_active"]; !ok && isSet(v) {
+		j.note("is_active", "neither true nor false; the definition is disabled")
+		j.set("enabled", false)
+	} else if !ok && (j.o.typ.family == familyChannel || j.o.typ.family == familyJob) {
+		c.silent(j)
+	}
+	if d := j.text("description"); d != "" {
+		j.set("description", d)
+	}
+	switch j.o.typ.family {
+	case familySecurity:
+		c.security(j)
+	case familyGroup:
+		c.group(j)
+	case familyREST:
+		c.rest(j)
+	case familySQL:
+		c.sql(j)
+	case familyChannel:
+		c.channel(j)
+	case familyJob:
+		c.schedule(j)
+	case familyLeft:
+	}
+	if j.o.typ.kind == "" || j.left() {
+		return
+	}
+	if j.as != j.o.name {
+		j.note("name", "renamed to %s", j.as)
+	}
+	c.check(j)
+}
+
+// silent decides about a channel or a job of which the file does not say whether it is on: it
+// stays as it is in the cluster, and a new one is as the user wants it.
+func (c *converter) silent(j *job) {
+	c.unsaid[j.o.typ.family] = true
+	var stored struct{ Enabled *bool }
+	raw, there := c.current[j.o.typ.kind+"/"+j.as]
+	_ = json.Unmarshal(raw, &stored) // what cannot be read is on, like one that says nothing
+	if off := stored.Enabled != nil && !*stored.Enabled; off || !there && c.cfg.Disabled {
+		j.set("enabled", false)
+	}
+}
+
+// attributes goes through the attributes by the table of the type: what is lost
+// is noted, or keeps the object from being made.
+func (j *job) attributes() {
+	known := table(slices.Concat(common(), j.o.typ.attrs()))
+	for _, name := range sortedKeys(j.o.attrs) {
+		a, ok := known[name]
+		value := j.o.attrs[name]
+		switch {
+		case !ok && isSet(value):
+			j.note(shownName(name), "unknown attribute; not imported")
+		case ok && a.form != nil && isSet(value) && !a.form(value) && a.stop:
+			j.leave("correct it and import again", "%s has an unrecognized format, and omitting it would weaken security", name)
+		case ok && a.form != nil && isSet(value) && !a.form(value):
+			j.note(name, "unrecognized format; not imported")
+		case !ok || a.lost == nil || !a.lost(value):
+		case a.stop:
+			j.leave(remedies[name], "%s: %s", name, a.why)
+		default:
+			j.note(name, "%s", a.why)
+		}
+	}
+}
+
+// remedies say what to do about attributes that keep an object from being made.
+var remedies = map[string]string{
+	"should_delete":        "if it exists in the cluster, run signalbox delete KIND NAME",
+	"has_rbac":             "list the allowed credentials in security, remove has_rbac and import again",
+	"sec_use_rbac":         "list the allowed credentials in security, remove sec_use_rbac and import again",
+	"security_id":          "list the allowed credentials in security, remove security_id and import again",
+	"service_whitelist":    "create a channel for each service",
+	"gateway_service_list": "create a channel for each service",
+}
+
+// check holds a spec to the rules of its kind: what is not good there is left,
+// with the faults for its reason.
+func (c *converter) check(j *job) {
+	raw, err := json.Marshal(j.spec)
+	if err != nil {
+		j.leave("", "it cannot be encoded as JSON: %v", err)
+		return
+	}
+	spec, err := odb.Decode(j.o.typ.kind, raw)
+	if err != nil {
+		j.leave("correct it in the file and import again", "the resulting definition is invalid: %s", importer.Reasons(err))
+		return
+	}
+	claimer, ok := spec.(odb.Claimer)
+	if !ok {
+		return
+	}
+	for _, claim := range claimer.Claims() {
+		if other := c.claims[claim]; other != nil {
+			j.leave("change the path or method of one of them", "channel %s already %s, and routes must be unique; Zato chose by the Accept header or by name order", other.as, claim)
+			return
+		}
+		c.claims[claim] = j
+	}
+}
+
+// result gathers report and documents.
+func (c *converter) result() importer.Result {
+	r := importer.Result{Report: importer.Report{Objects: []importer.Object{}, Variables: []importer.Variable{}, Notes: []string{}}}
+	made := map[family]bool{}
+	for _, j := range c.jobs {
+		o := importer.Object{Type: shown(j.o.label()), Name: shownName(j.o.name), Place: place(j.o.file, j.o.line), Outcome: importer.Taken}
+		switch {
+		case j.left():
+			o.Outcome, o.Reason, o.Remedy = importer.Left, j.reason, j.remedy
+			r.Report.Counts.Left++
+		default:
+			if o.Kind = j.o.typ.kind; o.Kind != "" {
+				o.As = j.as
+				made[j.o.typ.family] = true
+				r.Documents = append(r.Documents, c.document(j))
+			}
+			if o.Notes = j.notes; len(o.Notes) > 0 {
+				o.Outcome = importer.Changed
+				r.Report.Counts.Changed++
+				break
+			}
+			r.Report.Counts.Taken++
+		}
+		r.Report.Objects = append(r.Report.Objects, o)
+	}
+	order := odb.KindNames()
+	slices.SortStableFunc(r.Documents, func(a, b odb.Document) int {
+		return slices.Index(order, a.Kind) - slices.Index(order, b.Kind)
+	})
+	r.Report.Counts.Objects = len(c.jobs)
+	for _, v := range c.vars {
+		if !v.of.left() {
+			r.Report.Variables = append(r.Report.Variables, v.Variable)
+		}
+	}
+	r.Report.Notes = append(r.Report.Notes, c.notes...)
+	r.Report.Notes = append(r.Report.Notes, c.general(made)...)
+	return r
+}
+
+// document writes a spec as apply takes it.
+func (c *converter) document(j *job) odb.Document {
+	raw, err := json.Marshal(j.spec)
+	if err != nil {
+		raw = json.RawMessage("{}") // check has done the same without an error
+	}
+	return odb.Document{Kind: j.o.typ.kind, Name: j.as, Spec: raw, From: place(j.o.file, j.o.line)}
+}
+
+// general tells once what is different for all objects of a type.
+func (c *converter) general(made map[family]bool) []string {
+	var out []string
+	if made[familyChannel] {
+		out = append(out,
+			"Channels: for parameters with the same name, the path takes precedence over the body, and the body over the query. In Zato, the query and path take precedence over the body.",
+			"Channels: the most specific path matches, not the first channel by name. {name} matches one segment.",
+			"Channels: a body whose Content-Type does not match the channel is rejected with 415. Set body=auto or body=text to accept more types.")
+	}
+	switch {
+	case made[familyChannel] && c.unsaid[familyChannel] && c.cfg.Disabled:
+		out = append(out, "Channels: the files do not record which channels are disabled (4.x exports never do). New channels are disabled; enable each one you need with: signalbox set channel NAME enabled=true")
+	case made[familyChannel] && c.unsaid[familyChannel]:
+		out = append(out, "Channels: the files do not record which channels are disabled (4.x exports never do). New channels are ENABLED, including those that were disabled in Zato. Import with --disabled to enable them one by one.")
+	}
+	if made[familyChannel] && c.cfg.Current == nil {
+		out = append(out, "Channels: services and credentials that the files reference but do not define were not checked against a cluster.")
+	}
+	if made[familyREST] {
+		out = append(out,
+			"Outgoing REST: the default timeout is 30 s. In Zato it is 10 s or 60 s, depending on the version.",
+			"Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.",
+			"Outgoing REST: a failed call is retried twice when that is safe, and a circuit breaker pauses calls after repeated failures. Set retries=0 breaker.failures=0 to disable both.")
+	}
+	if (made[familyREST] || made[familySQL]) && len(c.cfg.Allow) == 0 {
+		out = append(out, "Outgoing: private and loopback addresses are blocked unless the connection allows them. For hosts in your own networks, import again with --allow NETWORK.")
+	}
+	if made[familyJob] {
+		out = append(out, c.generalJobs()...)
+	}
+	for _, name := range sortedKeys(c.cfg.Services) {
+		if !c.used[name] {
+			out = append(out, fmt.Sprintf("Nothing in the files calls the mapped service %q.", shownName(name)))
+		}
+	}
+	return out
+}
+
+// shownName makes a name fit for a line of the report.
+func shownName(name string) string {
+	if r := []rune(strings.NewReplacer(markOpen, "{", markClose, "}").Replace(name)); len(r) > 120 {
+		return string(r[:120]) + "…"
+	}
+	return strings.NewReplacer(markOpen, "{", markClose, "}").Replace(name)
+}

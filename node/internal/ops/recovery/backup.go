@@ -1,0 +1,269 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"path/filepath"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+// markBackup is the mark of the last backup: a [api.LastBackup].
+const markBackup = "last_backup"
+
+// Store is an ODB that can be written out whole.
+type Store interface {
+	odb.Store
+	Dump(ctx context.Context, w io.Writer, progress func(sqldb.Progress)) (sqldb.DumpSummary, error)
+}
+
+// backupJob is one backup: of what, for whom, to which passphrase.
+type backupJob struct {
+	cfg        config.Config
+	store      Store
+	keyValues  exporter
+	passphrase string
+	by         string // account; empty: made while the node was stopped
+	version    string // of this program
+	log        *slog.Logger
+}
+
+// write streams the cluster to w and marks it as backed up. A failure leaves w
+// with something that no reader takes for a backup.
+func (j backupJob) write(ctx context.Context, w io.Writer) (backup.Summary, error) {
+	if err := backup.CheckPassphrase(j.passphrase); err != nil {
+		return backup.Summary{}, err
+	}
+	// A database whose ODB has moved to another one can be dumped; its Revision says so.
+	if _, err := j.store.Revision(ctx); err != nil {
+		return backup.Summary{}, err
+	}
+	keys, err := readKeyFiles(j.cfg.Dir)
+	if err != nil {
+		return backup.Summary{}, fmt.Errorf("back up the keys: %w", err)
+	}
+	manifest, err := j.manifest(ctx, keys)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	var written backup.Counter
+	out, err := backup.NewWriter(io.MultiWriter(w, &written), backup.WriterConfig{Passphrase: j.passphrase, Manifest: manifest})
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	revision, err := j.parts(ctx, out, keys)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	sum, err := out.Close(revision)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	if f, ok := w.(interface{ Flush() error }); ok { // what is not sent is no backup yet
+		if err := f.Flush(); err != nil {
+			return backup.Summary{}, err
+		}
+	}
+	if err := setLastBackup(ctx, j.store, sum, written.N); err != nil {
+		j.log.WarnContext(ctx, "the backup is whole, but the ODB does not remember it", "error", err)
+	}
+	return sum, nil
+}
+
+func (j backupJob) manifest(ctx context.Context, keys keyFiles) (backup.Manifest, error) {
+	info, err := j.store.Info(ctx)
+	if err != nil {
+		return backup.Manifest{}, err
+	}
+	ca, err := cluster.OpenAuthority(filepath.Join(j.cfg.Dir, datadir.Keys), j.cfg.Cluster)
+	if err != nil {
+		return backup.Manifest{}, err
+	}
+	names := []string{partSettings, partODB}
+	if j.keyValues != nil {
+		names = []string{partSettings, partKV, partODB}
+	}
+	return backup.Manifest{
+		Cluster: j.cfg.Cluster, CA: ca.Fingerprint(), MadeAt: time.Now().UTC().Truncate(time.Millisecond), By: j.by,
+		Node: j.cfg.Name, Version: j.version, ODBKind: info.Kind, Schema: info.Schema,
+		Names: append(names, keys.names()...),
+	}, nil
+}
+
+// parts writes every part and returns the revision of the ODB in it. The keys
+// come after the ODB, so that the ring has every key that the ODB needs.
+func (j backupJob) parts(ctx context.Context, out *backup.Writer, before keyFiles) (int64, error) {
+	err := out.Part(partSettings, func(w io.Writer) error { return json.NewEncoder(w).Encode(carried(j.cfg)) })
+	if err == nil && j.keyValues != nil { // before the ODB: a restore can remove a file, but cannot empty a database again
+		err = out.Part(partKV, func(w io.Writer) error { return j.keyValues(ctx, w) })
+	}
+	if err != nil {
+		return 0, err
+	}
+	var dump sqldb.DumpSummary
+	err = out.Part(partODB, func(w io.Writer) error {
+		var err error
+		dump, err = j.store.Dump(ctx, w, nil)
+		return err
+	})
+	if err != nil {
+		return 0, err
+	}
+	keys, err := readKeyFiles(j.cfg.Dir)
+	if err != nil {
+		return 0, fmt.Errorf("back up the keys: %w", err)
+	}
+	if !keys.follows(before) {
+		return 0, odb.Errorf(odb.Conflict, "back up the keys", "", "the keys changed during the backup; run the backup again")
+	}
+	for _, name := range keys.names() {
+		err := out.Part(name, func(w io.Writer) error {
+			_, err := w.Write(keys[name])
+			return err
+		})
+		if err != nil {
+			return 0, err
+		}
+	}
+	return dump.Revision, nil
+}
+
+// setLastBackup remembers a backup of so many bytes in the ODB; 0: that is not known.
+func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
+	text, err := json.Marshal(api.LastBackup{At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes})
+	if err != nil {
+		return fmt.Errorf("record the backup: %w", err)
+	}
+	return store.SetMark(ctx, markBackup, string(text))
+}
+
+// LastBackup tells of the last backup that the ODB remembers; nil when there was none.
+func LastBackup(ctx context.Context, store odb.Store) (*api.LastBackup, error) {
+	m, err := store.Mark(ctx, markBackup)
+	if odb.KindOf(err) == odb.NotFound {
+		return nil, nil //nolint:nilnil // none is a good answer
+	}
+	if err != nil {
+		return nil, err
+	}
+	var last api.LastBackup
+	if err := json.Unmarshal([]byte(m.Value), &last); err != nil {
+		return nil, fmt.Errorf("read the record of the last backup: %w", err)
+	}
+	return &last, nil
+}
+
+// StoppedConfig says how to back up a node that is stopped.
+type StoppedConfig struct {
+	Dir        string // the node's folder
+	Env        func(string) (string, bool)
+	Passphrase string       // see [backup.CheckPassphrase]
+	Version    string       // of this program
+	Log        *slog.Logger // nil means slog.Default()
+}
+
+// BackupStopped streams the whole cluster of a node that is stopped to w, encrypted to
+// the passphrase. It takes the folder like a node that runs, and brings the ODB's
+// tables up to date like one.
+func BackupStopped(ctx context.Context, cfg StoppedConfig, w io.Writer) (backup.Summary, error) {
+	settings, _, err := config.Load(cfg.Dir, cfg.Env, nil)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	if !config.Exists(settings.Dir) {
+		return backup.Summary{}, odb.Errorf(odb.NotFound, "back up", settings.Dir, "the directory contains no node")
+	}
+	release, err := datadir.Lock(settings.Dir)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	defer func() { _ = release() }()
+	// A node that never ran has no ring yet.
+	if _, err := security.OpenKeyring(filepath.Join(settings.Dir, datadir.SecretKeys)); err != nil {
+		return backup.Summary{}, err
+	}
+	store, err := openStopped(ctx, settings, cfg.Log)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	putBackStopped(ctx, settings, store, cmp.Or(cfg.Log, slog.Default()))
+	job := backupJob{
+		cfg: settings, store: store, passphrase: cfg.Passphrase, version: cfg.Version, log: cmp.Or(cfg.Log, slog.Default()),
+	}
+	job.keyValues = job.stoppedKeyValues(ctx)
+	sum, err := job.write(ctx, w)
+	if err == nil {
+		_, err = store.AppendAudit(ctx, []odb.AuditEntry{{
+			Node: settings.Name, Source: "cli", Action: "backup", Outcome: odb.AuditDone, Detail: "while the node was stopped",
+		}})
+	}
+	return sum, errors.Join(err, store.Close()) //nolint:contextcheck // closing has no context
+}
+
+// Running makes backups of a node that runs, for the admin API.
+type Running struct {
+	Settings config.Config
+	Store    Store
+	Redis    *kv.Store
+	// PutBack gives the ODB the code that it lacks and a node has.
+	PutBack func(ctx context.Context) error
+	Version string // of this program
+	Log     *slog.Logger
+}
+
+// Backup implements admin.Backups.
+func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
+	if err := n.PutBack(ctx); err != nil {
+		n.Log.WarnContext(ctx, "the ODB lacks code and cannot be given it", "error", err)
+	}
+	job := backupJob{cfg: n.Settings, store: n.Store, passphrase: passphrase, by: by, version: n.Version, log: n.Log}
+	if n.Redis.Exportable() {
+		job.keyValues = n.Redis.Export
+	}
+	sum, err := job.write(ctx, w)
+	if err != nil {
+		return api.Backup{}, err
+	}
+	return ShownBackup(sum), nil
+}
+
+// ShownBackup is a summary as the API shows it.
+func ShownBackup(sum backup.Summary) api.Backup {
+	out := api.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision}
+	for _, p := range sum.Parts {
+		out.Parts = append(out.Parts, api.BackupPart{Name: p.Name, Bytes: p.Bytes, SHA256: p.SHA256})
+	}
+	return out
+}
+
+// InspectBackup implements admin.Backups.
+func (Running) InspectBackup(ctx context.Context, passphrase string, r io.Reader) (api.InspectedBackup, error) {
+	var read backup.Counter
+	sum, lost, err := Verify(ctx, io.TeeReader(r, &read), passphrase)
+	for _, bad := range []error{backup.ErrForeign, backup.ErrPassphrase, backup.ErrDamaged, backup.ErrNewer} {
+		if errors.Is(err, bad) {
+			return api.InspectedBackup{}, odb.Errorf(odb.Invalid, "read", "backup", "%w", err)
+		}
+	}
+	if err != nil {
+		return api.InspectedBackup{}, fmt.Errorf("read backup: %w", err)
+	}
+	return api.InspectedBackup{
+		Backup: ShownBackup(sum), By: sum.By, Node: sum.Node, Version: sum.Version, ODBKind: sum.ODBKind, Schema: sum.Schema, CA: sum.CA, Bytes: read.N,
+		Missing: api.NewMissing(lost),
+	}, nil
+}

@@ -1,0 +1,280 @@
+package recovery
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+// RestoreConfig says what to restore and where to.
+type RestoreConfig struct {
+	File       string // the backup
+	Passphrase string
+	Dir        string            // the node's folder; made when it is missing, must be empty of a node
+	Values     map[string]string // settings to write to node.toml, by key; they win over the backup's
+	Env        func(string) (string, bool)
+	Progress   func(read, total int64) // told of the bytes read, of two passes; may be nil
+	Log        *slog.Logger            // nil means slog.Default()
+}
+
+// Restored says what a restore has made.
+type Restored struct {
+	Backup     backup.Summary
+	Config     config.Config // of the node that was made
+	CA         string        // path of the CA's certificate
+	TrafficTLS bool          // the node of the backup had a certificate of its own on its traffic port, which is not in it
+	Missing    []odb.Package // code that services need and the backup does not have: they do not run
+	KeyValues  bool          // the backup had the data of ctx.kv
+	// FloatingAddress is the floating_address of the backup's node. It is not set on this one.
+	FloatingAddress string
+}
+
+// Restore makes a node of a backup: folder, settings, certificate authority, key
+// ring and ODB, into an empty database of any kind. The file is read to its end and
+// checked before anything is made. What an error leaves is as if nothing had been
+// done; after a kill the same Restore goes on, or says what to remove.
+func Restore(ctx context.Context, cfg RestoreConfig) (Restored, error) {
+	r := &restorer{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()), opener: backup.NewOpener(cfg.Passphrase)}
+	if err := r.check(ctx); err != nil {
+		return Restored{}, err
+	}
+	if err := r.restore(ctx); err != nil {
+		return Restored{}, fmt.Errorf("restore into %s: %w", r.settings.Dir, err)
+	}
+	return Restored{
+		Backup: r.sum, Config: r.settings, CA: filepath.Join(r.settings.Dir, datadir.CACert), TrafficTLS: r.carried.TrafficTLS,
+		Missing: r.missing, KeyValues: slices.Contains(r.sum.Names, partKV), FloatingAddress: r.carried.FloatingAddress,
+	}, nil
+}
+
+// restorer is one restore.
+type restorer struct {
+	cfg      RestoreConfig
+	log      *slog.Logger
+	opener   *backup.Opener
+	sum      backup.Summary // of the first pass
+	missing  []odb.Package  // code that the backup lacks
+	keys     keyFiles
+	carried  carriedSettings
+	settings config.Config
+	values   map[string]string // of node.toml
+	begun    unfinished
+	made     leftovers
+}
+
+// check reads the whole backup and the settings and makes nothing.
+func (r *restorer) check(ctx context.Context) error {
+	dir, err := filepath.Abs(r.cfg.Dir)
+	if err != nil {
+		return fmt.Errorf("restore into %s: %w", r.cfg.Dir, err)
+	}
+	if config.Exists(dir) {
+		return fmt.Errorf("restore into %s: the directory already contains a node; choose another with --dir", dir)
+	}
+	small := keyFiles{}
+	r.sum, err = r.pass(ctx, 0, func(name string, content io.Reader) (err error) {
+		switch name {
+		case partODB: // not kept
+			r.missing, err = sqldb.MissingCode(content)
+		case partKV:
+		default:
+			small[name], err = readSmall(content)
+		}
+		return err
+	})
+	if err == nil {
+		err = checkParts(r.sum.Names)
+	}
+	if mine := sqldb.SchemaVersion(); err == nil && r.sum.Schema > mine {
+		err = fmt.Errorf("%w: its ODB schema is version %d, but this release supports %d", backup.ErrNewer, r.sum.Schema, mine)
+	}
+	if err == nil {
+		r.carried, err = readCarried(small[partSettings])
+	}
+	if err != nil {
+		return fmt.Errorf("read backup %s: %w", r.cfg.File, err)
+	}
+	r.keys = small
+	return r.settle(dir)
+}
+
+// pass reads the backup once.
+func (r *restorer) pass(ctx context.Context, number int64, each func(string, io.Reader) error) (backup.Summary, error) {
+	f, err := os.Open(r.cfg.File)
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	defer f.Close() //nolint:errcheck // nothing was written
+	info, err := f.Stat()
+	if err != nil {
+		return backup.Summary{}, err
+	}
+	read := backup.Counter{N: number * info.Size()}
+	if r.cfg.Progress != nil {
+		read.Tell = func(n int64) { r.cfg.Progress(n, 2*info.Size()) }
+	}
+	return r.opener.Read(ctx, io.TeeReader(f, &read), each)
+}
+
+// settle decides the settings: those of the backup, under those that were given.
+func (r *restorer) settle(dir string) error {
+	r.values = map[string]string{"cluster": r.carried.Cluster}
+	maps.Copy(r.values, r.carried.Settings)
+	maps.Copy(r.values, r.cfg.Values)
+	var err error
+	if r.settings, _, err = config.Load(dir, r.cfg.Env, r.values); err != nil {
+		return fmt.Errorf("restore into %s: invalid settings:\n%w", dir, err)
+	}
+	r.values["name"] = r.settings.Name // a host may be renamed, a node may not
+	return nil
+}
+
+// restore takes the folder and makes everything in it.
+func (r *restorer) restore(ctx context.Context) error {
+	dir := r.settings.Dir
+	for _, d := range datadir.All(dir) {
+		if err := r.made.folder(d); err != nil {
+			return errors.Join(err, r.made.undo())
+		}
+	}
+	release, err := datadir.Lock(dir)
+	if err != nil {
+		return errors.Join(err, r.made.undo())
+	}
+	defer func() { _ = release() }()
+	r.made.file(datadir.LockFiles(dir)...)
+	err = r.make(ctx)
+	if err != nil && r.begun.Filled && r.begun.File == "" {
+		return fmt.Errorf("%w; the database has already been restored, so run the same command again to resume", err)
+	}
+	if err != nil {
+		return errors.Join(err, r.made.undo())
+	}
+	return nil
+}
+
+// make makes everything. The settings file comes last: it is what says that there
+// is a node.
+func (r *restorer) make(ctx context.Context) error {
+	if err := r.begin(); err != nil {
+		return err
+	}
+	if err := r.writeKeys(); err != nil {
+		return err
+	}
+	if err := r.bringODB(ctx); err != nil {
+		return err
+	}
+	if err := datadir.Remove(r.settings.Dir, datadir.LastGood); err != nil {
+		return err
+	}
+	if err := config.WriteTemplate(r.settings.Dir, r.values); err != nil {
+		return err
+	}
+	_ = os.Remove(filepath.Join(r.settings.Dir, datadir.Restore)) // beside node.toml it says nothing
+	return nil
+}
+
+// writeKeys puts the keys in place and looks whether they are what they should be.
+func (r *restorer) writeKeys() error {
+	for _, p := range keyParts() {
+		content, there := r.keys[p.name]
+		if !there {
+			continue
+		}
+		path := filepath.Join(r.settings.Dir, p.file)
+		r.made.file(path)
+		if err := cluster.WritePrivate(path, content); err != nil {
+			return err
+		}
+	}
+	ca, err := cluster.OpenAuthority(filepath.Join(r.settings.Dir, datadir.Keys), r.settings.Cluster)
+	if err != nil {
+		return err
+	}
+	if ca.Fingerprint() != r.sum.CA {
+		return errors.New("the certificate authority in the backup does not match its manifest")
+	}
+	_, err = security.OpenKeyring(filepath.Join(r.settings.Dir, datadir.SecretKeys))
+	return err
+}
+
+// fill brings the ODB into its database, unless an interrupted restore has done so.
+func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
+	if r.begun.Filled {
+		return nil
+	}
+	sum, err := r.pass(ctx, 1, func(name string, content io.Reader) error {
+		switch name {
+		case partODB:
+			_, err := store.Restore(ctx, content, nil)
+			return err
+		case partKV:
+			return r.restoreKeyValues(content)
+		}
+		return nil
+	})
+	switch {
+	case err == nil && fmt.Sprint(sum) != fmt.Sprint(r.sum):
+		err = errors.New("the file changed while it was being read")
+	case odb.KindOf(err) == odb.Conflict && r.begun.again:
+		err = fmt.Errorf("%w. An interrupted restore may have written to this database; if so, drop its tables or specify another --odb", err)
+	}
+	if err == nil {
+		now := time.Now()
+		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, now), fenceFloor(now))
+	}
+	if err == nil && !r.begun.group {
+		r.begun.Filled = true
+		err = r.begun.write(r.settings.Dir)
+	}
+	if err == nil {
+		r.tell(ctx, store)
+	}
+	return err
+}
+
+// standAlone makes the restored node, which has a key of its own, the only member:
+// those of the old cluster are shut out and join again, if they are to come along.
+func (r *restorer) standAlone(ctx context.Context, store odb.Store, identity *cluster.Identity) error {
+	all, err := store.ListMembers(ctx)
+	if err != nil {
+		return err
+	}
+	for _, m := range all {
+		if m.ID == identity.ID() || !m.Removed.IsZero() {
+			continue
+		}
+		if err := store.RemoveMember(ctx, m.ID); err != nil {
+			return err
+		}
+	}
+	return store.EnrolMember(ctx, odb.Member{ID: identity.ID(), Name: r.settings.Name, By: "restore"})
+}
+
+// tell leaves in the ODB where it comes from.
+func (r *restorer) tell(ctx context.Context, store odb.Store) {
+	_, err := store.AppendAudit(ctx, []odb.AuditEntry{{
+		Node: r.settings.Name, Source: "cli", Action: "restore", Outcome: odb.AuditDone, Revision: r.sum.Revision,
+		Detail: fmt.Sprintf("from the backup that node %s created at %s", r.sum.Node, r.sum.MadeAt.Format("2006-01-02 15:04:05Z07:00")),
+	}})
+	if err = errors.Join(err, setLastBackup(ctx, store, r.sum, 0)); err != nil {
+		r.log.WarnContext(ctx, "the ODB is restored, but does not tell so", "error", err)
+	}
+}
