@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/frontend"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/console"
+	"signalbox.internal/node/admin/console"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/upgrade"

@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/console"
+	"signalbox.internal/node/admin/console"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 )
