@@ -1,5 +1,5 @@
 # golangci-lint v2: a short list, each group with its reason. What needs a view of the whole
-# module (the import table, package docs, file sizes) is in arch_test.go.
+# module (layers, package docs, file sizes) is in arch_test.go.
 version: "2"
 
 linters:
@@ -39,7 +39,7 @@ linters:
 
   settings:
     depguard:
-      # The coarse arrows, so that an editor shows them at once. The exact table is in arch_test.go.
+      # The coarse arrows, so that an editor shows them at once. The layer rule is in layers_test.go.
       rules:
         leaves:
           list-mode: lax

@@ -9,7 +9,6 @@
 package main_test
 
 import (
-	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -34,229 +33,6 @@ const (
 	maxLines = 400
 	thisFile = "arch_test.go"
 )
-
-// row is a package's line in the import table. Names are folders of this module; one
-// that ends in "/..." means the folder and all below it, "..." means any.
-type row struct {
-	may    []string // what its code may import of ours
-	tests  []string // what its tests may import besides
-	design bool     // it must have a DESIGN.md: there is a why to tell
-}
-
-// table is ARCHITECTURE.md's "Where things are", row for row: change both in one commit.
-// A package below a "/..." row may also import the others of that row.
-var table = map[string]row{
-	// Leaves and vocabulary.
-	"odb/textfile":          {},
-	"odb/timezone":          {},
-	"odb/timetable":         {may: []string{"odb/timezone"}},
-	"odb/lease":             {may: []string{"odb"}},
-	"odb":                   {design: true, may: []string{"odb/keypair", "odb/textfile", "odb/timetable", "odb/timezone"}},
-	"odb/keypair":           {may: []string{"odb/textfile"}},
-	"odb/sqldb":             {may: []string{"odb", "odb/oraconn", "odb/sqldb/volume", "odb/sqldb/writebehind", "odb/textfile"}, tests: []string{"build/testservers"}},
-	"odb/replica":           {design: true, may: []string{"odb", "odb/sqldb", "odb/sqldb/volume", "odb/transfer"}},
-	"odb/transfer":          {},
-	"odb/oraconn":           {},
-	"odb/sqldb/volume":      {},
-	"odb/sqldb/writebehind": {},
-	"odb/odbtest":           {may: []string{"odb", "build/testkit"}},
-	"cluster":               {design: true, may: []string{"cluster/clock"}},
-	"cluster/clock":         {design: true},
-	// Announcements are heard by the desktop app too, which must not know the rest of cluster.
-	"cluster/discovery": {tests: []string{"build/ownnet"}},
-	"lb":                {design: true, may: []string{"lb/socket", "lb/upstream"}},
-	"lb/front":          {design: true, tests: []string{"build/testservers", "lb/upstream"}},
-	"lb/socket":         {},
-	"lb/trunk":          {design: true},
-	"lb/upstream":       {design: true},
-	"scheduler":         {design: true, may: []string{"odb", "odb/lease", "odb/timetable", "scheduler/crew"}},
-	"scheduler/crew":    {may: []string{"odb"}},
-	"scheduler/outlook": {may: []string{"odb", "odb/timetable"}},
-	"node/logbook":      {tests: []string{"node/peer/peertest"}, may: []string{"odb", "node/admin/client", "node/member", "node/peer", "node/redact", "node/trace"}},
-	"node/diagnosis":    {tests: []string{"node/peer/peertest"}, may: []string{"odb", "node/admin/client", "node/peer"}},
-	"node/redact":       {},
-	"node/schedule":     {tests: []string{"node/peer/peertest", "odb/sqldb"}, may: []string{"odb", "odb/timetable", "cluster", "scheduler", "scheduler/crew", "node/admin/client", "node/member", "node/peer", "node/service"}},
-	"node/config":       {may: []string{"odb", "odb/textfile"}},
-	"node/problem":      {},
-	"node/netguard":     {},
-
-	// Services and the engines that run them.
-	"node/library/...": {may: []string{"odb/timezone"}},
-	"node/trace":       {},
-	"node/trace/otlp":  {may: []string{"odb", "node/netguard", "node/trace"}},
-	"node/service":     {may: []string{"odb", "node/library/...", "node/trace"}},
-	// The sources of @signalbox/sdk: for the engine, and for the compiler beside the desktop app.
-	"node/sdk/typescript": {},
-	"node/sdk/...":        {may: []string{"node/service", "node/library/..."}},
-	// Its state is the real one.
-	"node/sdk/sdktest":      {may: []string{"build/testkit", "odb", "odb/sqldb", "node/kv", "node/member", "node/peer", "node/service", "node/state"}},
-	"node/engine/quickjs":   {tests: []string{"node/state"}, may: []string{"odb/textfile", "node/service", "node/library/...", "node/sdk/..."}},
-	"node/deploy/...":       {may: []string{"odb", "odb/textfile", "odb/transfer", "node/service", "node/engine/quickjs"}},
-	"node/demo/...":         {may: []string{"odb"}},
-	"node/importer":         {may: []string{"odb"}},
-	"node/importer/crontab": {may: []string{"odb", "odb/textfile", "node/importer"}},
-	"node/importer/zato":    {design: true, may: []string{"odb", "odb/textfile", "node/importer"}},
-
-	// What a request passes, in and out.
-	"node/security":  {design: true, may: []string{"odb", "odb/keypair", "odb/textfile", "node/netguard"}},
-	"node/channel":   {design: true, may: []string{"odb", "node/service", "node/security", "node/payload", "node/library/...", "node/problem", "node/trace"}},
-	"node/payload":   {may: []string{"odb", "node/library/..."}},
-	"node/connector": {may: []string{"odb", "node/service"}},
-	// A protocol is a folder here, and needs no row of its own.
-	"node/connector/...": {may: []string{"odb", "odb/oraconn", "node/service", "node/trace", "node/netguard", "node/library/..."}},
-	// It runs them as a node does, for their tests.
-	"node/connector/connectortest": {may: []string{"odb", "node/connector", "node/outgoing", "node/service", "build/testkit"}},
-	// It knows protocols by their contract alone.
-	"node/tlsclient": {may: []string{"odb", "odb/keypair"}},
-	"node/outgoing":  {design: true, may: []string{"odb", "node/tlsclient", "node/connector", "node/service", "node/netguard", "node/trace"}},
-	// So does it, for what comes in.
-	"node/intake":   {may: []string{"odb", "node/connector", "node/payload", "node/service", "node/trace"}, tests: []string{"node/connector/..."}},
-	"node/stats":    {},
-	"node/figures":  {may: []string{"node/kv", "node/stats", "odb/timetable", "odb/timezone", "scheduler"}},
-	"node/lastgood": {may: []string{"odb", "cluster"}},
-	"node/folder":   {may: []string{"odb", "odb/sqldb/volume", "cluster", "cluster/clock", "node/config"}},
-
-	// The ODB as a node has it, and what follows it.
-	"node/odblink":   {design: true, may: []string{"odb", "odb/sqldb", "odb/sqldb/volume"}},
-	"node/odbplace":  {may: []string{"odb", "odb/replica", "odb/sqldb", "cluster", "node/config", "node/folder", "node/odbgroup", "node/odblink", "node/peer", "node/security", "node/admin/client"}},
-	"node/reconcile": {design: true, may: []string{"odb"}},
-	"node/retention": {may: []string{"odb", "odb/timetable", "scheduler"}},
-
-	// What a node takes of its box, and how a cluster begins.
-	"node/resources":    {design: true},
-	"node/accesslog":    {may: []string{"odb", "lb"}},
-	"node/limits":       {may: []string{"lb", "odb"}},
-	"node/ports":        {},
-	"node/certificates": {design: true, may: []string{"odb", "odb/keypair"}, tests: []string{"lb/front"}},
-	"node/bootstrap":    {may: []string{"odb", "odb/sqldb", "cluster", "cluster/clock", "node/admin", "node/config", "node/folder", "node/odbgroup", "node/recovery"}},
-	"node/witness":      {may: []string{"odb", "odb/replica", "cluster", "node/admin/client", "node/folder", "node/member", "node/odbgroup", "node/peer"}},
-	"node/odbgroup":     {tests: []string{"node/peer/peertest"}, may: []string{"odb", "odb/replica", "cluster", "node/admin/client", "node/folder", "node/member", "node/peer"}},
-
-	"node/backup": {design: true, may: []string{"odb"}},
-	"node/recovery": {design: true, may: []string{
-		"odb", "odb/replica", "odb/sqldb", "cluster", "node/admin/client", "node/backup", "node/config", "node/deploy/...", "node/folder", "node/kv", "node/odbgroup", "node/security",
-	}},
-
-	// Who belongs to the cluster, and how its nodes speak to each other.
-	"node/member":        {may: []string{"odb", "cluster", "cluster/clock"}},
-	"node/peer":          {may: []string{"odb", "cluster", "node/member"}},
-	"node/peer/peertest": {may: []string{"odb", "cluster", "node/member", "node/peer"}},
-	"node/mesh":          {tests: []string{"node/peer/peertest"}, may: []string{"odb", "cluster", "lb", "lb/front", "lb/socket", "lb/trunk", "node/member", "node/peer", "node/trace"}},
-	"node/reach":         {may: []string{"cluster"}},
-	"node/floating":      {design: true, tests: []string{"build/ownnet", "node/peer/peertest", "odb/sqldb"}, may: []string{"odb", "odb/lease", "node/admin/client", "node/member", "node/peer"}},
-	"node/clusterview":   {tests: []string{"node/peer/peertest"}, may: []string{"odb", "cluster", "lb", "node/accesslog", "node/admin/client", "node/certificates", "node/member", "node/peer", "node/figures", "node/outgoing", "node/stats"}},
-	"node/joining":       {design: true, may: []string{"odb", "odb/replica", "odb/sqldb", "cluster", "cluster/discovery", "node/admin/client", "node/config", "node/folder", "node/member"}},
-	// The Redis of the cluster.
-	"node/kv":          {design: true, tests: []string{"build/testkit", "build/testservers", "node/engine/quickjs", "node/peer/peertest", "node/sdk/sdktest", "node/service", "node/state", "odb/sqldb"}, may: []string{"odb", "cluster", "node/tlsclient", "node/kv/embedded", "node/kv/remote", "node/kv/shared", "node/peer"}},
-	"node/kv/embedded": {tests: []string{"build/testkit"}},
-	"node/kv/remote":   {may: []string{"node/kv/embedded"}},
-	"node/kv/shared":   {tests: []string{"build/testkit", "node/peer/peertest", "odb/sqldb"}, may: []string{"odb", "odb/lease", "cluster", "node/kv/embedded", "node/kv/remote", "node/member", "node/peer"}},
-
-	"node/keysync": {design: true, may: []string{"odb", "odb/lease", "cluster", "node/admin/client", "node/peer", "node/security"}},
-	"node/message": {may: []string{"odb", "odb/sqldb/volume", "cluster", "node/admin/client", "node/library/...", "node/payload", "node/peer", "node/service", "node/trace"}, tests: []string{"node/peer/peertest", "node/security"}},
-	"node/rolling": {design: true, may: []string{"odb", "node/admin/client", "node/peer"}},
-	"node/state":   {tests: []string{"build/testkit", "node/peer/peertest", "node/sdk/...", "odb/sqldb"}, may: []string{"odb", "cluster", "node/admin/client", "node/kv", "node/library/...", "node/member", "node/peer", "node/service"}},
-	// Code on all nodes.
-	"node/deploy/distribute": {may: []string{"odb", "odb/transfer", "cluster", "node/deploy/...", "node/member", "node/peer"}},
-
-	// The admin API, its client and the audit log.
-	"node/audit":        {may: []string{"odb"}},
-	"node/admin/client": {may: []string{"odb"}},
-	"node/admin": {may: []string{
-		"odb", "scheduler/outlook", "node/service", "node/deploy/...", "node/engine/quickjs", "node/security", "node/problem", "node/redact", "node/admin/client",
-	}},
-
-	// The user interface at a node's control port.
-	"node/console": {design: true, tests: []string{"node/nodetest"}, may: []string{"frontend/api", "frontend/page", "node/admin", "node/admin/client", "node/problem"}},
-
-	// The composition root, and what stands on it.
-	"node": {design: true, may: []string{
-		"odb", "odb/sqldb",
-		"cluster", "cluster/clock", "cluster/discovery",
-		"frontend",
-		"lb", "lb/front",
-		"scheduler",
-		"node/accesslog", "node/admin", "node/admin/client", "node/audit",
-		"node/certificates", "node/channel", "node/clusterview", "node/config", "node/connector/...", "node/console",
-		"node/demo/...", "node/deploy/...", "node/diagnosis",
-		"node/engine/quickjs",
-		"node/figures", "node/floating", "node/folder",
-		"node/intake",
-		"node/joining",
-		"node/keysync", "node/kv",
-		"node/lastgood", "node/limits", "node/logbook",
-		"node/member", "node/mesh", "node/message",
-		"node/odbgroup", "node/odblink", "node/odbplace", "node/outgoing",
-		"node/peer", "node/ports", "node/problem",
-		"node/reach", "node/reconcile", "node/recovery", "node/resources", "node/retention", "node/rolling",
-		"node/schedule", "node/security", "node/service", "node/state", "node/stats", "node/trace", "node/trace/otlp",
-		"node/upgrade",
-	}},
-	"node/upgrade":   {design: true, tests: []string{"node/nodetest"}, may: []string{"odb", "node/admin/client", "node/ports", "node/supervise", "node/systemd"}},
-	"node/supervise": {},
-	"node/systemd":   {},
-	"node/logwriter": {},
-	"node/nodetest":  {tests: []string{"odb", "odb/sqldb"}, may: []string{"build/testkit", "node", "node/bootstrap", "node/config", "node/folder", "node/joining", "node/admin/client", "node/service"}},
-
-	// The command line: a room for each heading of its help, and what the rooms share. Only
-	// what starts nodes knows node.
-	"node/cli": {design: true, tests: []string{"node/nodetest", "build/ownnet"}, may: []string{
-		"node", "node/service",
-		"node/cli/access", "node/cli/jobs", "node/cli/messages", "node/cli/nodes", "node/cli/command", "node/cli/definitions", "node/cli/safekeeping",
-		"node/cli/screen", "node/cli/services", "node/cli/start", "node/cli/state", "node/upgrade",
-	}},
-	"node/cli/screen": {may: []string{"odb"}},
-	"node/cli/command": {may: []string{
-		"odb", "odb/keypair", "odb/textfile", "cluster/clock", "node/admin/client", "node/cli/screen", "node/config", "node/folder", "node/library/...", "node/service",
-	}},
-	"node/cli/start": {may: []string{
-		"cluster", "node", "node/admin/client", "node/bootstrap", "node/cli/command", "node/cli/screen", "node/config", "node/demo/...",
-		"node/folder", "node/joining", "node/logwriter", "node/odbplace", "node/resources", "node/supervise", "node/systemd", "node/upgrade", "node/witness",
-	}},
-	"node/cli/nodes":       {may: []string{"odb", "lb", "cluster", "node/admin/client", "node/cli/command", "node/cli/screen"}, tests: []string{"build/testservers", "lb/front"}},
-	"node/cli/definitions": {may: []string{"odb", "odb/textfile", "node/admin/client", "node/cli/command", "node/cli/screen", "node/importer", "node/importer/crontab", "node/importer/zato"}},
-	"node/cli/messages":    {may: []string{"odb", "node/admin/client", "node/cli/command", "node/cli/screen"}},
-	"node/cli/jobs":        {may: []string{"node/admin/client", "node/cli/command", "node/cli/screen"}},
-	"node/cli/state":       {may: []string{"node/admin/client", "node/cli/command", "node/cli/screen"}},
-	"node/cli/services": {may: []string{
-		"node/admin/client", "node/cli/command", "node/cli/screen", "node/cli/skeleton", "node/deploy/...", "node/engine/quickjs",
-	}},
-	"node/cli/access": {may: []string{"odb", "odb/textfile", "node/admin/client", "node/bootstrap", "node/cli/command", "node/cli/screen"}},
-	"node/cli/safekeeping": {may: []string{
-		"odb", "odb/textfile", "node/admin/client", "node/backup", "node/cli/command", "node/cli/screen", "node/config", "node/folder",
-		"node/odbplace", "node/recovery",
-	}},
-	// Folders to start from.
-	"node/cli/skeleton": {may: []string{"odb", "node/sdk/typescript"}},
-
-	"node/cmd/signalbox": {may: []string{"node/cli"}},
-	"build/bench":        {may: []string{"..."}},
-	"build/drill":        {tests: []string{"build/ownnet", "build/testkit", "build/testservers", "node/admin/client", "node/nodetest", "odb"}},
-	"build/icons":        {},
-	"build":              {},
-	"build/inventory":    {},
-	"build/ownnet":       {may: []string{"build/testkit"}},
-	"build/released":     {may: []string{"..."}},
-	"build/tiers":        {may: []string{"build/testkit"}},
-	"build/testkit":      {},
-	"build/testservers":  {may: []string{"build/testkit"}},
-
-	// The desktop app.
-	"app": {design: true, may: []string{
-		"cluster/discovery", "node/admin/client", "frontend/api", "frontend/page", "app/language", "app/private", "app/problem", "app/vault",
-	}, tests: []string{"node/nodetest", "build/ownnet"}},
-	"app/private":   {},
-	"app/problem":   {may: []string{"node/admin/client", "app/private"}},
-	"app/vault":     {may: []string{"node/admin/client", "frontend/api", "app/private", "app/problem"}},
-	"app/language":  {may: []string{"node/admin/client", "node/sdk/typescript", "frontend/api", "app/problem"}},
-	"app/console":   {may: []string{"app", "frontend/api"}},
-	"app/typegen":   {},
-	"app/desktop":   {design: true, may: []string{"app", "app/private", "frontend/api", "frontend/page"}},
-	"frontend":      {design: true},
-	"frontend/api":  {may: []string{"node/admin/client"}},
-	"frontend/page": {},
-	".":             {may: []string{"app/desktop", "frontend"}},
-}
 
 // mayPanic lists the packages whose code may call panic, each with its reason.
 var mayPanic = map[string]string{
@@ -370,7 +146,7 @@ func parse(name, src string) (file, error) {
 
 // rules look at one file each and answer with the faults they find in it.
 var rules = map[string]func(file) []string{
-	"imports follow the table":   imports,
+	"imports follow the layers":  layering,
 	"files are short":            size,
 	"no cgo":                     noCgo,
 	"no init function":           noInit,
@@ -428,74 +204,7 @@ func TestNodeComposes(t *testing.T) {
 }
 
 func startsNodes(pkg string) bool {
-	return covers("node/cli/...", pkg) || covers("build/...", pkg) || pkg == "node/nodetest"
-}
-
-// imports holds the file to its package's row of the table.
-func imports(f file) []string {
-	if !f.isGo() || f.isTool() || f.path == thisFile {
-		return nil
-	}
-	key, r, ok := rowOf(f.pkg())
-	if !ok {
-		return []string{fmt.Sprintf("%s: package %s has no row in the import table: decide what it may import, "+
-			"then add the row to %s and to ARCHITECTURE.md", f.path, f.pkg(), thisFile)}
-	}
-	var faults []string
-	for _, spec := range f.ast.Imports {
-		target, ours := strings.CutPrefix(importPath(spec), module)
-		if !ours || (target != "" && target[0] != '/') {
-			continue
-		}
-		target = cmp.Or(strings.TrimPrefix(target, "/"), ".")
-		if target == f.pkg() || covers(key, target) || mayImport(f, r, target) {
-			continue
-		}
-		faults = append(faults, fmt.Sprintf("%s: package %s may not import %s (it may: %s). Declare an interface of the "+
-			"methods it needs and let node hand in the part; or, if the design changes, change the row in %s and in ARCHITECTURE.md",
-			f.at(spec.Pos()), f.pkg(), target, cmp.Or(strings.Join(r.may, ", "), "nothing of ours"), thisFile))
-	}
-	return faults
-}
-
-// mayImport applies the row. A test may import more: what the row adds for tests; a real
-// ODB wherever the ODB is known; and a test from outside (package x_test) anything, unless
-// the package is a leaf, because a leaf that needs others to be tested is none.
-func mayImport(f file, r row, target string) bool {
-	allowed := r.may
-	if f.isTest() {
-		if strings.HasSuffix(f.ast.Name.Name, "_test") && len(r.may) > 0 {
-			return true
-		}
-		allowed = append(slices.Clone(allowed), r.tests...)
-		allowed = append(allowed, "build/testkit") // of the standard library alone
-		if slices.Contains(r.may, "odb") {
-			allowed = append(allowed, "odb/sqldb", "odb/odbtest")
-		}
-	}
-	return slices.ContainsFunc(allowed, func(pattern string) bool { return covers(pattern, target) })
-}
-
-// covers says whether a name of the table means the folder dir.
-func covers(pattern, dir string) bool {
-	if pattern == "..." {
-		return true
-	}
-	parent, tree := strings.CutSuffix(pattern, "/...")
-	return parent == dir || tree && strings.HasPrefix(dir, parent+"/")
-}
-
-// rowOf finds the row of a package: its own, or that of the nearest tree it is in.
-func rowOf(dir string) (key string, r row, ok bool) {
-	if r, ok = table[dir]; ok {
-		return dir, r, true
-	}
-	for parent := dir; parent != "."; parent = path.Dir(parent) {
-		if r, ok = table[parent+"/..."]; ok {
-			return parent + "/...", r, true
-		}
-	}
-	return "", row{}, false
+	return covers("node/cli/...", pkg) || isTestSupport(pkg)
 }
 
 // size keeps files readable in one sitting.
@@ -730,21 +439,15 @@ func docFault(dir string, files []file) string {
 			return ""
 		}
 	}
-	return fmt.Sprintf("%s has no package comment: begin one with %q and say what it offers, what it does not do, and what it imports of ours", dir, "// "+want)
+	return fmt.Sprintf("%s has no package comment: begin one with %q and say what it provides and what it does not do", dir, "// "+want)
 }
 
 // TestDesignNotes: what the code cannot say (why this way, formats, failures)
 // stands beside it, where the question arises.
 func TestDesignNotes(t *testing.T) {
-	seen := map[string]bool{}
-	for _, f := range load(t) {
-		_, r, ok := rowOf(f.pkg())
-		if !ok || !r.design || seen[f.pkg()] {
-			continue
-		}
-		seen[f.pkg()] = true
-		if _, err := os.Stat(path.Join(f.pkg(), "DESIGN.md")); err != nil {
-			t.Errorf("%s has no DESIGN.md: write at most a page on why it is this way, its formats and how it fails", f.pkg())
+	for _, dir := range []string{"app", "build", "cluster", "frontend", "lb", "node", "odb", "scheduler"} {
+		if _, err := os.Stat(path.Join(dir, "DESIGN.md")); err != nil {
+			t.Errorf("%s has no DESIGN.md: describe its design decisions, formats and failure modes", dir)
 		}
 	}
 }
@@ -752,14 +455,14 @@ func TestDesignNotes(t *testing.T) {
 // banned is what the node's binary is never linked with: an import path, or the
 // beginning of one, and the reason.
 var banned = map[string]string{
-	"runtime/cgo":                  "the binary is static: one file runs on any Linux",
-	"github.com/wailsapp/":         "the desktop's toolkit drags in a window system",
-	"testing":                      "test support belongs into _test.go files and test packages",
-	"net/http/httptest":            "test support belongs into _test.go files and test packages",
-	module + "/app":                "the desktop talks to nodes by their admin API only",
-	module + "/odb/odbtest":        "test support belongs into _test.go files and test packages",
-	module + "/node/nodetest":      "test support belongs into _test.go files and test packages",
-	module + "/node/peer/peertest": "test support belongs into _test.go files and test packages",
+	"runtime/cgo":             "the binary is static: one file runs on any Linux",
+	"github.com/wailsapp/":    "the desktop's toolkit drags in a window system",
+	"testing":                 "test support belongs into _test.go files and test packages",
+	"net/http/httptest":       "test support belongs into _test.go files and test packages",
+	module + "/app":           "the desktop talks to nodes by their admin API only",
+	module + "/odb/odbtest":   "test support belongs into _test.go files and test packages",
+	module + "/node/nodetest": "test support belongs into _test.go files and test packages",
+	module + "/node/internal/peering/peer/peertest": "test support belongs into _test.go files and test packages",
 }
 
 // hasTestHelpers is a library whose helpers for tests stand among its code.
@@ -805,17 +508,6 @@ func linkFault(dep string) string {
 	return ""
 }
 
-// TestTable: a row that names a folder without a row is a typing error.
-func TestTable(t *testing.T) {
-	for _, key := range slices.Sorted(maps.Keys(table)) {
-		for _, name := range append(slices.Clone(table[key].may), table[key].tests...) {
-			if _, ok := table[name]; !ok && name != "..." {
-				t.Errorf("the row of %s names %s, which has no row", key, name)
-			}
-		}
-	}
-}
-
 // TestRulesCatch shows each rule a file that breaks it and one that does not.
 func TestRulesCatch(t *testing.T) {
 	const ok, bad = 0, 1
@@ -823,22 +515,22 @@ func TestRulesCatch(t *testing.T) {
 		path, src string
 		faults    int
 	}{
-		"imports follow the table": {
-			"leaf imports":                {"lb/pool.go", `package lb; import "signalbox.internal/odb"`, bad},
-			"leaf's outer test imports":   {"cluster/clock/pool_test.go", `package clock_test; import "signalbox.internal/odb"`, bad},
-			"in the row":                  {"scheduler/fire.go", `package scheduler; import "signalbox.internal/odb"`, ok},
-			"not in the row":              {"scheduler/fire.go", `package scheduler; import "signalbox.internal/odb/sqldb"`, bad},
-			"real ODB in a test":          {"scheduler/fire_test.go", `package scheduler; import "signalbox.internal/odb/sqldb"`, ok},
-			"inner test beyond the row":   {"node/channel/a_test.go", `package channel; import "signalbox.internal/node/outgoing"`, bad},
-			"outer test beyond the row":   {"node/channel/a_test.go", `package channel_test; import "signalbox.internal/node/outgoing"`, ok},
-			"tree below a named tree":     {"node/service/a.go", `package service; import "signalbox.internal/node/library/xml"`, ok},
-			"within one tree":             {"node/sdk/ts/a.go", `package ts; import "signalbox.internal/node/sdk"`, ok},
-			"name that only begins alike": {"node/service/a.go", `package service; import "signalbox.internal/node/library2"`, bad},
-			"the root package":            {"odb/a.go", `package odb; import "signalbox.internal"`, bad},
-			"other module":                {"odb/a.go", `package odb; import "signalbox.internals/x"`, ok},
-			"any":                         {"build/bench/a.go", `package main; import "signalbox.internal/node"`, ok},
-			"no row":                      {"util/a.go", `package util`, bad},
-			"hand-started program":        {"util/a.go", "//go:build ignore\n\npackage main", ok},
+		"imports follow the layers": {
+			"lower layer":           {"node/internal/traffic/a/a.go", `package a; import "signalbox.internal/node/internal/storage/kv"`, ok},
+			"same layer":            {"node/internal/traffic/a/a.go", `package a; import "signalbox.internal/node/internal/traffic/b"`, ok},
+			"higher layer":          {"node/internal/storage/a/a.go", `package a; import "signalbox.internal/node/internal/traffic/b"`, bad},
+			"admin API":             {"node/internal/ops/a/a.go", `package a; import "signalbox.internal/node/admin"`, bad},
+			"admin client":          {"node/internal/ops/a/a.go", `package a; import "signalbox.internal/node/admin/client"`, ok},
+			"public uses internal":  {"node/service/a.go", `package service; import "signalbox.internal/node/internal/payload"`, bad},
+			"desktop uses the node": {"app/a.go", `package app; import "signalbox.internal/node"`, bad},
+			"similar name":          {"node/service/a.go", `package service; import "signalbox.internal/node/library2"`, bad},
+			"root package":          {"odb/a.go", `package odb; import "signalbox.internal"`, bad},
+			"other module":          {"odb/a.go", `package odb; import "signalbox.internals/x"`, ok},
+			"test":                  {"odb/a_test.go", `package odb; import "signalbox.internal/node"`, ok},
+			"test kit":              {"node/sdk/sdktest/a.go", `package sdktest; import "signalbox.internal/node"`, ok},
+			"imports a test kit":    {"node/cli/a.go", `package cli; import "signalbox.internal/odb/odbtest"`, bad},
+			"no layer":              {"node/internal/util/a.go", `package util`, bad},
+			"ignored by the build":  {"util/a.go", "//go:build ignore\n\npackage main", ok},
 		},
 		"Wails is at home": {
 			"in the window": {"app/desktop/a.go", `package desktop; import "github.com/wailsapp/wails/v2"`, ok},
@@ -851,7 +543,7 @@ func TestRulesCatch(t *testing.T) {
 			"401 lines":       {"lb/a.go", "package lb" + strings.Repeat("\n", maxLines+1), bad},
 			"long TypeScript": {"node/sdk/a.ts", strings.Repeat("\n", maxLines+1), bad},
 			"long test":       {"lb/a_test.go", "package lb" + strings.Repeat("\n", maxLines+1), ok},
-			"long TS test":    {"node/demo/a.test.ts", strings.Repeat("\n", maxLines+1), ok},
+			"long TS test":    {"node/sdk/a.test.ts", strings.Repeat("\n", maxLines+1), ok},
 			"generated TS":    {"frontend/a.ts", "// Code generated by x. DO NOT EDIT.\n" + strings.Repeat("\n", maxLines+1), ok},
 			"generated":       {"lb/a.go", "// Code generated by x. DO NOT EDIT.\n\npackage lb" + strings.Repeat("\n", maxLines+1), ok},
 		},
@@ -886,8 +578,8 @@ func TestRulesCatch(t *testing.T) {
 		},
 		"nothing is left unfinished": {
 			"in Go":         {"lb/a.go", "package lb // TODO: later", bad},
-			"in TypeScript": {"node/demo/a.ts", "// FIXME", bad},
-			"in a word":     {"node/demo/a.ts", "const METODOS = 1", ok},
+			"in TypeScript": {"node/sdk/a.ts", "// FIXME", bad},
+			"in a word":     {"node/sdk/a.ts", "const METODOS = 1", ok},
 		},
 		"long conditions have names": {
 			"4 terms":            {"lb/a.go", `package lb; func f(a, b bool) { if a && b || a == b || !a { } }`, ok},

@@ -1,6 +1,7 @@
 package main_test
 
 import (
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,13 +14,20 @@ var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 // Links between pages lead to files that are there, and to headings that they have.
 func TestLinks(t *testing.T) {
 	t.Parallel()
-	pages := []string{"README.md", "ARCHITECTURE.md", "CONTRIBUTING.md"}
-	for _, pattern := range []string{"docs/*.md", "docs/*/*.md", "*/DESIGN.md", "*/*/DESIGN.md", "*/*/*/DESIGN.md"} {
-		found, err := filepath.Glob(pattern)
-		if err != nil {
-			t.Fatal(err)
+	var pages []string
+	err := filepath.WalkDir(".", func(name string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil:
+			return err
+		case d.IsDir() && skipped(filepath.ToSlash(name)):
+			return fs.SkipDir
+		case filepath.Ext(name) == ".md":
+			pages = append(pages, name)
 		}
-		pages = append(pages, found...)
+		return nil
+	})
+	if err != nil {
+		t.Fatal(err)
 	}
 	links := 0
 	for _, page := range pages {
