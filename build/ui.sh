@@ -8,7 +8,7 @@
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
 #       slash in it; areas are the files of frontend/e2e (all without one). The short form
 #       looks at each screen in one look, light or dark, in place of both
-#   build/ui.sh pictures    takes those of docs/ anew
+#   build/ui.sh pictures    retakes the screenshots in docs/images
 #
 # The versions are those of frontend/package-lock.json, no others.
 set -eu
@@ -77,9 +77,9 @@ pictures)
 	../build/setup.sh chromium
 	bundle
 	mkdir -p ../build/dev
-	echo "==> node e2e/pictures.mjs (into docs)"
+	echo "==> node e2e/pictures.mjs (into docs/images)"
 	(cd .. && go build -o build/dev/pictures-node ./node/cmd/signalbox && go build -o build/dev/e2e-console ./app/console)
-	node e2e/pictures.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs
+	node e2e/pictures.mjs ../build/dev/pictures-node ../build/dev/e2e-console ../docs/images
 	;;
 *)
 	echo "build/ui.sh: unknown command $1; expected deps, build, fresh, test, lint, e2e or pictures" >&2
