@@ -3,6 +3,7 @@ package http
 import (
 	"bytes"
 	"encoding/base64"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,7 +18,6 @@ import (
 
 	"golang.org/x/text/encoding/htmlindex"
 
-	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/ordered"
 )
@@ -88,7 +88,8 @@ func (r response) appendBody(b []byte) []byte {
 		return append(b, `"text":""`...)
 	}
 	if isJSON {
-		if text := bytes.TrimPrefix(bytes.TrimSpace(r.Body), []byte("\xef\xbb\xbf")); connector.GoodJSON(text) && utf8.Valid(text) {
+		text := bytes.TrimPrefix(bytes.TrimSpace(r.Body), []byte("\xef\xbb\xbf"))
+		if ordered.CheckDepth(text, ordered.MaxDepth) == nil && json.Valid(text) && utf8.Valid(text) {
 			return append(append(b, `"json":`...), text...)
 		}
 	}

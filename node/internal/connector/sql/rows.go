@@ -11,7 +11,6 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/ordered"
 )
 
@@ -227,7 +226,7 @@ func sizeOf(v any) int {
 // jsonOrText gives a JSON column as the value, or as text when it is nested too deep.
 func jsonOrText(text []byte) any {
 	text = bytes.TrimSpace(text)
-	if connector.GoodJSON(text) {
+	if ordered.CheckDepth(text, ordered.MaxDepth) == nil && json.Valid(text) {
 		return json.RawMessage(text)
 	}
 	return string(text)
