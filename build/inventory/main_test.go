@@ -64,6 +64,13 @@ func self(t *testing.T) string {
 	return path
 }
 
+// sbomComponent decodes a component independently of the library that encoded it.
+type sbomComponent struct {
+	Ref      string `json:"bom-ref"`
+	Hashes   []struct{ Alg, Content string }
+	Licenses []struct{ Expression string }
+}
+
 // The bill names the product, what is linked in, what is bundled and what lies beside it,
 // each once, and everything in it refers to something in it.
 func TestCycloneDX(t *testing.T) {
@@ -84,34 +91,48 @@ func TestCycloneDX(t *testing.T) {
 	if err := run(t.Context(), args, &second); err != nil || !bytes.Equal(first.Bytes(), second.Bytes()) {
 		t.Errorf("the same input gives other bytes (%v)", err)
 	}
-	var d document
+	var d struct {
+		SpecVersion, SerialNumber string
+		Metadata                  struct {
+			Timestamp string
+			Component sbomComponent
+		}
+		Components   []sbomComponent
+		Dependencies []struct{ DependsOn []string }
+	}
 	if err := json.Unmarshal(first.Bytes(), &d); err != nil {
 		t.Fatal(err)
 	}
-	if d.Metadata.Component.Ref != "x@1.2.3" || d.Metadata.Time != "2023-11-14T22:13:20Z" || d.Spec != "1.6" {
+	if d.Metadata.Component.Ref != "x@1.2.3" || d.Metadata.Timestamp != "2023-11-14T22:13:20Z" || d.SpecVersion != "1.6" {
 		t.Errorf("the document is about %+v", d.Metadata)
 	}
-	if !regexp.MustCompile(`^urn:uuid:[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`).MatchString(d.Serial) {
-		t.Errorf("its number is %q", d.Serial)
+	if !regexp.MustCompile(`^urn:uuid:[0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$`).MatchString(d.SerialNumber) {
+		t.Errorf("its number is %q", d.SerialNumber)
 	}
 	var names []string
 	for _, c := range d.Components {
 		names = append(names, c.Ref)
-		if !slices.Contains(d.Dependencies[0].On, c.Ref) {
+		if !slices.Contains(d.Dependencies[0].DependsOn, c.Ref) {
 			t.Errorf("nothing depends on %s", c.Ref)
 		}
 	}
-	if len(names) != 4 || !strings.HasPrefix(names[0], "pkg:golang/stdlib@1.") ||
-		!slices.Equal(names[1:], []string{"pkg:npm/%40a/b@1.0.0", "pkg:npm/c@2.0.0", "setup.exe"}) {
-		t.Errorf("the parts are %q", names)
+	// The two modules are those that the test binary is linked with.
+	if len(names) != 6 || !strings.HasPrefix(names[0], "pkg:golang/stdlib@1.") ||
+		!strings.HasPrefix(names[1], "pkg:golang/github.com/CycloneDX/cyclonedx-go@v") ||
+		!strings.HasPrefix(names[2], "pkg:golang/github.com/google/uuid@v") ||
+		!slices.Equal(names[3:], []string{"pkg:npm/%40a/b@1.0.0", "pkg:npm/c@2.0.0", "setup.exe"}) {
+		t.Fatalf("the parts are %q", names)
 	}
-	if h := d.Components[1].Hashes; len(h) != 1 || h[0].Algorithm != "SHA-512" || len(h[0].Content) != 128 {
+	if h := d.Components[1].Hashes; len(h) != 1 || h[0].Alg != "SHA-256" || len(h[0].Content) != 64 {
+		t.Errorf("the module's checksum is %v", h)
+	}
+	if h := d.Components[3].Hashes; len(h) != 1 || h[0].Alg != "SHA-512" || len(h[0].Content) != 128 {
 		t.Errorf("the package's checksum is %v", h)
 	}
-	if l := d.Components[2].Licences; len(l) != 1 || l[0].Expression != "MIT OR GPL-3.0" {
+	if l := d.Components[4].Licenses; len(l) != 1 || l[0].Expression != "MIT OR GPL-3.0" {
 		t.Errorf("the licence to choose is %+v", l)
 	}
-	if h := d.Components[3].Hashes; len(h) != 1 || !strings.HasPrefix(h[0].Content, "ba7816bf") {
+	if h := d.Components[5].Hashes; len(h) != 1 || !strings.HasPrefix(h[0].Content, "ba7816bf") {
 		t.Errorf("the program's checksum is %v", h)
 	}
 }
