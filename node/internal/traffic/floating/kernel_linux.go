@@ -1,101 +1,62 @@
 package floating
 
 import (
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"net"
 	"net/netip"
-	"syscall"
+	"slices"
 	"time"
 
+	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 )
 
-// keep puts the address on the interface, or renews it there: after so many whole seconds the
-// kernel takes it off by itself.
+// keep adds the address to the interface or renews it. The kernel removes it after life, which
+// is rounded down to whole seconds and must be at least one second.
 func (c card) keep(life time.Duration) error {
-	seconds := binary.NativeEndian.AppendUint32(nil, 0) // it is never chosen for the box's own connections
-	seconds = binary.NativeEndian.AppendUint32(seconds, uint32(life/time.Second))
-	seconds = append(seconds, make([]byte, unix.SizeofIfaCacheinfo-len(seconds))...)
-	err := c.ask(unix.RTM_NEWADDR, unix.NLM_F_CREATE|unix.NLM_F_REPLACE, attribute(unix.IFA_CACHEINFO, seconds))
+	a := c.netlinkAddr()
+	// The preferred lifetime stays zero, so outgoing connections never use the address.
+	a.ValidLft = int(life / time.Second)
+	var err error = unix.EINVAL // the library would treat a lifetime of zero as permanent
+	if a.ValidLft > 0 {
+		err = netlink.AddrReplace(nil, a)
+	}
 	if err != nil {
 		return fmt.Errorf("add %s to %s: %w", c.address.Addr(), c.Name, err)
 	}
 	return nil
 }
 
-// drop takes the address off. One that is not there is no error.
+// drop removes the address from the interface. It succeeds if the address is already gone.
 func (c card) drop() error {
-	err := c.ask(unix.RTM_DELADDR, 0)
+	err := netlink.AddrDel(nil, c.netlinkAddr())
 	if err != nil && !errors.Is(err, unix.EADDRNOTAVAIL) {
 		return fmt.Errorf("remove %s from %s: %w", c.address.Addr(), c.Name, err)
 	}
 	return nil
 }
 
-// ask has the kernel do something with the address, and returns what it says.
-func (c card) ask(what, flags uint16, more ...[]byte) error {
-	ip, family := c.address.Addr().AsSlice(), byte(unix.AF_INET)
-	if c.address.Addr().Is6() {
-		family = unix.AF_INET6
+func (c card) netlinkAddr() *netlink.Addr {
+	ip := c.address.Addr()
+	return &netlink.Addr{
+		IPNet:     &net.IPNet{IP: ip.AsSlice(), Mask: net.CIDRMask(c.address.Bits(), ip.BitLen())},
+		LinkIndex: c.Index,
+		Flags:     unix.IFA_F_NODAD, // the node has already probed, and the kernel's probe takes a second
+		Broadcast: net.IPv4zero,     // none; the library would otherwise derive one from the prefix
 	}
-	// Nobody else has the address: that was found out, and the kernel would take a second for it.
-	body := []byte{family, byte(c.address.Bits()), unix.IFA_F_NODAD, unix.RT_SCOPE_UNIVERSE}
-	body = binary.NativeEndian.AppendUint32(body, uint32(c.Index)) //nolint:gosec // the kernel's own number
-	body = append(body, attribute(unix.IFA_LOCAL, ip)...)
-	body = append(body, attribute(unix.IFA_ADDRESS, ip)...)
-	for _, m := range more {
-		body = append(body, m...)
-	}
-	message := binary.NativeEndian.AppendUint32(nil, uint32(unix.NLMSG_HDRLEN+len(body))) //nolint:gosec // less than 100
-	message = binary.NativeEndian.AppendUint16(message, what)
-	message = binary.NativeEndian.AppendUint16(message, flags|unix.NLM_F_REQUEST|unix.NLM_F_ACK)
-	message = append(message, make([]byte, 8)...) // the only message of its socket needs no number
-	return exchange(append(message, body...))
 }
 
-// attribute is a value as netlink wants it.
-func attribute(kind uint16, value []byte) []byte {
-	out := binary.NativeEndian.AppendUint16(nil, uint16(unix.SizeofRtAttr+len(value))) //nolint:gosec // less than 100
-	out = binary.NativeEndian.AppendUint16(out, kind)
-	return append(out, value...) // all lengths are multiples of 4
-}
-
-// exchange sends one message to the kernel and returns the error that it answers.
-func exchange(message []byte) error {
-	s, err := unix.Socket(unix.AF_NETLINK, unix.SOCK_RAW|unix.SOCK_CLOEXEC, unix.NETLINK_ROUTE)
-	if err != nil {
-		return fmt.Errorf("open a netlink socket: %w", err)
-	}
-	defer unix.Close(s) //nolint:errcheck // it has done its work
-	if err := unix.Sendto(s, message, 0, &unix.SockaddrNetlink{Family: unix.AF_NETLINK}); err != nil {
-		return fmt.Errorf("send netlink request: %w", err)
-	}
-	buffer := make([]byte, 4096)
-	n, _, err := unix.Recvfrom(s, buffer, 0)
-	if err != nil {
-		return fmt.Errorf("receive netlink response: %w", err)
-	}
-	answers, err := syscall.ParseNetlinkMessage(buffer[:n])
-	if err != nil || len(answers) == 0 || answers[0].Header.Type != unix.NLMSG_ERROR || len(answers[0].Data) < 4 {
-		return fmt.Errorf("invalid netlink response: %w", errors.Join(err, unix.EBADMSG))
-	}
-	if code := int32(binary.NativeEndian.Uint32(answers[0].Data)); code != 0 { //nolint:gosec // a negative number of an error, or 0
-		return unix.Errno(-code)
-	}
-	return nil
-}
-
-// isDenied reports whether this process lacks a right for what it wanted to do.
+// isDenied reports whether err means that the process lacks a capability or an address family.
 func isDenied(err error) bool {
 	return errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) || errors.Is(err, unix.EAFNOSUPPORT)
 }
 
-// allowed fails when this process lacks a right to move the address. It changes nothing.
+// allowed returns an error if the process may not move the address. It changes nothing.
 func (c card) allowed() error {
-	none := card{&net.Interface{Name: c.Name}, c.address} // the kernel looks at the right first
-	if err := none.ask(unix.RTM_DELADDR, 0); isDenied(err) {
+	a := c.netlinkAddr()
+	a.LinkIndex = 0 // no such interface, but the kernel checks the capability first
+	if err := netlink.AddrDel(nil, a); isDenied(err) {
 		return err
 	}
 	n, err := c.neighbours()
@@ -105,30 +66,15 @@ func (c card) allowed() error {
 	return err
 }
 
-// isFixed reports whether the box has an address for good, and not by this package.
+// isFixed reports whether the address is statically assigned to this host, or is the peer of
+// such an address.
 func isFixed(address netip.Addr) bool {
-	table, err := syscall.NetlinkRIB(unix.RTM_GETADDR, unix.AF_UNSPEC)
-	if err != nil {
+	all, err := netlink.AddrList(nil, netlink.FAMILY_ALL)
+	if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) {
 		return false
 	}
-	all, err := syscall.ParseNetlinkMessage(table)
-	if err != nil {
-		return false
-	}
-	for _, m := range all {
-		if m.Header.Type != unix.RTM_NEWADDR || len(m.Data) < unix.SizeofIfAddrmsg || m.Data[2]&unix.IFA_F_PERMANENT == 0 {
-			continue
-		}
-		attributes, err := syscall.ParseNetlinkRouteAttr(&m)
-		if err != nil {
-			continue
-		}
-		for _, a := range attributes {
-			isAddress := a.Attr.Type == unix.IFA_LOCAL || a.Attr.Type == unix.IFA_ADDRESS
-			if isAddress && string(a.Value) == string(address.AsSlice()) {
-				return true
-			}
-		}
-	}
-	return false
+	matches := func(n *net.IPNet) bool { return n != nil && n.IP.Equal(address.AsSlice()) }
+	return slices.ContainsFunc(all, func(a netlink.Addr) bool {
+		return a.Flags&unix.IFA_F_PERMANENT != 0 && (matches(a.IPNet) || matches(a.Peer))
+	})
 }
