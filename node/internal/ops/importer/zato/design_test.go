@@ -27,11 +27,11 @@ func attributeTable(list []attribute) string {
 				to = a.to
 			}
 		case a.stop:
-			to = "the object is skipped"
+			to = "object skipped"
 		case a.lost != nil:
-			to = "a note"
+			to = "note in the report"
 		case to == "":
-			to = "nothing"
+			to = "ignored"
 		}
 		fmt.Fprintf(&b, "| %s | %s | %s |\n", strings.Join(names, ", "), to, why)
 		names = nil
@@ -47,13 +47,13 @@ func design() string {
 		fmt.Fprintf(&b, "\n`%s`", strings.Join(t.names, "`, `"))
 		switch t.family {
 		case familyChannel, familyREST:
-			b.WriteString(" (and `http_soap` with the matching `connection` and the `transport` `plain_http`)")
+			b.WriteString(" (and `http_soap` with the matching `connection` and `transport: plain_http`)")
 		case familySecurity:
 			b.WriteString(" (and sections named after a credential type)")
 		case familyGroup, familySQL, familyJob, familyLeft:
 		}
 		if t.kind != "" {
-			b.WriteString(", imported as the kind " + t.kind)
+			b.WriteString(", imported as kind `" + t.kind + "`")
 		}
 		b.WriteString(":\n\n" + attributeTable(t.attrs()))
 	}
@@ -66,7 +66,7 @@ func design() string {
 	return b.String()
 }
 
-// TestDesign holds DESIGN.md to the tables; SIGNALBOX_UPDATE=1 writes it anew.
+// TestDesign checks that DESIGN.md matches the tables; SIGNALBOX_UPDATE=1 regenerates it.
 func TestDesign(t *testing.T) {
 	text, err := os.ReadFile("DESIGN.md")
 	if err != nil {
@@ -74,7 +74,7 @@ func TestDesign(t *testing.T) {
 	}
 	head, _, ok := strings.Cut(string(text), "<!-- common -->\n")
 	if !ok {
-		t.Fatal("DESIGN.md has no place for the tables")
+		t.Fatal("DESIGN.md has no <!-- common --> marker")
 	}
 	want := head + design()
 	if os.Getenv("SIGNALBOX_UPDATE") != "" {
@@ -84,7 +84,7 @@ func TestDesign(t *testing.T) {
 		return
 	}
 	if string(text) != want {
-		t.Error("the tables in DESIGN.md are not those of the code; look, then run with SIGNALBOX_UPDATE=1")
+		t.Error("the tables in DESIGN.md are out of date; regenerate them with SIGNALBOX_UPDATE=1")
 	}
 }
 
