@@ -114,7 +114,7 @@ func Open(cfg Config) (*App, error) {
 		return nil, errors.Join(err, a.Close())
 	}
 	if a.notice = strings.TrimSpace(a.notice + " " + notice); a.notice != "" {
-		a.log.Warn("a file could not be read", "notice", a.notice)
+		a.log.Warn("cannot read file", "notice", a.notice)
 	}
 	a.notice = strings.TrimSpace(a.notice + " " + a.reports.collect())
 	for _, e := range a.list.all() {

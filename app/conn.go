@@ -107,7 +107,7 @@ func (a *App) newConn(e entry) (*conn, error) {
 		saved: e.SaveCluster, way: way, state: api.StateUnknown, since: a.cfg.Now(),
 	}
 	if err := c.recall(); err != nil {
-		c.log.Warn("what was last known of a cluster cannot be read; it will be read anew", "error", err)
+		c.log.Warn("cannot read cached cluster state; reloading it from the cluster", "error", err)
 	}
 	way.pins.trust(append(way.pins.all(), c.mem.Authorities...))
 	way.pins.changed = func(trusted []string) { c.follow(way, trusted) }
@@ -136,7 +136,7 @@ func (c *conn) recall() error {
 func (c *conn) remember() {
 	c.mem.Version = rememberedVersion
 	if err := private.Store(c.path, c.mem); err != nil {
-		c.log.Warn("what is known of a cluster cannot be kept for the next start", "error", err)
+		c.log.Warn("cannot cache cluster state", "error", err)
 	}
 }
 

@@ -33,7 +33,7 @@ func (a *App) discover(r *http.Request) (any, error) {
 	defer a.discovering.Unlock()
 	found, err := a.ask(r.Context())
 	if err != nil {
-		a.log.Warn("clusters on the local network cannot be looked for", "error", err)
+		a.log.Warn("cannot discover clusters on the local network", "error", err)
 		return nil, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot listen for cluster announcements: %v", err)
 	}
 	return client.List[FoundCluster]{Items: a.foundClusters(found)}, nil

@@ -104,7 +104,7 @@ func (a *App) handle(do answer) http.HandlerFunc {
 		if err != nil {
 			p := problemOf(err)
 			if p.Code == client.CodeInternal {
-				a.log.Error("a request failed", "method", r.Method, "path", r.URL.Path, "error", err)
+				a.log.Error("request failed", "method", r.Method, "path", r.URL.Path, "error", err)
 			}
 			problem.Write(w, p)
 			return
@@ -115,7 +115,7 @@ func (a *App) handle(do answer) http.HandlerFunc {
 		}
 		text, err := json.Marshal(v)
 		if err != nil {
-			a.log.Error("an answer cannot be written", "path", r.URL.Path, "error", err)
+			a.log.Error("cannot write response", "path", r.URL.Path, "error", err)
 			problem.Write(w, problemOf(err))
 			return
 		}

@@ -61,9 +61,9 @@ func (c *conn) follow(way *failover, trusted []string) {
 	c.remember()
 	e := entry{ID: c.id, SaveCluster: c.saved}
 	c.mu.Unlock()
-	c.log.Info("the cluster replaces its authority", "trusted", trusted)
+	c.log.Info("cluster is replacing its CA", "trusted", trusted)
 	if err := c.keepSaved(e); err != nil {
-		c.log.Warn("the new authority of a cluster cannot be kept", "error", err)
+		c.log.Warn("cannot save new cluster CA", "error", err)
 	}
 	c.tell(api.ChangeList)
 }

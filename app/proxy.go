@@ -214,7 +214,7 @@ func (c *conn) passProblem(r *http.Request, err error) *client.Problem {
 	if errors.Is(err, errRedirect) {
 		return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "the server responded with a redirect, so it is not a node; the redirect was not followed")
 	}
-	c.log.Debug("a request could not be passed on", "method", r.Method, "error", err)
+	c.log.Debug("cannot forward request", "method", r.Method, "error", err)
 	c.poke() // its health may have changed
 	return problemOf(err)
 }

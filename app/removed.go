@@ -101,7 +101,7 @@ func (a *App) restore(r *http.Request) (any, error) {
 // forget ends the sign-in to a removed cluster and drops all that is known of it.
 func (a *App) forget(ctx context.Context, c *conn) {
 	if _, err := c.signOut(ctx, api.SignOut{}); err != nil {
-		a.log.Warn("the sign-in of a removed cluster cannot be forgotten", "error", err)
+		a.log.Warn("cannot clear session of removed cluster", "error", err)
 	}
 	c.via().close()
 	a.dropState(c.path)
@@ -109,7 +109,7 @@ func (a *App) forget(ctx context.Context, c *conn) {
 
 func (a *App) dropState(path string) {
 	if err := os.Remove(path); err != nil && !errors.Is(err, os.ErrNotExist) {
-		a.log.Warn("what was known of a removed cluster cannot be dropped", "error", err)
+		a.log.Warn("cannot delete cached state of removed cluster", "error", err)
 	}
 }
 
@@ -143,7 +143,7 @@ func (a *App) sweep(ctx context.Context) {
 			continue
 		}
 		if err := a.vault.Store(ctx, id, ""); err != nil {
-			a.log.Warn("the credential of a removed cluster cannot be forgotten", "error", err)
+			a.log.Warn("cannot delete credential of removed cluster", "error", err)
 			continue
 		}
 		a.dropState(path)

@@ -92,11 +92,11 @@ func (r *reports) write(where, text string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.count++; r.count > maxFaults {
-		r.log.Error("the app made a mistake again; it is not reported any more", "where", where)
+		r.log.Error("repeated internal error; no further reports will be written", "where", where)
 		return
 	}
 	path, err := r.keep(where, text)
-	r.log.Error("the app made a mistake", "where", where, "report", path, "error", err)
+	r.log.Error("internal error", "where", where, "report", path, "error", err)
 }
 
 // keep writes a report; the oldest make room for it.
@@ -132,11 +132,11 @@ func (r *reports) collect() string {
 	}
 	report, err := r.keep("end of the program", withoutWords(string(text[:min(len(text), private.MaxFile)])))
 	if err != nil {
-		r.log.Warn("a report cannot be kept", "error", err)
+		r.log.Warn("cannot save error report", "error", err)
 		return ""
 	}
 	if err := os.Remove(path); err != nil {
-		r.log.Warn("a report cannot be removed", "error", err)
+		r.log.Warn("cannot remove error report", "error", err)
 	}
 	return "The app crashed. A report that contains none of your data was saved to " + report + "."
 }

@@ -142,8 +142,8 @@ func (a *App) lockIfIdle() {
 		return
 	}
 	if err := a.lockNow(); err != nil {
-		a.log.Warn("credentials cannot be locked", "error", err)
+		a.log.Warn("cannot lock credentials", "error", err)
 		return
 	}
-	a.log.Info("credentials were locked: nobody was there", "minutes", int(after.Minutes()))
+	a.log.Info("credentials locked after inactivity", "minutes", int(after.Minutes()))
 }

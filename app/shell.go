@@ -96,7 +96,7 @@ func (s *shell) tell(e ShellEvent) {
 	s.inbox = append(s.inbox, e)
 	if over := len(s.inbox) - maxInbox; over > 0 {
 		s.inbox = s.inbox[over:]
-		s.app.log.Warn("the page does not take what the window tells it; the oldest is lost")
+		s.app.log.Warn("page event queue is full; dropping oldest event")
 	}
 	s.mu.Unlock()
 	s.app.changes.add(api.ChangeShell, "")
@@ -109,7 +109,7 @@ func (s *shell) take(*http.Request) (any, error) {
 	out := client.List[ShellEvent]{Items: append([]ShellEvent{}, s.inbox...)}
 	s.inbox = nil
 	for _, e := range out.Items {
-		s.app.log.Debug("the page was told", "type", e.Type, "command", e.Command)
+		s.app.log.Debug("event queued for page", "type", e.Type, "command", e.Command)
 	}
 	return out, nil
 }

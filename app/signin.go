@@ -200,7 +200,7 @@ func (c *conn) revoke(ctx context.Context, cred credential) {
 		err = cl.SignOut(ctx)
 	}
 	if err != nil {
-		c.log.Info("a token could not be revoked; it ends by itself", "error", reason(err))
+		c.log.Info("cannot revoke token; it remains valid until it expires", "error", reason(err))
 	}
 }
 
@@ -262,6 +262,6 @@ func (c *conn) refused(ctx context.Context, token, detail string) {
 		detail = "the cluster no longer accepts the credential"
 	}
 	if err := c.forget(ctx, detail); err != nil {
-		c.log.Warn("a credential that is no longer good cannot be removed", "error", err)
+		c.log.Warn("cannot remove invalid credential", "error", err)
 	}
 }

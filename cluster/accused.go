@@ -35,7 +35,7 @@ func (g *Gossip) ask(ctx context.Context) error {
 func (g *Gossip) askOne(ctx context.Context, n memberlist.Node) {
 	if g.answers(ctx, n) {
 		if _, err := g.list.Join([]string{nodeAddress(&n)}); err != nil {
-			g.log.Debug("a node that answers could not be told that it is given up", "address", nodeAddress(&n), "error", err)
+			g.log.Debug("cannot sync gossip state with suspected node", "address", nodeAddress(&n), "error", err)
 		}
 		return
 	}

@@ -171,7 +171,7 @@ func (g *Gossip) Run(ctx context.Context) error {
 	g.closing.Do(func() {
 		g.sayBye()
 		if lerr := g.list.Leave(g.pace.leave); lerr != nil {
-			g.log.Debug("goodbye was not heard", "error", lerr)
+			g.log.Debug("gossip leave not acknowledged", "error", lerr)
 		}
 		err = errors.Join(err, g.close())
 	})
@@ -222,7 +222,7 @@ func (g *Gossip) publishMeta(ctx context.Context) error {
 		}
 		// Without a limit it waits for ever when the others leave just now.
 		if err := g.list.UpdateNode(g.pace.leave); err != nil {
-			g.log.Debug("meta was not sent yet", "error", err)
+			g.log.Debug("cannot broadcast node metadata", "error", err)
 			g.mu.Lock()
 			g.metaDue = true
 			g.mu.Unlock()
@@ -256,7 +256,7 @@ func (r remarks) Handle(ctx context.Context, line slog.Record) error {
 	if !ok {
 		mark, text = "", line.Message
 	}
-	out := slog.NewRecord(line.Time, slog.LevelDebug, "gossip remarks", 0)
+	out := slog.NewRecord(line.Time, slog.LevelDebug, "memberlist log", 0)
 	if mark == "[ERR]" && !unreached(text) {
 		out.Level = slog.LevelWarn
 	}

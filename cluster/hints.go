@@ -69,7 +69,7 @@ func (g *Gossip) peers() []memberlist.Node {
 
 func (g *Gossip) send(to *memberlist.Node, msg []byte) {
 	if err := g.list.SendBestEffort(to, msg); err != nil {
-		g.log.Debug("message was not sent", "to", nodeAddress(to), "error", err)
+		g.log.Debug("cannot send gossip message", "to", nodeAddress(to), "error", err)
 	}
 }
 

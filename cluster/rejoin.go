@@ -45,7 +45,7 @@ func (g *Gossip) reach(ctx context.Context) {
 		wg.Go(func() {
 			defer func() { <-slots }()
 			if _, err := g.list.Join([]string{addr}); err != nil {
-				g.log.Debug("nobody joins at this address", "address", addr, "error", err)
+				g.log.Debug("cannot join gossip at address", "address", addr, "error", err)
 			}
 		})
 	}

@@ -33,7 +33,7 @@ func NewRenewal(a *Authority, id *Identity, name string, hosts func() []string, 
 func (r *Renewal) Get() *tls.Certificate {
 	if !lasts(r.current.Load().Leaf, r.authority.Now(), 0) {
 		if err := r.Renew(); err != nil {
-			r.log.Warn("certificate cannot be renewed", "error", err)
+			r.log.Warn("cannot renew certificate", "error", err)
 		}
 	}
 	return r.current.Load()
@@ -59,7 +59,7 @@ func (r *Renewal) Run(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 			if err := r.Renew(); err != nil {
-				r.log.WarnContext(ctx, "certificate cannot be renewed", "error", err)
+				r.log.WarnContext(ctx, "cannot renew certificate", "error", err)
 			}
 		}
 	}

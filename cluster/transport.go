@@ -152,7 +152,7 @@ func (t *transport) enqueue(b []byte, addr string) {
 		t.wg.Go(func() {
 			defer stop()
 			if err := t.carry(ctx, addr, queue); err != nil {
-				t.log.Debug("packets by TCP are given up", "address", addr, "error", err)
+				t.log.Debug("cannot send gossip packets over TCP", "address", addr, "error", err)
 			}
 			t.mu.Lock()
 			p.queue = nil
@@ -258,7 +258,7 @@ func (t *transport) accept() {
 		case errors.Is(err, net.ErrClosed) || t.ctx.Err() != nil:
 			return
 		case err != nil: // out of files, perhaps
-			t.log.Warn("connection cannot be accepted", "error", err)
+			t.log.Warn("cannot accept connection", "error", err)
 			select {
 			case <-time.After(100 * time.Millisecond):
 			case <-t.ctx.Done():

@@ -114,7 +114,7 @@ func (b *Balancer) check(ctx context.Context, one *Backend) (sure bool) {
 		return true
 	case err == nil:
 		if one.passed(now, took, s) {
-			b.log.Info("node answers again", "node", one.Name())
+			b.log.Info("node is healthy again", "node", one.Name())
 		}
 		return true
 	case errors.Is(err, errSlow) && heard > 0 && now-heard < int64(took)/2:

@@ -158,5 +158,5 @@ func (c *Connections) tell(what string, err error) {
 	if now-last < int64(tellEvery) || !c.told.CompareAndSwap(last, now) {
 		return
 	}
-	c.cfg.Log.Warn("traffic connections are short", "why", what, "port", c.cfg.Name, "open", c.count.Load(), "most", c.cfg.Most, "error", err, "remedy", c.cfg.Remedy)
+	c.cfg.Log.Warn("running out of connections", "why", what, "port", c.cfg.Name, "open", c.count.Load(), "most", c.cfg.Most, "error", err, "remedy", c.cfg.Remedy)
 }

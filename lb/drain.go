@@ -13,7 +13,7 @@ func (b *Balancer) Drain(ctx context.Context) error {
 	b.log.InfoContext(ctx, "draining", "in_flight", b.gate.inFlight.Load(), "queued", b.gate.waiting.Load())
 	err := b.gate.drained(ctx)
 	if err != nil {
-		b.log.WarnContext(ctx, "not drained in time", "in_flight", b.gate.inFlight.Load(), "queued", b.gate.waiting.Load())
+		b.log.WarnContext(ctx, "drain timed out", "in_flight", b.gate.inFlight.Load(), "queued", b.gate.waiting.Load())
 	}
 	return err
 }

@@ -52,7 +52,7 @@ func (n *Node) keysReplaced(r api.KeyReplacement) {
 // authorityChanged has clients that watch the node look which authorities it trusts.
 func (n *Node) authorityChanged() {
 	if err := n.writeRunFile(); err != nil { // it has a link with the authority
-		n.log.Warn("description of the node cannot be written", "error", err)
+		n.log.Warn("cannot write node description", "error", err)
 	}
 	n.events.Publish(api.Event{Type: admin.EventNode, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
 }

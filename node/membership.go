@@ -32,7 +32,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 		return fmt.Errorf("listen on the gossip port %s: %w; choose another with --gossip", n.cfg.Gossip, err)
 	}
 	if usual := portOf(n.cfg.Gossip); n.cfg.GossipFree && usual != "0" && usual != portOf(tcp.Addr().String()) {
-		n.log.InfoContext(ctx, "the usual gossip port is taken; a free one is used", "address", n.cfg.Gossip)
+		n.log.InfoContext(ctx, "default gossip port is in use; using a free port", "address", n.cfg.Gossip)
 	}
 	n.roster, err = member.New(member.Config{
 		ID: n.identity.ID(), Name: n.cfg.Name, Cluster: n.authority.Cluster(), Store: n.store, Keys: keys,

@@ -85,7 +85,7 @@ func (n *Node) run(ctx context.Context) error {
 	if errors.Is(why, upgrade.ErrMakeRoom) {
 		return errors.Join(why, n.makeRoom(func() error { stop(); return g.Wait() }, control)) //nolint:contextcheck // as above
 	}
-	n.log.Info("node stops", "restart", why != nil, "in_flight", n.balancer.InFlight(), "drain_timeout", n.cfg.DrainTimeout)
+	n.log.Info("node stopping", "restart", why != nil, "in_flight", n.balancer.InFlight(), "drain_timeout", n.cfg.DrainTimeout)
 	n.stopping.Store(true)
 	n.console.Close()
 	over := time.Now().Add(n.cfg.DrainTimeout)
@@ -119,7 +119,7 @@ func (n *Node) awaitEnd(ctx, work context.Context) error {
 // makeRoom ends what one process alone can do for the node. Its clients are answered with
 // what is in force until another one does.
 func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
-	n.log.Info("node makes room for another program", "in_flight", n.balancer.InFlight())
+	n.log.Info("handing over to new binary", "in_flight", n.balancer.InFlight())
 	calls, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
 	defer cancel()
 	n.admin.Drain(calls)
@@ -144,9 +144,9 @@ func (n *Node) makeClaimCode(ctx context.Context) {
 	switch {
 	case err == nil:
 		n.claim = code.Code
-		n.log.InfoContext(ctx, "cluster is not claimed: no account has a password; signalbox claim makes the first administrator")
+		n.log.InfoContext(ctx, "cluster is not claimed: no account has a password; run signalbox claim to create the first administrator")
 	case odb.KindOf(err) != odb.Conflict:
-		n.log.WarnContext(ctx, "whether the cluster is claimed cannot be known now; signalbox claim --new-code asks again", "error", err)
+		n.log.WarnContext(ctx, "cannot determine whether the cluster is claimed; run signalbox claim --new-code to check again", "error", err)
 	}
 }
 
@@ -171,7 +171,7 @@ func (n *Node) announce(ctx context.Context) error {
 	n.acted("nodeStart", odb.AuditDone, "", "version "+n.opts.Version)
 	resources.FreeStart()
 	if err := n.roster.Refresh(ctx); err != nil {
-		n.log.DebugContext(ctx, "list of nodes cannot be read; that of the last run counts", "error", err)
+		n.log.DebugContext(ctx, "cannot read node list; using the list from the previous run", "error", err)
 	}
 	n.mesh.Enter(ctx)
 	close(n.ready)
@@ -188,7 +188,7 @@ func (n *Node) drain() {
 	n.mesh.Leave(context.Background())
 	n.floating.Leave(ctx)
 	if err := n.balancer.Drain(ctx); err != nil {
-		n.log.Warn("requests were cut off at the end of the drain time-out", "in_flight", n.balancer.InFlight(), "error", err)
+		n.log.Warn("drain timed out; aborted remaining requests", "in_flight", n.balancer.InFlight(), "error", err)
 	}
 	calls.Wait()
 	n.redis.Leave(ctx) // after the requests, which use it

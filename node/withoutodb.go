@@ -69,7 +69,7 @@ func (n *Node) readLastGood(ctx context.Context, file *lastgood.File) {
 		n.cache.Start(state)
 		n.store.Know(state.Revision)
 	case !errors.Is(err, fs.ErrNotExist):
-		n.log.WarnContext(ctx, "last good configuration cannot be used; the node starts only with its ODB", "error", err)
+		n.log.WarnContext(ctx, "cannot use last good configuration; the node requires the ODB to start", "error", err)
 	}
 }
 
@@ -81,7 +81,7 @@ func (n *Node) untilFirst(ctx context.Context) error {
 		if err == nil || ctx.Err() != nil || !n.keepsODB() || odb.KindOf(err) != odb.Unavailable {
 			return err
 		}
-		n.log.WarnContext(ctx, "node waits for the others that keep the ODB", "error", err)
+		n.log.WarnContext(ctx, "waiting for other ODB replicas", "error", err)
 	}
 }
 
@@ -107,7 +107,7 @@ func (n *Node) startConfiguration(ctx context.Context) error {
 		return errors.Join(err, fmt.Errorf("start node %s with the last good configuration: %w", n.cfg.Name, serr))
 	}
 	_, why := n.rec.Health()
-	n.log.WarnContext(ctx, "node starts with its last good configuration", "revision", snap.Revision(), "saved", n.lastGood.Saved, "error", why)
+	n.log.WarnContext(ctx, "starting with last good configuration", "revision", snap.Revision(), "saved", n.lastGood.Saved, "error", why)
 	return nil
 }
 

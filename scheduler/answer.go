@@ -11,7 +11,7 @@ import (
 // meant for.
 func (l *leader) answered(n *node, a crew.Ask, asked string, got crew.Answer) {
 	if got.Term > l.lease.Term {
-		l.log.InfoContext(l.ctx, "another node schedules already", "term", got.Term)
+		l.log.InfoContext(l.ctx, "another node is already the scheduler leader", "term", got.Term)
 		l.end()
 		return
 	}

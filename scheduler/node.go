@@ -108,7 +108,7 @@ func (l *leader) ask(n *node, busy *bool, a crew.Ask, given []*run) {
 			if err != nil {
 				if n.silent.IsZero() {
 					n.silent = asked
-					l.log.DebugContext(l.ctx, "node does not answer the scheduler", "node", n.name, "error", err)
+					l.log.DebugContext(l.ctx, "node is not responding to the scheduler", "node", n.name, "error", err)
 				}
 				l.unanswered(n, a)
 				return

@@ -21,7 +21,7 @@ func (s *Scheduler) takeOver(ctx context.Context, held *lease.Held) *leader {
 		if err == nil {
 			return l
 		}
-		s.log.DebugContext(ctx, "schedule cannot be taken over yet", "error", err)
+		s.log.DebugContext(ctx, "cannot take over schedule yet", "error", err)
 		l.pause()
 	}
 	return nil
@@ -66,7 +66,7 @@ func (l *leader) bookNow() *book {
 func (l *leader) look() {
 	if next := l.bookNow(); next != l.known {
 		if err := l.adopt(next, l.until); err != nil {
-			l.log.DebugContext(l.ctx, "changes of jobs cannot be read yet", "error", err)
+			l.log.DebugContext(l.ctx, "cannot read job changes yet", "error", err)
 			return
 		}
 	}
@@ -75,7 +75,7 @@ func (l *leader) look() {
 		err = errors.Join(l.readStates(), l.readRuns(odb.RunPlanned))
 	}
 	if err != nil {
-		l.log.DebugContext(l.ctx, "what people want cannot be read yet", "error", err)
+		l.log.DebugContext(l.ctx, "cannot read pending job requests yet", "error", err)
 		return
 	}
 	l.asked = p.Asked

@@ -128,7 +128,7 @@ func (l *leader) split(set odb.RunSet, refused map[string]bool, why error) {
 	added, changed := set.New, set.Changed
 	switch rest := set.Progress != nil || len(set.States) > 0; {
 	case rest && len(added)+len(changed) == 0:
-		l.log.ErrorContext(l.ctx, "how far the schedule is cannot be written", "error", why)
+		l.log.ErrorContext(l.ctx, "cannot write schedule progress", "error", why)
 	case rest:
 		l.write(odb.RunSet{New: added, Changed: changed}, refused)
 		l.write(odb.RunSet{Progress: set.Progress, States: set.States}, refused)
@@ -143,10 +143,10 @@ func (l *leader) split(set odb.RunSet, refused map[string]bool, why error) {
 		l.write(odb.RunSet{Changed: changed[len(changed)/2:]}, refused)
 	case len(changed) == 1:
 		refused[changed[0].ID] = true
-		l.log.ErrorContext(l.ctx, "run cannot be written into the ledger", "run", changed[0].ID, "error", why)
+		l.log.ErrorContext(l.ctx, "cannot write run to the ledger", "run", changed[0].ID, "error", why)
 	case len(added) == 1 && !l.inLedger(added[0].ID): // else an earlier try wrote it that nobody confirmed
 		refused[added[0].ID] = true
-		l.log.DebugContext(l.ctx, "firing is in the ledger already", "job", added[0].Name, "planned", added[0].Planned, "error", why)
+		l.log.DebugContext(l.ctx, "scheduled run is already in the ledger", "job", added[0].Name, "planned", added[0].Planned, "error", why)
 	}
 }
 

@@ -96,7 +96,7 @@ func Run(cfg Config) error {
 		err = fmt.Errorf("%w, which is not responding (%w)", err, handErr)
 	}
 	if err != nil {
-		log.Error("the app cannot start", "error", err)
+		log.Error("cannot start app", "error", err)
 		return errors.Join(err, w.show(ctx, failure(err)))
 	}
 	if err := w.run(ctx, a, given); err != nil || !w.lost.Load() {
@@ -112,13 +112,13 @@ func (w *window) run(ctx context.Context, a *app.App, given []string) error {
 	w.app = a
 	crash, err := watchCrash(w.dir)
 	if err != nil {
-		w.log.Warn("an end by a mistake will leave no report", "error", err)
+		w.log.Warn("cannot enable crash reports", "error", err)
 	}
 	var wg sync.WaitGroup
 	var appErr error
 	wg.Go(func() { appErr = a.Run(ctx) })
 	if l, err := listen(ctx, w.dir); err != nil {
-		w.log.Warn("a second start cannot reach this one", "error", err)
+		w.log.Warn("cannot listen for other app instances", "error", err)
 	} else {
 		wg.Go(func() { receive(ctx, l, w.second, w.log) })
 	}
@@ -198,7 +198,7 @@ func guard(next http.Handler, log *slog.Logger) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		defer func() {
 			if v := recover(); v != nil {
-				log.Warn("an answer broke off", "method", r.Method)
+				log.Warn("response aborted", "method", r.Method)
 			}
 		}()
 		next.ServeHTTP(w, r)

@@ -39,7 +39,7 @@ func environment(ctx context.Context, getenv func(string) string, log *slog.Logg
 	}
 	for name, value := range set {
 		if err := os.Setenv(name, value); err != nil {
-			log.Warn("the environment cannot be set", "name", name, "error", err)
+			log.Warn("cannot set environment variable", "name", name, "error", err)
 		}
 	}
 	return dark

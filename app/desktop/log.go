@@ -17,7 +17,7 @@ func (l wailsLog) say(level slog.Level, message string) {
 	if i := strings.IndexAny(message, "{[\"'`:="); i >= 0 {
 		message = message[:i]
 	}
-	l.log.Log(nil, level, "Wails says", "text", message[:min(len(message), 200)]) //nolint:staticcheck // there is no context
+	l.log.Log(nil, level, "Wails log", "text", message[:min(len(message), 200)]) //nolint:staticcheck // there is no context
 }
 
 func (l wailsLog) Print(m string)   { l.say(slog.LevelDebug, m) }

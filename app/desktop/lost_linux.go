@@ -25,13 +25,13 @@ const (
 	pageFirst  = 200 * time.Millisecond // between looks until the page's process is there
 	pageLook   = 2 * time.Second        // then
 	lostAgain  = 30 * time.Second       // a page that is lost so soon after the last one is not tried a third time
-	lostReport = "fatal error: the process of the page has ended\n"
+	lostReport = "fatal error: web view process exited\n"
 )
 
 // errPageLost ends a program whose page is gone for good.
 var errPageLost = errors.New("the web view process crashed twice within 30 seconds: free some memory, or search the system journal for WebKitWebProcess")
 
-// watchPage quits when the process of the page has ended: WebKit goes on showing its last
+// watchPage quits when web view process exited: WebKit goes on showing its last
 // picture, which answers nothing, and Wails tells nobody. It returns with ctx.
 func (w *window) watchPage(ctx context.Context) {
 	tick := time.NewTicker(pageFirst)
@@ -53,7 +53,7 @@ func (w *window) watchPage(ctx context.Context) {
 			continue
 		}
 		if wctx, err := w.here(); err == nil && ctx.Err() == nil {
-			w.log.Error("the process of the page has ended")
+			w.log.Error("web view process exited")
 			w.lost.Store(true)
 			w.remember()
 			runtime.Quit(wctx)

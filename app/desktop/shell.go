@@ -147,7 +147,7 @@ func (w *window) Loaded() {
 	defer w.mu.Unlock()
 	if !w.loaded {
 		w.loaded = true
-		w.log.Info("the page runs", "after_ms", time.Since(w.begun).Milliseconds())
+		w.log.Info("page loaded", "after_ms", time.Since(w.begun).Milliseconds())
 	}
 }
 
@@ -172,7 +172,7 @@ func (w *window) Alert(a app.Alert) {
 			Data: map[string]any{"cluster": one.clusters[0].ID},
 		})
 		if err != nil {
-			w.log.Warn("a notification cannot be shown", "error", err)
+			w.log.Warn("cannot show notification", "error", err)
 		}
 	}
 }

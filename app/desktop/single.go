@@ -51,13 +51,13 @@ func receive(ctx context.Context, l net.Listener, take func([]string), log *slog
 		c, err := l.Accept()
 		if err != nil {
 			if ctx.Err() == nil {
-				log.Warn("second starts cannot be received any more", "error", err)
+				log.Warn("stopped listening for other app instances", "error", err)
 			}
 			return
 		}
 		given, err := receiveOne(c)
 		if err != nil {
-			log.Warn("a second start was not understood", "error", err)
+			log.Warn("invalid request from another app instance", "error", err)
 			continue
 		}
 		take(given)

@@ -250,8 +250,8 @@ func TestWindow(t *testing.T) {
 	offline(t, dir, 20)
 	begun := time.Now()
 	a := s.start(dir)
-	a.says(t, "the page runs")
-	if strings.Contains(a.log.String(), "could not be read") {
+	a.says(t, "page loaded")
+	if strings.Contains(a.log.String(), "cannot read file") {
 		t.Fatal("the list of clusters was not taken")
 	}
 	var before image.Image
@@ -260,7 +260,7 @@ func TestWindow(t *testing.T) {
 		before, colours = s.shot()
 		return colours > 50
 	})
-	t.Logf("window after %s, page after %s, drawn after %d ms", after(a.log.String(), "the window is open"), after(a.log.String(), "the page runs"), time.Since(begun).Milliseconds())
+	t.Logf("window after %s, page after %s, drawn after %d ms", after(a.log.String(), "window opened"), after(a.log.String(), "page loaded"), time.Since(begun).Milliseconds())
 	testkit.Eventually(t, "the page says its language", func() bool { return remembers(dir).Language == "en" })
 	if got := remembers(dir).Texts["window.file"]; got != "File" {
 		t.Errorf("the menu's texts came as %q", got)
@@ -268,7 +268,7 @@ func TestWindow(t *testing.T) {
 
 	second := s.start(dir, "signalbox://connect?url=https://"+testkit.Address(t)+"&ca=sha256:"+strings.Repeat("00", 32))
 	second.ends(t)
-	a.says(t, `the page was told" component=app type=link`)
+	a.says(t, `event queued for page" component=app type=link`)
 	testkit.Eventually(t, "the page shows what the link is for", func() bool {
 		now, _ := s.shot()
 		return now != nil && !same(before, now)
@@ -278,7 +278,7 @@ func TestWindow(t *testing.T) {
 	}
 
 	s.key("ctrl+comma")
-	a.says(t, `the page was told" component=app type=command command=settings`)
+	a.says(t, `event queued for page" component=app type=command command=settings`)
 	s.key("Escape")
 
 	s.do("xdotool", "windowsize", "--sync", s.window(), "1010", "707")
@@ -288,7 +288,7 @@ func TestWindow(t *testing.T) {
 	a.ends(t)
 
 	a = s.start(dir)
-	a.says(t, "the page runs")
+	a.says(t, "page loaded")
 	if w, h := s.size(); w != width || h != height {
 		t.Errorf("the window opens again with %dx%d, not with %dx%d", w, h, width, height)
 	}
@@ -308,7 +308,7 @@ func TestWindow(t *testing.T) {
 // keeps a report.
 func (a *started) losesPage(t *testing.T) {
 	t.Helper()
-	runs := func() int { return strings.Count(a.log.String(), "the page runs") }
+	runs := func() int { return strings.Count(a.log.String(), "page loaded") }
 	before := runs()
 	for _, pid := range children(a.Process.Pid) {
 		if name, _ := os.ReadFile(fmt.Sprintf("/proc/%d/comm", pid)); strings.HasPrefix(string(name), "WebKitWebProces") {
@@ -317,13 +317,13 @@ func (a *started) losesPage(t *testing.T) {
 			}
 		}
 	}
-	a.says(t, "the process of the page has ended")
+	a.says(t, "web view process exited")
 	testkit.Eventually(t, "the page runs again", func() bool { return runs() > before })
 	reports, err := filepath.Glob(filepath.Join(a.dir, "reports", "*.txt"))
 	if err != nil || len(reports) != 1 {
 		t.Fatalf("reports: %v, %v", reports, err)
 	}
-	if text, err := os.ReadFile(reports[0]); err != nil || !strings.Contains(string(text), "the process of the page has ended") {
+	if text, err := os.ReadFile(reports[0]); err != nil || !strings.Contains(string(text), "web view process exited") {
 		t.Errorf("the report is %q, %v", text, err)
 	}
 }

@@ -48,7 +48,7 @@ func newWindow(cfg Config, dir string, log *slog.Logger) *window {
 	w := &window{cfg: cfg, dir: dir, log: log.With("component", "desktop"), begun: time.Now()}
 	var err error
 	if w.set, err = loadSettings(dir); err != nil {
-		w.log.Warn("what the window remembers cannot be read; it is as on the first day", "error", err)
+		w.log.Warn("cannot read window state; using defaults", "error", err)
 	}
 	return w
 }
@@ -132,14 +132,14 @@ func (w *window) started(ctx context.Context) {
 	}
 	err := runtime.InitializeNotifications(ctx)
 	if err != nil {
-		w.log.Info("the system shows no notifications", "error", err)
+		w.log.Info("system notifications unavailable", "error", err)
 	} else {
 		runtime.OnNotificationResponse(ctx, func(r runtime.NotificationResult) { w.safely("notification", func() { w.clicked(r) }) })
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.ctx, w.notify = ctx, err == nil
-	w.log.Info("the window is open", "after_ms", time.Since(w.begun).Milliseconds())
+	w.log.Info("window opened", "after_ms", time.Since(w.begun).Milliseconds())
 }
 
 // safely keeps a panic in a callback of Wails from ending the program.
@@ -213,7 +213,7 @@ func (w *window) remember() {
 // keep writes what the window remembers; the caller holds w.mu.
 func (w *window) keep() {
 	if err := w.store(); err != nil {
-		w.log.Warn("what the window remembers cannot be kept", "error", err)
+		w.log.Warn("cannot save window state", "error", err)
 	}
 }
 

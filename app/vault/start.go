@@ -103,7 +103,7 @@ func (v *Vault) know(file *file, has bool, ringErr error) {
 	case v.ringOK:
 		v.kind = api.VaultKeyring
 	default:
-		v.log.Info("there is no keyring; credentials go into an encrypted file", "error", ringErr)
+		v.log.Info("keyring unavailable; storing credentials in an encrypted file", "error", ringErr)
 	}
 }
 

@@ -284,7 +284,7 @@ func (v *Vault) toKeyring(all map[string]string) error {
 func (v *Vault) emptyRing(ids []string) {
 	for _, id := range ids {
 		if err := v.ring.put(id, ""); err != nil {
-			v.log.Warn("a credential stays in the keyring", "cluster", id, "error", err)
+			v.log.Warn("cannot remove credential from keyring", "cluster", id, "error", err)
 		}
 	}
 }

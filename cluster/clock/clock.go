@@ -102,10 +102,10 @@ func (c *Clock) systemClock() func() time.Time {
 	}
 	start, err := time.Parse(time.RFC3339, text)
 	if err != nil {
-		c.log.Warn("clock for tests is left out", "variable", TestVariable, "error", err)
+		c.log.Warn("ignoring invalid test clock", "variable", TestVariable, "error", err)
 		return time.Now
 	}
-	c.log.Warn("the system's clock is not used, but one for tests", "variable", TestVariable, "shows", text)
+	c.log.Warn("using test clock instead of system clock", "variable", TestVariable, "shows", text)
 	return func() time.Time { return start.Add(time.Since(c.began)) }
 }
 

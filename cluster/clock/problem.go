@@ -42,9 +42,9 @@ func (c *Clock) tell() {
 	if wrong := why != ""; wrong != c.wrong {
 		c.wrong = wrong
 		if wrong {
-			c.log.Warn("the clock of this box is wrong", "why", why, "time", c.now().UTC().Format(time.RFC3339))
+			c.log.Warn("system clock is wrong", "why", why, "time", c.now().UTC().Format(time.RFC3339))
 		} else {
-			c.log.Info("the clock of this box is right again")
+			c.log.Info("system clock is correct again")
 		}
 	}
 }

@@ -88,7 +88,7 @@ func New(ctx context.Context, cfg Config) (*Station, error) {
 		return nil, fmt.Errorf("listen for announcements: %w", err)
 	}
 	if s.v6, err = lc.ListenPacket(ctx, "udp6", fmt.Sprintf("[::]:%d", cfg.Port)); err != nil {
-		s.log.Debug("announcements go by IPv4 alone", "error", err)
+		s.log.Debug("announcing over IPv4 only", "error", err)
 		s.v6 = nil
 	} else {
 		s.joinGroups()
@@ -101,7 +101,7 @@ func (s *Station) joinGroups() {
 	p := ipv6.NewPacketConn(s.v6)
 	for _, i := range multicastInterfaces() {
 		if err := p.JoinGroup(&i, &net.UDPAddr{IP: net.ParseIP(group)}); err != nil {
-			s.log.Debug("no IPv6 announcements on an interface", "interface", i.Name, "error", err)
+			s.log.Debug("cannot announce over IPv6 on interface", "interface", i.Name, "error", err)
 		}
 	}
 }
@@ -227,7 +227,7 @@ func (s *Station) announce() {
 	}
 	text, err := b.encode()
 	if err != nil {
-		s.log.Debug("announcement cannot be written", "error", err)
+		s.log.Debug("cannot encode announcement", "error", err)
 		return
 	}
 	for _, to := range s.targets() {
@@ -239,7 +239,7 @@ func (s *Station) announce() {
 			continue
 		}
 		if _, err := c.WriteTo(text, to); err != nil {
-			s.log.Debug("announcement was not sent", "to", to.String(), "error", err)
+			s.log.Debug("cannot send announcement", "to", to.String(), "error", err)
 		}
 	}
 }

@@ -47,10 +47,10 @@ func (x *exchange) Header() http.Header { return x.header }
 func (x *exchange) WriteHeader(status int) {
 	switch {
 	case x.c.hijacked || x.status != 0 || x.over.Load():
-		x.c.srv.debug("handler wrote a second status", "status", status, "path", x.req.URL.Path)
+		x.c.srv.debug("handler wrote status twice", "status", status, "path", x.req.URL.Path)
 		return
 	case status < 100 || status > 999:
-		x.c.srv.debug("handler wrote a status that is none", "status", status, "path", x.req.URL.Path)
+		x.c.srv.debug("handler wrote invalid status", "status", status, "path", x.req.URL.Path)
 		status = http.StatusInternalServerError
 	case status < 200 && status != http.StatusSwitchingProtocols:
 		x.inform(status)

@@ -61,7 +61,7 @@ func (x *exchange) takeHeader() {
 	if n, err := strconv.ParseInt(text, 10, 64); err == nil && n >= 0 {
 		x.length = n
 	} else {
-		x.c.srv.debug("handler set a Content-Length that is none", "path", x.req.URL.Path)
+		x.c.srv.debug("handler set invalid Content-Length", "path", x.req.URL.Path)
 		delete(x.header, "Content-Length")
 		o.fields = slices.DeleteFunc(o.fields, func(f field) bool { return f.name == "Content-Length" })
 	}

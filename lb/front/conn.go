@@ -97,7 +97,7 @@ func (c *conn) open() {
 func (c *conn) greet() bool {
 	end := time.Now().Add(c.srv.headerTimeout())
 	if err := readProxied(c.net, c.srv.Proxied, end); err != nil {
-		c.srv.debug("connection refused", "remote", c.net.RemoteAddr().String(), "error", err)
+		c.srv.debug("connection rejected", "remote", c.net.RemoteAddr().String(), "error", err)
 		c.end()
 		return false
 	}

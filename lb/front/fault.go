@@ -75,7 +75,7 @@ func (s *Server) refuse(w http.ResponseWriter, r *http.Request, f *fault) {
 	if f == faultConnect {
 		w.Header()["Allow"] = []string{"GET, HEAD, POST, PUT, PATCH, DELETE, OPTIONS"}
 	}
-	s.debug("request refused", "remote", r.RemoteAddr, "code", f.code, "reason", f.detail)
+	s.debug("request rejected", "remote", r.RemoteAddr, "code", f.code, "reason", f.detail)
 	if s.Refuse != nil {
 		s.Refuse(w, r, f.status, f.code, f.detail, time.Duration(0))
 		return

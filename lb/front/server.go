@@ -85,7 +85,7 @@ func (s *Server) Serve(ln net.Listener) error {
 			return http.ErrServerClosed
 		case errors.As(err, &passing) && passing.Temporary():
 			wait = min(max(2*wait, 5*time.Millisecond), time.Second)
-			s.debug("port cannot take a connection", "error", err, "next_try", wait)
+			s.debug("cannot accept connection", "error", err, "next_try", wait)
 			time.Sleep(wait)
 		default:
 			return err

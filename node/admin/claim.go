@@ -210,7 +210,7 @@ func (a *API) claimedAs(c *call, account odb.Account, browser bool) (any, error)
 	}
 	secret, t, err := a.mint(c, account)
 	if err != nil {
-		a.cfg.Log.WarnContext(c.Context(), "the cluster is claimed, but no token could be made", "cid", c.cid(), "error", err.Error())
+		a.cfg.Log.WarnContext(c.Context(), "cluster claimed, but cannot create token", "cid", c.cid(), "error", err.Error())
 		return out, nil
 	}
 	out.Token, out.Expires = secret, &t.Expires

@@ -63,11 +63,11 @@ func (l *lockouts) failed(ctx context.Context, name string) (locked bool) {
 	switch kind := odb.KindOf(err); {
 	case err == nil:
 		if now.Left > 0 {
-			l.log.WarnContext(ctx, "account locked after wrong passwords", "account", name, "failures", now.Failures, "until", now.Until)
+			l.log.WarnContext(ctx, "account locked after failed sign-in attempts", "account", name, "failures", now.Failures, "until", now.Until)
 		}
 		return now.Left > 0
 	case kind != odb.NotFound && kind != odb.Unavailable:
-		l.log.ErrorContext(ctx, "wrong password cannot be counted in the ODB", "error", err.Error())
+		l.log.ErrorContext(ctx, "cannot record failed sign-in in the ODB", "error", err.Error())
 	}
 	l.failedHere(name)
 	return false

@@ -74,7 +74,7 @@ func TestLockout(t *testing.T) {
 		t.Errorf("unlocked: %d, %+v", got.status, unlocked)
 	}
 	problemOf(t, second(adm.UnlockAccount(t.Context(), "nobody")), 404)
-	if !strings.Contains(r.log.String(), `"msg":"account locked after wrong passwords","component":"admin","account":"ann"`) {
+	if !strings.Contains(r.log.String(), `"msg":"account locked after failed sign-in attempts","component":"admin","account":"ann"`) {
 		t.Error("the lock is not in the log")
 	}
 }

@@ -119,7 +119,7 @@ func TestWriteNotInForce(t *testing.T) {
 	if d.Nodes[0].OK || !strings.Contains(d.Nodes[0].Error, "stuck") {
 		t.Errorf("deployed %+v", d.Nodes)
 	}
-	if !strings.Contains(r.log.String(), "not in force") {
+	if !strings.Contains(r.log.String(), "stored but not applied") {
 		t.Error("the log does not say so")
 	}
 }
@@ -195,7 +195,7 @@ func TestLogOfRefusals(t *testing.T) {
 	r := newRig(t)
 	r.clock.freeze()
 	warnings := func() int {
-		return strings.Count(r.log.String(), `"level":"WARN","msg":"request refused"`)
+		return strings.Count(r.log.String(), `"level":"WARN","msg":"request rejected"`)
 	}
 	r.call(t, "GET", "/api/v1/me", "", "Authorization", "")
 	if got := warnings(); got != 0 {

@@ -49,7 +49,7 @@ func (r *reader) load(ctx context.Context) (*odb.Snapshot, error) {
 	if snap == nil || err == nil {
 		return snap, err
 	}
-	r.log.WarnContext(ctx, "some definitions cannot be read", "revision", snap.Revision(), "error", err.Error())
+	r.log.WarnContext(ctx, "cannot read some definitions", "revision", snap.Revision(), "error", err.Error())
 	return snap, nil
 }
 

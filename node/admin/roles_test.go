@@ -143,7 +143,7 @@ func TestForbiddenNamesTheRole(t *testing.T) {
 	if got.status != http.StatusForbidden || !strings.Contains(p.Detail, "requires the role admin") || !strings.Contains(p.Detail, "operator has the role operator") {
 		t.Errorf("answer is %d %q", got.status, p.Detail)
 	}
-	if !strings.Contains(r.log.String(), `"msg":"request refused"`) {
+	if !strings.Contains(r.log.String(), `"msg":"request rejected"`) {
 		t.Error("the refusal is not in the log")
 	}
 }

@@ -288,7 +288,7 @@ func (a *API) force(c *call, revision int64) bool {
 	ctx, cancel := context.WithTimeout(c.Context(), settle)
 	defer cancel()
 	if err := a.cfg.Changed(ctx, revision); err != nil {
-		a.cfg.Log.WarnContext(c.Context(), "revision is stored but not in force", "cid", c.cid(), "revision", revision, "error", err.Error())
+		a.cfg.Log.WarnContext(c.Context(), "revision stored but not applied", "cid", c.cid(), "revision", revision, "error", err.Error())
 		return false
 	}
 	return true

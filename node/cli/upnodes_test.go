@@ -205,7 +205,7 @@ func TestUpNodesHeals(t *testing.T) {
 		t.Errorf("up ended with %v:\n%s", err, b.stderr)
 	}
 	b.allGone(t)
-	if said := b.stderr.String(); !strings.Contains(said, `msg="process died; it is started again" component=supervisor name=node-2`) {
+	if said := b.stderr.String(); !strings.Contains(said, `msg="process exited unexpectedly; restarting" component=supervisor name=node-2`) {
 		t.Errorf("nothing was said of the death of node-2:\n%s", said)
 	}
 }

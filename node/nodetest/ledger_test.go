@@ -133,7 +133,7 @@ func (p *plant) checkRun(r odb.Run, log map[string]string, begun map[int64]time.
 	}
 }
 
-var leaseTaken = regexp.MustCompile(`(?m)^time=(\S+) .*msg="lease taken".* lease=scheduler term=(\d+)`)
+var leaseTaken = regexp.MustCompile(`(?m)^time=(\S+) .*msg="lease acquired".* lease=scheduler term=(\d+)`)
 
 // terms returns when each term began, as the leaders have logged it. None is left out.
 func (p *plant) terms() map[int64]time.Time {

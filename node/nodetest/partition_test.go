@@ -218,7 +218,7 @@ func linkIs(t *testing.T, from, to *nodetest.Box, what string, ok func(client.Li
 func givenUp(d *drill, sick *nodetest.Box) (n int) {
 	for _, b := range d.others(sick) {
 		for line := range strings.Lines(b.Stderr()) {
-			if strings.Contains(line, "node is not heard of") && !strings.Contains(line, "name="+sick.Name) {
+			if strings.Contains(line, "node is unreachable") && !strings.Contains(line, "name="+sick.Name) {
 				n++
 			}
 		}

@@ -211,7 +211,7 @@ func (i *Invoker) report(ctx context.Context, c *Call, e *entry, err *Error) {
 	case status == http.StatusServiceUnavailable:
 		level = slog.LevelWarn
 	}
-	i.log.LogAttrs(ctx, level, "service call ended in an error",
+	i.log.LogAttrs(ctx, level, "service call failed",
 		slog.String("service", c.Service), slog.String("cid", c.CID), slog.String("code", err.Code),
 		slog.String("error", err.Error()), slog.String("stack", err.Stack), slog.String("version", e.module.Hash()))
 }

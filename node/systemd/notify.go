@@ -90,7 +90,7 @@ func (n *Notifier) feed(ctx context.Context, cfg FollowConfig) {
 	defer cancel()
 	if err := cfg.Alive(look); err != nil {
 		if ctx.Err() == nil {
-			cfg.Log.ErrorContext(ctx, "node does not work as it should; systemd will start it again unless that ends", "error", err)
+			cfg.Log.ErrorContext(ctx, "node is unhealthy; systemd will restart it unless it recovers", "error", err)
 		}
 		return
 	}
@@ -99,7 +99,7 @@ func (n *Notifier) feed(ctx context.Context, cfg FollowConfig) {
 
 func (n *Notifier) try(ctx context.Context, log *slog.Logger, assignment string) {
 	if err := n.Tell(ctx, assignment); err != nil && ctx.Err() == nil {
-		log.WarnContext(ctx, "systemd cannot be told", "error", err)
+		log.WarnContext(ctx, "cannot notify systemd", "error", err)
 	}
 }
 

@@ -74,7 +74,7 @@ func TestDiskWithoutRoom(t *testing.T) {
 	n.Deploy("hello", helloV1)
 	n.Apply(helloChannel)
 	nodetest.Eventually(t, func() error {
-		if kept := fmt.Sprintf("last good configuration kept\" node=test component=keeper revision=%d ", status(t, n).Revision); !strings.Contains(log.String(), kept) {
+		if kept := fmt.Sprintf("last good configuration saved\" node=test component=keeper revision=%d ", status(t, n).Revision); !strings.Contains(log.String(), kept) {
 			return errors.New("the configuration is not kept")
 		}
 		return nil

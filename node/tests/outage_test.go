@@ -236,7 +236,7 @@ func TestDamagedSnapshot(t *testing.T) {
 	damage()
 	n = nodetest.Start(t, o)
 	greet(t, n)
-	if !strings.Contains(log.String(), "last good configuration cannot be used") {
+	if !strings.Contains(log.String(), "cannot use last good configuration") {
 		t.Error("the log does not tell of the damaged file")
 	}
 	if err := n.Stop(); err != nil {

@@ -97,7 +97,7 @@ func (p *Process) leave(ctx context.Context) {
 		case <-ctx.Done():
 		}
 		if err := rest.End(); err != nil {
-			p.log.Warn("the node before did not end well", "error", err)
+			p.log.Warn("previous node instance did not shut down cleanly", "error", err)
 		}
 	})
 }

@@ -146,7 +146,7 @@ func (p *Process) Leaves(rest Rest) {
 // fails notes why the program before serves on.
 func (p *Process) fails(why error) {
 	p.set(api.UpgradeFailed, why)
-	p.log.Warn("the node keeps its program", "error", why)
+	p.log.Warn("upgrade failed; keeping the current binary", "error", why)
 }
 
 // TakenOver reports whether the node goes on with what another one has left, in this
@@ -185,7 +185,7 @@ func (p *Process) Run(ctx context.Context, node func(context.Context) error) err
 func (p *Process) replace(ctx context.Context) (over bool, err error) {
 	p.feed(ctx)
 	state := p.State()
-	p.log.Info("another program takes over", "file", state.File, "version", state.To)
+	p.log.Info("new binary is taking over", "file", state.File, "version", state.To)
 	if err := p.program.unchanged(); err != nil {
 		return false, err
 	}
@@ -202,12 +202,12 @@ func (p *Process) replace(ctx context.Context) (over bool, err error) {
 	}
 	p.sockets.drop()
 	p.leave(ctx)
-	p.log.Info("another program has taken over", "file", state.File, "version", state.To, "pid", s.pid())
+	p.log.Info("new binary has taken over", "file", state.File, "version", state.To, "pid", s.pid())
 	if p.cfg.Manager != nil {
 		if err = p.cfg.Manager.HandTo(ctx, s.pid()); err == nil {
 			return true, nil
 		}
-		p.log.Warn("systemd follows this process on, and this one the new program", "error", err)
+		p.log.Warn("cannot hand over to systemd; this process stays to supervise the new binary", "error", err)
 	}
 	debug.FreeOSMemory()
 	return true, s.follow(ctx)
@@ -277,5 +277,5 @@ func (p *Process) Serves(ctx context.Context) {
 	from := p.state.From
 	p.mu.Unlock()
 	before.replaced()
-	p.log.InfoContext(ctx, "this program has taken over", "from", from, "version", p.cfg.Version)
+	p.log.InfoContext(ctx, "took over from previous binary", "from", from, "version", p.cfg.Version)
 }

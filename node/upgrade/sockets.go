@@ -127,7 +127,7 @@ func inherited[T any](p *Process, of socket, open func(*os.File) (T, error)) (s 
 	defer f.Close() //nolint:errcheck // what net makes of it is another descriptor
 	s, err := open(f)
 	if err != nil {
-		p.log.Warn("a port of the program before cannot be used", "port", of.Name, "error", err)
+		p.log.Warn("cannot use listener inherited from previous binary", "port", of.Name, "error", err)
 	}
 	return s
 }

@@ -41,7 +41,7 @@ func (h *Held) Now() time.Time {
 // hold works while the lease, which was asked for at sent and lasts for ttl, can be renewed.
 func (k *Keeper) hold(ctx context.Context, l odb.Lease, sent time.Time, ttl time.Duration) {
 	k.note(l, sent, true)
-	k.log.InfoContext(ctx, "lease taken", "term", l.Term)
+	k.log.InfoContext(ctx, "lease acquired", "term", l.Term)
 	work, end := context.WithCancelCause(ctx)
 	defer end(nil)
 	mine, lapsed := context.WithCancel(context.WithoutCancel(ctx))
@@ -122,7 +122,7 @@ func (k *Keeper) release(ctx context.Context, l odb.Lease) {
 	releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), usualTTL)
 	defer cancel()
 	if err := k.cfg.Store.ReleaseLease(releasing, l); err != nil {
-		k.log.DebugContext(ctx, "lease runs out by itself", "term", l.Term, "error", err)
+		k.log.DebugContext(ctx, "cannot release lease; it will expire", "term", l.Term, "error", err)
 	}
 	k.mu.Lock()
 	defer k.mu.Unlock()

@@ -132,7 +132,7 @@ func (k *Keeper) succeed(ctx context.Context) {
 		return
 	}
 	if err := k.cfg.Store.ReleaseLease(asking, l); err != nil {
-		k.log.DebugContext(ctx, "lease of the process before runs out by itself", "term", l.Term, "error", err)
+		k.log.DebugContext(ctx, "cannot release lease of previous process; it will expire", "term", l.Term, "error", err)
 	}
 }
 
@@ -179,7 +179,7 @@ func (k *Keeper) noteError(ctx context.Context, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.seen.Err == nil {
-		k.log.WarnContext(ctx, "lease cannot be read or taken", "error", err)
+		k.log.WarnContext(ctx, "cannot read or acquire lease", "error", err)
 	}
 	k.seen.Err = err
 }

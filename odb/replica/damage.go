@@ -131,7 +131,7 @@ func (s *Store) replace(ctx context.Context, d *damaged) error {
 	f := &forgotten{}
 	p, err := s.resign(ctx, f)
 	if err != nil {
-		s.log.DebugContext(ctx, "damaged replica waits for a leader", "error", err)
+		s.log.DebugContext(ctx, "damaged replica is waiting for a leader", "error", err)
 		return d
 	}
 	s.renewing.Lock()

@@ -15,7 +15,7 @@ func (s *Store) renew(ctx context.Context, between func(l *life) error) error {
 	s.renewing.Lock()
 	defer s.renewing.Unlock()
 	if err := s.end(errRenewed); err != nil { //nolint:contextcheck // a life ends whole, whoever asked for it
-		s.log.DebugContext(ctx, "replica ended", "error", err)
+		s.log.DebugContext(ctx, "replica stopped with an error", "error", err)
 	}
 	l, err := s.open(ctx)
 	if err != nil {
@@ -68,7 +68,7 @@ func (s *Store) hastenAlone(ctx context.Context, l *life) {
 		return
 	}
 	if err := l.hasten(); err != nil { // then it takes a little longer
-		s.log.DebugContext(ctx, "replica waits for its election", "error", err)
+		s.log.DebugContext(ctx, "replica is waiting for leader election", "error", err)
 	}
 }
 
@@ -111,7 +111,7 @@ func (s *Store) keep(ctx context.Context) {
 		}
 		l.leave()
 		if err != nil && ctx.Err() == nil {
-			s.log.DebugContext(ctx, "replica looks after itself", "error", err)
+			s.log.DebugContext(ctx, "replica maintenance failed", "error", err)
 		}
 	}
 }
@@ -144,7 +144,7 @@ func (s *Store) tryAgain(ctx context.Context, why error) {
 	s.told = why.Error()
 	s.mu.Unlock()
 	if !told {
-		s.log.WarnContext(ctx, "the replica of the ODB has stopped; the node goes on without it", "error", why)
+		s.log.WarnContext(ctx, "ODB replica stopped; continuing without it", "error", why)
 	}
 	if errors.Is(why, errNewer) {
 		return
@@ -160,7 +160,7 @@ func (s *Store) tryAgain(ctx context.Context, why error) {
 		s.mu.Unlock()
 		return
 	}
-	s.log.InfoContext(ctx, "the replica of the ODB goes on")
+	s.log.InfoContext(ctx, "ODB replica resumed")
 }
 
 // restart starts a new life in the way that the reason for the stop requires.

@@ -158,7 +158,7 @@ func (s *Store) start(ctx context.Context) error {
 	s.why = errRenewed
 	s.run(ctx, func(work context.Context) { // the others may need this one to be reachable first
 		if err := s.takePart(work, l); err != nil {
-			s.log.DebugContext(work, "replica does not take part yet", "error", err)
+			s.log.DebugContext(work, "replica has not joined the Raft group yet", "error", err)
 		}
 	})
 	return nil

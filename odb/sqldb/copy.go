@@ -104,7 +104,7 @@ func Copy(ctx context.Context, cfg CopyConfig) (CopyResult, error) {
 	res.Frozen = time.Since(began)
 	if err := c.To.Arrive(context.WithoutCancel(ctx), c.mark.Copy); err != nil {
 		// It counts all the same; who opens the new one tries again.
-		c.To.log.WarnContext(ctx, "the new database is not in use yet", "error", err)
+		c.To.log.WarnContext(ctx, "cannot mark new database as active yet", "error", err)
 	}
 	return res, nil
 }

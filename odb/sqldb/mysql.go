@@ -167,5 +167,5 @@ type mysqlRemarks struct{}
 
 // Print implements mysql.Logger.
 func (mysqlRemarks) Print(v ...any) {
-	slog.Default().Debug("mysql driver remarks", "component", "odb", "remark", fmt.Sprint(v...))
+	slog.Default().Debug("mysql driver log", "component", "odb", "remark", fmt.Sprint(v...))
 }

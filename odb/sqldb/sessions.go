@@ -93,7 +93,7 @@ func (db *DB) turnedAway(err error) bool {
 	if db.dialect.classOf(err) != classTurned {
 		return false
 	}
-	db.log.Info("the server cannot do what its address is for; all sessions with it are left", "server", db.where, "error", err)
+	db.log.Info("database server no longer has the required role; closing all its connections", "server", db.where, "error", err)
 	db.Reconnect()
 	return true
 }

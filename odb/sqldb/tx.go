@@ -66,7 +66,7 @@ func (db *DB) retried(ctx context.Context, op string, work func(*tx) error) erro
 		if c := db.dialect.classOf(err); !db.turnedAway(err) && c != classRetry && c != classUnique || replayOf(ctx) != nil {
 			break
 		}
-		db.log.DebugContext(ctx, "transaction runs again", "op", op, "attempt", attempt+1, "error", err)
+		db.log.DebugContext(ctx, "retrying transaction", "op", op, "attempt", attempt+1, "error", err)
 	}
 	return db.dialect.unwritable(db.where, err)
 }

@@ -39,7 +39,7 @@ func (c *childLog) line(line []byte) {
 	case bytes.HasPrefix(line, []byte("{")) && json.Valid(line):
 		_, _ = c.w.Write(append(bytes.Clone(line), '\n'))
 	default:
-		c.log.Error("node says", "node", c.name, "text", string(line))
+		c.log.Error("node output", "node", c.name, "text", string(line))
 	}
 }
 

@@ -26,7 +26,7 @@ func (a *app) logger(cfg config.Config) *slog.Logger {
 		signal.Ignore(syscall.SIGPIPE) // a reader that has gone must not end a node
 		a.log = logwriter.Open(logwriter.Config{Out: a.Env.Stderr, Lost: func(n int64) []byte {
 			var line bytes.Buffer
-			form(&line).Warn("log lines were lost: nobody read them in time", "component", "log", "lines", n)
+			form(&line).Warn("log lines dropped: output is not being read fast enough", "component", "log", "lines", n)
 			return line.Bytes()
 		}})
 		a.Err.Redirect(a.log)

@@ -185,7 +185,7 @@ func (u *boxRun) childLog(name string) *childLog {
 // say tells people what they should know, beside the log or in it.
 func (u *boxRun) say(format string, args ...any) {
 	if u.first.cfg.LogFormat == "json" {
-		u.log.Warn("nodes of this box", "component", "supervisor", "text", fmt.Sprintf(format, args...))
+		u.log.Warn("supervisor notice", "component", "supervisor", "text", fmt.Sprintf(format, args...))
 		return
 	}
 	_, _ = fmt.Fprintf(u.out, format+"\n", args...) // nobody can be told

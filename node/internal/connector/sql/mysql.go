@@ -83,7 +83,7 @@ type mysqlLog struct{ log *slog.Logger }
 
 // Print implements mysql.Logger.
 func (l mysqlLog) Print(v ...any) {
-	l.log.Debug("mysql driver remarks", slog.String("remark", fmt.Sprint(v...)))
+	l.log.Debug("mysql driver log", slog.String("remark", fmt.Sprint(v...)))
 }
 
 func mysqlDialect(mode string, zone *time.Location) dialect {

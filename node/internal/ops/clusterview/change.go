@@ -94,7 +94,7 @@ func (c *Cluster) refreshAll(ctx context.Context) {
 	own := func(ctx context.Context) (struct{}, error) { return struct{}{}, c.Refresh(ctx) }
 	for _, r := range peer.AskAll(ctx, c.cfg.Nodes, "/refresh", struct{}{}, own) {
 		if r.Err != nil {
-			c.cfg.Log.DebugContext(ctx, "node did not read the list of nodes", "name", r.Node.Name, "error", r.Err)
+			c.cfg.Log.DebugContext(ctx, "peer did not refresh its node list", "name", r.Node.Name, "error", r.Err)
 		}
 	}
 	c.cfg.Rotated()

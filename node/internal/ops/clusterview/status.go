@@ -33,10 +33,10 @@ func (c *Cluster) Status(ctx context.Context) api.Status {
 	s.Warnings = c.cfg.ODB.Warnings(ctx)
 	var err error
 	if s.LastChange, err = c.lastChange(ctx); err != nil {
-		c.cfg.Log.WarnContext(ctx, "the last change is not known", "error", err)
+		c.cfg.Log.WarnContext(ctx, "cannot read last change", "error", err)
 	}
 	if s.LastBackup, err = c.cfg.ODB.LastBackup(ctx); err != nil {
-		c.cfg.Log.WarnContext(ctx, "the last backup is not known", "error", err)
+		c.cfg.Log.WarnContext(ctx, "cannot read last backup", "error", err)
 	}
 	return s
 }

@@ -27,7 +27,7 @@ func (a Announcer) Run(ctx context.Context) error {
 		err = d.Run(ctx)
 	}
 	if err != nil && ctx.Err() == nil {
-		a.Log.WarnContext(ctx, "node does not announce itself on the local network; set announce = false when that is meant", "error", err)
+		a.Log.WarnContext(ctx, "cannot announce node on the local network; set announce = false to disable announcements", "error", err)
 	}
 	return nil
 }
@@ -39,7 +39,7 @@ func (a Announcer) found(b discovery.Beacon) {
 		return
 	}
 	if a.Seeds.add(b.Gossip) {
-		a.Log.Debug("node of this cluster announced itself", "name", b.Node, "gossip", b.Gossip, "from", b.From)
+		a.Log.Debug("received announcement from cluster node", "name", b.Node, "gossip", b.Gossip, "from", b.From)
 	}
 }
 

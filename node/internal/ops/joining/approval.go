@@ -37,7 +37,7 @@ func (a *Admission) awaitApproval(ctx context.Context, r odb.JoinRequest, in api
 	}
 	a.waiting[r.ID] = waiter{nonce: in.Nonce, token: in.Token}
 	a.mu.Unlock()
-	a.cfg.Log.InfoContext(ctx, "box asks to join; compare its code and approve it", "name", r.Name, "addr", r.Addr, "code", r.Code)
+	a.cfg.Log.InfoContext(ctx, "join request received; verify its code and approve it", "name", r.Name, "addr", r.Addr, "code", r.Code)
 	return api.JoinAnswer{State: odb.JoinWaiting, Code: r.Code}, nil
 }
 

@@ -139,9 +139,9 @@ func (g *Gossip) compare(ctx context.Context) {
 		taken, err := g.cfg.Keys.Adopt(ring)
 		switch {
 		case err != nil:
-			g.cfg.Log.WarnContext(ctx, "gossip keys of another node cannot be taken over", "name", v.Name, "error", err)
+			g.cfg.Log.WarnContext(ctx, "cannot import gossip keys from peer", "name", v.Name, "error", err)
 		case taken:
-			g.cfg.Log.InfoContext(ctx, "gossip keys taken over from another node", "name", v.Name, "keys", g.cfg.Keys.IDs())
+			g.cfg.Log.InfoContext(ctx, "imported gossip keys from peer", "name", v.Name, "keys", g.cfg.Keys.IDs())
 			g.cfg.Rejoin(ctx)
 		}
 	}

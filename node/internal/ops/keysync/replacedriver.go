@@ -72,7 +72,7 @@ func (r *Replacement) drive(ctx, life context.Context) bool {
 	for ctx.Err() == nil && !d.now.Over() {
 		before := d.now
 		if err := d.step(ctx); err != nil {
-			r.cfg.Log.WarnContext(ctx, "replacement of keys waits", "step", before.Step, "error", err)
+			r.cfg.Log.WarnContext(ctx, "key replacement is blocked", "step", before.Step, "error", err)
 		}
 		if !reflect.DeepEqual(before, d.now) && ctx.Err() == nil {
 			if err := r.save(ctx, d.now); err != nil {
@@ -89,7 +89,7 @@ func (r *Replacement) drive(ctx, life context.Context) bool {
 		}
 	}
 	if d.now.Over() {
-		r.cfg.Log.InfoContext(ctx, "keys of the cluster are replaced", "authority", d.now.Authority, "key", d.now.Key)
+		r.cfg.Log.InfoContext(ctx, "cluster keys replaced", "authority", d.now.Authority, "key", d.now.Key)
 		r.cfg.Ended(d.now)
 	}
 	return d.now.Over()

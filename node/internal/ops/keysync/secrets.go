@@ -87,7 +87,7 @@ func (s *Secrets) order(o keyOrder) {
 	own := func(context.Context) (struct{}, error) { return struct{}{}, nil }
 	for _, r := range peer.AskAll(ctx, s.cfg.Nodes, "/secret-keys", o, own) {
 		if r.Err != nil {
-			s.cfg.Log.Warn("node was not told of the keys that seal secrets; it asks for them when it needs them", "name", r.Node.Name, "error", r.Err)
+			s.cfg.Log.Warn("cannot notify peer of encryption keys; it will fetch them on demand", "name", r.Node.Name, "error", r.Err)
 		}
 	}
 }
@@ -145,10 +145,10 @@ func (s *Secrets) Prepare(ctx context.Context, snap *odb.Snapshot) {
 	ctx, cancel := context.WithTimeout(ctx, missingPatience)
 	defer cancel()
 	if err := s.cfg.Refresh(ctx); err != nil {
-		s.cfg.Log.DebugContext(ctx, "list of nodes cannot be read", "error", err)
+		s.cfg.Log.DebugContext(ctx, "cannot read node list", "error", err)
 	}
 	if lacks = s.fetch(ctx, lacks); len(lacks) > 0 {
-		s.cfg.Log.WarnContext(ctx, "no node that can be reached has the keys of some secrets; what needs them is not in force yet", "keys", lacks)
+		s.cfg.Log.WarnContext(ctx, "no reachable node has the keys for some secrets; definitions that use them are not active yet", "keys", lacks)
 	}
 }
 
@@ -185,11 +185,11 @@ func (s *Secrets) fetch(ctx context.Context, lacks []string) []string {
 		}
 		added, err := s.cfg.Ring.Adopt(ring, lacks)
 		if err != nil {
-			s.cfg.Log.WarnContext(ctx, "keys of another node cannot be taken over", "name", v.Name, "error", err)
+			s.cfg.Log.WarnContext(ctx, "cannot import encryption keys from peer", "name", v.Name, "error", err)
 			continue
 		}
 		if len(added) > 0 {
-			s.cfg.Log.InfoContext(ctx, "keys that seal secrets taken over from another node", "name", v.Name, "keys", added)
+			s.cfg.Log.InfoContext(ctx, "imported encryption keys from peer", "name", v.Name, "keys", added)
 			lacks = slices.DeleteFunc(lacks, func(id string) bool { return slices.Contains(added, id) })
 			s.cfg.Taken()
 		}

@@ -79,7 +79,7 @@ func (j backupJob) write(ctx context.Context, w io.Writer) (backup.Summary, erro
 		}
 	}
 	if err := setLastBackup(ctx, j.store, sum, written.N); err != nil {
-		j.log.WarnContext(ctx, "the backup is whole, but the ODB does not remember it", "error", err)
+		j.log.WarnContext(ctx, "backup complete, but cannot record it in the ODB", "error", err)
 	}
 	return sum, nil
 }
@@ -228,7 +228,7 @@ type Running struct {
 // Backup implements admin.Backups.
 func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
 	if err := n.PutBack(ctx); err != nil {
-		n.Log.WarnContext(ctx, "the ODB lacks code and cannot be given it", "error", err)
+		n.Log.WarnContext(ctx, "cannot restore missing packages to the ODB before backup", "error", err)
 	}
 	job := backupJob{cfg: n.Settings, store: n.Store, passphrase: passphrase, by: by, version: n.Version, log: n.Log}
 	if n.Redis.Exportable() {

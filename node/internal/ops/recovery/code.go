@@ -35,6 +35,6 @@ func putBackStopped(ctx context.Context, cfg config.Config, store odb.Store, log
 		_, err = deploy.NewCache(filepath.Join(cfg.Dir, datadir.Packages), store, log).PutBack(ctx, snap, "node "+cfg.Name)
 	}
 	if err != nil {
-		log.WarnContext(ctx, "code that the ODB lacks cannot be put back", "error", err)
+		log.WarnContext(ctx, "cannot restore missing packages to the ODB", "error", err)
 	}
 }

@@ -275,6 +275,6 @@ func (r *restorer) tell(ctx context.Context, store odb.Store) {
 		Detail: fmt.Sprintf("from the backup that node %s created at %s", r.sum.Node, r.sum.MadeAt.Format("2006-01-02 15:04:05Z07:00")),
 	}})
 	if err = errors.Join(err, setLastBackup(ctx, store, r.sum, 0)); err != nil {
-		r.log.WarnContext(ctx, "the ODB is restored, but does not tell so", "error", err)
+		r.log.WarnContext(ctx, "ODB restored, but cannot record the restore", "error", err)
 	}
 }

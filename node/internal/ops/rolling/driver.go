@@ -62,11 +62,11 @@ func (d *driver) release(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), peer.Patience)
 	defer cancel()
 	if err := d.cfg.Store.ReleaseLease(ctx, d.lease); err != nil {
-		d.cfg.Log.DebugContext(ctx, "lease of the rolling restart runs out by itself", "error", err)
+		d.cfg.Log.DebugContext(ctx, "cannot release rolling restart lease; it will expire", "error", err)
 	}
 	if d.leave {
 		if err := d.cfg.Restart(); err != nil {
-			d.cfg.Log.WarnContext(ctx, "node cannot restart", "error", err)
+			d.cfg.Log.WarnContext(ctx, "cannot restart node", "error", err)
 		}
 	}
 }

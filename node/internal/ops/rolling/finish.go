@@ -58,7 +58,7 @@ func (d *driver) finish(ctx context.Context, state, why string) error {
 	if err := d.save(ctx); err != nil {
 		return err
 	}
-	d.cfg.Log.InfoContext(ctx, "rolling restart ended", "state", state, "reason", why)
+	d.cfg.Log.InfoContext(ctx, "rolling restart finished", "state", state, "reason", why)
 	d.cfg.Ended(d.now)
 	return nil
 }

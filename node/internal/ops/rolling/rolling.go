@@ -73,7 +73,7 @@ func (r *Restarts) Run(ctx context.Context) error {
 	for {
 		if r.cfg.Active() {
 			if err := r.carryOn(ctx); err != nil && ctx.Err() == nil && odb.KindOf(err) != odb.Conflict {
-				r.cfg.Log.DebugContext(ctx, "rolling restart cannot be carried on now", "error", err)
+				r.cfg.Log.DebugContext(ctx, "cannot continue rolling restart", "error", err)
 			}
 		}
 		select {

@@ -196,7 +196,7 @@ func (w *Witness) follow(ctx context.Context) error {
 			return err
 		}
 		if err != nil && ctx.Err() == nil {
-			w.log.WarnContext(ctx, "the nodes do not answer the witness; it is tried again", "error", err)
+			w.log.WarnContext(ctx, "witness cannot reach the nodes; retrying", "error", err)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (r *Roster) saveCache(all []odb.Member) {
 	}
 	text, err := json.MarshalIndent(kept, "", " ")
 	if err != nil {
-		r.log.Warn("list of nodes cannot be kept", "error", err)
+		r.log.Warn("cannot save node list", "error", err)
 		return
 	}
 	r.mu.Lock()
@@ -32,7 +32,7 @@ func (r *Roster) saveCache(all []odb.Member) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if err != nil && !r.unsaved {
-		r.log.Warn("list of nodes cannot be kept; it is tried again", "error", err)
+		r.log.Warn("cannot save node list; retrying", "error", err)
 	}
 	if r.unsaved = err != nil; !r.unsaved {
 		r.saved = text
@@ -55,7 +55,7 @@ func (r *Roster) loadCache() {
 		Weight *int `json:"weight"`
 	}
 	if err := json.Unmarshal(text, &all); err != nil {
-		r.log.Warn("list of nodes on disk cannot be read; it is made anew from the ODB", "file", r.cfg.Cache, "error", err)
+		r.log.Warn("cannot read cached node list; rebuilding it from the ODB", "file", r.cfg.Cache, "error", err)
 		return
 	}
 	for _, m := range all {

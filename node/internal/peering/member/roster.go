@@ -150,7 +150,7 @@ func every(ctx context.Context, d time.Duration, now <-chan struct{}, f func() e
 func (r *Roster) follow(ctx context.Context) error {
 	return every(ctx, refreshEvery, r.refreshNow, func() error {
 		if err := r.Refresh(ctx); err != nil && ctx.Err() == nil {
-			r.log.DebugContext(ctx, "list of nodes cannot be read", "error", err)
+			r.log.DebugContext(ctx, "cannot read node list", "error", err)
 			if r.expelled.Load() {
 				return ErrRemoved
 			}
@@ -224,7 +224,7 @@ func (r *Roster) report(ctx context.Context) {
 	err := r.cfg.Store.ReportMember(ctx, r.cfg.ID, rep)
 	r.unreported.Store(err != nil)
 	if err != nil && ctx.Err() == nil {
-		r.log.DebugContext(ctx, "node cannot be reported", "error", err)
+		r.log.DebugContext(ctx, "cannot report node status to the ODB", "error", err)
 		if odb.KindOf(err) == odb.NotFound {
 			r.wakeRefresh()
 		}
@@ -268,7 +268,7 @@ func (r *Roster) IsMember(id string) bool {
 			return false
 		}
 		if err := r.Refresh(ctx); err != nil {
-			r.log.Debug("list of nodes cannot be read for a stranger", "id", id, "error", err)
+			r.log.Debug("cannot refresh node list to look up unknown node", "id", id, "error", err)
 		}
 	}
 	is, _ = r.Known(id)
@@ -320,7 +320,7 @@ func (r *Roster) onEvent(e cluster.Event) {
 		r.cfg.OnHint(e.Revision)
 		return
 	case cluster.Cloned:
-		r.log.Error("two boxes run with the key of one node; the newer one is refused: give it a folder of its own and let it join",
+		r.log.Error("two processes use the same node key; rejecting the newer one: give it its own data directory and join it to the cluster",
 			"name", name, "id", e.Member.ID, "address", e.Member.Address, "refused", e.Other)
 		r.cfg.OnChange(name, "is cloned: a second host at "+e.Other+" is using its key and was rejected")
 		return
@@ -334,7 +334,7 @@ func (r *Roster) onEvent(e cluster.Event) {
 		r.log.Info("node stopped", "name", name, "id", e.Member.ID)
 		r.cfg.OnChange(name, "stopped")
 	case cluster.Silent:
-		r.log.Warn("node is not heard of", "name", name, "id", e.Member.ID, "address", e.Member.Address)
+		r.log.Warn("node is unreachable", "name", name, "id", e.Member.ID, "address", e.Member.Address)
 		r.cfg.OnChange(name, "is unreachable")
 	case cluster.Changed:
 	}

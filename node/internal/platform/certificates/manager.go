@@ -110,7 +110,7 @@ func (m *Manager) look() {
 		before := p.fault
 		if p.look(m.cfg.Now()) {
 			changed = true
-			m.cfg.Log.Info("certificates read", "from", p.name, "certificates", len(p.pairs))
+			m.cfg.Log.Info("certificates loaded", "from", p.name, "certificates", len(p.pairs))
 		}
 		m.tell(p.name, before, p.fault)
 	}
@@ -128,7 +128,7 @@ func (m *Manager) look() {
 // tell writes a new fault to the log.
 func (m *Manager) tell(from, before, now string) {
 	if now != before && now != "" {
-		m.cfg.Log.Warn("certificates cannot be renewed; what was in force stays", "from", from, "error", now)
+		m.cfg.Log.Warn("cannot reload certificates; keeping the current ones", "from", from, "error", now)
 	}
 }
 

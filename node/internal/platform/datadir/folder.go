@@ -37,7 +37,7 @@ func Open(dir string, log *slog.Logger) (*Folder, error) {
 	f := &Folder{dir: dir, log: log.With("component", "folder"), held: map[string][]byte{}}
 	for _, d := range All(dir) {
 		if err := os.MkdirAll(d, 0o700); err != nil { // who needs it says so
-			f.log.Warn("folder of the node cannot be made", "error", err)
+			f.log.Warn("cannot create data directory", "error", err)
 		}
 	}
 	var err error
@@ -97,7 +97,7 @@ func (f *Folder) Keep(name string, content []byte) {
 	delete(f.held, name)
 	if err != nil {
 		f.held[name] = content
-		f.log.Warn("file cannot be written; it is held in memory until it can", "file", name, "error", err)
+		f.log.Warn("cannot write file; holding it in memory until it can be written", "file", name, "error", err)
 	}
 }
 
@@ -139,13 +139,13 @@ func (f *Folder) look() {
 			why = f.dir + " is not writable: " + err.Error()
 		}
 		if f.why == "" {
-			f.log.Warn("the node's folder takes no files; requests are served on", "why", why, "error", err)
+			f.log.Warn("data directory is not writable; still serving requests", "why", why, "error", err)
 		}
 		f.why = why
 		return
 	}
 	if f.why != "" {
-		f.log.Info("the node's folder takes files again")
+		f.log.Info("data directory is writable again")
 	}
 	f.why = ""
 	for name, content := range f.held {
@@ -182,7 +182,7 @@ func (f *Folder) tidy() {
 				continue
 			}
 			if err := os.Remove(filepath.Join(f.dir, sub, e.Name())); err != nil {
-				f.log.Warn("half a file of an earlier run cannot be removed", "file", filepath.Join(sub, e.Name()), "error", err)
+				f.log.Warn("cannot remove partial file from previous run", "file", filepath.Join(sub, e.Name()), "error", err)
 			}
 		}
 	}

@@ -91,7 +91,7 @@ func (c *clients) look(log *slog.Logger) {
 	}
 	if text := "read the revocation lists: " + err.Error(); text != c.fault {
 		c.fault = text
-		log.Warn("revocation lists cannot be read; the last good ones stay in force", "error", err)
+		log.Warn("cannot read revocation lists; keeping the last good ones", "error", err)
 	}
 }
 

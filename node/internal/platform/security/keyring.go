@@ -32,7 +32,8 @@ const (
 // keyringHead is the first line of a key ring file.
 const keyringHead = "# Signalbox key ring: the last key encrypts, and all keys decrypt. Anyone with this file can decrypt every secret in the cluster."
 
-// retiredLine comes after the retired keys. To a program before this one it is a comment.
+// retiredLine follows the retired keys. It is part of the file format: releases that support
+// retired keys match its exact text, so it must not be reworded. Older ones see a comment.
 const retiredLine = "# The keys above only open what they sealed: nothing is derived from them any more."
 
 // ringKey is one key of the ring. Its id is random and says nothing of it.

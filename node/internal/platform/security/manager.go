@@ -178,7 +178,7 @@ func (m *Manager) build(ctx context.Context, d odb.Named[*odb.SecuritySpec], pre
 	if err == nil {
 		return c, nil
 	}
-	m.log.WarnContext(ctx, "credential cannot be put into force", "security", d.Name, "error", err)
+	m.log.WarnContext(ctx, "cannot apply credential", "security", d.Name, "error", err)
 	switch {
 	case c.jwt != nil && (!prev.usable() || prev.jwt != nil && prev.jwt.source == c.jwt.source):
 		return c, err // its keys may come later; until then its source has the last good ones, or none

@@ -111,9 +111,9 @@ func (s *keySource) done(set *keySet, err error) {
 	now := s.now()
 	switch {
 	case err != nil && s.err == nil:
-		s.log.Warn("the keys for tokens cannot be renewed; the last good ones stay in force", "error", err)
+		s.log.Warn("cannot refresh token verification keys; keeping the last good ones", "error", err)
 	case err == nil && s.err != nil:
-		s.log.Info("the keys for tokens can be renewed again")
+		s.log.Info("token verification keys refreshed after earlier failure")
 	}
 	s.err = err
 	if err == nil {

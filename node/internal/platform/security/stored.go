@@ -43,7 +43,7 @@ func (s Stored) Seal(ctx context.Context) error {
 	}
 	if first > 0 {
 		if other, err := s.runsAnother(ctx); err != nil || other != "" {
-			s.Log.InfoContext(ctx, "credentials stay in clear until every node has this version", "component", "odb", "other", other)
+			s.Log.InfoContext(ctx, "credentials remain in plaintext until all nodes run this version", "component", "odb", "other", other)
 			return err
 		}
 		r := rewriter{seal: s.Sealer.Seal, done: map[string]json.RawMessage{}, last: map[string]odb.Spec{}}
@@ -51,7 +51,7 @@ func (s Stored) Seal(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		s.Log.InfoContext(ctx, "credentials that were in clear are sealed", "component", "odb", "specs", did.Specs, "from_revision", first)
+		s.Log.InfoContext(ctx, "encrypted plaintext credentials", "component", "odb", "specs", did.Specs, "from_revision", first)
 		s.Sealed(fmt.Sprintf("history rewritten from revision %d on; hash of the newest revision was %s, is %s", first, did.Before, did.After))
 	}
 	return s.ODB.SetMark(ctx, sealedMark, strconv.FormatInt(newest, 10))

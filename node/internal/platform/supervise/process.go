@@ -104,11 +104,11 @@ func (p *Process) Run(ctx context.Context) error {
 		if p.well.Load() || time.Since(began) > ranWell {
 			wait = firstWait
 			if end.Status == AgainStatus {
-				p.log.InfoContext(ctx, "process asked to be started again")
+				p.log.InfoContext(ctx, "process requested restart")
 				continue
 			}
 		}
-		p.log.WarnContext(ctx, "process died; it is started again", "how", end.How, "after_ms", wait.Milliseconds())
+		p.log.WarnContext(ctx, "process exited unexpectedly; restarting", "how", end.How, "after_ms", wait.Milliseconds())
 		t := time.NewTimer(wait)
 		select {
 		case <-ctx.Done():
@@ -169,7 +169,7 @@ func (p *Process) end(cmd *exec.Cmd, lifeline io.Closer, ended <-chan error) err
 	case err := <-ended:
 		return err
 	case <-patience.C:
-		p.log.Warn("process does not end; it is killed", "after", p.cfg.Stop.String())
+		p.log.Warn("process did not exit in time; killing it", "after", p.cfg.Stop.String())
 	case <-p.cfg.Kill:
 	}
 	_ = cmd.Process.Kill() // it may have ended this moment

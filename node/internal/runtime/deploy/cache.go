@@ -92,7 +92,7 @@ func (c *Cache) add(ctx context.Context, hash string, archive []byte) {
 		return
 	}
 	if err := c.write(hash, archive); err != nil {
-		c.log.DebugContext(ctx, "archive cannot be kept", "hash", hash, "error", err)
+		c.log.DebugContext(ctx, "cannot cache package archive", "hash", hash, "error", err)
 		return
 	}
 	c.mu.Lock()
@@ -115,7 +115,7 @@ func (c *Cache) read(ctx context.Context, hash string) ([]byte, bool) {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil, false
 	}
-	c.log.WarnContext(ctx, "archive cannot be used; the ODB has it", "hash", hash, "error", err)
+	c.log.WarnContext(ctx, "cannot use cached package archive; loading it from the ODB", "hash", hash, "error", err)
 	return nil, false
 }
 

@@ -243,7 +243,7 @@ func (d *Deployer) activate(ctx context.Context, req Request, pkgs []odb.Package
 			d.log.InfoContext(ctx, "packages deployed", "revision", res.Revision, "packages", len(pkgs), "actor", req.Actor.Name)
 		}
 		if err := d.changed(ctx, res.Revision); err != nil {
-			d.log.WarnContext(ctx, "deployment is stored, but this node does not run it yet", "revision", res.Revision, "error", err)
+			d.log.WarnContext(ctx, "deployment stored but not yet active on this node", "revision", res.Revision, "error", err)
 		}
 		return res, nil
 	}

@@ -66,7 +66,7 @@ func (d *Deployer) prepareElsewhere(ctx context.Context, req Request, pkgs []odb
 		return &NotPreparedError{Nodes: bad}
 	}
 	for _, n := range bad {
-		d.log.WarnContext(ctx, "node is taken out of rotation: it cannot run what is deployed", "name", n.Node, "error", n.Err)
+		d.log.WarnContext(ctx, "node removed from rotation: it cannot run the deployed packages", "name", n.Node, "error", n.Err)
 		if err := d.peers.TakeOut(ctx, n.Node); err != nil {
 			return fmt.Errorf("take node %s out of rotation: %w", n.Node, err)
 		}

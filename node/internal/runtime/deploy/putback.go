@@ -36,7 +36,7 @@ func (c *Cache) PutBack(ctx context.Context, snap *odb.Snapshot, by string) (los
 		case err != nil:
 			errs = append(errs, fmt.Errorf("restore package %s at %.12s to the ODB: %w", p.Name, hash, err))
 		case p.Archive != nil:
-			c.log.WarnContext(ctx, "package was missing in the ODB and is put back", "package", p.Name, "hash", hash, "services", len(p.Services))
+			c.log.WarnContext(ctx, "restored missing package to the ODB", "package", p.Name, "hash", hash, "services", len(p.Services))
 			continue
 		}
 		p.Archive = nil

@@ -58,7 +58,7 @@ func NewWatcher(cfg WatcherConfig) *Watcher {
 // logged, not fatal: the node serves on.
 func (w *Watcher) Run(ctx context.Context) error {
 	if err := os.MkdirAll(w.cfg.Dir, 0o700); err != nil {
-		w.log.ErrorContext(ctx, "deploy folder cannot be made", "dir", w.cfg.Dir, "error", err)
+		w.log.ErrorContext(ctx, "cannot create deploy folder", "dir", w.cfg.Dir, "error", err)
 	}
 	tick := time.NewTicker(w.cfg.Every)
 	defer tick.Stop()
@@ -82,7 +82,7 @@ func (w *Watcher) look(ctx context.Context) {
 	}
 	entries, err := os.ReadDir(w.cfg.Dir)
 	if err != nil {
-		w.log.WarnContext(ctx, "deploy folder cannot be read", "dir", w.cfg.Dir, "error", err)
+		w.log.WarnContext(ctx, "cannot read deploy folder", "dir", w.cfg.Dir, "error", err)
 		return
 	}
 	for _, e := range entries {
@@ -165,7 +165,7 @@ func (w *Watcher) deploy(ctx context.Context, name string, sources []Source, err
 	}
 	if odb.KindOf(err) == odb.Unavailable && ctx.Err() == nil {
 		w.away = true
-		w.log.WarnContext(ctx, "package of the deploy folder waits for the ODB", "package", name, "error", err)
+		w.log.WarnContext(ctx, "package in deploy folder is waiting for the ODB", "package", name, "error", err)
 		w.report(ctx, name, failedSuffix, "the ODB is unavailable; the package will be deployed when it recovers\n")
 		return
 	}
@@ -173,7 +173,7 @@ func (w *Watcher) deploy(ctx context.Context, name string, sources []Source, err
 		w.cfg.OnDeploy(name, res, err)
 	}
 	if err != nil {
-		w.log.ErrorContext(ctx, "package of the deploy folder not deployed", "package", name, "error", err)
+		w.log.ErrorContext(ctx, "cannot deploy package from deploy folder", "package", name, "error", err)
 		w.report(ctx, name, failedSuffix, failureText(err))
 		return
 	}
@@ -185,11 +185,11 @@ func (w *Watcher) report(ctx context.Context, name, suffix, text string) {
 	path := filepath.Join(w.cfg.Dir, name)
 	for _, s := range []string{deployedSuffix, failedSuffix} {
 		if err := os.Remove(path + s); err != nil && !errors.Is(err, os.ErrNotExist) {
-			w.log.WarnContext(ctx, "old report cannot be removed", "file", path+s, "error", err)
+			w.log.WarnContext(ctx, "cannot remove old deployment report", "file", path+s, "error", err)
 		}
 	}
 	if err := os.WriteFile(path+suffix, []byte(text), 0o600); err != nil {
-		w.log.WarnContext(ctx, "report cannot be written", "file", path+suffix, "error", err)
+		w.log.WarnContext(ctx, "cannot write deployment report", "file", path+suffix, "error", err)
 	}
 }
 

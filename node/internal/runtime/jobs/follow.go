@@ -59,7 +59,7 @@ func (s *Schedule) look(now scheduler.Status) {
 		return
 	}
 	w.leader, w.term = now.Leader, now.Term
-	s.log.Info("node leads the scheduler", "name", now.Leader, "term", now.Term)
+	s.log.Info("scheduler leader elected", "name", now.Leader, "term", now.Term)
 	s.cfg.OnNews(now.Leader, fmt.Sprintf("is the scheduler leader in term %d", now.Term))
 }
 

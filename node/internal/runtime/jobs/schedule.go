@@ -129,7 +129,7 @@ func (s *Schedule) Leave(ctx context.Context, within time.Duration) {
 		s.retire()
 	}
 	if err := s.worker.Leave(ctx, within); err != nil {
-		s.log.WarnContext(ctx, "node stops with runs of jobs", "error", err)
+		s.log.WarnContext(ctx, "stopping with job runs in progress", "error", err)
 	}
 	if givesUp {
 		select {
@@ -164,7 +164,7 @@ func (s *Schedule) Nudge(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
 	if err := s.cfg.Peers.Ask(ctx, v, "/schedule/nudge", struct{}{}, nil); err != nil {
-		s.log.DebugContext(ctx, "leader was not told; it looks within a second", "name", v.Name, "error", err)
+		s.log.DebugContext(ctx, "cannot notify scheduler leader; it polls every second", "name", v.Name, "error", err)
 	}
 }
 

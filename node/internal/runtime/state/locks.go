@@ -172,7 +172,7 @@ func (s *locks) release(ctx context.Context, id int64) bool {
 	releasing, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseWithin)
 	defer cancel()
 	if err := s.store.ReleaseLease(releasing, l.lease); err != nil {
-		s.log.DebugContext(ctx, "lock runs out by itself", "lock", l.name, "error", err)
+		s.log.DebugContext(ctx, "cannot release lock; it will expire", "lock", l.name, "error", err)
 	}
 	return true
 }

@@ -161,7 +161,7 @@ func (s *onces) storeResult(ctx context.Context, w *work, keep time.Duration) er
 		f = fault(http.StatusConflict, "once.taken", "the operation %s completed, but its claim expired and another call started it too; check the remote system for a duplicate", w.Key)
 	}
 	f.Details, f.Cause = map[string]string{"outcome": "unknown"}, err
-	s.log.ErrorContext(ctx, "once: the work was done, but its result was not stored", "key", w.Key, "cid", w.root.CID, "code", f.Code, "error", err)
+	s.log.ErrorContext(ctx, "once: operation completed, but cannot store its result", "key", w.Key, "cid", w.root.CID, "code", f.Code, "error", err)
 	return f
 }
 
@@ -177,11 +177,11 @@ func (s *onces) leave(ctx context.Context, id int64) {
 
 // markLost expires the claim on work, so that later calls get once.lost without waiting.
 func (s *onces) markLost(ctx context.Context, w *work) {
-	s.log.WarnContext(ctx, "once: the outcome of the work is unknown", "key", w.Key, "cid", w.root.CID)
+	s.log.WarnContext(ctx, "once: operation outcome is unknown", "key", w.Key, "cid", w.root.CID)
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), releaseWithin)
 	defer cancel()
 	if err := s.store.RenewOnce(ctx, w.Once, time.Millisecond); err != nil {
-		s.log.DebugContext(ctx, "work counts as lost later", "key", w.Key, "error", err)
+		s.log.DebugContext(ctx, "once: cannot mark operation as lost; its lease will expire", "key", w.Key, "error", err)
 	}
 }
 

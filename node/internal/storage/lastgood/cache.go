@@ -177,13 +177,13 @@ func (c *Cache) keep(ctx context.Context) {
 	if err := errors.Join(codeErr, fileErr); err != nil {
 		c.dirty = true // tried again with the next tick
 		if !c.faulty {
-			c.log.ErrorContext(ctx, "last good configuration cannot be kept; without its ODB the node would start with an older one", "error", err)
+			c.log.ErrorContext(ctx, "cannot save last good configuration; a start without the ODB would use an older one", "error", err)
 		}
 		c.faulty = true
 		return
 	}
 	c.faulty = false
-	c.log.DebugContext(ctx, "last good configuration kept", "revision", snap.Revision(), "took_ms", time.Since(start).Milliseconds())
+	c.log.DebugContext(ctx, "last good configuration saved", "revision", snap.Revision(), "took_ms", time.Since(start).Milliseconds())
 }
 
 // PutBack gives the ODB the code that it lacks and that a node has: a backup, a

@@ -51,7 +51,7 @@ type File struct{ cfg Config }
 // NewFile returns the file; it need not be there.
 func NewFile(cfg Config) (*File, error) {
 	if cfg.Path == "" || cfg.Box == nil {
-		return nil, errors.New("lastgood config: a path and a box are required")
+		return nil, errors.New("lastgood config: Path and Box are required")
 	}
 	return &File{cfg: cfg}, nil
 }

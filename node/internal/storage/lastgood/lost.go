@@ -38,9 +38,9 @@ func (c *Cache) NoteLost(ctx context.Context, marks Marks, before *Access) []str
 	if len(lost) == 0 {
 		return nil
 	}
-	c.log.WarnContext(ctx, "accounts were lost with the ODB before; "+claimAgain, "accounts", lost)
+	c.log.WarnContext(ctx, "accounts were lost with an earlier ODB; "+claimAgain, "accounts", lost)
 	if err := marks.SetMark(ctx, markLost, firstNames(lost)); err != nil {
-		c.log.WarnContext(ctx, "the ODB does not remember the accounts that were lost", "error", err)
+		c.log.WarnContext(ctx, "cannot record lost accounts in the ODB", "error", err)
 	}
 	return lost
 }

@@ -102,6 +102,6 @@ func (l *Link) checkFile(ctx context.Context) error {
 	if now == nil && known != 0 {
 		return behind(&odb.Behind{Known: known, Missing: was.Name()})
 	}
-	l.log.WarnContext(ctx, "database file was replaced; it is opened anew", "file", was.Name())
+	l.log.WarnContext(ctx, "database file was replaced; reopening it", "file", was.Name())
 	return l.drop(ctx)
 }

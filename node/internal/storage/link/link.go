@@ -211,7 +211,7 @@ func (l *Link) report(ctx context.Context, err error) {
 	switch {
 	case err == nil && l.why != nil:
 		if l.told {
-			l.log.InfoContext(ctx, "ODB is back", "away_ms", now.Sub(l.since).Milliseconds())
+			l.log.InfoContext(ctx, "ODB is available again", "away_ms", now.Sub(l.since).Milliseconds())
 		}
 		l.since, l.why, l.told = now, nil, false
 	case err != nil:
@@ -223,7 +223,7 @@ func (l *Link) report(ctx context.Context, err error) {
 		case IsBehind(err):
 			l.log.WarnContext(ctx, "ODB is behind", "error", err)
 		default:
-			l.log.WarnContext(ctx, "ODB is away", "error", err)
+			l.log.WarnContext(ctx, "ODB is unavailable", "error", err)
 		}
 		l.why, l.told = err, true
 		if s, ok := l.server(); ok && errors.Is(err, errSilent) {

@@ -216,7 +216,7 @@ func TestLinkOpensWithPatience(t *testing.T) {
 		if n := tries.Load() - before; n < 5 || n > 11 {
 			t.Errorf("%d tries in 10 seconds of asking", n)
 		}
-		if n := strings.Count(log.String(), "ODB is away"); n != 1 {
+		if n := strings.Count(log.String(), "ODB is unavailable"); n != 1 {
 			t.Errorf("the log says %d times that the ODB is away:\n%s", n, log.String())
 		}
 		opened.Store(true)
@@ -226,7 +226,7 @@ func TestLinkOpensWithPatience(t *testing.T) {
 			t.Error("it is not open 2 s after somebody wanted it")
 		}
 		l.report(ctx, nil)
-		if !strings.Contains(log.String(), "ODB is back") {
+		if !strings.Contains(log.String(), "ODB is available again") {
 			t.Errorf("the log does not say that the ODB is back:\n%s", log.String())
 		}
 		if err := l.drop(ctx); err != nil {

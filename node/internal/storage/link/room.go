@@ -38,7 +38,7 @@ func (l *Link) heed(err error) {
 	defer l.mu.Unlock()
 	if l.room.why == nil {
 		l.room.since = time.Now()
-		l.log.Warn("ODB takes no changes; what is in force is served on", "why", full.Why, "error", full.Err)
+		l.log.Warn("ODB is not accepting writes; still serving the active configuration", "why", full.Why, "error", full.Err)
 	}
 	l.room.why = full
 }
@@ -63,7 +63,7 @@ func (l *Link) lookForRoom(ctx context.Context) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.log.InfoContext(ctx, "ODB takes changes again", "after_ms", time.Since(l.room.since).Milliseconds())
+	l.log.InfoContext(ctx, "ODB is accepting writes again", "after_ms", time.Since(l.room.since).Milliseconds())
 	l.room = room{}
 }
 

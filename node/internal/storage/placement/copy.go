@@ -102,7 +102,7 @@ func (p *Place) tidy(ctx context.Context, group string) {
 		}
 	}
 	if err != nil {
-		p.Log.WarnContext(ctx, "what a copy of the ODB has left cannot be removed", "error", err)
+		p.Log.WarnContext(ctx, "cannot remove files left over from ODB copy", "error", err)
 	}
 }
 

@@ -91,7 +91,7 @@ func (p *Place) moves() moves {
 		err = json.Unmarshal(text, &m)
 	}
 	if err != nil || m == nil {
-		p.Log.Warn("it is not known where the ODB was moved to; the database that is set up counts", "file", datadir.MovedODB, "error", err)
+		p.Log.Warn("cannot read new ODB location; using the configured database", "file", datadir.MovedODB, "error", err)
 		return moves{}
 	}
 	return m
@@ -111,14 +111,14 @@ func (p *Place) Start(ctx context.Context) string {
 			if !away { // opened again: what is remembered of it is over
 				delete(known, address(dsn))
 				if err := p.keep(known); err != nil {
-					p.Log.WarnContext(ctx, "an old move of the ODB cannot be forgotten", "error", err)
+					p.Log.WarnContext(ctx, "cannot remove record of earlier ODB move", "error", err)
 				}
 			}
 			break
 		}
 		next, err := p.unseal(sealed)
 		if err != nil {
-			p.Log.WarnContext(ctx, "the database that the ODB was moved to cannot be opened", "error", err)
+			p.Log.WarnContext(ctx, "cannot open the database that the ODB was moved to", "error", err)
 			break
 		}
 		dsn = next

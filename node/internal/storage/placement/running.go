@@ -31,13 +31,13 @@ func (r Running) Follow(ctx context.Context, m *odb.Moved) error {
 		r.await(ctx, store)
 	}
 	if err := r.remember(from, dsn); err != nil {
-		r.Log.WarnContext(ctx, "the new address of the ODB cannot be remembered; the node follows the old database again at its next start", "error", err)
+		r.Log.WarnContext(ctx, "cannot save new ODB address; the node will look it up in the old database at its next start", "error", err)
 	}
 	r.Log.InfoContext(ctx, "ODB has moved", "to", m.To, "by", m.By)
 	ctx, cancel := context.WithTimeout(ctx, link.MoveTimeout)
 	defer cancel()
 	if err := r.Link.Swap(ctx, dsn, store); err != nil {
-		r.Log.WarnContext(ctx, "the old database cannot be closed", "error", err)
+		r.Log.WarnContext(ctx, "cannot close old database", "error", err)
 	}
 	return nil
 }
@@ -55,7 +55,7 @@ func (r Running) await(ctx context.Context, store odb.Store) {
 		case <-time.After(100 * time.Millisecond): // it may be refused at once
 		}
 	}
-	r.Log.WarnContext(ctx, "the nodes that keep the ODB have not taken this one in yet; it goes on trying")
+	r.Log.WarnContext(ctx, "node not yet admitted to the ODB Raft group; retrying")
 }
 
 // CheckODB implements admin.ODBTools.

@@ -125,14 +125,14 @@ func (g *Group) Replica() *replica.Store {
 func (g *Group) Leave(ctx context.Context) {
 	g.run(false)
 	if err := g.letGo(time.Time{}, true); err != nil { //nolint:contextcheck // closing has no context
-		g.log.DebugContext(ctx, "a replica that the ODB has left cannot be closed", "error", err)
+		g.log.DebugContext(ctx, "cannot close retired ODB replica", "error", err)
 	}
 	o := g.open()
 	if o == nil {
 		return
 	}
 	if err := o.HandOver(ctx); err != nil {
-		g.log.InfoContext(ctx, "no other node leads the group that keeps the ODB yet", "error", err)
+		g.log.InfoContext(ctx, "no other node has taken over ODB Raft leadership yet", "error", err)
 	}
 	_ = o.queue.Close() // it never fails
 }

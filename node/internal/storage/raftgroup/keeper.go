@@ -30,7 +30,7 @@ func (g *Group) Run(ctx context.Context) error {
 			return g.letGo(time.Time{}, true) //nolint:contextcheck // closing has no context
 		case now := <-tick.C:
 			if err := g.letGo(now, false); err != nil { //nolint:contextcheck // closing has no context
-				g.log.DebugContext(ctx, "a replica that the ODB has left cannot be closed", "error", err)
+				g.log.DebugContext(ctx, "cannot close retired ODB replica", "error", err)
 			}
 		}
 		o := g.open()
@@ -42,7 +42,7 @@ func (g *Group) Run(ctx context.Context) error {
 			why = err.Error()
 		}
 		if why != told && why != "" {
-			g.log.WarnContext(ctx, "the group that keeps the ODB does not follow the list of nodes; it is tried again", "error", why)
+			g.log.WarnContext(ctx, "cannot sync ODB Raft membership with the node list; retrying", "error", why)
 		}
 		told = why
 	}
@@ -65,10 +65,10 @@ func (g *Group) follow(ctx context.Context, o *opened) error {
 		switch {
 		case m.Removed.IsZero() && !isIn:
 			errs = append(errs, o.Add(ctx, m.ID, m.ID))
-			g.log.InfoContext(ctx, "node gets a replica of the ODB", "name", m.Name, "id", m.ID)
+			g.log.InfoContext(ctx, "adding node to the ODB Raft group", "name", m.Name, "id", m.ID)
 		case !m.Removed.IsZero() && isIn && g.now().Sub(m.Removed) > farewell:
 			errs = append(errs, o.Remove(ctx, m.ID))
-			g.log.InfoContext(ctx, "node is removed from the group that keeps the ODB", "name", m.Name, "id", m.ID)
+			g.log.InfoContext(ctx, "removing node from the ODB Raft group", "name", m.Name, "id", m.ID)
 		}
 	}
 	return errors.Join(errs...)

@@ -127,7 +127,7 @@ func (r *Reconciler) Step(ctx context.Context) error {
 	if err != nil && r.lastErr == nil {
 		r.failing = time.Now()
 		if _, away := r.cfg.ODB.Health(); away == nil {
-			r.log.WarnContext(ctx, "configuration cannot be read; the last good one stays in force", "error", err)
+			r.log.WarnContext(ctx, "cannot read configuration; keeping the last good one", "error", err)
 		}
 	}
 	if r.lastErr = err; err != nil {
@@ -266,11 +266,11 @@ func (r *Reconciler) publish(ctx context.Context, snap *odb.Snapshot, problems [
 	}
 	defer r.mu.Unlock()
 	if snap.Revision() != r.snap.Revision() {
-		r.log.InfoContext(ctx, "configuration in force", "revision", snap.Revision(), "definitions", snap.Len(), "problems", len(problems))
+		r.log.InfoContext(ctx, "configuration applied", "revision", snap.Revision(), "definitions", snap.Len(), "problems", len(problems))
 	}
 	if changed {
 		for _, p := range problems {
-			r.log.WarnContext(ctx, "definition cannot be applied", "kind", p.Kind, "name", p.Name, "reason", p.Reason)
+			r.log.WarnContext(ctx, "cannot apply definition", "kind", p.Kind, "name", p.Name, "reason", p.Reason)
 		}
 	}
 	r.snap, r.problems = snap, problems

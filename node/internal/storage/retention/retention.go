@@ -35,10 +35,10 @@ func (c Config) free(ctx context.Context) (string, error) {
 	what := done.Removed()
 	switch {
 	case err != nil && ctx.Err() == nil && odb.KindOf(err) != odb.Unavailable:
-		c.Log.WarnContext(ctx, "what the retention lets go cannot be removed", "error", err)
+		c.Log.WarnContext(ctx, "cannot remove expired records", "error", err)
 		c.Acted("freeStorage", odb.AuditFailed, "", err.Error())
 	case err == nil && what != "":
-		c.Log.InfoContext(ctx, "removed what the retention lets go", "removed", what)
+		c.Log.InfoContext(ctx, "removed expired records", "removed", what)
 		c.Acted("freeStorage", odb.AuditDone, "", what)
 	}
 	return what, err

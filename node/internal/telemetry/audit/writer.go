@@ -92,10 +92,10 @@ func Open(cfg Config) (*Writer, error) {
 	var err error
 	var damaged string
 	if w.spool, damaged, err = openSpool(cfg.Spool, cfg.SpoolSize); err != nil {
-		w.cfg.Log.Warn("the audit spool cannot be written; entries wait in memory while the ODB takes none", "file", cfg.Spool, "error", err)
+		w.cfg.Log.Warn("cannot write audit spool; buffering entries in memory while the ODB is not accepting them", "file", cfg.Spool, "error", err)
 	}
 	if damaged != "" {
-		w.cfg.Log.Error("the audit spool is damaged; it was put aside", "file", damaged)
+		w.cfg.Log.Error("audit spool is corrupt; moved it aside", "file", damaged)
 		w.Add(odb.AuditEntry{Action: "auditSpool", Outcome: odb.AuditFailed, Detail: "the spool was corrupt and was moved to " + damaged})
 	}
 	return w, nil
@@ -129,7 +129,7 @@ func (w *Writer) enqueue(e odb.AuditEntry, kept chan struct{}) bool {
 	e.Node = cmp.Or(e.Node, w.cfg.Node)
 	e, err := e.Clean()
 	if err != nil { // a fault of ours
-		w.cfg.Log.Error("audit entry is not valid and was lost", "error", err)
+		w.cfg.Log.Error("invalid audit entry dropped", "error", err)
 		w.entries.WithLabelValues("lost").Inc()
 		return false
 	}
@@ -239,7 +239,7 @@ func (w *Writer) keep(ctx context.Context, batch []item) {
 		entries[i] = it.Entry
 	}
 	if err := w.append(ctx, entries); err != nil {
-		w.cfg.Log.WarnContext(ctx, "audit log cannot be written; entries wait in the spool", "entries", len(batch), "error", err)
+		w.cfg.Log.WarnContext(ctx, "cannot write audit log; spooling entries", "entries", len(batch), "error", err)
 		w.put(batch)
 	}
 }
@@ -275,7 +275,7 @@ func (w *Writer) put(batch []item) {
 	}
 	for _, it := range batch[kept:] { // the log of the node is the last place
 		e := it.Entry
-		w.cfg.Log.Error("audit entry is lost", "error", err, "action", e.Action, "actor", e.Actor, "addr", e.Addr,
+		w.cfg.Log.Error("audit entry lost", "error", err, "action", e.Action, "actor", e.Actor, "addr", e.Addr,
 			"subject", e.Subject, "outcome", e.Outcome, "detail", e.Detail, "revision", e.Revision, "cid", e.CID)
 	}
 }
@@ -286,7 +286,7 @@ func (w *Writer) drain(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		if err := w.drainAll(ctx); err != nil {
-			w.cfg.Log.DebugContext(ctx, "audit entries still wait in the spool", "error", err)
+			w.cfg.Log.DebugContext(ctx, "cannot flush audit spool yet", "error", err)
 		}
 		select {
 		case <-ctx.Done():
@@ -313,12 +313,12 @@ func (w *Writer) drainAll(ctx context.Context) error {
 			return err
 		}
 		if p.bad > 0 {
-			w.cfg.Log.ErrorContext(ctx, "lines of the audit spool were not readable and are lost", "lines", p.bad)
+			w.cfg.Log.ErrorContext(ctx, "unreadable audit spool lines dropped", "lines", p.bad)
 			w.entries.WithLabelValues("lost").Add(float64(p.bad))
 		}
 	}
 	if count > 0 {
-		w.cfg.Log.InfoContext(ctx, "audit entries of the spool are in the log", "entries", count)
+		w.cfg.Log.InfoContext(ctx, "audit spool flushed to the audit log", "entries", count)
 	}
 	return nil
 }

@@ -169,7 +169,7 @@ func (a *Archive) wait(m Minute) {
 			a.lost.From = from
 		}
 		a.lost.Calls, a.lost.To = a.lost.Calls+old.Calls, time.Unix(old.At, 0).Add(time.Minute)
-		a.log.Error("figures of a minute are lost: Redis has been away for too long", "minute", time.Unix(old.At, 0).UTC(), "calls", old.Calls)
+		a.log.Error("dropped one minute of statistics: Redis has been unavailable for too long", "minute", time.Unix(old.At, 0).UTC(), "calls", old.Calls)
 	}
 	select {
 	case a.news <- struct{}{}:
@@ -237,9 +237,9 @@ func (a *Archive) Flush(ctx context.Context) {
 		a.mu.Lock()
 		if a.away != (err != nil) && ctx.Err() == nil && !a.ending {
 			if a.away = err != nil; a.away {
-				a.log.WarnContext(ctx, "figures wait in memory: they cannot be written to Redis", "error", err)
+				a.log.WarnContext(ctx, "cannot write statistics to Redis; buffering them in memory", "error", err)
 			} else {
-				a.log.InfoContext(ctx, "figures are written to Redis again", "minutes", len(a.waiting))
+				a.log.InfoContext(ctx, "resumed writing statistics to Redis", "minutes", len(a.waiting))
 			}
 		}
 		if err == nil && len(a.waiting) > 0 && a.waiting[0].ID == m.ID {

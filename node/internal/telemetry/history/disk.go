@@ -37,7 +37,7 @@ func (a *Archive) keep() {
 		err = os.Rename(path+".part", path)
 	}
 	if err != nil {
-		a.log.Error("figures of the last minutes may be lost: they cannot be kept on disk", "error", err)
+		a.log.Error("cannot save statistics to disk; the last minutes may be lost", "error", err)
 	}
 }
 
@@ -56,7 +56,7 @@ func (a *Archive) adopt() {
 	}
 	list, err := os.ReadDir(a.cfg.Dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		a.log.Warn("figures that an earlier process kept cannot be read", "error", err)
+		a.log.Warn("cannot read statistics saved by previous process", "error", err)
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -72,7 +72,7 @@ func (a *Archive) adopt() {
 			err = json.Unmarshal(text, &minutes)
 		}
 		if err != nil {
-			a.log.Warn("figures that an earlier process kept cannot be read", "file", path, "error", err)
+			a.log.Warn("cannot read statistics saved by previous process", "file", path, "error", err)
 		}
 		for _, m := range minutes {
 			a.wait(m)
@@ -84,7 +84,7 @@ func (a *Archive) adopt() {
 func (a *Archive) forget() {
 	for path := range a.adopted {
 		if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			a.log.Warn("figures that are written to Redis cannot be removed from disk", "file", path, "error", err)
+			a.log.Warn("cannot remove statistics file after writing it to Redis", "file", path, "error", err)
 			continue
 		}
 		delete(a.adopted, path)

@@ -118,7 +118,7 @@ func (a *Archive) readIndex(ctx context.Context) (*index, error) {
 		}
 		p, err := parsePart(field, value)
 		if err != nil {
-			a.log.WarnContext(ctx, "kept figures are left out", "part", field, "error", err)
+			a.log.WarnContext(ctx, "skipping unreadable stored statistics", "part", field, "error", err)
 			continue
 		}
 		x.parts[p.level] = append(x.parts[p.level], p)

@@ -160,7 +160,7 @@ func (r *adding) addHours(ctx context.Context, found map[int64][]string) error {
 		ids := of[s]
 		made := r.x.find(hours, s)
 		if made.sources > 0 && s.from < r.x.since[minutes] {
-			r.a.log.WarnContext(ctx, "figures that came more than a day late are left out", "hour", time.Unix(s.from, 0).UTC(), "minutes", len(ids))
+			r.a.log.WarnContext(ctx, "skipping statistics that arrived more than a day late", "hour", time.Unix(s.from, 0).UTC(), "minutes", len(ids))
 			continue
 		}
 		if int64(len(ids)) <= made.sources {
@@ -199,7 +199,7 @@ func (a *Archive) readMinutes(ctx context.Context, ids []string) (stats.Sums, in
 				err = sums.AddPacked(all, stats.Key{})
 			}
 			if err != nil {
-				a.log.WarnContext(ctx, "figures of a minute are left out", "minute", fields[i], "error", err)
+				a.log.WarnContext(ctx, "skipping unreadable minute of statistics", "minute", fields[i], "error", err)
 			}
 		}
 	}
@@ -232,7 +232,7 @@ func (r *adding) combine(ctx context.Context, l level) error {
 		for i, reply := range replies {
 			data, _ := reply.(string)
 			if err := sums.AddPacked([]byte(data), stats.Key{}); err != nil {
-				r.a.log.WarnContext(ctx, "kept figures are left out", "part", of[s][i].name(), "error", err)
+				r.a.log.WarnContext(ctx, "skipping unreadable stored statistics", "part", of[s][i].name(), "error", err)
 			}
 		}
 		if err := r.put(ctx, next, sums); err != nil {

@@ -135,7 +135,7 @@ func (o ownSums) add(ctx context.Context, at int64, name string, packed []byte) 
 		o.sums[i] = stats.Sums{}
 	}
 	if err := o.sums[i].AddPacked(packed, o.l.q.Of); err != nil {
-		o.l.a.log.WarnContext(ctx, "kept figures are left out", "part", name, "error", err)
+		o.l.a.log.WarnContext(ctx, "skipping unreadable stored statistics", "part", name, "error", err)
 	}
 }
 

@@ -155,7 +155,7 @@ func TestTidy(t *testing.T) {
 	log := slog.New(b.Handler(slog.NewTextHandler(&stream, nil)))
 	e := &trace.Exchange{CID: "some-cid-1"}
 	ctx := e.Within(t.Context(), trace.Root)
-	log.InfoContext(ctx, "service says", "fields", map[string]any{"user": "ann", "password": "hush-1"}, "i", 1)
+	log.InfoContext(ctx, "service log", "fields", map[string]any{"user": "ann", "password": "hush-1"}, "i", 1)
 	log.Error("odb is away", "error", errors.New("dial postgres://odb:hush-2@db:5432/odb"), slog.Group("at", "dsn", "password=hush-3 host=db"))
 	got := b.find(question{Limit: 10}).Lines
 	if len(got) != 2 || got[0].CID != "some-cid-1" || !strings.Contains(string(got[0].Fields), `"user":"ann"`) || !strings.Contains(string(got[1].Fields), "host=db") {

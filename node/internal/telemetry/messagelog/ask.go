@@ -35,7 +35,7 @@ func ask[In, Out any](ctx context.Context, l *Log, path string, in In, own func(
 	coverage := api.Coverage{Of: len(all), Missing: []string{}}
 	for _, r := range all {
 		if r.Err != nil {
-			l.cfg.Log.DebugContext(ctx, "node tells nothing of its messages", "name", r.Node.Name, "error", r.Err)
+			l.cfg.Log.DebugContext(ctx, "cannot query messages on peer", "name", r.Node.Name, "error", r.Err)
 			coverage.Missing = append(coverage.Missing, r.Node.Name)
 			continue
 		}

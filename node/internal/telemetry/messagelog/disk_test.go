@@ -106,7 +106,7 @@ func TestDamagedFile(t *testing.T) {
 	if got := strings.Join(cids, " "); got != "new failed" {
 		t.Errorf("there are %q", got)
 	}
-	if !strings.Contains(again.out.String(), "it is put aside") {
+	if !strings.Contains(again.out.String(), "moving it aside") {
 		t.Error("the log does not tell of it")
 	}
 	if _, err := os.Stat(filepath.Join(dir, unreadable)); err != nil {

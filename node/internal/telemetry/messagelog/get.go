@@ -67,7 +67,7 @@ func (l *Log) unseal(text, cid, side string) []byte {
 	}
 	content, err := l.cfg.Sealer.Open(text, place(cid, side))
 	if err != nil {
-		l.cfg.Log.Debug("open content of message", "cid", cid, "error", err)
+		l.cfg.Log.Debug("cannot decrypt message content", "cid", cid, "error", err)
 		return nil
 	}
 	if content == nil {

@@ -169,7 +169,7 @@ func (l *Log) checkRuns(ctx context.Context, rows []api.Message) {
 		switch run, err := l.cfg.Runs.RunByID(ctx, id); {
 		case odb.KindOf(err) == odb.NotFound:
 		case err != nil:
-			l.cfg.Log.DebugContext(ctx, "read run of message", "run", id, "error", err)
+			l.cfg.Log.DebugContext(ctx, "cannot read job run of message", "run", id, "error", err)
 			return
 		case run.State.Open():
 			m.State = api.MessageRetrying

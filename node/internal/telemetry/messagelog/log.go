@@ -236,7 +236,7 @@ func (l *Log) seal(r *record, content []byte, media, side string) (string, bool)
 	r.summary.Cut = r.summary.Cut || changed && side == "input"
 	text, err := l.cfg.Sealer.Seal(less, place(r.cid, side))
 	if err != nil {
-		l.cfg.Log.Error("seal content of message", "cid", r.cid, "error", err)
+		l.cfg.Log.Error("cannot encrypt message content", "cid", r.cid, "error", err)
 		return "", false
 	}
 	return text, true
@@ -262,9 +262,9 @@ func (t *trouble) set(log *slog.Logger, dir string, err error) {
 	switch {
 	case err != nil && t.why == nil:
 		t.since = time.Now()
-		log.Warn("messages cannot be kept; it is tried again", "error", err)
+		log.Warn("cannot store messages; retrying", "error", err)
 	case err == nil && t.why != nil:
-		log.Info("messages are kept again", "after", time.Since(t.since).Round(time.Second).String())
+		log.Info("resumed storing messages", "after", time.Since(t.since).Round(time.Second).String())
 	}
 	t.why = err
 }

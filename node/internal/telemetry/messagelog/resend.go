@@ -256,7 +256,7 @@ func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *api.Res
 	}
 	out.Warning = strings.Join(r.warnings, "; ")
 	if err := l.mark(ctx, t.id, o.Key, o.By, *out); err != nil {
-		l.cfg.Log.WarnContext(ctx, "what became of a message that was sent again cannot be noted", "cid", out.CID, "error", err)
+		l.cfg.Log.WarnContext(ctx, "cannot record outcome of resent message", "cid", out.CID, "error", err)
 	}
 	return err
 }

@@ -64,7 +64,7 @@ func openStore(dir string, now func() time.Time, log *slog.Logger) *store {
 			continue
 		}
 		if err != nil {
-			log.Warn("messages cannot be read", "file", path, "error", err)
+			log.Warn("cannot read messages", "file", path, "error", err)
 			continue
 		}
 		s.files = append(s.files, f)
@@ -116,9 +116,9 @@ func isDamaged(err error) bool {
 
 // putAside takes a file out of use; one such file is kept for whoever wants to look at it.
 func (s *store) putAside(f *file, why error) {
-	s.log.Error("a file of messages cannot be read; it is put aside, and a new one begun", "file", f.path, "aside", filepath.Join(s.dir, unreadable), "error", why)
+	s.log.Error("cannot read message file; moving it aside and starting a new one", "file", f.path, "aside", filepath.Join(s.dir, unreadable), "error", why)
 	if err := os.Rename(f.path, filepath.Join(s.dir, unreadable)); err != nil {
-		s.log.Error("put file of messages aside", "error", err)
+		s.log.Error("cannot move message file aside", "error", err)
 	}
 	_ = os.Remove(f.path + "-wal") // they may not be there
 	_ = os.Remove(f.path + "-shm")
@@ -217,7 +217,7 @@ func (s *store) finish(f *file) {
 		return
 	}
 	if err := f.writer.finish(); err != nil { // somebody reads it, or the disk is full: its journal stays
-		s.log.Debug("finish file of messages", "file", f.path, "error", err)
+		s.log.Debug("cannot finalize message file", "file", f.path, "error", err)
 	}
 	f.writer = nil
 	f.measure()
@@ -240,7 +240,7 @@ func (s *store) remove(f *file) {
 	s.drop(f, func() {
 		for _, more := range []string{"", "-wal", "-shm"} {
 			if err := os.Remove(f.path + more); err != nil && !errors.Is(err, fs.ErrNotExist) {
-				s.log.Warn("remove old messages", "error", err)
+				s.log.Warn("cannot remove old messages", "error", err)
 			}
 		}
 	})

@@ -35,7 +35,7 @@ func (x *Exporter) encode(notes []*note) []byte {
 		ScopeSpans: []*traces.ScopeSpans{{Scope: &common.InstrumentationScope{Name: "signalbox", Version: x.cfg.Version}, Spans: spans}},
 	}}})
 	if err != nil {
-		x.log.Error("traces cannot be written", "error", err) // of text that is not UTF-8, which cut and attributes prevent
+		x.log.Error("cannot encode traces", "error", err) // of text that is not UTF-8, which cut and attributes prevent
 	}
 	var out bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&out, gzip.BestSpeed) // the level is one

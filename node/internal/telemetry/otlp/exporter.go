@@ -120,10 +120,10 @@ func (x *Exporter) went(trouble string) {
 	defer x.mu.Unlock()
 	if trouble != "" && x.trouble == "" {
 		x.since = time.Now()
-		x.log.Warn("the collector of traces does not take them", "reason", trouble)
+		x.log.Warn("cannot export traces to collector", "reason", trouble)
 	}
 	if trouble == "" && x.trouble != "" {
-		x.log.Info("the collector takes traces again", "after", time.Since(x.since).Round(time.Second).String())
+		x.log.Info("resumed exporting traces to collector", "after", time.Since(x.since).Round(time.Second).String())
 	}
 	x.trouble = trouble
 }

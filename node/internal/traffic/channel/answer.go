@@ -129,7 +129,7 @@ func (x *exchange) send(status int, body []byte) {
 // badAnswer tells the log what is wrong with a service's answer, and the client
 // that something is.
 func (x *exchange) badAnswer(ctx context.Context, what string) {
-	x.m.log.ErrorContext(ctx, "service's answer cannot be sent", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID, "reason", what)
+	x.m.log.ErrorContext(ctx, "cannot send service response", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID, "reason", what)
 	p := &problem.Doc{Status: http.StatusInternalServerError, Code: codeBadAnswer, Detail: hidden}
 	x.blame(p, "the service's response cannot be sent: "+what)
 	x.fail(p)

@@ -111,7 +111,7 @@ func (x *exchange) tooLarge(most int64) *problem.Doc {
 		whose, remedy = "this channel's service has memory for", "increase service_memory or add memory to the node"
 	}
 	if now, last := x.m.now().Unix(), x.e.toldLarge.Load(); now-last >= tellLargeEvery && x.e.toldLarge.CompareAndSwap(last, now) {
-		x.m.log.Warn("body is too large", "channel", x.e.name, "cid", x.call.CID, "remote", x.r.RemoteAddr, "announced", x.r.ContentLength, "most", most, "remedy", remedy)
+		x.m.log.Warn("request body too large", "channel", x.e.name, "cid", x.call.CID, "remote", x.r.RemoteAddr, "announced", x.r.ContentLength, "most", most, "remedy", remedy)
 	}
 	return &problem.Doc{
 		Status: http.StatusRequestEntityTooLarge, Code: codeTooLarge,

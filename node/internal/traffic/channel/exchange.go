@@ -89,7 +89,7 @@ func (x *exchange) end(ctx context.Context) {
 		x.m.observer.ChannelEnd(x.e.name, x.status, took, x.in, x.out)
 	}
 	if x.m.log.Enabled(ctx, slog.LevelDebug) {
-		x.m.log.LogAttrs(ctx, slog.LevelDebug, "request answered", slog.String("channel", x.e.name), slog.String("cid", x.call.CID),
+		x.m.log.LogAttrs(ctx, slog.LevelDebug, "request handled", slog.String("channel", x.e.name), slog.String("cid", x.call.CID),
 			slog.String("method", x.r.Method), slog.Int("status", x.status), slog.Duration("took", took), slog.String("remote", x.info.Remote))
 	}
 }
@@ -159,10 +159,10 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 func (x *exchange) unauthenticated(ctx context.Context, err error) *problem.Doc {
 	refusal, ok := err.(*security.Refusal) //nolint:errorlint // Authenticate returns it bare
 	if !ok {
-		x.m.log.ErrorContext(ctx, "authentication failed inside", "channel", x.e.name, "cid", x.call.CID, "error", err)
+		x.m.log.ErrorContext(ctx, "internal error during authentication", "channel", x.e.name, "cid", x.call.CID, "error", err)
 		return &problem.Doc{Status: http.StatusInternalServerError, Code: service.CodeInternal, Detail: hidden}
 	}
-	x.m.log.DebugContext(ctx, "credentials refused", "channel", x.e.name, "cid", x.call.CID, "reason", refusal.Reason(), "owner", refusal.Owner, "remote", x.r.RemoteAddr)
+	x.m.log.DebugContext(ctx, "credentials rejected", "channel", x.e.name, "cid", x.call.CID, "reason", refusal.Reason(), "owner", refusal.Owner, "remote", x.r.RemoteAddr)
 	if len(refusal.Challenges) > 0 {
 		x.w.Header()["Www-Authenticate"] = refusal.Challenges
 	}

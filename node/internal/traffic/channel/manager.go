@@ -126,12 +126,12 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 			err = next.add(e)
 		}
 		if largest := m.bodies.largest(); e != prev && err == nil && largest > 0 && e.maxBody > largest {
-			m.log.WarnContext(ctx, "channel's max_body is more than this node has memory for; longer bodies are refused with 413", "channel", d.Name, "max_body", e.maxBody, "most", largest)
+			m.log.WarnContext(ctx, "channel max_body exceeds this node's memory budget; larger bodies are rejected with 413", "channel", d.Name, "max_body", e.maxBody, "most", largest)
 		}
 		if err == nil {
 			continue
 		}
-		m.log.WarnContext(ctx, "channel cannot be put into force", "channel", d.Name, "error", err)
+		m.log.WarnContext(ctx, "cannot apply channel", "channel", d.Name, "error", err)
 		reason := err.Error()
 		if prev != nil && prev != e && next.add(prev) == nil {
 			reason += "; the last working configuration remains active"

@@ -108,7 +108,7 @@ func TestBodiesShareMemory(t *testing.T) {
 		var log strings.Builder // written while the channel is put into force, and read after it
 		c, _ := newChainWith(t, channel.Config{BodyMemory: 4 << 20, Log: slog.New(slog.NewTextHandler(&log, nil))}, service.Compiled("test", input),
 			ch("a", `"method":"POST","path":"/a","service":"input","max_body":"50MiB"`))
-		if text := log.String(); !strings.Contains(text, "more than this node has memory for") {
+		if text := log.String(); !strings.Contains(text, "exceeds this node's memory budget") {
 			t.Errorf("a max_body that is too large is not told: %q", text)
 		}
 		t.Cleanup(func() { time.Sleep(time.Second) }) // net/http lingers after rejecting a body

@@ -120,7 +120,7 @@ func (x *exchange) serviceProblem(ctx context.Context, err error) *problem.Doc {
 	p := &problem.Doc{Status: e.HTTPStatus(), Code: e.Code}
 	if e.Code == service.CodeNotFound {
 		if _, here := x.m.services.Get(x.call.Service); !here {
-			x.m.log.WarnContext(ctx, "channel's service is not on this node", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID)
+			x.m.log.WarnContext(ctx, "channel service is not available on this node", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID)
 			return &problem.Doc{Status: http.StatusServiceUnavailable, Code: codeNoService, Detail: "the service is unavailable; try again later", RetryAfter: 5 * time.Second}
 		}
 		p.Status, p.Code = http.StatusInternalServerError, service.CodeInternal // a call between services

@@ -56,7 +56,7 @@ func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error 
 			return err
 		}
 		f.record(noted, repeated, true)
-		f.log.Warn("message waits for another attempt", "message", d.ID, "cid", cid, "attempt", attempt, "error", fault)
+		f.log.Warn("message failed; will retry", "message", d.ID, "cid", cid, "attempt", attempt, "error", fault)
 		if next == again {
 			attempt++
 		} else {
@@ -170,7 +170,7 @@ func (f *feed) settled(ctx context.Context, d *connector.Delivery, v connector.V
 
 // bury settles a message that no attempt can help.
 func (f *feed) bury(ctx context.Context, d *connector.Delivery, cid string, fault *service.Error, attempts int) error {
-	f.log.Error("message failed for good", "message", d.ID, "cid", cid, "attempts", attempts, "error", fault)
+	f.log.Error("message failed permanently", "message", d.ID, "cid", cid, "attempts", attempts, "error", fault)
 	why := connector.Failure{
 		ID: d.ID, Message: d.ID, CID: cid, At: time.Now().UTC(), Node: f.m.cfg.Node, Channel: f.channel.Name, Service: f.channel.S.Service,
 		Attempts: attempts, Status: fault.HTTPStatus(), Code: fault.Code, Error: fault.Message, Details: fault.Details, Type: d.Type, Meta: d.Meta,

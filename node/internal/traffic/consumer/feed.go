@@ -105,7 +105,7 @@ func (f *feed) session(ctx, calls context.Context) error {
 	defer release()
 	defer func() {
 		if err := source.Close(); err != nil {
-			f.log.Warn("messages that were not settled could not be given back", "error", err)
+			f.log.Warn("cannot return unacknowledged messages to their source", "error", err)
 		}
 	}()
 	defer f.lend(source, calls.Done())()
@@ -194,7 +194,7 @@ func (f *feed) isUp() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.down != "" {
-		f.log.Info("channel gets messages again")
+		f.log.Info("channel resumed receiving messages")
 	}
 	f.down = ""
 }
@@ -208,7 +208,7 @@ func (f *feed) isDown(err error) {
 	defer f.mu.Unlock()
 	if f.down == "" {
 		f.since = time.Now()
-		f.log.Warn("channel gets no messages", "error", err)
+		f.log.Warn("channel cannot receive messages", "error", err)
 	}
 	f.down = why
 }

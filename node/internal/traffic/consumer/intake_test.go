@@ -411,7 +411,7 @@ func TestNotGivenBack(t *testing.T) {
 		}
 		n.takes.Store(false)
 		time.Sleep(10 * time.Second)
-		if log := n.log.String(); !strings.Contains(log, "could not be given back") || !strings.Contains(log, "list folder work/a/orders") {
+		if log := n.log.String(); !strings.Contains(log, "cannot return unacknowledged messages") || !strings.Contains(log, "list folder work/a/orders") {
 			t.Errorf("the log says\n%s", log)
 		}
 	})

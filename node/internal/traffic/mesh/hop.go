@@ -83,7 +83,7 @@ func (m *Mesh) serve(conn *tls.Conn) {
 		return
 	}
 	err = trunk.Serve(nc, answer)
-	m.log.Debug("connection of another node ended", "node", id, "error", err)
+	m.log.Debug("peer connection closed", "node", id, "error", err)
 }
 
 // dial connects to the balancer of another node, and reports whether the connection is a trunk.

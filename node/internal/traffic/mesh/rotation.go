@@ -95,7 +95,7 @@ func (m *Mesh) Tell(ctx context.Context) {
 		}
 		err := m.cfg.Nodes.Ask(ctx, v, "/leaves", leaver{m.cfg.ID}, nil)
 		if err != nil {
-			m.log.DebugContext(ctx, "node was not told that this one stops; it finds out by itself", "name", v.Name, "error", err)
+			m.log.DebugContext(ctx, "cannot notify peer of shutdown; it will detect it automatically", "name", v.Name, "error", err)
 		}
 		return struct{}{}, err
 	})

@@ -121,7 +121,7 @@ func (c *connection) close() {
 		return
 	}
 	if err := c.link.Close(); err != nil {
-		c.tracker.log.Warn("close of an outgoing connection failed", "error", err.Error())
+		c.tracker.log.Warn("cannot close outgoing connection", "error", err.Error())
 	}
 }
 

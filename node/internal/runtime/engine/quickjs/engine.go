@@ -171,7 +171,7 @@ func (e *Engine) newMachine() (*machine, error) {
 	return start(limits{memory: e.cfg.MemoryPerVM, stack: e.cfg.StackSize, grace: e.cfg.StuckAfter}, func(err error) {
 		e.live.Add(-1)
 		if err != nil {
-			e.log.Error("a virtual machine left memory behind", slog.Any("error", err))
+			e.log.Error("virtual machine leaked memory", slog.Any("error", err))
 		}
 	})
 }

@@ -26,7 +26,7 @@ func (e *Engine) Load(ctx context.Context, src Source) (service.Module, error) {
 		return nil, err
 	}
 	for _, w := range m.warnings {
-		e.log.Warn("a package has a dubious place", slog.String("package", src.Name), slog.String("place", w.String()))
+		e.log.Warn("warning in package code", slog.String("package", src.Name), slog.String("place", w.String()))
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -92,7 +92,7 @@ func (e *Engine) loading(ctx context.Context, pkg string) func(op string, args [
 			if err := json.Unmarshal(args, &line); err != nil {
 				return nil, service.Errorf(0, service.CodeArguments, "log: %v", err)
 			}
-			e.log.Info("a package says while it loads", slog.String("package", pkg), slog.String("level", line.Level), slog.String("message", line.Message))
+			e.log.Info("package logged while loading", slog.String("package", pkg), slog.String("level", line.Level), slog.String("message", line.Message))
 			return []byte("null"), nil
 		}
 		run, ok := e.library[op]

@@ -151,7 +151,7 @@ func (m *machine) reap(log *slog.Logger, then func()) {
 	_, _ = m.stop(0, stuckEvery) //nolint:errcheck // who asked has gone
 	m.close()
 	<-m.ended
-	log.Warn("a script that could not be stopped has ended", slog.Duration("after", time.Since(since)))
+	log.Warn("unresponsive script finished", slog.Duration("after", time.Since(since)))
 	then()
 }
 

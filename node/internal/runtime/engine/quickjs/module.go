@@ -216,7 +216,7 @@ func (m *module) leaveBehind(vm *machine, t *task, leave func()) {
 	t.abandoned.Store(true)
 	m.engine.stuck.Add(1)
 	m.stuck.Add(1)
-	m.engine.log.Error("a script cannot be stopped; it uses a processor until it ends by itself",
+	m.engine.log.Error("cannot interrupt script; it will occupy a CPU until it finishes",
 		"service", t.name, "package", m.name, "cid", t.call.CID, "version", m.hash)
 	go vm.reap(m.engine.log, func() {
 		m.engine.stuck.Add(-1)

@@ -149,7 +149,7 @@ func (k *file) run(ctx context.Context, d *Data) {
 		notify(k.kept)
 	}
 	if err := errors.Join(k.keep(context.WithoutCancel(ctx), d), k.close()); err != nil {
-		k.log.Warn("the last changes of the data of Redis are not on the disk", "file", k.path, "error", err)
+		k.log.Warn("cannot write latest embedded Redis changes to disk", "file", k.path, "error", err)
 	}
 }
 
@@ -194,7 +194,7 @@ func (k *file) note(err error, pause time.Duration) time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if (k.why == nil) != (err == nil) {
-		k.log.Warn("whether the disk takes the data of Redis has changed", "file", k.path, "error", err)
+		k.log.Warn("embedded Redis disk write status changed", "file", k.path, "error", err)
 	}
 	if k.why = err; err == nil {
 		return 0

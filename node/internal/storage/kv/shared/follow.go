@@ -98,11 +98,11 @@ func (s *Shared) follow(ctx context.Context) error {
 		if v, there := s.holder(); there {
 			err := s.copyOf(ctx, v)
 			if err != nil && ctx.Err() == nil {
-				s.log.DebugContext(ctx, "the copy of Redis' data does not go on", "holder", v.Name, "error", err)
+				s.log.DebugContext(ctx, "embedded Redis replication interrupted", "holder", v.Name, "error", err)
 			}
 			pause := lookEvery
 			if errors.Is(err, embedded.ErrTooLarge) {
-				s.log.WarnContext(ctx, "this node keeps no copy of Redis' data", "holder", v.Name, "error", err)
+				s.log.WarnContext(ctx, "cannot replicate embedded Redis to this node", "holder", v.Name, "error", err)
 				pause = tryTooLarge
 			}
 			tick.Reset(pause)

@@ -38,7 +38,7 @@ func (s *Shared) hold(ctx context.Context, held *lease.Held) {
 	defer s.turn.Unlock()
 	if lost && s.backed() {
 		s.unleased = true
-		s.log.WarnContext(ctx, "the lease of Redis' data cannot be renewed; the node goes on while all others follow it")
+		s.log.WarnContext(ctx, "cannot renew embedded Redis lease; continuing as primary while all other nodes follow")
 		return
 	}
 	s.close(!lost, set) //nolint:contextcheck // ctx has ended, and the data still go to another node
@@ -61,7 +61,7 @@ func (s *Shared) open(ctx context.Context, held *lease.Held, followers []string)
 	s.cfg.Data.Lead(term)
 	s.cfg.Data.Require(followers)
 	s.live.Store(true)
-	s.log.InfoContext(ctx, "this node has the data of Redis", "term", term, "keys", s.cfg.Data.Size().Keys)
+	s.log.InfoContext(ctx, "this node is now the embedded Redis primary", "term", term, "keys", s.cfg.Data.Size().Keys)
 	s.gate.Lock()
 	defer s.gate.Unlock()
 	s.held = held
@@ -97,7 +97,7 @@ func (s *Shared) close(over bool, set *inSync) {
 	if over {
 		waiting, cancel := context.WithTimeout(context.Background(), handOver)
 		defer cancel()
-		s.log.Info("the data of Redis go to another node", "copies", s.cfg.Data.HandOver(waiting))
+		s.log.Info("handing over embedded Redis to another node", "copies", s.cfg.Data.HandOver(waiting))
 		s.pending.Wait()
 		if set != nil {
 			set.finish(waiting)

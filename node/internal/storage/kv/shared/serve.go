@@ -136,7 +136,7 @@ func (s *Shared) give(to embedded.Copier, honours bool) {
 		return
 	}
 	if err := s.cfg.Data.Copy(reign, to); err != nil {
-		s.log.Debug("a node does not follow any more", "node", to.Node, "error", err)
+		s.log.Debug("embedded Redis follower disconnected", "node", to.Node, "error", err)
 	}
 }
 
