@@ -212,7 +212,7 @@ func (f *Floating) hold(ctx context.Context, held *lease.Held) {
 	goesOn := lost && time.Until(f.backed) > 0
 	f.mu.Unlock()
 	if goesOn {
-		f.log.WarnContext(ctx, "the lease of the floating address cannot be renewed; this node keeps the address while the others leave it")
+		f.log.WarnContext(ctx, "cannot renew floating address lease; keeping the address while no other node claims it")
 		return
 	}
 	f.giveUp()

@@ -75,7 +75,7 @@ func (f *Floating) handOver(l odb.Lease) {
 	defer cancel()
 	if l.Name != "" {
 		if err := f.cfg.Leases.ReleaseLease(ctx, l); err != nil {
-			f.log.DebugContext(ctx, "the lease of the floating address runs out by itself", "error", err)
+			f.log.DebugContext(ctx, "cannot release floating address lease; it will expire", "error", err)
 		}
 	}
 	askOthers[struct{}](ctx, f, "/floating/free")

@@ -81,7 +81,7 @@ func (f *Floating) takeOn(left time.Duration, until time.Time) {
 	f.told, f.tellAt, f.ends = 0, time.Now(), time.Time{}
 	f.renew(left-f.pace.hear, until)
 	if f.isOn() {
-		f.log.Info("this node has the floating address", "interface", f.card.Name)
+		f.log.Info("floating address acquired", "interface", f.card.Name)
 	}
 }
 
@@ -100,7 +100,7 @@ func (f *Floating) usedBy(n neighbours) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if by != "" && by != f.used {
-		f.log.Warn("another device has the floating address", "hardware_address", by)
+		f.log.Warn("floating address is in use by another device", "hardware_address", by)
 	}
 	f.used = by
 	return by != ""
@@ -140,7 +140,7 @@ func (f *Floating) tell() {
 		n.close()
 	}
 	if err != nil {
-		f.log.Warn("the neighbours are not told who has the floating address", "error", err)
+		f.log.Warn("cannot announce floating address to neighbors", "error", err)
 	}
 	f.tellAt = time.Now().Add(min(usualTell, stepEvery<<min(f.told, 10)))
 	f.told++
@@ -152,12 +152,12 @@ func (f *Floating) off() {
 		return
 	}
 	if err := f.card.drop(); err != nil && !isDenied(err) {
-		f.log.Warn("the floating address ends by itself in a few seconds", "error", err)
+		f.log.Warn("cannot remove floating address; it will expire in a few seconds", "error", err)
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.on {
-		f.log.Info("this node has the floating address no more")
+		f.log.Info("floating address released")
 	}
 	f.on = false
 }
@@ -230,7 +230,7 @@ func (f *Floating) because(err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if why != "" && why != f.why {
-		f.log.Warn("this node cannot have the floating address", "why", why)
+		f.log.Warn("cannot acquire floating address", "why", why)
 	}
 	f.why = why
 }

@@ -106,7 +106,7 @@ func (f *Floating) isMissed(on bool) bool {
 		f.received, f.heard = count, time.Now()
 	}
 	if owner != nil {
-		f.log.Info("another device has the floating address, which this node took without the ODB or wanted to", "hardware_address", owner.String())
+		f.log.Info("floating address is in use by another device; not holding it without the ODB", "hardware_address", owner.String())
 		f.vacant = time.Now()
 		return false
 	}
