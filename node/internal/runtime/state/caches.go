@@ -74,16 +74,16 @@ func (s *caches) cache(name string) (*cache, error) {
 	if c := all[name]; c != nil {
 		return c, nil
 	}
-	return nil, notDefined("cache", name, slices.Sorted(maps.Keys(all)))
+	return nil, notDefined(codeNoCache, "cache", name, slices.Sorted(maps.Keys(all)))
 }
 
 // notDefined says that there is no definition of a name, and what there is.
-func notDefined(kind, name string, known []string) error {
+func notDefined(code, kind, name string, known []string) error {
 	hint := "none are defined"
 	if len(known) > 0 {
 		hint = "available: " + strings.Join(known[:min(10, len(known))], ", ")
 	}
-	return fault(http.StatusInternalServerError, kind+".not_found", "%s %q not found; %s", kind, name, hint)
+	return fault(http.StatusInternalServerError, code, "%s %q not found; %s", kind, name, hint)
 }
 
 // look returns an item and counts whether it was there.

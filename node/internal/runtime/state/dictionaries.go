@@ -118,7 +118,7 @@ func (s *dictionaries) dictionary(name string) (*dictionary, error) {
 	if d := all[name]; d != nil {
 		return d, nil
 	}
-	return nil, notDefined("dictionary", name, slices.Sorted(maps.Keys(all)))
+	return nil, notDefined(codeNoDictionary, "dictionary", name, slices.Sorted(maps.Keys(all)))
 }
 
 type translation struct {

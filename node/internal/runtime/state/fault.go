@@ -26,6 +26,9 @@ const (
 	codeNumber  = "kv.number" // what is there cannot be counted up
 	codeKey     = "kv.key"
 	codeODB     = "odb.away" // the ODB cannot be reached: a lock may have been taken
+
+	codeNoCache      = "cache.not_found"
+	codeNoDictionary = "dictionary.not_found"
 )
 
 // The limits of what is stored. Those of a read and of a call keep a service from taking

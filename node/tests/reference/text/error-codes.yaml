@@ -1,0 +1,441 @@
+# Descriptions for docs/reference/error-codes.md, in Markdown. TestPages fails if a code or status
+# in the sources is missing here, or if a code listed here no longer exists. After editing, run: make docs
+
+- title: HTTP channels
+  intro: Clients of an [HTTP channel](../guides/http-channels.md#errors) can receive these codes, as well as those in the next two sections and any error that the service does not catch.
+  codes:
+    - code: address_not_permitted
+      status: [403]
+      meaning: The client's address is not in the channel's `allow_ips`.
+    - code: body_not_allowed
+      status: [400]
+      meaning: The request has a body, but the channel does not accept one.
+    - code: body_timeout
+      status: [408]
+      meaning: The client sent the request body too slowly. See `body_timeout` in [node.toml](node-toml.md).
+    - code: body_too_large
+      status: [413]
+      meaning: The request body exceeds the channel's size limit.
+    - code: credentials_unavailable
+      status: [503]
+      meaning: The node cannot read the secret of the channel's security definition. Check that the environment variable, file or credential that it refers to exists on this node.
+    - code: forbidden
+      status: [403]
+      meaning: The credentials are valid, but lack a required claim or match a security definition that the channel does not list.
+    - code: invalid_answer
+      status: [500]
+      meaning: The service's response cannot be encoded or sent. Check the trace for the cause.
+    - code: invalid_body
+      status: [400]
+      meaning: The request body is truncated or is not valid for its content type.
+    - code: invalid_path
+      status: [400]
+      meaning: The request path is malformed or not in canonical form.
+    - code: invalid_query
+      status: [400]
+      meaning: The query string is invalid.
+    - code: keys_unavailable
+      status: [503]
+      meaning: The node has not yet fetched the keys to verify JWTs. Check `jwks_url` and `jwks_allow` in the security definition.
+    - code: memory_full
+      status: [503]
+      meaning: Request bodies in progress have used up the memory reserved for them. Retry later.
+    - code: method_not_allowed
+      status: [405]
+      meaning: The path does not support this method. For a channel's path, the `Allow` header lists the supported methods.
+    - code: not_acceptable
+      status: [406]
+      meaning: The response is not available in a format that the `Accept` header allows. The service may already have run.
+    - code: not_found
+      status: [404]
+      meaning: No channel matches the path.
+    - code: rate_limited
+      status: [429]
+      meaning: The channel's rate limit was exceeded. Retry after the time in `Retry-After`.
+    - code: service_unavailable
+      status: [503]
+      meaning: The channel's service is not loaded on this node. Retry, and check `signalbox status` if the error persists.
+    - code: unauthorized
+      status: [401]
+      meaning: Credentials are missing, invalid or expired.
+    - code: unsupported_media_type
+      status: [415]
+      meaning: The channel does not accept the request's content type, character set or content encoding.
+
+- title: Load balancer
+  intro: The [load balancer](../guides/balancer.md) on the traffic port returns these codes. Except after `node_failed` and `node_lost`, the service has not been called.
+  codes:
+    - code: busy
+      status: [503]
+      meaning: The node is at its concurrency limit, and the request timed out in the queue. Retry later, or add capacity.
+    - code: draining
+      status: [503]
+      meaning: The node is draining and accepts no new requests. Retry on another node.
+    - code: invalid_target
+      status: [400]
+      meaning: The request target is not a path on this server.
+    - code: node_failed
+      status: [502]
+      meaning: The node that was handling the request failed before it responded. The request may have been processed, so retry only if it is idempotent.
+    - code: node_lost
+      status: [504]
+      meaning: The node that was handling the request stopped responding. The request may still be processed, so retry only if it is idempotent.
+    - code: not_ready
+      status: [503]
+      meaning: The node is not ready to serve requests. Retry, and check `signalbox status` if the error persists.
+    - code: queue_full
+      status: [503]
+      meaning: The node is at its concurrency limit, and its queue is full. Retry later, or add capacity.
+    - code: shed
+      status: [503]
+      meaning: The node is at its concurrency limit, and requests with a higher priority are queued. Retry later.
+    - code: too_many_of_source
+      status: [429]
+      meaning: The client's address has too many concurrent requests.
+    - code: unreadable
+      status: [400]
+      meaning: The request could not be read completely.
+
+- title: HTTP protocol
+  intro: The traffic port rejects these requests before it routes them.
+  codes:
+    - code: expectation_failed
+      status: [417]
+      meaning: The `Expect` header has a value other than `100-continue`.
+    - code: header_too_large
+      status: [431]
+      meaning: The request headers are too large or too numerous. See `max_header` in [node.toml](node-toml.md).
+    - code: malformed_request
+      status: [400]
+      meaning: The request is not valid HTTP.
+    - code: request_timeout
+      status: [408]
+      meaning: The request headers did not arrive within `read_header_timeout`.
+    - code: target_too_long
+      status: [414]
+      meaning: The request URL is too long.
+    - code: tls_required
+      status: [400]
+      meaning: A plain HTTP request was sent to an HTTPS port. Use `https://`.
+    - code: unknown_transfer_encoding
+      status: [501]
+      meaning: The request uses a transfer encoding other than `chunked`.
+    - code: unsupported_version
+      status: [505]
+      meaning: The HTTP version is not 1.0, 1.1 or 2.
+
+- title: Service calls
+  intro: 'Any caller of a service can receive these codes: a channel, a job, the admin API or another service. Channel clients do not see the underlying cause; it is recorded in the trace.'
+  codes:
+    - code: canceled
+      status: [499]
+      meaning: The caller disconnected or canceled the call.
+    - code: internal
+      status: [500]
+      meaning: The service failed with an unexpected error. Check the trace for the cause and stack trace.
+    - code: invalid_arguments
+      status: [500]
+      meaning: The service passed invalid arguments to an SDK function. Fix the service's code.
+    - code: invalid_input
+      status: [400]
+      meaning: The input does not match the service's input schema.
+    - code: invalid_output
+      status: [500]
+      meaning: The result does not match the service's output schema or cannot be encoded as JSON.
+    - code: invoke_too_deep
+      status: [508]
+      meaning: Calls between services are nested too deeply. Look for services that call each other in a loop.
+    - code: out_of_memory
+      status: [500]
+      meaning: The call exceeded its memory limit. Process less data at a time, or raise `service_memory` in [node.toml](node-toml.md).
+    - code: service_busy
+      status: [503]
+      meaning: The service has reached its `max_in_flight` limit, or the node has no capacity for another call. Retry later.
+    - code: service_disabled
+      status: [503]
+      meaning: The service is disabled in its definition.
+    - code: service_not_found
+      status: [404]
+      meaning: No service has this name. A channel reports this as `service_unavailable` for its own service, and as `internal` for a nested call.
+    - code: stack_overflow
+      status: [500]
+      meaning: The service exceeded the maximum call stack depth. Look for unbounded recursion.
+    - code: timeout
+      status: [504]
+      meaning: The call exceeded its deadline. Operations that it had already started may have taken effect.
+    - code: too_large
+      status: [413, 500]
+      meaning: An input, argument, stored value or result exceeds its size limit. The status is 500 if an outgoing connection exceeded the limit.
+    - code: unknown_operation
+      status: [500]
+      meaning: The service used a host operation that does not exist or is not available in this context, such as while its package is loading.
+
+- title: Outgoing connections
+  intro: Services receive these codes from [HTTP](../guides/rest-apis.md), [SQL](../guides/sql.md) and [file](../guides/files.md) operations. The status is what a channel returns if the service does not catch the error.
+  codes:
+    - code: address_not_allowed
+      status: [500]
+      meaning: The [address guard](../operations/security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
+    - code: file_failed
+      status: [500, 403]
+      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file.
+    - code: outgoing_down
+      status: [503]
+      meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
+    - code: outgoing_failed
+      status: [502]
+      meaning: The remote system was unreachable or failed. The operation may have taken effect.
+    - code: outgoing_not_found
+      status: [500]
+      meaning: No outgoing connection of the required type has this name.
+    - code: sql_failed
+      status: [500]
+      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`.
+
+- title: Shared state
+  intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](../guides/state.md). The status is what a channel returns if the service does not catch the error.
+  codes:
+    - code: dictionary.code
+      status: [422]
+      meaning: The dictionary has no translation for this code. Add an entry, or pass a `default`.
+    - code: dictionary.system
+      status: [500]
+      meaning: The dictionary has no system with this name.
+    - code: kv.away
+      status: [503]
+      meaning: Redis is unavailable, and the operation was not performed. `signalbox status` shows the reason.
+    - code: kv.full
+      status: [503]
+      meaning: Redis is out of memory. Delete keys, or set them to expire.
+    - code: kv.key
+      status: [500]
+      meaning: The key is empty, too long or contains invalid characters.
+    - code: kv.number
+      status: [500]
+      meaning: The value or the result of an increment is not a 64-bit integer.
+    - code: kv.type
+      status: [500]
+      meaning: The key holds a different type. A key is either a value, a list or a hash.
+    - code: kv.unknown
+      status: [503]
+      meaning: Redis did not confirm the write, so it may or may not have been applied.
+    - code: lock.held
+      status: [503]
+      meaning: Another call held the lock for the entire wait. Retry, or wait longer.
+    - code: lock.own
+      status: [500]
+      meaning: This call or a parent call already holds the lock, so waiting would deadlock.
+    - code: odb.away
+      status: [503]
+      meaning: The ODB, which `ctx.lock` and `ctx.once` require, is unavailable. Retry later.
+    - code: once.lost
+      status: [409]
+      meaning: 'An earlier attempt was interrupted, and its outcome is unknown. Check whether it took effect before you retry with `lost: "again"`.'
+    - code: once.no_answer
+      status: [409]
+      meaning: The operation has already completed, but its result was not stored because it was too large or not valid JSON.
+    - code: once.own
+      status: [500]
+      meaning: The operation is already running in this call or a parent call.
+    - code: once.running
+      status: [503]
+      meaning: Another call was running the operation for the entire wait. Retry later.
+    - code: once.taken
+      status: [409]
+      meaning: The operation completed after its claim had expired, and another call started it too. Check the remote system for a duplicate.
+
+- title: Standard library
+  intro: Services receive these codes from the [standard library](../../node/sdk/typescript/README.md#errors). If a service does not catch one, a channel returns it with status 500 and without the message.
+  codes:
+    - code: charset.invalid
+      meaning: The input contains bytes that are not valid in its character set.
+    - code: charset.letter
+      meaning: The output contains a character that the character set cannot represent. Use UTF-8 or another character set.
+    - code: charset.unknown
+      meaning: The character set is not supported.
+    - code: csv.delimiter
+      meaning: The delimiter is ambiguous or differs from the configured one. Set the `delimiter` option.
+    - code: csv.header
+      meaning: A column name is missing, empty or duplicated.
+    - code: csv.limit
+      meaning: The CSV text has too many fields or is too large.
+    - code: csv.options
+      meaning: The delimiter, quote or comment character is invalid.
+    - code: csv.syntax
+      meaning: The CSV text is malformed, or a line has the wrong number of fields.
+    - code: csv.value
+      meaning: A row cannot be written as CSV. `details.row` identifies it.
+    - code: date.pattern
+      meaning: The date pattern is invalid.
+    - code: date.range
+      meaning: A date or an amount of time is out of range.
+    - code: date.text
+      meaning: The text does not match the date format or is not a valid date.
+    - code: date.unit
+      meaning: The unit of time or day of the week is unknown.
+    - code: date.zone
+      meaning: The time zone is unknown. Use an IANA name such as `Europe/Berlin`.
+    - code: decimal.format
+      meaning: The group or decimal separator is invalid.
+    - code: decimal.invalid
+      meaning: The value is not a decimal number.
+    - code: decimal.limit
+      meaning: The number has too many digits.
+    - code: decimal.mode
+      meaning: The rounding mode is unknown.
+    - code: decimal.scale
+      meaning: The scale is out of range.
+    - code: decimal.zero
+      meaning: The divisor is zero.
+    - code: encoding.base64
+      meaning: The value is not valid Base64.
+    - code: encoding.hex
+      meaning: The value is not hexadecimal.
+    - code: encoding.text
+      meaning: The bytes are not valid UTF-8. Request Base64 instead.
+    - code: form.limit
+      meaning: The form has too many fields.
+    - code: form.syntax
+      meaning: The form contains an invalid escape sequence.
+    - code: form.value
+      meaning: The values are not an object, or one of them is not a string, number or boolean.
+    - code: hash.algorithm
+      meaning: The hash or HMAC algorithm is not supported.
+    - code: hmac.key
+      meaning: The HMAC key is empty.
+    - code: json.depth
+      meaning: The JSON is nested too deeply.
+    - code: json.missing
+      meaning: No value exists at the JSON pointer.
+    - code: json.number
+      meaning: A number is too large.
+    - code: json.pointer
+      meaning: The JSON pointer is invalid.
+    - code: json.syntax
+      meaning: The text is not valid JSON, or the value cannot be encoded as JSON.
+    - code: library.arguments
+      meaning: An argument is unknown, missing or of the wrong type. `details` lists each problem.
+    - code: library.deadline
+      meaning: The call timed out or was canceled before the function finished.
+    - code: library.limit
+      meaning: The input, the result or the amount of work exceeds a [limit](../../node/sdk/typescript/README.md#limits).
+    - code: random.length
+      meaning: The requested number of random bytes is out of range.
+    - code: random.version
+      meaning: The UUID version is not 4 or 7, or the UUID could not be generated.
+    - code: template.limit
+      meaning: The template, its output or the amount of work exceeds a limit.
+    - code: template.syntax
+      meaning: The template cannot be parsed.
+    - code: template.value
+      meaning: The template cannot be rendered with the given data.
+    - code: url.syntax
+      meaning: The URL or one of its escape sequences is invalid.
+    - code: xml.doctype
+      meaning: The document has a DOCTYPE with declarations, which is not allowed.
+    - code: xml.limit
+      meaning: The document or XPath expression exceeds a size, depth or step limit.
+    - code: xml.namespace
+      meaning: A namespace prefix is undeclared or has conflicting declarations.
+    - code: xml.options
+      meaning: The XML options are invalid or conflict with each other.
+    - code: xml.syntax
+      meaning: The document is not well-formed XML.
+    - code: xml.value
+      meaning: The value cannot be written as XML.
+    - code: xpath.syntax
+      meaning: The XPath expression is invalid.
+    - code: xpath.value
+      meaning: The XPath expression cannot be evaluated, for example because it uses an unsupported function.
+
+- title: Admin API
+  intro: The [admin API](admin-api.md) returns these codes. When it invokes a service, it also returns the service's errors, with the service's name in `service`.
+  codes:
+    - code: bad_request
+      status: [400]
+      meaning: The body is not valid JSON, or a parameter is invalid.
+    - code: build_failed
+      status: [422]
+      meaning: The service code does not compile, and nothing was changed. `messages` lists the compiler errors.
+    - code: conflict
+      status: [409]
+      meaning: The object already exists, is in use or was changed concurrently, or its state does not allow the operation. After a concurrent change, review `current` and retry.
+    - code: forbidden
+      status: [403]
+      meaning: The request is not permitted, usually because the caller's [role](../operations/security.md#roles) is insufficient.
+    - code: internal
+      status: [500]
+      meaning: An unexpected error occurred. Search the node's log for the correlation ID.
+    - code: invalid
+      status: [422]
+      meaning: The input failed validation. `errors` lists the invalid fields.
+    - code: method_not_allowed
+      status: [405]
+      meaning: The route does not support this method.
+    - code: not_applicable
+      status: [400]
+      meaning: The object does not support this operation. For example, only outgoing connections can be pinged.
+    - code: not_found
+      status: [404]
+      meaning: The route or object does not exist.
+    - code: precondition_required
+      status: [428]
+      meaning: The request requires an `If-Match` header.
+    - code: starting
+      status: [503]
+      meaning: The node is starting and waiting for the other ODB replicas. Its log shows the progress.
+    - code: timeout
+      status: [504, 499]
+      meaning: The request timed out (504), or the client disconnected (499). Check the current state before you retry a change.
+    - code: too_large
+      status: [413]
+      meaning: The request body or a value in it exceeds the size limit.
+    - code: too_many_requests
+      status: [429]
+      meaning: The client made too many attempts, such as failed sign-ins. Retry after the time in `Retry-After`.
+    - code: unauthorized
+      status: [401]
+      meaning: The token, password or session is missing, invalid or expired.
+    - code: unavailable
+      status: [503]
+      meaning: The ODB, Redis or another node is unavailable, or this node is too busy. If `detail` says that a change may have taken effect, check before you retry.
+    - code: unsupported_type
+      status: [415]
+      meaning: The request has the wrong content type. Most routes require `application/json`.
+
+- title: Web console and desktop app
+  intro: The web console and the [desktop app](../operations/desktop.md) add these codes to those of the admin API.
+  codes:
+    - code: confirmation_required
+      status: [428]
+      meaning: The cluster is marked as protected. Confirm the destructive action by entering the cluster's name.
+    - code: not_here
+      status: [403]
+      meaning: The route is not proxied to the admin API, because signing in, signing out and claiming a cluster have their own routes.
+    - code: read_only
+      status: [403]
+      meaning: The saved connection to the cluster is read-only.
+    - code: signed_out
+      status: [401]
+      meaning: You are not signed in to the cluster.
+    - code: unreachable
+      status: [502]
+      meaning: None of the cluster's addresses responded.
+    - code: vault
+      status: [503]
+      meaning: The credential store is unavailable.
+    - code: vault_locked
+      status: [423]
+      meaning: The credential store is locked. Enter its passphrase.
+    - code: wrong_authority
+      status: [502]
+      meaning: The server's certificate was not issued by the CA saved for this cluster, so the request was not sent.
+
+- title: Traces and metrics
+  intro: These codes are never returned to a client.
+  codes:
+    - code: not_taken
+      status: [503]
+      meaning: 'In a trace: a node did not accept a request that was forwarded to it.'
+    - code: service_error
+      meaning: 'In `signalbox_refused_total`: a channel returned an error whose code is not counted separately, such as a service''s own code.'
