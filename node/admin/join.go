@@ -20,7 +20,7 @@ func (a *API) joinRoutes() []route {
 	return []route{
 		{
 			method: post, path: "/join/commit", id: "commitToJoin", timeout: 15 * time.Second, body: api.JoinCommit{}, answer: api.JoinSalt{}, handle: a.commitToJoin,
-			summary: "Commit a node that has no join token to its key before it requests to join. No authentication required.",
+			summary: "Submit a commitment to a new node's key, as the first step of joining without a token. No authentication required.",
 		},
 		{
 			method: post, path: "/join", id: "join", timeout: 30 * time.Second, body: api.JoinAsk{}, answer: api.JoinAnswer{}, handle: a.join,

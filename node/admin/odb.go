@@ -29,7 +29,7 @@ func (a *API) odbRoutes() []route {
 		},
 		{
 			method: http.MethodPost, path: "/odb/copy", role: odb.Admin, id: "copyODB", timeout: time.Hour, body: api.CopyODB{}, media: "application/x-ndjson", handle: a.copyODB,
-			summary: "Migrate the ODB to another database while the cluster runs. Each response line is a CopyStep, and the last contains done or problem. Changes are paused during the copy. Cancelling the request before the switchover aborts the migration.",
+			summary: "Migrate the ODB to another database while the cluster runs. Each response line is a CopyStep, and the last one has a done or problem field. Changes are paused during the copy. Canceling the request before the switchover aborts the migration.",
 		},
 	}
 }

@@ -84,7 +84,7 @@ func (a *API) statusRoutes() []route {
 	get, post := http.MethodGet, http.MethodPost
 	return []route{
 		{method: get, path: "/health", id: "health", summary: "Check whether this node is serving. Returns 503 if it is not. No authentication required.", answer: api.Health{}, handle: a.health},
-		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "Get this OpenAPI description.", media: "application/json", handle: a.describe},
+		{method: get, path: "/openapi.json", role: odb.Viewer, id: "openapi", summary: "Get the OpenAPI document for this API.", media: "application/json", handle: a.describe},
 		{method: get, path: "/me", role: odb.Viewer, id: "me", summary: "Get the caller's identity and role.", answer: api.Me{}, handle: a.me},
 		{method: get, path: "/status", role: odb.Viewer, id: "status", summary: "Get a summary of the cluster's status.", answer: api.Status{}, handle: a.status},
 		{method: get, path: "/nodes", role: odb.Viewer, id: "listNodes", summary: "List the cluster's nodes.", answer: api.List[api.Node]{}, handle: a.nodes},
@@ -107,7 +107,7 @@ func (a *API) statusRoutes() []route {
 		{method: get, path: "/metrics", role: odb.Viewer, id: "metrics", summary: "Get this node's metrics in Prometheus text format.", media: "text/plain", handle: a.metrics},
 		{
 			method: post, path: "/session", id: "signIn", status: http.StatusCreated, timeout: 15 * time.Second, body: api.SignIn{}, answer: api.Me{}, handle: a.signIn,
-			summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if token is set. No prior authentication required.",
+			summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if the token field is set. No prior authentication required.",
 		},
 		{
 			method: post, path: "/odb/accept", role: odb.Admin, id: "acceptODB", answer: api.AcceptedODB{}, handle: a.acceptODB,

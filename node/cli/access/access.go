@@ -24,8 +24,9 @@ join token instead ("signalbox token").
 A token has the permissions of its own role or of its account's role, whichever
 is lower:
 
-  viewer      read everything except secrets
-  operator    as viewer, plus invoke services and ping connections
+  viewer      read status, statistics, definitions and history, but no secrets
+  operator    as viewer, plus invoke services, read logs and messages, run jobs,
+              and drain and restart nodes
   developer   as operator, plus deploy services and change definitions
   admin       as developer, plus manage accounts and tokens`,
 		Example: `  signalbox access create --role developer --ttl 720h --note "shop CI pipeline"

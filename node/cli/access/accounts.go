@@ -19,8 +19,9 @@ func newAccounts(a *app) *cobra.Command {
 		Long: `Lists the accounts that can administer the cluster. Use the subcommands to
 change them. Each account has one role:
 
-  viewer      read everything except secrets
-  operator    as viewer, plus invoke services and ping connections
+  viewer      read status, statistics, definitions and history, but no secrets
+  operator    as viewer, plus invoke services, read logs and messages, run jobs,
+              and drain and restart nodes
   developer   as operator, plus deploy services and change definitions
   admin       as developer, plus manage accounts, tokens and keys
 

@@ -18,7 +18,7 @@ const importCrontabLong = `Converts each command line of a crontab to a job with
 zone (CRON_TZ) and random delay. Jobs call services and never run shell
 commands, so you must map each command to a service. Unmapped lines and @reboot
 lines are skipped. The report lists each line once, with any differences in
-behaviour.
+behavior.
 
 To migrate:
   1. Preview the import:  crontab -l | signalbox import crontab - --dry-run

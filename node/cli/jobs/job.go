@@ -76,7 +76,7 @@ func newCancel(a *app) *cobra.Command {
 job run --async".
 
 A pending run is skipped. If the run has started, the service is interrupted,
-and work it has already done is not undone. A cancelled run is not retried and
+and work it has already done is not undone. A canceled run is not retried and
 triggers no follow-up job. Later runs are not affected.`,
 		Example: `  signalbox runs nightly --state started -o json | jq -r '.[].id'
   signalbox job cancel 06h0kecgx392e9npjre32mbsh0`,

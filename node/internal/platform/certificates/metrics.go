@@ -12,7 +12,7 @@ func endDescs() []*prometheus.Desc {
 	labels := []string{"host", "source", "serial"}
 	return []*prometheus.Desc{
 		prometheus.NewDesc("signalbox_certificate_expiry_timestamp_seconds", help, labels, nil),
-		prometheus.NewDesc("signalbox_certificate_end_seconds", help, labels, nil),
+		prometheus.NewDesc("signalbox_certificate_end_seconds", "Older name for signalbox_certificate_expiry_timestamp_seconds.", labels, nil),
 	}
 }
 

@@ -22,8 +22,8 @@ func descs(scope Scope) metricSet {
 	}
 	return metricSet{
 		took:     desc("duration_seconds", "Duration of calls in seconds."),
-		errors:   desc("errors_total", "Calls that failed."),
-		refused:  desc("refused_total", "Calls that were rejected."),
+		errors:   desc("errors_total", "Calls that failed. Rejected calls are included for services, but not for channels."),
+		refused:  desc("refused_total", "Calls that were rejected with a client error (4xx)."),
 		inFlight: desc("in_flight", "Calls in progress."),
 		input:    desc("input_bytes_total", "Total size of call inputs in bytes."),
 		output:   desc("output_bytes_total", "Total size of call outputs in bytes."),

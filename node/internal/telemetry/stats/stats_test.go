@@ -135,7 +135,7 @@ func TestMetrics(t *testing.T) {
 	r.ChannelStart("in")
 	r.ChannelEnd("in", 404, 2*time.Minute, 0, 0)
 	want := `
-# HELP signalbox_service_errors_total Calls that failed.
+# HELP signalbox_service_errors_total Calls that failed. Rejected calls are included for services, but not for channels.
 # TYPE signalbox_service_errors_total counter
 signalbox_service_errors_total{service="orders"} 1
 signalbox_service_errors_total{service="strict"} 1
@@ -143,11 +143,11 @@ signalbox_service_errors_total{service="strict"} 1
 # TYPE signalbox_service_in_flight gauge
 signalbox_service_in_flight{service="orders"} 1
 signalbox_service_in_flight{service="strict"} 0
-# HELP signalbox_service_refused_total Calls that were rejected.
+# HELP signalbox_service_refused_total Calls that were rejected with a client error (4xx).
 # TYPE signalbox_service_refused_total counter
 signalbox_service_refused_total{service="orders"} 0
 signalbox_service_refused_total{service="strict"} 1
-# HELP signalbox_channel_refused_total Calls that were rejected.
+# HELP signalbox_channel_refused_total Calls that were rejected with a client error (4xx).
 # TYPE signalbox_channel_refused_total counter
 signalbox_channel_refused_total{channel="in"} 1
 `
