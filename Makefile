@@ -36,7 +36,7 @@ WITH_DESKTOP := SIGNALBOX_TEST_DESKTOP="$$(ls "$(TEST_DIR)/signalbox-desktop" 2>
 # One Go binary without cgo is what we ship; the race detector alone needs cgo, hence gcc.
 export CGO_ENABLED := 0
 
-.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers chaos check bench fmt audit icons dist distcheck clean go
+.PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers chaos check bench fmt docs audit icons dist distcheck clean go
 
 help: ## List these targets
 	@grep -hE '^[a-z0-9-]+:.*## ' $(MAKEFILE_LIST) | awk -F ':.*## ' '{ printf "  make %-17s %s\n", $$1, $$2 }'
@@ -116,6 +116,10 @@ bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmark
 
 fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports)
 	@$(GOLANGCI) fmt
+
+docs: go ## Regenerate the reference pages in docs/reference from the code
+	@echo "==> SIGNALBOX_UPDATE=1 go test ./node/tests/reference"
+	@SIGNALBOX_UPDATE=1 go test -count=1 ./node/tests/reference
 
 audit: go $(VULNCHECK) ## Check the binary's dependencies for known vulnerabilities (queries vuln.go.dev)
 	@$(VULNCHECK) ./node/cmd/signalbox

@@ -94,6 +94,7 @@ func TestCodeMismatches(t *testing.T) {
 		"new constant":   {declared + `const CodeFresh = "fresh"`, "fresh (a.go:1:"},
 		"new field":      {declared + `var _ = Doc{Code: "fresh"}`, "fresh (a.go:1:"},
 		"after a status": {declared + `var _ = fault{499, "fresh", "detail"}`, "fresh (a.go:1:"},
+		"computed":       {declared + `var _ = refuse(499, kind+".fresh")`, "a code that is built at run time"},
 		"library error":  {declared + `var _ = fault.New("csv.fresh", "detail")`, "csv.fresh (a.go:1:"},
 	} {
 		src := newSources()

@@ -17,6 +17,7 @@ type codeUse struct {
 
 var (
 	codeText     = regexp.MustCompile(`^[a-z][a-z0-9_]*(\.[a-z0-9_]+)?$`)
+	codePart     = regexp.MustCompile(`^"[a-z_.]+"$`)
 	codeConstant = regexp.MustCompile(`^[cC]ode[A-Z]`)
 )
 
@@ -28,7 +29,9 @@ func scanCodes(src *sources) map[string]*codeUse {
 	for _, f := range src.files {
 		note := func(e ast.Expr, status int) {
 			text, ok := src.text(f.Name.Name, e, nil)
-			if !ok || !codeText.MatchString(text) {
+			if !ok && isComputedCode(e) {
+				text = "a code that is built at run time"
+			} else if !ok || !codeText.MatchString(text) {
 				return
 			}
 			if found[text] == nil {
@@ -66,6 +69,15 @@ func scanCodes(src *sources) map[string]*codeUse {
 		})
 	}
 	return found
+}
+
+// isComputedCode reports whether e looks like kind+".not_found", whose values the scan cannot list.
+func isComputedCode(e ast.Expr) bool {
+	sum, ok := e.(*ast.BinaryExpr)
+	return ok && slices.ContainsFunc([]ast.Expr{sum.X, sum.Y}, func(part ast.Expr) bool {
+		lit, ok := part.(*ast.BasicLit)
+		return ok && codePart.MatchString(lit.Value)
+	})
 }
 
 // errorStatus returns the value of a 4xx or 5xx constant of net/http or of the literal 499, otherwise 0.

@@ -32,6 +32,8 @@ func fieldRows(prefix string, fields []odb.Field) [][]string {
 		standard := code(f.Default)
 		if f.Required {
 			standard = strings.TrimSpace("**required** " + standard)
+		} else if f.Type == odb.TypeBoolean && standard == "" {
+			standard = code("false")
 		}
 		rows = append(rows, []string{code(prefix + f.Name), fieldType(f), standard, fieldDescription(prefix, f)})
 		rows = append(rows, fieldRows(prefix+f.Name+".", f.Fields)...)
@@ -56,7 +58,7 @@ func fieldDescription(prefix string, f odb.Field) string {
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if f.WhenField != "" {
-		add("*For %s %s.*", code(prefix+f.WhenField), codes(f.WhenIn))
+		add("*Only if %s is %s.*", code(prefix+f.WhenField), strings.ReplaceAll(codes(f.WhenIn), ", ", " or "))
 	}
 	if f.Help != "" {
 		add("%s", prose(f.Help))

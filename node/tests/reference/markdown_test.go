@@ -44,9 +44,16 @@ func (p *page) table(header []string, rows [][]string) {
 }
 
 var (
-	// literal matches what is set as code in plain text: quoted code, URLs, flags and identifiers with underscores.
-	literal = regexp.MustCompile("`[^`]+`" + `|\b[a-z]+://(?:[^\s,;]*[^\s,;.)])?|\B--[a-z]+(?:-[a-z]+)*|[\w./]*\w_\w(?:[\w./]*\w)?`)
-	special = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", `\<`, "~", `\~`, "$", `\$`, "&", `\&`)
+	// literal matches the parts of a plain text that are formatted as code.
+	literal = regexp.MustCompile(strings.Join([]string{
+		"`[^`]+`",                           // already formatted
+		`"signalbox [^"]+"`,                 // quoted commands
+		`\b[a-z]+://(?:[^\s,;]*[^\s,;.)])?`, // URLs
+		`\B--[a-z]+(?:-[a-z]+)*`,            // flags
+		`\B-o (?:json|yaml)\b`,              // output formats
+		`[\w./:]*\w_\w(?:[\w./]*\w)?`,       // identifiers with underscores
+	}, "|"))
+	special = strings.NewReplacer(`\`, `\\`, "`", "\\`", "*", `\*`, "_", `\_`, "[", `\[`, "]", `\]`, "<", `\<`, "~", `\~`, "$", `\$`)
 )
 
 // prose converts plain text to Markdown that renders with the same characters.
@@ -54,7 +61,7 @@ func prose(text string) string {
 	var b strings.Builder
 	from := 0
 	for _, m := range literal.FindAllStringIndex(text, -1) {
-		b.WriteString(special.Replace(text[from:m[0]]) + code(strings.Trim(text[m[0]:m[1]], "`")))
+		b.WriteString(special.Replace(text[from:m[0]]) + code(strings.Trim(text[m[0]:m[1]], "`\"")))
 		from = m[1]
 	}
 	return b.String() + special.Replace(text[from:])
@@ -92,6 +99,7 @@ func TestProse(t *testing.T) {
 		"use --dry-run, not a--b":           "use `--dry-run`, not a--b",
 		"set max_body or SIGNALBOX_URL.":    "set `max_body` or `SIGNALBOX_URL`.",
 		"see https://HOST:8183/a_b. Or . _": "see `https://HOST:8183/a_b`. Or . \\_",
+		`run "signalbox a --b" or -o json`:  "run `signalbox a --b` or `-o json`",
 		"already `a*b`":                     "already `a*b`",
 	} {
 		if got := prose(text); got != want {

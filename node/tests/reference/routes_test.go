@@ -37,7 +37,7 @@ var routeSections = []section{
 	{"Statistics, logs and diagnostics", "metrics stats figures figures.csv logs support"},
 	{"Nodes", "nodes topology balancer restart upgrade"},
 	{"Joining a cluster", "join join-tokens join-requests"},
-	{"Keys, certificates and the audit log", "secrets gossip-keys certificates audit"},
+	{"Keys, certificates and the audit log", "secrets keys gossip-keys certificates audit"},
 	{"ODB and backups", "odb backup"},
 }
 

@@ -45,7 +45,7 @@
       meaning: The path does not support this method. For a channel's path, the `Allow` header lists the supported methods.
     - code: not_acceptable
       status: [406]
-      meaning: The response is not available in a format that the `Accept` header allows. The service may already have run.
+      meaning: The response is not available in a format that the `Accept` header allows. The service has already run.
     - code: not_found
       status: [404]
       meaning: No channel matches the path.
@@ -162,10 +162,10 @@
       meaning: The service exceeded the maximum call stack depth. Look for unbounded recursion.
     - code: timeout
       status: [504]
-      meaning: The call exceeded its deadline. Operations that it had already started may have taken effect.
+      meaning: The call exceeded its deadline, or a remote system did not respond in time. Operations that it had already started may have taken effect.
     - code: too_large
-      status: [413, 500]
-      meaning: An input, argument, stored value or result exceeds its size limit. The status is 500 if an outgoing connection exceeded the limit.
+      status: [413, 500, 502]
+      meaning: An input, argument, stored value or result exceeds its size limit. The status is 502 if an HTTP response exceeds the connection's `max_answer`, and 500 for files, SQL results and the arguments of a host operation.
     - code: unknown_operation
       status: [500]
       meaning: The service used a host operation that does not exist or is not available in this context, such as while its package is loading.
@@ -195,9 +195,15 @@
 - title: Shared state
   intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](../guides/state.md). The status is what a channel returns if the service does not catch the error.
   codes:
+    - code: cache.not_found
+      status: [500]
+      meaning: No cache has this name. Create one with `signalbox set cache NAME`.
     - code: dictionary.code
       status: [422]
       meaning: The dictionary has no translation for this code. Add an entry, or pass a `default`.
+    - code: dictionary.not_found
+      status: [500]
+      meaning: No dictionary has this name.
     - code: dictionary.system
       status: [500]
       meaning: The dictionary has no system with this name.
@@ -404,11 +410,20 @@
       meaning: The request has the wrong content type. Most routes require `application/json`.
 
 - title: Web console and desktop app
-  intro: The web console and the [desktop app](../operations/desktop.md) add these codes to those of the admin API.
+  intro: The web console and the [desktop app](../operations/desktop.md) add these codes and statuses to those of the admin API.
   codes:
     - code: confirmation_required
       status: [428]
       meaning: The cluster is marked as protected. Confirm the destructive action by entering the cluster's name.
+    - code: forbidden
+      status: [421]
+      meaning: The request's `Host` header does not match the address of the locally running console.
+    - code: internal
+      status: [502]
+      meaning: The cluster could not complete a download, or its release is too old to sign in to.
+    - code: not_found
+      status: [410]
+      meaning: A local file that was selected can no longer be read.
     - code: not_here
       status: [403]
       meaning: The route is not proxied to the admin API, because signing in, signing out and claiming a cluster have their own routes.
@@ -418,6 +433,9 @@
     - code: signed_out
       status: [401]
       meaning: You are not signed in to the cluster.
+    - code: unavailable
+      status: [409]
+      meaning: A file dialog is already open, or a local file cannot be saved.
     - code: unreachable
       status: [502]
       meaning: None of the cluster's addresses responded.
