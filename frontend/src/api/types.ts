@@ -6,10 +6,10 @@
 export interface Account {
   name: string;
   role: Role;
-  /** may sign in with a password, not only with tokens */
+  /** the account can sign in with a password as well as with tokens */
   has_password: boolean;
   disabled: boolean;
-  /** passwords are refused until then, after too many wrong ones; tokens are not */
+  /** password sign-in is locked until this time after too many failures; tokens still work */
   locked_until?: string;
   created: string;
 }
@@ -18,7 +18,7 @@ export interface Account {
 export interface CreateAccount {
   name: string;
   role: Role;
-  /** at least 10 characters; empty allows only tokens */
+  /** at least 10 characters; empty creates a token-only account */
   password?: string;
 }
 
@@ -26,7 +26,7 @@ export interface CreateAccount {
 export interface UpdateAccount {
   role: Role;
   disabled?: boolean;
-  /** absent keeps it; empty takes it away */
+  /** omit to keep the password; empty removes it */
   password?: string;
 }
 
@@ -34,30 +34,30 @@ export interface UpdateAccount {
 export interface Token {
   id: string;
   account: string;
-  /** what it allows is the lesser of this and the account's role */
+  /** the effective role is the lower of this and the account's role */
   role: Role;
   note?: string;
   created: string;
-  /** absent: never */
+  /** absent if it never expires */
   expires?: string;
 }
 
 /** CreateToken is a token to be made. */
 export interface CreateToken {
   account: string;
-  /** at most the account's, which is also the default */
+  /** cannot exceed the account's role, which is the default */
   role?: Role;
-  /** what it is for */
+  /** purpose of the token */
   note?: string;
-  /** how long it is valid */
+  /** lifetime in seconds */
   ttl_seconds?: number;
-  /** valid until it is revoked; one of this and ttl_seconds is needed */
+  /** valid until revoked; either this or ttl_seconds is required */
   no_expiry?: boolean;
 }
 
 /** NewToken is a token just made: the only time that its secret is shown. */
 export interface NewToken extends Token {
-  /** the bearer token; it is not kept and cannot be shown again */
+  /** the bearer token; it is not stored and cannot be shown again */
   token: string;
 }
 
@@ -65,35 +65,35 @@ export interface NewToken extends Token {
 export interface SignIn {
   account?: string;
   password?: string;
-  /** a bearer token in place of account and password: the session may do what the token may, and ends with it */
+  /** a bearer token instead of account and password; the session has the token's permissions and ends with it */
   bearer?: string;
-  /** answer with a bearer token for twelve hours instead of a cookie, for programs that are no browser */
+  /** return a bearer token valid for 12 hours instead of a cookie, for non-browser clients */
   token?: boolean;
 }
 
 /** ChangePassword gives the caller's own account another password. */
 export interface ChangePassword {
-  /** the present password */
+  /** the current password */
   current: string;
-  /** the new one, at least 10 characters */
+  /** the new password, at least 10 characters */
   password: string;
 }
 
 /** AuditPage is a part of the audit log, oldest first. */
 export interface AuditPage {
   entries: AuditEntry[];
-  /** the end of the log, read after the entries */
+  /** head of the log, read after the entries */
   head: AuditHead;
-  /** where the log begins, when entries were removed: the chain goes on from its hash */
+  /** start of the log if older entries were removed; the chain continues from its hash */
   start?: LogStart;
 }
 
 /** RevisionPage is a part of the change log, oldest first. */
 export interface RevisionPage {
   revisions: ChainedRevision[];
-  /** the newest revision, read after the others */
+  /** the latest revision, read after the others */
   newest: number;
-  /** where the log begins, when revisions were removed: the chain goes on from its hash */
+  /** start of the log if older revisions were removed; the chain continues from its hash */
   start?: LogStart;
 }
 
@@ -103,7 +103,7 @@ export interface ChainedRevision {
   at: string;
   actor: Actor;
   reason?: string;
-  /** absent when it was made before the ODB kept hashes */
+  /** absent for revisions created before the ODB stored hashes */
   hash?: string;
   changes: ChainedChange[];
 }
@@ -124,7 +124,7 @@ export interface ChainedChange {
 
 /** BackupRequest asks for a backup of the whole cluster. */
 export interface BackupRequest {
-  /** what the backup is encrypted to: at least 12 characters that do not repeat themselves. It is kept nowhere */
+  /** passphrase that encrypts the backup: at least 12 characters, not repetitive; it is never stored */
   passphrase: string;
 }
 
@@ -145,18 +145,18 @@ export interface BackupPart {
 
 /** InspectedBackup says what is in a backup, read to its last byte. */
 export interface InspectedBackup extends Backup {
-  /** account that made it; absent: it was made while the node was stopped */
+  /** account that created the backup; absent if it was created while the node was stopped */
   by?: string;
   node: string;
-  /** of the program that made it */
+  /** Signalbox version that created the backup */
   version: string;
   odb_kind: string;
   schema: number;
-  /** SHA-256 of the certificate of the cluster's authority */
+  /** SHA-256 of the cluster's CA certificate */
   ca: string;
-  /** size of the file */
+  /** file size */
   bytes: number;
-  /** code that its services need and that is not in it: restored, they do not run; absent: all is there */
+  /** service code missing from the backup; these services will not run after a restore; absent if complete */
   missing?: MissingPackage[];
 }
 
@@ -170,22 +170,22 @@ export interface MissingPackage {
 /** LastBackup tells of the newest backup. */
 export interface LastBackup {
   at: string;
-  /** account that made it; empty: it was made while the node was stopped */
+  /** account that created the backup; empty if it was created while the node was stopped */
   by: string;
   revision: number;
-  /** of the file; absent: not known, as after a restore */
+  /** file size; absent if unknown, such as after a restore */
   bytes?: number;
 }
 
 /** Balancer is how requests are spread over the nodes. */
 export interface Balancer {
-  /** each node as it is for all together */
+  /** cluster-wide view of each node */
   nodes: Backend[];
-  /** each node as each one that answers sees it, itself too */
+  /** each responding node's view of every node, including itself */
   views: Backend[];
-  /** requests that wait for their turn, on all nodes */
+  /** queued requests on all nodes */
   queued: number;
-  /** requests that no node answered, by the code of the refusal, since each node started */
+  /** requests that no node served since each node started, by rejection code */
   refused: Record<string, number>;
   coverage: Coverage;
 }
@@ -193,29 +193,29 @@ export interface Balancer {
 /** Backend is a node as one that gets requests. */
 export interface Backend {
   name: string;
-  /** name of the node that sees it so */
+  /** name of the node that reports this view */
   by?: string;
   /** up, down, draining or maintenance */
   state: string;
   since: string;
-  /** it gets no requests, or fewer than its share */
+  /** why the node receives no requests, or less than its share */
   why?: string;
   weight: number;
-  /** requests that it works on; in a view of another node, those that this one sent there */
+  /** in-flight requests; in another node's view, only those that the other node forwarded */
   in_flight: number;
   requests: number;
-  /** requests in the last half minute to minute */
+  /** request rate over the last 30 to 60 seconds */
   per_second: number;
-  /** requests that it failed to answer to the end */
+  /** requests for which the node returned no complete response */
   errors: number;
-  /** requests that it got after another node had failed them */
+  /** requests retried on this node after they failed on another */
   retries: number;
-  /** times that it was taken out for failing or slow answers */
+  /** number of times the node was ejected for failed or slow responses */
   ejections: number;
   p50_ms: number;
   p95_ms: number;
   p99_ms: number;
-  /** when another node last asked how it is */
+  /** time of the last health check by another node */
   checked_at?: string;
   check_ms?: number;
   check_error?: string;
@@ -223,9 +223,9 @@ export interface Backend {
 
 /** RequestRecord is what is known of a request that runs, or what became of it. */
 export interface RequestRecord {
-  /** name of the node that took it from the client */
+  /** name of the node that received the request from the client */
   node: string;
-  /** name of the node that works on it, or did so last; empty: none */
+  /** name of the node that is handling or last handled the request; empty if none */
   backend?: string;
   began: string;
   /** address and port */
@@ -234,32 +234,32 @@ export interface RequestRecord {
   host: string;
   path: string;
   proto: string;
-  /** correlation id */
+  /** correlation ID */
   cid: string;
-  /** of the answer; 0: there is none */
+  /** response status; 0 if there was no response */
   status?: number;
-  /** done, cut (the answer broke off), canceled (the client went away) or the code of a refusal; empty: it has not ended */
+  /** done, cut (the response was interrupted), canceled (the client disconnected) or a rejection code; empty while in flight */
   end?: string;
-  /** what went wrong */
+  /** cause of the failure */
   why?: string;
   bytes_in?: number;
   bytes_out?: number;
-  /** nodes that had it before */
+  /** number of nodes tried earlier */
   retries?: number;
-  /** until it was handed to the backend */
+  /** time until the request was dispatched to the backend */
   queue_ms?: number;
-  /** the making of a connection to another node; absent when there was one */
+  /** time to connect to another node; absent if a connection was reused */
   connect_ms?: number;
-  /** until the answer began */
+  /** time to the first byte of the response */
   first_byte_ms?: number;
-  /** until now, while it runs */
+  /** total duration, or elapsed time while in flight */
   total_ms: number;
 }
 
 /** RequestRecords are requests of all nodes. */
 export interface RequestRecords {
   items: RequestRecord[];
-  /** how many there are; items has no more than 1000 of them */
+  /** total number of requests; items contains at most 1000 */
   count: number;
   coverage: Coverage;
 }
@@ -274,58 +274,58 @@ export interface Certificates {
 export interface Certificate {
   subject: string;
   issuer: string;
-  /** hexadecimal digits */
+  /** in hexadecimal */
   serial: string;
-  /** of the certificate, in hexadecimal digits; of the authority it is the fingerprint that is pinned */
+  /** certificate hash in hexadecimal; for the CA, this is the pinned fingerprint */
   sha256: string;
   from: string;
   until: string;
-  /** names and addresses that it is good for */
+  /** host names and addresses for which the certificate is valid */
   hosts?: string[];
-  /** of the traffic port: where it comes from, a file or folder of the node, or certificate/NAME */
+  /** origin of a traffic port certificate: a file or directory on the node, or certificate/NAME */
   source?: string;
-  /** of the traffic port: clients get it that name no host, or one that no certificate is for */
+  /** the traffic port serves this certificate to clients that send no host name or one that matches no certificate */
   default?: boolean;
 }
 
 /** NodeCertificate is what one node shows at its ports. */
 export interface NodeCertificate {
   node: string;
-  /** of the control port, issued by the cluster's authority */
+  /** control port certificate, issued by the cluster's CA */
   control?: Certificate;
-  /** when the node renews it by itself */
+  /** when the node renews it automatically */
   renews?: string;
-  /** the default of the traffic port; absent: it is plain HTTP. An administrator renews it */
+  /** default traffic port certificate, which an administrator must renew; absent for plain HTTP */
   traffic?: Certificate;
-  /** all certificates of the traffic port, the default first */
+  /** all traffic port certificates, the default first */
   serves?: Certificate[];
-  /** why it is not known */
+  /** why the certificates are unavailable */
   error?: string;
 }
 
 /** Document is one file of definitions, YAML or JSON. */
 export interface Document {
-  /** of the file, for messages */
+  /** file name, used in error messages */
   name: string;
-  /** YAML or JSON, one or many documents */
+  /** YAML or JSON with one or more documents */
   text: string;
 }
 
 /** PlanRequest is the configuration as it shall be. */
 export interface PlanRequest {
   documents: Document[];
-  /** delete definitions of the documents' kinds that no document has */
+  /** for each kind in the documents, delete definitions that no document contains */
   prune?: boolean;
 }
 
 /** ApplyRequest is a plan that is to be carried out. */
 export interface ApplyRequest {
   documents: Document[];
-  /** delete definitions of the documents' kinds that no document has */
+  /** for each kind in the documents, delete definitions that no document contains */
   prune?: boolean;
-  /** refuse unless the ODB is at this revision, the one of the plan; 0 does not care */
+  /** reject the request unless the ODB is at this revision, taken from the plan; 0 skips the check */
   revision?: number;
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
@@ -334,15 +334,15 @@ export interface Change {
   op: Op;
   kind: string;
   name: string;
-  /** of a rename */
+  /** the new name, for a rename */
   new_name?: string;
-  /** field by field; sealed secrets are shown as dots */
+  /** per-field differences; encrypted secrets are masked */
   diff: FieldDiff[];
 }
 
 /** Plan says what would change. */
 export interface Plan {
-  /** the revision that was compared with */
+  /** the revision that the documents were compared with */
   revision: number;
   changes: Change[];
   /** settings that are valid but ambiguous */
@@ -351,16 +351,16 @@ export interface Plan {
 
 /** Applied says what changed. */
 export interface Applied {
-  /** the new revision; the old one when nothing changed or in a dry run */
+  /** the new revision, or the current one if nothing changed or in a dry run */
   revision: number;
   changes: Change[];
   /** nothing was changed */
   dry_run?: boolean;
-  /** whether the node that answered runs the revision already */
+  /** whether the responding node has already applied the revision */
   running: boolean;
-  /** changed definitions that the node cannot put into force */
+  /** changed definitions that the node cannot activate */
   problems?: OdbProblem[];
-  /** settings that are valid but ambiguous; in a dry run also what cannot be restored */
+  /** settings that are valid but ambiguous; in a dry run, also anything that cannot be restored */
   warnings?: string[];
 }
 
@@ -372,7 +372,7 @@ export interface Revision {
   actor: string;
   /** cli, api, desktop, browser, deploy folder, node start */
   source?: string;
-  /** the actor's address; empty on the node's own box */
+  /** the actor's address; empty for requests from the node's own host */
   addr?: string;
   reason?: string;
   changes: LoggedChange[];
@@ -382,12 +382,12 @@ export interface Revision {
 export interface LoggedChange {
   op: Op;
   kind: string;
-  /** after the change; of a delete, before it */
+  /** name after the change, or before it for a delete */
   name: string;
-  /** of a rename */
+  /** the previous name, for a rename */
   old_name?: string;
   version: number;
-  /** with ?diff=true */
+  /** included with ?diff=true */
   diff?: FieldDiff[];
 }
 
@@ -406,11 +406,11 @@ export interface State {
 
 /** RollbackRequest asks for the state of an earlier revision again. */
 export interface RollbackRequest {
-  /** the revision whose state shall be restored */
+  /** the revision to restore */
   revision: number;
-  /** only say what would change, deletes included */
+  /** report the changes, including deletions, without applying them */
   dry_run?: boolean;
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
@@ -421,18 +421,18 @@ export interface CheckRequest {
 
 /** CheckedPackage is what the deployment of a package would do. */
 export interface CheckedPackage {
-  /** its name, which signalbox.yaml may give */
+  /** package name, which may come from signalbox.yaml */
   package: string;
-  /** it can be deployed */
+  /** the package can be deployed */
   ok: boolean;
-  /** version that it would be */
+  /** version that a deployment would create */
   hash?: string;
-  /** version in force now */
+  /** currently active version */
   current?: string;
   services: CheckedService[];
-  /** of service definitions; none when this code is in force */
+  /** changes to service definitions; empty if this code is already active */
   changes: ServiceChange[];
-  /** why it cannot be deployed */
+  /** why the package cannot be deployed */
   messages: BuildMessage[];
   warnings: BuildMessage[];
 }
@@ -441,11 +441,11 @@ export interface CheckedPackage {
 export interface CheckedService {
   name: string;
   doc?: string;
-  /** JSON Schema; absent takes any JSON */
+  /** JSON Schema; absent if any JSON is accepted */
   input?: unknown;
-  /** JSON Schema; absent promises nothing */
+  /** JSON Schema; absent if the output is unspecified */
   output?: unknown;
-  /** absent: the node's default */
+  /** absent if the node's default applies */
   timeout_ms?: number;
   file: string;
   line: number;
@@ -464,7 +464,7 @@ export interface ServiceChange {
 export interface ServiceCall {
   /** service, or the type of the outgoing connection: http, sql */
   kind: string;
-  /** empty: the code makes it up as it runs */
+  /** empty if the name is computed at run time */
   name: string;
   file: string;
   line: number;
@@ -473,13 +473,13 @@ export interface ServiceCall {
 
 /** Calls says what a service calls and what calls it. */
 export interface Calls {
-  /** false: it is compiled into the node or does not run, and its code does not tell */
+  /** false if the code cannot be analysed because the service is compiled into the node or is not running */
   known: boolean;
-  /** what the service's code names, also in what it uses of its package */
+  /** services and connections that the code references, including in the package files it uses */
   calls: ServiceCall[];
-  /** services whose code names it */
+  /** services whose code references this service */
   callers: Caller[];
-  /** definitions that refer to it, such as channels */
+  /** definitions that reference this service, such as channels */
   used: Reference[];
 }
 
@@ -494,16 +494,16 @@ export interface Caller {
 /** TestRequest is a package whose tests are to run. */
 export interface TestRequest {
   package: Package;
-  /** only tests that have this text in "file: name" */
+  /** run only tests whose "file: name" contains this text */
   filter?: string;
-  /** longest time of one test, up to 30000; 5000 when absent */
+  /** timeout per test; default 5000, at most 30000 */
   timeout_ms?: number;
 }
 
 /** TestReport is the outcome of a package's tests. */
 export interface TestReport {
   package: string;
-  /** it compiles and no test failed */
+  /** the package compiles and no test failed */
   ok: boolean;
   passed: number;
   failed: number;
@@ -519,9 +519,9 @@ export interface TestReport {
 /** TestResult is the outcome of one test. */
 export interface TestResult {
   file: string;
-  /** with the groups it is in: prices > rounds */
+  /** test name including its groups, such as prices > rounds */
   name: string;
-  /** where the test begins */
+  /** line on which the test starts */
   line?: number;
   ok: boolean;
   skipped?: boolean;
@@ -548,13 +548,13 @@ export interface Health {
 export interface Me {
   account: string;
   role: Role;
-  /** id of the token, not the token */
+  /** token ID, not the secret */
   token?: string;
-  /** when token or session end; absent: never */
+  /** when the token or session expires; absent if never */
   expires?: string;
-  /** only of a sign-in that asked for it: the bearer token; it is not kept and cannot be shown again */
+  /** the bearer token, if requested at sign-in; it is not stored and cannot be shown again */
   bearer?: string;
-  /** of a cookie session: value of X-CSRF-Token that each write sends */
+  /** for a cookie session, the X-CSRF-Token value to send with every write */
   csrf?: string;
 }
 
@@ -563,30 +563,30 @@ export interface Status {
   cluster: string;
   revision: number;
   nodes: NodeCounts;
-  /** all nodes that are up are at the revision */
+  /** all nodes that are up are at the current revision */
   level: boolean;
   leader?: string;
   term?: number;
-  /** when the leader last looked for jobs that are due */
+  /** when the leader last checked for due jobs */
   last_tick?: string;
   odb: Part;
-  /** absent: the ODB is a file or on a server */
+  /** absent if the ODB is a file or a database server */
   odb_group?: ODBGroup;
   redis?: Part;
-  /** definitions that are not in force, counted on each node */
+  /** number of inactive definitions, counted per node */
   problems: number;
   version: string;
-  /** what channels did on all nodes in the last minute */
+  /** channel traffic on all nodes in the last minute */
   requests?: Requests;
-  /** absent: nothing was ever changed, or the ODB is away */
+  /** absent if nothing has ever changed or the ODB is unavailable */
   last_change?: LastChange;
-  /** absent: the cluster was never backed up, or the ODB is away */
+  /** absent if the cluster has never been backed up or the ODB is unavailable */
   last_backup?: LastBackup;
-  /** outgoing connections whose far side is down for a node that answers */
+  /** outgoing connections that are down on at least one responding node */
   connections_down?: Connection[];
-  /** absent: the settings of the node that answers name none */
+  /** absent if the responding node has no floating address configured */
   floating?: Floating;
-  /** what an administrator has to see to, though all is in force: code that the ODB lacks, accounts that were lost with an ODB */
+  /** conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB */
   warnings?: string[];
 }
 
@@ -598,14 +598,14 @@ export interface Requests {
 
 /** Recent is what happened in about the last minute. Of several nodes the times are of all their calls together. */
 export interface Recent {
-  /** how long it covers */
+  /** length of the period covered */
   seconds: number;
   count: number;
-  /** of channels: answers from 500 up; of services: all errors, refused calls too */
+  /** for channels, responses with status 500 or higher; for services, all errors including rejected calls */
   errors: number;
-  /** the caller was at fault: status 400 to 499 */
+  /** client errors: status 400 to 499 */
   refused: number;
-  /** the cluster or a far side was at fault: status from 500 up */
+  /** errors in the cluster or a remote system: status 500 or higher */
   failed: number;
   per_second: number;
   errors_per_second: number;
@@ -617,10 +617,10 @@ export interface Recent {
 
 /** Coverage tells whose figures were added up: what a node that did not answer did is not in them. */
 export interface Coverage {
-  /** so many answered */
+  /** number of nodes that responded */
   nodes: number;
   of: number;
-  /** names of those that did not */
+  /** names of the nodes that did not respond */
   missing: string[];
 }
 
@@ -642,7 +642,7 @@ export interface NodeCounts {
 /** Part is something that the cluster depends on. */
 export interface Part {
   kind: string;
-  /** up, down or unknown; of the ODB also behind: it is there, but older than what the node has served, and read-only: it takes no changes, as error says */
+  /** up, down or unknown; the ODB can also be behind (older than what the node has served) or read-only (rejects changes; see error) */
   state: string;
   since: string;
   /** file or host, without credentials */
@@ -652,11 +652,11 @@ export interface Part {
 
 /** AcceptedODB says what was given up for an ODB that was behind. */
 export interface AcceptedODB {
-  /** in force now */
+  /** the revision that is now active */
   revision: number;
-  /** in force before */
+  /** the previously active revision */
   was: number;
-  /** accounts that the node knew and the ODB does not have */
+  /** accounts that the node knew but the ODB does not contain */
   lost_accounts?: string[];
 }
 
@@ -674,7 +674,7 @@ export interface Node {
   since: string;
   /** online, draining or maintenance */
   rotation: string;
-  /** its share of the cluster's requests beside that of the others, 0 to 1000; 100 is usual */
+  /** relative share of the cluster's requests, 0 to 1000; default 100 */
   weight: number;
   in_flight: number;
   roles: string[];
@@ -688,35 +688,35 @@ export interface Node {
   pid: number;
   gossip: string;
   joined: string;
-  /** last sign of life; the year 1: none since the answering node started */
+  /** when the node was last seen; year 1 if not since the responding node started */
   heard: string;
-  /** names of the other nodes that hear it */
+  /** names of the other nodes that can see this node */
   seen_by: string[];
-  /** why it is not up or not ready, in words */
+  /** why the node is not up or not ready */
   why?: string;
-  /** definitions that it could not put into force */
+  /** number of definitions that the node could not activate */
   problems: number;
-  /** it is the node that answers */
+  /** this is the responding node */
   local: boolean;
-  /** start of its process; the year 1: it does not answer */
+  /** process start time; year 1 if the node is not responding */
   started: string;
-  /** end of the certificate that it shows; absent: it does not answer */
+  /** expiry of the node's certificate; absent if the node is not responding */
   certificate_ends?: string;
-  /** something starts it again when it ends to be restarted */
+  /** a supervisor restarts the node when it exits for a restart */
   supervised: boolean;
-  /** peers that must send the PROXY protocol to its traffic port; absent: none, or it does not respond */
+  /** peers that must use the PROXY protocol on the traffic port; absent if there are none or the node is not responding */
   proxy_protocol?: string;
-  /** the floating address as this node knows it; absent: its settings name none, or it does not answer */
+  /** this node's view of the floating address; absent if none is configured or the node is not responding */
   floating?: Floating;
 }
 
 /** Floating is the floating address, which one node of the cluster has at a time, as the node knows it that tells. */
 export interface Floating {
-  /** without its prefix */
+  /** without the prefix length */
   address: string;
-  /** name of the node that has it; empty: none has */
+  /** name of the node that holds the address; empty if none */
   node: string;
-  /** what keeps the node that tells from taking it, and what mends that; empty: nothing */
+  /** why the reporting node cannot take over the address, and how to fix it; empty if it can */
   why?: string;
 }
 
@@ -725,11 +725,11 @@ export interface Figures {
   service?: string;
   channel?: string;
   count: number;
-  /** of a channel: answers from 500 up; of a service: all errors, refused calls too */
+  /** for a channel, responses with status 500 or higher; for a service, all errors including rejected calls */
   errors: number;
-  /** the caller was at fault: status 400 to 499 */
+  /** client errors: status 400 to 499 */
   refused: number;
-  /** the cluster or a far side was at fault: status from 500 up */
+  /** errors in the cluster or a remote system: status 500 or higher */
   failed: number;
   in_flight: number;
   mean_ms: number;
@@ -737,10 +737,10 @@ export interface Figures {
   p95_ms: number;
   p99_ms: number;
   max_ms: number;
-  /** of several nodes the earliest */
+  /** start of the period; the earliest if several nodes are combined */
   from: string;
   to: string;
-  /** the same of the last minute only */
+  /** the same metrics for the last minute only */
   recent: Recent;
 }
 
@@ -759,9 +759,9 @@ export interface Connection {
   /** up, down or unknown */
   state: string;
   since: string;
-  /** the last error, while it is down */
+  /** the last error, while the connection is down */
   error?: string;
-  /** of all nodes together: names of those for which it is down */
+  /** in cluster-wide results, names of the nodes on which the connection is down */
   down_on?: string[];
 }
 
@@ -782,7 +782,7 @@ export interface Event {
   type: string;
   revision?: number;
   actor?: string;
-  /** that it happened to */
+  /** the node that the event concerns */
   node?: string;
   text?: string;
 }
@@ -790,16 +790,16 @@ export interface Event {
 /** Events is what happened after a cursor. */
 export interface Events {
   events: Event[];
-  /** value of ?after= for the next call */
+  /** value of ?after= for the next request */
   cursor: string;
-  /** the cursor is too old or of another run of the node: read everything anew */
+  /** the cursor has expired or predates a restart of the node: reload everything */
   reset?: boolean;
 }
 
 /** List is one page of a list, or all of a short one. */
 export interface List<T> {
   items: T[];
-  /** value of ?after= that gives the next page; empty on the last */
+  /** value of ?after= for the next page; empty on the last page */
   next?: string;
 }
 
@@ -808,32 +808,32 @@ export interface Kind {
   name: string;
   title: string;
   help: string;
-  /** the fields of a spec in the order in which they are shown */
+  /** spec fields in display order */
   fields: Field[];
   /** JSON Schema of a spec */
   schema: unknown;
-  /** how many definitions of the kind there are */
+  /** number of definitions of this kind */
   count: number;
-  /** names are written in code: a definition cannot be renamed */
+  /** names are set in code, so definitions cannot be renamed */
   fixed?: boolean;
-  /** a definition has a far side that can be asked how it is */
+  /** definitions of this kind have a remote system that can be pinged */
   pings?: boolean;
 }
 
 /** CreateDefinition is a definition to be made. */
 export interface CreateDefinition {
   name: string;
-  /** as the kind's schema says; a secret may be in clear, it is sealed before it is stored */
+  /** must match the kind's schema; secrets may be plaintext and are encrypted before they are stored */
   spec: unknown;
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
 /** UpdateDefinition replaces a spec. */
 export interface UpdateDefinition {
-  /** as the kind's schema says; a secret may be in clear, it is sealed before it is stored */
+  /** must match the kind's schema; secrets may be plaintext and are encrypted before they are stored */
   spec: unknown;
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
@@ -841,17 +841,17 @@ export interface UpdateDefinition {
 export interface RenameDefinition {
   /** the new name */
   name: string;
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
 /** Written is a definition after a write, and what became of it. */
 export interface Written extends Definition {
-  /** false when it was like this already; then there is no new revision */
+  /** false if the definition was already identical, in which case no revision is created */
   changed: boolean;
-  /** whether the node that answered runs the revision already */
+  /** whether the responding node has already applied the revision */
   running: boolean;
-  /** why the node cannot put the definition into force */
+  /** why the node cannot activate the definition */
   problems?: OdbProblem[];
   /** settings that are valid but ambiguous */
   warnings?: string[];
@@ -861,38 +861,38 @@ export interface Written extends Definition {
 export interface Reference {
   kind: string;
   name: string;
-  /** place of the reference in the spec; empty: it is in the code */
+  /** location of the reference in the spec; empty for a reference in code */
   pointer: string;
-  /** file:line of the service's code that names it */
+  /** file:line of the reference in the service's code */
   code?: string;
 }
 
 /** Package is the source of one package of services. */
 export interface Package {
   name: string;
-  /** by path within the package, with slashes */
+  /** files by slash-separated path within the package */
   files: Record<string, File>;
 }
 
 /** DeployRequest is code to be deployed: all packages in one revision, or none. */
 export interface DeployRequest {
   packages: Package[];
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
-  /** deploy though a node cannot run it: that one is taken out of rotation */
+  /** deploy even if a node cannot run the code; that node is taken out of rotation */
   force?: boolean;
-  /** by package: version that the code began from, empty for a package that must be new. When another is in force by now, the answer is 409 and current is a DeployedVersion */
+  /** base version of each package, or empty if the package must be new; if another version is active, the response is 409 and current is a DeployedVersion */
   base?: Record<string, string>;
 }
 
 /** DeployedVersion is what is in force of a package, in a conflict. */
 export interface DeployedVersion {
   package: string;
-  /** empty: nothing of it is in force */
+  /** empty if no version of the package is active */
   hash: string;
-  /** one of its services */
+  /** one of the package's services */
   service?: string;
-  /** that put it into force */
+  /** the revision that activated this version */
   revision?: number;
   at: string;
   by?: string;
@@ -900,10 +900,10 @@ export interface DeployedVersion {
 
 /** Deployed says what a deployment did, and which nodes run it. */
 export interface Deployed {
-  /** name of the package; several are separated by commas */
+  /** package name, or several separated by commas */
   package: string;
   revision: number;
-  /** of all packages */
+  /** services of all packages */
   services: string[];
   packages: DeployedPackage[];
   nodes: DeployedNode[];
@@ -914,9 +914,9 @@ export interface DeployedPackage {
   package: string;
   hash: string;
   services: string[];
-  /** false when exactly this code was deployed already */
+  /** false if identical code was already deployed */
   changed: boolean;
-  /** places that do something else than they seem to */
+  /** code that may not behave as it appears to */
   warnings?: BuildMessage[];
 }
 
@@ -934,37 +934,37 @@ export interface DeployedNode {
 export interface BuildMessage {
   package?: string;
   file: string;
-  /** from 1; 0 when it is not known */
+  /** one-based; 0 if unknown */
   line: number;
-  /** from 1; 0 when it is not known */
+  /** one-based; 0 if unknown */
   column: number;
   text: string;
 }
 
 /** ImportDictionary makes the table of a dictionary that of a file. */
 export interface ImportDictionary {
-  /** the file in base64: CSV whose first line names the systems, or a JSON list of objects */
+  /** base64-encoded file: CSV with system names in the header row, or a JSON array of objects */
   table: string;
-  /** of CSV, such as windows-1250; absent: as the file says, else UTF-8 */
+  /** CSV encoding, such as windows-1250; defaults to the encoding that the file declares, then UTF-8 */
   charset?: string;
-  /** only say what would change */
+  /** report the changes without applying them */
   dry_run?: boolean;
-  /** for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
 /** ImportedDictionary says what an import changed, or would change. */
 export interface ImportedDictionary {
   dictionary: string;
-  /** that of the ODB, also when nothing changed */
+  /** the ODB's revision, even if nothing changed */
   revision: number;
-  /** how many the table has, without the first one */
+  /** number of rows, excluding the header */
   lines: number;
-  /** lines that were not there */
+  /** number of rows added */
   added: number;
-  /** lines that are there no more */
+  /** number of rows removed */
   removed: number;
-  /** codes that stand for several others */
+  /** codes that map to several other codes */
   notes: string[];
   dry_run?: boolean;
 }
@@ -977,15 +977,15 @@ export interface Translated {
 /** FiguresRange is what was counted in a length of time, on all nodes together. */
 export interface FiguresRange {
   scope: string;
-  /** as asked, or moved to where what is kept begins: warning says so */
+  /** the requested start, or the start of the retained data if later; see warning */
   from: string;
   to: string;
   items: RangeFigures[];
-  /** of all names together */
+  /** totals across all names */
   all: RangeFigures;
-  /** of all items together, in the order of time */
+  /** time series across all items, in chronological order */
   points?: FiguresPoint[];
-  /** what is missing, and why */
+  /** which data is missing, and why */
   warning?: string;
 }
 
@@ -993,11 +993,11 @@ export interface FiguresRange {
 export interface RangeFigures {
   name: string;
   count: number;
-  /** the cluster or a far side was at fault: status from 500 up */
+  /** errors in the cluster or a remote system: status 500 or higher */
   failed: number;
-  /** the caller was at fault: status 400 to 499 */
+  /** client errors: status 400 to 499 */
   refused: number;
-  /** now, when the time reaches until now */
+  /** current value, if the period extends to the present */
   in_flight: number;
   per_second: number;
   min_ms: number;
@@ -1008,17 +1008,17 @@ export interface RangeFigures {
   p99_ms: number;
   p999_ms: number;
   max_ms: number;
-  /** count times mean */
+  /** count multiplied by mean */
   total_ms: number;
   bytes_in: number;
   bytes_out: number;
-  /** of the time that it is compared with */
+  /** metrics for the comparison period */
   before?: RangeFigures;
 }
 
 /** FiguresPoint is one part of a range. */
 export interface FiguresPoint {
-  /** its beginning */
+  /** start of the interval */
   at: string;
   count: number;
   failed: number;
@@ -1043,47 +1043,47 @@ export interface Invocation {
   started: string;
   finished?: string;
   duration_ms: number;
-  /** that the service set for a channel */
+  /** status that the service set for a channel response */
   status?: number;
   content_type?: string;
-  /** what the service answered, when it is JSON */
+  /** the service's response, if it is JSON */
   answer?: unknown;
-  /** what it answered otherwise */
+  /** the service's response, if it is not JSON */
   body?: File;
-  /** the answer is too large to be kept */
+  /** the response was too large to store */
   cut?: boolean;
-  /** of a failed one: why */
+  /** the error, if the call failed */
   problem?: Problem;
 }
 
 /** Schedule is how the scheduler of the cluster stands. */
 export interface Schedule {
-  /** name of the node that schedules; empty: none does */
+  /** name of the scheduler leader; empty if there is none */
   leader?: string;
-  /** number of its leadership */
+  /** leadership term */
   term: number;
   /** when the leader took over */
   since?: string;
-  /** when it last looked for jobs that are due */
+  /** when the leader last checked for due jobs */
   last_tick?: string;
-  /** every call planned up to here is in the ledger */
+  /** all runs scheduled up to this time are recorded in the ledger */
   until?: string;
   /** up, late, paused or down */
   state: string;
   why?: string;
-  /** names of the nodes that may schedule */
+  /** names of the nodes eligible to lead the scheduler */
   candidates: string[];
-  /** runs that wait for their turn */
+  /** number of queued runs */
   waiting: number;
   running: number;
-  /** from planned to started, of the last runs */
+  /** median delay from scheduled time to start, over recent runs */
   delay_p50_ms: number;
   delay_p99_ms: number;
-  /** how far the leader's clock is from that of the ODB */
+  /** offset between the leader's clock and the ODB's */
   clock_off_ms: number;
-  /** of all jobs */
+  /** the pause that applies to all jobs */
   pause?: Pause;
-  /** the product's own jobs */
+  /** built-in maintenance jobs */
   housekeeping: Housekeeper[];
 }
 
@@ -1098,12 +1098,12 @@ export interface Housekeeper {
 /** Pause says that jobs are not called by their schedule. */
 export interface Pause {
   since: string;
-  /** when it ends by itself; absent: never */
+  /** when the pause ends automatically; absent if never */
   until?: string;
-  /** absent: the scheduler itself, after too many failures */
+  /** absent if the scheduler paused the job after too many failures */
   by?: string;
   why?: string;
-  /** it is a pause of all jobs */
+  /** the pause applies to all jobs */
   all?: boolean;
 }
 
@@ -1112,17 +1112,17 @@ export interface Job {
   job: string;
   id: string;
   service: string;
-  /** its rule, as the definition has it */
+  /** the schedule as written in the definition */
   when: string;
   zone: string;
   /** waiting, running, paused, disabled or over */
   state: string;
   next?: string;
-  /** the last one that was begun or left out */
+  /** the most recent run that started or was skipped */
   last?: Run;
   running: number;
   waiting: number;
-  /** in a row, up to now */
+  /** current number of consecutive failures */
   failures: number;
   pause?: Pause;
   description?: string;
@@ -1132,54 +1132,54 @@ export interface Job {
 
 /** PauseJobs keeps jobs from being called by their schedule. */
 export interface PauseJobs {
-  /** when it ends by itself; absent: never */
+  /** when the pause ends automatically; absent if never */
   until?: string;
   why?: string;
 }
 
 /** RunJob has a job called now, a disabled or paused one too. */
 export interface RunJob {
-  /** the service's input, in the place of the job's own */
+  /** service input that overrides the job's payload */
   payload?: unknown;
 }
 
 /** Backfill has a job called for the times of its rule that have passed. */
 export interface Backfill {
-  /** the first time that counts */
+  /** start of the range, inclusive */
   from: string;
-  /** the first time that counts no more; at most now */
+  /** end of the range, exclusive; must not be in the future */
   to: string;
-  /** only say what would be planned */
+  /** report the runs without scheduling them */
   dry_run?: boolean;
 }
 
 /** Backfilled says what a backfill planned, or would plan. */
 export interface Backfilled {
   job: string;
-  /** how many are planned */
+  /** number of runs scheduled */
   calls: number;
-  /** how many were left out, because a backfill had them before */
+  /** number of runs skipped because an earlier backfill scheduled them */
   before: number;
-  /** the first ones, at most a hundred */
+  /** the first runs, at most 100 */
   first: Planned[];
   dry_run?: boolean;
 }
 
 /** PreviewJob asks when a job would be called that is not saved. */
 export interface PreviewJob {
-  /** as the schema of the kind job says */
+  /** must match the schema of the job kind */
   spec: unknown;
-  /** how many calls: 1 to 1000; 10 when absent */
+  /** number of runs, 1 to 1000; default 10 */
   n?: number;
-  /** calls after it; absent: now */
+  /** list runs after this time; defaults to now */
   from?: string;
 }
 
 /** JobPreview is when a job would be called, or what is wrong with it. */
 export interface JobPreview {
-  /** empty when it is never called by itself */
+  /** empty if the job never runs automatically */
   next: Planned[];
-  /** what is wrong with the spec */
+  /** validation errors in the spec */
   faults?: Faults;
   /** settings that are valid but ambiguous */
   warnings?: string[];
@@ -1197,7 +1197,7 @@ export interface Run {
   reason?: string;
   started?: string;
   finished?: string;
-  /** from planned to started */
+  /** delay from scheduled time to start */
   delay_ms?: number;
   took_ms?: number;
   node?: string;
@@ -1206,17 +1206,17 @@ export interface Run {
   cid?: string;
   service?: string;
   version?: string;
-  /** who asked for it */
+  /** account that requested the run */
   by?: string;
-  /** id of the run that it follows */
+  /** ID of the preceding run */
   after?: string;
   payload?: unknown;
   output_size?: number;
-  /** the end of the service's answer */
+  /** the end of the service's response */
   output?: string;
-  /** it began more than ten seconds after its time */
+  /** the run started more than 10 seconds late */
   late?: boolean;
-  /** of the product's own jobs */
+  /** the run belongs to a built-in job */
   own?: boolean;
 }
 
@@ -1224,9 +1224,9 @@ export interface Run {
 export interface Planned {
   job: string;
   planned: string;
-  /** in the job's time zone, with its offset */
+  /** in the job's time zone, with UTC offset */
   local: string;
-  /** what a change of the clocks does to it */
+  /** how a clock change affects this run */
   note?: string;
   /** why the job's schedule is ambiguous */
   warning?: string;
@@ -1236,13 +1236,13 @@ export interface Planned {
 export interface WhyNot {
   job: string;
   at: string;
-  /** one sentence */
+  /** one-sentence explanation */
   answer: string;
-  /** what it rests on, in the order of time */
+  /** supporting facts in chronological order */
   facts: string[];
-  /** the one that was planned then, or nearest to it */
+  /** the run scheduled at or nearest to that time */
   run?: Run;
-  /** the job's time zone, whose clocks show the times in answer and facts */
+  /** the job's time zone, used for the times in answer and facts */
   zone: string;
 }
 
@@ -1250,25 +1250,25 @@ export interface WhyNot {
 export interface HourLoad {
   at: string;
   calls: number;
-  /** the ones with the most calls, at most ten */
+  /** the jobs with the most runs, at most 10 */
   jobs: string[];
 }
 
 /** JoinAsk is what a box sends that wants to become a node. */
 export interface JoinAsk {
-  /** id of the join token; absent: an administrator has to approve */
+  /** join token ID; if absent, an administrator must approve the request */
   token?: string;
-  /** of the join token */
+  /** join token secret */
   secret?: string;
-  /** that the node is to have */
+  /** requested node name */
   name: string;
-  /** certificate signing request of the node's key, DER */
+  /** certificate signing request for the node's key, in DER */
   request: string;
-  /** 32 random bytes; the same when it asks again */
+  /** 32 random bytes; reuse the same value when polling */
   nonce: string;
-  /** tells whether both are on one machine */
+  /** used to detect whether both nodes are on the same host */
   box?: string;
-  /** it takes the place of the node of that name, which is lost */
+  /** replace the lost node of the same name */
   replace?: boolean;
 }
 
@@ -1287,7 +1287,7 @@ export interface JoinSalt {
 export interface JoinAnswer {
   /** waiting or approved */
   state: JoinState;
-  /** to be compared with what the box shows */
+  /** verification code to compare with the one that the joining node shows */
   code?: string;
   bundle?: JoinBundle;
 }
@@ -1305,20 +1305,20 @@ export interface JoinBundle {
   odb: string;
   network: string;
   floating_address?: string;
-  /** addresses of members */
+  /** gossip addresses of cluster members */
   gossip: string[];
   members?: Member[];
 }
 
 /** CreateJoinToken asks for a join token. */
 export interface CreateJoinToken {
-  /** how long it is good for; 3600 when absent */
+  /** lifetime in seconds; default 3600 */
   ttl_seconds?: number;
-  /** how many boxes may join with it; 1 when absent */
+  /** number of nodes that can join with the token; default 1 */
   uses?: number;
-  /** an administrator approves each box besides */
+  /** also require administrator approval for each node */
   approve?: boolean;
-  /** it lets a witness in, and no node */
+  /** the token admits a witness instead of a node */
   witness?: boolean;
   note?: string;
 }
@@ -1331,7 +1331,7 @@ export interface NewJoinToken extends JoinToken {
 /** DecideJoin is an administrator's word on a box that waits. */
 export interface DecideJoin {
   approve: boolean;
-  /** that the box shows; when given it must be the one of the request */
+  /** code shown by the joining node; if given, it must match the request */
   code?: string;
 }
 
@@ -1344,20 +1344,20 @@ export interface KeyValue {
   key: string;
   /** value, list or hash */
   type: string;
-  /** any JSON; absent in lists of entries */
+  /** any JSON; omitted in entry lists */
   value?: unknown;
-  /** bytes of a value, items of a list, fields of a hash */
+  /** number of bytes in a value, items in a list or fields in a hash */
   size: number;
-  /** the list or hash is longer: value has only a part of it */
+  /** value contains only part of the list or hash */
   partial?: boolean;
-  /** absent: never */
+  /** absent if it never expires */
   expires?: string;
 }
 
 /** KeyValues are entries by their keys. */
 export interface KeyValues {
   items: KeyValue[];
-  /** there are more: value of after for them */
+  /** value of after for the next page; absent on the last page */
   next?: string;
 }
 
@@ -1365,11 +1365,11 @@ export interface KeyValues {
 export interface SetKeyValue {
   /** any JSON */
   value: unknown;
-  /** a length of time such as 10m; absent: never */
+  /** a duration such as 10m; omit for no expiry */
   expires_in?: string;
-  /** only if nothing is there */
+  /** store only if the key does not exist */
   absent?: boolean;
-  /** only if this value is there, as it was read */
+  /** store only if the current value equals this one, as it was read */
   was?: unknown;
 }
 
@@ -1380,7 +1380,7 @@ export interface Resolution {
   at?: string;
   /** the account that resent or discarded it */
   by?: string;
-  /** correlation id of the attempt that succeeded */
+  /** correlation ID of the successful attempt */
   cid?: string;
 }
 
@@ -1394,13 +1394,13 @@ export interface MessageAttempt {
   outcome: string;
   /** truncated; the trace has the full text */
   error?: string;
-  /** a user resent it */
+  /** a user resent the message */
   resend?: boolean;
 }
 
 /** Discard selects failed messages to resolve without processing them. */
 export interface Discard {
-  /** 1 to 1000; a correlation id stands for its failed messages */
+  /** 1 to 1000 IDs; a correlation ID selects its failed messages */
   ids: string[];
 }
 
@@ -1411,7 +1411,7 @@ export interface Discarded {
   /** discarded, or skipped for the reason in error */
   outcome: string;
   error?: string;
-  /** it was discarded, but its source may still have it */
+  /** the message was discarded, but its source may still hold it */
   warning?: string;
 }
 
@@ -1430,18 +1430,18 @@ export interface LogLine {
   component?: string;
   message: string;
   cid?: string;
-  /** an object with the rest */
+  /** object with the remaining fields */
   fields?: unknown;
 }
 
 /** LogLines are those of all nodes that answered, the oldest first. */
 export interface LogLines {
   items: LogLine[];
-  /** there are older lines: value of before for them */
+  /** value of before for older lines; absent if there are none */
   older?: string;
-  /** value of after for what comes next; absent in answers to before */
+  /** value of after for subsequent lines; absent in responses to before */
   cursor?: string;
-  /** with after or oldest: there are more lines already */
+  /** with after or oldest, more lines are already available */
   more?: boolean;
   coverage: Coverage;
 }
@@ -1450,58 +1450,58 @@ export interface LogLines {
 export interface Message {
   /** unique in the cluster */
   id: string;
-  /** correlation id: the same for all that it caused */
+  /** correlation ID, shared by everything that the message caused */
   cid: string;
   at: string;
-  /** name of the node that worked on it */
+  /** name of the node that processed the message */
   node: string;
-  /** what brought it: http, file, scheduler, admin and others */
+  /** how the message arrived, such as http, file, scheduler or admin */
   transport: string;
-  /** absent: no channel brought it */
+  /** absent if the message did not arrive through a channel */
   channel?: string;
-  /** the job that called, or the id of a message at the connection that brought it */
+  /** the calling job, or the message's ID at the source connection */
   source?: string;
-  /** from 1, of what is tried again */
+  /** one-based attempt number, for messages that are retried */
   attempt?: number;
-  /** absent: it was refused before one was called */
+  /** absent if the message was rejected before a service was called */
   service?: string;
   /** hash of the service's package */
   version?: string;
-  /** done, failed or refused (its sender is at fault) */
+  /** done, failed or refused (a client error) */
   outcome: string;
   status?: number;
   took_ms: number;
   slow?: boolean;
   code?: string;
   error?: string;
-  /** file:line of the service's own source where it failed */
+  /** file:line of the failure in the service's source */
   place?: string;
-  /** who sent it, as its credential says */
+  /** the sender, as identified by its credential */
   user?: string;
-  /** address that it came from */
+  /** client address */
   client?: string;
   method?: string;
   path?: string;
   bytes_in?: number;
   bytes_out?: number;
-  /** what its time went to */
+  /** time spent in each phase */
   phases?: Phase[];
-  /** what went in is kept */
+  /** the input is stored */
   input?: boolean;
-  /** what came out is kept */
+  /** the output is stored */
   output?: boolean;
-  /** cid of the message that it repeats */
+  /** correlation ID of the original message, for a resend */
   resent?: string;
-  /** the same for all attempts at one message */
+  /** shared by all attempts of one message */
   identity?: string;
-  /** done, refused, retrying, failed (it needs a resend or a discard) or resolved */
+  /** done, refused, retrying, failed (awaiting a resend or discard) or resolved */
   state?: string;
-  /** it failed, and then succeeded or was discarded */
+  /** the message failed and later succeeded or was discarded */
   resolved?: boolean;
   resolution?: Resolution;
   /** number of stored attempts, including resends */
   attempts?: number;
-  /** its attempts if there are several, the oldest first; a long history omits older ones */
+  /** attempts, oldest first, if there are several; a long history omits the oldest */
   history?: MessageAttempt[];
 }
 
@@ -1509,9 +1509,9 @@ export interface Message {
 export interface Phase {
   /** queue, security, input, service, outgoing or hop */
   kind: string;
-  /** of the connection or node */
+  /** connection or node name */
   name?: string;
-  /** of several calls the sum; of a service without what it called */
+  /** summed over multiple calls; for a service, excludes the calls that it made */
   took_ms: number;
 }
 
@@ -1522,27 +1522,27 @@ export interface MessageQuery {
   channel?: string;
   transport?: string;
   service?: string;
-  /** only those that called this connection */
+  /** only messages that called this connection */
   outgoing?: string;
-  /** done, failed, refused or slow; any of them */
+  /** any of done, failed, refused or slow */
   outcome?: string[];
   from?: string;
-  /** the first time that counts no more */
+  /** end of the time range, exclusive */
   to?: string;
-  /** a text in the error, the path or the content that is kept; FIELD=VALUE looks for a field */
+  /** text to find in the error, path or stored content; FIELD=VALUE matches a field */
   search?: string;
-  /** 1 to 1000; 100 when absent */
+  /** 1 to 1000; default 100 */
   limit?: number;
-  /** next of the answer before */
+  /** next from the previous response */
   after?: string;
-  /** only failed messages that need a resend or a discard */
+  /** only failed messages that have not been resent or discarded */
   unresolved?: boolean;
 }
 
 /** Messages are those of all nodes that answered, the newest first. */
 export interface Messages {
   items: Message[];
-  /** there are more: value of after for them */
+  /** value of after for the next page; absent on the last page */
   next?: string;
   coverage: Coverage;
 }
@@ -1553,7 +1553,7 @@ export interface Content {
   type: string;
   size: number;
   text?: string;
-  /** when it is no text */
+  /** used if the content is not text */
   base64?: string;
 }
 
@@ -1566,15 +1566,15 @@ export interface MessageContent {
 /** Trace is all that is known of one correlation id, on all nodes that answered. */
 export interface Trace {
   cid: string;
-  /** in the order of their arrival */
+  /** in order of arrival */
   messages: Message[];
-  /** in the order of their beginning */
+  /** in order of start time */
   spans: Span[];
-  /** spans that were too many to be kept */
+  /** number of spans dropped because of the storage limit */
   missing?: number;
-  /** what the balancers know of it: requests that were refused, failed, broke off or were slow */
+  /** load balancer records of requests that were rejected, failed, aborted or slow */
   requests?: RequestRecord[];
-  /** runs of jobs */
+  /** job runs */
   runs?: Run[];
   coverage: Coverage;
 }
@@ -1582,66 +1582,66 @@ export interface Trace {
 /** Span is one thing that was done. */
 export interface Span {
   id: string;
-  /** id of the span within which it happened */
+  /** ID of the parent span */
   parent?: string;
-  /** id of the message that it belongs to */
+  /** ID of the message that the span belongs to */
   message: string;
   node: string;
   /** message, queue, security, input, service, outgoing or hop */
   kind: string;
   name: string;
-  /** of a connection: what was done, such as sql.query */
+  /** operation on a connection, such as sql.query */
   operation?: string;
   version?: string;
   start: string;
   took_ms: number;
   code?: string;
   error?: string;
-  /** file:line of the service's own source where it failed */
+  /** file:line of the failure in the service's source */
   place?: string;
 }
 
 /** Resend has messages sent again, each under a new correlation id. */
 export interface Resend {
-  /** at most 1000; a correlation id stands for what failed of it */
+  /** at most 1000 IDs; a correlation ID selects its failed messages */
   ids?: string[];
-  /** all that it selects, the oldest first, in the place of ids; limit and after are those of one request */
+  /** resend all matching messages, oldest first, instead of ids; limit and after apply to a single request */
   query?: MessageQuery;
-  /** chosen by the caller: whatever is repeated, under one key no message is sent twice. Without one a message is sent again once */
+  /** idempotency key chosen by the caller: no message is sent twice under the same key. Without a key, a message is resent once */
   key?: string;
-  /** now (the usual) or then: which code does it */
+  /** service version to use: now (the active one, default) or then (the original) */
   version?: string;
-  /** only say which would be sent */
+  /** list the messages without sending them */
   dry_run?: boolean;
-  /** skip ids of resolved messages instead of repeating them; a query always omits them */
+  /** skip resolved messages in ids instead of resending them; a query always omits them */
   skip_resolved?: boolean;
 }
 
 /** Resent is what became of a message that was sent again. */
 export interface Resent {
-  /** of the first message */
+  /** ID of the original message */
   id: string;
-  /** its cid */
+  /** correlation ID of the original message */
   was?: string;
   service?: string;
-  /** of the new one; absent: it was not sent */
+  /** correlation ID of the new message; absent if it was not sent */
   cid?: string;
-  /** done, failed, refused, skipped (it cannot be sent, as error says) or waiting (it was not its turn yet: ask again with the same key) */
+  /** done, failed, refused, skipped (cannot be sent; see error) or waiting (not sent yet; retry with the same key) */
   outcome: string;
   status?: number;
   error?: string;
-  /** it had already succeeded or been discarded before this request */
+  /** the message had already succeeded or been discarded before this request */
   resolved?: boolean;
-  /** the resend repeats work, or differs from the first call */
+  /** the resend repeats work or differs from the original call */
   warning?: string;
 }
 
 /** ResentMessages is what became of the messages of one request. */
 export interface ResentMessages {
   items: Resent[];
-  /** the query selects more: value of its after for them */
+  /** value of the query's after for the next page; absent on the last page */
   next?: string;
-  /** messages of the nodes that are missing were not sent */
+  /** messages on missing nodes were not sent */
   coverage: Coverage;
 }
 
@@ -1653,22 +1653,22 @@ export interface SetRotation {
 
 /** SetWeight is a node's share of the cluster's requests. */
 export interface SetWeight {
-  /** beside that of the other nodes, 0 to 1000; 100 is usual, with 0 it works only while no other node does */
+  /** relative to the other nodes, 0 to 1000; default 100; with 0, the node serves only when no other node can */
   weight: number | null;
 }
 
 /** NodeDetail is all that a node tells of itself. */
 export interface NodeDetail {
   node: Node;
-  /** why it tells nothing of itself; the lists are empty then */
+  /** why the node's status is unavailable; if set, the lists are empty */
   error?: string;
-  /** health of outgoing connections as this node finds it */
+  /** health of outgoing connections as seen by this node */
   connections: Connection[];
   services: Figures[];
   channels: Figures[];
-  /** definitions that it could not put into force, and why */
+  /** definitions that the node could not activate, and why */
   problems: OdbProblem[];
-  /** that its process has from the system for Go */
+  /** memory that the Go runtime has obtained from the system */
   memory_bytes: number;
   goroutines: number;
   go_version: string;
@@ -1679,38 +1679,38 @@ export interface Topology {
   at: string;
   nodes: Node[];
   links: Link[];
-  /** nodes that are up do not hear each other, or some do not answer and may run behind a cut: see parts and missing */
+  /** running nodes cannot reach each other, or unresponsive nodes may be partitioned; see parts and missing */
   split: boolean;
-  /** names of nodes that answer and hear each other; more than one when the cluster is split */
+  /** groups of responding nodes that can reach each other; more than one if the cluster is partitioned */
   parts: string[][];
-  /** names of nodes that do not answer and did not say that they stop */
+  /** names of the nodes that are not responding and did not announce a shutdown */
   missing: string[];
 }
 
 /** Link is the way from one node to another, as the first measures it. */
 export interface Link {
-  /** name of a node */
+  /** source node name */
   from: string;
-  /** name of a node */
+  /** destination node name */
   to: string;
   rtt_ms: number;
-  /** share of small packets that did not come back, 0 to 1 */
+  /** fraction of probe packets lost, 0 to 1 */
   loss: number;
-  /** clock of to minus that of from */
+  /** clock of the destination node minus that of the source node */
   skew_ms: number;
-  /** last one; absent: none yet */
+  /** time of the last reply; absent if none yet */
   answer?: string;
-  /** UDP does not come through: gossip goes by TCP */
+  /** UDP is blocked, so gossip uses TCP */
   tcp_only: boolean;
-  /** none of the last packets came back */
+  /** none of the recent probes received a reply */
   silent: boolean;
 }
 
 /** KeyRotation says how far a change of gossip keys came. */
 export interface KeyRotation {
-  /** id of the new key */
+  /** ID of the new key */
   key: string;
-  /** every node uses the new key and has forgotten the old ones */
+  /** every node uses the new key and has removed the old ones */
   complete: boolean;
   nodes: KeyedNode[];
 }
@@ -1718,14 +1718,14 @@ export interface KeyRotation {
 /** KeyedNode is a node in a change of gossip keys. */
 export interface KeyedNode {
   name: string;
-  /** ids, that of the one in use first */
+  /** key IDs, the active key first */
   keys: string[];
   error?: string;
 }
 
 /** CopyODB asks for the ODB to be moved to another database. */
 export interface CopyODB {
-  /** DSN of an empty database, with its password: kept sealed, never shown; or replicated: the nodes keep the ODB themselves */
+  /** DSN of an empty database, including its password, which is stored encrypted and never shown; or replicated, to have the nodes host the ODB */
   to: string;
 }
 
@@ -1733,13 +1733,13 @@ export interface CopyODB {
 export interface CopyStep {
   /** freeze, copy, verify or switch */
   phase?: string;
-  /** the table at hand */
+  /** the table being processed */
   table?: string;
   /** rows copied so far */
   rows?: number;
-  /** of the last line: what was done */
+  /** the result, on the last line */
   done?: CopiedODB;
-  /** of the last line: why nothing was done */
+  /** the error, on the last line if the copy failed */
   problem?: Problem;
 }
 
@@ -1748,15 +1748,15 @@ export interface CopiedODB {
   id: string;
   /** the old database, without credentials */
   from: string;
-  /** the new one, without its password */
+  /** the new database, without its password */
   to: string;
   revision: number;
   rows: number;
-  /** how long nothing could be written */
+  /** how long writes were blocked */
   frozen_ms: number;
-  /** whether the node that did it uses the new one already */
+  /** whether the node that ran the copy already uses the new database */
   followed: boolean;
-  /** what both databases were found to hold */
+  /** contents verified in both databases */
   tables: TableSum[];
 }
 
@@ -1764,107 +1764,107 @@ export interface CopiedODB {
 export interface TableSum {
   table: string;
   rows: number;
-  /** of the rows in canonical form */
+  /** checksum of the rows in canonical form */
   sha256: string;
 }
 
 /** ODBGroup is how the boxes are that keep the ODB themselves, as the node that answers can tell: also without a majority. */
 export interface ODBGroup {
-  /** a majority of those that vote answers: changes can be made */
+  /** a quorum of voters is responding, so changes can be made */
   majority: boolean;
-  /** so many more that vote may fail at once before changes wait */
+  /** number of additional voters that can fail at once without losing quorum */
   spare: number;
-  /** names of those of which none may fail now, else changes wait; empty when one more may fail */
+  /** names of the voters whose failure would lose quorum; empty if one more failure is tolerated */
   needed: string[];
-  /** name of the one that writes for all; absent: there is none */
+  /** name of the leader; absent if there is none */
   leader?: string;
-  /** it leads, or there is none */
+  /** when the current leader was elected, or since when there has been none */
   since: string;
-  /** grows with each election */
+  /** increases with each election */
   term: number;
   members: ODBMember[];
 }
 
 /** ODBMember is one box that keeps the ODB. */
 export interface ODBMember {
-  /** its id when its name is not known */
+  /** the member's name, or its ID if the name is unknown */
   name: string;
-  /** of the node */
+  /** node ID */
   id: string;
-  /** its copy counts for the majority; others only follow */
+  /** the replica counts towards quorum; non-voters only replicate */
   votes: boolean;
   leader: boolean;
   answers: boolean;
-  /** the last time; the year 1: not since the answering node started */
+  /** when the member was last seen; year 1 if not since the responding node started */
   heard: string;
-  /** so many entries of the log it lacks; of one that does not answer it is not known */
+  /** replication lag in log entries; unknown if the member is not responding */
   behind: number;
-  /** why it keeps no copy now, though it answers: disk, newer-program or fault */
+  /** why a responding member has stopped replicating: disk, newer-program or fault */
   stopped?: string;
-  /** the same in detail */
+  /** details of why it stopped */
   error?: string;
-  /** it is the node that answers */
+  /** this is the responding node */
   local: boolean;
-  /** it only votes, and is no node */
+  /** the member only votes and is not a node */
   witness?: boolean;
 }
 
 /** RescueODB asks for the ODB to go on with what one node has. */
 export interface RescueODB {
-  /** name or id of that node, which must be the one that answers */
+  /** name or ID of the surviving node, which must be the one that receives the request */
   node: string;
-  /** only say what would come of it */
+  /** report the outcome without changing anything */
   dry_run?: boolean;
 }
 
 /** RescuedODB says with what the ODB went on, or would. */
 export interface RescuedODB {
   node: string;
-  /** when the last entry of its log was written: what the lost ones wrote later is gone; absent: not known */
+  /** time of the node's last log entry; later writes on the lost nodes are gone; absent if unknown */
   newest?: string;
-  /** names of the nodes that do not answer */
+  /** names of the nodes that are not responding */
   lost: string[];
-  /** names of those that answer: they take over what this one has, by themselves */
+  /** names of the responding nodes, which adopt this node's replica automatically */
   follow: string[];
-  /** folder on the node's box that has its part of the ODB as it was */
+  /** directory on the node's host that holds its replica as it was before the rescue */
   saved?: string;
 }
 
 /** Problem is what the API answers when it refuses or fails (application/problem+json, RFC 9457). As an error it is a [*Problem]. */
 export interface Problem {
-  /** always about:blank; the code tells problems apart */
+  /** always about:blank; use code to distinguish errors */
   type: string;
-  /** the status in words */
+  /** HTTP status text */
   title: string;
   /** HTTP status */
   status: number;
-  /** stable, for programs */
+  /** stable, machine-readable error code */
   code: string;
-  /** what failed, on what and why, for people */
+  /** human-readable description of what failed and why */
   detail?: string;
-  /** correlation id, the same as in the node's log */
+  /** correlation ID, also recorded in the node's log */
   cid?: string;
-  /** every fault of the input with its JSON pointer */
+  /** every validation error with its JSON pointer */
   errors?: Fault[];
-  /** of a conflict: the object as it is now */
+  /** for a conflict, the current object */
   current?: unknown;
-  /** of a deployment that does not compile: what the compiler says */
+  /** compiler messages, if a deployment does not compile */
   messages?: BuildMessage[];
-  /** of a failed service: its name; without it the API itself speaks */
+  /** name of the failed service; absent if the error comes from the API itself */
   service?: string;
-  /** of a failed service: what it says beyond the message */
+  /** additional details provided by the failed service */
   details?: unknown;
-  /** of a failed service or deployment: what lies behind; only for developers */
+  /** underlying cause of a service or deployment failure; returned only to developers */
   cause?: string;
-  /** of a failed service: where it happened; only for developers */
+  /** stack trace of the failed service; returned only to developers */
   stack?: string;
 }
 
 /** ReplaceKeys asks for new keys in the place of all that the nodes share. */
 export interface ReplaceKeys {
-  /** names or ids of nodes that are shut out first: those in strange hands, and those that cannot take part */
+  /** names or IDs of nodes to evict first: those that are compromised or cannot take part */
   without?: string[];
-  /** access tokens stay good; else all end but the caller's */
+  /** keep access tokens valid; otherwise all are revoked except the caller's */
   keep_tokens?: boolean;
 }
 
@@ -1875,40 +1875,40 @@ export interface KeyReplacement {
   state: string;
   /** trust, gossip, secrets, show or drop */
   step?: string;
-  /** when the step began */
+  /** when the step started */
   since?: string;
-  /** account that began it */
+  /** account that started the replacement */
   by?: string;
   begun?: string;
   ended?: string;
-  /** node that carries it on */
+  /** node that coordinates the replacement */
   driver?: string;
-  /** nodes that were shut out for it */
+  /** nodes that were evicted */
   without?: string[];
   /** nodes that have not confirmed the step, at most 10 */
   waiting?: WaitingNode[];
-  /** SHA-256 of the certificate of the new authority, in hexadecimal digits */
+  /** hexadecimal SHA-256 of the new CA certificate */
   authority?: string;
-  /** SHA-256 of the certificate of the one that it replaces */
+  /** SHA-256 of the CA certificate being replaced */
   before?: string;
-  /** id of the new key that seals secrets */
+  /** ID of the new secret encryption key */
   key?: string;
-  /** specs whose secrets were sealed anew, those of the history too */
+  /** number of specs whose secrets were re-encrypted, including those in the history */
   resealed?: number;
-  /** access tokens that were ended */
+  /** number of access tokens revoked */
   tokens?: number;
-  /** certificate of the new authority in PEM form, for clients */
+  /** new CA certificate in PEM format, for clients */
   ca_cert?: string;
-  /** definitions with credentials that the old keys opened: others have to change those */
+  /** definitions with credentials that the old keys could decrypt; these credentials must be changed separately */
   secrets?: string[];
-  /** database server whose password each node knows; absent: there is none */
+  /** database server whose password every node knows; absent if there is none */
   odb?: string;
 }
 
 /** WaitingNode is a node that a replacement of keys waits for. */
 export interface WaitingNode {
   name: string;
-  /** why it has not confirmed */
+  /** why the node has not confirmed */
   error: string;
 }
 
@@ -1917,19 +1917,19 @@ export interface RollingRestart {
   id?: string;
   /** none, running, aborting, done, failed or aborted */
   state: string;
-  /** account that began it */
+  /** account that started the restart */
   by?: string;
-  /** the year 1: there was none yet */
+  /** year 1 if there has been none */
   begun: string;
   ended?: string;
   aborted_by?: string;
-  /** longest time for a node to drain, and again to come back */
+  /** timeout for a node to drain, and separately for it to return */
   timeout_seconds: number;
-  /** node that carries it on */
+  /** node that coordinates the restart */
   driver?: string;
-  /** why it stopped */
+  /** why the restart stopped */
   error?: string;
-  /** in the order of their turns */
+  /** in restart order */
   nodes: RestartStep[];
 }
 
@@ -1939,42 +1939,42 @@ export interface RestartStep {
   id: string;
   /** waiting, draining, restarting, returning, done, failed or left */
   state: string;
-  /** of state */
+  /** when the node entered this state */
   since: string;
-  /** of its turn */
+  /** when the node's restart started */
   begun?: string;
-  /** of its turn */
+  /** when the node's restart ended */
   ended?: string;
-  /** that it had before its turn, and gets back */
+  /** rotation state before the restart, which is restored afterwards */
   rotation?: string;
-  /** it was taken out of rotation for this */
+  /** the node was taken out of rotation for this restart */
   drained?: boolean;
-  /** start of the process that was there before */
+  /** start time of the previous process */
   before: string;
-  /** start of its process, as last seen */
+  /** process start time, as last seen */
   started: string;
-  /** that it has to reach again */
+  /** revision that the node must catch up to */
   revision?: number;
-  /** requests that run on it, as last seen */
+  /** in-flight requests, as last seen */
   in_flight: number;
-  /** why it failed or was left alone */
+  /** why the node failed or was skipped */
   error?: string;
 }
 
 /** BeginRestart asks for a rolling restart. */
 export interface BeginRestart {
-  /** names or ids; absent: all nodes */
+  /** node names or IDs; defaults to all nodes */
   nodes?: string[];
-  /** longest time for a node to drain, and again to come back: 1 to 86400; 300 when absent */
+  /** timeout for a node to drain, and separately for it to return; 1 to 86400, default 300 */
   timeout_seconds?: number;
 }
 
 /** RestartPlan says what a rolling restart would do, and what speaks against it. */
 export interface RestartPlan {
-  /** no check that fails keeps it from beginning */
+  /** no failed check blocks the restart */
   possible: boolean;
   checks: RestartCheck[];
-  /** in the order of their turns */
+  /** in restart order */
   nodes: RestartStep[];
 }
 
@@ -1983,29 +1983,29 @@ export interface RestartCheck {
   /** idle, answers, supervised, up, level, whole, spare or rotation */
   id: string;
   ok: boolean;
-  /** unless it is ok a restart is refused */
+  /** the restart is rejected if this check fails */
   blocks: boolean;
-  /** what is not ok */
+  /** why the check failed */
   text?: string;
 }
 
 /** Secrets tells where the secrets of the configuration lie; none of them is shown. */
 export interface Secrets {
-  /** the keys that seal, oldest first; the last in the ring is the primary */
+  /** encryption keys, oldest first; the last key in the ring is the primary */
   keys: SealKey[];
   secrets: SecretPlace[];
-  /** a rotation of keys was begun and has not ended */
+  /** a key rotation was started and has not completed */
   rotating: boolean;
 }
 
 /** SealKey is a key that seals, by its id. */
 export interface SealKey {
   id: string;
-  /** what is sealed from now on is sealed with it */
+  /** new secrets are encrypted with this key */
   primary: boolean;
-  /** it is not in this node's key ring: what it sealed cannot be opened */
+  /** the key is not in this node's key ring, so its secrets cannot be decrypted */
   missing?: boolean;
-  /** how many secrets of the configuration it seals */
+  /** number of secrets in the configuration encrypted with this key */
   secrets: number;
 }
 
@@ -2016,30 +2016,30 @@ export interface SecretPlace {
   pointer: string;
   /** sealed, env, file or cred */
   scheme: string;
-  /** the reference, when it is not sealed */
+  /** the reference, unless the scheme is sealed */
   ref?: string;
-  /** id of the key that sealed it */
+  /** ID of the key that encrypted the secret */
   key?: string;
 }
 
 /** RotateKeys begins a rotation, goes on with one that was begun, or with Key goes on with that one and no other. */
 export interface RotateKeys {
-  /** key of the answer before; absent begins a rotation, or takes up one that did not end */
+  /** key from the previous response; omit to start a rotation or resume an incomplete one */
   key?: string;
 }
 
 /** Rotation is how far a rotation is. Ask again with its key until it is finished. */
 export interface Rotation {
-  /** id of the new primary key */
+  /** ID of the new primary key */
   key: string;
-  /** definitions with sealed secrets */
+  /** number of definitions with encrypted secrets */
   total: number;
-  /** those of them that are sealed with the key */
+  /** number of those definitions encrypted with the new key */
   done: number;
-  /** definitions that could not be sealed anew; they are as they were */
+  /** definitions that could not be re-encrypted and are unchanged */
   failed: UnsealProblem[];
   finished: boolean;
-  /** the last revision that the rotation made or saw */
+  /** the last revision that the rotation created or observed */
   revision: number;
 }
 
@@ -2052,7 +2052,7 @@ export interface UnsealProblem {
 
 /** ForgetKeys takes all keys but the primary out of the key ring. */
 export interface ForgetKeys {
-  /** only tell what would become unreadable */
+  /** report what would become unreadable without deleting keys */
   dry_run?: boolean;
 }
 
@@ -2065,9 +2065,9 @@ export interface ForgottenKeys {
 /** ForgottenKey says which states of the configuration need a key: after a roll-back to one of them its secrets have to be given again. */
 export interface ForgottenKey {
   id: string;
-  /** first revision with a secret that only this key opens; absent: there is none */
+  /** first revision with a secret that only this key can decrypt; absent if none */
   first?: number;
-  /** last revision with one */
+  /** last revision with such a secret */
   last?: number;
 }
 
@@ -2080,16 +2080,16 @@ export interface Service {
   hash?: string;
   engine: string;
   enabled: boolean;
-  /** false when it is defined but the node cannot run it; problem says why */
+  /** false if the service is defined but the node cannot run it; see problem */
   running: boolean;
   problem?: string;
-  /** absent: the node's default */
+  /** absent if the node's default applies */
   timeout_ms?: number;
   max_in_flight?: number;
   validate_output?: boolean;
-  /** JSON Schema; absent takes any JSON */
+  /** JSON Schema; absent if any JSON is accepted */
   input?: unknown;
-  /** JSON Schema; absent promises nothing */
+  /** JSON Schema; absent if the output is unspecified */
   output?: unknown;
   in_flight: number;
   figures?: Figures;
@@ -2118,27 +2118,27 @@ export interface File {
 export interface Source {
   package: string;
   hash: string;
-  /** by path within the package */
+  /** files by path within the package */
   files: Record<string, File>;
 }
 
 /** RollbackService asks for an earlier version of the package that a service is in. */
 export interface RollbackService {
-  /** empty: the version that the service ran before the current one */
+  /** defaults to the version that the service ran before the current one */
   hash?: string;
-  /** why, for the change log */
+  /** reason recorded in the change log */
   reason?: string;
 }
 
 /** Claim makes the first administrator of a cluster in which no account has a password yet. */
 export interface Claim {
-  /** the one-time code from the console of the node that is asked; case, blanks and dashes do not matter */
+  /** one-time code from the console of the node that receives the request; case, spaces and dashes are ignored */
   code: string;
-  /** the account; admin when absent. One that is not there is made */
+  /** account name, default admin; the account is created if it does not exist */
   name?: string;
   /** at least 10 characters */
   password: string;
-  /** answer with a browser's cookie instead of a token */
+  /** return a browser session cookie instead of a token */
   session?: boolean;
 }
 
@@ -2146,42 +2146,42 @@ export interface Claim {
 export interface Claimed {
   account: string;
   role: Role;
-  /** a bearer token to go on with; it is not kept and cannot be shown again */
+  /** bearer token for subsequent requests; it is not stored and cannot be shown again */
   token?: string;
-  /** when token or session end */
+  /** when the token or session expires */
   expires?: string;
-  /** of a session: value of X-CSRF-Token that each write sends */
+  /** for a session, the X-CSRF-Token value to send with every write */
   csrf?: string;
 }
 
 /** ClaimCode is a fresh one-time code; those before it are void. */
 export interface ClaimCode {
-  /** good for one claim at the node that made it */
+  /** valid for one claim on the node that generated it */
   code: string;
   expires: string;
 }
 
 /** RetentionChange is a retention as a request sets it: older programs do not know of runs. */
 export interface RetentionChange {
-  /** revisions of the change log that are older go */
+  /** days to retain change log revisions */
   history_days: number;
-  /** revisions beyond so many go, the oldest first */
+  /** maximum number of revisions to retain; the oldest are removed first */
   history_revisions: number;
-  /** entries of the audit log that are older go */
+  /** days to retain audit log entries */
   audit_days: number;
-  /** of each package the newest so many stay, though nothing needs them */
+  /** number of recent versions to retain per package, even if unused */
   package_versions: number;
-  /** runs of jobs that ended earlier go; absent: as it is */
+  /** days to retain finished job runs; omit to leave unchanged */
   run_days?: number;
 }
 
 /** SupportPart is a part of the support bundle. */
 export interface SupportPart {
-  /** what leaves it out */
+  /** name used to exclude the part */
   name: string;
-  /** where it is in the bundle */
+  /** location in the bundle */
   files: string;
-  /** what is in it */
+  /** description of the contents */
   help: string;
 }
 
@@ -2189,7 +2189,7 @@ export interface SupportPart {
 export interface NodeText {
   node: string;
   text?: string;
-  /** why it told nothing */
+  /** why no data was collected */
   error?: string;
 }
 
@@ -2197,64 +2197,64 @@ export interface NodeText {
 export interface Upgrade {
   /** none, leaving, switching, migrating, done or failed */
   state: string;
-  /** the new program, on the node's box */
+  /** path of the new binary on the node's host */
   file?: string;
-  /** version of the old program */
+  /** version of the old binary */
   from?: string;
-  /** version of the new program */
+  /** version of the new binary */
   to?: string;
-  /** the year 1: there was none yet */
+  /** year 1 if there has been none */
   begun: string;
-  /** why the old program serves on, or what keeps the ODB from being brought up to date */
+  /** why the old binary is still serving, or why the ODB cannot be migrated */
   error?: string;
-  /** messages from files, queues and the like, and runs of jobs, that services of the node work on */
+  /** messages from files, queues and similar sources, and job runs, that the node's services are processing */
   messages: number;
-  /** what the new program has to change in the ODB; it does so when it has taken over */
+  /** ODB migrations that the new binary applies after it takes over */
   migrations?: string[];
   next: ProgramToCome;
 }
 
 /** ProgramToCome says what runs when the node is started the next time. */
 export interface ProgramToCome {
-  /** path by which the node is started */
+  /** path used to start the node */
   program?: string;
-  /** who starts it: systemd or another supervisor; empty: a person */
+  /** systemd or another supervisor; empty if the node was started manually */
   manager?: string;
-  /** that is the new program */
+  /** that path already points to the new binary */
   same: boolean;
 }
 
 /** BeginUpgrade asks for another program on a node's own box. */
 export interface BeginUpgrade {
-  /** absolute path of the program */
+  /** absolute path of the binary */
   file: string;
-  /** longest time for the new program to become ready: 1 to 600; 30 when absent */
+  /** timeout for the new binary to become ready; 1 to 600, default 30 */
   timeout_seconds?: number;
 }
 
 /** WitnessAsk is what a witness sends that wants to take part, or another certificate. */
 export interface WitnessAsk {
-  /** id of the join token; absent: it takes part already */
+  /** join token ID; absent if the witness is already a member */
   token?: string;
-  /** of the join token */
+  /** join token secret */
   secret?: string;
-  /** that people know it by */
+  /** display name */
   name: string;
-  /** host:port by which the nodes reach it */
+  /** host:port at which the nodes reach the witness */
   address: string;
-  /** certificate signing request of its key, DER */
+  /** certificate signing request for the witness's key, in DER */
   request: string;
 }
 
 /** WitnessAnswer is what a witness has of the cluster. It has no key in it. */
 export interface WitnessAnswer {
   cluster: string;
-  /** that keeps the ODB; the first one has no name */
+  /** ODB replication group; the first group has no name */
   group?: string;
   network: string;
-  /** certificates of those whom the nodes trust, PEM */
+  /** CA certificates that the nodes trust, in PEM */
   authorities: string;
-  /** of the witness, PEM */
+  /** the witness's certificate, in PEM */
   certificate: string;
   nodes: Member[];
 }
@@ -2326,16 +2326,16 @@ export interface CheckReport {
   kind: string;
   /** file or host, without credentials */
   where: string;
-  /** the database's own */
+  /** version of the database software */
   version?: string;
-  /** newest migration applied; 0: there are no tables yet */
+  /** latest migration applied; 0 if there are no tables yet */
   schema: number;
-  /** newest migration that this program knows */
+  /** latest migration that this binary supports */
   knows: number;
   revision: number;
-  /** of one small query, in nanoseconds */
+  /** latency of a small query, in nanoseconds */
   latency: number;
-  /** how far the database's clock is ahead of this box, in nanoseconds */
+  /** how far the database clock is ahead of this host's, in nanoseconds */
   clock_away: number;
   tables?: TableCount[];
   findings: Finding[];
@@ -2355,40 +2355,40 @@ export interface Answer {
 export interface Storage {
   retention: Retention;
   stored: Stored[];
-  /** size of SQLite's file */
+  /** size of the SQLite file */
   file_bytes?: number;
-  /** of it, what is not in use */
+  /** unused space in the SQLite file */
   free_bytes?: number;
 }
 
 /** AppInfo says what answers below /api. */
 export interface AppInfo {
   mode: Mode;
-  /** empty: it is told to those who have signed in only */
+  /** empty unless the caller is signed in */
   version: string;
-  /** there is exactly one cluster, which can be neither changed nor removed: a node serves its own */
+  /** a node is serving its own cluster: the list has exactly one entry, which cannot be changed or removed */
   fixed?: boolean;
-  /** what the user should know, such as a file that could not be read and was set aside */
+  /** a notice for the user, such as an unreadable file that was moved aside */
   notice?: string;
-  /** what the window around the page can do; absent in a plain browser */
+  /** capabilities of the desktop window; absent in a browser */
   shell?: ShellInfo;
 }
 
 /** ShellInfo says what the window around the page can do. A plain browser has no window of ours, and the page does with what a browser has. */
 export interface ShellInfo {
-  /** files are opened and saved by the system's own dialogs */
+  /** files are opened and saved with native dialogs */
   dialogs: boolean;
-  /** the window reads what is dropped on it; the page need not */
+  /** the window handles dropped files instead of the page */
   drop: boolean;
   /** the system can show notifications */
   notifications: boolean;
-  /** the use of the graphics processor can be set */
+  /** hardware acceleration can be configured */
   gpu: boolean;
 }
 
 /** Cluster is a saved cluster and how it is. */
 export interface Cluster {
-  /** of this list; never changes */
+  /** stable ID within this list */
   id: string;
   name: string;
   urls: string[];
@@ -2399,31 +2399,31 @@ export interface Cluster {
   protected: boolean;
   read_only: boolean;
   state: AppState;
-  /** since when it is in this state */
+  /** when the cluster entered this state */
   since: string;
-  /** when a node last answered; absent: never */
+  /** when a node last responded; absent if never */
   seen?: string;
-  /** why it is not up, in words */
+  /** why the cluster is not up */
   why?: string;
-  /** when it is asked again by itself; absent while it is up or being asked */
+  /** time of the next automatic retry; absent while the cluster is up or a request is in progress */
   next_try?: string;
-  /** the address that answered last */
+  /** the address that responded last */
   url?: string;
-  /** in the order of urls */
+  /** in the same order as urls */
   addresses: Address[];
-  /** fingerprint of what answers in place of the cluster; nothing was sent to it */
+  /** fingerprint of an unexpected CA presented instead of the cluster's; nothing was sent to that server */
   foreign_authority?: string;
-  /** account; absent: nobody is signed in */
+  /** account name; absent if not signed in */
   signed_in_as?: string;
-  /** of the account, as it was at sign-in */
+  /** the account's role at sign-in */
   role?: string;
-  /** when the sign-in ends; absent: never */
+  /** when the session expires; absent if never */
   expires?: string;
-  /** it ends within a quarter of an hour */
+  /** the session expires within 15 minutes */
   expires_soon?: boolean;
-  /** why the last sign-in is no longer good, in words */
+  /** why the last session is no longer valid */
   sign_in_ended?: string;
-  /** the last known state; absent: nothing was ever read */
+  /** the last known state; absent if none was ever read */
   status?: Known;
 }
 
@@ -2431,7 +2431,7 @@ export interface Cluster {
 export interface Known {
   /** when it was read */
   at: string;
-  /** how old it is now */
+  /** current age in seconds */
   age_seconds: number;
   status: Status;
   nodes: Node[];
@@ -2440,15 +2440,15 @@ export interface Known {
 /** Address is one address of a cluster and what came of the last try to use it. */
 export interface Address {
   url: string;
-  /** requests go here first */
+  /** this address is tried first */
   in_use?: boolean;
-  /** up: it answered; down: it did not; unknown: not tried since the start */
+  /** up if it responded, down if it did not, unknown if not tried since startup */
   state: AppState;
-  /** of the last try */
+  /** time of the last attempt */
   at?: string;
-  /** what failed, in words */
+  /** why the attempt failed */
   why?: string;
-  /** fingerprint of the foreign authority that answers there; nothing was sent to it */
+  /** fingerprint of an unexpected CA presented at this address; nothing was sent to that server */
   authority?: string;
 }
 
@@ -2456,37 +2456,37 @@ export interface Address {
 export interface AppSignIn {
   account?: string;
   password?: string;
-  /** a bearer token, in place of account and password */
+  /** a bearer token, instead of account and password */
   token?: string;
 }
 
 /** SignOut ends a sign-in. */
 export interface SignOut {
-  /** revoke also a token that was pasted; one that came from a sign-in always is */
+  /** also revoke a pasted token; a token obtained by signing in is always revoked */
   revoke?: boolean;
 }
 
 /** SignedOut says what became of the token. It is forgotten in any case. */
 export interface SignedOut {
-  /** the cluster takes the token no more */
+  /** the cluster no longer accepts the token */
   revoked: boolean;
-  /** why it was not revoked, in words */
+  /** why the token was not revoked */
   why?: string;
 }
 
 /** Change is something that changed in the list of clusters or in the health of one. Read the object itself for the truth. */
 export interface AppChange {
   type: ChangeType;
-  /** id; absent: the whole list or the app */
+  /** cluster ID; absent if the change concerns the whole list or the app */
   cluster?: string;
 }
 
 /** Changes is what changed after a cursor. */
 export interface Changes {
   changes: AppChange[];
-  /** value of ?after= for the next call */
+  /** value of ?after= for the next request */
   cursor: string;
-  /** the cursor is too old or of another run: read everything anew */
+  /** the cursor has expired or predates a restart: reload everything */
   reset?: boolean;
 }
 
@@ -2499,17 +2499,17 @@ export interface LanguageInfo {
 
 /** LanguageAsk is a question about a package as it is being written. */
 export interface LanguageAsk {
-  /** which one, of this page: another one begins anew */
+  /** identifies the package within this page; a different value starts a new workspace */
   package: string;
-  /** texts by path within the package */
+  /** file contents by path within the package */
   files: Record<string, string>;
   /** diagnostics, completion or hover */
   ask: string;
-  /** of completion and hover: the file */
+  /** the file, for completion and hover */
   path?: string;
-  /** from 0 */
+  /** zero-based */
   line?: number;
-  /** from 0, in UTF-16 units */
+  /** zero-based, in UTF-16 code units */
   character?: number;
 }
 
@@ -2535,26 +2535,26 @@ export interface LanguageDiagnostic {
 /** LanguageCompletion is something that fits at a place. */
 export interface LanguageCompletion {
   label: string;
-  /** as the Language Server Protocol counts them */
+  /** as numbered by the Language Server Protocol */
   kind: number;
   detail?: string;
-  /** orders them; the label when absent */
+  /** sort key; defaults to the label */
   sort?: string;
 }
 
 /** Vault says where credentials are kept and what that is worth. */
 export interface Vault {
-  /** absent while it is being found out */
+  /** absent while detection is in progress */
   kind?: VaultKind;
-  /** the keyring waits for its owner to unlock it; setting kind keyring asks it anew, another kind goes on without it */
+  /** the keyring is waiting to be unlocked; set kind to keyring to retry, or to another kind to continue without it */
   waiting?: boolean;
-  /** the passphrase is needed before anybody is signed in */
+  /** the passphrase is required before any credential can be used */
   locked: boolean;
-  /** what this protects from and what not, in words */
+  /** what this storage does and does not protect against */
   protects?: string;
-  /** why it cannot be used as it is */
+  /** why the storage is currently unusable */
   problem?: string;
-  /** the operating system's keyring can be used */
+  /** the operating system's keyring is available */
   keyring: boolean;
 }
 
@@ -2566,50 +2566,50 @@ export interface UnlockVault {
 /** SetVault moves the credentials to another vault. */
 export interface SetVault {
   kind: VaultKind;
-  /** the passphrase of now; needed when the credentials are kept by one */
+  /** the current passphrase; required if the credentials are protected by one */
   current?: string;
-  /** of kind passphrase: the new one, at least 10 characters */
+  /** the new passphrase for kind passphrase; at least 10 characters */
   passphrase?: string;
 }
 
 /** About tells of the running program. */
 export interface About {
   version: string;
-  /** version of Go that built it */
+  /** Go version used for the build */
   go: string;
-  /** operating system and processor */
+  /** operating system and architecture */
   system: string;
   pid: number;
   started: string;
-  /** memory of this process that is in RAM; absent where the system does not tell */
+  /** resident memory of this process; absent if the system does not report it */
   rss_bytes?: number;
-  /** of it, what Go holds */
+  /** size of the Go heap */
   heap_bytes: number;
-  /** folder of the app's files */
+  /** application data directory */
   dir: string;
-  /** in the list */
+  /** number of saved clusters */
   clusters: number;
 }
 
 /** FoundCluster is a cluster that announced itself on the local network. Nothing of it is proved: its fingerprint is to be compared with what a node's console shows. */
 export interface FoundCluster {
-  /** as it could be saved */
+  /** the cluster, ready to be saved */
   cluster: SaveCluster;
-  /** names of the nodes that answered */
+  /** names of the nodes that responded */
   nodes: string[];
-  /** addresses that the announcements came from */
+  /** source addresses of the announcements */
   from: string[];
-  /** id of a saved cluster with the same authority */
+  /** ID of a saved cluster with the same CA */
   exists?: string;
 }
 
 /** ImportClusters is a file with clusters, and what of it shall be taken. */
 export interface ImportClusters {
-  /** of the file: an exported list, the run file of a node, or links one a line */
+  /** file contents: an exported list, a node's run file, or one link per line */
   text: string;
-  /** only say what each would be */
+  /** report the result for each entry without importing */
   dry_run?: boolean;
-  /** places in the file, from 0: those that are new are added, those that differ replace what is saved; absent: all that are new */
+  /** zero-based positions of the entries to import: new clusters are added and differing ones replace the saved entry; defaults to all new clusters */
   take?: number[];
 }
 
@@ -2620,16 +2620,16 @@ export interface Imported {
 
 /** ImportedCluster is one cluster of a file. */
 export interface ImportedCluster {
-  /** as it would be saved; one that is new gets a name that is free */
+  /** the cluster as it would be saved; a new cluster gets an unused name */
   cluster: SaveCluster;
   is: ImportKind;
-  /** of the saved cluster */
+  /** ID of the saved cluster */
   id?: string;
-  /** of one that differs */
+  /** differences from the saved cluster */
   changes?: ImportChange[];
-  /** it was added or replaced; in a dry run always false */
+  /** whether it was added or replaced; always false in a dry run */
   taken: boolean;
-  /** why it cannot be read or was not taken, in words */
+  /** why the entry could not be read or imported */
   error?: string;
 }
 
@@ -2642,13 +2642,13 @@ export interface ImportChange {
 
 /** CopyPackages asks for the code of services of another cluster, which the definitions of these services point to by its hash. */
 export interface CopyPackages {
-  /** id of the saved cluster that has the code */
+  /** ID of the saved cluster to copy the code from */
   from: string;
-  /** one of each package is enough */
+  /** services to copy; one per package is sufficient */
   services: ServiceVersion[];
-  /** only say what the deployment would do */
+  /** report what would be deployed without deploying it */
   dry_run?: boolean;
-  /** by package: version in force, as the dry run said; another one by now is a conflict */
+  /** active version of each package, as reported by the dry run; the request conflicts if it has changed */
   base?: Record<string, string>;
   reason?: string;
 }
@@ -2656,15 +2656,15 @@ export interface CopyPackages {
 /** ServiceVersion is the code of a service. */
 export interface ServiceVersion {
   service: string;
-  /** version of its package */
+  /** package version */
   hash: string;
 }
 
 /** CopiedPackages says what the packages would do at the cluster that they are copied to, and what they did. */
 export interface CopiedPackages {
-  /** by the cluster that they are copied to */
+  /** validation results from the target cluster */
   checked: CheckedPackage[];
-  /** absent of a dry run */
+  /** absent in a dry run */
   deployed?: Deployed;
 }
 
@@ -2675,35 +2675,35 @@ export interface Removed {
 
 /** Settings are the app's own on this machine. Language and look belong to the page, what concerns the window to the shell. */
 export interface Settings {
-  /** credentials that a passphrase protects are locked after so many minutes without a key or a pointer; 0: never */
+  /** minutes of inactivity after which passphrase-protected credentials are locked; 0 disables locking */
   idle_lock_minutes: number;
 }
 
 /** PickFiles asks the user for files to open. */
 export interface PickFiles {
   title?: string;
-  /** endings such as .yaml; none: any file */
+  /** file extensions such as .yaml; empty accepts any file */
   accept?: string[];
   multiple?: boolean;
-  /** a folder instead of files: all that is in it is picked */
+  /** select a folder and all its contents instead of files */
   folder?: boolean;
 }
 
 /** Picked is what the user picked or dropped; nothing when he thought better of it. */
 export interface Picked {
   items: PickedFile[];
-  /** what was left out, and why */
+  /** skipped files and the reasons */
   skipped?: SkippedFile[];
-  /** name of the folder, when exactly one was given */
+  /** folder name, if exactly one folder was selected */
   root?: string;
 }
 
 /** PickedFile is a file that the user picked or dropped. Its content can be read for an hour at /api/shell/files/{id}, and only what the user gave can be read so. */
 export interface PickedFile {
   id: string;
-  /** without its folder */
+  /** file name without its directory */
   name: string;
-  /** below the folder that was given, with /; the name of a file that was given itself */
+  /** slash-separated path relative to the selected folder, or the name of a directly selected file */
   path: string;
   size: number;
 }
@@ -2716,7 +2716,7 @@ export interface SkippedFile {
 
 /** SaveFile asks the user where to save a file. */
 export interface SaveFile {
-  /** proposed name, without a folder */
+  /** suggested file name, without a directory */
   name: string;
   title?: string;
 }
@@ -2728,7 +2728,7 @@ export interface Saving {
 
 /** Download asks the user where to save, and saves the answer of a request there. The bytes never come to the page. */
 export interface Download {
-  /** proposed name, without a folder */
+  /** suggested file name, without a directory */
   name: string;
   title?: string;
   request: Request;
@@ -2736,9 +2736,9 @@ export interface Download {
 
 /** Request is a request below /api/clusters. */
 export interface Request {
-  /** GET when it is absent, or POST */
+  /** GET (default) or POST */
   method?: string;
-  /** begins with /api/clusters/ */
+  /** must start with /api/clusters/ */
   path: string;
   /** JSON */
   body?: string;
@@ -2753,20 +2753,20 @@ export interface Saved {
 /** ShellEvent is something that the window tells its page, once. */
 export interface ShellEvent {
   type: ShellEventType;
-  /** of the menu */
+  /** menu command */
   command?: string;
   /** a signalbox:// link that was opened */
   link?: string;
-  /** id of the cluster whose notification was clicked */
+  /** ID of the cluster whose notification was clicked */
   cluster?: string;
   dropped?: Picked;
 }
 
 /** WindowSettings is what the user sets of the window. */
 export interface WindowSettings {
-  /** tell when a cluster goes down and when it comes back */
+  /** notify when a cluster goes down or recovers */
   notifications: boolean;
-  /** holds from the next start on */
+  /** takes effect after a restart */
   gpu: GPUPolicy;
 }
 
@@ -2774,7 +2774,7 @@ export interface WindowSettings {
 export interface ShellPage {
   language: string;
   dark: boolean;
-  /** of the menu and of notifications, in the page's language */
+  /** menu and notification texts in the page's language */
   texts: Record<string, string>;
 }
 
@@ -2791,61 +2791,61 @@ export interface CopyText {
 
 /** PageFault is a mistake of the page, for a report that stays on this machine. */
 export interface PageFault {
-  /** of the error, such as TypeError; never its message, which may quote what it was given */
+  /** error name, such as TypeError; never the message, which may contain user data */
   name: string;
-  /** names of functions, files and lines */
+  /** function names, files and line numbers */
   stack: string;
 }
 
 /** SaveCluster is a saved cluster as the user describes it. */
 export interface SaveCluster {
-  /** unique in the list; typed to confirm destructive acts on a protected cluster */
+  /** unique in the list; entered to confirm destructive actions on a protected cluster */
   name: string;
-  /** control addresses, https://host:8183; tried in turn */
+  /** control addresses such as https://host:8183, tried in order */
   urls: string[];
-  /** sha256: and the SHA-256 of the certificate of the cluster's authority, in hexadecimal digits */
+  /** sha256: followed by the hexadecimal SHA-256 of the cluster's CA certificate */
   fingerprint: string;
   /** #rrggbb */
   colour?: string;
   tag?: string;
-  /** such as production or test */
+  /** for example production or test */
   environment?: string;
-  /** destructive acts need the header X-Confirm with the name, percent-encoded */
+  /** destructive actions require the percent-encoded name in the X-Confirm header */
   protected?: boolean;
-  /** every change is refused */
+  /** reject all changes */
   read_only?: boolean;
 }
 
 /** Paste is what a user pasted or dropped: a signalbox:// link, a control address, the run file of a node, or an exported list. */
 export interface Paste {
-  /** the text */
+  /** the text to parse */
   link: string;
 }
 
 /** Parsed is what a pasted text holds. */
 export interface Parsed {
-  /** ready to be saved; of a bare address the fingerprint is the one that the server shows */
+  /** ready to be saved; for a bare address, the fingerprint is the one that the server presents */
   cluster: SaveCluster;
-  /** one-time code of the first administrator */
+  /** one-time code for creating the first administrator */
   code?: string;
-  /** id of a saved cluster with the same authority */
+  /** ID of a saved cluster with the same CA */
   exists?: string;
-  /** what answers at the addresses; absent of an exported list */
+  /** result of probing the addresses; absent for an exported list */
   shown?: Shown;
-  /** of an exported list: all its clusters, to be saved one by one or by import */
+  /** all clusters of an exported list, to be saved individually or imported */
   clusters?: SaveCluster[];
 }
 
 /** Shown is what answers at the addresses of a link. */
 export interface Shown {
   reachable: boolean;
-  /** the address that answered */
+  /** the address that responded */
   url?: string;
-  /** of the authority that it shows */
+  /** fingerprint of the CA that the server presents */
   fingerprint?: string;
-  /** the fingerprint is the link's; false when the link has none: compare it with what the node's console shows */
+  /** whether the fingerprint matches the link; false if the link has none, in which case compare it with the node's console */
   matches: boolean;
-  /** what is wrong, in words */
+  /** description of the problem */
   why?: string;
 }
 
@@ -2870,11 +2870,11 @@ export interface AuditHead {
 export interface LogStart {
   /** the last revision or entry that was removed */
   seq: number;
-  /** its hash, which the chain goes on from */
+  /** its hash, from which the chain continues */
   hash?: string;
-  /** how many were removed in all */
+  /** total number removed */
   removed: number;
-  /** when the last of them were */
+  /** time of the most recent removal */
   at: string;
 }
 
@@ -2994,27 +2994,27 @@ export interface TableCount {
 
 /** Finding is one thing that a check looked at. */
 export interface Finding {
-  /** what was looked at */
+  /** name of the check */
   check: string;
   /** ok, warning or fault */
   level: string;
-  /** what was found */
+  /** result of the check */
   message: string;
-  /** what to do about it */
+  /** suggested action */
   do?: string;
 }
 
 /** Retention says how much of its past an ODB keeps. 0 is no limit. */
 export interface Retention {
-  /** revisions of the change log that are older go */
+  /** days to retain revisions of the change log */
   history_days: number;
-  /** revisions beyond so many go, the oldest first */
+  /** maximum number of revisions to retain; the oldest are removed first */
   history_revisions: number;
-  /** entries of the audit log that are older go */
+  /** days to retain audit log entries */
   audit_days: number;
-  /** of each package the newest so many stay, though nothing needs them */
+  /** number of recent versions to retain per package, even if unused */
   package_versions: number;
-  /** runs of jobs that ended earlier go */
+  /** days to retain finished job runs */
   run_days: number;
 }
 
@@ -3024,11 +3024,11 @@ export interface Stored {
   what: string;
   /** versions, revisions, entries, runs or once keys */
   kept: number;
-  /** about what they take */
+  /** approximate size in bytes */
   bytes: number;
-  /** how many of them nothing needs and the retention lets go */
+  /** how many are unused and past their retention */
   spare: number;
-  /** of packages */
+  /** size of the removable packages */
   spare_bytes?: number;
 }
 

@@ -48,85 +48,85 @@ export interface Operated {
 }
 
 export interface FilePathArgs {
-  /** Below the connection's folder. */
+  /** Path relative to the connection's folder. */
   readonly path: string;
 }
 
 export interface FileListArgs {
-  /** The folder; left out: that of the connection. */
+  /** Folder to list. Defaults to the connection's folder. */
   readonly path?: string;
-  /** Which names: * stands for any characters, ? for one. Capital and small letters are the same. */
+  /** Case-insensitive name pattern: * matches any characters and ? matches one. */
   readonly pattern?: string;
 }
 
 export interface FileInfo {
   readonly name: string;
-  /** Below the connection's folder. */
+  /** Path relative to the connection's folder. */
   readonly path: string;
   readonly size: number;
   readonly modified: string;
-  /** It is a folder. */
+  /** True for a folder. */
   readonly folder: boolean;
 }
 
 export interface FileMoveArgs {
-  /** Below the connection's folder. */
+  /** Path relative to the connection's folder. */
   readonly path: string;
-  /** The new path, below the connection's folder; folders that are missing are made. */
+  /** New path, relative to the connection's folder. Missing folders are created. */
   readonly to: string;
-  /** Take the place of a file that has the name; else that is an error. */
+  /** Overwrite an existing file. Otherwise, an existing file is an error. */
   readonly replace?: boolean;
 }
 
 export interface FileReadArgs {
-  /** Below the connection's folder. */
+  /** Path relative to the connection's folder. */
   readonly path: string;
-  /** Byte at which to begin. */
+  /** Byte offset at which to start reading. */
   readonly offset?: number;
-  /** Most bytes to read; left out: to the end, which is an error beyond 8 MiB. */
+  /** Maximum number of bytes to read. By default, reads to the end and fails if that is more than 8 MiB. */
   readonly length?: number;
-  /** Character set of the text when it is not UTF-8, such as windows-1252. */
+  /** Character set of the text, such as windows-1252. Defaults to UTF-8. */
   readonly charset?: string;
 }
 
 export interface FileContent {
-  /** What was read, when it is text in the character set. */
+  /** The content, if it is valid text in the character set. */
   readonly text?: string;
-  /** What was read, when it is not. */
+  /** The content, if it is not valid text. */
   readonly base64?: string;
-  /** Of the whole file, in bytes. */
+  /** Size of the whole file in bytes. */
   readonly size: number;
   readonly modified: string;
 }
 
 export interface FileWriteArgs {
-  /** Below the connection's folder. */
+  /** Path relative to the connection's folder. */
   readonly path: string;
-  /** What is written: exactly one of text, json and base64. */
+  /** Text to write. Set exactly one of text, json and base64. */
   readonly text?: string;
-  /** A value that is written as JSON. */
+  /** Value to write as JSON. */
   readonly json?: unknown;
-  /** Bytes that are written as they are. */
+  /** Bytes to write unchanged. */
   readonly base64?: string;
-  /** Character set in which a text is written; left out: UTF-8. */
+  /** Character set in which to encode the text. Defaults to UTF-8. */
   readonly charset?: string;
-  /** Take the place of a file that has the name; else that is an error. */
+  /** Overwrite an existing file. Otherwise, an existing file is an error. */
   readonly replace?: boolean;
 }
 
 /** An outgoing connection for the operations file.*: it throws ServiceError. */
 export interface FileConnection {
-  /** Removes a file or an empty folder; false when there was none. */
+  /** Deletes a file or an empty folder. Returns false if it did not exist. */
   delete(args: FilePathArgs): boolean;
-  /** Lists the files and folders of a folder, by name. */
+  /** Lists the files and folders in a folder, sorted by name. */
   list(args?: FileListArgs): readonly FileInfo[];
-  /** Gives a file another name or folder. */
+  /** Moves or renames a file. */
   move(args: FileMoveArgs): FileInfo;
-  /** Reads a file or a part of it. */
+  /** Reads all or part of a file. */
   read(args: FileReadArgs): FileContent;
-  /** Tells size and time of a file; null when there is none. */
+  /** Returns the size and modification time of a file, or null if it does not exist. */
   stat(args: FilePathArgs): FileInfo | null;
-  /** Writes a file, whole or not at all, and the folders above it. */
+  /** Writes a file atomically and creates missing parent folders. */
   write(args: FileWriteArgs): FileInfo;
   /** Tries the connection and says how it is. */
   ping(): Health;
