@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -609,10 +610,11 @@ func TestRestoreGoesOn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	odbPart := sum.Parts[slices.IndexFunc(sum.Parts, func(p backup.Part) bool { return p.Name == "odb" })]
 	// As if it had been killed just before the settings were written.
 	killed := func(filled bool) {
 		t.Helper()
-		mark := fmt.Sprintf(`{"part":%q,"odb":%q,"file":"","filled":%t}`, sum.Parts[1].SHA256, dsn.Where(), filled)
+		mark := fmt.Sprintf(`{"part":%q,"odb":%q,"file":"","filled":%t}`, odbPart.SHA256, dsn.Where(), filled)
 		err := errors.Join(os.Remove(filepath.Join(dir, "node.toml")), os.WriteFile(filepath.Join(dir, "restore.unfinished"), []byte(mark), 0o600))
 		if err != nil {
 			t.Fatal(err)
