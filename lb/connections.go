@@ -99,7 +99,7 @@ func (l *boundListener) Close() error {
 func (l *boundListener) Accept() (net.Conn, error) {
 	c := l.of
 	for c.full() && len(c.idle()) == 0 {
-		c.tell("as many as there may be, all in use; new ones wait", nil)
+		c.tell("connection limit reached and all are in use; new connections wait", nil)
 		select {
 		case <-l.done:
 			return nil, net.ErrClosed
@@ -109,10 +109,10 @@ func (l *boundListener) Accept() (net.Conn, error) {
 	conn, err := l.Listener.Accept()
 	switch {
 	case err == nil && c.full():
-		c.tell("as many as there may be; idle ones are closed for new ones", nil)
+		c.tell("connection limit reached; closing idle connections", nil)
 		c.closeIdle(1 + c.cfg.Most/100) // some at once, because looking for them takes time
 	case err != nil && !errors.Is(err, net.ErrClosed):
-		c.tell("the port cannot take one", err)
+		c.tell("cannot accept a connection", err)
 		c.closeIdle(closeAtOnce)
 	}
 	return socket.Quick(conn), err

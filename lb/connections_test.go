@@ -100,7 +100,7 @@ func TestIdleConnectionsMakeRoom(t *testing.T) {
 	if n := c.MadeRoom(); n != 18 {
 		t.Errorf("%d connections were closed for others, want 18", n)
 	}
-	if text := log.String(); strings.Count(text, "as many as there may be") != 1 || !strings.Contains(text, `remedy="raise it"`) {
+	if text := log.String(); strings.Count(text, "connection limit reached") != 1 || !strings.Contains(text, `remedy="raise it"`) {
 		t.Errorf("the log says %q", text)
 	}
 }
