@@ -63,7 +63,7 @@
       meaning: The channel does not accept the request's content type, character set or content encoding.
 
 - title: Load balancer
-  intro: The [load balancer](../guides/balancer.md) on the traffic port returns these codes. Except after `node_failed` and `node_lost`, the service has not been called.
+  intro: The [load balancer](../guides/balancer.md) on the traffic port returns these codes.
   codes:
     - code: busy
       status: [503]
