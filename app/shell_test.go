@@ -376,7 +376,7 @@ func TestReports(t *testing.T) {
 	}
 	r = start(t, dir, nil)
 	notice := ok[api.AppInfo](r, r.do("GET", "/api/app", nil)).Notice
-	_, path, found := strings.Cut(notice, " is in ")
+	_, path, found := strings.Cut(notice, " was saved to ")
 	text, err := os.ReadFile(strings.TrimSuffix(path, "."))
 	if !found || err != nil || !strings.Contains(string(text), "main.go:3") || !strings.Contains(string(text), "nil pointer") {
 		t.Errorf("notice %q, report %v: %s", notice, err, text)

@@ -21,7 +21,7 @@ func TestFileChannels(t *testing.T) {
 		"files of http":    {`"path":"/a","service":"s","file":{}`, "/file"},
 		"bad pattern":      {good + `,"file":{"pattern":"[a"}`, "must be a file name pattern"},
 		"pattern of paths": {good + `,"file":{"pattern":"in/*.csv"}`, "must be a file name pattern"},
-		"never looked at":  {good + `,"file":{"every":"0s"}`, "is 0"},
+		"never looked at":  {good + `,"file":{"every":"0s"}`, "must be greater than 0"},
 		"bad charset":      {good + `,"file":{"charset":"utf-8; x"}`, "must be a character set"},
 	} {
 		spec, err := odb.Decode("channel", []byte("{"+tc.spec+"}"))

@@ -74,7 +74,7 @@ func TestMessage(t *testing.T) {
 	if title, body := s.message("window.down", "window.downMany", []api.Cluster{{Name: "Köln", Why: "refused <b>"}}); title != "Köln antwortet nicht" || !strings.HasPrefix(body, "refused") {
 		t.Errorf("one: %q, %q", title, body)
 	}
-	if title, body := s.message("window.down", "window.downMany", []api.Cluster{{Name: "a"}, {Name: "b"}}); title != "2 clusters do not answer" || body != "a, b" {
+	if title, body := s.message("window.down", "window.downMany", []api.Cluster{{Name: "a"}, {Name: "b"}}); title != "2 clusters are not responding" || body != "a, b" {
 		t.Errorf("two: %q, %q", title, body)
 	}
 }

@@ -113,7 +113,7 @@ func TestApplyPrunesAndRefuses(t *testing.T) {
 		"taken path":         {"kind: channel\nname: x\nspec: {method: POST, path: /orders, service: demo.echo}\n", 409, []string{"orders.create"}},
 		"missing service":    {"kind: channel\nname: x\nspec: {path: /x, service: nobody}\n", 422, []string{"nobody"}},
 		"empty secret":       {"kind: security\nname: s\nspec: {type: basic, username: u, password: ''}\n", 422, []string{"password"}},
-		"foreign secret":     {"kind: security\nname: s\nspec: {type: basic, username: u, password: {ref: 'sealed:o1.x.y'}}\n", 422, []string{"sealed"}},
+		"foreign secret":     {"kind: security\nname: s\nspec: {type: basic, username: u, password: {ref: 'sealed:o1.x.y'}}\n", 422, []string{"encrypted for another definition"}},
 	}
 	for name, tc := range bad {
 		_, err := dev.Apply(ctx, client.ApplyRequest{Documents: docs(tc.text)})

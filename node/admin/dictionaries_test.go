@@ -32,7 +32,7 @@ func TestImportDictionary(t *testing.T) {
 	problemOf(t, err, http.StatusNotFound)
 	must2(c.ImportDictionary(ctx, "countries", client.ImportDictionary{Table: []byte("erp,shop\nPL,Poland\n")}))(t)
 	again := must2(c.ImportDictionary(ctx, "countries", client.ImportDictionary{Table: []byte(`[{"shop":"Polen","erp":"PL"},{"erp":"PL","shop":"Poland"},{"erp":12345678901234567890,"shop":"x"}]`), Reason: "from the shop"}))(t)
-	if again.Lines != 3 || again.Added != 3 || again.Removed != 1 || len(again.Notes) != 1 || !strings.Contains(again.Notes[0], `"PL" of erp is "Polen" and "Poland" of shop`) {
+	if again.Lines != 3 || again.Added != 3 || again.Removed != 1 || len(again.Notes) != 1 || !strings.Contains(again.Notes[0], `"PL" in erp maps to both "Polen" and "Poland" in shop`) {
 		t.Errorf("imported is %+v", again)
 	}
 	if text := must2(c.ExportDictionary(ctx, "countries", "csv"))(t); string(text) != "shop,erp\nPolen,PL\nPoland,PL\nx,12345678901234567890\n" {

@@ -259,7 +259,7 @@ func TestWhyNot(t *testing.T) {
 	j.clock.advance(48 * time.Hour)
 	now := j.clock.now().UTC().Truncate(time.Hour)
 	j.write(t, "hourly", odb.Run{Planned: now, State: odb.RunFailed, Reason: "no disk", Node: "node-1", CID: "cid-1", Started: now})
-	why("hourly", now.Format("2006-01-02 15:04"), "but failed: no disk (correlation id cid-1)")
+	why("hourly", now.Format("2006-01-02 15:04"), "but failed: no disk (correlation ID cid-1)")
 	why("hourly", "", "but failed: no disk")
 	def := must2(dev.Definition(ctx, "job", "hourly"))(t)
 	must2(dev.DeleteDefinition(ctx, def, ""))(t)

@@ -15,7 +15,7 @@ import (
 
 func sample(t *testing.T, name string) string {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join("..", "demo", "samples", name))
+	text, err := os.ReadFile(filepath.Join("..", "internal", "ops", "demo", "samples", name))
 	if err != nil {
 		t.Fatal(err)
 	}

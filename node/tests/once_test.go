@@ -176,7 +176,7 @@ func TestOnceWithConnections(t *testing.T) {
 	if v, err := n.API.KeyValue(t.Context(), "s"); err != nil || string(v.Value) != "2" || v.Expires.IsZero() {
 		t.Errorf("after kv.update the key is %+v, %v", v, err)
 	}
-	code, err := os.ReadFile(filepath.Join("..", "engine", "quickjs", "testdata", "state", "src", "index.ts"))
+	code, err := os.ReadFile(filepath.Join("..", "internal", "runtime", "engine", "quickjs", "testdata", "state", "src", "index.ts"))
 	if err != nil {
 		t.Fatal(err)
 	}

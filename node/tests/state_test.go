@@ -25,7 +25,7 @@ spec: {table: "erp,shop\nPL,Poland\n"}
 func TestSharedState(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	code, err := os.ReadFile(filepath.Join("..", "engine", "quickjs", "testdata", "state", "src", "index.ts"))
+	code, err := os.ReadFile(filepath.Join("..", "internal", "runtime", "engine", "quickjs", "testdata", "state", "src", "index.ts"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -101,7 +101,7 @@ func (w *world) tokensRefused(good odb.Token) {
 		spoil func(*odb.Token)
 	}{
 		"no such account":     {odb.NotFound, func(k *odb.Token) { k.Account = "nobody" }},
-		"role admin is above": {odb.Invalid, func(k *odb.Token) { k.Role = odb.Admin }},
+		"role admin exceeds": {odb.Invalid, func(k *odb.Token) { k.Role = odb.Admin }},
 		"/role":               {odb.Invalid, func(k *odb.Token) { k.Role = "" }},
 		"/hash":               {odb.Invalid, func(k *odb.Token) { k.Hash = "secret" }},
 		"/id":                 {odb.Invalid, func(k *odb.Token) { k.ID = "1" }},

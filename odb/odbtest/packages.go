@@ -63,7 +63,7 @@ func packagesAllOrNone(_ *testing.T, w *world) {
 		"archive is empty":  func(p *odb.Package) { p.Archive = nil },
 		"name is empty":     func(p *odb.Package) { p.Name = "" },
 		"engine":            func(p *odb.Package) { p.Engine = "" },
-		"who uploads it is": func(p *odb.Package) { p.By = "\xff" },
+		"uploader's name must be": func(p *odb.Package) { p.By = "\xff" },
 	} {
 		bad := pkg("bad", "two", "alice")
 		spoil(&bad)

@@ -106,7 +106,7 @@ func askedRuns(_ *testing.T, w *world) {
 	_, err = w.AskRuns(w.ctx(), []odb.Run{{Job: "a", Name: "n", Origin: odb.ByHand}, {Name: "n", Origin: odb.ByHand}})
 	w.refused(err, odb.Invalid, "/job_id")
 	_, err = w.AskRuns(w.ctx(), make([]odb.Run, odb.MaxAskedRuns+1))
-	w.refused(err, odb.Invalid, "0 to 10000")
+	w.refused(err, odb.Invalid, "at most 10000")
 	if open := w.listed(odb.RunQuery{}); len(open) != 6 {
 		w.Errorf("refused ones left rows: %d", len(open))
 	}

@@ -59,7 +59,7 @@ accept changes and process work independently. Shut down the old nodes
 permanently before starting this one. If you restore a copy for testing, first
 isolate it from the systems that it connects to.`,
 		Example: `  signalbox restore cluster.sbx --dir /var/lib/signalbox
-  signalbox restore cluster.sbx --dir ./node1 --odb postgres://signalbox:PASSWORD@db.example/signalbox
+  signalbox restore cluster.sbx --dir ./node1 --odb postgres://USER:PASSWORD@db.example/signalbox
   signalbox restore cluster.sbx --dir ./copy --node copy1 --traffic :12000 --control :12001
   signalbox run --dir ./copy`,
 		Args: command.Args(1, 1, "FILE"),

@@ -15,7 +15,7 @@ import (
 func TestAddedProtocol(t *testing.T) {
 	testkit.Needs(t, testkit.Integration) // compiles two binaries
 	t.Parallel()
-	root, err := filepath.Abs("../../..")
+	root, err := filepath.Abs("../../../..")
 	if err != nil {
 		t.Fatal(err)
 	}

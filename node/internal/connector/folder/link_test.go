@@ -67,7 +67,7 @@ func TestOperations(t *testing.T) {
 	b.holds(filepath.Join(b.own, "in/day/a.CSV"), "Gr\xfc\xdfe")
 	b.is("file.read", `{"connection":"in","path":"day/a.CSV"}`, `{"base64":"R3L832U=","size":5,"modified":T}`)
 	b.is("file.read", `{"connection":"in","path":"day/a.CSV","charset":"windows-1252"}`, `{"text":"Grüße","size":5,"modified":T}`)
-	b.Refused("file.read", `{"connection":"in","path":"day/a.CSV","charset":"utf-8"}`, "file_failed", "not in utf-8")
+	b.Refused("file.read", `{"connection":"in","path":"day/a.CSV","charset":"utf-8"}`, "file_failed", "not valid utf-8")
 	b.Must("file.write", `{"connection":"in","path":"day/c.json","json":{"a":[1.50]}}`)
 	b.holds(filepath.Join(b.own, "in/day/c.json"), `{"a":[1.50]}`)
 	b.Must("file.write", `{"connection":"in","path":"day/c.json","base64":"AP8=","replace":true}`)
@@ -91,7 +91,7 @@ func TestRefusals(t *testing.T) {
 	for _, tc := range []struct{ op, args, code, part, reason string }{
 		{"file.write", `"path":"a","text":"x"`, "file_failed", "cannot write a: it already exists", "exists"},
 		{"file.move", `"path":"b","to":"a"`, "file_failed", "cannot move b to a: it already exists", "exists"},
-		{"file.move", `"path":"c","to":"new/c"`, "file_failed", "cannot move c: there is none", "not_found"},
+		{"file.move", `"path":"c","to":"new/c"`, "file_failed", "cannot move c: it does not exist", "not_found"},
 		{"file.read", `"path":"c"`, "file_failed", "cannot read c: there is none", "not_found"},
 		{"file.read", `"path":"."`, service.CodeArguments, "a file path is required", ""},
 		{"file.read", `"path":"a","length":-1`, service.CodeArguments, "can be negative", ""},

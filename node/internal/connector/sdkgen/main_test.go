@@ -22,7 +22,7 @@ func TestNoDrift(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, want := range files {
-		got, err := os.ReadFile(filepath.Join("../../..", filepath.FromSlash(name)))
+		got, err := os.ReadFile(filepath.Join("../../../..", filepath.FromSlash(name)))
 		if err != nil || string(got) != want {
 			t.Errorf("%s is not what the Go types say (%v); run: go run ./node/internal/connector/sdkgen", name, err)
 		}

@@ -188,7 +188,7 @@ func cancels(t *testing.T, driver, slow string, s *testservers.Server) {
 	b := newBox(t)
 	b.Vault["PW"] = s.Password
 	b.Put(connectortest.Specs{"db": serverSpec(driver, s, `,"query_timeout":"500ms"`), "patient": serverSpec(driver, s, ``)})
-	b.Refused("sql.query", `{"connection":"db","sql":`+connectortest.Quote(slow)+`}`, service.CodeTimeout, "db did not answer in time")
+	b.Refused("sql.query", `{"connection":"db","sql":`+connectortest.Quote(slow)+`}`, service.CodeTimeout, "db did not respond in time")
 	ctx, cancel := context.WithCancel(context.Background())
 	time.AfterFunc(20*time.Millisecond, cancel)
 	if _, err := b.Do(ctx, "sql.query", `{"connection":"patient","sql":`+connectortest.Quote(slow)+`}`); err == nil || err.Code != service.CodeCanceled {

@@ -190,7 +190,7 @@ func TestSQLiteStatementTimesOut(t *testing.T) {
 		"patient": `{"type":"sql","driver":"sqlite","database":"a"}`,
 	})
 	endless := `"sql":"with recursive r(x) as (select 1 union all select x+1 from r) select max(x) from r"`
-	b.Refused("sql.query", `{"connection":"db",`+endless+`}`, service.CodeTimeout, "db did not answer in time")
+	b.Refused("sql.query", `{"connection":"db",`+endless+`}`, service.CodeTimeout, "db did not respond in time")
 	ctx, cancel := context.WithCancel(context.Background())
 	time.AfterFunc(10*time.Millisecond, cancel)
 	if _, err := b.Do(ctx, "sql.query", `{"connection":"patient",`+endless+`}`); err == nil || err.Code != service.CodeCanceled {

@@ -46,7 +46,7 @@ func TestRequests(t *testing.T) {
 		if err != nil {
 			return err
 		}
-		if p.Count != 1 || len(p.Items) != 1 || p.Items[0].Status != 500 || !strings.Contains(p.Items[0].Why, "answered 500") || p.Items[0].Node != n.Name {
+		if p.Count != 1 || len(p.Items) != 1 || p.Items[0].Status != 500 || !strings.Contains(p.Items[0].Why, "responded with status 500") || p.Items[0].Node != n.Name {
 			return fmt.Errorf("after a failed request there are %+v", p)
 		}
 		return nil

@@ -78,7 +78,7 @@ func TestDefinitions(t *testing.T) {
 	write(t, file, next.Cert)
 	testkit.Eventually(t, "the file without its key is told", func() bool {
 		found := m.Problems()
-		return len(found) == 1 && found[0].Name == "b" && strings.Contains(found[0].Reason, "no private key; the previous certificate remains active")
+		return len(found) == 1 && found[0].Name == "b" && strings.Contains(found[0].Reason, "no private key found; the previous certificate remains active")
 	})
 	if problems := apply(t, m, first, followed); len(problems) != 1 || len(m.Problems()) != 0 || gets(t, m, "b.example", next) != 0 {
 		t.Errorf("told by Apply: %v, %v", problems, m.Problems())

@@ -167,7 +167,7 @@ func TestNamesClash(t *testing.T) {
 	w.mustDeploy(pkg("p", "a=1"))
 	for name, sources := range map[string][]deploy.Source{
 		"belongs to package p":      {pkg("q", "a=2")},
-		"in package r and in":       {pkg("r", "z=1"), pkg("s", "z=1")},
+		"in both package r and package s":       {pkg("r", "z=1"), pkg("s", "z=1")},
 		"is compiled into the node": {pkg("q", "signalbox.echo=2")},
 		"there is no package":       {},
 		"the name is empty":         {pkg("", "x=1")},

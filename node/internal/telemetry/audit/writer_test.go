@@ -399,7 +399,7 @@ func TestSpoolWithoutDisk(t *testing.T) {
 				}
 			}
 			if name == "at the end" {
-				if err := stop(); err == nil || !strings.Contains(err.Error(), "3 entries") {
+				if err := stop(); err == nil || !strings.Contains(err.Error(), "3 audit log entries") {
 					t.Errorf("what is lost at the end is not told: %v", err)
 				}
 				return

@@ -92,7 +92,7 @@ func TestRedactedPathParameter(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"messages":{"redact":["id"]}}`))
 	r.record(t, "a", fail, withRequest(request()))
-	if got := r.resend(t, api.Resend{IDs: []string{"a"}}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped fields") {
+	if got := r.resend(t, api.Resend{IDs: []string{"a"}}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped some of its fields were redacted") {
 		t.Errorf("resend: %q", got)
 	}
 	r.expectNotOnDisk(t, "pin-7")

@@ -142,7 +142,7 @@ func TestApply(t *testing.T) {
 		expect("/d", "1")
 	}
 	clash := apply(1, ch("a", `"path":"/x/{p}","service":"one"`), ch("b", `"path":"/x/{q}","service":"two"`))
-	if clash[0].Name != "b" || !strings.Contains(clash[0].Reason, "a answers GET") {
+	if clash[0].Name != "b" || !strings.Contains(clash[0].Reason, "a already handles GET") {
 		t.Errorf("problem = %+v", clash)
 	}
 	expect("/x/1", "1")
