@@ -37,22 +37,44 @@ function clients(addresses) {
   }
 }
 
-/** Begins a request that runs on a node until it is ended. */
+/** Starts a request that stays in flight, and returns a function that completes it and resolves to its status. */
 function held(address, cid) {
   const one = request(new URL('/demo/orders', address), { ...post, headers: { ...post.headers, 'Transfer-Encoding': 'chunked', 'X-Correlation-Id': cid } })
   const status = new Promise((resolve, reject) => {
     one.on('error', reject)
     one.on('response', (answer) => answer.resume().on('end', () => resolve(answer.statusCode)))
   })
-  const body = order()
-  one.write(body.slice(0, 20))
+  status.catch(() => undefined) // the caller awaits it later, unless its step has already failed
+  // Leading whitespace is valid JSON, and keeps the body above the node's minimum transfer rate.
+  const pad = () => one.write(' '.repeat(256))
+  const padding = setInterval(pad, 1000)
+  one.once('close', () => clearInterval(padding))
+  pad()
   return () => {
-    one.end(body.slice(20))
+    clearInterval(padding)
+    one.end(order())
     return status
   }
 }
 
-async function balancer({ page, step, look, at, heading, button, up }) {
+/**
+ * Holds a request on the given node, and returns its correlation ID and the function that completes it.
+ * A node with no free core forwards requests, so a request that ends up on another node is replaced.
+ */
+function heldOn({ api, until }, { name, traffic }) {
+  let attempts = 0
+  return until(async () => {
+    const cid = `e2e-held-${++attempts}`
+    const end = held(traffic, cid)
+    const backend = await until(async () => (await api(`balancer/running?cid=${cid}`)).body.items?.[0]?.backend, `${cid} reaches a node`)
+    if (backend === name) return { cid, end }
+    assert.equal(await end(), 201)
+    return undefined
+  }, `a request is in flight on ${name}`)
+}
+
+async function balancer(kit) {
+  const { page, step, look, at, heading, button, up } = kit
   const { name, traffic } = up.nodes[1]
   const row = page.locator(`[data-backend="${name}"]`)
   const act = async (what) => {
@@ -62,11 +84,11 @@ async function balancer({ page, step, look, at, heading, button, up }) {
   await step('a node is drained while clients call it: none fails, and what runs there ends', async () => {
     const rates = await fetch(new URL('/demo/rates', traffic), { method: 'POST', headers: { 'Content-Type': 'application/xml' }, body: demo('ecb-rates.xml') })
     assert.ok(rates.ok, await rates.text()) // orders are priced with them
+    const { cid, end } = await heldOn(kit, up.nodes[1])
     const stop = clients([traffic, traffic, up.nodes[0].traffic])
-    const end = held(traffic, 'e2e-held')
     await at('/balancer')
     await heading('Load balancing')
-    await page.locator('.requests .tr.body', { hasText: 'e2e-held' }).waitFor()
+    await page.locator('.requests .tr.body', { hasText: cid }).waitFor()
     await look('system-balancer')
     await act('Drain')
     await page.getByRole('dialog').getByText(`signalbox nodes drain ${name}`).waitFor()
