@@ -140,6 +140,8 @@ async function look(kit, name) {
     assert.equal(bar, 0, `${name}: the bar is in sight`)
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)
     assert.ok(wide <= 0, `${name}: the page is ${wide} pixels wider than the window`)
+    const squeezed = await page.locator('h1').evaluateAll((all) => all.filter((one) => one.offsetHeight > one.offsetWidth).map((one) => one.textContent))
+    assert.deepEqual(squeezed, [], `${name}: no title is squeezed into a column`)
     const { violations } = await audit(page)
     const serious = violations.filter((one) => one.impact === 'serious' || one.impact === 'critical')
     assert.deepEqual(serious.map((one) => `${one.id}: ${one.nodes.map((element) => element.html.slice(0, 160)).join(' | ')}`), [], `${name} in ${scheme} is accessible`)

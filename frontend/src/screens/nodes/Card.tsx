@@ -39,9 +39,11 @@ export function NodeCard({ card: { node, to, lag, known, odd, step }, far }: { c
       <span className="row">
         <strong className="grow cut">{node.name}</strong>
         {node.leader && <span className="tag mark">{t('overview.leader')}</span>}
+      </span>
+      <span className="row cut">
+        <StateMark state={node.state} /> <span className="quiet grow cut"><For at={node.since} /></span>
         {node.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}
       </span>
-      <span className="row cut"><StateMark state={node.state} /> <span className="quiet cut"><For at={node.since} /></span></span>
       <span className="cut">
         <b className={'rotation ' + node.rotation}>{rotationText(node.rotation)}</b>
         {step !== '' && <> · <b>{t(`step.${step}` as Key)}</b></>}
