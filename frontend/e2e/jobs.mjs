@@ -86,14 +86,14 @@ async function pause({ page, step, look, button }) {
     await button('Pause').click()
     await dialog.getByLabel('Reason').fill('the disk is full')
     await dialog.getByRole('button', { name: 'Pause' }).click()
-    await page.getByText('This job is paused').waitFor()
+    await page.getByText('This job has been paused').waitFor()
     await page.getByText(/by admin.*the disk is full/).waitFor()
     await page.getByLabel('When (time zone Europe/Warsaw)').fill('2026-01-02T02:30')
     await button('Explain').click()
     await page.locator('.answer-why strong').waitFor()
     await look('job-paused')
     await button('Resume').click()
-    await page.getByText('This job is paused').waitFor({ state: 'detached' })
+    await page.getByText('This job has been paused').waitFor({ state: 'detached' })
   })
 }
 

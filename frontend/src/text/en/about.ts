@@ -4,7 +4,7 @@ export const about = {
   'about.dir': 'Application data',
   'about.go': 'Built with',
   'about.heap': 'of which Go heap',
-  'about.licence': 'Licence',
+  'about.licence': 'License',
   'about.memory': 'Memory usage',
   'about.memory.unknown': 'not reported by the system',
   'about.notice': 'Notice',

@@ -43,7 +43,7 @@ export const accounts = {
   'tokens.note.help': 'Who or what uses the token. Shown in the token list.',
   'tokens.once': 'Copy the token now. It is not stored and cannot be shown again.',
   'tokens.over': 'expired',
-  'tokens.own': 'current session',
+  'tokens.own': 'current',
   'tokens.revoke': 'Revoke',
   'tokens.revoke.help': 'Any client that uses this token of {account} loses access immediately. This cannot be undone.',
   'tokens.revoke.own': 'This token belongs to your current session. You will be signed out.',

@@ -11,7 +11,7 @@ export const overview = {
   'figures.change.none': 'none',
   'figures.errors': 'Failed',
   'figures.missing': 'Covers {nodes} of {of} nodes. No response from {names}.',
-  'figures.none': 'no requests',
+  'figures.none': 'no traffic',
   'figures.of': '{errors} of {n} in the last minute',
   'figures.p50': 'p50 {ms} ms',
   'figures.p99': 'p99 latency',
