@@ -52,7 +52,7 @@ function columnsOf(cluster: Cluster, { nodes }: Topology, revision: number, ask:
   const usual = usualVersion(nodes)
   const behind = (row: Node) => lag(row, nodes, revision)
   const columns: ShownColumn<Node>[] = [
-    { id: 'name', title: t('column.node'), standard: true, value: (row) => row.name, least: 130, show: (row) => <>{row.name} {row.leader && <span className="tag">{t('overview.leader')}</span>} {row.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}</> },
+    { id: 'name', title: t('column.node'), standard: true, value: (row) => row.name, least: 230, show: (row) => <>{row.name} {row.leader && <span className="tag">{t('overview.leader')}</span>} {row.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}</> },
     { id: 'state', title: t('column.state'), standard: true, value: (row) => row.state, options: ['up', 'down', 'unknown'], width: 92, show: (row) => <StateMark state={row.state} /> },
     { id: 'since', title: t('column.since'), standard: true, value: (row) => row.since, width: 88, show: (row) => <For at={row.since} /> },
     { id: 'heard', title: t('node.heard'), standard: true, value: (row) => row.heard, width: 86, show: (row) => (row.local ? '' : <Ago at={row.heard} />) },
