@@ -155,7 +155,7 @@ func (a *attempt) refuse(names []string) *Refusal {
 	}
 	switch {
 	case a.lacksClaim != "":
-		return forbidden(reasonClaims, "the token does not have the claim "+a.lacksClaim+" with a value that grants access", "insufficient_scope")
+		return forbidden(reasonClaims, "the token's "+a.lacksClaim+" claim is missing or lacks the required value", "insufficient_scope")
 	case a.unavailable != "":
 		return unavailable(a.unavailable)
 	}

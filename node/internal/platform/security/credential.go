@@ -24,6 +24,7 @@ type credential struct {
 	outside  bool   // a secret is in a variable or a file and may change without a revision
 	stale    bool   // the definition has changed but could not be put into force
 	fault    string // why it cannot be used; empty when it can
+	logged   string // the last apply error that was logged; empty after a success
 	identity Identity
 	realm    string
 	digest   digest    // of basic and apikey

@@ -178,13 +178,16 @@ func (m *Manager) build(ctx context.Context, d odb.Named[*odb.SecuritySpec], pre
 	if err == nil {
 		return c, nil
 	}
-	m.log.WarnContext(ctx, "cannot apply credential", "security", d.Name, "error", err)
+	c.logged = err.Error()
+	if prev == nil || prev.logged != c.logged { // Apply is retried every second while it fails
+		m.log.WarnContext(ctx, "cannot apply credential", "security", d.Name, "error", err)
+	}
 	switch {
 	case c.jwt != nil && (!prev.usable() || prev.jwt != nil && prev.jwt.source == c.jwt.source):
 		return c, err // its keys may come later; until then its source has the last good ones, or none
 	case prev.usable():
 		kept := *prev
-		kept.name, kept.identity.Security, kept.stale = d.Name, d.Name, true
+		kept.name, kept.identity.Security, kept.stale, kept.logged = d.Name, d.Name, true, c.logged
 		return &kept, fmt.Errorf("%w; the last working configuration remains active", err)
 	}
 	c.fault = err.Error()

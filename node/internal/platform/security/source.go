@@ -110,10 +110,12 @@ func (s *keySource) refresh(ctx context.Context, gap time.Duration) {
 func (s *keySource) done(set *keySet, err error) {
 	now := s.now()
 	switch {
+	case err != nil && s.err == nil && s.current() == nil:
+		s.log.Warn("cannot load token verification keys", "error", err)
 	case err != nil && s.err == nil:
-		s.log.Warn("cannot refresh token verification keys; keeping the last good ones", "error", err)
+		s.log.Warn("cannot refresh token verification keys; using the previous keys", "error", err)
 	case err == nil && s.err != nil:
-		s.log.Info("token verification keys refreshed after earlier failure")
+		s.log.Info("token verification keys loaded after an earlier failure")
 	}
 	s.err = err
 	if err == nil {
