@@ -90,7 +90,7 @@ func (t JoinToken) Text() (string, error) {
 func ParseJoinToken(text string) (JoinToken, error) {
 	rest, ok := strings.CutPrefix(strings.TrimSpace(text), tokenMark)
 	if !ok {
-		return JoinToken{}, errors.New("invalid join token: a token starts with " + tokenMark + " and is created by: signalbox token create")
+		return JoinToken{}, errors.New("invalid join token: expected the prefix " + tokenMark + "; to create a token, run signalbox token create")
 	}
 	b, err := base64.RawURLEncoding.DecodeString(rest)
 	if err != nil || len(b) < tokenSum+1 || len(b) > 2048 {

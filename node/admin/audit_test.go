@@ -76,7 +76,7 @@ func TestAuditTellsOf(t *testing.T) {
 		{"POST", "/deploy", `{"packages":[{"name":"p","files":{"p.a":{"text":"error"}}}]}`, nil, 422, `deploy by "admin" (api) on "package/p" refused r0: 422: build_failed`},
 		{"POST", "/apply", `{"documents":[{"name":"f","text":"kind: channel\nname: d\nspec: {path: /d, service: demo.echo}\n"}]}`, nil, 200, `apply by "admin" (api) on "channel/d" done r4: 200`},
 		{"POST", "/rollback", `{"revision":3}`, nil, 200, `rollback by "admin" (api) on "channel/d" done r5: 200: configuration changed, changes 1, first channel/d, reason roll back to revision 3`},
-		{"POST", "/definitions/outgoing/o/ping", "", nil, 404, `ping by "admin" (api) on "outgoing/o" refused r0: 404: there is no outgoing "o"`},
+		{"POST", "/definitions/outgoing/o/ping", "", nil, 404, `ping by "admin" (api) on "outgoing/o" refused r0: 404: outgoing "o" not found`},
 		{"GET", "/audit", "", nil, 200, `listAudit by "admin" (api) on "" done r0: 200`},
 		{"GET", "/audit?limit=1", "", nil, 200, ""},
 		{"GET", "/audit/chain", "", nil, 200, `auditChain by "admin" (api) on "" done r0: 200`},

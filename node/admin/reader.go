@@ -95,5 +95,5 @@ func (a *API) find(c *call) (*odb.Snapshot, odb.Definition, error) {
 }
 
 func missing(kind, name string) error {
-	return refuse(http.StatusNotFound, "not_found", "there is no %s %q", kind, name)
+	return refuse(http.StatusNotFound, "not_found", "%s %q not found", kind, name)
 }

@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"net/http"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/trace"
@@ -48,7 +49,7 @@ func (e *Error) Fault() trace.Fault {
 		return trace.Fault{}
 	}
 	f := trace.Fault{Status: e.HTTPStatus(), Code: e.Code, Message: e.Message, Place: place(e.Stack)}
-	if e.Cause != nil {
+	if e.Cause != nil && !strings.HasSuffix(e.Message, e.Cause.Error()) {
 		f.Message += ": " + e.Cause.Error()
 	}
 	return f

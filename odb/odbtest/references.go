@@ -139,19 +139,19 @@ func swapNames(_ *testing.T, w *world) {
 func claimsOneOwner(_ *testing.T, w *world) {
 	w.must(service("s"), create("channel", "b", `{"path":"/orders/{id}","service":"s"}`))
 	_, err := w.try(create("channel", "c", `{"path":"/orders/{number}","service":"s"}`))
-	w.refused(err, odb.Conflict, `create channel/c: channel "b" already answers GET /orders/{}`)
+	w.refused(err, odb.Conflict, `create channel/c: channel "b" already handles GET /orders/{}`)
 	_, err = w.try(create("channel", "c", `{"path":"/x","service":"s"}`), create("channel", "d", `{"path":"/x","service":"s"}`))
-	w.refused(err, odb.Conflict, `create channel/d: channel "c" in the same set already answers GET /x`)
+	w.refused(err, odb.Conflict, `create channel/d: channel "c" in the same set already handles GET /x`)
 	w.must(create("channel", "c", `{"path":"/orders/{number}","service":"s","method":"POST"}`))
 	_, err = w.try(update("channel", "c", 1, `{"path":"/orders/{number}","service":"s"}`))
-	w.refused(err, odb.Conflict, `channel "b" already answers GET`)
+	w.refused(err, odb.Conflict, `channel "b" already handles GET`)
 	w.must(create("channel", "d", `{"path":"/orders/{number}","service":"s","enabled":false}`))
 	_, err = w.try(update("channel", "d", 1, `{"path":"/orders/{number}","service":"s"}`))
-	w.refused(err, odb.Conflict, `update channel/d: channel "b" already answers`)
+	w.refused(err, odb.Conflict, `update channel/d: channel "b" already handles`)
 	w.must(update("channel", "b", 1, `{"path":"/orders/{other}","service":"s"}`)) // its own claim
 	w.must(rename("service", "s", "t", 1))                                        // rewritten, claims kept
 	_, err = w.try(create("channel", "e", `{"path":"/orders/{n}","service":"t"}`))
-	w.refused(err, odb.Conflict, `channel "b" already answers`)
+	w.refused(err, odb.Conflict, `channel "b" already handles`)
 }
 
 func claimsChangeHands(_ *testing.T, w *world) {
@@ -160,7 +160,7 @@ func claimsChangeHands(_ *testing.T, w *world) {
 	w.must(remove("channel", "a", 2), create("channel", "c", `{"path":"/b","service":"s"}`))
 	w.must(update("channel", "b", 2, `{"path":"/a","service":"s","enabled":false}`), create("channel", "d", `{"path":"/a","service":"s"}`))
 	_, err := w.try(update("channel", "b", 3, `{"path":"/b","service":"s"}`))
-	w.refused(err, odb.Conflict, `channel "c" already answers GET /b`)
+	w.refused(err, odb.Conflict, `channel "c" already handles GET /b`)
 }
 
 func oneBalancer(_ *testing.T, w *world) {

@@ -195,5 +195,8 @@ func claimPhrase(text string) string {
 	if strings.HasPrefix(text, "is the one ") {
 		return "exists, and only one is allowed"
 	}
+	if route, ok := strings.CutPrefix(text, "answers "); ok {
+		return "handles " + route
+	}
 	return text
 }

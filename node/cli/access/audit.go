@@ -92,7 +92,7 @@ func auditTable(o *screen.Screen, entries []odb.AuditEntry) {
 			screen.Styled(outcomeStyle(e.Outcome), e.Outcome), detail,
 		))
 	}
-	o.Table([]string{"ENTRY", "AT", "NODE", "BY", "FROM", "ACTION", "SUBJECT", "OUTCOME", "DETAIL"}, rows)
+	o.Table([]string{"ENTRY", "TIME", "NODE", "BY", "FROM", "ACTION", "SUBJECT", "OUTCOME", "DETAIL"}, rows)
 }
 
 func auditActor(e odb.AuditEntry) string {

@@ -309,7 +309,7 @@ func verifyTable(o *screen.Screen, r verifyReport) {
 		}
 		return screen.Row(name, screen.Styled(map[bool]screen.Style{true: screen.Green, false: screen.Red}[c.OK], screen.Pick(c.OK, "holds", "broken")), checked, period, screen.OrDash(c.Head))
 	}
-	o.Table([]string{"LOG", "CHAIN", "CHECKED", "FROM AND TO", "RECEIPT"}, [][]screen.Cell{row("audit", "entry", r.Audit), row("changes", "revision", r.Revisions)})
+	o.Table([]string{"LOG", "CHAIN", "CHECKED", "RANGE", "RECEIPT"}, [][]screen.Cell{row("audit", "entry", r.Audit), row("changes", "revision", r.Revisions)})
 	for name, c := range map[string]chainReport{"audit log": r.Audit, "change log": r.Revisions} {
 		if c.Start != nil {
 			o.Line("The %s starts after entry %d: %d removed, most recently at %s.", name, c.Start.Seq, c.Start.Removed, screen.LocalTime(c.Start.At))

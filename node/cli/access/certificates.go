@@ -83,7 +83,7 @@ func certificateTable(o *screen.Screen, all client.Certificates, now time.Time) 
 			rows = append(rows, screen.Row(n.Node, "-", "-", "-", "-", screen.Styled(screen.Yellow, n.Error)))
 		}
 	}
-	o.Table([]string{"WHOSE", "PORT", "SERIAL", "ENDS", "IN", "NOTE"}, rows)
+	o.Table([]string{"OWNER", "PORT", "SERIAL", "EXPIRES", "REMAINING", "NOTE"}, rows)
 	o.Line("")
 	o.Line("CA  sha256:%s", all.Authority.SHA256)
 }

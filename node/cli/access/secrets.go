@@ -57,7 +57,7 @@ func secretTables(o *screen.Screen, s client.Secrets) {
 		rows = append(rows, screen.Row(x.Kind, x.Name, field, where))
 	}
 	if len(rows) > 0 {
-		o.Table([]string{"KIND", "NAME", "FIELD", "WHERE"}, rows)
+		o.Table([]string{"KIND", "NAME", "FIELD", "STORAGE"}, rows)
 		o.Line("")
 	}
 	o.Table([]string{"KEY", "SECRETS", "STATE"}, keys)

@@ -2,6 +2,8 @@ package definitions
 
 import (
 	"encoding/json"
+	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	"signalbox.internal/node/admin/client"
@@ -61,22 +63,28 @@ func valueText(raw json.RawMessage) string {
 	return s
 }
 
-// countChanges writes "2 creates, 1 delete".
+// countChanges summarizes planned changes: "2 creates, 1 delete".
 func countChanges(changes []client.Change) string {
+	return countByOp(changes, screen.Plural)
+}
+
+// countApplied summarizes completed changes: "2 created, 1 deleted".
+func countApplied(changes []client.Change) string {
+	return countByOp(changes, func(n int, op string) string { return fmt.Sprintf("%d %sd", n, op) })
+}
+
+func countByOp(changes []client.Change, format func(n int, op string) string) string {
 	counts := map[odb.Op]int{}
 	for _, c := range changes {
 		counts[c.Op]++
 	}
-	var s string
+	var parts []string
 	for _, op := range []odb.Op{odb.Create, odb.Update, odb.Rename, odb.Delete} {
 		if counts[op] > 0 {
-			if s != "" {
-				s += ", "
-			}
-			s += screen.Plural(counts[op], string(op))
+			parts = append(parts, format(counts[op], string(op)))
 		}
 	}
-	return s
+	return strings.Join(parts, ", ")
 }
 
 // changedTo writes the outcome of a change set.
@@ -89,6 +97,10 @@ func (a *app) changedTo(applied client.Applied, verb string) error {
 			return
 		}
 		changeTable(o, applied.Changes)
-		o.Line("%s: %s, %s revision %d", verb, countChanges(applied.Changes), screen.Pick(applied.DryRun, "based on", "created"), applied.Revision)
+		if applied.DryRun {
+			o.Line("%s: %s, based on revision %d", verb, countChanges(applied.Changes), applied.Revision)
+			return
+		}
+		o.Line("%s: %s (revision %d)", verb, countApplied(applied.Changes), applied.Revision)
 	})
 }

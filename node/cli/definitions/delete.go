@@ -65,5 +65,5 @@ func withReferrers(refs []client.Reference, kind, name string, conflict error) e
 		fmt.Fprintf(&b, "\n%s/%s refers to it in %s", r.Kind, r.Name, r.Pointer)
 	}
 	return command.Failf(command.ExitConflict, "delete %s/%s: %s it%s", kind, name, screen.Pick(len(refs) == 1, "another definition depends on", screen.Plural(len(refs), "definition")+" depend on"), b.String()).
-		Trying("delete those definitions first, or point them to another %s", kind)
+		Trying("delete those definitions first, or remove their references to %s/%s", kind, name)
 }

@@ -79,7 +79,7 @@ func historyTable(o *screen.Screen, revisions []client.Revision, diff bool) {
 	for _, r := range revisions {
 		rows = append(rows, screen.Row(r.Revision, r.At, actorText(r), changesText(r.Changes), r.Reason))
 	}
-	o.Table([]string{"REVISION", "AT", "BY", "CHANGES", "REASON"}, rows)
+	o.Table([]string{"REVISION", "TIME", "BY", "CHANGES", "REASON"}, rows)
 }
 
 func changesText(changes []client.LoggedChange) string {

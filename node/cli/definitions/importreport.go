@@ -28,7 +28,7 @@ func importReport(o *screen.Screen, out imported) {
 		rows = append(rows, objectRows(x)...)
 	}
 	if len(rows) > 0 {
-		o.Table([]string{"OUTCOME", "IN THE FILES", "HERE", "WHAT TO KNOW"}, rows)
+		o.Table([]string{"OUTCOME", "SOURCE", "DEFINITION", "NOTES"}, rows)
 	}
 	if len(out.Variables) > 0 {
 		o.Line("")
@@ -62,7 +62,7 @@ func importReport(o *screen.Screen, out imported) {
 	case out.DryRun:
 		o.Line("dry run: %s, based on revision %d; nothing was changed", countChanges(out.Changes), out.Revision)
 	default:
-		o.Line("imported: %s, created revision %d", countChanges(out.Changes), out.Revision)
+		o.Line("imported: %s (revision %d)", countApplied(out.Changes), out.Revision)
 	}
 }
 

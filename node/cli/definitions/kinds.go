@@ -40,7 +40,7 @@ kind's fields with their type, default and description. Use these fields with
 				for _, k := range kinds {
 					rows = append(rows, screen.Row(k.Name, k.Count, k.Help))
 				}
-				o.Table([]string{"KIND", "COUNT", "WHAT IT IS"}, rows)
+				o.Table([]string{"KIND", "COUNT", "DESCRIPTION"}, rows)
 			})
 		}),
 	}
@@ -51,7 +51,7 @@ func kindTable(o *screen.Screen, k client.Kind) {
 	o.Line("")
 	var rows [][]screen.Cell
 	addFields(&rows, "", k.Fields)
-	o.Table([]string{"FIELD", "TYPE", "DEFAULT", "WHAT IT DOES"}, rows)
+	o.Table([]string{"FIELD", "TYPE", "DEFAULT", "DESCRIPTION"}, rows)
 }
 
 // addFields adds a row a field, those of objects with the dots that set takes.
@@ -79,11 +79,11 @@ func addFields(rows *[][]screen.Cell, prefix string, fields []odb.Field) {
 func typeText(f odb.Field) string {
 	switch {
 	case f.Ref != "" && f.Type == odb.TypeList:
-		return "list of " + f.Ref
+		return "list of " + f.Ref + " names"
 	case f.Ref != "":
 		return f.Ref
 	case f.Type == odb.TypeList && f.Item != nil:
-		return "list of " + string(f.Item.Type)
+		return "list of " + string(f.Item.Type) + "s"
 	case f.Type == odb.TypeMap:
 		return string(odb.TypeString)
 	}

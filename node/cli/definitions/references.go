@@ -34,7 +34,7 @@ name it. Names computed at run time and services written in Go are not detected.
 				for _, r := range refs {
 					rows = append(rows, screen.Row(r.Kind, r.Name, cmp.Or(r.Code, r.Pointer)))
 				}
-				o.Table([]string{"KIND", "NAME", "PLACE"}, rows)
+				o.Table([]string{"KIND", "NAME", "LOCATION"}, rows)
 			})
 		}),
 	}

@@ -198,7 +198,11 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 	if err != nil {
 		err = fmt.Errorf("set %s: %w", s.key(), err)
 		if command.ExitCode(err) == command.ExitConflict {
-			return command.Failf(command.ExitConflict, "%w", err).Trying("review the current version with signalbox get %s %s, then retry; nothing was changed", s.kind, screen.Quote(s.name))
+			review := "the current version with signalbox get " + s.kind + " " + screen.Quote(s.name)
+			if d.Version == 0 { // the definition may not exist
+				review = "the existing definitions with signalbox list " + s.kind
+			}
+			return command.Failf(command.ExitConflict, "%w", err).Trying("review %s, then retry; nothing was changed", review)
 		}
 		return err
 	}

@@ -104,7 +104,7 @@ func jobTable(o *screen.Screen, all []client.Job) {
 	for _, j := range all {
 		rows = append(rows, screen.Row(j.Job, state(j.State), j.When, j.Zone, j.Next, lastText(j.Last)))
 	}
-	o.Table([]string{"JOB", "STATE", "WHEN", "ZONE", "NEXT", "LAST"}, rows)
+	o.Table([]string{"JOB", "STATE", "SCHEDULE", "ZONE", "NEXT", "LAST"}, rows)
 }
 
 // lastText says what became of the last call.
@@ -120,7 +120,7 @@ func jobFacts(o *screen.Screen, j client.Job) {
 		{"job", j.Job},
 		{"state", j.State},
 		{"service", j.Service},
-		{"when", j.When + " (" + j.Zone + ")"},
+		{"schedule", j.When + " (" + j.Zone + ")"},
 		{"next", screen.LocalTime(j.Next)},
 	}
 	if j.Pause != nil {
@@ -208,5 +208,5 @@ func nextTable(o *screen.Screen, calls []client.Planned) {
 	for _, p := range calls {
 		rows = append(rows, screen.Row(p.Planned, p.Job, p.Local, p.Note))
 	}
-	o.Table([]string{"AT", "JOB", "IN ITS ZONE", ""}, rows)
+	o.Table([]string{"TIME", "JOB", "JOB LOCAL TIME", "NOTE"}, rows)
 }

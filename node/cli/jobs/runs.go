@@ -23,7 +23,7 @@ func newRuns(a *app) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "runs [JOB]", Short: "List job runs and their outcomes",
 		Long: `Lists the runs of one job or of all jobs, newest first. Every scheduled run
-appears, including skipped runs with the reason. WAS LATE is the delay between
+appears, including skipped runs with the reason. DELAY is the time between
 the scheduled time and the actual start.
 
 The state unknown means that the node failed during the run, so the run may or
@@ -101,7 +101,7 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 			screen.Styled(screen.StyleIf(r.Late, screen.Yellow), screen.FormatMillis(r.DelayMS)), screen.Millis(r.TookMS), screen.OrDash(r.Reason),
 		))
 	}
-	o.Table([]string{"PLANNED", "JOB", "STATE", "BY", "NODE", "WAS LATE", "TOOK", "WHY"}, rows)
+	o.Table([]string{"SCHEDULED", "JOB", "STATE", "BY", "NODE", "DELAY", "DURATION", "REASON"}, rows)
 	if page.Next != "" {
 		o.Line("next page:  --before %s", page.Next)
 	}

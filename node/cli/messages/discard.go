@@ -52,7 +52,7 @@ func (a *app) discarded(all client.DiscardedMessages) error {
 		}
 	}
 	err := a.Show(all.Items, func(o *screen.Screen) {
-		o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "WHY"}, rows)
+		o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "REASON"}, rows)
 		lineOfMissing(o, all.Coverage)
 	})
 	if err == nil && skipped > 0 {

@@ -164,7 +164,7 @@ func messageTable(o *screen.Screen, page client.Messages) {
 		))
 	}
 	if len(rows) > 0 {
-		o.Table([]string{"AT", "OUTCOME", "TOOK", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "WHY"}, rows)
+		o.Table([]string{"TIME", "OUTCOME", "DURATION", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "REASON"}, rows)
 	}
 	if page.Next != "" {
 		o.Line("next page:  --after %s", page.Next)

@@ -155,7 +155,7 @@ func (a *app) resent(all client.ResentMessages, dry bool) error {
 		if len(rows) == 0 {
 			o.Line("no messages to resend")
 		} else {
-			o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "NEW CORRELATION ID", "WHY"}, rows)
+			o.Table([]string{"MESSAGE", "SERVICE", "OUTCOME", "NEW CORRELATION ID", "REASON"}, rows)
 		}
 		if all.Next != "" {
 			o.Line("more messages match; increase --most to resend them")

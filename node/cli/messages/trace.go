@@ -56,7 +56,7 @@ func show(o *screen.Screen, t client.Trace) {
 	if len(t.Messages) == 0 { // else they tell more
 		for _, r := range t.Requests {
 			o.Line("%s %s: %s", r.Method, screen.Clean(r.Path), screen.Clean(cmp.Or(r.Why, "handled by the load balancer")))
-			o.Facts([2]string{"status", fmt.Sprint(r.Status)}, [2]string{"at", screen.LocalTime(r.Began)}, [2]string{"received by", r.Node}, [2]string{"from", r.Client})
+			o.Facts([2]string{"status", fmt.Sprint(r.Status)}, [2]string{"time", screen.LocalTime(r.Began)}, [2]string{"received by", r.Node}, [2]string{"client", r.Client})
 		}
 	}
 	for _, r := range t.Runs {
@@ -98,16 +98,20 @@ func showMessage(o *screen.Screen, m client.Message) {
 	if name == "" {
 		name = strings.TrimSpace(m.Transport + " " + cmp.Or(m.Source, m.Channel))
 	}
-	o.Line("%s %s after %s%s", screen.Clean(name), o.Paint(outcomeStyle(m.Outcome), m.Outcome), screen.FormatMillis(m.TookMS), screen.Pick(m.Status == 0, "", fmt.Sprintf(" with status %d", m.Status)))
-	facts := [][2]string{{"at", screen.LocalTime(m.At) + " on " + m.Node}}
+	outcome := o.Paint(outcomeStyle(m.Outcome), m.Outcome) + " after"
+	if m.Outcome == "done" {
+		outcome = o.Paint(outcomeStyle(m.Outcome), "completed") + " in"
+	}
+	o.Line("%s %s %s%s", screen.Clean(name), outcome, screen.FormatMillis(m.TookMS), screen.Pick(m.Status == 0, "", fmt.Sprintf(" with status %d", m.Status)))
+	facts := [][2]string{{"time", screen.LocalTime(m.At) + " on " + m.Node}}
 	for _, f := range [][2]string{
-		{"why", m.Error},
-		{"place", m.Place},
+		{"reason", m.Error},
+		{"location", m.Place},
 		{"service", m.Service},
 		{"version", screen.ShortHash(m.Version)},
 		{"channel", m.Channel},
-		{"from", strings.TrimSpace(m.User + " " + m.Client)},
-		{"repeats", m.Resent},
+		{"client", strings.TrimSpace(m.User + " " + m.Client)},
+		{"resend of", m.Resent},
 	} {
 		if f[1] != "" {
 			facts = append(facts, f)
@@ -138,7 +142,7 @@ func showSpans(o *screen.Screen, t client.Trace) {
 		}
 	}
 	add("", 0)
-	o.Table([]string{"STEP", "NODE", "AFTER", "TOOK", "FAILED"}, rows)
+	o.Table([]string{"STEP", "NODE", "OFFSET", "DURATION", "ERROR"}, rows)
 }
 
 // label names what was done.

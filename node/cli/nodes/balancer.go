@@ -98,7 +98,7 @@ node is queued.`,
 				for _, r := range p.Items {
 					rows = append(rows, screen.Row(screen.Millis(r.TotalMS), r.Method, r.Path, r.Client, r.Node, screen.OrDash(r.Backend), r.CID))
 				}
-				o.Table([]string{"FOR", "METHOD", "PATH", "CLIENT", "TAKEN BY", "NODE", "CORRELATION ID"}, rows)
+				o.Table([]string{"AGE", "METHOD", "PATH", "CLIENT", "RECEIVED BY", "NODE", "CORRELATION ID"}, rows)
 				lineOfRest(o, p)
 			})
 		}),
@@ -133,7 +133,7 @@ memory until it restarts.`,
 				for _, r := range p.Items {
 					rows = append(rows, screen.Row(r.Began, r.Method, r.Path, screen.OrDash(statusOf(r)), screen.OrDash(r.Backend), screen.Millis(r.TotalMS), r.CID, r.Why))
 				}
-				o.Table([]string{"AT", "METHOD", "PATH", "STATUS", "NODE", "TOOK", "CORRELATION ID", "WHY"}, rows)
+				o.Table([]string{"TIME", "METHOD", "PATH", "STATUS", "NODE", "DURATION", "CORRELATION ID", "REASON"}, rows)
 				lineOfRest(o, p)
 			})
 		}),
@@ -197,7 +197,7 @@ func whyNode(o *screen.Screen, n client.Backend, b client.Balancer) {
 		}
 		rows = append(rows, screen.Row(v.By, screen.State(v.State), v.Since, v.Requests, v.Errors, check, screen.OrDash(v.Why)))
 	}
-	o.Table([]string{"SEEN BY", "STATE", "SINCE", "REQUESTS", "ERRORS", "LAST CHECK", "WHY"}, rows)
+	o.Table([]string{"SEEN BY", "STATE", "SINCE", "REQUESTS", "ERRORS", "LAST CHECK", "REASON"}, rows)
 	lineOfMissing(o, b.Coverage)
 }
 
@@ -221,8 +221,8 @@ func (a *app) whyRequest(ctx context.Context, c *client.Client, cid string) erro
 			}
 			o.Line("%s %s %s", r.Method, screen.Clean(r.Path), end)
 			o.Facts(
-				[2]string{"Why", screen.OrDash(r.Why)}, [2]string{"Client", r.Client}, [2]string{"Received by", r.Node}, [2]string{"Node", screen.OrDash(r.Backend)},
-				[2]string{"At", screen.LocalTime(r.Began)}, [2]string{"Forwarded after", screen.FormatMillis(r.QueueMS)},
+				[2]string{"Reason", screen.OrDash(r.Why)}, [2]string{"Client", r.Client}, [2]string{"Received by", r.Node}, [2]string{"Node", screen.OrDash(r.Backend)},
+				[2]string{"Time", screen.LocalTime(r.Began)}, [2]string{"Forwarded after", screen.FormatMillis(r.QueueMS)},
 				[2]string{"First byte after", screen.FormatMillis(r.FirstByteMS)}, [2]string{"Retries", fmt.Sprint(r.Retries)},
 			)
 		}

@@ -143,7 +143,7 @@ func (a *app) showTime(ctx context.Context, c *client.Client, f *timeFlags, chan
 }
 
 func timeTable(o *screen.Screen, r client.FiguresRange) {
-	head := []string{strings.ToUpper(r.Scope), "CALLS", "RATE", "REFUSED", "FAILED", "MEAN", "P50", "P95", "P99", "LONGEST"}
+	head := []string{strings.ToUpper(r.Scope), "CALLS", "RATE", "REJECTED", "FAILED", "MEAN", "P50", "P95", "P99", "MAX"}
 	compared := r.All.Before != nil
 	if compared {
 		head = append(head, "CALLS BEFORE", "FAILED BEFORE", "P95 BEFORE")

@@ -43,7 +43,7 @@ after 15 minutes.`,
 					r.Name, screen.Styled(screen.Bold, r.Code), string(r.State), r.Addr, r.Asked, r.Expires, r.By, r.ID,
 				))
 			}
-			o.Table([]string{"NAME", "CODE", "STATE", "FROM", "ASKED", "EXPIRES", "DECIDED BY", "ID"}, rows)
+			o.Table([]string{"NAME", "CODE", "STATE", "FROM", "REQUESTED", "EXPIRES", "DECIDED BY", "ID"}, rows)
 		})
 	}))
 }

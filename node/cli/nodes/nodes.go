@@ -17,17 +17,17 @@ func newNodes(a *app) *cobra.Command {
 		Use: "nodes", Short: "List, drain and remove nodes",
 		Long: `Lists the cluster's nodes as seen by the responding node.
 
-  STATE     up: the node is reachable; down: it announced a shutdown, or nothing
-            listens on its address; unknown: it is unreachable, which can mean
-            either a network partition or a failed host
-  HEARD     when the node was last seen
-  ROTATION  online, draining or maintenance
-  WEIGHT    relative share of requests; the default is 100
-  READY     whether the node is accepting requests
-  ROLES     the node's roles; the leader currently schedules jobs, and one node
-            holds the floating address, if one is configured
-  REVISION  the configuration revision that the node is running
-  WHY       why the node is not up or not ready
+  STATE      up: the node is reachable; down: it announced a shutdown, or nothing
+             listens on its address; unknown: it is unreachable, which can mean
+             either a network partition or a failed host
+  LAST SEEN  when the node was last seen
+  ROTATION   online, draining or maintenance
+  WEIGHT     relative share of requests; the default is 100
+  READY      whether the node is accepting requests
+  ROLES      the node's roles; the leader currently schedules jobs, and one node
+             holds the floating address, if one is configured
+  REVISION   the configuration revision that the node is running
+  REASON     why the node is not up or not ready
 
 Revisions differ while a change is propagating. "signalbox status" shows whether
 all nodes are in sync.`,
@@ -54,7 +54,7 @@ func nodeTable(o *screen.Screen, nodes []client.Node) {
 			rolesText(n), n.Revision, n.InFlight, n.Traffic, n.Control, n.Version, n.Why,
 		))
 	}
-	o.Table([]string{"NAME", "STATE", "SINCE", "HEARD", "ROTATION", "WEIGHT", "READY", "ROLES", "REVISION", "IN FLIGHT", "TRAFFIC", "CONTROL", "VERSION", "WHY"}, rows)
+	o.Table([]string{"NAME", "STATE", "SINCE", "LAST SEEN", "ROTATION", "WEIGHT", "READY", "ROLES", "REVISION", "IN FLIGHT", "TRAFFIC", "CONTROL", "VERSION", "REASON"}, rows)
 }
 
 // rolesText leaves out what every node does.

@@ -139,7 +139,7 @@ func restartTable(o *screen.Screen, out []restartedNode) {
 	for _, x := range out {
 		rows = append(rows, screen.Row(x.Name, screen.YesNo(x.OK, screen.Red), x.Started, x.Error))
 	}
-	o.Table([]string{"NODE", "RESTARTED", "RUNS SINCE", "WHY NOT"}, rows)
+	o.Table([]string{"NODE", "RESTARTED", "STARTED", "REASON"}, rows)
 }
 
 // follow tells how far a restart is until it is over. A look that fails is no end:
@@ -226,7 +226,7 @@ func rollingTable(o *screen.Screen, now client.RollingRestart) {
 			s.Name, screen.Styled(screen.StyleIf(s.State == client.StepFailed, screen.Red), s.State), s.Since, s.InFlight, s.Rotation, s.Started, s.Error,
 		))
 	}
-	o.Table([]string{"NODE", "STEP", "SINCE", "IN FLIGHT", "ROTATION", "RUNS SINCE", "WHY NOT"}, rows)
+	o.Table([]string{"NODE", "STEP", "SINCE", "IN FLIGHT", "ROTATION", "STARTED", "REASON"}, rows)
 	o.Line("")
 	line := "The restart started at " + screen.LocalTime(now.Begun) + " by " + now.By + " is " + now.State
 	if now.AbortedBy != "" {

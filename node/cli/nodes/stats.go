@@ -21,7 +21,7 @@ func newStats(a *app) *cobra.Command {
 P50, P95, P99 and maximum) since the node started. RATE covers the last minute.
 The statistics come from the responding node; --all combines all nodes.
 
-REFUSED counts client errors (400 to 499). FAILED counts errors in the cluster
+REJECTED counts client errors (400 to 499). FAILED counts errors in the cluster
 or a remote system (500 and above).
 
 With --last, --from or another period flag, the statistics cover that period on
@@ -90,5 +90,5 @@ func figureTable(o *screen.Screen, figures []client.Figures, channels bool) {
 			screen.Millis(f.MeanMS), screen.Millis(f.P50MS), screen.Millis(f.P95MS), screen.Millis(f.P99MS), screen.Millis(f.MaxMS),
 		))
 	}
-	o.Table([]string{screen.Pick(channels, "CHANNEL", "SERVICE"), "CALLS", "RATE", "REFUSED", "FAILED", "IN FLIGHT", "MEAN", "P50", "P95", "P99", "LONGEST"}, rows)
+	o.Table([]string{screen.Pick(channels, "CHANNEL", "SERVICE"), "CALLS", "RATE", "REJECTED", "FAILED", "IN FLIGHT", "MEAN", "P50", "P95", "P99", "MAX"}, rows)
 }

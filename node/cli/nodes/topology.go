@@ -45,7 +45,7 @@ func topologyTables(o *screen.Screen, t client.Topology) {
 	for _, n := range t.Nodes {
 		nodes = append(nodes, screen.Row(n.Name, screen.State(n.State), screen.State(n.Rotation), n.Gossip, n.Control, n.Why))
 	}
-	o.Table([]string{"NODE", "STATE", "ROTATION", "GOSSIP", "CONTROL", "WHY"}, nodes)
+	o.Table([]string{"NODE", "STATE", "ROTATION", "GOSSIP", "CONTROL", "REASON"}, nodes)
 	for _, l := range t.Links {
 		row := screen.Row(l.From, l.To, "-", "-", "-", screen.Styled(screen.Yellow, "no response yet"))
 		if l.Answer != nil {

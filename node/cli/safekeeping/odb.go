@@ -119,7 +119,7 @@ func (a *app) showCheck(r odb.CheckReport) error {
 		for _, f := range r.Findings {
 			rows = append(rows, screen.Row(screen.Styled(styles[f.Level], f.Level), f.Check, f.Message, f.Do))
 		}
-		o.Table([]string{"LEVEL", "CHECK", "FOUND", "WHAT TO DO"}, rows)
+		o.Table([]string{"LEVEL", "CHECK", "RESULT", "REMEDY"}, rows)
 	})
 	if err == nil && r.Worst() == odb.FindingFault {
 		err = command.Failf(command.ExitFailed, "the database check found errors")

@@ -49,7 +49,7 @@ func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 		part := screen.Pick(m.Votes, "votes", "follows") + screen.Pick(m.Witness, " (witness)", "")
 		rows = append(rows, screen.Row(m.Name, part, memberState(g, m), heardText(m)))
 	}
-	o.Table([]string{"NODE", "PART", "STATE", "HEARD"}, rows)
+	o.Table([]string{"NODE", "ROLE", "STATE", "LAST SEEN"}, rows)
 }
 
 func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {

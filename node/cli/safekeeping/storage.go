@@ -37,7 +37,7 @@ the remaining entries.`,
 		if err != nil {
 			return fmt.Errorf("get storage usage: %w", err)
 		}
-		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "CAN GO") })
+		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "REMOVABLE") })
 	})
 	return command.Alone(command.Parent(cmd, newStorageKeep(a), newStorageFree(a)), run)
 }
@@ -58,7 +58,7 @@ func storageTable(o *screen.Screen, s odb.Storage, spare string) {
 		}
 		rows = append(rows, screen.Row(x.What, x.Kept, screen.FormatBytes(x.Bytes), gone, kept[x.What]))
 	}
-	o.Table([]string{"WHAT", "KEPT", "TAKES ABOUT", spare, "RETENTION"}, rows)
+	o.Table([]string{"DATA", "COUNT", "APPROX. SIZE", spare, "RETENTION"}, rows)
 	if s.FileBytes > 0 {
 		o.Line("")
 		o.Line("The database file is %s, of which %s is free.", screen.FormatBytes(s.FileBytes), screen.FormatBytes(s.FreeBytes))
@@ -118,7 +118,7 @@ doubt.`,
 		if s, err = c.Storage(ctx); err != nil {
 			return fmt.Errorf("get storage usage: %w", err)
 		}
-		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "CAN GO") })
+		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "REMOVABLE") })
 	})
 	return cmd
 }
@@ -137,7 +137,7 @@ SQLite file shrinks; a database server reuses the freed space.`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			look, head := c.FreeStorage, "REMOVED"
 			if dry {
-				look, head = c.Storage, "WOULD GO"
+				look, head = c.Storage, "REMOVABLE"
 			}
 			s, err := look(ctx)
 			if err != nil {

@@ -109,7 +109,7 @@ func originTable(o *screen.Screen, origins []config.Origin) {
 		}
 		rows = append(rows, screen.Row(x.Key, x.Value, screen.Styled(screen.StyleIf(x.From == "default", screen.Dim), from), x.Env))
 	}
-	o.Table([]string{"SETTING", "VALUE", "FROM", "VARIABLE"}, rows)
+	o.Table([]string{"SETTING", "VALUE", "SOURCE", "VARIABLE"}, rows)
 }
 
 // nodeSettings are the settings of one node of a folder.

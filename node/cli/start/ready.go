@@ -151,7 +151,7 @@ func (a *app) announce(s started) error {
 		for i, n := range s.line.Nodes {
 			rows[i] = screen.Row("  "+n.Name, n.Traffic, n.Control, n.PID, n.Dir)
 		}
-		o.Table([]string{"  NODE", "TRAFFIC", "CONTROL", "PROCESS", "FOLDER"}, rows)
+		o.Table([]string{"  NODE", "TRAFFIC", "CONTROL", "PROCESS", "DIRECTORY"}, rows)
 	}
 	o.Line("")
 	if s.line.Claim != "" {

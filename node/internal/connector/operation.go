@@ -83,7 +83,7 @@ func Do[L any, A Arguments, R any](name, help string, run func(ctx context.Conte
 			far, fits := link.(L)
 			given, decoded := any(args).(*A)
 			if !fits || !decoded {
-				return nil, fmt.Errorf("run %s: it was given a %T and a %T", name, link, args)
+				return nil, fmt.Errorf("run %s: unexpected link type %T or argument type %T", name, link, args)
 			}
 			return run(ctx, far, c, given)
 		},

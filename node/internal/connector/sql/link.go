@@ -28,8 +28,8 @@ type link struct {
 
 	calls, seen atomic.Int64 // calls until now, and at the last ping
 
-	ready   atomic.Bool   // the first statements have run
-	readies chan struct{} // one place: who holds it runs the first statements
+	ready   atomic.Bool   // the init statements have run
+	readies chan struct{} // one place: who holds it runs the init statements
 }
 
 // open makes the pool of a definition. It does not connect: the far side may be down.
@@ -102,7 +102,7 @@ func (s *link) leaveIdle() {
 	s.keepIdle()
 }
 
-// Ping connects, runs the first statements if they have not run, and asks the
+// Ping connects, runs the init statements if they have not run, and asks the
 // database for a sign of life.
 func (s *link) Ping(ctx context.Context) error {
 	if err := s.ensureReady(ctx); err != nil {
@@ -119,7 +119,7 @@ func (s *link) Ping(ctx context.Context) error {
 	return nil
 }
 
-// ensureReady runs the definition's first statements once. When one fails, the
+// ensureReady runs the definition's init statements once. When one fails, the
 // next use tries again.
 func (s *link) ensureReady(ctx context.Context) error {
 	if s.ready.Load() {
@@ -136,18 +136,18 @@ func (s *link) ensureReady(ctx context.Context) error {
 	}
 	for i, text := range s.spec.Init {
 		if e := s.runInit(ctx, text); e != nil {
-			e.Message = fmt.Sprintf("%s (first statement %d)", e.Message, i+1)
+			e.Message = fmt.Sprintf("%s (init statement %d)", e.Message, i+1)
 			if ctx.Err() != nil {
 				return e
 			}
-			return &connector.Seen{Down: true, Err: e} // without its first statements it is of no use
+			return &connector.Seen{Down: true, Err: e} // without its init statements it is of no use
 		}
 	}
 	s.ready.Store(true)
 	return nil
 }
 
-// runInit runs one of the first statements as it is: it has no parameters, and
+// runInit runs one of the init statements as it is: it has no parameters, and
 // may do what services may not.
 func (s *link) runInit(ctx context.Context, text string) *service.Error {
 	ctx, cancel := context.WithTimeout(ctx, s.spec.QueryTimeout.Std())

@@ -199,13 +199,13 @@ func TestSQLiteStatementTimesOut(t *testing.T) {
 	b.Must("sql.one", `{"connection":"patient","sql":"select 1"}`)
 }
 
-// The first statements run when the connection is made, again after a failure, and once.
+// The init statements run when the connection is made, again after a failure, and once.
 func TestFirstStatements(t *testing.T) {
 	t.Parallel()
 	b := newBox(t)
 	def := `{"type":"sql","driver":"sqlite","database":"f.sqlite","ping_every":"0s","init":["insert into log values (1)"]}`
 	b.Put(connectortest.Specs{"db": def, "side": `{"type":"sql","driver":"sqlite","database":"f.sqlite"}`})
-	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeSQL, "no such table: log (first statement 1)")
+	b.Refused("sql.query", `{"connection":"db","sql":"select 1"}`, service.CodeSQL, "no such table: log (init statement 1)")
 	if h := b.HealthOf("db"); h.State != outgoing.Down {
 		t.Errorf("after a use: %+v", h)
 	}
@@ -220,7 +220,7 @@ func TestFirstStatements(t *testing.T) {
 	}
 	wg.Wait()
 	if got := b.Must("sql.one", `{"connection":"side","sql":"select count(*) as n from log"}`); got != `{"n":1}` {
-		t.Errorf("the first statement ran %s times", got)
+		t.Errorf("the init statement ran %s times", got)
 	}
 }
 

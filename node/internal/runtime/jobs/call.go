@@ -56,7 +56,7 @@ func reasonOf(e *service.Error) string {
 	if faults, ok := e.Details.(odb.Faults); ok {
 		text += ": " + faults.Error()
 	}
-	if e.Cause != nil && !errors.Is(e.Cause, context.DeadlineExceeded) {
+	if e.Cause != nil && !errors.Is(e.Cause, context.DeadlineExceeded) && !strings.HasSuffix(text, e.Cause.Error()) {
 		text += ": " + e.Cause.Error()
 	}
 	if place, _, _ := strings.Cut(strings.TrimSpace(e.Stack), "\n"); place != "" && !strings.HasPrefix(place, "goroutine") {

@@ -7,7 +7,10 @@ import "github.com/prometheus/client_golang/prometheus"
 type Refusals func() map[string]map[string]int64
 
 func refusedDesc() *prometheus.Desc {
-	return prometheus.NewDesc("signalbox_refused_total", "Rejected requests, by component and reason.", []string{"part", "reason"}, nil)
+	return prometheus.NewDesc("signalbox_refused_total",
+		"Rejected requests, by component and reason. The channel component counts all error responses, including failures such as internal and timeout. "+
+			"An authentication failure is counted under both channel and security.",
+		[]string{"part", "reason"}, nil)
 }
 
 // Describe implements prometheus.Collector.

@@ -180,7 +180,7 @@ func TestServiceErrors(t *testing.T) {
 			}
 			want := tc.detail
 			if want == "" {
-				want = "internal error; an operator can see the cause with: signalbox trace CID, where CID is this correlation id"
+				want = "internal error; an operator can find the cause by running signalbox trace with this correlation ID"
 			}
 			if a.status != tc.status || doc.Status != tc.status || doc.Code != tc.code || doc.Detail != want || doc.CID != "my-id-4711" || a.header.Get("Retry-After") != tc.retry {
 				t.Errorf("got %d %s, Retry-After %q", a.status, a.body, a.header.Get("Retry-After"))

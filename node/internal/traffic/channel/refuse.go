@@ -49,7 +49,7 @@ func codes() []string {
 }
 
 // hidden is all that clients learn of what went wrong inside.
-const hidden = "internal error; an operator can see the cause with: signalbox trace CID, where CID is this correlation id"
+const hidden = "internal error; an operator can find the cause by running signalbox trace with this correlation ID"
 
 // refuse answers with a problem and counts it.
 func (m *Manager) refuse(w http.ResponseWriter, r *http.Request, p *problem.Doc) {
@@ -103,7 +103,7 @@ var told = map[string]struct {
 	service.CodeBusy:     {"the service has reached its concurrency limit; try again", time.Second},
 	service.CodeOutgoing: {"a remote system failed", 0},
 	service.CodeOutDown:  {"a remote system is unavailable; try again later", 5 * time.Second},
-	service.CodeTooLarge: {"the input, or data derived from it, exceeds the service's size limit", 0},
+	service.CodeTooLarge: {"the request, or data read or produced while processing it, exceeds a size limit", 0},
 }
 
 // untold are the node's own codes that tell nothing beyond themselves.

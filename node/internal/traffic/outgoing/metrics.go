@@ -37,7 +37,8 @@ func newMetrics(m *Manager) *metrics {
 			Buckets: []float64{0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60},
 		}, label),
 		errors: prometheus.NewCounterVec(prometheus.CounterOpts{
-			Name: "signalbox_outgoing_errors_total", Help: "Failed outgoing calls, by error code.",
+			Name: "signalbox_outgoing_errors_total",
+			Help: "Failed outgoing calls, by error code. A 502, 503 or 504 response that is returned to the service counts as outgoing_failed.",
 		}, []string{"outgoing", "code"}),
 		inFlight: prometheus.NewDesc("signalbox_outgoing_in_flight", "Outgoing calls in progress.", label, nil),
 		up:       prometheus.NewDesc("signalbox_outgoing_up", "1 if the remote system is up, 0 if it is down. Absent while its state is unknown.", label, nil),

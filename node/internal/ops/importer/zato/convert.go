@@ -290,7 +290,8 @@ func (c *converter) check(j *job) {
 	}
 	for _, claim := range claimer.Claims() {
 		if other := c.claims[claim]; other != nil {
-			j.leave("change the path or method of one of them", "channel %s already %s, and routes must be unique; Zato chose by the Accept header or by name order", other.as, claim)
+			j.leave("change the path or method of one of them", "channel %s already handles %s, and routes must be unique; Zato chose by the Accept header or by name order",
+				other.as, strings.TrimPrefix(claim, "answers "))
 			return
 		}
 		c.claims[claim] = j

@@ -309,7 +309,7 @@ func TestPathIsTaken(t *testing.T) {
 	r := convert(t, "channel_rest:\n  - {name: new, service: s, url_path: \"/x/{a}\", method: GET}\n", func(c *zato.Config) {
 		c.Current = append(c.Current, odb.Definition{Kind: "channel", Name: "old", Spec: json.RawMessage(`{"path":"/x/{b}","service":"s"}`)})
 	})
-	if got := about(t, r, "new"); got.Outcome != importer.Left || !strings.Contains(got.Reason, "channel old already answers GET /x/{}") {
+	if got := about(t, r, "new"); got.Outcome != importer.Left || !strings.Contains(got.Reason, "channel old already handles GET /x/{}") {
 		t.Errorf("%+v", got)
 	}
 }
