@@ -292,7 +292,7 @@ func TestWhoIsTold(t *testing.T) {
 	testkit.Eventually(t, "the chosen ones come", func() bool { return len(c.got()) == 4 })
 	x.define(t, fmt.Sprintf(`{"endpoint":"%s"}`, c.URL))
 	x.work("down")
-	testkit.Eventually(t, "the address is refused", func() bool { return strings.Contains(fmt.Sprint(x.Problems()), "loopback") })
+	testkit.Eventually(t, "the address is refused", func() bool { return strings.Contains(fmt.Sprint(x.Problems()), "is not allowed (loopback)") })
 	x.define(t, `{}`)
 	if p := x.Problems(); len(p) > 0 {
 		t.Errorf("switched off it has %v", p)
