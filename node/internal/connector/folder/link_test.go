@@ -92,7 +92,7 @@ func TestRefusals(t *testing.T) {
 		{"file.write", `"path":"a","text":"x"`, "file_failed", "cannot write a: it already exists", "exists"},
 		{"file.move", `"path":"b","to":"a"`, "file_failed", "cannot move b to a: it already exists", "exists"},
 		{"file.move", `"path":"c","to":"new/c"`, "file_failed", "cannot move c: it does not exist", "not_found"},
-		{"file.read", `"path":"c"`, "file_failed", "cannot read c: there is none", "not_found"},
+		{"file.read", `"path":"c"`, "file_failed", "cannot read c: it does not exist", "not_found"},
 		{"file.read", `"path":"."`, service.CodeArguments, "a file path is required", ""},
 		{"file.read", `"path":"a","length":-1`, service.CodeArguments, "can be negative", ""},
 		{"file.list", `"path":"a"`, "file_failed", "not a folder", "failed"},
