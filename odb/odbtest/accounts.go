@@ -100,13 +100,13 @@ func (w *world) tokensRefused(good odb.Token) {
 		kind  odb.ErrorKind
 		spoil func(*odb.Token)
 	}{
-		"no such account":     {odb.NotFound, func(k *odb.Token) { k.Account = "nobody" }},
+		"no such account":    {odb.NotFound, func(k *odb.Token) { k.Account = "nobody" }},
 		"role admin exceeds": {odb.Invalid, func(k *odb.Token) { k.Role = odb.Admin }},
-		"/role":               {odb.Invalid, func(k *odb.Token) { k.Role = "" }},
-		"/hash":               {odb.Invalid, func(k *odb.Token) { k.Hash = "secret" }},
-		"/id":                 {odb.Invalid, func(k *odb.Token) { k.ID = "1" }},
-		"more than 1000":      {odb.Invalid, func(k *odb.Token) { k.Note = strings.Repeat("x", 1001) }},
-		"create token":        {odb.Conflict, func(k *odb.Token) { k.Hash = hashOf("2") }},
+		"/role":              {odb.Invalid, func(k *odb.Token) { k.Role = "" }},
+		"/hash":              {odb.Invalid, func(k *odb.Token) { k.Hash = "secret" }},
+		"/id":                {odb.Invalid, func(k *odb.Token) { k.ID = "1" }},
+		"more than 1000":     {odb.Invalid, func(k *odb.Token) { k.Note = strings.Repeat("x", 1001) }},
+		"create token":       {odb.Conflict, func(k *odb.Token) { k.Hash = hashOf("2") }},
 	} {
 		bad := good
 		tc.spoil(&bad)

@@ -58,11 +58,11 @@ func contentAddressed(_ *testing.T, w *world) {
 func packagesAllOrNone(_ *testing.T, w *world) {
 	good := pkg("good", "1", "alice")
 	for words, spoil := range map[string]func(*odb.Package){
-		"not the SHA-256":   func(p *odb.Package) { p.Archive = []byte("other") },
-		"SHA-256":           func(p *odb.Package) { p.Hash = strings.ToUpper(p.Hash) },
-		"archive is empty":  func(p *odb.Package) { p.Archive = nil },
-		"name is empty":     func(p *odb.Package) { p.Name = "" },
-		"engine":            func(p *odb.Package) { p.Engine = "" },
+		"not the SHA-256":         func(p *odb.Package) { p.Archive = []byte("other") },
+		"SHA-256":                 func(p *odb.Package) { p.Hash = strings.ToUpper(p.Hash) },
+		"archive is empty":        func(p *odb.Package) { p.Archive = nil },
+		"name is empty":           func(p *odb.Package) { p.Name = "" },
+		"engine":                  func(p *odb.Package) { p.Engine = "" },
 		"uploader's name must be": func(p *odb.Package) { p.By = "\xff" },
 	} {
 		bad := pkg("bad", "two", "alice")

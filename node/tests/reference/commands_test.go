@@ -47,7 +47,7 @@ func readHelp(t *testing.T, path []string) help {
 func writeCommands(t *testing.T, p *page) {
 	top := readHelp(t, nil)
 	writeDescription(p, top.description)
-	p.block("text", top.sections["Examples"])
+	p.block(top.sections["Examples"])
 	p.heading(2, "Global flags")
 	writeFlags(t, p, top.sections["Global flags"]+top.sections["Flags"])
 	p.heading(2, "Command overview")
@@ -86,12 +86,12 @@ func writeList(t *testing.T, p *page, path []string, list string) {
 		sub := slices.Concat(path, []string{name})
 		h := readHelp(t, sub)
 		p.heading(min(2+len(sub), 4), "signalbox "+strings.Join(sub, " "))
-		p.block("text", h.sections["Usage"])
+		p.block(h.sections["Usage"])
 		writeDescription(p, h.description)
 		writeFlags(t, p, h.sections["Flags"])
 		if h.sections["Examples"] != "" {
 			p.paragraph("Examples:")
-			p.block("text", h.sections["Examples"])
+			p.block(h.sections["Examples"])
 		}
 		writeList(t, p, sub, h.sections["Commands"])
 	}
@@ -108,7 +108,7 @@ func writeDescription(p *page, text string) {
 				n = len(lines)
 			}
 			if indented {
-				p.block("text", strings.Join(lines[:n], "\n"))
+				p.block(strings.Join(lines[:n], "\n"))
 			} else {
 				p.paragraph(prose(strings.Join(lines[:n], " ")))
 			}

@@ -22,9 +22,9 @@ func (p *page) paragraph(markdown string) {
 }
 
 // block writes a code block without the indentation of help texts, unless it is empty.
-func (p *page) block(language, text string) {
+func (p *page) block(text string) {
 	if text = strings.TrimRight(text, " \n"); text != "" {
-		fmt.Fprintf(p, "\n```%s\n%s\n```\n", language, strings.ReplaceAll("\n"+text, "\n  ", "\n")[1:])
+		fmt.Fprintf(p, "\n```text\n%s\n```\n", strings.ReplaceAll("\n"+text, "\n  ", "\n")[1:])
 	}
 }
 

@@ -166,14 +166,14 @@ func TestNamesClash(t *testing.T) {
 	}
 	w.mustDeploy(pkg("p", "a=1"))
 	for name, sources := range map[string][]deploy.Source{
-		"belongs to package p":      {pkg("q", "a=2")},
-		"in both package r and package s":       {pkg("r", "z=1"), pkg("s", "z=1")},
-		"is compiled into the node": {pkg("q", "signalbox.echo=2")},
-		"there is no package":       {},
-		"the name is empty":         {pkg("", "x=1")},
-		"is not a plain relative":   {{Name: "q", Files: map[string][]byte{"../x.ts": nil}}},
-		"it has no files":           {{Name: "q"}},
-		"unknown field":             {{Name: "q", Files: map[string][]byte{"signalbox.yaml": []byte("title: x\n")}}},
+		"belongs to package p":            {pkg("q", "a=2")},
+		"in both package r and package s": {pkg("r", "z=1"), pkg("s", "z=1")},
+		"is compiled into the node":       {pkg("q", "signalbox.echo=2")},
+		"there is no package":             {},
+		"the name is empty":               {pkg("", "x=1")},
+		"is not a plain relative":         {{Name: "q", Files: map[string][]byte{"../x.ts": nil}}},
+		"it has no files":                 {{Name: "q"}},
+		"unknown field":                   {{Name: "q", Files: map[string][]byte{"signalbox.yaml": []byte("title: x\n")}}},
 	} {
 		_, err := w.deploy(sources...)
 		if err == nil || !strings.Contains(err.Error(), name) {

@@ -13,7 +13,7 @@ import (
 
 var (
 	// ErrAway says that Redis cannot be reached now, and that nothing was done.
-	ErrAway = errors.New("Redis is unavailable")
+	ErrAway = errors.New("Redis is unavailable") //nolint:staticcheck // starts with a proper name
 	// ErrUnknown says that the answer of Redis was lost: what was asked may have been done.
 	ErrUnknown = errors.New("the response from Redis was lost, so the command may or may not have been applied")
 )
