@@ -32,6 +32,8 @@ type tally struct {
 	all  atomic.Int64   // confirmed changes
 	rest sync.RWMutex   // whoever has it keeps the writers from the next change
 
+	timeout time.Duration // of each request
+
 	mu      sync.Mutex
 	said    map[string]bool          // reasons of confirmed changes
 	leaders map[int64]map[string]int // how often who was seen leading in a term
@@ -39,7 +41,10 @@ type tally struct {
 }
 
 // newTally waits until as many boxes may fail as can be.
-func newTally(d *drill) *tally {
+func newTally(d *drill) *tally { return newTallyWithTimeout(d, 8*time.Second) }
+
+// newTallyWithTimeout is newTally with a given timeout for each request.
+func newTallyWithTimeout(d *drill, timeout time.Duration) *tally {
 	begun := time.Now()
 	reach(d.t, "enough boxes vote", func() bool {
 		g, err := d.Boxes[0].API.ODBGroup(d.t.Context())
@@ -47,7 +52,7 @@ func newTally(d *drill) *tally {
 	})
 	d.t.Logf("enough boxes vote after %v", time.Since(begun).Round(10*time.Millisecond))
 	ctx, stop := context.WithCancel(d.t.Context())
-	a := &tally{d: d, stop: stop, acks: make([]atomic.Int64, len(d.Boxes)), said: map[string]bool{}, leaders: map[int64]map[string]int{}}
+	a := &tally{d: d, timeout: timeout, stop: stop, acks: make([]atomic.Int64, len(d.Boxes)), said: map[string]bool{}, leaders: map[int64]map[string]int{}}
 	for i := range d.Boxes {
 		a.g.Go(func() { a.write(ctx, i) })
 		a.g.Go(func() { a.read(ctx, i) })
@@ -112,7 +117,7 @@ func (a *tally) write(ctx context.Context, i int) {
 			text += fmt.Sprintf("---\nkind: cache\nname: %s-%d\nspec: {items: %d}\n", half, i, n)
 		}
 		a.rest.RLock()
-		one, cancel := context.WithTimeout(ctx, 8*time.Second)
+		one, cancel := context.WithTimeout(ctx, a.timeout)
 		_, err := c.Apply(one, client.ApplyRequest{Documents: []client.Document{{Name: "tally.yaml", Text: text}}, Reason: reason})
 		cancel()
 		a.rest.RUnlock()
@@ -141,7 +146,7 @@ func (a *tally) read(ctx context.Context, i int) {
 	c, m := a.client(i)
 	last := ""
 	for pause(ctx, 100*time.Millisecond) {
-		one, cancel := context.WithTimeout(ctx, 8*time.Second)
+		one, cancel := context.WithTimeout(ctx, a.timeout)
 		a.look(one, c, m, a.d.Boxes[i].Name)
 		if g, err := c.ODBGroup(one); err == nil && g.Leader != "" && fmt.Sprint(g) != last { // boxes remember answers
 			last = fmt.Sprint(g)

@@ -105,7 +105,7 @@ func TestSlowLinks(t *testing.T) {
 	}
 	net := nodetest.NewNet(t, 3)
 	d := newDrill(t, nodetest.FleetConfig{Nodes: 3, Net: net, ODB: "replicated", Fixed: true, Settings: map[string]string{"network": "radio"}})
-	a := newTally(d)
+	a := newTallyWithTimeout(d, 30*time.Second) // a change through a follower needs about 15 round trips of 600 ms
 	a.step("slow links", func(t *testing.T) {
 		net.Delay(300 * time.Millisecond)
 		net.Lose(0.01)
