@@ -5,6 +5,4 @@
 // A message is delivered at least once. While the service fails, its channel holds it and
 // tries again with growing pauses; one that the service refuses, or for which no attempt
 // is left, is dead: its source keeps it with the reason, until it is resent or discarded.
-//
-// It imports odb, node/internal/connector, node/internal/payload and node/service.
 package consumer
