@@ -29,9 +29,21 @@ func (r *Recorder) untaken(take bool) Sums {
 		} else {
 			now.InFlight = t.InFlight
 		}
-		from, to := now.MinNS, now.MaxNS // the times say it roughly, also when a call ends right now
-		now.MinNS, now.MaxNS = min(max(shortest, from), to), min(max(longest, from), to)
+		now.MinNS, now.MaxNS = now.Times.extremes(shortest, longest)
 		out.Add(k, now)
 	}
 	return out
+}
+
+// extremes limits the shortest and longest duration to the first and last bucket. A call that
+// ends during Take can update them in one interval and be counted in the next.
+func (t Times) extremes(shortest, longest int64) (minNS, maxNS int64) {
+	if len(t.counts) == 0 {
+		return 0, 0
+	}
+	within := func(ns int64, bucket int) int64 {
+		return min(max(ns, int64(borderOf(bucket))), int64(borderOf(bucket+1)))
+	}
+	maxNS = within(longest, t.from+len(t.counts)-1)
+	return min(within(shortest, t.from), maxNS), maxNS
 }
