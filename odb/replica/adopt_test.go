@@ -78,9 +78,9 @@ func TestMoveIntoGroup(t *testing.T) {
 	if err := old.SetMark(t.Context(), "m", "late"); !isMoved(err) {
 		t.Errorf("written to the old ODB: %v", err)
 	}
-	two := newBox(t, "two")
-	must(t, one.Begin(t.Context(), one.address))      // as at each start
-	must(t, one.Add(t.Context(), "one", one.address)) // where it is now
+	two := newBox(t, "two", func(c *Config) { c.Address = one.cfg.Address }) // the first snapshot has only a placeholder for it
+	must(t, one.Begin(t.Context(), one.address))                             // as at each start
+	must(t, one.Add(t.Context(), "one", one.address))                        // where it is now
 	must(t, one.Add(t.Context(), "two", two.address))
 	for _, b := range []*box{one, two} {
 		if got, err := b.Checksums(t.Context()); err != nil || !slices.Equal(got, want) {
