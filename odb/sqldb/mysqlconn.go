@@ -53,8 +53,8 @@ func (c mysqlConns) connect(ctx context.Context) (sqldriver.Conn, error) {
 
 // freeHanging has the server free the locks of a node that hangs. MariaDB ends its transaction;
 // MySQL can only end a session that says nothing, whatever it is at. Each takes the other's
-// part for a comment.
-const freeHanging = "; SET @signalbox = 1 /*M!100301 , SESSION idle_write_transaction_timeout = 60 */ /*!80000 , SESSION wait_timeout = 60 */"
+// part for a comment. idle_write_transaction_timeout would miss an UPDATE that only locks a row.
+const freeHanging = "; SET @signalbox = 1 /*M!100301 , SESSION idle_transaction_timeout = 60 */ /*!80000 , SESSION wait_timeout = 60 */"
 
 // mysqlIdle is how long a session that writes is kept without use: less than freeHanging allows.
 const mysqlIdle = 45 * time.Second

@@ -94,7 +94,7 @@ func TestChangeStopsWithItsCaller(t *testing.T) {
 func serverFreesLocks(t *testing.T, s *testServer) {
 	asked, ok := map[string][2]string{
 		"postgres": {`SELECT current_setting('idle_in_transaction_session_timeout')`, "1min"},
-		"mariadb":  {`SELECT @@idle_write_transaction_timeout`, "60"},
+		"mariadb":  {`SELECT @@idle_transaction_timeout`, "60"},
 		"mysql":    {`SELECT @@wait_timeout`, "60"},
 	}[s.name]
 	if !ok {
@@ -110,7 +110,7 @@ func serverFreesLocks(t *testing.T, s *testServer) {
 	}
 	soon := map[string]string{
 		"postgres": `SET idle_in_transaction_session_timeout = 1000`,
-		"mariadb":  `SET SESSION idle_write_transaction_timeout = 1`,
+		"mariadb":  `SET SESSION idle_transaction_timeout = 1`,
 		"mysql":    `SET SESSION wait_timeout = 1`,
 	}[s.name]
 	hangs, err := db.write.db.BeginTx(t.Context(), nil)
