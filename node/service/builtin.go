@@ -11,15 +11,11 @@ import (
 	"log/slog"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/charset"
 )
-
-// maxParallel is how many invokes one parallel operation may ask for.
-const maxParallel = 64
 
 // builtinOps are the operations that need nothing but the invoker:
 //
@@ -60,40 +56,6 @@ func opInvoke(ctx context.Context, c *Call, args json.RawMessage) (any, error) {
 	}
 	out, err := c.Invoke(ctx, a.Service, a.Input)
 	return json.RawMessage(out), err
-}
-
-type parallelResult struct {
-	OK    bool            `json:"ok"`
-	Value json.RawMessage `json:"value,omitempty"`
-	Error *Error          `json:"error,omitempty"`
-}
-
-func opParallel(ctx context.Context, c *Call, args json.RawMessage) (any, error) {
-	var a struct {
-		Calls []invokeArgs `json:"calls"`
-	}
-	if err := DecodeArgs("parallel", args, &a); err != nil {
-		return nil, err
-	}
-	if len(a.Calls) > maxParallel {
-		return nil, Errorf(http.StatusInternalServerError, CodeTooLarge, "parallel has %d calls; at most %d are allowed", len(a.Calls), maxParallel)
-	}
-	results := make([]parallelResult, len(a.Calls))
-	var wg sync.WaitGroup
-	for i, call := range a.Calls {
-		wg.Go(func() {
-			out, err := c.Invoke(ctx, call.Service, call.Input)
-			if err != nil {
-				e := *AsError(err)
-				e.Cause = nil
-				results[i] = parallelResult{Error: &e}
-				return
-			}
-			results[i] = parallelResult{OK: true, Value: out}
-		})
-	}
-	wg.Wait()
-	return results, nil
 }
 
 func opRespond(_ context.Context, c *Call, args json.RawMessage) (any, error) {

@@ -14,16 +14,14 @@ export type {
 } from "./src/schema";
 export { ServiceError } from "./src/error";
 export type {
-  Connections, Ctx, HttpInfo, JobInfo, Log, LogFields, MessageInfo, Reply, Services, Settings, Settled, User,
+  BatchInfo, Connections, Ctx, HttpInfo, JobInfo, Log, LogFields, MessageInfo, Reply, Services, Settings, User,
 } from "./src/context";
-export type {
-  Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Row, Scalar, SqlChange, SqlConnection, SqlParams,
-  SqlResults, SqlRows, SqlStatement, SqlValue,
-} from "./src/connection";
+export type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Scalar } from "./src/connection";
+export type * from "./src/sqltypes";
+export type { Parallel, Settled } from "./src/parallel";
 export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span } from "./src/state";
 export type { FileConnection, FileContent, FileInfo } from "./src/operations";
-export { csv } from "./src/library/csv";
-export type { CsvFormatOptions, CsvOptions } from "./src/library/csv";
+export * from "./src/library/csv";
 export type { Data, Encoding } from "./src/library/data";
 export { date } from "./src/library/date";
 export type { DateLike, DateSpan, DateSteps, DateUnit } from "./src/library/date";

@@ -5,7 +5,8 @@
  * @packageDocumentation
  */
 export { call, fakeCtx } from "./src/test/fake";
-export type { FakeCtx, Fakes, HttpAnswer, HttpFake, HostCall, LogLine, SqlFake } from "./src/test/fake";
+export type { FakeCtx, Fakes, HttpAnswer, HttpFake, HostCall, LogLine } from "./src/test/fake";
+export type * from "./src/test/sql";
 export { expect } from "./src/test/expect";
 export type { Expectation, Thrown } from "./src/test/expect";
 export { afterEach, beforeEach, describe, test } from "./src/test/runner";

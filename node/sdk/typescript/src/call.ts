@@ -1,22 +1,16 @@
 import type { Connections, Ctx, HttpInfo, JobInfo, Log, MessageInfo, Reply, Settings, User } from "./context";
-import type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Row, SqlChange, SqlConnection, SqlParams, SqlRows, SqlStatement } from "./connection";
-import { ServiceError } from "./error";
+import type { HttpConnection, HttpOptions, HttpRequest, HttpResponse } from "./connection";
 import type { Host } from "./host";
 import { operated } from "./operated";
-import type { Arguments } from "./operations";
+import { Outgoing } from "./outgoing";
+import { parallel } from "./parallel";
 import { Response, type ResponseData } from "./response";
 import type { Service } from "./service";
+import { type Ask, askOf, sqlClasses, SqlOutgoing } from "./sql";
 import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValues, lock, type Lock, once, type OnceOptions, type Span } from "./state";
 import { xml } from "./library/xml";
 
 const nameOf = (target: Service | string): string => (typeof target === "string" ? target : target.name);
-
-/** Runs sql.one and gives its row or null, or sql.query and gives its rows. */
-export type Ask = (one: boolean, connection: string, sql: string, params: SqlParams | undefined, most?: number) => unknown;
-
-/** Queries as other operations of a host. */
-export const askOf = (host: Host): Ask => (one, connection, sql, params, most) =>
-  one ? host("sql.one", { connection, sql, params }) : (host("sql.query", { connection, sql, params, max_rows: most }) as SqlRows).rows;
 
 /** The connections behind a host. */
 export const connections = (host: Host, ask: Ask = askOf(host)): Connections => ({
@@ -115,34 +109,13 @@ export class CallContext implements Ctx {
     return this.#host("invoke", { service: nameOf(target), input });
   }
 
-  parallel(calls: readonly { readonly service: Service | string; readonly input?: unknown }[]): any {
-    const asked = calls.map((c) => ({ service: nameOf(c.service), input: c.input }));
-    const results = this.#host("parallel", { calls: asked }) as { ok: boolean; value?: unknown; error?: ServiceError }[];
-    return results.map((r) => {
-      if (r.ok) return { ok: true, value: r.value };
-      const e = r.error as ServiceError;
-      return { ok: false, error: new ServiceError(e.code, e.message, e.status !== undefined && e.status >= 400 && e.status <= 599 ? e.status : undefined, e.details) };
-    });
+  parallel(calls: readonly any[]): any {
+    return parallel(this.#host, calls);
   }
 
   respond(reply: Reply): any {
     const { contentType, ...rest } = reply;
     this.#host("respond", { ...rest, content_type: contentType });
-  }
-}
-
-/** An outgoing connection by its name. */
-class Outgoing {
-  protected readonly connection: string;
-  protected readonly run: <Op extends keyof Arguments>(op: Op, args: Arguments[Op]) => unknown;
-
-  constructor(connection: string, host: Host) {
-    this.connection = connection;
-    this.run = host;
-  }
-
-  ping(): Health {
-    return this.run("outgoing.ping", { connection: this.connection }) as Health;
   }
 }
 
@@ -176,39 +149,5 @@ class HttpOutgoing extends Outgoing implements HttpConnection {
   }
 }
 
-interface RawChange {
-  affected: number;
-  last_id?: number | string | null;
-}
-
-const change = (raw: RawChange): SqlChange => ({ affected: raw.affected, lastId: raw.last_id ?? null });
-
-class SqlOutgoing extends Outgoing implements SqlConnection {
-  private readonly ask: Ask;
-
-  constructor(connection: string, host: Host, ask: Ask) {
-    super(connection, host);
-    this.ask = ask;
-  }
-
-  query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[] {
-    return this.ask(false, this.connection, sql, params, options?.maxRows) as R[];
-  }
-
-  one<R = Row>(sql: string, params?: SqlParams): R | null {
-    return this.ask(true, this.connection, sql, params) as R | null;
-  }
-
-  exec(sql: string, params?: SqlParams): SqlChange {
-    return change(this.run("sql.exec", { connection: this.connection, sql, params }) as RawChange);
-  }
-
-  transaction(statements: readonly SqlStatement[]): any {
-    const asked = statements.map(({ maxRows, ...rest }) => ({ ...rest, max_rows: maxRows }));
-    const results = this.run("sql.transaction", { connection: this.connection, statements: asked }) as (RawChange | SqlRows)[];
-    return results.map((r) => ("rows" in r ? r : change(r)));
-  }
-}
-
 /** What calls are made of, for the engine to freeze. */
-export const classes: readonly (abstract new (...args: any[]) => object)[] = [CallContext, Response, Outgoing, HttpOutgoing, SqlOutgoing];
+export const classes: readonly (abstract new (...args: any[]) => object)[] = [CallContext, Response, Outgoing, HttpOutgoing, ...sqlClasses];

@@ -1,7 +1,8 @@
-import type { HttpConnection, SqlConnection } from "./connection";
-import type { ServiceError } from "./error";
+import type { HttpConnection } from "./connection";
 import type { Operated } from "./operations";
+import type { Parallel } from "./parallel";
 import type { Service } from "./service";
+import type { SqlConnection } from "./sqltypes";
 import type { Cache, Dictionary, KeyValues, Lock, OnceOptions, Span } from "./state";
 
 /** Who called: the security definition that matched and the name it gave. */
@@ -46,6 +47,20 @@ export interface MessageInfo {
   readonly time: string;
   /** The file; its path is for `ctx.conn.file(…)`, as long as the call runs. */
   readonly file?: { readonly name: string; readonly path: string; readonly size: number; readonly modified: string };
+  /** The position of the input in its file, on a channel with `file.batch`. */
+  readonly batch?: BatchInfo;
+}
+
+/** One batch of a file. A batch can repeat; the message ID and `index` identify it. */
+export interface BatchInfo {
+  /** From 0. */
+  readonly index: number;
+  /** Whether no batch follows. */
+  readonly last: boolean;
+  /** The number of records rejected up to and including this batch, with `file.bad_records=reject`. */
+  readonly rejected?: number;
+  /** On the last batch, if records were rejected: the path of the rejects file in the channel's connection. */
+  readonly rejects?: string;
 }
 
 /** The run of a job behind a call. It may come again when a node dies: `run` tells. */
@@ -95,9 +110,6 @@ export interface Connections extends Operated {
   sql(name: string): SqlConnection;
 }
 
-/** The outcome of one of several parallel calls. */
-export type Settled<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: ServiceError };
-
 /**
  * The services that may be invoked by name with types. Declare the services of
  * other packages into it:
@@ -134,7 +146,7 @@ export type TargetOutput<S> = S extends Service<any, infer O, any> ? O : NamedOu
  * One call, as a handler sees it. Calls through it wait for their result, so
  * code is written straight on; all of them share the call's deadline.
  */
-export interface Ctx {
+export interface Ctx extends Parallel {
   /** Correlation id: the same for the whole tree of calls, in every log line and answer. */
   readonly cid: string;
   /** Name of the service that runs. */
@@ -190,14 +202,6 @@ export interface Ctx {
    * what the service answers, the input is not checked whatever the name.
    */
   invoke<T = any, N extends string = string>(name: Undeclared<N>, input?: unknown): T;
-
-  /**
-   * Calls up to 64 services at once and waits for all. The results are in the
-   * order of the calls; a failed one does not stop the others.
-   */
-  parallel<const S extends readonly (Service | string)[]>(
-    calls: readonly [...{ [K in keyof S]: { readonly service: S[K]; readonly input?: TargetInput<S[K]> } }],
-  ): { -readonly [K in keyof S]: Settled<TargetOutput<S[K]>> };
 
   /**
    * Sets status and headers of the channel's answer and, with text or base64,

@@ -4,7 +4,7 @@
  * calls `collect`.
  */
 import * as sdk from "../index";
-import { type Ask, askOf, CallContext, classes, connections } from "./call";
+import { CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
 import { type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
@@ -12,6 +12,7 @@ import { LongNumber, read } from "./number";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
+import { type Ask, askOf } from "./sql";
 import { readsStored, resultText, withResponses } from "./stored";
 
 export { sdk };

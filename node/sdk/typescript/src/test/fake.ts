@@ -1,5 +1,5 @@
 import { CallContext } from "../call";
-import type { HttpRequest, Row, SqlChange, SqlParams } from "../connection";
+import type { HttpRequest } from "../connection";
 import type { Ctx, HttpInfo, JobInfo, LogFields, MessageInfo, Reply, User } from "../context";
 import { ServiceError } from "../error";
 import { type Host, nodeHost, useHost } from "../host";
@@ -9,7 +9,10 @@ import { type Operated, operations as operatedNames } from "../operations";
 import { nextRejection, throwUnhandled } from "../rejections";
 import { isService, type Service } from "../service";
 import { readsStored, resultText, withResponses } from "../stored";
+import { parallelFake } from "./parallel";
+import { type SqlFake, sqlFakes } from "./sql";
 import { type Effects, type StateFakes, stateOps } from "./state";
+import { copy, missing } from "./support";
 
 /** The answer of a faked system; status 200 when left out. */
 export interface HttpAnswer {
@@ -22,9 +25,6 @@ export interface HttpAnswer {
 
 /** Stands for the system behind an outgoing HTTP connection. */
 export type HttpFake = (request: HttpRequest) => HttpAnswer;
-
-/** Stands for the database behind an outgoing SQL connection: rows for queries, what changed for other statements. */
-export type SqlFake = (sql: string, params: SqlParams) => readonly Row[] | Partial<SqlChange> | void;
 
 /** Stand for the systems behind other outgoing connections, by name: a function for each method that the handler uses. */
 export type OperatedFakes = {
@@ -77,8 +77,6 @@ export interface FakeCtx extends Ctx {
   readonly reply: Reply | null;
 }
 
-const copy = (value: unknown): any => parseExact(JSON.stringify(value ?? null));
-
 /** Waits for an async answer: nothing in a test needs more than its promise jobs to be run. */
 function settle(value: any): any {
   if (typeof value?.then !== "function") return value;
@@ -88,10 +86,6 @@ function settle(value: any): any {
   if (outcome === undefined) throw new Error("the handler's promise never settles");
   if (outcome.failed) throw outcome.error;
   return outcome.value;
-}
-
-function missing(what: string, how: string): never {
-  throw new Error(`the context has no fake for ${what}; add one with fakeCtx({ ${how} })`);
 }
 
 const emptyRequest: HttpInfo = { method: "GET", path: "/", pattern: "/", params: {}, query: {}, queryAll: {}, headers: {}, remote: "127.0.0.1" };
@@ -140,31 +134,6 @@ function operatedFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
   return table;
 }
 
-/** The operations of faked SQL connections. */
-function sqlFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
-  const sql = (a: { connection: string; sql: string; params?: SqlParams }): readonly Row[] | Partial<SqlChange> => {
-    const fake = fakes.conn?.sql?.[a.connection];
-    if (fake === undefined) missing(`the SQL connection ${a.connection}`, `conn: { sql: { "${a.connection}": … } }`);
-    return fake(a.sql, a.params ?? {}) ?? {};
-  };
-  const rows = (a: { connection: string; sql: string; params?: SqlParams }): Row[] => {
-    const found = sql(a);
-    if (!Array.isArray(found)) throw new Error(`the fake for the SQL connection ${a.connection} must return rows for a query`);
-    return copy(found);
-  };
-  const changed = (a: { connection: string; sql: string; params?: SqlParams }): unknown => {
-    const c = sql(a) as Partial<SqlChange>;
-    return { affected: c.affected ?? 0, last_id: c.lastId ?? null };
-  };
-  return {
-    "sql.query": (a) => ({ columns: [], rows: rows(a) }),
-    "sql.one": (a) => rows(a)[0] ?? null,
-    "sql.exec": changed,
-    "sql.transaction": (a: { connection: string; statements: { sql: string; params?: SqlParams; query?: boolean }[] }) =>
-      a.statements.map((s) => (s.query === true ? { columns: [], rows: rows({ ...a, ...s }) } : changed({ ...a, ...s }))),
-  };
-}
-
 /** Runs a faked operation and, for ctx.once, has the node's own rules say whether it may have changed another system. */
 function watch(effects: Effects, op: string, args: unknown, run: () => unknown): unknown {
   if (!effects.watched) return run();
@@ -203,13 +172,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
       said.reply = content_type === undefined ? reply : { ...reply, contentType: content_type };
     },
     invoke: (a: { service: string; input?: unknown }) => invoke(a.service, a.input ?? null),
-    parallel: (a: { calls: { service: string; input?: unknown }[] }) => a.calls.map((c) => {
-      try {
-        return { ok: true, value: invoke(c.service, c.input ?? null) };
-      } catch (error) {
-        return { ok: false, error };
-      }
-    }),
+    parallel: parallelFake(invoke, (op, args) => run(op, args)),
     "http.request": ({ connection, content_type, timeout_ms, ...rest }: any) => {
       const fake = fakes.conn?.http?.[connection];
       if (fake === undefined) missing(`the HTTP connection ${connection}`, `conn: { http: { "${connection}": … } }`);
@@ -221,12 +184,13 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
     ...stateOps(fakes, effects),
     ...fakes.host,
   };
-  return (op, args) => {
+  const run: Host = (op, args) => {
     const fake = table[op];
     if (fake === undefined) missing(`the operation ${op}`, `host: { "${op}": … }`);
     const result = watch(effects, op, args, () => fake(args)) ?? null;
     return readsStored(op) ? withResponses(result) : result;
   };
+  return run;
 }
 
 /**
