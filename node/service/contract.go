@@ -96,6 +96,11 @@ type Call struct {
 	// Exchange notes what the call does. Who leaves it nil has one begun for a root call.
 	Exchange *trace.Exchange
 
+	// Blobs holds the blobs of the root call; it is never nil while a service runs. A caller
+	// that passes blobs in, or reads one from the reply, sets it from [Invoker.NewBlobs] and
+	// closes it. Otherwise the invoker does both.
+	Blobs *Blobs
+
 	inv   *Invoker
 	table *table
 	depth int

@@ -30,6 +30,7 @@ type Config struct {
 	Log      *slog.Logger  // nil means slog.Default()
 	Timeout  time.Duration // of services that name none; 0 means 30s
 	MaxDepth int           // of nested invokes; 0 means 32
+	Spool    *Spool        // stores blobs; nil means the system's temporary directory
 }
 
 // Invoker runs calls and everything that belongs around them.
@@ -41,12 +42,13 @@ type Invoker struct {
 	log      *slog.Logger
 	timeout  time.Duration
 	maxDepth int
+	spool    *Spool
 }
 
 // NewInvoker returns an invoker for the services of cfg.Registry.
 func NewInvoker(cfg Config) *Invoker {
 	return &Invoker{
-		registry: cfg.Registry, host: cfg.Host, observer: cfg.Observer, tracer: cfg.Tracer,
+		registry: cfg.Registry, host: cfg.Host, observer: cfg.Observer, tracer: cfg.Tracer, spool: cfg.Spool,
 		log:     cmp.Or(cfg.Log, slog.Default()).With("component", "service"),
 		timeout: cmp.Or(cfg.Timeout, 30*time.Second), maxDepth: cmp.Or(cfg.MaxDepth, 32),
 	}
@@ -58,6 +60,9 @@ func (i *Invoker) With(r *Registry) *Invoker {
 	other.registry = r
 	return &other
 }
+
+// NewBlobs returns an empty set of blobs for [Call.Blobs]. The caller must close it.
+func (i *Invoker) NewBlobs() *Blobs { return NewBlobs(i.spool) }
 
 // Invoke runs a root call. The caller fills CID, Service, Channel, User, Input
 // and HTTP of c and reads c.Reply afterwards. The error is always an [*Error]
@@ -71,6 +76,13 @@ func (i *Invoker) Invoke(ctx context.Context, c *Call) ([]byte, error) {
 		defer func() {
 			i.tracer.End(c.Exchange)
 			c.Exchange = nil // the caller may make the call again
+		}()
+	}
+	if c.Blobs == nil {
+		c.Blobs = i.NewBlobs()
+		defer func() {
+			c.Blobs.Close()
+			c.Blobs = nil
 		}()
 	}
 	out, err := i.run(ctx, c)
@@ -89,7 +101,7 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 	c := &Call{
 		CID: parent.CID, Service: name, Channel: "invoke", User: parent.User, Input: input,
 		Exchange: parent.Exchange, inv: i, table: parent.table, depth: parent.depth + 1, span: parent.span, root: parent.root,
-		effects: parent.effects,
+		effects: parent.effects, Blobs: parent.Blobs,
 	}
 	out, err := i.run(ctx, c)
 	if err != nil {

@@ -2,6 +2,7 @@ package file
 
 import (
 	"context"
+	"io"
 	"path"
 	"path/filepath"
 	"strings"
@@ -18,8 +19,11 @@ type System interface {
 	Stat(ctx context.Context, name string) (Info, error)
 	// Read returns at most length bytes from offset on, less only at the end of the file.
 	Read(ctx context.Context, name string, offset, length int64) ([]byte, error)
-	// Create writes a new file, down to the disk.
-	Create(ctx context.Context, name string, body []byte) error
+	// Open opens a file for reading. ctx bounds only the opening. The caller closes the file.
+	Open(ctx context.Context, name string) (Reader, error)
+	// Create writes a new file from body and flushes it to disk. It stops when ctx is done, and
+	// may leave a partial file if it fails.
+	Create(ctx context.Context, name string, body io.Reader) error
 	// Rename moves a file or a folder to a name that is free.
 	Rename(ctx context.Context, from, to string) error
 	// Replace moves a file in one step, whatever file has the name.
@@ -28,6 +32,14 @@ type System interface {
 	Remove(ctx context.Context, name string) error
 	// MakeFolder makes a folder and those above it, unless it is there.
 	MakeFolder(ctx context.Context, name string) error
+}
+
+// Reader is an open file. It is safe for concurrent use.
+type Reader interface {
+	io.ReaderAt
+	io.Closer
+	// Info describes the file as it was when it was opened.
+	Info() Info
 }
 
 // Info is what is known of a file.

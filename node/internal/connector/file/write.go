@@ -1,12 +1,14 @@
 package file
 
 import (
+	"bytes"
 	"context"
 	"crypto/rand"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"path"
 	"strings"
@@ -72,7 +74,12 @@ func write(ctx context.Context, s System, _ *service.Call, a *writeArgs) (Info, 
 
 // writeWhole writes a file, whole or not at all, and the folders above it. Without replace a
 // file that has the name is fs.ErrExist.
-func writeWhole(ctx context.Context, s System, name string, body []byte, replace bool) (info Info, err error) {
+func writeWhole(ctx context.Context, s System, name string, body []byte, replace bool) (Info, error) {
+	return writeStream(ctx, s, name, bytes.NewReader(body), replace)
+}
+
+// writeStream is writeWhole for a body of any size.
+func writeStream(ctx context.Context, s System, name string, body io.Reader, replace bool) (info Info, err error) {
 	half := path.Join(path.Dir(name), halfBegin+rand.Text()+halfEnd)
 	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
 		return Info{}, err

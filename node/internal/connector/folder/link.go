@@ -147,7 +147,25 @@ func (l *link) Stat(ctx context.Context, name string) (info file.Info, err error
 	return info, err
 }
 
-func (l *link) Read(ctx context.Context, name string, offset, length int64) (body []byte, err error) {
+func (l *link) Read(ctx context.Context, name string, offset, length int64) ([]byte, error) {
+	f, err := l.Open(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close() //nolint:errcheck // only read
+	return io.ReadAll(io.NewSectionReader(f, offset, length))
+}
+
+// openFile is a [file.Reader].
+type openFile struct {
+	*os.File
+	info file.Info
+}
+
+// Info implements [file.Reader].
+func (f openFile) Info() file.Info { return f.info }
+
+func (l *link) Open(ctx context.Context, name string) (opened file.Reader, err error) {
 	name = file.DecodeName(name)
 	err = l.use(ctx, func(r *os.Root) error {
 		if i, err := r.Stat(name); err != nil || !i.Mode().IsRegular() { // a pipe would wait for its other end
@@ -157,15 +175,21 @@ func (l *link) Read(ctx context.Context, name string, offset, length int64) (bod
 		if err != nil {
 			return err
 		}
-		defer f.Close() //nolint:errcheck // only read
-		body, err = io.ReadAll(io.NewSectionReader(f, offset, length))
-		return err
+		i, err := f.Stat()
+		if err != nil {
+			return errors.Join(err, f.Close())
+		}
+		opened = openFile{f, infoOf(name, i)}
+		return nil
 	})
-	return body, err
+	if err != nil && opened != nil {
+		return nil, errors.Join(err, opened.Close())
+	}
+	return opened, err
 }
 
 // Create writes a file that those may read and write who may do so with its folder.
-func (l *link) Create(ctx context.Context, name string, body []byte) error {
+func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
 	name = file.DecodeName(name)
 	return l.use(ctx, func(r *os.Root) error {
 		folder, err := r.Stat(path.Dir(name))
@@ -178,7 +202,7 @@ func (l *link) Create(ctx context.Context, name string, body []byte) error {
 		}
 		inheritGroup(r, name, folder)
 		_ = f.Chmod(folder.Mode().Perm()&0o666 | 0o600) // some network disks have no such rights
-		_, err = f.Write(body)
+		_, err = service.Copy(ctx, f, body)
 		if err == nil {
 			err = f.Sync()
 		}
