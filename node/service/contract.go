@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"signalbox.internal/node/trace"
@@ -107,7 +108,10 @@ type Call struct {
 	span  int // of this call in its exchange; before it runs, that of its caller
 	begun bool
 	root  *Call
-	ends  []func()
+
+	parent *Call
+	endsMu sync.Mutex
+	ends   []func()
 
 	effects *effects // nil unless this call or a calling one watches them
 }
@@ -116,15 +120,25 @@ type Call struct {
 func (c *Call) Root() *Call { return c.root }
 
 // AtEnd has f called when the call ends, however it does, before its caller has the answer.
-// What was added last comes first.
-func (c *Call) AtEnd(f func()) { c.ends = append(c.ends, f) }
+// What was added last comes first. It is safe for concurrent use.
+func (c *Call) AtEnd(f func()) {
+	c.endsMu.Lock()
+	defer c.endsMu.Unlock()
+	c.ends = append(c.ends, f)
+}
 
 func (c *Call) end() {
-	for _, f := range slices.Backward(c.ends) {
+	c.endsMu.Lock()
+	ends := c.ends
+	c.ends = nil
+	c.endsMu.Unlock()
+	for _, f := range slices.Backward(ends) {
 		f()
 	}
-	c.ends = nil
 }
+
+// Parent returns the call that invoked this one, or nil for a root call.
+func (c *Call) Parent() *Call { return c.parent }
 
 // Begun reports whether the service was called; else the call was refused before.
 func (c *Call) Begun() bool { return c.begun }

@@ -101,7 +101,7 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 	c := &Call{
 		CID: parent.CID, Service: name, Channel: "invoke", User: parent.User, Input: input,
 		Exchange: parent.Exchange, inv: i, table: parent.table, depth: parent.depth + 1, span: parent.span, root: parent.root,
-		effects: parent.effects, Blobs: parent.Blobs,
+		parent: parent, effects: parent.effects, Blobs: parent.Blobs,
 	}
 	out, err := i.run(ctx, c)
 	if err != nil {

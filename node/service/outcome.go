@@ -66,7 +66,7 @@ func MayHaveEffect(op string, args, result []byte, err error) bool {
 	case "http":
 		return httpEffect(args, result)
 	case "sql":
-		return sqlEffect(args, e)
+		return !slices.Contains([]string{"begin", "commit", "rollback", "fetch", "close", "dialect"}, verb) && sqlEffect(args, e)
 	case "file":
 		return fileEffect(verb, e)
 	}
@@ -125,16 +125,23 @@ var (
 		`substr|substring|concat|round|abs|now|date|extract|to_char|to_date|row_number)$`)
 )
 
+var sqlSavepoint = regexp.MustCompile(`(?i)^\s*(savepoint|release|rollback|set\s+(local|transaction|constraints))\b`)
+
 // sqlEffect is false for plain queries and for statements that the database rolled back. A
-// procedure or DDL may commit before it fails.
+// procedure or DDL may commit before it fails. [TransactionEffects] tracks the other statements
+// of an open transaction.
 func sqlEffect(args []byte, e *Error) bool {
 	type statement struct{ SQL string }
 	var in struct {
 		statement
-		Statements []statement
+		Statements  []statement
+		Transaction string
 	}
 	if json.Unmarshal(args, &in) != nil {
 		return true
+	}
+	if in.Transaction != "" && (sqlDML.MatchString(in.SQL) || sqlSavepoint.MatchString(in.SQL)) {
+		return false
 	}
 	if len(in.Statements) == 0 {
 		in.Statements = []statement{in.statement}
