@@ -2,6 +2,7 @@ package service
 
 import (
 	"crypto/rand"
+	"errors"
 	"io"
 	"net/http"
 	"sync"
@@ -9,8 +10,10 @@ import (
 
 // The error codes of blobs.
 const (
-	CodeBlobNotFound = "blob_not_found" // 500: the handle is from another call, or was released
-	CodeSpoolFull    = "spool_full"     // 507: no space is left for blobs
+	CodeBlobNotFound = "blob_not_found"  // 500: the handle is from another call, or was released
+	CodeBlobRead     = "blob_unreadable" // 500: the file behind a blob was truncated, or reading it failed
+	CodeGzip         = "invalid_gzip"    // 400: the blob is not valid gzip
+	CodeSpoolFull    = "spool_full"      // 507: no space is left for blobs
 )
 
 // maxBlobs is how many blobs one root call may hold at a time. Each can use a file descriptor.
@@ -56,13 +59,41 @@ func NewBlobs(spool *Spool) *Blobs {
 // Attach adds a blob that reads size bytes from data without copying them. closer, unless it is
 // nil, is closed when the blob is released, or immediately if Attach fails.
 func (s *Blobs) Attach(data io.ReaderAt, size int64, mediaType, name string, closer io.Closer) (Blob, error) {
-	held := &heldBlob{data: data, size: size, closer: closer}
+	held := &heldBlob{data: attached{data}, size: size, closer: closer}
 	id, err := s.add(held)
 	if err != nil {
 		held.close()
 		return Blob{}, err
 	}
 	return Blob{ID: id, Size: size, Type: mediaType, Name: name}, nil
+}
+
+// attached turns a short read into an error, so that a file that shrinks is never taken as complete.
+// [Blobs.Open] keeps reads within the blob's size.
+type attached struct{ data io.ReaderAt }
+
+// ReadAt implements [io.ReaderAt].
+func (a attached) ReadAt(p []byte, offset int64) (int, error) {
+	n, err := a.data.ReadAt(p, offset)
+	if n == len(p) {
+		return n, nil
+	}
+	if known, ok := errors.AsType[*Error](err); ok {
+		return n, known
+	}
+	e := Errorf(http.StatusInternalServerError, CodeBlobRead, "cannot read the blob at byte %d: its source was truncated or is unavailable", offset+int64(n))
+	if !errors.Is(err, io.EOF) {
+		e.Cause = err
+	}
+	return n, e
+}
+
+// Fits reports an error if the spool currently has no space for size more bytes. It reserves nothing.
+func (s *Blobs) Fits(size int64) error {
+	if size > s.spool.limit-s.spool.Used() {
+		return s.spool.full()
+	}
+	return nil
 }
 
 // Create starts a blob. It can be read after [BlobWriter.Finish].

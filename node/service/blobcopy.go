@@ -1,6 +1,8 @@
 package service
 
 import (
+	"bufio"
+	"compress/gzip"
 	"context"
 	"io"
 	"sync"
@@ -18,6 +20,23 @@ func Copy(ctx context.Context, to io.Writer, from io.Reader) (int64, error) {
 		}
 		return from.Read(p)
 	}), buffer[:])
+}
+
+var gzipWriters = sync.Pool{New: func() any { return gzip.NewWriter(nil) }}
+
+// Gzip compresses from into to. It stops with the error of ctx when ctx is done.
+func Gzip(ctx context.Context, to io.Writer, from io.Reader) error {
+	buffered := bufio.NewWriterSize(to, 32<<10) // the compressor writes a few hundred bytes at a time
+	w := gzipWriters.Get().(*gzip.Writer)       //nolint:errcheck // the pool holds nothing else
+	defer gzipWriters.Put(w)
+	w.Reset(buffered)
+	if _, err := Copy(ctx, w, from); err != nil {
+		return err
+	}
+	if err := w.Close(); err != nil {
+		return err
+	}
+	return buffered.Flush()
 }
 
 type readerFunc func([]byte) (int, error)

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
+
+	"signalbox.internal/odb/sqldb/volume"
 )
 
 // DefaultSpoolSize is the default limit on the total size of a node's blobs, in bytes.
@@ -17,6 +19,8 @@ const DefaultSpoolSize = 10 << 30
 const (
 	maxBlobInMemory  = 256 << 10 // a larger blob moves to a file
 	maxSpoolInMemory = 16 << 20  // of all blobs; beyond it, small ones move to files too
+	diskCheckEvery   = 16 << 20  // bytes written to files
+	diskReserve      = 256 << 20 // stays free for the ODB and the logs; at most 5% of a small disk
 	spoolPattern     = "signalbox-blob-*"
 )
 
@@ -30,6 +34,7 @@ type Spool struct {
 	used     atomic.Int64
 	inMemory atomic.Int64
 	rejected atomic.Int64
+	written  atomic.Int64 // to files, since the free disk space was last found sufficient
 }
 
 // NewSpool returns a spool of at most limit bytes in dir, and removes the files that an earlier
@@ -68,6 +73,18 @@ func (s *Spool) failed(err error) *Error {
 	e := Errorf(http.StatusInsufficientStorage, CodeSpoolFull, "cannot store a blob: %v; check the disk of the node's data directory", reason)
 	e.Cause = err
 	return e
+}
+
+// checkDisk fails if writing n more bytes could leave too little disk space for the rest of the node.
+func (s *Spool) checkDisk(n int) error {
+	if s.dir == "" || s.written.Add(int64(n)) < diskCheckEvery {
+		return nil
+	}
+	if v, err := volume.Of(s.dir); err == nil && v.Free < min(diskReserve, v.Size/20) {
+		return errors.New("the disk is almost full")
+	}
+	s.written.Store(0)
+	return nil
 }
 
 // reserve adds n to counter unless that would exceed limit.
@@ -138,6 +155,9 @@ func (d *spooled) writeFile(p []byte) (err error) {
 			return err
 		}
 		d.dropMemory()
+	}
+	if err := d.spool.checkDisk(len(p)); err != nil {
+		return err
 	}
 	_, err = d.file.Write(p)
 	return err

@@ -21,7 +21,7 @@ import (
 //
 //	invoke    {service, input}              → the other service's answer
 //	parallel  {calls: [{service, input}]}   → [{ok, value | error}], in order
-//	respond   {status, headers, content_type, text | base64} → null
+//	respond   {status, headers, content_type, text | base64 | blob, filename, inline, body_missing} → null
 //	log       {level, message, fields}      → null
 //	remaining {}                            → milliseconds until the deadline
 func builtinOps() map[string]Operation {
@@ -65,6 +65,10 @@ func opRespond(_ context.Context, c *Call, args json.RawMessage) (any, error) {
 		ContentType string            `json:"content_type"`
 		Text        *string           `json:"text"`
 		Base64      []byte            `json:"base64"`
+		Blob        *Blob             `json:"blob"`
+		Filename    string            `json:"filename"`
+		Inline      bool              `json:"inline"`
+		BodyMissing bool              `json:"body_missing"` // the call fails unless it has a result to send instead
 	}
 	if err := DecodeArgs("respond", args, &a); err != nil {
 		return nil, err
@@ -80,6 +84,19 @@ func opRespond(_ context.Context, c *Call, args json.RawMessage) (any, error) {
 		header.Set(name, value)
 	}
 	c.Reply = Reply{Status: a.Status, Header: header, ContentType: a.ContentType, Raw: a.Base64}
+	c.bodyMissing = a.BodyMissing
+	if a.Blob != nil && (a.Text != nil || a.Base64 != nil) {
+		return nil, Errorf(http.StatusInternalServerError, CodeArguments, "respond: blob cannot be combined with text or base64")
+	}
+	if a.Blob != nil {
+		a.Filename = cmp.Or(a.Filename, a.Blob.Name)
+	}
+	if a.Filename != "" || a.Inline {
+		c.Reply.offerAs(a.Filename, a.Inline)
+	}
+	if a.Blob != nil {
+		return nil, c.SendBlob(*a.Blob)
+	}
 	if a.Text == nil {
 		return nil, nil
 	}

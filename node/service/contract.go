@@ -67,6 +67,7 @@ type Reply struct {
 	Header      http.Header // added to the answer
 	ContentType string      // with Raw: its type
 	Raw         []byte      // sent as it is in place of the JSON; nil means the JSON
+	Blob        *Blob       // streamed instead of the JSON; see [Call.SendBlob]. Only a caller that set [Call.Blobs] gets it
 }
 
 // User says who calls: the security definition that matched and the name it gave.
@@ -112,6 +113,8 @@ type Call struct {
 	parent *Call
 	endsMu sync.Mutex
 	ends   []func()
+
+	bodyMissing bool // the service named a body for its reply, but the value was undefined
 
 	effects *effects // nil unless this call or a calling one watches them
 }

@@ -37,7 +37,7 @@ func NewHost(groups ...map[string]Operation) (*Host, error) {
 			return result, libraryError(err)
 		}
 	}
-	for _, group := range append([]map[string]Operation{builtinOps()}, groups...) {
+	for _, group := range append([]map[string]Operation{builtinOps(), BlobOperations()}, groups...) {
 		for name, op := range group {
 			if _, taken := h.ops[name]; taken {
 				return nil, fmt.Errorf("register host operation %s: the name is already registered", name)
@@ -61,6 +61,9 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	}
 	if err := ctx.Err(); err != nil {
 		return nil, AsError(err)
+	}
+	if err := checkStorable(name, args); err != nil {
+		return nil, err
 	}
 	if c.effects != nil && !h.library[name] {
 		end := c.beginEffect(name)

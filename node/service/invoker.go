@@ -78,14 +78,22 @@ func (i *Invoker) Invoke(ctx context.Context, c *Call) ([]byte, error) {
 			c.Exchange = nil // the caller may make the call again
 		}()
 	}
-	if c.Blobs == nil {
+	ownBlobs := c.Blobs == nil
+	if ownBlobs {
 		c.Blobs = i.NewBlobs()
 		defer func() {
 			c.Blobs.Close()
 			c.Blobs = nil
 		}()
 	}
+	c.bodyMissing = false
 	out, err := i.run(ctx, c)
+	if ownBlobs && c.Reply.Blob != nil {
+		if err == nil {
+			out, err = c.inlineReply(out)
+		}
+		c.Reply.Blob = nil
+	}
 	note(c, out, err)
 	if err != nil {
 		return nil, err
@@ -163,9 +171,14 @@ func (i *Invoker) admitted(ctx context.Context, c *Call, e *entry, inFlight int6
 	if err != nil {
 		return nil, err
 	}
-	if e.settings.ValidateOutput && c.Reply.Raw == nil {
+	if e.settings.ValidateOutput && !c.Reply.hasBody() {
 		if _, faults := e.out.check(out); len(faults) > 0 {
 			return nil, invalid(http.StatusInternalServerError, CodeOutput, "the output of "+c.Service, faults)
+		}
+	}
+	if !c.Nested() {
+		if err := c.completeReply(out); err != nil {
+			return nil, err
 		}
 	}
 	return out, nil

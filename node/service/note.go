@@ -2,6 +2,7 @@ package service
 
 import (
 	"cmp"
+	"encoding/json"
 	"net/http"
 	"strings"
 	"time"
@@ -34,6 +35,9 @@ func note(c *Call, out []byte, err *Error) {
 	e.Service, e.Version, e.Input, e.Output = c.Service, c.Version(), c.Input, out
 	if c.Reply.Raw != nil {
 		e.Output, e.OutputType = c.Reply.Raw, cmp.Or(c.Reply.ContentType, "application/octet-stream")
+	}
+	if c.Reply.Blob != nil {
+		e.Output, _ = json.Marshal(c.Reply.Blob) // its description; a Blob always encodes
 	}
 	e.Out = int64(len(e.Output)) // a channel knows better
 	e.Status, e.Fault = cmp.Or(c.Reply.Status, http.StatusOK), e.Origin(err.Fault())
