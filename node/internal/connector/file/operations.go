@@ -8,11 +8,8 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
-	"unicode/utf8"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/service"
 )
 
@@ -95,57 +92,6 @@ func stat(ctx context.Context, s System, _ *service.Call, a *pathArgs) (*Info, e
 		return nil, failure(ctx, a.Connection, "stat", name, err)
 	}
 	return &info, nil
-}
-
-type readArgs struct {
-	pathArgs
-	Offset  int64  `json:"offset" help:"Byte offset at which to start reading."`
-	Length  int64  `json:"length" help:"Maximum number of bytes to read. By default, reads to the end and fails if that is more than 8 MiB."`
-	Charset string `json:"charset" help:"Character set of the text, such as windows-1252. Defaults to UTF-8."`
-}
-
-// content is what a file has in it.
-type content struct {
-	Text     *string   `json:"text,omitempty" help:"The content, if it is valid text in the character set."`
-	Base64   *[]byte   `json:"base64,omitempty" help:"The content, if it is not valid text."`
-	Size     int64     `json:"size" help:"Size of the whole file in bytes."`
-	Modified time.Time `json:"modified"`
-}
-
-func read(ctx context.Context, s System, _ *service.Call, a *readArgs) (out content, err error) {
-	name, err := toFile(opRead, a.Connection, a.Path)
-	if err != nil {
-		return out, err
-	}
-	if a.Offset < 0 || a.Length < 0 || a.Length > mostRead {
-		return out, connector.WrongArgs(opRead, a.Connection, fmt.Errorf("offset is %d and length is %d; neither can be negative, and length must be at most %d", a.Offset, a.Length, mostRead))
-	}
-	info, err := s.Stat(ctx, name)
-	if err != nil {
-		return out, failure(ctx, a.Connection, "read", name, err)
-	}
-	length := a.Length
-	if length == 0 {
-		if length = info.Size - a.Offset; length > mostRead {
-			return out, tooLarge(a.Connection, fmt.Sprintf("%s is %d bytes; use offset and length to read it in chunks of at most %d", name, info.Size, mostRead))
-		}
-	}
-	body, err := s.Read(ctx, name, a.Offset, max(length, 0))
-	if err != nil {
-		return out, failure(ctx, a.Connection, "read", name, err)
-	}
-	out = content{Size: info.Size, Modified: info.Modified}
-	text, err := charset.UTF8(a.Charset, body)
-	if err != nil && a.Charset != "" {
-		return content{}, refused(a.Connection, "read", name, fmt.Errorf("it is not valid %s: %w", a.Charset, err))
-	}
-	if err != nil || !utf8.Valid(text) {
-		out.Base64 = &body
-		return out, nil
-	}
-	plain := string(text)
-	out.Text = &plain
-	return out, nil
 }
 
 type moveArgs struct {

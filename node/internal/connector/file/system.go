@@ -34,7 +34,7 @@ type System interface {
 	MakeFolder(ctx context.Context, name string) error
 }
 
-// Reader is an open file. It is safe for concurrent use.
+// Reader is an open file. It is safe for concurrent use. As a blob, it can outlive its link.
 type Reader interface {
 	io.ReaderAt
 	io.Closer

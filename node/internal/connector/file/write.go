@@ -20,24 +20,25 @@ import (
 
 type writeArgs struct {
 	pathArgs
-	Text    *string         `json:"text" help:"Text to write. Set exactly one of text, json and base64."`
+	Text    *string         `json:"text" help:"Text to write. Set exactly one of text, json, base64 and blob."`
 	JSON    json.RawMessage `json:"json" help:"Value to write as JSON."`
 	Base64  *string         `json:"base64" help:"Bytes to write unchanged."`
+	Blob    *service.Blob   `json:"blob" help:"Blob to write, of any size."`
 	Charset string          `json:"charset" help:"Character set in which to encode the text. Defaults to UTF-8."`
 	Replace bool            `json:"replace" help:"Overwrite an existing file. Otherwise, an existing file is an error."`
 }
 
-// body returns the bytes to write.
+// body returns the bytes to write; nil for a blob.
 func (a *writeArgs) body() ([]byte, error) {
 	given := 0
-	for _, is := range []bool{a.Text != nil, len(a.JSON) > 0, a.Base64 != nil} {
+	for _, is := range []bool{a.Text != nil, len(a.JSON) > 0, a.Base64 != nil, a.Blob != nil} {
 		if is {
 			given++
 		}
 	}
 	switch {
 	case given != 1:
-		return nil, errors.New("exactly one of text, json and base64 is required")
+		return nil, errors.New("exactly one of text, json, base64 and blob is required")
 	case a.Charset != "" && a.Text == nil:
 		return nil, errors.New("charset can be used only with text")
 	case a.Base64 != nil:
@@ -46,6 +47,8 @@ func (a *writeArgs) body() ([]byte, error) {
 			return nil, errors.New("base64 is not valid base64")
 		}
 		return body, nil
+	case service.HasBlob(a.JSON):
+		return nil, errors.New("json contains a blob, whose bytes would not be written; pass it as blob")
 	case a.Text == nil:
 		return a.JSON, nil
 	}
@@ -56,7 +59,7 @@ func (a *writeArgs) body() ([]byte, error) {
 	return body, nil
 }
 
-func write(ctx context.Context, s System, _ *service.Call, a *writeArgs) (Info, error) {
+func write(ctx context.Context, s System, c *service.Call, a *writeArgs) (Info, error) {
 	name, err := toFile(opWrite, a.Connection, a.Path)
 	if err != nil {
 		return Info{}, err
@@ -65,7 +68,13 @@ func write(ctx context.Context, s System, _ *service.Call, a *writeArgs) (Info, 
 	if err != nil {
 		return Info{}, connector.WrongArgs(opWrite, a.Connection, err)
 	}
-	info, err := writeWhole(ctx, s, name, body, a.Replace)
+	source := io.Reader(bytes.NewReader(body))
+	if a.Blob != nil {
+		if source, err = c.Blobs.Open(*a.Blob); err != nil {
+			return Info{}, err
+		}
+	}
+	info, err := writeStream(ctx, s, name, source, a.Replace)
 	if err != nil {
 		return Info{}, failure(ctx, a.Connection, "write", name, err)
 	}

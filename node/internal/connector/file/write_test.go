@@ -2,6 +2,7 @@ package file
 
 import (
 	"context"
+	"io"
 	"io/fs"
 	"testing"
 
@@ -16,9 +17,9 @@ type consumed struct {
 
 func (consumed) MakeFolder(context.Context, string) error { return nil }
 
-func (c consumed) Create(_ context.Context, name string, body []byte) error {
-	c.sizes[name] = int64(len(body))
-	return nil
+func (c consumed) Create(_ context.Context, name string, body io.Reader) (err error) {
+	c.sizes[name], err = io.Copy(io.Discard, body)
+	return err
 }
 
 func (c consumed) Stat(_ context.Context, name string) (Info, error) {

@@ -20,6 +20,7 @@ import (
 
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/service"
 )
 
 // errTooLarge marks an answer that passes the definition's limit.
@@ -30,18 +31,26 @@ type response struct {
 	Status int
 	Header http.Header
 	Body   []byte
+	Blob   *service.Blob // the body instead of Body
 
 	redirected bool // it responds to a later request than the one that the service made
 }
 
 // read reads an answer up to the definition's limit; a larger one is an error.
 // The limit counts after unpacking, so that a small answer cannot become a large one.
-func (h *link) read(r *http.Response) (response, error) {
+func (h *link) read(r *http.Response, into *service.Blobs) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
-	tooLarge := fmt.Errorf("%w: more than %s", errTooLarge, h.spec.MaxAnswer)
+	tooLarge := fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
 	answer := response{Status: r.StatusCode, Header: r.Header, redirected: r.Request.Response != nil}
 	if r.ContentLength > limit && r.Request.Method != http.MethodHead {
 		return answer, tooLarge
+	}
+	if into != nil {
+		var err error
+		if answer.Blob, err = spool(r, into, limit); errors.Is(err, errTooLarge) {
+			err = tooLarge
+		}
+		return answer, err
 	}
 	var b bytes.Buffer
 	if n := r.ContentLength; n > 0 && n <= limit && r.Request.Method != http.MethodHead {
@@ -59,7 +68,7 @@ func (h *link) read(r *http.Response) (response, error) {
 }
 
 // encode writes the answer as the result of http.request.
-func (r response) encode() []byte {
+func (r response) encode(as string) []byte {
 	b := strconv.AppendInt([]byte(`{"status":`), int64(r.Status), 10)
 	b = append(b, `,"headers":{`...)
 	for i, name := range slices.Sorted(maps.Keys(r.Header)) {
@@ -74,11 +83,18 @@ func (r response) encode() []byte {
 		b = ordered.AppendText(b, strings.Join(r.Header[name], glue))
 	}
 	b = append(b, `},`...)
-	return append(r.appendBody(b), '}')
+	return append(r.appendBody(b, as), '}')
 }
 
-// appendBody writes the body as json, text or base64, by its type.
-func (r response) appendBody(b []byte) []byte {
+// appendBody writes the body as json, text or base64, by its type unless as selects the form.
+func (r response) appendBody(b []byte, as string) []byte {
+	if r.Blob != nil {
+		handle, _ := json.Marshal(r.Blob) // a Blob always encodes
+		return append(append(b, `"blob":`...), handle...)
+	}
+	if as == asBase64 {
+		return r.appendBase64(b)
+	}
 	kind, params, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	if err != nil {
 		kind = ""
@@ -87,18 +103,22 @@ func (r response) appendBody(b []byte) []byte {
 	if len(r.Body) == 0 {
 		return append(b, `"text":""`...)
 	}
-	if isJSON {
+	if isJSON && as != asText {
 		text := bytes.TrimPrefix(bytes.TrimSpace(r.Body), []byte("\xef\xbb\xbf"))
 		if ordered.CheckDepth(text, ordered.MaxDepth) == nil && json.Valid(text) && utf8.Valid(text) {
 			return append(append(b, `"json":`...), text...)
 		}
 	}
 	isXML := kind == "application/xml" || strings.HasSuffix(kind, "+xml")
-	if isJSON || isXML || strings.HasPrefix(kind, "text/") || kind == "application/x-www-form-urlencoded" {
+	if as == asText || isJSON || isXML || strings.HasPrefix(kind, "text/") || kind == "application/x-www-form-urlencoded" {
 		if text, ok := decodeText(r.Body, params["charset"]); ok && r.Header.Get("Content-Encoding") == "" {
 			return ordered.AppendText(append(b, `"text":`...), text)
 		}
 	}
+	return r.appendBase64(b)
+}
+
+func (r response) appendBase64(b []byte) []byte {
 	b = base64.StdEncoding.AppendEncode(append(b, `"base64":"`...), r.Body)
 	return append(b, '"')
 }

@@ -1,6 +1,7 @@
 package http
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/number"
+	"signalbox.internal/node/service"
 )
 
 // arguments are those of http.request.
@@ -25,6 +27,10 @@ type arguments struct {
 	JSON        json.RawMessage            `json:"json"`
 	Text        *string                    `json:"text"`
 	Base64      *string                    `json:"base64"`
+	Blob        *service.Blob              `json:"blob"`
+	Multipart   *service.Parts             `json:"multipart"`
+	Gzip        bool                       `json:"gzip"`
+	As          string                     `json:"as" enum:"text,base64,blob"`
 	ContentType string                     `json:"content_type"`
 	TimeoutMS   int64                      `json:"timeout_ms"`
 	Retry       *bool                      `json:"retry"`
@@ -65,6 +71,9 @@ func (a arguments) request() (request, error) {
 			r.Retry = retryKeyed
 		}
 	}
+	if a.As != "" && a.As != asText && a.As != asBase64 && a.As != asBlob {
+		return r, fmt.Errorf("as is %.40q; expected text, base64 or blob", a.As)
+	}
 	return r, a.body(&r)
 }
 
@@ -84,8 +93,19 @@ func (a arguments) body(r *request) error {
 		}
 		given, usual, r.Body = given+1, "application/octet-stream", b
 	}
-	if given > 1 {
-		return errors.New("only one of json, text and base64 can be set")
+	if a.Blob != nil {
+		given, usual = given+1, cmp.Or(a.Blob.Type, "application/octet-stream")
+	}
+	if a.Multipart != nil {
+		given++
+	}
+	switch {
+	case given > 1:
+		return errors.New("only one of json, text, base64, blob and multipart can be set")
+	case given == 0 && a.Gzip:
+		return errors.New("gzip requires a request body")
+	case service.HasBlob(a.JSON):
+		return errors.New("json contains a blob, whose bytes would not be sent; pass it as blob or in multipart")
 	}
 	if r.ContentType == "" {
 		r.ContentType = usual

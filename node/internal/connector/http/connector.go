@@ -39,6 +39,14 @@ const requestOp = "http.request"
 func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
 	r := a.read
 	r.CID, r.NoteEffect = c.CID, c.NoteEffect
+	if a.As == asBlob {
+		r.Spool = c.Blobs
+	}
+	release, err := a.stream(ctx, c.Blobs, &r)
+	if err != nil {
+		return nil, err
+	}
+	defer release()
 	answer, err := l.do(ctx, r)
 	if err != nil {
 		return nil, err
@@ -46,5 +54,5 @@ func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.Raw
 	if unavailable(answer.Status) {
 		err = l.answeredDown(answer.Status)
 	}
-	return answer.encode(), err
+	return answer.encode(a.As), err
 }

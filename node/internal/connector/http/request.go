@@ -38,6 +38,8 @@ type request struct {
 	Query       url.Values        // over the definition's; an empty list takes one out
 	Header      map[string]string // over the definition's
 	Body        []byte            // nil sends none
+	Stream      *io.SectionReader // the body instead of Body
+	Spool       *service.Blobs    // if set, receives the response body
 	ContentType string            // of the body
 	Timeout     time.Duration     // of the whole call; 0 leaves it to ctx and the definition
 	Retry       retry
@@ -52,6 +54,8 @@ type plan struct {
 	header http.Header
 	host   string
 	body   []byte
+	stream *io.SectionReader
+	spool  *service.Blobs
 	safe   bool // may be sent again although it may have arrived
 	once   bool // never more than one attempt
 }
@@ -67,10 +71,10 @@ func managed(name string) bool {
 
 // plan checks a request.
 func (h *link) plan(ctx context.Context, r request) (plan, error) {
-	p := plan{method: r.Method, body: r.Body, header: h.header.Clone(), host: h.host, once: r.Retry == retryNever}
+	p := plan{method: r.Method, body: r.Body, stream: r.Stream, spool: r.Spool, header: h.header.Clone(), host: h.host, once: r.Retry == retryNever}
 	if p.method == "" {
 		p.method = http.MethodGet
-		if r.Body != nil {
+		if r.Body != nil || r.Stream != nil {
 			p.method = http.MethodPost
 		}
 	}
@@ -82,7 +86,9 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		return plan{}, err
 	}
 	if r.ContentType != "" {
-		p.header.Set("Content-Type", r.ContentType)
+		if err := setHeader(p.header, "Content-Type", r.ContentType); err != nil {
+			return plan{}, err
+		}
 	}
 	for name, value := range r.Header {
 		name = http.CanonicalHeaderKey(name)
@@ -139,6 +145,9 @@ func (h *link) request(ctx context.Context, p plan, trace *attemptTrace) (*http.
 	r, err := http.NewRequestWithContext(ctx, p.method, p.url.String(), body)
 	if err != nil {
 		return nil, fmt.Errorf("build the request: %w", err)
+	}
+	if p.stream != nil {
+		setStream(r, p.stream)
 	}
 	r.Header, r.Host = p.header.Clone(), p.host
 	if h.present != nil {

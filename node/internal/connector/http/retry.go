@@ -38,6 +38,9 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 		if n > 1 && now.refused {
 			break // the breaker opened by our own failures: those are what to tell
 		}
+		if last.answer.Blob != nil {
+			p.spool.Release(*last.answer.Blob)
+		}
 		if sent || now.answer.redirected {
 			r.noteEarlier(p.method)
 		}

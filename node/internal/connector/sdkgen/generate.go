@@ -74,6 +74,10 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
 	if connections.Len() == 0 {
 		ts = strings.Replace(ts, "import type { Health } from \"./connection\";\n", "", 1)
 	}
+	imported := slices.DeleteFunc([]string{"Blob", "Multipart"}, func(name string) bool { return !strings.Contains(ts, ": "+name) })
+	if len(imported) > 0 {
+		ts = strings.Replace(ts, notice, notice+"import type { "+strings.Join(imported, ", ")+" } from \"./blob\";\n", 1)
+	}
 	list := notice + "\npackage typescript\n\n// Groups returns the methods of ctx.conn: the groups of the operations of connections.\nfunc Groups() []string {\n\treturn []string{\"" +
 		strings.Join(slices.Sorted(maps.Keys(groups)), `", "`) + "\"}\n}\n"
 	return map[string]string{outputTS: ts, outputGo: list}, errors.Join(g.faults...)

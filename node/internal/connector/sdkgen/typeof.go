@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
 )
 
 // field is a field of arguments or results, as JSON has it.
@@ -48,6 +49,10 @@ func (g *generator) typeOf(group string, t reflect.Type, inline bool) string {
 	switch {
 	case t == reflect.TypeFor[time.Time](), t == reflect.TypeFor[[]byte]():
 		return "string"
+	case t == reflect.TypeFor[service.Blob]():
+		return "Blob"
+	case t == reflect.TypeFor[service.Parts]():
+		return "Multipart"
 	case t == reflect.TypeFor[json.RawMessage](), t.Implements(reflect.TypeFor[json.Marshaler]()):
 		return "unknown"
 	}
@@ -82,12 +87,20 @@ func (g *generator) typeOf(group string, t reflect.Type, inline bool) string {
 	}
 }
 
+// fieldType is typeOf for a field; an enum tag lists the values of a string.
+func (g *generator) fieldType(group string, f field, inline bool) string {
+	if values := f.Tag.Get("enum"); values != "" {
+		return `"` + strings.ReplaceAll(values, ",", `" | "`) + `"`
+	}
+	return g.typeOf(group, f.Type, inline)
+}
+
 // argument writes a field that the node takes; one that is not required may be undefined.
 func (g *generator) argument(group string, f field) string {
 	if f.required() {
-		return f.name + ": " + g.typeOf(group, f.Type, true)
+		return f.name + ": " + g.fieldType(group, f, true)
 	}
-	kind := g.typeOf(group, f.Type, true)
+	kind := g.fieldType(group, f, true)
 	if kind != "unknown" { // which has undefined already
 		kind += " | undefined"
 	}
@@ -117,7 +130,7 @@ func (g *generator) declare(group string, t reflect.Type) string {
 		if !isArgs && !strings.Contains(f.Tag.Get("json"), ",omit") || f.required() {
 			mark = ""
 		}
-		fmt.Fprintf(&body, "  readonly %s%s: %s;\n", camel(f.name), mark, g.typeOf(group, f.Type, false))
+		fmt.Fprintf(&body, "  readonly %s%s: %s;\n", camel(f.name), mark, g.fieldType(group, f, false))
 	}
 	fmt.Fprintf(&g.types, "export interface %s {\n%s}\n\n", name, body.String())
 	return name

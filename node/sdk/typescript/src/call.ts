@@ -26,6 +26,14 @@ function lines(host: Host): Log {
   return { debug: line("debug"), info: line("info"), warn: line("warn"), error: line("error") };
 }
 
+/** Whether a successful reply names a body but has none, and JSON null cannot be what is meant. */
+function bodyMissing(reply: Reply): boolean {
+  if (!("text" in reply || "base64" in reply || "blob" in reply) || (reply.text ?? reply.base64 ?? reply.blob ?? null) !== null) return false;
+  const { status = 200, contentType, headers = {} } = reply;
+  const type = Object.entries(headers).find(([name]) => name.toLowerCase() === "content-type")?.[1] ?? contentType ?? "";
+  return status < 300 && status !== 204 && !type.includes("json");
+}
+
 /** A call of a service: every effect goes through its host. */
 export class CallContext implements Ctx {
   readonly cid: string;
@@ -115,7 +123,7 @@ export class CallContext implements Ctx {
 
   respond(reply: Reply): any {
     const { contentType, ...rest } = reply;
-    this.#host("respond", { ...rest, content_type: contentType });
+    this.#host("respond", { ...rest, content_type: contentType, ...(bodyMissing(reply) && { body_missing: true }) });
   }
 }
 

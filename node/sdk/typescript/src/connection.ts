@@ -1,9 +1,10 @@
+import type { Blob, Multipart } from "./blob";
 import type { XmlOptions } from "./library/xml";
 
 /** A value in a path, a query or a header. */
 export type Scalar = string | number | bigint | boolean;
 
-/** A request through an outgoing HTTP connection. At most one of json, xml, text and base64 is its body. */
+/** A request through an outgoing HTTP connection. At most one of json, xml, text, base64, blob and multipart is its body. */
 export interface HttpOptions {
   /** Fill the `{name}` parts of URL and path, escaped. */
   params?: { [name: string]: Scalar };
@@ -19,6 +20,14 @@ export interface HttpOptions {
   text?: string;
   /** A body of bytes. */
   base64?: string;
+  /** A body of any size, streamed by the node. Its type is the default content type. */
+  blob?: Blob;
+  /** A multipart/form-data body; `contentType` can select another multipart type. */
+  multipart?: Multipart;
+  /** Compresses the body and sets Content-Encoding: gzip. */
+  gzip?: boolean;
+  /** The field in which to return the response body; by default, its content type decides. Bytes that are not text are base64 even with "text". */
+  as?: "text" | "base64" | "blob";
   /** The type of the body when it is not the usual one of its form; a text is written in its `charset`. */
   contentType?: string;
   /** Bounds the whole request, retries included, in milliseconds. */
@@ -49,6 +58,8 @@ export interface HttpResponse {
   readonly text?: string;
   /** The body when it is neither; else undefined. */
   readonly base64?: string;
+  /** The body if the request had `as: "blob"`; otherwise undefined. */
+  readonly blob?: Blob;
   /** The body read as XML. */
   xml(options?: XmlOptions): any;
 }

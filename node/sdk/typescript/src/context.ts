@@ -1,3 +1,4 @@
+import type { Blob } from "./blob";
 import type { HttpConnection } from "./connection";
 import type { Operated } from "./operations";
 import type { Parallel } from "./parallel";
@@ -83,12 +84,18 @@ export interface Reply {
   status?: number;
   /** Headers added to the answer. */
   headers?: { [name: string]: string };
-  /** The type of `text` or `base64`; a text is written in its `charset`. */
+  /** The type of `text`, `base64` or `blob`; a text is written in its `charset`. */
   contentType?: string;
   /** Sent in place of the JSON. */
   text?: string;
   /** Bytes sent as they are in place of the JSON. */
   base64?: string;
+  /** Streamed instead of the JSON. Its type and name are the defaults of `contentType` and `filename`. */
+  blob?: Blob;
+  /** Offers the body as a download with this file name. */
+  filename?: string;
+  /** Lets a browser display the body instead of saving it. Do not use it for content from untrusted users. */
+  inline?: boolean;
 }
 
 /** Fields of a log line: anything that encodes to JSON. Put no secrets into them. */
@@ -204,7 +211,7 @@ export interface Ctx extends Parallel {
   invoke<T = any, N extends string = string>(name: Undeclared<N>, input?: unknown): T;
 
   /**
-   * Sets status and headers of the channel's answer and, with text or base64,
+   * Sets status and headers of the channel's answer and, with text, base64 or blob,
    * its body. `return ctx.respond({…})` when there is nothing else to return.
    */
   respond(reply: Reply): any;

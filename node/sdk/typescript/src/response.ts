@@ -1,3 +1,4 @@
+import { type Blob, blobs } from "./blob";
 import type { HttpResponse } from "./connection";
 import { xml, type XmlOptions } from "./library/xml";
 
@@ -8,6 +9,7 @@ export interface ResponseData {
   json?: unknown;
   text?: string;
   base64?: string;
+  blob?: Blob;
 }
 
 export class Response implements HttpResponse {
@@ -16,6 +18,7 @@ export class Response implements HttpResponse {
   readonly json?: any;
   readonly text?: string;
   readonly base64?: string;
+  readonly blob?: Blob;
 
   constructor(answer: ResponseData) {
     this.status = answer.status;
@@ -23,6 +26,7 @@ export class Response implements HttpResponse {
     if (answer.json !== undefined) this.json = answer.json;
     if (answer.text !== undefined) this.text = answer.text;
     if (answer.base64 !== undefined) this.base64 = answer.base64;
+    if (answer.blob !== undefined) this.blob = answer.blob;
   }
 
   get ok(): boolean {
@@ -30,6 +34,7 @@ export class Response implements HttpResponse {
   }
 
   xml(options?: XmlOptions): any {
+    if (this.blob !== undefined) return xml.parse({ base64: blobs.base64(this.blob) }, options);
     return xml.parse(this.base64 === undefined ? this.text ?? "" : { base64: this.base64 }, options);
   }
 }

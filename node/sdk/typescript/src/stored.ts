@@ -1,4 +1,5 @@
 /** Values on their way into ctx.kv, caches and ctx.once, and back. */
+import { isBlob } from "./blob";
 import { ServiceError } from "./error";
 import { parseExact } from "./number";
 import { Response, type ResponseData } from "./response";
@@ -8,6 +9,7 @@ function lossOf(value: unknown): string | undefined {
   if (typeof value === "number") return Number.isFinite(value) ? undefined : `${value}; store null or a string`;
   if (typeof value !== "object" || value === null || Array.isArray(value)) return undefined;
   if (value instanceof Promise) return "a promise; await it first";
+  if (isBlob(value) && value.$blob.startsWith("sbxblob_")) return "a blob, which is valid only during its call; write it to a file and store the path";
   if (value instanceof Map || value instanceof WeakMap) return "a Map; convert it with Object.fromEntries(map)";
   if (value instanceof Set || value instanceof WeakSet) return "a Set; convert it with [...set]";
   if (ArrayBuffer.isView(value) || value instanceof ArrayBuffer || value instanceof SharedArrayBuffer) return "binary data; store an array or a base64 string";

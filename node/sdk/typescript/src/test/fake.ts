@@ -1,3 +1,4 @@
+import { type Blob, blobs } from "../blob";
 import { CallContext } from "../call";
 import type { HttpRequest } from "../connection";
 import type { Ctx, HttpInfo, JobInfo, LogFields, MessageInfo, Reply, User } from "../context";
@@ -21,6 +22,7 @@ export interface HttpAnswer {
   json?: unknown;
   text?: string;
   base64?: string;
+  blob?: Blob;
 }
 
 /** Stands for the system behind an outgoing HTTP connection. */
@@ -94,15 +96,30 @@ const firstMessage: MessageInfo = { id: "test-0001", source: "test", attempt: 1,
 
 const firstRun: JobInfo = { name: "test", run: "test-0001", planned: "2026-01-01T00:00:00Z", origin: "schedule", attempt: 1 };
 
+/** What a handler passed to `respond`. */
+interface Said {
+  reply: Reply | null;
+  bodyMissing?: boolean | undefined;
+}
+
+/** Gives a faked response the form that the request asked for with `as`. */
+function inForm(answer: HttpAnswer, as: HttpRequest["as"]): HttpAnswer {
+  if (as === undefined || answer[as] !== undefined) return answer;
+  const { json, text, base64, blob, ...head } = answer;
+  const type = answer.headers?.["content-type"] ?? (json === undefined ? "" : "application/json");
+  const body = blob ?? blobs.from(base64 === undefined ? text ?? JSON.stringify(json) ?? "" : { base64 }, { type });
+  return { ...head, [as]: as === "blob" ? body : blobs[as](body) };
+}
+
 class FakeContext extends CallContext implements FakeCtx {
   readonly calls: HostCall[];
   readonly logs: LogLine[];
-  readonly #said: { reply: Reply | null };
+  readonly #said: Said;
 
   constructor(fakes: Fakes) {
     const calls: HostCall[] = [];
     const logs: LogLine[] = [];
-    const said: { reply: Reply | null } = { reply: null };
+    const said: Said = { reply: null };
     const run = operations(fakes, logs, said, () => this);
     super(fakes.cid ?? "test-0001", fakes.service ?? "test", fakes.channel ?? "test", (op, given) => {
       const args = copy(given);
@@ -116,6 +133,10 @@ class FakeContext extends CallContext implements FakeCtx {
 
   get reply(): Reply | null {
     return this.#said.reply;
+  }
+
+  get bodyMissing(): boolean {
+    return this.#said.bodyMissing === true;
   }
 }
 
@@ -153,7 +174,7 @@ function watch(effects: Effects, op: string, args: unknown, run: () => unknown):
 }
 
 /** How a fake context answers each operation. */
-function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }, self: () => Ctx): Host {
+function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx): Host {
   const effects: Effects = { seen: 0, watched: false };
   const invoke = (name: string, input: unknown): unknown => {
     const target = fakes.invoke?.[name];
@@ -168,7 +189,8 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
     "call.settings": () => copy(fakes.settings ?? {}),
     remaining: () => (fakes.remaining === undefined ? 30_000 : fakes.remaining),
     log: (line: LogLine) => { logs.push(line); },
-    respond: ({ content_type, ...reply }: Reply & { content_type?: string }) => {
+    respond: ({ content_type, body_missing, ...reply }: Reply & { content_type?: string; body_missing?: boolean }) => {
+      said.bodyMissing = body_missing;
       said.reply = content_type === undefined ? reply : { ...reply, contentType: content_type };
     },
     invoke: (a: { service: string; input?: unknown }) => invoke(a.service, a.input ?? null),
@@ -177,7 +199,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: { reply: Reply | null }
       const fake = fakes.conn?.http?.[connection];
       if (fake === undefined) missing(`the HTTP connection ${connection}`, `conn: { http: { "${connection}": … } }`);
       const answer = fake({ ...rest, ...(content_type && { contentType: content_type }), ...(timeout_ms && { timeoutMs: timeout_ms }) });
-      return copy({ status: 200, headers: {}, ...answer });
+      return copy({ status: 200, headers: {}, ...inForm(answer, (rest as HttpRequest).as) });
     },
     ...sqlFakes(fakes),
     ...operatedFakes(fakes),
@@ -219,6 +241,6 @@ export function call<I, O, G>(service: Service<I, O, G>, input: NoInfer<G>, ctx:
   const answer: unknown = settle(def.handle(ctx, checked as I));
   nodeHost("test.drain", {});
   throwUnhandled(from, nextRejection());
-  resultText(answer);
+  if (resultText(answer) === "null" && ctx instanceof FakeContext && ctx.bodyMissing) throw new ServiceError("invalid_output", "respond was given an undefined body", 500);
   return nodeHost("test.check", { service: name, schema: def.output?.json ?? null, value: answer ?? null, side: "output" }) as O;
 }
