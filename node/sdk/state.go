@@ -170,7 +170,7 @@ func (c *Ctx) storeResult(key string, end map[string]any, value any) error {
 	}
 	end["value"] = json.RawMessage(text)
 	err = c.Host("once.end", end, nil)
-	if err != nil && service.AsError(err).Code == service.CodeTooLarge {
+	if err != nil && (service.AsError(err).Code == service.CodeTooLarge || service.HasBlob(text)) {
 		delete(end, "value")
 		return firstOf(err, c.Host("once.end", end, nil))
 	}

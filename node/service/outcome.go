@@ -77,7 +77,7 @@ func MayHaveEffect(op string, args, result []byte, err error) bool {
 // report their own operations.
 func withinCluster(op string) bool {
 	group, _, _ := strings.Cut(op, ".")
-	return slices.Contains([]string{"invoke", "parallel", "respond", "log", "remaining", "call", "outgoing", "kv", "cache", "dictionary", "lock", "once"}, group)
+	return slices.Contains([]string{"invoke", "parallel", "respond", "log", "remaining", "call", "outgoing", "kv", "cache", "dictionary", "lock", "once", "blob"}, group)
 }
 
 func neverSent(e *Error) bool {
@@ -87,13 +87,13 @@ func neverSent(e *Error) bool {
 // httpEffect is false for a safe method and for a 4xx response.
 func httpEffect(args, result []byte) bool {
 	var request struct {
-		Method             string
-		JSON, Text, Base64 json.RawMessage
+		Method                              string
+		JSON, Text, Base64, Blob, Multipart json.RawMessage
 	}
 	if json.Unmarshal(args, &request) != nil {
 		return true
 	}
-	hasBody := request.JSON != nil || request.Text != nil || request.Base64 != nil
+	hasBody := request.JSON != nil || request.Text != nil || request.Base64 != nil || request.Blob != nil || request.Multipart != nil
 	if request.Method == "" && !hasBody || slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions}, request.Method) {
 		return false
 	}

@@ -12,6 +12,8 @@ export type {
   AnySchema, ArrayOptions, DecimalOptions, DefaultSchema, Described, Given, JsonSchema, NumberOptions, ObjectOptions,
   OptionalSchema, Properties, RecordOptions, Schema, Static, StringOptions,
 } from "./src/schema";
+export { blobs } from "./src/blob";
+export type { Blob, BlobOptions, BlobRange, BlobWriter, Multipart, MultipartValue } from "./src/blob";
 export { ServiceError } from "./src/error";
 export type {
   BatchInfo, Connections, Ctx, HttpInfo, JobInfo, Log, LogFields, MessageInfo, Reply, Services, Settings, User,

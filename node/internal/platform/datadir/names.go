@@ -21,6 +21,7 @@ const (
 	Files    = config.FilesFolder // whose files definitions may use
 	Packages = Data + "/packages"
 	Logs     = Data + "/logs"     // the newest lines of its log
+	Spool    = Data + "/spool"    // large blobs of running calls
 	Messages = Data + "/messages" // that came through the node
 )
 

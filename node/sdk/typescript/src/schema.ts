@@ -1,3 +1,5 @@
+import type { Blob } from "./blob";
+
 /** A JSON Schema (2020-12) as data. */
 export type JsonSchema = { readonly [keyword: string]: unknown };
 
@@ -230,6 +232,13 @@ export const t = {
   /** A value that fits one of these schemas or several. */
   union<const S extends readonly [AnySchema, ...AnySchema[]]>(...schemas: S): Schema<Static<S[number]>, Given<S[number]>> {
     return make<Static<S[number]>, Given<S[number]>>({ anyOf: schemas.map((s, i) => jsonOf(s, `t.union: argument ${i + 1}`)) });
+  },
+
+  /** A blob, such as an uploaded file. */
+  blob(options: Described = {}): Schema<Blob> {
+    const text = { type: "string" };
+    const properties = { $blob: text, size: { type: "integer" }, type: text, name: text };
+    return make<Blob>({ type: "object", properties, required: Object.keys(properties) }, options);
   },
 
   /** Any JSON. */

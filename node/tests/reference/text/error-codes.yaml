@@ -127,6 +127,12 @@
 - title: Service calls
   intro: 'Any caller of a service can receive these codes: a channel, a job, the admin API or another service. Channel clients do not see the underlying cause; it is recorded in the trace.'
   codes:
+    - code: blob_not_found
+      status: [500]
+      meaning: The service used a [blob](../guides/binary-data.md) that it had released, or one from another call.
+    - code: blob_unreadable
+      status: [500]
+      meaning: The file behind a blob was truncated or became unavailable during the call.
     - code: canceled
       status: [499]
       meaning: The caller disconnected or canceled the call.
@@ -136,6 +142,9 @@
     - code: invalid_arguments
       status: [500]
       meaning: The service passed invalid arguments to an SDK function. Fix the service's code.
+    - code: invalid_gzip
+      status: [400]
+      meaning: The blob passed to `blobs.gunzip` is not valid gzip, or is truncated.
     - code: invalid_input
       status: [400]
       meaning: The input does not match the service's input schema.
@@ -157,6 +166,9 @@
     - code: service_not_found
       status: [404]
       meaning: No service has this name. A channel reports this as `service_unavailable` for its own service, and as `internal` for a nested call.
+    - code: spool_full
+      status: [507]
+      meaning: The blobs of the running calls have reached `spool_size` in [node.toml](node-toml.md), or the disk of the data directory is almost full or not writable.
     - code: stack_overflow
       status: [500]
       meaning: The service exceeded the maximum call stack depth. Look for unbounded recursion.

@@ -19,8 +19,9 @@ type bench struct {
 	engine   *Engine
 	machine  *machine
 	deadline time.Time
-	lines    []string    // logged
-	over     atomic.Bool // the test was given up; its script may still run
+	blobs    *service.Blobs // shared by the tests of a file
+	lines    []string       // logged
+	over     atomic.Bool    // the test was given up; its script may still run
 }
 
 // host answers the operations of a test: those of the library as they are, those
@@ -43,6 +44,13 @@ func (b *bench) host(op string, args []byte) ([]byte, error) {
 		return checkValue(b.ctx, args)
 	case "test.effect":
 		return judgeEffect(args)
+	}
+	if run, ok := service.BlobOperations()[op]; ok {
+		result, err := run(b.ctx, &service.Call{Blobs: b.blobs}, args)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(result)
 	}
 	if _, ok := b.engine.library[op]; !ok {
 		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "%s is not available in tests: add a fake to the test's context", op)

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"modernc.org/quickjs"
+
+	"signalbox.internal/node/service"
 )
 
 // TestOptions say how a package's tests run.
@@ -149,6 +151,7 @@ type suite struct {
 	mapper  *mapper
 	code    []byte // bytecode, once compiled
 	machine *machine
+	blobs   *service.Blobs
 	tests   []declaredTest
 	results []TestResult
 }
@@ -161,6 +164,8 @@ type declaredTest struct {
 }
 
 func (s *suite) runAll(ctx context.Context) error {
+	s.blobs = service.NewBlobs(nil)
+	defer s.blobs.Close()
 	defer func() {
 		if s.machine != nil {
 			s.machine.close()
@@ -201,7 +206,7 @@ func (s *suite) load(ctx context.Context) error {
 	s.machine = m
 	ctx, cancel := context.WithTimeout(ctx, s.engine.cfg.LoadTimeout)
 	defer cancel()
-	b := &bench{ctx: ctx, engine: s.engine, machine: m, deadline: time.Now().Add(s.engine.cfg.LoadTimeout)}
+	b := &bench{ctx: ctx, engine: s.engine, machine: m, blobs: s.blobs, deadline: time.Now().Add(s.engine.cfg.LoadTimeout)}
 	m.settle = b.host
 	code, tests := s.code, []declaredTest(nil) // the job's own: it may outlive this function
 	err = m.do(ctx, func() (err error) {
@@ -260,7 +265,7 @@ func (s *suite) runOne(parent context.Context, index int, r *TestResult) {
 	}
 	ctx, cancel := context.WithTimeout(parent, s.opts.Timeout)
 	defer cancel()
-	m, b := s.machine, &bench{ctx: ctx, engine: s.engine, machine: s.machine, deadline: began.Add(s.opts.Timeout)}
+	m, b := s.machine, &bench{ctx: ctx, engine: s.engine, machine: s.machine, blobs: s.blobs, deadline: began.Add(s.opts.Timeout)}
 	m.settle = b.host
 	var said string
 	err := m.do(ctx, func() (err error) {
