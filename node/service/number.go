@@ -2,11 +2,10 @@ package service
 
 import (
 	"encoding/json"
+	"fmt"
+	"slices"
 	"strconv"
 	"strings"
-
-	"signalbox.internal/node/library/shape"
-	"signalbox.internal/odb"
 )
 
 // Bounds of numbers in an input. The validator calculates exactly, so a short
@@ -16,22 +15,25 @@ const (
 	maxExponent = 400
 )
 
-// numberFaults reports the numbers in value that are beyond all use.
-func numberFaults(value any, at string, faults *odb.Faults) {
+// plausibleNumbers reports each number in value that exceeds the bounds, and returns whether
+// there was none.
+func plausibleNumbers(value any, path []string, report func(Violation)) bool {
+	ok := true
 	switch v := value.(type) {
 	case json.Number:
-		if !plausible(string(v)) {
-			faults.Add(at, "has more than %d digits or an exponent beyond %d", maxDigits, maxExponent)
+		if ok = plausible(string(v)); !ok {
+			report(Violation{Path: slices.Clone(path), Message: fmt.Sprintf("has more than %d digits or an exponent beyond %d", maxDigits, maxExponent)})
 		}
 	case map[string]any:
 		for key, item := range v {
-			numberFaults(item, at+"/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(key), faults)
+			ok = plausibleNumbers(item, append(path, key), report) && ok
 		}
 	case []any:
 		for i, item := range v {
-			numberFaults(item, at+"/"+strconv.Itoa(i), faults)
+			ok = plausibleNumbers(item, append(path, strconv.Itoa(i)), report) && ok
 		}
 	}
+	return ok
 }
 
 func plausible(n string) bool {
@@ -44,13 +46,4 @@ func plausible(n string) bool {
 	}
 	exp, err := strconv.Atoi(strings.TrimPrefix(n[i+1:], "+"))
 	return err == nil && exp <= maxExponent && exp >= -maxExponent
-}
-
-// unheldFaults are the numbers that the service could not hold, as faults of the input.
-func unheldFaults(found []shape.Fault) odb.Faults {
-	var faults odb.Faults
-	for _, f := range found {
-		faults.Add(f.Pointer, "%s", f.Message)
-	}
-	return faults
 }

@@ -74,14 +74,11 @@ type entry struct {
 
 func newEntry(m Module, s Service) (*entry, error) {
 	spec := s.Spec()
-	in, err := compileSchema(spec.Input)
+	in, err := compileSchema(spec.Input, spec.Floats)
 	if err != nil {
 		return nil, fmt.Errorf("prepare service %s: input: %w", spec.Name, err)
 	}
-	if in != nil {
-		in.floats = spec.Floats
-	}
-	out, err := compileSchema(spec.Output)
+	out, err := compileSchema(spec.Output, false)
 	if err != nil {
 		return nil, fmt.Errorf("prepare service %s: output: %w", spec.Name, err)
 	}

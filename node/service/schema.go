@@ -2,18 +2,13 @@ package service
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
-	"strings"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
-	"golang.org/x/text/language"
-	"golang.org/x/text/message"
 
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/library/shape"
@@ -22,7 +17,9 @@ import (
 
 // schema is a compiled JSON Schema that checks and completes JSON texts.
 type schema struct {
-	compiled *jsonschema.Schema
+	parts    *part
+	quick    *quick    // nil if the schema uses keywords that it does not support
+	element  *schema   // of an array's elements; nil unless they can be validated one by one
 	defaults *defaults // nil when the schema has none
 	shape    *shape.Shape
 	floats   bool // see Spec
@@ -30,7 +27,7 @@ type schema struct {
 
 // compileSchema compiles raw; nil for no schema. References may only lead into
 // the schema itself: nothing is loaded from disk or network.
-func compileSchema(raw json.RawMessage) (*schema, error) {
+func compileSchema(raw json.RawMessage, floats bool) (*schema, error) {
 	if len(raw) == 0 || bytes.Equal(raw, []byte("null")) {
 		return nil, nil
 	}
@@ -48,54 +45,68 @@ func compileSchema(raw json.RawMessage) (*schema, error) {
 	if err != nil {
 		return nil, fmt.Errorf("compile schema: %w", err)
 	}
-	return &schema{compiled: compiled, defaults: findDefaults(doc), shape: shape.Of(raw)}, nil
+	s := &schema{parts: split(compiled), defaults: findDefaults(doc), shape: shape.Of(raw), floats: floats}
+	s.quick = compileQuick(compiled, doc, true)
+	if object, ok := doc.(map[string]any); ok && s.parts.items != nil {
+		s.element = &schema{parts: s.parts.items, defaults: findDefaults(object["items"]), shape: s.shape.Item(), floats: floats}
+		s.element.quick = compileQuick(compiled.Items2020, object["items"], true)
+	}
+	return s, nil
 }
 
 // check validates text and returns it with defaults filled in and numbers as the schema
-// wants them, or every fault.
-func (s *schema) check(text []byte) ([]byte, odb.Faults) {
+// wants them. The result is valid only if the list of violations is empty.
+func (s *schema) check(text []byte) ([]byte, violations) {
 	if s == nil {
 		return text, nil
 	}
-	value, err := ordered.DecodeMaps(text)
-	if err != nil {
-		return nil, odb.Faults{{Message: err.Error()}}
+	if out, ok := s.quick.check(text); ok {
+		return out, nil
 	}
-	found, _ := ordered.Inspect(text, len(text)+1) //nolint:errcheck // nothing is nested deeper than it is long
-	if found.Long {
-		var faults odb.Faults
-		if numberFaults(value, "", &faults); len(faults) > 0 {
-			return nil, faults
-		}
-	}
-	value, changed, unheld := s.shape.Digits(value, s.floats, found.Long)
-	if len(unheld) > 0 {
-		return nil, unheldFaults(unheld)
-	}
-	changed = s.defaults.fill(value) || changed
-	if err := s.compiled.Validate(value); err != nil {
-		ve, ok := errors.AsType[*jsonschema.ValidationError](err)
-		if !ok {
-			return nil, odb.Faults{{Message: err.Error()}}
-		}
-		var faults odb.Faults
-		leaves(ve, &faults)
-		slices.SortFunc(faults, func(a, b odb.Fault) int { // the validator walks maps
-			return cmp.Or(strings.Compare(a.Pointer, b.Pointer), strings.Compare(a.Message, b.Message))
-		})
-		return nil, faults
+	return s.checkFully(text)
+}
+
+// checkFully is check without the shortcut for valid input.
+func (s *schema) checkFully(text []byte) ([]byte, violations) {
+	var found violations
+	value, changed := s.validate(text, nil, found.add)
+	if len(found) > 0 {
+		return nil, found
 	}
 	if !changed {
-		return text, nil
+		return text, found
 	}
 	out, err := s.rewrite(text)
 	if err != nil { // larger than rewrite takes
 		out, err = json.Marshal(value)
 	}
 	if err != nil {
-		return nil, odb.Faults{{Message: err.Error()}}
+		found.add(Violation{Message: err.Error()})
 	}
-	return out, nil
+	return out, found
+}
+
+// validate decodes and completes text, which is located at path, and reports each violation.
+func (s *schema) validate(text []byte, path []string, report func(Violation)) (value any, changed bool) {
+	value, err := ordered.DecodeMaps(text)
+	if err != nil {
+		report(Violation{Path: path, Message: err.Error()})
+		return nil, false
+	}
+	found, _ := ordered.Inspect(text, len(text)+1) //nolint:errcheck // nothing is nested deeper than it is long
+	if found.Long && !plausibleNumbers(value, path, report) {
+		return nil, false
+	}
+	value, changed, unheld := s.shape.Digits(value, s.floats, found.Long)
+	for _, f := range unheld {
+		report(Violation{Path: slices.Concat(path, pathOf(f.Pointer)), Message: f.Message})
+	}
+	if len(unheld) > 0 {
+		return nil, false
+	}
+	changed = s.defaults.fill(value) || changed
+	s.parts.validate(value, path, report)
+	return value, changed
 }
 
 // rewrite makes the changes of check in the text: fields keep their order, which XML and
@@ -108,21 +119,6 @@ func (s *schema) rewrite(text []byte) ([]byte, error) {
 	value, _, _ = s.shape.Digits(value, false, false)
 	s.defaults.fill(value)
 	return ordered.Append(nil, value, 0)
-}
-
-// leaves collects the innermost causes, each with its place in the input.
-func leaves(e *jsonschema.ValidationError, faults *odb.Faults) {
-	if len(e.Causes) == 0 {
-		var at strings.Builder
-		for _, part := range e.InstanceLocation {
-			at.WriteString("/" + strings.NewReplacer("~", "~0", "/", "~1").Replace(part))
-		}
-		faults.Add(at.String(), "%s", e.ErrorKind.LocalizedString(message.NewPrinter(language.English)))
-		return
-	}
-	for _, cause := range e.Causes {
-		leaves(cause, faults)
-	}
 }
 
 // defaults is the part of a schema that says what a missing property means.
@@ -191,14 +187,18 @@ func (d *defaults) fill(value any) bool {
 	return changed
 }
 
-// invalid makes the error for an input or answer that does not fit its schema.
-func invalid(status int, code, what string, faults odb.Faults) *Error {
-	return &Error{Code: code, Status: status, Message: what + " does not match the schema", Details: faults, Cause: causeOf(status, faults)}
-}
-
-func causeOf(status int, faults odb.Faults) error {
-	if status < http.StatusInternalServerError {
-		return nil
+// invalid returns the error for an input or output that does not match its schema.
+func invalid(status int, code, what string, found violations) *Error {
+	faults := make(odb.Faults, len(found))
+	for i, one := range found {
+		faults[i] = one.Fault
 	}
-	return faults
+	e := &Error{Code: code, Status: status, Message: what + " does not match the schema", Details: faults}
+	if more := found[len(found)-1].omitted; more > 0 {
+		e.Message += fmt.Sprintf("; the first %d errors are listed, and there are %d more", len(faults), more)
+	}
+	if status >= http.StatusInternalServerError {
+		e.Cause = faults
+	}
+	return e
 }

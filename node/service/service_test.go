@@ -190,7 +190,7 @@ func TestAllFaultsAtOnce(t *testing.T) {
 	inv := invoker(t, setup{}, fn{service.Spec{Name: "s", Input: schema}, func(context.Context, *service.Call) ([]byte, error) { return nil, nil }})
 	_, err := inv.Invoke(t.Context(), call("s", `{"a":"1","b":["x","y"],"z":0}`))
 	faults, _ := service.AsError(err).Details.(odb.Faults)
-	for _, want := range []string{"/a", "/b/1", "'c'", "'z'"} {
+	for _, want := range []string{"/a", "/b/1", `"c"`, `"z"`} {
 		if !strings.Contains(faults.Error(), want) {
 			t.Errorf("no word of %s in %v", want, faults)
 		}

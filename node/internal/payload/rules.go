@@ -3,25 +3,32 @@ package payload
 import (
 	"encoding/json"
 	"fmt"
+	"sync"
 	"sync/atomic"
 
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/shape"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // Rules are how the bodies of one channel are read. Any number of goroutines may use them.
 type Rules struct {
-	maxBody int64
-	csv     odb.CSVRules
-	xml     library.XMLOptions
-	shape   atomic.Pointer[schemaShape]
+	service  string
+	notation shape.Notation
+	maxBody  int64
+	csv      odb.CSVRules
+	xml      library.XMLOptions
+	shape    atomic.Pointer[schemaShape]
 }
 
 // schemaShape is the shape of a service's input, and the schema that it was read from.
 type schemaShape struct {
 	schema json.RawMessage
 	of     *shape.Shape
+	// record and semicolonRecord are the shape of an array's elements; see [Rules.Record].
+	record, semicolonRecord *shape.Shape
+	validator               func() *service.Validator // compiled on first use
 }
 
 // RulesOf reads the rules of a channel and tries those of XML, so that some which
@@ -30,7 +37,11 @@ func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
 	if Accepted(s.Body) == nil && s.Body != Text && s.Body != Binary && s.Body != None {
 		return nil, fmt.Errorf("body is %q, which this release does not support", s.Body)
 	}
-	r := &Rules{maxBody: int64(s.MaxBody), csv: s.CSV}
+	dates, err := shape.ParseDateFormat(s.CSV.DateFormat)
+	if err != nil {
+		return nil, fmt.Errorf("invalid csv.date_format: %w", err)
+	}
+	r := &Rules{service: s.Service, maxBody: int64(s.MaxBody), csv: s.CSV, notation: shape.Notation{Decimal: s.CSV.DecimalMark(), Dates: dates}}
 	most := max(10<<20, 2*int(s.MaxBody))
 	r.xml = library.XMLOptions{Namespaces: Namespaces(s.XML), Strip: s.XML.Strip, Arrays: s.XML.Arrays, MaxBytes: most}
 	if _, err := library.ParseXML([]byte("<x/>"), r.xml); err != nil {
@@ -54,16 +65,35 @@ func Namespaces(x odb.XMLRules) map[string]string {
 	return out
 }
 
-// Shape returns how a service's input schema wants its values, read anew when it is
-// another schema than before; nil when there is none.
+// Shape returns the shape of a service's input schema, in the channel's notation; nil if there
+// is no schema.
 func (r *Rules) Shape(schema json.RawMessage) *shape.Shape {
 	if len(schema) == 0 {
 		return nil
 	}
+	return r.prepared(schema).of
+}
+
+// prepared returns what is derived from a schema, which must not be empty. It caches the most
+// recent one.
+func (r *Rules) prepared(schema json.RawMessage) *schemaShape {
 	cached := r.shape.Load()
-	if cached == nil || &cached.schema[0] != &schema[0] || len(cached.schema) != len(schema) {
-		cached = &schemaShape{schema: schema, of: shape.Of(schema)}
-		r.shape.Store(cached)
+	if cached != nil && &cached.schema[0] == &schema[0] && len(cached.schema) == len(schema) {
+		return cached
 	}
-	return cached.of
+	of := shape.Of(schema).In(r.notation)
+	cached = &schemaShape{schema: schema, of: of, record: of.Item(), semicolonRecord: of.Item().In(r.notationOf(';'))}
+	cached.validator = sync.OnceValue(func() *service.Validator {
+		v, _ := service.NewValidator(schema) //nolint:errcheck // the schema of a deployed service compiles; nil accepts everything
+		return v
+	})
+	r.shape.Store(cached)
+	return cached
+}
+
+// notationOf returns the notation of a table with this delimiter.
+func (r *Rules) notationOf(delimiter rune) shape.Notation {
+	n := r.notation
+	n.CommaLikely = delimiter == ';'
+	return n
 }

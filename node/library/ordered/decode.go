@@ -81,6 +81,24 @@ func Members(data []byte, yield func(name string, value json.RawMessage)) bool {
 	return true
 }
 
+// Elements calls yield with the text of each element of a JSON array. It returns false, without
+// calling yield, if data is not one.
+func Elements(data []byte, yield func(element json.RawMessage)) bool {
+	d := decoder{data: data}
+	if !valid(data) {
+		return false
+	}
+	if d.space(); d.data[d.at] != '[' {
+		return false
+	}
+	for d.more(']') {
+		from := d.at
+		d.at = valueEnd(data, from)
+		yield(bytes.TrimRight(data[from:d.at], " \t\r\n"))
+	}
+	return true
+}
+
 // Text reads a value that is a JSON string, such as one that [Members] gave. It says false
 // when it is something else.
 func Text(value json.RawMessage) (string, bool) {

@@ -62,6 +62,12 @@ func (o *Object) Set(key string, val any) {
 	}
 }
 
+// At returns the key and value at an index from 0 to Len()-1.
+func (o *Object) At(i int) (string, any) { return o.keys[i], o.vals[i] }
+
+// SetAt replaces the value at an index from 0 to Len()-1.
+func (o *Object) SetAt(i int, val any) { o.vals[i] = val }
+
 // Delete removes key; a key that is not there is no error.
 func (o *Object) Delete(key string) {
 	i := o.find(key)

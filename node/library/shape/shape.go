@@ -5,11 +5,13 @@
 // booleans and lists), Complete (what such formats cannot say) and Digits (numbers that
 // the schema wants as texts, and those that a script cannot hold). It validates nothing:
 // what does not fit stays as it is, for the validator to name. It imports
-// library/ordered and library/number.
+// library/ordered, library/number and library/fault. A [Notation] sets the decimal mark and
+// the date format of the texts.
 package shape
 
 import (
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -31,6 +33,14 @@ const (
 	isScalar = isString | isInteger | isNumber | isBoolean
 )
 
+// String formats.
+const (
+	formatInt64    = "int64"
+	formatDecimal  = "decimal"
+	formatDate     = "date"
+	formatDateTime = "date-time"
+)
+
 var kindOfType = map[string]kinds{
 	"string": isString, "integer": isInteger, "number": isNumber, "boolean": isBoolean, "null": isNull, "array": isList, "object": isObject,
 }
@@ -40,6 +50,8 @@ var kindOfType = map[string]kinds{
 type Shape struct {
 	kinds      kinds
 	digits     string // "int64" or "decimal": a text that is a number
+	format     string // of a string that Typed normalizes: int64, decimal, date or date-time
+	nonEmpty   bool   // that format rejects an empty string
 	props      map[string]*Shape
 	names      []string // of props, in the order of the schema
 	required   map[string]bool
@@ -49,6 +61,7 @@ type Shape struct {
 	subschemas []*Shape // of anyOf, oneOf, allOf and $ref: they speak of the same value
 	leaves     []*Shape // all that say something of the value: this one and those behind subschemas
 	deep       bool     // digits are wanted somewhere in the value
+	notation   Notation // set on the root only, by In
 }
 
 // Of reads a schema; nil when there is none, or when it is no schema.
@@ -81,9 +94,10 @@ func (r *reader) read(schema any) *Shape {
 		return s // true, false or no schema
 	}
 	s.kinds = kindsOf(o)
-	if format := textOf(o, "format"); s.kinds == isString && (format == "int64" || format == "decimal") {
+	if format := textOf(o, "format"); s.kinds == isString && (format == formatInt64 || format == formatDecimal) {
 		s.digits = format
 	}
+	s.readFormat(o)
 	r.properties(s, o)
 	if items, ok := o.Get("items"); ok {
 		s.items = r.read(items)
@@ -98,6 +112,20 @@ func (r *reader) read(schema any) *Shape {
 		}
 	}
 	return s
+}
+
+// readFormat notes the string formats that have more than one spelling.
+func (s *Shape) readFormat(o *ordered.Object) {
+	if s.kinds&^isNull != isString {
+		return
+	}
+	switch format := textOf(o, "format"); format {
+	case formatDate, formatDateTime:
+		s.format, s.nonEmpty = format, true
+	case formatInt64, formatDecimal:
+		matchesEmpty, err := regexp.MatchString(textOf(o, "pattern"), "")
+		s.format, s.nonEmpty = format, err == nil && !matchesEmpty
+	}
 }
 
 // properties reads what a schema says of an object's fields.
@@ -243,6 +271,14 @@ func (s *Shape) prop(name string) *Shape {
 		}
 		return leaf.more
 	})
+}
+
+// Item returns the shape of an array's elements, in the same notation; nil if there is none.
+func (s *Shape) Item() *Shape {
+	if s == nil {
+		return nil
+	}
+	return s.item().In(s.notation)
 }
 
 func (s *Shape) item() *Shape { return s.join(func(leaf *Shape) *Shape { return leaf.items }) }

@@ -1,19 +1,74 @@
 package shape
 
 import (
-	"encoding/json"
+	"slices"
+	"strconv"
 	"strings"
 
+	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 )
 
-// Typed makes typed values of the texts in a value, in place where it can: numbers,
-// booleans (true, yes, on, 1 and their opposites, in any case) and null where the schema
-// takes these and no text, and a list where it takes only lists and there is one value.
-// An empty text is a missing value where the schema lets it be missing. What is not
-// written as the schema wants it stays a text. The value is of ordered objects, lists
-// and texts, as the parsers of the library give them.
-func (s *Shape) Typed(value any) any {
+// Typed converts the strings in a value to the types that the schema requires, in place where
+// possible: numbers, booleans (true, yes, on, 1 and their opposites, in any case), null, dates,
+// and a list for a single value. An empty string is a missing value if the schema allows that.
+// A string that cannot be converted is left for the validator to reject. The value consists of
+// ordered objects, lists and strings, as the library's parsers return them.
+func (s *Shape) Typed(value any) any { return s.Convert(value, nil) }
+
+// Convert is Typed, and calls report, unless it is nil, for each string that it cannot convert.
+func (s *Shape) Convert(value any, report func(Mismatch)) any {
+	if s == nil {
+		return value
+	}
+	c := converter{Notation: s.notation, report: report}
+	return c.value(s, value, nil)
+}
+
+// Fields is Typed for the fields of an object, whatever the schema says of itself.
+func (s *Shape) Fields(o *ordered.Object) {
+	if s != nil {
+		c := converter{Notation: s.notation}
+		c.fields(s, o, nil)
+	}
+}
+
+// Mismatch describes a string that is not written as its type requires.
+type Mismatch struct {
+	Path    []string // property names and array indexes
+	Message string   // quotes the string and names the expected form
+	Option  Option   // the part of the notation that would make it readable, if any
+	// Misread means that a validator would accept the string, but with another meaning than the
+	// notation gives it.
+	Misread bool
+}
+
+type converter struct {
+	Notation
+	report func(Mismatch)
+}
+
+// step is one segment of the path to a value.
+type step struct {
+	parent *step
+	name   string
+	index  int // -1 for a property
+}
+
+func (at *step) path() []string {
+	var path []string
+	for ; at != nil; at = at.parent {
+		if at.index < 0 {
+			path = append(path, strings.Clone(at.name)) // a copy lets the steps stay on the stack
+		} else {
+			path = append(path, strconv.Itoa(at.index))
+		}
+	}
+	slices.Reverse(path)
+	return path
+}
+
+func (c *converter) value(s *Shape, value any, at *step) any {
 	if s == nil {
 		return value
 	}
@@ -24,38 +79,40 @@ func (s *Shape) Typed(value any) any {
 		for i, text := range v {
 			list[i] = text
 		}
-		return s.Typed(list)
+		return c.value(s, list, at)
 	case []any:
-		item := s.item()
-		for i := range v {
-			v[i] = item.Typed(v[i])
+		item, next := s.item(), step{parent: at}
+		for next.index = range v {
+			v[next.index] = c.value(item, v[next.index], &next)
 		}
-		return v
 	case *ordered.Object:
 		if want != 0 && want&isObject == 0 && want&isList != 0 {
-			return []any{s.item().Typed(v)}
+			return []any{c.value(s.item(), v, &step{parent: at})}
 		}
-		s.Fields(v)
-		return v
+		c.fields(s, v, at)
 	case string:
-		return s.typeText(v, want)
+		if want&isList != 0 && want&isScalar == 0 {
+			return []any{c.value(s.item(), value, &step{parent: at})}
+		}
+		if want != 0 && (want&isString == 0 || s.stringFormat() != "") {
+			return c.scalar(s, v, want, at)
+		}
 	}
 	return value
 }
 
-// Fields is Typed for the fields of an object, whatever the schema says of itself.
-func (s *Shape) Fields(o *ordered.Object) {
-	if s == nil {
-		return
-	}
+func (c *converter) fields(s *Shape, o *ordered.Object, at *step) {
 	var missing []string
-	for name, field := range o.All() {
+	next := step{parent: at, index: -1}
+	for i := range o.Len() {
+		name, field := o.At(i)
 		p := s.prop(name)
 		if text, ok := field.(string); ok && strings.TrimSpace(text) == "" && p.leavesOut() && !s.requires(name) {
 			missing = append(missing, name)
 			continue
 		}
-		o.Set(name, p.Typed(field)) // a name that is there keeps its place, which All allows
+		next.name = name
+		o.SetAt(i, c.value(p, field, &next))
 	}
 	for _, name := range missing {
 		o.Delete(name)
@@ -68,8 +125,32 @@ func (s *Shape) leavesOut() bool {
 		return false
 	}
 	want := s.takes()
-	return want != 0 && want&(isString|isNull|isList|isObject) == 0
+	return want != 0 && want&(isNull|isList|isObject) == 0 && !s.acceptsEmpty()
 }
+
+// acceptsEmpty reports whether the schema may accept an empty string.
+func (s *Shape) acceptsEmpty() bool {
+	return slices.ContainsFunc(s.leaves, func(leaf *Shape) bool { return leaf.takes()&isString != 0 && !leaf.nonEmpty })
+}
+
+// stringFormat returns the format that all strings of the schema have; empty if there is none.
+func (s *Shape) stringFormat() string {
+	format := ""
+	for _, leaf := range s.leaves {
+		switch {
+		case leaf.takes()&isString == 0:
+		case leaf.format != "" && (format == "" || format == leaf.format):
+			format = leaf.format
+		case isDigits(format) && isDigits(leaf.format):
+			format = formatDecimal
+		default:
+			return ""
+		}
+	}
+	return format
+}
+
+func isDigits(format string) bool { return format == formatInt64 || format == formatDecimal }
 
 // requires reports whether an object must have a property that no default fills in.
 func (s *Shape) requires(name string) bool {
@@ -81,80 +162,82 @@ func (s *Shape) requires(name string) bool {
 	return false
 }
 
-// typeText makes the value that a text means.
-func (s *Shape) typeText(text string, want kinds) any {
+// scalar converts a string that the schema does not accept as free text.
+func (c *converter) scalar(s *Shape, text string, want kinds, at *step) any {
 	word := strings.TrimSpace(text)
-	switch {
-	case want&isString != 0 && s.onlyDigits():
-		if n, ok := readNumber(word, false); ok && !strings.ContainsAny(word, "eE") {
-			return n.String()
+	if word == "" && !s.acceptsEmpty() {
+		switch {
+		case want&isNull != 0:
+			return nil
+		case want&isObject != 0:
+			return &ordered.Object{}
 		}
-		return text
-	case want == 0 || want&isString != 0:
-		return text
-	case want&isList != 0 && want&isScalar == 0:
-		return []any{s.item().Typed(text)}
-	case word == "" && want&isNull != 0:
-		return nil
-	case word == "" && want&isObject != 0:
-		return &ordered.Object{}
+	}
+	format := ""
+	if want&isString != 0 {
+		format = s.stringFormat()
+	}
+	if value, ok := c.read(word, want, format); ok {
+		return value
+	}
+	if c.report != nil && want&isScalar != 0 {
+		m := c.explain(word, want, format)
+		if m.Path = at.path(); word == "" {
+			m.Message = "is empty; " + m.Message
+		} else {
+			m.Message = fault.Quote(word) + " " + m.Message
+		}
+		c.report(m)
+	}
+	return text
+}
+
+func (c *converter) read(word string, want kinds, format string) (any, bool) {
+	switch format {
+	case formatDate:
+		return c.date(word)
+	case formatDateTime:
+		return c.dateTime(word)
+	case formatInt64, formatDecimal:
+		return c.digits(word, format == formatInt64)
 	}
 	if want&(isInteger|isNumber) != 0 {
-		if n, ok := readNumber(word, want&isNumber == 0); ok {
-			return n
+		if n, ok := c.number(word, want&isNumber == 0); ok {
+			return n, true
 		}
 	}
 	if want&isBoolean != 0 {
 		switch strings.ToLower(word) {
 		case "true", "yes", "on", "1", "y", "t":
-			return true
+			return true, true
 		case "false", "no", "off", "0", "n", "f":
-			return false
+			return false, true
 		}
 	}
-	return text
+	return nil, false
 }
 
-// onlyDigits reports whether every text that the schema takes is a number.
-func (s *Shape) onlyDigits() bool {
-	for _, leaf := range s.leaves {
-		if leaf.takes()&isString != 0 && leaf.digits == "" {
-			return false
-		}
+// explain says why read rejected a word. The message continues a sentence that starts with it.
+func (c *converter) explain(word string, want kinds, format string) Mismatch {
+	switch {
+	case format == formatDate || format == formatDateTime:
+		return c.explainDate(word, format == formatDateTime)
+	case format != "":
+		m := c.explainNumber(word, format == formatInt64)
+		_, plain := readNumber(word, false)
+		m.Misread = plain && c.Decimal == ','
+		return m
+	case want&(isInteger|isNumber) != 0:
+		return c.explainNumber(word, want&isNumber == 0)
 	}
-	return true
+	return mismatch(word, "a boolean", "true, false, yes, no, 1 or 0")
 }
 
-// readNumber reads a number as people, forms and XML Schema write it: +5, .5 and 5. too,
-// which JSON does not know. A whole one may end in .0. What begins with a needless zero
-// is no number but a name made of digits, which would lose them.
-func readNumber(text string, whole bool) (json.Number, bool) {
-	digits, negative := strings.CutPrefix(text, "-")
-	if !negative {
-		digits = strings.TrimPrefix(digits, "+")
+func mismatch(word, kind, form string) Mismatch {
+	if word == "" {
+		return Mismatch{Message: "expected " + kind + " such as " + form}
 	}
-	mantissa, exponent := digits, ""
-	if i := strings.IndexAny(digits, "eE"); i >= 0 {
-		mantissa, exponent = digits[:i], digits[i:]
-	}
-	before, after, _ := strings.Cut(mantissa, ".")
-	if before+after == "" || strings.Trim(before+after, "0123456789") != "" {
-		return "", false
-	}
-	if before == "" {
-		before = "0"
-	}
-	if whole && exponent == "" {
-		after = strings.TrimRight(after, "0")
-	}
-	if after != "" {
-		after = "." + after
-	}
-	out := before + after + exponent
-	if negative {
-		out = "-" + out
-	}
-	return json.Number(out), json.Valid([]byte(out))
+	return Mismatch{Message: "is not " + kind + " such as " + form}
 }
 
 // Complete adds to a typed object what a format cannot say otherwise than by leaving it
