@@ -163,7 +163,7 @@ func TestParameters(t *testing.T) {
 		"query not UTF-8":          {"GET", "/get/7?q=%ff", "", nil, "invalid_query"},
 		"query too long":           {"GET", "/get/7?" + strings.Repeat("a&", 1001), "", nil, "invalid_query"},
 		"not an integer":           {"GET", "/typed/x", "", nil, "invalid_input"},
-		"integer with zeros":       {"GET", "/typed/007", "", nil, "invalid_input"},
+		"integer with a comma":     {"GET", "/typed/7,5", "", nil, "invalid_input"},
 		"boolean in words":         {"GET", "/typed/7?on=yes", "", nil, `{"on":true,"id":7}`},
 		"not a boolean":            {"GET", "/typed/7?on=perhaps", "", nil, "invalid_input"},
 		"nothing for a number":     {"GET", "/typed/7?price=", "", nil, `{"id":7}`},
