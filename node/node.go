@@ -115,6 +115,7 @@ type Node struct {
 	lastGood  *lastgood.State // from an earlier life of the node; nil: there is none
 	metrics   *prometheus.Registry
 	recorder  *stats.Recorder
+	spool     *service.Spool
 	book      *logstore.Book
 	logs      *logstore.Reader // of all nodes
 	diagnosis *diagnostics.Nodes

@@ -60,7 +60,7 @@ func (n *Node) parts() []any {
 		// What follows the configuration: what is referred to before what refers to it.
 		n.security, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
-		n.engine, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused),
+		n.engine, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused), stats.Spool{Of: n.spool},
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
 	if n.watcher != nil {
@@ -139,8 +139,9 @@ func (n *Node) openServices(context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	n.spool = service.NewSpool(filepath.Join(n.cfg.Dir, datadir.Spool), n.cfg.SpoolSize)
 	n.invoker = service.NewInvoker(service.Config{
-		Registry: n.registry, Host: host, Observer: n.observer(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout,
+		Registry: n.registry, Host: host, Observer: n.observer(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
 	})
 	n.engine, err = quickjs.New(quickjs.Config{ //nolint:contextcheck // the engine ends with its Close
 		Log: n.log, MemoryPerVM: n.cfg.ServiceMemory, Memory: n.opts.Memory.Calls,
@@ -166,7 +167,7 @@ func (n *Node) openServices(context.Context) (err error) {
 func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.channels, err = channel.New(channel.Config{
 		Invoker: n.invoker, Services: n.registry, Security: n.security, Observer: n.observer(), Tracer: n.tracer, Log: n.log,
-		BodyMemory: n.opts.Memory.Bodies,
+		BodyMemory: n.opts.Memory.Bodies, Spool: n.spool,
 	})
 	if err != nil {
 		return err

@@ -21,10 +21,12 @@ type ChannelSpec struct {
 	File        FileRules         `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`
 	Service     string            `json:"service" title:"Service" help:"The service that handles the messages." ref:"service" required:"true"`
 	Security    []string          `json:"security" title:"Security" help:"Security definitions accepted by the channel; a caller must satisfy any one of them. If empty, the channel is public." ref:"security" when:"transport=http"`
-	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed" default:"auto"`
-	MaxBody     Size              `json:"max_body" title:"Max body size" help:"A larger body is rejected with 413. Regardless of this setting, so is a body that the node has no memory for and, for a TypeScript service, JSON or text larger than half of service_memory (32MiB unless changed in node.toml); an array of small objects needs eight times its size in service memory. XML is limited to 500,000 elements, attributes and text nodes, and CSV to 1,000,000 fields." default:"1MiB"`
+	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob" default:"auto"`
+	MaxBody     Size              `json:"max_body" title:"Max body size" help:"A larger body is rejected with 413; a gzip body is also measured after decompression. With file.batch, this limits one batch. Blobs and uploaded files use disk space (spool_size in node.toml) instead of memory. For other bodies, regardless of this setting, 413 is also returned for a body that the node has no memory for and, for a TypeScript service, JSON or text larger than half of service_memory (32MiB unless changed in node.toml); an array of small objects needs eight times its size in service memory. XML is limited to 500,000 elements, attributes and text nodes, and CSV to 1,000,000 fields." default:"1MiB"`
+	Multipart   bool              `json:"multipart" title:"Multipart" help:"Also accept multipart/form-data, if body is auto or form. Text fields are read as in a form, and files become blobs. A body can have 1,000 parts and 1MiB of text fields." when:"transport=http"`
 	Params      string            `json:"params" title:"Parameters" help:"merge: path and query parameters become fields of the input object (path overrides body, and body overrides query); separate: they are available only in ctx.http." enum:"merge,separate" default:"merge" when:"transport=http"`
 	Answer      string            `json:"answer" title:"Response format" help:"auto: chosen by the Accept header, preferring JSON; json, xml: always that format. If the client does not accept the format, it receives 406." enum:"auto,json,xml" default:"auto" when:"transport=http"`
+	Compress    bool              `json:"compress" title:"Compress responses" help:"Compress text, JSON and XML responses of 1KiB or more with gzip, if the client accepts it." when:"transport=http"`
 	Status      int               `json:"status" title:"Status" help:"Status code of a successful response, unless the service sets one." default:"200" min:"200" max:"299" when:"transport=http"`
 	Headers     map[string]string `json:"headers" title:"Headers" help:"Headers added to every response." when:"transport=http"`
 	Timeout     Duration          `json:"timeout" title:"Timeout" help:"Time limit for the whole request; the service's own timeout may be shorter. A request that exceeds it receives 504." default:"60s"`
@@ -96,6 +98,9 @@ func (s *ChannelSpec) Validate() Faults {
 	}
 	if s.MaxBody == 0 && s.Body != "none" {
 		f.Add("/max_body", "must be greater than 0; to reject request bodies, set body to none")
+	}
+	if s.Multipart && s.Body != "auto" && s.Body != "form" {
+		f.Add("/multipart", "requires body to be auto or form, but it is %s", s.Body)
 	}
 	if s.Timeout == 0 {
 		f.Add("/timeout", "must be greater than 0")

@@ -62,6 +62,8 @@ type Config struct {
 	ServiceVMs      int           // calls that one package runs at a time, each in a virtual machine
 	ServiceVMsTotal int           // calls that all packages run at a time; at least ServiceVMs
 
+	SpoolSize int64 // bytes that the blobs of all running calls may use together
+
 	DataFolder string // of the SQLite files that services use, absolute
 	FileRoots  string // folders beside DIR/files that definitions may use, absolute, separated by commas
 

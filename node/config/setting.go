@@ -222,6 +222,11 @@ func limits() []setting {
 			field: func(c *Config) value { return intValue{&c.ServiceVMsTotal, 1, 100_000} },
 		},
 		{
+			key: "spool_size", def: "10GiB",
+			help:  "Limit on the total size of the blobs of all running calls, such as uploads and downloads. Large blobs are stored in data/spool until their call ends. Beyond this limit, new blobs fail with spool_full.",
+			field: func(c *Config) value { return sizeValue{&c.SpoolSize, 1 << 20, 1 << 50} },
+		},
+		{
 			key: "data_folder", def: "data",
 			help:  "Directory of the SQLite files that services use by name. A relative path is resolved against the data directory. Nodes on the same host can share it.",
 			field: func(c *Config) value { return textValue{&c.DataFolder, checkPath} },

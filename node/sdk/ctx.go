@@ -95,7 +95,7 @@ func InvokeAs[O any](c *Ctx, name string, input any) (*O, error) {
 }
 
 // HTTPRequest is a request through an outgoing HTTP connection. At most one of
-// JSON, Text and Base64 is its body.
+// JSON, Text, Base64, Blob and Multipart is its body.
 type HTTPRequest struct {
 	Method  string            `json:"method,omitempty"` // empty: GET, with a body POST
 	Path    string            `json:"path,omitempty"`   // below the connection's URL
@@ -107,6 +107,11 @@ type HTTPRequest struct {
 	Base64  []byte            `json:"base64,omitempty"`
 	Type    string            `json:"content_type,omitempty"`
 	Timeout time.Duration     `json:"-"` // of one attempt; 0: the connection's
+
+	Blob      *Blob  `json:"blob,omitempty"`
+	Multipart []Part `json:"multipart,omitempty"`
+	Gzip      bool   `json:"gzip,omitempty"` // compress the body
+	As        string `json:"as,omitempty"`   // form of the response body: "text", "base64" or "blob"; empty: by its content type
 }
 
 // HTTPAnswer is the answer of an outgoing HTTP connection, whatever its status.
@@ -116,6 +121,7 @@ type HTTPAnswer struct {
 	JSON    json.RawMessage     `json:"json"`
 	Text    string              `json:"text"`
 	Base64  []byte              `json:"base64"`
+	Blob    *Blob               `json:"blob,omitempty"` // if the request had As "blob"
 }
 
 // HTTPDo sends a request through the outgoing connection of that name.

@@ -2,6 +2,7 @@ package service
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"io/fs"
 	"net/http"
@@ -37,8 +38,8 @@ type Spool struct {
 	written  atomic.Int64 // to files, since the free disk space was last found sufficient
 }
 
-// NewSpool returns a spool of at most limit bytes in dir, and removes the files that an earlier
-// process left there. The directory is created when it is first needed.
+// NewSpool returns a spool of at most limit bytes in dir (0 means [DefaultSpoolSize]), and removes
+// the files that an earlier process left there. The directory is created when it is first needed.
 func NewSpool(dir string, limit int64) *Spool {
 	entries, _ := os.ReadDir(dir) // an unusable directory is reported when a blob needs it
 	for _, e := range entries {
@@ -46,7 +47,7 @@ func NewSpool(dir string, limit int64) *Spool {
 			_ = os.Remove(filepath.Join(dir, e.Name())) // fails while a predecessor on Windows uses it
 		}
 	}
-	return &Spool{dir: dir, limit: limit}
+	return &Spool{dir: dir, limit: cmp.Or(limit, DefaultSpoolSize)}
 }
 
 // Limit returns the largest total size of the blobs, in bytes.

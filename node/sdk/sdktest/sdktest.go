@@ -19,9 +19,10 @@ type Fakes map[string]service.Operation
 
 // Kit invokes the services under test.
 type Kit struct {
-	t   testing.TB
-	inv *service.Invoker
-	job *service.Job
+	t     testing.TB
+	inv   *service.Invoker
+	job   *service.Job
+	blobs *service.Blobs
 }
 
 // New returns a kit with these services and nothing else; what they use beyond
@@ -44,26 +45,23 @@ func New(t testing.TB, fakes Fakes, services ...service.Service) *Kit {
 	if err := reg.Switch(bindings); err != nil {
 		t.Fatalf("set up services: %v", err)
 	}
+	blobs := service.NewBlobs(nil)
 	t.Cleanup(func() {
+		blobs.Close()
 		reg.Close()
 		p.Release()
 	})
-	return &Kit{t: t, inv: service.NewInvoker(service.Config{Registry: reg, Host: host})}
+	return &Kit{t: t, blobs: blobs, inv: service.NewInvoker(service.Config{Registry: reg, Host: host})}
 }
 
 // ByJob returns a kit like this one whose calls are runs of a job.
-func (k *Kit) ByJob(job service.Job) *Kit { return &Kit{t: k.t, inv: k.inv, job: &job} }
+func (k *Kit) ByJob(job service.Job) *Kit { return &Kit{t: k.t, blobs: k.blobs, inv: k.inv, job: &job} }
 
 // Invoke calls a service and decodes its answer into out; the error is a
 // *service.Error. input is anything that encodes to JSON.
 func (k *Kit) Invoke(name string, input, out any) error {
 	k.t.Helper()
-	in, err := json.Marshal(input)
-	if err != nil {
-		k.t.Fatalf("encode input of %s: %v", name, err)
-	}
-	c := &service.Call{CID: "test", Service: name, Channel: "test", Input: in, Job: k.job}
-	result, err := k.inv.Invoke(context.Background(), c)
+	_, result, err := k.call(name, input)
 	if err != nil {
 		return err
 	}
@@ -74,4 +72,15 @@ func (k *Kit) Invoke(name string, input, out any) error {
 		k.t.Fatalf("decode answer of %s %s: %v", name, result, err)
 	}
 	return nil
+}
+
+func (k *Kit) call(name string, input any) (*service.Call, []byte, error) {
+	k.t.Helper()
+	in, err := json.Marshal(input)
+	if err != nil {
+		k.t.Fatalf("encode input of %s: %v", name, err)
+	}
+	c := &service.Call{CID: "test", Service: name, Channel: "test", Input: in, Job: k.job, Blobs: k.blobs}
+	result, err := k.inv.Invoke(context.Background(), c)
+	return c, result, err
 }

@@ -99,6 +99,8 @@ func whyNot(r *record, input []byte) error {
 		return errors.New("its input was encrypted with a key that has been removed")
 	case input == nil:
 		return errors.New("its input was not stored; the monitoring definition controls which inputs are stored")
+	case service.HasBlob(input):
+		return errors.New("its input refers to a blob, whose bytes are not stored; only its sender can resend it")
 	case r.summary.Cut:
 		return errors.New("some of its fields were redacted when it was stored; only its sender can resend it")
 	}

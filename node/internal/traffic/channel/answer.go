@@ -1,6 +1,7 @@
 package channel
 
 import (
+	"bytes"
 	"context"
 	"net/http"
 	"strconv"
@@ -10,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/service"
 )
 
 // Answers from this size on get a time in which the client must take them: so much
@@ -40,7 +42,7 @@ func (x *exchange) answer(ctx context.Context, out []byte) {
 		x.badAnswer(ctx, "status "+strconv.Itoa(status))
 		return
 	}
-	contentType := jsonType
+	contentType, own := jsonType, reply.Raw != nil || reply.Blob != nil
 	h := x.w.Header()
 	if x.e.spec.Answer == answerAuto {
 		if h["Vary"] == nil {
@@ -50,7 +52,7 @@ func (x *exchange) answer(ctx context.Context, out []byte) {
 		}
 	}
 	switch {
-	case reply.Raw != nil:
+	case own:
 		out, contentType = reply.Raw, bytesType
 		if reply.ContentType != "" {
 			contentType = []string{reply.ContentType}
@@ -69,7 +71,7 @@ func (x *exchange) answer(ctx context.Context, out []byte) {
 			contentType = textXMLType
 		}
 	}
-	if reply.Raw != nil || x.e.headers["Content-Type"] == nil {
+	if own || x.e.headers["Content-Type"] == nil {
 		h["Content-Type"] = contentType
 	}
 	for name, values := range reply.Header {
@@ -77,14 +79,14 @@ func (x *exchange) answer(ctx context.Context, out []byte) {
 			h[name] = values
 		}
 	}
-	if kind := h.Get("Content-Type"); reply.Raw == nil && otherCharset(kind) {
+	if kind := h.Get("Content-Type"); !own && otherCharset(kind) {
 		var err error
 		if out, err = charset.Typed(kind, out); err != nil {
 			x.badAnswer(ctx, kind+": "+err.Error())
 			return
 		}
 	}
-	x.send(status, out)
+	x.send(ctx, status, out)
 }
 
 // otherCharset reports whether a type that the channel or the service chose declares
@@ -94,16 +96,26 @@ func otherCharset(kind string) bool {
 	return strings.Contains(kind, "charset") && !strings.Contains(kind, "utf-8")
 }
 
-// send writes status and body.
-func (x *exchange) send(status int, body []byte) {
+// send writes the status and the body: the reply's blob if it has one, otherwise body.
+func (x *exchange) send(ctx context.Context, status int, body []byte) {
+	bodiless := status == http.StatusNoContent || status == http.StatusNotModified
+	if blob := x.call.Reply.Blob; blob != nil && !bodiless {
+		x.sendBlob(ctx, status, *blob)
+		return
+	}
 	x.status = status
 	if x.noted != nil {
 		x.noted.Out = int64(len(body))
 	}
-	if status == http.StatusNoContent || status == http.StatusNotModified {
+	if bodiless {
 		x.w.Header().Del("Content-Type")
 		x.w.WriteHeader(status)
 		return
+	}
+	if x.compresses(status, int64(len(body))) {
+		var packed bytes.Buffer
+		_ = service.Gzip(context.WithoutCancel(ctx), &packed, bytes.NewReader(body)) // cannot fail in memory
+		body = packed.Bytes()
 	}
 	if len(body) >= 2048 || x.r.Method == http.MethodHead { // shorter ones net/http counts itself
 		x.w.Header()["Content-Length"] = []string{strconv.Itoa(len(body))}
@@ -114,16 +126,10 @@ func (x *exchange) send(status int, body []byte) {
 		_, _ = x.w.Write(body)
 		return
 	}
-	control := http.NewResponseController(x.w)
-	patience := answerPatient + time.Duration(len(body)/answerRate)*time.Second
-	limited := control.SetWriteDeadline(x.m.now().Add(patience)) == nil
-	_, err := x.w.Write(body)
-	if err == nil {
-		err = control.Flush()
-	}
-	if limited && err == nil {
-		_ = control.SetWriteDeadline(time.Time{}) // the connection may serve another request
-	}
+	_ = x.writeLarge(x.out, func() error { // a client that disconnected needs no response
+		_, err := x.w.Write(body)
+		return err
+	})
 }
 
 // badAnswer tells the log what is wrong with a service's answer, and the client

@@ -2,12 +2,10 @@ package channel
 
 import (
 	"errors"
-	"io"
 	"net"
 	"net/http"
 	"os"
 	"strconv"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/payload"
@@ -32,21 +30,14 @@ func (x *exchange) readBody(m payload.Media) ([]byte, *problem.Doc) {
 	if !hasBody(r) {
 		return nil, nil
 	}
-	if coding := r.Header.Get("Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
-		x.w.Header()["Accept-Encoding"] = []string{"identity"}
-		return nil, &problem.Doc{Status: http.StatusUnsupportedMediaType, Code: codeMedia, Detail: "compressed request bodies are not supported"}
-	}
 	most := x.mostBody(m.Kind)
-	if r.ContentLength > most {
-		return nil, x.tooLarge(most)
+	if p := x.checkBody(most); p != nil {
+		return nil, p
 	}
 	limited := x.readBy(x.start.Add(e.timeout))
-	var source io.Reader = r.Body // of an announced size net/http reads no more
-	if r.ContentLength < 0 {
-		source = http.MaxBytesReader(x.w, r.Body, most)
-	}
-	done := x.watchSlow(r.ContentLength)
-	body, p, err := bodyReader{size: r.ContentLength, most: most, hold: func(size int64) *problem.Doc {
+	source, size := x.openBody(most)
+	done := x.watchSlow(size)
+	body, p, err := bodyReader{size: size, most: most, hold: func(size int64) *problem.Doc {
 		return x.holdMemory(r.Context(), size, m.Kind)
 	}, peek: func(begin []byte) *problem.Doc {
 		if err := e.bodies.Peek(begin, m); err != nil {
@@ -110,13 +101,19 @@ func (x *exchange) tooLarge(most int64) *problem.Doc {
 	if most < x.e.maxBody {
 		whose, remedy = "this channel's service has memory for", "increase service_memory or add memory to the node"
 	}
-	if now, last := x.m.now().Unix(), x.e.toldLarge.Load(); now-last >= tellLargeEvery && x.e.toldLarge.CompareAndSwap(last, now) {
+	if x.e.mayWarn(x.m.now()) {
 		x.m.log.Warn("request body too large", "channel", x.e.name, "cid", x.call.CID, "remote", x.r.RemoteAddr, "announced", x.r.ContentLength, "most", most, "remedy", remedy)
 	}
 	return &problem.Doc{
 		Status: http.StatusRequestEntityTooLarge, Code: codeTooLarge,
 		Detail: "the body is larger than the " + strconv.FormatInt(most, 10) + " bytes that " + whose,
 	}
+}
+
+// mayWarn limits how often the channel logs a rejected body.
+func (e *endpoint) mayWarn(now time.Time) bool {
+	last := e.toldLarge.Load()
+	return now.Unix()-last >= tellLargeEvery && e.toldLarge.CompareAndSwap(last, now.Unix())
 }
 
 func isTimeout(err error) bool {

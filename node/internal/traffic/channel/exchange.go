@@ -31,6 +31,7 @@ type exchange struct {
 	admitted time.Time // when security had let it in
 	status   int       // of the answer; 0 while there is none
 	format   format
+	gzipped  bool  // the request body is compressed
 	in       int64 // bytes of the body that were read, of the answer that were written
 	out      int64
 	held     atomic.Int64    // bytes of memory that it has taken for its body
@@ -61,6 +62,7 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	now := m.now()
 	x := &exchange{m: m, e: e, w: w, r: r, start: now, admitted: now}
+	x.call.Blobs = service.NewBlobs(m.spool)
 	x.noted = m.begin(&x.trace, w, r, now)
 	if m.observer != nil {
 		m.observer.ChannelStart(e.name)
@@ -74,6 +76,7 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 // not look like a whole one.
 func (x *exchange) end(ctx context.Context) {
 	defer x.freeMemory()
+	defer x.call.Blobs.Close()
 	if x.status == 0 {
 		if p := recover(); p != nil {
 			x.m.log.ErrorContext(ctx, "channel failed", "channel", x.e.name, "cid", x.call.CID, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))

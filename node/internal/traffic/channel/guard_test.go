@@ -278,7 +278,7 @@ func TestBodiesThatAreNotSent(t *testing.T) {
 		"never comes":              {head("/short", "Content-Length: 5\r\n") + "1", 408, "body_timeout", true},
 		"chunk never comes":        {head("/short", "Transfer-Encoding: chunked\r\n") + "5\r\n1", 408, "body_timeout", true},
 		"bad chunk":                {head("/a", "Transfer-Encoding: chunked\r\n") + "x\r\n", 400, "invalid_body", true},
-		"compressed":               {head("/a", "Content-Length: 1\r\nContent-Encoding: gzip\r\n") + "1", 415, "unsupported_media_type", false},
+		"compressed":               {head("/a", "Content-Length: 1\r\nContent-Encoding: br\r\n") + "1", 415, "unsupported_media_type", false},
 		"identity":                 {head("/a", "Content-Length: 1\r\nContent-Encoding: identity\r\n") + "1", 200, "", false},
 	}
 	for name, tc := range tests {

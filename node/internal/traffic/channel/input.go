@@ -18,6 +18,12 @@ func (x *exchange) input() *problem.Doc {
 	if p != nil {
 		return p
 	}
+	if x.e.spec.Body == bodyBlob {
+		return x.inputBlob()
+	}
+	if boundary, ok := x.multipartBoundary(); ok {
+		return x.inputMultipart(boundary, query)
+	}
 	m := payload.Media{Kind: x.e.spec.Body}
 	if header := x.r.Header.Get("Content-Type"); header != "" && hasBody(x.r) { // before any of it is read
 		if m = payload.MediaOf(header, x.e.spec.Body); m.Kind == "" {

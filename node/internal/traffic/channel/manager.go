@@ -54,6 +54,7 @@ type Config struct {
 	// BodyMemory is how many bytes all requests with a body may take together, what is
 	// made of their bodies included; 0 means that there is no bound.
 	BodyMemory int64
+	Spool      *service.Spool   // stores blobs; nil means the system's temporary directory
 	Log        *slog.Logger     // nil means slog.Default()
 	Now        func() time.Time // nil means time.Now
 }
@@ -71,7 +72,8 @@ type Manager struct {
 	mu       sync.Mutex // serialises Apply
 	routes   atomic.Pointer[routes]
 	refused  map[string]*atomic.Int64 // by code; the map never changes
-	bodies   *bodyMemory              // nil: no bound
+	spool    *service.Spool
+	bodies   *bodyMemory // nil: no bound
 }
 
 // routes are the channels in force: never changed, replaced whole.
@@ -92,8 +94,8 @@ func New(cfg Config) (*Manager, error) {
 	}
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer,
-		log: cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
-		now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
+		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
+		spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {
 		m.now = time.Now
@@ -125,8 +127,11 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 		if err == nil {
 			err = next.add(e)
 		}
-		if largest := m.bodies.largest(); e != prev && err == nil && largest > 0 && e.maxBody > largest {
+		if largest := m.bodies.largest(); e != prev && err == nil && largest > 0 && e.maxBody > largest && d.S.Body != bodyBlob && !d.S.Multipart {
 			m.log.WarnContext(ctx, "channel max_body exceeds this node's memory budget; larger bodies are rejected with 413", "channel", d.Name, "max_body", e.maxBody, "most", largest)
+		}
+		if e != prev && err == nil && m.spool != nil && e.maxBody > m.spool.Limit() && (d.S.Body == bodyBlob || d.S.Multipart) {
+			m.log.WarnContext(ctx, "channel max_body exceeds this node's spool_size; larger bodies are rejected with 507", "channel", d.Name, "max_body", e.maxBody, "spool_size", m.spool.Limit())
 		}
 		if err == nil {
 			continue

@@ -44,7 +44,7 @@ func codes() []string {
 		security.CodeUnknown, security.CodeForbidden, security.CodeNoKeys, security.CodeNoCredentials,
 		service.CodeInternal, service.CodeTimeout, service.CodeInvalid, service.CodeOutput, service.CodeDisabled,
 		service.CodeBusy, service.CodeDepth, service.CodeMemory, service.CodeStack, service.CodeOutgoing,
-		service.CodeOutDown, service.CodeSQL,
+		service.CodeOutDown, service.CodeSQL, service.CodeSpoolFull,
 	}
 }
 
@@ -96,14 +96,15 @@ var told = map[string]struct {
 	detail string
 	retry  time.Duration
 }{
-	service.CodeTimeout:  {"the request timed out", 0},
-	service.CodeCanceled: {"the client disconnected", 0},
-	service.CodeInvalid:  {"the input is invalid; see errors for details", 0},
-	service.CodeDisabled: {"the service is disabled", 0},
-	service.CodeBusy:     {"the service has reached its concurrency limit; try again", time.Second},
-	service.CodeOutgoing: {"a remote system failed", 0},
-	service.CodeOutDown:  {"a remote system is unavailable; try again later", 5 * time.Second},
-	service.CodeTooLarge: {"the request, or data read or produced while processing it, exceeds a size limit", 0},
+	service.CodeTimeout:   {"the request timed out", 0},
+	service.CodeCanceled:  {"the client disconnected", 0},
+	service.CodeInvalid:   {"the input is invalid; see errors for details", 0},
+	service.CodeDisabled:  {"the service is disabled", 0},
+	service.CodeBusy:      {"the service has reached its concurrency limit; try again", time.Second},
+	service.CodeOutgoing:  {"a remote system failed", 0},
+	service.CodeOutDown:   {"a remote system is unavailable; try again later", 5 * time.Second},
+	service.CodeSpoolFull: {noSpace, retrySpool},
+	service.CodeTooLarge:  {"the request, or data read or produced while processing it, exceeds a size limit", 0},
 }
 
 // untold are the node's own codes that tell nothing beyond themselves.
@@ -111,6 +112,7 @@ var untold = map[string]bool{
 	service.CodeInternal: true, service.CodeOutput: true, service.CodeDepth: true, service.CodeMemory: true,
 	service.CodeStack: true, service.CodeOperation: true, service.CodeArguments: true,
 	service.CodeNoOut: true, service.CodeSQL: true, service.CodeNotAllow: true, service.CodeNotFound: true,
+	service.CodeBlobNotFound: true, service.CodeBlobRead: true,
 }
 
 // serviceProblem turns a service's error into an answer: what the service said
@@ -150,7 +152,9 @@ func ofLibrary(code string) bool {
 // bodyProblem turns the error of reading a body of at most so many bytes into an answer.
 func (x *exchange) bodyProblem(err error, most int64) *problem.Doc {
 	var large *http.MaxBytesError
-	switch {
+	switch spoolErr, _ := errors.AsType[*service.Error](err); {
+	case spoolErr != nil:
+		return x.spoolProblem(spoolErr)
 	case errors.As(err, &large):
 		return x.tooLarge(most)
 	case isTimeout(err):
@@ -160,7 +164,10 @@ func (x *exchange) bodyProblem(err error, most int64) *problem.Doc {
 		return &problem.Doc{Status: 499, Code: codeGone, Detail: "the client disconnected"}
 	}
 	x.w.Header()["Connection"] = []string{"close"}
-	return &problem.Doc{Status: http.StatusBadRequest, Code: codeBody, Detail: "the request body is truncated or malformed"}
+	if x.gzipped {
+		return malformed("the request body is truncated or is not valid gzip")
+	}
+	return malformed("the request body is truncated or malformed")
 }
 
 // tellFaults lists what is wrong with an input: the faults that the invoker

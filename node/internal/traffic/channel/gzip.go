@@ -1,0 +1,111 @@
+package channel
+
+import (
+	"compress/gzip"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/platform/problem"
+)
+
+// compressFrom is the size from which a response is worth compressing.
+const compressFrom = 1 << 10
+
+// checkBody rejects a body by its headers: for its encoding, or an announced size above most.
+func (x *exchange) checkBody(most int64) *problem.Doc {
+	if !hasBody(x.r) {
+		return nil
+	}
+	if codings := x.r.Header["Content-Encoding"]; codings != nil {
+		switch strings.ToLower(strings.Join(codings, ",")) {
+		case "", "identity":
+		case "gzip", "x-gzip":
+			x.gzipped = true
+		default:
+			x.w.Header()["Accept-Encoding"] = []string{"gzip, identity"}
+			return &problem.Doc{Status: http.StatusUnsupportedMediaType, Code: codeMedia, Detail: "unsupported Content-Encoding; only gzip is accepted"}
+		}
+	}
+	if x.r.ContentLength > most {
+		return x.tooLarge(most)
+	}
+	return nil
+}
+
+// openBody returns the decompressed body and its size, which is negative if unknown. most
+// limits both the bytes received and the bytes after decompression.
+func (x *exchange) openBody(most int64) (body io.Reader, size int64) {
+	r := x.r
+	if !hasBody(r) {
+		return http.NoBody, 0
+	}
+	source := r.Body // net/http reads no more than an announced size
+	if r.ContentLength < 0 {
+		source = http.MaxBytesReader(x.w, source, most)
+	}
+	if !x.gzipped {
+		return source, r.ContentLength
+	}
+	// Services get the decompressed body, so these headers no longer describe it.
+	delete(r.Header, "Content-Encoding")
+	delete(r.Header, "Content-Length")
+	return http.MaxBytesReader(x.w, io.NopCloser(&gunzipReader{source: source}), most), -1
+}
+
+// gunzipReader reads the gzip header at its first Read, so that opening a body does not block.
+type gunzipReader struct {
+	source io.Reader
+	plain  *gzip.Reader
+}
+
+// Read implements [io.Reader].
+func (g *gunzipReader) Read(p []byte) (n int, err error) {
+	if g.plain == nil {
+		if g.plain, err = gzip.NewReader(g.source); err != nil {
+			return 0, err
+		}
+	}
+	return g.plain.Read(p)
+}
+
+// compresses decides whether a response body of this size is sent with gzip, and sets the headers.
+func (x *exchange) compresses(status int, size int64) bool {
+	if !x.e.spec.Compress {
+		return false
+	}
+	h := x.w.Header()
+	h["Vary"] = append(slices.Clip(h["Vary"]), "Accept-Encoding")
+	if size < compressFrom || status == http.StatusPartialContent || h["Content-Encoding"] != nil ||
+		!compressible(h.Get("Content-Type")) || !acceptsGzip(x.r.Header["Accept-Encoding"]) {
+		return false
+	}
+	h["Content-Encoding"] = []string{"gzip"}
+	if tag := h.Get("Etag"); strings.HasPrefix(tag, `"`) { // a strong tag promises identical bytes
+		h["Etag"] = []string{"W/" + tag}
+	}
+	return true
+}
+
+func compressible(mediaType string) bool {
+	kind, _, _ := strings.Cut(strings.ToLower(mediaType), ";")
+	return strings.HasPrefix(kind, "text/") || strings.Contains(kind, "json") || strings.Contains(kind, "javascript") ||
+		payload.MediaOf(kind, payload.Auto).Kind != ""
+}
+
+func acceptsGzip(header []string) bool {
+	byWildcard := false
+	for item := range strings.SplitSeq(strings.Join(header, ","), ",") {
+		coding, params, _ := strings.Cut(item, ";")
+		q, ok := weight(params)
+		switch strings.ToLower(strings.TrimSpace(coding)) {
+		case "gzip", "x-gzip":
+			return ok && q > 0
+		case "*":
+			byWildcard = ok && q > 0
+		}
+	}
+	return byWildcard
+}

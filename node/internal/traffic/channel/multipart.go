@@ -1,0 +1,170 @@
+package channel
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"mime"
+	"mime/multipart"
+	"net/http"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/service"
+)
+
+const (
+	multipartType = "multipart/form-data"
+	maxFieldBytes = 1 << 20  // names and text values of all parts together; they stay in memory
+	maxPartHeader = 16 << 10 // the headers of one part; the parser reads 4 KiB ahead
+)
+
+// multipartBoundary reports whether the channel reads this request as multipart/form-data.
+func (x *exchange) multipartBoundary() (boundary string, ok bool) {
+	if !x.e.spec.Multipart || !hasBody(x.r) {
+		return "", false
+	}
+	kind, params, err := mime.ParseMediaType(x.r.Header.Get("Content-Type"))
+	return params["boundary"], err == nil && kind == multipartType
+}
+
+// inputMultipart makes an input as from a form, with a blob for each file.
+func (x *exchange) inputMultipart(boundary string, q *query) *problem.Doc {
+	if boundary == "" {
+		return malformed("the Content-Type header has no multipart boundary")
+	}
+	form := &formReader{x: x, fields: &library.Object{}}
+	p := x.upload(func(body io.Reader) (*problem.Doc, error) {
+		defer x.watchSlow(-1)()
+		return form.read(body, boundary)
+	})
+	if p != nil {
+		return p
+	}
+	shape := x.shape()
+	shape.Fields(form.fields)
+	if x.merges() {
+		x.merge(form.fields, q)
+	}
+	shape.Complete(form.fields, true)
+	return x.take(x.e.bodies.Encode(form.fields))
+}
+
+type formReader struct {
+	x      *exchange
+	fields *library.Object
+	size   int64 // counts toward maxFieldBytes
+}
+
+// read returns a problem for an invalid form, and an error if the body cannot be read or stored.
+func (f *formReader) read(body io.Reader, boundary string) (*problem.Doc, error) {
+	source := &meteredReader{source: body}
+	parts := multipart.NewReader(source, boundary)
+	for n := 1; ; n++ {
+		source.budget = source.count + maxPartHeader
+		part, err := parts.NextPart()
+		source.budget = -1
+		var p *problem.Doc
+		switch {
+		case err == io.EOF && source.err == nil: //nolint:errorlint // a wrapped EOF means that the final boundary is missing
+			_, err = io.Copy(io.Discard, source) // the epilogue, and the checksum of a gzip body
+			return nil, err
+		case err == nil && n > service.MaxParts:
+			return formTooLarge(fmt.Sprintf("the form has more than %d parts", service.MaxParts)), nil
+		case err == nil:
+			p, err = f.add(part, n)
+		}
+		_, spoolFailed := errors.AsType[*service.Error](err)
+		switch {
+		case p != nil || spoolFailed:
+			return p, err
+		case errors.Is(source.err, errBudget):
+			return malformed(fmt.Sprintf("the headers of part %d are longer than %d bytes, or the body does not use the declared boundary", n, maxPartHeader)), nil
+		case source.err != nil:
+			return nil, source.err
+		case err != nil:
+			return malformed(fmt.Sprintf("part %d of the multipart body is truncated or malformed", n)), nil
+		}
+	}
+}
+
+func formTooLarge(detail string) *problem.Doc {
+	return &problem.Doc{Status: http.StatusRequestEntityTooLarge, Code: codeTooLarge, Detail: detail}
+}
+
+// add reads one part. It is a file if it has a file name or a type that is not text.
+func (f *formReader) add(part *multipart.Part, n int) (*problem.Doc, error) {
+	_, disposition, err := mime.ParseMediaType(part.Header.Get("Content-Disposition"))
+	name := strings.Clone(disposition["name"])
+	if err != nil || name == "" || !utf8.ValidString(name) {
+		return malformed(fmt.Sprintf("part %d has no Content-Disposition header with a valid field name", n)), nil
+	}
+	f.size += int64(len(name))
+	mediaType := part.Header.Get("Content-Type")
+	kind, params, _ := mime.ParseMediaType(cmp.Or(mediaType, "text/plain"))
+	filename, isFile := disposition["filename"]
+	if !isFile && (strings.HasPrefix(kind, "text/") || payload.MediaOf(kind, payload.Auto).Kind != "") {
+		return f.addText(name, part, params["charset"])
+	}
+	blob, err := f.x.spool(part, mediaType, service.CleanFileName(filename))
+	if err != nil {
+		return nil, err
+	}
+	if isFile && filename == "" && blob.Size == 0 { // a browser's file input without a selection
+		f.x.call.Blobs.Release(blob)
+		return f.hold(), nil
+	}
+	handle := &library.Object{}
+	handle.Set("$blob", blob.ID)
+	handle.Set("size", json.Number(strconv.FormatInt(blob.Size, 10)))
+	handle.Set("type", strings.ToValidUTF8(blob.Type, ""))
+	handle.Set("name", blob.Name)
+	f.set(name, handle)
+	return f.hold(), nil
+}
+
+func (f *formReader) addText(name string, content io.Reader, label string) (*problem.Doc, error) {
+	data, err := io.ReadAll(io.LimitReader(content, max(0, maxFieldBytes-f.size)+1))
+	if err != nil {
+		return nil, err
+	}
+	f.size += int64(len(data))
+	if p := f.hold(); p != nil {
+		return p, nil
+	}
+	text, err := charset.UTF8(label, data)
+	if err != nil {
+		p := f.x.decodeProblem(err)
+		p.Detail = fmt.Sprintf("the field %.100q: %s", name, p.Detail)
+		return p, nil
+	}
+	f.set(name, string(text))
+	return nil, nil
+}
+
+// hold checks the size of the fields so far and reserves memory for them.
+func (f *formReader) hold() *problem.Doc {
+	if f.size > maxFieldBytes {
+		return formTooLarge(fmt.Sprintf("the text fields of the form are larger than %d bytes; send large values as files", maxFieldBytes))
+	}
+	return f.x.holdMemory(f.x.r.Context(), f.size, payload.Text)
+}
+
+// set turns a repeated field into a list.
+func (f *formReader) set(name string, value any) {
+	if old, repeated := f.fields.Get(name); repeated {
+		list, ok := old.([]any)
+		if !ok {
+			list = []any{old}
+		}
+		value = append(list, value)
+	}
+	f.fields.Set(name, value)
+}

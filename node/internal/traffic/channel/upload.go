@@ -1,0 +1,105 @@
+package channel
+
+import (
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/service"
+)
+
+// bodyBlob is the body setting that passes the request body to the service as a blob.
+const bodyBlob = "blob"
+
+// inputBlob streams the body to the spool and makes its handle the input.
+func (x *exchange) inputBlob() *problem.Doc {
+	return x.upload(func(body io.Reader) (*problem.Doc, error) {
+		blob, err := x.spool(body, x.r.Header.Get("Content-Type"), service.FileNameOf(x.r.Header.Get("Content-Disposition")))
+		if err == nil {
+			x.call.Input, err = json.Marshal(blob)
+		}
+		return nil, err
+	})
+}
+
+// upload runs read on a body that goes to the spool, so that only max_body and the spool limit
+// its size. A body whose announced size does not fit is rejected before 100 Continue.
+func (x *exchange) upload(read func(body io.Reader) (*problem.Doc, error)) *problem.Doc {
+	most := x.e.maxBody
+	if p := x.checkBody(most); p != nil {
+		return p
+	}
+	if err := x.call.Blobs.Fits(x.r.ContentLength); err != nil {
+		return x.bodyProblem(err, most)
+	}
+	limited := hasBody(x.r) && x.readBy(x.start.Add(x.e.timeout))
+	source, _ := x.openBody(most)
+	body := &meteredReader{source: source, budget: -1}
+	p, err := read(body)
+	x.in = body.count
+	switch {
+	case err != nil:
+		return x.bodyProblem(err, most)
+	case limited && p == nil: // otherwise the deadline would cancel the request while the service runs
+		x.readBy(time.Time{})
+	}
+	return p
+}
+
+func (x *exchange) spool(content io.Reader, mediaType, name string) (service.Blob, error) {
+	const longestType = 255
+	if len(mediaType) > longestType {
+		mediaType = ""
+	}
+	return x.call.Blobs.Write(strings.Clone(mediaType), name, func(w io.Writer) error {
+		_, err := service.Copy(x.r.Context(), w, content)
+		return err
+	})
+}
+
+// spoolProblem logs why a body could not be stored. The client learns only that it could not.
+func (x *exchange) spoolProblem(err *service.Error) *problem.Doc {
+	if x.e.mayWarn(x.m.now()) {
+		x.m.log.Warn("cannot store request body", "channel", x.e.name, "cid", x.call.CID, "announced", x.r.ContentLength, "error", err)
+	}
+	p := &problem.Doc{Status: err.HTTPStatus(), Code: err.Code, Detail: noSpace, RetryAfter: retrySpool}
+	x.blame(p, err.Message)
+	return p
+}
+
+const (
+	noSpace    = "the node has no space for the data of this request; try again later"
+	retrySpool = 5 * time.Second
+)
+
+var errBudget = errors.New("read budget exhausted")
+
+// meteredReader counts what is read, and fails once a budget is used up.
+type meteredReader struct {
+	source io.Reader
+	count  int64
+	budget int64 // the count at which reading fails; negative means never
+	err    error // the first failure of source, which parsers may replace with their own
+}
+
+// Read implements [io.Reader].
+func (m *meteredReader) Read(p []byte) (int, error) {
+	if m.budget >= 0 && m.count >= m.budget {
+		m.err = errBudget
+		return 0, m.err
+	}
+	n, err := m.source.Read(p)
+	m.count += int64(n)
+	if err != nil && !errors.Is(err, io.EOF) && m.err == nil {
+		m.err = err
+	}
+	return n, err
+}
+
+func malformed(detail string) *problem.Doc {
+	return &problem.Doc{Status: http.StatusBadRequest, Code: codeBody, Detail: detail}
+}
