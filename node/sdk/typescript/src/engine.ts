@@ -7,8 +7,8 @@ import * as sdk from "../index";
 import { CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
-import { type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
-import { LongNumber, read } from "./number";
+import { type Answer, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
+import { LongNumber } from "./number";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
@@ -78,8 +78,9 @@ const callHost: Host = (op, args) => {
       return nodeHost("invoke:" + service, input);
     }
   }
+  if (!readsStored(op)) return nodeHost(op, args);
   const text = nodeText(op, args);
-  return readsStored(op) && text.includes('"headers":') ? withResponses(open(text)) : open(text);
+  return text.includes('"headers":') ? withResponses(open(text)) : open(text);
 };
 
 const askHost = askOf(callHost);
@@ -106,7 +107,7 @@ export function perform(body: () => unknown): string {
   try {
     const result = body();
     if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return resultText(result);
-    later(result as PromiseLike<unknown>);
+    later(result as PromiseLike<unknown>, resultText);
     return "";
   } catch (error) {
     return describeFault(error);
@@ -114,20 +115,25 @@ export function perform(body: () => unknown): string {
 }
 
 /** Keeps the outcome of a promise for `settled`. */
-function later(result: PromiseLike<unknown>): void {
-  Promise.resolve(result).then(resultText).then(
+function later(result: PromiseLike<unknown>, encode: (value: unknown) => string): void {
+  Promise.resolve(result).then(encode).then(
     (text) => { settledAs = text; },
     (error: unknown) => { settledAs = describeFault(error); },
   );
 }
 
+/** Stands for a result that the node already has; JSON never starts with it. */
+const heldMark = "\u0003";
+
+const callResult = (value: unknown): string => (holdResult!(value) ? heldMark : resultText(value));
+
 /** Runs a handler on its input, JSON to JSON, as `perform` does; written out, since every call comes through here. */
-export function run(name: string, cid: string, channel: string, input: string): string {
+export function run(name: string, cid: string, channel: string, input: Answer): string {
   settledAs = "";
   try {
-    const result = (services.get(name) as Service).def.handle(new CallContext(cid, name, channel, callHost, conn), read(input));
-    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return resultText(result);
-    later(result as PromiseLike<unknown>);
+    const result = (services.get(name) as Service).def.handle(new CallContext(cid, name, channel, callHost, conn), open(input));
+    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return callResult(result);
+    later(result as PromiseLike<unknown>, callResult);
     return "";
   } catch (error) {
     return describeFault(error);

@@ -8,11 +8,18 @@ import { parseExact, read } from "./number";
 interface Bridge {
   /** Runs an operation on its arguments as JSON; the result is JSON (see `read`), or a fault. */
   __signalbox_host?: (op: string, args: string) => string;
-  /** Runs sql.one, or sql.query and gives its rows only, with the JSON of the parameters or ""; the result is like that of `__signalbox_host`. */
-  __signalbox_query?: (one: boolean, connection: string, sql: string, params: string) => string;
+  /** Runs an operation on its arguments as a value. Returns null, without running it, if they are not plain data. */
+  __signalbox_direct?: (op: string, args: unknown) => Answer | null;
+  /** Hands the result of the running call to the node. Returns false if it is not plain data. */
+  __signalbox_result?: (result: unknown) => boolean;
+  /** Runs sql.one, or sql.query and gives its rows only, with the JSON of the parameters or "". */
+  __signalbox_query?: (one: boolean, connection: string, sql: string, params: string) => Answer;
   /** Calculates with two decimal numbers; "" means that the operation must be run in the usual way, which also tells what is wrong. */
   __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
 }
+
+/** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. */
+export type Answer = readonly [unknown] | string;
 
 /** How an operation is run: by the node, or by a fake in a test. */
 export type Host = (op: string, args: object) => unknown;
@@ -29,7 +36,13 @@ interface Fault {
 export const faultMark = "\u0001";
 
 const globals = globalThis as Bridge;
-const { __signalbox_host: bridge, __signalbox_query: ask, __signalbox_calculate: reckon } = globals;
+const { __signalbox_host: bridge, __signalbox_query: ask, __signalbox_calculate: reckon, __signalbox_direct: direct } = globals;
+
+/** See `Bridge.__signalbox_result`. */
+export const holdResult = globals.__signalbox_result;
+
+delete globals.__signalbox_direct;
+delete globals.__signalbox_result;
 delete globals.__signalbox_host;
 delete globals.__signalbox_query;
 delete globals.__signalbox_calculate;
@@ -44,7 +57,10 @@ function raise(text: string): never {
 }
 
 /** Reads what the node answers. */
-export const open = (answer: string): unknown => (answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer));
+export const open = (answer: Answer): unknown => {
+  if (typeof answer !== "string") return answer[0];
+  return answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer);
+};
 
 /** Runs an operation in the node and returns the text for `open`. */
 export const nodeText = (op: string, args: unknown): string => {
@@ -53,7 +69,7 @@ export const nodeText = (op: string, args: unknown): string => {
 };
 
 /** Runs an operation in the node. */
-export const nodeHost = (op: string, args: unknown): unknown => open(nodeText(op, args));
+export const nodeHost = (op: string, args: unknown): unknown => open(direct?.(op, args) ?? nodeText(op, args));
 
 let current: Host = nodeHost;
 

@@ -2,6 +2,9 @@ package quickjs
 
 import (
 	"bytes"
+	"errors"
+
+	"modernc.org/quickjs"
 
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/ordered"
@@ -10,14 +13,66 @@ import (
 // These are the functions through which scripts reach the node: see host.ts of the SDK.
 // They have fixed types, since the engine calls those fastest.
 
+// heldMark is what the script returns instead of a result that holdResult has taken.
+const heldMark = "\x03"
+
+// registerDirect defines the functions that exchange values instead of JSON text.
+func (m *machine) registerDirect() error {
+	return errors.Join(
+		m.vm.RegisterFunc("__signalbox_direct", m.operateDirect, false),
+		m.vm.RegisterFunc("__signalbox_result", m.holdResult, false),
+	)
+}
+
 // operate runs an operation on its arguments as JSON. The result is JSON, or a fault behind faultMark.
 func (m *machine) operate(op, args string) string {
-	return m.answer(op, []byte(args), nil)
+	result, found, err := m.answer(op, []byte(args))
+	if err != nil {
+		return encodeFault(err)
+	}
+	return jsonText(result, found)
+}
+
+// operateDirect runs an operation on its arguments as a value and returns what toScript does.
+// If the codec declines the arguments, it runs nothing and returns null.
+func (m *machine) operateDirect(op string, args quickjs.Value) any {
+	text, ok := m.codec.Stringify(args)
+	if !ok {
+		return nil
+	}
+	result, found, err := m.answer(op, text)
+	if err != nil {
+		return encodeFault(err)
+	}
+	return m.toScript(result, found)
+}
+
+// holdResult serializes the result of the running call. It returns false if the script must do that.
+func (m *machine) holdResult(result quickjs.Value) bool {
+	if m.result != nil {
+		return false
+	}
+	text, ok := m.codec.Stringify(result)
+	if ok {
+		m.result = text
+	}
+	return ok
+}
+
+// toScript converts JSON to a [quickjs.Value] that the receiver owns, an array with the value as
+// its only element, or else to text for the script to parse.
+func (m *machine) toScript(data []byte, found ordered.Findings) any {
+	if !found.Long {
+		if list, ok := m.codec.Parse(data); ok {
+			return list
+		}
+	}
+	return jsonText(data, found)
 }
 
 // query runs sql.one, or sql.query, of whose result the rows are enough; the JSON of its
 // parameters is empty when it has none.
-func (m *machine) query(one bool, connection, sql, params string) string {
+func (m *machine) query(one bool, connection, sql, params string) any {
 	args := make([]byte, 0, len(connection)+len(sql)+len(params)+50)
 	args = ordered.AppendText(append(args, `{"connection":`...), connection)
 	args = ordered.AppendText(append(args, `,"sql":`...), sql)
@@ -25,24 +80,27 @@ func (m *machine) query(one bool, connection, sql, params string) string {
 		args = append(append(args, `,"params":`...), params...)
 	}
 	args = append(args, '}')
+	op := "sql.query"
 	if one {
-		return m.answer("sql.one", args, nil)
+		op = "sql.one"
 	}
-	return m.answer("sql.query", args, rowsOf)
-}
-
-// answer runs an operation, and makes text for the script of its result, or of the part that
-// is wanted.
-func (m *machine) answer(op string, args []byte, wanted func(result []byte) []byte) string {
 	result, err := m.settle(op, m.digits.out(args))
 	if err != nil {
 		return encodeFault(err)
 	}
-	if wanted != nil {
-		result = wanted(result)
+	if !one {
+		result = rowsOf(result)
 	}
-	found, _ := ordered.Inspect(result, len(result)+1) //nolint:errcheck // nothing is nested deeper than it is long
-	return m.digits.in(op, result, found)
+	return m.toScript(result, m.digits.inspect(op, result))
+}
+
+// answer runs an operation and reports which kinds of numbers its result contains.
+func (m *machine) answer(op string, args []byte) ([]byte, ordered.Findings, error) {
+	result, err := m.settle(op, m.digits.arguments(op, args))
+	if err != nil {
+		return nil, ordered.Findings{}, err
+	}
+	return result, m.digits.inspect(op, result), nil
 }
 
 // rowsOf takes the rows, the last field, out of the result of sql.query. A column's name

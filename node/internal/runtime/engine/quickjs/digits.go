@@ -21,15 +21,21 @@ type digits struct {
 	originals [][]byte // what came in and has numbers that the script writes in another way
 }
 
-// in makes a script's text of JSON: the input, or the result of a host operation.
-func (d *digits) in(op string, data []byte, found ordered.Findings) string {
-	if found.Styled {
-		d.keep(op, data)
-	}
+// jsonText returns JSON in the form that the SDK parses.
+func jsonText(data []byte, found ordered.Findings) string {
 	if found.Long {
 		return longMark + string(data)
 	}
 	return string(data)
+}
+
+// inspect examines the numbers in the result of a host operation, and remembers the result if necessary.
+func (d *digits) inspect(op string, result []byte) ordered.Findings {
+	found, _ := ordered.Inspect(result, len(result)+1) //nolint:errcheck // nothing is nested deeper than it is long
+	if found.Styled {
+		d.keep(op, result)
+	}
+	return found
 }
 
 // keep remembers a text. Of another system's answer it is the body that services pass on.
@@ -45,6 +51,9 @@ func (d *digits) keep(op string, data []byte) {
 	}
 	d.originals = append(d.originals, data)
 }
+
+// arguments is out for the arguments of a host operation.
+func (d *digits) arguments(_ string, args []byte) []byte { return d.out(args) }
 
 // out takes the script's JSON: what it passes on unchanged has its own digits again.
 func (d *digits) out(text []byte) []byte {

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"modernc.org/quickjs"
+
+	"signalbox.internal/node/internal/runtime/engine/quickjs/directjson"
 )
 
 const (
@@ -57,6 +59,8 @@ type machine struct {
 	settled quickjs.Value // touched by jobs only
 
 	rejections *rejections
+	codec      *directjson.Codec
+	result     []byte // of the running call, if holdResult took it; touched by jobs only
 }
 
 // start makes a machine; closed is called when its goroutine has ended, with the
@@ -72,7 +76,11 @@ func start(l limits, closed func(error)) (*machine, error) {
 		closed(vm.Close())
 		return nil, err
 	}
-	m.vm = vm
+	m.vm, m.codec = vm, directjson.New(vm)
+	if err := m.registerDirect(); err != nil {
+		closed(vm.Close())
+		return nil, fmt.Errorf("register host function: %w", err)
+	}
 	go func() {
 		defer close(m.ended)
 		closed(m.loop())
@@ -89,6 +97,7 @@ func (m *machine) loop() error {
 	}
 	return guarded(func() error {
 		m.rejections.reset()
+		m.codec.Close()
 		if m.sealed {
 			m.run.Free()
 			m.settled.Free()

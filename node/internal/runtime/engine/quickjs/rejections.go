@@ -15,7 +15,7 @@ import (
 // rejections records the rejected promises of a machine that have no handler. Only the
 // machine's jobs touch it.
 //
-// The wrapper does not expose JS_SetHostPromiseRejectionTracker, so this file, and no other,
+// The wrapper does not expose JS_SetHostPromiseRejectionTracker, so this file
 // reads the wrapper's private fields. trackRejections checks their layout first.
 type rejections struct {
 	vm        *quickjs.VM

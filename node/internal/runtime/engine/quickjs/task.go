@@ -24,6 +24,7 @@ type task struct {
 	name      string
 	numbers   ordered.Findings // of the input
 	digits    digits           // once the script has answered
+	result    []byte           // stands for an answer of heldMark
 	causes    []error          // of the errors that host operations gave to the script
 	spoilt    bool             // the machine must not be used again
 	stride    stride
@@ -47,8 +48,16 @@ func (t *task) run(m *machine) (string, error) {
 	}
 	m.settle = t.host
 	m.digits = digits{}
-	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, m.digits.in("", t.call.Input, t.numbers))
+	if t.numbers.Styled {
+		m.digits.keep("", t.call.Input)
+	}
+	input := m.toScript(t.call.Input, t.numbers)
+	if list, ok := input.(quickjs.Value); ok {
+		defer list.Free()
+	}
+	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, input)
 	t.digits, m.digits = m.digits, digits{}
+	t.result, m.result = m.result, nil
 	return answer, err
 }
 
@@ -140,6 +149,9 @@ func (t *task) outcome(answer string, err error) ([]byte, *service.Error) {
 	}
 	if isFault(answer) {
 		return nil, t.thrown(answer)
+	}
+	if answer == heldMark { // the codec has checked its depth
+		return t.digits.out(t.result), nil
 	}
 	out := t.digits.out([]byte(answer))
 	if err := library.CheckDepth(out, 0); err != nil {

@@ -1,0 +1,194 @@
+//go:build amd64 || arm64
+
+package directjson
+
+import (
+	"bytes"
+	"math"
+	"slices"
+	"strconv"
+	"unsafe"
+
+	lib "modernc.org/libquickjs"
+	"modernc.org/quickjs"
+)
+
+const (
+	// maxWork bounds the bytes written plus the properties visited. Stringify cannot be
+	// interrupted, and shared references can make a small value arbitrarily long.
+	maxWork = 16 << 20
+	// maxScratch is the largest buffer that is retained between conversions.
+	maxScratch = 256 << 10
+)
+
+// Stringify returns what JSON.stringify makes of v, or null for undefined. It runs no script.
+// It declines:
+//
+//   - values other than plain objects, dense arrays, strings, numbers, booleans, null and undefined;
+//   - toJSON, enumerable getters, keys that consist of digits, lone surrogates and extreme powers of two;
+//   - nesting deeper than 200 levels, and text longer than 16 MiB or than the VM's free memory.
+func (c *Codec) Stringify(v quickjs.Value) (text []byte, ok bool) {
+	if c.vm == nil {
+		return nil, false
+	}
+	w := writer{Codec: c, out: c.text[:0], limit: int(min(c.available(), maxWork))} //nolint:gosec // at most maxWork
+	ok = w.value(unwrap(v), 0) && len(w.out) <= w.limit
+	if cap(w.out) > maxScratch {
+		return w.out, ok
+	}
+	if c.text = w.out; !ok {
+		return nil, false
+	}
+	return bytes.Clone(w.out), true
+}
+
+// writer serializes one value.
+type writer struct {
+	*Codec
+	out   []byte
+	limit int        // of len(out); reduced by work that writes nothing
+	plain [2]uintptr // the prototypes of objects and of arrays that were last found to have no toJSON
+}
+
+func (w *writer) value(v value, depth int) bool {
+	if len(w.out) > w.limit {
+		return false
+	}
+	switch int32(v.Ftag) { //nolint:gosec // the engine reads tags as 32 bits
+	case lib.EJS_TAG_STRING, lib.EJS_TAG_STRING_ROPE:
+		w.out = append(w.out, '"')
+		ok := w.content(v)
+		w.out = append(w.out, '"')
+		return ok
+	case lib.EJS_TAG_INT:
+		w.out = strconv.AppendInt(w.out, int64(int32(v.Fu.Fuint641)), 10) //nolint:gosec // the low half is the integer
+	case lib.EJS_TAG_FLOAT64:
+		f := math.Float64frombits(v.Fu.Fuint641)
+		w.out = appendFloat(w.out, f)
+		return !extremePowerOfTwo(f)
+	case lib.EJS_TAG_BOOL:
+		w.out = strconv.AppendBool(w.out, uint32(v.Fu.Fuint641) != 0) //nolint:gosec // the low half is the boolean
+	case lib.EJS_TAG_NULL, lib.EJS_TAG_UNDEFINED:
+		w.out = append(w.out, "null"...)
+	case lib.EJS_TAG_OBJECT:
+		o := at[lib.TJSObject](address(v))
+		if o.Fclass_id == lib.EJS_CLASS_ARRAY {
+			return depth < maxDepth && w.withoutToJSON(o, &w.plain[1]) && w.array(o, depth+1)
+		}
+		return o.Fclass_id == lib.EJS_CLASS_OBJECT && depth < maxDepth && w.withoutToJSON(o, &w.plain[0]) && w.object(o, depth+1)
+	default:
+		return false
+	}
+	return true
+}
+
+// content writes a string, or the unflattened result of a concatenation, without quotes.
+func (w *writer) content(v value) bool {
+	if v.Ftag == lib.EJS_TAG_STRING_ROPE {
+		rope := at[lib.TJSStringRope](address(v))
+		return w.content(rope.Fleft) && w.content(rope.Fright)
+	}
+	return w.characters(address(v))
+}
+
+func (w *writer) characters(s uintptr) (ok bool) {
+	narrow, wide := characters(s)
+	if len(w.out)+len(narrow)+len(wide) > w.limit {
+		return false
+	}
+	if wide != nil {
+		w.out, ok = appendCharacters(w.out, wide)
+		return ok
+	}
+	n := plainEnd(narrow, 0)
+	if w.out = append(w.out, narrow[:n]...); n == len(narrow) {
+		return true
+	}
+	w.out, ok = appendCharacters(w.out, narrow[n:])
+	return ok
+}
+
+// withoutToJSON reports whether o inherits no toJSON. known caches the last such prototype.
+func (w *writer) withoutToJSON(o *lib.TJSObject, known *uintptr) bool {
+	first := at[lib.TJSShape](o.Fshape).Fproto
+	if first == *known {
+		return true
+	}
+	for next := first; next != 0; {
+		prototype := at[lib.TJSObject](next)
+		if prototype.Fclass_id != lib.EJS_CLASS_OBJECT && prototype.Fclass_id != lib.EJS_CLASS_ARRAY {
+			return false
+		}
+		keys := properties(prototype.Fshape)
+		w.limit -= 1 + len(keys)/8
+		if slices.ContainsFunc(keys, func(p lib.TJSShapeProperty) bool { return p.Fatom == lib.EJS_ATOM_toJSON }) {
+			return false
+		}
+		next = at[lib.TJSShape](prototype.Fshape).Fproto
+	}
+	*known = first
+	return true
+}
+
+func (w *writer) array(o *lib.TJSObject, depth int) bool {
+	e, length := elementsOf(o), *at[value](o.Fprop)
+	dense := o.F__ccgo16&fastArrayBit != 0 && length.Ftag == lib.EJS_TAG_INT && uint32(length.Fu.Fuint641) == e.count //nolint:gosec // the low half is the integer
+	if !dense || at[lib.TJSShape](o.Fshape).Fprop_count != 1 {
+		return false
+	}
+	w.out = append(w.out, '[')
+	for i, v := range unsafe.Slice(at[value](e.values), e.count) {
+		if i > 0 {
+			w.out = append(w.out, ',')
+		}
+		if !w.value(v, depth) {
+			return false
+		}
+	}
+	w.out = append(w.out, ']')
+	return true
+}
+
+func (w *writer) object(o *lib.TJSObject, depth int) bool {
+	keys := properties(o.Fshape)
+	values := unsafe.Slice(at[value](o.Fprop), len(keys))
+	w.out = append(w.out, '{')
+	start := len(w.out)
+	for i, p := range keys {
+		if p.Fatom == lib.EJS_ATOM_toJSON || p.Fatom&integerAtom != 0 {
+			return false
+		}
+		flags := p.F__ccgo0 >> flagBits
+		name, isString := uintptr(0), false
+		if p.Fatom != 0 && flags&lib.MJS_PROP_ENUMERABLE != 0 {
+			name, isString = w.atomString(p.Fatom)
+		}
+		if isString && flags&lib.MJS_PROP_TMASK != 0 {
+			return false
+		}
+		if !isString || values[i].Ftag == lib.EJS_TAG_UNDEFINED {
+			w.limit--
+			continue
+		}
+		if len(w.out) > start {
+			w.out = append(w.out, ',')
+		}
+		if !w.key(name) || !w.value(values[i], depth) {
+			return false
+		}
+	}
+	w.out = append(w.out, '}')
+	return true
+}
+
+// key declines a key of digits: JavaScript lists those first, in numeric order.
+func (w *writer) key(name uintptr) bool {
+	w.out = append(w.out, '"')
+	start := len(w.out)
+	if !w.characters(name) {
+		return false
+	}
+	text := w.out[start:]
+	w.out = append(w.out, '"', ':')
+	return len(text) == 0 || slices.ContainsFunc(text, func(b byte) bool { return b-'0' > 9 })
+}

@@ -1,0 +1,76 @@
+package quickjs_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/service"
+)
+
+const mappings = `import { service } from "@signalbox/sdk";
+const price = (r: any) => ({ sku: r.sku, name: r.name.toUpperCase(), total: Number(r.price) * Number(r.quantity), currency: r.currency });
+export const order = service({ name: "order", handle: (_ctx, o: any) => ({ id: o.id, lines: o.lines.map(price) }) });
+export const rows = service({ name: "rows", handle: (_ctx, rows: any[]) => rows.map(price) });
+export const store = service({ name: "store", handle: (ctx, rows: any[]) => ctx.conn.http("x").post("/", { json: rows.map(price) }).status });
+`
+
+func priceRows(n int) string {
+	rows := make([]string, n)
+	for i := range rows {
+		rows[i] = fmt.Sprintf(`{"sku":"SKU-%07d","name":"Article number %d","price":"%d.%02d","quantity":"%d","currency":"EUR"}`, i, i, i%500, i%100, i%9+1)
+	}
+	return "[" + strings.Join(rows, ",") + "]"
+}
+
+// BenchmarkMapping maps an order with 20 lines, and 1,000 rows to a result or to the arguments of a host operation.
+func BenchmarkMapping(b *testing.B) {
+	n := newNode(b, quickjs.Config{}, map[string]service.Operation{
+		"http.request": func(context.Context, *service.Call, json.RawMessage) (any, error) {
+			return json.RawMessage(`{"status":200,"headers":{}}`), nil
+		},
+	})
+	n.deploy(source(mappings))
+	for _, c := range [][2]string{{"order", `{"id":7,"lines":` + priceRows(20) + `}`}, {"rows", priceRows(1000)}, {"store", priceRows(1000)}} {
+		b.Run(c[0], func(b *testing.B) {
+			b.SetBytes(int64(len(c[1])))
+			for b.Loop() {
+				if _, err := n.call(c[0], c[1]); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
+	}
+}
+
+// Inputs, results and the arguments and results of operations are the same whether or not they are plain data.
+func TestValuesCrossTheBridge(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, quickjs.Config{}, map[string]service.Operation{
+		"file.stat": func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) { return args, nil },
+	})
+	n.deploy(source(`import { service } from "@signalbox/sdk";
+let reads = 0;
+const make = (kind: string, input: unknown) => ({
+  plain: { input, skipped: undefined }, date: { input, at: new Date(0) }, getter: { input, get n() { return ++reads; } }, index: { input, 1: 2 },
+})[kind];
+export const result = service({ name: "result", handle: (_ctx, [kind, input]: any) => (reads = 0, make(kind, input)) });
+export const later = service({ name: "later", async handle(ctx, [kind, input]: any) {
+  reads = 0;
+  void (async () => { for (let i = 0; i < 9; i++) await ctx.conn.file("x").stat({ path: "other" }); })();
+  return make(kind, input);
+} });
+export const operation = service({ name: "operation", handle: (ctx, [kind, input]: any) => (reads = 0, ctx.conn.file("x").stat({ path: make(kind, input) }).path) });`))
+	for _, input := range []string{`"é😀\n"`, `[{"a":1.5},{"a":null}]`, `12345678901234567890`, `"\ud800"`} {
+		for kind, want := range map[string]string{
+			"plain": `{"input":%s}`, "date": `{"input":%s,"at":"1970-01-01T00:00:00.000Z"}`, "getter": `{"input":%s,"n":1}`, "index": `{"1":2,"input":%s}`,
+		} {
+			for _, name := range []string{"result", "later", "operation"} {
+				n.want(name, fmt.Sprintf(`[%q,%s]`, kind, input), fmt.Sprintf(want, input))
+			}
+		}
+	}
+}
