@@ -19,6 +19,10 @@ type CertificateSpec struct {
 // tidy puts each part of what was pasted where it belongs: keys are sealed, certificates
 // are not.
 func (s *CertificateSpec) tidy() {
+	s.Certificate = keypair.Repair(s.Certificate)
+	if key := s.Key.Clear(); key != "" {
+		s.Key = ClearSecret(keypair.Repair(key))
+	}
 	public, keys := keypair.Split(s.Certificate)
 	if keys != "" {
 		s.Certificate, s.Key = public, ClearSecret(keys)

@@ -3,7 +3,6 @@ package odb
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strings"
 
 	"signalbox.internal/odb/textfile"
@@ -19,7 +18,6 @@ type Document struct {
 
 // What one file may hold.
 const (
-	maxDocuments    = 100_000
 	maxFile         = 64 << 20 // bytes
 	maxDocument     = 4 << 20  // bytes, of the YAML and of what its aliases make of it
 	maxDocumentDeep = 50       // levels
@@ -33,24 +31,30 @@ func ParseDocuments(file string, text []byte) ([]Document, error) {
 	if err != nil {
 		return nil, Errorf(Invalid, "read", file, "%w", err)
 	}
+	if CountDocuments(s) > MaxDefinitions {
+		return nil, Errorf(Invalid, "read", file, "the file contains %w", errTooManyDefinitions)
+	}
 	if strings.HasSuffix(file, ".json") || json.Valid([]byte(s)) {
 		trees, err := readJSON(s)
 		if err != nil {
 			return nil, Errorf(Invalid, "read", file, "%w", err)
 		}
-		return documentsOf(file, trees)
+		return appendDocuments(nil, file, trees...)
 	}
-	var trees []any
-	for _, part := range splitDocuments(s) {
+	var docs []Document
+	for part := range splitDocuments(s) {
 		tree, err := part.read()
 		if err != nil {
 			return nil, Errorf(Invalid, "read", file, "%w", err)
 		}
-		if tree != nil {
-			trees = append(trees, tree)
+		if tree == nil {
+			continue
+		}
+		if docs, err = appendDocuments(docs, file, tree); err != nil {
+			return nil, err
 		}
 	}
-	return documentsOf(file, trees)
+	return docs, nil
 }
 
 func documentText(text []byte) (string, error) {
@@ -64,16 +68,20 @@ func documentText(text []byte) (string, error) {
 // HasDocument reports whether a file that [ParseDocuments] takes has more in it than
 // comments, directives and marks between documents.
 func HasDocument(text string) bool {
-	return slices.ContainsFunc(splitDocuments(textfile.Lines(text)), func(p yamlPart) bool { return !p.empty() })
+	for part := range splitDocuments(textfile.Lines(text)) {
+		if !part.empty() {
+			return true
+		}
+	}
+	return false
 }
 
-// documentsOf makes documents of what was read; a list holds several.
-func documentsOf(file string, trees []any) ([]Document, error) {
-	var docs []Document
+// appendDocuments converts parsed values to documents; a list holds several.
+func appendDocuments(docs []Document, file string, trees ...any) ([]Document, error) {
 	add := func(tree any) error {
 		from := fmt.Sprintf("%s, document %d", file, len(docs)+1)
-		if len(docs) == maxDocuments {
-			return Errorf(Invalid, "read", from, "the file contains more than %d documents", maxDocuments)
+		if len(docs) == MaxDefinitions {
+			return Errorf(Invalid, "read", file, "the file contains %w", errTooManyDefinitions)
 		}
 		doc, err := documentOf(tree)
 		if err != nil {

@@ -197,7 +197,7 @@ func TestParseDocumentsIsBounded(t *testing.T) {
 		"indents":             deepIndent(2000),
 		"many keys":           manyLines("  k%d: x\n", 100_000),
 		"a large document":    head + strings.Repeat("x", 5_000_000),
-		"too many documents":  strings.Repeat("---\nkind: a\nname: b\n", 100_001),
+		"too many documents":  strings.Repeat("---\nkind: a\nname: b\n", odb.MaxDefinitions+1),
 		"a large file":        strings.Repeat("#", 65<<20),
 		"JSON lists in lists": strings.Repeat("[", 1_000_000) + strings.Repeat("]", 1_000_000),
 		"anchors":             head + strings.Repeat("&a ", 5000) + "x",

@@ -88,6 +88,8 @@ func (s *JobSpec) shift(id string) time.Duration {
 	return time.Duration(h.Sum64()%steps) * time.Millisecond //nolint:gosec // less than Jitter
 }
 
+func (s *JobSpec) tidy() { s.Interval = timetable.StoredInterval(s.Interval) }
+
 // Validate holds the job to the rules of a timetable, but for its calendars, which it does
 // not have.
 func (s *JobSpec) Validate() Faults {

@@ -1,7 +1,13 @@
 package odb
 
-import "signalbox.internal/odb/timetable"
+import (
+	"cmp"
+
+	"signalbox.internal/odb/timetable"
+)
 
 // Warning describes a valid schedule that may not mean what its author intended, and is
 // empty otherwise.
-func (s *JobSpec) Warning() string { return timetable.CronWarning(s.Cron) }
+func (s *JobSpec) Warning() string {
+	return cmp.Or(timetable.CronWarning(s.Cron), timetable.IntervalWarning(s.Interval))
+}

@@ -28,6 +28,9 @@ type PlannedChange struct {
 // kinds, then deletes in the opposite order. All faults of all documents are
 // reported at once.
 func NewPlan(in PlanInput) ([]PlannedChange, error) {
+	if err := in.checkSize(); err != nil {
+		return nil, err
+	}
 	p := planner{in: in, wanted: map[string]Document{}, specs: map[string]Spec{}}
 	for _, doc := range in.Documents {
 		p.add(doc)

@@ -7,12 +7,14 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/timetable"
 )
 
 // Duration is a length of time written as "250ms", "2s" or "1h30m".
 type Duration time.Duration
 
-// String writes d the way it is read.
+// String formats d in units of at most an hour, which every release reads.
 func (d Duration) String() string {
 	s := time.Duration(d).String()
 	if strings.HasSuffix(s, "m0s") {
@@ -41,16 +43,10 @@ func (d *Duration) UnmarshalJSON(b []byte) error {
 	return err
 }
 
-// ParseDuration reads "250ms", "2s", "1h30m"; negative values are refused.
+// ParseDuration parses a duration such as "250ms", "1h30m" or "7d"; see [timetable.ParseDuration].
 func ParseDuration(s string) (Duration, error) {
-	v, err := time.ParseDuration(s)
-	if err != nil {
-		return 0, fmt.Errorf("%q is not a duration; use a value such as 250ms, 2s or 1h30m", s)
-	}
-	if v < 0 {
-		return 0, fmt.Errorf("the duration %q is negative", s)
-	}
-	return Duration(v), nil
+	d, err := timetable.ParseDuration(s)
+	return Duration(d), err
 }
 
 // Size is a number of bytes written as 4096, "64KiB" or "1MiB".

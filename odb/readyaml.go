@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"iter"
 	"regexp"
 	"strconv"
 	"strings"
@@ -27,30 +28,28 @@ type yamlPart struct {
 
 // splitDocuments cuts a stream at its document markers. A line that begins with
 // --- or ... is one wherever it stands: nothing else in YAML may begin so.
-func splitDocuments(text string) []yamlPart {
-	var parts []yamlPart
-	part, line := yamlPart{}, 0
-	var body strings.Builder
-	end := func() {
-		part.text = body.String()
-		parts = append(parts, part)
-		body.Reset()
-		part = yamlPart{line: line}
-	}
-	for l := range strings.Lines(text) {
-		marker := ""
-		if len(l) >= 3 && (len(l) == 3 || strings.ContainsAny(l[3:4], " \t\r\n")) {
-			marker = l[:3]
+func splitDocuments(text string) iter.Seq[yamlPart] {
+	return func(yield func(yamlPart) bool) {
+		var body strings.Builder
+		start, line := 0, 0
+		for l := range strings.Lines(text) {
+			marker := ""
+			if len(l) >= 3 && (len(l) == 3 || strings.ContainsAny(l[3:4], " \t\r\n")) {
+				marker = l[:3]
+			}
+			if marker == "---" || marker == "..." {
+				if !yield(yamlPart{body.String(), start}) {
+					return
+				}
+				body.Reset()
+				start = line
+				l = "   " + l[3:] // what follows a marker belongs to the document
+			}
+			body.WriteString(l)
+			line++
 		}
-		if marker == "---" || marker == "..." {
-			end()
-			l = "   " + l[3:] // what follows a marker belongs to the document
-		}
-		body.WriteString(l)
-		line++
+		yield(yamlPart{body.String(), start})
 	}
-	end()
-	return parts
 }
 
 // read parses one document; nil when there is nothing in it.
@@ -146,7 +145,27 @@ func (p yamlPart) syntaxError(err error) error {
 		n, _ := strconv.Atoi(place[1]) // digits
 		return fmt.Sprintf("line %d, column %s", p.line+n, place[2])
 	})
-	return p.at(e.GetToken(), "%s%s", msg, p.blankFault(e.GetToken().Position.Line))
+	line := e.GetToken().Position.Line
+	if advice := p.quoteAdvice(line); advice != "" {
+		return p.at(e.GetToken(), "invalid YAML%s", advice)
+	}
+	return p.at(e.GetToken(), "%s%s", msg, p.blankFault(line))
+}
+
+// unquoted matches values such as */5, *.csv and @daily, but not an alias such as *name.
+var unquoted = regexp.MustCompile(`(?:: |- |\[|, ) *(?:(\*)(?:[^\w-]|$)|(@))`)
+
+// quoteAdvice explains a value on a line that starts with a reserved character, or returns "".
+func (p yamlPart) quoteAdvice(line int) string {
+	for l := range strings.Lines(p.text) {
+		if line--; line != 0 {
+			continue
+		}
+		if m := unquoted.FindStringSubmatchIndex(l); m != nil && !strings.ContainsAny(l[:m[1]], `"'#`) {
+			return fmt.Sprintf("; a value cannot start with %c, so put the value in quotes", l[max(m[2], m[4])])
+		}
+	}
+	return ""
 }
 
 // blankFault names what looks like a blank in a line or the one before it, and is none.
@@ -285,7 +304,7 @@ func (r *yamlReader) named(n ast.Node, depth int) (any, error) {
 	value, known := r.anchors[name]
 	switch {
 	case !known:
-		return nil, r.part.at(n.GetToken(), "anchor %q is not defined before this alias", name)
+		return nil, r.part.at(n.GetToken(), "anchor %q is not defined before this alias%s", name, r.part.quoteAdvice(n.GetToken().Position.Line))
 	case r.open[name]:
 		return nil, r.part.at(n.GetToken(), "alias %q refers to a value that contains it", name)
 	}

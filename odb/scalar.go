@@ -23,12 +23,12 @@ func scalar(value any, f *Field, to reflect.Value) (fault string) {
 		to.SetBool(b)
 		return ""
 	case TypeDuration:
-		return quantity(value, to, ParseDuration)
+		return quantity(value, f, to, ParseDuration)
 	case TypeSize:
 		if n, ok := value.(json.Number); ok {
 			value = n.String()
 		}
-		return quantity(value, to, ParseSize)
+		return quantity(value, f, to, ParseSize)
 	case TypeSecret:
 		return secret(value, to)
 	case TypeJSON:
@@ -47,7 +47,7 @@ func plain(value any, f *Field, to reflect.Value) string {
 	s, ok := value.(string)
 	switch {
 	case !ok:
-		return fmt.Sprintf("must be a string, got %s", jsonType(value))
+		return notString(value, f)
 	case len(f.Enum) > 0 && !slices.Contains(f.Enum, s):
 		return fmt.Sprintf("invalid value %q; must be one of %s%s", s, strings.Join(f.Enum, ", "), maybe(s, f.Enum))
 	case f.Required && s == "":
@@ -55,6 +55,19 @@ func plain(value any, f *Field, to reflect.Value) string {
 	}
 	to.SetString(s)
 	return ""
+}
+
+// notString describes a value of the wrong type in a string field.
+func notString(value any, f *Field) string {
+	text := "must be a string, got " + jsonType(value)
+	switch value.(type) {
+	case json.Number, bool:
+		if len(f.Enum) > 0 {
+			return text + "; use one of " + strings.Join(f.Enum, ", ")
+		}
+		return text + "; put the value in quotes"
+	}
+	return text
 }
 
 // maybe suggests the word nearest to a mistyped one; empty when none is near.
@@ -66,11 +79,11 @@ func maybe(word string, known []string) string {
 }
 
 // quantity reads a text with a unit.
-func quantity[T Duration | Size](value any, to reflect.Value, parse func(string) (T, error)) string {
+func quantity[T Duration | Size](value any, f *Field, to reflect.Value, parse func(string) (T, error)) string {
 	s, ok := value.(string)
 	if !ok {
 		_, err := parse("")
-		return fmt.Sprintf("got %s; %s", jsonType(value), needs(err))
+		return fmt.Sprintf("must be a %s with a unit, got %s; %s", f.Type, jsonType(value), needs(err))
 	}
 	v, err := parse(s)
 	if err != nil {

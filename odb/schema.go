@@ -1,6 +1,10 @@
 package odb
 
-import "slices"
+import (
+	"slices"
+
+	"signalbox.internal/odb/timetable"
+)
 
 // Schema returns the JSON Schema (2020-12) of a kind's spec. Beyond the
 // standard it has `x-ref` (the kind that a text names), `x-when` (the field and
@@ -104,15 +108,14 @@ func (f Field) examples() []any {
 
 // What texts of these types look like.
 const (
-	durationPattern = `^[+]?(0|(([0-9]+([.][0-9]*)?|[.][0-9]+)(ns|us|µs|μs|ms|s|m|h))+)$`
-	sizePattern     = `^ *[+]?[0-9]+ *(GiB|MiB|KiB|GB|MB|kB|B)? *$`
-	refPattern      = `^((sealed|env|file):.|cred:` + credentialName + `$)`
+	sizePattern = `^ *[+]?[0-9]+ *(GiB|MiB|KiB|GB|MB|kB|B)? *$`
+	refPattern  = `^((sealed|env|file):.|cred:` + credentialName + `$)`
 )
 
 func typeSchema(f Field) map[string]any {
 	switch f.Type {
 	case TypeDuration:
-		return map[string]any{"type": "string", "x-type": string(f.Type), "pattern": durationPattern}
+		return map[string]any{"type": "string", "x-type": string(f.Type), "pattern": timetable.DurationPattern()}
 	case TypeSize:
 		return map[string]any{"type": []string{"string", "integer"}, "x-type": string(f.Type), "pattern": sizePattern, "minimum": 0}
 	case TypeSecret:

@@ -68,7 +68,7 @@ func TestIDs(t *testing.T) {
 func TestQuantities(t *testing.T) {
 	for text, want := range map[string]string{
 		"250ms": "250ms", "2s": "2s", "90s": "1m30s", "60s": "1m", "1h0m0s": "1h", "10m": "10m", "20h": "20h", "1h10m": "1h10m", "1h0m5s": "1h0m5s", "0": "0s", "1.5h": "1h30m", "1us": "1µs", "100h": "100h",
-		"-1s": "negative", "5": "not a duration", "": "not a duration", "1d": "not a duration", "9999999h": "not a duration",
+		"-1s": "negative", "5": "not a duration", "": "not a duration", "1M": "not a duration", "9999999h": "not a duration",
 	} {
 		d, err := odb.ParseDuration(text)
 		if err != nil && !strings.Contains(err.Error(), want) || err == nil && d.String() != want {

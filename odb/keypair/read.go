@@ -30,12 +30,12 @@ func (f Found) And(other Found) Found {
 	return Found{slices.Concat(f.Certificates, other.Certificates), slices.Concat(f.Keys, other.Keys)}
 }
 
-// Read finds the certificates and private keys in a text, or those in a DER or PKCS#12
-// file. Blocks of other kinds (parameters, requests, public keys) are passed over; a damaged
+// Read finds the certificates and private keys in a text, or those in a DER, PKCS#7 or
+// PKCS#12 file. Blocks of other kinds (parameters, requests, public keys) are passed over; a damaged
 // or unfinished one, and a key behind a passphrase, are errors.
 func Read(raw []byte) (Found, error) {
 	var found Found
-	rest := textfile.PEM(raw)
+	rest := []byte(Repair(string(textfile.PEM(raw))))
 	begun, read := bytes.Count(rest, []byte(begin)), 0
 	for {
 		var block *pem.Block
@@ -58,7 +58,7 @@ func Read(raw []byte) (Found, error) {
 
 func (f *Found) add(block *pem.Block) error {
 	switch {
-	case block.Type == "CERTIFICATE" || block.Type == "X509 CERTIFICATE":
+	case isCertificate(block):
 		cert, err := x509.ParseCertificate(block.Bytes)
 		if err != nil {
 			return fmt.Errorf("read certificate %d: %w", len(f.Certificates)+1, err)
@@ -77,6 +77,9 @@ func (f *Found) add(block *pem.Block) error {
 // readDER reads a certificate or a key without the letters of PEM around it.
 func readDER(raw []byte) (Found, error) {
 	if certs, err := x509.ParseCertificates(raw); err == nil && len(certs) > 0 {
+		return Found{Certificates: certs}, nil
+	}
+	if certs := pkcs7Certificates(raw); len(certs) > 0 {
 		return Found{Certificates: certs}, nil
 	}
 	if key, err := parseKey(&pem.Block{Bytes: raw}); err == nil {

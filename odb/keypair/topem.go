@@ -1,7 +1,6 @@
 package keypair
 
 import (
-	"bytes"
 	"crypto/x509"
 	"encoding/pem"
 	"errors"
@@ -15,20 +14,15 @@ import (
 // nothing. ask is called for the passphrase of a PKCS#12 file that has one; nil: nobody
 // can be asked.
 func ToPEM(raw []byte, ask func() (string, error)) (string, error) {
-	rest := textfile.PEM(raw)
-	var blocks []*pem.Block
-	begun := bytes.Count(rest, []byte(begin))
-	for block, after := pem.Decode(rest); block != nil; block, after = pem.Decode(after) {
-		blocks = append(blocks, block)
+	blocks, complete := decodeAll([]byte(Repair(string(textfile.PEM(raw)))))
+	if !complete {
+		return "", nil
 	}
-	if begun == 0 {
+	if len(blocks) == 0 {
 		var err error
 		if blocks, err = derBlocks(raw, ask); err != nil {
 			return "", err
 		}
-	}
-	if len(blocks) < begun {
-		return "", nil
 	}
 	var out strings.Builder
 	for _, block := range blocks {

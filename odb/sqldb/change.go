@@ -10,9 +10,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// maxChanges bounds one change set.
-const maxChanges = 100_000
-
 // The longest texts of a change set's header, in characters; see the schema.
 const (
 	maxActor  = 200
@@ -33,8 +30,14 @@ func check(set odb.ChangeSet) ([]checkedChange, error) {
 	if len(set.Changes) == 0 {
 		return nil, invalid("the change set is empty")
 	}
-	if len(set.Changes) > maxChanges {
-		return nil, invalid("the change set has %d changes; at most %d are allowed", len(set.Changes), maxChanges)
+	written := 0 // deletes are not limited, so that an oversized cluster can shrink
+	for _, c := range set.Changes {
+		if c.Op != odb.Delete {
+			written++
+		}
+	}
+	if err := odb.CheckCount(written); err != nil {
+		return nil, err
 	}
 	f := faultList{many: len(set.Changes) > 1}
 	f.header(set)

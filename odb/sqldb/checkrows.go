@@ -61,7 +61,14 @@ func (c *checker) log(ctx context.Context) {
 		c.Add("change log", odb.FindingFault, fmt.Sprintf("ends at revision %d; the ODB is at %d", chain.Revision, c.Revision), restoreDo)
 		return
 	}
-	c.Add("change log", odb.FindingOK, fmt.Sprintf("%d revisions, no gaps, hashes verified%s", chain.Revision-start.Seq, beginning(start, "revision")), "")
+	c.Add("change log", odb.FindingOK, fmt.Sprintf("%s, no gaps, hashes verified%s", counted(chain.Revision-start.Seq, "revision", "revisions"), beginning(start, "revision")), "")
+}
+
+func counted[N int | int64](n N, one, several string) string {
+	if n == 1 {
+		return "1 " + one
+	}
+	return fmt.Sprintf("%d %s", n, several)
 }
 
 // beginning says from where on a log is kept; empty of a whole one.
@@ -270,5 +277,5 @@ func (c *checker) audit(ctx context.Context) {
 			err = errors.New(fault.Error())
 		}
 	}
-	c.note("audit log", err, fmt.Sprintf("%d entries, hashes verified%s", chain.Checked, beginning(start, "entry")), "find out who has write access to the database; "+restoreDo)
+	c.note("audit log", err, fmt.Sprintf("%s, hashes verified%s", counted(chain.Checked, "entry", "entries"), beginning(start, "entry")), "find out who has write access to the database; "+restoreDo)
 }

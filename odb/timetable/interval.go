@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // grid is a series of equal steps through an anchor, without an end on either side.
@@ -29,26 +30,23 @@ var units = map[string]int64{
 	"s": 1, "sec": 1, "second": 1, "seconds": 1,
 }
 
-// parseInterval reads "1w2d3h4m5s" as seconds. onWall says that it has weeks or days, so that
-// it goes by the clock on the wall.
+// parseInterval parses a duration of whole seconds. onWall reports that it has weeks or days,
+// and so follows the wall clock.
 func parseInterval(text string) (every int64, onWall bool, err error) {
-	rest := strings.ToLower(strings.Join(strings.Fields(text), ""))
-	seen := map[int64]bool{}
-	for rest != "" {
-		var digits, name string
-		digits, rest = cutWhile(rest, "0123456789")
-		name, rest = cutWhile(rest, "abcdefghijklmnopqrstuvwxyz")
-		n, err := strconv.ParseInt(digits, 10, 32)
-		length := units[name]
-		if length == 0 || err != nil {
+	every, onWall, ok := parseStoredInterval(text)
+	if !ok {
+		if leadingM.MatchString(text) {
+			return 1, false, badDuration(text)
+		}
+		d, days, ok := sumParts(strings.TrimPrefix(strings.TrimSpace(text), "+"))
+		if !ok {
 			return 1, false, badInterval(text)
 		}
-		if seen[length] {
-			return 1, false, fmt.Errorf("repeats the unit %s in %q; use a value such as 1d12h", name, clip(text))
+		if d > time.Second && d%time.Second != 0 {
+			return 1, false, fmt.Errorf("%q is invalid; use a whole number of seconds", clip(text))
 		}
-		seen[length] = true
-		every += n * length
-		onWall = onWall || n > 0 && length >= day
+		every = int64(d / time.Second)
+		onWall = days && every >= day
 	}
 	switch {
 	case every < 1:
@@ -59,6 +57,52 @@ func parseInterval(text string) (every int64, onWall bool, err error) {
 	return every, onWall, nil
 }
 
+// parseStoredInterval parses the form that every release reads: whole numbers, and each unit once.
+func parseStoredInterval(text string) (every int64, onWall, ok bool) {
+	rest := strings.ToLower(strings.Join(strings.Fields(text), ""))
+	seen := map[int64]bool{}
+	for rest != "" {
+		var digits, name string
+		digits, rest = cutWhile(rest, "0123456789")
+		name, rest = cutWhile(rest, "abcdefghijklmnopqrstuvwxyz")
+		n, err := strconv.ParseInt(digits, 10, 32)
+		length := units[name]
+		if length == 0 || err != nil || seen[length] {
+			return 0, false, false
+		}
+		seen[length] = true
+		every += n * length
+		onWall = onWall || n > 0 && length >= day
+	}
+	return every, onWall, true
+}
+
+// StoredInterval rewrites an interval such as "1.5h" in the form that every release reads,
+// "1h30m". It returns text unchanged if that is already in this form, or invalid.
+func StoredInterval(text string) string {
+	every, onWall, err := parseInterval(text)
+	if _, _, stored := parseStoredInterval(text); stored || err != nil {
+		return text
+	}
+	var b strings.Builder
+	for _, name := range []string{"d", "h", "m", "s"} {
+		if n := every / units[name]; n > 0 && (name != "d" || onWall) {
+			fmt.Fprintf(&b, "%d%s", n, name)
+			every -= n * units[name]
+		}
+	}
+	return b.String()
+}
+
+// IntervalWarning describes a valid interval such as "1M", which means minutes but looks like
+// months, and is empty otherwise.
+func IntervalWarning(text string) string {
+	if _, _, err := parseInterval(text); err != nil || !leadingM.MatchString(text) {
+		return ""
+	}
+	return fmt.Sprintf("the M in the interval %q means minutes, not months; write m for minutes, or use a cron expression such as 0 6 1 * * for a monthly job", clip(text))
+}
+
 // cutWhile cuts off what a text has of some letters at its beginning.
 func cutWhile(text, letters string) (first, rest string) {
 	rest = strings.TrimLeft(text, letters)
@@ -66,11 +110,10 @@ func cutWhile(text, letters string) (first, rest string) {
 }
 
 func badInterval(text string) error {
-	small := strings.ToLower(text)
-	switch {
-	case strings.ContainsAny(small, ".,"):
-		return fmt.Errorf("%q is invalid; use whole numbers, such as 1h30m", clip(text))
-	case strings.Contains(small, "mo") || strings.Contains(small, "y") && !strings.Contains(small, "day"):
+	switch advice := durationAdvice(text); {
+	case advice != "":
+		return fmt.Errorf("%q is invalid; %s", clip(text), advice)
+	case mentionsMonths(text):
 		return fmt.Errorf("%q is invalid; months and years vary in length, so use a cron expression such as 0 6 1 * *", clip(text))
 	}
 	return fmt.Errorf("%q is invalid; use numbers with the units w, d, h, m or s, such as 1d12h", clip(text))

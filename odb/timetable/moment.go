@@ -2,7 +2,6 @@ package timetable
 
 import (
 	"fmt"
-	"strings"
 	"time"
 )
 
@@ -16,32 +15,18 @@ type moment struct {
 
 // parseMoment reads "2027-01-01", "2027-01-01 06:00", "2027-01-01T06:00:00+01:00" and the like.
 func parseMoment(text string) (moment, error) {
-	plain := strings.ToUpper(strings.TrimSpace(text))
-	if len(plain) > 10 && plain[10] == 'T' {
-		plain = plain[:10] + " " + plain[11:]
-	}
-	for _, form := range []struct {
-		layout string
-		moment moment
-	}{
-		{"2006-01-02", moment{date: true}},
-		{"2006-01-02 15:04", moment{}},
-		{"2006-01-02 15:04:05", moment{}},
-		{"2006-01-02 15:04Z07:00", moment{absolute: true}},
-		{"2006-01-02 15:04:05Z07:00", moment{absolute: true}},
-		{"2006-01-02 15:04 Z07:00", moment{absolute: true}},
-		{"2006-01-02 15:04:05 Z07:00", moment{absolute: true}},
-	} {
-		if t, err := time.Parse(form.layout, plain); err == nil {
-			m := form.moment
-			m.at, m.part = t.Unix(), t.Nanosecond() > 0
-			if m.part {
-				m.at++
-			}
-			return m, nil
+	t, precision, offset, ok := parseDate(text)
+	if !ok {
+		if _, err := ParseTime(text, time.UTC, time.Time{}, Future); err == nil {
+			return moment{}, fmt.Errorf("%q is relative to the current time, which a definition cannot be; use a date and time, such as 2027-01-01 06:00", clip(text))
 		}
+		return moment{}, fmt.Errorf("%q is invalid; use a valid date and time, such as 2027-01-01 06:00", clip(text))
 	}
-	return moment{}, fmt.Errorf("%q is invalid; use a valid date and time, such as 2027-01-01 06:00", clip(text))
+	m := moment{at: t.Unix(), absolute: offset, date: precision > time.Minute, part: t.Nanosecond() > 0}
+	if m.part {
+		m.at++
+	}
+	return m, nil
 }
 
 // begin is the first instant that is m or after it, in Unix time.

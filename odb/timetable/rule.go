@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -144,11 +145,21 @@ func (t *Table) neverDue(field string, r Rule) (string, error) {
 	return "", nil
 }
 
+var zoneOffset = regexp.MustCompile(`^(?i:GMT|UTC)? ?([+-])0?([0-9]{1,2}?)(:?[0-9]{2})?$`)
+
 func findZone(name string) (*time.Location, error) {
 	if name == "" {
 		return time.UTC, nil
 	}
 	loc, err := timezone.Load(name)
+	if offset := zoneOffset.FindStringSubmatch(name); err != nil && offset != nil {
+		advice := "use a city, such as Europe/Warsaw, which follows daylight saving time"
+		fixed := "Etc/GMT" + map[string]string{"+": "-", "-": "+"}[offset[1]] + offset[2]
+		if _, err := timezone.Load(fixed); err == nil && strings.Trim(offset[3], ":0") == "" {
+			advice += ", or " + fixed + " for a fixed offset (the sign in Etc names is inverted)"
+		}
+		return time.UTC, fmt.Errorf("%q is not an IANA time zone; %s", clip(name), advice)
+	}
 	if err != nil {
 		return time.UTC, fmt.Errorf("%q is not an IANA time zone; use a name such as %s", clip(name), likeZone(name))
 	}

@@ -1,8 +1,6 @@
 package outlook
 
 import (
-	"fmt"
-	"strings"
 	"time"
 
 	"signalbox.internal/odb/timetable"
@@ -15,82 +13,16 @@ type Span struct {
 	wall time.Time // what was written, as if clocks there never changed; zero: an instant was
 }
 
-// ParseSpan reads a time as people write it, in a zone: "2027-03-28 02:30", with seconds or
-// without a time, "yesterday 02:30", "sunday 02:30", "02:30" for the last time that clocks
-// showed it, and RFC 3339.
+// ParseSpan parses a time in a zone; see [timetable.ParseTime]. Relative times are in the past.
 func ParseSpan(text string, zone *time.Location, now time.Time) (Span, error) {
-	plain := strings.ToLower(strings.Join(strings.Fields(text), " "))
-	if t, err := time.Parse(time.RFC3339, strings.ToUpper(strings.Replace(plain, " ", "t", 1))); err == nil {
-		return Span{From: t, To: t.Truncate(time.Second).Add(time.Second)}, nil
-	}
-	day, clock := plain, ""
-	if i := strings.LastIndexAny(plain, " t"); i > 0 && strings.Contains(plain[i:], ":") {
-		day, clock = plain[:i], plain[i+1:]
-	} else if strings.Contains(plain, ":") {
-		day, clock = "", plain
-	}
-	offset, length, err := parseClock(clock)
+	t, err := timetable.ParseTime(text, zone, now, timetable.Past)
 	if err != nil {
-		return Span{}, badTime(text)
+		return Span{}, err
 	}
-	date, ok := parseDay(day, now.In(zone))
-	if !ok {
-		return Span{}, badTime(text)
+	if t.Wall.IsZero() {
+		return Span{From: t.At, To: t.At.Truncate(time.Second).Add(time.Second)}, nil
 	}
-	s := wallSpan(date.Add(offset), length, zone)
-	if (day == "" || isWeekday(day)) && s.From.After(now) {
-		back := 1
-		if day != "" {
-			back = 7
-		}
-		s = wallSpan(date.AddDate(0, 0, -back).Add(offset), length, zone)
-	}
-	return s, nil
-}
-
-func badTime(text string) error {
-	return fmt.Errorf("%.40q is not a valid time; use a value such as 2027-03-28 02:30, yesterday 02:30, sunday 02:30 or 02:30", text)
-}
-
-// parseClock reads a time of day and says how much of the day is meant by it.
-func parseClock(text string) (offset, length time.Duration, err error) {
-	if text == "" {
-		return 0, 24 * time.Hour, nil
-	}
-	layout, length := "15:04", time.Minute
-	if strings.Count(text, ":") > 1 {
-		layout, length = "15:04:05", time.Second
-	}
-	t, err := time.Parse(layout, text)
-	return time.Duration(t.Hour())*time.Hour + time.Duration(t.Minute())*time.Minute + time.Duration(t.Second())*time.Second, length, err
-}
-
-// parseDay reads a date as midnight in UTC; an empty text is today.
-func parseDay(text string, now time.Time) (time.Time, bool) {
-	today := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, time.UTC)
-	switch {
-	case text == "", text == "today":
-		return today, true
-	case text == "yesterday":
-		return today.AddDate(0, 0, -1), true
-	case isWeekday(text):
-		back := 0
-		for !strings.HasPrefix(strings.ToLower(today.AddDate(0, 0, -back).Weekday().String()), text[:3]) {
-			back++
-		}
-		return today.AddDate(0, 0, -back), true
-	}
-	t, err := time.Parse(time.DateOnly, text)
-	return t, err == nil
-}
-
-func isWeekday(text string) bool {
-	for d := time.Sunday; d <= time.Saturday; d++ {
-		if name := strings.ToLower(d.String()); text == name || text == name[:3] {
-			return true
-		}
-	}
-	return false
+	return wallSpan(t.Wall.Truncate(time.Second), t.Precision, zone), nil
 }
 
 // wallSpan is when clocks of a zone show a time, at the first time if it comes twice. Of a time
