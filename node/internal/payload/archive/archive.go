@@ -1,5 +1,5 @@
-// Package archive reads zip and gzip files from untrusted sources, and writes zip files.
-// It never extracts to disk.
+// Package archive reads zip and gzip files from untrusted sources. It never extracts
+// to disk.
 //
 // Invalid input and exceeded limits are reported as a *fault.Error. Any other error
 // comes from the caller's reader.

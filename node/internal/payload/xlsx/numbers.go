@@ -66,6 +66,9 @@ func builtinFormat(id string) format {
 
 // parseFormat classifies the first section of a format code.
 func parseFormat(code string) (f format) {
+	if first, _, _ := strings.Cut(code, ";"); len(first) > 1 && len(first) <= 32 && strings.Trim(first, "0") == "" {
+		return format{zeros: uint8(len(first))}
+	}
 	code = strings.ToLower(code)
 	month := false // m means minutes next to hours or seconds
 	for rest := code; rest != "" && rest[0] != ';'; {
@@ -79,8 +82,12 @@ func parseFormat(code string) (f format) {
 			var inside string
 			inside, rest, _ = strings.Cut(rest, "]")
 			f.elapsed = f.elapsed || inside != "" && strings.Trim(inside, "hms") == ""
-		case '#', '?':
+		case '#', '?', 'n': // n as in General and Standard
 			return format{}
+		case '0':
+			if !f.clock && !f.elapsed { // only seconds have decimal places
+				return format{}
+			}
 		case 'y', 'd':
 			f.date = true
 		case 'h', 's':
@@ -90,9 +97,6 @@ func parseFormat(code string) (f format) {
 		}
 	}
 	f.date = f.date || month && !f.clock
-	if first, _, _ := strings.Cut(code, ";"); len(first) > 1 && len(first) <= 32 && strings.Trim(first, "0") == "" {
-		f.zeros = uint8(len(first))
-	}
 	return f
 }
 
@@ -117,7 +121,6 @@ func numberCell(stored string, f format, date1904 bool) (Cell, bool) {
 // numberText rounds to Excel's precision of 15 digits, which removes binary noise.
 // Integers that are stored with all their digits keep them.
 func numberText(stored string, value float64) string {
-	const precision = 15
 	if digits := strings.TrimPrefix(stored, "-"); isDigits(digits) && digits[0] != '0' {
 		return stored
 	}

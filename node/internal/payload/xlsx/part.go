@@ -36,7 +36,7 @@ type part struct {
 func openPart(entry archive.Entry) (*part, error) {
 	content, err := entry.Open()
 	if err != nil {
-		return nil, err
+		return nil, entryError(err)
 	}
 	p := &part{name: entry.Name, content: content, itemEnd: maxItemBytes}
 	p.in = bufio.NewReaderSize(transform.NewReader(content, unicode.BOMOverride(transform.Nop)), 32<<10)
@@ -57,7 +57,7 @@ func (p *part) ReadByte() (b byte, err error) {
 	} else if b, err = p.in.ReadByte(); err == nil || err == io.EOF {
 		return b, err
 	}
-	p.readErr = err
+	p.readErr = entryError(err)
 	return 0, err
 }
 
@@ -145,6 +145,14 @@ func (p *part) appendRichText(text []byte, parent string) ([]byte, error) {
 // verify reads the rest of the entry, so that its checksum is checked.
 func (p *part) verify() error {
 	_, err := io.Copy(io.Discard, p.in)
+	return entryError(err)
+}
+
+// entryError reports a damaged zip entry as a damaged workbook.
+func entryError(err error) error {
+	if e, ok := errors.AsType[*fault.Error](err); ok && e.Code == archive.CodeInvalid {
+		return fault.New(CodeInvalid, "cannot read the workbook: %s", e.Message)
+	}
 	return err
 }
 

@@ -75,6 +75,9 @@ func (s *spill) append(data []byte) (err error) {
 		return nil
 	}
 	if s.file == nil {
+		if s.dir != "" {
+			_ = os.MkdirAll(s.dir, 0o700) // CreateTemp reports an unusable directory
+		}
 		if s.file, err = os.CreateTemp(s.dir, "xlsx-*"); err != nil {
 			return fmt.Errorf("buffer the workbook: %w", err)
 		}

@@ -16,6 +16,7 @@ const (
 	CodeInvalid     = "xlsx.invalid"     // not a workbook, or damaged
 	CodeUnsupported = "xlsx.unsupported" // another spreadsheet format, or encrypted
 	CodeSheet       = "xlsx.sheet"       // no such sheet
+	CodeValue       = "xlsx.value"       // a value cannot be written
 )
 
 // Limits of the file format.
