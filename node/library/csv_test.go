@@ -260,7 +260,7 @@ func FuzzCSVAsGo(f *testing.F) {
 	f.Add("a,b\n1,\"x\"\"y\"\n", false)
 	f.Add("a\"b,\"c\"d,\n\"\n", true)
 	f.Fuzz(func(t *testing.T, in string, lazy bool) {
-		if strings.ContainsAny(in, "\r\x00") || strings.HasPrefix(in, "\uFEFF") || strings.HasPrefix(strings.ToLower(strings.TrimLeft(in, `"`)), "sep=") {
+		if format, _ := Container([]byte(in)); format != "" || strings.ContainsAny(in, "\r\x00\x1a") || strings.HasPrefix(in, "\uFEFF") || strings.HasPrefix(strings.ToLower(strings.TrimLeft(in, `"`)), "sep=") {
 			return
 		}
 		got, err := ParseCSV([]byte(in), CSVOptions{Delimiter: ',', Quote: '"', NoHeader: true, LazyQuotes: lazy})
@@ -271,6 +271,9 @@ func FuzzCSVAsGo(f *testing.F) {
 		std.FieldsPerRecord, std.LazyQuotes = -1, lazy
 		want, wantErr := std.ReadAll()
 		want = slices.DeleteFunc(want, func(row []string) bool { return strings.TrimSpace(strings.Join(row, "")) == "" })
+		if errors.Is(wantErr, csv.ErrBareQuote) {
+			return // we read most of these as text
+		}
 		if (err == nil) != (wantErr == nil) {
 			t.Fatalf("%q: %v, Go says %v", in, err, wantErr)
 		}
@@ -287,7 +290,7 @@ func TestCSVSaysWhere(t *testing.T) {
 		"a,b\n1,2\n\n3\n":          `{"line":4,"column":1}`,
 		"a,b\n1,\"x\"y\"\n2":       `{"line":2,"column":5}`,
 		"a,b\r1,\"x\r\ny\"\r3\r":   `{"line":4,"column":1}`,
-		"sep=,\na,b\n1,x\"y\n":     `{"line":3,"column":4}`,
+		"sep=,\na,b\n1, \"y\n":     `{"line":3,"column":4,"option":"quote"}`,
 		"a,b\n1,\"open\n2,3\n4,5":  `{"line":2,"column":3}`,
 		"a,b\n\"x\ny\",\"z\" ,1\n": `{"line":3,"column":6}`,
 	} {

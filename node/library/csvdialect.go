@@ -22,6 +22,9 @@ var (
 // csvText gives the bytes as text. Without a label the byte order mark counts; UTF-16
 // without one is known by its zero bytes, which no table has.
 func csvText(label string, data []byte) (string, error) {
+	if err := checkNotContainer(data); err != nil {
+		return "", err
+	}
 	guess := label
 	if label == "" && len(data) > 3 {
 		switch [4]bool{data[0] == 0, data[1] == 0, data[2] == 0, data[3] == 0} {

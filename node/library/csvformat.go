@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/node/library/formula"
 	"signalbox.internal/node/library/number"
 	"signalbox.internal/node/library/ordered"
 )
@@ -20,6 +21,8 @@ type CSVFormat struct {
 	NoHeader  bool     // writes no header
 	Columns   []string // the columns and their order; nil means every key, as they first come
 	CRLF      bool     // ends lines with "\r\n"
+	// EscapeFormulas marks fields that a spreadsheet would evaluate as text; see [formula.Escape].
+	EscapeFormulas bool
 }
 
 // FormatCSV writes rows: all objects (*Object or map[string]any), or all arrays ([]any
@@ -34,7 +37,7 @@ func FormatCSV(list []any, o CSVFormat) ([]byte, error) {
 	if err := checkColumns(o.Columns); err != nil {
 		return nil, err
 	}
-	w := csvWriter{comma: cmp.Or(o.Delimiter, ','), end: "\n"}
+	w := csvWriter{comma: cmp.Or(o.Delimiter, ','), end: "\n", escape: o.EscapeFormulas}
 	if o.CRLF {
 		w.end = "\r\n"
 	}
@@ -140,9 +143,10 @@ func scalarText(v any) (string, bool) {
 }
 
 type csvWriter struct {
-	out   []byte
-	comma rune
-	end   string
+	out    []byte
+	comma  rune
+	end    string
+	escape bool
 }
 
 func (w *csvWriter) row(fields []string) {
@@ -150,6 +154,9 @@ func (w *csvWriter) row(fields []string) {
 	for i, f := range fields {
 		if i > 0 {
 			w.out = utf8.AppendRune(w.out, w.comma)
+		}
+		if w.escape {
+			f = formula.Escape(f)
 		}
 		w.field(f, blank && i == 0)
 	}

@@ -117,11 +117,20 @@ func (r *csvReader) field() (string, error) {
 	r.at += r.plain(r.comma)
 	field := r.text[from:r.at]
 	if r.quote != "" && !r.lazy {
-		if i := strings.Index(field, r.quote); i >= 0 {
-			return "", r.wrong(r.line, from+i-r.from+1, "an unquoted field contains a quote; if quotes are literal text in this table, disable quoting")
+		if i := strings.Index(field, r.quote); i >= 0 && opensField(field[:i]) {
+			e := r.wrong(r.line, from+i-r.from+1, "a quote opens in the middle of a field; check the delimiter or, if quotes are literal text in this table, disable quoting")
+			e.Details.(*Object).Set("option", "quote")
+			return "", e
 		}
 	}
 	return field, nil
+}
+
+// opensField reports whether a quote after this text was probably meant to start a quoted field.
+// Any other quote in an unquoted field is text, as in 24".
+func opensField(before string) bool {
+	before = strings.TrimRight(before, " ")
+	return before == "" || strings.IndexByte(separators, before[len(before)-1]) >= 0
 }
 
 // inQuotes reads a quoted field; a doubled quote is one, a line break inside stays.
@@ -170,7 +179,7 @@ func (r *csvReader) lines(size int) string {
 	return text
 }
 
-func (r *csvReader) wrong(line, column int, why string) error {
+func (r *csvReader) wrong(line, column int, why string) *fault.Error {
 	return fault.New("csv.syntax", "line %d, column %d: %s", line, column, why).
 		With(ordered.Of("line", line, "column", column))
 }

@@ -139,10 +139,23 @@ func (s *survey) find(header bool) (rune, error) {
 	switch even = s.firmOf(even); {
 	case len(even) == 0:
 		return s.uneven(header)
+	case len(even) == 1 && even[0] == commaAt:
+		return s.besidesDecimalCommas(), nil
 	case len(even) == 1 || even[0] == tabAt:
 		return rune(separators[even[0]]), nil
 	}
 	return 0, wrongDelimiter("the delimiter could be %s or %s; set it explicitly", rune(separators[even[0]]), rune(separators[even[1]]))
+}
+
+// besidesDecimalCommas returns the separator of lines that only commas split evenly. If these all
+// stand between digits and most lines have another separator, they are decimal commas.
+func (s *survey) besidesDecimalCommas() rune {
+	for i, sep := range separators {
+		if !s.firm[commaAt] && s.tight[commaAt] && s.firm[i] && 2*s.linesWith(i) > len(s.lines) {
+			return sep
+		}
+	}
+	return ','
 }
 
 // uneven finds the separator of lines that are not of one length: the one that the

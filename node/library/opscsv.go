@@ -11,8 +11,9 @@ func csvParse(_ context.Context, a *arguments) (any, error) {
 	o := CSVOptions{
 		Delimiter: a.char("delimiter"), NoHeader: !a.flag("header", true), Columns: a.texts("columns"),
 		Comment: a.char("comment"), LazyQuotes: a.flag("lazyQuotes", false), Trim: a.flag("trim", false),
-		Charset: a.textOr("charset", ""), Quote: a.quote(),
+		Charset: a.textOr("charset", ""), Quote: a.quote(), Skip: int(min(a.integerOr("skip", 0), MaxArguments)),
 	}
+	types := a.columnTypes(!o.NoHeader || len(o.Columns) > 0)
 	if isText && o.Charset != "" {
 		a.wrong("charset", "applies only to base64: text is already decoded")
 	}
@@ -22,7 +23,14 @@ func csvParse(_ context.Context, a *arguments) (any, error) {
 	if err := a.done(); err != nil {
 		return nil, err
 	}
-	return ParseCSV(data, o)
+	table, err := ReadCSV(data, o)
+	if err != nil {
+		return nil, err
+	}
+	if err := types.convert(table); err != nil {
+		return nil, err
+	}
+	return table.Rows, nil
 }
 
 // quote reads the character around fields; the empty text is none.
@@ -44,7 +52,7 @@ func csvFormat(_ context.Context, a *arguments) (any, error) {
 	rows := a.list("rows")
 	o := CSVFormat{
 		Delimiter: a.char("delimiter"), NoHeader: !a.flag("header", true), Columns: a.texts("columns"),
-		CRLF: a.flag("crlf", false),
+		CRLF: a.flag("crlf", false), EscapeFormulas: a.flag("escapeFormulas", false),
 	}
 	if err := a.done(); err != nil {
 		return nil, err

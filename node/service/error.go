@@ -18,6 +18,7 @@ type Error struct {
 	Cause   error  `json:"-"`                 // what lies behind; never sent to callers
 
 	reported bool // in the log already, by the call that it began in
+	omitted  int  // violations that Details does not list
 }
 
 // Error returns code and message.

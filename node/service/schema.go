@@ -193,12 +193,29 @@ func invalid(status int, code, what string, found violations) *Error {
 	for i, one := range found {
 		faults[i] = one.Fault
 	}
-	e := &Error{Code: code, Status: status, Message: what + " does not match the schema", Details: faults}
-	if more := found[len(found)-1].omitted; more > 0 {
-		e.Message += fmt.Sprintf("; the first %d errors are listed, and there are %d more", len(faults), more)
-	}
+	return mismatch(status, code, what, faults, found[len(found)-1].omitted)
+}
+
+// InvalidInput returns the error of a call whose input does not match the service's schema. faults
+// are its first violations, and omitted is the number of the others.
+func InvalidInput(service string, faults odb.Faults, omitted int) *Error {
+	return mismatch(http.StatusBadRequest, CodeInvalid, "the input of "+service, faults, omitted)
+}
+
+func mismatch(status int, code, what string, faults odb.Faults, omitted int) *Error {
+	e := &Error{Code: code, Status: status, Message: what + " does not match the schema", Details: faults, omitted: omitted}
+	e.Message += e.Omitted()
 	if status >= http.StatusInternalServerError {
 		e.Cause = faults
 	}
 	return e
+}
+
+// Omitted returns the end of the message that counts the violations that Details does not list,
+// starting with a semicolon; empty if it lists all.
+func (e *Error) Omitted() string {
+	if e.omitted == 0 {
+		return ""
+	}
+	return fmt.Sprintf("; the first %d errors are listed, and %d more are omitted", MaxViolations, e.omitted)
 }

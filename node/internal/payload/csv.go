@@ -4,30 +4,55 @@ import (
 	"errors"
 
 	"signalbox.internal/node/library"
-	"signalbox.internal/odb"
+	"signalbox.internal/node/library/fault"
+	"signalbox.internal/node/library/ordered"
 )
 
-// readCSV reads a table by the channel's rules; where they leave it open, by what
-// Content-Type says and by the table itself. An error that another rule would mend
-// names it.
-func readCSV(body []byte, m Media, rules odb.CSVRules) (any, error) {
-	o := library.CSVOptions{Delimiter: rules.Separator(), Quote: rules.Around(), NoHeader: m.noHeader, Charset: m.charset}
-	switch rules.Header {
+// readCSV reads a table by the channel's rules; where they leave it open, by the media type and
+// the table itself.
+func (r *Rules) readCSV(body []byte, m Media) (*library.CSVTable, error) {
+	table, err := library.ReadCSV(body, r.csvOptions(m))
+	return table, withSetting(err)
+}
+
+func (r *Rules) csvOptions(m Media) library.CSVOptions {
+	o := library.CSVOptions{Delimiter: r.csv.Separator(), Quote: r.csv.Around(), NoHeader: m.noHeader, Charset: m.label(), Skip: r.csv.Skip}
+	switch r.csv.Header {
 	case "present", "absent":
-		o.NoHeader = rules.Header == "absent"
+		o.NoHeader = r.csv.Header == "absent"
 	}
-	if rules.Charset != "" && rules.Charset != "auto" {
-		o.Charset = rules.Charset
+	if r.csv.Charset != "" && r.csv.Charset != "auto" {
+		o.Charset = r.csv.Charset
 	}
-	rows, err := library.ParseCSV(body, o)
+	return o
+}
+
+// withSetting adds the channel setting that would fix a CSV error to its message.
+func withSetting(err error) error {
 	if e, ok := errors.AsType[*library.Error](err); ok {
 		if details, ok := e.Details.(*library.Object); ok {
 			if option, ok := details.Get("option"); ok {
 				named := *e
 				named.Message += "; see the channel setting csv." + option.(string)
-				return nil, &named
+				return &named
 			}
 		}
 	}
-	return rows, err
+	return err
+}
+
+// containerError explains why a workbook or an archive cannot be read as text; nil if the body is
+// neither.
+func containerError(body []byte) error {
+	format, name := library.Container(body)
+	advice := "save it as .xlsx and set body=xlsx on the channel, or save it as CSV"
+	switch format {
+	case "":
+		return nil
+	case "xlsx":
+		advice = "set body=xlsx on the channel, or save it as CSV"
+	case "zip", "gzip":
+		advice = "extract the file first, or set file.batch on a file channel, which then extracts it"
+	}
+	return fault.New("csv.syntax", "this is %s, not text; %s", name, advice).With(ordered.Of("format", format))
 }

@@ -4,6 +4,6 @@
 // It offers [Rules]. A body that cannot be read is a [*library.Error] or another error
 // that is fit for the sender; one whose JSON would be too long is [ErrTooLarge].
 //
-// It reads nothing itself: whoever has the bytes bounds them. It imports odb and
-// node/library.
+// It reads nothing itself: whoever has the bytes bounds them. It imports odb, node/library
+// and node/service.
 package payload

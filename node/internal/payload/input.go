@@ -2,6 +2,7 @@ package payload
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -16,34 +17,59 @@ import (
 // ErrTooLarge says that the JSON which a body unfolds to is longer than a service may get.
 var ErrTooLarge = errors.New("the decoded body exceeds the input limit for a service")
 
-// Input makes the input of a service, whose input schema is given, from a body. merge,
-// unless it is nil, is called with the object that a body is, to add to it.
-func (r *Rules) Input(body []byte, m Media, schema json.RawMessage, merge func(*library.Object)) ([]byte, error) {
+// Input converts a body to the input of a service with the given schema. merge, unless it is nil,
+// is called with the body if that is an object, to add to it. The error is a [*service.Error] if
+// the body can be parsed but does not match the schema; most such errors are left to the call.
+func (r *Rules) Input(body []byte, m Media, schema json.RawMessage, merge func(*library.Object)) (input []byte, err error) {
 	if m.Kind == Auto {
 		m.Kind = sniff(body)
 	}
 	if m.Kind == JSON {
-		return r.inputJSON(body, m, merge)
+		input, err = r.inputJSON(body, m, merge)
+	} else {
+		input, err = r.inputTyped(body, m, schema, merge)
 	}
+	if err != nil && m.Kind != Binary {
+		return nil, cmp.Or(containerError(body), err)
+	}
+	return input, err
+}
+
+// inputTyped converts a body whose format has no types of its own.
+func (r *Rules) inputTyped(body []byte, m Media, schema json.RawMessage, merge func(*library.Object)) ([]byte, error) {
 	value, err := r.decode(body, m)
 	if err != nil {
 		return nil, err
 	}
+	s, found := r.Shape(schema), problems{rules: r}
+	if table, ok := value.(*library.CSVTable); ok {
+		value, s, found.table = table.Rows, s.In(r.notationOf(table.Delimiter)), table
+	}
 	if m.Kind != Binary {
-		value = r.Shape(schema).Typed(value)
+		value = s.Convert(value, found.mismatch)
 	}
 	if o, ok := value.(*library.Object); ok && merge != nil {
 		merge(o)
 	}
 	if m.Kind == Form || m.Kind == XML {
-		r.Shape(schema).Complete(value, m.Kind == Form)
+		s.Complete(value, m.Kind == Form)
 	}
-	return r.Encode(value)
+	input, err := r.Encode(value)
+	if err != nil {
+		return nil, err
+	}
+	if found.table != nil {
+		found.table.Rows = nil // release them during validation
+	}
+	if err := found.check(input, schema); err != nil {
+		return nil, err
+	}
+	return input, nil
 }
 
 // inputJSON takes a JSON body as it is when nothing is merged into it.
 func (r *Rules) inputJSON(body []byte, m Media, merge func(*library.Object)) ([]byte, error) {
-	body, err := charset.UTF8(m.charset, body)
+	body, err := charset.UTF8(m.label(), body)
 	if err == nil {
 		err = library.CheckDepth(body, 0)
 	}
@@ -76,21 +102,13 @@ func (r *Rules) inputJSON(body []byte, m Media, merge func(*library.Object)) ([]
 func (r *Rules) decode(body []byte, m Media) (any, error) {
 	switch m.Kind {
 	case XML:
-		o := r.xml
-		if m.charset != "" { // what the transport says counts, not what the document says
-			text, err := charset.UTF8(m.charset, body)
-			if err != nil {
-				return nil, err
-			}
-			body, o.Unicode = text, true
-		}
-		return library.ParseXML(body, o)
+		return r.readXML(body, m)
 	case CSV:
-		return readCSV(body, m, r.csv)
+		return r.readCSV(body, m)
 	case Binary:
 		return base64.StdEncoding.EncodeToString(body), nil
 	}
-	text, err := charset.UTF8(m.charset, body)
+	text, err := charset.UTF8(m.label(), body)
 	if err != nil {
 		return nil, err
 	}
@@ -98,6 +116,21 @@ func (r *Rules) decode(body []byte, m Media) (any, error) {
 		return library.ParseForm(string(text))
 	}
 	return string(text), nil
+}
+
+// readXML prefers the character set of the media type to the document's, and that to the default.
+func (r *Rules) readXML(body []byte, m Media) (value any, err error) {
+	o := r.xml
+	o.Unicode = m.label() != ""
+	if m.charset != "" {
+		body, err = charset.UTF8(m.charset, body)
+	} else if o.Unicode {
+		body, err = charset.XMLOr(m.DefaultCharset, body)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return library.ParseXML(body, o)
 }
 
 // Encode writes a value as an input. Some bodies are short because they name

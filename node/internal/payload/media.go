@@ -2,7 +2,9 @@ package payload
 
 import (
 	"bytes"
+	"cmp"
 	"mime"
+	"slices"
 	"strings"
 )
 
@@ -38,7 +40,18 @@ type Media struct {
 	Kind     string // one of the settings; empty when the type is not taken
 	charset  string
 	noHeader bool // CSV whose first row is data
+
+	// DefaultCharset applies if neither the media type nor the body itself, by a byte order mark
+	// or an XML declaration, names a character set.
+	DefaultCharset string
 }
+
+// csvAliases are the types that browsers and other clients send for CSV files. They mean CSV only
+// on a channel that accepts nothing else.
+var csvAliases = []string{"application/vnd.ms-excel", "text/plain", "text/x-csv", "text/comma-separated-values"}
+
+// label returns the character set of a body that has no byte order mark.
+func (m Media) label() string { return cmp.Or(m.charset, m.DefaultCharset) }
 
 // MediaOf reads a media type, such as Content-Type has, under a channel's setting.
 func MediaOf(header, setting string) Media {
@@ -55,6 +68,9 @@ func MediaOf(header, setting string) Media {
 		return Media{}
 	}
 	m := Media{Kind: kindOf(name), charset: params["charset"], noHeader: strings.EqualFold(params["header"], "absent")}
+	if setting == CSV && slices.Contains(csvAliases, name) {
+		m.Kind = CSV
+	}
 	if setting != Auto && m.Kind != setting {
 		m.Kind = ""
 	}

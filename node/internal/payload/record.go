@@ -46,7 +46,7 @@ func (r *Rules) Record(record any, schema json.RawMessage, delimiter rune) (any,
 func (r *Rules) reword(found []service.Violation, mismatches []shape.Mismatch) []service.Violation {
 	for _, m := range mismatches {
 		same := func(v service.Violation) bool { return slices.Equal(v.Path, m.Path) }
-		worded := service.Violation{Path: m.Path, Message: m.Message + r.advice(m.Option)}
+		worded := r.worded(m)
 		if i := slices.IndexFunc(found, same); i >= 0 {
 			found = slices.Insert(slices.DeleteFunc(found, same), i, worded)
 		} else if m.Misread {
@@ -54,6 +54,10 @@ func (r *Rules) reword(found []service.Violation, mismatches []shape.Mismatch) [
 		}
 	}
 	return found
+}
+
+func (r *Rules) worded(m shape.Mismatch) service.Violation {
+	return service.Violation{Path: m.Path, Message: m.Message + r.advice(m.Option)}
 }
 
 // advice names the channel setting behind an option.

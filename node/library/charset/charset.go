@@ -11,6 +11,7 @@ package charset
 import (
 	"bytes"
 	"encoding/binary"
+	"regexp"
 	"strings"
 	"unicode/utf16"
 	"unicode/utf8"
@@ -66,24 +67,53 @@ func UTF8(label string, data []byte) ([]byte, error) {
 
 // normal gives a label in lower case, the sets that are read here by one name each.
 func normal(label string) string {
-	switch name := strings.ToLower(strings.TrimSpace(label)); name {
-	case "", "utf8":
+	name := strings.ToLower(strings.TrimSpace(label))
+	if name == "" || name == "utf-8" {
 		return "utf-8"
-	case "ascii":
+	}
+	switch compact(name) {
+	case "utf8", "utf8bom", "utf8sig", "utf8mb4":
+		return "utf-8"
+	case "ascii", "usascii":
 		return "us-ascii"
 	case "utf16":
 		return "utf-16"
+	case "utf16le":
+		return "utf-16le"
+	case "utf16be":
+		return "utf-16be"
 	case "latin9": // as PostgreSQL and Python call it
 		return "iso-8859-15"
-	default:
-		return name
+	case "ansi": // as Windows calls the code page of Western Europe and the Americas
+		return "windows-1252"
 	}
+	return name
+}
+
+// compact removes the punctuation that people write in different ways.
+func compact(name string) string {
+	return strings.Map(func(r rune) rune {
+		if r == '-' || r == '_' || r == ' ' {
+			return -1
+		}
+		return r
+	}, name)
+}
+
+var (
+	windowsName = regexp.MustCompile(`^(?:windows|win|cp|ms|ansi)?(125\d|874)$`)
+	isoName     = regexp.MustCompile(`^(?:iso)?8859(\d+)$`)
+)
+
+// respelled returns the registered spelling of a name such as Windows1252 or latin-1.
+func respelled(name string) string {
+	return isoName.ReplaceAllString(windowsName.ReplaceAllString(compact(name), "windows-$1"), "iso-8859-$1")
 }
 
 // find looks a set up. IANA's registry comes first, for the web takes windows-1252 for
 // ISO-8859-1; the web's list adds the names that Windows, Java and .NET write.
 func find(name, label string) (encoding.Encoding, error) {
-	for _, try := range []string{name, strings.ReplaceAll(name, "_", "-")} {
+	for _, try := range []string{name, strings.ReplaceAll(name, "_", "-"), respelled(name)} {
 		if enc, err := ianaindex.IANA.Encoding(try); err == nil && enc != nil {
 			return enc, nil
 		}
