@@ -114,7 +114,7 @@ func (s *Sender) fill(c *service.Call, r *record, input []byte) error {
 	if m.Kind == "" {
 		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not accept %s", r.summary.InType)
 	}
-	c.Service = spec.Service
+	c.Service, m.DefaultCharset = spec.Service, spec.File.Charset
 	info, _ := s.Services.Get(spec.Service)
 	var merge func(*library.Object)
 	if h := c.HTTP; h != nil && spec.Params == "merge" && len(h.Query)+len(h.Params) > 0 {
@@ -122,6 +122,9 @@ func (s *Sender) fill(c *service.Call, r *record, input []byte) error {
 		merge = func(o *library.Object) { p.Merge(o, rules.Shape(info.Input)) }
 	}
 	c.Input, err = rules.Input(input, m, info.Input, merge)
+	if e, ok := errors.AsType[*service.Error](err); ok {
+		return e
+	}
 	if errors.Is(err, payload.ErrTooLarge) {
 		return service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "%v", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/shape"
+	"signalbox.internal/node/service"
 )
 
 // input makes the JSON that the service gets of body, query and path.
@@ -65,6 +66,9 @@ func (x *exchange) inputNone(m payload.Media, query *query) *problem.Doc {
 func (x *exchange) take(input []byte, err error) *problem.Doc {
 	if errors.Is(err, payload.ErrTooLarge) {
 		return x.tooLarge(x.e.maxBody)
+	}
+	if e, ok := errors.AsType[*service.Error](err); ok {
+		return x.serviceProblem(x.r.Context(), e)
 	}
 	if err != nil {
 		return x.decodeProblem(err)

@@ -178,6 +178,7 @@ func tellFaults(p *problem.Doc, e *service.Error) {
 		for _, f := range faults {
 			p.Errors = append(p.Errors, problem.Fault(f))
 		}
+		p.Detail += e.Omitted()
 		return
 	}
 	p.Detail = e.Message
