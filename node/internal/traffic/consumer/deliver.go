@@ -115,6 +115,9 @@ func (f *feed) input(d *connector.Delivery, serviceName string) ([]byte, *servic
 	}
 	info, _ := f.m.cfg.Services.Get(serviceName)
 	input, err := f.rules.Input(d.Body, m, info.Input, nil)
+	if e, ok := errors.AsType[*service.Error](err); ok {
+		return nil, e
+	}
 	if errors.Is(err, payload.ErrTooLarge) {
 		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "%v", err)
 	}
