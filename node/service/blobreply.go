@@ -53,8 +53,8 @@ func (r *Reply) offerAs(name string, inline bool) {
 // hasBody reports whether the reply replaces the service's JSON.
 func (r *Reply) hasBody() bool { return r.Raw != nil || r.Blob != nil }
 
-// completeReply checks the reply of a root call against its result. A result that is a blob
-// becomes the body.
+// completeReply checks the reply of a root call against its result. A result that is one of the
+// call's blobs becomes the body.
 func (c *Call) completeReply(out []byte) *Error {
 	const longestHandle = 4 << 10
 	var b Blob
@@ -63,8 +63,10 @@ func (c *Call) completeReply(out []byte) *Error {
 	case c.bodyMissing && (len(out) == 0 || string(out) == "null"):
 		return Errorf(http.StatusInternalServerError, CodeOutput,
 			`respond was given an undefined body; to get the bytes of a file or response whatever it contains, read it with as: "blob" or as: "base64"`)
-	case len(out) < longestHandle && HasBlob(out) && DecodeArgs("", out, &b) == nil && b.ID != "":
-		return AsError(c.SendBlob(b))
+	case len(out) < longestHandle && HasBlob(out) && DecodeArgs("", out, &b) == nil:
+		if _, held := c.Blobs.find(b.ID); held {
+			return AsError(c.SendBlob(b))
+		}
 	}
 	return nil
 }

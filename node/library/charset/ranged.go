@@ -135,7 +135,7 @@ func (r byteRange) multiByte(enc encoding.Encoding, name string) ([]byte, error)
 		return nil, err
 	}
 	const chunk = 64 << 10
-	decoder, out := enc.NewDecoder(), make([]byte, 4*(chunk+utf8.UTFMax))
+	decoder, out := enc.NewDecoder(), make([]byte, 4*(min(chunk, r.to-at)+utf8.UTFMax))
 	var text, pending []byte
 	for r.from < r.to && at < r.to {
 		end := min(at+chunk, r.to)

@@ -66,14 +66,15 @@ type formReader struct {
 // read returns a problem for an invalid form, and an error if the body cannot be read or stored.
 func (f *formReader) read(body io.Reader, boundary string) (*problem.Doc, error) {
 	source := &meteredReader{source: body}
-	parts := multipart.NewReader(source, boundary)
+	// The parser takes an EOF within a part's headers for the end of the form, so it never gets one.
+	parts := multipart.NewReader(io.MultiReader(source, strings.NewReader("\r\n"), truncated{}), boundary)
 	for n := 1; ; n++ {
 		source.budget = source.count + maxPartHeader
 		part, err := parts.NextPart()
 		source.budget = -1
 		var p *problem.Doc
 		switch {
-		case err == io.EOF && source.err == nil: //nolint:errorlint // a wrapped EOF means that the final boundary is missing
+		case errors.Is(err, io.EOF) && source.err == nil:
 			_, err = io.Copy(io.Discard, source) // the epilogue, and the checksum of a gzip body
 			return nil, err
 		case err == nil && n > service.MaxParts:
@@ -94,6 +95,11 @@ func (f *formReader) read(body io.Reader, boundary string) (*problem.Doc, error)
 		}
 	}
 }
+
+type truncated struct{}
+
+// Read implements [io.Reader].
+func (truncated) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
 
 func formTooLarge(detail string) *problem.Doc {
 	return &problem.Doc{Status: http.StatusRequestEntityTooLarge, Code: codeTooLarge, Detail: detail}
