@@ -52,3 +52,37 @@ func (c *Call) addRunning(n int64) {
 		e.running.Add(n)
 	}
 }
+
+// TransactionEffects tracks the statements of an open SQL transaction for [Call.WatchEffects].
+// A write counts as a possible effect while the transaction is open, and as none after a
+// rollback. The zero value is ready to use. It is not safe for concurrent use.
+type TransactionEffects struct {
+	watchers map[*effects]struct{}
+}
+
+// Add records that c runs the statement sql in the transaction.
+func (t *TransactionEffects) Add(c *Call, sql string) {
+	if _, known := t.watchers[c.effects]; known || c.effects == nil || !sqlDML.MatchString(sql) || plainQuery(sql) {
+		return
+	}
+	if t.watchers == nil {
+		t.watchers = map[*effects]struct{}{}
+	}
+	for e := c.effects; e != nil; e = e.outer {
+		if _, known := t.watchers[e]; !known {
+			t.watchers[e] = struct{}{}
+			e.running.Add(1)
+		}
+	}
+}
+
+// End records the outcome. committed must also be true if the outcome is unknown.
+func (t *TransactionEffects) End(committed bool) {
+	for e := range t.watchers {
+		if committed {
+			e.seen.Add(1)
+		}
+		e.running.Add(-1)
+	}
+	t.watchers = nil
+}

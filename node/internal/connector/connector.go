@@ -54,6 +54,12 @@ type Host interface {
 	// Present returns a function that puts the credential of the definition's security
 	// on a request; nil when it names none.
 	Present() (func(*http.Request) error, error)
+
+	// Retain keeps the link open for a session, such as a transaction, until release is called
+	// once. Operations that name the session ([Continued]) reach this link even after its
+	// definition is changed or deleted. id must be unique on the node. When the node stops,
+	// abort runs in its own goroutine and must lead to release. Call Retain only from an operation.
+	Retain(id string, abort func(cause error)) (release func())
 }
 
 // Link leads to the far side of one definition: a pool, a client, a folder. Its

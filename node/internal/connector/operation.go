@@ -19,6 +19,10 @@ type Operation struct {
 	Args   reflect.Type // a struct that embeds [On]; its fields have json and help tags
 	Result reflect.Type // what encodes to the answer
 
+	// Passive means that the operation can succeed without contacting the remote system, so
+	// its success does not mark the connection as up.
+	Passive bool
+
 	// Decode reads the arguments strictly. What it refuses never reaches a connection, and
 	// is not counted as a call of one.
 	Decode func(args json.RawMessage) (Arguments, error)
@@ -31,6 +35,12 @@ type Operation struct {
 type Arguments interface {
 	// Target is the name of the connection.
 	Target() string
+}
+
+// Continued is implemented by arguments that can name a session; see [Host.Retain].
+type Continued interface {
+	// Session returns the session's ID, or "" if the arguments name none.
+	Session() string
 }
 
 // Reader is implemented by pointers to arguments in which there is more to read than their

@@ -1,5 +1,5 @@
-// Package sql is the connector for databases: what outgoing definitions of type "sql"
-// lead to, and the operations sql.query, sql.one, sql.exec and sql.transaction.
+// Package sql is the connector for outgoing definitions of type "sql". It provides the sql.*
+// operations: statements, transactions and cursors.
 //
 // It imports node/internal/connector, what a connector may import, and odb/oraconn.
 package sql

@@ -18,6 +18,29 @@ type dialect struct {
 	mark  placeholder
 	once  bool // a name that occurs twice is one placeholder
 
+	maxParams int    // parameters in one statement
+	maxList   int    // values in one IN list; 0 means that only maxParams applies
+	emptyIn   string // replaces IN (:list) for an empty list
+	emptyOut  string // replaces NOT IN (:list) for an empty list
+
+	// begin starts a transaction; if it is empty, the driver's own method does.
+	begin string
+	// manualCommit and autoCommit turn autocommit off and on, for a database that returns to
+	// autocommit when a statement ends the transaction implicitly.
+	manualCommit, autoCommit string
+	// survives reports whether a transaction is still usable after such an error. It is nil if
+	// the connections implement [transactionState].
+	survives func(f dbFault) bool
+	// streams means that the server sends a whole result unasked, so a connection is unusable
+	// until all rows are read.
+	streams bool
+	// readersBlock means that an unfinished query blocks all writers.
+	readersBlock bool
+	// many runs a statement for all rows; nil means one execution per row.
+	many func(ctx context.Context, on execer, text string, rows paramRows) (affected int64, err error)
+	// align adjusts the values of all rows before they are bound. It may be nil.
+	align func(rows paramRows)
+
 	// banned are first words (or first and second) of statements that would change a
 	// session behind the pool's back, for whoever gets it next: they open or end a
 	// transaction, or set what holds until the session ends. fine are exceptions.

@@ -20,11 +20,14 @@ type link struct {
 	spec    *odb.OutgoingSpec
 	dialect dialect
 	db      *sql.DB
-	pool    pool // of db
+	pool    execer // db, with the shortcuts of its driver
+	host    connector.Host
 	hidden  connector.Redactor
 
 	mu     sync.Mutex
 	shapes *kept[*shape] // of the last statements
+
+	sessions sessions
 
 	calls, seen atomic.Int64 // calls until now, and at the last ping
 
@@ -48,10 +51,10 @@ func open(spec *odb.OutgoingSpec, host connector.Host, files string) (*link, err
 	if err != nil {
 		return nil, err
 	}
-	s := &link{name: host.Name(), spec: spec, dialect: d, hidden: connector.Hide(text), readies: make(chan struct{}, 1)}
+	s := &link{name: host.Name(), spec: spec, host: host, dialect: d, hidden: connector.Hide(text), readies: make(chan struct{}, 1)}
 	s.ready.Store(len(spec.Init) == 0)
 	s.db = sql.OpenDB(opener{connect: connect, timeout: spec.ConnectTimeout.Std()})
-	s.pool = sqlPool{s.db}
+	s.pool = s.db
 	if spec.Driver == "sqlite" {
 		s.pool = sqlitePool{s.db}
 	}
@@ -109,6 +112,9 @@ func (s *link) Ping(ctx context.Context) error {
 		return err
 	}
 	s.closeUnused()
+	if s.exhausted() { // a ping would wait for a free connection and report a healthy database as down
+		return nil
+	}
 	if err := s.db.PingContext(ctx); err != nil {
 		if f, _ := s.dialect.fault(err); f.stale || late(ctx) {
 			s.leaveIdle()

@@ -42,7 +42,7 @@ func TestValuesOfGo(t *testing.T) {
 	if rows.Rows[0][0] != "1.5" || string(rows.Rows[0][1].([]byte)) != "\x01" || rows.Rows[0][2] != int64(9007199254740993) {
 		t.Errorf("rows = %#v", rows.Rows)
 	}
-	results, err := db.Transaction(ctx, []statement{{SQL: "delete from t"}, {SQL: "select * from t", Query: true}})
+	results, err := db.Transaction(ctx, nil, []statement{{SQL: "delete from t"}, {SQL: "select * from t", Query: true}})
 	if err != nil || len(results) != 2 {
 		t.Fatalf("transaction = %v, %v", results, err)
 	}

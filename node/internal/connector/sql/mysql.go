@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -108,6 +109,32 @@ func mysqlDialect(mode string, zone *time.Location) dialect {
 		},
 		value: mysqlValue(zone),
 		fault: mysqlFault,
+
+		maxParams: 65535, emptyIn: "IN " + emptySubquery, emptyOut: "NOT IN " + emptySubquery,
+		begin: "START TRANSACTION", manualCommit: "SET autocommit = 0", autoCommit: "SET autocommit = 1",
+		survives: mysqlSurvives, streams: true, align: alignMySQL,
+	}
+}
+
+// mysqlSurvives is true for errors in the data or in the statement, which roll back only that
+// statement. Others, such as a deadlock, can roll back the whole transaction.
+func mysqlSurvives(f dbFault) bool {
+	return f.constraint != "" || len(f.sqlstate) == 5 && slices.Contains([]string{"21", "22", "23", "42", "45"}, f.sqlstate[:2])
+}
+
+// alignMySQL sends the integers of a parameter as decimals if other rows have decimals there.
+// Otherwise the statement would be prepared again after each integer; see [mysqlStmt].
+func alignMySQL(rows paramRows) {
+	mixed := make([]bool, rows.width)
+	for i, v := range rows.values {
+		if _, ok := v.(decimal); ok {
+			mixed[i%rows.width] = true
+		}
+	}
+	for i, v := range rows.values {
+		if n, ok := v.(int64); ok && mixed[i%rows.width] {
+			rows.values[i] = decimal(strconv.FormatInt(n, 10))
+		}
 	}
 }
 

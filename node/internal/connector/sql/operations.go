@@ -18,6 +18,15 @@ const (
 	opOne         = "sql.one"
 	opExec        = "sql.exec"
 	opTransaction = "sql.transaction"
+	opExecMany    = "sql.execMany"
+	opRun         = "sql.run"
+	opBegin       = "sql.begin"
+	opCommit      = "sql.commit"
+	opRollback    = "sql.rollback"
+	opOpen        = "sql.open"
+	opFetch       = "sql.fetch"
+	opClose       = "sql.close"
+	opDialect     = "sql.dialect"
 )
 
 // Operations implements [connector.Connector].
@@ -27,7 +36,29 @@ func (Connector) Operations() map[string]connector.Operation {
 		opOne:         connector.Do(opOne, "Runs a statement and returns its single row, or null.", runOne),
 		opExec:        connector.Do(opExec, "Runs a statement and returns what it changed.", runExec),
 		opTransaction: connector.Do(opTransaction, "Runs statements atomically in one transaction.", runTransaction),
+		opExecMany:    connector.Do(opExecMany, "Runs a statement once for each set of parameters, atomically.", runExecMany),
+		opRun:         connector.Do(opRun, "Runs any statement and returns positional rows and what it changed.", runAny),
+		opBegin:       connector.Do(opBegin, "Starts a transaction and returns its ID.", runBegin),
+		opCommit:      connector.Do(opCommit, "Commits a transaction.", runCommit),
+		opRollback:    passive(connector.Do(opRollback, "Rolls back a transaction if it is still open.", runRollback)),
+		opOpen:        connector.Do(opOpen, "Runs a query and returns its first batch of rows and a cursor for the rest.", runOpen),
+		opFetch:       passive(connector.Do(opFetch, "Returns the next batch of a cursor.", runFetch)),
+		opClose:       passive(connector.Do(opClose, "Closes a cursor if it is still open.", runClose)),
+		opDialect:     passive(connector.Do(opDialect, "Returns the connection's SQL dialect.", runDialect)),
 	}
+}
+
+func passive(op connector.Operation) connector.Operation {
+	op.Passive = true
+	return op
+}
+
+type dialectResult struct {
+	Dialect string `json:"dialect"`
+}
+
+func runDialect(_ context.Context, l *link, _ *service.Call, _ *connector.On) (dialectResult, error) {
+	return dialectResult{l.spec.Driver}, nil
 }
 
 // arguments are what all statements have.
@@ -36,7 +67,19 @@ type arguments struct {
 	SQL    string                     `json:"sql" required:"true"`
 	Params map[string]json.RawMessage `json:"params"`
 
+	Transaction string `json:"transaction"`
+
 	read statement // what they say
+}
+
+// Session implements [connector.Continued].
+func (a *arguments) Session() string { return a.Transaction }
+
+// of returns the statement as call runs it.
+func (a *arguments) of(call *service.Call) statement {
+	st := a.read
+	st.Call, st.Tx = call, a.Transaction
+	return st
 }
 
 // ReadQuick implements [connector.Quick].
@@ -54,6 +97,8 @@ func (a *arguments) ReadQuick(raw json.RawMessage) bool {
 			text(&a.Connection, value)
 		case name == "sql":
 			text(&a.SQL, value)
+		case name == "transaction":
+			text(&a.Transaction, value)
 		case name == "params" && a.Params == nil:
 			a.Params = map[string]json.RawMessage{}
 			good = ordered.Members(value, func(name string, value json.RawMessage) { a.Params[name] = value })
@@ -94,16 +139,16 @@ func (a *queryArgs) Read(operation string) (err error) {
 	return nil
 }
 
-func runQuery(ctx context.Context, l *link, _ *service.Call, a *queryArgs) (json.RawMessage, error) {
-	r, err := l.Query(ctx, a.read)
+func runQuery(ctx context.Context, l *link, c *service.Call, a *queryArgs) (json.RawMessage, error) {
+	r, err := l.Query(ctx, a.of(c))
 	if err != nil {
 		return nil, err
 	}
 	return r.json(), nil
 }
 
-func runOne(ctx context.Context, l *link, _ *service.Call, a *arguments) (json.RawMessage, error) {
-	st := a.read
+func runOne(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
+	st := a.of(c)
 	st.MaxRows = 1
 	r, err := l.Query(ctx, st)
 	if _, more := errors.AsType[*tooManyRows](err); more {
@@ -122,8 +167,8 @@ func runOne(ctx context.Context, l *link, _ *service.Call, a *arguments) (json.R
 	return appendRow(make([]byte, 0, 2+32*len(r.Columns)), r.keys(), r.Rows[0]), nil
 }
 
-func runExec(ctx context.Context, l *link, _ *service.Call, a *arguments) (json.RawMessage, error) {
-	r, err := l.Exec(ctx, a.read)
+func runExec(ctx context.Context, l *link, c *service.Call, a *arguments) (json.RawMessage, error) {
+	r, err := l.Exec(ctx, a.of(c))
 	if err != nil {
 		return nil, err
 	}
@@ -156,8 +201,8 @@ func (a *transactionArgs) Read(operation string) error {
 	return nil
 }
 
-func runTransaction(ctx context.Context, l *link, _ *service.Call, a *transactionArgs) (json.RawMessage, error) {
-	results, err := l.Transaction(ctx, a.read)
+func runTransaction(ctx context.Context, l *link, c *service.Call, a *transactionArgs) (json.RawMessage, error) {
+	results, err := l.Transaction(ctx, c, a.read)
 	if err != nil {
 		return nil, err
 	}

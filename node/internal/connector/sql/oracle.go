@@ -50,6 +50,9 @@ func oracleDialect() dialect {
 		},
 		value: oracleValue,
 		fault: oracleFault,
+
+		maxParams: 65535, maxList: 1000, emptyIn: "IN " + emptySubquery, emptyOut: "NOT IN " + emptySubquery,
+		survives: func(f dbFault) bool { return f.number != 2091 }, // ORA-02091: transaction rolled back
 	}
 }
 

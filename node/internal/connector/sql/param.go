@@ -26,27 +26,34 @@ type shape struct {
 	text    string
 	names   []string // the parameters in the order of the values
 	keyword string
+	traits
+
+	places map[string]int // the first position of each name in names
+	banned bool           // it would change a pooled session
 }
 
 // shapeOf writes st with the database's own placeholders. Where once is set, a name
 // that occurs twice is one placeholder.
 func shapeOf(st parsedSQL, mark placeholder, once bool) *shape {
 	var b strings.Builder
-	sh := &shape{keyword: st.keyword}
+	sh := &shape{keyword: st.keyword, traits: st.traits, places: map[string]int{}}
 	for i, p := range st.parts {
 		if p.name == "" {
 			b.WriteString(p.text)
 			continue
 		}
-		n := slices.Index(sh.names, p.name) + 1
-		if n == 0 || !once {
-			sh.names = append(sh.names, p.name)
+		n, known := sh.places[p.name]
+		if !known {
+			sh.places[p.name] = len(sh.names)
+		}
+		if !known || !once {
 			n = len(sh.names)
+			sh.names = append(sh.names, p.name)
 		}
 		if i > 0 && endsInName(st.parts[i-1]) {
 			b.WriteByte(' ') // else "a:b" would become the name a$1
 		}
-		b.WriteString(mark(n))
+		b.WriteString(mark(n + 1))
 		if i+1 < len(st.parts) && strings.HasPrefix(st.parts[i+1].text, "$") {
 			b.WriteByte(' ')
 		}
@@ -58,17 +65,15 @@ func shapeOf(st parsedSQL, mark placeholder, once bool) *shape {
 // values puts params in their order. Every parameter must have a value and every
 // value a parameter.
 func (sh *shape) values(params map[string]any) ([]any, error) {
-	values, used := make([]any, len(sh.names)), 0
+	values := make([]any, len(sh.names))
 	for i, name := range sh.names {
 		v, ok := params[name]
 		if !ok {
 			return nil, matchParams(sh.names, params)
 		}
-		if values[i] = v; !slices.Contains(sh.names[:i], name) {
-			used++
-		}
+		values[i] = v
 	}
-	if used != len(params) {
+	if len(sh.places) != len(params) {
 		return nil, matchParams(sh.names, params)
 	}
 	return values, nil
@@ -108,7 +113,11 @@ func matchParams(names []string, params map[string]any) error {
 func paramsFromJSON(raw map[string]json.RawMessage) (map[string]any, error) {
 	params := make(map[string]any, len(raw))
 	for name, text := range raw {
-		v, err := paramFromJSON(text)
+		read := paramFromJSON
+		if len(text) > 0 && text[0] == '[' {
+			read = listFromJSON
+		}
+		v, err := read(text)
 		if err != nil {
 			return nil, fmt.Errorf("the parameter :%s %w", name, err)
 		}
@@ -123,7 +132,7 @@ func paramFromJSON(text json.RawMessage) (any, error) {
 	}
 	switch text[0] {
 	case '[':
-		return nil, errors.New("is an array; use one parameter per element, or pass it through JSON.stringify")
+		return nil, errors.New("is an array, but a single value is required here; for a JSON column, use JSON.stringify")
 	case '{':
 		var bytes struct {
 			Base64 *string `json:"base64"`

@@ -97,6 +97,10 @@ func postgresDialect(prepares bool) dialect {
 		bind:  bindPostgres,
 		value: postgresValue,
 		fault: postgresFault,
+
+		// An empty subquery would have the type text, which no other type can be compared with.
+		maxParams: 65535, emptyIn: "= ANY('{}')", emptyOut: "<> ALL('{}')",
+		begin: "BEGIN", streams: true, many: postgresMany,
 	}
 	if !prepares {
 		d.describe = describePostgres

@@ -19,11 +19,7 @@ func (c postgresSession) ExecContext(ctx context.Context, text string, named []d
 	if conn.IsClosed() {
 		return nil, driver.ErrBadConn
 	}
-	args := make([]any, len(named))
-	for i, v := range named {
-		args[i] = v.Value
-	}
-	rows, err := conn.Query(ctx, text, args...)
+	rows, err := conn.Query(ctx, text, valuesOf(named)...)
 	if err == nil {
 		rows.Close()
 		err = rows.Err()
@@ -35,4 +31,10 @@ func (c postgresSession) ExecContext(ctx context.Context, text string, named []d
 		return nil, driver.ErrBadConn
 	}
 	return nil, err
+}
+
+// inTransaction is false after an error, because PostgreSQL then accepts only a rollback.
+func (c postgresSession) inTransaction() bool {
+	conn := c.Conn.Conn().PgConn()
+	return !conn.IsClosed() && conn.TxStatus() == 'T'
 }

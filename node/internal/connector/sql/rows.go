@@ -2,7 +2,6 @@ package sql
 
 import (
 	"bytes"
-	"database/sql"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -111,70 +110,6 @@ func appendBytes(b, v []byte) []byte {
 	b = append(b, `{"base64":"`...)
 	b = base64.StdEncoding.AppendEncode(b, v)
 	return append(b, `"}`...)
-}
-
-// readRows reads a result whole; more than limit rows or maxResult bytes is an
-// error. So is a further result: a procedure may give several. It reads to the
-// end, since that is where a database tells what went wrong after the first.
-func readRows(rows *sql.Rows, limit int, convert func(v any, typeName string) (any, error)) (resultSet, error) {
-	r, err := readSet(rows, limit, convert)
-	if err != nil {
-		return resultSet{}, err
-	}
-	more := false
-	for rows.NextResultSet() {
-		more = true
-		for rows.Next() { //nolint:revive // an error may stand behind the rows
-		}
-	}
-	if err := rows.Err(); err != nil {
-		return resultSet{}, err
-	}
-	if more {
-		return resultSet{}, &resultError{"the statement returned more than one result set, which is not supported; use sql.exec to run it and discard " +
-			"the rows", false}
-	}
-	return r, nil
-}
-
-// readSet reads the rows of one result.
-func readSet(rows *sql.Rows, limit int, convert func(v any, typeName string) (any, error)) (resultSet, error) {
-	names, err := rows.Columns()
-	if err != nil {
-		return resultSet{}, err
-	}
-	if name, twice := duplicate(names); twice {
-		return resultSet{}, twoColumns(name)
-	}
-	types, err := rows.ColumnTypes()
-	if err != nil {
-		return resultSet{}, err
-	}
-	r, size := resultSet{Columns: names, Rows: [][]any{}}, 0
-	into := make([]any, len(names))
-	for rows.Next() {
-		if len(r.Rows) == limit {
-			return resultSet{}, &tooManyRows{limit}
-		}
-		row := make([]any, len(names))
-		for i := range row {
-			into[i] = &row[i]
-		}
-		if err := rows.Scan(into...); err != nil {
-			return resultSet{}, err
-		}
-		for i, v := range row {
-			if row[i], err = convert(v, types[i].DatabaseTypeName()); err != nil {
-				return resultSet{}, &resultError{fmt.Sprintf("the column %q %v", names[i], err), false}
-			}
-			size += sizeOf(row[i])
-		}
-		if size > maxResult {
-			return resultSet{}, errResultTooLarge()
-		}
-		r.Rows = append(r.Rows, row)
-	}
-	return r, rows.Err()
 }
 
 // resultError says why the rows of a query cannot be given to the service.

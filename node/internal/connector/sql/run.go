@@ -14,9 +14,12 @@ import (
 // statement is one SQL statement with :name parameters.
 type statement struct {
 	SQL     string
-	Params  map[string]any // nil, bool, numbers, json.Number, text, []byte, time.Time
+	Params  map[string]any // nil, bool, numbers, json.Number, text, []byte, time.Time, list
 	Query   bool           // in a transaction: rows are wanted
 	MaxRows int            // of a query; 0 or more than the definition's limit means that limit
+
+	Call *service.Call // that runs it; required with Tx
+	Tx   string        // ID of an open transaction; empty for none
 }
 
 // execResult says what a statement changed.
@@ -44,6 +47,8 @@ type bound struct {
 	values  []any
 	keyword string
 	typed   bool // the database must tell the types of values, in a transaction
+	atomic  bool // it consists of several executions, all or none of which must take effect
+	traits
 }
 
 // repeatable reports whether b leaves nothing behind when the database refuses it:
@@ -63,26 +68,6 @@ type execer interface {
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 }
 
-// pool gives connections to statements and transactions.
-type pool interface {
-	execer
-	begin(ctx context.Context) (transaction, error)
-}
-
-// transaction is a transaction that has begun.
-type transaction interface {
-	execer
-	Commit() error
-	Rollback() error
-}
-
-// sqlPool is the pool of a database that has no other.
-type sqlPool struct{ *sql.DB }
-
-func (p sqlPool) begin(ctx context.Context) (transaction, error) {
-	return p.BeginTx(ctx, nil) //nolint:sqlclosecheck // the caller ends it
-}
-
 // rowReader reads all rows of a query by itself, without package sql.
 type rowReader interface {
 	readAll(ctx context.Context, b bound, maxRows int) (resultSet, error)
@@ -90,7 +75,11 @@ type rowReader interface {
 
 // bind rewrites a statement for the database.
 func (s *link) bind(st statement) (bound, error) {
-	sh, err := s.shape(st.SQL)
+	st, err := s.expand(st)
+	if err != nil {
+		return bound{}, s.wrong(err)
+	}
+	sh, err := s.allowed(st)
 	if err != nil {
 		return bound{}, s.wrong(err)
 	}
@@ -107,21 +96,38 @@ func (s *link) bind(st statement) (bound, error) {
 			return bound{}, s.wrong(fmt.Errorf("the parameter :%s %w", sh.names[i], err))
 		}
 	}
-	b := bound{source: st.SQL, text: sh.text, values: values, keyword: sh.keyword}
+	b := bound{source: st.SQL, text: sh.text, values: values, keyword: sh.keyword, traits: sh.traits}
 	if s.dialect.describe != nil {
 		b.values, b.typed = s.dialect.describe(values)
 	}
 	return b, nil
 }
 
+// maxCachedText is the length of the longest statement whose shape is cached.
+const maxCachedText = 64 << 10
+
+// allowed returns the shape of a statement that a service may run.
+func (s *link) allowed(st statement) (*shape, error) {
+	sh, err := s.shape(st.SQL)
+	switch {
+	case err != nil:
+		return nil, err
+	case sh.banned && (st.Tx == "" || !sh.savepoint):
+		return nil, fmt.Errorf("%s is not allowed because it changes a pooled session; use sql.transaction for transactions and the "+
+			"definition's options for settings", sh.keyword)
+	}
+	return sh, nil
+}
+
 // shape reads a statement, or remembers it.
 func (s *link) shape(text string) (*shape, error) {
 	s.mu.Lock()
-	defer s.mu.Unlock()
 	if s.shapes == nil {
 		s.shapes = newKept[*shape](nil)
 	}
-	if sh, ok := s.shapes.get(text); ok {
+	sh, ok := s.shapes.get(text)
+	s.mu.Unlock()
+	if ok {
 		return sh, nil
 	}
 	parsed, err := parseSQL(text, s.dialect.lexis)
@@ -130,12 +136,14 @@ func (s *link) shape(text string) (*shape, error) {
 		return nil, err
 	case parsed.keyword == "":
 		return nil, errors.New("the statement is empty")
-	case s.dialect.bans(parsed):
-		return nil, fmt.Errorf("%s is not allowed because it changes a pooled session; use sql.transaction for transactions and the "+
-			"definition's options for settings", parsed.keyword)
 	}
-	sh := shapeOf(parsed, s.dialect.mark, s.dialect.once)
-	s.shapes.put(text, sh)
+	sh = shapeOf(parsed, s.dialect.mark, s.dialect.once)
+	sh.banned = s.dialect.bans(parsed)
+	if len(text) <= maxCachedText {
+		s.mu.Lock()
+		s.shapes.put(text, sh)
+		s.mu.Unlock()
+	}
 	return sh, nil
 }
 
@@ -174,9 +182,7 @@ func (s *link) run(ctx context.Context, on execer, b bound) (r execResult, err e
 
 // query runs b and reads all its rows.
 func (s *link) query(ctx context.Context, on execer, b bound, maxRows int) (r resultSet, err error) {
-	if maxRows <= 0 || maxRows > s.spec.MaxRows {
-		maxRows = s.spec.MaxRows
-	}
+	maxRows = s.rowLimit(maxRows)
 	if direct, ok := on.(rowReader); ok {
 		return direct.readAll(ctx, b, maxRows)
 	}
@@ -186,10 +192,25 @@ func (s *link) query(ctx context.Context, on execer, b bound, maxRows int) (r re
 			return err
 		}
 		defer rows.Close()
-		r, err = readRows(rows, maxRows, s.dialect.value)
+		scanner, err := scanRows(rows, s.dialect.value)
+		if err != nil {
+			return err
+		}
+		if name, twice := duplicate(scanner.names); twice {
+			return twoColumns(name)
+		}
+		r, err = scanner.all(maxRows)
 		return err
 	})
 	return r, err
+}
+
+// rowLimit returns the number of rows that a query may return if it asks for at most maxRows.
+func (s *link) rowLimit(maxRows int) int {
+	if maxRows <= 0 || maxRows > s.spec.MaxRows {
+		return s.spec.MaxRows
+	}
+	return maxRows
 }
 
 // fitted runs a statement with its times as their columns want them. A statement

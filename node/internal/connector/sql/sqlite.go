@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"database/sql/driver"
 	"errors"
@@ -31,7 +32,7 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 	if cfg.spec.Database != filepath.Base(cfg.spec.Database) {
 		return nil, dialect{}, fmt.Errorf("the database %q is not a plain file name", cfg.spec.Database)
 	}
-	query := url.Values{"_txlock": {"immediate"}}
+	query := url.Values{}
 	for _, p := range pragmaDefaults() {
 		name, value := p[0], p[1]
 		if set, ok := cfg.spec.Options[name]; ok {
@@ -57,6 +58,8 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 	if err != nil {
 		return nil, dialect{}, fmt.Errorf("open %s: %w", cfg.spec.Database, err)
 	}
+	d := sqliteDialect()
+	d.readersBlock = !strings.EqualFold(cmp.Or(cfg.spec.Options["journal_mode"], "wal"), "wal")
 	return func(ctx context.Context) (driver.Conn, error) {
 		if err := os.MkdirAll(cfg.files, 0o700); err != nil {
 			return nil, fmt.Errorf("create the data folder: %w", err)
@@ -77,7 +80,7 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 		// No statement may reach another file of this machine.
 		raw.Raw().Limit(sqlite3.LIMIT_ATTACHED, 0)
 		return newSQLiteSession(raw), nil
-	}, sqliteDialect(), nil
+	}, d, nil
 }
 
 func sqliteDialect() dialect {
@@ -92,6 +95,9 @@ func sqliteDialect() dialect {
 		bind:  bindSQLite,
 		value: sqliteValue,
 		fault: sqliteFault,
+
+		maxParams: 32766, emptyIn: "IN ()", emptyOut: "NOT IN ()",
+		begin: "BEGIN IMMEDIATE", // a deferred transaction fails without waiting when a write follows a read
 	}
 }
 
@@ -114,7 +120,7 @@ func bindSQLite(v any) (any, error) {
 // digits returns the significant digits of a number's text.
 func digits(text string) string {
 	mantissa, _, _ := strings.Cut(strings.ToLower(text), "e")
-	return strings.Trim(strings.NewReplacer("-", "", "+", "", ".", "").Replace(mantissa), "0")
+	return strings.Trim(strings.Replace(mantissa, ".", "", 1), "+-0")
 }
 
 // sqliteValue goes by the column's declared type, where it has one.

@@ -49,6 +49,26 @@ func (s *sqliteStmt) describe() {
 	}
 }
 
+// first takes the first step and updates the columns, because that step prepares the statement
+// again if the schema has changed.
+func (s *sqliteStmt) first() bool {
+	more := s.Step()
+	if s.Status(sqlite3.STMTSTATUS_REPREPARE, true) > 0 {
+		s.describe()
+	}
+	return more
+}
+
+func (c *sqliteSession) inTransaction() bool { return !c.Raw().GetAutocommit() }
+
+func valuesOf(args []driver.NamedValue) []any {
+	values := make([]any, len(args))
+	for i, arg := range args {
+		values[i] = arg.Value
+	}
+	return values
+}
+
 // begin returns the statement of a text with its values bound, and what ends it.
 func (c *sqliteSession) begin(ctx context.Context, text string, values []any) (*sqliteStmt, func() error, error) {
 	raw := c.Raw()
@@ -115,11 +135,7 @@ func bindTo(s *sqlite3.Stmt, i int, v any) error {
 
 // ExecContext implements driver.ExecerContext.
 func (c *sqliteSession) ExecContext(ctx context.Context, text string, args []driver.NamedValue) (driver.Result, error) {
-	values := make([]any, len(args))
-	for i, arg := range args {
-		values[i] = arg.Value
-	}
-	s, end, err := c.begin(ctx, text, values)
+	s, end, err := c.begin(ctx, text, valuesOf(args))
 	if err != nil {
 		return nil, err
 	}
@@ -152,12 +168,7 @@ func (c *sqliteSession) readAll(ctx context.Context, b bound, maxRows int) (r re
 			err = after
 		}
 	}()
-	// The first step comes before the columns are asked for, since it may prepare the
-	// statement anew for another schema.
-	more := s.Step()
-	if s.Status(sqlite3.STMTSTATUS_REPREPARE, true) > 0 {
-		s.describe()
-	}
+	more := s.first()
 	if name, twice := duplicate(s.names); twice {
 		return r, twoColumns(name)
 	}
@@ -188,18 +199,6 @@ func (c *sqliteSession) readAll(ctx context.Context, b bound, maxRows int) (r re
 // sqlitePool reads rows through the connections of a pool.
 type sqlitePool struct{ *sql.DB }
 
-func (p sqlitePool) begin(ctx context.Context) (transaction, error) {
-	conn, err := p.Conn(ctx)
-	if err != nil {
-		return nil, err
-	}
-	tx, err := conn.BeginTx(ctx, nil)
-	if err != nil {
-		return nil, errors.Join(err, conn.Close())
-	}
-	return sqliteTx{tx, conn}, nil
-}
-
 func (p sqlitePool) readAll(ctx context.Context, b bound, maxRows int) (resultSet, error) {
 	conn, err := p.Conn(ctx)
 	if err != nil {
@@ -209,20 +208,11 @@ func (p sqlitePool) readAll(ctx context.Context, b bound, maxRows int) (resultSe
 	return readOn(ctx, conn, b, maxRows)
 }
 
-// sqliteTx is a transaction with its connection.
-type sqliteTx struct {
-	*sql.Tx
-	conn *sql.Conn
-}
+// sqliteConn reads rows through one connection.
+type sqliteConn struct{ *sql.Conn }
 
-// Commit ends the transaction and gives its connection back.
-func (t sqliteTx) Commit() error { return errors.Join(t.Tx.Commit(), t.conn.Close()) }
-
-// Rollback ends the transaction and gives its connection back.
-func (t sqliteTx) Rollback() error { return errors.Join(t.Tx.Rollback(), t.conn.Close()) }
-
-func (t sqliteTx) readAll(ctx context.Context, b bound, maxRows int) (resultSet, error) {
-	return readOn(ctx, t.conn, b, maxRows)
+func (c sqliteConn) readAll(ctx context.Context, b bound, maxRows int) (resultSet, error) {
+	return readOn(ctx, c.Conn, b, maxRows)
 }
 
 func readOn(ctx context.Context, conn *sql.Conn, b bound, maxRows int) (r resultSet, err error) {

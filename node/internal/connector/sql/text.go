@@ -34,6 +34,7 @@ type parsedSQL struct {
 	parts   []part
 	keyword string // first word, in capitals
 	second  string // second word, in capitals
+	traits
 }
 
 // parseSQL finds the :name parameters of text. What stands in literals, quoted
@@ -56,6 +57,8 @@ type scanner struct {
 	pos  int // next byte to read
 	from int // start of the text that is not in out yet
 	out  parsedSQL
+
+	depth int // of parentheses
 }
 
 // at returns the byte at i, or 0 behind the end.
@@ -83,6 +86,10 @@ func (s *scanner) step() error {
 			s.pos++
 		}
 		return nil
+	case c == '(':
+		s.depth++
+	case c == ')':
+		s.depth--
 	case c == ':':
 		return s.colon()
 	case s.commentStarts():
@@ -121,6 +128,7 @@ func (s *scanner) nameOrKeyword() error {
 	} else if s.out.second == "" {
 		s.out.second = w
 	}
+	s.out.note(w, s.depth)
 	if s.at(s.pos) != '\'' {
 		return nil
 	}

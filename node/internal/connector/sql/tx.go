@@ -31,11 +31,19 @@ func (s *link) Exec(ctx context.Context, st statement) (execResult, error) {
 	return r, err
 }
 
-// one prepares the pool, binds st, and runs do with the statement's time limit.
+// one binds st and executes it.
 func (s *link) one(ctx context.Context, st statement, do func(context.Context, execer, bound) error) error {
 	b, err := s.bind(st)
 	if err != nil {
 		return err
+	}
+	return s.execute(ctx, st, b, do)
+}
+
+// execute runs do with the statement's time limit, in its transaction or on the pool.
+func (s *link) execute(ctx context.Context, st statement, b bound, do func(context.Context, execer, bound) error) error {
+	if st.Tx != "" {
+		return s.within(ctx, st, b, do)
 	}
 	if err := s.ensureReady(ctx); err != nil {
 		return err
@@ -43,8 +51,13 @@ func (s *link) one(ctx context.Context, st statement, do func(context.Context, e
 	s.calls.Add(1)
 	ctx, cancel := s.limited(ctx)
 	defer cancel()
+	done, err := s.admit(ctx, st.Call, demandOf(b))
+	if err != nil {
+		return err
+	}
+	defer done()
 	err = s.twice(ctx, []bound{b}, func() error {
-		if b.typed {
+		if b.typed || b.atomic {
 			return s.alone(ctx, func(tx execer) error { return do(ctx, tx, b) })
 		}
 		return do(ctx, s.pool, b)
@@ -67,15 +80,15 @@ func (s *link) limited(ctx context.Context) (context.Context, context.CancelFunc
 
 // alone runs do in a transaction of its own.
 func (s *link) alone(ctx context.Context, do func(execer) error) error {
-	tx, err := s.pool.begin(ctx)
+	tx, err := s.begin(ctx)
 	if err != nil {
 		return err
 	}
-	if err := do(tx); err != nil {
-		_ = tx.Rollback() // the server rolls back by itself when the session ends
+	if err := do(tx.on); err != nil {
+		tx.rollback(ctx)
 		return err
 	}
-	return tx.Commit()
+	return tx.commit(ctx)
 }
 
 // twice runs do, and once more when the database refused it before anything was
@@ -111,6 +124,14 @@ func (s *link) report(ctx context.Context, err error) error {
 		s.leaveIdle()
 	}
 	e, down := s.failure(ctx, err)
+	if row, ok := errors.AsType[*rowError](err); ok && e.Code == service.CodeSQL {
+		inRow(e, row.index)
+	}
+	if s.commitUnknown(err) {
+		annotate(e, "outcome", "unknown", "; it is unknown whether the transaction was committed")
+	} else if e.Code == service.CodeTimeout && s.exhausted() {
+		e.Message += fmt.Sprintf("; open transactions or cursors hold all %d connections of the pool (max_open)", s.spec.MaxOpen)
+	}
 	if down || e.Code == service.CodeSQL || e.Code == service.CodeTooLarge {
 		return &connector.Seen{Down: down, Err: e}
 	}
@@ -119,7 +140,7 @@ func (s *link) report(ctx context.Context, err error) error {
 
 // Transaction runs statements in one transaction: all of them or none. Each
 // result is an [execResult], or a [resultSet] where rows were wanted.
-func (s *link) Transaction(ctx context.Context, statements []statement) ([]any, error) {
+func (s *link) Transaction(ctx context.Context, call *service.Call, statements []statement) ([]any, error) {
 	bounds := make([]bound, len(statements))
 	for i, st := range statements {
 		b, err := s.bind(st)
@@ -135,9 +156,14 @@ func (s *link) Transaction(ctx context.Context, statements []statement) ([]any, 
 		return nil, err
 	}
 	s.calls.Add(1)
+	done, err := s.admit(ctx, call, demand{writes: true, schema: slices.ContainsFunc(bounds, func(b bound) bool { return demandOf(b).schema })})
+	if err != nil {
+		return nil, err
+	}
+	defer done()
 	var results []any
 	var seen error // what the service sees of the error
-	err := s.twice(ctx, bounds, func() (err error) {
+	err = s.twice(ctx, bounds, func() (err error) {
 		results, seen, err = s.transact(ctx, bounds, statements)
 		return err
 	})
@@ -150,19 +176,19 @@ func (s *link) Transaction(ctx context.Context, statements []statement) ([]any, 
 // transact runs bounds in one transaction. It returns the database's own error,
 // and the one that the service sees.
 func (s *link) transact(ctx context.Context, bounds []bound, statements []statement) (results []any, seen, err error) {
-	tx, err := s.pool.begin(ctx)
+	tx, err := s.begin(ctx)
 	if err != nil {
 		return nil, s.report(ctx, err), err
 	}
 	results = make([]any, len(bounds))
 	for i, b := range bounds {
-		if results[i], seen, err = s.inTx(ctx, tx, b, statements[i]); err != nil {
-			_ = tx.Rollback() // the server rolls back by itself when the session ends
+		if results[i], seen, err = s.inTx(ctx, tx.on, b, statements[i]); err != nil {
+			tx.rollback(ctx)
 			return nil, inStatement(seen, i), err
 		}
 	}
-	if err := tx.Commit(); err != nil {
-		return nil, s.commitFailure(ctx, err), err
+	if err := tx.commit(ctx); err != nil {
+		return nil, s.report(ctx, err), err
 	}
 	return results, nil, nil
 }
@@ -184,26 +210,15 @@ func (s *link) inTx(ctx context.Context, tx execer, b bound, st statement) (resu
 // inStatement says in which statement of a transaction err happened.
 func inStatement(err error, i int) error {
 	if e, ok := errors.AsType[*service.Error](err); ok {
-		if details, ok := e.Details.(map[string]any); ok {
-			details["statement"] = i
-		}
-		e.Message = fmt.Sprintf("%s (statement %d)", e.Message, i+1)
+		annotate(e, "statement", i, fmt.Sprintf(" (statement %d)", i+1))
 	}
 	return err
 }
 
-// commitFailure tells an error of the database, after which nothing is stored,
-// from a break, after which nobody knows.
-func (s *link) commitFailure(ctx context.Context, err error) error {
-	report := s.report(ctx, err)
-	if f, ok := s.dialect.fault(err); ok && !f.lost {
-		return report
+// annotate adds a detail to e and appends text to its message.
+func annotate(e *service.Error, key string, value any, text string) {
+	if details, ok := e.Details.(map[string]any); ok {
+		details[key] = value
 	}
-	if e, ok := errors.AsType[*service.Error](report); ok {
-		if details, ok := e.Details.(map[string]any); ok {
-			details["outcome"] = "unknown"
-		}
-		e.Message += "; it is unknown whether the transaction was committed"
-	}
-	return report
+	e.Message += text
 }

@@ -34,7 +34,7 @@ type connection struct {
 	took        func() prometheus.Observer // of its calls; made by the first one
 
 	mu       sync.Mutex
-	refs     int  // calls and pings
+	refs     int  // calls, sessions and pings
 	retired  bool // no longer in force
 	pinging  bool
 	failures int       // pings in a row
@@ -74,7 +74,7 @@ func (m *Manager) open(name string, spec *odb.OutgoingSpec, sum string) (*connec
 		return nil, fmt.Errorf("unknown type %q", spec.Type)
 	}
 	if spec.Enabled {
-		h, err := m.hostOf(name, spec)
+		h, err := m.hostOf(c, spec)
 		if err != nil {
 			return nil, err
 		}

@@ -18,13 +18,14 @@ import (
 // host is what a connector may use of the node for one definition.
 type host struct {
 	m      *Manager
+	conn   *connection
 	name   string
 	spec   *odb.OutgoingSpec
 	dialer net.Dialer
 }
 
 // hostOf reads what the definition allows.
-func (m *Manager) hostOf(name string, spec *odb.OutgoingSpec) (*host, error) {
+func (m *Manager) hostOf(c *connection, spec *odb.OutgoingSpec) (*host, error) {
 	var allow []netip.Prefix
 	for _, text := range spec.Allow {
 		p, err := odb.ParsePrefix(text)
@@ -33,7 +34,7 @@ func (m *Manager) hostOf(name string, spec *odb.OutgoingSpec) (*host, error) {
 		}
 		allow = append(allow, p)
 	}
-	return &host{m: m, name: name, spec: spec, dialer: net.Dialer{
+	return &host{m: m, conn: c, name: c.name, spec: spec, dialer: net.Dialer{
 		Timeout: spec.ConnectTimeout.Std(), KeepAlive: 30 * time.Second, Control: netguard.Control(allow),
 	}}, nil
 }

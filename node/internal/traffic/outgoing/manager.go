@@ -58,8 +58,9 @@ type Manager struct {
 	applying sync.Mutex // one Apply at a time
 	mu       sync.Mutex
 	conns    map[string]*connection
-	faulty   map[string]string // definitions that are not in force at all, and why
-	live     sync.WaitGroup    // connections that are not closed yet
+	sessions map[string]*connection // by ID; see [connector.Host.Retain]
+	faulty   map[string]string      // definitions that are not in force at all, and why
+	live     sync.WaitGroup         // connections that are not closed yet
 	closed   bool
 }
 
@@ -79,6 +80,7 @@ func New(cfg Config) (*Manager, error) {
 	m := &Manager{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "outgoing"), wake: make(chan struct{}, 1),
 		conns: map[string]*connection{}, faulty: map[string]string{}, operations: operations, connectors: map[string]connector.Connector{},
+		sessions: map[string]*connection{},
 	}
 	for _, c := range cfg.Connectors {
 		m.connectors[c.Type()] = c

@@ -333,7 +333,7 @@ func TestUnreadableCallsAreNotCounted(t *testing.T) {
 	b.Put(connectortest.Specs{"crm": connectortest.HTTPSpec("http://127.0.0.1:1", ""), "db": `{"type":"sql","driver":"sqlite","database":"a"}`})
 	for args, name := range map[string]string{
 		`{"connection":"CONN","params":{"a":[1]}}`:                                                 "http.request",
-		`{"connection":"CONN","sql":"select :a","params":{"a":[1]}}`:                               "sql.exec",
+		`{"connection":"CONN","sql":"select :a","params":{"a":[[1]]}}`:                             "sql.exec",
 		`{"connection":"CONN","sql":"select 1","max_rows":-1}`:                                     "sql.query",
 		`{"connection":"CONN","statements":[{"sql":"select 1"},{"sql":"select 1","max_rows":-1}]}`: "sql.transaction",
 	} {

@@ -60,7 +60,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 		return nil, err
 	}
 	name := args.Target()
-	c, err := m.acquire(name, op.types)
+	c, err := m.acquireFor(args, op.types)
 	if err != nil {
 		return nil, err
 	}
@@ -74,7 +74,9 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	start := m.metrics.begin(c)
 	result, err := op.Run(call.Exchange.Within(ctx, span), c.link, call, args)
 	if err == nil {
-		c.tracker.up()
+		if !op.Passive {
+			c.tracker.up()
+		}
 		m.metrics.observe(c, time.Since(start), nil, len(raw), result)
 		call.Exchange.End(span, trace.Fault{})
 		return result, nil

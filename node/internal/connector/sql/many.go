@@ -1,0 +1,203 @@
+package sql
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/service"
+)
+
+// maxManyRows is the largest number of rows in one sql.execMany.
+const maxManyRows = 100_000
+
+type manyArgs struct {
+	connector.On
+	SQL         string          `json:"sql" required:"true"`
+	Rows        json.RawMessage `json:"rows" required:"true"`
+	Transaction string          `json:"transaction"`
+}
+
+// Session implements [connector.Continued].
+func (a *manyArgs) Session() string { return a.Transaction }
+
+// ReadQuick implements [connector.Quick].
+func (a *manyArgs) ReadQuick(raw json.RawMessage) bool {
+	good := true
+	texts := map[string]*string{"connection": &a.Connection, "sql": &a.SQL, "transaction": &a.Transaction}
+	object := ordered.Members(raw, func(name string, value json.RawMessage) {
+		switch into := texts[name]; {
+		case name == "rows":
+			a.Rows = value
+		case into != nil && good:
+			*into, good = ordered.Text(value)
+		default:
+			good = false
+		}
+	})
+	return object && good
+}
+
+// Read implements [connector.Reader].
+func (a *manyArgs) Read(operation string) error {
+	if len(a.Rows) == 0 || a.Rows[0] != '[' {
+		return connector.WrongArgs(operation, a.Connection, errors.New("rows must be an array with one object of parameters per row"))
+	}
+	return nil
+}
+
+// paramRows holds the values of several executions of a statement.
+type paramRows struct {
+	values []any // row after row, with one value per distinct parameter
+	width  int
+	count  int
+}
+
+func (r paramRows) row(i int) []any { return r.values[i*r.width : (i+1)*r.width] }
+
+// rowError is the failure of one row of sql.execMany.
+type rowError struct {
+	index int
+	err   error
+}
+
+func (e *rowError) Error() string { return e.err.Error() }
+func (e *rowError) Unwrap() error { return e.err }
+
+func inRow(e *service.Error, index int) { annotate(e, "row", index, fmt.Sprintf(" (row %d)", index+1)) }
+
+func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (json.RawMessage, error) {
+	st := statement{SQL: a.SQL, Call: c, Tx: a.Transaction}
+	sh, err := l.allowed(statement{SQL: a.SQL})
+	if err != nil {
+		return nil, l.wrong(err)
+	}
+	columns := columnsOf(sh)
+	rows, err := l.bindRows(a.Rows, columns)
+	if err != nil {
+		e := service.AsError(l.wrong(err))
+		if row, ok := errors.AsType[*rowError](err); ok {
+			inRow(e, row.index)
+		}
+		return nil, e
+	}
+	var affected int64
+	b := bound{source: a.SQL, text: sh.text, keyword: sh.keyword, traits: sh.traits, atomic: true}
+	err = l.execute(ctx, st, b, func(ctx context.Context, on execer, b bound) (err error) {
+		if l.dialect.many != nil {
+			affected, err = l.dialect.many(ctx, on, b.text, rows)
+		} else {
+			affected, err = l.runEach(ctx, on, b, sh, columns, rows)
+		}
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return append(strconv.AppendInt([]byte(`{"affected":`), affected, 10), '}'), nil
+}
+
+// paramColumns numbers the distinct parameters of a statement in order of appearance.
+type paramColumns struct {
+	names []string
+	index map[string]int
+}
+
+func columnsOf(sh *shape) paramColumns {
+	c := paramColumns{index: make(map[string]int, len(sh.places))}
+	for i, name := range sh.names {
+		if sh.places[name] == i {
+			c.index[name] = len(c.names)
+			c.names = append(c.names, name)
+		}
+	}
+	return c
+}
+
+// bindRows reads a valid JSON array of parameter objects and converts the values for the driver.
+func (s *link) bindRows(valid json.RawMessage, columns paramColumns) (paramRows, error) {
+	rows, err := readParamRows(valid, columns)
+	if err != nil {
+		return rows, err
+	}
+	if s.dialect.align != nil {
+		s.dialect.align(rows)
+	}
+	for i, v := range rows.values {
+		if rows.values[i], err = s.dialect.bind(v); err != nil {
+			return rows, &rowError{i / rows.width, fmt.Errorf("the parameter :%s %w", columns.names[i%rows.width], err)}
+		}
+	}
+	return rows, nil
+}
+
+func readParamRows(valid json.RawMessage, columns paramColumns) (paramRows, error) {
+	rows := paramRows{width: len(columns.names)}
+	row, given := make([]any, rows.width), make([]bool, rows.width)
+	for r := newJSONReader(valid); r.more(']'); rows.count++ {
+		if rows.count == maxManyRows {
+			return rows, fmt.Errorf("execMany accepts at most %d rows per call; use several calls in one transaction", maxManyRows)
+		}
+		if err := readParamRow(r, columns, row, given); err != nil {
+			return rows, &rowError{rows.count, err}
+		}
+		if rows.count == 0 { // the first row gives an estimate of their number
+			rows.values = make([]any, 0, rows.width*min(len(valid)/r.at+1, maxManyRows))
+		}
+		rows.values = append(rows.values, row...)
+	}
+	return rows, nil
+}
+
+func readParamRow(r *jsonReader, columns paramColumns, row []any, given []bool) (err error) {
+	if r.peek() != '{' {
+		return errors.New("each row must be an object with the statement's named parameters")
+	}
+	clear(given)
+	for n := 0; r.more('}'); n++ {
+		name, i := r.name(), n
+		if n >= len(row) || columns.names[n] != name {
+			var known bool
+			if i, known = columns.index[name]; !known {
+				return fmt.Errorf("the statement does not use the parameter %.100q", name)
+			}
+		}
+		if row[i], err = r.param(); err != nil {
+			return fmt.Errorf("the parameter :%s %w", name, err)
+		}
+		given[i] = true
+	}
+	if i := slices.Index(given, false); i >= 0 {
+		return fmt.Errorf("there is no value for :%s; use null for a missing value", columns.names[i])
+	}
+	return nil
+}
+
+// runEach executes b once per row. The connection caches the prepared statement.
+func (s *link) runEach(ctx context.Context, on execer, b bound, sh *shape, columns paramColumns, rows paramRows) (affected int64, err error) {
+	order := make([]int, len(sh.names))
+	for i, name := range sh.names {
+		order[i] = columns.index[name]
+	}
+	b.values = make([]any, len(order))
+	for i := range rows.count {
+		row := rows.row(i)
+		for j, column := range order {
+			b.values[j] = row[column]
+		}
+		if err := ctx.Err(); err != nil { // SQLite checks it only during long statements
+			return 0, err
+		}
+		r, err := s.run(ctx, on, b)
+		if err != nil {
+			return 0, &rowError{i, err}
+		}
+		affected += r.Affected
+	}
+	return affected, nil
+}

@@ -1,0 +1,46 @@
+package outgoing
+
+import (
+	"context"
+
+	"signalbox.internal/node/internal/connector"
+)
+
+// Retain implements [connector.Host].
+func (h *host) Retain(id string, abort func(cause error)) (release func()) {
+	m := h.m
+	h.conn.hold()
+	m.mu.Lock()
+	m.sessions[id] = h.conn
+	m.mu.Unlock()
+	stop := context.AfterFunc(m.ctx, func() { abort(errClosing) })
+	return func() {
+		stop()
+		m.mu.Lock()
+		delete(m.sessions, id)
+		m.mu.Unlock()
+		h.conn.release()
+	}
+}
+
+// acquireFor is like acquire, but an operation that continues a session gets the connection on
+// which the session was opened.
+func (m *Manager) acquireFor(args connector.Arguments, types []string) (*connection, error) {
+	if in, ok := args.(connector.Continued); ok && in.Session() != "" {
+		if c := m.resume(args.Target(), in.Session()); c != nil {
+			return c, nil
+		}
+	}
+	return m.acquire(args.Target(), types)
+}
+
+func (m *Manager) resume(name, id string) *connection {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	c := m.sessions[id]
+	if m.closed || c == nil || c.name != name {
+		return nil
+	}
+	c.hold()
+	return c
+}
