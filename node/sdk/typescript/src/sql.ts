@@ -1,6 +1,7 @@
 import type { Host } from "./host";
+import type { Arguments } from "./operations";
 import { Outgoing } from "./outgoing";
-import type { Row, SqlChange, SqlConnection, SqlParams, SqlRows, SqlStatement } from "./sqltypes";
+import type { Row, SqlChange, SqlConnection, SqlExecutor, SqlParams, SqlRows, SqlStatement } from "./sqltypes";
 
 /** Runs sql.one and gives its row or null, or sql.query and gives its rows. */
 export type Ask = (one: boolean, connection: string, sql: string, params: SqlParams | undefined, most?: number) => unknown;
@@ -15,6 +16,94 @@ interface RawChange {
 }
 
 const change = (raw: RawChange): SqlChange => ({ affected: raw.affected, lastId: raw.last_id ?? null });
+
+/** The connection of a statement, and its transaction if it has one. */
+interface Target {
+  readonly connection: string;
+  readonly transaction?: string;
+}
+
+type Run = <Op extends keyof Arguments>(op: Op, args: Arguments[Op]) => unknown;
+
+interface Batch<R> {
+  cursor: string | null;
+  rows: R[];
+}
+
+/** Runs a cleanup whose error must not hide another one. The node repeats it when the call ends. */
+function quietly(cleanup: () => unknown): void {
+  try {
+    cleanup();
+  } catch {
+    // The call has reached its deadline, or the node is stopping.
+  }
+}
+
+function* batches<R>(run: Run, target: Target, sql: string, params: SqlParams | undefined, size: number | undefined): IterableIterator<R[]> {
+  const { connection } = target;
+  let { cursor, rows } = run("sql.open", { ...target, sql, params, size }) as Batch<R>;
+  try {
+    for (;;) {
+      if (rows.length > 0) yield rows;
+      if (cursor === null) return;
+      ({ cursor, rows } = run("sql.fetch", { connection, cursor }) as Batch<R>);
+    }
+  } finally {
+    const open = cursor;
+    if (open !== null) quietly(() => run("sql.close", { connection, cursor: open }));
+  }
+}
+
+class Transaction implements SqlExecutor {
+  readonly #run: Run;
+  readonly #target: Target;
+
+  constructor(run: Run, target: Target) {
+    this.#run = run;
+    this.#target = target;
+  }
+
+  query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[] {
+    return (this.#run("sql.query", { ...this.#target, sql, params, max_rows: options?.maxRows }) as SqlRows<R>).rows;
+  }
+
+  one<R = Row>(sql: string, params?: SqlParams): R | null {
+    return this.#run("sql.one", { ...this.#target, sql, params }) as R | null;
+  }
+
+  exec(sql: string, params?: SqlParams): SqlChange {
+    return change(this.#run("sql.exec", { ...this.#target, sql, params }) as RawChange);
+  }
+
+  execMany(sql: string, rows: readonly unknown[]): { affected: number } {
+    return this.#run("sql.execMany", { ...this.#target, sql, rows }) as { affected: number };
+  }
+
+  batches<R = Row>(sql: string, params?: SqlParams, size?: number): IterableIterator<R[]> {
+    return batches(this.#run, this.#target, sql, params, size);
+  }
+}
+
+function transact(run: Run, connection: string, work: (tx: SqlExecutor) => unknown): unknown {
+  const { transaction } = run("sql.begin", { connection, scoped: true }) as { transaction: string };
+  const target = { connection, transaction };
+  const commit = (result: unknown): unknown => {
+    run("sql.commit", target);
+    return result;
+  };
+  const rollback = (error: unknown): never => {
+    quietly(() => run("sql.rollback", target));
+    throw error;
+  };
+  let result: unknown;
+  try {
+    result = work(new Transaction(run, target));
+  } catch (error) {
+    rollback(error);
+  }
+  const pending = typeof (result as PromiseLike<unknown> | null | undefined)?.then === "function";
+  return pending ? Promise.resolve(result).then(commit, rollback) : commit(result);
+}
 
 export class SqlOutgoing extends Outgoing implements SqlConnection {
   private readonly ask: Ask;
@@ -36,7 +125,16 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
     return change(this.run("sql.exec", { connection: this.connection, sql, params }) as RawChange);
   }
 
-  transaction(statements: readonly SqlStatement[]): any {
+  execMany(sql: string, rows: readonly unknown[]): { affected: number } {
+    return this.run("sql.execMany", { connection: this.connection, sql, rows }) as { affected: number };
+  }
+
+  batches<R = Row>(sql: string, params?: SqlParams, size?: number): IterableIterator<R[]> {
+    return batches(this.run, { connection: this.connection }, sql, params, size);
+  }
+
+  transaction(statements: readonly SqlStatement[] | ((tx: SqlExecutor) => unknown)): any {
+    if (typeof statements === "function") return transact(this.run, this.connection, statements);
     const asked = statements.map(({ maxRows, ...rest }) => ({ ...rest, max_rows: maxRows }));
     const results = this.run("sql.transaction", { connection: this.connection, statements: asked }) as (RawChange | SqlRows)[];
     return results.map((r) => ("rows" in r ? r : change(r)));
@@ -44,4 +142,4 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
 }
 
 /** The classes of this file, for the engine to freeze. */
-export const sqlClasses: readonly (abstract new (...args: any[]) => object)[] = [SqlOutgoing];
+export const sqlClasses: readonly (abstract new (...args: any[]) => object)[] = [SqlOutgoing, Transaction];

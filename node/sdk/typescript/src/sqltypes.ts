@@ -6,8 +6,11 @@ import type { Health } from "./connection";
  */
 export type SqlValue = string | number | bigint | boolean | null | { base64: string };
 
-/** Named parameters: `:name` in the statement takes `params.name`. */
-export type SqlParams = { readonly [name: string]: SqlValue };
+/**
+ * Named parameters: `:name` in the statement takes `params.name`. An array is a list for `in (:name)`; an empty list
+ * matches no row, and every row with `not in`.
+ */
+export type SqlParams = { readonly [name: string]: SqlValue | readonly SqlValue[] };
 
 /**
  * A row by column name. Decimals, times and integers beyond 2^53 are texts. So are the JSON columns of MariaDB, where JSON
@@ -42,8 +45,11 @@ export type SqlResults<S extends readonly SqlStatement[]> = {
   -readonly [K in keyof S]: S[K] extends { readonly query: true } ? SqlRows : SqlChange;
 };
 
-/** An outgoing SQL connection. It throws ServiceError with code "sql_failed" and details such as `constraint: "unique"`. */
-export interface SqlConnection {
+/**
+ * The statements of a connection or a transaction. They throw ServiceError with code "sql_failed" and details such as
+ * `constraint: "unique"`.
+ */
+export interface SqlExecutor {
   /**
    * The rows of a query; more than `maxRows`, or than the definition allows, are an error. So is a procedure that gives
    * several sets of rows; `exec` runs it without them.
@@ -53,6 +59,25 @@ export interface SqlConnection {
   one<R = Row>(sql: string, params?: SqlParams): R | null;
   /** Runs a statement that changes rows. */
   exec(sql: string, params?: SqlParams): SqlChange;
+  /**
+   * Runs a statement once for each set of parameters, atomically. An error has the index of the failed row in
+   * `details.row`.
+   */
+  execMany<P extends { readonly [K in keyof P]: SqlValue }>(sql: string, rows: readonly P[]): { readonly affected: number };
+  /**
+   * Iterates over a result of any size in batches of at most `size` rows, 1,000 by default. The query starts with the
+   * iteration and is closed when the loop ends, also by `break` or an error. The loop may run other statements.
+   */
+  batches<R = Row>(sql: string, params?: SqlParams, size?: number): IterableIterator<R[]>;
+}
+
+/** An outgoing SQL connection. */
+export interface SqlConnection extends SqlExecutor {
+  /**
+   * Runs `work` in a transaction and returns its result. It commits when `work` returns or its promise resolves, and
+   * rolls back when it throws or the call ends. Until then, use `tx` instead of the connection. It is never retried.
+   */
+  transaction<T>(work: (tx: SqlExecutor) => T): T;
   /** Runs statements in one transaction: all of them or none. */
   transaction<const S extends readonly SqlStatement[]>(statements: S): SqlResults<S>;
   /** Tries the connection and says how it is. */

@@ -1,31 +1,176 @@
+import { ServiceError } from "../error";
+import { nodeHost } from "../host";
 import type { Row, SqlChange, SqlParams } from "../sqltypes";
 import type { Fakes } from "./fake";
+import type { Effects } from "./state";
 import { copy, missing } from "./support";
 
-/** Stands for the database behind an outgoing SQL connection: rows for queries, what changed for other statements. */
+/**
+ * Stands for the database behind an outgoing SQL connection: rows for queries, what changed for other statements.
+ * `execMany` calls it once per row, and `batches` splits the rows that it returns. `ctx.calls` shows whether a
+ * transaction ended with "sql.commit" or "sql.rollback".
+ */
 export type SqlFake = (sql: string, params: SqlParams) => readonly Row[] | Partial<SqlChange> | void;
 
-/** The operations of faked SQL connections. */
-export function sqlFakes(fakes: Fakes): { [op: string]: (args: any) => unknown } {
-  const sql = (a: { connection: string; sql: string; params?: SqlParams }): readonly Row[] | Partial<SqlChange> => {
-    const fake = fakes.conn?.sql?.[a.connection];
-    if (fake === undefined) missing(`the SQL connection ${a.connection}`, `conn: { sql: { "${a.connection}": … } }`);
+interface Target {
+  connection: string;
+  transaction?: string;
+}
+
+interface Statement extends Target {
+  sql: string;
+  params?: SqlParams;
+}
+
+interface OpenTransaction {
+  connection: string;
+  /** The nesting depth of the service that started it. */
+  depth: number;
+  /** The effects that a rollback takes back. */
+  writes: number;
+  /** The message of the error after which it cannot commit. */
+  failed?: string;
+}
+
+function refuse(connection: string, code: string, reason: string, message: string): never {
+  throw new ServiceError(code, `${connection}: ${message}`, 500, { connection, reason, sent: false });
+}
+
+/** Enforces the node's rules for transactions and cursors in front of the fakes. */
+class Databases {
+  readonly #fakes: Fakes;
+  readonly #effects: Effects;
+  readonly #depth: () => number;
+  readonly #transactions = new Map<string, OpenTransaction>();
+  readonly #cursors = new Map<string, { rows: Row[]; at: number; size: number; transaction: string | undefined }>();
+  #last = 0;
+
+  constructor(fakes: Fakes, effects: Effects, depth: () => number) {
+    this.#fakes = fakes;
+    this.#effects = effects;
+    this.#depth = depth;
+  }
+
+  #fake({ connection }: Target): SqlFake {
+    return this.#fakes.conn?.sql?.[connection] ?? missing(`the SQL connection ${connection}`, `conn: { sql: { "${connection}": … } }`);
+  }
+
+  #enter({ connection, transaction }: Target): OpenTransaction | undefined {
+    if (transaction !== undefined) {
+      return this.#transactions.get(transaction)
+        ?? refuse(connection, "invalid_arguments", "ended", "the transaction has already ended; use tx only inside its callback, and await all work that uses it");
+    }
+    if ([...this.#transactions.values()].some((t) => t.connection === connection && t.depth === this.#depth())) {
+      refuse(connection, "invalid_arguments", "in_transaction",
+        "this call has an open transaction on the connection; use its tx instead of the connection, or await the transaction first");
+    }
+    return undefined;
+  }
+
+  #run(a: Statement): readonly Row[] | Partial<SqlChange> {
+    const fake = this.#fake(a);
+    const tx = this.#enter(a);
+    if (tx !== undefined) {
+      if (/^\s*rollback\b/i.test(a.sql)) delete tx.failed;
+      if (tx.failed !== undefined) refuse(a.connection, "sql_failed", "aborted", `the transaction cannot continue. It was aborted by this error: ${tx.failed}`);
+      if (this.#effects.watched && nodeHost("test.effect", { op: "sql.exec", args: { sql: a.sql } }) === true) {
+        this.#effects.seen++;
+        tx.writes++;
+      }
+    }
     return fake(a.sql, a.params ?? {}) ?? {};
-  };
-  const rows = (a: { connection: string; sql: string; params?: SqlParams }): Row[] => {
-    const found = sql(a);
+  }
+
+  rows(a: Statement): Row[] {
+    const found = this.#run(a);
     if (!Array.isArray(found)) throw new Error(`the fake for the SQL connection ${a.connection} must return rows for a query`);
-    return copy(found);
-  };
-  const changed = (a: { connection: string; sql: string; params?: SqlParams }): unknown => {
-    const c = sql(a) as Partial<SqlChange>;
+    return copy(found) as Row[];
+  }
+
+  change(a: Statement): { affected: number; last_id: SqlChange["lastId"] } {
+    const c = this.#run(a) as Partial<SqlChange>;
     return { affected: c.affected ?? 0, last_id: c.lastId ?? null };
-  };
+  }
+
+  many({ rows, ...a }: Statement & { rows: SqlParams[] }): { affected: number } {
+    this.#fake(a);
+    const tx = this.#enter(a);
+    let affected = 0;
+    rows.forEach((params, row) => {
+      try {
+        affected += this.change({ ...a, params }).affected;
+      } catch (error) {
+        if (!ServiceError.is(error)) throw error;
+        const message = `${error.message} (row ${row + 1})`;
+        if (tx !== undefined) tx.failed ??= message;
+        throw new ServiceError(error.code, message, error.status, { ...(error.details as object | undefined), row });
+      }
+    });
+    return { affected };
+  }
+
+  begin(a: Target): { transaction: string } {
+    this.#fake(a);
+    this.#enter(a);
+    const transaction = `tx_${++this.#last}`;
+    this.#transactions.set(transaction, { connection: a.connection, depth: this.#depth(), writes: 0 });
+    return { transaction };
+  }
+
+  commit(a: Required<Target>): void {
+    const failed = this.#enter(a)?.failed;
+    if (failed !== undefined) {
+      this.rollback(a);
+      refuse(a.connection, "sql_failed", "aborted", `the transaction was rolled back instead of committed, because of an earlier error: ${failed}`);
+    }
+    this.#transactions.delete(a.transaction);
+  }
+
+  rollback(a: Required<Target>): void {
+    this.#effects.seen -= this.#transactions.get(a.transaction)?.writes ?? 0;
+    this.#transactions.delete(a.transaction);
+  }
+
+  open({ size = 1000, ...a }: Statement & { size?: number }): unknown {
+    if (!Number.isInteger(size) || size < 1) {
+      throw new ServiceError("invalid_arguments", `${a.connection}: the batch size is ${size}; it must be an integer of at least 1`, 500, { connection: a.connection });
+    }
+    const cursor = `cursor_${++this.#last}`;
+    this.#cursors.set(cursor, { rows: this.rows(a), at: 0, size, transaction: a.transaction });
+    return this.fetch({ connection: a.connection, cursor });
+  }
+
+  fetch({ connection, cursor }: { connection: string; cursor: string }): unknown {
+    const c = this.#cursors.get(cursor);
+    if (c === undefined || (c.transaction !== undefined && !this.#transactions.has(c.transaction))) {
+      refuse(connection, "invalid_arguments", "ended", "the cursor is closed; read the batches before their transaction or call ends");
+    }
+    const rows = c.rows.slice(c.at, (c.at += c.size));
+    if (rows.length === c.size) return { cursor, rows };
+    this.close({ cursor });
+    return { cursor: null, rows };
+  }
+
+  close({ cursor }: { cursor: string }): void {
+    this.#cursors.delete(cursor);
+  }
+}
+
+/** The operations of faked SQL connections. `depth` returns the number of nested invokes that are running. */
+export function sqlFakes(fakes: Fakes, effects: Effects = { seen: 0, watched: false }, depth = (): number => 0): { [op: string]: (args: any) => unknown } {
+  const db = new Databases(fakes, effects, depth);
   return {
-    "sql.query": (a) => ({ columns: [], rows: rows(a) }),
-    "sql.one": (a) => rows(a)[0] ?? null,
-    "sql.exec": changed,
+    "sql.query": (a: Statement) => ({ columns: [], rows: db.rows(a) }),
+    "sql.one": (a: Statement) => db.rows(a)[0] ?? null,
+    "sql.exec": db.change.bind(db),
+    "sql.execMany": db.many.bind(db),
     "sql.transaction": (a: { connection: string; statements: { sql: string; params?: SqlParams; query?: boolean }[] }) =>
-      a.statements.map((s) => (s.query === true ? { columns: [], rows: rows({ ...a, ...s }) } : changed({ ...a, ...s }))),
+      a.statements.map((s) => (s.query === true ? { columns: [], rows: db.rows({ ...a, ...s }) } : db.change({ ...a, ...s }))),
+    "sql.begin": db.begin.bind(db),
+    "sql.commit": db.commit.bind(db),
+    "sql.rollback": db.rollback.bind(db),
+    "sql.open": db.open.bind(db),
+    "sql.fetch": db.fetch.bind(db),
+    "sql.close": db.close.bind(db),
   };
 }
