@@ -24,20 +24,66 @@ export interface Arguments {
     timeout_ms?: number | undefined;
     retry?: boolean | undefined;
   };
+  "sql.begin": {
+    connection: string;
+    scoped?: boolean | undefined;
+  };
+  "sql.close": {
+    connection: string;
+    cursor: string;
+  };
+  "sql.commit": {
+    connection: string;
+    transaction: string;
+  };
+  "sql.dialect": {
+    connection: string;
+  };
   "sql.exec": {
     connection: string;
     sql: string;
     params?: { readonly [name: string]: unknown } | undefined;
+    transaction?: string | undefined;
+  };
+  "sql.execMany": {
+    connection: string;
+    sql: string;
+    rows: unknown;
+    transaction?: string | undefined;
+  };
+  "sql.fetch": {
+    connection: string;
+    cursor: string;
   };
   "sql.one": {
     connection: string;
     sql: string;
     params?: { readonly [name: string]: unknown } | undefined;
+    transaction?: string | undefined;
+  };
+  "sql.open": {
+    connection: string;
+    sql: string;
+    params?: { readonly [name: string]: unknown } | undefined;
+    transaction?: string | undefined;
+    size?: number | undefined;
   };
   "sql.query": {
     connection: string;
     sql: string;
     params?: { readonly [name: string]: unknown } | undefined;
+    transaction?: string | undefined;
+    max_rows?: number | undefined;
+  };
+  "sql.rollback": {
+    connection: string;
+    transaction: string;
+  };
+  "sql.run": {
+    connection: string;
+    sql: string;
+    params?: { readonly [name: string]: unknown } | undefined;
+    transaction?: string | undefined;
     max_rows?: number | undefined;
   };
   "sql.transaction": {

@@ -136,8 +136,11 @@ export function usage(ctx: Ctx): void {
   ]);
   results[0].affected.toFixed();
   results[1].rows[0]?.["one"];
-  // @ts-expect-error a parameter is no list
   ctx.conn.sql("erp").exec("delete from a where x in (:x)", { x: [1] });
+  // @ts-expect-error a row of execMany has no lists
+  ctx.conn.sql("erp").execMany("delete from a where x in (:x)", [{ x: [1] }]);
+  ctx.conn.sql("erp").transaction((tx) => tx.execMany("insert into a values (:no)", rows)).affected.toFixed();
+  void ctx.conn.sql("erp").transaction(async (tx) => [...tx.batches<{ n: number }>("select 1 as n")]).then((all) => all[0]?.[0]?.n.toFixed());
   // @ts-expect-error a body is no number
   ctx.conn.http("crm").post("/x", { text: 1 });
   const reports = ctx.conn.file("reports");

@@ -176,10 +176,16 @@ function watch(effects: Effects, op: string, args: unknown, run: () => unknown):
 /** How a fake context answers each operation. */
 function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx): Host {
   const effects: Effects = { seen: 0, watched: false };
+  let depth = 0;
   const invoke = (name: string, input: unknown): unknown => {
     const target = fakes.invoke?.[name];
     if (target === undefined) missing(`the service ${name}`, `invoke: { "${name}": … }`);
-    return watch(effects, "invoke", {}, () => parseExact(resultText(settle(isService(target) ? target.def.handle(self(), input) : target(input)))));
+    depth++;
+    try {
+      return watch(effects, "invoke", {}, () => parseExact(resultText(settle(isService(target) ? target.def.handle(self(), input) : target(input)))));
+    } finally {
+      depth--;
+    }
   };
   const table: { [op: string]: (args: any) => unknown } = {
     "call.user": () => fakes.user ?? null,
@@ -201,7 +207,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx):
       const answer = fake({ ...rest, ...(content_type && { contentType: content_type }), ...(timeout_ms && { timeoutMs: timeout_ms }) });
       return copy({ status: 200, headers: {}, ...inForm(answer, (rest as HttpRequest).as) });
     },
-    ...sqlFakes(fakes),
+    ...sqlFakes(fakes, effects, () => depth),
     ...operatedFakes(fakes),
     ...stateOps(fakes, effects),
     ...fakes.host,
