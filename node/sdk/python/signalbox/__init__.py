@@ -1,0 +1,22 @@
+"""The SDK for Signalbox services.
+
+from dataclasses import dataclass
+from signalbox import Context, service
+
+@dataclass
+class Person:
+    name: str
+
+@service("hello.say")
+def say(ctx: Context, person: Person) -> str:
+    return f"Hello, {person.name}"
+"""
+
+from .blob import Blob, BlobWriter
+from .context import Context
+from .declaration import Service, service
+from .errors import ServiceError
+from .parallel import Settled
+from .schema import Field, convert
+
+__all__ = ["Blob", "BlobWriter", "Context", "Field", "Service", "ServiceError", "Settled", "convert", "service"]

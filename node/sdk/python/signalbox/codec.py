@@ -1,0 +1,103 @@
+"""JSON that loses no digits."""
+
+import binascii
+import dataclasses
+import json
+import keyword
+import os
+import re
+from collections.abc import Mapping
+from datetime import date, time, timedelta
+from decimal import Decimal
+from enum import Enum
+from typing import Any
+
+
+class LongNumber(Decimal):
+    """A JSON number that a float cannot represent. It is written back as a number."""
+
+
+def _fraction(text: str) -> float | Decimal:
+    value = float(text)
+    if (len(text) < 16 and 1e-300 < abs(value) < 1e300) or Decimal(repr(value)) == Decimal(text):
+        return value
+    return LongNumber(text)
+
+
+# The standard encoder cannot write raw numbers, so they pass through it as marked strings.
+_MARK = os.urandom(12).hex()
+_MARKED = re.compile(f'"{_MARK}([^"]*)"')
+
+
+def json_name(field: "dataclasses.Field[Any]") -> str:
+    """Returns the property of a dataclass field: its "json" metadata, or its name. A keyword, such as from_, loses its underscore."""
+    name = field.name
+    return str(field.metadata.get("json") or (name[:-1] if name[-1] == "_" and keyword.iskeyword(name[:-1]) else name))
+
+
+def _plain(value: Any) -> Any:
+    if isinstance(value, Decimal):
+        if not value.is_finite():
+            raise ValueError(f"{value!r} cannot be written as JSON")
+        return _MARK + str(value) if type(value) is LongNumber else format(value, "f")
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        return {json_name(f): getattr(value, f.name) for f in dataclasses.fields(value)}
+    if isinstance(value, date | time):
+        return value.isoformat()
+    if isinstance(value, Enum):
+        return value.value
+    if isinstance(value, bytes | bytearray | memoryview):
+        return to_base64(value)
+    if isinstance(value, Mapping):
+        return dict(value)
+    if isinstance(value, set | frozenset):
+        return list(value)
+    if type(value).__module__ == "uuid":
+        return str(value)
+    if hasattr(value, "__json__"):
+        return value.__json__()
+    raise TypeError(f"a value of type {type(value).__name__} cannot be written as JSON; convert it to a dict, list, string or number")
+
+
+_encode = json.JSONEncoder(ensure_ascii=False, allow_nan=False, separators=(",", ":"), default=_plain).encode
+_decode = json.JSONDecoder(parse_float=_fraction).decode
+
+
+def dumps(value: Any) -> bytes:
+    """Returns UTF-8 JSON. Decimal, date, time, UUID and bytes (as Base64) become strings."""
+    text = _encode(value)
+    if _MARK in text:
+        text = _MARKED.sub(r"\1", text)
+    return text.encode("utf-8", "backslashreplace")  # a lone surrogate becomes its JSON escape
+
+
+def loads(data: bytes | str) -> Any:
+    """Parses JSON. A fraction is a float, or a Decimal if a float would change its value."""
+    return _decode(data if isinstance(data, str) else data.decode("utf-8", "replace"))
+
+
+def to_base64(data: bytes | bytearray | memoryview) -> str:
+    return binascii.b2a_base64(data, newline=False).decode()
+
+
+def from_base64(text: str) -> bytes:
+    return binascii.a2b_base64(text)
+
+
+Duration = str | timedelta
+"""A timedelta, or a string such as "250ms", "10m" or "1h30m"."""
+
+
+def duration(value: Duration | None) -> str | None:
+    """Returns a duration as the node reads it."""
+    return f"{value // timedelta(microseconds=1)}us" if isinstance(value, timedelta) else value
+
+
+def given(**arguments: Any) -> dict[str, Any]:
+    """Returns the arguments that are not None. A trailing underscore is removed from their names."""
+    return {name.removesuffix("_"): value for name, value in arguments.items() if value is not None}
+
+
+def content(data: str | bytes) -> dict[str, str]:
+    """Returns text or bytes as the argument of an operation."""
+    return {"text": data} if isinstance(data, str) else {"base64": to_base64(data)}

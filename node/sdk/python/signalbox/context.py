@@ -1,0 +1,177 @@
+"""The context that a service receives with each call."""
+
+from collections.abc import Callable, Iterable, Mapping
+from datetime import timedelta
+from functools import cached_property, partial
+from typing import Any, Literal, ParamSpec, TypeVar, overload
+
+from . import blob, parallel, state
+from .codec import Duration, duration, given
+from .declaration import Service
+from .host import Host
+from .http import HttpConnection
+from .info import Job, Message, Request, User
+from .operations import Generated
+from .parallel import Settled
+from .schema import convert
+from .sql import SqlConnection
+
+P = ParamSpec("P")
+T = TypeVar("T")
+
+
+class Connections(Generated):
+    """The outgoing connections, by type and name."""
+
+    def http(self, name: str) -> HttpConnection:
+        return HttpConnection(self._host, name)
+
+    def sql(self, name: str) -> SqlConnection:
+        return SqlConnection(self._host, name)
+
+
+class Log:
+    """Writes to the node's log with the service name and correlation ID. Keywords become fields."""
+
+    def __init__(self, host: Host) -> None:
+        self._host = host
+
+    def _write(self, level: str, message: object, fields: dict[str, Any]) -> None:
+        self._host("log", given(level=level, message=str(message), fields=fields or None))
+
+    def debug(self, message: object, /, **fields: Any) -> None:
+        self._write("debug", message, fields)
+
+    def info(self, message: object, /, **fields: Any) -> None:
+        self._write("info", message, fields)
+
+    def warning(self, message: object, /, **fields: Any) -> None:
+        self._write("warn", message, fields)
+
+    def error(self, message: object, /, **fields: Any) -> None:
+        self._write("error", message, fields)
+
+
+class Context:
+    """One call. Its methods block until they have a result, and share the call's deadline."""
+
+    def __init__(self, host: Host, cid: str, service: str, channel: str) -> None:
+        self.host = host
+        """Runs any host operation by name."""
+        self.cid = cid
+        """The correlation ID, which nested calls share."""
+        self.service = service
+        self.channel = channel
+        """The kind of caller: "http", "file", "scheduler", "admin", "invoke" or "test"."""
+
+    @cached_property
+    def user(self) -> User | None:
+        data = self.host("call.user", None)
+        return None if data is None else convert(data, User)
+
+    @cached_property
+    def http(self) -> Request | None:
+        data = self.host("call.http", None)
+        return None if data is None else convert({"query_all": data["queryAll"], **data}, Request)
+
+    @cached_property
+    def message(self) -> Message | None:
+        data = self.host("call.message", None)
+        return None if data is None else convert({**data, "meta": data}, Message)
+
+    @cached_property
+    def job(self) -> Job | None:
+        data = self.host("call.job", None)
+        return None if data is None else convert(data, Job)
+
+    @cached_property
+    def settings(self) -> Mapping[str, Any]:
+        """The settings in the package's signalbox.yaml."""
+        settings: Mapping[str, Any] = self.host("call.settings", None)
+        return settings
+
+    @property
+    def conn(self) -> Connections:
+        return Connections(self.host)
+
+    @property
+    def log(self) -> Log:
+        return Log(self.host)
+
+    @property
+    def kv(self) -> state.KeyValues:
+        return state.KeyValues(self.host)
+
+    def cache(self, name: str) -> state.Cache:
+        return state.Cache(self.host, name)
+
+    def dictionary(self, name: str) -> state.Dictionary:
+        return state.Dictionary(self.host, name)
+
+    def lock(self, name: str, *, wait: Duration | None = None) -> state.Lock:
+        """Acquires a cluster-wide lock. It is released by `with`, by `release`, or when the call ends."""
+        taken = self.host("lock.take", given(name=name, wait=duration(wait)))
+        return state.Lock(self.host, name, taken["id"], taken["fence"])
+
+    def once(
+        self,
+        key: str,
+        work: Callable[[], Any],
+        *,
+        keep: Duration | None = None,
+        wait: Duration | None = None,
+        lost: Literal["refuse", "again"] | None = None,
+    ) -> Any:
+        """Runs `work` once per key in the cluster. Every call returns the stored JSON form of its result."""
+        return state.once(self.host, key, work, given(keep=duration(keep), wait=duration(wait), lost=lost))
+
+    def remaining(self) -> timedelta | None:
+        """Returns the time until the deadline."""
+        milliseconds = self.host("remaining", {})
+        return None if milliseconds is None else timedelta(milliseconds=milliseconds)
+
+    @overload
+    def invoke(self, target: str, input: Any = None, /) -> Any: ...
+    @overload
+    def invoke(self, target: Service[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T: ...
+    def invoke(self, target: Any, /, *args: Any, **kwargs: Any) -> Any:
+        """Calls a service in any language. Given a Service instead of a name, it returns that service's result type."""
+        values = [*args, *kwargs.values()]
+        if len(values) > 1:
+            raise TypeError("invoke accepts one input; combine the values in a dict or dataclass")
+        return _typed(target, self.host("invoke", {"service": _name(target), "input": values[0] if values else None}))
+
+    def parallel(self, calls: Iterable["tuple[str | Service[..., Any], Any] | Callable[[Context], Any]"]) -> list[Settled]:
+        """Makes up to 64 calls concurrently. A failed call does not stop the others.
+
+        Each is a pair of a service and its input, or a function that makes one call with the context that it receives:
+        `lambda p: p.conn.http("crm").get("/customers")`. The function runs twice, so it must have no other effect.
+        """
+
+        def step(call: Any, host: Host) -> Any:
+            ctx = Context(host, self.cid, self.service, self.channel)
+            return ctx.invoke(*call) if isinstance(call, tuple) else call(ctx)
+
+        return parallel.run(self.host, [partial(step, call) for call in calls])
+
+    def respond(
+        self,
+        body: str | bytes | blob.Blob | None = None,
+        *,
+        status: int | None = None,
+        headers: Mapping[str, str] | None = None,
+        content_type: str | None = None,
+        filename: str | None = None,
+        inline: bool | None = None,
+    ) -> None:
+        """Sets the HTTP response. A `body` is sent instead of the service's result; `filename` offers it as a download."""
+        data = {} if body is None else blob.content(body)
+        self.host("respond", given(status=status, headers=headers, content_type=content_type, filename=filename, inline=inline, **data))
+
+
+def _name(target: str | Service[..., Any]) -> str:
+    return target if isinstance(target, str) else target.name
+
+
+def _typed(target: str | Service[..., Any], result: Any) -> Any:
+    return result if isinstance(target, str) else target.output[1](result)

@@ -1,0 +1,97 @@
+"""Declares services."""
+
+import inspect
+import re
+from collections.abc import Callable
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar, get_type_hints
+
+from .codec import Duration, duration
+from .errors import ServiceError
+from .scalars import Mismatch, Reader
+from .schema import Schema, compile_hint
+
+if TYPE_CHECKING:
+    from .context import Context
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+declared: list["Service[..., Any]"] = []
+"""Every service that has been declared in this process."""
+
+
+class Service(Generic[P, R]):
+    """A declared service. Pass it to `ctx.invoke`; calling it directly runs only its function."""
+
+    def __init__(self, name: str, function: Callable[Concatenate["Context", P], R], timeout: Duration | None) -> None:
+        self.name = name
+        self.function = function
+        self.timeout = duration(timeout)
+        self.doc = " ".join((inspect.getdoc(function) or "").split("\n\n")[0].split())
+        parameters = list(inspect.signature(function).parameters.values())
+        if len(parameters) not in (1, 2) or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
+            raise TypeError(f"service {name}: the function must accept (ctx) or (ctx, input)")
+        self._parameter = parameters[1].name if len(parameters) == 2 else None
+
+    def __call__(self, ctx: "Context", /, *args: P.args, **kwargs: P.kwargs) -> R:
+        return self.function(ctx, *args, **kwargs)
+
+    def _compile(self, name: str | None) -> tuple[Schema | None, Reader]:
+        # Only this hint is resolved: that of ctx may be imported for type checkers alone.
+        function = inspect.unwrap(self.function)
+
+        def holder() -> None: ...
+
+        holder.__annotations__ = {"hint": function.__annotations__.get(name, Any)}
+        return compile_hint(get_type_hints(holder, function.__globals__, include_extras=True)["hint"])
+
+    @cached_property
+    def input(self) -> tuple[Schema | None, Reader]:
+        """The schema and converter of the input. They are compiled on first use, so hints may refer to later classes."""
+        return self._compile(self._parameter)
+
+    @cached_property
+    def output(self) -> tuple[Schema | None, Reader]:
+        """The schema and converter of the result."""
+        return self._compile("return")
+
+    def handle(self, ctx: "Context", value: Any) -> Any:
+        """Converts parsed JSON to the input type and runs the function."""
+        function: Callable[..., Any] = self.function
+        if self._parameter is None:
+            result = function(ctx)
+        else:
+            try:
+                value = self.input[1](value)
+            except Mismatch as error:
+                details = [{"pointer": error.pointer, "message": error.reason}]
+                raise ServiceError("invalid_input", f"the input of {self.name} does not match the schema", 400, details) from None
+            result = function(ctx, value)
+        if inspect.iscoroutine(result):
+            import asyncio
+
+            return asyncio.run(result)
+        return result
+
+
+def service(name: str, *, timeout: Duration | None = None) -> Callable[[Callable[Concatenate["Context", P], R]], Service[P, R]]:
+    """Declares a function as a service. Its type hints define the schemas, and its docstring the description.
+
+    `name` is unique in the cluster. Without `timeout`, the node's default applies.
+    """
+    if not isinstance(name, str):
+        raise TypeError('@service needs a name, as in @service("orders.create")')
+    if not re.fullmatch(r"[^\W_][\w .\-:()@+]{0,149}", name) or name != name.strip():
+        raise TypeError(
+            f"the service name {name!r} is invalid: use up to 150 letters, digits, spaces and ._-:()@+, starting with a letter or digit"
+        )
+    if not isinstance(duration(timeout), str | None):
+        raise TypeError(f'service {name}: timeout must be a timedelta or a string such as "2s"')
+
+    def declare(function: Callable[Concatenate["Context", P], R]) -> Service[P, R]:
+        result = Service(name, function, timeout)
+        declared.append(result)
+        return result
+
+    return declare

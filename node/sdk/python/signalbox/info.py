@@ -1,0 +1,80 @@
+"""What a service knows about the origin of a call."""
+
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+
+
+@dataclass
+class User:
+    """The authenticated caller."""
+
+    security: str
+    """The name of the security definition that matched."""
+    name: str
+    claims: dict[str, Any] = field(default_factory=dict)
+    """The claims of a JWT."""
+
+
+@dataclass
+class Request:
+    """The HTTP request of a call."""
+
+    method: str
+    path: str
+    pattern: str
+    """The channel's path pattern."""
+    params: dict[str, str]
+    """The path parameters."""
+    query: dict[str, str]
+    """The first value of each query parameter."""
+    query_all: dict[str, list[str]]
+    headers: dict[str, str]
+    """The headers without credentials. Names are in lower case."""
+    remote: str
+    """The client's address, without a port."""
+
+
+@dataclass
+class File:
+    """The file of a message. Its path is valid for `ctx.conn.file(…)` during the call."""
+
+    name: str
+    path: str
+    size: int
+    modified: datetime
+
+
+@dataclass
+class Batch:
+    """The position of the input in its file, on a channel with `file.batch`."""
+
+    index: int
+    last: bool
+    rejected: int = 0
+    rejects: str | None = None
+
+
+@dataclass
+class Message:
+    """The message of a call. It can be delivered more than once, always with the same `id`."""
+
+    id: str
+    source: str
+    attempt: int
+    time: datetime
+    file: File | None = None
+    batch: Batch | None = None
+    meta: dict[str, Any] = field(default_factory=dict)
+    """Everything that the transport reports, as JSON."""
+
+
+@dataclass
+class Job:
+    """The job run of a call. Every attempt has the same `run`."""
+
+    name: str
+    run: str
+    planned: datetime
+    origin: str
+    attempt: int

@@ -1,0 +1,1 @@
+"""The worker process. Services do not import it; see DESIGN.md in node/internal/runtime/engine/python."""

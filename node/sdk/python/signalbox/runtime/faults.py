@@ -1,0 +1,72 @@
+"""Describes exceptions and stacks with the package's own file names."""
+
+import os
+import traceback
+from collections.abc import Iterable
+from types import FrameType
+from typing import Any
+
+from .. import codec
+from ..errors import ServiceError
+
+root = ""
+"""The package's directory, with a trailing separator."""
+
+_MAX_FRAMES = 40
+_MAX_TEXT = 8000
+
+Place = tuple[str, int, str]
+"""A file of the package, a line and a function."""
+
+
+def relative(filename: str | None) -> str | None:
+    """Returns the name of a file in the package, or None for any other file."""
+    return filename[len(root) :].replace(os.sep, "/") if filename and filename.startswith(root) else None
+
+
+def places(frames: Iterable[tuple[FrameType, int]]) -> list[Place]:
+    return [(file, line, frame.f_code.co_name) for frame, line in frames if (file := relative(frame.f_code.co_filename))]
+
+
+def origin(error: BaseException) -> list[Place]:
+    """Returns the package's frames of an exception, innermost first."""
+    return places(traceback.walk_tb(error.__traceback__))[::-1]
+
+
+def stack(frames: list[Place]) -> str:
+    return "\n".join(f"    at {function} ({file}:{line})" for file, line, function in frames[:_MAX_FRAMES])
+
+
+def text(error: BaseException) -> str:
+    try:
+        message = str(error)
+    except Exception:
+        message = "(no text)"
+    name = "" if isinstance(error, ServiceError) else type(error).__name__
+    return ": ".join(part for part in (name, message.replace(root, "")[:_MAX_TEXT]) if part)
+
+
+def causes(error: BaseException) -> list[BaseException]:
+    found: list[BaseException] = []
+    while len(found) < 8 and (cause := error.__cause__ or (None if error.__suppress_context__ else error.__context__)):
+        found.append(error := cause)
+    return found
+
+
+def encode(error: BaseException) -> bytes:
+    """Returns the body of an error frame."""
+    chain = causes(error)
+    fault: dict[str, Any] = {
+        "kind": "memory" if isinstance(error, MemoryError) else "stack" if isinstance(error, RecursionError) else "internal",
+        "message": text(error),
+        "stack": stack(origin(error)),
+        "causes": [text(cause) for cause in chain],
+        "cause": next((e.cause_id for e in (error, *chain) if isinstance(e, ServiceError) and vars(e).get("cause_id")), 0),
+    }
+    if isinstance(error, ServiceError):
+        try:
+            own = {"kind": "service", "code": error.code, "message": error.message, "status": error.status, "details": error.details}
+            return codec.dumps({**fault, **own})
+        except Exception as reason:
+            fault["causes"].append(f"the error cannot be returned: {text(reason)}")
+    return codec.dumps(fault)

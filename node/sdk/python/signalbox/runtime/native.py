@@ -1,0 +1,60 @@
+"""The adapter for functions decorated with @service."""
+
+import ast
+import inspect
+from collections.abc import Iterable
+from types import ModuleType
+from typing import Any
+
+from .. import codec
+from ..context import Connections, Context
+from ..declaration import Service, declared
+from . import faults
+from .adapter import Adapter, Declaration
+from .call import Call
+
+
+def _last_name(node: ast.AST) -> str:
+    return node.id if isinstance(node, ast.Name) else node.attr if isinstance(node, ast.Attribute) else ""
+
+
+def _declares(node: ast.AST) -> bool:
+    if isinstance(node, ast.Import):
+        return any(alias.name == "signalbox" for alias in node.names)
+    if isinstance(node, ast.ImportFrom):
+        return node.module == "signalbox"
+    return any(isinstance(d, ast.Call) and _last_name(d.func) == "service" for d in getattr(node, "decorator_list", ()))
+
+
+def _declaration(service: Service[..., Any]) -> Declaration:
+    def handle(call: Call, body: bytes) -> bytes:
+        return codec.dumps(service.handle(Context(call.host, call.cid, call.service, call.channel), codec.loads(body)))
+
+    def spec() -> dict[str, Any]:
+        return codec.given(doc=service.doc, timeout=service.timeout, input=service.input[0], output=service.output[0])
+
+    code = inspect.unwrap(service.function).__code__
+    return Declaration(service.name, handle, faults.relative(code.co_filename) or "", code.co_firstlineno, spec)
+
+
+class Native(Adapter):
+    def entries(self, trees: dict[str, ast.Module]) -> list[str]:
+        return [file for file, tree in trees.items() if any(map(_declares, ast.walk(tree)))]
+
+    def discover(self, modules: dict[str, ModuleType]) -> Iterable[Declaration]:
+        return [_declaration(service) for service in declared]
+
+    def uses(self, node: ast.AST) -> Iterable[tuple[str, ast.expr]]:
+        if not (isinstance(node, ast.Call) and isinstance(node.func, ast.Attribute) and node.args):
+            return
+        method, owner, first = node.func.attr, _last_name(node.func.value), node.args[0]
+        if owner == "conn" and hasattr(Connections, method):
+            yield method, first
+        elif owner in ("ctx", "context") and method in ("invoke", "cache", "dictionary"):
+            yield "service" if method == "invoke" else method, first
+        elif owner in ("ctx", "context") and method == "parallel":
+            calls = first.elts if isinstance(first, ast.List | ast.Tuple) else [getattr(first, "elt", first)]
+            yield from (("service", c.elts[0]) for c in calls if isinstance(c, ast.Tuple) and c.elts)
+
+
+ADAPTER = Native

@@ -1,0 +1,121 @@
+"""Outgoing SQL connections."""
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, fields
+from typing import Any, TypeVar, overload
+
+from . import codec
+from .connection import Connection
+from .errors import ServiceError
+from .host import Host
+from .schema import convert
+
+T = TypeVar("T")
+Params = Mapping[str, Any]
+"""Values for the :name placeholders of a statement."""
+Row = dict[str, Any]
+
+
+@dataclass(frozen=True)
+class Change:
+    """The outcome of a statement that changes rows."""
+
+    affected: int = 0
+    last_id: int | str | None = None
+
+
+def _value(value: Any) -> Any:
+    if isinstance(value, bytes | bytearray | memoryview):
+        return {"base64": codec.to_base64(value)}
+    return [_value(item) for item in value] if isinstance(value, list | tuple | set | frozenset) else value
+
+
+def _params(params: Params | None) -> Row | None:
+    return None if params is None else {name: _value(value) for name, value in params.items()}
+
+
+def _row(row: Row, into: type[T] | None) -> Any:
+    for name, value in row.items():
+        if type(value) is dict and len(value) == 1 and isinstance(value.get("base64"), str):
+            row[name] = codec.from_base64(value["base64"])
+    return row if into is None else convert(row, into)
+
+
+class Executor:
+    """Runs statements. Decimals and times in rows are strings; `into` converts rows to a dataclass."""
+
+    def __init__(self, host: Host, name: str, transaction: str | None = None) -> None:
+        self._host = host
+        self.name = name
+        self._target = codec.given(connection=name, transaction=transaction)
+
+    def _send(self, operation: str, **arguments: Any) -> Any:
+        return self._host(operation, codec.given(**self._target, **arguments))
+
+    @overload
+    def query(self, sql: str, params: Params | None = None, *, max_rows: int | None = None) -> list[Row]: ...
+    @overload
+    def query(self, sql: str, params: Params | None = None, *, into: type[T], max_rows: int | None = None) -> list[T]: ...
+    def query(self, sql: str, params: Params | None = None, *, into: type[T] | None = None, max_rows: int | None = None) -> list[Any]:
+        """Returns all rows. More than `max_rows`, or than the connection allows, is an error."""
+        result = self._send("sql.query", sql=sql, params=_params(params), max_rows=max_rows)
+        return [_row(row, into) for row in result["rows"]]
+
+    @overload
+    def one(self, sql: str, params: Params | None = None) -> Row | None: ...
+    @overload
+    def one(self, sql: str, params: Params | None = None, *, into: type[T]) -> T | None: ...
+    def one(self, sql: str, params: Params | None = None, *, into: type[T] | None = None) -> Any:
+        """Returns the only row, or None. A second row is an error."""
+        row = self._send("sql.one", sql=sql, params=_params(params))
+        return None if row is None else _row(row, into)
+
+    def exec(self, sql: str, params: Params | None = None) -> Change:
+        """Runs a statement that changes rows."""
+        return convert(self._send("sql.exec", sql=sql, params=_params(params)), Change)
+
+    def exec_many(self, sql: str, rows: Iterable[Any]) -> int:
+        """Runs a statement atomically for each dict or dataclass, and returns the number of affected rows."""
+        listed = [_params(row if isinstance(row, Mapping) else {f.name: getattr(row, f.name) for f in fields(row)}) for row in rows]
+        return int(self._send("sql.execMany", sql=sql, rows=listed)["affected"])
+
+    @overload
+    def batches(self, sql: str, params: Params | None = None, *, size: int = 1000) -> Iterator[list[Row]]: ...
+    @overload
+    def batches(self, sql: str, params: Params | None = None, *, size: int = 1000, into: type[T]) -> Iterator[list[T]]: ...
+    def batches(self, sql: str, params: Params | None = None, *, size: int = 1000, into: type[T] | None = None) -> Iterator[list[Any]]:
+        """Iterates over a result of any length."""
+        batch = self._send("sql.open", sql=sql, params=_params(params), size=size)
+        try:
+            while True:
+                if batch["rows"]:
+                    yield [_row(row, into) for row in batch["rows"]]
+                if batch["cursor"] is None:
+                    return
+                batch = self._host("sql.fetch", {"connection": self.name, "cursor": batch["cursor"]})
+        finally:
+            if batch["cursor"] is not None:
+                with suppress(ServiceError):  # the node also closes it when the call ends
+                    self._host("sql.close", {"connection": self.name, "cursor": batch["cursor"]})
+
+
+class SqlConnection(Executor, Connection):
+    """An outgoing SQL connection."""
+
+    @contextmanager
+    def transaction(self) -> Iterator[Executor]:
+        """Commits when the `with` block ends, and rolls back if it raises an exception."""
+        tx = Executor(self._host, self.name, self._send("sql.begin", scoped=True)["transaction"])
+        try:
+            yield tx
+        except BaseException:
+            with suppress(ServiceError):  # the node also rolls back when the call ends
+                tx._send("sql.rollback")
+            raise
+        tx._send("sql.commit")
+
+    def atomic(self, *statements: tuple[str, Params | None]) -> list[Change]:
+        """Runs statements, each as (sql, params), in one transaction and one request to the node."""
+        listed = [codec.given(sql=sql, params=_params(params)) for sql, params in statements]
+        return [convert(result, Change) for result in self._run("sql.transaction", {"statements": listed})]

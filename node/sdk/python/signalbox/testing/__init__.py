@@ -1,0 +1,9 @@
+"""Fakes for the tests of services. Run the tests with `signalbox test`.
+
+ctx = FakeContext(invoke={"fx.rate": lambda _: {"rate": "4.25"}})
+assert call(accept, order, ctx).total == Decimal("39.80")
+"""
+
+from .context import FakeContext, call
+
+__all__ = ["FakeContext", "call"]

@@ -1,0 +1,155 @@
+"""A context whose effects are all faked."""
+
+from collections.abc import Callable, Mapping
+from functools import partial
+from typing import Any, TypeVar
+
+from .. import codec, host
+from ..context import Context
+from ..declaration import Service
+from ..errors import ServiceError
+from .sql import SqlFake, SqlFakes
+from .state import Fake, State
+
+R = TypeVar("R")
+
+_REQUEST = {"method": "GET", "path": "/", "pattern": "/", "params": {}, "query": {}, "queryAll": {}, "headers": {}, "remote": "127.0.0.1"}
+_MESSAGE = {"id": "test-0001", "source": "test", "attempt": 1, "time": "2026-01-01T00:00:00Z"}
+_JOB = {"name": "test", "run": "test-0001", "planned": "2026-01-01T00:00:00Z", "origin": "schedule", "attempt": 1}
+_USER = {"security": "test", "name": "test"}
+
+
+def _copy(value: Any) -> Any:
+    return codec.loads(codec.dumps(value))
+
+
+def _lookup(fakes: Mapping[str, Any] | None, name: str, what: str, option: str) -> Any:
+    if fakes is None or name not in fakes:
+        raise AssertionError(f"the test has no fake for {what}; add it with FakeContext({option})")
+    return fakes[name]
+
+
+class FakeContext(Context):
+    """A context for tests. The key/value store, caches and locks work in memory; anything else needs a fake.
+
+    `user`, `http`, `message` and `job` are dicts whose missing fields have defaults.
+    `invoke` maps a service name to a function of the input, or to a Service.
+    `conn` maps a connection type and name to a fake:
+
+    - "http": a function from the request to the response, both dicts;
+    - "sql": a function of the statement and its parameters that returns rows, a Change or None;
+    - other types: a dict with a function for each method, which receives the method's keyword arguments.
+
+    `host` replaces operations by name, and `dictionaries` has the CSV table of each dictionary.
+    """
+
+    def __init__(
+        self,
+        *,
+        cid: str = "test-0001",
+        channel: str = "test",
+        user: Mapping[str, Any] | None = None,
+        http: Mapping[str, Any] | None = None,
+        message: Mapping[str, Any] | None = None,
+        job: Mapping[str, Any] | None = None,
+        settings: Mapping[str, Any] | None = None,
+        invoke: Mapping[str, Service[..., Any] | Callable[[Any], Any]] | None = None,
+        conn: Mapping[str, Mapping[str, Any]] | None = None,
+        kv: Mapping[str, Any] | None = None,
+        dictionaries: Mapping[str, str] | None = None,
+        host: Mapping[str, Fake] | None = None,
+    ) -> None:
+        super().__init__(self._run, cid, "test", channel)
+        self.calls: list[tuple[str, Any]] = []
+        """The name and arguments of every operation, in order."""
+        self.logs: list[dict[str, Any]] = []
+        self.reply: dict[str, Any] | None = None
+        """The arguments of `respond`."""
+        self._services, self._conn = invoke, conn or {}
+        self._state = State(_copy(kv or {}), dictionaries or {})
+        self._fakes: dict[str, Fake] = {
+            "call.user": lambda _: None if user is None else {**_USER, **user},
+            "call.http": lambda _: None if http is None else {**_REQUEST, **http},
+            "call.message": lambda _: None if message is None else {**_MESSAGE, **message},
+            "call.job": lambda _: None if job is None else {**_JOB, **job},
+            "call.settings": lambda _: settings or {},
+            "remaining": lambda _: 30_000,
+            "log": self.logs.append,
+            "respond": partial(setattr, self, "reply"),
+            "invoke": self._invoke,
+            "parallel": lambda a: [self._settle(one) for one in a["calls"]],
+            "http.request": lambda a: {"status": 200, "headers": {}, **self._connection("http", a["connection"])(a)},
+            **SqlFakes(self._sql).operations(),
+            **self._state.operations(),
+            **(host or {}),
+        }
+        self._node = _node()
+
+    def _connection(self, kind: str, name: str) -> Any:
+        return _lookup(self._conn.get(kind), name, f"the {kind} connection {name}", f'conn={{"{kind}": {{"{name}": …}}}}')
+
+    def _sql(self, name: str) -> SqlFake:
+        fake: SqlFake = self._connection("sql", name)
+        return fake
+
+    def _invoke(self, arguments: dict[str, Any]) -> Any:
+        name = arguments["service"]
+        target = _lookup(self._services, name, f"the service {name}", f'invoke={{"{name}": …}}')
+        return call(target, arguments.get("input"), self) if isinstance(target, Service) else target(arguments.get("input"))
+
+    def _settle(self, one: dict[str, Any]) -> dict[str, Any]:
+        try:
+            return {"ok": True, "value": self._run(one.get("op", "invoke"), one.get("args", one))}
+        except ServiceError as error:
+            return {"ok": False, "error": {"code": error.code, "message": error.message, "status": error.status, "details": error.details}}
+
+    def _generated(self, operation: str, arguments: dict[str, Any]) -> Any:
+        kind, _, verb = operation.partition(".")
+        method = "".join("_" + c.lower() if c.isupper() else c for c in verb)
+        name = arguments["connection"]
+        fake = _lookup(self._connection(kind, name), method, f"{method} of {name}", f'conn={{"{kind}": {{"{name}": {{"{method}": …}}}}}}')
+        return fake(**{key: value for key, value in arguments.items() if key != "connection"})
+
+    def _run(self, operation: str, arguments: Any) -> Any:
+        arguments = _copy(arguments)
+        fake = self._fakes.get(operation)
+        if fake is None and isinstance(arguments, dict) and "connection" in arguments:
+            fake = partial(self._generated, operation)
+        if fake is None:
+            return self._node(operation, arguments)  # the library
+        if not operation.startswith("call."):
+            self.calls.append((operation, arguments))
+        try:
+            result = _copy(fake(arguments))
+        except ServiceError as error:
+            self._count(operation, arguments, error={"code": error.code, "status": error.status or 0, "details": error.details})
+            raise
+        self._count(operation, arguments, result=result)
+        return result
+
+    def _count(self, operation: str, arguments: Any, **outcome: Any) -> None:
+        """Asks the node whether an operation inside ctx.once may have changed another system."""
+        if self._state.running and self._node("test.effect", {"op": operation, "args": arguments, **outcome}):
+            self._state.effects += 1
+
+
+def _node() -> host.Host:
+    current = host.current.get()
+    owner = getattr(current, "__self__", None)
+    return owner._node if isinstance(owner, FakeContext) else current or host.run
+
+
+def call(service: Service[..., R], input: Any = None, ctx: Context | None = None) -> R:
+    """Calls a service as a node does: validates the input, runs the function and validates the result."""
+    ctx = ctx or FakeContext()
+    node = _node()
+    checked = node("test.check", {"service": service.name, "schema": service.input[0], "value": input, "side": "input"})
+    caller, ctx.service = ctx.service, service.name
+    token = host.current.set(ctx.host)  # fakes also apply to the library and to logging
+    try:
+        result: R = service.handle(ctx, checked)
+    finally:
+        host.current.reset(token)
+        ctx.service = caller
+    node("test.check", {"service": service.name, "schema": service.output[0], "value": result, "side": "output"})
+    return result
