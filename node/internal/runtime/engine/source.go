@@ -1,0 +1,81 @@
+// Package engine defines what the engines that run deployed packages have in common: their
+// sources, build errors and test reports, and the host operations that need no node.
+//
+// It runs no code; its subpackages do.
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"path"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/service"
+)
+
+// The names of the engines, as in service definitions.
+const (
+	TypeScript = "typescript"
+	Python     = "python"
+)
+
+// Engine turns sources into modules. A package that cannot be served is a [*BuildError].
+type Engine interface {
+	// Load returns a package's module, which the caller closes.
+	Load(ctx context.Context, src Source) (service.Module, error)
+	// Check builds a package as Load does and retains nothing.
+	Check(ctx context.Context, src Source) (Checked, error)
+	// Test runs a package's tests. If ctx ends, the report has the results so far.
+	Test(ctx context.Context, src Source, opts TestOptions) (TestReport, error)
+}
+
+// Source is a package of services.
+type Source struct {
+	Name     string            // of the package
+	Hash     string            // content address of the files
+	Files    map[string][]byte // by relative path with forward slashes
+	Settings json.RawMessage   // a JSON object for ctx.settings; nil for none
+	Stored   bool              // it was accepted before, so files that are not UTF-8 are tolerated
+}
+
+// Names returns the sorted names of the files for which keep is true.
+func (s Source) Names(keep func(string) bool) []string {
+	names := []string{}
+	for name := range s.Files {
+		if keep(name) {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// SettingsObject returns the settings after checking that they are a JSON object.
+func (s Source) SettingsObject() (json.RawMessage, error) {
+	if len(s.Settings) == 0 || string(s.Settings) == "null" {
+		return json.RawMessage("{}"), nil
+	}
+	var object map[string]json.RawMessage
+	if err := json.Unmarshal(s.Settings, &object); err != nil {
+		return nil, NewBuildError(s.Name, Message{Text: "the settings are not a JSON object: " + err.Error()})
+	}
+	if err := library.CheckDepth(s.Settings, 0); err != nil {
+		return nil, NewBuildError(s.Name, Message{Text: "invalid settings: " + err.Error()})
+	}
+	return s.Settings, nil
+}
+
+// IsPython reports whether a file is Python code of the package's own, and not vendored.
+func IsPython(name string) bool {
+	return path.Ext(name) == ".py" && !strings.HasPrefix(name, "vendor/")
+}
+
+// IsPythonTest reports whether a file is named test_*.py or *_test.py, and not vendored.
+func IsPythonTest(name string) bool {
+	return IsPython(name) && (strings.HasPrefix(path.Base(name), "test_") || strings.HasSuffix(name, "_test.py"))
+}
+
+// IsPythonSource reports whether a file can declare Python services.
+func IsPythonSource(name string) bool { return IsPython(name) && !IsPythonTest(name) }

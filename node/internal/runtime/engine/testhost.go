@@ -1,0 +1,151 @@
+package engine
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/service"
+)
+
+// maxTestLog is the number of log lines retained for one test.
+const maxTestLog = 200
+
+// Library runs the operations that only compute, for code that runs outside a call.
+type Library map[string]library.Op
+
+// Loading runs an operation for a package's top-level code, which may only compute and log.
+func (l Library) Loading(ctx context.Context, log *slog.Logger, pkg, op string, args []byte) ([]byte, error) {
+	if op == "log" {
+		var line struct{ Level, Message string }
+		if err := json.Unmarshal(args, &line); err != nil {
+			return nil, service.Errorf(0, service.CodeArguments, "log: %v", err)
+		}
+		log.InfoContext(ctx, "package logged while loading", slog.String("package", pkg), slog.String("level", line.Level), slog.String("message", line.Message))
+		return []byte("null"), nil
+	}
+	if l[op] == nil {
+		return nil, service.Errorf(0, service.CodeOperation, "%s cannot be used while the package is loading: call it inside a handler", op)
+	}
+	return l.run(ctx, op, args)
+}
+
+func (l Library) run(ctx context.Context, op string, args []byte) ([]byte, error) {
+	if err := library.CheckDepth(args, 0); err != nil {
+		return nil, err
+	}
+	result, err := l[op](ctx, args)
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(result)
+}
+
+// TestHost runs the host operations of one test: the library, blobs and the support for the
+// test kits. It reaches no service and no connection.
+type TestHost struct {
+	Library  Library
+	Blobs    *service.Blobs
+	Floats   bool // see [service.Spec]
+	Deadline time.Time
+	Lines    []string // logged so far
+}
+
+// Run runs one operation.
+func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, error) {
+	switch op {
+	case "log":
+		return h.log(args)
+	case "remaining":
+		return json.Marshal(max(0, time.Until(h.Deadline).Milliseconds()))
+	case "test.check":
+		return h.check(ctx, args)
+	case "test.effect":
+		return judgeEffect(args)
+	}
+	if run, ok := service.BlobOperations()[op]; ok {
+		result, err := run(ctx, &service.Call{Blobs: h.Blobs}, args)
+		if err != nil {
+			return nil, err
+		}
+		return json.Marshal(result)
+	}
+	if h.Library[op] == nil {
+		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "%s is not available in tests: add a fake to the test's context", op)
+	}
+	return h.Library.run(ctx, op, args)
+}
+
+func (h *TestHost) log(args []byte) ([]byte, error) {
+	var line struct {
+		Level   string
+		Message string
+		Fields  json.RawMessage
+	}
+	if err := json.Unmarshal(args, &line); err != nil {
+		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "log: %v", err)
+	}
+	if len(h.Lines) < maxTestLog {
+		h.Lines = append(h.Lines, strings.TrimSpace(fmt.Sprintf("%s %s %s", line.Level, line.Message, line.Fields)))
+	}
+	return []byte("null"), nil
+}
+
+// judgeEffect applies [service.MayHaveEffect] to a faked operation.
+func judgeEffect(args []byte) ([]byte, error) {
+	var a struct {
+		Op           string
+		Args, Result json.RawMessage
+		Error        *service.Error
+	}
+	if err := service.DecodeArgs("test.effect", args, &a); err != nil {
+		return nil, err
+	}
+	var failure error
+	if a.Error != nil {
+		failure = a.Error
+	}
+	return json.Marshal(service.MayHaveEffect(a.Op, a.Args, a.Result, failure))
+}
+
+// check validates a service's input or output with a real invoker, and returns the value
+// with its defaults.
+func (h *TestHost) check(ctx context.Context, args []byte) ([]byte, error) {
+	var a struct {
+		Service string          `json:"service"`
+		Schema  json.RawMessage `json:"schema"`
+		Value   json.RawMessage `json:"value"`
+		Side    string          `json:"side"` // input or output
+	}
+	if err := service.DecodeArgs("test.check", args, &a); err != nil {
+		return nil, err
+	}
+	if string(a.Schema) == "null" {
+		return a.Value, nil
+	}
+	spec := service.Spec{Name: a.Service, Input: a.Schema, Floats: h.Floats}
+	if a.Side == "output" {
+		spec = service.Spec{Name: a.Service, Output: a.Schema}
+	}
+	p, err := service.Prepare(service.Compiled("test", echo{spec}))
+	if err != nil {
+		return nil, err
+	}
+	defer p.Release()
+	registry := service.NewRegistry()
+	defer registry.Close()
+	if err := registry.Switch([]service.Binding{{Name: a.Service, From: p, Settings: service.Settings{ValidateOutput: true}}}); err != nil {
+		return nil, err
+	}
+	host, err := service.NewHost()
+	if err != nil {
+		return nil, err
+	}
+	invoker := service.NewInvoker(service.Config{Registry: registry, Host: host, Log: slog.New(slog.DiscardHandler)})
+	return invoker.Invoke(ctx, &service.Call{CID: "test-check", Service: a.Service, Channel: "test", Input: a.Value})
+}
