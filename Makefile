@@ -24,7 +24,7 @@ WINRES    := $(CURDIR)/.tools/go-winres-$(WINRES_VERSION)/go-winres
 H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
 # What the integration, chaos and bench tiers install.
-SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables
+SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables python3-lxml
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
 # Runs a tier with the binary that test-binary builds once for all packages.
@@ -61,7 +61,7 @@ e2e: go ## Run the UI tests in Chromium against a real cluster, in light and dar
 screenshots: go ## Capture every screen in both themes and two sizes, into build/dev/screenshots (or DIR=…)
 	@build/ui.sh e2e $(or $(DIR),build/dev/screenshots/)
 
-lint: go $(GOLANGCI) ## Check formatting, Go and TypeScript lint rules, TypeScript types and go.mod
+lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Python, types, and go.mod
 	@echo "==> go mod tidy -diff"
 	@go mod tidy -diff
 	@echo "==> golangci-lint fmt --diff (fix with: make fmt)"
@@ -70,6 +70,7 @@ lint: go $(GOLANGCI) ## Check formatting, Go and TypeScript lint rules, TypeScri
 	@$(GOLANGCI) run
 	@build/ui.sh lint
 	@build/typecheck.sh
+	@build/pycheck.sh
 
 test: test-binary ## Run the unit tier: all packages on SQLite and embedded Redis, and the UI's unit tests (no root, 5 minutes)
 	@$(TIER) unit
@@ -114,8 +115,9 @@ bench: test-binary test-servers $(BENCHSTAT) ## Run the bench tier: Go benchmark
 	@build/setup.sh wrk haproxy nginx gunicorn python3-gevent python3-psycopg2 python3-requests postgresql mariadb-server
 	@$(WITH_DESKTOP) $(TIER) bench
 
-fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports)
+fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports) and the Python SDK
 	@$(GOLANGCI) fmt
+	@build/pycheck.sh --fix
 
 docs: go ## Regenerate the reference pages in docs/reference from the code
 	@echo "==> SIGNALBOX_UPDATE=1 go test ./node/tests/reference"
