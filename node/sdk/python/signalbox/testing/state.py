@@ -137,6 +137,9 @@ class State:
             self._caches.setdefault(a["cache"], {})[a["key"]] = (a["value"], _deadline(a.get("expires")))
         return "value" in a
 
+    def _evict(self, a: Args) -> None:
+        self._caches.get(a["cache"], {}).pop(a["key"], None)
+
     def _translate(self, a: Args) -> Any:
         name = a["dictionary"]
         if name not in self._dictionaries:
@@ -201,8 +204,8 @@ class State:
             "cache.begin": self._cached,
             "cache.set": self._cache,
             "cache.made": self._cache,
-            "cache.delete": lambda a: self._caches.get(a["cache"], {}).pop(a["key"], None),
-            "cache.clear": lambda a: self._caches.pop(a["cache"], None),
+            "cache.delete": self._evict,
+            "cache.clear": lambda a: self._caches.get(a["cache"], {}).clear(),
             "dictionary.translate": self._translate,
             "lock.take": self._lock,
             "lock.held": lambda a: a["id"] in self._locks,
