@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
 )
@@ -179,6 +180,7 @@ func (w *Witness) follow(ctx context.Context) error {
 	defer tick.Stop()
 	heard := time.Now()
 	for {
+		w.announce(ctx)
 		select {
 		case <-ctx.Done():
 			return nil
@@ -198,6 +200,15 @@ func (w *Witness) follow(ctx context.Context) error {
 		if err != nil && ctx.Err() == nil {
 			w.log.WarnContext(ctx, "witness cannot reach the nodes; retrying", "error", err)
 		}
+	}
+}
+
+// announce records the witness's features: its replica decodes definitions as a node's does.
+func (w *Witness) announce(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, lookEvery)
+	defer cancel()
+	if err := feature.Announce(ctx, w.store, w.identity.ID()); err != nil {
+		w.log.DebugContext(ctx, "cannot record features in the ODB", "error", err)
 	}
 }
 

@@ -45,6 +45,8 @@ type Config struct {
 	Profile   cluster.Profile
 	// Report is what this node says of itself to the ODB; Gossip is filled in.
 	Report func() odb.MemberReport
+	// Announce records this node's features in the ODB after each report; it may be nil.
+	Announce func(ctx context.Context) error
 	// Meta is what it says by gossip, asked several times a second.
 	Meta func() cluster.Meta
 	// Seeds are further addresses where members may be; nil: none.
@@ -222,6 +224,9 @@ func (r *Roster) report(ctx context.Context) {
 	rep := r.cfg.Report()
 	rep.Gossip = r.gossip.Address()
 	err := r.cfg.Store.ReportMember(ctx, r.cfg.ID, rep)
+	if err == nil && r.cfg.Announce != nil {
+		err = r.cfg.Announce(ctx)
+	}
 	r.unreported.Store(err != nil)
 	if err != nil && ctx.Err() == nil {
 		r.log.DebugContext(ctx, "cannot report node status to the ODB", "error", err)

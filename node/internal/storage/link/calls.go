@@ -137,6 +137,11 @@ func (l *Link) Info(ctx context.Context) (odb.StoreInfo, error) {
 
 // Apply implements odb.Store.
 func (l *Link) Apply(ctx context.Context, set odb.ChangeSet) (odb.Revision, error) {
+	if l.Admit != nil {
+		if err := l.Admit(ctx, set.Changes); err != nil {
+			return odb.Revision{}, err
+		}
+	}
 	return ask(l, "apply changes", serving, func(s odb.Store) (odb.Revision, error) { return s.Apply(ctx, set) })
 }
 

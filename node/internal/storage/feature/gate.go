@@ -1,0 +1,101 @@
+package feature
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/replica"
+)
+
+// Store is the part of the ODB that a gate reads.
+type Store interface {
+	odb.Marks
+	ListMembers(ctx context.Context) ([]odb.Member, error)
+}
+
+// Gate checks that all members of a cluster, running or not, support a feature. All fields
+// are required.
+type Gate struct {
+	ID        string // of this node, which supports everything
+	Store     Store
+	View      func(id string) (member.View, bool)
+	Witnesses func() ([]replica.Witness, error) // a Conflict means that the ODB is not replicated
+}
+
+// Admit returns an Invalid error, naming the members to upgrade, if changes use a feature
+// that a member lacks. Changes within the baseline cost no ODB access.
+//
+// It must run before the changes reach the ODB. An older replica would reject a change that
+// the others apply, and an older node would stop serving the definition.
+func (g Gate) Admit(ctx context.Context, changes []odb.Change) error {
+	used := usedBy(changes)
+	if len(used) == 0 {
+		return nil
+	}
+	peers, err := g.peers(ctx)
+	if err != nil {
+		return fmt.Errorf("check which features the cluster supports: %w", err)
+	}
+	var faults odb.Faults
+	for _, name := range used.names() {
+		var lacking []string
+		for _, p := range peers {
+			if !slices.Contains(p.tokens, token(name)) {
+				lacking = append(lacking, p.title)
+			}
+		}
+		if len(lacking) > 0 {
+			faults.Add("", "%s uses %s, which is not supported by %s; finish upgrading the cluster (or remove members that are permanently gone), then try again",
+				used[name], name, strings.Join(lacking, ", "))
+		}
+	}
+	return faults.Err("", "")
+}
+
+// peer is another node or a witness.
+type peer struct {
+	id, title string
+	tokens    []string
+	outdated  bool // it runs a release that announces nothing, so its record is stale
+}
+
+func (g Gate) peers(ctx context.Context) ([]peer, error) {
+	nodes, err := g.Store.ListMembers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	witnesses, err := g.Witnesses()
+	if err != nil && odb.KindOf(err) != odb.Conflict {
+		return nil, err
+	}
+	var all []peer
+	for _, n := range nodes {
+		if n.ID == g.ID || !n.Removed.IsZero() {
+			continue
+		}
+		v, _ := g.View(n.ID)
+		p := peer{id: n.ID, title: "node " + n.Name, outdated: v.Instance != "" && !v.Meta.Features}
+		if v.Instance == "" && n.Control == "" {
+			p.title += " (joined but never started)"
+		}
+		all = append(all, p)
+	}
+	for _, w := range witnesses {
+		all = append(all, peer{id: w.ID, title: "witness " + w.Name})
+	}
+	for i, p := range all {
+		if p.outdated {
+			continue
+		}
+		text, err := announced(ctx, g.Store, p.id)
+		if err != nil {
+			return nil, err
+		}
+		all[i].tokens = strings.Fields(text)
+	}
+	return all, nil
+}

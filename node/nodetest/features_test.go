@@ -1,0 +1,126 @@
+package nodetest_test
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+// beforeFeatures is the last release whose members announce no features.
+const beforeFeatures = "ed36227"
+
+func channelFile(name, more string) []client.Document {
+	text := fmt.Sprintf("{kind: channel, name: %[1]s, spec: {method: POST, path: /%[1]s, service: signalbox.echo, %[2]s}}", name, more)
+	return []client.Document{{Name: "channel.yaml", Text: text}}
+}
+
+// Two nodes and a witness of an earlier release are upgraded one at a time.
+func TestNewFeaturesWaitForEveryMember(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	ctx := t.Context()
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeFeatures), Older: true, Nodes: 2, ODB: "replicated"})
+	first, second := f.Boxes[0], f.Boxes[1]
+	witnessFlags := []string{"witness", "--dir", t.TempDir(), "--name", "third", "--listen", testkit.Address(t)}
+	witness, err := f.Run(0, append(witnessFlags, f.Token(client.CreateJoinToken{Witness: true}))...)
+	if err != nil {
+		t.Fatal(err)
+	}
+	apply := func(name, more string) error {
+		_, err := first.API.Apply(ctx, client.ApplyRequest{Documents: channelFile(name, more)})
+		return err
+	}
+	serves := func(path string, status int) {
+		t.Helper()
+		nodetest.Eventually(t, func() error {
+			got, err := nodetest.TryDo(ctx, http.MethodPost, second.Traffic+path, `{"a":1}`, "Content-Type", "application/json")
+			if err == nil && got.Status != status {
+				err = fmt.Errorf("%s responds with %d, want %d", path, got.Status, status)
+			}
+			return err
+		})
+	}
+	// Only the plan is repeated: it changes nothing if the cluster's view is not current yet.
+	rejectedBy := func(members string) {
+		t.Helper()
+		want := "channel/new uses channel field body=jsonl, which is not supported by " + members + ";"
+		nodetest.Eventually(t, func() error {
+			if _, err := first.API.Plan(ctx, client.PlanRequest{Documents: channelFile("new", "body: jsonl")}); err == nil || !strings.Contains(err.Error(), want) {
+				return fmt.Errorf("the plan returned %w, want %q", err, want)
+			}
+			return nil
+		})
+		if err := apply("new", "body: jsonl"); err == nil || !strings.Contains(err.Error(), want) {
+			t.Fatalf("apply returned %v, want %q", err, want)
+		}
+	}
+	restart := func(b *nodetest.Box) {
+		t.Helper()
+		if err := b.Stop(); err != nil {
+			t.Fatal(err)
+		}
+		b.Start()
+	}
+	nodetest.Eventually(t, func() error {
+		if !strings.Contains(witness.Stdout(), "Running as witness") {
+			return fmt.Errorf("the witness has not started: %s", witness.Stderr())
+		}
+		return apply("old", "status: 201")
+	})
+	serves("/old", http.StatusCreated)
+
+	f.Upgrade(builder.Binary(t))
+	restart(first)
+	rejectedBy("node box2, witness third")
+	nodetest.Eventually(t, func() error { return apply("old", "status: 202, timeout: 1d") })
+	serves("/old", http.StatusAccepted)
+	sameDefinitions(t, first, second)
+
+	restart(second)
+	rejectedBy("witness third")
+	if err := witness.Stop(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err = f.Run(0, witnessFlags...); err != nil {
+		t.Fatal(err)
+	}
+	nodetest.Eventually(t, func() error { return apply("new", "body: jsonl") })
+	sameDefinitions(t, first, second)
+}
+
+func sameDefinitions(t *testing.T, a, b *nodetest.Box) {
+	t.Helper()
+	nodetest.Eventually(t, func() error {
+		want, err := a.API.Export(t.Context())
+		if err != nil {
+			return err
+		}
+		got, err := b.API.Export(t.Context())
+		if err == nil && !bytes.Equal(got, want) {
+			err = fmt.Errorf("%s has\n%s\nbut %s has\n%s", b.Name, got, a.Name, want)
+		}
+		return err
+	})
+}
+
+// A new cluster accepts new features as soon as its nodes are ready, and while one is down.
+func TestNewFeaturesNeedNoRunningMembers(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 2})
+	f.Boxes[1].Kill()
+	if _, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: channelFile("a", "body: jsonl")}); err != nil {
+		t.Fatal(err)
+	}
+	f.Join(f.Token(client.CreateJoinToken{}), f.Add())
+	_, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: channelFile("b", "body: jsonl")})
+	if want := "not supported by node box3 (joined but never started)"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("apply returned %v, want %q", err, want)
+	}
+}
