@@ -287,7 +287,7 @@ func TestAuditQueries(t *testing.T) {
 			t.Errorf("%s: %+v, want %d", name, got.Items, tc.want)
 		}
 	}
-	for _, bad := range []string{"outcome=maybe", "from=yesterday", "limit=2000", "before=x", "after=1"} {
+	for _, bad := range []string{"outcome=maybe", "from=someday", "limit=2000", "before=x", "after=1"} {
 		if got := r.call(t, "GET", "/api/v1/audit?"+bad, ""); got.status != 400 {
 			t.Errorf("?%s: %d", bad, got.status)
 		}

@@ -3,7 +3,6 @@ package admin
 import (
 	"net/http"
 	"strconv"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
@@ -27,8 +26,8 @@ func (a *API) auditRoutes() []route {
 				{"action", "string", "filter by operation, such as createDefinition", false},
 				{"subject", "string", "filter by subject, such as channel/orders or account/bob", false},
 				{"outcome", "string", "done, refused or failed", false},
-				{"from", "string", "start of the time range, inclusive (RFC 3339)", false},
-				{"to", "string", "end of the time range, exclusive (RFC 3339)", false},
+				{"from", "string", "start of the time range, inclusive (" + timeHelp + ")", false},
+				{"to", "string", "end of the time range, exclusive (" + timeHelp + ")", false},
 				{"before", "integer", "return entries before this one; use next from the previous page", false},
 				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
 			},
@@ -76,19 +75,6 @@ func (a *API) listAudit(c *call) (any, error) {
 		out.Items = []odb.AuditEntry{}
 	}
 	return out, nil
-}
-
-// queryTime reads a time of the query; zero when it is absent.
-func (c *call) queryTime(name string) (time.Time, error) {
-	text := c.URL.Query().Get(name)
-	if text == "" {
-		return time.Time{}, nil
-	}
-	t, err := time.Parse(time.RFC3339, text)
-	if err != nil {
-		return t, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter %s %.50q; expected a time such as 2026-11-23T15:04:05Z", name, text)
-	}
-	return t, nil
 }
 
 // page reads which page of a chain is wanted.

@@ -29,6 +29,7 @@ type call struct {
 	*http.Request
 	w      http.ResponseWriter
 	route  route
+	now    func() time.Time
 	who    principal
 	status int // of a good answer; 0 means the route's
 	notes  notes
@@ -49,7 +50,7 @@ func (a *API) serve(rt route) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), rt.timeout)
 		defer cancel()
-		c := &call{Request: r.WithContext(ctx), w: w, route: rt}
+		c := &call{Request: r.WithContext(ctx), w: w, route: rt, now: a.cfg.Now}
 		// A recorder or an old server may not know deadlines; the context holds anyway.
 		rc := http.NewResponseController(w)
 		_ = rc.SetWriteDeadline(time.Now().Add(rt.timeout + time.Minute))
@@ -311,5 +312,12 @@ func (c *call) body() ([]byte, error) {
 }
 
 func (c *call) tooLarge() error {
+	// These routes allow for JSON escapes, so the limit on their content is the one to report.
+	switch {
+	case c.route.id == "putKeyValue":
+		return refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the value is too large; the limit is %s", odb.Size(smallBody))
+	case c.route.id == "importDictionary", c.param("kind") == "dictionary" && c.route.limit > odb.MaxDictionary:
+		return refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the dictionary is too large; the limit is %s", odb.Size(odb.MaxDictionary))
+	}
 	return refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the request body exceeds %s", odb.Size(c.route.limit))
 }

@@ -24,6 +24,10 @@ type Config struct {
 	Node  string    // name of this node
 	Store odb.Store // the truth about configuration and accounts
 
+	// Admit rejects changes that a member of the cluster does not support, so that a plan
+	// fails as applying it would. It may be nil.
+	Admit func(ctx context.Context, changes []odb.Change) error
+
 	// Snapshot is the configuration that this node runs; nil before the first.
 	// While the ODB is away, reads answer from it.
 	Snapshot func() *odb.Snapshot

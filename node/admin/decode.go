@@ -23,13 +23,13 @@ func decode[T any](c *call) (T, error) {
 	if err != nil {
 		return in, err
 	}
-	err = decodeStrict(text, &in)
+	err = decodeStrict(text, &in, c.parseTime)
 	return in, err
 }
 
 // decodeStrict reads JSON into a struct. What is not JSON is a bad request; an
 // unknown field, a missing one and one of another type are faults with pointers.
-func decodeStrict(text []byte, into any) error {
+func decodeStrict(text []byte, into any, parseTime func(string) (time.Time, error)) error {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	var tree any
@@ -38,6 +38,12 @@ func decodeStrict(text []byte, into any) error {
 	}
 	if _, err := d.Token(); !errors.Is(err, io.EOF) {
 		return refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body has trailing data after the JSON value")
+	}
+	if resolveTimes(tree, reflect.TypeOf(into), parseTime) {
+		var err error
+		if text, err = marshal(tree); err != nil {
+			return err
+		}
 	}
 	var faults odb.Faults
 	checkType(tree, reflect.TypeOf(into).Elem(), "", &faults)
@@ -125,7 +131,7 @@ func fitStruct(obj map[string]any, t reflect.Type, at string, faults *odb.Faults
 
 func fitTime(text, at string, faults *odb.Faults) {
 	if _, err := time.Parse(time.RFC3339, text); err != nil {
-		faults.Add(at, "invalid time %.40q; expected one such as 2026-11-23T15:04:05Z", text)
+		faults.Add(at, "invalid time %.40q; expected one such as 2026-11-23T15:04:05Z, or a duration such as 7d", text)
 	}
 }
 

@@ -42,7 +42,9 @@ func (a *API) Routed() ([]string, error) {
 }
 
 // DecodeStrict is decodeStrict.
-func DecodeStrict(text []byte, into any) error { return decodeStrict(text, into) }
+func DecodeStrict(text []byte, into any) error {
+	return decodeStrict(text, into, func(s string) (time.Time, error) { return time.Parse(time.RFC3339, s) })
+}
 
 // CheckPassword is checkPassword.
 func CheckPassword(hash, password string) bool { return checkPassword(hash, password) }

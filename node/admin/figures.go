@@ -19,8 +19,8 @@ func (a *API) figureRoutes() []route {
 	query := []param{
 		{"scope", "string", "service (default), channel, outgoing or node", false},
 		{"name", "string", "filter by name", false},
-		{"from", "string", "start of the time range, inclusive (RFC 3339); defaults to one hour before to", false},
-		{"to", "string", "end of the time range, exclusive (RFC 3339); defaults to now", false},
+		{"from", "string", "start of the time range, inclusive (" + timeHelp + "); defaults to one hour before to", false},
+		{"to", "string", "end of the time range, exclusive (" + timeHelp + "); defaults to now", false},
 		{"points", "integer", "maximum number of time series points; by default none are returned", false},
 		{"compare", "string", "comparison period of the same length: before (immediately preceding), day, week or year", false},
 		{"by", "string", "sort order: time (total time spent, default), count, failed, slowest or name", false},

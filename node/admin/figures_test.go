@@ -28,7 +28,7 @@ func TestFiguresQuery(t *testing.T) {
 		t.Errorf("asked for nothing special, it got %+v and answered %+v", got, out)
 	}
 	for _, query := range []string{
-		"scope=servcie", "by=size", "compare=month", "points=1001", "limit=-1", "from=yesterday", "to=5",
+		"scope=servcie", "by=size", "compare=month", "points=1001", "limit=-1", "from=someday", "to=5",
 		"from=2026-03-29T01:00:00Z&to=2026-03-29T01:00:00Z", "from=2999-01-01T00:00:00Z",
 	} {
 		if got := r.call(t, "GET", client.Prefix+"/figures?"+query, ""); got.status != http.StatusBadRequest {

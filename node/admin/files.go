@@ -27,7 +27,18 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := a.checkSupport(c, odb.Changes(planned)); err != nil {
+		return nil, err
+	}
 	return api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings}, nil
+}
+
+// checkSupport returns an error if a member of the cluster does not support the changes.
+func (a *API) checkSupport(c *call, changes []odb.Change) error {
+	if a.cfg.Admit == nil {
+		return nil
+	}
+	return a.cfg.Admit(c.Context(), changes)
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
@@ -70,6 +81,13 @@ func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (p
 	if len(files) > maxFiles {
 		return nil, nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
+	count := 0
+	for _, f := range files {
+		count += odb.CountDocuments(f.Text)
+	}
+	if err := odb.CheckCount(count); err != nil {
+		return nil, nil, err
+	}
 	var docs []odb.Document
 	var faults odb.Faults
 	for i, f := range files {
@@ -82,6 +100,9 @@ func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (p
 			faults.Add("/documents/"+strconv.Itoa(i)+"/text", "%v", err)
 		}
 		docs = append(docs, parsed...)
+		if err := odb.CheckCount(len(docs)); err != nil {
+			return nil, nil, err
+		}
 	}
 	if len(files) > 0 && len(docs) == 0 && len(faults) == 0 {
 		faults.Add("/documents", "the documents contain no definitions")
@@ -89,11 +110,14 @@ func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (p
 	if err := faults.Err("plan", ""); err != nil {
 		return nil, nil, err
 	}
-	for _, doc := range docs {
-		warnings = append(warnings, specWarnings(doc.Kind, doc.Name, doc.Spec)...)
-	}
 	planned, err = odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.cfg.Sealer.Seal})
-	return planned, warnings, err
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, doc := range docs {
+		warnings = append(warnings, a.specWarnings(doc.Kind, doc.Name, doc.Spec)...)
+	}
+	return planned, warnings, nil
 }
 
 func changesOf(planned []odb.PlannedChange) []api.Change {

@@ -188,9 +188,12 @@ func (a *API) rollback(c *call) (any, error) {
 	planned := odb.PlanTo(now, target)
 	switch {
 	case in.DryRun:
+		if err := cmp.Or(odb.CheckGrowth(now, odb.Changes(planned)), a.checkSupport(c, odb.Changes(planned))); err != nil {
+			return nil, err
+		}
 		warnings := a.lostSecrets(target, planned)
 		for _, p := range planned {
-			warnings = append(warnings, specWarnings(p.Kind, p.Name, p.Spec)...)
+			warnings = append(warnings, a.specWarnings(p.Kind, p.Name, p.Spec)...)
 		}
 		return api.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/timetable"
 )
 
 // route is one line of the API: what the router, the authentication and the
@@ -27,8 +28,9 @@ type route struct {
 	status  int
 	limit   int64 // of the body, in bytes
 	timeout time.Duration
-	audited bool // a look that is in the audit log; every write is
-	quiet   bool // a POST that only asks, many times over: not in the audit log unless it is refused
+	times   timetable.Direction // of relative times in the request; the default is the past
+	audited bool                // a look that is in the audit log; every write is
+	quiet   bool                // a POST that only asks, many times over: not in the audit log unless it is refused
 	handle  handler
 }
 
@@ -183,8 +185,8 @@ func (a *API) changeRoutes() []route {
 				param{"diff", "boolean", "include the changes to each definition", false},
 				param{"actor", "string", "filter by account", false},
 				param{"q", "string", "case-insensitive substring of the actor, the reason or a changed kind/name", false},
-				param{"from", "string", "start of the time range, inclusive (RFC 3339)", false},
-				param{"to", "string", "end of the time range, exclusive (RFC 3339)", false},
+				param{"from", "string", "start of the time range, inclusive (" + timeHelp + ")", false},
+				param{"to", "string", "end of the time range, exclusive (" + timeHelp + ")", false},
 			),
 		},
 		{method: get, path: "/diff", role: odb.Viewer, id: "diff", summary: "Compare two revisions.", query: []param{{"from", "integer", "base revision; 0 is the empty ODB", true}, {"to", "integer", "target revision; defaults to the latest", false}}, answer: api.Diff{}, handle: a.compare},

@@ -80,7 +80,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	}
 	if exists && bytes.Equal(def.Spec, after) {
 		c.w.Header().Set("ETag", etag(def.Version))
-		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
+		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec)}, nil
 	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
@@ -202,7 +202,7 @@ func (a *API) written(c *call, reason string, change odb.Change) (any, error) {
 		c.status = http.StatusCreated
 		c.w.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
-	return api.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: specWarnings(def.Kind, def.Name, def.Spec)}, nil
+	return api.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec)}, nil
 }
 
 // apply applies changes and answers with what became of them.
@@ -215,7 +215,7 @@ func (a *API) apply(c *call, reason string, changes []odb.Change) (any, error) {
 	var touched []odb.Definition
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, changeOf(e))
-		out.Warnings = append(out.Warnings, specWarnings(e.Kind, e.Name, e.After)...)
+		out.Warnings = append(out.Warnings, a.specWarnings(e.Kind, e.Name, e.After)...)
 		touched = append(touched, odb.Definition{Kind: e.Kind, Name: e.Name})
 	}
 	out.Problems = a.problemsOf(touched...)
@@ -241,6 +241,15 @@ func diff(before, after json.RawMessage) []odb.FieldDiff {
 // commit writes a change set. A conflict carries the current state of the first
 // definition that it is about.
 func (a *API) commit(c *call, reason string, changes []odb.Change) (odb.Revision, error) {
+	if slices.ContainsFunc(changes, func(ch odb.Change) bool { return ch.Op == odb.Create }) {
+		snap, err := a.reader.newest(c.Context())
+		if err == nil {
+			err = odb.CheckGrowth(snap, changes)
+		}
+		if err != nil {
+			return odb.Revision{}, err
+		}
+	}
 	rev, err := a.cfg.Store.Apply(c.Context(), odb.ChangeSet{Actor: c.actor(), Reason: reason, Changes: changes})
 	if odb.KindOf(err) == odb.Conflict {
 		p := problemOf(err)

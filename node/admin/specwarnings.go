@@ -1,24 +1,41 @@
 package admin
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
+	"time"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/timetable"
 )
 
-// specWarnings returns the warnings about a definition that is valid but ambiguous.
-func specWarnings(kind, name string, spec json.RawMessage) []string {
-	var job struct {
-		Cron string `json:"cron"`
-	}
-	if kind != "job" || json.Unmarshal(spec, &job) != nil {
+// specWarnings returns the warnings about a definition that is valid but probably a mistake.
+func (a *API) specWarnings(kind, name string, spec json.RawMessage) []string {
+	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
+	if kind != "job" || json.Unmarshal(spec, &fields) != nil {
 		return nil
 	}
-	if warning := (&odb.JobSpec{Cron: job.Cron}).Warning(); warning != "" {
+	job := odb.JobSpec{Cron: fields.Cron, Interval: fields.Interval, At: fields.At, Zone: fields.Zone, Gap: fields.Gap, Fold: fields.Fold}
+	if warning := cmp.Or(job.Warning(), pastWarning(&job, a.cfg.Now())); warning != "" {
 		return []string{"job " + name + ": " + warning}
 	}
 	return nil
+}
+
+// pastWarning describes a single run whose time has passed, and is empty otherwise.
+func pastWarning(job *odb.JobSpec, now time.Time) string {
+	if job.At == "" {
+		return ""
+	}
+	table, _ := timetable.New(job.Rule("", nil))
+	if table == nil {
+		return ""
+	}
+	if _, due := table.Next(now); due {
+		return ""
+	}
+	return fmt.Sprintf("at %q (zone %s) is in the past, so no run is scheduled; use a later time, or signalbox job run to run it now", job.At, cmp.Or(job.Zone, "UTC"))
 }
 
 // storedWarnings returns the warnings about the jobs of a snapshot, summarizing a long list.
@@ -33,7 +50,7 @@ func storedWarnings(snap *odb.Snapshot) (all []string) {
 	}
 	const most = 5
 	if rest := len(all) - most; rest > 1 {
-		all = append(all[:most], fmt.Sprintf("%d more jobs have an ambiguous weekday; signalbox jobs lists them", rest))
+		all = append(all[:most], fmt.Sprintf("%d more jobs have an ambiguous schedule; signalbox jobs lists them", rest))
 	}
 	return all
 }

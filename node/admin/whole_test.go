@@ -79,7 +79,7 @@ func TestHistoryFilter(t *testing.T) {
 			}
 		})
 	}
-	if got := r.call(t, http.MethodGet, "/api/v1/history?from=yesterday", ""); got.status != http.StatusBadRequest {
+	if got := r.call(t, http.MethodGet, "/api/v1/history?from=someday", ""); got.status != http.StatusBadRequest {
 		t.Errorf("a time in words: %d %s", got.status, got.body)
 	}
 }

@@ -62,6 +62,7 @@ func newRoot(a *command.App) *cobra.Command {
 	for _, g := range groups {
 		root.AddCommand(g.commands...)
 	}
+	command.ExtendDurations(root)
 	root.SetHelpCommand(newHelp(root))
 	root.SetUsageFunc(func(c *cobra.Command) error { return usage(c, groups) })
 	return root

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
 	"signalbox.internal/odb/textfile"
+	"signalbox.internal/odb/timetable"
 )
 
 // MaxInput bounds a file that a user names as input.
@@ -157,18 +158,15 @@ func FlagTime(flag, text string, now time.Time, later bool) (time.Time, error) {
 	if text == "" {
 		return time.Time{}, nil
 	}
-	if d, err := time.ParseDuration(text); err == nil && d >= 0 {
-		if !later {
-			d = -d
-		}
-		return now.Add(d), nil
+	dir := timetable.Past
+	if later {
+		dir = timetable.Future
 	}
-	for _, layout := range []string{time.RFC3339, "2006-01-02 15:04:05", "2006-01-02 15:04", time.DateOnly} {
-		if t, err := time.ParseInLocation(layout, text, time.Local); err == nil { //nolint:gosmopolitan // as the user's clock shows it
-			return t, nil
-		}
+	t, err := timetable.ParseTime(text, time.Local, now, dir) //nolint:gosmopolitan // as the user's clock shows it
+	if err != nil {
+		return time.Time{}, Usagef("invalid %s: %w", flag, err)
 	}
-	return time.Time{}, Usagef("invalid %s %q: must be a duration such as 24h, or a time such as 2026-11-23 or 2026-11-23T15:04:05Z", flag, text)
+	return t.At, nil
 }
 
 // CallInput reads the input of a service, which is on the command line, in a file (@FILE) or

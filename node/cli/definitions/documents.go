@@ -20,7 +20,7 @@ func (a *app) readDocuments(paths []string) ([]client.Document, error) {
 	in := a.NewInput()
 	var docs []client.Document
 	var empty []string
-	var total int
+	var total, definitions int
 	for _, p := range paths {
 		files := []string{p}
 		if command.IsDir(p) {
@@ -39,6 +39,10 @@ func (a *app) readDocuments(paths []string) ([]client.Document, error) {
 			}
 			if total += len(text); total > command.MaxInput {
 				return nil, odb.Errorf(odb.Invalid, "read", f, "the total size of the files exceeds %s", screen.FormatBytes(command.MaxInput))
+			}
+			definitions += odb.CountDocuments(text)
+			if err := odb.CheckCount(definitions); err != nil {
+				return nil, odb.Errorf(odb.Invalid, "read", f, "%w", err)
 			}
 			if f == "-" {
 				f = "standard input"

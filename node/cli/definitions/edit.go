@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -217,10 +218,16 @@ func (ed editor) convert(f odb.Field, value string) (any, error) {
 	}
 	if name, ok := strings.CutPrefix(value, "@"); ok {
 		content, err := ed.read(name)
+		if err != nil && f.Name == "cron" && cronShortcut.MatchString(value) {
+			return value, nil
+		}
 		if err != nil {
 			return nil, err
 		}
 		value = textfile.TrimEnd(content)
+		if f.Type == odb.TypeList && isCommaList(f) && !strings.HasPrefix(strings.TrimSpace(value), "[") {
+			value = strings.ReplaceAll(textfile.Lines(value), "\n", ",")
+		}
 	}
 	switch {
 	case f.Type == odb.TypeString:
@@ -232,6 +239,12 @@ func (ed editor) convert(f odb.Field, value string) (any, error) {
 	}
 	return scalar(f, value)
 }
+
+// cronShortcut matches values such as @daily, which name a file only if it exists.
+var cronShortcut = regexp.MustCompile(`^@[A-Za-z]+( .*)?$`)
+
+// isCommaList reports whether the items of a list are separated by commas.
+func isCommaList(f odb.Field) bool { return !f.Multiline && f.Item.Type != odb.TypeObject }
 
 // scalar reads a value that is neither text nor list.
 func scalar(f odb.Field, value string) (any, error) {
@@ -285,7 +298,7 @@ func (ed editor) listValue(f odb.Field, value string) (any, error) {
 		return v, nil
 	}
 	parts := []string{value}
-	if !f.Multiline && f.Item.Type != odb.TypeObject {
+	if isCommaList(f) {
 		parts = strings.Split(value, ",")
 	}
 	items := []any{}

@@ -122,6 +122,9 @@ func allDefinitions(ctx context.Context, c *client.Client) ([]odb.Definition, er
 
 // apply applies the documents, or shows what that would change.
 func (im *importRun) apply(ctx context.Context, c *client.Client, result importer.Result) error {
+	if err := odb.CheckCount(len(result.Documents)); err != nil {
+		return fmt.Errorf("import: %w", err)
+	}
 	out := imported{Report: result.Report, Changes: []client.Change{}, DryRun: im.dryRun}
 	if len(result.Documents) > 0 {
 		text, err := json.Marshal(documentList(result.Documents))

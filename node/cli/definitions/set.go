@@ -23,6 +23,7 @@ spec, and any field arguments are applied on top of it.
 
   field=value        string, number, true/false, duration (2s) or size (1MiB)
   list=a,b           replace the items of a list
+  list=@FILE         replace them with the lines of a local file
   list+=a  list-=a   add or remove one item
   object.field=value set a nested field; map.NAME=value sets a map entry
   list.0.field=value set a field of a list element

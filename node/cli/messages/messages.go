@@ -55,7 +55,7 @@ func (f *filter) query() (q client.MessageQuery, err error) {
 	if q.From, err = command.SinceTime(f.since, now); err != nil {
 		return q, err
 	}
-	q.To, err = command.SinceTime(f.until, now)
+	q.To, err = command.FlagTime("--until", f.until, now, false)
 	return q, err
 }
 

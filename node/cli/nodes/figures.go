@@ -3,7 +3,6 @@ package nodes
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -59,25 +58,11 @@ func (f *timeFlags) query(now time.Time) (q client.FiguresQuery, err error) {
 		if flag.text == "" {
 			continue
 		}
-		text := flag.text
-		if d, err := daysOf(text); err == nil {
-			text = d.String()
-		}
-		if *flag.to, err = command.FlagTime(flag.name, text, now, false); err != nil {
+		if *flag.to, err = command.FlagTime(flag.name, flag.text, now, false); err != nil {
 			return q, err
 		}
 	}
 	return q, nil
-}
-
-// daysOf reads a number of days, such as 30d, which Go's durations do not know.
-func daysOf(text string) (time.Duration, error) {
-	number, _ := strings.CutSuffix(text, "d")
-	days, err := strconv.ParseUint(number, 10, 16)
-	if err == nil && number == text {
-		err = fmt.Errorf("%q has no unit", text)
-	}
-	return time.Duration(days) * 24 * time.Hour, err
 }
 
 // timed is a row of figures in JSON: the fields of those since the start, and what only

@@ -93,7 +93,7 @@ exit code is 4.`,
 			return a.Show(v, func(o *screen.Screen) { o.Line("stored %s", screen.Clean(v.Key)) })
 		}),
 	}
-	cmd.Flags().StringVar(&in.Expires, "expires", "", "expire the key after this duration, such as 10m (default: never)")
+	cmd.Flags().StringVar(&in.Expires, "expires", "", "expire the key after this duration, such as 10m or 7d (default: never)")
 	cmd.Flags().BoolVar(&in.Absent, "new", false, "set the key only if it does not exist")
 	cmd.Flags().StringVar(&was, "was", "", "set the key only if it currently has this value")
 	cmd.Flags().BoolVar(&text, "text", false, "store the value as a string even if it parses as JSON")
@@ -107,9 +107,6 @@ func (a *app) value(given string, isText bool) (json.RawMessage, error) {
 	if given == "-" {
 		name, fromFile = "-", true
 	}
-	if fromFile && !isText {
-		return a.CallInput(given)
-	}
 	if fromFile {
 		var err error
 		if given, err = a.NewInput().Read(name); err != nil {
@@ -121,7 +118,13 @@ func (a *app) value(given string, isText bool) (json.RawMessage, error) {
 		if err == nil {
 			return json.RawMessage(given), nil
 		}
-		if given != "" && strings.Contains(`{["`, given[:1]) {
+		if fromFile && strings.TrimSpace(given) == "" {
+			return nil, command.Usagef("%s is empty; use --text to store an empty string", screen.Pick(name == "-", "standard input", name))
+		}
+		if strings.IndexAny(screen.Pick(fromFile, strings.TrimSpace(given), given), `{["`) == 0 {
+			if fromFile {
+				return nil, command.Failf(command.ExitFailed, "the input in %s is not valid JSON: %w; use --text to store it as a string", name, err)
+			}
 			return nil, command.Usagef("the value is not valid JSON: %w; use --text to store it as a string", err)
 		}
 	}

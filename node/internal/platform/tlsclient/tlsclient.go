@@ -27,7 +27,7 @@ func Config(rules odb.TLSRules, now func() time.Time, openKey func(odb.Secret) (
 	}
 	if rules.CA != "" {
 		conf.RootCAs = x509.NewCertPool()
-		if !conf.RootCAs.AppendCertsFromPEM([]byte(rules.CA)) {
+		if !conf.RootCAs.AppendCertsFromPEM([]byte(keypair.Repair(rules.CA))) {
 			return nil, errors.New("the CA certificates are not in PEM format")
 		}
 	}
