@@ -14,7 +14,9 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/replica"
 )
 
 // openGossip binds the gossip port and builds what follows the cluster's members.
@@ -37,7 +39,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 	n.roster, err = member.New(member.Config{
 		ID: n.identity.ID(), Name: n.cfg.Name, Cluster: n.authority.Cluster(), Store: n.store, Keys: keys,
 		Listener: tcp, Packets: udp, Advertise: n.reach.ForOthers(tcp.Addr()), Profile: cluster.Profile(n.cfg.Network),
-		Report: n.report, Meta: n.meta, Probe: n.peers.Probe, OnHint: n.hinted,
+		Report: n.report, Announce: n.announceFeatures, Meta: n.meta, Probe: n.peers.Probe, OnHint: n.hinted,
 		OnChange: func(node, what string) {
 			n.peerServer.Expel()
 			n.events.Publish(api.Event{Type: admin.EventNode, Node: node, Text: what})
@@ -52,7 +54,13 @@ func (n *Node) openGossip(ctx context.Context) error {
 	}
 	n.onClose(n.roster.Close)
 	n.code.Peers = n.distribution.Holders
+	witnesses := func() ([]replica.Witness, error) { return n.group.Witnesses() }
+	n.store.Admit = feature.Gate{ID: n.identity.ID(), Store: n.store, View: n.roster.View, Witnesses: witnesses}.Admit
 	return nil
+}
+
+func (n *Node) announceFeatures(ctx context.Context) error {
+	return feature.Announce(ctx, n.store, n.identity.ID())
 }
 
 func portOf(address string) string {
@@ -86,7 +94,7 @@ func (n *Node) report() odb.MemberReport {
 func (n *Node) meta() cluster.Meta {
 	m := cluster.Meta{
 		Name: n.cfg.Name, Control: n.reach.ControlForOthers(), Traffic: n.reach.TrafficForOthers(),
-		Roles: n.cfg.RoleList(), Version: n.opts.Version, Hops: true, Jobs: true,
+		Roles: n.cfg.RoleList(), Version: n.opts.Version, Hops: true, Jobs: true, Features: true,
 	}
 	if n.rec != nil {
 		_, away := n.rec.Health()

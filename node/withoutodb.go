@@ -132,6 +132,7 @@ func (n *Node) registerCompiled(ctx context.Context) error {
 	if err := member.Enrol(ctx, n.store, self); err != nil {
 		return err
 	}
+	_ = n.announceFeatures(ctx) // the roster retries and logs a failure
 	if err := n.deployer.RegisterCompiled(ctx, n.compiled(), n.cfg.Name); err != nil {
 		return fmt.Errorf("register the compiled-in services: %w", err)
 	}

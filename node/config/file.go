@@ -59,7 +59,7 @@ func readText(path string) ([]byte, error) {
 func parseFile(path string, text []byte) (map[string]entry, []error) {
 	values := map[string]any{}
 	if err := toml.Unmarshal(text, &values); err != nil {
-		return nil, []error{syntaxFault(path, err)}
+		return nil, []error{syntaxFault(path, text, err)}
 	}
 	entries := map[string]entry{}
 	var faults []error
@@ -75,9 +75,12 @@ func parseFile(path string, text []byte) (map[string]entry, []error) {
 	return entries, faults
 }
 
-func syntaxFault(path string, err error) error {
+func syntaxFault(path string, text []byte, err error) error {
 	if d, ok := errors.AsType[*toml.DecodeError](err); ok {
 		row, column := d.Position()
+		if advice := pastedCharacter(text, row, column); advice != "" {
+			return fmt.Errorf("%s:%d:%d: %s", path, row, column, advice)
+		}
 		return fmt.Errorf("%s:%d:%d: %s\n%s", path, row, column, strings.TrimPrefix(d.Error(), "toml: "), d.String())
 	}
 	return fmt.Errorf("%s: %w", path, err)

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/odb/timetable"
+
 	"signalbox.internal/odb"
 )
 
@@ -75,7 +77,7 @@ type durationValue struct {
 func (v durationValue) String() string { return shortDuration(*v.p) }
 
 func (v durationValue) set(text string) error {
-	d, err := time.ParseDuration(text)
+	d, err := timetable.ParseDuration(text)
 	if err != nil || d < v.min || d > v.max {
 		return fmt.Errorf("is %q; expected a duration from %s to %s, such as 250ms, 2s or 1h30m", text, shortDuration(v.min), shortDuration(v.max))
 	}

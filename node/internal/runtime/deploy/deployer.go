@@ -230,6 +230,9 @@ func (d *Deployer) activate(ctx context.Context, req Request, pkgs []odb.Package
 		if err != nil {
 			return Result{}, err
 		}
+		if err := odb.CheckGrowth(snap, changes); err != nil {
+			return Result{}, err
+		}
 		res.Revision = snap.Revision()
 		if len(changes) > 0 {
 			rev, err := d.store.Apply(ctx, odb.ChangeSet{Actor: req.Actor, Reason: cmp.Or(req.Reason, reasonOf(res)), Changes: changes})

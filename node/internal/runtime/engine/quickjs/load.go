@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/timetable"
 )
 
 // maxTimeout is the longest time-out that a service may declare.
@@ -233,7 +234,7 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true}
 		if s.Timeout != "" {
 			var err error
-			spec.Timeout, err = time.ParseDuration(s.Timeout)
+			spec.Timeout, err = timetable.ParseDuration(s.Timeout)
 			if err != nil || spec.Timeout < time.Millisecond || spec.Timeout > maxTimeout {
 				fault(s.Stack, fmt.Sprintf("service %s: invalid timeout %q; expected a duration from 1ms to 24h, such as \"2s\" or \"1m30s\"", s.Name, s.Timeout))
 			}

@@ -32,13 +32,20 @@ const canonical = (value: unknown): string =>
     return Object.fromEntries(Object.entries(v).toSorted(([a], [b]) => (a < b ? -1 : 1)));
   });
 
-const units: { [unit: string]: number } = { ns: 1e-6, us: 1e-3, "µs": 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
+const units: { [unit: string]: number } = { ns: 1e-6, us: 1e-3, "µs": 1e-3, "μs": 1e-3, ms: 1, sec: 1000, min: 60_000 };
+for (const [name, length] of Object.entries({ second: 1000, minute: 60_000, hour: 3_600_000, day: 86_400_000, week: 604_800_000 })) {
+  for (const spelling of [name[0]!, name, `${name}s`]) units[spelling] = length;
+}
 
-/** The milliseconds of a length of time such as "1h30m". */
+/** The milliseconds of a duration such as "1h30m" or "7d". */
 function span(given: string): number {
-  if (!/^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(given) && given !== "0") refuse(500, "invalid_arguments", `${given} is not a duration; expected a value such as 250ms, 2s or 1h30m`);
   let sum = 0;
-  for (const [, n, unit] of given.matchAll(/([\d.]+)([a-zµ]+)/g)) sum += Number(n) * units[unit!]!;
+  const rest = given.trim().toLowerCase().replace(/^\+/, "").replace(/(\d+\.?\d*|\.\d+)\s*([a-zµμ]+)\s*/gy, (_part, n: string, unit: string) => {
+    sum += Number(n) * units[unit]!;
+    return "";
+  });
+  const valid = given === "0" || (rest === "" && /\d/.test(given) && !Number.isNaN(sum) && !/^[\s+\d.]+M(?![a-zA-Z])/.test(given));
+  if (!valid) refuse(500, "invalid_arguments", `${given} is not a duration; expected a value such as 250ms, 2s or 1h30m`);
   return sum;
 }
 
