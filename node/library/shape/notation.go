@@ -41,15 +41,19 @@ func (s *Shape) In(n Notation) *Shape {
 	return &other
 }
 
-// number reads a number. If whole is set, zeros after the decimal mark are dropped.
+// number reads a number. If whole is set, a fraction must consist of zeros, which are dropped.
 func (n Notation) number(word string, whole bool) (json.Number, bool) {
 	if n.Decimal != 0 {
-		return readNumber(plainNumber(word, n.Decimal), whole)
-	}
-	if whole && n.CommaLikely && ambiguous(word) {
+		word = plainNumber(word, n.Decimal)
+	} else if whole && n.CommaLikely && ambiguous(word) {
 		return "", false
 	}
-	return readNumber(word, whole)
+	value, ok := readNumber(word, whole)
+	if whole && strings.ContainsAny(string(value), ".eE") {
+		_, fraction, _ := strings.Cut(number.Plain(string(value)), ".")
+		return value, strings.Trim(fraction, "0") == ""
+	}
+	return value, ok
 }
 
 // digits reads a number that the schema represents as a string.
@@ -59,8 +63,12 @@ func (n Notation) digits(word string, whole bool) (string, bool) {
 	if whole && strings.ContainsAny(word, "eE") {
 		return "", false // a spreadsheet has rounded an identifier
 	}
-	return number.Plain(value.String()), ok
+	text := number.Plain(value.String())
+	return text, ok && len(text) <= len(word)+maxZeros
 }
+
+// maxZeros bounds how much longer a number gets without its exponent.
+const maxZeros = 40
 
 var oneGroup = regexp.MustCompile(`^[-+]?[1-9][0-9]{0,2}[.,][0-9]{3}$`)
 
@@ -180,13 +188,14 @@ func (n Notation) explainNumber(word string, whole bool) Mismatch {
 	m := mismatch(word, kind, form)
 	_, withPoint := readNumber(plainNumber(word, '.'), false)
 	_, withComma := readNumber(plainNumber(word, ','), false)
+	_, fractional := n.number(word, false)
 	switch {
 	case n.Decimal == 0 && ambiguous(word):
 		m.Message, m.Option = "is ambiguous: the mark can be a thousands separator or a decimal mark", DecimalOption
+	case fractional: // no option makes it an integer
 	case n.Decimal == 0 && withComma && !withPoint && strings.Contains(word, ","):
 		m.Message, m.Option = "has a decimal comma; expected "+kind+" such as "+form, DecimalOption
-	case n.Decimal != '.' && withPoint && !withComma, n.Decimal != ',' && withComma && !withPoint,
-		n.Decimal == 0 && withPoint && !strings.ContainsAny(word, "eE"):
+	case withPoint || withComma:
 		m.Option = DecimalOption
 	}
 	return m
