@@ -1,6 +1,23 @@
 import { host } from "../host";
 import { type Data, dataArgs } from "./data";
 
+/** The type of a column. "int64" and "decimal" stay strings, like `t.int64()` and `t.decimal()`; dates become ISO 8601 strings. */
+export type CsvType = "string" | "int" | "int64" | "number" | "decimal" | "boolean" | "date" | "dateTime";
+
+/** A converted field. An empty one is null, except in a "string" column. */
+export type CsvValue<T extends CsvType = CsvType> =
+  T extends "string" ? string : (T extends "int" | "number" ? number : T extends "boolean" ? boolean : string) | null;
+
+/** Which columns are converted, and how their numbers and dates are written. */
+export interface CsvTyping<Types> {
+  /** The types of the columns. Other columns stay strings. A field that cannot be converted fails with `csv.value`. */
+  types: Types;
+  /** The decimal mark: "comma" reads 1.249,50 and "point" reads 1,249.50. By default, only plain numbers such as 1249.50 are read. */
+  decimal?: "comma" | "point" | "," | ".";
+  /** The format of dates, such as "dd.MM.yyyy". ISO 8601 is always accepted. */
+  dateFormat?: string;
+}
+
 /** How CSV is read. What is left out is found out by the text; where that is unclear, an error names the option. */
 export interface CsvOptions {
   /** Between the fields; when left out what a first line `sep=;` says, else the one of tab, ";", "," and "|" that splits the lines. */
@@ -13,7 +30,9 @@ export interface CsvOptions {
   columns?: string[];
   /** Lines that begin with this character are left out. */
   comment?: string;
-  /** Take quotes inside of fields that are not quoted. */
+  /** Number of lines at the start to ignore, such as a title. Blank lines count. */
+  skip?: number;
+  /** Accept misplaced and unterminated quotes as text. */
   lazyQuotes?: boolean;
   /** Trim blanks around fields. */
   trim?: boolean;
@@ -31,22 +50,40 @@ export interface CsvFormatOptions {
   columns?: string[];
   /** End lines with CR LF. */
   crlf?: boolean;
+  /**
+   * Put an apostrophe before fields that a spreadsheet would evaluate as formulas, such as "=A1".
+   * Plain numbers are unchanged. Set it if people open the file and others wrote the data.
+   */
+  escapeFormulas?: boolean;
+}
+
+type ListOptions = Omit<CsvOptions, "header" | "columns">;
+
+/** Reads rows as objects by column name, and converts the columns that `types` names. */
+function parse<const T extends { readonly [column: string]: CsvType }>(
+  data: Data, options: CsvOptions & { header?: true } & CsvTyping<T>,
+): ({ -readonly [K in keyof T]: CsvValue<T[K]> } & { [column: string]: CsvValue })[];
+/** Reads rows as objects by column name. Empty fields beyond the last name are ignored. */
+function parse<R = { [column: string]: string }>(data: Data, options?: CsvOptions & { header?: true }): R[];
+function parse(data: Data, options: CsvOptions = {}): unknown[] {
+  return host<unknown[]>("csv.parse", { ...dataArgs(data), ...options });
+}
+
+/** Reads rows as arrays, without a header, and converts the first columns by `types`. */
+function rows(data: Data, options: ListOptions & CsvTyping<readonly CsvType[]>): CsvValue[][];
+/** Reads rows as arrays of strings, without a header. */
+function rows(data: Data, options?: ListOptions): string[][];
+function rows(data: Data, options: ListOptions = {}): unknown[][] {
+  return host<unknown[][]>("csv.parse", { ...dataArgs(data), ...options, header: false });
 }
 
 /** Tables as text. Lines may end in any way; those that are blank or have only separators are left out. */
 export const csv = {
-  /** Reads rows as objects by column name. Empty fields beyond the last name are no data. */
-  parse<R = { [column: string]: string }>(data: Data, options: CsvOptions & { header?: true } = {}): R[] {
-    return host<R[]>("csv.parse", { ...dataArgs(data), ...options });
-  },
-
-  /** Reads rows as lists of texts, without a header. */
-  rows(data: Data, options: Omit<CsvOptions, "header" | "columns"> = {}): string[][] {
-    return host<string[][]>("csv.parse", { ...dataArgs(data), ...options, header: false });
-  },
+  parse,
+  rows,
 
   /** Writes objects or lists as rows. */
-  format(rows: readonly object[], options: CsvFormatOptions = {}): string {
-    return host<string>("csv.format", { rows, ...options });
+  format(records: readonly object[], options: CsvFormatOptions = {}): string {
+    return host<string>("csv.format", { rows: records, ...options });
   },
 };
