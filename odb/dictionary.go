@@ -31,10 +31,19 @@ func (s *DictionarySpec) Validate() Faults {
 // the order of the names. White space around names and codes does not belong to them.
 func (s *DictionarySpec) Rows() (systems []string, rows [][]string, err error) {
 	if len(s.Table) > MaxDictionary {
-		return nil, nil, fmt.Errorf("is too large: %d bytes, the limit is %d", len(s.Table), MaxDictionary)
+		return nil, nil, fmt.Errorf("is too large: %d bytes, the limit is %d (1 MiB); use a database for larger mappings", len(s.Table), MaxDictionary)
 	}
-	r := csv.NewReader(strings.NewReader(s.Table))
-	r.Comma = tableSeparator(s.Table)
+	if text := strings.TrimSpace(s.Table); strings.Contains(text, "\r") && !strings.Contains(text, "\n") {
+		if systems, rows, err = tableRows(strings.ReplaceAll(s.Table, "\r", "\n")); err == nil {
+			return systems, rows, nil
+		} // otherwise it is one line, as earlier releases read it
+	}
+	return tableRows(s.Table)
+}
+
+func tableRows(table string) (systems []string, rows [][]string, err error) {
+	r := csv.NewReader(strings.NewReader(table))
+	r.Comma = tableSeparator(table)
 	r.TrimLeadingSpace = r.Comma != '\t'
 	r.FieldsPerRecord = -1
 	for {

@@ -40,6 +40,7 @@ func TestDictionaryRows(t *testing.T) {
 	for name, table := range map[string]string{
 		"commas":     "erp,shop\n0048,\"Poland, the land\"\n,Nowhere\n",
 		"semicolons": "erp;shop\r\n0048;Poland, the land\r\n;Nowhere",
+		"CR":         "erp;shop\r0048;Poland, the land\r;Nowhere\r",
 		"tabs":       "erp\tshop\n0048\tPoland, the land\n\tNowhere\n",
 		"blanks":     "\n erp , shop \n 0048 , \"Poland, the land\"\n\n , Nowhere\n,\n",
 	} {

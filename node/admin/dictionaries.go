@@ -11,9 +11,10 @@ import (
 // Dictionaries reads and writes the tables of dictionaries.
 type Dictionaries interface {
 	// ReadTable returns the table of a file as a definition has it, and what is odd about it.
-	ReadTable(file []byte, charset string) (table string, notes []string, err error)
-	// WriteTable writes the table of a definition as csv or json.
-	WriteTable(spec *odb.DictionarySpec, format string) ([]byte, error)
+	ReadTable(in api.ImportDictionary) (table string, notes []string, err error)
+	// WriteTable writes the table of a definition as csv or json. Unless raw is set, CSV
+	// fields that look like formulas are marked as text.
+	WriteTable(spec *odb.DictionarySpec, format string, raw bool) ([]byte, error)
 	// Translate translates as services have it done on this node.
 	Translate(name, from, to, code string) (api.Translated, error)
 }
@@ -27,7 +28,7 @@ func (a *API) dictionaryRoutes() []route {
 		},
 		{
 			method: http.MethodGet, path: one + "/export", role: odb.Viewer, id: "exportDictionary", media: "text/csv", handle: a.exportDictionary,
-			summary: "Export a dictionary's table as CSV or JSON.", query: []param{{"format", "string", "csv (default) or json", false}},
+			summary: "Export a dictionary's table as CSV or JSON.", query: []param{{"format", "string", "csv (default) or json", false}, rawParam()},
 		},
 		{
 			method: http.MethodGet, path: one + "/translate", role: odb.Viewer, id: "translate", answer: api.Translated{}, handle: a.translate,
@@ -37,7 +38,15 @@ func (a *API) dictionaryRoutes() []route {
 	}
 }
 
+// rawParam describes the query parameter of CSV exports that turns formula escaping off.
+func rawParam() param {
+	return param{"raw", "boolean", "do not put an apostrophe before CSV fields that a spreadsheet would evaluate as formulas", false}
+}
+
 func (a *API) importDictionary(c *call) (any, error) {
+	if c.ContentLength > c.route.limit {
+		return nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the file is too large: a dictionary's table is limited to %s; use a database for larger mappings", odb.Size(odb.MaxDictionary))
+	}
 	in, err := decode[api.ImportDictionary](c)
 	if err != nil {
 		return nil, err
@@ -46,7 +55,7 @@ func (a *API) importDictionary(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	table, notes, err := a.cfg.Dictionaries.ReadTable(in.Table, in.Charset)
+	table, notes, err := a.cfg.Dictionaries.ReadTable(in)
 	if err != nil {
 		return nil, err
 	}
@@ -117,6 +126,10 @@ func (a *API) exportDictionary(c *call) (any, error) {
 	if types[format] == "" {
 		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter format %.20q; expected csv or json", format)
 	}
+	unescaped, err := c.queryBool("raw")
+	if err != nil {
+		return nil, err
+	}
 	snap, err := a.readable(c)
 	if err != nil {
 		return nil, err
@@ -126,7 +139,7 @@ func (a *API) exportDictionary(c *call) (any, error) {
 	if !there {
 		return nil, missing("dictionary", name)
 	}
-	text, err := a.cfg.Dictionaries.WriteTable(spec, format)
+	text, err := a.cfg.Dictionaries.WriteTable(spec, format, unescaped)
 	return raw{contentType: types[format], body: text}, err
 }
 

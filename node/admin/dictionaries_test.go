@@ -16,6 +16,8 @@ func dictionaryCalls(t *testing.T, c *client.Client) {
 	ctx := t.Context()
 	must2(c.ImportDictionary(ctx, "countries", client.ImportDictionary{Table: []byte("erp;shop\nPL;Poland\n")}))(t)
 	must2(c.ExportDictionary(ctx, "countries", ""))(t)
+	must2(c.ExportRawDictionary(ctx, "countries"))(t)
+	must2(c.RawFiguresTable(ctx, client.FiguresQuery{}))(t)
 	_, err := c.Translate(ctx, "countries", "erp", "shop", "PL") // the rig's node follows no configuration
 	problemOf(t, err, http.StatusNotFound)
 }

@@ -32,7 +32,7 @@ func (a *API) figureRoutes() []route {
 			summary: "Get call counts, errors and latency for any period, aggregated across all nodes.",
 		},
 		{
-			method: http.MethodGet, path: "/figures.csv", role: odb.Viewer, id: "figuresTable", media: "text/csv", handle: a.figuresTable, query: query,
+			method: http.MethodGet, path: "/figures.csv", role: odb.Viewer, id: "figuresTable", media: "text/csv", handle: a.figuresTable, query: append(query, rawParam()),
 			summary: "Get the statistics as CSV, with one row per name.",
 		},
 	}
@@ -44,7 +44,14 @@ func (a *API) figuresTable(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	unescaped, err := c.queryBool("raw")
+	if err != nil {
+		return nil, err
+	}
 	out, err := a.cfg.Figures(c.Context(), q)
+	if unescaped {
+		return raw{"text/csv; charset=utf-8", out.RawCSV()}, err
+	}
 	return raw{"text/csv; charset=utf-8", out.CSV()}, err
 }
 

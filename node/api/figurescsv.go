@@ -5,13 +5,19 @@ import (
 	"encoding/csv"
 	"fmt"
 	"strconv"
-	"strings"
 	"time"
+
+	"signalbox.internal/node/library/formula"
 )
 
 // CSV writes the names of a range with their figures as a table for spreadsheets. A name that
 // a spreadsheet would take for a formula has an apostrophe before it, which shows as text.
-func (r FiguresRange) CSV() []byte {
+func (r FiguresRange) CSV() []byte { return r.csv(formula.Escape) }
+
+// RawCSV is CSV without those apostrophes.
+func (r FiguresRange) RawCSV() []byte { return r.csv(func(name string) string { return name }) }
+
+func (r FiguresRange) csv(escape func(string) string) []byte {
 	var out bytes.Buffer
 	w := csv.NewWriter(&out) // a Buffer takes all
 	_ = w.Write([]string{
@@ -19,7 +25,7 @@ func (r FiguresRange) CSV() []byte {
 		"total_ms", "bytes_in", "bytes_out", "count_before", "failed_before", "mean_ms_before", "p95_ms_before",
 	})
 	for _, f := range r.Items {
-		row := []string{plainCell(f.Name), r.From.Format(time.RFC3339), r.To.Format(time.RFC3339)}
+		row := []string{escape(f.Name), r.From.Format(time.RFC3339), r.To.Format(time.RFC3339)}
 		for _, n := range []any{
 			f.Count, f.Failed, f.Refused, f.PerSecond, f.MinMS, f.MeanMS, f.P50MS, f.P90MS, f.P95MS, f.P99MS, f.P999MS, f.MaxMS, f.TotalMS, f.BytesIn, f.BytesOut,
 		} {
@@ -40,11 +46,4 @@ func numberCell(n any) string {
 		return strconv.FormatFloat(f, 'f', -1, 64)
 	}
 	return fmt.Sprint(n)
-}
-
-func plainCell(text string) string {
-	if text != "" && strings.ContainsAny(text[:1], "=+-@\t\r\n") {
-		return "'" + text
-	}
-	return text
 }

@@ -24,11 +24,18 @@ func (c *Client) ImportDictionary(ctx context.Context, name string, in ImportDic
 	return out, err
 }
 
-// ExportDictionary returns the table of a dictionary as csv or json.
+// ExportDictionary returns the table of a dictionary as csv or json. In CSV, codes that look like
+// formulas have an apostrophe before them, which ImportDictionary removes.
 func (c *Client) ExportDictionary(ctx context.Context, name, format string) ([]byte, error) {
 	v := url.Values{}
 	set(v, "format", format)
 	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("dictionaries", name, "export"), query: v})
+	return raw, err
+}
+
+// ExportRawDictionary returns the table of a dictionary as CSV without those apostrophes.
+func (c *Client) ExportRawDictionary(ctx context.Context, name string) ([]byte, error) {
+	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("dictionaries", name, "export"), query: url.Values{"raw": {"true"}}})
 	return raw, err
 }
 

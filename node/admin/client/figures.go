@@ -54,3 +54,11 @@ func figuresValues(q FiguresQuery) url.Values {
 	}
 	return query
 }
+
+// RawFiguresTable is FiguresTable without the apostrophe before names that look like formulas.
+func (c *Client) RawFiguresTable(ctx context.Context, q FiguresQuery) ([]byte, error) {
+	query := figuresValues(q)
+	query.Set("raw", "true")
+	_, raw, err := c.raw(ctx, request{method: http.MethodGet, path: path("figures.csv"), query: query})
+	return raw, err
+}

@@ -16,7 +16,7 @@ import (
 // timeFlags say of which time figures are wanted.
 type timeFlags struct {
 	last, from, to string
-	csv            bool
+	csv, raw       bool
 	q              client.FiguresQuery
 }
 
@@ -30,6 +30,7 @@ func (f *timeFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.q.By, "by", "", "sort by time (total time spent), count, failed, slowest or name")
 	flags.IntVarP(&f.q.Limit, "count", "n", 0, "maximum number of rows")
 	flags.BoolVar(&f.csv, "csv", false, "print CSV")
+	flags.BoolVar(&f.raw, "raw", false, "with --csv, do not mark names that look like formulas as text")
 	for name, values := range map[string][]string{
 		"compare": {"before", "day", "week", "year"}, "scope": {"service", "channel", "outgoing", "node"}, "by": {"time", "count", "failed", "slowest", "name"},
 	} {
@@ -39,7 +40,7 @@ func (f *timeFlags) add(cmd *cobra.Command) {
 
 // wanted reports whether figures of a time are asked for, not those since the start.
 func (f *timeFlags) wanted() bool {
-	return f.last+f.from+f.to+f.q.Compare+f.q.Scope+f.q.By != "" || f.csv || f.q.Limit != 0
+	return f.last+f.from+f.to+f.q.Compare+f.q.Scope+f.q.By != "" || f.csv || f.raw || f.q.Limit != 0
 }
 
 // query reads the flags.
@@ -47,6 +48,9 @@ func (f *timeFlags) query(now time.Time) (q client.FiguresQuery, err error) {
 	q = f.q
 	if f.last != "" && f.from+f.to != "" {
 		return q, command.Usagef("--last cannot be used with --from or --to")
+	}
+	if f.raw && !f.csv {
+		return q, command.Usagef("--raw requires --csv")
 	}
 	if f.to != "" && f.from == "" {
 		return q, command.Usagef("--to requires --from")
@@ -110,12 +114,15 @@ func (a *app) showTime(ctx context.Context, c *client.Client, f *timeFlags, chan
 		q.Name = given[0]
 	}
 	if f.csv {
-		table, err := c.FiguresTable(ctx, q)
+		export := c.FiguresTable
+		if f.raw {
+			export = c.RawFiguresTable
+		}
+		table, err := export(ctx, q)
 		if err != nil {
 			return fmt.Errorf("get statistics: %w", err)
 		}
-		a.Out.Write(string(table))
-		return a.Out.Err
+		return a.WriteExport(table)
 	}
 	r, err := c.Figures(ctx, q)
 	if err != nil {

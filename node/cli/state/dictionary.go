@@ -3,6 +3,7 @@ package state
 import (
 	"context"
 	"fmt"
+	"io"
 	"os"
 
 	"github.com/spf13/cobra"
@@ -10,6 +11,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb"
 )
 
 func newDictionary(a *app) *cobra.Command {
@@ -42,10 +44,14 @@ spreadsheet, a JSON array of objects, or - for standard input.
 
 The first CSV row names the systems. Each following row gives one item's code in
 each system, with an empty cell where a system has none. The maximum table size
-is 1 MiB.`,
+is 1 MiB. Codes are text: numbers and dates are stored as they are written.
+
+The apostrophe that "dictionary export" puts before a code such as =A1 is
+removed, unless --raw is given.`,
 		Example: `  signalbox dictionary import countries countries.csv --dry-run
   signalbox dictionary import countries countries.csv
-  signalbox dictionary import cities cities.csv --charset windows-1250`,
+  signalbox dictionary import cities cities.csv --charset windows-1250
+  signalbox dictionary import articles articles.csv --skip 2 --delimiter ';'`,
 		Args: command.Args(2, 2, "NAME FILE"), ValidArgsFunction: a.names,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			var err error
@@ -65,52 +71,73 @@ is 1 MiB.`,
 			})
 		}),
 	}
-	cmd.Flags().StringVar(&in.Charset, "charset", "", "character set of the CSV file (default: as declared by the file, otherwise UTF-8)")
+	cmd.Flags().StringVar(&in.Charset, "charset", "", "character set of the file (default: as declared by the file, otherwise UTF-8)")
+	cmd.Flags().StringVar(&in.Delimiter, "delimiter", "", "field delimiter: one character or tab (default: detected)")
+	cmd.Flags().StringVar(&in.Quote, "quote", "", "quote character, or none if quotes are ordinary text (default: detected)")
+	cmd.Flags().IntVar(&in.Skip, "skip", 0, "number of lines above the header to ignore")
+	cmd.Flags().BoolVar(&in.Raw, "raw", false, "keep an apostrophe before a code that looks like a formula")
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "show the changes without applying them")
 	cmd.Flags().StringVar(&in.Reason, "reason", "", "reason to record in the history")
 	return cmd
 }
 
-// mostFile is more than a table may have in any character set.
-const mostFile = 4 << 20
+// maxFile is the largest file that fits into an import request as base64. It leaves room for a
+// table of the maximum size in UTF-16.
+const maxFile = 3<<20 - 4<<10
 
-// file reads a file as it is: who imports it knows how tables are saved.
+// file reads a file, or standard input, without decoding it.
 func (a *app) file(name string) ([]byte, error) {
-	if name == "-" {
-		return command.ReadAll(a.Env.Stdin, mostFile)
+	in := a.Env.Stdin
+	if name != "-" {
+		f, err := os.Open(name)
+		if err != nil {
+			return nil, command.FileError(name, err)
+		}
+		defer f.Close() //nolint:errcheck // nothing was written
+		in = f
 	}
-	f, err := os.Open(name)
+	raw, err := io.ReadAll(io.LimitReader(in, maxFile+1))
 	if err != nil {
 		return nil, command.FileError(name, err)
 	}
-	defer f.Close() //nolint:errcheck // nothing was written
-	raw, err := command.ReadAll(f, mostFile)
-	if err != nil {
-		return nil, command.FileError(name, err)
+	if len(raw) > maxFile {
+		return nil, fmt.Errorf("import %s: the file is too large: a dictionary's table is limited to %s; use a database for larger mappings", name, screen.FormatBytes(odb.MaxDictionary))
 	}
 	return raw, nil
 }
 
 func newExport(a *app) *cobra.Command {
-	return &cobra.Command{
+	var raw bool
+	cmd := &cobra.Command{
 		Use: "export NAME", Short: "Export a dictionary as CSV or JSON",
 		Long: `Prints the table as comma-separated UTF-8 text or, with -o json, as an array of
-objects.`,
+objects.
+
+In CSV, a code that a spreadsheet would evaluate as a formula, such as =A1 or
++49 30 1234, gets an apostrophe before it. "dictionary import" removes it again.
+Use --raw if another program reads the file.`,
 		Example: `  signalbox dictionary export countries > countries.csv
   signalbox dictionary export countries -o json`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.names,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			format := "csv"
-			if a.Flags.Output != command.OutputTable {
-				format = "json"
+			var text []byte
+			var err error
+			switch {
+			case a.Flags.Output != command.OutputTable:
+				text, err = c.ExportDictionary(ctx, given[0], "json")
+			case raw:
+				text, err = c.ExportRawDictionary(ctx, given[0])
+			default:
+				text, err = c.ExportDictionary(ctx, given[0], "csv")
 			}
-			text, err := c.ExportDictionary(ctx, given[0], format)
 			if err != nil {
 				return fmt.Errorf("export dictionary %s: %w", given[0], err)
 			}
-			return a.WriteAnswer(text)
+			return a.WriteExport(text)
 		}),
 	}
+	cmd.Flags().BoolVar(&raw, "raw", false, "do not mark codes that look like formulas as text")
+	return cmd
 }
 
 func newTranslate(a *app) *cobra.Command {

@@ -63,4 +63,7 @@ describe('CSV', () => {
     const rows = [['x', 1], ['say "hi"', -2], ['two\nlines', undefined], ['=1+1', 0], ['+x', 0], ['-x,y', 0]]
     expect(csv(rows, columns).split('\r\n')).toEqual(['A,"B, C"', 'x,1', '"say ""hi""",-2', '"two\nlines",', "'=1+1,0", "'+x,0", '"\'-x,y",0', ''])
   })
+  it('leaves plain numbers as they are, also in strings', () => {
+    expect(csv([['-1.5', 0], ['-1+1', 0]], columns).split('\r\n').slice(1)).toEqual(['-1.5,0', "'-1+1,0", ''])
+  })
 })

@@ -78,8 +78,14 @@ export function csv<Row>(rows: readonly Row[], columns: readonly Column<Row>[]):
 function csvCell(value: unknown): string {
   if (value === undefined || value === null) return ''
   if (typeof value === 'number' || typeof value === 'boolean') return String(value)
-  const text = (/^[=+\-@\t\r]/.test(String(value)) ? "'" : '') + String(value)
+  const text = (looksLikeFormula(String(value)) ? "'" : '') + String(value)
   return /[",\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
+}
+
+/** The rule of the node's CSV exports: a plain number is not a formula. */
+function looksLikeFormula(text: string): boolean {
+  const rest = text.replace(/^[' ]+/, '')
+  return /^[=+\-@\t\r\n]/.test(rest) && !/^[-+]\d+([.,]\d+)*(e[-+]?\d+)?$/i.test(rest)
 }
 
 const collator = new Intl.Collator('en', { numeric: true, sensitivity: 'base' })

@@ -2,6 +2,7 @@ package state
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/csv"
 	"encoding/json"
 	"errors"
@@ -10,24 +11,15 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/formula"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/odb"
 )
 
-// ReadTable reads the table of a dictionary from a file as people save it, CSV or a JSON list
-// of objects, and returns it as a definition has it, with what is odd about it. charset is
-// that of CSV; empty: as the file says, else UTF-8.
-func (s *dictionaries) ReadTable(file []byte, charset string) (table string, notes []string, err error) {
-	var rows []any
-	if text := bytes.TrimSpace(bytes.TrimPrefix(file, []byte("\ufeff"))); bytes.HasPrefix(text, []byte("[")) {
-		rows, err = jsonRows(text)
-	} else {
-		rows, err = library.ParseCSV(file, library.CSVOptions{Charset: charset, Trim: true})
-		if f, is := errors.AsType[*library.Error](err); is && strings.HasPrefix(f.Code, "csv.") {
-			err = fmt.Errorf("%w; the first line must name the systems", err)
-		}
-	}
+// ReadTable converts a CSV file or a JSON array of objects to the table of a definition. The notes
+// describe ambiguous codes.
+func (s *dictionaries) ReadTable(in api.ImportDictionary) (table string, notes []string, err error) {
+	rows, err := fileRows(in)
 	if err != nil {
 		return "", nil, unreadable(err)
 	}
@@ -60,20 +52,6 @@ func (s *dictionaries) ReadTable(file []byte, charset string) (table string, not
 
 func unreadable(err error) error {
 	return &odb.Error{Op: "read", Key: "table", Kind: odb.Invalid, Err: err}
-}
-
-func jsonRows(text []byte) ([]any, error) {
-	value, err := ordered.Decode(text)
-	if err != nil {
-		return nil, err
-	}
-	rows, _ := value.([]any) // it begins as a list
-	for i, row := range rows {
-		if _, is := row.(*ordered.Object); !is {
-			return nil, fmt.Errorf(`entry %d must be an object such as {"erp": "PL", "shop": "Poland"}`, i+1)
-		}
-	}
-	return rows, nil
 }
 
 // systemsOf returns the names of the columns in the order in which they first come.
@@ -111,38 +89,61 @@ func codesOf(row any, systems []string) ([]string, error) {
 	return codes, nil
 }
 
-// mostNotes is how many oddities are told of a table.
-const mostNotes = 5
+// maxNotes is the number of systems whose ambiguous codes are described.
+const maxNotes = 5
 
-// ambiguous tells of codes that stand for several others: the first line counts.
+// ambiguous returns one note for each system that has codes with several translations.
 func ambiguous(systems []string, rows [][]string) []string {
 	var notes []string
-	n := 0
 	for from := range systems {
-		for to := range systems {
-			first := map[string]int{}
-			for line, row := range rows {
-				if from == to || row[from] == "" || row[to] == "" {
-					continue
-				}
-				before, there := first[row[from]]
-				if !there {
-					first[row[from]] = line
-					continue
-				}
-				if rows[before][to] == row[to] {
-					continue
-				}
-				if n++; n <= mostNotes {
-					notes = append(notes, fmt.Sprintf("%q in %s maps to both %q and %q in %s; the first is used", row[from], systems[from], rows[before][to], row[to], systems[to]))
-				}
+		if note := ambiguousIn(from, systems, rows); note != "" {
+			notes = append(notes, note)
+		}
+	}
+	if len(notes) > maxNotes {
+		notes = append(notes[:maxNotes], fmt.Sprintf("other systems with ambiguous codes: %d", len(notes)-maxNotes))
+	}
+	return notes
+}
+
+// ambiguousIn describes the first ambiguous code of a system and counts the others.
+func ambiguousIn(from int, systems []string, rows [][]string) string {
+	lines := map[string][][]string{}
+	for _, row := range rows {
+		if row[from] != "" {
+			lines[row[from]] = append(lines[row[from]], row)
+		}
+	}
+	note, count := "", 0
+	for _, row := range rows {
+		to, first, second := conflict(lines[row[from]])
+		if delete(lines, row[from]); to < 0 {
+			continue
+		}
+		if count++; count == 1 {
+			note = fmt.Sprintf("%q in %s maps to both %q and %q in %s; the first is used", row[from], systems[from], first, second, systems[to])
+		}
+	}
+	if count > 1 {
+		note += fmt.Sprintf(" (%d codes in %s are ambiguous)", count, systems[from])
+	}
+	return note
+}
+
+// conflict finds a column in which the rows have two different codes; -1 if there is none.
+func conflict(rows [][]string) (column int, first, second string) {
+	if len(rows) < 2 {
+		return -1, "", ""
+	}
+	for column = range rows[0] {
+		first = ""
+		for _, row := range rows {
+			if first = cmp.Or(first, row[column]); row[column] != "" && row[column] != first {
+				return column, first, row[column]
 			}
 		}
 	}
-	if n > mostNotes {
-		notes = append(notes, fmt.Sprintf("%d more codes are ambiguous", n-mostNotes))
-	}
-	return notes
+	return -1, "", ""
 }
 
 // Translate tells administrators what services get; see admin.Dictionaries.
@@ -161,16 +162,22 @@ func (s *dictionaries) Translate(name, from, to, code string) (api.Translated, e
 	return api.Translated{Code: found}, nil
 }
 
-// WriteTable writes a table as CSV or, for "json", as a list of objects.
-func (s *dictionaries) WriteTable(spec *odb.DictionarySpec, format string) ([]byte, error) {
+// WriteTable writes a table as CSV or, for "json", as a list of objects. Unless raw is set, CSV
+// fields that look like formulas are marked as text.
+func (s *dictionaries) WriteTable(spec *odb.DictionarySpec, format string, raw bool) ([]byte, error) {
 	systems, rows, err := spec.Rows()
 	if err != nil {
 		return nil, unreadable(fmt.Errorf("the table %w", err))
 	}
 	var b bytes.Buffer
 	if format != "json" {
-		w := csv.NewWriter(&b)
-		err := w.WriteAll(slices.Concat([][]string{systems}, rows))
+		rows = slices.Concat([][]string{systems}, rows)
+		for _, row := range rows {
+			for i := 0; i < len(row) && !raw; i++ {
+				row[i] = formula.Escape(row[i])
+			}
+		}
+		err := csv.NewWriter(&b).WriteAll(rows)
 		return b.Bytes(), err
 	}
 	b.WriteString("[")
