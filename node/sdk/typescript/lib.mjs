@@ -1,6 +1,7 @@
 // Writes lib.d.ts: what the engine has of JavaScript, made of the declarations that come
 // with TypeScript. The engine has no ECMA-402, so Intl and every argument that names a
-// locale are left out: the type check refuses them instead of the first call.
+// locale are left out: the type check refuses them instead of the first call. web.d.ts is
+// appended.
 //
 //   node lib.mjs FOLDER    where the compiler keeps lib.es2023.d.ts
 import { readFileSync, writeFileSync } from "node:fs";
@@ -32,6 +33,7 @@ function withoutLocales(text) {
 }
 
 take("es2023");
+parts.push(readFileSync(new URL("web.d.ts", import.meta.url), "utf8").trim());
 writeFileSync(new URL("lib.d.ts", import.meta.url), `/*! *****************************************************************************
 Copyright (c) Microsoft Corporation. All rights reserved.
 Licensed under the Apache License, Version 2.0 (the "License"); you may not use

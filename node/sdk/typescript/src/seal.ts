@@ -34,7 +34,10 @@ export function harden(value: unknown): void {
   if (typeof prototype === "object" && prototype !== null) Object.freeze(prototype);
 }
 
-/** Freezes every built-in and the global object itself. */
+/** The globals that exist before a package loads, and those that web/install.ts may add. */
+const builtIns = [...Object.getOwnPropertyNames(globalThis), "console", "URL", "URLSearchParams", "TextEncoder", "TextDecoder", "atob", "btoa", "structuredClone"];
+
+/** Freezes every built-in. Globals that the package adds stay mutable, like its module variables. */
 export function sealBuiltIns(): void {
   const errors = [Error, EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError, AggregateError];
   const global = globalThis as { [name: string]: any };
@@ -50,8 +53,10 @@ export function sealBuiltIns(): void {
     (generator as { prototype: object }).prototype,
   ];
   hidden.forEach(Object.freeze);
-  for (const name of Object.getOwnPropertyNames(globalThis)) {
-    if (name !== "globalThis") harden(global[name]);
+  for (const name of builtIns) {
+    if (!Object.hasOwn(global, name)) continue;
+    const value: unknown = global[name];
+    if (value !== global) harden(value);
+    Reflect.defineProperty(global, name, { value, writable: false, configurable: false });
   }
-  Object.freeze(globalThis);
 }

@@ -62,10 +62,12 @@ func buildError(pkg string, messages ...Message) *BuildError {
 func messagesOf(said []api.Message) []Message {
 	out := make([]Message, 0, len(said))
 	for _, s := range said {
-		m := Message{Text: strings.NewReplacer(namespaceFiles+":", "", namespaceOwn+":", "").Replace(s.Text)}
+		m := Message{Text: strings.NewReplacer(namespaceFiles+":", "", namespaceOwn+":", "", namespaceNPM+":", "", moduleSuffix, "").Replace(s.Text)}
 		if l := s.Location; l != nil {
 			if file, ours := strings.CutPrefix(l.File, namespaceFiles+":"); ours {
 				m.File, m.Line, m.Column = file, l.Line, column(l.LineText, l.Column)
+			} else if inDependency(s) {
+				m.Text += fmt.Sprintf(" (%s:%d)", dependencyName(l.File), l.Line)
 			}
 		}
 		out = append(out, m)

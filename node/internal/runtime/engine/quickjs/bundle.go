@@ -28,6 +28,7 @@ const banner = "\n\"use strict\";"
 // bundle is a package as one script.
 type bundle struct {
 	code     string
+	own      string // code without the SDK and npm dependencies, at the same positions
 	mappings []byte // source map
 	warnings []Message
 }
@@ -37,6 +38,7 @@ type bundler struct {
 	src   Source
 	stubs map[string]string // modules that the engine provides, by import path
 	entry string            // the generated module that imports the package's files
+	deps  *dependencies     // nil if the package has none
 }
 
 // serviceEntry generates the module that hands the exports of files to the engine.
@@ -70,9 +72,17 @@ func quote(name string) string {
 }
 
 func (b *bundler) run() (*bundle, error) {
+	var err error
+	if b.deps, err = dependenciesOf(b.src); err != nil {
+		return nil, err
+	}
+	var defines map[string]string
+	if b.deps != nil {
+		defines = npmDefines()
+	}
 	result := api.Build(api.BuildOptions{
 		EntryPoints: []string{entryModule}, Bundle: true, Write: false, Outfile: "bundle.js", AbsWorkingDir: "/",
-		Format: api.FormatIIFE, Platform: api.PlatformNeutral, Target: api.ES2023, TsconfigRaw: "{}",
+		Format: api.FormatIIFE, Platform: api.PlatformNeutral, Target: api.ES2023, TsconfigRaw: "{}", Define: defines,
 		Sourcemap: api.SourceMapExternal, SourcesContent: api.SourcesContentExclude,
 		Banner: map[string]string{"js": banner}, LegalComments: api.LegalCommentsNone, LogLevel: api.LogLevelSilent,
 		Plugins: []api.Plugin{{Name: "signalbox", Setup: func(p api.PluginBuild) {
@@ -83,7 +93,7 @@ func (b *bundler) run() (*bundle, error) {
 	if len(result.Errors) > 0 {
 		return nil, buildError(b.src.Name, messagesOf(result.Errors)...)
 	}
-	out := &bundle{warnings: messagesOf(result.Warnings)}
+	out := &bundle{warnings: messagesOf(slices.DeleteFunc(result.Warnings, inDependency))}
 	for _, f := range result.OutputFiles {
 		if strings.HasSuffix(f.Path, ".map") {
 			out.mappings = f.Contents
@@ -91,7 +101,20 @@ func (b *bundler) run() (*bundle, error) {
 			out.code = string(f.Contents)
 		}
 	}
-	return out, nil
+	out.own = ownCode(out.code)
+	out.code, err = withWeb(out.code)
+	return out, err
+}
+
+// isRelative reports whether an import path is relative to the importing file.
+func isRelative(specifier string) bool {
+	return strings.HasPrefix(specifier, "./") || strings.HasPrefix(specifier, "../") || specifier == "." || specifier == ".."
+}
+
+// isBare reports whether an import path names an npm package or a Node.js module.
+func isBare(specifier string) bool {
+	return specifier != "" && !isRelative(specifier) && !strings.HasPrefix(specifier, "/") &&
+		(!strings.ContainsAny(specifier, `:\`) || strings.HasPrefix(specifier, "node:"))
 }
 
 // resolve says which module an import means.
@@ -105,13 +128,16 @@ func (b *bundler) resolve(a api.OnResolveArgs) (api.OnResolveResult, error) {
 	if _, ok := b.stubs[a.Path]; ok {
 		return api.OnResolveResult{Path: a.Path, Namespace: namespaceOwn}, nil
 	}
-	if strings.HasPrefix(a.Path, "./") || strings.HasPrefix(a.Path, "../") || a.Path == "." || a.Path == ".." {
-		return b.resolveFile(path.Join(path.Dir(a.Importer), a.Path), a.Path)
-	}
 	if a.Path == testModule {
 		return refuse("%s can be imported only by files named *.test.ts", testModule)
 	}
-	return refuse("cannot import %q: a package can import only its own files (as ./name) and %s; copy other code into the package", a.Path, sdkModule)
+	if a.Namespace == namespaceNPM || isBare(a.Path) {
+		return b.resolveDependency(a)
+	}
+	if isRelative(a.Path) {
+		return b.resolveFile(path.Join(path.Dir(a.Importer), a.Path), a.Path)
+	}
+	return refuse("cannot import %q: a package can import only its own files (as ./name), npm packages and %s", a.Path, sdkModule)
 }
 
 // resolveFile finds the file that an import of the package's own files means: as
@@ -149,6 +175,9 @@ func (b *bundler) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
 			text = b.stubs[a.Path]
 		}
 		return api.OnLoadResult{Contents: &text, Loader: api.LoaderJS}, nil
+	}
+	if a.Namespace == namespaceNPM {
+		return b.loadDependency(a.Path), nil
 	}
 	text := string(b.src.Files[a.Path])
 	loader := api.LoaderTS

@@ -51,7 +51,7 @@ func TestBuildErrors(t *testing.T) {
 		},
 		"npm package": {
 			[]string{"src/a.ts", `import _ from "lodash"; _;`},
-			[]string{`src/a.ts:1:15: cannot import "lodash": a package can import only its own files`},
+			[]string{`src/a.ts:1:15: cannot import "lodash": it is not bundled with this package; run "npm install lodash"`},
 		},
 		"node module": {
 			[]string{"src/a.ts", `import fs from "node:fs"; fs;`},

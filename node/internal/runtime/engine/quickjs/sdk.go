@@ -14,11 +14,15 @@ import (
 
 // bundleSDK makes one line of script of @signalbox/sdk, from the file entry: it
 // sets the global __signalbox, on which stubs and engine call.
-func bundleSDK(entry string) (string, error) {
+func bundleSDK(entry string) (string, error) { return bundleLine(entry, "__signalbox") }
+
+// bundleLine bundles a file of the SDK into a one-line script. If global is not empty, the
+// script assigns the file's exports to it.
+func bundleLine(entry, global string) (string, error) {
 	files := typescript.Files()
 	result := api.Build(api.BuildOptions{
 		EntryPoints: []string{entry}, Bundle: true, Write: false, Outfile: "sdk.js", AbsWorkingDir: "/",
-		Format: api.FormatIIFE, GlobalName: "__signalbox", Platform: api.PlatformNeutral, Target: api.ES2023,
+		Format: api.FormatIIFE, GlobalName: global, Platform: api.PlatformNeutral, Target: api.ES2023,
 		// A field that is set without being defined first costs each call less.
 		TsconfigRaw: `{"compilerOptions":{"useDefineForClassFields":false}}`, MinifyWhitespace: true, MinifySyntax: true, MinifyIdentifiers: true, LegalComments: api.LegalCommentsNone,
 		Banner: map[string]string{"js": `"use strict";`}, LogLevel: api.LogLevelSilent,

@@ -24,8 +24,8 @@ func newMapper(mappings []byte) *mapper {
 	})}
 }
 
-// stack rewrites a stack trace of the engine: frames of the package's sources
-// and of built-in functions stay, those of the SDK go.
+// stack rewrites a stack trace of the engine: frames of the package's sources, of its
+// dependencies and of built-in functions stay, those of the SDK go.
 func (m *mapper) stack(trace string) string {
 	var b strings.Builder
 	for line := range strings.Lines(trace) {
@@ -34,7 +34,7 @@ func (m *mapper) stack(trace string) string {
 			b.WriteString("    at " + name + " (native)\n")
 			continue
 		}
-		if at, ok := m.place(place); ok {
+		if at, _ := m.place(place); at.File != "" {
 			b.WriteString("    at " + frameText(name, at) + "\n")
 		}
 	}
@@ -87,7 +87,8 @@ func (m *mapper) place(text string) (Message, bool) {
 	return m.at(line, column)
 }
 
-// at maps a place of the bundle.
+// at maps a place of the bundle and reports whether it is in the package's own sources.
+// It also maps places in dependencies.
 func (m *mapper) at(line, column int) (Message, bool) {
 	c := m.read()
 	if c == nil {
@@ -98,8 +99,10 @@ func (m *mapper) at(line, column int) (Message, bool) {
 		return Message{}, false
 	}
 	file, ours := strings.CutPrefix(source, namespaceFiles+":")
-	if !ours {
+	if strings.HasPrefix(source, namespaceNPM+":") {
+		file = dependencyName(source)
+	} else if !ours {
 		return Message{}, false
 	}
-	return Message{File: file, Line: srcLine, Column: srcColumn + 1}, true
+	return Message{File: file, Line: srcLine, Column: srcColumn + 1}, ours
 }
