@@ -24,7 +24,13 @@ optional signalbox.yaml:
   name: shop.orders        # overrides the folder name
   settings: {currency: EUR}
 
-Hidden files and node_modules are ignored.
+Hidden files are ignored. Of node_modules, in the folder or a parent folder, only
+the files that the code imports are deployed, as signalbox.npm.json. These npm
+packages must be pure JavaScript.
+
+With --watch, the command keeps running until Ctrl-C, and tests and deploys the
+packages whenever a file is saved. If a test fails, the current version keeps
+running. If the cluster is unavailable, the deployment is retried.
 
 If the code does not compile, the errors are shown and nothing changes. The
 command also warns about code that may not behave as expected, such as
@@ -38,19 +44,30 @@ restore an earlier version, use "signalbox rollback-service".`
 
 func newDeploy(a *app) *cobra.Command {
 	d := deployer{a: a}
+	var watch bool
 	cmd := &cobra.Command{
 		Use: "deploy PATH...", Short: "Deploy service packages",
 		Long: deployLong,
 		Example: `  signalbox deploy hello.ts
   signalbox deploy orders --check
+  signalbox deploy --watch orders
   signalbox deploy services/* --wait --reason "release 12"
   signalbox test orders && signalbox deploy orders --wait -o json`,
 		Args: command.Args(1, -1, "PATH"),
-		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			d.c = c
-			return d.run(ctx, given)
-		}),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			if watch {
+				return d.watch(cmd, given)
+			}
+			return d.connected(cmd, func(ctx context.Context) error {
+				found, err := deploy.FindPackages(given...)
+				if err != nil {
+					return err
+				}
+				return d.run(ctx, found)
+			})
+		},
 	}
+	cmd.Flags().BoolVar(&watch, "watch", false, "test and deploy again whenever a file changes, until Ctrl-C")
 	cmd.Flags().BoolVarP(&d.wait, "wait", "w", false, "wait until every node runs the new code, and report any node that does not")
 	cmd.Flags().DurationVar(&d.timeout, "timeout", time.Minute, "maximum time to wait with --wait")
 	cmd.Flags().BoolVar(&d.check, "check", false, "compile and show what would change, without deploying")
@@ -72,17 +89,26 @@ type deployer struct {
 	check   bool
 }
 
-func (d *deployer) run(ctx context.Context, paths []string) error {
-	found, err := deploy.FindPackages(paths...)
-	if err != nil {
-		return err
-	}
+// connected runs do with a new client in d.c.
+func (d *deployer) connected(cmd *cobra.Command, do func(context.Context) error) error {
+	return d.a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
+		d.c = c
+		return do(ctx)
+	})(cmd, nil)
+}
+
+func (d *deployer) run(ctx context.Context, found []deploy.Found) error {
 	req := client.DeployRequest{Reason: d.reason, Force: d.force}
+	var unbundled []client.BuildMessage
 	for _, f := range found {
 		req.Packages = append(req.Packages, client.NewPackage(f.Name, f.Files))
+		unbundled = append(unbundled, buildMessages(f.Name, f.Errors)...)
 	}
 	if d.check {
 		return d.dryRun(ctx, found, req.Packages)
+	}
+	if len(unbundled) > 0 {
+		return d.refused(found, &client.Problem{Messages: unbundled})
 	}
 	res, err := d.c.Deploy(ctx, req)
 	if err != nil {

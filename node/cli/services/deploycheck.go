@@ -17,7 +17,11 @@ func (d *deployer) dryRun(ctx context.Context, found []deploy.Found, packages []
 		return fmt.Errorf("deploy: %w", err)
 	}
 	faults := 0
-	for _, p := range checked {
+	for i := range checked {
+		p := &checked[i]
+		if f := find(found, p.Package); f != nil && len(f.Errors) > 0 { // the cluster only knows that they are missing
+			p.OK, p.Messages = false, buildMessages(f.Name, f.Errors)
+		}
 		faults += len(p.Messages)
 	}
 	if err := d.a.Show(command.NotNil(checked), func(o *screen.Screen) { checkTable(o, found, checked) }); err != nil {

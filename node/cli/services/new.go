@@ -16,7 +16,8 @@ const newLong = `Creates a package folder with a sample service, a test and sett
 to its node_modules so that editors can find the types; they are not deployed.
 
 With --types, writes only the SDK sources into an existing package. Use this
-after cloning a package or upgrading Signalbox.
+after cloning a package, upgrading Signalbox or running "npm install", which
+removes them.
 
 With --go, creates a Go module for a custom node instead: a sample Go service,
 its test, and a main package that builds signalbox with that service included.

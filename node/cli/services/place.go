@@ -7,7 +7,17 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
+
+// buildMessages converts the compiler's messages about a package to those of the API.
+func buildMessages(pkg string, messages []quickjs.Message) []client.BuildMessage {
+	var out []client.BuildMessage
+	for _, m := range messages {
+		out = append(out, client.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})
+	}
+	return out
+}
 
 // showPlace writes a message of the compiler as editors and terminals know it,
 // file:line:column: text, with the line of the source and a mark under the column.

@@ -24,7 +24,8 @@ func newTest(a *app) *cobra.Command {
 		Use: "test PATH...", Short: "Run package tests",
 		Long: `Runs package tests (*.test.ts) in the same engine and with the same limits as
 deployed services. No node is required. Tests cannot access external systems;
-the test kit, @signalbox/sdk/test, mocks everything that a service calls.
+the test kit, @signalbox/sdk/test, mocks everything that a service calls. npm
+packages are bundled from node_modules, as they are by "signalbox deploy".
 
 If a package does not compile or a test fails, the source location is shown and
 the exit code is 1.`,
@@ -63,6 +64,11 @@ func (t *tester) run(ctx context.Context, paths []string) error {
 	if err != nil {
 		return err
 	}
+	return t.test(ctx, found)
+}
+
+// test runs the tests of packages and fails if any of them does.
+func (t *tester) test(ctx context.Context, found []deploy.Found) error {
 	engine, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler)}) //nolint:contextcheck // the engine outlives the command's context by its Close
 	if err != nil {
 		return err
@@ -97,13 +103,19 @@ func (t *tester) pkg(ctx context.Context, engine *quickjs.Engine, found *deploy.
 	if err != nil {
 		return testReport{}, err
 	}
-	report, err := engine.Test(ctx, src, t.opts)
+	report := quickjs.TestReport{Package: found.Name}
+	switch {
+	case len(found.Errors) > 0:
+		err = &quickjs.BuildError{Messages: found.Errors}
+	case len(found.TestErrors) > 0:
+		err = &quickjs.BuildError{Messages: found.TestErrors}
+	default:
+		report, err = engine.Test(ctx, src, t.opts)
+	}
 	r := testReport{TestReport: report, DurationMS: float64(report.Duration.Microseconds()) / 1000}
 	r.Tests = command.NotNil(r.Tests)
 	if build, ok := errors.AsType[*quickjs.BuildError](err); ok {
-		for _, m := range build.Messages {
-			r.Messages = append(r.Messages, client.BuildMessage{Package: found.Name, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})
-		}
+		r.Messages = buildMessages(found.Name, build.Messages)
 	} else if err != nil {
 		return r, fmt.Errorf("test package %s: %w", found.Name, err)
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/odb"
 )
 
@@ -21,18 +22,24 @@ const maxEntries = 10 * maxFiles
 // Found is a package and where it was read from.
 type Found struct {
 	Source
-	dir string // what the names of its files are relative to, as the user gave it
+	Errors     []quickjs.Message // why its npm dependencies cannot be bundled
+	TestErrors []quickjs.Message // the same for its tests, which does not prevent a deployment
+
+	dir    string   // what the names of its files are relative to, as the user gave it
+	inputs []string // the files of its npm dependencies
 }
 
 // Path returns the path of one of the package's files as the user would type it.
 func (f Found) Path(file string) string { return filepath.Join(f.dir, filepath.FromSlash(file)) }
 
-// readPackages reads packages from disk, see [FindPackages].
-func readPackages(paths ...string) ([]Source, error) {
-	found, err := FindPackages(paths...)
+// sourcesOf converts the result of [FindPackages]. Errors in dependencies become build errors.
+func sourcesOf(found []Found, err error) ([]Source, error) {
 	var sources []Source
 	for _, f := range found {
 		sources = append(sources, f.Source)
+		if len(f.Errors) > 0 {
+			err = errors.Join(err, &quickjs.BuildError{Package: f.Name, Messages: f.Errors})
+		}
 	}
 	return sources, err
 }
@@ -42,7 +49,8 @@ func readPackages(paths ...string) ([]Source, error) {
 // root or in src. Of a folder everything is read but hidden files, node_modules
 // and backups (name~). A symbolic link may lead to a file of the same folder and
 // nowhere else. Paths that mean the same package give it once; two packages of
-// one name are an error. Names and sizes are checked; the code is not looked at.
+// one name are an error. Names and sizes are checked, and the npm dependencies that
+// the code imports are added as [quickjs.DependencyFile].
 // The error joins what is wrong with each path.
 func FindPackages(paths ...string) ([]Found, error) {
 	var (
@@ -153,7 +161,7 @@ func readPackage(abs, given string) (Found, error) {
 	}
 	defer dir.Close() //nolint:errcheck // nothing was written
 	r := reader{root: dir, given: given, shown: shown, files: map[string][]byte{}}
-	found := Found{Source{Name: filepath.Base(abs), Files: r.files}, shown}
+	found := Found{Source: Source{Name: filepath.Base(abs), Files: r.files}, dir: shown}
 	if info.IsDir() {
 		err = r.folder()
 	} else {
@@ -167,7 +175,23 @@ func readPackage(abs, given string) (Found, error) {
 	if _, err := found.Check(); err != nil {
 		return Found{}, err
 	}
+	found.vendor(root)
 	return found, nil
+}
+
+// vendor adds the npm dependencies that are installed in root or its parents.
+func (f *Found) vendor(root string) {
+	room := maxPackage
+	for name, text := range f.Files {
+		if name != quickjs.DependencyFile {
+			room -= len(text)
+		}
+	}
+	v := quickjs.Vendor(root, quickjs.Source{Name: f.Name, Files: f.Files}, room)
+	f.Errors, f.TestErrors, f.inputs = v.Errors, v.TestErrors, v.Inputs
+	if v.File != nil {
+		f.Files[quickjs.DependencyFile] = v.File
+	}
 }
 
 // reader collects the files of one package.
@@ -231,8 +255,7 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 	if name == "." {
 		return nil
 	}
-	base := d.Name()
-	if strings.HasPrefix(base, ".") || base == "node_modules" || strings.HasSuffix(base, "~") {
+	if isIgnored(d.Name()) {
 		if d.IsDir() {
 			return fs.SkipDir
 		}
@@ -242,6 +265,11 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 		return nil
 	}
 	return r.file(name)
+}
+
+// isIgnored reports whether a file or folder of this name is not part of a package.
+func isIgnored(base string) bool {
+	return strings.HasPrefix(base, ".") || base == "node_modules" || strings.HasSuffix(base, "~")
 }
 
 // file reads one file into the package.

@@ -224,3 +224,5 @@ func TestReadPackagesRefusesSocket(t *testing.T) {
 		t.Errorf("readPackages() = %v, want a refusal of the socket", err)
 	}
 }
+
+func readPackages(paths ...string) ([]Source, error) { return sourcesOf(FindPackages(paths...)) }

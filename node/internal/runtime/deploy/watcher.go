@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -38,20 +37,14 @@ type WatcherConfig struct {
 type Watcher struct {
 	cfg  WatcherConfig
 	log  *slog.Logger
-	seen map[string]sighting
+	seen map[string]*Tracker
 	away bool // the ODB was, when something had to be deployed
-}
-
-// sighting is what the watcher knows of one entry of the folder.
-type sighting struct {
-	seen  string // fingerprint as seen last
-	tried string // fingerprint of the last attempt to deploy it
 }
 
 // NewWatcher returns a watcher; Run starts it.
 func NewWatcher(cfg WatcherConfig) *Watcher {
 	cfg.Every = cmp.Or(cfg.Every, 500*time.Millisecond)
-	return &Watcher{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "deploy_folder"), seen: map[string]sighting{}}
+	return &Watcher{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "deploy_folder"), seen: map[string]*Tracker{}}
 }
 
 // Run looks at the folder until ctx ends. A folder that cannot be read is
@@ -87,7 +80,7 @@ func (w *Watcher) look(ctx context.Context) {
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if strings.HasPrefix(name, ".") || !e.IsDir() && !isSource(name) { // a test belongs to the file that it tests
+		if strings.HasPrefix(name, ".") || name == "node_modules" || !e.IsDir() && !isSource(name) { // a test belongs to the file that it tests
 			continue
 		}
 		if ctx.Err() != nil {
@@ -98,21 +91,20 @@ func (w *Watcher) look(ctx context.Context) {
 }
 
 func (w *Watcher) lookAt(ctx context.Context, name string) {
-	now := fingerprint(filepath.Join(w.cfg.Dir, name))
-	s := w.seen[name]
-	settled := s.seen == now
-	s.seen = now
-	if settled && s.tried != now {
-		first := s.tried == ""
-		s.tried = now
-		sources, err := readPackages(filepath.Join(w.cfg.Dir, name))
-		if !first || !w.reported(name, sources) {
-			if w.deploy(ctx, name, sources, err); w.away {
-				s.tried = "" // it is tried again when the ODB is back
-			}
+	if w.seen[name] == nil {
+		w.seen[name] = NewTracker(filepath.Join(w.cfg.Dir, name))
+	}
+	t := w.seen[name]
+	change, ok := t.Poll()
+	if !ok {
+		return
+	}
+	sources, err := sourcesOf(change.Found, change.Err)
+	if !change.First || !w.reported(name, sources) {
+		if w.deploy(ctx, name, sources, err); w.away {
+			t.Repeat() // when the ODB is back
 		}
 	}
-	w.seen[name] = s
 }
 
 // reported says whether an earlier run of the node has deployed exactly this
@@ -127,32 +119,6 @@ func (w *Watcher) reported(name string, sources []Source) bool {
 	}
 	_, hash, err := sources[0].Archive()
 	return err == nil && strings.Contains(string(report), "version "+hash+"\n")
-}
-
-// fingerprint tells the state of a file or folder by names, sizes and times,
-// without reading a file. What cannot be looked at is part of the state, so that
-// its fault is reported once.
-func fingerprint(path string) string {
-	var b strings.Builder
-	_ = filepath.WalkDir(path, func(name string, d fs.DirEntry, err error) error {
-		if err != nil {
-			fmt.Fprintf(&b, "%s: %v\n", name, err)
-			return nil
-		}
-		if d.IsDir() && name != path && (strings.HasPrefix(d.Name(), ".") || d.Name() == "node_modules") {
-			return filepath.SkipDir
-		}
-		info, err := d.Info()
-		if err != nil {
-			fmt.Fprintf(&b, "%s: %v\n", name, err)
-			return nil
-		}
-		if !d.IsDir() {
-			fmt.Fprintf(&b, "%s %d %d\n", name, info.Size(), info.ModTime().UnixNano())
-		}
-		return nil
-	})
-	return b.String()
 }
 
 func (w *Watcher) deploy(ctx context.Context, name string, sources []Source, err error) {
@@ -201,7 +167,7 @@ func failureText(err error) string {
 	var b strings.Builder
 	for _, build := range builds {
 		for _, m := range build.Messages {
-			fmt.Fprintf(&b, "%s:%d:%d: %s\n", m.File, m.Line, m.Column, m.Text)
+			fmt.Fprintln(&b, m)
 		}
 	}
 	return b.String()

@@ -1,0 +1,73 @@
+package cli_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+// installNPM installs the locked dependencies of testdata/npm, unless they are installed.
+func installNPM(t *testing.T) string {
+	t.Helper()
+	testkit.Needs(t, testkit.Integration)
+	dir := filepath.Join("testdata", "npm")
+	lock, err := os.ReadFile(filepath.Join(dir, "package-lock.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	marker := filepath.Join(dir, "node_modules", ".package-lock.used")
+	if used, err := os.ReadFile(marker); err == nil && bytes.Equal(used, lock) {
+		return dir
+	}
+	needPrograms(t, "npm")
+	cmd := exec.CommandContext(t.Context(), "npm", "ci", "--ignore-scripts", "--prefer-offline", "--no-audit", "--no-fund")
+	cmd.Dir = dir
+	if out, err := cmd.CombinedOutput(); err != nil {
+		testkit.Missing(t, "npm ci failed in %s: %v\n%s", dir, err, out)
+	}
+	if err := os.WriteFile(marker, lock, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// TestPopularNPMPackages runs zod, lodash, date-fns and fast-xml-parser on a node.
+func TestPopularNPMPackages(t *testing.T) {
+	t.Parallel()
+	dir := installNPM(t)
+	n := nodetest.Start(t, nodetest.Options{})
+	if code, stdout, stderr := run(t, "deploy", dir, "--dir", n.Dir); code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
+		t.Fatalf("exit code %d, want 0 and no warnings:\n%s%s", code, stdout, stderr)
+	}
+	for _, c := range []struct{ service, input, want string }{
+		{"validate", `"a@b.de"`, `{"email":true,"url":false,"base64":false}`},
+		{"validate", `"https://example.com/a"`, `{"email":false,"url":true,"base64":false}`},
+		{"validate", `"YWJj"`, `{"email":false,"url":false,"base64":true}`},
+		{
+			"summarize", `"<order date='2026-03-06'><line sku='a' count='1'/><line sku='b' count='5'/><line sku='a' count='2'/></order>"`,
+			`"<summary><due>Dienstag, 10. März</due><a>3</a><b>5</b><note>3 lines</note></summary>"`,
+		},
+		{"summarize", `"<order date='soon'/>"`, `["date: Invalid ISO date","line: Invalid input: expected array, received undefined"]`},
+	} {
+		if _, stdout, stderr := run(t, "invoke", "npm."+c.service, "-d", c.input, "--dir", n.Dir); strings.TrimSpace(stdout) != c.want {
+			t.Errorf("%s(%s) = %s%s, want %s", c.service, c.input, stdout, stderr, c.want)
+		}
+	}
+
+	// The console tests the stored files, with no node_modules.
+	src, err := n.API.Source(t.Context(), "npm.validate", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	report, err := n.API.Test(t.Context(), client.TestRequest{Package: client.Package{Name: src.Package, Files: src.Files}, TimeoutMS: 30000})
+	if err != nil || report.Passed != 1 {
+		t.Errorf("the stored package's tests: %+v, %v", report, err)
+	}
+}
