@@ -232,3 +232,18 @@ func FuzzReadMessage(f *testing.F) {
 		}
 	})
 }
+
+func TestBundledImportsAreNotErrors(t *testing.T) {
+	t.Parallel()
+	l := serverOf(t, compiler(t)...)
+	answer, err := l.Ask(t.Context(), api.LanguageAsk{Ask: "diagnostics", Package: "shop", Files: map[string]string{
+		dependencyFile: "",
+		"a.ts": `import { z } from "zod"; import "polyfill";
+const order = z.object({}).refine((value, { path }) => value && path);
+export type Order = z.infer<typeof order>;
+export const wrong: string = 1;`,
+	}})
+	if err != nil || len(answer.Diagnostics) != 1 || answer.Diagnostics[0].Line != 3 {
+		t.Errorf("got %+v, %v; want only the error in the last line", answer.Diagnostics, err)
+	}
+}

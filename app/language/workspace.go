@@ -183,6 +183,7 @@ type lspDiagnostics struct {
 			End   lspPlace `json:"end"`
 		} `json:"range"`
 		Severity int    `json:"severity"`
+		Code     int    `json:"code"`
 		Message  string `json:"message"`
 	} `json:"items"`
 }
@@ -235,16 +236,27 @@ func (p *process) answer(ctx context.Context, q api.LanguageAsk) (api.LanguageAn
 	return out, nil
 }
 
+// dependencyFile contains a package's npm dependencies, without their type declarations.
+const dependencyFile = "signalbox.npm.json"
+
+// needsDependencyTypes reports whether a diagnostic can be caused by the missing types of a
+// dependency: an unresolved import, or a callback parameter that is implicitly any. The
+// cluster's check reports the imports that are really missing.
+func needsDependencyTypes(code int) bool {
+	return slices.Contains([]int{2307, 2882, 7006, 7019, 7031}, code)
+}
+
 // diagnose collects what is wrong in every script of the package. Hints are left out.
 func (p *process) diagnose(ctx context.Context) (api.LanguageAnswer, error) {
 	var out api.LanguageAnswer
+	_, bundled := p.work.texts[dependencyFile]
 	for _, name := range slices.Sorted(maps.Keys(p.work.version)) {
 		var said lspDiagnostics
 		if err := p.call(ctx, "textDocument/diagnostic", map[string]any{"textDocument": map[string]string{"uri": p.work.uri(name)}}, &said); err != nil {
 			return out, fmt.Errorf("%s: %w", name, err)
 		}
 		for _, one := range said.Items {
-			if one.Severity > 2 || len(out.Diagnostics) >= maxAnswers {
+			if one.Severity > 2 || bundled && needsDependencyTypes(one.Code) || len(out.Diagnostics) >= maxAnswers {
 				continue
 			}
 			severity := "error"

@@ -3,7 +3,7 @@ import { Button, Menu, TextInput } from '@mantine/core'
 import { useState } from 'react'
 import type { Opened } from '../../api/files'
 import { FileList } from '../../shared/packages/FileList'
-import { type Files, firstFile, pathFault, settingsFile } from '../../shared/packages/files'
+import { dependencyFile, type Files, firstFile, pathFault, settingsFile } from '../../shared/packages/files'
 import { Dialog } from '../../shared/ui/Dialog'
 import { pickFiles } from '../../shared/ui/file'
 import { t } from '../../text'
@@ -38,7 +38,7 @@ export function FileSide({ files, chosen, faulty, changed, onChoose, onChange, o
             <Menu.Item onClick={() => pickFiles({ multiple: true, title: t('package.pick') }, onPicked)}>{t('files.pick')}</Menu.Item>
           </Menu.Dropdown>
         </Menu>
-        {file && <Button size="compact-xs" variant="subtle" onClick={() => setNaming('rename')}>{t('files.rename')}</Button>}
+        {file && chosen !== dependencyFile && <Button size="compact-xs" variant="subtle" onClick={() => setNaming('rename')}>{t('files.rename')}</Button>}
         {file && <Button size="compact-xs" variant="subtle" onClick={() => onChange(others, firstFile(others, undefined))}>{t('files.remove')}</Button>}
       </div>
       {naming && <NamePath files={files} first={naming === 'rename' ? chosen : 'src/'} title={t(`files.${naming}`)} onName={name} onClose={() => setNaming(undefined)} />}

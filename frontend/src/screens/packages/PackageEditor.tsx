@@ -5,8 +5,9 @@ import { type ReactNode, useMemo, useState } from 'react'
 import type { BuildMessage, Cluster, Deployed } from '../../api/types'
 import { CodeEditor } from '../../shared/code/CodeEditor'
 import type { CodeEditorProps } from '../../shared/code/types'
+import { Dependencies } from '../../shared/packages/Dependencies'
 import type { Edit } from '../../shared/packages/drafts'
-import { changedFiles, type Files, firstFile, type InForce, isText, languageOf, textOf } from '../../shared/packages/files'
+import { changedFiles, dependencyFile, type Files, firstFile, type InForce, isText, languageOf, textOf } from '../../shared/packages/files'
 import { href } from '../../shared/router/router'
 import { Blank } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -122,6 +123,7 @@ function FileEditor({ cluster, name, files, path, ...code }: FileProps) {
   const file = files[path]
   if (file === undefined) return <Blank title={t('files.none')} />
   if (!isText(file)) return <Blank title={t('source.binary')} />
+  if (path === dependencyFile) return <Dependencies text={textOf(file)} />
   const language = languageOf(path)
   return <CodeEditor fill label={t('source.of', { path })} value={textOf(file)} language={language} document={path} {...code} {...(language === 'typescript' ? completions : {})} />
 }

@@ -4,14 +4,15 @@ import { useMemo } from 'react'
 import { call } from '../../api/http'
 import type { LanguageAnswer, LanguageAsk, LanguageCompletion, LanguageDiagnostic, LanguageInfo } from '../../api/types'
 import type { Completion, Diagnostic } from '../../shared/code/types'
-import { type Files, isText, textOf } from '../../shared/packages/files'
+import { dependencyFile, type Files, isText, textOf } from '../../shared/packages/files'
 import { useSettled } from '../../shared/ui/useSettled'
 
 /** Whether there is one; a page of a node has none. */
 export const useLanguageServer = () =>
   useQuery({ queryKey: ['language'], staleTime: Infinity, retry: false, queryFn: ({ signal }) => call<LanguageInfo>('language', { signal }).catch((): LanguageInfo => ({ available: false })) })
 
-const texts = (files: Files) => Object.fromEntries(Object.entries(files).filter(([, file]) => isText(file)).map(([path, file]) => [path, textOf(file)]))
+// The server only needs to know that there are dependencies.
+const texts = (files: Files) => Object.fromEntries(Object.entries(files).filter(([, file]) => isText(file)).map(([path, file]) => [path, path === dependencyFile ? '' : textOf(file)]))
 
 export const askLanguage = (ask: Omit<LanguageAsk, 'files'> & { files: Files }, signal?: AbortSignal) =>
   call<LanguageAnswer>('language', { method: 'POST', body: { ...ask, files: texts(ask.files) }, ...(signal && { signal }) })

@@ -1,7 +1,8 @@
 // What differs between two versions of a package: file by file, line by line.
 import type { File } from '../../api/types'
 import { t } from '../../text'
-import { changedFiles, type Files, isText, textOf } from './files'
+import { summaryOf } from './bundled'
+import { changedFiles, dependencyFile, type Files, isText, textOf } from './files'
 import { diffLines, hunks } from './lines'
 
 export function FilesDiff({ before, after, open = 5 }: { before: Files; after: Files; open?: number }) {
@@ -24,8 +25,10 @@ export function FilesDiff({ before, after, open = 5 }: { before: Files; after: F
 
 function TextDiff({ path, before, after }: { path: string; before?: File | undefined; after?: File | undefined }) {
   if ((before && !isText(before)) || (after && !isText(after))) return <p className="quiet">{t('source.binary')}</p>
-  const lines = hunks(diffLines(textOf(before), textOf(after)))
-  if (lines.length === 0) return <p className="quiet">{t('source.ending')}</p>
+  const generated = path === dependencyFile
+  const shown = (file: File | undefined) => (generated ? summaryOf(textOf(file)) : textOf(file))
+  const lines = hunks(diffLines(shown(before), shown(after)))
+  if (lines.length === 0) return <p className="quiet">{t(generated ? 'npm.sameVersions' : 'source.ending')}</p>
   return (
     <pre className="yaml lines numbered" tabIndex={0} aria-label={t('source.diffOf', { path })}>
       {lines.map((line, i) => line

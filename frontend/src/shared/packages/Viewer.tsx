@@ -3,8 +3,9 @@ import { useState } from 'react'
 import { t } from '../../text/index'
 import { CodeEditor } from '../code/CodeEditor'
 import { Blank } from '../ui/states'
+import { Dependencies } from './Dependencies'
 import { FileList } from './FileList'
-import { firstFile, isText, languageOf, textOf } from './files'
+import { dependencyFile, firstFile, isText, languageOf, textOf } from './files'
 import type { Files } from './files'
 
 /** Files that can only be read. */
@@ -15,7 +16,7 @@ export function Viewer({ files, place }: { files: Files; place: { file?: string 
   return (
     <div className="package">
       <FileList files={files} chosen={shown} onChoose={setPath} />
-      {isText(files[shown])
+      {shown === dependencyFile ? <Dependencies text={textOf(files[shown])} /> : isText(files[shown])
         ? <CodeEditor fill label={t('source.of', { path: shown })} value={textOf(files[shown])} language={languageOf(shown)} document={shown} at={shown === place.file ? at : undefined} />
         : <Blank title={t('source.binary')} />}
     </div>
