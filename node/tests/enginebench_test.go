@@ -1,0 +1,135 @@
+package tests_test
+
+import (
+	"bufio"
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+// upWith starts a node process with one package and some definitions.
+func upWith(t *testing.T, binary, code, definitions string) *nodetest.Process {
+	t.Helper()
+	p := nodetest.Up(t, binary, filepath.Join(t.TempDir(), "node"))
+	pkg := client.NewPackage("bench", map[string][]byte{"main.ts": []byte(code)})
+	if _, err := p.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "bench.yaml", Text: definitions}}}); err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
+func TestPaceOfWaitingCalls(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	binary := builder.Binary(t)
+	partner := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { <-time.After(time.Second) }))
+	defer partner.Close()
+	// A node sizes itself to 5/4 of GOMEMLIMIT.
+	for name, limit := range map[string]string{"all memory": "", "512 MiB": "409MiB"} {
+		t.Run(name, func(t *testing.T) {
+			t.Setenv("GOMEMLIMIT", limit)
+			p := upWith(t, binary, parallelServices, fmt.Sprintf(parallelDefinitions, partner.URL))
+			began := time.Now()
+			var wg sync.WaitGroup
+			for range 200 {
+				wg.Go(func() {
+					if a, err := nodetest.TryDo(t.Context(), "POST", p.Traffic+"/slow", "{}"); err != nil || a.Body != "200" {
+						t.Errorf("got %d %s, %v", a.Status, a.Body, err)
+					}
+				})
+			}
+			wg.Wait()
+			took := time.Since(began)
+			t.Logf("200 concurrent calls that each wait 1 s: %.2f s", took.Seconds())
+			testkit.Within(t, "200 waiting calls", took, 1500*time.Millisecond)
+		})
+	}
+}
+
+const orderMapping = `import { service } from "@signalbox/sdk";
+export const map = service({ name: "order.map", handle(_ctx, order: any) {
+  const lines = order.lines.map((l: any) => ({ article: l.sku, text: l.description, quantity: l.qty, amount: Math.round(l.qty * l.price * 100) / 100 }));
+  return {
+    number: order.id, buyer: order.customer.name.toUpperCase(), city: order.customer.city, currency: order.currency,
+    lines, total: lines.reduce((sum: number, l: any) => sum + l.amount, 0),
+  };
+} });
+`
+
+func orderWithLines(n int) string {
+	lines := make([]string, n)
+	for i := range lines {
+		lines[i] = fmt.Sprintf(`{"sku":"SKU-%04d","description":"Product number %d, boxed","qty":%d,"price":%d.25}`, i, i, i%5+1, 10+i)
+	}
+	return `{"id":"ORD-17","currency":"PLN","customer":{"name":"Maria Nowak","city":"Wrocław"},"lines":[` + strings.Join(lines, ",") + `]}`
+}
+
+// postRate returns the requests per second over 32 connections. It writes prepared bytes, so
+// that the client takes little CPU time from the node.
+func postRate(t *testing.T, traffic, path, body string, d time.Duration) float64 {
+	t.Helper()
+	request := fmt.Appendf(nil, "POST %s HTTP/1.1\r\nHost: bench\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", path, len(body), body)
+	ctx, cancel := context.WithTimeout(t.Context(), d)
+	defer cancel()
+	var done atomic.Int64
+	var wg sync.WaitGroup
+	for range 32 {
+		conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", strings.TrimPrefix(traffic, "http://"))
+		if err != nil {
+			t.Error(err)
+			break
+		}
+		wg.Go(func() {
+			defer func() { _ = conn.Close() }()
+			for r := bufio.NewReader(conn); ctx.Err() == nil; done.Add(1) {
+				_, _ = conn.Write(request) // a failure shows in the response
+				res, err := http.ReadResponse(r, nil)
+				if err != nil || res.StatusCode != http.StatusOK {
+					t.Errorf("got %v, %v", res, err)
+					return
+				}
+				_, _ = io.Copy(io.Discard, res.Body)
+				_ = res.Body.Close()
+			}
+		})
+	}
+	wg.Wait()
+	return float64(done.Load()) / d.Seconds()
+}
+
+func TestPaceOfOrderMapping(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	const channel = "kind: channel\nname: order\nspec: {method: POST, path: /order, service: order.map}\n"
+	old := upWith(t, testkit.BinaryOf(t, "ed36227"), orderMapping, channel)
+	current, order := upWith(t, builder.Binary(t), orderMapping, channel), orderWithLines(20)
+	if got, want := nodetest.Do(t, "POST", current.Traffic+"/order", order), nodetest.Do(t, "POST", old.Traffic+"/order", order); got.Body != want.Body {
+		t.Fatalf("got %s, want %s", got.Body, want.Body)
+	}
+	var ratios []float64
+	for range 5 {
+		before, now := postRate(t, old.Traffic, "/order", order, 2*time.Second), postRate(t, current.Traffic, "/order", order, 2*time.Second)
+		t.Logf("%.0f requests/s, ed36227 %.0f", now, before)
+		ratios = append(ratios, now/before)
+	}
+	slices.Sort(ratios)
+	t.Logf("mapping an order with 20 lines: %.2f times the rate of ed36227", ratios[2])
+	if ratios[2] < 1.3 {
+		t.Errorf("the ratio is %.2f, want at least 1.3", ratios[2])
+	}
+}
