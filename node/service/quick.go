@@ -23,6 +23,7 @@ type quick struct {
 	minLength, maxLength int
 	matches              func([]byte) bool // the pattern
 	format               func(any) error
+	isDate               bool
 
 	above, below float64 // exclusive bounds; a number that equals one as a float is in doubt
 	least, most  float64 // inclusive bounds, for integers
@@ -130,7 +131,7 @@ func (q *quick) scalars(s *jsonschema.Schema) {
 		q.matches = matcher(s.Pattern)
 	}
 	if s.Format != nil {
-		q.format = s.Format.Validate
+		q.format, q.isDate = s.Format.Validate, s.Format.Name == "date"
 	}
 	q.above = max(bound(s.Minimum, q.above), bound(s.ExclusiveMinimum, q.above))
 	q.below = min(bound(s.Maximum, q.below), bound(s.ExclusiveMaximum, q.below))

@@ -130,7 +130,21 @@ func (q *quick) acceptsString(text []byte) bool {
 			return false
 		}
 	}
-	return (q.matches == nil || q.matches(text)) && (q.format == nil || q.format(string(text)) == nil)
+	return (q.matches == nil || q.matches(text)) && (q.format == nil || q.isDate && certainDate(text) || q.format(string(text)) == nil)
+}
+
+// certainDate reports whether text is an ISO 8601 date whose day exists in every month.
+func certainDate(text []byte) bool {
+	if len(text) != len("2026-11-23") || text[4] != '-' || text[7] != '-' {
+		return false
+	}
+	for i, c := range text {
+		if c-'0' > 9 && i != 4 && i != 7 {
+			return false
+		}
+	}
+	month, day := 10*(text[5]-'0')+text[6]-'0', 10*(text[8]-'0')+text[9]-'0'
+	return month >= 1 && month <= 12 && day >= 1 && day <= 28
 }
 
 // scanNumber reads a JSON number without an exponent. It returns its end, or -1 if there is none,
@@ -211,6 +225,9 @@ func (s *scanner) object(q *quick, depth int) bool {
 
 // insert adds a member before the closing brace that was just read.
 func (s *scanner) insert(member []byte, comma bool) {
+	if s.out == nil {
+		s.out = make([]byte, 0, len(s.text)+len(s.text)/4+len(member))
+	}
 	s.out, s.copied = append(s.out, s.text[s.copied:s.at-1]...), s.at-1
 	if comma {
 		s.out = append(s.out, ',')

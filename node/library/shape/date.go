@@ -42,14 +42,26 @@ func ParseDateFormat(pattern string) (DateFormat, error) {
 func (n Notation) date(word string) (string, bool) {
 	if n.Dates.layout != "" {
 		if t, err := time.Parse(n.Dates.layout, word); err == nil {
-			return t.Format(time.DateOnly), true
+			return isoDate(t), true
 		}
 	}
 	t, err := time.Parse("2006-1-2", word)
 	if err != nil || len(word) == len(time.DateOnly) {
 		return word, err == nil
 	}
-	return t.Format(time.DateOnly), true
+	return isoDate(t), true
+}
+
+// isoDate is t.Format(time.DateOnly) for the years 0 to 9999, several times as fast.
+func isoDate(t time.Time) string {
+	year, month, day := t.Date()
+	text := []byte("0000-00-00")
+	for at, n := len(text)-1, year*10000+int(month)*100+day; n > 0; at-- {
+		if text[at] != '-' {
+			text[at], n = "0123456789"[n%10], n/10
+		}
+	}
+	return string(text)
 }
 
 // dateTime reads a timestamp with an offset and returns it as RFC 3339.

@@ -49,7 +49,7 @@ func (n Notation) number(word string, whole bool) (json.Number, bool) {
 		return "", false
 	}
 	value, ok := readNumber(word, whole)
-	if whole && strings.ContainsAny(string(value), ".eE") {
+	if digits := strings.TrimPrefix(string(value), "-"); whole && leadingDigits(digits) < len(digits) {
 		_, fraction, _ := strings.Cut(number.Plain(string(value)), ".")
 		return value, strings.Trim(fraction, "0") == ""
 	}
@@ -60,7 +60,10 @@ func (n Notation) number(word string, whole bool) (json.Number, bool) {
 func (n Notation) digits(word string, whole bool) (string, bool) {
 	n.CommaLikely = true // 12.000 has never been an int64
 	value, ok := n.number(word, whole)
-	if whole && strings.ContainsAny(word, "eE") {
+	if strings.IndexByte(word, 'e') < 0 && strings.IndexByte(word, 'E') < 0 {
+		return value.String(), ok
+	}
+	if whole {
 		return "", false // a spreadsheet has rounded an identifier
 	}
 	text := number.Plain(value.String())

@@ -265,6 +265,11 @@ func (s *Shape) with(other *Shape) *Shape {
 
 // prop returns the shape of a property; nil when the schema says nothing of it.
 func (s *Shape) prop(name string) *Shape {
+	if len(s.leaves) == 1 {
+		if p, ok := s.leaves[0].props[name]; ok {
+			return p
+		}
+	}
 	return s.join(func(leaf *Shape) *Shape {
 		if p, ok := leaf.props[name]; ok {
 			return p
