@@ -217,5 +217,5 @@ func (e *Error) Omitted() string {
 	if e.omitted == 0 {
 		return ""
 	}
-	return fmt.Sprintf("; the first %d errors are listed, and %d more are omitted", MaxViolations, e.omitted)
+	return fmt.Sprintf("; the first %d errors are listed, and at least %d more are omitted", MaxViolations, e.omitted)
 }

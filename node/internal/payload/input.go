@@ -54,6 +54,9 @@ func (r *Rules) inputTyped(body []byte, m Media, schema json.RawMessage, merge f
 	if m.Kind == Form || m.Kind == XML {
 		s.Complete(value, m.Kind == Form)
 	}
+	if err := found.checkSample(schema); err != nil {
+		return nil, err
+	}
 	input, err := r.Encode(value)
 	if err != nil {
 		return nil, err

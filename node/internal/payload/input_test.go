@@ -86,20 +86,28 @@ func TestNotationAppliesToFormsAndParameters(t *testing.T) {
 }
 
 func TestManyBadRows(t *testing.T) { //nolint:paralleltest // measures allocations
-	const rows = 60_000
-	body := []byte("no;quantity;price\n" + strings.Repeat("A;1;19,90\n", rows))
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
-	_, err := rulesWith(t, odb.CSVRules{}).Input(body, payload.Media{Kind: payload.CSV}, orders, nil)
-	runtime.GC()
-	runtime.ReadMemStats(&after)
-	e := service.AsError(err)
-	faults, _ := e.Details.(odb.Faults)
-	if len(faults) != 100 || !strings.HasPrefix(faults[99].Message, "line 101, field price: ") || !strings.HasSuffix(e.Message, "59900 more are omitted") {
-		t.Fatalf("%s: %.500s", e.Message, faults.Error())
-	}
-	if after.HeapAlloc > before.HeapAlloc+1<<20 {
-		t.Errorf("the error retains %d bytes", after.HeapAlloc-before.HeapAlloc)
+	for name, tc := range map[string]struct {
+		body          string
+		listed        int
+		last, message string
+	}{
+		"notation":   {"no;quantity;price\n" + strings.Repeat("A;1;19,90\n", 60_000), 100, "line 101, field price: ", " 59900 more are omitted"},
+		"header":     {"no;quantity;x\n" + strings.Repeat("A;1;2\n", 60_000), 1, "line 1 (header): ", "does not match the schema"},
+		"wrong mark": {"no;quantity\n" + strings.Repeat("A;1\n", 1500) + "B;1,5\n", 1, "line 1502, field quantity: ", "does not match the schema"},
+		"limit":      {"no;quantity\n" + strings.Repeat(";1\n", 3000), 100, "line 101, field no: ", " 2900 more are omitted"},
+	} {
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		_, err := rulesWith(t, odb.CSVRules{}).Input([]byte(tc.body), payload.Media{Kind: payload.CSV}, orders, nil)
+		runtime.ReadMemStats(&after)
+		e := service.AsError(err)
+		faults, _ := e.Details.(odb.Faults)
+		if len(faults) != tc.listed || !strings.HasPrefix(faults[tc.listed-1].Message, tc.last) || !strings.HasSuffix(e.Message, tc.message) {
+			t.Errorf("%s: %s: %.500s", name, e.Message, faults.Error())
+		}
+		if size := after.TotalAlloc - before.TotalAlloc; size > 80<<20 {
+			t.Errorf("%s: allocated %d MiB", name, size>>20)
+		}
 	}
 }
 

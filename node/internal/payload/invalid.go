@@ -3,6 +3,7 @@ package payload
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"strconv"
 	"strings"
 
@@ -20,6 +21,7 @@ type problems struct {
 	mismatches map[string]shape.Mismatch // the first ones, by JSON pointer
 	order      []string                  // their pointers
 	misread    int                       // mismatches that the validator accepts and that are not retained
+	total      int                       // of mismatches
 	notation   bool                      // a channel setting would fix a mismatch
 
 	header map[string]bool // header problems that are listed
@@ -33,7 +35,7 @@ const maxMismatches = 20 * service.MaxViolations
 
 func (p *problems) mismatch(m shape.Mismatch) {
 	p.notation = p.notation || m.Option != shape.NoOption || m.Misread
-	if len(p.order) == maxMismatches {
+	if p.total++; len(p.order) == maxMismatches {
 		if m.Misread {
 			p.misread++
 		}
@@ -46,6 +48,35 @@ func (p *problems) mismatch(m shape.Mismatch) {
 	p.mismatches[pointer], p.order = m, append(p.order, pointer)
 }
 
+// sampleRows is the number of rows that checkSample validates.
+const sampleRows = 1000
+
+// checkSample rejects a long table by its first rows if they show that its header or notation is
+// wrong. Validating a bad row costs about ten times as much as reading it, so the other rows only
+// contribute their conversion errors to the count.
+func (p *problems) checkSample(schema json.RawMessage) error {
+	if len(schema) == 0 || p.table == nil || len(p.table.Rows) <= sampleRows {
+		return nil
+	}
+	sample, err := p.rules.Encode(p.table.Rows[:sampleRows])
+	if err != nil {
+		return err
+	}
+	p = &problems{rules: p.rules, table: p.table, mismatches: maps.Clone(p.mismatches), total: p.total}
+	reworded := p.validate(sample, schema, func(v service.Violation) {
+		if len(v.Path) > 0 { // the sample's length is not the table's
+			p.add(v)
+		}
+	})
+	switch {
+	case reworded >= service.MaxViolations:
+		p.more += p.total - reworded
+	case len(p.header) == 0:
+		return nil
+	}
+	return service.InvalidInput(p.rules.service, p.faults, p.more)
+}
+
 // check validates the input here instead of in the call if that gives a better error: one with
 // line numbers, or with the setting to change. The rejected body can then be resent after that
 // change.
@@ -53,16 +84,7 @@ func (p *problems) check(input []byte, schema json.RawMessage) error {
 	if len(schema) == 0 || p.table == nil && !p.notation {
 		return nil
 	}
-	last := ""
-	p.rules.prepared(schema).validator().Validate(input, func(v service.Violation) {
-		if pointer := v.Pointer(); pointer == last && last != "" {
-			return // reworded already
-		} else if m, ok := p.mismatches[pointer]; ok {
-			v, last = p.rules.worded(m), pointer
-			delete(p.mismatches, pointer)
-		}
-		p.add(v)
-	})
+	p.validate(input, schema, p.add)
 	for _, pointer := range p.order {
 		if m := p.mismatches[pointer]; m.Misread {
 			p.add(p.rules.worded(m))
@@ -72,6 +94,25 @@ func (p *problems) check(input []byte, schema json.RawMessage) error {
 		return nil
 	}
 	return service.InvalidInput(p.rules.service, p.faults, p.more+p.misread)
+}
+
+// validate reports the violations of an input. Where a mismatch explains one, it reports and
+// removes that instead, and returns how often it did.
+func (p *problems) validate(input []byte, schema json.RawMessage, report func(service.Violation)) (reworded int) {
+	last := ""
+	p.rules.prepared(schema).validator().Validate(input, func(v service.Violation) {
+		pointer := v.Pointer()
+		if reworded > 0 && pointer == last {
+			return
+		}
+		if m, ok := p.mismatches[pointer]; ok {
+			v, last = p.rules.worded(m), pointer
+			delete(p.mismatches, pointer)
+			reworded++
+		}
+		report(v)
+	})
+	return reworded
 }
 
 func (p *problems) add(v service.Violation) {
