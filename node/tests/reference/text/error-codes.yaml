@@ -282,7 +282,7 @@
     - code: csv.syntax
       meaning: The CSV text is malformed, or a line has the wrong number of fields.
     - code: csv.value
-      meaning: A row cannot be written as CSV. `details.row` identifies it.
+      meaning: A row cannot be written as CSV (`details.row`), or a field cannot be converted to its type (`details.line`, `details.field`).
     - code: date.pattern
       meaning: The date pattern is invalid.
     - code: date.range
