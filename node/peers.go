@@ -127,5 +127,6 @@ func (n *Node) condition() clusterview.Condition {
 	_, away := n.rec.Health()
 	return clusterview.Condition{
 		Revision: n.rec.Snapshot().Revision(), Ready: n.isReady(), InFlight: n.balancer.InFlight(), Problems: n.problems(), ODB: away,
+		Files: n.intake.Progress(),
 	}
 }

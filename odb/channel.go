@@ -88,6 +88,7 @@ func (s *ChannelSpec) Validate() Faults {
 		}
 	}
 	s.CSV.validate(&f)
+	s.validateRecords(&f)
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
 		f.Add("/rate_limit/per", "must be greater than 0")
 	}

@@ -44,6 +44,8 @@ type Status struct {
 
 	Floating *Floating `json:"floating,omitempty" jsonschema:"absent if the responding node has no floating address configured"`
 
+	Files []FileProgress `json:"files,omitempty" jsonschema:"files that channels are processing in batches, on all responding nodes"`
+
 	Warnings []string `json:"warnings,omitempty" jsonschema:"conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB"`
 }
 

@@ -132,7 +132,7 @@ type Resent struct {
 	Was     string `json:"was,omitempty" jsonschema:"correlation ID of the original message"`
 	Service string `json:"service,omitempty"`
 	CID     string `json:"cid,omitempty" jsonschema:"correlation ID of the new message; absent if it was not sent"`
-	Outcome string `json:"outcome" jsonschema:"done, failed, refused, skipped (cannot be sent; see error) or waiting (not sent yet; retry with the same key)"`
+	Outcome string `json:"outcome" jsonschema:"done, failed, refused, skipped (cannot be sent; see error), waiting (not sent yet; retry with the same key) or processing (a file whose batches are still running)"`
 	Status  int    `json:"status,omitempty"`
 	Error   string `json:"error,omitempty"`
 

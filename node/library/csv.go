@@ -200,24 +200,32 @@ func (t *csvTable) rows() ([]any, error) {
 			return list, nil
 		}
 		t.starts = append(t.starts, t.first)
-		if t.trim {
-			for i, f := range t.fields {
-				t.fields[i] = strings.TrimSpace(f)
-			}
-		}
-		if t.names == nil {
-			list = append(list, slices.Clone(t.fields))
-			continue
-		}
-		if err := t.fits(); err != nil {
+		row, err := t.row(object)
+		if err != nil {
 			return nil, err
 		}
-		vals := make([]any, len(t.names))
-		for i := range vals {
-			vals[i] = t.fields[i]
-		}
-		list = append(list, object(vals))
+		list = append(list, row)
 	}
+}
+
+// row converts the current record.
+func (t *csvTable) row(object func([]any) *Object) (any, error) {
+	if t.trim {
+		for i, f := range t.fields {
+			t.fields[i] = strings.TrimSpace(f)
+		}
+	}
+	if t.names == nil {
+		return slices.Clone(t.fields), nil
+	}
+	if err := t.fits(); err != nil {
+		return nil, err
+	}
+	vals := make([]any, len(t.names))
+	for i := range vals {
+		vals[i] = t.fields[i]
+	}
+	return object(vals), nil
 }
 
 // fits says whether the record has a field for each name, and nothing beyond.

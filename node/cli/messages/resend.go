@@ -167,7 +167,7 @@ func (a *app) resent(all client.ResentMessages, dry bool) error {
 			a.Warn("%s: %s", screen.Clean(r.ID), screen.Clean(r.Warning))
 		}
 		needsNothing := r.Outcome == "skipped" && r.Resolved && r.Warning == "" // named by its correlation id
-		if r.Outcome == "done" || dry || needsNothing {
+		if r.Outcome == "done" || r.Outcome == "processing" || dry || needsNothing {
 			well++
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 )
@@ -19,8 +20,9 @@ func newStatus(a *app) *cobra.Command {
 of the database, the scheduler leader, channel traffic on all nodes in the last
 minute, and the most recent change and backup.
 
-It also lists every remote system (partner) that is down, and every definition
-that a node could not apply, with the reason.`,
+It also lists the progress of files that are processed in batches, every remote
+system (partner) that is down, and every definition that a node could not apply,
+with the reason.`,
 		Example: `  signalbox status
   signalbox status --dir /var/lib/signalbox
   signalbox status -o json | jq .level`,
@@ -68,6 +70,9 @@ func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProble
 	for _, c := range s.ConnectionsDown {
 		o.Facts([2]string{"partner ", downText(c)})
 	}
+	for _, f := range s.Files {
+		o.Facts([2]string{"file    ", progressText(f)})
+	}
 	for _, w := range s.Warnings {
 		o.Facts([2]string{"warning ", w})
 	}
@@ -104,6 +109,15 @@ func requestsText(r *client.Requests) string {
 		text += fmt.Sprintf(" (%d of %d nodes; no response from %s)", r.Coverage.Nodes, r.Coverage.Of, strings.Join(r.Coverage.Missing, ", "))
 	}
 	return text
+}
+
+func progressText(f api.FileProgress) string {
+	read := ""
+	if f.Read > 0 {
+		read = fmt.Sprintf("%d%% of ", 100*f.Read/f.Size)
+	}
+	return fmt.Sprintf("%s: %s%s, %s, %d rejected (channel %s on %s)",
+		f.File, read, screen.FormatBytes(f.Size), screen.Plural(f.Records, "record"), f.Rejected, f.Channel, f.Node)
 }
 
 func downText(c client.Connection) string {

@@ -36,6 +36,9 @@ type Delivery struct {
 	Body    []byte         // of at most the channel's max_body
 	Meta    map[string]any // what else the service sees of it: JSON, such as the queue, headers, the file's name
 
+	// Stream replaces Body on a channel that passes the content in batches or as a blob.
+	Stream *Stream
+
 	// Redelivered reports that the source knows of an earlier delivery: the message was dead
 	// and has been put back, or a node left it unsettled.
 	Redelivered bool

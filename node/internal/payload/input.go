@@ -9,6 +9,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/ordered"
@@ -29,7 +30,7 @@ func (r *Rules) Input(body []byte, m Media, schema json.RawMessage, merge func(*
 	} else {
 		input, err = r.inputTyped(body, m, schema, merge)
 	}
-	if err != nil && m.Kind != Binary {
+	if err != nil && m.Kind != Binary && m.Kind != records.XLSX {
 		return nil, cmp.Or(containerError(body), err)
 	}
 	return input, err
@@ -45,7 +46,7 @@ func (r *Rules) inputTyped(body []byte, m Media, schema json.RawMessage, merge f
 	if table, ok := value.(*library.CSVTable); ok {
 		value, s, found.table = table.Rows, s.In(r.notationOf(table.Delimiter)), table
 	}
-	if m.Kind != Binary {
+	if m.Kind != Binary && m.Kind != records.JSONL {
 		value = s.Convert(value, found.mismatch)
 	}
 	if o, ok := value.(*library.Object); ok && merge != nil {
@@ -103,6 +104,9 @@ func (r *Rules) inputJSON(body []byte, m Media, merge func(*library.Object)) ([]
 
 // decode takes a body apart that is not JSON.
 func (r *Rules) decode(body []byte, m Media) (any, error) {
+	if isList(m.Kind) {
+		return r.readList(body, m)
+	}
 	switch m.Kind {
 	case XML:
 		return r.readXML(body, m)

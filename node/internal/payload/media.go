@@ -17,6 +17,7 @@ const (
 	CSV    = "csv"
 	Text   = "text"
 	Binary = "binary"
+	Blob   = "blob"
 	None   = "none"
 )
 
@@ -62,7 +63,7 @@ func MediaOf(header, setting string) Media {
 	switch {
 	case setting == None:
 		return Media{Kind: None}
-	case setting == Text || setting == Binary:
+	case setting == Text || setting == Binary || isList(setting):
 		return Media{Kind: setting, charset: params["charset"]}
 	case err != nil:
 		return Media{}

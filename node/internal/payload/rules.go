@@ -6,6 +6,7 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/shape"
 	"signalbox.internal/node/service"
@@ -14,11 +15,15 @@ import (
 
 // Rules are how the bodies of one channel are read. Any number of goroutines may use them.
 type Rules struct {
+	// TempDir holds the string table of a large workbook. Set it before the first use.
+	TempDir string
+
 	service  string
 	notation shape.Notation
 	maxBody  int64
 	csv      odb.CSVRules
 	xml      library.XMLOptions
+	records  records.Options
 	shape    atomic.Pointer[schemaShape]
 }
 
@@ -34,7 +39,7 @@ type schemaShape struct {
 // RulesOf reads the rules of a channel and tries those of XML, so that some which
 // contradict each other show now.
 func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
-	if Accepted(s.Body) == nil && s.Body != Text && s.Body != Binary && s.Body != None {
+	if Accepted(s.Body) == nil && s.Body != Text && s.Body != Binary && s.Body != None && s.Body != Blob && !isList(s.Body) {
 		return nil, fmt.Errorf("body is %q, which this release does not support", s.Body)
 	}
 	dates, err := shape.ParseDateFormat(s.CSV.DateFormat)
@@ -42,6 +47,17 @@ func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
 		return nil, fmt.Errorf("invalid csv.date_format: %w", err)
 	}
 	r := &Rules{service: s.Service, maxBody: int64(s.MaxBody), csv: s.CSV, notation: shape.Notation{Decimal: s.CSV.DecimalMark(), Dates: dates}}
+	columns, err := odb.ParseColumns(s.File.Columns)
+	if err != nil {
+		return nil, fmt.Errorf("invalid file.columns: %w", err)
+	}
+	r.records = records.Options{
+		Charset: s.File.Charset, Path: s.File.Record, Sheet: s.File.Sheet, Columns: columns,
+		MaxRecord: int(min(s.MaxBody, records.MaxRecord)), MaxSheet: int64(s.File.MaxSize), DecimalComma: r.notation.Decimal == ',',
+	}
+	if s.Body != Auto {
+		r.records.Format = s.Body
+	}
 	most := max(10<<20, 2*int(s.MaxBody))
 	r.xml = library.XMLOptions{Namespaces: Namespaces(s.XML), Strip: s.XML.Strip, Arrays: s.XML.Arrays, MaxBytes: most}
 	if _, err := library.ParseXML([]byte("<x/>"), r.xml); err != nil {

@@ -20,6 +20,8 @@ type claim struct {
 	id       string // of its message
 	failedAs string // the name that it has, or would get, in the failed folder
 	previous []byte // its error record, if it was reclaimed from the failed folder
+
+	interrupted bool // it was found in the work folder
 }
 
 // messageID identifies a file by its name, size and modification time.
@@ -37,12 +39,22 @@ func (p *picker) deliver(ctx context.Context, f claim) (*connector.Delivery, err
 			return nil
 		},
 	}
+	if f.Size == 0 && p.spec.File.Empty == "fail" {
+		d.Fault = connector.EmptyFile()
+	}
 	if p.spec.Body == "none" {
+		return d, nil
+	}
+	if p.spec.File.Batch > 0 || p.spec.Body == "blob" {
+		d.Stream = p.stream(f)
+		if f.Size > int64(p.spec.File.MaxSize) {
+			d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the file is %d bytes; the limit is %d (file.max_size)", f.Size, p.spec.File.MaxSize)
+		}
 		return d, nil
 	}
 	if f.Size > int64(p.spec.MaxBody) {
 		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge,
-			"the file is %d bytes; the limit is %d (set by max_body or the node's memory); use body: none to let the service read it in chunks", f.Size, p.spec.MaxBody)
+			"the file is %d bytes; the limit is %d (set by max_body or the node's memory); set file.batch to stream its records, or body=blob to pass it as a handle", f.Size, p.spec.MaxBody)
 		return d, nil
 	}
 	var err error
@@ -62,10 +74,8 @@ func (p *picker) mediaType(name string) string {
 	if p.spec.Body == "auto" {
 		kind = map[string]string{
 			".json": "application/json", ".xml": "application/xml", ".csv": "text/csv", ".tsv": "text/csv", ".txt": "text/plain",
+			".xlsx": service.TypeOfName(".xlsx"),
 		}[strings.ToLower(path.Ext(name))]
-	}
-	if kind != "" && p.spec.File.Charset != "" {
-		kind += "; charset=" + p.spec.File.Charset
 	}
 	return kind
 }
@@ -77,7 +87,10 @@ func (p *picker) settle(ctx context.Context, c claim, v connector.Verdict, reply
 		if err := p.clearFailure(ctx, c); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
-		return p.complete(ctx, c)
+		if err := p.complete(ctx, c); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+		return p.dropJournal(ctx, c.id)
 	case v == connector.Dead:
 		return p.fail(ctx, c, reply)
 	case c.previous != nil:

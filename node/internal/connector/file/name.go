@@ -99,12 +99,13 @@ func reasonName(name string) string {
 func ignored(name string) bool {
 	name = strings.ToLower(name)
 	switch path.Ext(name) {
-	case halfEnd, ".tmp", ".filepart", ".crdownload":
+	case halfEnd, ".tmp", ".filepart", ".crdownload", ".partial":
 		return true
 	}
 	switch name {
 	case "thumbs.db", "ehthumbs.db", "desktop.ini":
 		return true
 	}
-	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "~$") || strings.HasSuffix(name, ":zone.identifier")
+	return strings.HasPrefix(name, ".") || strings.HasPrefix(name, "~$") ||
+		strings.HasSuffix(name, "~") || strings.HasSuffix(name, ":zone.identifier")
 }

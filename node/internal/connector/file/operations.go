@@ -7,9 +7,9 @@ import (
 	"io/fs"
 	"path"
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/glob"
 	"signalbox.internal/node/service"
 )
 
@@ -51,7 +51,8 @@ func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, 
 	if err != nil {
 		return nil, err
 	}
-	if _, err := match(a.Pattern, ""); err != nil {
+	pattern, err := glob.Compile(DecodeName(a.Pattern))
+	if err != nil {
 		return nil, connector.WrongArgs(opList, a.Connection, fmt.Errorf("invalid pattern %q; expected a pattern such as *.csv", a.Pattern))
 	}
 	all, err := s.List(ctx, folder)
@@ -59,19 +60,13 @@ func list(ctx context.Context, s System, _ *service.Call, a *listArgs) ([]Info, 
 		return nil, failure(ctx, a.Connection, "list", folder, err)
 	}
 	all = slices.DeleteFunc(all, func(i Info) bool {
-		fits, _ := match(a.Pattern, i.Name)
-		return !fits && a.Pattern != "" || isHalf(i.Name)
+		return !pattern.Match(DecodeName(i.Name)) && a.Pattern != "" || isHalf(i.Name)
 	})
 	if len(all) > mostListed {
 		return nil, tooLarge(a.Connection, fmt.Sprintf("%s contains %d files; the limit for a listing is %d, so specify a pattern", folder, len(all), mostListed))
 	}
 	slices.SortFunc(all, byName)
 	return append([]Info{}, all...), nil
-}
-
-// match reports whether a name fits a pattern of [path.Match], whatever its case.
-func match(pattern, name string) (bool, error) {
-	return path.Match(strings.ToLower(DecodeName(pattern)), strings.ToLower(DecodeName(name)))
 }
 
 type pathArgs struct {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/glob"
 	"signalbox.internal/odb"
 )
 
@@ -31,6 +32,7 @@ type picker struct {
 	system  System
 	channel string
 	spec    *odb.ChannelSpec
+	pattern glob.Pattern
 	work    string
 	settled map[string]sighting // by name, since the last look; only Next uses it
 	queue   []candidate         // so does it this
@@ -56,8 +58,12 @@ type candidate struct {
 
 // Receive begins to take files for a channel on the node of that name.
 func Receive(ctx context.Context, s System, node string, channel odb.Named[*odb.ChannelSpec]) (connector.Source, error) {
+	pattern, err := glob.Compile(DecodeName(channel.S.File.Pattern))
+	if err != nil {
+		return nil, fmt.Errorf("file.pattern: %w", err)
+	}
 	p := &picker{
-		system: s, channel: channel.Name, spec: channel.S, work: path.Join(workFolder, node, channel.Name),
+		pattern: pattern, system: s, channel: channel.Name, spec: channel.S, work: path.Join(workFolder, node, channel.Name),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
 	}
 	for _, folder := range []string{p.work, doneFolder, failedFolder} { // before a file is taken that could not go there
@@ -151,8 +157,7 @@ func (p *picker) files(ctx context.Context, folder string) ([]Info, error) {
 
 // wants reports whether the channel takes files of that name.
 func (p *picker) wants(name string) bool {
-	fits, _ := match(p.spec.File.Pattern, name)
-	return fits && !ignored(name)
+	return p.pattern.Match(DecodeName(name)) && !ignored(name)
 }
 
 // same reports whether a file has not changed.
@@ -176,7 +181,7 @@ func (p *picker) take(ctx context.Context, c candidate) (d *connector.Delivery, 
 		}
 	}
 	c.Path = path.Join(p.work, c.Name)
-	taken := claim{Info: c.Info, id: messageID(c.Info), failedAs: c.Name}
+	taken := claim{Info: c.Info, id: messageID(c.Info), failedAs: c.Name, interrupted: c.claimed}
 	if d, err = p.deliver(ctx, taken); err != nil {
 		return nil, fmt.Errorf("read %s: %w", c.Path, err)
 	}

@@ -114,5 +114,6 @@ func (p *picker) Discard(ctx context.Context, id string) error {
 	}
 	// A record that stays behind is harmless: without its file it is no failure.
 	_ = p.system.Rename(ctx, failedPath(reasonName(r.name)), path.Join(path.Dir(to), reasonName(path.Base(to))))
+	_ = p.dropJournal(ctx, id) // it would only let the file continue if it is moved back
 	return nil
 }

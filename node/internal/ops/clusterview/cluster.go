@@ -36,6 +36,7 @@ type Condition struct {
 	InFlight int64
 	Problems []odb.Problem
 	ODB      error // why the ODB is away from it; nil: it is not
+	Files    []api.FileProgress
 }
 
 // Store is the part of the ODB that is read and changed here.

@@ -36,6 +36,8 @@ type hello struct {
 
 	ProxyProtocol string        `json:"proxy_protocol,omitempty"`
 	Floating      *api.Floating `json:"floating,omitempty"`
+
+	Files []api.FileProgress `json:"files,omitempty"`
 }
 
 // hello tells how this node is.
@@ -58,7 +60,7 @@ func (c *Cluster) hello() hello {
 	if now.ODB != nil {
 		h.ODB = now.ODB.Error()
 	}
-	h.Floating = c.floating()
+	h.Floating, h.Files = c.floating(), now.Files
 	return h
 }
 

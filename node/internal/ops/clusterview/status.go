@@ -19,7 +19,11 @@ func (c *Cluster) Status(ctx context.Context) api.Status {
 	s.ODB, s.Level = c.odbState(ctx, now.Revision)
 	var asked sync.WaitGroup
 	asked.Go(func() {
-		nodes, problems, level := count(c.hellos(ctx), s.Revision)
+		hellos := c.hellos(ctx)
+		for _, r := range hellos {
+			s.Files = append(s.Files, r.Answer.Files...)
+		}
+		nodes, problems, level := count(hellos, s.Revision)
 		s.Nodes, s.Problems, s.Level = nodes, s.Problems+problems, s.Level && level
 	})
 	asked.Go(func() { s.ODBGroup = c.ODBGroup(ctx) })

@@ -39,7 +39,7 @@ func (r *record) keepContext(c *service.Call, limit int64) {
 	if c.User != nil {
 		cx.Claims = c.User.Claims
 	}
-	if c.Message != nil {
+	if c.Message != nil && c.Message.Batch == nil { // without metadata, a stored batch is never resent as if it were the file
 		cx.Meta, cx.Time = c.Message.Meta, c.Message.Time
 	}
 	named := []any{cx.Claims, cx.Meta}

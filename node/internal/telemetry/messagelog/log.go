@@ -88,6 +88,9 @@ func (l *Log) Take(e *trace.Exchange) {
 	}
 	rule := r.of(e.Channel)
 	outcome, slow := outcomeOf(e), e.Took >= r.slow
+	if outcome == done && continues(e) {
+		return
+	}
 	important := matters(e, outcome, slow)
 	if !rule.keeps(outcome, important, e.At) {
 		if outcome == refused && rule.keep != keepNone { // its sender may ask what was wrong
@@ -122,6 +125,13 @@ func (l *Log) Take(e *trace.Exchange) {
 	}
 	l.bytes += one.size()
 	l.waiting = append(l.waiting, one)
+}
+
+// continues reports whether an exchange is a batch of a file, but not the last one. Its success
+// must not be recorded, because that would resolve the whole message.
+func continues(e *trace.Exchange) bool {
+	call, ok := e.Call.(*service.Call)
+	return ok && call.Message != nil && call.Message.Batch != nil && !call.Message.Batch.Last
 }
 
 // Run writes what was taken until ctx ends, and then the rest.

@@ -216,7 +216,7 @@ func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
 		return l.order(ctx, o), nil
 	}
 	earlier, unlock, err := l.lock(t)
-	defer unlock()
+	defer func() { unlock() }()
 	if same := earlier[o.Key]; same.CID != "" {
 		return answer{Resent: same.Resent}, nil
 	}
@@ -225,6 +225,10 @@ func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
 	case err != nil:
 	case o.Once && (t.message.Resolved || earlier.resolution() != nil): // a successful message is repeated once, too
 		out.Before, err = true, errors.New(t.settled())
+	case !o.DryRun && l.isBatched(t):
+		release := unlock
+		unlock = func() {}
+		err = l.resendInBackground(ctx, t, o, &out.Resent, release)
 	default:
 		err = l.resendLocked(ctx, t, o, &out.Resent)
 	}

@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/http"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
-	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
@@ -21,52 +19,84 @@ const longestPause = 5 * time.Minute
 // deliver calls the service with a message until it is settled. The error is that of the
 // settling.
 func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error {
-	spec := f.channel.S
-	cid := trace.NewCID()
-	message := &service.Message{ID: d.ID, Source: f.channel.Name, Time: time.Now(), Meta: d.Meta}
-	pause, attempt := spec.Backoff.Std(), max(d.Attempt, 1)
-	defer f.waits(d.ID, nil)
 	if d.Redelivered {
 		defer f.deadChanged()
 	}
-	for repeated := d.Redelivered; ; repeated = true {
-		release, err := f.m.hold(ctx, len(d.Body))
-		if err != nil {
-			return f.settled(ctx, d, connector.Returned, nil)
+	p := &process{
+		feed: f, delivery: d, work: f.workOf(d), cid: trace.NewCID(), repeated: d.Redelivered,
+		message: service.Message{ID: d.ID, Source: f.channel.Name, Time: time.Now(), Meta: d.Meta, Attempt: max(d.Attempt, 1)},
+	}
+	verdict := p.complete(ctx, calls)
+	for verdict == connector.Done && p.more {
+		p.message.Attempt = 1
+		verdict = p.complete(ctx, calls)
+	}
+	p.work.close()
+	if verdict != connector.Dead {
+		return f.settled(ctx, d, verdict, p.answer)
+	}
+	defer f.burying(d.ID)()
+	f.record(p.noted, p.repeated, false)
+	return f.bury(ctx, d, p.cid, p.fault, p.message.Attempt)
+}
+
+// process is the state of one delivery.
+type process struct {
+	*feed
+	delivery *connector.Delivery
+	work     work
+	cid      string
+	message  service.Message
+	repeated bool // an earlier attempt at the message has failed
+
+	noted  *trace.Exchange // of the last attempt
+	answer []byte
+	fault  *service.Error
+	more   bool // another call follows the one that succeeded
+}
+
+// complete retries the current call until it has a verdict. It records every attempt but the
+// last one of a dead message.
+func (p *process) complete(ctx, calls context.Context) connector.Verdict {
+	spec := p.channel.S
+	defer p.waits(p.delivery.ID, nil)
+	p.answer, p.more = nil, false
+	for pause := spec.Backoff.Std(); ; pause, p.repeated = min(2*pause, longestPause), true {
+		_, deployed := p.m.cfg.Services.Get(spec.Service)
+		size, ok := p.work.ready(ctx, spec.Service)
+		if !ok {
+			return connector.Done
 		}
-		message.Attempt = attempt
-		_, deployed := f.m.cfg.Services.Get(spec.Service)
-		noted := f.m.cfg.Tracer.Begin(cid, time.Now())
-		answer, fault := f.attempt(calls, &service.Call{CID: cid, Service: spec.Service, Channel: spec.Transport, Message: message, Exchange: noted}, d)
+		release, err := p.m.hold(ctx, size)
+		if err != nil {
+			return connector.Returned
+		}
+		p.attempt(calls)
 		release()
-		if fault == nil {
-			f.record(noted, repeated, false)
-			return f.settled(ctx, d, connector.Done, answer)
+		if p.fault == nil {
+			p.more = p.work.advance()
+			p.record(p.noted, p.repeated, false)
+			return connector.Done
 		}
 		if calls.Err() != nil { // the node stops: the service did not fail
-			f.record(noted, repeated, true)
-			return f.settled(ctx, d, connector.Returned, nil)
+			p.record(p.noted, p.repeated, true)
+			return connector.Returned
 		}
-		next := judge(fault, deployed)
-		if next == give || next == again && attempt >= spec.Attempts {
-			done := f.burying(d.ID)
-			f.record(noted, repeated, false)
-			err := f.bury(ctx, d, cid, fault, attempt)
-			done()
-			return err
+		next := judge(p.fault, deployed)
+		if next == give || next == again && p.message.Attempt >= spec.Attempts {
+			return connector.Dead
 		}
-		f.record(noted, repeated, true)
-		f.log.Warn("message failed; will retry", "message", d.ID, "cid", cid, "attempt", attempt, "error", fault)
+		p.record(p.noted, p.repeated, true)
+		p.log.Warn("message failed; will retry", "message", p.delivery.ID, "cid", p.cid, "attempt", p.message.Attempt, "error", p.fault)
 		if next == again {
-			attempt++
+			p.message.Attempt++
 		} else {
-			f.waits(d.ID, fault)
-			pause = min(pause, longestWait) // somebody is about to mend it
+			p.waits(p.delivery.ID, p.fault)
+			pause = min(pause, longestWait) // an operator is about to fix it
 		}
-		if !sleep(ctx, cmp.Or(asked(fault), pause)) {
-			return f.settled(ctx, d, connector.Returned, nil)
+		if !sleep(ctx, cmp.Or(asked(p.fault), pause)) {
+			return connector.Returned
 		}
-		pause = min(2*pause, longestPause)
 	}
 }
 
@@ -78,53 +108,50 @@ func (f *feed) record(e *trace.Exchange, redelivered, retrying bool) {
 	}
 }
 
-// attempt calls the service with a message once, if it is one that the channel takes.
-func (f *feed) attempt(ctx context.Context, c *service.Call, d *connector.Delivery) (answer []byte, fault *service.Error) {
-	noted := c.Exchange
-	if noted != nil {
-		noted.Transport, noted.Channel, noted.Source, noted.Attempt, noted.In = c.Channel, f.channel.Name, d.ID, c.Message.Attempt, int64(len(d.Body))
+// attempt makes the current call once, if its input can be read.
+func (p *process) attempt(ctx context.Context) {
+	d, spec, noted := p.delivery, p.channel.S, p.m.cfg.Tracer.Begin(p.cid, time.Now())
+	c := &service.Call{CID: p.cid, Service: spec.Service, Channel: spec.Transport, Message: new(p.message), Exchange: noted}
+	defer closeBlobs(c)
+	if p.noted = noted; noted != nil {
+		noted.Transport, noted.Channel, noted.Source, noted.Attempt, noted.In = c.Channel, p.channel.Name, d.ID, c.Message.Attempt, sizeOf(d)
 		noted.Call = c
 	}
 	span := noted.Begin(trace.Root, trace.Input, "")
-	c.Input, fault = f.input(d, c.Service) // each time: another version of the service may take another one
-	noted.End(span, fault.Fault())
-	if fault == nil {
-		return f.call(ctx, c)
-	}
-	if noted != nil {
-		noted.Fault, noted.Status = fault.Fault(), fault.HTTPStatus()
-		noted.Input, noted.InputType = d.Body, cmp.Or(d.Type, "application/octet-stream")
-	}
-	return nil, fault
-}
-
-// input makes the service's input of a message, as an HTTP channel would of a body.
-func (f *feed) input(d *connector.Delivery, serviceName string) ([]byte, *service.Error) {
-	setting := f.channel.S.Body
-	if d.Fault != nil || setting == payload.None {
-		return nil, d.Fault
-	}
-	m := payload.Media{Kind: setting}
-	if d.Type != "" {
-		if m = payload.MediaOf(d.Type, setting); m.Kind == "" {
-			return nil, service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not accept %s; check its body setting", d.Type)
+	p.fault = p.work.fill(ctx, c)
+	noted.End(span, p.fault.Fault())
+	if p.fault == nil {
+		p.answer, p.fault = p.call(ctx, c)
+	} else {
+		p.m.cfg.Observer.ChannelStart(p.channel.Name)
+		p.m.cfg.Observer.ChannelEnd(p.channel.Name, p.fault.HTTPStatus(), 0, sizeOf(d), 0)
+		if noted != nil {
+			noted.Fault, noted.Status = p.fault.Fault(), p.fault.HTTPStatus()
+			noted.Input, noted.InputType = d.Body, cmp.Or(d.Type, "application/octet-stream")
 		}
 	}
-	if len(d.Body) == 0 && m.Kind != payload.Text && m.Kind != payload.Binary {
-		return nil, nil
+	if p.fault == nil {
+		return
 	}
-	info, _ := f.m.cfg.Services.Get(serviceName)
-	input, err := f.rules.Input(d.Body, m, info.Input, nil)
-	if e, ok := errors.AsType[*service.Error](err); ok {
-		return nil, e
+	located := p.work.locate(p.fault)
+	if noted != nil && c.Message.Batch != nil {
+		noted.Fault.Message = located.Fault().Message
 	}
-	if errors.Is(err, payload.ErrTooLarge) {
-		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "%v", err)
+	p.fault = located
+}
+
+func sizeOf(d *connector.Delivery) int64 {
+	if d.Stream != nil {
+		return d.Stream.Size
 	}
-	if err != nil {
-		return nil, service.Errorf(http.StatusBadRequest, "invalid_body", "%v", err)
+	return int64(len(d.Body))
+}
+
+func closeBlobs(c *service.Call) {
+	if c.Blobs != nil {
+		c.Blobs.Close()
+		c.Blobs = nil
 	}
-	return input, nil
 }
 
 // call calls the service once.

@@ -40,6 +40,8 @@ type feed struct {
 	dying   sync.Map   // ids of the messages that are being settled as dead
 	listing sync.Mutex // keeps an older list of dead messages from replacing a newer one
 
+	progress progress
+
 	mu      sync.Mutex
 	loan    *loan  // nil while no source is open
 	down    string // why no messages come; empty: they do

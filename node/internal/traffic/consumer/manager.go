@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
 
 	"signalbox.internal/node/internal/connector"
@@ -23,11 +24,13 @@ import (
 // Invoker calls services; [*service.Invoker] is one.
 type Invoker interface {
 	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
+	NewBlobs() *service.Blobs
 }
 
 // Services describes the services that can be called; [*service.Registry] is one.
 type Services interface {
 	Get(name string) (service.Info, bool)
+	Validator(name string) *service.Validator
 }
 
 // Connections have the messages; *outgoing.Manager is one.
@@ -61,6 +64,7 @@ type Config struct {
 	// BodyMemory is how many bytes all messages that services work on may take together,
 	// what is made of their bodies included; 0 means that there is no bound.
 	BodyMemory int64
+	TempDir    string       // for the string tables of large workbooks; empty means the system's
 	Log        *slog.Logger // nil means slog.Default()
 }
 
@@ -75,6 +79,8 @@ type Manager struct {
 	wake   chan struct{}
 	bodies *semaphore.Weighted // nil: no bound
 	calls  atomic.Int64        // of services, that run
+
+	records *prometheus.CounterVec
 
 	mu    sync.Mutex
 	feeds map[string]*feed // by the channel's name: those that shall run
@@ -93,7 +99,7 @@ func New(cfg Config) (*Manager, error) {
 	}
 	return &Manager{
 		bodies: bodies, cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "intake"), wake: make(chan struct{}, 1),
-		feeds: map[string]*feed{}, last: map[string]*feed{},
+		feeds: map[string]*feed{}, last: map[string]*feed{}, records: newRecordCounter(),
 	}, nil
 }
 
@@ -114,6 +120,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 			next[d.Name] = old
 			continue
 		}
+		d = m.bounded(d)
 		rules, err := payload.RulesOf(d.S)
 		if err != nil {
 			problems = append(problems, odb.Problem{Kind: "channel", Name: d.Name, Reason: err.Error()})
@@ -122,7 +129,8 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 			}
 			continue
 		}
-		next[d.Name] = newFeed(m, m.bounded(d), from, rules)
+		rules.TempDir = m.cfg.TempDir
+		next[d.Name] = newFeed(m, d, from, rules)
 	}
 	for name, old := range m.feeds {
 		if next[name] != old {
@@ -150,11 +158,11 @@ func (m *Manager) bounded(d odb.Named[*odb.ChannelSpec]) odb.Named[*odb.ChannelS
 // hold waits until there is memory for a call with a message of so many bytes.
 func (m *Manager) hold(ctx context.Context, size int) (release func(), err error) {
 	if m.bodies == nil {
-		return func() {}, nil
+		return func() {}, ctx.Err()
 	}
-	n := int64(size) * bodyFactor
+	n := min(int64(size)*bodyFactor, m.cfg.BodyMemory)
 	if err := m.bodies.Acquire(ctx, n); err != nil {
-		return nil, err
+		return func() {}, err
 	}
 	return func() { m.bodies.Release(n) }, nil
 }

@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
@@ -25,6 +27,8 @@ type loan struct {
 	source connector.Source
 	stop   <-chan struct{} // closed when calls in flight must be canceled
 	users  sync.WaitGroup
+
+	closing atomic.Bool // resends must not start another batch
 }
 
 // lend makes a source available to resends. withdraw waits for those in progress, so that the
@@ -38,6 +42,7 @@ func (f *feed) lend(source connector.Source, stop <-chan struct{}) (withdraw fun
 		f.mu.Lock()
 		f.loan = nil
 		f.mu.Unlock()
+		l.closing.Store(true)
 		l.users.Wait()
 	}
 }
@@ -127,8 +132,8 @@ func (m *Manager) Discard(ctx context.Context, channel, id string) (bool, error)
 	return err == nil, err
 }
 
-// Resend reclaims the dead message c.Message, fills c with its input and metadata, calls run, and
-// settles the message by the result. invalid is set if the channel cannot read the message; run
+// Resend reclaims the dead message c.Message, fills c with its input and metadata, calls run (once
+// per batch, on a channel with file.batch), and settles the message by the result. invalid is set if the channel cannot read the message; run
 // must then return it without calling the service. If run was not called, the message is unchanged.
 func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error {
 	l, source, err := m.borrow(ctx, c.Message.Source, c.Message.ID)
@@ -155,26 +160,51 @@ func (l *loan) deliver(ctx context.Context, d *connector.Delivery, c *service.Ca
 		case <-ctx.Done():
 		}
 	}()
-	release, err := f.m.hold(ctx, len(d.Body))
-	if err != nil {
-		return errors.Join(err, f.settled(ctx, d, connector.Returned, nil))
-	}
-	defer release()
 	f.m.calls.Add(1)
 	defer f.m.calls.Add(-1)
 	c.Service, c.Message.Meta = cmp.Or(c.Service, f.channel.S.Service), d.Meta
-	c.Deadline = time.Now().Add(f.channel.S.Timeout.Std())
-	var fault *service.Error
-	var invalid error
-	if c.Input, fault = f.input(d, c.Service); fault != nil {
-		invalid = fault
-	}
-	reply, err := run(ctx, invalid)
+	w := f.workOf(d)
+	reply, err := l.resend(ctx, w, c, run)
+	w.close()
 	switch {
 	case err == nil:
 		return f.settled(ctx, d, connector.Done, reply)
+	case errors.Is(err, errNotStarted):
+		return errors.Join(err, f.settled(ctx, d, connector.Returned, nil))
 	case ctx.Err() != nil:
 		return f.settled(ctx, d, connector.Returned, nil)
 	}
 	return f.bury(ctx, d, c.CID, service.AsError(err), 1)
+}
+
+var errNotStarted = errors.New("the node is stopping; try again later")
+
+// resend makes each remaining call of a message once.
+func (l *loan) resend(ctx context.Context, w work, c *service.Call, run func(context.Context, error) ([]byte, error)) (reply []byte, err error) {
+	for first := true; ; first = false {
+		size, _ := w.ready(ctx, c.Service) // a message that failed is never finished
+		release, err := l.feed.m.hold(ctx, size)
+		if err != nil && first {
+			return nil, errNotStarted
+		}
+		c.Input, c.Reply, c.Deadline = nil, service.Reply{}, time.Now().Add(l.feed.channel.S.Timeout.Std())
+		fault := w.fill(ctx, c)
+		if err != nil || !first && l.closing.Load() {
+			fault = service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the channel stopped before the file was finished; resend it to continue")
+		}
+		if fault == nil {
+			if reply, err = run(ctx, nil); err != nil {
+				err = w.locate(service.AsError(err))
+			} else if fault = errorStatus(c); fault != nil {
+				err = w.locate(fault)
+			}
+		} else {
+			_, err = run(ctx, w.locate(fault))
+		}
+		closeBlobs(c)
+		release()
+		if err != nil || !w.advance() {
+			return reply, err
+		}
+	}
 }

@@ -1,0 +1,236 @@
+package payload
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/service"
+)
+
+// Position identifies the records of a file that have been read.
+type Position struct {
+	Records int64  `json:"records"`
+	Sum     uint32 `json:"sum"` // CRC-32 of their text
+}
+
+// Batch is consecutive records of one document.
+type Batch struct {
+	Entry       string // name of the document in a zip archive
+	Input       []byte // JSON array of the valid records
+	Valid       int    // how many those are
+	Size        int    // bytes of text of all its records
+	First, Last int    // lines on which its first and last records start
+	Rejects     []Reject
+	End         Position
+}
+
+// Batches reads a file in batches. Their boundaries depend only on the file and the channel, not
+// on which records are valid, so a repeated batch has the same records.
+type Batches struct {
+	rules    *Rules
+	file     *records.File
+	size     int
+	document records.Document // the zero value between documents
+	ahead    *records.Record  // read, but too large for the previous batch
+	position Position
+	scratch  []byte
+}
+
+// Batches returns a reader of batches of at most size records and max_body bytes.
+func (r *Rules) Batches(f *records.File, size int) *Batches {
+	return &Batches{rules: r, file: f, size: size}
+}
+
+// read returns the next record, or io.EOF at the end of the current document.
+func (b *Batches) read() (records.Record, error) {
+	if r := b.ahead; r != nil {
+		b.ahead = nil
+		return *r, nil
+	}
+	r, err := b.document.Next()
+	if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
+		b.document.Reader = nil
+		return r, err
+	}
+	return r, b.located(err)
+}
+
+// open moves to a document that may have more records; io.EOF if there is none.
+func (b *Batches) open() (err error) {
+	if b.document.Reader != nil {
+		return nil
+	}
+	if b.document, err = b.file.Next(); err == io.EOF { //nolint:errorlint // see read
+		return err
+	}
+	return b.located(err)
+}
+
+func (b *Batches) located(err error) error {
+	if err = withSetting(err); err == nil || b.document.Entry == "" {
+		return err
+	}
+	return fmt.Errorf("%s: %w", b.document.Entry, err)
+}
+
+func (b *Batches) count(r records.Record) {
+	b.scratch = append(append(b.scratch[:0], r.Raw...), '\n')
+	b.position = Position{b.position.Records + 1, crc32.Update(b.position.Sum, crc32.IEEETable, b.scratch)}
+}
+
+// Skip reads up to a position, and reports whether the file has the same records before it.
+func (b *Batches) Skip(to Position) (bool, error) {
+	for b.position.Records < to.Records {
+		if err := b.open(); err != nil {
+			return false, ignoreEOF(err)
+		}
+		r, err := b.read()
+		if err == nil {
+			b.count(r)
+		} else if ignoreEOF(err) != nil {
+			return false, err
+		}
+	}
+	return b.position == to, nil
+}
+
+func ignoreEOF(err error) error {
+	if err == io.EOF { //nolint:errorlint // see Batches.read
+		return nil
+	}
+	return err
+}
+
+// Next returns the next batch, converted and validated for a service. It returns io.EOF after
+// the last one. The records of a batch that an error cuts short are not returned.
+func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Batch, error) {
+	var list []records.Record
+	size := 0
+	for len(list) < b.size && (len(list) == 0 || b.document.Reader != nil) {
+		if err := b.open(); err != nil {
+			return Batch{}, err
+		}
+		r, err := b.read()
+		if ignoreEOF(err) != nil {
+			return Batch{}, err
+		}
+		if err != nil {
+			continue
+		}
+		if len(list) > 0 && int64(size+len(r.Raw)) > b.rules.maxBody {
+			b.ahead = &r
+			break
+		}
+		b.count(r)
+		list, size = append(list, r), size+len(r.Raw)
+	}
+	batch, err := b.rules.batchOf(b.document, list, schema, validator)
+	batch.Size, batch.End = size, b.position
+	return batch, b.located(err)
+}
+
+// batchOf converts and validates records, of which there is at least one.
+func (r *Rules) batchOf(d records.Document, list []records.Record, schema json.RawMessage, validator *service.Validator) (Batch, error) {
+	batch := Batch{Entry: d.Entry, First: list[0].Line, Last: list[len(list)-1].Line}
+	values, from := make([]any, 0, len(list)), make([]int, 0, len(list))
+	bad := map[int][]service.Violation{}
+	for i, record := range list {
+		value, violations := r.convert(d.Format, record, schema)
+		if violations != nil {
+			bad[i] = violations
+			continue
+		}
+		values, from = append(values, value), append(from, i)
+	}
+	var err error
+	if batch.Input, err = r.encodeBatch(values); err != nil {
+		return batch, err
+	}
+	validator.Validate(batch.Input, func(v service.Violation) {
+		if i, _ := v.Element(); i >= 0 && i < len(from) && len(bad[from[i]]) < maxPerRecord { // the invoker reports the others
+			bad[from[i]] = append(bad[from[i]], v)
+		}
+	})
+	if batch.Valid = len(list) - len(bad); len(bad) == 0 {
+		return batch, nil
+	}
+	for i, record := range list {
+		if err := headerError(d.Format, bad[i]); err != nil {
+			return batch, err
+		}
+		if bad[i] != nil {
+			batch.Rejects = append(batch.Rejects, rejectOf(d.Entry, record, bad[i]))
+		}
+	}
+	valid := values[:0]
+	for i, value := range values {
+		if bad[from[i]] == nil {
+			valid = append(valid, value)
+		}
+	}
+	batch.Input, err = r.encodeBatch(valid)
+	return batch, err
+}
+
+// ownLine matches the line number that a CSV error starts with, which a reject has anyway.
+var ownLine = regexp.MustCompile(`^line \d+,? `)
+
+func (r *Rules) convert(format string, record records.Record, schema json.RawMessage) (any, []service.Violation) {
+	switch {
+	case record.Err != nil:
+		reason := ownLine.ReplaceAllString(records.Reason(withSetting(record.Err)), "")
+		return nil, []service.Violation{{Message: reason}}
+	case format == records.JSON, format == records.JSONL:
+		return record.Value, nil
+	}
+	value, violations := r.Record(record.Value, schema, record.Delimiter)
+	if format == records.XML {
+		r.Shape(schema).Item().Complete(value, false)
+	}
+	return value, violations
+}
+
+func (r *Rules) encodeBatch(values []any) ([]byte, error) {
+	limit, out := int(max(library.MaxArguments, 8*r.maxBody)), []byte{'['}
+	for i, value := range values {
+		if i > 0 {
+			out = append(out, ',')
+		}
+		if i == 1 {
+			out = slices.Grow(out, min(limit, len(out)*len(values)*5/4))
+		}
+		var err error
+		if raw, ok := value.(json.RawMessage); ok {
+			out = append(out, raw...)
+		} else if out, err = ordered.Append(out, value, limit); err != nil {
+			return nil, err
+		}
+		if len(out) > limit {
+			return nil, fmt.Errorf("%w; reduce file.batch", ErrTooLarge)
+		}
+	}
+	return append(out, ']'), nil
+}
+
+// headerError reports columns that are missing or unknown, which would invalidate every row.
+func headerError(format string, violations []service.Violation) error {
+	var problems []string
+	for _, v := range violations {
+		if v.Names && len(v.Path) == 1 && (format == records.CSV || format == records.XLSX || format == records.Fixed) {
+			problems = append(problems, v.Message)
+		}
+	}
+	if problems == nil {
+		return nil
+	}
+	return errors.New("the columns do not match the service's input: " + clip(strings.Join(problems, "; ")))
+}

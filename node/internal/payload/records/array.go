@@ -1,0 +1,164 @@
+package records
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/xmlmap"
+)
+
+// array reads the elements of a JSON array: the document itself, or the value at a path of keys.
+type array struct {
+	window  *window
+	decoder *json.Decoder
+	path    []string
+	inside  bool
+}
+
+func newArray(text io.Reader, o Options) *array {
+	w := newWindow(text, o.limit())
+	a := &array{window: w, decoder: json.NewDecoder(w), path: strings.FieldsFunc(o.Path, func(r rune) bool { return r == '/' })}
+	a.decoder.UseNumber()
+	return a
+}
+
+// Next implements [Reader].
+func (a *array) Next() (Record, error) {
+	if !a.inside {
+		if err := a.enter(); err != nil {
+			return Record{}, err
+		}
+		a.inside = true
+	}
+	if !a.decoder.More() {
+		return Record{}, a.leave()
+	}
+	var value json.RawMessage
+	if err := a.decoder.Decode(&value); err != nil {
+		return Record{}, a.failure(err)
+	}
+	end := a.decoder.InputOffset()
+	a.window.release(end - int64(len(value)))
+	r := checked(Record{Line: a.window.line, Raw: string(value), Value: value})
+	a.window.release(end)
+	if len(value) > a.window.limit {
+		return Record{}, recordTooLarge(r.Line, a.window.limit, "")
+	}
+	if err := library.CheckDepth(value, 0); err != nil {
+		r.Value, r.Err = nil, err
+	}
+	return r, nil
+}
+
+func (a *array) token() (json.Token, error) {
+	t, err := a.decoder.Token()
+	if err != nil {
+		return nil, a.failure(err)
+	}
+	a.window.release(a.decoder.InputOffset())
+	return t, nil
+}
+
+// enter reads up to the first element. It returns io.EOF for a blank document.
+func (a *array) enter() error {
+	t, err := a.decoder.Token()
+	if errors.Is(err, io.EOF) {
+		return io.EOF
+	}
+	if err != nil {
+		return a.failure(err)
+	}
+	for _, key := range a.path {
+		if t != json.Delim('{') {
+			return fmt.Errorf("line %d: expected an object with the key %q; check file.record", a.window.line, key)
+		}
+		if t, err = a.member(key); err != nil {
+			return err
+		}
+	}
+	if t != json.Delim('[') {
+		return fmt.Errorf("line %d: expected a JSON array; set file.record to the key of the array, or body=jsonl if each line is a record", a.window.line)
+	}
+	return nil
+}
+
+// member skips to a key of the current object, and returns the first token of its value.
+func (a *array) member(key string) (json.Token, error) {
+	for a.decoder.More() {
+		name, err := a.token()
+		if err != nil {
+			return nil, err
+		}
+		t, err := a.token()
+		if err != nil || name == key {
+			return t, err
+		}
+		if err := a.skip(nesting(t)); err != nil {
+			return nil, err
+		}
+	}
+	if _, err := a.token(); err != nil {
+		return nil, err
+	}
+	return nil, fmt.Errorf("the object that ends on line %d has no key %q; check file.record", a.window.line, key)
+}
+
+func nesting(t json.Token) int {
+	switch t {
+	case json.Delim('['), json.Delim('{'):
+		return 1
+	case json.Delim(']'), json.Delim('}'):
+		return -1
+	}
+	return 0
+}
+
+// skip reads until depth open arrays and objects are closed.
+func (a *array) skip(depth int) error {
+	for depth > 0 {
+		t, err := a.token()
+		if err != nil {
+			return err
+		}
+		if depth += nesting(t); depth > xmlmap.MaxDepth {
+			return limitError(fmt.Sprintf("line %d: values are nested deeper than %d levels", a.window.line, xmlmap.MaxDepth))
+		}
+	}
+	return nil
+}
+
+// leave checks the rest of the document, so that a truncated file does not succeed.
+func (a *array) leave() error {
+	if err := a.skip(1 + len(a.path)); err != nil {
+		return err
+	}
+	_, err := a.decoder.Token()
+	if errors.Is(err, io.EOF) {
+		return io.EOF
+	}
+	if _, syntax := errors.AsType[*json.SyntaxError](err); err != nil && !syntax {
+		return a.failure(err)
+	}
+	return fmt.Errorf("line %d: unexpected data after the JSON document; set body=jsonl if each line is a record", a.window.line)
+}
+
+// failure adds the line of the value that was being read.
+func (a *array) failure(err error) error {
+	w := a.window
+	w.release(w.start + int64(len(w.held)-len(bytes.TrimLeft(w.held, ", \t\r\n"))))
+	_, syntax := errors.AsType[*json.SyntaxError](err)
+	switch {
+	case errors.Is(err, errWindowFull):
+		return recordTooLarge(w.line, w.limit, "")
+	case err == io.EOF, err == io.ErrUnexpectedEOF: //nolint:errorlint // wrapped ones come from the file, not the decoder
+		return fmt.Errorf("line %d: the JSON document is truncated", w.line)
+	case syntax:
+		return fmt.Errorf("line %d: invalid JSON: %w", w.line, err)
+	}
+	return err
+}

@@ -1,0 +1,22 @@
+package records
+
+import (
+	"cmp"
+	"io"
+
+	"signalbox.internal/node/library"
+)
+
+type table struct{ stream *library.CSVStream }
+
+func newCSV(r io.Reader, o Options) (Reader, error) {
+	o.CSV.Charset = cmp.Or(o.CSV.Charset, o.Charset)
+	stream, err := library.NewCSVStream(r, o.CSV, o.limit())
+	return table{stream}, err
+}
+
+// Next implements [Reader].
+func (t table) Next() (Record, error) {
+	row, err := t.stream.Next()
+	return checked(Record{Line: row.Line, Raw: row.Text, Value: row.Value, Err: row.Err, Delimiter: t.stream.Delimiter()}), err
+}

@@ -1,0 +1,125 @@
+// Package records reads the records of a file one at a time, in bounded memory: CSV, JSON Lines,
+// a JSON array, repeated XML elements, fixed-width text, plain lines and xlsx, also inside gzip
+// or zip.
+//
+// It does not convert or validate values; package payload does that.
+package records
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"unicode/utf8"
+
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/odb"
+)
+
+// The formats, as named by a channel's body setting.
+const (
+	CSV   = "csv"
+	JSON  = "json"
+	JSONL = "jsonl"
+	XML   = "xml"
+	Fixed = "fixed"
+	Lines = "lines"
+	XLSX  = "xlsx"
+)
+
+// MaxRecord is the largest record that any channel accepts, in bytes.
+const MaxRecord = 16 << 20
+
+// ErrTooLarge is wrapped by the errors of a record or file that exceeds a limit.
+var ErrTooLarge = errors.New("too large")
+
+// Record is one row, line, JSON value or XML element.
+type Record struct {
+	Line int    // where it starts, from 1; the row number in a sheet
+	Raw  string // its text in the file
+	// Value is a *library.Object, []any, []string, string or json.RawMessage; nil if Err is set.
+	Value any
+	Err   error // why the record cannot be read; the records after it can
+
+	Delimiter rune // of a CSV table
+}
+
+// Reader yields the records of one document.
+type Reader interface {
+	// Next returns io.EOF after the last record. Any other error ends the document too.
+	Next() (Record, error)
+}
+
+// Options describe a document.
+type Options struct {
+	Format    string
+	Charset   string             // applies unless the document declares its own
+	CSV       library.CSVOptions // Skip and NoHeader apply to sheets too, and Skip to lines
+	XML       library.XMLOptions
+	Path      string // the repeated XML element, or the key of the JSON array; segments are separated by /
+	Sheet     string
+	Columns   []odb.Column // of fixed-width text
+	MaxRecord int          // in bytes; at most MaxRecord
+
+	MaxSheet     int64  // uncompressed size of a workbook; 0 means the default
+	DecimalComma bool   // number cells are written with a comma, like the channel's texts
+	TempDir      string // for the string table of a large workbook
+}
+
+func (o Options) limit() int { return min(cmp.Or(o.MaxRecord, MaxRecord), MaxRecord) }
+
+// New returns a reader of a text document.
+func New(r io.Reader, o Options) (Reader, error) {
+	if o.Format == CSV {
+		return newCSV(r, o)
+	}
+	if o.Format == XML {
+		return newXML(r, o)
+	}
+	text, err := charset.NewReader(o.Charset, r)
+	if err != nil {
+		return nil, err
+	}
+	switch o.Format {
+	case JSON:
+		return newArray(text, o), nil
+	case JSONL, Fixed, Lines:
+		return newLines(text, o), nil
+	}
+	return nil, fmt.Errorf("the format %s has no records", o.Format)
+}
+
+// limitError is an error that wraps ErrTooLarge without repeating its text.
+type limitError string
+
+func (e limitError) Error() string { return string(e) }
+
+// Unwrap returns [ErrTooLarge].
+func (limitError) Unwrap() error { return ErrTooLarge }
+
+func recordTooLarge(line, limit int, advice string) error {
+	if advice == "" && limit < MaxRecord {
+		advice = "; raise max_body, or check the channel's body setting"
+	}
+	return limitError(fmt.Sprintf("line %d: the record is larger than the limit of %d bytes%s", line, limit, advice))
+}
+
+var errEncoding = errors.New("the text is not valid in its character set; set file.charset, for example to windows-1252")
+
+// checked marks a record whose text was not decoded correctly.
+func checked(r Record) Record {
+	if !utf8.ValidString(r.Raw) {
+		return Record{Line: r.Line, Raw: strings.ToValidUTF8(r.Raw, "\uFFFD"), Err: errEncoding}
+	}
+	return r
+}
+
+// Reason returns the text of an error without the code that library errors start with.
+func Reason(err error) string {
+	if e, ok := errors.AsType[*library.Error](err); ok {
+		return strings.Replace(err.Error(), e.Code+": ", "", 1)
+	}
+	return err.Error()
+}

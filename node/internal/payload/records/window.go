@@ -1,0 +1,54 @@
+package records
+
+import (
+	"bytes"
+	"errors"
+	"io"
+)
+
+// errWindowFull ends a read when a decoder has buffered more than one record may have.
+var errWindowFull = errors.New("the window is full")
+
+// window sits between a text and a decoder. It retains what the decoder has read since the
+// last release, which bounds the decoder's memory and gives records their text and line.
+type window struct {
+	from  io.Reader
+	limit int
+	held  []byte
+	start int64 // offset of held in the text
+	line  int   // at start
+	cr    bool  // the byte before start is CR
+}
+
+// readSize limits how far a decoder reads ahead.
+const readSize = 32 << 10
+
+func newWindow(from io.Reader, limit int) *window { return &window{from: from, limit: limit, line: 1} }
+
+// Read implements [io.Reader].
+func (w *window) Read(p []byte) (int, error) {
+	if len(w.held) > w.limit+readSize {
+		return 0, errWindowFull
+	}
+	n, err := w.from.Read(p[:min(len(p), readSize)])
+	w.held = append(w.held, p[:n]...)
+	return n, err
+}
+
+// upTo returns the retained text before an offset. It is valid until the next read.
+func (w *window) upTo(offset int64) []byte {
+	return w.held[:min(max(offset-w.start, 0), int64(len(w.held)))]
+}
+
+// release drops the text before an offset.
+func (w *window) release(offset int64) {
+	gone := w.upTo(offset)
+	if len(gone) == 0 {
+		return
+	}
+	w.line += bytes.Count(gone, []byte("\n")) + bytes.Count(gone, []byte("\r")) - bytes.Count(gone, []byte("\r\n"))
+	if w.cr && gone[0] == '\n' {
+		w.line--
+	}
+	w.cr, w.held, w.start = gone[len(gone)-1] == '\r', w.held[len(gone):], w.start+int64(len(gone))
+}

@@ -1,0 +1,251 @@
+package records
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/xml"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/library/xmlmap"
+)
+
+// maxContext bounds the start tags around a record, which are parsed again with each one.
+const maxContext = 16 << 10
+
+// elements reads the repeated elements of an XML document. It only finds their boundaries. Each
+// is then parsed inside its ancestors' tags, so namespaces and mapping rules apply as they do
+// to a whole document.
+type elements struct {
+	window  *window
+	decoder *xml.Decoder
+	options library.XMLOptions
+	path    []string // local names that end a record's path; empty means the children of the root
+
+	open     []element
+	rooted   bool   // the root element has started
+	first    string // name of the first record
+	previous string // name of the element that ended last, until another starts
+	repeated string // an element that occurs twice in a row
+}
+
+// element is an open element outside any record.
+type element struct {
+	name xml.Name
+	tag  string // its start tag with only the namespace declarations
+}
+
+var declaredEncoding = regexp.MustCompile(`^<\?xml[^>]*?\sencoding\s*=\s*["']([A-Za-z0-9._:-]{1,40})["']`)
+
+func newXML(r io.Reader, o Options) (*elements, error) {
+	buffered, label := bufio.NewReader(r), o.Charset
+	head, _ := buffered.Peek(200) // reading reports the error again
+	// Some tools declare UTF-16 in a document that is not.
+	if m := declaredEncoding.FindSubmatch(head); m != nil && !strings.HasPrefix(strings.ToLower(string(m[1])), "utf-16") {
+		label = string(m[1])
+	}
+	text, err := charset.NewReader(label, buffered)
+	if err != nil {
+		return nil, err
+	}
+	w := newWindow(text, o.limit())
+	e := &elements{window: w, decoder: xml.NewDecoder(w), options: o.XML}
+	e.options.Unicode, e.options.MaxBytes = true, w.limit+2*maxContext
+	e.decoder.Strict = false // an unknown entity is an error in one record only
+	e.decoder.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
+	for name := range strings.FieldsFuncSeq(o.Path, func(r rune) bool { return r == '/' }) {
+		e.path = append(e.path, name[strings.LastIndexByte(name, ':')+1:])
+	}
+	return e, nil
+}
+
+func qualified(n xml.Name) string {
+	if n.Space == "" {
+		return n.Local
+	}
+	return n.Space + ":" + n.Local
+}
+
+// Next implements [Reader].
+func (e *elements) Next() (Record, error) {
+	for {
+		e.window.release(e.decoder.InputOffset())
+		t, err := e.decoder.RawToken()
+		if err == io.EOF { //nolint:errorlint // a wrapped one comes from the file
+			return Record{}, e.end()
+		}
+		if err != nil {
+			return Record{}, e.failure(err)
+		}
+		if start, ok := t.(xml.StartElement); ok && e.isRecord(start.Name) {
+			return e.record(start.Name)
+		}
+		if err := e.outside(t); err != nil {
+			return Record{}, fmt.Errorf("line %d: %w", e.window.line, err)
+		}
+	}
+}
+
+func (e *elements) isRecord(name xml.Name) bool {
+	if len(e.path) == 0 {
+		return len(e.open) == 1
+	}
+	above := e.path[:len(e.path)-1]
+	return name.Local == e.path[len(above)] && len(e.open) >= len(above) &&
+		slices.EqualFunc(e.open[len(e.open)-len(above):], above, func(a element, local string) bool { return a.name.Local == local })
+}
+
+// outside checks a token that belongs to no record.
+func (e *elements) outside(t xml.Token) error {
+	switch t := t.(type) {
+	case xml.StartElement:
+		return e.push(t)
+	case xml.EndElement:
+		if len(e.open) == 0 || e.open[len(e.open)-1].name != t.Name {
+			return fmt.Errorf("unexpected closing tag </%.60s>", qualified(t.Name))
+		}
+		e.open, e.previous = e.open[:len(e.open)-1], t.Name.Local
+	case xml.CharData:
+		if len(e.open) == 0 && len(bytes.Trim(t, " \t\r\n")) > 0 {
+			return errors.New("unexpected text outside the root element; check that the file is XML")
+		}
+	case xml.Directive:
+		if bytes.ContainsRune(t, '[') {
+			return errors.New("a DOCTYPE with declarations is not allowed; remove it from the document")
+		}
+	}
+	return nil
+}
+
+func (e *elements) push(t xml.StartElement) error {
+	if len(e.open) == 0 && e.rooted {
+		return errors.New("the document has a second root element")
+	}
+	if e.repeated == "" && e.previous == t.Name.Local {
+		e.repeated = t.Name.Local
+	}
+	e.rooted, e.previous = true, ""
+	var tag strings.Builder
+	tag.WriteString("<" + qualified(t.Name))
+	for _, a := range t.Attr {
+		if a.Name.Space == "xmlns" || a.Name == (xml.Name{Local: "xmlns"}) {
+			tag.WriteString(" " + qualified(a.Name) + `="`)
+			_ = xml.EscapeText(&tag, []byte(a.Value)) // a builder does not fail
+			tag.WriteString(`"`)
+		}
+	}
+	e.open = append(e.open, element{t.Name, tag.String() + ">"})
+	size := 0
+	for _, o := range e.open {
+		size += len(o.tag)
+	}
+	if len(e.open) > xmlmap.MaxDepth || size > maxContext {
+		return limitError(fmt.Sprintf("the elements around the records exceed %d levels or %d bytes of names and namespaces", xmlmap.MaxDepth, maxContext))
+	}
+	return nil
+}
+
+// record reads the element whose start tag was just read.
+func (e *elements) record(name xml.Name) (Record, error) {
+	line := e.window.line
+	if e.first == "" {
+		e.first = name.Local
+	}
+	if name.Local != e.first {
+		return Record{}, fmt.Errorf("line %d: the root element contains both <%.60s> and <%.60s>; set file.record to the element that is a record", line, e.first, name.Local)
+	}
+	for open := []xml.Name{name}; len(open) > 0; {
+		t, err := e.decoder.RawToken()
+		if err != nil {
+			return Record{}, e.failure(err)
+		}
+		switch t := t.(type) {
+		case xml.StartElement:
+			open = append(open, t.Name)
+		case xml.EndElement:
+			// An unclosed element inside the record ends with its parent, and fails the record below.
+			for i, n := range slices.Backward(open[max(0, len(open)-xmlmap.MaxDepth):]) {
+				if n == t.Name {
+					open = open[:max(0, len(open)-xmlmap.MaxDepth)+i]
+					break
+				}
+			}
+		}
+	}
+	r := Record{Line: line, Raw: string(e.window.upTo(e.decoder.InputOffset()))}
+	if len(r.Raw) > e.window.limit {
+		return Record{}, e.failure(errWindowFull)
+	}
+	r.Value, r.Err = e.parse(r.Raw)
+	return r, nil
+}
+
+var position = regexp.MustCompile(`^line \d+, column \d+: `)
+
+func (e *elements) parse(raw string) (any, error) {
+	var doc []byte
+	for _, o := range e.open {
+		doc = append(doc, o.tag...)
+	}
+	doc = append(doc, raw...)
+	for _, o := range slices.Backward(e.open) {
+		doc = append(doc, "</"+qualified(o.name)+">"...)
+	}
+	root, err := library.ParseXML(doc, e.options)
+	if err != nil {
+		return nil, errors.New(position.ReplaceAllString(Reason(err), "")) // that position is not the file's
+	}
+	var value any = root
+	for range len(e.open) + 1 {
+		value = onlyChild(value)
+	}
+	return value, nil
+}
+
+// onlyChild returns the value of the one child element of a mapped element.
+func onlyChild(parent any) any {
+	o, ok := parent.(*library.Object)
+	if !ok {
+		return nil
+	}
+	for key, child := range o.All() {
+		if list, isList := child.([]any); isList {
+			return list[0]
+		}
+		if !strings.HasPrefix(key, "@") {
+			return child
+		}
+	}
+	return nil
+}
+
+func (e *elements) end() error {
+	switch {
+	case len(e.open) > 0:
+		return e.failure(io.EOF)
+	case e.first == "" && e.repeated != "":
+		return fmt.Errorf("the document has no element %s, but <%.60s> repeats; check file.record", strings.Join(e.path, "/"), e.repeated)
+	}
+	return io.EOF
+}
+
+func (e *elements) failure(err error) error {
+	syntax, isSyntax := errors.AsType[*xml.SyntaxError](err)
+	switch {
+	case errors.Is(err, errWindowFull):
+		return recordTooLarge(e.window.line, e.window.limit, "; set file.record to the repeated element, or raise max_body")
+	case err == io.EOF, isSyntax && strings.HasPrefix(syntax.Msg, "unexpected EOF"): //nolint:errorlint // see Next
+		return fmt.Errorf("line %d: the XML document is truncated", e.window.line)
+	case isSyntax && syntax.Msg == "invalid UTF-8":
+		return fmt.Errorf("line %d: %w", syntax.Line, errEncoding)
+	case isSyntax:
+		return fmt.Errorf("line %d: invalid XML: %s", syntax.Line, syntax.Msg)
+	}
+	return err
+}

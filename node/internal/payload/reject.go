@@ -1,0 +1,54 @@
+package payload
+
+import (
+	"fmt"
+	"strings"
+
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/service"
+)
+
+// Limits of a [Reject]. They keep it within one spreadsheet cell.
+const (
+	maxPerRecord  = 20
+	maxRejectText = 8000 // bytes
+)
+
+// Reject describes a record that cannot be read or does not match the input schema.
+type Reject struct {
+	File   string `json:"file"` // name of the document in a zip archive, or of the file
+	Line   int    `json:"line"`
+	Field  string `json:"field,omitempty"` // the first invalid one
+	Error  string `json:"error"`
+	Record string `json:"record,omitempty"` // as written; truncated if it is very long
+}
+
+// String returns the location and the error.
+func (r Reject) String() string {
+	place := fmt.Sprintf("line %d", r.Line)
+	if r.File != "" {
+		place = r.File + ", " + place
+	}
+	return place + ": " + r.Error
+}
+
+func rejectOf(entry string, r records.Record, violations []service.Violation) Reject {
+	reject := Reject{File: clip(entry), Line: r.Line, Record: clip(r.Raw)}
+	var all []string
+	for i, v := range violations[:min(len(violations), maxPerRecord)] {
+		_, field := v.Element()
+		if i == 0 {
+			reject.Field = clip(field)
+		}
+		all = append(all, strings.TrimPrefix(field+": "+v.Message, ": "))
+	}
+	reject.Error = clip(strings.Join(all, "; "))
+	return reject
+}
+
+func clip(text string) string {
+	if len(text) > maxRejectText {
+		return strings.ToValidUTF8(text[:maxRejectText], "") + "…"
+	}
+	return strings.Clone(strings.ToValidUTF8(text, "\uFFFD"))
+}

@@ -1,0 +1,47 @@
+package messagelog
+
+import (
+	"context"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// processing is the outcome of a resend that continues after its request.
+const processing = "processing"
+
+// awaitBatches is how long a request waits for a file that is resent in batches.
+const awaitBatches = 10 * time.Second
+
+func (l *Log) isBatched(t *target) bool {
+	for _, channel := range odb.Each[*odb.ChannelSpec](l.cfg.Sender.Snapshot()) {
+		if channel.Name == t.summary.Channel {
+			return channel.S.File.Batch > 0
+		}
+	}
+	return false
+}
+
+// resendInBackground is resendLocked for a file that can take longer than any request. The resend
+// ends at the latest when its channel stops, and then calls unlock.
+func (l *Log) resendInBackground(ctx context.Context, t *target, o order, out *api.Resent, unlock func()) error {
+	result, finished := *out, make(chan error, 1)
+	go func() {
+		err := l.resendLocked(context.WithoutCancel(ctx), t, o, &result)
+		unlock()
+		finished <- err
+	}()
+	timer := time.NewTimer(awaitBatches)
+	defer timer.Stop()
+	select {
+	case err := <-finished:
+		*out = result
+		return err
+	case <-timer.C:
+	case <-ctx.Done():
+	}
+	out.Outcome = processing
+	out.Warning = "the file is still being processed; signalbox status shows its progress, and signalbox messages its outcome"
+	return nil
+}

@@ -1,0 +1,255 @@
+package consumer
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/service"
+)
+
+// batched passes a file in batches, and checkpoints after each one.
+type batched struct {
+	*feed
+	delivery *connector.Delivery
+
+	journal *journal  // nil until the file is opened
+	reader  *prefetch // nil until the file is opened
+	schema  []byte    // that reader converts records by
+
+	done    checkpoint // covers the batches that have succeeded
+	unsaved bool       // done is not in the journal yet
+
+	current *step
+	fault   *service.Error // why there is no current step
+	first   *payload.Reject
+}
+
+// step is a batch that is ready for its call.
+type step struct {
+	payload.Batch
+	info service.Batch
+}
+
+func (b *batched) ready(ctx context.Context, serviceName string) (int, bool) {
+	b.fault = nil
+	info, deployed := b.m.cfg.Services.Get(serviceName)
+	if !deployed { // without its schema, no record can be converted
+		b.fault = service.Errorf(http.StatusNotFound, service.CodeNotFound, "service %q not found", serviceName)
+		return 0, true
+	}
+	if b.reader != nil && !bytes.Equal(info.Input, b.schema) {
+		b.close()
+	}
+	err := b.prepare(ctx, serviceName, info.Input)
+	if err != nil {
+		b.close() // the next attempt continues from the journal
+		b.fault = unreadable(err)
+		return 0, true
+	}
+	if b.current == nil {
+		return 0, false
+	}
+	return b.current.Size, true
+}
+
+func (b *batched) prepare(ctx context.Context, serviceName string, schema []byte) error {
+	if b.reader == nil {
+		if err := b.open(ctx, serviceName, schema); err != nil {
+			return err
+		}
+	}
+	if b.unsaved {
+		if err := b.journal.save(b.done); err != nil {
+			return journalError(err)
+		}
+		b.unsaved = false
+	}
+	if b.current != nil || b.done.Finished {
+		return nil
+	}
+	return b.next(ctx)
+}
+
+// open continues after the last checkpoint, or starts at the first record.
+func (b *batched) open(ctx context.Context, serviceName string, schema []byte) error {
+	file, err := b.delivery.Stream.Journal(ctx)
+	if err != nil {
+		return journalError(err)
+	}
+	b.journal, b.schema, b.first = &journal{file: file}, schema, nil
+	saved, err := b.journal.recover()
+	if err != nil {
+		return journalError(err)
+	}
+	switch {
+	case saved.Finished && b.delivery.Stream.Interrupted:
+		b.done = saved
+		return nil
+	case saved.Finished: // the file was completed, and has been submitted again
+		saved = checkpoint{}
+	}
+	b.progress.start(b.delivery, saved)
+	if b.reader, err = b.read(ctx, serviceName, schema, saved.Position); errors.Is(err, errChanged) {
+		b.log.Warn("file or channel settings changed since the last checkpoint; starting at the first record", "message", b.delivery.ID)
+		saved = checkpoint{}
+		b.progress.start(b.delivery, saved)
+		b.reader, err = b.read(ctx, serviceName, schema, saved.Position)
+	}
+	if b.done, b.unsaved = saved, false; err != nil || saved.Batches > 0 {
+		return err
+	}
+	return journalError(b.journal.reset())
+}
+
+// next makes the next batch with a valid record the current one. Batches without any that
+// follow it are added to it, so that it is known whether it is the last.
+func (b *batched) next(ctx context.Context) error {
+	s := &step{info: service.Batch{Index: b.done.Batches, Rejected: b.done.Rejected}}
+	s.Input, s.End = []byte("[]"), b.done.Position
+	for {
+		batch, err := b.reader.peek()
+		if err == nil && len(batch.Rejects) > 0 && b.channel.S.File.BadRecords != "reject" {
+			err = badRecords(batch.Rejects)
+		}
+		s.info.Last = err == io.EOF //nolint:errorlint // a wrapped one means a truncated file
+		if s.info.Last || s.Valid > 0 && (err != nil || batch.Valid > 0) {
+			break // an error recurs when the next batch is due
+		}
+		if err != nil {
+			return err
+		}
+		b.reader.take()
+		if err := b.reject(batch.Rejects); err != nil {
+			return err
+		}
+		if batch.Valid > 0 {
+			s.Batch, s.info.Entry = batch, batch.Entry
+		}
+		s.End, s.info.Rejected = batch.End, s.info.Rejected+int64(len(batch.Rejects))
+	}
+	if err := b.conclude(ctx, s); err != nil {
+		return err
+	}
+	b.current = s
+	return nil
+}
+
+func (b *batched) reject(rejects []payload.Reject) error {
+	if b.first == nil && len(rejects) > 0 {
+		b.first = new(rejects[0])
+	}
+	for i := range rejects {
+		rejects[i].File = cmp.Or(rejects[i].File, b.delivery.Stream.Name)
+	}
+	return journalError(b.journal.reject(rejects))
+}
+
+// conclude checks the file as a whole before its last batch, and publishes its rejected records.
+func (b *batched) conclude(ctx context.Context, s *step) (err error) {
+	switch {
+	case !s.info.Last:
+		return nil
+	case s.End.Records == 0 && b.reader.file.Blank() && (b.channel.S.File.Empty == "fail" || b.rejects(b.reader.service, s.Input)):
+		return connector.EmptyFile()
+	case s.info.Rejected == 0:
+		return nil
+	case s.info.Rejected == s.End.Records && b.first != nil:
+		return service.Errorf(http.StatusBadRequest, service.CodeInvalid,
+			"no record is valid (%d rejected); check the channel's settings; the first is at %s", s.info.Rejected, b.first)
+	}
+	report, writer := io.Pipe()
+	written := make(chan struct{})
+	go func() {
+		defer close(written)
+		writer.CloseWithError(b.journal.report(writer))
+	}()
+	s.info.Rejects, err = b.delivery.Stream.Rejects(ctx, report)
+	report.CloseWithError(err)
+	<-written
+	if err != nil {
+		return service.Errorf(http.StatusInternalServerError, "file_failed", "cannot write the rejected records: %v; check the free space and permissions of the folder", err)
+	}
+	return nil
+}
+
+func (b *batched) fill(_ context.Context, c *service.Call) *service.Error {
+	c.Message.Batch = &service.Batch{Index: b.done.Batches}
+	if b.fault != nil {
+		return b.fault
+	}
+	c.Input, c.Message.Batch = b.current.Input, new(b.current.info)
+	return nil
+}
+
+func (b *batched) locate(fault *service.Error) *service.Error {
+	located := *fault
+	switch s := b.current; {
+	case b.fault == nil && s.Valid > 0:
+		located.Message = fmt.Sprintf("batch %d (%s): %s", s.info.Index, strings.TrimPrefix(fmt.Sprintf("%s, lines %d to %d", s.Entry, s.First, s.Last), ", "), fault.Message)
+	case b.done.Batches > 0:
+		located.Message += fmt.Sprintf(" (%d earlier records have been processed)", b.done.Records-b.done.Rejected)
+	}
+	return &located
+}
+
+func (b *batched) advance() bool {
+	s := b.current
+	b.m.records.WithLabelValues(b.channel.Name, "processed").Add(float64(s.Valid))
+	b.m.records.WithLabelValues(b.channel.Name, "rejected").Add(float64(s.info.Rejected - b.done.Rejected))
+	b.current, b.done = nil, checkpoint{Position: s.End, Batches: s.info.Index + 1, Rejected: s.info.Rejected, Finished: s.info.Last}
+	b.unsaved = b.journal.save(b.done) != nil // the next batch retries, and reports the error
+	b.progress.update(b.delivery, b.done, b.reader.file.BytesRead())
+	if s.info.Last && s.info.Rejected > 0 {
+		b.log.Warn("file processed with rejected records", "message", b.delivery.ID, "records", s.End.Records, "rejected", s.info.Rejected, "rejects", s.info.Rejects)
+	}
+	return !s.info.Last
+}
+
+func (b *batched) close() {
+	if b.reader != nil {
+		b.reader.close()
+	}
+	if b.journal != nil {
+		if err := b.journal.close(); err != nil {
+			b.log.Warn("cannot flush the progress of a file; batches may repeat", "message", b.delivery.ID, "error", err)
+		}
+	}
+	b.reader, b.journal, b.current = nil, nil, nil
+	b.progress.end(b.delivery)
+}
+
+func journalError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return service.Errorf(http.StatusInternalServerError, "file_failed", "cannot record the progress of the file: %v; check the free space and permissions of the progress folder", err)
+}
+
+// badRecords is the error of a batch with bad records on a channel that does not reject them.
+func badRecords(rejects []payload.Reject) *service.Error {
+	type detail struct {
+		File    string `json:"file,omitempty"`
+		Line    int    `json:"line"`
+		Field   string `json:"field,omitempty"`
+		Message string `json:"message"`
+	}
+	var details []detail
+	for _, r := range rejects[:min(len(rejects), service.MaxViolations)] {
+		details = append(details, detail{r.File, r.Line, r.Field, r.Error})
+	}
+	more := ""
+	if len(rejects) > 1 {
+		more = fmt.Sprintf(" (and %d more in this batch)", len(rejects)-1)
+	}
+	fault := service.Errorf(http.StatusBadRequest, service.CodeInvalid, "%s%s; correct the file, or set file.bad_records=reject to process the valid records", rejects[0], more)
+	fault.Details = details
+	return fault
+}

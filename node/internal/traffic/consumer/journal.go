@@ -1,0 +1,137 @@
+package consumer
+
+import (
+	"bufio"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"io"
+	"math"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/library/formula"
+)
+
+// syncEvery bounds the progress that a power failure can undo. A crash of the process undoes
+// none, because every checkpoint is written before the next batch starts.
+const syncEvery = time.Second
+
+// checkpoint is the state of a file after a batch has succeeded.
+type checkpoint struct {
+	payload.Position
+	Batches  int   `json:"batches"`
+	Rejected int64 `json:"rejected"`
+	Finished bool  `json:"finished,omitempty"`
+}
+
+// journalLine is one line of JSON in a journal. Rejected records and checkpoints share a file,
+// so that cutting it after a checkpoint leaves exactly the rejects of the completed batches.
+type journalLine struct {
+	Reject     *payload.Reject `json:"reject,omitempty"`
+	Checkpoint *checkpoint     `json:"checkpoint,omitempty"`
+}
+
+// journal records the progress of one file.
+type journal struct {
+	file   connector.Journal
+	end    int64
+	synced time.Time
+}
+
+// lines calls yield for each line until one is incomplete or damaged, as after a power failure.
+func (j *journal) lines(yield func(line journalLine, end int64) error) error {
+	r := bufio.NewReaderSize(io.NewSectionReader(j.file, 0, math.MaxInt64), 256<<10)
+	for end := int64(0); ; {
+		text, err := r.ReadSlice('\n')
+		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, bufio.ErrBufferFull) {
+			return err
+		}
+		var line journalLine
+		if err != nil || json.Unmarshal(text, &line) != nil {
+			return nil
+		}
+		end += int64(len(text))
+		if err := yield(line, end); err != nil {
+			return err
+		}
+	}
+}
+
+// recover returns the last checkpoint and drops everything after it.
+func (j *journal) recover() (last checkpoint, err error) {
+	j.end = 0
+	err = j.lines(func(line journalLine, end int64) error {
+		if line.Checkpoint != nil {
+			last, j.end = *line.Checkpoint, end
+		}
+		return nil
+	})
+	if err != nil {
+		return checkpoint{}, err
+	}
+	return last, j.file.Truncate(j.end)
+}
+
+func (j *journal) reset() error {
+	j.end = 0
+	return j.file.Truncate(0)
+}
+
+func (j *journal) append(lines ...journalLine) error {
+	var text []byte
+	for _, line := range lines {
+		encoded, err := json.Marshal(line)
+		if err != nil {
+			return err
+		}
+		text = append(append(text, encoded...), '\n')
+	}
+	if _, err := j.file.WriteAt(text, j.end); err != nil {
+		return err
+	}
+	j.end += int64(len(text))
+	return nil
+}
+
+func (j *journal) reject(rejects []payload.Reject) error {
+	if len(rejects) == 0 {
+		return nil
+	}
+	lines := make([]journalLine, len(rejects))
+	for i := range rejects {
+		lines[i].Reject = &rejects[i]
+	}
+	return j.append(lines...)
+}
+
+func (j *journal) save(c checkpoint) error {
+	if err := j.append(journalLine{Checkpoint: &c}); err != nil || time.Since(j.synced) < syncEvery {
+		return err
+	}
+	j.synced = time.Now()
+	return j.file.Sync()
+}
+
+func (j *journal) close() error { return errors.Join(j.file.Sync(), j.file.Close()) }
+
+// report writes the rejected records as CSV. The byte order mark makes Excel read it as UTF-8.
+func (j *journal) report(w io.Writer) error {
+	if _, err := io.WriteString(w, "\uFEFFfile,line,field,error,record\n"); err != nil {
+		return err
+	}
+	table := csv.NewWriter(w)
+	err := j.lines(func(line journalLine, _ int64) error {
+		r := line.Reject
+		if r == nil {
+			return nil
+		}
+		return table.Write([]string{
+			formula.Escape(r.File), strconv.Itoa(r.Line), formula.Escape(r.Field), formula.Escape(r.Error), formula.Escape(r.Record),
+		})
+	})
+	table.Flush()
+	return errors.Join(err, table.Error())
+}

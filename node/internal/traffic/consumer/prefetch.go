@@ -1,0 +1,130 @@
+package consumer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/internal/platform/glob"
+	"signalbox.internal/node/service"
+)
+
+// errChanged reports that a file no longer has the records that its checkpoint covers.
+var errChanged = errors.New("the records before the checkpoint have changed")
+
+// prefetch reads the next batch of a file while the service processes the current one.
+type prefetch struct {
+	service string
+	file    *records.File
+	results chan result // closed when the reading goroutine has exited
+	peeked  *result
+	cancel  context.CancelFunc
+	release func()
+}
+
+type result struct {
+	batch payload.Batch
+	err   error
+}
+
+// read opens the file and skips to a position. Skipping parses the earlier records again, which
+// works for every format and compression, and verifies that they are the same.
+func (b *batched) read(ctx context.Context, serviceName string, schema []byte, from payload.Position) (*prefetch, error) {
+	stream, rules := b.delivery.Stream, b.channel.S.File
+	source := records.Source{Name: stream.Name, MaxSize: int64(rules.MaxSize), Stage: b.stage}
+	if rules.Entries != "" {
+		pattern, err := glob.Compile(rules.Entries)
+		if err != nil {
+			return nil, fmt.Errorf("file.entries: %w", err)
+		}
+		source.Entries = pattern.MatchPath
+	}
+	content, err := stream.Open(ctx)
+	if err != nil {
+		return nil, &records.ReadError{Err: err}
+	}
+	source.Content = io.NewSectionReader(content, 0, stream.Size)
+	ctx, cancel := context.WithCancel(ctx)
+	p := &prefetch{service: serviceName, results: make(chan result), cancel: cancel, release: func() { _ = content.Close() }}
+	var batches *payload.Batches
+	err = contain(func() (err error) {
+		if p.file, err = records.Open(ctx, source, b.rules.RecordOptions()); err != nil {
+			return err
+		}
+		batches = b.rules.Batches(p.file, rules.Batch)
+		same, err := batches.Skip(from)
+		if _, failed := errors.AsType[*records.ReadError](err); !same && !failed && !errors.Is(err, records.ErrTooLarge) {
+			return errChanged
+		}
+		return err
+	})
+	if err != nil {
+		close(p.results)
+		p.close()
+		return nil, err
+	}
+	go p.run(batches, schema, b.m.cfg.Services.Validator(serviceName))
+	return p, nil
+}
+
+// run ends after the first error, which canceling the file's context causes too.
+func (p *prefetch) run(batches *payload.Batches, schema []byte, validator *service.Validator) {
+	defer close(p.results)
+	for r := (result{}); r.err == nil; p.results <- r {
+		r.err = contain(func() (err error) {
+			r.batch, err = batches.Next(schema, validator)
+			return err
+		})
+	}
+}
+
+// contain turns a panic of a parser into an error, so that no file can stop the node.
+func contain(parse func() error) (err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("the parser failed: %v", p)
+		}
+	}()
+	return parse()
+}
+
+// peek returns the next batch without consuming it; io.EOF after the last.
+func (p *prefetch) peek() (payload.Batch, error) {
+	if p.peeked == nil {
+		p.peeked = new(<-p.results)
+	}
+	return p.peeked.batch, p.peeked.err
+}
+
+// take consumes the batch that peek returned without an error.
+func (p *prefetch) take() { p.peeked = nil }
+
+func (p *prefetch) close() {
+	p.cancel()
+	for range p.results { //nolint:revive // drains the channel
+	}
+	if p.file != nil {
+		p.file.Close()
+	}
+	p.release()
+}
+
+// stage copies a stream to the node's spool.
+func (f *feed) stage(from io.Reader) (*io.SectionReader, func(), error) {
+	blobs := f.m.cfg.Invoker.NewBlobs()
+	blob, err := blobs.Write("", "", func(to io.Writer) error {
+		_, err := io.Copy(to, from)
+		return err
+	})
+	var content *io.SectionReader
+	if err == nil {
+		content, err = blobs.Open(blob)
+	}
+	if err != nil {
+		blobs.Close()
+	}
+	return content, blobs.Close, err
+}

@@ -1,0 +1,74 @@
+package consumer
+
+import (
+	"cmp"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+)
+
+// progress tracks the files that a channel is processing in batches.
+type progress struct {
+	mu    sync.Mutex
+	files map[*connector.Delivery]api.FileProgress
+}
+
+func (p *progress) start(d *connector.Delivery, from checkpoint) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.files == nil {
+		p.files = map[*connector.Delivery]api.FileProgress{}
+	}
+	p.files[d] = api.FileProgress{
+		File: d.Stream.Name, Size: d.Stream.Size, Started: time.Now().UTC(),
+		Batches: from.Batches, Records: from.Records, Rejected: from.Rejected,
+	}
+}
+
+func (p *progress) update(d *connector.Delivery, done checkpoint, read int64) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	file := p.files[d]
+	file.Batches, file.Records, file.Rejected, file.Read = done.Batches, done.Records, done.Rejected, read
+	p.files[d] = file
+}
+
+func (p *progress) end(d *connector.Delivery) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.files, d)
+}
+
+// Progress lists the files that this node is processing in batches, by channel and name.
+func (m *Manager) Progress() (all []api.FileProgress) {
+	for _, f := range m.current() {
+		f.progress.mu.Lock()
+		for _, file := range f.progress.files {
+			file.Node, file.Channel = m.cfg.Node, f.channel.Name
+			all = append(all, file)
+		}
+		f.progress.mu.Unlock()
+	}
+	slices.SortFunc(all, func(a, b api.FileProgress) int {
+		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.File, b.File))
+	})
+	return all
+}
+
+func newRecordCounter() *prometheus.CounterVec {
+	return prometheus.NewCounterVec(prometheus.CounterOpts{
+		Name: "signalbox_channel_records_total",
+		Help: "Records of completed batches on channels with file.batch, by outcome: processed or rejected.",
+	}, []string{"channel", "outcome"})
+}
+
+// Describe implements [prometheus.Collector].
+func (m *Manager) Describe(to chan<- *prometheus.Desc) { m.records.Describe(to) }
+
+// Collect implements [prometheus.Collector].
+func (m *Manager) Collect(to chan<- prometheus.Metric) { m.records.Collect(to) }

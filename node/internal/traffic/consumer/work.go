@@ -1,0 +1,128 @@
+package consumer
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"net/http"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/service"
+)
+
+// work turns a delivery into calls: one, or one per batch.
+type work interface {
+	// ready prepares the current call and returns how many bytes of the message it holds in memory.
+	// ok is false if no call is left. An error is reported by fill.
+	ready(ctx context.Context, serviceName string) (size int, ok bool)
+	// fill sets the input of the current call. The caller closes c.Blobs if it is set.
+	fill(ctx context.Context, c *service.Call) *service.Error
+	// locate adds to the error of the current call which part of the message it concerns.
+	locate(fault *service.Error) *service.Error
+	// advance records that the current call succeeded, and reports whether another follows.
+	advance() bool
+	// close must be called before the delivery is settled.
+	close()
+}
+
+func (f *feed) workOf(d *connector.Delivery) work {
+	if d.Stream != nil && d.Fault == nil && f.channel.S.File.Batch > 0 {
+		return &batched{feed: f, delivery: d}
+	}
+	return whole{f, d}
+}
+
+// whole passes a message in one call.
+type whole struct {
+	*feed
+	delivery *connector.Delivery
+}
+
+func (w whole) ready(context.Context, string) (int, bool) { return len(w.delivery.Body), true }
+func (whole) locate(fault *service.Error) *service.Error  { return fault }
+func (whole) advance() bool                               { return false }
+func (whole) close()                                      {}
+
+// fill reads the message on each attempt, because the service's schema can change.
+func (w whole) fill(ctx context.Context, c *service.Call) (fault *service.Error) {
+	d, setting := w.delivery, w.channel.S.Body
+	switch {
+	case d.Fault != nil:
+		return d.Fault
+	case setting == payload.None:
+		return nil
+	case d.Stream != nil:
+		return w.attach(ctx, c)
+	}
+	if setting == payload.Auto && d.Type == service.TypeOfName(".xlsx") {
+		setting = records.XLSX
+	}
+	m := payload.Media{Kind: setting}
+	if d.Type != "" {
+		if m = payload.MediaOf(d.Type, setting); m.Kind == "" {
+			return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel does not accept %s; check its body setting", d.Type)
+		}
+	}
+	m.DefaultCharset = w.channel.S.File.Charset
+	blank := m.Kind != payload.Binary && records.Blank(d.Body)
+	if blank && w.channel.S.File.Empty == "fail" {
+		return connector.EmptyFile()
+	}
+	if len(d.Body) > 0 || m.Kind == payload.Text || m.Kind == payload.Binary {
+		info, _ := w.m.cfg.Services.Get(c.Service)
+		var err error
+		if c.Input, err = w.rules.Input(d.Body, m, info.Input, nil); err != nil {
+			fault = unreadable(err)
+		}
+	}
+	if blank && (fault != nil || w.rejects(c.Service, c.Input)) {
+		return connector.EmptyFile()
+	}
+	return fault
+}
+
+// rejects reports whether an input violates the schema of a service.
+func (f *feed) rejects(serviceName string, input []byte) bool {
+	if len(input) == 0 {
+		input = []byte("null")
+	}
+	return len(f.m.cfg.Services.Validator(serviceName).Violations(input)) > 0
+}
+
+// attach passes the message as a blob, without copying it.
+func (w whole) attach(ctx context.Context, c *service.Call) *service.Error {
+	s := w.delivery.Stream
+	content, err := s.Open(ctx)
+	if err != nil {
+		return unreadable(&records.ReadError{Err: err})
+	}
+	c.Blobs = w.m.cfg.Invoker.NewBlobs()
+	blob, err := c.Blobs.Attach(content, s.Size, service.TypeOfName(s.Name), s.Name, content)
+	if err == nil {
+		c.Input, err = json.Marshal(blob)
+	}
+	if err != nil {
+		return service.AsError(err)
+	}
+	return nil
+}
+
+// unreadable converts an error in reading a message. Only a failure of the source is retried.
+func unreadable(err error) *service.Error {
+	if fault, ok := errors.AsType[*service.Error](err); ok {
+		return fault
+	}
+	_, failed := errors.AsType[*records.ReadError](err)
+	switch {
+	case failed && errors.Is(err, fs.ErrPermission):
+		return service.Errorf(http.StatusForbidden, "file_failed", "the node has no permission to read the file")
+	case failed:
+		return service.Errorf(http.StatusInternalServerError, "file_failed", "cannot %v", err)
+	case errors.Is(err, payload.ErrTooLarge), errors.Is(err, records.ErrTooLarge):
+		return service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "%v", err)
+	}
+	return service.Errorf(http.StatusBadRequest, "invalid_body", "%v", err)
+}
