@@ -68,8 +68,8 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 		b.Start()
 	}
 	nodetest.Eventually(t, func() error {
-		if !strings.Contains(witness.Stdout(), "Running as witness") {
-			return fmt.Errorf("the witness has not started: %s", witness.Stderr())
+		if status, err := first.API.Status(ctx); err != nil || status.ODBGroup == nil || status.ODBGroup.Spare == 0 {
+			return fmt.Errorf("the witness does not vote yet: %s", witness.Stderr())
 		}
 		return apply("old", "status: 201")
 	})
