@@ -51,7 +51,7 @@ func NewMemory() Memory {
 // connections, too.
 func shareMemory(total int64) Memory {
 	return Memory{
-		Total: total, Heap: total / 20 * 13, Bodies: total / 16 * 5, Calls: total / 4,
+		Total: total, Heap: total / 20 * 13, Bodies: total / 16 * 5, Calls: total / 3,
 		Connections: int(total / 4 / (32 << 10)), // an idle one takes some 20 kB
 		GCPercent:   int(min(usualGCPercent, max(100, total>>20*100/256))),
 	}
@@ -70,6 +70,8 @@ func (m Memory) Tune(percent, limit bool) {
 
 // Machines is how many virtual machines calls may have at a time, of those that the
 // settings allow: an idle one takes up to 2 MiB.
+//
+// Deprecated: the engine measures its virtual machines and admits calls by [Memory.Calls].
 func (m Memory) Machines(set int) int {
 	if m.Calls == 0 {
 		return set

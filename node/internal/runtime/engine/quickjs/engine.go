@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"golang.org/x/sync/semaphore"
 	"modernc.org/quickjs"
 
 	"signalbox.internal/node/library"
@@ -24,10 +23,10 @@ import (
 type Config struct {
 	Log          *slog.Logger  // nil means slog.Default()
 	MemoryPerVM  int64         // bytes that one virtual machine may allocate; 0 means 32 MiB
-	Memory       int64         // bytes that the calls under way are expected to use together, by their inputs; more wait; 0 means no bound
+	Memory       int64         // bytes that running calls may use together; more calls wait; 0 means 1 GiB
 	StackSize    int           // depth of calls in a script; 0 means 4000
-	MaxVMs       int           // calls that one package runs at a time; more wait; 0 means 64
-	MaxVMsNode   int           // calls that all packages run at a time; more wait; 0 means 256. Nested calls do not wait and are not counted here: four times as many machines may exist in all
+	MaxVMs       int           // concurrent root calls of one package; more wait; 0 means as many as Memory allows
+	MaxVMsNode   int           // concurrent root calls of all packages; more wait; 0 means as many as Memory allows
 	IdleVMs      int           // machines that a package keeps although nobody uses them; 0 means 1
 	IdleAfter    time.Duration // when the others are closed; 0 means a minute
 	RecycleAfter int           // calls after which a machine is replaced; 0 means 10,000
@@ -39,8 +38,7 @@ func (c Config) withDefaults() Config {
 	c.Log = cmp.Or(c.Log, slog.Default()).With("component", "quickjs")
 	c.MemoryPerVM = cmp.Or(c.MemoryPerVM, 32<<20)
 	c.StackSize = cmp.Or(c.StackSize, 4000)
-	c.MaxVMs = cmp.Or(c.MaxVMs, 64)
-	c.MaxVMsNode = cmp.Or(c.MaxVMsNode, 256)
+	c.Memory = cmp.Or(c.Memory, 1<<30)
 	c.IdleVMs = cmp.Or(c.IdleVMs, 1)
 	c.IdleAfter = cmp.Or(c.IdleAfter, time.Minute)
 	c.RecycleAfter = cmp.Or(c.RecycleAfter, 10_000)
@@ -51,9 +49,9 @@ func (c Config) withDefaults() Config {
 
 func (c Config) check() error {
 	return errors.Join(
-		checkThat(c.MemoryPerVM >= 2<<20, "MemoryPerVM is %d bytes; the minimum is 2 MiB", c.MemoryPerVM),
+		checkThat(c.MemoryPerVM >= minMemoryPerVM, "MemoryPerVM is %d bytes; the minimum is 2 MiB", c.MemoryPerVM),
 		checkThat(c.StackSize >= 200 && c.StackSize <= 5000, "StackSize is %d; expected 200 to 5000", c.StackSize),
-		checkThat(c.MaxVMs >= 1 && c.MaxVMsNode >= 1, "MaxVMs is %d and MaxVMsNode is %d; both must be at least 1", c.MaxVMs, c.MaxVMsNode),
+		checkThat(c.MaxVMs >= 0 && c.MaxVMsNode >= 0 && c.Memory > 0, "MaxVMs, MaxVMsNode and Memory must not be negative"),
 		checkThat(c.IdleVMs >= 0 && c.IdleAfter > 0 && c.RecycleAfter > 0, "IdleVMs, IdleAfter and RecycleAfter must not be negative"),
 		checkThat(c.LoadTimeout > 0 && c.StuckAfter > 0, "LoadTimeout and StuckAfter must not be negative"),
 	)
@@ -71,21 +69,27 @@ func checkThat(ok bool, format string, args ...any) error {
 // and need a bound of their own.
 const keptFactor = 4
 
+const (
+	minMemoryPerVM = 2 << 20
+	maxKeptIdle    = 64 // VMs of all packages that stay open without calls
+)
+
 // Engine loads packages and runs their calls. Its methods may be called by any
 // number of goroutines.
 type Engine struct {
-	cfg     Config
-	log     *slog.Logger
-	sdk     []byte            // bytecode of @signalbox/sdk
-	stubs   map[string]string // modules of the engine's own, for services
-	library map[string]library.Op
-	slots   chan struct{}       // calls admitted on the node
-	memory  *semaphore.Weighted // of calls admitted on the node; nil: no bound
-	live    atomic.Int64        // machines that exist
-	stuck   atomic.Int64        // machines that cannot be stopped
-	making  sync.Mutex          // held while room is made for a machine
-	pace    *pace
-	kit     testKit
+	cfg       Config
+	log       *slog.Logger
+	sdk       []byte            // bytecode of @signalbox/sdk
+	stubs     map[string]string // modules of the engine's own, for services
+	library   map[string]library.Op
+	admission admission
+	live      atomic.Int64 // machines that exist
+	liveSize  int64        // their size when idle, in bytes
+	counting  sync.Mutex   // guards liveSize and changes to live
+	stuck     atomic.Int64 // machines that cannot be stopped
+	making    sync.Mutex   // held while room is made for a machine
+	pace      *pace
+	kit       testKit
 
 	mu      sync.Mutex
 	modules map[*module]struct{}
@@ -100,10 +104,8 @@ func New(cfg Config) (*Engine, error) {
 	}
 	e := &Engine{
 		cfg: cfg, log: cfg.Log, library: library.Ops(),
-		slots: make(chan struct{}, cfg.MaxVMsNode), pace: newPace(func() int { return runtime.GOMAXPROCS(0) }), modules: map[*module]struct{}{},
-	}
-	if cfg.Memory > 0 {
-		e.memory = semaphore.NewWeighted(max(cfg.Memory, cfg.MemoryPerVM))
+		admission: admission{budget: cfg.Memory, maxPackage: cfg.MaxVMs, maxNode: cfg.MaxVMsNode},
+		pace:      newPace(func() int { return runtime.GOMAXPROCS(0) }), modules: map[*module]struct{}{},
 	}
 	code, exports, err := e.compileSDK(context.Background(), "src/engine.ts", "sdk")
 	if err != nil {
@@ -160,47 +162,58 @@ func (e *Engine) compileSDK(ctx context.Context, entry string, namespaces ...str
 // errTooMany says that no further machine may be made.
 var errTooMany = errors.New("the node has reached its limit of virtual machines")
 
-// newMachine starts a machine, within the node's bound.
-func (e *Engine) newMachine() (*machine, error) {
+// newMachine starts a machine of typical size.
+func (e *Engine) newMachine() (*machine, error) { return e.newMachineOf(typicalMachine) }
+
+// newMachineOf starts a machine that will occupy size bytes when idle, within the node's limits.
+func (e *Engine) newMachineOf(size int64) (*machine, error) {
 	if e.isClosed() {
 		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "the engine is closed")
 	}
-	if !e.reserve() && !e.makeRoom() {
+	if !e.reserve(size) && !e.makeRoom(size) {
 		return nil, errTooMany
 	}
 	return start(limits{memory: e.cfg.MemoryPerVM, stack: e.cfg.StackSize, grace: e.cfg.StuckAfter}, func(err error) {
-		e.live.Add(-1)
+		e.release(size)
 		if err != nil {
 			e.log.Error("virtual machine leaked memory", slog.Any("error", err))
 		}
 	})
 }
 
-// reserve counts a machine that is about to be made; false when there are too many.
-func (e *Engine) reserve() bool {
-	for {
-		n := e.live.Load()
-		if n >= int64(e.cfg.MaxVMsNode*keptFactor) {
-			return false
-		}
-		if e.live.CompareAndSwap(n, n+1) {
-			return true
-		}
+// reserve counts a machine that is about to be created; false if there are too many. Idle
+// machines and those of nested calls may exceed the memory budget of calls by half.
+func (e *Engine) reserve(size int64) bool {
+	e.counting.Lock()
+	defer e.counting.Unlock()
+	live := e.live.Load()
+	if live >= keptFactor && e.liveSize+size > e.cfg.Memory/2*3 || e.cfg.MaxVMsNode > 0 && live >= int64(e.cfg.MaxVMsNode*keptFactor) {
+		return false
 	}
+	e.live.Add(1)
+	e.liveSize += size
+	return true
+}
+
+func (e *Engine) release(size int64) {
+	e.counting.Lock()
+	defer e.counting.Unlock()
+	e.live.Add(-1)
+	e.liveSize -= size
 }
 
 // makeRoom closes all idle machines and reserves one. A closed machine counts
 // until its memory is free; who comes meanwhile waits here instead of being refused.
-func (e *Engine) makeRoom() bool {
+func (e *Engine) makeRoom(size int64) bool {
 	e.making.Lock()
 	defer e.making.Unlock()
-	if e.reserve() {
+	if e.reserve(size) {
 		return true
 	}
 	for _, m := range e.sweep(0, 0) {
 		<-m.ended
 	}
-	return e.reserve()
+	return e.reserve(size)
 }
 
 func (e *Engine) isClosed() bool {
@@ -256,7 +269,10 @@ func (e *Engine) Run(ctx context.Context) error {
 // returns those that it closed.
 func (e *Engine) sweep(after time.Duration, keep int) []*machine {
 	var closed []*machine
-	most := e.cfg.MaxVMsNode / keptFactor
+	most := min(int(e.cfg.Memory/typicalMachine/reserveShare), maxKeptIdle)
+	if e.cfg.MaxVMsNode > 0 {
+		most = min(most, e.cfg.MaxVMsNode/keptFactor)
+	}
 	for _, m := range e.list() {
 		swept, kept := m.pool.sweep(time.Now().Add(-after), max(0, min(keep, most)))
 		closed, most = append(closed, swept...), most-kept

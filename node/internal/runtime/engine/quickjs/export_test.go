@@ -25,3 +25,13 @@ func (p Pace) Resume(s *Stride) { p.resume(s) }
 
 // Rest says that a script waits.
 func (p Pace) Rest(s *Stride) { p.rest(s) }
+
+// Queued is the number of calls that wait for admission.
+func (e *Engine) Queued() (n int) {
+	e.admission.mu.Lock()
+	defer e.admission.mu.Unlock()
+	for _, l := range e.admission.waiting {
+		n += len(l.queue)
+	}
+	return n
+}

@@ -1,31 +1,36 @@
 package quickjs
 
-import "context"
+import (
+	"unsafe"
 
-// What a call is expected to use: a machine with its package, and what becomes of each
-// byte of its input (a list of objects takes eight, and as many again when it is copied).
+	lib "modernc.org/libquickjs"
+)
+
 const (
-	idleMachine  = 2 << 20
-	inputFactor  = 16
-	inputAtLeast = 2 // a text and its copy: what no machine can do without
+	// machineOverhead is what a call occupies outside the engine's allocator: mainly goroutine stacks.
+	machineOverhead = 96 << 10
+	// typicalMachine is the assumed size of a VM until one of its package has been measured.
+	typicalMachine = 512 << 10
+	// inputFactor is the expected memory per byte of input: a list of objects takes eight, and
+	// as many again when it is copied.
+	inputFactor = 16
+	// inputAtLeast is the least memory per byte of input: a text and its copy.
+	inputAtLeast = 2
 )
 
 // MaxInput implements [service.Sized]: no machine holds a longer one, whatever it does.
 func (s *deployed) MaxInput() int64 { return s.module.engine.cfg.MemoryPerVM / inputAtLeast }
 
-// needs is how much memory a call with an input of so many bytes is expected to use.
-func (c Config) needs(input int) int64 {
-	return min(idleMachine+inputFactor*int64(input), c.MemoryPerVM)
+// machineSize is the memory of an idle VM of the package, in bytes.
+func (m *module) machineSize() int64 { return max(m.booted.Load(), typicalMachine) }
+
+// needs is the expected memory of a call with an input of that many bytes.
+func (m *module) needs(input int) int64 {
+	return min(m.machineSize()+inputFactor*int64(input), m.engine.cfg.MemoryPerVM)
 }
 
-// holdMemory waits until the calls under way leave enough memory for one more.
-func (e *Engine) holdMemory(ctx context.Context, input int) (leave func(), err error) {
-	if e.memory == nil {
-		return func() {}, nil
-	}
-	n := e.cfg.needs(input)
-	if !e.memory.TryAcquire(n) && e.memory.Acquire(ctx, n) != nil { // Acquire alone fails on an ended ctx even with room
-		return nil, noRoom(ctx, "the node's memory")
-	}
-	return func() { e.memory.Release(n) }, nil
+// size is the memory that the VM occupies now, in bytes. It runs in a job.
+func (m *machine) size() int64 {
+	runtime := (*lib.TJSRuntime)(unsafe.Add(nil, m.rejections.runtime))
+	return int64(runtime.Fmalloc_ctx.Fmalloc_state.Fmalloc_size) + machineOverhead //nolint:gosec // bounded by the VM's limit
 }

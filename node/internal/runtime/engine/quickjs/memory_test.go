@@ -73,3 +73,24 @@ export const quick = service({ name: "quick", handle: () => 2 });`))
 	}
 	n.want("quick", "1", "2")
 }
+
+// With the budget of a 512 MiB node, 200 calls wait at once. More calls queue without blocking another service.
+func TestWaitingCallsFollowMemory(t *testing.T) {
+	g := newGate()
+	n := newNode(t, quickjs.Config{Memory: 512 << 20 / 3}, g.ops())
+	n.deploy(waitingPackage("a"))
+	var wg sync.WaitGroup
+	for range 400 {
+		wg.Go(func() {
+			if out, err := n.call("a.wait", "null"); err != nil || out != "200" {
+				t.Errorf("a.wait = %s, %v", out, err)
+			}
+		})
+	}
+	testkit.Eventually(t, "200 calls wait for the remote system", func() bool { return len(g.arrived) >= 200 })
+	testkit.Eventually(t, "the service has reached its limit", func() bool { return n.engine.Queued() > 0 && len(g.arrived)+n.engine.Queued() == 400 })
+	t.Logf("%d calls wait for the remote system", len(g.arrived))
+	n.want("a.tree", "1", "1")
+	close(g.open)
+	wg.Wait()
+}

@@ -1,6 +1,7 @@
 package quickjs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -26,8 +27,10 @@ type module struct {
 	services []service.Service
 	warnings []Message
 	uses     map[string][]foundUse // by service
-	slots    chan struct{}         // calls admitted in this package
-	stuck    atomic.Int64          // scripts that nothing can stop, nested calls included
+	slots    chan struct{}
+	calls    int          // admitted root calls; guarded by admission.mu
+	booted   atomic.Int64 // size of a VM after its boot; 0 until one has booted
+	stuck    atomic.Int64 // scripts that nothing can stop, nested calls included
 	pool     pool
 }
 
@@ -64,6 +67,7 @@ type deployed struct {
 	module *module
 	spec   service.Spec
 	place  Message // of its declaration
+	lane   lane
 }
 
 // Spec implements [service.Service].
@@ -79,7 +83,7 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 		return nil, service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the input of %s is %d bytes; the limit for a %d MiB virtual machine is %d", s.spec.Name, len(c.Input), s.module.engine.cfg.MemoryPerVM>>20, most)
 	}
 	t := &task{module: s.module, ctx: ctx, call: c, name: s.spec.Name, numbers: numbers}
-	leave, err := s.module.admit(ctx, t)
+	leave, err := s.admit(ctx, t)
 	if err != nil {
 		return nil, err
 	}
@@ -125,85 +129,50 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 	return out, nil
 }
 
-// admit waits for the right to run a root call. Nested calls run at once: who
-// called them holds a machine already, and must not wait for another one.
-func (m *module) admit(ctx context.Context, t *task) (leave func(), err error) {
+// treeKey is the context key under which a script's nested calls find its [tree].
+type treeKey struct{}
+
+// admit waits until a root call may run. A nested call runs immediately. Call leave exactly once.
+func (s *deployed) admit(ctx context.Context, t *task) (leave func(), err error) {
+	e, size := s.module.engine, s.module.needs(len(t.call.Input))
+	leave = func() { e.admission.leave(t.ticket) }
 	if t.call.Nested() {
-		m.engine.pace.resume(&t.stride)
-		return func() {}, nil
+		caller, ok := ctx.Value(treeKey{}).(*tree)
+		if !ok {
+			caller = &tree{lane: &s.lane}
+		}
+		t.ticket = e.admission.join(caller, size)
+		e.pace.resume(&t.stride)
+		return leave, nil
 	}
 	began := time.Now()
 	defer func() { t.call.Waited("virtual machine", time.Since(began)) }()
-	if leave, err = m.hold(ctx, len(t.call.Input)); err != nil {
-		return nil, err
+	if t.ticket, err = e.admission.enter(ctx, &s.lane, &s.module.calls, size); err != nil {
+		return nil, noRoom(ctx, s.spec.Name)
 	}
-	if err := m.engine.pace.begin(ctx, &t.stride); err != nil {
+	if err := e.pace.begin(ctx, &t.stride); err != nil {
 		leave()
-		return nil, noRoom(ctx, "the node")
+		return nil, noRoom(ctx, s.spec.Name)
 	}
 	return leave, nil
 }
 
-// hold waits for a root call's share of what the package and the node may use.
-func (m *module) hold(ctx context.Context, input int) (leave func(), err error) {
-	leaveMemory, err := m.engine.holdMemory(ctx, input)
-	if err != nil {
-		return nil, err
-	}
-	defer func() {
-		if err != nil {
-			leaveMemory()
-		}
-	}()
-	if !enter(ctx, m.slots) {
-		return nil, noRoom(ctx, "the package "+m.name)
-	}
-	if !enter(ctx, m.engine.slots) {
-		<-m.slots
-		return nil, noRoom(ctx, "the node")
-	}
-	var left atomic.Bool
-	return func() {
-		if left.CompareAndSwap(false, true) {
-			<-m.engine.slots
-			<-m.slots
-			leaveMemory()
-		}
-	}, nil
-}
-
-// enter waits for a place; false when ctx ends before. A free place is taken even if ctx has
-// ended, so that only a lack of capacity is reported as service_busy.
-func enter(ctx context.Context, slots chan struct{}) bool {
-	select {
-	case slots <- struct{}{}:
-		return true
-	default:
-	}
-	select {
-	case slots <- struct{}{}:
-		return true
-	case <-ctx.Done():
-		return false
-	}
-}
-
-func noRoom(ctx context.Context, where string) error {
+func noRoom(ctx context.Context, name string) error {
 	if errors.Is(ctx.Err(), context.Canceled) {
 		return service.AsError(ctx.Err())
 	}
-	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "%s had no capacity for another call before the deadline", where)
+	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "the node had no capacity for another call of %s before the deadline", name)
 }
 
 // take returns an idle machine or a new one, which the first call boots.
 func (m *module) take() (*machine, error) {
-	if n := m.stuck.Load(); n >= int64(m.engine.cfg.MaxVMs) {
+	if n := m.stuck.Load(); n >= int64(cmp.Or(m.engine.cfg.MaxVMs, maxComputing)) {
 		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "the package %s has %d scripts that cannot be stopped", m.name, n)
 	}
 	if idle := m.pool.take(); idle != nil {
 		return idle, nil
 	}
-	fresh, err := m.engine.newMachine()
+	fresh, err := m.engine.newMachineOf(m.machineSize())
 	if errors.Is(err, errTooMany) {
 		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "%v", err)
 	}

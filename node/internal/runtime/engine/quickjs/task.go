@@ -28,6 +28,8 @@ type task struct {
 	causes    []error          // of the errors that host operations gave to the script
 	spoilt    bool             // the machine must not be used again
 	stride    stride
+	ticket    *ticket
+	machine   *machine    // set by run
 	abandoned atomic.Bool // the caller has gone: nothing may touch call
 }
 
@@ -45,8 +47,9 @@ func (t *task) run(m *machine) (string, error) {
 			return "", fmt.Errorf("boot package %s: %w", t.module.name, err)
 		}
 		m.fresh = false
+		t.module.booted.Store(m.size())
 	}
-	m.settle = t.host
+	t.machine, m.settle = m, t.host
 	m.digits = digits{}
 	if t.numbers.Styled {
 		m.digits.keep("", t.call.Input)
@@ -91,14 +94,22 @@ func (t *task) host(op string, args []byte) ([]byte, error) {
 // operate runs a host operation. The SDK writes "invoke" as "invoke:SERVICE" with
 // the input as it is, which saves wrapping it.
 func (t *task) operate(op string, args []byte) ([]byte, error) {
-	if _, calculates := t.module.engine.library[op]; !calculates {
-		t.module.engine.pace.rest(&t.stride)
-		defer t.module.engine.pace.resume(&t.stride)
+	e, ctx := t.module.engine, t.ctx
+	if _, calculates := e.library[op]; calculates {
+		return t.call.Host(ctx, op, args)
 	}
-	if name, ok := strings.CutPrefix(op, "invoke:"); ok {
-		return t.call.Invoke(t.ctx, name, args)
+	e.pace.rest(&t.stride)
+	defer e.pace.resume(&t.stride)
+	e.admission.pause(t.ticket, t.machine.size()+int64(len(args)))
+	defer e.admission.resume(t.ticket)
+	name, invokes := strings.CutPrefix(op, "invoke:")
+	if invokes || op == "parallel" {
+		ctx = context.WithValue(ctx, treeKey{}, t.ticket.tree)
 	}
-	return t.call.Host(t.ctx, op, args)
+	if invokes {
+		return t.call.Invoke(ctx, name, args)
+	}
+	return t.call.Host(ctx, op, args)
 }
 
 // caused is an error on its way to the script, with the number of its cause.
@@ -191,7 +202,7 @@ func overflow(stack string) *service.Error {
 }
 
 func (t *task) outOfMemory(stack string) *service.Error {
-	if cfg := t.module.engine.cfg; cfg.needs(len(t.call.Input)) == cfg.MemoryPerVM { // the sender's doing, not the service's
+	if cfg := t.module.engine.cfg; minMemoryPerVM+inputFactor*int64(len(t.call.Input)) >= cfg.MemoryPerVM { // the sender's doing, not the service's
 		return &service.Error{
 			Code: service.CodeTooLarge, Status: http.StatusRequestEntityTooLarge, Stack: stack,
 			Message: fmt.Sprintf("the service exceeded its memory limit on an input of %d bytes (service_memory is %d MiB)", len(t.call.Input), cfg.MemoryPerVM>>20),
