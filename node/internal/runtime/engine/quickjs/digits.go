@@ -32,7 +32,17 @@ func jsonText(data []byte, found ordered.Findings) string {
 // inspect examines the numbers in the result of a host operation, and remembers the result if necessary.
 func (d *digits) inspect(op string, result []byte) ordered.Findings {
 	found, _ := ordered.Inspect(result, len(result)+1) //nolint:errcheck // nothing is nested deeper than it is long
-	if found.Styled {
+	switch {
+	case !found.Styled:
+	case op == "parallel":
+		for _, value := range gjson.GetBytes(result, "#.value").Array() {
+			kind := ""
+			if value.Get("status").Exists() && value.Get("headers").Exists() {
+				kind = "http.request"
+			}
+			d.inspect(kind, []byte(value.Raw))
+		}
+	default:
 		d.keep(op, result)
 	}
 	return found
@@ -52,8 +62,20 @@ func (d *digits) keep(op string, data []byte) {
 	d.originals = append(d.originals, data)
 }
 
-// arguments is out for the arguments of a host operation.
-func (d *digits) arguments(_ string, args []byte) []byte { return d.out(args) }
+// arguments is out for the arguments of a host operation, and for each entry of a parallel one.
+func (d *digits) arguments(op string, args []byte) []byte {
+	if op != "parallel" || len(d.originals) == 0 {
+		return d.out(args)
+	}
+	restored := []byte(`{"calls":[`)
+	for i, call := range gjson.GetBytes(args, "calls").Array() {
+		if i > 0 {
+			restored = append(restored, ',')
+		}
+		restored = append(restored, d.out([]byte(call.Raw))...)
+	}
+	return append(restored, "]}"...)
+}
 
 // out takes the script's JSON: what it passes on unchanged has its own digits again.
 func (d *digits) out(text []byte) []byte {
