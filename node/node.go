@@ -83,7 +83,7 @@ type Options struct {
 	DiscoveryPort int
 	Log           *slog.Logger // nil means slog.Default()
 	LogPlace      string       // where administrators find the log; empty: nobody knows
-	// Memory bounds what the node admits; the zero value bounds nothing.
+	// Memory bounds what the node admits; the zero value bounds only script calls, to 1 GiB.
 	Memory resources.Memory
 	// OwnHeap says that the limit of this process's Go heap is the node's to set, beside
 	// what else of Memory is in use.

@@ -145,7 +145,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	})
 	n.engine, err = quickjs.New(quickjs.Config{ //nolint:contextcheck // the engine ends with its Close
 		Log: n.log, MemoryPerVM: n.cfg.ServiceMemory, Memory: n.opts.Memory.Calls,
-		MaxVMs: n.opts.Memory.Machines(n.cfg.ServiceVMs), MaxVMsNode: n.opts.Memory.Machines(n.cfg.ServiceVMsTotal),
+		MaxVMs: n.cfg.ServiceVMs, MaxVMsNode: n.cfg.ServiceVMsTotal,
 	})
 	if err != nil {
 		return err

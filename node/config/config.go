@@ -59,8 +59,8 @@ type Config struct {
 
 	ServiceTimeout  time.Duration // of services that name none
 	ServiceMemory   int64         // bytes that one virtual machine of a service may use
-	ServiceVMs      int           // calls that one package runs at a time, each in a virtual machine
-	ServiceVMsTotal int           // calls that all packages run at a time; at least ServiceVMs
+	ServiceVMs      int           // calls that one package runs at a time, each in a virtual machine; 0: limited by memory
+	ServiceVMsTotal int           // calls that all packages run at a time; at least ServiceVMs, or 0: limited by memory
 
 	SpoolSize int64 // bytes that the blobs of all running calls may use together
 
@@ -181,7 +181,7 @@ func (l *loader) finish() {
 	if c.GossipFree {
 		c.Gossip = gossipBeside(c.Control, c.Advertise, c.Gossip)
 	}
-	if c.ServiceVMsTotal < c.ServiceVMs && !l.wrong["service_vms"] && !l.wrong["service_vms_total"] {
+	if c.ServiceVMsTotal > 0 && c.ServiceVMsTotal < c.ServiceVMs && !l.wrong["service_vms"] && !l.wrong["service_vms_total"] {
 		l.faults = append(l.faults, fmt.Errorf("service_vms (%d) must not exceed service_vms_total (%d)", c.ServiceVMs, c.ServiceVMsTotal))
 	}
 	c.TrafficTLSCert, c.TrafficTLSKey = c.path(c.TrafficTLSCert), c.path(c.TrafficTLSKey)

@@ -212,14 +212,14 @@ func limits() []setting {
 			field: func(c *Config) value { return sizeValue{&c.ServiceMemory, 4 << 20, 4 << 30} },
 		},
 		{
-			key: "service_vms", def: "64", shared: true,
-			help:  "Maximum number of concurrent calls per deployed package. Each call runs in its own virtual machine; additional calls wait.",
-			field: func(c *Config) value { return intValue{&c.ServiceVMs, 1, 100_000} },
+			key: "service_vms", def: "0", shared: true,
+			help:  "Maximum number of concurrent calls per deployed package. Each call runs in its own virtual machine; additional calls wait. With 0, only the available memory limits them.",
+			field: func(c *Config) value { return intValue{&c.ServiceVMs, 0, 100_000} },
 		},
 		{
-			key: "service_vms_total", def: "256", shared: true,
-			help:  "Maximum number of concurrent calls across all deployed packages. Calls wait when this limit is reached or the host has too little memory for more. Must be at least service_vms.",
-			field: func(c *Config) value { return intValue{&c.ServiceVMsTotal, 1, 100_000} },
+			key: "service_vms_total", def: "0", shared: true,
+			help:  "Maximum number of concurrent calls across all deployed packages. Calls wait when this limit is reached or the host has too little memory for more. With 0, only memory limits them; otherwise it must be at least service_vms.",
+			field: func(c *Config) value { return intValue{&c.ServiceVMsTotal, 0, 100_000} },
 		},
 		{
 			key: "spool_size", def: "10GiB",

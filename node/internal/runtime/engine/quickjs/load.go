@@ -54,7 +54,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	}
 	m := &module{
 		engine: e, name: src.Name, hash: src.Hash, settings: settings, mapper: newMapper(built.mappings),
-		slots: make(chan struct{}, e.cfg.MaxVMs), warnings: built.warnings, uses: usesOf(built.own, settings),
+		warnings: built.warnings, uses: usesOf(built.own, settings),
 	}
 	m.warnings = append(m.warnings, missingOf(built.own, m.mapper)...)
 	code, declared, err := e.describe(ctx, m, built.code)

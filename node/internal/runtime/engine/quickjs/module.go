@@ -27,10 +27,9 @@ type module struct {
 	services []service.Service
 	warnings []Message
 	uses     map[string][]foundUse // by service
-	slots    chan struct{}
-	calls    int          // admitted root calls; guarded by admission.mu
-	booted   atomic.Int64 // size of a VM after its boot; 0 until one has booted
-	stuck    atomic.Int64 // scripts that nothing can stop, nested calls included
+	calls    int                   // admitted root calls; guarded by admission.mu
+	booted   atomic.Int64          // size of a VM after its boot; 0 until one has booted
+	stuck    atomic.Int64          // scripts that nothing can stop, nested calls included
 	pool     pool
 }
 
