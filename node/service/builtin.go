@@ -20,7 +20,7 @@ import (
 // builtinOps are the operations that need nothing but the invoker:
 //
 //	invoke    {service, input}              → the other service's answer
-//	parallel  {calls: [{service, input}]}   → [{ok, value | error}], in order
+//	parallel  {calls: [{service, input} | {op, args}]} → [{ok, value | error}], in order
 //	respond   {status, headers, content_type, text | base64 | blob, filename, inline, body_missing} → null
 //	log       {level, message, fields}      → null
 //	remaining {}                            → milliseconds until the deadline

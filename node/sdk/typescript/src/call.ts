@@ -117,8 +117,8 @@ export class CallContext implements Ctx {
     return this.#host("invoke", { service: nameOf(target), input });
   }
 
-  parallel(calls: readonly any[]): any {
-    return parallel(this.#host, calls);
+  parallel(calls: any): any {
+    return parallel(this.#host, calls, connections);
   }
 
   respond(reply: Reply): any {

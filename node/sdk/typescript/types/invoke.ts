@@ -1,5 +1,5 @@
 // What the type checker must accept and refuse; nothing here runs.
-import { service, ServiceError, t, xml, decimal, type Ctx, type Given, type HttpResponse, type InputOf, type OutputOf, type Settled, type Static } from "@signalbox/sdk";
+import { service, ServiceError, t, xml, decimal, type Ctx, type FileInfo, type Given, type HttpResponse, type InputOf, type OutputOf, type Row, type Settled, type SqlChange, type Static } from "@signalbox/sdk";
 import { call, expect, fakeCtx, test } from "@signalbox/sdk/test";
 
 type Same<A, B> = (<X>() => X extends A ? 1 : 2) extends <X>() => X extends B ? 1 : 2 ? true : false;
@@ -177,3 +177,42 @@ test("prices", async () => {
   expect(() => call(rate, { currency: "X" })).toThrow({ code: "fx.unknown", status: 422 });
   expect(ctx.calls[0]?.op).not.toBe("x");
 });
+
+// Outgoing calls and services in parallel.
+const quote = service({
+  name: "fx.quote",
+  input: t.object({ currencies: t.array(t.string()) }),
+  output: t.object({ rate: t.string() }),
+  handle: () => ({ rate: "1" }),
+});
+
+export function mixed(ctx: Ctx, ids: number[]): void {
+  const results = ctx.parallel((p) => [
+    p.conn.http("crm").get("/customers/{id}", { params: { id: 1 } }),
+    p.conn.sql("erp").query("select 1"),
+    p.conn.sql("erp").one<{ n: number }>("select :n as n", { n: 1 }),
+    p.conn.sql("erp").exec("delete from item"),
+    p.conn.file("out").stat({ path: "a" }),
+    p.invoke(quote, { currencies: ["PLN"] }),
+    p.invoke("stock.level", { sku: "a" }),
+    p.invoke("untyped"),
+  ]);
+  same<typeof results, [
+    Settled<HttpResponse>, Settled<Row[]>, Settled<{ n: number } | null>, Settled<SqlChange>, Settled<FileInfo | null>,
+    Settled<{ rate: string }>, Settled<{ pieces: number }>, Settled<any>,
+  ]>(true);
+
+  const pages = ctx.parallel((p) => ids.map((id) => p.conn.http("crm").get("/", { query: { id } })));
+  same<typeof pages, Settled<HttpResponse>[]>(true);
+
+  // @ts-expect-error a call through ctx has already run
+  ctx.parallel(() => [ctx.conn.http("crm").get("/")]);
+  // @ts-expect-error there is no such option
+  ctx.parallel((p) => [p.conn.http("crm").get("/", { timeout: 1 })]);
+  // @ts-expect-error a transaction cannot run in parallel
+  ctx.parallel((p) => [p.conn.sql("erp").transaction([])]);
+  // @ts-expect-error currencies are strings
+  ctx.parallel((p) => [p.invoke(quote, { currencies: [1] })]);
+  // @ts-expect-error the input is required
+  ctx.parallel((p) => [p.invoke(quote)]);
+}
