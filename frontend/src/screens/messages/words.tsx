@@ -2,9 +2,10 @@
 import type { Message } from '../../api/types'
 import { type Key, t } from '../../text'
 
-const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✕', refused: '⊘', skipped: '–', waiting: '…' }
+const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✕', refused: '⊘', skipped: '–', waiting: '…', processing: '…' }
 const outcomes: Readonly<Record<string, Key>> = {
   done: 'messages.done', failed: 'messages.failed', refused: 'messages.refused', slow: 'messages.slow', skipped: 'messages.skipped', waiting: 'messages.waiting',
+  processing: 'messages.processing',
 }
 
 /** An outcome that this page does not know yet is shown as it comes. */

@@ -12,6 +12,7 @@ import { Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { Figures } from './Figures'
+import { Files } from './Files'
 
 export function ClusterHome({ cluster }: { cluster: Cluster }) {
   const problems = useProblems(cluster.id)
@@ -41,6 +42,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
         )
         : <p className="quiet">{t('overview.nothing')}</p>}
       {away && <p className="quiet">{t('overview.away')}</p>}
+      {!away && <Files files={status?.files ?? []} />}
       {!(away && !problems.data) && <>
       <h2>{t('overview.problems')}</h2>
       <Shown of={problems}>

@@ -32,6 +32,7 @@ export const messages = {
   'messages.outgoing': 'Verbindung',
   'messages.pause': 'Anhalten',
   'messages.place': 'Zeile im Code',
+  'messages.processing': 'in Verarbeitung',
   'messages.refused': 'abgewiesen',
   'messages.resent': 'gelöst: gesendet',
   'messages.resume': 'Weiter',

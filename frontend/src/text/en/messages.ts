@@ -31,6 +31,7 @@ export const messages = {
   'messages.outgoing': 'Connection',
   'messages.pause': 'Pause',
   'messages.place': 'Source line',
+  'messages.processing': 'processing',
   'messages.refused': 'rejected',
   'messages.resent': 'resolved: resent',
   'messages.resume': 'Resume',

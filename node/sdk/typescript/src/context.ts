@@ -58,6 +58,8 @@ export interface BatchInfo {
   readonly index: number;
   /** Whether no batch follows. */
   readonly last: boolean;
+  /** The file in a zip archive that the records are from. */
+  readonly entry?: string;
   /** The number of records rejected up to and including this batch, with `file.bad_records=reject`. */
   readonly rejected?: number;
   /** On the last batch, if records were rejected: the path of the rejects file in the channel's connection. */

@@ -22,6 +22,9 @@
     - code: forbidden
       status: [403]
       meaning: The credentials are valid, but lack a required claim or match a security definition that the channel does not list.
+    - code: empty_file
+      status: [400]
+      meaning: A file has no content, and either the service's input schema rejects that or the channel has `file.empty=fail`.
     - code: invalid_answer
       status: [500]
       meaning: The service's response cannot be encoded or sent. Check the trace for the cause.
