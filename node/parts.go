@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
@@ -129,7 +130,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	}
 	n.onClose(n.outgoing.Close)
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Log: n.log})
-	host, err := service.NewHost(n.outgoing.Operations(), n.state.Operations())
+	host, err := service.NewHost(n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"testing"
 
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/service"
 )
 
@@ -33,7 +34,7 @@ func New(t testing.TB, fakes Fakes, services ...service.Service) *Kit {
 	if err != nil {
 		t.Fatalf("prepare services: %v", err)
 	}
-	host, err := service.NewHost(fakes)
+	host, err := service.NewHost(fakes, fileops.Operations(""))
 	if err != nil {
 		t.Fatalf("set up fakes: %v", err)
 	}

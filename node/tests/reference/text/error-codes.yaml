@@ -352,6 +352,16 @@
       meaning: The template cannot be rendered with the given data.
     - code: url.syntax
       meaning: The URL or one of its escape sequences is invalid.
+    - code: xlsx.header
+      meaning: A column name is missing, unknown or duplicated. Set the `skip` or `columns` option.
+    - code: xlsx.invalid
+      meaning: The file is not a workbook, or is damaged.
+    - code: xlsx.sheet
+      meaning: The workbook has no such sheet. The message lists its sheets.
+    - code: xlsx.unsupported
+      meaning: The workbook is encrypted, or is in another format such as `.xls`, `.ods` or CSV.
+    - code: xlsx.value
+      meaning: A row cannot be written, or a cell exceeds 32,767 characters.
     - code: xml.doctype
       meaning: The document has a DOCTYPE with declarations, which is not allowed.
     - code: xml.limit
@@ -368,6 +378,12 @@
       meaning: The XPath expression is invalid.
     - code: xpath.value
       meaning: The XPath expression cannot be evaluated, for example because it uses an unsupported function.
+    - code: zip.entry
+      meaning: The archive has no such file, or a file name is invalid or duplicated.
+    - code: zip.invalid
+      meaning: The file is not a zip archive, or is damaged.
+    - code: zip.unsupported
+      meaning: An entry is encrypted or uses a compression method other than Deflate, or the archive is in another format.
 
 - title: Admin API
   intro: The [admin API](admin-api.md) returns these codes. When it invokes a service, it also returns the service's errors, with the service's name in `service`.

@@ -5,11 +5,13 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/service"
 )
 
@@ -45,7 +47,9 @@ func (b *bench) host(op string, args []byte) ([]byte, error) {
 	case "test.effect":
 		return judgeEffect(args)
 	}
-	if run, ok := service.BlobOperations()[op]; ok {
+	onBlobs := service.BlobOperations()
+	maps.Copy(onBlobs, fileops.Operations(""))
+	if run, ok := onBlobs[op]; ok {
 		result, err := run(b.ctx, &service.Call{Blobs: b.blobs}, args)
 		if err != nil {
 			return nil, err
