@@ -163,10 +163,11 @@ func (r byteRange) multiByte(enc encoding.Encoding, name string) ([]byte, error)
 	return text, nil
 }
 
-// resync returns the nearest position before the range at which a new decoder can start.
+// resync returns a position shortly before the range at which a new decoder can start.
 func (r byteRange) resync(enc encoding.Encoding) (int64, error) {
 	const window, escape = 4 << 10, 0x1B
-	for end := r.from; end > 0; end -= window {
+	const lookahead = 8 // a decoder may report an invalid sequence only this many bytes later
+	for end := r.from - lookahead; end > 0; end -= window {
 		from := max(0, end-window-1)
 		data, err := r.read(from, end)
 		if err != nil {

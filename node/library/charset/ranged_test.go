@@ -80,6 +80,7 @@ func FuzzRange(f *testing.F) {
 	for i, seed := range []string{"aüb\n", "\xff\xfe=\xd8\x00\xde", "\x95\x5c\x83\x5c", "\x94\x39\xfc\x36", "\x1b$BF|\x1b(Ba", "\x8f\xb0\xa1", "\xa5\x5c", "~{VP~}"} {
 		f.Add(uint8(i), uint8(i), []byte(seed))
 	}
+	f.Add(uint8(4), uint8(4), []byte("000\x1b\x1b$B"))
 	f.Fuzz(func(t *testing.T, which, length uint8, data []byte) {
 		label := labels[int(which)%len(labels)]
 		want, wantErr := charset.UTF8(label, data)
