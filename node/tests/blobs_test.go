@@ -29,6 +29,7 @@ var blobHandlers = map[string]string{
 	"nested":   `ctx.parallel([1, 2].map(() => ({ service: "digest", input: body }))).map((r) => r.value).concat(ctx.invoke("digest", body))`,
 	"relay":    `ctx.conn.http("api").put("/echo", { blob: body, gzip: "gzip" in ctx.http.query, as: "blob" }).blob`,
 	"form":     `ctx.conn.http("api").post("/form", { multipart: { title: "ż", n: [1, 2], none: null, file: { ...body, name: 'Łó"dź.pdf' } } }).text`,
+	"fanout":   `ctx.parallel((p) => [1, 2].map(() => p.conn.http("api").post("/echo", { blob: body, as: "blob" }))).map((r) => blobs.text(r.value.blob))`,
 	"bytes":    `ctx.conn.http("api").post("/echo", { json: { a: 1 }, as: "base64" }).base64`,
 	"mixed":    `blobs.multipart({ meta: blobs.from("{}", { type: "application/json" }), body }, { type: "multipart/mixed" })`,
 	"report": `{ const w = blobs.writer();
@@ -124,6 +125,7 @@ func TestBlobs(t *testing.T) {
 		{"/download", "", 200, "\xef\xbb\xbf%PDF"},
 		{"/nested", "abc", 200, "[" + digest + "," + digest + "," + digest + "]"},
 		{"/form", "abc", 200, `"title::ż n::1 n::2 file:Łó%22dź.pdf:abc "`},
+		{"/fanout", "abc", 200, `["abc","abc"]`},
 		{"/bytes", "", 200, `"eyJhIjoxfQ=="`},
 		{"/misuse", "abc", 200, `["invalid_arguments","invalid_arguments","invalid_arguments","invalid_arguments","blob_not_found"]`},
 		{"/repeat", "abc", 200, `"once.lost"`},
@@ -139,6 +141,7 @@ func TestBlobs(t *testing.T) {
 		t.Errorf("the multipart response is %v %q", a.Header, a.Body)
 	}
 	t.Run("larger than the service's memory", func(t *testing.T) { testLargeBlobs(t, n, files) })
+	t.Run("forwarded by another node", func(t *testing.T) { testForwardedBlobs(t, n) })
 	t.Run("resend", func(t *testing.T) { testBlobResend(t, n) })
 }
 
@@ -161,6 +164,20 @@ func testLargeBlobs(t *testing.T, n *nodetest.Node, files string) {
 	}
 	if a = n.Do("POST", "/relay", large+large[:2<<20]); a.Status != 502 || !strings.Contains(a.Body, "too_large") {
 		t.Errorf("a response above max_answer gave %d %.200s", a.Status, a.Body)
+	}
+}
+
+func testForwardedBlobs(t *testing.T, server *nodetest.Node) {
+	entry := nodetest.Join(t, "entry", server.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"roles": "scheduler"})
+	nodetest.Eventually(t, func() error {
+		if a := entry.Do("POST", "/digest", ""); a.Status != 200 {
+			return fmt.Errorf("got %d %s", a.Status, a.Body)
+		}
+		return nil
+	})
+	large := strings.Repeat("forwarded", 1<<20)
+	if a := entry.Do("POST", "/relay", large, "Expect", "100-continue"); a.Body != large {
+		t.Errorf("got %d with %d bytes", a.Status, len(a.Body))
 	}
 }
 

@@ -103,7 +103,7 @@ func (s *Sender) fill(c *service.Call, r *record, input []byte) error {
 	if !ok {
 		return service.Errorf(http.StatusNotFound, service.CodeNotFound, "the channel %q no longer exists", r.summary.Channel)
 	}
-	if spec.Body == "blob" {
+	if spec.Body == payload.Blob {
 		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel now has body=blob; only its sender can resend this body")
 	}
 	rules, err := payload.RulesOf(spec)

@@ -81,8 +81,12 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 		}
 		e.allow = append(e.allow, p)
 	}
-	if err := e.readBodies(d.S); err != nil {
+	if e.bodies, err = payload.RulesOf(d.S); err != nil {
 		return nil, err
+	}
+	e.accepts = payload.Accepted(d.S.Body)
+	if d.S.Multipart {
+		e.accepts = append(slices.Clip(e.accepts), multipartType)
 	}
 	if d.S.RateLimit.Requests > 0 {
 		if prev != nil && prev.limiter != nil && prev.spec.RateLimit == d.S.RateLimit {
@@ -94,18 +98,8 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 	return e, e.formatXML(d.S)
 }
 
-// readBodies prepares how request bodies are parsed. A blob is not parsed.
-func (e *endpoint) readBodies(s *odb.ChannelSpec) (err error) {
-	if s.Body == bodyBlob {
-		return nil
-	}
-	e.accepts = payload.Accepted(s.Body)
-	if s.Multipart {
-		e.accepts = append(slices.Clip(e.accepts), multipartType)
-	}
-	e.bodies, err = payload.RulesOf(s)
-	return err
-}
+// spools reports whether large bodies go to the spool instead of memory.
+func (e *endpoint) spools() bool { return e.spec.Body == payload.Blob || e.spec.Multipart }
 
 // formatXML prepares how answers are written as XML, and tries it.
 func (e *endpoint) formatXML(s *odb.ChannelSpec) error {

@@ -19,7 +19,7 @@ func (x *exchange) input() *problem.Doc {
 	if p != nil {
 		return p
 	}
-	if x.e.spec.Body == bodyBlob {
+	if x.e.spec.Body == payload.Blob {
 		return x.inputBlob()
 	}
 	if boundary, ok := x.multipartBoundary(); ok {

@@ -127,10 +127,10 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 		if err == nil {
 			err = next.add(e)
 		}
-		if largest := m.bodies.largest(); e != prev && err == nil && largest > 0 && e.maxBody > largest && d.S.Body != bodyBlob && !d.S.Multipart {
+		if largest := m.bodies.largest(); e != prev && err == nil && largest > 0 && e.maxBody > largest && !e.spools() {
 			m.log.WarnContext(ctx, "channel max_body exceeds this node's memory budget; larger bodies are rejected with 413", "channel", d.Name, "max_body", e.maxBody, "most", largest)
 		}
-		if e != prev && err == nil && m.spool != nil && e.maxBody > m.spool.Limit() && (d.S.Body == bodyBlob || d.S.Multipart) {
+		if e != prev && err == nil && m.spool != nil && e.maxBody > m.spool.Limit() && e.spools() {
 			m.log.WarnContext(ctx, "channel max_body exceeds this node's spool_size; larger bodies are rejected with 507", "channel", d.Name, "max_body", e.maxBody, "spool_size", m.spool.Limit())
 		}
 		if err == nil {

@@ -12,9 +12,6 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// bodyBlob is the body setting that passes the request body to the service as a blob.
-const bodyBlob = "blob"
-
 // inputBlob streams the body to the spool and makes its handle the input.
 func (x *exchange) inputBlob() *problem.Doc {
 	return x.upload(func(body io.Reader) (*problem.Doc, error) {
