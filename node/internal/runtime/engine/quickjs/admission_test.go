@@ -11,7 +11,7 @@ import (
 
 const mib = 1 << 20
 
-// callers starts calls in a synctest bubble.
+// callers starts calls in a synctest bubble, with a budget of 128 MiB.
 type callers struct {
 	admission
 	t        *testing.T
@@ -20,9 +20,9 @@ type callers struct {
 	running  map[*lane][]*ticket
 }
 
-func inBubble(t *testing.T, budget int64, test func(c *callers)) {
+func inBubble(t *testing.T, test func(c *callers)) {
 	synctest.Test(t, func(t *testing.T) {
-		test(&callers{admission: admission{budget: budget}, t: t, running: map[*lane][]*ticket{}})
+		test(&callers{admission: admission{budget: 128 * mib}, t: t, running: map[*lane][]*ticket{}})
 	})
 }
 
@@ -60,7 +60,7 @@ func (c *callers) want(what string, got, want int) {
 }
 
 func TestSlowServicesLeaveCapacity(t *testing.T) {
-	inBubble(t, 128*mib, func(c *callers) {
+	inBubble(t, func(c *callers) {
 		c.want("first slow service", c.start(&lane{}, 200, mib), 112)
 		for _, want := range []int{4, 4, 1, 1} {
 			c.want("another slow service", c.start(&lane{}, 200, mib), want)
@@ -70,7 +70,7 @@ func TestSlowServicesLeaveCapacity(t *testing.T) {
 }
 
 func TestLargeCallIsNotStarved(t *testing.T) {
-	inBubble(t, 128*mib, func(c *callers) {
+	inBubble(t, func(c *callers) {
 		var busy, large lane
 		c.start(&busy, 500, mib)
 		c.want("large call", c.start(&large, 1, 32*mib), 0)
@@ -81,7 +81,7 @@ func TestLargeCallIsNotStarved(t *testing.T) {
 }
 
 func TestFreeSlotGoesToLeastBusyService(t *testing.T) {
-	inBubble(t, 128*mib, func(c *callers) {
+	inBubble(t, func(c *callers) {
 		var busy, other lane
 		c.maxPackage = 4
 		c.want("busy service", c.start(&busy, 50, mib), 4)
@@ -92,7 +92,7 @@ func TestFreeSlotGoesToLeastBusyService(t *testing.T) {
 }
 
 func TestMeasuredMemoryCounts(t *testing.T) {
-	inBubble(t, 128*mib, func(c *callers) {
+	inBubble(t, func(c *callers) {
 		var l lane
 		c.start(&l, 1, mib)
 		nested := c.join(c.running[&l][0].tree, mib)

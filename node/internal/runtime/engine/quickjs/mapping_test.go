@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
@@ -72,5 +73,24 @@ export const operation = service({ name: "operation", handle: (ctx, [kind, input
 				n.want(name, fmt.Sprintf(`[%q,%s]`, kind, input), fmt.Sprintf(want, input))
 			}
 		}
+	}
+}
+
+// A small value can have a huge JSON text. Serializing it stays within the call's limits.
+func TestSerializationIsContained(t *testing.T) {
+	t.Parallel()
+	n := newNode(t, quickjs.Config{MemoryPerVM: 4 << 20}, nil)
+	n.deploy(source(`import { service } from "@signalbox/sdk";
+const doubled = (times: number) => Array.from({ length: times }).reduce((v) => [v, v], "x".repeat(100));
+export const result = service({ name: "result", handle: () => doubled(60) });
+export const operation = service({ name: "operation", handle: (ctx) => ctx.invoke("result", doubled(60)) });
+export const loop = service({ name: "loop", handle(ctx) { for (const v = doubled(13); ; ) try { ctx.invoke("absent", v); } catch {} } });`))
+	for _, name := range []string{"result", "operation"} {
+		if out, err := n.call(name, "null"); err == nil || err.Code != service.CodeMemory {
+			t.Errorf("%s = %.50s, %v; want out_of_memory", name, out, err)
+		}
+	}
+	if out, err := n.callWithin("loop", "null", 200*time.Millisecond); err == nil || err.Code != service.CodeTimeout || n.engine.Stats().Stuck != 0 {
+		t.Errorf("loop = %.50s, %v with %+v; want a timeout", out, err, n.engine.Stats())
 	}
 }

@@ -335,11 +335,14 @@ func TestMemoryLimit(t *testing.T) {
 		t.Errorf("declined %d times; objects, shapes, atoms and memory went from %v to %v", declined, before, after)
 	}
 	f.roundTrip(text)
-	v := f.eval(`Array(100).fill("x".repeat(10000))`)
-	defer v.Free()
-	f.vm.SetMemoryLimit(uintptr(state.Fmalloc_size + 500_000))
-	if _, ok := f.codec.Stringify(v); ok {
-		t.Error("Stringify wrote 1 MB with 0.5 MB of free memory")
+	for _, script := range []string{`Array(100).fill("x".repeat(10000))`, `"\0".repeat(400000)`} {
+		v := f.eval(script)
+		f.vm.SetMemoryLimit(uintptr(state.Fmalloc_size + 500_000))
+		if text, ok := f.codec.Stringify(v); ok || len(text) > 510_000 {
+			t.Errorf("%s: wrote %d bytes with 500,000 bytes of free memory", script, len(text))
+		}
+		v.Free()
+		f.vm.SetMemoryLimit(1 << 30)
 	}
 }
 

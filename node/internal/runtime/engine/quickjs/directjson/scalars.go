@@ -161,13 +161,16 @@ func appendFloat(out []byte, f float64) []byte {
 	return out
 }
 
-// appendCharacters writes a string's content as JSON.stringify does. It declines a lone surrogate.
-func appendCharacters[C byte | uint16](out []byte, s []C) ([]byte, bool) {
+// appendCharacters writes a string's content as JSON.stringify does. It declines a lone
+// surrogate, and stops once escapes have taken out beyond limit bytes.
+func appendCharacters[C byte | uint16](out []byte, s []C, limit int) ([]byte, bool) {
 	const hex = "0123456789abcdef"
 	for i := 0; i < len(s); i++ {
 		switch r := rune(s[i]); {
 		case plain(s[i]):
 			out = append(out, byte(r))
+		case len(out) > limit:
+			return out, false
 		case r < utf8.RuneSelf:
 			if short := strings.IndexByte(escapedCharacters, byte(r)); short >= 0 {
 				out = append(out, '\\', escapeLetters[short])

@@ -97,14 +97,14 @@ func (w *writer) characters(s uintptr) (ok bool) {
 		return false
 	}
 	if wide != nil {
-		w.out, ok = appendCharacters(w.out, wide)
+		w.out, ok = appendCharacters(w.out, wide, w.limit)
 		return ok
 	}
 	n := plainEnd(narrow, 0)
 	if w.out = append(w.out, narrow[:n]...); n == len(narrow) {
 		return true
 	}
-	w.out, ok = appendCharacters(w.out, narrow[n:])
+	w.out, ok = appendCharacters(w.out, narrow[n:], w.limit)
 	return ok
 }
 
