@@ -44,7 +44,7 @@ type XLSXSheet struct {
 	Name     string       `json:"sheet,omitempty"`
 	Columns  []XLSXColumn `json:"columns,omitempty"`  // nil selects all
 	NoHeader bool         `json:"-"`                  // neither the sheet nor CSV has a header
-	Decimal  string       `json:"decimal,omitempty"`  // the decimal mark of strings in number columns: "." or ","
+	Decimal  string       `json:"decimal,omitempty"`  // the decimal mark of strings in number columns: "point" or "comma"
 	Truncate bool         `json:"truncate,omitempty"` // shorten overlong text instead of failing
 }
 

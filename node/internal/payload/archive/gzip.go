@@ -2,6 +2,7 @@ package archive
 
 import (
 	"compress/gzip"
+	"errors"
 	"io"
 )
 
@@ -29,7 +30,7 @@ func (g *gzipReader) Read(p []byte) (int, error) {
 	if err := g.limits.checkExpansion(g.source.n, g.expanded); err != nil {
 		return 0, err
 	}
-	if err != nil && err != io.EOF {
+	if err != nil && !errors.Is(err, io.EOF) {
 		err = explain(err, "the gzip file")
 	}
 	return n, err

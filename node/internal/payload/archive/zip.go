@@ -95,7 +95,7 @@ func (e entryReader) Read(p []byte) (int, error) {
 	switch {
 	case errors.Is(err, zip.ErrFormat):
 		err = fault.New(CodeInvalid, "%s is larger than its header declares; the archive is damaged or a decompression bomb", e.what)
-	case err != nil && err != io.EOF:
+	case err != nil && !errors.Is(err, io.EOF):
 		err = explain(err, e.what)
 	}
 	return n, err

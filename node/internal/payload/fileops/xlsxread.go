@@ -54,7 +54,7 @@ func xlsxRows(ctx context.Context, blobs *service.Blobs, a rowsArgs, tempDir str
 	if err != nil {
 		return nil, err
 	}
-	defer r.Close()
+	defer r.Close() //nolint:errcheck // removes only temporary files
 	e := rowEncoder{names: a.Columns, typed: a.Typed, out: []byte("[")}
 	for atHeader := a.Header == nil || *a.Header; ; {
 		row, cells, err := r.Next()

@@ -59,8 +59,8 @@ func (a sheetArgs) check() error {
 	if (a.JSONL == nil) == (a.CSV == nil) {
 		return fault.New(fault.Arguments, "a sheet needs exactly one of jsonl and csv")
 	}
-	if !slices.Contains([]string{"", ".", ","}, a.Decimal) {
-		return fault.New(fault.Arguments, `the decimal option must be "." or ","`)
+	if !slices.Contains([]string{"", "point", "comma", ".", ","}, a.Decimal) {
+		return fault.New(fault.Arguments, "the decimal option must be point or comma")
 	}
 	if len(a.Columns) > xlsx.MaxColumns {
 		return fault.New(fault.Limit, "a sheet may have at most %d columns", xlsx.MaxColumns)
@@ -77,7 +77,8 @@ func (a sheetArgs) check() error {
 }
 
 func (a sheetArgs) table(ctx context.Context, blobs *service.Blobs) (xlsx.Table, error) {
-	t := xlsx.Table{Name: a.Sheet, Header: a.Header == nil || *a.Header, Comma: a.Decimal == ",", Truncate: a.Truncate}
+	t := xlsx.Table{Name: a.Sheet, Header: a.Header == nil || *a.Header, Truncate: a.Truncate}
+	t.Comma = a.Decimal == "comma" || a.Decimal == ","
 	if err := a.check(); err != nil {
 		return t, err
 	}

@@ -152,9 +152,10 @@ func TestMemoryDoesNotGrowWithRows(t *testing.T) {
 	var early int64
 	checked := 0
 	check := func(row int) {
-		if row == rows/4 {
+		switch row {
+		case rows / 4:
 			early = liveHeap()
-		} else if row == rows {
+		case rows:
 			checked++
 			late := liveHeap()
 			t.Logf("live heap: %d bytes at row %d, %d at row %d", early, rows/4, late, rows)

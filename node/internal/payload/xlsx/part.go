@@ -54,7 +54,7 @@ func (p *part) ReadByte() (b byte, err error) {
 	if p.offset++; p.offset > p.tokenEnd {
 		err = fault.New(fault.Limit, "%s in the workbook has a value of more than %d bytes, or a row or section of more than %d bytes",
 			fault.Quote(p.name), maxTokenBytes, maxItemBytes)
-	} else if b, err = p.in.ReadByte(); err == nil || err == io.EOF {
+	} else if b, err = p.in.ReadByte(); err == nil || errors.Is(err, io.EOF) {
 		return b, err
 	}
 	p.readErr = entryError(err)
@@ -71,7 +71,7 @@ func (p *part) token() (xml.Token, error) {
 	switch {
 	case p.readErr != nil:
 		return nil, p.readErr
-	case err == io.EOF:
+	case errors.Is(err, io.EOF):
 		return nil, damaged("%s is incomplete", fault.Quote(p.name))
 	case err != nil:
 		return nil, damaged("%s is not valid XML near byte %d", fault.Quote(p.name), p.offset)

@@ -68,7 +68,7 @@ func Write(w io.Writer, tables []Table) error {
 		return err
 	}
 	book := excelize.NewFile()
-	defer book.Close()
+	defer book.Close() //nolint:errcheck // a new workbook has no temporary files
 	styles, err := addStyles(book, tables)
 	if err != nil {
 		return err

@@ -49,8 +49,8 @@ export interface XlsxSheetOptions {
   columns?: readonly (string | XlsxColumn)[];
   /** Whether the sheet, and a CSV source, starts with a header. Defaults to true. */
   header?: boolean;
-  /** The decimal mark of the strings in number columns. Defaults to ".". */
-  decimal?: "." | ",";
+  /** The decimal mark of the strings in number columns. Defaults to "point". */
+  decimal?: "point" | "comma" | "." | ",";
   /** Shortens text to Excel's limit of 32,767 characters instead of failing. */
   truncate?: boolean;
 }
