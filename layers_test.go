@@ -24,7 +24,7 @@ var layers = []layer{
 	}},
 	{"user interface", []string{".", "app/...", "frontend/..."}},
 	{"platform", []string{"node/internal/platform/..."}},
-	{"connectors", []string{"node/internal/connector/...", "node/internal/payload"}},
+	{"connectors", []string{"node/internal/connector/...", "node/internal/payload/..."}},
 	{"peering", []string{"node/internal/peering/..."}},
 	{"storage", []string{"node/internal/storage/..."}},
 	{"telemetry", []string{"node/internal/telemetry/..."}},
