@@ -32,6 +32,12 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	t.Cleanup(func() {
+		if t.Failed() {
+			f.TellLogs()
+			t.Log("witness:", witness.Stderr())
+		}
+	})
 	apply := func(name, more string) error {
 		_, err := first.API.Apply(ctx, client.ApplyRequest{Documents: channelFile(name, more)})
 		return err
@@ -62,6 +68,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	}
 	restart := func(b *nodetest.Box) {
 		t.Helper()
+		keepAddresses(t, b)
 		if err := b.Stop(); err != nil {
 			t.Fatal(err)
 		}
@@ -92,6 +99,20 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	}
 	nodetest.Eventually(t, func() error { return apply("new", "body: jsonl") })
 	sameDefinitions(t, first, second)
+}
+
+// keepAddresses makes a node restart on its current ports, where the other replicas expect it.
+func keepAddresses(t *testing.T, b *nodetest.Box) {
+	t.Helper()
+	nodes, err := b.API.Nodes(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range nodes {
+		if n.Local {
+			b.Env = []string{"SIGNALBOX_CONTROL=" + strings.TrimPrefix(b.Control, "https://"), "SIGNALBOX_GOSSIP=" + n.Gossip}
+		}
+	}
 }
 
 func sameDefinitions(t *testing.T, a, b *nodetest.Box) {
