@@ -38,6 +38,8 @@ const (
 var mayPanic = map[string]string{
 	"app": "it passes on http.ErrAbortHandler, by which net/http breaks off an answer; it ends no process",
 	"lb":  "so does it, when another node's answer breaks off",
+
+	"node/internal/traffic/channel": "http.ErrAbortHandler aborts a streamed response that cannot be completed",
 }
 
 // file is one source file; path is relative to the repository, with slashes.
