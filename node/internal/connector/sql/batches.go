@@ -39,7 +39,7 @@ func (a *cursorArgs) Read(operation string) error {
 }
 
 func runOpen(ctx context.Context, l *link, call *service.Call, a *openArgs) (json.RawMessage, error) {
-	c, err := l.newCursor(call, a)
+	c, err := l.newCursor(ctx, call, a)
 	if err != nil {
 		return nil, err
 	}
@@ -62,7 +62,7 @@ func runOpen(ctx context.Context, l *link, call *service.Call, a *openArgs) (jso
 	return c.batch(rows, more), nil
 }
 
-func (s *link) newCursor(call *service.Call, a *openArgs) (*cursor, error) {
+func (s *link) newCursor(ctx context.Context, call *service.Call, a *openArgs) (*cursor, error) {
 	c := &cursor{link: s, id: "cursor_" + rand.Text(), size: min(defaultBatch, s.spec.MaxRows), gate: newGate()}
 	c.blobs = cmp.Or(call.Blobs, service.NewBlobs(nil))
 	if a.Size != nil {
@@ -76,7 +76,7 @@ func (s *link) newCursor(call *service.Call, a *openArgs) (*cursor, error) {
 		return nil, s.refusal(service.CodeTooLarge, "cursors", fmt.Sprintf("the call has %d open cursors, which is the limit; finish or close them", maxCursors))
 	}
 	if a.Transaction != "" {
-		t, err := s.transactionOf(call, a.Transaction)
+		t, err := s.transactionOf(ctx, call, a.Transaction)
 		if err != nil {
 			return nil, err
 		}
@@ -88,7 +88,7 @@ func (s *link) newCursor(call *service.Call, a *openArgs) (*cursor, error) {
 func runFetch(ctx context.Context, l *link, call *service.Call, a *cursorArgs) (json.RawMessage, error) {
 	se := l.find(call, a.Cursor)
 	if se == nil || se.cursor == nil {
-		return nil, l.cursorClosed()
+		return nil, l.sessionEnded(ctx, cursorEnded)
 	}
 	c := se.cursor
 	if !c.gate.enter(ctx) {
@@ -96,7 +96,7 @@ func runFetch(ctx context.Context, l *link, call *service.Call, a *cursorArgs) (
 	}
 	defer c.gate.leave()
 	if c.stream == nil && c.spooled == nil {
-		return nil, l.cursorClosed()
+		return nil, l.sessionEnded(ctx, cursorEnded)
 	}
 	ctx, cancel := l.limited(ctx)
 	defer cancel()
@@ -108,10 +108,6 @@ func runFetch(ctx context.Context, l *link, call *service.Call, a *cursorArgs) (
 		return nil, c.tx.fail(ctx, err, false)
 	}
 	return nil, l.report(ctx, err)
-}
-
-func (s *link) cursorClosed() error {
-	return s.refusal(service.CodeArguments, "ended", "the cursor is closed; read the batches before their transaction or call ends")
 }
 
 func runClose(ctx context.Context, l *link, call *service.Call, a *cursorArgs) (any, error) {

@@ -36,7 +36,7 @@ type dialect struct {
 	streams bool
 	// readersBlock means that an unfinished query blocks all writers.
 	readersBlock bool
-	// many runs a statement for all rows; nil means one execution per row.
+	// many runs a statement for all rows, whose values are not bound; nil means one execution per row.
 	many func(ctx context.Context, on execer, text string, rows paramRows) (affected int64, err error)
 	// align adjusts the values of all rows before they are bound. It may be nil.
 	align func(rows paramRows)

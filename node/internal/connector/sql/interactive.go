@@ -137,20 +137,29 @@ func (t *openTx) limited(ctx context.Context) (context.Context, func()) {
 }
 
 // transactionOf returns the open transaction with that ID in the tree of call.
-func (s *link) transactionOf(call *service.Call, id string) (*openTx, error) {
+func (s *link) transactionOf(ctx context.Context, call *service.Call, id string) (*openTx, error) {
 	if se := s.find(call, id); se != nil && se.tx != nil {
 		return se.tx, nil
 	}
-	return nil, s.transactionEnded()
+	return nil, s.sessionEnded(ctx, transactionEnded)
 }
 
-func (s *link) transactionEnded() error {
-	return s.refusal(service.CodeArguments, "ended", "the transaction has already ended; use tx only inside its callback, and await all work that uses it")
+const (
+	transactionEnded = "the transaction has already ended; use tx only inside its callback, and await all work that uses it"
+	cursorEnded      = "the cursor is closed; read the batches before their transaction or call ends"
+)
+
+// sessionEnded is the error of an operation on a session that no longer exists.
+func (s *link) sessionEnded(ctx context.Context, message string) error {
+	if ended(ctx) { // the same deadline has ended the session
+		return connector.Stopped(ctx, s.name)
+	}
+	return s.refusal(service.CodeArguments, "ended", message)
 }
 
 // enter waits for exclusive use of a transaction. The caller must leave its gate.
 func (s *link) enter(ctx context.Context, call *service.Call, id string) (*openTx, error) {
-	t, err := s.transactionOf(call, id)
+	t, err := s.transactionOf(ctx, call, id)
 	if err != nil {
 		return nil, err
 	}
@@ -159,7 +168,7 @@ func (s *link) enter(ctx context.Context, call *service.Call, id string) (*openT
 	}
 	if t.tx == nil {
 		t.gate.leave()
-		return nil, s.transactionEnded()
+		return nil, s.sessionEnded(ctx, transactionEnded)
 	}
 	return t, nil
 }

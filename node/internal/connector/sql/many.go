@@ -119,10 +119,11 @@ func columnsOf(sh *shape) paramColumns {
 	return c
 }
 
-// bindRows reads a valid JSON array of parameter objects and converts the values for the driver.
+// bindRows reads a valid JSON array of parameter objects. Unless the dialect has its own way to run
+// them, it converts the values for the driver.
 func (s *link) bindRows(valid json.RawMessage, columns paramColumns) (paramRows, error) {
 	rows, err := readParamRows(valid, columns)
-	if err != nil {
+	if err != nil || s.dialect.many != nil {
 		return rows, err
 	}
 	if s.dialect.align != nil {

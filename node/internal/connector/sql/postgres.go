@@ -126,7 +126,7 @@ func bindPostgres(v any) (any, error) {
 	switch v := v.(type) {
 	case string:
 		// As a text, a time would lose its zone in a timestamp that has none.
-		if t, ok := readTime(v); ok && !t.plain {
+		if t, ok := zonedTime(v); ok {
 			return t, nil
 		}
 	case int64:

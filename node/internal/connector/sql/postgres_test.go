@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
 )
 
@@ -87,4 +88,14 @@ func postgresBouncer(t *testing.T, s *testservers.Server) {
 		})
 	}
 	calls.Wait()
+	pooled := &database{driver: "postgres", server: pooler}
+	pooled.tables.Store(1000)
+	r := pooled.rig(t, `,"options":{"prepare":"false"}`)
+	r.fill(3)
+	manyTimes(t, r)
+	r.ok(r.call(func(c *sdk.Ctx) error {
+		query := r.sql("select id from TBL where :at::timestamp = '2026-06-30 22:30' order by id")
+		r.yields(c.SQLBatches("db", query, params{"at": "2026-07-01T00:30:00+02:00"}, 2), nil, "1 2", "3")
+		return nil
+	}))
 }

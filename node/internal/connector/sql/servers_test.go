@@ -251,6 +251,7 @@ func TestPostgres(t *testing.T) {
 	t.Run("cancels", func(t *testing.T) { cancels(t, "postgres", "select pg_sleep(20)", s) })
 	t.Run("forgotten", func(t *testing.T) { forgotten(t, "postgres", s) })
 	t.Run("commit", func(t *testing.T) { lostCommit(t, b, s) })
+	t.Run("suite", func(t *testing.T) { suite(t, "postgres", s) })
 	t.Run("outages", func(t *testing.T) { outages(t, "postgres", s) })
 }
 
@@ -372,6 +373,7 @@ func mysqlServer(t *testing.T, s *testservers.Server) {
 	t.Run("changes", func(t *testing.T) { changes(t, "mysql", s) })
 	t.Run("cancels", func(t *testing.T) { cancels(t, "mysql", "select sleep(20)", s) })
 	t.Run("forgotten", func(t *testing.T) { forgotten(t, "mysql", s) })
+	t.Run("suite", func(t *testing.T) { suite(t, "mysql", s) })
 	t.Run("outages", func(t *testing.T) { outages(t, "mysql", s) })
 }
 

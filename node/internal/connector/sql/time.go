@@ -36,6 +36,15 @@ func readTime(text string) (timeText, bool) {
 	return timeText{text: text, at: at, plain: true}, err == nil
 }
 
+// zonedTime is like readTime, but accepts only a time with a zone.
+func zonedTime(text string) (timeText, bool) {
+	if len(text) < len("2006-01-02T15:04:05Z") {
+		return timeText{}, false
+	}
+	t, ok := readTime(text)
+	return t, ok && !t.plain
+}
+
 // shifted reports whether the text has a zone other than UTC, so that its fields
 // are not those of the instant in UTC.
 func (t timeText) shifted() bool {

@@ -62,10 +62,14 @@ func (s *link) execute(ctx context.Context, st statement, b bound, do func(conte
 		}
 		return do(ctx, s.pool, b)
 	})
-	if err != nil {
-		return s.report(ctx, err)
+	if err == nil {
+		return nil
 	}
-	return nil
+	err = s.report(ctx, err)
+	if e := service.AsError(err); e.Code == service.CodeTimeout && s.exhausted() {
+		e.Message += fmt.Sprintf("; open transactions or cursors hold all %d connections of the pool (max_open)", s.spec.MaxOpen)
+	}
+	return err
 }
 
 // limited returns ctx with the time limit of a statement. A call that ends sooner keeps its
@@ -129,8 +133,6 @@ func (s *link) report(ctx context.Context, err error) error {
 	}
 	if s.commitUnknown(err) {
 		annotate(e, "outcome", "unknown", "; it is unknown whether the transaction was committed")
-	} else if e.Code == service.CodeTimeout && s.exhausted() {
-		e.Message += fmt.Sprintf("; open transactions or cursors hold all %d connections of the pool (max_open)", s.spec.MaxOpen)
 	}
 	if down || e.Code == service.CodeSQL || e.Code == service.CodeTooLarge {
 		return &connector.Seen{Down: down, Err: e}
