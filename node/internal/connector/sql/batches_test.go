@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/sdk"
+	"signalbox.internal/node/service"
 )
 
 // collect returns the IDs of each batch, and calls each after every batch.
@@ -150,4 +151,27 @@ func TestBatchLimits(t *testing.T) {
 		r.fails(err, "reason", "cursors", fmt.Sprint(100, " open cursors"))
 		return nil
 	}))
+}
+
+// A result that does not fit into the spool fails the statement that needs its connection.
+func TestSpoolIsFull(t *testing.T) {
+	t.Parallel()
+	r := (&database{driver: "sqlite"}).rig(t, oneConnection)
+	r.fill(100)
+	blobs := service.NewBlobs(service.NewSpool(t.TempDir(), 1<<20))
+	defer blobs.Close()
+	id := r.register(func(c *sdk.Ctx) error {
+		huge := c.SQLBatches("db", r.sql("select a.id from TBL a, TBL b, TBL c, TBL d, TBL e"), nil, 0)
+		_, err := collect(huge, func([]sdk.Row) error {
+			if e := service.AsError(r.exec(c, "delete from TBL")); e == nil || e.Code != service.CodeSpoolFull {
+				t.Errorf("got %v, want %s", e, service.CodeSpoolFull)
+			}
+			return nil
+		})
+		r.fails(err, "reason", "ended", "the cursor is closed")
+		return r.exec(c, "delete from TBL where id > 1")
+	})
+	_, err := r.invoker.Invoke(t.Context(), &service.Call{Service: "run", Input: fmt.Append(nil, id), Blobs: blobs})
+	r.ok(err)
+	r.has("1")
 }

@@ -58,22 +58,27 @@ func (c *cursor) open(ctx context.Context, on execer, b bound) (rows []byte, mor
 	return rows, true, err
 }
 
-func (c *cursor) start(ctx context.Context, on execer, text string, values []any) error {
-	life := context.WithoutCancel(ctx)
+// lifetime returns the context of the query, which ends with the transaction at the latest.
+func (c *cursor) lifetime() (context.Context, context.CancelFunc) {
 	if c.tx != nil {
-		life = c.tx.life
+		return context.WithCancel(c.tx.life)
 	}
-	life, cancel := context.WithCancel(life)
+	return context.WithCancel(context.Background())
+}
+
+func (c *cursor) start(ctx context.Context, on execer, text string, values []any) error {
+	life, cancel := c.lifetime()
 	defer context.AfterFunc(ctx, cancel)()
-	rows, err := on.QueryContext(life, text, values...) //nolint:sqlclosecheck,rowserrcheck // see stopStream and rowScanner.finish
+	rows, err := on.QueryContext(life, text, values...) //nolint:contextcheck,rowserrcheck // the rows outlive ctx; see stopStream
 	if err != nil {
 		cancel()
 		return err
 	}
 	scanner, err := scanRows(rows, c.link.dialect.value)
 	if err != nil {
+		defer rows.Close()
 		cancel()
-		return errors.Join(err, rows.Close())
+		return err
 	}
 	c.stream = &stream{rowScanner: scanner, keys: resultSet{Columns: scanner.names}.keys(), cancel: cancel}
 	if name, twice := duplicate(scanner.names); twice {

@@ -34,7 +34,7 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 			Cause: errors.New(s.hidden.Clean(err.Error())),
 		}
 	}
-	if known, ok := errors.AsType[*service.Error](err); ok {
+	if known, ok := errors.AsType[*service.Error](err); ok && !ended(ctx) {
 		return known, false
 	}
 	if r, ok := errors.AsType[*resultError](err); ok {

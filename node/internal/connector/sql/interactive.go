@@ -234,7 +234,8 @@ func (t *openTx) fail(ctx context.Context, err error, fatal bool) error {
 		usable = fromDB && s.dialect.survives(f)
 	}
 	seen := s.report(ctx, err)
-	if (fatal || !usable || f.lost || ended(ctx)) && t.failed == "" {
+	intact := usable && !f.lost && !ended(ctx)
+	if (fatal || !intact) && t.failed == "" {
 		t.failed = service.AsError(seen).Message
 	}
 	return seen

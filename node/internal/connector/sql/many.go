@@ -92,7 +92,7 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 		if l.dialect.many != nil {
 			affected, err = l.dialect.many(ctx, on, b.text, rows)
 		} else {
-			affected, err = l.runEach(ctx, on, b, sh, columns, rows)
+			affected, err = l.runEach(ctx, on, b, columns.order, rows)
 		}
 		return err
 	})
@@ -106,6 +106,7 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 type paramColumns struct {
 	names []string
 	index map[string]int
+	order []int // the number for each placeholder
 }
 
 func columnsOf(sh *shape) paramColumns {
@@ -115,6 +116,7 @@ func columnsOf(sh *shape) paramColumns {
 			c.index[name] = len(c.names)
 			c.names = append(c.names, name)
 		}
+		c.order = append(c.order, c.index[name])
 	}
 	return c
 }
@@ -180,11 +182,7 @@ func readParamRow(r *jsonReader, columns paramColumns, row []any, given []bool) 
 }
 
 // runEach executes b once per row. The connection caches the prepared statement.
-func (s *link) runEach(ctx context.Context, on execer, b bound, sh *shape, columns paramColumns, rows paramRows) (affected int64, err error) {
-	order := make([]int, len(sh.names))
-	for i, name := range sh.names {
-		order[i] = columns.index[name]
-	}
+func (s *link) runEach(ctx context.Context, on execer, b bound, order []int, rows paramRows) (affected int64, err error) {
 	b.values = make([]any, len(order))
 	for i := range rows.count {
 		row := rows.row(i)

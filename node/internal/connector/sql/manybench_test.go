@@ -66,3 +66,16 @@ func BenchmarkExecMany(b *testing.B) {
 		}
 	})
 }
+
+// BenchmarkList shows how the cost of a list parameter grows with its length.
+func BenchmarkList(b *testing.B) {
+	for _, size := range []int{3000, 30_000} {
+		b.Run(fmt.Sprint(size), func(b *testing.B) {
+			text, err := json.Marshal(params{"connection": "db", "sql": "select 1 as n where 7 in (:ids)", "params": params{"ids": make([]int, size)}})
+			if err != nil {
+				b.Fatal(err)
+			}
+			sqliteBox(b, "").Bench(b, "sql.query", string(text))
+		})
+	}
+}

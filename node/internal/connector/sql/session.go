@@ -46,6 +46,8 @@ func rootOf(call *service.Call) *service.Call { return cmp.Or(call.Root(), call)
 
 // keep registers a session. It is aborted at the deadline of ctx, when the node stops, and when
 // its calls have ended.
+//
+//nolint:contextcheck // an abort runs after ctx has ended
 func (s *link) keep(ctx context.Context, id string, se *session) {
 	r := &s.sessions
 	r.mu.Lock()

@@ -67,6 +67,7 @@ class Transaction implements SqlExecutor {
     return (this.#run("sql.query", { ...this.#target, sql, params, max_rows: options?.maxRows }) as SqlRows<R>).rows;
   }
 
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the row type
   one<R = Row>(sql: string, params?: SqlParams): R | null {
     return this.#run("sql.one", { ...this.#target, sql, params }) as R | null;
   }
@@ -117,6 +118,7 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
     return this.ask(false, this.connection, sql, params, options?.maxRows) as R[];
   }
 
+  // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the row type
   one<R = Row>(sql: string, params?: SqlParams): R | null {
     return this.ask(true, this.connection, sql, params) as R | null;
   }

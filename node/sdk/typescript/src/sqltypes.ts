@@ -56,7 +56,7 @@ export interface SqlExecutor {
    */
   query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[];
   /** The only row of a query, or null; a second row is an error. */
-  one<R = Row>(sql: string, params?: SqlParams): R | null;
+  one<R = Row>(sql: string, params?: SqlParams): R | null; // oxlint-disable-line typescript/no-unnecessary-type-parameters -- the caller names the row type
   /** Runs a statement that changes rows. */
   exec(sql: string, params?: SqlParams): SqlChange;
   /**
