@@ -36,12 +36,14 @@ type scanner struct {
 // peek skips white space and returns the next byte; 0 at the end.
 func (s *scanner) peek() byte {
 	for ; s.at < len(s.text); s.at++ {
-		if c := s.text[s.at]; c > ' ' || c != ' ' && c != '\n' && c != '\r' && c != '\t' {
+		if c := s.text[s.at]; c > ' ' || !isSpace(c) {
 			return c
 		}
 	}
 	return 0
 }
+
+func isSpace(c byte) bool { return c == ' ' || c == '\n' || c == '\r' || c == '\t' }
 
 func (s *scanner) accept(c byte) bool {
 	if s.peek() != c {
@@ -174,7 +176,8 @@ func scanNumber(text []byte, at int) (end, places int) {
 func (s *scanner) number(q *quick) bool {
 	from := s.at
 	end, places := scanNumber(s.text, from)
-	if end < 0 || end-from > maxQuickNumber || q.types&typeInteger == 0 || places > 0 && q.types&typeFraction == 0 {
+	allowed := q.types&typeFraction != 0 || places == 0 && q.types&typeInteger != 0
+	if end < 0 || end-from > maxQuickNumber || !allowed {
 		return false
 	}
 	if s.at = end; math.IsInf(q.above, -1) && math.IsInf(q.below, 1) {
