@@ -51,7 +51,7 @@ linters:
         only-odb:
           list-mode: lax
           files: ["**/odb/sqldb/**", "**/scheduler/**", "**/node/api/**", "**/node/admin/client/**", "!$test"]
-          allow: ["signalbox.internal/node/api$", "signalbox.internal/odb$", "signalbox.internal/odb/oraconn$", "signalbox.internal/odb/textfile$", "signalbox.internal/odb/timetable$", signalbox.internal/odb/sqldb/, "signalbox.internal/odb/lease$", signalbox.internal/scheduler/]
+          allow: ["signalbox.internal/node/api$", "signalbox.internal/node/library/formula$", "signalbox.internal/odb$", "signalbox.internal/odb/oraconn$", "signalbox.internal/odb/textfile$", "signalbox.internal/odb/timetable$", signalbox.internal/odb/sqldb/, "signalbox.internal/odb/lease$", signalbox.internal/scheduler/]
           deny:
             - pkg: signalbox.internal
               desc: this package knows of ours only odb
