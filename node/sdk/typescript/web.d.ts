@@ -21,7 +21,7 @@ interface URL {
 
 declare var URL: {
     prototype: URL;
-    /** Throws a TypeError if the URL is invalid or longer than 64 KiB. */
+    /** Throws a TypeError if the URL is invalid, longer than 1 MiB, or longer than 8 KiB before its query. */
     new (url: string | URL, base?: string | URL): URL;
     canParse(url: string | URL, base?: string | URL): boolean;
     /** Returns null if the URL is invalid. */

@@ -210,8 +210,8 @@ func (e *Engine) loadError(ctx, loadCtx context.Context, m *module, err error) e
 		return fmt.Errorf("load package %s: %w", m.name, err)
 	case thrown.Error() == "":
 		msg.Text = "the package's top-level code threw a value without a message"
-	case thrown.Error() == "null":
-		msg.Text = fmt.Sprintf("the package needs more than %d MiB of memory to load", e.cfg.MemoryPerVM>>20)
+	case thrown.Error() == "null" || thrown.Error() == "InternalError: out of memory":
+		msg.Text = fmt.Sprintf("the package needs more than %d MiB of memory to load; import less code or raise service_memory", e.cfg.MemoryPerVM>>20)
 	default:
 		msg.Text = thrown.Error()
 	}

@@ -58,8 +58,10 @@ func TestDependencies(t *testing.T) {
 		"app/node_modules/@acme/esm/lib/two.js":                       "export default 2;",
 		"app/node_modules/@acme/esm/node_modules/shared/package.json": `{"name": "shared", "version": "2.0.0"}`,
 		"app/node_modules/@acme/esm/node_modules/shared/index.js":     "exports.__esModule = true; exports.default = 'nested';",
-		"node_modules/shared/package.json":                            `{"name": "shared", "version": "1.0.0", "main": "lib", "browser": {"crypto": false}}`,
-		"node_modules/shared/lib/index.js": `let fs = "no fs"; try { fs = require("fs"); } catch {} require("crypto");
+		"node_modules/shared/package.json":                            `{"name": "shared", "version": "1.0.0", "main": "lib", "browser": {"crypto": false, "./lib/a.node.js": false, "./lib/b.js": false}}`,
+		"node_modules/shared/lib/a.node.js":                           `require("os");`,
+		"node_modules/shared/lib/b.js":                                `require("os");`,
+		"node_modules/shared/lib/index.js": `let fs = "no fs"; try { fs = require("fs"); } catch {} require("crypto"); require("./a.node"); require("./b.js");
 			if (process.env.NODE_ENV !== "production") require("./debug");
 			module.exports = [require("./data.json").n, fs, global === globalThis];`,
 		"node_modules/shared/lib/data.json": `{"n": 3}`,

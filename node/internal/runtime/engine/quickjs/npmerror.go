@@ -14,6 +14,7 @@ import (
 // explain converts the errors of a scan to messages that name the dependency and the remedy.
 func (s *scan) explain(errs []api.Message) []Message {
 	var out []Message
+	reported := map[string]bool{} // a dependency may import one module from many files
 	for _, e := range errs {
 		m := messagesOf([]api.Message{e})[0]
 		quoted, unresolved := strings.CutPrefix(e.Text, "Could not resolve ")
@@ -25,7 +26,12 @@ func (s *scan) explain(errs []api.Message) []Message {
 				m.File, m.Line, m.Column = name, e.Location.Line, column(e.Location.LineText, e.Location.Column)
 			} else if pkg = s.packageOf(file); pkg != nil {
 				place := filepath.ToSlash(strings.TrimPrefix(file, pkg.dir))
-				m.Text = fmt.Sprintf("the npm package %s%s %s (%s%s:%d)", pkg.Name, s.importedBy(pkg.Name), dependencyFault(specifier, e.Text), pkg.Name, place, e.Location.Line)
+				text := fmt.Sprintf("the npm package %s%s %s", pkg.Name, s.importedBy(pkg.Name), dependencyFault(specifier, e.Text))
+				if reported[text] {
+					continue
+				}
+				reported[text] = true
+				m.Text = fmt.Sprintf("%s (%s%s:%d)", text, pkg.Name, place, e.Location.Line)
 			}
 		}
 		if unresolved && pkg == nil && isBare(specifier) {

@@ -77,9 +77,13 @@ func (s *scan) run(files []string) ([]byte, []Message) {
 	for _, name := range files {
 		s.own.entry += "import " + quote(name) + ";\n"
 	}
+	loaders := map[string]api.Loader{}
+	for _, ext := range textFiles() {
+		loaders[ext] = api.LoaderText
+	}
 	result := api.Build(api.BuildOptions{
 		EntryPoints: []string{entryModule}, Bundle: true, Write: false, Metafile: true, Outfile: "bundle.js", AbsWorkingDir: s.dir,
-		Format: api.FormatIIFE, Target: api.ES2023, TsconfigRaw: "{}", Define: npmDefines(), LogLevel: api.LogLevelSilent,
+		Format: api.FormatIIFE, Target: api.ES2023, TsconfigRaw: "{}", Define: npmDefines(), Loader: loaders, LogLevel: api.LogLevelSilent,
 		// Builds for workers and browsers are the ones that do not need Node.js.
 		Platform: api.PlatformBrowser, Conditions: []string{"worker", "module"},
 		Plugins: []api.Plugin{{Name: "signalbox", Setup: func(p api.PluginBuild) {
@@ -137,17 +141,14 @@ func (s *scan) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
 		out.ResolveDir = s.dir
 		return out, err
 	}
-	if !filepath.IsAbs(a.Path) { // disabled by a "browser" field
-		return api.OnLoadResult{}, nil
+	if info, err := os.Stat(a.Path); !filepath.IsAbs(a.Path) || err != nil || info.IsDir() { // disabled by a "browser" field
+		return api.OnLoadResult{}, nil //nolint:nilerr // esbuild treats it as empty
 	}
 	if name, own := s.ownFile(a.Path); own { // imported through "imports" in package.json
 		return s.own.load(api.OnLoadArgs{Path: name, Namespace: namespaceFiles})
 	}
-	text, err := s.read(a.Path)
-	if err != nil {
-		return api.OnLoadResult{Errors: []api.Message{{Text: err.Error()}}}, nil //nolint:nilerr // reported at the import
-	}
-	return api.OnLoadResult{Contents: &text, Loader: npmLoader(filepath.ToSlash(a.Path))}, nil
+	// Only esbuild knows whether an existing file is disabled, so it loads the file itself.
+	return api.OnLoadResult{}, s.read(a.Path)
 }
 
 // ownFile returns the name within the package of a file on disk, if it is one of its files.
@@ -158,26 +159,26 @@ func (s *scan) ownFile(file string) (string, bool) {
 }
 
 // read reads a dependency's file within the size limit.
-func (s *scan) read(file string) (string, error) {
+func (s *scan) read(file string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if text, ok := s.texts[file]; ok {
-		return text, nil
+	if _, ok := s.texts[file]; ok {
+		return nil
 	}
 	switch base := filepath.Base(file); {
 	case s.packageOf(file) == nil:
-		return "", fmt.Errorf("cannot import %s, which is not part of an npm package", base)
+		return fmt.Errorf("cannot import %s, which is not part of an npm package", base)
 	case path.Ext(base) == ".node":
-		return "", fmt.Errorf("cannot import the native addon %s: only pure JavaScript packages are supported", base)
+		return fmt.Errorf("cannot import the native addon %s: only pure JavaScript packages are supported", base)
 	case npmLoader(base) == api.LoaderNone:
-		return "", fmt.Errorf("cannot import %s: only JavaScript, TypeScript, JSON and text files are supported", base)
+		return fmt.Errorf("cannot import %s: only JavaScript, TypeScript, JSON and text files are supported", base)
 	}
 	text, err := readRegular(file, s.limit-s.size+1)
 	s.texts[file] = text
 	if s.size += len(text); s.size > s.limit {
-		return "", fmt.Errorf("read %s: the size limit is exceeded", file)
+		return fmt.Errorf("read %s: the size limit is exceeded", file)
 	}
-	return text, err
+	return err
 }
 
 // readRegular reads at most limit bytes of a regular file. Opening a pipe would block.

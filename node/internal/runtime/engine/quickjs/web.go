@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/transform"
 )
@@ -126,6 +127,9 @@ func decodeText(data, label string, stream, fatal bool) (string, error) {
 		return "", fmt.Errorf("TextDecoder: %w", err)
 	}
 	text := string(out[:written])
+	if _, singleByte := enc.(*charmap.Charmap); singleByte {
+		text = withControls(text, raw)
+	}
 	if fatal && strings.ContainsRune(text, utf8.RuneError) {
 		// The input may contain U+FFFD itself; only then does it survive a round trip.
 		if back, err := enc.NewEncoder().String(text); err != nil || back != string(raw[:read]) {
@@ -133,4 +137,16 @@ func decodeText(data, label string, stream, fatal bool) (string, error) {
 		}
 	}
 	return strconv.Itoa(read) + ":" + text, nil
+}
+
+// withControls maps the unassigned bytes 0x80 to 0x9F of a single-byte encoding to C1
+// controls, as the Encoding Standard requires.
+func withControls(text string, raw []byte) string {
+	i := -1
+	return strings.Map(func(r rune) rune {
+		if i++; r == utf8.RuneError && raw[i] < 0xa0 {
+			return rune(raw[i])
+		}
+		return r
+	}, text)
 }

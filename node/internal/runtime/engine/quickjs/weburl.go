@@ -5,20 +5,41 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/nlnwa/whatwg-url/url"
 )
 
-// maxURL limits the length of a URL. The parser cannot be interrupted, and its cost is
-// quadratic in the length of the credentials and the number of path segments.
-const maxURL = 64 << 10
+// Limits of a URL. The parser cannot be interrupted, and its cost is quadratic in the length
+// of the credentials, host and path. The query, the fragment and data URLs are linear.
+const (
+	maxURL     = 1 << 20
+	maxURLHead = 8 << 10 // before the query
+)
+
+// tooLong reports whether a URL, or the value for one of its parts, exceeds a limit.
+func tooLong(text, part string) bool {
+	head := text
+	switch rest, data := strings.CutPrefix(text, "data:"); {
+	case part == "search" || part == "hash":
+		head = ""
+	case part != "" && part != "relative":
+	case data && rest != "" && rest[0] > ' ' && rest[0] != '/':
+		head = ""
+	default:
+		if i := strings.IndexAny(text, "?#"); i >= 0 {
+			head = text[:i]
+		}
+	}
+	return len(text) > maxURL || len(head) > maxURLHead
+}
 
 // webURL parses href and returns the properties of a URL object as JSON. If part names a
 // property, it is first set to value; if part is "relative", value is resolved against href.
 // Errors omit the URL, which may contain credentials.
 func webURL(href, part, value string) (string, error) {
-	if len(href) > maxURL || len(value) > maxURL {
-		return "", fmt.Errorf("Invalid URL: it is longer than %d KiB", maxURL>>10) //nolint:staticcheck // as in other runtimes
+	if tooLong(href, "") || tooLong(value, part) {
+		return "", fmt.Errorf("Invalid URL: the limit is %d MiB, and %d KiB before the query", maxURL>>20, maxURLHead>>10) //nolint:staticcheck // as in other runtimes
 	}
 	u, err := url.Parse(href)
 	if err == nil && part == "relative" {

@@ -20,9 +20,10 @@ test("URL parses and normalizes", () => {
 });
 
 test("URL rejects invalid input", () => {
-  for (const bad of ["", "/path", "http://", "http://a b/", "http://a:99999", "http://a/" + "x".repeat(1 << 16)]) {
+  for (const bad of ["", "/path", "http://", "http://a b/", "http://a:99999", "http://a" + "/".repeat(9000), "data:\t" + "/".repeat(9000), "http://a/?" + "x".repeat(1 << 20)]) {
     expect([nameOfError(() => new URL(bad)), URL.canParse(bad), URL.parse(bad)]).toEqual(["TypeError", false, null]);
   }
+  expect(["http://a/?", "data:image/png;base64,"].map((start) => URL.canParse(start + "a/".repeat(9000)))).toEqual([true, true]);
   expect(URL.canParse("http://a.example", "")).toBe(false);
 });
 
@@ -66,7 +67,7 @@ test("TextDecoder", () => {
   const decode = (bytes: number[], label?: string, options?: object): string => new TextDecoder(label, options).decode(new Uint8Array(bytes));
   expect(decode([0xef, 0xbb, 0xbf, 0, 0x61, 0xff, 0xe2, 0x82])).toBe("\0a\ufffd\ufffd");
   expect(decode([0xef, 0xbb, 0xbf], "utf8", { ignoreBOM: true })).toBe("\ufeff");
-  expect([decode([0x80, 0xe4], " Latin1 "), decode([0xff, 0xfe, 0xac, 0x20], "utf-16")]).toEqual(["€ä", "€"]);
+  expect([decode([0x80, 0x81, 0xe4], " Latin1 "), decode([0xff, 0xfe, 0xac, 0x20], "utf-16")]).toEqual(["€\x81ä", "€"]);
   expect(decode([0xef, 0xbf, 0xbd], "utf-8", { fatal: true })).toBe("\ufffd");
   expect([() => decode([0xff], "utf-8", { fatal: true }), () => decode([], "klingon")].map(nameOfError)).toEqual(["TypeError", "RangeError"]);
   expect(new TextDecoder().decode(new DataView(new Uint8Array([97, 98, 99]).buffer, 1, 1))).toBe("b");
