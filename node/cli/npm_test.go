@@ -42,8 +42,13 @@ func installNPM(t *testing.T) string {
 func TestPopularNPMPackages(t *testing.T) {
 	t.Parallel()
 	dir := installNPM(t)
-	n := nodetest.Start(t, nodetest.Options{})
-	if code, stdout, stderr := run(t, "deploy", dir, "--dir", n.Dir); code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
+	binary, err := exec.LookPath("signalbox") // without the race detector, which slows the engine tenfold
+	if err != nil {
+		t.Fatal(err)
+	}
+	data := filepath.Join(t.TempDir(), "data")
+	n := nodetest.Up(t, binary, data)
+	if code, stdout, stderr := run(t, "deploy", dir, "--dir", data); code != 0 || !strings.HasPrefix(stdout, "package npm deployed") {
 		t.Fatalf("exit code %d, want 0 and no warnings:\n%s%s", code, stdout, stderr)
 	}
 	for _, c := range []struct{ service, input, want string }{
@@ -56,7 +61,7 @@ func TestPopularNPMPackages(t *testing.T) {
 		},
 		{"summarize", `"<order date='soon'/>"`, `["date: Invalid ISO date","line: Invalid input: expected array, received undefined"]`},
 	} {
-		if _, stdout, stderr := run(t, "invoke", "npm."+c.service, "-d", c.input, "--dir", n.Dir); strings.TrimSpace(stdout) != c.want {
+		if _, stdout, stderr := run(t, "invoke", "npm."+c.service, "-d", c.input, "--dir", data); strings.TrimSpace(stdout) != c.want {
 			t.Errorf("%s(%s) = %s%s, want %s", c.service, c.input, stdout, stderr, c.want)
 		}
 	}

@@ -83,7 +83,7 @@ func (w *watcher) test(ctx context.Context, change deploy.Change) {
 // deploy deploys the pending packages. It returns only errors that saving a file cannot fix.
 func (w *watcher) deploy(ctx context.Context) error {
 	connected := false
-	err := w.connected(w.cmd, func(ctx context.Context) error {
+	err := w.connected(w.cmd, func(ctx context.Context) error { //nolint:contextcheck // ctx is the command's
 		connected = true
 		return w.run(ctx, w.pending)
 	})

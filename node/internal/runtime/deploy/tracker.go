@@ -71,15 +71,15 @@ func (t *Tracker) Repeat() { t.read, t.outcome = "", "" }
 
 // record notes the dependencies of the packages and returns a digest of what was read.
 func (t *Tracker) record(c Change) string {
-	outcome := fmt.Sprintln(c.Err)
+	outcome := fmt.Appendln(nil, c.Err)
 	t.inputs, t.broken = nil, false
 	for _, f := range c.Found {
 		_, hash, err := f.Archive()
-		outcome += fmt.Sprintln(hash, err, f.Errors, f.TestErrors)
+		outcome = fmt.Appendln(outcome, hash, err, f.Errors, f.TestErrors)
 		t.inputs = append(t.inputs, f.inputs...)
 		t.broken = t.broken || len(f.Errors)+len(f.TestErrors) > 0
 	}
-	return outcome
+	return string(outcome)
 }
 
 // stampPackage writes the state of a package's own files.
