@@ -33,11 +33,16 @@ export const testModule = '@signalbox/sdk/test'
 /** Reads the SDK's sources, by path within its package. */
 export function readSdk(files: Record<string, string>): Sdk {
   const sdk: Sdk = { types: new Map(), values: new Map(), exports: new Map() }
-  for (const [path, text] of Object.entries(files)) {
-    const tree = typescriptLanguage.parser.parse(text)
-    for (let node = tree.topNode.firstChild; node; node = node.nextSibling) declare(sdk, node, text)
-    if (path === 'index.ts') sdk.exports.set(sdkModule, exported(tree.topNode, text))
-    if (path === 'test.ts') sdk.exports.set(testModule, exported(tree.topNode, text))
+  const parsed = new Map(Object.entries(files).map(([path, text]) => [path, { text, top: typescriptLanguage.parser.parse(text).topNode }]))
+  // Twice, because an interface can extend one from a later file.
+  for (const { text, top } of [...parsed.values(), ...parsed.values()]) {
+    for (let node = top.firstChild; node; node = node.nextSibling) declare(sdk, node, text)
+  }
+  for (const [module, path] of [[sdkModule, 'index.ts'], [testModule, 'test.ts']] as const) {
+    const entry = parsed.get(path)
+    if (!entry) continue
+    const starred = [...entry.text.matchAll(/^export (?:type )?\* from "\.\/(.+)"/gm)].flatMap(([, from]) => declaredExports(files[`${from}.ts`] ?? ''))
+    sdk.exports.set(module, [...exported(entry.top, entry.text), ...starred])
   }
   return sdk
 }
@@ -121,6 +126,9 @@ function docBefore(node: SyntaxNode, text: string): string {
   if (!comment.startsWith('/**')) return ''
   return comment.slice(3, -2).split('\n').map((line) => line.replace(/^\s*\* ?/, '')).join('\n').replace(/```[\s\S]*?```/g, '').replace(/\{@link (\w+)\}/g, '$1').trim()
 }
+
+/** The names that a file declares and exports. */
+const declaredExports = (text: string) => [...text.matchAll(/^export (?:const|function|class|interface|type) (\w+)/gm)].map(([, name]) => name as string)
 
 /** The names that a module exports from others, types included. */
 function exported(top: SyntaxNode, text: string): string[] {

@@ -22,6 +22,7 @@ describe('the SDK', () => {
   it('is read from its sources', () => {
     expect(sdk.exports.get(sdkModule)).toEqual(expect.arrayContaining(['service', 't', 'Ctx', 'decimal', 'xml']))
     expect(sdk.exports.get(testModule)).toEqual(expect.arrayContaining(['test', 'expect', 'fakeCtx']))
+    expect(sdk.exports.get(sdkModule)).toEqual(expect.arrayContaining(['csv', 'SqlParams']))
     const names = (type: string) => sdk.types.get(type)?.map((one) => one.name)
     expect(names('Ctx')).toEqual(expect.arrayContaining(['cid', 'conn', 'invoke', 'parallel', 'log', 'settings', 'respond']))
     expect(names('typeof t')).toEqual(expect.arrayContaining(['string', 'object', 'int', 'array']))
