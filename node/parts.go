@@ -140,7 +140,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.spool = service.NewSpool(filepath.Join(n.cfg.Dir, datadir.Spool), n.cfg.SpoolSize)
+	n.spool = datadir.NewSpool(n.cfg.Dir, n.cfg.SpoolSize)
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry, Host: host, Observer: n.observer(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
 	})

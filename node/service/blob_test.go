@@ -86,6 +86,20 @@ func TestUnusableSpoolHidesItsPath(t *testing.T) {
 	}
 }
 
+func TestSpoolLeavesDiskSpace(t *testing.T) {
+	t.Parallel()
+	spool, low := service.NewSpool(t.TempDir(), 0), true
+	spool.DiskLow = func() bool { return low }
+	s := service.NewBlobs(spool)
+	defer s.Close()
+	_, err := writeBlob(s, make([]byte, 16<<20))
+	wantBlobError(t, err, service.CodeSpoolFull, "almost full")
+	low = false
+	if _, err = writeBlob(s, make([]byte, 1<<20)); err != nil || spool.Used() != 1<<20 {
+		t.Errorf("with space on the disk again: %v, and %d bytes are used", err, spool.Used())
+	}
+}
+
 func TestBlobsAreSafeForConcurrentUse(t *testing.T) {
 	t.Parallel()
 	spool := service.NewSpool(t.TempDir(), 0)

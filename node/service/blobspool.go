@@ -10,8 +10,6 @@ import (
 	"path/filepath"
 	"sync"
 	"sync/atomic"
-
-	"signalbox.internal/odb/sqldb/volume"
 )
 
 // DefaultSpoolSize is the default limit on the total size of a node's blobs, in bytes.
@@ -21,7 +19,6 @@ const (
 	maxBlobInMemory  = 256 << 10 // a larger blob moves to a file
 	maxSpoolInMemory = 16 << 20  // of all blobs; beyond it, small ones move to files too
 	diskCheckEvery   = 16 << 20  // bytes written to files
-	diskReserve      = 256 << 20 // stays free for the ODB and the logs; at most 5% of a small disk
 	spoolPattern     = "signalbox-blob-*"
 )
 
@@ -30,6 +27,10 @@ var temporarySpool = &Spool{limit: DefaultSpoolSize}
 
 // Spool stores the blobs of all calls of a node and bounds their total size.
 type Spool struct {
+	// DiskLow, if set before the first use, is called after every 16 MiB. Writes to files fail
+	// while it reports true.
+	DiskLow func() bool
+
 	dir      string // empty means the system's temporary directory
 	limit    int64
 	used     atomic.Int64
@@ -78,10 +79,10 @@ func (s *Spool) failed(err error) *Error {
 
 // checkDisk fails if writing n more bytes could leave too little disk space for the rest of the node.
 func (s *Spool) checkDisk(n int) error {
-	if s.dir == "" || s.written.Add(int64(n)) < diskCheckEvery {
+	if s.DiskLow == nil || s.written.Add(int64(n)) < diskCheckEvery {
 		return nil
 	}
-	if v, err := volume.Of(s.dir); err == nil && v.Free < min(diskReserve, v.Size/20) {
+	if s.DiskLow() {
 		return errors.New("the disk is almost full")
 	}
 	s.written.Store(0)

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -106,8 +107,8 @@ func (r byteRange) aligned(start func(int64) (int64, error), decode func([]byte)
 func (r byteRange) startUTF8(at int64) (int64, error) {
 	from := max(r.first, at-utf8.UTFMax+1)
 	data, err := r.read(from, at+1)
-	for i := len(data) - 1; i >= 0; i-- {
-		if utf8.RuneStart(data[i]) {
+	for i, b := range slices.Backward(data) {
+		if utf8.RuneStart(b) {
 			return from + int64(i), err
 		}
 	}

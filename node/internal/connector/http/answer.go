@@ -2,6 +2,7 @@ package http
 
 import (
 	"bytes"
+	"context"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -38,7 +39,7 @@ type response struct {
 
 // read reads an answer up to the definition's limit; a larger one is an error.
 // The limit counts after unpacking, so that a small answer cannot become a large one.
-func (h *link) read(r *http.Response, into *service.Blobs) (response, error) {
+func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
 	tooLarge := fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
 	answer := response{Status: r.StatusCode, Header: r.Header, redirected: r.Request.Response != nil}
@@ -47,7 +48,7 @@ func (h *link) read(r *http.Response, into *service.Blobs) (response, error) {
 	}
 	if into != nil {
 		var err error
-		if answer.Blob, err = spool(r, into, limit); errors.Is(err, errTooLarge) {
+		if answer.Blob, err = spool(ctx, r, into, limit); errors.Is(err, errTooLarge) {
 			err = tooLarge
 		}
 		return answer, err
@@ -110,7 +111,8 @@ func (r response) appendBody(b []byte, as string) []byte {
 		}
 	}
 	isXML := kind == "application/xml" || strings.HasSuffix(kind, "+xml")
-	if as == asText || isJSON || isXML || strings.HasPrefix(kind, "text/") || kind == "application/x-www-form-urlencoded" {
+	isText := isJSON || isXML || strings.HasPrefix(kind, "text/") || kind == "application/x-www-form-urlencoded"
+	if isText || as == asText {
 		if text, ok := decodeText(r.Body, params["charset"]); ok && r.Header.Get("Content-Encoding") == "" {
 			return ordered.AppendText(append(b, `"text":`...), text)
 		}

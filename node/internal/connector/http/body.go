@@ -74,13 +74,13 @@ func setStream(r *http.Request, body *io.SectionReader) {
 }
 
 // spool stores a response body of at most limit bytes as a blob.
-func spool(r *http.Response, into *service.Blobs, limit int64) (*service.Blob, error) {
+func spool(ctx context.Context, r *http.Response, into *service.Blobs, limit int64) (*service.Blob, error) {
 	name := service.FileNameOf(r.Header.Get("Content-Disposition"))
 	if last := path.Base(r.Request.URL.Path); name == "" && service.TypeOfName(last) != "" {
 		name = service.CleanFileName(last)
 	}
 	blob, err := into.Write(r.Header.Get("Content-Type"), name, func(w io.Writer) error {
-		n, err := service.Copy(r.Request.Context(), w, io.LimitReader(r.Body, limit+1))
+		n, err := service.Copy(ctx, w, io.LimitReader(r.Body, limit+1))
 		if n > limit {
 			return errTooLarge
 		}

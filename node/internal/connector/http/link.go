@@ -149,7 +149,7 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 		return attempt{err: err, stale: trace.used.Load()}
 	}
 	defer answer.Body.Close()
-	a.answer, a.err = h.read(answer, p.spool)
+	a.answer, a.err = h.read(limited, answer, p.spool)
 	return a
 }
 

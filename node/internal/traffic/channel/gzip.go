@@ -78,8 +78,8 @@ func (x *exchange) compresses(status int, size int64) bool {
 	}
 	h := x.w.Header()
 	h["Vary"] = append(slices.Clip(h["Vary"]), "Accept-Encoding")
-	if size < compressFrom || status == http.StatusPartialContent || h["Content-Encoding"] != nil ||
-		!compressible(h.Get("Content-Type")) || !acceptsGzip(x.r.Header["Accept-Encoding"]) {
+	mustStay := status == http.StatusPartialContent || h["Content-Encoding"] != nil
+	if size < compressFrom || mustStay || !compressible(h.Get("Content-Type")) || !acceptsGzip(x.r.Header["Accept-Encoding"]) {
 		return false
 	}
 	h["Content-Encoding"] = []string{"gzip"}

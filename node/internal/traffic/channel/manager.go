@@ -127,11 +127,8 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 		if err == nil {
 			err = next.add(e)
 		}
-		if largest := m.bodies.largest(); e != prev && err == nil && largest > 0 && e.maxBody > largest && !e.spools() {
-			m.log.WarnContext(ctx, "channel max_body exceeds this node's memory budget; larger bodies are rejected with 413", "channel", d.Name, "max_body", e.maxBody, "most", largest)
-		}
-		if e != prev && err == nil && m.spool != nil && e.maxBody > m.spool.Limit() && e.spools() {
-			m.log.WarnContext(ctx, "channel max_body exceeds this node's spool_size; larger bodies are rejected with 507", "channel", d.Name, "max_body", e.maxBody, "spool_size", m.spool.Limit())
+		if err == nil && e != prev {
+			m.warnMaxBody(ctx, e)
 		}
 		if err == nil {
 			continue
@@ -145,6 +142,16 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 	}
 	m.routes.Store(next)
 	return problems
+}
+
+// warnMaxBody logs if a channel accepts larger bodies than this node can hold.
+func (m *Manager) warnMaxBody(ctx context.Context, e *endpoint) {
+	switch largest := m.bodies.largest(); {
+	case !e.spools() && largest > 0 && e.maxBody > largest:
+		m.log.WarnContext(ctx, "channel max_body exceeds this node's memory budget; larger bodies are rejected with 413", "channel", e.name, "max_body", e.maxBody, "most", largest)
+	case e.spools() && m.spool != nil && e.maxBody > m.spool.Limit():
+		m.log.WarnContext(ctx, "channel max_body exceeds this node's spool_size; larger bodies are rejected with 507", "channel", e.name, "max_body", e.maxBody, "spool_size", m.spool.Limit())
+	}
 }
 
 // add puts an endpoint into the tree.
