@@ -164,7 +164,8 @@ func (s *CSVStream) record() (CSVRow, error) {
 			t.at += t.plain("")
 		}
 		unclosed := err != nil && strings.HasSuffix(err.Error(), "unterminated quoted field")
-		if (unclosed || t.lazy && end == len(t.text)) && !s.eof && len(t.text)-t.at <= s.maxRow {
+		mayContinue := unclosed || t.lazy && end == len(t.text)
+		if mayContinue && !s.eof && len(t.text)-t.at <= s.maxRow {
 			if err := s.fill(); err != nil {
 				return CSVRow{}, err
 			}

@@ -224,8 +224,9 @@ func (r *Rules) encodeBatch(values []any) ([]byte, error) {
 // headerError reports columns that are missing or unknown, which would invalidate every row.
 func headerError(format string, violations []service.Violation) error {
 	var problems []string
+	isTable := format == records.CSV || format == records.XLSX || format == records.Fixed
 	for _, v := range violations {
-		if v.Names && len(v.Path) == 1 && (format == records.CSV || format == records.XLSX || format == records.Fixed) {
+		if isTable && v.Names && len(v.Path) == 1 {
 			problems = append(problems, v.Message)
 		}
 	}

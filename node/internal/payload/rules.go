@@ -3,6 +3,7 @@ package payload
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -39,7 +40,7 @@ type schemaShape struct {
 // RulesOf reads the rules of a channel and tries those of XML, so that some which
 // contradict each other show now.
 func RulesOf(s *odb.ChannelSpec) (*Rules, error) {
-	if Accepted(s.Body) == nil && s.Body != Text && s.Body != Binary && s.Body != None && s.Body != Blob && !isList(s.Body) {
+	if Accepted(s.Body) == nil && !isList(s.Body) && !slices.Contains([]string{Text, Binary, Blob, None}, s.Body) {
 		return nil, fmt.Errorf("body is %q, which this release does not support", s.Body)
 	}
 	dates, err := shape.ParseDateFormat(s.CSV.DateFormat)

@@ -122,7 +122,8 @@ func (f *File) list(limits archive.Limits) error {
 			continue
 		}
 		format := f.formatOf(e.Name)
-		if named := FormatOf(e.Name); format == "" || named != "" && named != format && len(entries) > 1 && f.source.Entries == nil {
+		otherFormat := FormatOf(e.Name) != "" && FormatOf(e.Name) != format
+		if format == "" || otherFormat && len(entries) > 1 && f.source.Entries == nil {
 			return fmt.Errorf("the zip archive contains %s, which the channel cannot read; set file.entries to select the files to read, such as *.csv, or change body", fault.Quote(e.Name))
 		}
 		f.documents = append(f.documents, document{entry: e.Name, format: format, open: e.Open})
