@@ -586,6 +586,8 @@ export interface Status {
   connections_down?: Connection[];
   /** absent if the responding node has no floating address configured */
   floating?: Floating;
+  /** files that channels are processing in batches, on all responding nodes */
+  files?: FileProgress[];
   /** conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB */
   warnings?: string[];
 }
@@ -945,8 +947,16 @@ export interface BuildMessage {
 export interface ImportDictionary {
   /** base64-encoded file: CSV with system names in the header row, or a JSON array of objects */
   table: string;
-  /** CSV encoding, such as windows-1250; defaults to the encoding that the file declares, then UTF-8 */
+  /** encoding of the file, such as windows-1250; defaults to the encoding that the file declares, then UTF-8 */
   charset?: string;
+  /** CSV field delimiter: one character or tab; detected by default */
+  delimiter?: string;
+  /** CSV quote character, or none if quotes are ordinary text; detected by default */
+  quote?: string;
+  /** number of lines above the CSV header to ignore */
+  skip?: number;
+  /** keep the apostrophe that a CSV export puts before a code that looks like a formula */
+  raw?: boolean;
   /** report the changes without applying them */
   dry_run?: boolean;
   /** reason recorded in the change log */
@@ -1626,7 +1636,7 @@ export interface Resent {
   service?: string;
   /** correlation ID of the new message; absent if it was not sent */
   cid?: string;
-  /** done, failed, refused, skipped (cannot be sent; see error) or waiting (not sent yet; retry with the same key) */
+  /** done, failed, refused, skipped (cannot be sent; see error), waiting (not sent yet; retry with the same key) or processing (a file whose batches are still running) */
   outcome: string;
   status?: number;
   error?: string;
@@ -1858,6 +1868,24 @@ export interface Problem {
   cause?: string;
   /** stack trace of the failed service; returned only to developers */
   stack?: string;
+}
+
+/** FileProgress is a file that a channel is processing in batches. */
+export interface FileProgress {
+  node: string;
+  channel: string;
+  file: string;
+  /** when this node started or resumed the file */
+  started: string;
+  /** bytes in the file */
+  size: number;
+  /** bytes read so far, slightly ahead of the completed batches; 0 until a batch has succeeded on this node */
+  read: number;
+  /** completed batches */
+  batches: number;
+  /** records in the completed batches, including rejected ones */
+  records: number;
+  rejected: number;
 }
 
 /** ReplaceKeys asks for new keys in the place of all that the nodes share. */
