@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
@@ -129,7 +130,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	}
 	n.onClose(n.outgoing.Close)
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Log: n.log})
-	host, err := service.NewHost(n.outgoing.Operations(), n.state.Operations())
+	host, err := service.NewHost(n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}
@@ -139,13 +140,13 @@ func (n *Node) openServices(context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	n.spool = service.NewSpool(filepath.Join(n.cfg.Dir, datadir.Spool), n.cfg.SpoolSize)
+	n.spool = datadir.NewSpool(n.cfg.Dir, n.cfg.SpoolSize)
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry, Host: host, Observer: n.observer(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
 	})
 	n.engine, err = quickjs.New(quickjs.Config{ //nolint:contextcheck // the engine ends with its Close
 		Log: n.log, MemoryPerVM: n.cfg.ServiceMemory, Memory: n.opts.Memory.Calls,
-		MaxVMs: n.opts.Memory.Machines(n.cfg.ServiceVMs), MaxVMsNode: n.opts.Memory.Machines(n.cfg.ServiceVMsTotal),
+		MaxVMs: n.cfg.ServiceVMs, MaxVMsNode: n.cfg.ServiceVMsTotal,
 	})
 	if err != nil {
 		return err
@@ -174,7 +175,8 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.intake, err = consumer.New(consumer.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
-		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
+		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool),
+		Takes:   n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})
 	if err != nil {
 		return err

@@ -19,8 +19,8 @@ func (a *API) figureRoutes() []route {
 	query := []param{
 		{"scope", "string", "service (default), channel, outgoing or node", false},
 		{"name", "string", "filter by name", false},
-		{"from", "string", "start of the time range, inclusive (RFC 3339); defaults to one hour before to", false},
-		{"to", "string", "end of the time range, exclusive (RFC 3339); defaults to now", false},
+		{"from", "string", "start of the time range, inclusive (" + timeHelp + "); defaults to one hour before to", false},
+		{"to", "string", "end of the time range, exclusive (" + timeHelp + "); defaults to now", false},
 		{"points", "integer", "maximum number of time series points; by default none are returned", false},
 		{"compare", "string", "comparison period of the same length: before (immediately preceding), day, week or year", false},
 		{"by", "string", "sort order: time (total time spent, default), count, failed, slowest or name", false},
@@ -32,7 +32,7 @@ func (a *API) figureRoutes() []route {
 			summary: "Get call counts, errors and latency for any period, aggregated across all nodes.",
 		},
 		{
-			method: http.MethodGet, path: "/figures.csv", role: odb.Viewer, id: "figuresTable", media: "text/csv", handle: a.figuresTable, query: query,
+			method: http.MethodGet, path: "/figures.csv", role: odb.Viewer, id: "figuresTable", media: "text/csv", handle: a.figuresTable, query: append(query, rawParam()),
 			summary: "Get the statistics as CSV, with one row per name.",
 		},
 	}
@@ -44,7 +44,14 @@ func (a *API) figuresTable(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	unescaped, err := c.queryBool("raw")
+	if err != nil {
+		return nil, err
+	}
 	out, err := a.cfg.Figures(c.Context(), q)
+	if unescaped {
+		return raw{"text/csv; charset=utf-8", out.RawCSV()}, err
+	}
 	return raw{"text/csv; charset=utf-8", out.CSV()}, err
 }
 

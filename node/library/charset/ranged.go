@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -106,8 +107,8 @@ func (r byteRange) aligned(start func(int64) (int64, error), decode func([]byte)
 func (r byteRange) startUTF8(at int64) (int64, error) {
 	from := max(r.first, at-utf8.UTFMax+1)
 	data, err := r.read(from, at+1)
-	for i := len(data) - 1; i >= 0; i-- {
-		if utf8.RuneStart(data[i]) {
+	for i, b := range slices.Backward(data) {
+		if utf8.RuneStart(b) {
 			return from + int64(i), err
 		}
 	}
@@ -163,10 +164,11 @@ func (r byteRange) multiByte(enc encoding.Encoding, name string) ([]byte, error)
 	return text, nil
 }
 
-// resync returns the nearest position before the range at which a new decoder can start.
+// resync returns a position shortly before the range at which a new decoder can start.
 func (r byteRange) resync(enc encoding.Encoding) (int64, error) {
 	const window, escape = 4 << 10, 0x1B
-	for end := r.from; end > 0; end -= window {
+	const lookahead = 8 // a decoder may report an invalid sequence only this many bytes later
+	for end := r.from - lookahead; end > 0; end -= window {
 		from := max(0, end-window-1)
 		data, err := r.read(from, end)
 		if err != nil {

@@ -20,7 +20,7 @@ export type {
 } from "./src/context";
 export type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Scalar } from "./src/connection";
 export type * from "./src/sqltypes";
-export type { Parallel, Settled } from "./src/parallel";
+export type { Parallel, ParallelCalls, Pending, Settled } from "./src/parallel";
 export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span } from "./src/state";
 export type { FileConnection, FileContent, FileInfo } from "./src/operations";
 export * from "./src/library/csv";
@@ -38,5 +38,9 @@ export { template } from "./src/library/template";
 export type { TemplateOptions } from "./src/library/template";
 export { form, url } from "./src/library/url";
 export type { FormValues, UrlParts } from "./src/library/url";
+export { xlsx } from "./src/library/xlsx";
+export type { XlsxColumn, XlsxOptions, XlsxRows, XlsxSheet, XlsxSheetOptions, XlsxValue } from "./src/library/xlsx";
+export { zip } from "./src/library/zip";
+export type { Bytes, ZipEntry, ZipFile } from "./src/library/zip";
 export { xml } from "./src/library/xml";
 export type { XmlFormatOptions, XmlOptions } from "./src/library/xml";

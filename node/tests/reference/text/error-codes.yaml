@@ -22,6 +22,9 @@
     - code: forbidden
       status: [403]
       meaning: The credentials are valid, but lack a required claim or match a security definition that the channel does not list.
+    - code: empty_file
+      status: [400]
+      meaning: A file has no content, and either the service's input schema rejects that or the channel has `file.empty=fail`.
     - code: invalid_answer
       status: [500]
       meaning: The service's response cannot be encoded or sent. Check the trace for the cause.
@@ -282,7 +285,7 @@
     - code: csv.syntax
       meaning: The CSV text is malformed, or a line has the wrong number of fields.
     - code: csv.value
-      meaning: A row cannot be written as CSV. `details.row` identifies it.
+      meaning: A row cannot be written as CSV (`details.row`), or a field cannot be converted to its type (`details.line`, `details.field`).
     - code: date.pattern
       meaning: The date pattern is invalid.
     - code: date.range
@@ -349,6 +352,16 @@
       meaning: The template cannot be rendered with the given data.
     - code: url.syntax
       meaning: The URL or one of its escape sequences is invalid.
+    - code: xlsx.header
+      meaning: A column name is missing, unknown or duplicated. Set the `skip` or `columns` option.
+    - code: xlsx.invalid
+      meaning: The file is not a workbook, or is damaged.
+    - code: xlsx.sheet
+      meaning: The workbook has no such sheet. The message lists its sheets.
+    - code: xlsx.unsupported
+      meaning: The workbook is encrypted, or is in another format such as `.xls`, `.ods` or CSV.
+    - code: xlsx.value
+      meaning: A row cannot be written, or a cell exceeds 32,767 characters.
     - code: xml.doctype
       meaning: The document has a DOCTYPE with declarations, which is not allowed.
     - code: xml.limit
@@ -365,6 +378,12 @@
       meaning: The XPath expression is invalid.
     - code: xpath.value
       meaning: The XPath expression cannot be evaluated, for example because it uses an unsupported function.
+    - code: zip.entry
+      meaning: The archive has no such file, or a file name is invalid or duplicated.
+    - code: zip.invalid
+      meaning: The file is not a zip archive, or is damaged.
+    - code: zip.unsupported
+      meaning: An entry is encrypted or uses a compression method other than Deflate, or the archive is in another format.
 
 - title: Admin API
   intro: The [admin API](admin-api.md) returns these codes. When it invokes a service, it also returns the service's errors, with the service's name in `service`.

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/timetable"
 )
 
 // maxTimeout is the longest time-out that a service may declare.
@@ -53,9 +54,9 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	}
 	m := &module{
 		engine: e, name: src.Name, hash: src.Hash, settings: settings, mapper: newMapper(built.mappings),
-		slots: make(chan struct{}, e.cfg.MaxVMs), warnings: built.warnings, uses: usesOf(built.code, settings),
+		warnings: built.warnings, uses: usesOf(built.own, settings),
 	}
-	m.warnings = append(m.warnings, missingOf(built.code, m.mapper)...)
+	m.warnings = append(m.warnings, missingOf(built.own, m.mapper)...)
 	code, declared, err := e.describe(ctx, m, built.code)
 	if err != nil {
 		return nil, err
@@ -209,8 +210,8 @@ func (e *Engine) loadError(ctx, loadCtx context.Context, m *module, err error) e
 		return fmt.Errorf("load package %s: %w", m.name, err)
 	case thrown.Error() == "":
 		msg.Text = "the package's top-level code threw a value without a message"
-	case thrown.Error() == "null":
-		msg.Text = fmt.Sprintf("the package needs more than %d MiB of memory to load", e.cfg.MemoryPerVM>>20)
+	case thrown.Error() == "null" || thrown.Error() == "InternalError: out of memory":
+		msg.Text = fmt.Sprintf("the package needs more than %d MiB of memory to load; import less code or raise service_memory", e.cfg.MemoryPerVM>>20)
 	default:
 		msg.Text = thrown.Error()
 	}
@@ -233,7 +234,7 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true}
 		if s.Timeout != "" {
 			var err error
-			spec.Timeout, err = time.ParseDuration(s.Timeout)
+			spec.Timeout, err = timetable.ParseDuration(s.Timeout)
 			if err != nil || spec.Timeout < time.Millisecond || spec.Timeout > maxTimeout {
 				fault(s.Stack, fmt.Sprintf("service %s: invalid timeout %q; expected a duration from 1ms to 24h, such as \"2s\" or \"1m30s\"", s.Name, s.Timeout))
 			}
