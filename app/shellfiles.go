@@ -109,7 +109,7 @@ func (w *walk) folder(dir string, only bool) {
 		if w.entries++; w.entries > maxEntries {
 			return errTooMany
 		}
-		if name := d.Name(); strings.HasPrefix(name, ".") || name == "node_modules" || strings.HasSuffix(name, "~") {
+		if name := d.Name(); strings.HasPrefix(name, ".") || name == "node_modules" || name == "__pycache__" || strings.HasSuffix(name, "~") {
 			if d.IsDir() {
 				return fs.SkipDir
 			}

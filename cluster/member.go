@@ -24,6 +24,7 @@ type Meta struct {
 	Jobs     bool     `json:"j,omitempty"` // it does runs of jobs
 	ODB      bool     `json:"o,omitempty"` // its ODB is available; older releases do not report it
 	Features bool     `json:"f,omitempty"` // it records its features in the ODB; older releases do not
+	Partial  bool     `json:"a,omitempty"` // it cannot run some deployed services, so it prefers to forward requests
 	Version  string   `json:"b,omitempty"` // of the binary
 	Load     int      `json:"l,omitempty"` // requests in flight, roughly
 	Problems int      `json:"p,omitempty"` // definitions that are not in force

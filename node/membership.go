@@ -99,6 +99,7 @@ func (n *Node) meta() cluster.Meta {
 	if n.rec != nil {
 		_, away := n.rec.Health()
 		m.Revision, m.Ready, m.ODB = n.rec.Snapshot().Revision(), n.isReady(), away == nil
+		m.Partial = n.services.Incomplete()
 		m.Load, m.Problems = roughly(n.balancer.InFlight()), len(n.problems())
 	}
 	return m

@@ -22,6 +22,8 @@ import (
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/storage/reconcile"
@@ -152,9 +154,14 @@ func (n *Node) openServices(context.Context) (err error) {
 		return err
 	}
 	n.onClose(func() error { n.engine.Close(); return nil })
+	workers := python.NodeConfig(n.cfg, n.opts.LookupEnv, n.opts.Memory.Calls)
+	workers.Log, workers.MemoryUsed = n.log, n.engine.Cede
+	py := python.New(workers)
+	n.onClose(func() error { py.Close(); return nil })
 	n.deployer, n.services, err = deploy.New(deploy.Config{
-		Store: n.store, Cache: n.code, Engine: n.engine, Compiled: n.compiled(), Registry: n.registry, Log: n.log,
-		Changed: n.changed, Peers: n.distribution,
+		Store: n.store, Cache: n.code, Compiled: n.compiled(), Registry: n.registry, Log: n.log,
+		Admit:   func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
+		Changed: n.changed, Peers: n.distribution, Engines: deploy.Engines{engine.TypeScript: n.engine, engine.Python: py},
 	})
 	if err != nil {
 		return err

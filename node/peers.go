@@ -50,6 +50,7 @@ func (n *Node) openPeers(context.Context) error {
 func (n *Node) openCluster(context.Context) error {
 	n.mesh = mesh.New(mesh.Config{
 		ID: n.identity.ID(), Trust: n.trust, Profile: cluster.Profile(n.cfg.Network), Nodes: n.peers, Balancer: n.balancer, OnlyHandsOn: !n.cfg.HasRole(config.RoleServer), Plain: !n.cfg.EncryptRequests, MaxHeader: int(n.cfg.MaxHeader), Log: n.log,
+		Incomplete: n.services.Incomplete,
 		Revision: func() (int64, bool) {
 			_, away := n.rec.Health()
 			return n.rec.Snapshot().Revision(), away == nil

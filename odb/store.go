@@ -83,7 +83,7 @@ const MaxArchive = 64 << 20
 type Package struct {
 	Hash     string    `json:"hash"` // 64 hexadecimal digits
 	Name     string    `json:"name"`
-	Engine   string    `json:"engine"` // "typescript"
+	Engine   string    `json:"engine"` // "typescript" or "python"
 	Size     int64     `json:"size"`   // of Archive, in bytes
 	Services []string  `json:"services"`
 	Uploaded time.Time `json:"uploaded"` // the database's clock

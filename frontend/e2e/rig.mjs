@@ -1,10 +1,12 @@
 // Real nodes, the real handler of the desktop and a real browser, all of this run's own.
-import { spawn } from 'node:child_process'
+import { spawn, spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { chromium } from 'playwright-core'
+
+export const hasPython = spawnSync('python3', ['-c', 'import sys; assert sys.version_info >= (3, 10)']).status === 0
 
 /** The desktop finds its language server where the compiler is. */
 const compiler = join(import.meta.dirname, '../node_modules/.bin')
@@ -60,7 +62,7 @@ export async function rig({ node, console: bin, ui }) {
   }
   const cluster = async ({ nodes = 1, demo = true, odb, program = node, control = '127.0.0.1' } = {}) => {
     const at = join(dir, `cluster-${++count}`)
-    const args = ['up', '--dir', at, '--traffic', '127.0.0.1:0', '--control', `${control}:0`, '-o', 'json']
+    const args = ['up', '--dir', at, '--traffic', '127.0.0.1:0', '--control', `${control}:0`, '-o', 'json', ...(hasPython ? ['--python'] : [])]
     if (demo) args.push('--demo')
     if (odb) args.push('--odb', odb)
     if (nodes > 1) args.push('--nodes', String(nodes))

@@ -1,5 +1,6 @@
 // Services: the list, the editor, tests, deployment, calls by the form, versions and the way back.
 import assert from 'node:assert/strict'
+import { hasPython } from './rig.mjs'
 
 const code = (answer) => `import { service, t } from "@signalbox/sdk";
 
@@ -215,6 +216,26 @@ export default async function services(kit) {
     await page.getByText('The result differs from the run').waitFor()
     await page.locator('pre.answer').getByText('"price": 15').waitFor()
     await look('service-compared')
+  })
+  if (hasPython) await step('a Python package is edited, tested and deployed', async () => {
+    await at('/package')
+    await page.getByLabel('Package name').fill('snake')
+    await page.getByText('Python', { exact: true }).click()
+    await look('package-new-python')
+    await button('Start from the template').click()
+    await page.getByText('The package compiles and loads on the cluster').waitFor()
+    await tab(/^Tests/).click()
+    await button('Run tests').click()
+    await page.getByText('HelloTest > test_requires_a_name').waitFor()
+    await look('package-python')
+    await write('hello.py', 'import signalbox\nimport no_such_module\n')
+    await tab(/Problems/).click()
+    await page.getByText(/the module no_such_module is not installed on node/).first().waitFor()
+    await look('package-python-error')
+    await write('hello.py', 'import signalbox\nhello = signalbox.service("snake.hello")(lambda ctx: "hiss")\n')
+    await page.getByText('The package compiles and loads on the cluster').waitFor()
+    await deployed()
+    await page.keyboard.press('Escape')
   })
   await step('who may only look sees the source and no action', async () => {
     const { name, urls, fingerprint } = (await kit.app('clusters')).body.items.find((one) => one.id === kit.id)

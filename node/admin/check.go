@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 )
 
@@ -43,6 +43,9 @@ func (a *API) checkPackages(c *call) (any, error) {
 		return nil, err
 	}
 	sources, err := sourcesOf(in.Packages)
+	if err == nil {
+		err = a.mayRun(c, sources...)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -73,6 +76,9 @@ func (a *API) testPackage(c *call) (any, error) {
 		return nil, err
 	}
 	sources, err := sourcesOf([]api.Package{in.Package})
+	if err == nil {
+		err = a.mayRun(c, sources...)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -89,7 +95,7 @@ func (a *API) testPackage(c *call) (any, error) {
 	defer cancel()
 	ran, err := a.cfg.Deployer.Test(ctx, sources[0], in.Filter, time.Duration(in.TimeoutMS)*time.Millisecond)
 	report := testReportOf(ran)
-	if build, ok := errors.AsType[*quickjs.BuildError](err); ok {
+	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		report.Messages, err = messagesOf(build.Package, build.Messages), nil
 	}
 	report.OK = err == nil && report.Failed == 0 && len(report.Messages) == 0

@@ -5,7 +5,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 )
 
@@ -45,7 +45,7 @@ func callsOf(uses []service.Use) []api.ServiceCall {
 	return out
 }
 
-func messagesOf(pkg string, messages []quickjs.Message) []api.BuildMessage {
+func messagesOf(pkg string, messages []engine.Message) []api.BuildMessage {
 	out := make([]api.BuildMessage, len(messages))
 	for i, m := range messages {
 		out[i] = api.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text}
@@ -53,7 +53,7 @@ func messagesOf(pkg string, messages []quickjs.Message) []api.BuildMessage {
 	return out
 }
 
-func testReportOf(r quickjs.TestReport) api.TestReport {
+func testReportOf(r engine.TestReport) api.TestReport {
 	out := api.TestReport{
 		Package: r.Package, Passed: r.Passed, Failed: r.Failed, Skipped: r.Skipped,
 		DurationMS: milliseconds(r.Duration), Tests: make([]api.TestResult, len(r.Tests)), Messages: []api.BuildMessage{},

@@ -13,7 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -233,14 +233,14 @@ type Outgoings interface {
 }
 
 // Deployer deploys packages of services; *deploy.Deployer is one. Its methods return
-// when this node runs the new code; code that does not compile is a [*quickjs.BuildError].
+// when this node runs the new code; code that does not compile is a [*engine.BuildError].
 type Deployer interface {
 	// Deploy puts all packages into force in one revision, or none.
 	Deploy(ctx context.Context, r deploy.Request) (deploy.Result, error)
 	// Check says what Deploy would do with packages, against a snapshot; it stores nothing.
 	Check(ctx context.Context, snap *odb.Snapshot, packages []deploy.Source) ([]deploy.Checked, error)
 	// Test runs a package's own tests. When ctx ends, the report says what was done until then.
-	Test(ctx context.Context, p deploy.Source, filter string, timeout time.Duration) (quickjs.TestReport, error)
+	Test(ctx context.Context, p deploy.Source, filter string, timeout time.Duration) (engine.TestReport, error)
 	// Activate puts an earlier version of a package into force again.
 	Activate(ctx context.Context, hash string, actor odb.Actor, reason string) (deploy.Result, error)
 	// Source returns the files of a version.

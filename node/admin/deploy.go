@@ -35,6 +35,9 @@ func (a *API) deploy(c *call) (any, error) {
 		names = append(names, s.Name)
 	}
 	c.about("package", names...)
+	if err := a.mayRun(c, sources...); err != nil {
+		return nil, err
+	}
 	result, err := a.cfg.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.actor(), Reason: reason, Force: in.Force, Base: in.Base})
 	if err != nil {
 		return nil, a.deployProblem(c, err)
@@ -204,6 +207,9 @@ func (a *API) rollbackService(c *call) (any, error) {
 		}
 	}
 	if err := a.checkVersion(c, name, spec, hash); err != nil {
+		return nil, err
+	}
+	if err := a.mayActivate(c, hash); err != nil {
 		return nil, err
 	}
 	result, err := a.cfg.Deployer.Activate(c.Context(), hash, c.actor(), reason)

@@ -31,7 +31,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/service"
@@ -378,7 +378,7 @@ func (b *box) Deploy(ctx context.Context, d deploy.Request) (deploy.Result, erro
 		hash := hex.EncodeToString(sum[:])
 		for name, text := range p.Files {
 			if strings.HasPrefix(string(text), "error") {
-				bad = errors.Join(bad, &quickjs.BuildError{Package: p.Name, Messages: []quickjs.Message{{File: name, Line: 3, Column: 7, Text: string(text)}}})
+				bad = errors.Join(bad, &engine.BuildError{Package: p.Name, Messages: []engine.Message{{File: name, Line: 3, Column: 7, Text: string(text)}}})
 			}
 		}
 		services := slices.Sorted(maps.Keys(p.Files))
@@ -420,9 +420,9 @@ func (b *box) Check(_ context.Context, snap *odb.Snapshot, packages []deploy.Sou
 		c := deploy.Checked{Package: p.Name}
 		for _, name := range slices.Sorted(maps.Keys(p.Files)) {
 			if text := string(p.Files[name]); strings.HasPrefix(text, "error") {
-				c.Errors = append(c.Errors, quickjs.Message{File: name, Line: 3, Column: 7, Text: text})
+				c.Errors = append(c.Errors, engine.Message{File: name, Line: 3, Column: 7, Text: text})
 			} else {
-				c.Services = append(c.Services, quickjs.CheckedService{Spec: service.Spec{Name: name}, File: name, Line: 1})
+				c.Services = append(c.Services, engine.CheckedService{Spec: service.Spec{Name: name}, File: name, Line: 1})
 			}
 		}
 		c.Changes = serviceChanges(snap, p.Name, "h", slices.Sorted(maps.Keys(p.Files)))
@@ -433,14 +433,14 @@ func (b *box) Check(_ context.Context, snap *odb.Snapshot, packages []deploy.Sou
 
 // Test takes each file for a test: one that says "slow" does not end by itself, one
 // that says "loud" logs a lot, one that begins with "error" fails.
-func (b *box) Test(ctx context.Context, p deploy.Source, filter string, _ time.Duration) (quickjs.TestReport, error) {
-	r := quickjs.TestReport{Package: p.Name}
+func (b *box) Test(ctx context.Context, p deploy.Source, filter string, _ time.Duration) (engine.TestReport, error) {
+	r := engine.TestReport{Package: p.Name}
 	for _, name := range slices.Sorted(maps.Keys(p.Files)) {
 		text := string(p.Files[name])
 		if !strings.Contains(name, filter) {
 			continue
 		}
-		one := quickjs.TestResult{File: name, Name: name, Line: 1, OK: !strings.HasPrefix(text, "error")}
+		one := engine.TestResult{File: name, Name: name, Line: 1, OK: !strings.HasPrefix(text, "error")}
 		switch text {
 		case "slow":
 			<-ctx.Done()
@@ -451,7 +451,7 @@ func (b *box) Test(ctx context.Context, p deploy.Source, filter string, _ time.D
 			}
 		}
 		if !one.OK {
-			one.Error = &quickjs.TestError{Message: text, File: name, Line: 2, Column: 3}
+			one.Error = &engine.TestError{Message: text, File: name, Line: 2, Column: 3}
 			r.Failed++
 		} else {
 			r.Passed++

@@ -211,20 +211,20 @@ func (a *API) serviceRoutes() []route {
 		{method: get, path: "/invocations/{id}", role: odb.Operator, id: "showInvocation", summary: "Get the result of an asynchronous call by correlation ID. The node that ran the call retains the result for 15 minutes, for the caller and for developers.", answer: api.Invocation{}, handle: a.showInvocation},
 		{method: get, path: one + "/versions", role: odb.Viewer, id: "listVersions", summary: "List the versions of a service's package, newest first.", answer: api.List[api.Version]{}, handle: a.listVersions},
 		{method: get, path: one + "/source", role: odb.Viewer, id: "showSource", summary: "Get the files of a version of a service's package.", query: []param{{"hash", "string", "defaults to the current version", false}}, answer: api.Source{}, handle: a.showSource},
-		{method: post, path: one + "/rollback", role: odb.Developer, id: "rollbackService", summary: "Activate an earlier version of a service's package.", timeout: 5 * time.Minute, body: api.RollbackService{}, answer: api.Deployed{}, handle: a.rollbackService},
+		{method: post, path: one + "/rollback", role: odb.Developer, id: "rollbackService", summary: "Activate an earlier version of a service's package. Python requires the admin role.", timeout: 5 * time.Minute, body: api.RollbackService{}, answer: api.Deployed{}, handle: a.rollbackService},
 		{
 			method: get, path: one + "/calls", role: odb.Viewer, id: "listCalls", answer: api.Calls{}, handle: a.listCalls,
 			summary: "Get a service's dependencies and callers, based on the code active on this node, and the definitions that call it.",
 		},
 		{
 			method: post, path: "/services/check", role: odb.Developer, id: "checkPackages", limit: largeBody, timeout: 2 * time.Minute, body: api.CheckRequest{}, answer: api.List[api.CheckedPackage]{}, handle: a.checkPackages, quiet: true,
-			summary: "Compile and load packages as a deployment would, and report the resulting changes and the location of every error. Changes nothing.",
+			summary: "Compile and load packages as a deployment would, and report the resulting changes and the location of every error. Changes nothing. Python requires the admin role.",
 		},
 		{
 			method: post, path: "/services/test", role: odb.Developer, id: "testPackage", limit: largeBody, timeout: 2 * time.Minute, body: api.TestRequest{}, answer: api.TestReport{}, handle: a.testPackage,
-			summary: "Run a package's tests (*.test.ts) in the service sandbox, without deploying it. Tests cannot reach services or connections. Changes nothing.",
+			summary: "Run a package's tests without deploying it. Tests cannot reach services or connections. Changes nothing. Python requires the admin role.",
 		},
-		{method: post, path: "/deploy", role: odb.Developer, id: "deploy", summary: "Deploy service packages atomically as one revision. Returns once this node is running them.", limit: largeBody, timeout: 5 * time.Minute, body: api.DeployRequest{}, answer: api.Deployed{}, handle: a.deploy},
+		{method: post, path: "/deploy", role: odb.Developer, id: "deploy", summary: "Deploy service packages atomically as one revision. Returns once this node is running them. Python requires the admin role.", limit: largeBody, timeout: 5 * time.Minute, body: api.DeployRequest{}, answer: api.Deployed{}, handle: a.deploy},
 	}
 }
 

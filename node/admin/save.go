@@ -241,6 +241,9 @@ func diff(before, after json.RawMessage) []odb.FieldDiff {
 // commit writes a change set. A conflict carries the current state of the first
 // definition that it is about.
 func (a *API) commit(c *call, reason string, changes []odb.Change) (odb.Revision, error) {
+	if err := a.mayCommit(c, changes); err != nil {
+		return odb.Revision{}, err
+	}
 	if slices.ContainsFunc(changes, func(ch odb.Change) bool { return ch.Op == odb.Create }) {
 		snap, err := a.reader.newest(c.Context())
 		if err == nil {

@@ -65,6 +65,7 @@ func discoveryPort(env func(string) string) int {
 //	waitfile FILE     waits until a file is there
 //	saveas FORM F TO  writes the text F to the file TO as a program would save it
 //	until RE CMD...   runs CMD until it succeeds and its stdout has the regular expression, at most testkit.Patience
+//	python            sets $SIGNALBOX_PYTHON, or skips the rest of the script without an interpreter
 //	integration       skips the rest of the script in the unit tier
 //	norerun           marks a script that checks for lost or duplicated data
 func TestScripts(t *testing.T) {
@@ -100,8 +101,11 @@ func runScripts(t *testing.T, dir string) {
 			return plainCommands(e)
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
-			"node":     func(ts *testscript.TestScript, _ bool, args []string) { startNode(t, ts, args) },
-			"until":    until,
+			"node":  func(ts *testscript.TestScript, _ bool, args []string) { startNode(t, ts, args) },
+			"until": until,
+			"python": func(ts *testscript.TestScript, _ bool, _ []string) {
+				ts.Setenv("SIGNALBOX_PYTHON", testkit.Python(testOf(ts)))
+			},
 			"code":     demandCode,
 			"json":     demandJSON,
 			"save":     saveJSON,

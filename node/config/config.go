@@ -64,6 +64,12 @@ type Config struct {
 
 	SpoolSize int64 // bytes that the blobs of all running calls may use together
 
+	Python        string // path or name of the interpreter; empty disables Python
+	PythonMemory  int64  // bytes that one worker may use
+	PythonThreads int    // concurrent calls per package
+	PythonEnv     string // names of the environment variables that workers receive, separated by commas
+	PythonPaths   string // directories that workers may write to, separated by commas
+
 	DataFolder string // of the SQLite files that services use, absolute
 	FileRoots  string // folders beside DIR/files that definitions may use, absolute, separated by commas
 

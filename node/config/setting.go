@@ -47,7 +47,7 @@ func (s setting) fallback() string {
 }
 
 func settings() []setting {
-	return slices.Concat(identity(), ports(), network(), requests(), limits())
+	return slices.Concat(identity(), ports(), network(), requests(), limits(), python())
 }
 
 func identity() []setting {

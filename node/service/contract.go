@@ -35,7 +35,7 @@ type Service interface {
 type Module interface {
 	Package() string     // name of the package
 	Hash() string        // content address; empty for code compiled into the node
-	Engine() string      // "go", "typescript"
+	Engine() string      // "go", "typescript", "python"
 	Services() []Service // the same ones each time
 	// Close frees the module. It is called once, when no call can reach it any more.
 	Close()

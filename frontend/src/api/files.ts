@@ -66,7 +66,7 @@ export function ofBrowser(file: File, path = file.webkitRelativePath || file.nam
 }
 
 /** What a package or an import has no use for, as the nodes see it. */
-export const ignored = (path: string) => path.split('/').some((part) => part.startsWith('.') || part === 'node_modules' || part.endsWith('~'))
+export const ignored = (path: string) => path.split('/').some((part) => part.startsWith('.') || part === 'node_modules' || part === '__pycache__' || part.endsWith('~'))
 
 function openInBrowser({ accept, multiple, folder }: OpenOptions): Promise<Opened> {
   return new Promise((resolve) => {

@@ -17,9 +17,9 @@ import (
 )
 
 const deployLong = `Deploys one or more service packages atomically, as one revision. PATH is either
-a single .ts or .js file, whose name becomes the package name, or a folder. A
-folder contains sources at its root or in src/, tests (*.test.ts), and an
-optional signalbox.yaml:
+a single .ts, .js or .py file, whose name becomes the package name, or a folder.
+A folder contains TypeScript at its root or in src/, or Python at any depth,
+with tests and an optional signalbox.yaml:
 
   name: shop.orders        # overrides the folder name
   settings: {currency: EUR}
@@ -49,6 +49,7 @@ func newDeploy(a *app) *cobra.Command {
 		Use: "deploy PATH...", Short: "Deploy service packages",
 		Long: deployLong,
 		Example: `  signalbox deploy hello.ts
+  signalbox deploy hello.py
   signalbox deploy orders --check
   signalbox deploy --watch orders
   signalbox deploy services/* --wait --reason "release 12"

@@ -9,11 +9,16 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/cli/skeleton"
+	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 const newLong = `Creates a package folder with a sample service, a test and settings, ready for
 "signalbox test" and "signalbox deploy". The @signalbox/sdk sources are written
 to its node_modules so that editors can find the types; they are not deployed.
+
+With --python, the service and its test are in Python, and the SDK is written
+to .signalbox.
 
 With --types, writes only the SDK sources into an existing package. Use this
 after cloning a package, upgrading Signalbox or running "npm install", which
@@ -24,7 +29,7 @@ its test, and a main package that builds signalbox with that service included.
 It requires a clone of the Signalbox repository, given with --source.`
 
 func newNew(a *app) *cobra.Command {
-	var types, inGo bool
+	var types, inGo, inPython bool
 	var source string
 	cmd := &cobra.Command{
 		Use: "new FOLDER", Short: "Create a service package, or a custom node with Go services",
@@ -32,13 +37,15 @@ func newNew(a *app) *cobra.Command {
 		Example: `  signalbox new orders
   signalbox test orders && signalbox deploy orders
   signalbox invoke orders.hello -d '{"name": "Ala"}'
+  signalbox new --python orders
   signalbox new --types orders
   signalbox new --go orders --source ~/signalbox`,
 		Args: command.Args(1, 1, "FOLDER"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			dir := given[0]
 			if types {
-				return a.writeTypes(dir, nil)
+				found, _ := deploy.FindPackages(dir) //nolint:errcheck // the folder may have no sources yet
+				return a.writeTypes(dir, nil, inPython || len(found) == 1 && found[0].Engine() == engine.Python)
 			}
 			if inGo || source != "" {
 				return a.newNode(cmd.Context(), dir, source, inGo)
@@ -46,25 +53,35 @@ func newNew(a *app) *cobra.Command {
 			if _, err := skeleton.NameOf(dir); err != nil {
 				return command.Usagef("create package %s: %w", dir, err)
 			}
-			files, err := skeleton.Package(dir)
+			create := skeleton.Package
+			if inPython {
+				create = skeleton.PythonPackage
+			}
+			files, err := create(dir)
 			if err != nil {
 				return err
 			}
-			return a.writeTypes(dir, files)
+			return a.writeTypes(dir, files, inPython)
 		},
 	}
-	cmd.Flags().BoolVar(&types, "types", false, "write only the @signalbox/sdk types into an existing package")
+	cmd.Flags().BoolVar(&types, "types", false, "write only the SDK types into an existing package")
+	cmd.Flags().BoolVar(&inPython, "python", false, "create a package of Python services")
 	cmd.Flags().BoolVar(&inGo, "go", false, "create a custom node with Go services")
 	cmd.Flags().StringVar(&source, "source", "", "with --go, the path to a clone of the Signalbox repository")
 	cmd.MarkFlagsMutuallyExclusive("types", "go")
 	cmd.MarkFlagsMutuallyExclusive("types", "source")
+	cmd.MarkFlagsMutuallyExclusive("python", "go")
 	_ = cmd.MarkFlagDirname("source") // fails only for a flag that is not there
 	return cmd
 }
 
 // writeTypes ends the making of a package, whose files are already there.
-func (a *app) writeTypes(dir string, files []string) error {
-	sdk, err := skeleton.Types(dir)
+func (a *app) writeTypes(dir string, files []string, inPython bool) error {
+	write := skeleton.Types
+	if inPython {
+		write = skeleton.PythonTypes
+	}
+	sdk, err := write(dir)
 	if err != nil {
 		return err
 	}

@@ -7,11 +7,11 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 // buildMessages converts the compiler's messages about a package to those of the API.
-func buildMessages(pkg string, messages []quickjs.Message) []client.BuildMessage {
+func buildMessages(pkg string, messages []engine.Message) []client.BuildMessage {
 	var out []client.BuildMessage
 	for _, m := range messages {
 		out = append(out, client.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})

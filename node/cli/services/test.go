@@ -1,6 +1,7 @@
 package services
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -15,6 +16,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
@@ -27,6 +30,10 @@ deployed services. No node is required. Tests cannot access external systems;
 the test kit, @signalbox/sdk/test, mocks everything that a service calls. npm
 packages are bundled from node_modules, as they are by "signalbox deploy".
 
+In a Python package, the tests are the unittest classes and test functions in
+test_*.py and *_test.py, and the kit is signalbox.testing. They need only an
+interpreter, and are not sandboxed.
+
 If a package does not compile or a test fails, the source location is shown and
 the exit code is 1.`,
 		Example: `  signalbox test orders
@@ -37,6 +44,7 @@ the exit code is 1.`,
 	}
 	cmd.Flags().StringVar(&t.opts.Filter, "run", "", "run only tests whose \"file: name\" contains this text")
 	cmd.Flags().DurationVar(&t.opts.Timeout, "timeout", 5*time.Second, "timeout for each test")
+	cmd.Flags().StringVar(&t.python, "python", "", "interpreter for Python packages (default: SIGNALBOX_PYTHON, or python3)")
 	cmd.Flags().BoolVarP(&t.verbose, "verbose", "v", false, "also show passing tests and their log output")
 	return cmd
 }
@@ -44,13 +52,14 @@ the exit code is 1.`,
 // tester is one run of test.
 type tester struct {
 	a       *app
-	opts    quickjs.TestOptions
+	opts    engine.TestOptions
 	verbose bool
+	python  string
 }
 
 // testReport is the outcome of one package as scripts get it.
 type testReport struct {
-	quickjs.TestReport
+	engine.TestReport
 	DurationMS float64               `json:"duration_ms"`
 	OK         bool                  `json:"ok"`
 	Messages   []client.BuildMessage `json:"messages,omitempty"` // of a package that does not compile
@@ -69,15 +78,19 @@ func (t *tester) run(ctx context.Context, paths []string) error {
 
 // test runs the tests of packages and fails if any of them does.
 func (t *tester) test(ctx context.Context, found []deploy.Found) error {
-	engine, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler)}) //nolint:contextcheck // the engine outlives the command's context by its Close
+	scripts, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler)}) //nolint:contextcheck // the engine outlives the command's context by its Close
 	if err != nil {
 		return err
 	}
-	defer engine.Close()
+	defer scripts.Close()
+	configured, _ := t.a.Env.LookupEnv("SIGNALBOX_PYTHON")
+	workers := python.New(python.Config{Interpreter: cmp.Or(t.python, configured, command.DefaultPython()), Log: slog.New(slog.DiscardHandler)})
+	defer workers.Close()
+	engines := deploy.Engines{engine.TypeScript: scripts, engine.Python: workers}
 	reports := make([]testReport, 0, len(found))
 	failed := 0
 	for i := range found {
-		r, err := t.pkg(ctx, engine, &found[i])
+		r, err := t.pkg(ctx, engines[found[i].Engine()], &found[i])
 		if err != nil {
 			return err
 		}
@@ -98,23 +111,23 @@ func (t *tester) test(ctx context.Context, found []deploy.Found) error {
 }
 
 // pkg runs the tests of one package and, for people, tells about them at once.
-func (t *tester) pkg(ctx context.Context, engine *quickjs.Engine, found *deploy.Found) (testReport, error) {
+func (t *tester) pkg(ctx context.Context, runner engine.Engine, found *deploy.Found) (testReport, error) {
 	src, err := runnable(found)
 	if err != nil {
 		return testReport{}, err
 	}
-	report := quickjs.TestReport{Package: found.Name}
+	report := engine.TestReport{Package: found.Name}
 	switch {
 	case len(found.Errors) > 0:
-		err = &quickjs.BuildError{Messages: found.Errors}
+		err = &engine.BuildError{Messages: found.Errors}
 	case len(found.TestErrors) > 0:
-		err = &quickjs.BuildError{Messages: found.TestErrors}
+		err = &engine.BuildError{Messages: found.TestErrors}
 	default:
-		report, err = engine.Test(ctx, src, t.opts)
+		report, err = runner.Test(ctx, src, t.opts)
 	}
 	r := testReport{TestReport: report, DurationMS: float64(report.Duration.Microseconds()) / 1000}
 	r.Tests = command.NotNil(r.Tests)
-	if build, ok := errors.AsType[*quickjs.BuildError](err); ok {
+	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		r.Messages = buildMessages(found.Name, build.Messages)
 	} else if err != nil {
 		return r, fmt.Errorf("test package %s: %w", found.Name, err)
@@ -127,8 +140,8 @@ func (t *tester) pkg(ctx context.Context, engine *quickjs.Engine, found *deploy.
 }
 
 // runnable is a package as the engine takes it.
-func runnable(found *deploy.Found) (quickjs.Source, error) {
-	src := quickjs.Source{Name: found.Name, Files: found.Files}
+func runnable(found *deploy.Found) (engine.Source, error) {
+	src := engine.Source{Name: found.Name, Files: found.Files}
 	settings, err := found.Check()
 	if err != nil || settings == nil {
 		return src, err
@@ -168,7 +181,7 @@ func (t *tester) tell(found *deploy.Found, r testReport) {
 	}
 }
 
-func (t *tester) tellOne(found *deploy.Found, x quickjs.TestResult) {
+func (t *tester) tellOne(found *deploy.Found, x engine.TestResult) {
 	o := t.a.Out
 	name := screen.Clean(found.Path(x.File) + ": " + x.Name)
 	took := x.Duration.Round(10 * time.Microsecond)
@@ -194,7 +207,7 @@ func (t *tester) tellOne(found *deploy.Found, x quickjs.TestResult) {
 }
 
 // tellError shows why a test failed, with the line of the source.
-func (t *tester) tellError(found *deploy.Found, e *quickjs.TestError) {
+func (t *tester) tellError(found *deploy.Found, e *engine.TestError) {
 	o := t.a.Out
 	at := ""
 	if e.File != "" {

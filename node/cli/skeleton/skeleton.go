@@ -23,7 +23,7 @@ import (
 
 // Their names end in .tmpl, so that no tool takes them for code of this repository.
 //
-//go:embed package node
+//go:embed package node python
 var templates embed.FS
 
 // NameOf returns the name that what is made in dir gets; an error says that the folder's
@@ -40,6 +40,10 @@ func NameOf(dir string) (string, error) {
 // Package makes a package of services in TypeScript in dir, which must be missing or
 // empty, and returns the names of its files.
 func Package(dir string) ([]string, error) {
+	return create("package", dir, []string{"signalbox.yaml", "tsconfig.json", ".gitignore", filepath.Join("src", "hello.ts"), filepath.Join("src", "hello.test.ts")})
+}
+
+func create(kind, dir string, files []string) ([]string, error) {
 	name, err := NameOf(dir)
 	if err == nil {
 		err = vacant("create package", dir)
@@ -47,8 +51,7 @@ func Package(dir string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	files := []string{"signalbox.yaml", "tsconfig.json", ".gitignore", filepath.Join("src", "hello.ts"), filepath.Join("src", "hello.test.ts")}
-	if err := render("package", dir, files, map[string]string{"Name": name}); err != nil {
+	if err := render(kind, dir, files, map[string]string{"Name": name}); err != nil {
 		return nil, fmt.Errorf("create package %s: %w", dir, err)
 	}
 	return files, nil

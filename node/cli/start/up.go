@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/runtime/engine/python"
 )
 
 const upLong = `Starts a local cluster in the foreground, for evaluation and development. The
@@ -46,12 +47,14 @@ func newUp(a *app) *cobra.Command {
 		Long: upLong,
 		Example: `  signalbox up --demo
   signalbox up --nodes 3 --demo
+  signalbox up --python
   signalbox up --nodes 3 --odb replicated
   signalbox up --dir ./node2 --traffic :12000 --control :12001 --gossip :12002
   signalbox up --dir "$(mktemp -d)" --traffic 127.0.0.1:0 --control 127.0.0.1:0 -o json`,
 		Args: command.NoArgs,
 	}
-	f.settings = command.AddSettings(cmd, "odb", "traffic", "control", "gossip", "advertise", "roles", "log_level", "log_format")
+	f.settings = command.AddSettings(cmd, "odb", "traffic", "control", "gossip", "advertise", "roles", "log_level", "log_format", "python")
+	cmd.Flags().Lookup("python").NoOptDefVal = command.DefaultPython()
 	cmd.Flags().IntVar(&f.nodes, "nodes", 0, "number of nodes to run (default: all nodes in the directory, or 1 in a new one)")
 	cmd.Flags().BoolVar(&f.demo, "demo", false, "deploy the demo: exchange rates and orders, with a mock partner API")
 	cmd.Flags().BoolVar(&f.child, "child", false, "run as a child process of up --nodes and exit when standard input closes")
@@ -60,6 +63,9 @@ func newUp(a *app) *cobra.Command {
 	try := addTry(cmd)
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		given := f.settings.Given(cmd)
+		if err := findPython(cmd.Context(), given); err != nil {
+			return err
+		}
 		if *try {
 			cfg, _, err := a.LoadConfig(given)
 			if err != nil {
@@ -83,6 +89,20 @@ func newUp(a *app) *cobra.Command {
 		return a.upOne(cmd.Context(), given, f.demo)
 	}
 	return cmd
+}
+
+// findPython replaces the value of --python with the interpreter's absolute path, so that a
+// mistake is reported before the node starts.
+func findPython(ctx context.Context, given map[string]string) error {
+	if given["python"] == "" {
+		return nil
+	}
+	found, err := python.Find(ctx, given["python"])
+	if err != nil {
+		return command.Usagef("--python: %w", err).Trying("signalbox up --python=PATH")
+	}
+	given["python"] = found.Path
+	return nil
 }
 
 // sameODB refuses another ODB than a box has: its nodes would find nothing there.

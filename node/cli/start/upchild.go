@@ -70,7 +70,7 @@ func childArgs(dir string, given map[string]string, withDemo bool) []string {
 	args := []string{"up", "--child", "--dir", dir, "-o", command.OutputJSON}
 	for _, s := range config.Settings() {
 		if text, ok := given[s.Key]; ok {
-			args = append(args, "--"+s.Flag, text)
+			args = append(args, "--"+s.Flag+"="+text)
 		}
 	}
 	if withDemo {

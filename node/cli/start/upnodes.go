@@ -26,6 +26,8 @@ import (
 
 // boxRun is one run of up --nodes: the nodes of a box and the processes they are.
 type boxRun struct {
+	python *string // the value of --python, which applies to every node
+
 	a       *app
 	box     command.Box
 	want    int // nodes to run
@@ -78,6 +80,9 @@ func (a *app) newBoxRun(b command.Box, f upFlags, given map[string]string) (*box
 	u := &boxRun{a: a, box: b, want: f.nodes, demo: f.demo, program: cmp.Or(a.Env.Program, program), kill: make(chan struct{})}
 	if u.want == 0 {
 		u.want = len(b.Folders)
+	}
+	if path, ok := given["python"]; ok {
+		u.python = &path
 	}
 	if u.first, err = a.newFirstNode(b, given); err != nil {
 		return nil, err
@@ -146,6 +151,9 @@ func (u *boxRun) launch(ctx context.Context, dir string) error {
 		given, added = u.first.flags(), u.first.added
 	}
 	given["log_level"], given["log_format"] = u.first.cfg.LogLevel, u.first.cfg.LogFormat
+	if u.python != nil {
+		given["python"] = *u.python
+	}
 	c := &child{dir: dir, name: shownName(dir, nil), gone: make(chan struct{}), ready: make(chan struct{}), lines: u.log}
 	c.log = u.childLog(c.name)
 	args := childArgs(dir, given, u.demo && isFirst)

@@ -1,5 +1,5 @@
 // A package as files: opens what is in force, any older version, or a new one, and edits it.
-import { Button, TextInput } from '@mantine/core'
+import { Button, SegmentedControl, TextInput } from '@mantine/core'
 import { useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { type Opened, useDropped } from '../../api/files'
@@ -8,7 +8,7 @@ import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Service } from '../../api/types'
 import { forgetDraft, justMade, readDraft, wasJustMade, writeDraft } from '../../shared/packages/drafts'
-import { type Draft, type Files, inForce, nameIn, withDraft } from '../../shared/packages/files'
+import { type Draft, type Files, inForce, isPython, nameIn, withDraft } from '../../shared/packages/files'
 import { fetchSource, useSource } from '../../shared/packages/queries'
 import { Viewer } from '../../shared/packages/Viewer'
 import { go, href, type Route } from '../../shared/router/router'
@@ -19,7 +19,7 @@ import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { PackageEditor } from './PackageEditor'
 import { read } from './picked'
-import { template } from './template'
+import { type PackageLanguage, template } from './template'
 
 export default function PackageScreen({ cluster, route }: { cluster: Cluster; route: Route }) {
   const services = useServices(cluster.id)
@@ -66,18 +66,22 @@ function Opening({ cluster, name, services, query }: { cluster: Cluster; name: s
   }
   return (
     <Shown of={source}>
-      {({ files }) => may(cluster, 'developer')
+      {({ files }) => may(cluster, isPython(files) ? 'admin' : 'developer')
         ? <PackageEditor key={from + String(round)} {...own} start={{ base, from, opened: files, files: draft ? withDraft(files, draft.files) : files, restored }} />
-        : <><div className="head"><h1>{name}</h1></div><Viewer files={files} place={query} /></>}
+        : <><div className="head"><h1>{name}</h1></div>{isPython(files) && <p className="quiet">{t('package.pythonRole')}</p>}<Viewer files={files} place={query} /></>}
     </Shown>
   )
 }
+
+const languages = [{ value: 'typescript', label: 'TypeScript' }, { value: 'python', label: 'Python' }]
 
 /** A new package: from a template, or from files of this machine. */
 function NewPackage({ cluster, services }: { cluster: Cluster; services: Service[] }) {
   const queries = useQueryClient()
   const [name, setName] = useState('')
   const [fault, setFault] = useState('')
+  const [language, setLanguage] = useState<PackageLanguage>('typescript')
+  const denied = language === 'python' && !may(cluster, 'admin')
   const begin = (wanted: string, files: Files) => {
     const now = inForce(services, wanted)
     if (readDraft(cluster.id, wanted)) { setFault(t('package.hasDraft', { name: wanted })); return }
@@ -95,7 +99,7 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
     try {
       const { files, skipped } = await read(opened)
       if (skipped.length > 0) notify(t('package.skipped', { files: skipped.join(', ') }), true)
-      const guess = nameIn(files) || opened.root || (Object.keys(files).length === 1 ? (Object.keys(files)[0] as string).replace(/\.m?[tj]s$/, '') : name.trim())
+      const guess = nameIn(files) || opened.root || (Object.keys(files).length === 1 ? (Object.keys(files)[0] as string).replace(/\.(m?[tj]s|py)$/, '') : name.trim())
       if (Object.keys(files).length === 0) return
       if (guess === '') setFault(t('package.needsName'))
       else begin(guess, files)
@@ -109,17 +113,19 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
   return (
     <div className="form">
       <div className="head"><div className="grow"><div className="small"><a href={href(['c', cluster.id, 'services'])}>{t('place.services')}</a></div><h1>{t('package.new')}</h1><div className="quiet">{t('package.newHelp')}</div></div></div>
-      <form className="row" style={{ alignItems: 'flex-end' }} onSubmit={(event) => { event.preventDefault(); if (name.trim() !== '') inForce(services, name.trim()) ? setFault(t('package.taken', { name: name.trim() })) : begin(name.trim(), template(name.trim())) }}>
+      <form className="row" style={{ alignItems: 'flex-end' }} onSubmit={(event) => { event.preventDefault(); if (name.trim() !== '') inForce(services, name.trim()) ? setFault(t('package.taken', { name: name.trim() })) : begin(name.trim(), template(name.trim(), language)) }}>
         <TextInput className="grow" label={t('package.name')} data-autofocus value={name} maxLength={150} onChange={(event) => { setName(event.currentTarget.value); setFault('') }} />
-        <Button type="submit" disabled={name.trim() === ''}>{t('package.fromTemplate')}</Button>
+        <SegmentedControl aria-label={t('package.language')} value={language} onChange={(next) => setLanguage(next === 'python' ? next : 'typescript')} data={languages} />
+        <Button type="submit" disabled={name.trim() === '' || denied}>{t('package.fromTemplate')}</Button>
       </form>
+      {language === 'python' && <div className="quiet small">{t('package.pythonRole')} {t('package.pythonHelp')}</div>}
       <div className="row wrap">
         <Button variant="default" onClick={() => pick(true)}>{t('package.fromFolder')}</Button>
         <Button variant="default" onClick={() => pick(false)}>{t('package.fromFiles')}</Button>
         <span className="quiet small">{t('package.drop')}</span>
       </div>
       {fault && <div className="box bad" role="alert">{fault}</div>}
-      <div><CopyCommand words={['new', name.trim() || 'orders']} /></div>
+      <div><CopyCommand words={['new', ...(language === 'python' ? ['--python'] : []), name.trim() || 'orders']} /></div>
     </div>
   )
 }

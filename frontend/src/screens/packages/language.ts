@@ -4,7 +4,7 @@ import { useMemo } from 'react'
 import { call } from '../../api/http'
 import type { LanguageAnswer, LanguageAsk, LanguageCompletion, LanguageDiagnostic, LanguageInfo } from '../../api/types'
 import type { Completion, Diagnostic } from '../../shared/code/types'
-import { dependencyFile, type Files, isText, textOf } from '../../shared/packages/files'
+import { dependencyFile, type Files, isPython, isText, textOf } from '../../shared/packages/files'
 import { useSettled } from '../../shared/ui/useSettled'
 
 /** Whether there is one; a page of a node has none. */
@@ -26,7 +26,7 @@ export function useTypeFaults(name: string, files: Files): TypeFault[] {
   const server = useLanguageServer()
   const asked = useSettled(files, 400)
   const query = useQuery({
-    queryKey: ['language', name, asked], enabled: server.data?.available === true, retry: false, gcTime: 10_000, refetchOnWindowFocus: false, placeholderData: keepPreviousData,
+    queryKey: ['language', name, asked], enabled: server.data?.available === true && !isPython(asked), retry: false, gcTime: 10_000, refetchOnWindowFocus: false, placeholderData: keepPreviousData,
     queryFn: async ({ signal }) => faultsOf((await askLanguage({ package: name, files: asked, ask: 'diagnostics' }, signal)).diagnostics ?? [], asked),
   })
   return useMemo(() => query.data ?? [], [query.data])

@@ -1,14 +1,19 @@
 // The package to start from: the very files that "signalbox new" writes.
 import type { Files } from '../../shared/packages/files'
 
-const found = import.meta.glob<string>('../../../../node/cli/skeleton/package/*.tmpl', { query: '?raw', import: 'default', eager: true })
+export type PackageLanguage = 'typescript' | 'python'
 
-const places: Record<string, string> = { 'hello.ts.tmpl': 'src/hello.ts', 'hello.test.ts.tmpl': 'src/hello.test.ts', 'signalbox.yaml.tmpl': 'signalbox.yaml' }
+const found = import.meta.glob<string>('../../../../node/cli/skeleton/{package,python}/*.tmpl', { query: '?raw', import: 'default', eager: true })
 
-export function template(name: string): Files {
+const places: Record<PackageLanguage, Record<string, string>> = {
+  typescript: { 'package/hello.ts.tmpl': 'src/hello.ts', 'package/hello.test.ts.tmpl': 'src/hello.test.ts', 'package/signalbox.yaml.tmpl': 'signalbox.yaml' },
+  python: { 'python/hello.py.tmpl': 'hello.py', 'python/test_hello.py.tmpl': 'test_hello.py', 'python/signalbox.yaml.tmpl': 'signalbox.yaml' },
+}
+
+export function template(name: string, language: PackageLanguage = 'typescript'): Files {
   const files: Files = {}
   for (const [path, text] of Object.entries(found)) {
-    const place = places[path.slice(path.lastIndexOf('/') + 1)]
+    const place = places[language][path.split('/').slice(-2).join('/')]
     if (place) files[place] = { text: text.replaceAll('{{.Name}}', name) }
   }
   return files

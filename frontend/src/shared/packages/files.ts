@@ -12,7 +12,7 @@ export const settingsFile = 'signalbox.yaml'
 export const dependencyFile = 'signalbox.npm.json'
 
 export const paths = (files: Files) => Object.keys(files).sort((a, b) => a.localeCompare(b))
-export const isTest = (path: string) => /\.test\.m?[tj]s$/.test(path)
+export const isTest = (path: string) => /(\.test\.m?[tj]s|(^|\/)test_[^/]*\.py|_test\.py)$/.test(path)
 export const isText = (file: File | undefined) => file !== undefined && !file.base64
 export const textOf = (file: File | undefined) => file?.text ?? ''
 const sameFile = (a: File | undefined, b: File | undefined) => (a === undefined) === (b === undefined) && textOf(a) === textOf(b) && (a?.base64 ?? '') === (b?.base64 ?? '')
@@ -119,9 +119,16 @@ export function nameIn(files: Files): string {
   return (found?.[1] ?? found?.[2] ?? found?.[3] ?? '').trim()
 }
 
+/** Whether the cluster runs the package on its Python engine. */
+export function isPython(files: Files): boolean {
+  const sources = Object.keys(files).filter((path) => !isTest(path) && !/\.d\.m?ts$/.test(path))
+  return sources.some((path) => path.endsWith('.py') && !path.startsWith('vendor/')) && !sources.some((path) => /^(src\/.*|[^/]*)\.m?[tj]s$/.test(path))
+}
+
 /** The file that is shown first: the one asked for, else code that is no test. */
 export function firstFile(files: Files, wanted: string | undefined): string {
   if (wanted && files[wanted]) return wanted
   const all = paths(files)
-  return all.find((path) => languageOf(path) === 'typescript' && !isTest(path)) ?? all[0] ?? ''
+  const code = (language: Language) => all.find((path) => languageOf(path) === language && !isTest(path) && textOf(files[path]) !== '')
+  return code('typescript') ?? code('python') ?? all[0] ?? ''
 }

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 // joinBuildErrors joins what went wrong: build errors of several packages keep
@@ -15,7 +15,7 @@ func joinBuildErrors(errs []error) error {
 		if err == nil {
 			continue
 		}
-		if _, ok := errors.AsType[*quickjs.BuildError](err); ok {
+		if _, ok := errors.AsType[*engine.BuildError](err); ok {
 			builds = append(builds, err)
 		} else {
 			others = append(others, err)
@@ -28,12 +28,12 @@ func joinBuildErrors(errs []error) error {
 	return errors.Join(all...)
 }
 
-// BuildErrors returns every [*quickjs.BuildError] inside err, one a package.
-func BuildErrors(err error) []*quickjs.BuildError {
-	if b, ok := err.(*quickjs.BuildError); ok { //nolint:errorlint // the tree is walked here
-		return []*quickjs.BuildError{b}
+// BuildErrors returns every [*engine.BuildError] inside err, one a package.
+func BuildErrors(err error) []*engine.BuildError {
+	if b, ok := err.(*engine.BuildError); ok { //nolint:errorlint // the tree is walked here
+		return []*engine.BuildError{b}
 	}
-	var out []*quickjs.BuildError
+	var out []*engine.BuildError
 	switch e := err.(type) { //nolint:errorlint // the tree is walked here
 	case interface{ Unwrap() error }:
 		out = BuildErrors(e.Unwrap())

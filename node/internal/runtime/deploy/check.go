@@ -11,7 +11,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
@@ -19,11 +19,11 @@ import (
 // Checked is what the deployment of a package would do.
 type Checked struct {
 	Package  string
-	Hash     string                   // of the files; empty when they make no package
-	Current  string                   // version in force; empty when there is none
-	Services []quickjs.CheckedService // sorted by name
-	Errors   []quickjs.Message        // why it cannot be deployed
-	Warnings []quickjs.Message
+	Hash     string                  // of the files; empty when they make no package
+	Current  string                  // version in force; empty when there is none
+	Services []engine.CheckedService // sorted by name
+	Errors   []engine.Message        // why it cannot be deployed
+	Warnings []engine.Message
 	Changes  []odb.Change // of service definitions
 }
 
@@ -40,8 +40,8 @@ func (d *Deployer) Check(ctx context.Context, snap *odb.Snapshot, sources []Sour
 	for i := range out { // a service in two of them
 		for _, s := range out[i].Services {
 			for j := range out[:i] {
-				if slices.ContainsFunc(out[j].Services, func(o quickjs.CheckedService) bool { return o.Name == s.Name }) {
-					out[i].Errors = append(out[i].Errors, quickjs.Message{File: s.File, Line: s.Line, Column: s.Column, Text: fmt.Sprintf("the service %s is also in package %s", s.Name, out[j].Package)})
+				if slices.ContainsFunc(out[j].Services, func(o engine.CheckedService) bool { return o.Name == s.Name }) {
+					out[i].Errors = append(out[i].Errors, engine.Message{File: s.File, Line: s.Line, Column: s.Column, Text: fmt.Sprintf("the service %s is also in package %s", s.Name, out[j].Package)})
 				}
 			}
 		}
@@ -57,29 +57,29 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 		_, out.Hash, err = src.Archive()
 	}
 	if err != nil {
-		out.Errors = []quickjs.Message{settingsMessage(src, err)}
+		out.Errors = []engine.Message{settingsMessage(src, err)}
 		return nil //nolint:nilerr // what is wrong with a package is a result
 	}
 	runnable.Hash = out.Hash
-	checked, err := d.modules.engine.Check(ctx, runnable)
-	if build, ok := errors.AsType[*quickjs.BuildError](err); ok {
+	checked, err := d.modules.engines[src.Engine()].Check(ctx, runnable)
+	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		out.Errors = build.Messages
 		return nil
 	}
 	if err != nil {
 		return err
 	}
-	out.Services, out.Warnings = checked.Services, checked.Warnings
-	slices.SortFunc(out.Services, func(a, b quickjs.CheckedService) int { return cmp.Compare(a.Name, b.Name) })
-	pkg := odb.Package{Hash: out.Hash, Name: src.Name, Engine: EngineTypeScript}
+	out.Services, out.Warnings = checked.Services, append(src.ignoredPython(), checked.Warnings...)
+	slices.SortFunc(out.Services, func(a, b engine.CheckedService) int { return cmp.Compare(a.Name, b.Name) })
+	pkg := odb.Package{Hash: out.Hash, Name: src.Name, Engine: src.Engine()}
 	for i, s := range out.Services {
 		if i > 0 && out.Services[i-1].Name == s.Name {
-			out.Errors = append(out.Errors, quickjs.Message{File: s.File, Line: s.Line, Column: s.Column, Text: fmt.Sprintf("the service %s is declared twice", s.Name)})
+			out.Errors = append(out.Errors, engine.Message{File: s.File, Line: s.Line, Column: s.Column, Text: fmt.Sprintf("the service %s is declared twice", s.Name)})
 			continue
 		}
 		pkg.Services = append(pkg.Services, s.Name)
 		if _, err := serviceChange(snap, s.Name, pkg); err != nil {
-			out.Errors = append(out.Errors, quickjs.Message{File: s.File, Line: s.Line, Column: s.Column, Text: err.Error()})
+			out.Errors = append(out.Errors, engine.Message{File: s.File, Line: s.Line, Column: s.Column, Text: err.Error()})
 		}
 	}
 	if len(out.Errors) > 0 {
@@ -93,23 +93,23 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 }
 
 // usedElsewhere says which services that would be deleted something refers to.
-func usedElsewhere(snap *odb.Snapshot, changes []odb.Change) []quickjs.Message {
-	var out []quickjs.Message
+func usedElsewhere(snap *odb.Snapshot, changes []odb.Change) []engine.Message {
+	var out []engine.Message
 	for _, c := range changes {
 		if c.Op != odb.Delete {
 			continue
 		}
 		if by := snap.Referrers("service", c.Name); len(by) > 0 {
-			out = append(out, quickjs.Message{Text: fmt.Sprintf("the package no longer contains the service %s, which %s refers to", c.Name, by[0].Key())})
+			out = append(out, engine.Message{Text: fmt.Sprintf("the package no longer contains the service %s, which %s refers to", c.Name, by[0].Key())})
 		}
 	}
 	return out
 }
 
 // runnableOf checks a source and makes of it what the engine takes.
-func runnableOf(src *Source) (quickjs.Source, error) {
+func runnableOf(src *Source) (engine.Source, error) {
 	settings, err := src.Check()
-	out := quickjs.Source{Name: src.Name, Files: src.Files, Stored: src.stored}
+	out := engine.Source{Name: src.Name, Files: src.Files, Stored: src.stored}
 	if err != nil || settings == nil {
 		return out, err
 	}
@@ -120,16 +120,16 @@ func runnableOf(src *Source) (quickjs.Source, error) {
 }
 
 // settingsMessage finds the place of a fault in the settings file.
-func settingsMessage(src Source, err error) quickjs.Message {
+func settingsMessage(src Source, err error) engine.Message {
 	_, said := src.settings()
 	if at, ok := errors.AsType[*textfile.Fault](said); ok {
-		return quickjs.Message{File: settingsFile, Line: at.Line, Column: at.Column, Text: at.Advice()}
+		return engine.Message{File: settingsFile, Line: at.Line, Column: at.Column, Text: at.Advice()}
 	}
 	if at, ok := errors.AsType[yaml.Error](said); ok && at.GetToken() != nil && at.GetToken().Position != nil {
 		p := at.GetToken().Position
-		return quickjs.Message{File: settingsFile, Line: p.Line, Column: p.Column, Text: at.GetMessage()}
+		return engine.Message{File: settingsFile, Line: p.Line, Column: p.Column, Text: at.GetMessage()}
 	}
-	return quickjs.Message{Text: err.Error()}
+	return engine.Message{Text: err.Error()}
 }
 
 // currentOf returns the version of a package that is in force: that of its first service.
@@ -143,12 +143,12 @@ func currentOf(snap *odb.Snapshot, pkg string) string {
 }
 
 // Test runs the tests of a package that need not be deployed, as "signalbox test"
-// does. A package that does not build is a [*quickjs.BuildError]. When ctx ends, the report
+// does. A package that does not build is a [*engine.BuildError]. When ctx ends, the report
 // has what was done until then.
-func (d *Deployer) Test(ctx context.Context, src Source, filter string, timeout time.Duration) (quickjs.TestReport, error) {
+func (d *Deployer) Test(ctx context.Context, src Source, filter string, timeout time.Duration) (engine.TestReport, error) {
 	runnable, err := runnableOf(&src)
 	if err != nil {
-		return quickjs.TestReport{Package: src.Name}, &quickjs.BuildError{Package: src.Name, Messages: []quickjs.Message{settingsMessage(src, err)}}
+		return engine.TestReport{Package: src.Name}, &engine.BuildError{Package: src.Name, Messages: []engine.Message{settingsMessage(src, err)}}
 	}
-	return d.modules.engine.Test(ctx, runnable, quickjs.TestOptions{Filter: filter, Timeout: timeout})
+	return d.modules.engines[src.Engine()].Test(ctx, runnable, engine.TestOptions{Filter: filter, Timeout: timeout})
 }

@@ -43,7 +43,7 @@ func newWorld(t testing.TB, compiled ...service.Module) *world {
 	reg := service.NewRegistry()
 	w.invoker = service.NewInvoker(service.Config{Registry: reg, Host: host})
 	w.deployer, w.manager, err = deploy.New(deploy.Config{
-		Store: store, Engine: engine, Registry: reg, Compiled: compiled,
+		Store: store, Engines: deploy.Engines{"typescript": engine}, Registry: reg, Compiled: compiled,
 		Changed: func(context.Context, int64) error { w.reconcile(); return nil },
 	})
 	if err != nil {

@@ -11,13 +11,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
-
-// EngineTypeScript is the engine of every package deployed while a node runs.
-const EngineTypeScript = "typescript"
 
 // attempts bounds how often a deployment starts over because somebody else
 // changed one of its services meanwhile.
@@ -27,10 +24,12 @@ const attempts = 5
 type Config struct {
 	Store odb.Store
 	// Cache keeps the code of packages in front of Store; nil keeps nothing.
-	Cache  *Cache
-	Engine Engine
+	Cache   *Cache
+	Engines Engines
 	// Changed is told of each new revision and returns when this node runs it.
 	Changed func(ctx context.Context, revision int64) error
+	// Admit rejects changes that another member's release does not support. It may be nil.
+	Admit func(ctx context.Context, changes []odb.Change) error
 	// Compiled are the modules linked into the node's binary.
 	Compiled []service.Module
 	Registry *service.Registry
@@ -45,6 +44,7 @@ type Deployer struct {
 	code    *Cache
 	modules *modules
 	changed func(ctx context.Context, revision int64) error
+	admit   func(ctx context.Context, changes []odb.Change) error
 	peers   Peers
 	log     *slog.Logger
 }
@@ -53,7 +53,7 @@ type Deployer struct {
 // registry follow the snapshot. Both share what is prepared.
 func New(cfg Config) (*Deployer, *Manager, error) {
 	log := cmp.Or(cfg.Log, slog.Default()).With("component", "deploy")
-	mods := newModules(cfg.Engine)
+	mods := newModules(cfg.Engines)
 	if cfg.Cache == nil {
 		cfg.Cache = NewCache("", cfg.Store, log)
 	}
@@ -61,7 +61,7 @@ func New(cfg Config) (*Deployer, *Manager, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	return &Deployer{store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, peers: cfg.Peers, log: log}, m, nil
+	return &Deployer{store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, admit: cfg.Admit, peers: cfg.Peers, log: log}, m, nil
 }
 
 // Request is one deployment.
@@ -112,7 +112,7 @@ type PackageResult struct {
 	Services []string `json:"services"`
 	Changed  bool     `json:"changed"` // false: the same code was in force already
 
-	Warnings []quickjs.Message `json:"warnings,omitempty"` // dubious places of code that works
+	Warnings []engine.Message `json:"warnings,omitempty"` // dubious places of code that works
 }
 
 // Result is the outcome of a deployment. Revision is the one in force after it.
@@ -125,12 +125,12 @@ type Result struct {
 type prepared struct {
 	src      Source
 	pkg      odb.Package
-	warnings []quickjs.Message
+	warnings []engine.Message
 	release  func()
 }
 
 // Deploy prepares every source and, when all are good, stores them and switches
-// to them in one revision. A source that does not compile is a [*quickjs.BuildError]
+// to them in one revision. A source that does not compile is a [*engine.BuildError]
 // (several: joined); then nothing has changed. It returns when this node runs
 // the new code, or when ctx ends: what is stored is stored, and the node follows.
 func (d *Deployer) Deploy(ctx context.Context, req Request) (Result, error) {
@@ -160,6 +160,9 @@ func (d *Deployer) Deploy(ctx context.Context, req Request) (Result, error) {
 		if err := req.stale(snap, pkgs); err != nil {
 			return Result{}, err
 		}
+	}
+	if err := d.admitEngines(ctx, pkgs); err != nil {
+		return Result{}, err
 	}
 	if err := d.store.PutPackages(ctx, pkgs); err != nil {
 		return Result{}, err
@@ -207,11 +210,11 @@ func (d *Deployer) prepare(ctx context.Context, src Source, by string) (prepared
 		return p, err
 	}
 	p.pkg = odb.Package{
-		Hash: hash, Name: src.Name, Engine: EngineTypeScript, Size: int64(len(archive)),
+		Hash: hash, Name: src.Name, Engine: src.Engine(), Size: int64(len(archive)),
 		Services: mod.Names(), By: by, Archive: archive,
 	}
-	if m, ok := mod.Module().(interface{ Warnings() []quickjs.Message }); ok {
-		p.warnings = m.Warnings()
+	if m, ok := mod.Module().(interface{ Warnings() []engine.Message }); ok {
+		p.warnings = append(src.ignoredPython(), m.Warnings()...)
 	}
 	return p, nil
 }
@@ -316,15 +319,15 @@ func serviceChange(snap *odb.Snapshot, name string, pkg odb.Package) (*odb.Chang
 	if def, ok := snap.Get("service", name); ok {
 		old, _ := odb.Find[*odb.ServiceSpec](snap, "service", name)
 		switch {
-		case old.Engine != pkg.Engine:
+		case old.Engine == "go":
 			return nil, fmt.Errorf("the service %s is compiled into the node; rename the new service", name)
 		case old.Package != pkg.Name:
 			return nil, fmt.Errorf("the service %s belongs to package %s; rename it, or remove it from that package first", name, old.Package)
-		case old.Hash == pkg.Hash:
+		case old.Hash == pkg.Hash && old.Engine == pkg.Engine:
 			return nil, nil
 		}
 		kept := *old
-		kept.Hash = pkg.Hash
+		kept.Engine, kept.Hash = pkg.Engine, pkg.Hash
 		spec = &kept
 		change.Op, change.Base = odb.Update, def.Version
 	}

@@ -28,7 +28,7 @@ func TestSourceOfAnotherEncoding(t *testing.T) {
 	archive, hash, err := src.Archive()
 	if err == nil {
 		err = w.store.PutPackages(t.Context(), []odb.Package{{
-			Hash: hash, Name: "old", Engine: deploy.EngineTypeScript, Size: int64(len(archive)), Services: []string{"old.hi"}, By: "ada", Archive: archive,
+			Hash: hash, Name: "old", Engine: "typescript", Size: int64(len(archive)), Services: []string{"old.hi"}, By: "ada", Archive: archive,
 		}})
 	}
 	if err != nil {

@@ -2,14 +2,17 @@ package deploy
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"runtime"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"golang.org/x/sync/errgroup"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -20,6 +23,8 @@ type Manager struct {
 	modules  *modules
 	registry *service.Registry
 	log      *slog.Logger
+
+	incomplete atomic.Bool
 
 	mu       sync.Mutex // one Apply at a time
 	compiled map[string]*service.Prepared
@@ -57,14 +62,21 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 	errs := make([]error, len(defs))
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
+	loads := map[[3]string]func() (*service.Prepared, error){} // a package that fails is tried once, not once per service
 	for i, def := range defs {
+		key := [3]string{def.S.Engine, def.S.Package, def.S.Hash}
+		if loads[key] == nil {
+			loads[key] = sync.OnceValues(func() (*service.Prepared, error) { return m.load(ctx, def.S) })
+		}
+		load := loads[key]
 		g.Go(func() error {
-			found[i], errs[i] = m.find(ctx, def)
+			found[i], errs[i] = m.find(def, load)
 			return nil
 		})
 	}
 	_ = g.Wait() // the errors are in errs
 	var problems []odb.Problem
+	incomplete := false
 	next := make(map[string]service.Binding, len(defs))
 	for i, def := range defs {
 		b := service.Binding{Name: def.Name, From: found[i], Settings: settingsOf(def.S)}
@@ -72,12 +84,15 @@ func (m *Manager) Apply(ctx context.Context, snap *odb.Snapshot) []odb.Problem {
 			problems = append(problems, odb.Problem{Kind: "service", Name: def.Name, Reason: errs[i].Error()})
 			old, ok := m.bound[def.Name]
 			if !ok {
+				_, unbuilt := errors.AsType[*engine.BuildError](errs[i])
+				incomplete = incomplete || unbuilt && def.S.Engine == engine.Python && def.S.Enabled
 				continue
 			}
 			b.From = old.From
 		}
 		next[def.Name] = b
 	}
+	defer m.incomplete.Store(incomplete)
 	if err := m.switchTo(next); err != nil {
 		return append(problems, odb.Problem{Kind: "service", Name: "", Reason: err.Error()})
 	}
@@ -114,7 +129,7 @@ func settingsOf(s *odb.ServiceSpec) service.Settings {
 }
 
 // find returns the module that a definition names.
-func (m *Manager) find(ctx context.Context, def odb.Named[*odb.ServiceSpec]) (*service.Prepared, error) {
+func (m *Manager) find(def odb.Named[*odb.ServiceSpec], load func() (*service.Prepared, error)) (*service.Prepared, error) {
 	if def.S.Engine == "go" {
 		p, ok := m.compiled[def.Name]
 		if !ok {
@@ -123,13 +138,7 @@ func (m *Manager) find(ctx context.Context, def odb.Named[*odb.ServiceSpec]) (*s
 		return p, nil
 	}
 	name, hash := def.S.Package, def.S.Hash
-	p, err := m.modules.get(ctx, name, hash, func() (Source, error) {
-		archive, err := m.code.Archive(ctx, hash)
-		if err != nil {
-			return Source{}, errNoPackage(name, hash, err)
-		}
-		return Unpack(name, archive)
-	})
+	p, err := load()
 	if err != nil {
 		return nil, err
 	}
@@ -138,6 +147,36 @@ func (m *Manager) find(ctx context.Context, def odb.Named[*odb.ServiceSpec]) (*s
 	}
 	return p, nil
 }
+
+// load returns the module of a deployed service. It checks the engine before it runs any code,
+// because the role that a definition requires depends on the engine that it names.
+func (m *Manager) load(ctx context.Context, spec *odb.ServiceSpec) (*service.Prepared, error) {
+	check := func(actual string) error {
+		if actual != spec.Engine {
+			return fmt.Errorf("package %s at %.12s requires engine=%s; deploy it again", spec.Package, spec.Hash, actual)
+		}
+		return nil
+	}
+	if p, ok := m.modules.loaded(moduleKey(spec.Package, spec.Hash)); ok {
+		return p, check(p.Module().Engine())
+	}
+	archive, err := m.code.Archive(ctx, spec.Hash)
+	if err != nil {
+		return nil, errNoPackage(spec.Package, spec.Hash, err)
+	}
+	src, err := Unpack(spec.Package, archive)
+	if err == nil {
+		err = check(src.Engine())
+	}
+	if err != nil {
+		return nil, err
+	}
+	return m.modules.get(ctx, spec.Package, spec.Hash, func() (Source, error) { return src, nil })
+}
+
+// Incomplete reports whether the node cannot run a deployed Python service at all, because it
+// lacks the interpreter or a library that other nodes may have.
+func (m *Manager) Incomplete() bool { return m.incomplete.Load() }
 
 // Close empties the registry and lets go of all modules. Nothing may be called after it.
 func (m *Manager) Close() {

@@ -8,30 +8,23 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
-// Engine turns sources into runnable modules.
-type Engine interface {
-	Load(ctx context.Context, src quickjs.Source) (service.Module, error)
-	Check(ctx context.Context, src quickjs.Source) (quickjs.Checked, error)
-	Test(ctx context.Context, src quickjs.Source, opts quickjs.TestOptions) (quickjs.TestReport, error)
-}
-
 // modules keeps prepared modules by package name and hash, so that code prepared
 // for a deployment is not prepared again when the registry switches to it.
 type modules struct {
-	engine Engine
-	flight singleflight.Group
-	mu     sync.Mutex
-	byKey  map[string]*service.Prepared
-	holds  map[string]int // deployments under way that will need the module
+	engines Engines
+	flight  singleflight.Group
+	mu      sync.Mutex
+	byKey   map[string]*service.Prepared
+	holds   map[string]int // deployments under way that will need the module
 }
 
-func newModules(engine Engine) *modules {
-	return &modules{engine: engine, byKey: map[string]*service.Prepared{}, holds: map[string]int{}}
+func newModules(engines Engines) *modules {
+	return &modules{engines: engines, byKey: map[string]*service.Prepared{}, holds: map[string]int{}}
 }
 
 func moduleKey(name, hash string) string { return hash + " " + name }
@@ -84,7 +77,7 @@ func (m *modules) load(ctx context.Context, src Source, hash string) (*service.P
 			return nil, src.invalid("invalid settings in %s: %w", settingsFile, err)
 		}
 	}
-	module, err := m.engine.Load(ctx, quickjs.Source{Name: src.Name, Hash: hash, Files: src.Files, Settings: raw, Stored: src.stored})
+	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: src.Files, Settings: raw, Stored: src.stored})
 	if err != nil {
 		return nil, err
 	}

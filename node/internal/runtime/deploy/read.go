@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/odb"
 )
@@ -22,8 +23,8 @@ const maxEntries = 10 * maxFiles
 // Found is a package and where it was read from.
 type Found struct {
 	Source
-	Errors     []quickjs.Message // why its npm dependencies cannot be bundled
-	TestErrors []quickjs.Message // the same for its tests, which does not prevent a deployment
+	Errors     []engine.Message // why its npm dependencies cannot be bundled
+	TestErrors []engine.Message // the same for its tests, which does not prevent a deployment
 
 	dir    string   // what the names of its files are relative to, as the user gave it
 	inputs []string // the files of its npm dependencies
@@ -38,14 +39,14 @@ func sourcesOf(found []Found, err error) ([]Source, error) {
 	for _, f := range found {
 		sources = append(sources, f.Source)
 		if len(f.Errors) > 0 {
-			err = errors.Join(err, &quickjs.BuildError{Package: f.Name, Messages: f.Errors})
+			err = errors.Join(err, &engine.BuildError{Package: f.Name, Messages: f.Errors})
 		}
 	}
 	return sources, err
 }
 
-// FindPackages reads packages from disk. A path is one .ts or .js file, whose
-// X.test.ts beside it belongs to the package, or a folder with sources at its
+// FindPackages reads packages from disk. A path is one .ts, .js or .py file, whose
+// test beside it belongs to the package, or a folder with sources at its
 // root or in src. Of a folder everything is read but hidden files, node_modules
 // and backups (name~). A symbolic link may lead to a file of the same folder and
 // nowhere else. Paths that mean the same package give it once; two packages of
@@ -87,13 +88,13 @@ func FindPackages(paths ...string) ([]Found, error) {
 // codeExts are the extensions of code: TypeScript, JavaScript, and both as modules.
 func codeExts() []string { return []string{".ts", ".js", ".mts", ".mjs"} }
 
-// isSource reports whether a file of this name can hold services: TypeScript or
+// isSource reports whether a file of this name can hold services: Python, TypeScript or
 // JavaScript that is neither a test nor only declares types.
 func isSource(name string) bool {
 	stem, code := cutExt(path.Base(filepath.ToSlash(name)))
 	hidden := stem == "" || strings.HasPrefix(stem, ".")
 	onlyTypes := strings.HasSuffix(stem, ".d")
-	return code && !hidden && !onlyTypes && !isTest(name)
+	return code && !hidden && !onlyTypes && !isTest(name) || isPythonSource(name)
 }
 
 // isTest reports whether a file of this name holds tests.
@@ -118,6 +119,12 @@ func packagePath(p string) (string, error) {
 	abs, err := filepath.Abs(p)
 	if err != nil {
 		return "", readError(p, err)
+	}
+	if tested, ok := testedPython(abs); ok {
+		if !isFile(tested) {
+			return "", readFault(p, "it is a test file, but %s is not in the same directory", filepath.Base(tested))
+		}
+		return tested, nil
 	}
 	if stem, ok := testStem(abs); ok {
 		for _, ext := range codeExts() {
@@ -151,7 +158,7 @@ func readPackage(abs, given string) (Found, error) {
 	root, shown := abs, given
 	if !info.IsDir() {
 		if !info.Mode().IsRegular() || !isSource(abs) {
-			return Found{}, readFault(given, "expected a .ts or .js file, or a directory that contains such files")
+			return Found{}, readFault(given, "expected a .ts, .js or .py file, or a directory that contains such files")
 		}
 		root, shown = filepath.Dir(abs), filepath.Dir(given)
 	}
@@ -175,7 +182,9 @@ func readPackage(abs, given string) (Found, error) {
 	if _, err := found.Check(); err != nil {
 		return Found{}, err
 	}
-	found.vendor(root)
+	if found.Engine() == engine.TypeScript {
+		found.vendor(root)
+	}
 	return found, nil
 }
 
@@ -187,7 +196,7 @@ func (f *Found) vendor(root string) {
 			room -= len(text)
 		}
 	}
-	v := quickjs.Vendor(root, quickjs.Source{Name: f.Name, Files: f.Files}, room)
+	v := quickjs.Vendor(root, engine.Source{Name: f.Name, Files: f.Files}, room)
 	f.Errors, f.TestErrors, f.inputs = v.Errors, v.TestErrors, v.Inputs
 	if v.File != nil {
 		f.Files[quickjs.DependencyFile] = v.File
@@ -209,8 +218,7 @@ func (r *reader) single(stem, ext string) error {
 	if err := r.file(stem + ext); err != nil {
 		return err
 	}
-	for _, ext := range codeExts() {
-		test := stem + ".test" + ext
+	for _, test := range testNames(stem + ext) {
 		if info, err := r.root.Lstat(test); err == nil && info.Mode().IsRegular() {
 			return r.file(test)
 		}
@@ -227,7 +235,11 @@ func (r *reader) folder() error {
 			return nil
 		}
 	}
-	return readFault(r.given, "no .ts or .js files found in its root or in src%s", r.inner())
+	inner := r.inner()
+	if inner == "" && engine.Of(r.files) == engine.Python {
+		return nil
+	}
+	return readFault(r.given, "no .py files found, and no .ts or .js files in its root or in src%s", inner)
 }
 
 // inner says which packages a folder without sources holds, for its message.
@@ -235,7 +247,7 @@ func (r *reader) inner() string {
 	var dirs []string
 	for _, name := range slices.Sorted(maps.Keys(r.files)) {
 		first, rest, _ := strings.Cut(name, "/")
-		if d := path.Dir(rest); isSource(rest) && (d == "." || d == "src") && !slices.Contains(dirs, first) {
+		if d := path.Dir(rest); r.marksPackage(rest, d) && !slices.Contains(dirs, first) {
 			dirs = append(dirs, first)
 		}
 	}
@@ -243,6 +255,15 @@ func (r *reader) inner() string {
 		return ""
 	}
 	return fmt.Sprintf(". Its subdirectories are separate packages (%s); specify those instead, for example %s", strings.Join(dirs, ", "), filepath.Join(r.given, "*"))
+}
+
+// marksPackage reports whether a file in a subdirectory makes that a package of its own. Python
+// projects have sources at any depth, so there only the settings file does.
+func (r *reader) marksPackage(file, dir string) bool {
+	if engine.Of(r.files) == engine.Python {
+		return file == settingsFile
+	}
+	return isSource(file) && (dir == "." || dir == "src")
 }
 
 func (r *reader) visit(name string, d fs.DirEntry, err error) error {
@@ -255,7 +276,7 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 	if name == "." {
 		return nil
 	}
-	if isIgnored(d.Name()) {
+	if isIgnored(d.Name()) || d.IsDir() && isVirtualEnv(filepath.Join(r.root.Name(), filepath.FromSlash(name))) {
 		if d.IsDir() {
 			return fs.SkipDir
 		}
@@ -269,7 +290,7 @@ func (r *reader) visit(name string, d fs.DirEntry, err error) error {
 
 // isIgnored reports whether a file or folder of this name is not part of a package.
 func isIgnored(base string) bool {
-	return strings.HasPrefix(base, ".") || base == "node_modules" || strings.HasSuffix(base, "~")
+	return strings.HasPrefix(base, ".") || base == "node_modules" || base == "__pycache__" || strings.HasSuffix(base, "~")
 }
 
 // file reads one file into the package.

@@ -160,10 +160,10 @@ func TestReadPackagesRefuses(t *testing.T) {
 		kind  odb.ErrorKind
 	}{
 		"missing":          {nil, []string{"x.ts"}, "no such file", odb.NotFound},
-		"other type":       {map[string]string{"a.py": ""}, []string{"a.py"}, "expected a .ts or .js file, or a directory", odb.Invalid},
-		"types only":       {map[string]string{"a.d.ts": ""}, []string{"a.d.ts"}, "expected a .ts or .js file", odb.Invalid},
+		"other type":       {map[string]string{"a.rb": ""}, []string{"a.rb"}, "expected a .ts, .js or .py file, or a directory", odb.Invalid},
+		"types only":       {map[string]string{"a.d.ts": ""}, []string{"a.d.ts"}, "expected a .ts, .js or .py file", odb.Invalid},
 		"lonely test":      {map[string]string{"a.test.ts": ""}, []string{"a.test.ts"}, "a.ts is not in the same directory", odb.Invalid},
-		"no sources":       {map[string]string{"p/a.test.ts": "", "p/b.xml": ""}, []string{"p"}, "no .ts or .js files found in its root or in src", odb.Invalid},
+		"no sources":       {map[string]string{"p/a.test.ts": "", "p/b.xml": ""}, []string{"p"}, "no .ts or .js files in its root or in src", odb.Invalid},
 		"folder of them":   {map[string]string{"p/one/a.ts": "", "p/two/src/b.ts": ""}, []string{"p"}, "separate packages (one, two)", odb.Invalid},
 		"too large":        {map[string]string{"p/a.ts": strings.Repeat("x", maxPackage+1)}, []string{"p"}, "size limit of 8388608 bytes", odb.Invalid},
 		"too many":         {many, []string{"p"}, "more than 2000 files", odb.Invalid},

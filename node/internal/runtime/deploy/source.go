@@ -17,7 +17,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
@@ -90,7 +90,7 @@ func (s *Source) toUTF8() {
 		return
 	}
 	for name, raw := range s.Files {
-		if utf8.Valid(raw) || !quickjs.IsText(name) {
+		if utf8.Valid(raw) || !engine.IsText(name) {
 			continue
 		}
 		if text, err := textfile.Decode(raw); err == nil {

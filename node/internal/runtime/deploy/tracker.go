@@ -87,10 +87,8 @@ func stampPackage(w io.Writer, path string) {
 	if abs, err := packagePath(path); err == nil {
 		path = abs
 	}
-	if stem, code := cutExt(path); code {
-		for _, ext := range codeExts() {
-			stamp(w, stem+".test"+ext)
-		}
+	for _, test := range testNames(filepath.Base(path)) {
+		stamp(w, filepath.Join(filepath.Dir(path), test))
 	}
 	if resolved, err := filepath.EvalSymlinks(path); err == nil {
 		path = resolved
@@ -102,7 +100,7 @@ func stampPackage(w io.Writer, path string) {
 			return filepath.SkipAll
 		case err != nil:
 			_, _ = fmt.Fprintln(w, name, err)
-		case name != path && isIgnored(d.Name()):
+		case name != path && (isIgnored(d.Name()) || d.IsDir() && isVirtualEnv(name)):
 			if d.IsDir() {
 				return filepath.SkipDir
 			}

@@ -31,7 +31,7 @@ type WatcherConfig struct {
 	OnDeploy func(name string, res Result, err error)
 }
 
-// Watcher deploys what is put into the deploy folder: each file X.ts or X.js and
+// Watcher deploys what is put into the deploy folder: each file X.ts, X.js or X.py and
 // each folder X is one package. It writes the outcome beside it, to X.deployed
 // or X.failed. Taking a package out of the folder leaves its services in force.
 type Watcher struct {
@@ -80,7 +80,7 @@ func (w *Watcher) look(ctx context.Context) {
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if strings.HasPrefix(name, ".") || name == "node_modules" || !e.IsDir() && !isSource(name) { // a test belongs to the file that it tests
+		if strings.HasPrefix(name, ".") || name == "__pycache__" || name == "node_modules" || !e.IsDir() && !isSource(name) { // a test belongs to the file that it tests
 			continue
 		}
 		if ctx.Err() != nil {

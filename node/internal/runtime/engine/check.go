@@ -10,12 +10,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/timetable"
 )
 
-const (
-	maxMessages = 50 // reported for one package
-	maxTimeout  = 24 * time.Hour
-)
+// MaxMessages is the number of errors reported for one package.
+const MaxMessages = 50
+
+const maxTimeout = 24 * time.Hour
 
 // Checked describes a package that builds.
 type Checked struct {
@@ -42,8 +43,8 @@ func NewBuildError(pkg string, messages ...Message) *BuildError {
 	slices.SortStableFunc(messages, func(a, b Message) int {
 		return cmp.Or(strings.Compare(a.File, b.File), a.Line-b.Line, a.Column-b.Column)
 	})
-	if more := len(messages) - maxMessages; more > 0 {
-		messages = append(messages[:maxMessages:maxMessages], Message{Text: fmt.Sprintf("… and %d more", more)})
+	if more := len(messages) - MaxMessages; more > 0 {
+		messages = append(messages[:MaxMessages:MaxMessages], Message{Text: fmt.Sprintf("… and %d more", more)})
 	}
 	return &BuildError{Package: pkg, Messages: messages}
 }
@@ -81,7 +82,7 @@ func (m Message) String() string {
 func CompleteSpec(spec *service.Spec, timeout string) (errs []string) {
 	if timeout != "" {
 		var err error
-		spec.Timeout, err = time.ParseDuration(timeout)
+		spec.Timeout, err = timetable.ParseDuration(timeout)
 		if err != nil || spec.Timeout < time.Millisecond || spec.Timeout > maxTimeout {
 			errs = append(errs, fmt.Sprintf("service %s: invalid timeout %q; expected a duration from 1ms to 24h, such as \"2s\" or \"1m30s\"", spec.Name, timeout))
 		}

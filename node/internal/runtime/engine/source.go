@@ -67,6 +67,47 @@ func (s Source) SettingsObject() (json.RawMessage, error) {
 	return s.Settings, nil
 }
 
+// Of returns the engine for a package's files. Any TypeScript or JavaScript entry selects
+// TypeScript, so Python helper scripts do not change the meaning of a package.
+func Of(files map[string][]byte) string {
+	found := TypeScript
+	for name := range files {
+		if IsScriptEntry(name) {
+			return TypeScript
+		}
+		if IsPythonSource(name) {
+			found = Python
+		}
+	}
+	return found
+}
+
+// TextExtensions returns the extensions of the files that a script can import as strings.
+func TextExtensions() []string {
+	return []string{".txt", ".xml", ".xsd", ".xsl", ".csv", ".html", ".sql", ".md", ".tmpl", ".yaml", ".yml", ".graphql"}
+}
+
+// IsText reports whether a file of this name is text that a package imports.
+func IsText(name string) bool {
+	ext := path.Ext(name)
+	return slices.Contains([]string{".ts", ".mts", ".js", ".mjs", ".json", ".py"}, ext) || slices.Contains(TextExtensions(), ext)
+}
+
+// IsScript reports whether a file is TypeScript or JavaScript code.
+func IsScript(name string) bool {
+	return slices.Contains([]string{".ts", ".mts", ".js", ".mjs"}, path.Ext(name)) && !strings.HasSuffix(name, ".d.ts") && !strings.HasSuffix(name, ".d.mts")
+}
+
+// IsScriptTest reports whether a file holds TypeScript or JavaScript tests.
+func IsScriptTest(name string) bool {
+	return IsScript(name) && strings.HasSuffix(strings.TrimSuffix(name, path.Ext(name)), ".test")
+}
+
+// IsScriptEntry reports whether a file's exports can be services: code in the root or under src, except tests.
+func IsScriptEntry(name string) bool {
+	return IsScript(name) && !IsScriptTest(name) && (!strings.Contains(name, "/") || strings.HasPrefix(name, "src/"))
+}
+
 // IsPython reports whether a file is Python code of the package's own, and not vendored.
 func IsPython(name string) bool {
 	return path.Ext(name) == ".py" && !strings.HasPrefix(name, "vendor/")

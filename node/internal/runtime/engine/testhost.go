@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"fmt"
 	"log/slog"
+	"maps"
 	"net/http"
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )
@@ -68,7 +70,9 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 	case "test.effect":
 		return judgeEffect(args)
 	}
-	if run, ok := service.BlobOperations()[op]; ok {
+	onBlobs := service.BlobOperations()
+	maps.Copy(onBlobs, fileops.Operations(""))
+	if run, ok := onBlobs[op]; ok {
 		result, err := run(ctx, &service.Call{Blobs: h.Blobs}, args)
 		if err != nil {
 			return nil, err

@@ -34,6 +34,8 @@ type Config struct {
 	// Revision is that of the configuration that this node runs; fresh says that it comes
 	// from the ODB, not from the node's disk.
 	Revision func() (revision int64, fresh bool)
+	// Incomplete reports that this node cannot run some deployed services. It may be nil.
+	Incomplete func() bool
 	// Plain says that the network between the nodes is trusted: requests go over it without
 	// encryption to nodes that say so, too.
 	Plain     bool
@@ -112,10 +114,24 @@ func (m *Mesh) Follow() {
 			m.log.Warn("the ODB is unavailable on this node but not on others; forwarding requests to them")
 		}
 	}
+	if want == lb.Up && m.defers(views) {
+		if want = lb.Down; local.State() != want {
+			m.log.Warn("this node cannot run all deployed services; forwarding requests to other nodes")
+		}
+	}
 	if local.State() != want {
 		m.log.Info("rotation changed", "backend", string(want), "in_flight", m.cfg.Balancer.InFlight())
 		local.SetState(want)
 	}
+}
+
+// defers reports whether this node lacks services that another one may run. Without such a node
+// it stays in rotation, so that the remaining services are available.
+func (m *Mesh) defers(views []member.View) bool {
+	return m.cfg.Incomplete != nil && m.cfg.Incomplete() && slices.ContainsFunc(views, func(v member.View) bool {
+		state, _ := m.stateOf(v)
+		return !v.Local && state == lb.Up && !v.Meta.Partial
+	})
 }
 
 // rotationOf is the state that its rotation gives a member, and why it is not up.

@@ -159,7 +159,10 @@
       meaning: Calls between services are nested too deeply. Look for services that call each other in a loop.
     - code: out_of_memory
       status: [500]
-      meaning: The call exceeded its memory limit. Process less data at a time, or raise `service_memory` in [node.toml](node-toml.md).
+      meaning: The call exceeded its memory limit. Process less data at a time, or raise `service_memory` (for Python, `python_memory`) in [node.toml](node-toml.md).
+    - code: worker_failed
+      status: [500, 503]
+      meaning: The Python worker process crashed, exited or could not load its package. The call may have run in part and is not repeated. The next call starts a new worker.
     - code: service_busy
       status: [503]
       meaning: The service has reached its `max_in_flight` limit, or the node has no capacity for another call. Retry later.

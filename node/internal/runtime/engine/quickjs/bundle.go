@@ -10,6 +10,7 @@ import (
 
 	"github.com/evanw/esbuild/pkg/api"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb/textfile"
 )
 
@@ -91,7 +92,7 @@ func (b *bundler) run() (*bundle, error) {
 		}}},
 	})
 	if len(result.Errors) > 0 {
-		return nil, buildError(b.src.Name, messagesOf(result.Errors)...)
+		return nil, engine.NewBuildError(b.src.Name, messagesOf(result.Errors)...)
 	}
 	out := &bundle{warnings: messagesOf(slices.DeleteFunc(result.Warnings, inDependency))}
 	for _, f := range result.OutputFiles {
@@ -163,11 +164,6 @@ func refuse(format string, args ...any) (api.OnResolveResult, error) {
 	return api.OnResolveResult{Errors: []api.Message{{Text: fmt.Sprintf(format, args...)}}}, nil
 }
 
-// textFiles are the extensions of files that are imported as a text.
-func textFiles() []string {
-	return []string{".txt", ".xml", ".xsd", ".xsl", ".csv", ".html", ".sql", ".md", ".tmpl", ".yaml", ".yml", ".graphql"}
-}
-
 func (b *bundler) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
 	if a.Namespace == namespaceOwn {
 		text := b.entry
@@ -182,15 +178,15 @@ func (b *bundler) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
 	text := string(b.src.Files[a.Path])
 	loader := api.LoaderTS
 	switch ext := path.Ext(a.Path); {
-	case isCode(a.Path) && strings.HasSuffix(ext, "js"):
+	case engine.IsScript(a.Path) && strings.HasSuffix(ext, "js"):
 		loader = api.LoaderJS
-	case isCode(a.Path), strings.HasSuffix(a.Path, ".d.ts"), strings.HasSuffix(a.Path, ".d.mts"):
+	case engine.IsScript(a.Path), strings.HasSuffix(a.Path, ".d.ts"), strings.HasSuffix(a.Path, ".d.mts"):
 	case ext == ".json":
 		loader = api.LoaderJSON
-	case slices.Contains(textFiles(), ext):
+	case slices.Contains(engine.TextExtensions(), ext):
 		loader = api.LoaderText
 	default:
-		return api.OnLoadResult{Errors: []api.Message{{Text: fmt.Sprintf("cannot import %s: only .ts, .js, .json and text files (%s) can be imported", a.Path, strings.Join(textFiles(), ", "))}}}, nil
+		return api.OnLoadResult{Errors: []api.Message{{Text: fmt.Sprintf("cannot import %s: only .ts, .js, .json and text files (%s) can be imported", a.Path, strings.Join(engine.TextExtensions(), ", "))}}}, nil
 	}
 	if _, err := textfile.Decode(b.src.Files[a.Path]); err != nil && !b.src.Stored {
 		return notText(a.Path, err)

@@ -2,23 +2,7 @@ package quickjs
 
 import (
 	"context"
-
-	"signalbox.internal/node/service"
 )
-
-// Checked is what a package would be.
-type Checked struct {
-	Services []CheckedService
-	Warnings []Message
-}
-
-// CheckedService is one service of a package, and where it is declared.
-type CheckedService struct {
-	service.Spec
-	File         string
-	Line, Column int
-	Uses         []service.Use
-}
 
 // Check builds a package and runs its top level as Load does, and keeps nothing of
 // it. A package that cannot be served is a [*BuildError].

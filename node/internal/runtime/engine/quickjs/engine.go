@@ -15,6 +15,7 @@ import (
 
 	"modernc.org/quickjs"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )
@@ -81,7 +82,7 @@ type Engine struct {
 	log       *slog.Logger
 	sdk       []byte            // bytecode of @signalbox/sdk
 	stubs     map[string]string // modules of the engine's own, for services
-	library   map[string]library.Op
+	library   engine.Library
 	admission admission
 	live      atomic.Int64 // machines that exist
 	liveSize  int64        // their size when idle, in bytes

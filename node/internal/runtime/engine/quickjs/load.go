@@ -1,23 +1,17 @@
 package quickjs
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
-	"time"
 
 	"modernc.org/quickjs"
 
-	"signalbox.internal/node/library"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
-	"signalbox.internal/odb/timetable"
 )
-
-// maxTimeout is the longest time-out that a service may declare.
-const maxTimeout = 24 * time.Hour
 
 // Load builds a package and runs its top level once, to learn its services. A
 // package that cannot be served is a [*BuildError]. The caller closes the module.
@@ -40,13 +34,13 @@ func (e *Engine) Load(ctx context.Context, src Source) (service.Module, error) {
 
 // build does the work of Load.
 func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
-	settings, err := settingsOf(src)
+	settings, err := src.SettingsObject()
 	if err != nil {
 		return nil, err
 	}
-	entries := src.names(isEntry)
+	entries := src.Names(engine.IsScriptEntry)
 	if len(entries) == 0 {
-		return nil, buildError(src.Name, Message{Text: "no source files found: a package needs .ts or .js files in its root or in src"})
+		return nil, engine.NewBuildError(src.Name, Message{Text: "no source files found: a package needs .ts or .js files in its root or in src"})
 	}
 	built, err := (&bundler{src: src, stubs: e.stubs, entry: serviceEntry(entries)}).run()
 	if err != nil {
@@ -69,46 +63,10 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	return m, nil
 }
 
-// settingsOf checks that the settings are an object; without any they are empty.
-func settingsOf(src Source) (json.RawMessage, error) {
-	if len(src.Settings) == 0 || string(src.Settings) == "null" {
-		return json.RawMessage("{}"), nil
-	}
-	var object map[string]json.RawMessage
-	if err := json.Unmarshal(src.Settings, &object); err != nil {
-		return nil, buildError(src.Name, Message{Text: "the settings are not a JSON object: " + err.Error()})
-	}
-	if err := library.CheckDepth(src.Settings, 0); err != nil {
-		return nil, buildError(src.Name, Message{Text: "invalid settings: " + err.Error()})
-	}
-	return src.Settings, nil
-}
-
 // loading answers host operations while a package's top level runs: those of the
 // library, which need no call, and the log.
 func (e *Engine) loading(ctx context.Context, pkg string) func(op string, args []byte) ([]byte, error) {
-	return func(op string, args []byte) ([]byte, error) {
-		if op == "log" {
-			var line struct{ Level, Message string }
-			if err := json.Unmarshal(args, &line); err != nil {
-				return nil, service.Errorf(0, service.CodeArguments, "log: %v", err)
-			}
-			e.log.Info("package logged while loading", slog.String("package", pkg), slog.String("level", line.Level), slog.String("message", line.Message))
-			return []byte("null"), nil
-		}
-		run, ok := e.library[op]
-		if !ok {
-			return nil, service.Errorf(0, service.CodeOperation, "%s cannot be used while the package is loading: call it inside a handler", op)
-		}
-		if err := library.CheckDepth(args, 0); err != nil {
-			return nil, err
-		}
-		result, err := run(ctx, args)
-		if err != nil {
-			return nil, err
-		}
-		return json.Marshal(result)
-	}
+	return func(op string, args []byte) ([]byte, error) { return e.library.Loading(ctx, e.log, pkg, op, args) }
 }
 
 // declaration is what a script says of one service.
@@ -178,7 +136,7 @@ func (e *Engine) describe(ctx context.Context, m *module, text string) ([]byte, 
 	}
 	m.warnUnhandled(left)
 	if err := json.Unmarshal([]byte(said), &out); err != nil {
-		return nil, out, buildError(m.name, Message{Text: "cannot read the service declarations: " + err.Error()})
+		return nil, out, engine.NewBuildError(m.name, Message{Text: "cannot read the service declarations: " + err.Error()})
 	}
 	return code, out, nil
 }
@@ -215,7 +173,7 @@ func (e *Engine) loadError(ctx, loadCtx context.Context, m *module, err error) e
 	default:
 		msg.Text = thrown.Error()
 	}
-	return buildError(m.name, msg)
+	return engine.NewBuildError(m.name, msg)
 }
 
 // declare makes services of what the script says, or lists every fault in it.
@@ -232,17 +190,8 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 	var services []service.Service
 	for _, s := range d.Services {
 		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true}
-		if s.Timeout != "" {
-			var err error
-			spec.Timeout, err = timetable.ParseDuration(s.Timeout)
-			if err != nil || spec.Timeout < time.Millisecond || spec.Timeout > maxTimeout {
-				fault(s.Stack, fmt.Sprintf("service %s: invalid timeout %q; expected a duration from 1ms to 24h, such as \"2s\" or \"1m30s\"", s.Name, s.Timeout))
-			}
-		}
-		for side, schema := range map[string]service.Spec{"input": {Name: s.Name, Input: s.Input}, "output": {Name: s.Name, Output: s.Output}} {
-			if err := checkSchema(schema); err != nil {
-				fault(s.Stack, fmt.Sprintf("service %s: invalid %s schema: %v", s.Name, side, err))
-			}
+		for _, text := range engine.CompleteSpec(&spec, s.Timeout) {
+			fault(s.Stack, text)
 		}
 		place, _ := m.mapper.first(s.Stack)
 		services = append(services, &deployed{module: m, spec: spec, place: place})
@@ -251,17 +200,7 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 		messages = append(messages, Message{Text: "no service is exported: export the result of service({…}) from a file in the package root or in src"})
 	}
 	if len(messages) > 0 {
-		return nil, buildError(m.name, messages...)
+		return nil, engine.NewBuildError(m.name, messages...)
 	}
 	return services, nil
-}
-
-// checkSchema compiles a schema as the node will.
-func checkSchema(spec service.Spec) error {
-	p, err := service.Prepare(service.Compiled("check", echo{spec}))
-	if err != nil {
-		return cmp.Or(errors.Unwrap(err), err)
-	}
-	p.Release()
-	return nil
 }

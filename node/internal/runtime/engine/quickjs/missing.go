@@ -3,6 +3,8 @@ package quickjs
 import (
 	"slices"
 	"strings"
+
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 // noLocales says what the engine does in place of ECMA-402, which it has not, and what to
@@ -27,7 +29,7 @@ func missingOf(code string, places *mapper) []Message {
 		m.Text = text
 		out = append(out, m)
 	}
-	return out[:min(len(out), maxMessages)]
+	return out[:min(len(out), engine.MaxMessages)]
 }
 
 // declaresIntl reports whether the package has something of its own by the name of Intl.

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/evanw/esbuild/pkg/api"
+
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 // explain converts the errors of a scan to messages that name the dependency and the remedy.
@@ -39,7 +41,7 @@ func (s *scan) explain(errs []api.Message) []Message {
 		}
 		out = append(out, m)
 	}
-	return buildError("", out...).Messages
+	return engine.NewBuildError("", out...).Messages
 }
 
 // unresolvedOwn explains why an import in one of the package's own files was not found.

@@ -13,6 +13,8 @@ import (
 	"sync"
 
 	"github.com/evanw/esbuild/pkg/api"
+
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 // Vendored is the result of [Vendor].
@@ -30,7 +32,7 @@ func Vendor(dir string, src Source, limit int) Vendored {
 	if resolved, err := filepath.EvalSymlinks(dir); err == nil { // esbuild reports real paths
 		dir = resolved
 	}
-	entries, tests := src.names(isEntry), src.names(isTest)
+	entries, tests := src.Names(engine.IsScriptEntry), src.Names(engine.IsScriptTest)
 	s := &scan{dir: dir, own: bundler{src: src}, limit: limit}
 	file, messages := s.run(slices.Concat(entries, tests))
 	out := Vendored{File: file, Errors: messages, Inputs: slices.Sorted(maps.Keys(s.texts))}
@@ -78,7 +80,7 @@ func (s *scan) run(files []string) ([]byte, []Message) {
 		s.own.entry += "import " + quote(name) + ";\n"
 	}
 	loaders := map[string]api.Loader{}
-	for _, ext := range textFiles() {
+	for _, ext := range engine.TextExtensions() {
 		loaders[ext] = api.LoaderText
 	}
 	result := api.Build(api.BuildOptions{

@@ -9,6 +9,7 @@ import (
 
 	"github.com/evanw/esbuild/pkg/api"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/sdk/typescript"
 )
 
@@ -45,7 +46,7 @@ func bundleLine(entry, global string) (string, error) {
 		}}},
 	})
 	if len(result.Errors) > 0 {
-		return "", buildError(sdkModule, messagesOf(result.Errors)...)
+		return "", engine.NewBuildError(sdkModule, messagesOf(result.Errors)...)
 	}
 	code := strings.ReplaceAll(strings.TrimSpace(string(result.OutputFiles[0].Contents)), `"use strict";`+"\n", `"use strict";`)
 	if strings.Contains(code, "\n") {

@@ -11,6 +11,7 @@ import (
 
 	"modernc.org/quickjs"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
@@ -73,7 +74,7 @@ func (t *task) host(op string, args []byte) ([]byte, error) {
 	case "call.user":
 		return json.Marshal(t.call.User)
 	case "call.http":
-		return json.Marshal(httpInfo(t.call.HTTP))
+		return json.Marshal(engine.HTTPInfo(t.call.HTTP))
 	case "call.message":
 		return json.Marshal(t.call.Message)
 	case "call.job":

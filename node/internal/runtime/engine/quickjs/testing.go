@@ -12,45 +12,9 @@ import (
 
 	"modernc.org/quickjs"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 )
-
-// TestOptions say how a package's tests run.
-type TestOptions struct {
-	Timeout time.Duration // longest time of one test; 0 means 5s
-	Filter  string        // run only tests whose "file: name" has this in it; empty runs all
-}
-
-// TestReport is the outcome of a package's tests.
-type TestReport struct {
-	Package  string        `json:"package"`
-	Passed   int           `json:"passed"`
-	Failed   int           `json:"failed"`
-	Skipped  int           `json:"skipped"`
-	Duration time.Duration `json:"-"`
-	Tests    []TestResult  `json:"tests"`
-}
-
-// TestResult is the outcome of one test.
-type TestResult struct {
-	File     string        `json:"file"`
-	Name     string        `json:"name"` // with the groups it is in: "prices > rounds"
-	OK       bool          `json:"ok"`
-	Line     int           `json:"line,omitempty"` // where it is declared in File
-	Skipped  bool          `json:"skipped,omitempty"`
-	Duration time.Duration `json:"-"`
-	Error    *TestError    `json:"error,omitempty"` // nil when the test passed
-	Log      []string      `json:"log,omitempty"`   // lines that the test logged outside of fake contexts
-}
-
-// TestError says why a test failed, and where in the package's sources.
-type TestError struct {
-	Message string `json:"message"`
-	File    string `json:"file,omitempty"`
-	Line    int    `json:"line,omitempty"`
-	Column  int    `json:"column,omitempty"`
-	Stack   string `json:"stack,omitempty"`
-}
 
 // testKit is the SDK with the test kit, compiled when the first test needs it.
 type testKit struct {
@@ -94,21 +58,11 @@ func (e *Engine) Test(ctx context.Context, src Source, opts TestOptions) (TestRe
 	if err != nil {
 		return report, err
 	}
-	opts.Timeout = cmp.Or(opts.Timeout, 5*time.Second)
+	opts.Timeout = cmp.Or(opts.Timeout, engine.DefaultTestTimeout)
 	for _, s := range suites {
 		s.engine, s.kit, s.opts = e, kit, opts
 		err := s.runAll(ctx)
-		for _, r := range s.results {
-			switch {
-			case r.Skipped:
-				report.Skipped++
-			case r.OK:
-				report.Passed++
-			default:
-				report.Failed++
-			}
-		}
-		report.Tests = append(report.Tests, s.results...)
+		report.Add(s.results...)
 		if err != nil {
 			return report, fmt.Errorf("test package %s: %w", src.Name, err)
 		}
@@ -124,7 +78,7 @@ func bundleTests(src Source, kit *testKit) ([]*suite, error) {
 		suites   []*suite
 		messages []Message
 	)
-	for _, file := range src.names(isTest) {
+	for _, file := range src.Names(engine.IsScriptTest) {
 		built, err := (&bundler{src: src, stubs: kit.stubs, entry: "import " + quote(file) + ";\n"}).run()
 		if b, ok := errors.AsType[*BuildError](err); ok {
 			messages = append(messages, b.Messages...)
@@ -136,7 +90,7 @@ func bundleTests(src Source, kit *testKit) ([]*suite, error) {
 		suites = append(suites, &suite{file: file, text: built.code, mapper: newMapper(built.mappings)})
 	}
 	if len(messages) > 0 {
-		return nil, buildError(src.Name, messages...)
+		return nil, engine.NewBuildError(src.Name, messages...)
 	}
 	return suites, nil
 }
@@ -206,7 +160,7 @@ func (s *suite) load(ctx context.Context) error {
 	s.machine = m
 	ctx, cancel := context.WithTimeout(ctx, s.engine.cfg.LoadTimeout)
 	defer cancel()
-	b := &bench{ctx: ctx, engine: s.engine, machine: m, blobs: s.blobs, deadline: time.Now().Add(s.engine.cfg.LoadTimeout)}
+	b := s.bench(ctx, m, time.Now().Add(s.engine.cfg.LoadTimeout))
 	m.settle = b.host
 	code, tests := s.code, []declaredTest(nil) // the job's own: it may outlive this function
 	err = m.do(ctx, func() (err error) {
@@ -265,7 +219,7 @@ func (s *suite) runOne(parent context.Context, index int, r *TestResult) {
 	}
 	ctx, cancel := context.WithTimeout(parent, s.opts.Timeout)
 	defer cancel()
-	m, b := s.machine, &bench{ctx: ctx, engine: s.engine, machine: s.machine, blobs: s.blobs, deadline: began.Add(s.opts.Timeout)}
+	m, b := s.machine, s.bench(ctx, s.machine, began.Add(s.opts.Timeout))
 	m.settle = b.host
 	var said string
 	err := m.do(ctx, func() (err error) {
@@ -277,7 +231,7 @@ func (s *suite) runOne(parent context.Context, index int, r *TestResult) {
 		r.Error = s.judge(ctx, s.after(err, b), "")
 		return
 	}
-	r.Log = b.lines
+	r.Log = b.Lines
 	r.Error = s.judge(ctx, s.after(err, b), said)
 	r.OK = r.Error == nil
 }

@@ -99,6 +99,13 @@ class Kit(unittest.TestCase):
         blob.release()
         self.fails("blob_not_found", blob.read)
 
+    def test_containers(self):
+        book = lib.xlsx.format({"A": ({"n": Decimal("1.5")} for _ in range(2)), "B": Blob.of("n\n7\n")}, columns=[{"name": "n", "type": "number"}])
+        archive = lib.zip.create({"a/b.xlsx": book, "c.txt": "text"})
+        self.assertEqual([e.name for e in lib.zip.entries(archive)], [b.name for b in lib.zip.extract(archive)])
+        book = lib.zip.read(archive, "a/b.xlsx")
+        self.assertEqual([lib.xlsx.rows(book, sheet=s["name"], typed=True) for s in lib.xlsx.sheets(book)], [[{"n": 1.5}] * 2, [{"n": 7}]])
+
     def test_library(self):
         for got, want in [
             (lib.xml.parse(lib.xml.format({"a": {"b": "1"}})), {"a": {"b": "1"}}),

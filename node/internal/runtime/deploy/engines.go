@@ -1,0 +1,48 @@
+package deploy
+
+import (
+	"context"
+	"regexp"
+
+	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/odb"
+)
+
+// Engines are the engines of a node, by name. Each package runs on the one that [Source.Engine] names.
+type Engines map[string]engine.Engine
+
+// Engine returns the name of the engine that runs the package.
+func (s Source) Engine() string { return engine.Of(s.Files) }
+
+// admitEngines asks the version gate before a Python package is stored or sent to other nodes.
+// An older node would otherwise report it as a TypeScript package without sources.
+func (d *Deployer) admitEngines(ctx context.Context, pkgs []odb.Package) error {
+	for _, p := range pkgs {
+		if p.Engine != engine.Python || d.admit == nil {
+			continue
+		}
+		spec, err := odb.Encode(&odb.ServiceSpec{Engine: p.Engine, Package: p.Name, Hash: p.Hash})
+		if err != nil {
+			return err
+		}
+		return d.admit(ctx, []odb.Change{{Op: odb.Create, Kind: "service", Name: p.Services[0], Spec: spec}})
+	}
+	return nil
+}
+
+var declaresPython = regexp.MustCompile(`(?m)^(from|import) (signalbox|zato)\b`)
+
+// ignoredPython warns about Python services in a package that runs on another engine.
+func (s Source) ignoredPython() (warnings []engine.Message) {
+	if s.Engine() == engine.Python {
+		return nil
+	}
+	for _, name := range (engine.Source{Files: s.Files}).Names(engine.IsPythonSource) {
+		if declaresPython.Match(s.Files[name]) {
+			warnings = append(warnings, engine.Message{
+				File: name, Text: "this file is ignored because the package has TypeScript or JavaScript in its root or in src; move it to a separate package",
+			})
+		}
+	}
+	return warnings
+}
