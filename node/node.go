@@ -34,6 +34,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/deploy/distribute"
+	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/runtime/state"
@@ -129,6 +130,7 @@ type Node struct {
 	traces   *otlp.Exporter
 	invoker  *service.Invoker
 	engine   *quickjs.Engine
+	python   *python.Engine
 	deployer *deploy.Deployer
 	services *deploy.Manager
 	channels *channel.Manager

@@ -63,7 +63,7 @@ func (n *Node) parts() []any {
 		// What follows the configuration: what is referred to before what refers to it.
 		n.security, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
-		n.engine, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused), stats.Spool{Of: n.spool},
+		n.engine, n.python, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused), stats.Spool{Of: n.spool},
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
 	if n.watcher != nil {
@@ -156,12 +156,12 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.onClose(func() error { n.engine.Close(); return nil })
 	workers := python.NodeConfig(n.cfg, n.opts.LookupEnv, n.opts.Memory.Calls)
 	workers.Log, workers.MemoryUsed = n.log, n.engine.Cede
-	py := python.New(workers)
-	n.onClose(func() error { py.Close(); return nil })
+	n.python = python.New(workers)
+	n.onClose(func() error { n.python.Close(); return nil })
 	n.deployer, n.services, err = deploy.New(deploy.Config{
 		Store: n.store, Cache: n.code, Compiled: n.compiled(), Registry: n.registry, Log: n.log,
 		Admit:   func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
-		Changed: n.changed, Peers: n.distribution, Engines: deploy.Engines{engine.TypeScript: n.engine, engine.Python: py},
+		Changed: n.changed, Peers: n.distribution, Engines: deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
 	})
 	if err != nil {
 		return err

@@ -53,12 +53,14 @@ rpm:
 overrides:
   deb:
     depends: [passwd]
+    suggests: ["python3 (>= 3.10)"]
     scripts:
       postinstall: build/linux/deb/postinst
       preremove: build/linux/deb/prerm
       postremove: build/linux/deb/postrm
   rpm:
     depends: [/usr/sbin/useradd]
+    suggests: [python3]
     scripts:
       preinstall: build/linux/rpm/pre
       postinstall: build/linux/rpm/post

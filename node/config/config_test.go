@@ -122,6 +122,7 @@ func TestDefaults(t *testing.T) {
 		ODB: "sqlite:" + filepath.Join(dir, "odb.sqlite"), LogLevel: "info", LogFormat: "text",
 		DrainTimeout: 30 * time.Second, MaxHeader: 64 << 10, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 11 * time.Minute, BodyTimeout: 30 * time.Second, AnswerTimeout: time.Minute,
 		ServiceTimeout: 30 * time.Second, ServiceMemory: 32 << 20, SpoolSize: 10 << 30,
+		PythonMemory: 512 << 20, PythonThreads: 32, PythonEnv: "TZ,LD_LIBRARY_PATH",
 		DataFolder: filepath.Join(dir, "data"), DeployFolder: true, DeployEvery: time.Second,
 	}
 	if cfg != want {

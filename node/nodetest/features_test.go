@@ -69,6 +69,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	restart := func(b *nodetest.Box) {
 		t.Helper()
 		keepAddresses(t, b)
+		b.Env = append(b.Env, "SIGNALBOX_PYTHON="+testkit.Python(t))
 		if err := b.Stop(); err != nil {
 			t.Fatal(err)
 		}
@@ -85,6 +86,11 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	f.Upgrade(builder.Binary(t))
 	restart(first)
 	rejectedBy("node box2, witness third")
+	code := client.NewPackage("py", map[string][]byte{"a.py": []byte("import signalbox\nsignalbox.service('a')(lambda ctx: 1)")})
+	_, err = first.API.Deploy(ctx, client.DeployRequest{Packages: []client.Package{code}})
+	if want := "engine=python, which is not supported by node box2, witness third"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("deploying Python returned %v, want %q", err, want)
+	}
 	nodetest.Eventually(t, func() error { return apply("old", "status: 202, timeout: 1d") })
 	serves("/old", http.StatusAccepted)
 	sameDefinitions(t, first, second)

@@ -113,6 +113,10 @@ def connections(ctx):
         pass
     assert list(db.batches("select * from t", size=2, into=Row)) == [[row, row], [row]]
     assert db.query("select data from t where rowid in (:ids)", {"ids": (1,)}) == [{"data": b"\xff"}]
+    db.run("create table typed (n decimal(9, 2), at timestamp, day date, data blob)")
+    values = {"n": Decimal("1.25"), "at": row.at, "day": row.at.date(), "data": b"\xff"}
+    assert db.run("insert into typed values (:n, :at, :day, :data) returning 1", values).affected == 1
+    assert db.run("select * from typed").rows == [tuple(values.values())] and db.dialect() == "sqlite"
     page, count, failed = ctx.parallel([
         lambda p: p.conn.http("web").post("/a", body=b"\xff\xfe"),
         lambda p: p.conn.sql("db").one("select count(*) n from t"),

@@ -93,7 +93,7 @@ func TestKindsOfFiles(t *testing.T) {
 	for name, want := range map[string]string{
 		"a.ts": "source", "a.js": "source", "a.mts": "source", "src/a.mjs": "source", "a.b.ts": "source",
 		"a.test.ts": "test", "x/a.test.mjs": "test",
-		"a.d.ts": "", "a.d.mts": "", ".a.ts": "", ".ts": "", "a.tsx": "", "a.py": "", "ts": "",
+		"a.d.ts": "", "a.d.mts": "", ".a.ts": "", ".ts": "", "a.tsx": "", "a.py": "source", "test_a.py": "", ".a.py": "", "ts": "",
 	} {
 		got := ""
 		switch {

@@ -3,12 +3,15 @@
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, fields
+from datetime import date
+from decimal import Decimal
 from typing import Any, TypeVar, overload
 
 from . import codec
 from .connection import Connection
 from .errors import ServiceError
 from .host import Host
+from .scalars import parse_datetime
 from .schema import convert
 
 T = TypeVar("T")
@@ -25,6 +28,31 @@ class Change:
     last_id: int | str | None = None
 
 
+@dataclass(frozen=True)
+class Result:
+    """The outcome of any statement. `columns` has the name and the database's type of each column."""
+
+    columns: list[tuple[str, str]]
+    rows: list[tuple[Any, ...]]
+    affected: int
+    last_id: int | str | None
+
+
+def _binary(value: Any) -> Any:
+    return codec.from_base64(value["base64"]) if type(value) is dict and len(value) == 1 and isinstance(value.get("base64"), str) else value
+
+
+def _native(value: Any, kind: str) -> Any:
+    """Converts a value by its column's type. One that does not fit, as SQLite allows, is unchanged."""
+    if isinstance(value, str):
+        with suppress(ValueError, ArithmeticError):
+            if kind.startswith(("NUMERIC", "DECIMAL", "NUMBER")):
+                return Decimal(value)
+            if kind.startswith(("DATE", "TIMESTAMP")):
+                return date.fromisoformat(value) if len(value) == 10 else parse_datetime(value)
+    return value if kind.startswith("JSON") else _binary(value)
+
+
 def _value(value: Any) -> Any:
     if isinstance(value, bytes | bytearray | memoryview):
         return {"base64": codec.to_base64(value)}
@@ -37,8 +65,8 @@ def _params(params: Params | None) -> Row | None:
 
 def _row(row: Row, into: type[T] | None) -> Any:
     for name, value in row.items():
-        if type(value) is dict and len(value) == 1 and isinstance(value.get("base64"), str):
-            row[name] = codec.from_base64(value["base64"])
+        if type(value) is dict:
+            row[name] = _binary(value)
     return row if into is None else convert(row, into)
 
 
@@ -75,6 +103,13 @@ class Executor:
         """Runs a statement that changes rows."""
         return convert(self._send("sql.exec", sql=sql, params=_params(params)), Change)
 
+    def run(self, sql: str, params: Params | None = None, *, max_rows: int | None = None) -> Result:
+        """Runs any statement. Rows are tuples in which decimals, timestamps and dates have their Python types."""
+        result = self._send("sql.run", sql=sql, params=_params(params), max_rows=max_rows)
+        columns = [(column["name"], column["type"]) for column in result["columns"]]
+        kinds = [kind.upper() for _, kind in columns]
+        return Result(columns, [tuple(map(_native, row, kinds)) for row in result["rows"]], result["affected"], result["last_id"])
+
     def exec_many(self, sql: str, rows: Iterable[Any]) -> int:
         """Runs a statement atomically for each dict or dataclass, and returns the number of affected rows."""
         listed = [_params(row if isinstance(row, Mapping) else {f.name: getattr(row, f.name) for f in fields(row)}) for row in rows]
@@ -102,6 +137,10 @@ class Executor:
 
 class SqlConnection(Executor, Connection):
     """An outgoing SQL connection."""
+
+    def dialect(self) -> str:
+        """Returns "sqlite", "postgres", "mysql" or "oracle"."""
+        return str(self._run("sql.dialect", {})["dialect"])
 
     @contextmanager
     def transaction(self) -> Iterator[Executor]:

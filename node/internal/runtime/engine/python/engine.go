@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofrs/flock"
@@ -46,11 +47,12 @@ type Config struct {
 
 // Engine loads Python packages and supervises their workers. It is safe for concurrent use.
 type Engine struct {
-	cfg     Config
-	log     *slog.Logger
-	library engine.Library
-	running sync.WaitGroup // the goroutines of all workers
-	warned  sync.Once      // that workers are not confined
+	cfg      Config
+	log      *slog.Logger
+	library  engine.Library
+	running  sync.WaitGroup // the goroutines of all workers
+	failures atomic.Int64
+	warned   sync.Once // that workers are not confined
 
 	setup       sync.Mutex // guards the next three fields
 	interpreter Interpreter

@@ -109,6 +109,7 @@ func (w *worker) explain(status error) *service.Error {
 		e.Message += fmt.Sprintf("exited unexpectedly (%v)", status)
 		e.Stack, e.Cause = w.output.crash(w.module.root())
 	}
+	w.module.engine.failures.Add(1)
 	w.output.log.Error("Python worker failed", "error", e.Error(), "version", w.module.hash)
 	return e
 }

@@ -76,6 +76,9 @@ func TestWorkerDies(t *testing.T) {
 			t.Errorf("%s: only the failed worker must be replaced", name)
 		}
 	}
+	if got := r.Stats().Failures; got != 2 {
+		t.Errorf("%d failures were counted, want 2", got)
+	}
 }
 
 func TestMemoryBomb(t *testing.T) {

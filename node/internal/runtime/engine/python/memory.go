@@ -99,13 +99,14 @@ func (e *Engine) killLargest() {
 
 // Stats describes the running workers.
 type Stats struct {
-	Workers int
-	Memory  int64 // resident bytes, without shared files
+	Workers  int
+	Memory   int64 // resident bytes, without shared files
+	Failures int64 // workers that crashed, ran out of memory or got stuck
 }
 
 // Stats returns the current statistics.
 func (e *Engine) Stats() Stats {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return Stats{Workers: len(e.workers), Memory: e.used()}
+	return Stats{Workers: len(e.workers), Memory: e.used(), Failures: e.failures.Load()}
 }

@@ -135,6 +135,9 @@ func (t *thread) abandon(name string, deadline time.Time) {
 		w.output.log.Error("Python service is still running after its deadline; replacing its worker", "service", name)
 		e.mu.Lock()
 		defer e.mu.Unlock()
+		if !w.retired {
+			e.failures.Add(1)
+		}
 		w.retire()
 	}
 }

@@ -68,6 +68,7 @@ class Kit(unittest.TestCase):
         self.assertEqual((page.value.json["path"], row.value.at), ("/b", NOON))
         erp = ctx.conn.sql("erp")
         self.assertEqual(erp.one("select", into=Row), Row(Decimal("1.10"), NOON))
+        self.assertEqual((erp.run("select").rows[0][0], erp.run("update").affected), ("1.10", 1))
         self.assertEqual([len(rows) for rows in erp.batches("select", size=2)], [2, 1])
         with self.assertRaises(KeyError), erp.transaction() as tx:
             self.assertEqual(tx.exec_many("insert", [Row(Decimal(1), NOON)] * 2), 2)
