@@ -1,0 +1,1 @@
+"""The Zato service API, implemented on the node's host operations. DESIGN.md describes the modules."""

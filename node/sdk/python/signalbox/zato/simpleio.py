@@ -1,0 +1,208 @@
+"""Reads a service's declaration of input and output, and converts values by it."""
+
+from collections.abc import Iterator, Mapping
+from copy import copy
+from typing import Any
+
+from . import models
+from .bunch import Bunch
+from .elements import NO_DEFAULT, AsIs, Bool, Elem, Int, Text
+from .errors import BadRequest
+from .values import fields
+
+_BOOLEAN = ("is_", "needs_", "should_", "by_", "has_", "may_")
+_INTEGER = {
+    "3.0": ("_id", "_count", "_size", "_timeout"),
+    "3.2": ("_id", "_count", "_size", "_timeout", "_size_min", "_size_max"),
+    "4.1": ("_count", "_timeout"),
+}
+_ABSENT: Any = object()
+_BAD_VALUE = (ValueError, TypeError, ArithmeticError, AttributeError)
+
+
+def _typed(name: str, profile: str, output: bool) -> Elem:
+    bare = name.removeprefix("-")
+    if bare.startswith(_BOOLEAN):
+        return Bool(name)
+    if bare.endswith(_INTEGER[profile]) or (bare == "id" and profile != "4.1"):
+        return Int(name)
+    return AsIs(name) if profile == "4.1" or (output and profile == "3.0") else Text(name)
+
+
+def _elements(declared: Any, profile: str, output: bool, optional: bool) -> Iterator[Elem]:
+    if isinstance(declared, set | frozenset):
+        declared = sorted(declared, key=lambda item: getattr(item, "name", item))
+    for item in [declared] if isinstance(declared, str | Elem) else declared:
+        if not isinstance(item, str | Elem):
+            raise TypeError(f"the {'output' if output else 'input'} element {item!r} is neither a name nor a type such as Integer('name')")
+        element = _typed(item, profile, output) if isinstance(item, str) else copy(item)
+        element.optional = element.optional or optional
+        yield element
+
+
+class Side:
+    """The declared input or output: elements, a model, or neither."""
+
+    def __init__(self, holder: Any, side: str, profile: str) -> None:
+        self.model: Any = None
+        self.elements: list[Elem] = []
+        for name in (side, side + "_required", side + "_optional"):
+            declared = getattr(holder, name, None)
+            if models.is_declaration(declared):
+                self.model = declared
+            elif declared and isinstance(declared, str | Elem | tuple | list | set | frozenset):
+                self.elements += _elements(declared, profile, side == "output", name.endswith("_optional"))
+
+    def __bool__(self) -> bool:
+        return bool(self.model or self.elements)
+
+    def schema(self) -> dict[str, Any] | None:
+        if self.model:
+            return models.schema(self.model)
+        required = list(dict.fromkeys(e.name for e in self.elements if not e.optional))
+        return {"type": "object", "properties": {e.name: dict(e.schema) for e in self.elements}, "required": required} if self else None
+
+
+class Declaration:
+    """What a service class declares, as its profile reads it."""
+
+    def __init__(self, service: type, profile: str) -> None:
+        self.profile = profile
+        sio = None if profile == "4.1" else getattr(service, "SimpleIO", None)
+        holder = sio or (None if profile == "3.0" else service)
+        self.input, self.output = Side(holder, "input", profile), Side(holder, "output", profile)
+        self.envelope: str | None = getattr(sio, "response_elem", "response") if sio and not self.output.model else None
+        self.request_elem: str | None = getattr(sio, "request_elem", None)
+        self.repeated = bool(getattr(holder, "output_repeated", False))
+        self._default = getattr(holder, "default_value", NO_DEFAULT)
+        self._skip_empty = getattr(sio, "skip_empty_keys", False)
+        self._force_empty = getattr(sio, "force_empty_keys", ())
+
+    def read(self, given: Mapping[str, Any], params: Mapping[str, Any], cid: str) -> Any:
+        """Returns `request.input` for the fields of a body and the parameters, which override them."""
+        if self.request_elem and isinstance(given.get(self.request_elem), Mapping):
+            given = given[self.request_elem]
+        given = {**given, **params}
+        if self.input.model:
+            return models.read(self.input.model, given, cid)
+        result = Bunch(params)
+        for element in self.input.elements:
+            value = given.get(element.name, _ABSENT)
+            try:
+                result[element.name] = self._absent(element, cid) if value is _ABSENT else None if value is None else element.read(value)
+            except _BAD_VALUE:
+                raise BadRequest(cid, f"the input element {element.name} is not a valid {type(element).__name__}") from None
+        return result
+
+    def _absent(self, element: Elem, cid: str) -> Any:
+        default = self._default if element.default is NO_DEFAULT else element.default
+        if not element.optional and (self.profile != "3.0" or default is NO_DEFAULT):
+            raise BadRequest(cid, f"the required input element {element.name} is missing")
+        if default is not NO_DEFAULT:
+            return copy(default)
+        return None if self.profile == "4.1" else False if self.profile == "3.2" and isinstance(element, Bool) else ""
+
+    def select(self, source: Any) -> dict[str, Any]:
+        """Returns the values of a dict or row, or the declared attributes of any other object."""
+        if isinstance(source, Mapping) or hasattr(type(source), "to_zato") or hasattr(type(source), "_asdict"):
+            return dict(fields(source) or ())
+        return {e.name: value for e in self.output.elements if (value := getattr(source, e.name, _ABSENT)) is not _ABSENT}
+
+    def write(self, source: Any) -> dict[str, Any]:
+        """Returns the declared elements, converted."""
+        named, result = self.select(source), {}
+        for element in self.output.elements:
+            name = element.name
+            value = named.get(name, _ABSENT)
+            if value is not _ABSENT:
+                try:
+                    value = None if value is None else element.write(value)
+                except _BAD_VALUE as error:
+                    raise ValueError(f"the output element {name} is not a valid {type(element).__name__}") from error
+            elif not element.optional and self.profile != "4.1":
+                raise ValueError(f"the required output element {name} is missing")
+            elif self.profile == "3.0":
+                value = ""
+            else:
+                continue
+            if not (element.optional and self._skips(name) and (value is None or (isinstance(value, str) and not value))):
+                result[name] = value
+        return result
+
+    def _skips(self, name: str) -> bool:
+        skip = self._skip_empty
+        return (name in skip if isinstance(skip, tuple | list | set) else bool(skip)) and name not in self._force_empty
+
+    def wrap(self, value: Any) -> Any:
+        return {self.envelope: value} if self.envelope else value
+
+    def output_schema(self) -> dict[str, Any] | None:
+        schema = self.output.schema()
+        if schema and self.repeated:
+            schema = {"type": "array", "items": schema}
+        return {"type": "object", "properties": {self.envelope: schema}} if schema and self.envelope else schema
+
+
+class Output:
+    """`response.payload` of a service with declared output. It collects attributes, or a list of items."""
+
+    __slots__ = ("_declaration", "_items", "_values")
+    _declaration: Declaration
+    _items: list[Any] | None
+    _values: Any
+
+    def __init__(self, declaration: Declaration, source: Any = None) -> None:
+        object.__setattr__(self, "_declaration", declaration)
+        object.__setattr__(self, "_values", {} if source is None else declaration.select(source))
+        object.__setattr__(self, "_items", [] if declaration.repeated and source is None else None)
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("__"):
+            raise AttributeError(name)
+        if name in self._values:
+            return self._values[name]
+        if any(element.name == name for element in self._declaration.output.elements):
+            return ""
+        raise AttributeError(f"the payload has no element {name}")
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        self._values[name] = value
+
+    def __getitem__(self, key: Any) -> Any:
+        return self._values[key] if isinstance(key, str) else (self._items or [])[key]
+
+    def __setitem__(self, key: Any, value: Any) -> None:
+        if isinstance(key, str):
+            self._values[key] = value
+        else:
+            self._list()[key] = value
+
+    def __iter__(self) -> Iterator[Any]:
+        return iter(self._items or self._values)
+
+    def __len__(self) -> int:
+        return len(self._items or self._values)
+
+    def __repr__(self) -> str:
+        return repr(self._items or self._values)
+
+    def _list(self) -> list[Any]:
+        if self._items is None:
+            object.__setattr__(self, "_items", [])
+        assert self._items is not None
+        return self._items
+
+    def append(self, item: Any) -> None:
+        self._list().append(item)
+
+    def extend(self, items: Any) -> None:
+        self._list().extend(items)
+
+    def set_payload_attrs(self, source: Any) -> None:
+        self._values.update(self._declaration.select(source))
+
+    def getvalue(self, serialize: bool = False) -> Any:
+        """Returns the filtered output in its envelope."""
+        declaration = self._declaration
+        listed = self._items is not None and (self._items or not self._values)
+        return declaration.wrap([declaration.write(item) for item in self._items or ()] if listed else declaration.write(self._values))
