@@ -84,6 +84,8 @@ class Zato(Adapter):
             try:
                 runner = Runner(cls, self.package.manifest.get("zato"))
             except Exception as error:
+                if cls.__subclasses__() and not isinstance(error, TypeError):
+                    continue  # a base class whose get_name is abstract
                 raise SyntaxError(f"{cls.__name__}: {error}", (self.package.path(file), line, 1, None)) from error
             ignored = [hook for hook in OLD_HOOKS if overrides(cls, hook)] + (["SimpleIO"] if hasattr(cls, "SimpleIO") else [])
             if ignored and runner.profile == "4.1" and self._warn:

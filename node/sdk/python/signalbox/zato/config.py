@@ -7,7 +7,7 @@ from typing import Any
 
 from .bunch import Bunch
 
-_SECTION = re.compile(r"(\[+)\s*([^\[\]]+?)\s*\]+\s*(?:#.*)?")
+_SECTION = re.compile(r"(\[+)([^\[\]]+)\]+\s*(?:#.*)?")
 _ITEM = re.compile(r"""\s*(?:"([^"]*)"\s*|'([^']*)'\s*|([^,#]*))(,|#.*|$)""")
 
 
@@ -41,7 +41,7 @@ def parse(text: str, file: str) -> Bunch:
             continue
         if section := _SECTION.fullmatch(line):
             depth = len(section[1])
-            if depth > len(path) or not isinstance(inner := path[depth - 1].setdefault(section[2].strip("\"'"), Bunch()), Bunch):
+            if depth > len(path) or not isinstance(inner := path[depth - 1].setdefault(section[2].strip(" \t\"'"), Bunch()), Bunch):
                 raise ConfigError(file, number, "the section has no parent section, or has the name of a value")
             path[depth:] = [inner]
             continue

@@ -37,6 +37,13 @@ class Model:
     def clone(self) -> Any:
         return self.from_dict(self.to_dict())
 
+    def __getattr__(self, name: str) -> Any:
+        """Applies a default factory, which init=False would otherwise skip."""
+        field = getattr(type(self), "__dataclass_fields__", {}).get(name)
+        if field is None or field.default_factory is dataclasses.MISSING:
+            raise AttributeError(f"{type(self).__name__} has no value for {name}")
+        return vars(self).setdefault(name, field.default_factory())
+
     def __getitem__(self, name: str) -> Any:
         if not isinstance(name, str) or not hasattr(self, name):
             raise KeyError(name)

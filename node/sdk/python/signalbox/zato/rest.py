@@ -157,7 +157,9 @@ class Connection:
         """Accepts (cid, data, params), or (cid, params) for methods without a body. The cid is optional."""
         method = method.upper()
         bodiless = method in ("GET", "HEAD") or (method == "DELETE" and self._scope.profile == "3.0")
-        if args and (args[0] is None or (isinstance(args[0], str) and (len(args) > 1 or re.fullmatch(r"[\w.:-]*", args[0])))):
+        if args and (
+            args[0] in (None, self._scope.cid) or (isinstance(args[0], str) and (len(args) > 1 or re.fullmatch(r"[\w.:-]*", args[0])))
+        ):
             args = args[1:]
         options = {**dict(zip(("params",) if bodiless else ("data", "params"), args, strict=False)), **options}
         headers = self._headers(options)

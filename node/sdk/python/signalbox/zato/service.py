@@ -165,16 +165,17 @@ class Service:
         """Returns a cluster-wide lock for `with`. It has no time to live, and is released when the call ends at the latest."""
         return facades.Lock(self._zato, name or self.name, options.get("timeout", block))
 
-    def invoke(self, name: Any, payload: Any = None, *args: Any, **keywords: Any) -> Any:
+    def invoke(self, /, *args: Any, **keywords: Any) -> Any:
         """Calls a service by name or class, and returns its payload."""
-        return _invoke(self._zato, name, payload, {**dict(zip(("channel", "data_format", "transport"), args, strict=False)), **keywords})
+        return _invoke(self._zato, *_arguments(args, keywords))
 
-    def invoke_async(self, name: Any, payload: Any = None, *_: Any, **keywords: Any) -> str:
+    def invoke_async(self, /, *args: Any, **keywords: Any) -> str:
         """Starts a call in the background and returns its correlation ID. The call is lost if the node stops."""
-        if keywords.get("callback"):
+        name, payload, options = _arguments(args, keywords)
+        if options.get("callback"):
             Unsupported("invoke_async with a callback")()
-        value = json.loads(values.encode(_payload(payload, keywords)))
-        return str(self._zato.run("call.async", {"service": name_of(name), "input": value}))
+        value = json.loads(values.encode(payload))
+        return str(self._zato.run("call.async", {"service": name, "input": value}))
 
     def log_input(self, user_msg: str = "", level: int = logging.INFO, suppress_keys: Any = None) -> dict[str, Any]:
         request = self.request
@@ -214,17 +215,19 @@ def instance(cls: type[Service], name: str, declaration: Declaration, scope: Sco
     return service
 
 
-def _payload(payload: Any, keywords: dict[str, Any]) -> Any:
-    if payload is None:
-        return {key: value for key, value in keywords.items() if key not in _OPTIONS} or None
-    return payload
+def _arguments(args: tuple[Any, ...], keywords: dict[str, Any]) -> tuple[str, Any, dict[str, Any]]:
+    """Returns the name, payload and options of invoke. Other keywords, even "name", are the payload if there is none."""
+    target = args[0] if args else keywords.pop("zato_name", None) or keywords.pop("name")
+    keywords.update(zip(("payload", "channel", "data_format", "transport"), args[1:], strict=False))
+    if (payload := keywords.pop("payload", None)) is None:
+        payload = {key: value for key, value in keywords.items() if key not in _OPTIONS} or None
+    return name_of(target), payload, keywords
 
 
-def _invoke(scope: Scope, target: Any, payload: Any, keywords: dict[str, Any]) -> Any:
-    name = name_of(target)
+def _invoke(scope: Scope, name: str, payload: Any, keywords: dict[str, Any]) -> Any:
     if name.startswith("zato.") and name not in local:
         Unsupported("the built-in service " + name)()
-    handoff = Handoff(_payload(payload, keywords), keywords)
+    handoff = Handoff(payload, keywords)
     try:
         data = scope.invoke(name, (values.outline if name in local else values.encode)(handoff.payload), handoff)
     except ServiceError as error:
