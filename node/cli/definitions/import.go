@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -29,8 +30,15 @@ what was imported, changed and skipped.`,
 
 const importZatoLong = `Converts Zato enmasse files (YAML or JSON, versions 2.x to 4.x, with their
 includes) to definitions: security, REST channels, outgoing REST and SQL
-connections, and scheduler jobs. The import is applied atomically, as one
-revision. The report lists each object once, with one of these outcomes:
+connections, caches and scheduler jobs. They are applied atomically, as one
+revision.
+
+If a PATH is a folder or a .py file, it is the project's code, which is deployed
+first as a Python package. Unless you specify enmasse files, those in the folder
+with "enmasse" in their path are used. INI files in user-conf folders become
+self.user_config. Enmasse files and env.ini are not stored in the package.
+
+The report lists each object once, with one of these outcomes:
 
   taken    imported unchanged
   changed  imported with differences, which the notes describe
@@ -42,8 +50,8 @@ Importing the same files again changes nothing.
 To migrate:
   1. Export from Zato:  zato enmasse /path/to/server1 --export --output zato.yaml
   2. Preview the import:  signalbox import zato zato.yaml --dry-run
-  3. The files do not contain service code. Rewrite the services that channels
-     and jobs call, and deploy them under their old names, or map the names with
+  3. Add the folder with the services' code, and set python in node.toml on
+     every node. To call other services instead, map the names with
      --map OLD=NEW or a --service-map file of "OLD: NEW" lines. With
      --placeholder SERVICE, channels and jobs call SERVICE until their own
      service is available.
@@ -61,7 +69,7 @@ To migrate:
 
 With --to FILE, the definitions are written to a file for "signalbox apply"
 instead of being applied, with references in place of passwords. No cluster is
-required.`
+required, and code cannot be imported.`
 
 // importFlags are the flags of import zato.
 type importFlags struct {
@@ -71,20 +79,24 @@ type importFlags struct {
 	allow       []string
 	disabled    bool
 	outside     bool
+	userConfig  []string
+	profile     string
 }
 
 func newImportZato(a *app) *cobra.Command {
 	im := &zatoImport{importRun: &importRun{a: a, from: "Zato"}}
 	cmd := &cobra.Command{
-		Use: "zato FILE...", Short: "Import Zato enmasse files",
+		Use: "zato PATH...", Short: "Import a Zato project's code and enmasse files",
 		Long: importZatoLong,
 		Example: `  signalbox import zato enmasse.yaml --dry-run
+  signalbox import zato myproject
+  signalbox import zato services enmasse.yaml --user-config user-conf --profile 3.0
   signalbox import zato enmasse.yaml --map crm.get-customer=crm.customer
   signalbox import zato security.yaml channels.json --service-map services.yaml
   signalbox import zato enmasse.yaml --placeholder migration.pending --allow 10.0.0.0/8
   signalbox import zato enmasse.yaml --to signalbox.yaml
   signalbox import zato zato.yaml --dry-run -o json | jq '.objects[] | select(.outcome == "left")'`,
-		Args: command.Args(1, -1, "FILE"),
+		Args: command.Args(1, -1, "PATH"),
 		RunE: func(cmd *cobra.Command, files []string) error {
 			return im.run(cmd.Context(), files)
 		},
@@ -96,6 +108,8 @@ func newImportZato(a *app) *cobra.Command {
 	fl.StringSliceVar(&f.allow, "allow", nil, "non-public network that outgoing connections may access (repeatable)")
 	fl.BoolVar(&f.disabled, "disabled", false, "disable new channels and jobs unless the files mark them as enabled (4.x files do not)")
 	fl.BoolVar(&f.outside, "follow-outside", false, "allow includes from outside the including file's folder")
+	fl.StringArrayVar(&f.userConfig, "user-config", nil, "INI file, or folder of them, to add to the code as self.user_config (repeatable)")
+	fl.StringVar(&f.profile, "profile", "", "Zato version whose behavior the code expects: 3.0, 3.2 or 4.1 (default: chosen for each service)")
 	im.flags(cmd)
 	_ = cmd.RegisterFlagCompletionFunc("placeholder", a.CompleteService)
 	return cmd
@@ -105,6 +119,7 @@ func newImportZato(a *app) *cobra.Command {
 type zatoImport struct {
 	*importRun
 	importFlags
+	included []string // the files that enmasse files include
 }
 
 func (im *zatoImport) run(ctx context.Context, files []string) error {
@@ -112,16 +127,65 @@ func (im *zatoImport) run(ctx context.Context, files []string) error {
 	if err != nil {
 		return err
 	}
-	in, err := im.read(files)
+	in, err := im.readAll(files)
 	if err != nil {
 		return err
 	}
 	return im.importRun.run(ctx, func(current []odb.Definition) (importer.Result, error) {
+		var code *zato.Code
+		if im.code != nil {
+			code = im.code.code()
+		}
 		return zato.Convert(in, zato.Config{
 			Current: current, Services: services, Placeholder: im.placeholder, Allow: im.allow, Disabled: im.disabled,
-			References: im.to != "", LookupEnv: im.a.Env.LookupEnv,
+			References: im.to != "", LookupEnv: im.a.Env.LookupEnv, Code: code,
 		})
 	})
+}
+
+// readAll reads the configuration, and the code if a path has any.
+func (im *zatoImport) readAll(paths []string) (*zato.Input, error) {
+	dir, files, err := splitProject(paths)
+	switch {
+	case err != nil:
+		return nil, err
+	case dir == "" && (im.profile != "" || len(im.userConfig) > 0):
+		return nil, command.Usagef("--profile and --user-config require the project's code; specify its folder")
+	case dir == "":
+		return im.read(files)
+	case im.to != "":
+		return nil, command.Usagef("--to cannot import code; specify only the enmasse files, and deploy %s with signalbox deploy", dir)
+	case !slices.Contains([]string{"", "3.0", "3.2", "4.1"}, im.profile):
+		return nil, command.Usagef("invalid --profile %q: must be 3.0, 3.2 or 4.1", im.profile)
+	}
+	if im.code, err = readProject(dir); err != nil {
+		return nil, err
+	}
+	if len(files) == 0 {
+		files = im.withoutIncluded(im.code.enmasseFiles())
+	}
+	in, err := im.read(files)
+	if err != nil {
+		return nil, err
+	}
+	im.code.omit(slices.Concat(files, im.included))
+	if im.profile != "" {
+		im.code.setProfile(im.profile)
+	}
+	for _, given := range im.userConfig {
+		if err := im.code.addUserConfig(im.a, given); err != nil {
+			return nil, err
+		}
+	}
+	return in, nil
+}
+
+// withoutIncluded returns the files that no other one includes.
+func (im *zatoImport) withoutIncluded(files []string) []string {
+	for _, name := range files {
+		_, _ = im.read([]string{name}) //nolint:errcheck // the error recurs, unless the file is an include
+	}
+	return slices.DeleteFunc(files, func(name string) bool { return slices.Contains(im.included, filepath.Clean(name)) })
 }
 
 // read reads the files with what they include.
@@ -152,6 +216,7 @@ func (im *zatoImport) read(files []string) (*zato.Input, error) {
 // what they include would end up in the configuration.
 func (im *zatoImport) open(main, name string) ([]byte, error) {
 	path := filepath.FromSlash(name)
+	im.included = append(im.included, filepath.Clean(path))
 	if im.outside {
 		text, err := im.a.NewInput().Read(path)
 		return []byte(text), err

@@ -13,7 +13,7 @@ func (im *importRun) done(out imported) error {
 	switch {
 	case err != nil:
 		return err
-	case n.Objects == 0:
+	case n.Objects == 0 && out.Code == nil:
 		return command.Failf(command.ExitFailed, "import: the files contain no objects")
 	case n.Left > 0:
 		return command.Failf(command.ExitFailed, "import: %d of %s skipped; see the report for the reasons", n.Left, screen.Plural(n.Objects, "object")+screen.Pick(n.Left == 1, " was", " were"))
@@ -23,6 +23,14 @@ func (im *importRun) done(out imported) error {
 
 // importReport writes a report for people.
 func importReport(o *screen.Screen, out imported) {
+	if out.Code != nil {
+		out.Code.show(o, out.DryRun)
+		if len(out.Objects) == 0 {
+			o.Line("no enmasse file was found; specify it after the folder to import channels, connections and jobs")
+			return
+		}
+		o.Line("")
+	}
 	var rows [][]screen.Cell
 	for _, x := range out.Objects {
 		rows = append(rows, objectRows(x)...)

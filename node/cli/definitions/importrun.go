@@ -24,6 +24,7 @@ type importRun struct {
 	to     string
 	reason string
 	dryRun bool
+	code   *project // deployed before the definitions; nil if there is none
 }
 
 func (im *importRun) flags(cmd *cobra.Command) {
@@ -44,6 +45,7 @@ type imported struct {
 	File     string          `json:"file,omitempty"`
 	Running  bool            `json:"running,omitempty"`
 	Problems []odb.Problem   `json:"problems,omitempty"`
+	Code     *importedCode   `json:"code,omitempty"`
 }
 
 // run converts, and applies the definitions or writes them to a file. current is nil when
@@ -61,6 +63,11 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 		return err
 	}
 	defer c.Close()
+	if im.code != nil {
+		if err := im.code.check(ctx, im.a, c); err != nil {
+			return err
+		}
+	}
 	current, err := allDefinitions(ctx, c)
 	if err != nil {
 		return err
@@ -69,7 +76,7 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 	if err != nil {
 		return err
 	}
-	return im.apply(ctx, c, result)
+	return im.apply(ctx, c, result, current)
 }
 
 // serviceNames reads what is called here in place of what: a file of lines OLD: NEW, and
@@ -121,11 +128,20 @@ func allDefinitions(ctx context.Context, c *client.Client) ([]odb.Definition, er
 }
 
 // apply applies the documents, or shows what that would change.
-func (im *importRun) apply(ctx context.Context, c *client.Client, result importer.Result) error {
+func (im *importRun) apply(ctx context.Context, c *client.Client, result importer.Result, current []odb.Definition) error {
 	if err := odb.CheckCount(len(result.Documents)); err != nil {
 		return fmt.Errorf("import: %w", err)
 	}
 	out := imported{Report: result.Report, Changes: []client.Change{}, DryRun: im.dryRun}
+	var unplanned []client.Change
+	if im.code != nil {
+		out.Code = im.code.result()
+		if im.dryRun {
+			result.Documents, unplanned = im.code.withoutNewServices(result.Documents, current)
+		} else if err := im.code.deploy(ctx, im.a, c, im.why()); err != nil {
+			return err
+		}
+	}
 	if len(result.Documents) > 0 {
 		text, err := json.Marshal(documentList(result.Documents))
 		if err != nil {
@@ -146,6 +162,7 @@ func (im *importRun) apply(ctx context.Context, c *client.Client, result importe
 			im.a.warnProblems(applied.Problems)
 		}
 	}
+	out.Changes = append(out.Changes, unplanned...)
 	return im.done(out)
 }
 

@@ -62,6 +62,9 @@ func (c *converter) channel(j *job) {
 	}
 	j.limits()
 	c.service(j)
+	if c.callsPython(j) {
+		c.forPython(j)
+	}
 	c.callers(j)
 }
 

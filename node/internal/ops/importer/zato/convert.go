@@ -30,6 +30,7 @@ type Config struct {
 	// whether they are on.
 	Disabled  bool
 	LookupEnv func(string) (string, bool) // nil finds no variable
+	Code      *Code                       // nil if only configuration is imported
 }
 
 // Convert makes definitions of an input. It changes the input, which must not be
@@ -48,6 +49,7 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 	for _, d := range cfg.Current {
 		c.current[d.Key()] = d.Spec
 	}
+	c.addCode(in)
 	if p := cfg.Placeholder; p != "" && !c.exists("service", p) {
 		return importer.Result{}, odb.Errorf(odb.NotFound, "convert", "service/"+p, "the placeholder service does not exist")
 	}
@@ -55,7 +57,7 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 	c.prepare(in)
 	c.nameAll()
 	c.claimed()
-	for _, f := range []family{familySecurity, familyGroup, familyREST, familySQL, familyChannel, familyJob} {
+	for _, f := range []family{familySecurity, familyGroup, familyREST, familySQL, familyChannel, familyJob, familyCache} {
 		for _, j := range c.jobs {
 			if j.o.typ.family == f && !j.left() {
 				c.convert(j)
@@ -215,6 +217,8 @@ func (c *converter) convert(j *job) {
 		c.channel(j)
 	case familyJob:
 		c.schedule(j)
+	case familyCache:
+		c.cache(j)
 	case familyLeft:
 	}
 	if j.o.typ.kind == "" || j.left() {
@@ -345,44 +349,6 @@ func (c *converter) document(j *job) odb.Document {
 		raw = json.RawMessage("{}") // check has done the same without an error
 	}
 	return odb.Document{Kind: j.o.typ.kind, Name: j.as, Spec: raw, From: place(j.o.file, j.o.line)}
-}
-
-// general tells once what is different for all objects of a type.
-func (c *converter) general(made map[family]bool) []string {
-	var out []string
-	if made[familyChannel] {
-		out = append(out,
-			"Channels: for parameters with the same name, the path takes precedence over the body, and the body over the query. In Zato, the query and path take precedence over the body.",
-			"Channels: the most specific path matches, not the first channel by name. {name} matches one segment.",
-			"Channels: a body whose Content-Type does not match the channel is rejected with 415. Set body=auto or body=text to accept more types.")
-	}
-	switch {
-	case made[familyChannel] && c.unsaid[familyChannel] && c.cfg.Disabled:
-		out = append(out, "Channels: the files do not record which channels are disabled (4.x exports never do). New channels are disabled; enable each one you need with: signalbox set channel NAME enabled=true")
-	case made[familyChannel] && c.unsaid[familyChannel]:
-		out = append(out, "Channels: the files do not record which channels are disabled (4.x exports never do). New channels are ENABLED, including those that were disabled in Zato. Import with --disabled to enable them one by one.")
-	}
-	if made[familyChannel] && c.cfg.Current == nil {
-		out = append(out, "Channels: services and credentials that the files reference but do not define were not checked against a cluster.")
-	}
-	if made[familyREST] {
-		out = append(out,
-			"Outgoing REST: the default timeout is 30 s. In Zato it is 10 s or 60 s, depending on the version.",
-			"Outgoing REST: the server's certificate is verified unless the file sets tls_verify: false.",
-			"Outgoing REST: a failed call is retried twice when that is safe, and a circuit breaker pauses calls after repeated failures. Set retries=0 breaker.failures=0 to disable both.")
-	}
-	if (made[familyREST] || made[familySQL]) && len(c.cfg.Allow) == 0 {
-		out = append(out, "Outgoing: private and loopback addresses are blocked unless the connection allows them. For hosts in your own networks, import again with --allow NETWORK.")
-	}
-	if made[familyJob] {
-		out = append(out, c.generalJobs()...)
-	}
-	for _, name := range sortedKeys(c.cfg.Services) {
-		if !c.used[name] {
-			out = append(out, fmt.Sprintf("Nothing in the files calls the mapped service %q.", shownName(name)))
-		}
-	}
-	return out
 }
 
 // shownName makes a name fit for a line of the report.

@@ -50,7 +50,7 @@ func design() string {
 			b.WriteString(" (and `http_soap` with the matching `connection` and `transport: plain_http`)")
 		case familySecurity:
 			b.WriteString(" (and sections named after a credential type)")
-		case familyGroup, familySQL, familyJob, familyLeft:
+		case familyGroup, familySQL, familyJob, familyCache, familyLeft:
 		}
 		if t.kind != "" {
 			b.WriteString(", imported as kind `" + t.kind + "`")

@@ -16,7 +16,7 @@ func leftTypes() []objectType {
 		left("STOMP is not supported", "", "channel_stomp", "outconn_stomp"),
 		left("WebSocket channels and connections are not supported", "", "web_socket", "channel_websockets", "channel_wsx", "outgoing_wsx", "outgoing_websockets"),
 		left("publish/subscribe is not supported", "", "pubsub_topic", "pubsub_endpoint", "pubsub_subscription", "pubsub_sub", "pubsub_permission"),
-		left("cache definitions are not imported", "", "zato_cache_builtin", "cache_builtin", "cache", "cache_memcached"),
+		left("Memcached is not supported", "use a built-in cache", "cache_memcached"),
 		left("email connections are not supported", "", "email_smtp", "email_imap"),
 		left("LDAP connections are not supported", "", "ldap", "outgoing_ldap", "outconn_ldap"),
 		left("file transfer connections are not imported", "", "outconn_ftp", "ftp", "outconn_sftp", "sftp", "smb", "outconn_smb", "channel_file_transfer"),

@@ -18,6 +18,7 @@ const (
 	familySQL
 	familyChannel
 	familyJob
+	familyCache
 )
 
 // objectType is a type of objects in enmasse files.
@@ -40,6 +41,7 @@ func types() []objectType {
 		{family: familySQL, names: []string{"sql", "outconn_sql", "outgoing_sql"}, kind: "outgoing", word: "sql", attrs: sqlAttributes},
 		{family: familyChannel, names: []string{"channel_rest", "channel_plain_http"}, kind: "channel", word: "channel", attrs: channelAttributes},
 		{family: familyJob, names: []string{"scheduler"}, kind: "job", word: "job", attrs: schedulerAttributes},
+		{family: familyCache, names: []string{"cache_builtin", "zato_cache_builtin", "cache"}, kind: "cache", word: "cache", attrs: cacheAttributes},
 	}
 }
 
