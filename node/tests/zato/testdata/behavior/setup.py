@@ -1,0 +1,1 @@
+raise SystemExit("scripts are not imported")

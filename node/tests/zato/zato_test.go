@@ -1,0 +1,228 @@
+package zato_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli"
+	"signalbox.internal/node/nodetest"
+)
+
+// site is a node with Python and the command line.
+type site struct {
+	*nodetest.Node
+	log *testkit.Buffer
+	env map[string]string
+}
+
+func start(t *testing.T, python string) *site {
+	t.Helper()
+	s := &site{log: &testkit.Buffer{}, env: map[string]string{}}
+	s.Node = nodetest.Start(t, nodetest.Options{Log: s.log, Settings: map[string]string{"python": python}})
+	t.Cleanup(func() {
+		if t.Failed() {
+			t.Log(s.log.String())
+		}
+	})
+	return s
+}
+
+// run runs a command, checks its exit code and that its output has each text, and returns the output.
+func (s *site) run(command string, code int, texts ...string) string {
+	s.T.Helper()
+	var out strings.Builder
+	got := cli.Main(s.T.Context(), cli.Env{
+		Args: append(strings.Fields(command), "--dir", s.Dir), Stdin: strings.NewReader(""), Stdout: &out, Stderr: &out,
+		LookupEnv: func(name string) (string, bool) { return s.env[name], s.env[name] != "" },
+	})
+	if got != code {
+		s.T.Fatalf("%s: exit code %d, want %d\n%s", command, got, code, &out)
+	}
+	for _, text := range texts {
+		if !strings.Contains(filepath.ToSlash(out.String()), text) {
+			s.T.Errorf("%s: the output lacks %q\n%s", command, text, &out)
+		}
+	}
+	return out.String()
+}
+
+func (s *site) want(method, path, body string, status int, text string, headers ...string) nodetest.Answer {
+	s.T.Helper()
+	a := s.Do(method, path, body, headers...)
+	if a.Status != status || !strings.Contains(a.Body, text) {
+		s.T.Errorf("%s %s: got %d %s, want %d %s", method, path, a.Status, a.Body, status, text)
+	}
+	return a
+}
+
+func (s *site) await(path, text string) {
+	s.T.Helper()
+	testkit.Eventually(s.T, path+" returns "+text, func() bool { return strings.Contains(s.Do("GET", path, "").Body, text) })
+}
+
+// stored waits until the message log has a failed request, and returns its correlation ID.
+func (s *site) stored(a nodetest.Answer) string {
+	s.T.Helper()
+	cid := a.Header.Get("X-Correlation-Id")
+	testkit.Eventually(s.T, "the message is stored", func() bool {
+		found, err := s.API.Messages(s.T.Context(), client.MessageQuery{CID: cid})
+		return err == nil && len(found.Items) > 0
+	})
+	return cid
+}
+
+func folder(t *testing.T, files ...string) string {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "project")
+	for i := 0; i < len(files); i += 2 {
+		path := filepath.Join(dir, files[i])
+		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(path, []byte(files[i+1]), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	return dir
+}
+
+func TestBehavior(t *testing.T) {
+	t.Parallel()
+	report, err := start(t, testkit.Python(t)).API.Test(t.Context(), client.TestRequest{Package: pack(t, "behavior")})
+	if err != nil || report.Failed > 0 || report.Passed < 30 {
+		text, _ := json.Marshal(report)
+		t.Fatalf("%v\n%s", err, text)
+	}
+}
+
+func crm(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	w.Header().Set("Content-Type", "application/json")
+	if r.URL.Path == "/customers/503" {
+		w.WriteHeader(http.StatusServiceUnavailable)
+	}
+	_ = json.NewEncoder(w).Encode(map[string]string{"name": "Zoë", "seen": r.Method + " " + r.URL.String() + " " + string(body)})
+}
+
+func TestProjectRunsAfterOneImport(t *testing.T) {
+	t.Parallel()
+	s := start(t, testkit.PythonWith(t, "sqlalchemy"))
+	remote := httptest.NewServer(http.HandlerFunc(crm))
+	defer remote.Close()
+	s.env["CRM_HOST"] = remote.URL
+	const command = "import zato testdata/shop"
+	s.run(command+" --dry-run", 0, "package shop can be deployed", "create channel/orders", "nothing was changed")
+	s.want("GET", "/stats", "", 404, "not_found")
+	s.run(command, 0, "package shop deployed", "api.order-api.create-order", "testdata/shop/src/api/misc.py:55:1: self.email is not supported", "cache/customers")
+	s.run(command, 0, "package shop unchanged", "nothing to change")
+
+	login := []string{"Authorization", "Basic c2hvcDpwbGFudGVkLXBhc3N3b3Jk"}
+	s.want("POST", "/orders", `{}`, 401, "")
+	s.want("POST", "/orders?note=query", `{"customer_id":"7","total":"12.50","note":"body"}`, 201,
+		`{"response":{"id":1,"customer":"Zoë","total":"12.50","note":"query","is_paid":false}}`, login...)
+	s.want("POST", "/orders", `{"total":"1"}`, 400, "customer_id is missing", login...)
+	s.want("POST", "/orders", `{"customer_id":503,"total":"1"}`, 404, "no such customer", login...)
+	s.want("POST", "/orders", `{"customer_id":7,"total":"-1"}`, 400, "the total is negative", login...)
+	s.want("GET", "/orders/1", "", 200, `"total":"12.50"`, "Accept", "text/html,application/xml;q=0.9")
+	s.want("GET", "/orders/2", "", 404, "no such order") // it was rolled back
+	s.want("PUT", "/orders/1", "", 405, "GET")
+	s.await("/stats", `"created":"1","swept":"EUR 1"`)
+	s.want("POST", "/relay", "{ \"a\": 1 }\n", 200, `POST /customers/9?x=1 { \"a\": 1 }\n`, "Content-Type", "text/x-other")
+	s.want("POST", "/raw", "\xff\x00", 200, "ff00 Bearer own", "Authorization", "Bearer own")
+	s.want("POST", "/raw", "a=1&a=2", 200, "613d3126613d32 None ['1', '2']", "Content-Type", "application/x-www-form-urlencoded")
+	failed := s.want("POST", "/mail", `{"to":"x"}`, 500, "internal")
+	s.run("trace "+s.stored(failed), 0, "src/api/misc.py:55", "self.email.smtp.get is not supported")
+
+	// A resent call has the same raw body, and no credentials.
+	failed = s.want("POST", "/raw?fail=once", "\xfe", 500, "internal", "Authorization", "Bearer planted")
+	s.run("messages resend "+s.stored(failed), 0)
+	s.await("/stats", `"resent":"fe None None"`)
+
+	s.run("set channel raw pass_authorization=false", 0)
+	s.want("POST", "/raw", "", 200, " None", "Authorization", "Bearer own")
+	if text := s.log.String(); strings.Contains(text, "planted") || strings.Contains(text, "rolled back") {
+		t.Error("the log has a password, or a transaction was left to the node")
+	}
+}
+
+func TestDeploymentErrors(t *testing.T) {
+	t.Parallel()
+	s := start(t, testkit.Python(t))
+	const head = "from zato.server.service import Service\nclass A(Service):\n    def handle(self):\n"
+	for want, files := range map[string][]string{
+		"a.py:4:9: SyntaxError: Missing parentheses": {"a.py", head + "        print 'x'\n"},
+		"a.py:4:":                  {"a.py", head + "        raise ValueError, 'x'\n"},
+		"a.py:4:1: the module sud": {"a.py", head + "        import suds\n"},
+		"zato must be 3.0":         {"a.py", head + "        pass\n", "signalbox.yaml", "zato: 5\n"},
+		"user-conf/b.ini:2: expec": {"a.py", head + "        pass\n", "user-conf/b.ini", "[a]\nb\n"},
+		"a.py:2:1: SyntaxError: A": {"a.py", head + "        pass\n    input = 'a', 1\n"},
+	} {
+		s.run("import zato "+folder(t, files...), 1, want, "nothing was changed")
+	}
+}
+
+func TestImportOptions(t *testing.T) {
+	t.Parallel()
+	s := start(t, testkit.Python(t))
+	dir := folder(t, "src/crm/get-user.py", `import os
+from zato.server.service import Service
+class Get(Service):
+    class SimpleIO:
+        output_optional = ("files", "greeting", "other")
+    def handle(self):
+        self.response.payload.files = sorted(name for _, _, names in os.walk(".") for name in names if not name.endswith(".pyc"))
+        self.response.payload.greeting = self.user_config.texts.en.hello + self.request.input.get("name", "")
+`, "src/env.ini", "password=planted", "texts.ini", "[en]\nhello=Hi\n",
+		"src/export.yaml", "channel_rest:\n- file://part.json\n", "src/part.json", `{"name":"get","url_path":"/get","service":"crm.get-user.get"}`)
+	s.run(fmt.Sprintf("import zato %s/src %[1]s/src/export.yaml --profile 3.0 --user-config %[1]s/texts.ini", dir), 0, "package project deployed")
+	s.want("GET", "/get?name=Al", "", 200, `{"response":{"files":["get-user.py","signalbox.yaml","texts.conf"],"greeting":"HiAl","other":""}}`)
+	s.run("import zato "+dir+" --to out.yaml", 2, "--to cannot import code")
+	s.run("import zato "+dir+" --profile 2", 2, "must be 3.0, 3.2 or 4.1")
+}
+
+func pack(t *testing.T, name string) client.Package {
+	t.Helper()
+	files, root := map[string][]byte{}, filepath.Join("testdata", name)
+	err := filepath.WalkDir(root, func(path string, d os.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			files[filepath.ToSlash(path[len(root)+1:])], err = os.ReadFile(path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return client.NewPackage(name, files)
+}
+
+func TestSessions(t *testing.T) {
+	t.Parallel()
+	for driver, server := range map[string]func(testing.TB) *testservers.Server{"sqlite": nil, "postgres": testservers.Postgres, "mysql": testservers.MariaDB} {
+		t.Run(driver, func(t *testing.T) {
+			t.Parallel()
+			python, spec := testkit.PythonWith(t, "sqlalchemy"), "database: test.db"
+			if server != nil {
+				db := server(t)
+				spec = fmt.Sprintf("host: %s, port: %d, database: %s, username: %s, password: %q, allow: [127.0.0.0/8]", db.Host, db.Port, db.Database, db.User, db.Password)
+			}
+			s := start(t, python)
+			s.Apply(fmt.Sprintf("kind: outgoing\nname: db\nspec: {type: sql, driver: %s, %s}", driver, spec))
+			s.run("deploy testdata/sql", 0)
+			for _, name := range []string{"sql.orm", "sql.legacy", "sql.plain"} {
+				if a, err := s.API.Invoke(t.Context(), name, nil, ""); err != nil || string(a.Body) != `"ok"` {
+					t.Errorf("%s: %s %v", name, a.Body, err)
+				}
+			}
+		})
+	}
+}
