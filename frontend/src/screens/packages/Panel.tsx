@@ -2,7 +2,7 @@
 import { Button, Tabs } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import type { BuildMessage, Cluster, TestReport, TestResult } from '../../api/types'
-import { type Files, isTest, paths } from '../../shared/packages/files'
+import { type Files, isPython, isTest, paths } from '../../shared/packages/files'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
 import { number, t } from '../../text'
@@ -47,7 +47,7 @@ export function Panel({ cluster, name, files, check, messages, warnings, onGo }:
         <div className="row wrap">
           <Button variant="default" disabled={!hasTests} loading={run.isPending} onClick={() => run.mutate(undefined)}>{t('tests.run')}</Button>
           <CopyCommand words={['test', name]} />
-          <span className="quiet small">{hasTests ? t('tests.help') : t('tests.none')}</span>
+          <span className="quiet small">{hasTests ? t(isPython(files) ? 'tests.helpPython' : 'tests.help') : t('tests.none')}</span>
         </div>
         {run.isError && <Failed error={run.error} />}
         {report && run.data?.of !== files && <p className="quiet small">{t('tests.old')}</p>}

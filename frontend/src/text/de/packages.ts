@@ -105,6 +105,7 @@ export const packages = {
   'tests.done': '{passed} bestanden, {failed} gescheitert, {skipped} ausgelassen, {ms} ms',
   'tests.failed': 'gescheitert',
   'tests.help': 'Sie laufen auf dem Cluster in der Sandbox der Dienste und erreichen nichts außerhalb.',
+  'tests.helpPython': 'Sie laufen ohne Sandbox auf einem Knoten und erreichen weder Dienste noch Verbindungen.',
   'tests.none': 'Es gibt keine: Tests stehen in Dateien namens *.test.ts oder test_*.py.',
   'tests.old': 'Die Dateien wurden seitdem geändert; so war es davor.',
   'tests.passed': 'bestanden',

@@ -104,6 +104,7 @@ export const packages = {
   'tests.done': '{passed} passed, {failed} failed, {skipped} skipped, {ms} ms',
   'tests.failed': 'failed',
   'tests.help': 'Tests run on the cluster in the service sandbox, with no external access.',
+  'tests.helpPython': 'Tests run on a node, without a sandbox. They cannot reach services or connections.',
   'tests.none': 'No tests found. Tests are named *.test.ts or test_*.py.',
   'tests.old': 'The files have changed since these tests ran.',
   'tests.passed': 'passed',
