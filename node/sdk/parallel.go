@@ -2,6 +2,7 @@ package sdk
 
 import (
 	"fmt"
+	"net/http"
 	"runtime/debug"
 	"sync"
 
@@ -57,7 +58,7 @@ func PendingOperation[O any](op string, args any) *Pending[O] {
 
 // Parallel runs up to 64 distinct calls concurrently, within this call's deadline, and waits for
 // all of them. A failed call does not stop the others; its error is in its [Pending]. Parallel
-// returns an error, and runs nothing, only if the list is invalid.
+// returns an error only if the list is invalid, or if encoding or decoding a value panics.
 func (c *Ctx) Parallel(calls ...ParallelCall) error {
 	ops := make([]string, len(calls))
 	for i, call := range calls {
@@ -66,13 +67,16 @@ func (c *Ctx) Parallel(calls ...ParallelCall) error {
 	if err := service.CheckParallel(ops); err != nil {
 		return err
 	}
-	panics := make(chan string, len(calls))
+	panics := make(chan error, len(calls))
 	var wg sync.WaitGroup
 	for _, call := range calls {
 		wg.Go(func() {
 			defer func() {
 				if p := recover(); p != nil {
-					panics <- fmt.Sprintf("%v\n%s", p, debug.Stack())
+					panics <- &Error{
+						Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: "the service failed",
+						Stack: string(debug.Stack()), Cause: fmt.Errorf("panic: %v", p),
+					}
 				}
 			}()
 			call.run(c)
@@ -80,7 +84,7 @@ func (c *Ctx) Parallel(calls ...ParallelCall) error {
 	}
 	wg.Wait()
 	if len(panics) > 0 {
-		panic(<-panics) // the invoker recovers only on the service's own goroutine
+		return <-panics
 	}
 	return nil
 }

@@ -134,6 +134,7 @@ func (e *Engine) compileSDK(ctx context.Context, entry string, namespaces ...str
 	defer cancel()
 	exports = map[string][]string{}
 	err = m.do(ctx, func() (err error) {
+		m.omitSource()
 		if code, err = m.vm.Compile(text, quickjs.EvalGlobal); err != nil {
 			return err
 		}

@@ -34,3 +34,9 @@ func (m *machine) size() int64 {
 	runtime := (*lib.TJSRuntime)(unsafe.Add(nil, m.rejections.runtime))
 	return int64(runtime.Fmalloc_ctx.Fmalloc_state.Fmalloc_size) + machineOverhead //nolint:gosec // bounded by the VM's limit
 }
+
+// omitSource makes the VM compile functions without their source text, which every VM that loads
+// the bytecode would otherwise hold. Stack traces are unaffected. It runs in a job.
+func (m *machine) omitSource() {
+	lib.XJS_SetStripInfo(nil, m.rejections.runtime, lib.MJS_STRIP_SOURCE)
+}

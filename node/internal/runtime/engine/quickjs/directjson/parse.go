@@ -41,10 +41,12 @@ type parser struct {
 	at   int
 }
 
+func isSpace(b byte) bool { return b == ' ' || b == '\n' || b == '\r' || b == '\t' }
+
 // peek skips white space and returns the next byte, or 0 at the end.
 func (p *parser) peek() byte {
 	for ; p.at < len(p.data); p.at++ {
-		if b := p.data[p.at]; b > ' ' || b != ' ' && b != '\n' && b != '\r' && b != '\t' {
+		if b := p.data[p.at]; b > ' ' || !isSpace(b) {
 			return b
 		}
 	}
