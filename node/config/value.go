@@ -10,9 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/odb/timetable"
-
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/timetable"
 )
 
 // value is a field of a Config that can be read from text and written back.
