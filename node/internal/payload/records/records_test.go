@@ -142,7 +142,8 @@ var examples = map[string]example{
 	"xml":               {"a.xml", "<?xml version='1.0'?>\n<l v='1'>\n<i n='1'><a>x</a></i>\n<i/></l>", records.Options{}, "3 {\"@n\":\"1\",\"a\":\"x\"}\n4 \"\""},
 	"xml namespaces": {
 		"a.xml", `<e xmlns:p="urn:x"><h><i>0</i></h><l><p:i><p:a>x</p:a></p:i></l></e>`,
-		records.Options{Path: "l/i", XML: library.XMLOptions{Namespaces: map[string]string{"q": "urn:x"}, Arrays: []string{"q:a", "q:i"}}}, `1 {"q:a":["x"]}`,
+		records.Options{Path: "l/i", XML: library.XMLOptions{Namespaces: map[string]string{"q": "urn:x"}, Arrays: []string{"q:a", "q:i"}}},
+		`1 {"q:a":["x"]}`,
 	},
 	"xml declared":    {"a.xml", "<?xml version='1.0' encoding='ISO-8859-1'?><l><i>\xf6</i></l>", records.Options{Charset: "koi8-r"}, `1 "ö"`},
 	"xml bad records": {"a.xml", "<l>\n<i>A & B</i>\n<i><a></i>\n<i>ok</i></l>", records.Options{}, "2 !invalid character entity\n3 !element \"a\"\n4 \"ok\""},
