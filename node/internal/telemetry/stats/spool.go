@@ -14,10 +14,11 @@ func (s Spool) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByColle
 
 // Collect implements prometheus.Collector.
 func (s Spool) Collect(ch chan<- prometheus.Metric) {
-	emit := func(name, help string, kind prometheus.ValueType, value int64) {
-		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(name, help, nil, nil), kind, float64(value))
-	}
-	emit("signalbox_spool_bytes", "Total size of the blobs that running calls have stored.", prometheus.GaugeValue, s.Of.Used())
-	emit("signalbox_spool_limit_bytes", "Limit on the total size of blobs (spool_size in node.toml).", prometheus.GaugeValue, s.Of.Limit())
-	emit("signalbox_spool_rejected_total", "Blobs that could not be stored because the spool or its disk was full or not writable.", prometheus.CounterValue, s.Of.Rejected())
+	describe := func(name, help string) *prometheus.Desc { return prometheus.NewDesc(name, help, nil, nil) }
+	used := describe("signalbox_spool_bytes", "Total size of the blobs that running calls have stored.")
+	limit := describe("signalbox_spool_limit_bytes", "Limit on the total size of blobs (spool_size in node.toml).")
+	rejected := describe("signalbox_spool_rejected_total", "Blobs that could not be stored because the spool or its disk was full or not writable.")
+	ch <- prometheus.MustNewConstMetric(used, prometheus.GaugeValue, float64(s.Of.Used()))
+	ch <- prometheus.MustNewConstMetric(limit, prometheus.GaugeValue, float64(s.Of.Limit()))
+	ch <- prometheus.MustNewConstMetric(rejected, prometheus.CounterValue, float64(s.Of.Rejected()))
 }

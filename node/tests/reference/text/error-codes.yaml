@@ -137,8 +137,8 @@
       status: [500]
       meaning: The file behind a blob was truncated or became unavailable during the call.
     - code: canceled
-      status: [499]
-      meaning: The caller disconnected or canceled the call.
+      status: [499, 503]
+      meaning: The caller disconnected or canceled the call. With 503, the node or channel stopped before the work was finished.
     - code: internal
       status: [500]
       meaning: The service failed with an unexpected error. Check the trace for the cause and stack trace.
