@@ -30,7 +30,8 @@ func TestReleasedClusterIsUpgraded(t *testing.T) {
 			rng := testkit.Rand(t)
 			c := newCluster(t, nodetest.NewNet(t, 3), testkit.BinaryOf(t, asyncRedisRelease), "replicated")
 			workloads := allWorkloads()
-			delete(workloads, "once") // that release repeats work whose error was wrapped
+			delete(workloads, "once")    // that release repeats work whose error was wrapped
+			delete(workloads, "batches") // and has no file.batch
 			resume := c.run(workloads)
 			c.binary = builder.Binary(t)
 			c.fleet.Upgrade(c.binary)

@@ -41,6 +41,7 @@ type fixture struct {
 
 func allWorkloads() map[string]workload {
 	return map[string]workload{
+		"batches": &batchesWorkload{},
 		"config":  &configWorkload{},
 		"counter": &counterWorkload{},
 		"echo":    &echoWorkload{},
