@@ -111,7 +111,7 @@ func TestDecodeFaults(t *testing.T) {
 		"channel, header":  {"channel", `{"path":"/a","service":"s","headers":{"a b":"c","X-Ok":"x\r\ny","X-Correlation-ID":"x"}}`, []string{"/headers/X-Correlation-ID: is not a valid header", "/headers/X-Ok: is not a valid header", "/headers/a b: is not a valid header"}},
 		"channel, zeroes":  {"channel", `{"path":"/a","service":"s","max_body":0,"timeout":"0s"}`, []string{"/max_body: must be greater than 0; to reject request bodies, set body to none", "/timeout: must be greater than 0"}},
 		"service, hash":    {"service", `{"package":"p","hash":"xyz"}`, []string{`/hash: must be a SHA-256 hash of 64 hexadecimal digits, got "xyz"`}},
-		"service, package": {"service", `{"engine":"go","package":"p"}`, []string{"/package: package applies only when engine is typescript"}},
+		"service, package": {"service", `{"engine":"go","package":"p"}`, []string{"/package: package applies only when engine is typescript or python"}},
 		"empty text":       {"channel", `{"path":"","service":"s"}`, []string{"/path: path is required"}},
 	} {
 		t.Run(name, func(t *testing.T) {

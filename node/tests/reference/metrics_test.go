@@ -15,7 +15,7 @@ import (
 // metricSections groups metrics by the word after "signalbox_".
 var metricSections = []section{
 	{"Channels and rejected requests", "channel refused"},
-	{"Services", "service spool"},
+	{"Services", "service spool python"},
 	{"Outgoing connections", "outgoing"},
 	{"Jobs", "scheduler"},
 	{"Caches and Redis", "cache redis"},

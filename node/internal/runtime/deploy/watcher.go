@@ -80,7 +80,8 @@ func (w *Watcher) look(ctx context.Context) {
 	}
 	for _, e := range entries {
 		name := e.Name()
-		if strings.HasPrefix(name, ".") || name == "__pycache__" || name == "node_modules" || !e.IsDir() && !isSource(name) { // a test belongs to the file that it tests
+		hidden := strings.HasPrefix(name, ".") || name == "__pycache__"
+		if hidden || name == "node_modules" || !e.IsDir() && !isSource(name) { // a test belongs to the file that it tests
 			continue
 		}
 		if ctx.Err() != nil {

@@ -113,5 +113,11 @@ func TestRedeployUnderLoad(t *testing.T) {
 			t.Errorf("version %d returned %s", n, got)
 		}
 	}
+	stop()
+	callers.Wait()
+	r.deploy(source("v.py", version(3)+"\nprint('importing 3')"))
+	if got := strings.Count(r.log.String(), "importing 3"); got != 2 {
+		t.Errorf("the new version was imported %d times before its first call, want once to inspect it and once to serve", got)
+	}
 	r.workers(1)
 }

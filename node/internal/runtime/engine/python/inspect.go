@@ -39,7 +39,29 @@ func (e *Engine) Load(ctx context.Context, src engine.Source) (service.Module, e
 	for _, w := range m.warnings {
 		e.log.WarnContext(ctx, "warning in package code", "package", src.Name, "place", w.String())
 	}
+	m.warmUp(ctx)
 	return m, nil
+}
+
+// warmUp starts the worker if another version of the package has one, so that the calls after
+// a deployment do not spend their timeout on imports. After a failure, the first call tries again.
+func (m *module) warmUp(ctx context.Context) {
+	e, replaces := m.engine, false
+	e.mu.Lock()
+	for w := range e.workers {
+		replaces = replaces || w.module.name == m.name && w.module.current == w
+	}
+	e.mu.Unlock()
+	if !replaces {
+		return
+	}
+	if w, _, err := m.claim(false); err == nil && w != nil {
+		defer w.release(nil)
+		select {
+		case <-w.ready:
+		case <-ctx.Done():
+		}
+	}
 }
 
 // Check implements [engine.Engine].

@@ -7,11 +7,14 @@ func (e *Engine) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByCol
 
 // Collect implements prometheus.Collector.
 func (e *Engine) Collect(ch chan<- prometheus.Metric) {
-	emit := func(name, help string, kind prometheus.ValueType, value int64) {
-		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(name, help, nil, nil), kind, float64(value))
+	gauge := func(name, help string, value int64) {
+		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(name, help, nil, nil), prometheus.GaugeValue, float64(value))
+	}
+	counter := func(name, help string, value int64) {
+		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(name, help, nil, nil), prometheus.CounterValue, float64(value))
 	}
 	s := e.Stats()
-	emit("signalbox_python_workers", "Running Python worker processes.", prometheus.GaugeValue, int64(s.Workers))
-	emit("signalbox_python_memory_bytes", "Resident memory of all Python workers.", prometheus.GaugeValue, s.Memory)
-	emit("signalbox_python_worker_failures_total", "Python workers that crashed, exceeded a memory limit or had a stuck thread.", prometheus.CounterValue, s.Failures)
+	gauge("signalbox_python_workers", "Running Python worker processes.", int64(s.Workers))
+	gauge("signalbox_python_memory_bytes", "Resident memory of all Python workers.", s.Memory)
+	counter("signalbox_python_worker_failures_total", "Python workers that crashed, exceeded a memory limit or had a stuck thread.", s.Failures)
 }

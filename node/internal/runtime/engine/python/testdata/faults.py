@@ -33,7 +33,7 @@ def loop(ctx: Context) -> None:
     while True: pass  # loops
 
 
-@service("regex", timeout="200ms")
+@service("regex", timeout="1s")
 def regex(ctx: Context) -> None:
     re.match(r"(a+)+$", "a" * 64 + "b")
 
