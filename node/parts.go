@@ -63,7 +63,8 @@ func (n *Node) parts() []any {
 		// What follows the configuration: what is referred to before what refers to it.
 		n.security, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
-		n.engine, n.python, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused), stats.Spool{Of: n.spool},
+		n.engine, n.python, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused),
+		stats.Spool{Of: n.spool},
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
 	if n.watcher != nil {
@@ -146,7 +147,12 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry, Host: host, Observer: n.observer(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
 	})
-	n.engine, err = quickjs.New(quickjs.Config{ //nolint:contextcheck // the engine ends with its Close
+	return n.openEngines() //nolint:contextcheck // the engines end with their Close
+}
+
+// openEngines builds what runs deployed packages.
+func (n *Node) openEngines() (err error) {
+	n.engine, err = quickjs.New(quickjs.Config{
 		Log: n.log, MemoryPerVM: n.cfg.ServiceMemory, Memory: n.opts.Memory.Calls,
 		MaxVMs: n.cfg.ServiceVMs, MaxVMsNode: n.cfg.ServiceVMsTotal,
 	})

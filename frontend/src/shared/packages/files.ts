@@ -129,6 +129,6 @@ export function isPython(files: Files): boolean {
 export function firstFile(files: Files, wanted: string | undefined): string {
   if (wanted && files[wanted]) return wanted
   const all = paths(files)
-  const code = (language: Language) => all.find((path) => languageOf(path) === language && !isTest(path) && textOf(files[path]) !== '')
+  const code = (language: Language) => all.find((path) => languageOf(path) === language && !isTest(path) && !path.endsWith('__init__.py'))
   return code('typescript') ?? code('python') ?? all[0] ?? ''
 }

@@ -63,7 +63,7 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 		}
 		deadline, _ := ctx.Deadline()
 		name := c.Service
-		go func() { // ends with the worker at the latest
+		go func() { //nolint:contextcheck // it outlives the call, and ends with the worker at the latest
 			defer leave()
 			t.abandon(name, deadline)
 		}()

@@ -204,7 +204,7 @@ func (w *worker) tell(ctx context.Context, f frame) ([]byte, error) {
 		return nil, err
 	}
 	blocked := time.AfterFunc(w.module.engine.cfg.LoadTimeout, func() { w.stop(errors.New("it no longer reads its control link")) })
-	err := w.control.write(w.life, f)
+	err := w.control.write(w.life, f) //nolint:contextcheck // the link is shared, so one call must not interrupt a frame
 	if blocked.Stop(); err != nil || f.kind != kindStack {
 		return nil, err
 	}

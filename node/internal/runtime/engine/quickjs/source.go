@@ -3,6 +3,8 @@ package quickjs
 import "signalbox.internal/node/internal/runtime/engine"
 
 // The types that all engines share.
+//
+//nolint:revive // they are documented in package engine
 type (
 	Source         = engine.Source
 	Message        = engine.Message
