@@ -19,6 +19,10 @@ type Spec struct {
 	Output  json.RawMessage // JSON Schema 2020-12; nil promises nothing
 	Timeout time.Duration   // longest time of a call; 0 means the node's default
 	Floats  bool            // numbers are 64-bit floats in its code: longer ones are refused where Input wants a number
+
+	// Unparsed marks a service that parses and validates its own input and output. Its schemas are
+	// only descriptive, and HTTP channels pass it the body as described by [Unparsed].
+	Unparsed bool
 }
 
 // Service is named code that answers a request. Handle may be called by any
@@ -50,6 +54,8 @@ type HTTPInfo struct {
 	Query   map[string][]string // decoded
 	Header  http.Header         // without credentials
 	Remote  string              // client address without port
+
+	Unparsed *Unparsed `json:",omitempty"` // nil unless the service has [Spec.Unparsed]
 }
 
 // Job is the run of a job behind a call.

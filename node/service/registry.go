@@ -82,6 +82,9 @@ func newEntry(m Module, s Service) (*entry, error) {
 	if err != nil {
 		return nil, fmt.Errorf("prepare service %s: output: %w", spec.Name, err)
 	}
+	if spec.Unparsed {
+		in, out = nil, nil
+	}
 	return &entry{module: m, service: s, spec: spec, in: in, out: out}, nil
 }
 

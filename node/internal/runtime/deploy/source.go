@@ -47,6 +47,7 @@ const nameEntry = ".package"
 type packageFile struct {
 	Name     string         `yaml:"name"`
 	Settings map[string]any `yaml:"settings"`
+	Zato     any            `yaml:"zato"` // the profile, which the Python engine reads
 }
 
 // Check reports what is wrong with a source, turns its files in UTF-16 into UTF-8, and

@@ -153,7 +153,9 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 		}
 	}
 	for _, name := range x.m.security.CredentialHeaders() {
-		delete(x.r.Header, name)
+		if name != "Authorization" || !x.e.spec.PassAuth {
+			delete(x.r.Header, name)
+		}
 	}
 	return nil
 }

@@ -19,6 +19,9 @@ func (x *exchange) input() *problem.Doc {
 	if p != nil {
 		return p
 	}
+	if x.unparsed() {
+		return x.inputUnparsed()
+	}
 	if x.e.spec.Body == payload.Blob {
 		return x.inputBlob()
 	}

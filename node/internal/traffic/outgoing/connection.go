@@ -25,6 +25,7 @@ const maxPing = 10 * time.Second
 type connection struct {
 	name, typ   string
 	fingerprint string
+	description description
 	link        connector.Link // nil while the definition is disabled
 	peer        *trace.Peer
 	tracker     *tracker
@@ -63,7 +64,7 @@ func fingerprint(snap *odb.Snapshot, def odb.Named[*odb.OutgoingSpec]) (string, 
 func (m *Manager) open(name string, spec *odb.OutgoingSpec, sum string) (*connection, error) {
 	c := &connection{
 		name: name, typ: spec.Type, peer: peerOf(spec), fingerprint: sum, pingEvery: spec.PingEvery.Std(), closed: m.live.Done,
-		tracker: newTracker(name, m.log, m.cfg.Now), pingLimit: maxPing,
+		tracker: newTracker(name, m.log, m.cfg.Now), pingLimit: maxPing, description: describe(spec),
 		took: sync.OnceValue(func() prometheus.Observer { return m.metrics.took.WithLabelValues(name) }),
 	}
 	if limit := spec.Timeout.Std(); limit > 0 {

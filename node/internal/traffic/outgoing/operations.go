@@ -44,7 +44,7 @@ func join(connectors []connector.Connector) (map[string]*operation, error) {
 // Operations returns the host operations of all connectors, and outgoing.ping, which
 // takes {connection} and answers its [Health] after a try.
 func (m *Manager) Operations() map[string]service.Operation {
-	all := map[string]service.Operation{"outgoing.ping": m.opPing}
+	all := map[string]service.Operation{"outgoing.ping": m.opPing, "outgoing.describe": m.opDescribe}
 	for name, op := range m.operations {
 		all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
 			return m.run(ctx, op, c, args)

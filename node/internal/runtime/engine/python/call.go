@@ -91,7 +91,7 @@ func (m *module) admit(ctx context.Context, c *service.Call) (leave func(), err 
 }
 
 func (s *deployed) run(ctx context.Context, c *service.Call, t *thread) ([]byte, error) {
-	request := frame{kind: kindCall, head: c.Service + "\x00" + c.CID + "\x00" + c.Channel, body: c.Input}
+	request := frame{kind: kindCall, head: c.Service + "\x00" + c.CID + "\x00" + c.Channel, body: s.request(c)}
 	out, err := t.exchange(ctx, request, func(ctx context.Context, op string, args []byte) ([]byte, error) {
 		return s.module.operate(ctx, c, t, op, args)
 	})
@@ -120,6 +120,8 @@ func (m *module) operate(ctx context.Context, c *service.Call, t *thread, op str
 		return json.Marshal(c.Job)
 	case "call.settings":
 		return m.settings, nil
+	case "call.async":
+		return m.invokeAsync(c, args) //nolint:contextcheck // the call outlives ctx
 	}
 	if err := library.CheckDepth(args, 0); err != nil {
 		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "invalid arguments for %s: %v", op, err)

@@ -144,6 +144,10 @@ func (e *Engine) unpack(ctx context.Context, src engine.Source) (*module, error)
 	if err != nil {
 		return nil, err
 	}
+	zato, err := zatoProfile(src)
+	if err != nil {
+		return nil, err
+	}
 	base, err := e.install()
 	if err != nil {
 		return nil, err
@@ -153,7 +157,7 @@ func (e *Engine) unpack(ctx context.Context, src engine.Source) (*module, error)
 		return nil, fmt.Errorf("unpack package %s: %w", src.Name, err)
 	}
 	m := &module{
-		engine: e, name: src.Name, hash: src.Hash, settings: settings, dir: dir, users: 1,
+		engine: e, name: src.Name, hash: src.Hash, settings: settings, zato: zato, dir: dir, users: 1,
 		command: []string{interpreter.Path, "-I", "-X", "utf8", "-X", "faulthandler", filepath.Join(base, "runtime", "worker.py")},
 		slots:   make(chan struct{}, e.cfg.Threads),
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 	"path/filepath"
+	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/internal/runtime/engine"
@@ -21,6 +22,8 @@ type module struct {
 	name     string
 	hash     string
 	settings json.RawMessage
+	zato     string       // the profile
+	async    atomic.Int64 // see maxAsync
 	dir      string
 	command  []string
 	plan     json.RawMessage // the files that a worker imports

@@ -12,7 +12,7 @@ if TYPE_CHECKING:
 
     from .package import Package
 
-ADAPTERS = ("signalbox.runtime.native",)
+ADAPTERS = ("signalbox.runtime.native", "signalbox.zato.adapter")
 """The modules that define a subclass of Adapter named ADAPTER. A serving worker imports only those that its package uses."""
 
 Report = Callable[[str, int, str], None]

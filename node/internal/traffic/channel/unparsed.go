@@ -1,0 +1,49 @@
+package channel
+
+import (
+	"encoding/base64"
+	"encoding/json"
+	"slices"
+	"unicode/utf8"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/service"
+)
+
+// unparsed describes the request for a service that parses its own input, and reports whether
+// that service receives the body unparsed.
+func (x *exchange) unparsed() bool {
+	spec := x.e.spec
+	if info, _ := x.m.services.Get(spec.Service); !info.Unparsed {
+		return false
+	}
+	x.format = choose(nil, spec.Answer) // such a service also handles Accept itself
+	x.info.Unparsed = &service.Unparsed{
+		Format: spec.Body, Merge: x.merges(), Channel: x.e.name, Host: x.r.Host, RawQuery: x.r.URL.RawQuery,
+		ResponseType: x.e.headers.Get("Content-Type"),
+	}
+	if spec.Body == "auto" {
+		_, multipart := x.multipartBoundary()
+		return !multipart && payload.MediaOf(x.r.Header.Get("Content-Type"), spec.Body).Kind != payload.Form
+	}
+	return slices.Contains([]string{payload.JSON, payload.XML, payload.CSV, payload.Text, payload.Binary}, spec.Body)
+}
+
+// inputUnparsed passes the body regardless of its Content-Type. JSON remains JSON, so that the
+// message log can show and redact it.
+func (x *exchange) inputUnparsed() *problem.Doc {
+	body, p := x.readBody(payload.Media{Kind: payload.Text})
+	switch u := x.info.Unparsed; {
+	case p != nil:
+	case !utf8.Valid(body):
+		u.Encoding, x.call.Input = "base64", append(base64.StdEncoding.AppendEncode([]byte{'"'}, body), '"')
+	case library.CheckDepth(body, 0) == nil && json.Valid(body):
+		u.Encoding, x.call.Input = "json", body
+	default:
+		u.Encoding, x.call.Input = "text", ordered.AppendText(nil, string(body))
+	}
+	return p
+}
