@@ -8,8 +8,8 @@ import { parseExact, read } from "./number";
 interface Bridge {
   /** Runs an operation on its arguments as JSON; the result is JSON (see `read`), or a fault. */
   __signalbox_host?: (op: string, args: string) => string;
-  /** Runs an operation on its arguments as a value. Returns null, without running it, if they are not plain data. */
-  __signalbox_direct?: (op: string, args: unknown) => Answer | null;
+  /** Runs an operation on its arguments as a value. Returns undefined, without running it, if they are not plain data. */
+  __signalbox_direct?: (op: string, args: unknown) => Answer | undefined;
   /** Hands the result of the running call to the node. Returns false if it is not plain data. */
   __signalbox_result?: (result: unknown) => boolean;
   /** Runs sql.one, or sql.query and gives its rows only, with the JSON of the parameters or "". */
@@ -18,8 +18,8 @@ interface Bridge {
   __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
 }
 
-/** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. */
-export type Answer = readonly [unknown] | string;
+/** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. A number means that there was no memory for it. */
+export type Answer = readonly [unknown] | string | number;
 
 /** How an operation is run: by the node, or by a fake in a test. */
 export type Host = (op: string, args: object) => unknown;
@@ -58,7 +58,8 @@ function raise(text: string): never {
 
 /** Reads what the node answers. */
 export const open = (answer: Answer): unknown => {
-  if (typeof answer !== "string") return answer[0];
+  if (typeof answer === "object") return answer[0];
+  if (typeof answer === "number") throw Object.assign(new Error("out of memory"), { name: "InternalError" });
   return answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer);
 };
 

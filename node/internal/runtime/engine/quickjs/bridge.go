@@ -34,15 +34,17 @@ func (m *machine) operate(op, args string) string {
 }
 
 // operateDirect runs an operation on its arguments as a value and returns what toScript does.
-// If the codec declines the arguments, it runs nothing and returns null.
-func (m *machine) operateDirect(op string, args quickjs.Value) any {
+// If the codec declines the arguments, it runs nothing and returns undefined.
+//
+// The result type must be Value. The engine's wrapper would copy and leak a Value inside an any.
+func (m *machine) operateDirect(op string, args quickjs.Value) quickjs.Value {
 	text, ok := m.codec.Stringify(args)
 	if !ok {
-		return nil
+		return quickjs.UndefinedValue
 	}
 	result, found, err := m.answer(op, text)
 	if err != nil {
-		return encodeFault(err)
+		return m.text(encodeFault(err))
 	}
 	return m.toScript(result, found)
 }
@@ -59,20 +61,29 @@ func (m *machine) holdResult(result quickjs.Value) bool {
 	return ok
 }
 
-// toScript converts JSON to a [quickjs.Value] that the receiver owns, an array with the value as
-// its only element, or else to text for the script to parse.
-func (m *machine) toScript(data []byte, found ordered.Findings) any {
+// toScript converts JSON to a value that the receiver owns: an array with the parsed value as its
+// only element, or else text for the script to parse.
+func (m *machine) toScript(data []byte, found ordered.Findings) quickjs.Value {
 	if !found.Long {
 		if list, ok := m.codec.Parse(data); ok {
 			return list
 		}
 	}
-	return jsonText(data, found)
+	return m.text(jsonText(data, found))
+}
+
+// text returns a string that the receiver owns, or a number if the VM has no memory for it.
+func (m *machine) text(s string) quickjs.Value {
+	value, err := m.vm.NewString(s)
+	if err != nil {
+		return m.vm.NewInt(0)
+	}
+	return value
 }
 
 // query runs sql.one, or sql.query, of whose result the rows are enough; the JSON of its
 // parameters is empty when it has none.
-func (m *machine) query(one bool, connection, sql, params string) any {
+func (m *machine) query(one bool, connection, sql, params string) quickjs.Value {
 	args := make([]byte, 0, len(connection)+len(sql)+len(params)+50)
 	args = ordered.AppendText(append(args, `{"connection":`...), connection)
 	args = ordered.AppendText(append(args, `,"sql":`...), sql)
@@ -86,7 +97,7 @@ func (m *machine) query(one bool, connection, sql, params string) any {
 	}
 	result, err := m.settle(op, m.digits.out(args))
 	if err != nil {
-		return encodeFault(err)
+		return m.text(encodeFault(err))
 	}
 	if !one {
 		result = rowsOf(result)

@@ -55,9 +55,7 @@ func (t *task) run(m *machine) (string, error) {
 		m.digits.keep("", t.call.Input)
 	}
 	input := m.toScript(t.call.Input, t.numbers)
-	if list, ok := input.(quickjs.Value); ok {
-		defer list.Free()
-	}
+	defer input.Free()
 	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, input)
 	t.digits, m.digits = m.digits, digits{}
 	t.result, m.result = m.result, nil

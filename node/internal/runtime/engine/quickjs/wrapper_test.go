@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/library"
@@ -19,16 +20,20 @@ import (
 // ofEngine are the operations that the engine itself answers.
 var ofEngine = []string{"call.http", "call.job", "call.message", "call.settings", "call.user"}
 
+// forToolkits are the operations that only serve SQL toolkits of other languages.
+var forToolkits = []string{"sql.run", "sql.dialect"}
+
 // TestWrappers: the SDK wraps every operation of the node, and asks for no other one.
 func TestWrappers(t *testing.T) {
 	host, err := service.NewHost()
 	if err != nil {
 		t.Fatal(err)
 	}
-	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, slices.Collect(maps.Keys(state.New(state.Config{}).Operations())))
+	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, slices.Collect(maps.Keys(fileops.Operations(""))),
+		slices.Collect(maps.Keys(state.New(state.Config{}).Operations())))
 	used := usedOperations(t)
 	for _, op := range offered {
-		if !slices.Contains(used, op) {
+		if !slices.Contains(used, op) && !slices.Contains(forToolkits, op) {
 			t.Errorf("the SDK has no wrapper of %s", op)
 		}
 	}
@@ -53,7 +58,7 @@ func outgoingOperations() []string {
 func usedOperations(t *testing.T) []string {
 	t.Helper()
 	// In code, or in a line of the table in src/operations.ts.
-	asked := regexp.MustCompile(`(?m)(?:\bhost|#host|\bthis\.run)(?:<[^()]*>)?\(\s*"([^"]+)"|^  "([^"]+)": \{.*\},$`)
+	asked := regexp.MustCompile(`(?m)(?:\bhost|#host|\brun)(?:<[^()]*>)?\(\s*"([^"]+)"|^  "([^"]+)": \{.*\},$`)
 	found := map[string]bool{}
 	err := fs.WalkDir(typescript.Files(), "src", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() || strings.HasPrefix(name, "src/test/") {
