@@ -61,7 +61,8 @@ func (n *Node) parts() []any {
 		// What follows the configuration: what is referred to before what refers to it.
 		n.security, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
-		n.engine, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused), stats.Spool{Of: n.spool},
+		n.engine, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused),
+		stats.Spool{Of: n.spool},
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
 	if n.watcher != nil {

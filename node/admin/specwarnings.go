@@ -6,12 +6,16 @@ import (
 	"fmt"
 	"time"
 
+	"signalbox.internal/node/library/charset"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 )
 
 // specWarnings returns the warnings about a definition that is valid but probably a mistake.
 func (a *API) specWarnings(kind, name string, spec json.RawMessage) []string {
+	if kind == "channel" {
+		return channelWarnings(name, spec)
+	}
 	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
 	if kind != "job" || json.Unmarshal(spec, &fields) != nil {
 		return nil
@@ -19,6 +23,17 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage) []string {
 	job := odb.JobSpec{Cron: fields.Cron, Interval: fields.Interval, At: fields.At, Zone: fields.Zone, Gap: fields.Gap, Fold: fields.Fold}
 	if warning := cmp.Or(job.Warning(), pastWarning(&job, a.cfg.Now())); warning != "" {
 		return []string{"job " + name + ": " + warning}
+	}
+	return nil
+}
+
+func channelWarnings(name string, spec json.RawMessage) []string {
+	var fields struct{ File struct{ Charset string } }
+	if json.Unmarshal(spec, &fields) != nil {
+		return nil
+	}
+	if _, err := charset.UTF8(fields.File.Charset, nil); err != nil {
+		return []string{fmt.Sprintf("channel %s: file.charset %q is unknown, so its files will fail; use a name such as windows-1252 or utf-16le", name, fields.File.Charset)}
 	}
 	return nil
 }

@@ -104,10 +104,11 @@ func ParseCSV(data []byte, o CSVOptions) ([]any, error) {
 
 // CSVTable is a parsed table with the position of its rows.
 type CSVTable struct {
-	Rows       []any // as ParseCSV returns them
-	Lines      []int // line on which each row starts, from 1
-	HeaderLine int   // 0 without a header
-	Delimiter  rune  // as set or detected
+	Rows       []any    // as ParseCSV returns them
+	Lines      []int    // line on which each row starts, from 1
+	HeaderLine int      // 0 without a header
+	Delimiter  rune     // as set or detected
+	Columns    []string // nil if rows are lists
 }
 
 // ReadCSV is ParseCSV for callers that report errors by line.
@@ -134,7 +135,7 @@ func ReadCSV(data []byte, o CSVOptions) (*CSVTable, error) {
 			return nil, err
 		}
 	}
-	table := &CSVTable{HeaderLine: t.first, Delimiter: o.Delimiter}
+	table := &CSVTable{HeaderLine: t.first, Delimiter: o.Delimiter, Columns: t.names}
 	if table.Rows, err = t.rows(); err != nil {
 		return nil, err
 	}
@@ -184,7 +185,7 @@ func (t *csvTable) badName(column int, problem string) error {
 		return fault.New("csv.header", "column %d has no name in the header on line %d; name the column or, if that line is a title, skip it", column, t.first).
 			With(ordered.Of("column", column, "option", "skip"))
 	}
-	return fault.New("csv.header", "%s; if the first line contains data, disable the header option", problem).
+	return fault.New("csv.header", "%s; rename the column or, if the first line contains data, disable the header option", problem).
 		With(ordered.Of("column", column, "option", "header"))
 }
 

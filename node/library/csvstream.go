@@ -93,6 +93,9 @@ func (s *CSVStream) header(row CSVRow) error {
 	return s.table.header()
 }
 
+// Columns returns the names of the columns; nil if rows are lists.
+func (s *CSVStream) Columns() []string { return s.table.names }
+
 // Delimiter returns the delimiter that was set or detected.
 func (s *CSVStream) Delimiter() rune { return s.delimiter }
 

@@ -22,7 +22,8 @@ type Reclaimer interface {
 	//
 	// The caller settles the delivery before Close. Done completes it like any delivery and
 	// removes its failure. Dead makes it dead again with the new failure, Returned with the
-	// previous one. If the node dies first, the message is delivered again or stays dead.
+	// previous one; a message that is read in batches is delivered again instead.
+	// If the node dies first, the message is delivered again or stays dead.
 	Reclaim(ctx context.Context, id string) (*Delivery, error)
 
 	// Discard removes a message from the dead ones without delivering it. It returns

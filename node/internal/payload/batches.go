@@ -1,14 +1,13 @@
 package payload
 
 import (
+	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"io"
 	"regexp"
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/library"
@@ -36,13 +35,15 @@ type Batch struct {
 // Batches reads a file in batches. Their boundaries depend only on the file and the channel, not
 // on which records are valid, so a repeated batch has the same records.
 type Batches struct {
-	rules    *Rules
-	file     *records.File
-	size     int
-	document records.Document // the zero value between documents
-	ahead    *records.Record  // read, but too large for the previous batch
-	position Position
-	scratch  []byte
+	rules     *Rules
+	file      *records.File
+	size      int
+	document  records.Document // the zero value between documents
+	ahead     *records.Record  // read, but too large for the previous batch
+	position  Position
+	opened    Position // where the document starts
+	validator *service.Validator
+	scratch   []byte
 }
 
 // Batches returns a reader of batches of at most size records and max_body bytes.
@@ -58,7 +59,10 @@ func (b *Batches) read() (records.Record, error) {
 	}
 	r, err := b.document.Next()
 	if err == io.EOF { //nolint:errorlint // a wrapped one means a truncated file
-		b.document.Reader = nil
+		table, hasHeader := b.document.Reader.(records.Table)
+		if b.document.Reader = nil; hasHeader && b.position == b.opened {
+			err = cmp.Or(b.located(checkHeader(table.Columns(), b.validator)), err)
+		}
 		return r, err
 	}
 	return r, b.located(err)
@@ -69,6 +73,7 @@ func (b *Batches) open() (err error) {
 	if b.document.Reader != nil {
 		return nil
 	}
+	b.opened = b.position
 	if b.document, err = b.file.Next(); err == io.EOF { //nolint:errorlint // see read
 		return err
 	}
@@ -115,6 +120,7 @@ func ignoreEOF(err error) error {
 func (b *Batches) Next(schema json.RawMessage, validator *service.Validator) (Batch, error) {
 	var list []records.Record
 	size := 0
+	b.validator = validator
 	for len(list) < b.size && (len(list) == 0 || b.document.Reader != nil) {
 		if err := b.open(); err != nil {
 			return Batch{}, err
@@ -219,19 +225,4 @@ func (r *Rules) encodeBatch(values []any) ([]byte, error) {
 		}
 	}
 	return append(out, ']'), nil
-}
-
-// headerError reports columns that are missing or unknown, which would invalidate every row.
-func headerError(format string, violations []service.Violation) error {
-	var problems []string
-	isTable := format == records.CSV || format == records.XLSX || format == records.Fixed
-	for _, v := range violations {
-		if isTable && v.Names && len(v.Path) == 1 {
-			problems = append(problems, v.Message)
-		}
-	}
-	if problems == nil {
-		return nil
-	}
-	return errors.New("the columns do not match the service's input: " + clip(strings.Join(problems, "; ")))
 }

@@ -84,6 +84,11 @@ func (p *problems) check(input []byte, schema json.RawMessage) error {
 	if len(schema) == 0 || p.table == nil && !p.notation {
 		return nil
 	}
+	if p.table != nil && len(p.table.Lines) == 0 {
+		if err := checkHeader(p.table.Columns, p.rules.prepared(schema).validator()); err != nil {
+			return service.InvalidInput(p.rules.service, odb.Faults{{Message: err.Error()}}, 0)
+		}
+	}
 	p.validate(input, schema, p.add)
 	for _, pointer := range p.order {
 		if m := p.mismatches[pointer]; m.Misread {

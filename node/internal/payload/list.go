@@ -54,7 +54,7 @@ func collect(reader records.Reader) (*library.CSVTable, error) {
 		record, err := reader.Next()
 		if err != nil {
 			if sheet, ok := reader.(*records.Sheet); ok {
-				table.HeaderLine = sheet.HeaderLine()
+				table.HeaderLine, table.Columns = sheet.HeaderLine(), sheet.Columns()
 			}
 			return table, ignoreEOF(err)
 		}

@@ -29,6 +29,9 @@ func (r Reject) String() string {
 	if r.File != "" {
 		place = r.File + ", " + place
 	}
+	if r.Field != "" {
+		place += ", field " + shorten(r.Field)
+	}
 	return place + ": " + r.Error
 }
 
@@ -38,7 +41,7 @@ func rejectOf(entry string, r records.Record, violations []service.Violation) Re
 	for i, v := range violations[:min(len(violations), maxPerRecord)] {
 		_, field := v.Element()
 		if i == 0 {
-			reject.Field = clip(field)
+			reject.Field, field = clip(field), ""
 		}
 		all = append(all, strings.TrimPrefix(field+": "+v.Message, ": "))
 	}

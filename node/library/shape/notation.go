@@ -41,6 +41,9 @@ func (s *Shape) In(n Notation) *Shape {
 	return &other
 }
 
+// Number reads a number in this notation and returns it as JSON.
+func (n Notation) Number(word string) (json.Number, bool) { return n.number(word, false) }
+
 // number reads a number. If whole is set, a fraction must consist of zeros, which are dropped.
 func (n Notation) number(word string, whole bool) (json.Number, bool) {
 	if n.Decimal != 0 {

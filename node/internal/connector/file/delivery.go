@@ -93,7 +93,7 @@ func (p *picker) settle(ctx context.Context, c claim, v connector.Verdict, reply
 		return p.dropJournal(ctx, c.id)
 	case v == connector.Dead:
 		return p.fail(ctx, c, reply)
-	case c.previous != nil:
+	case c.previous != nil && p.spec.File.Batch == 0: // a resend of batches is left for the channel to continue
 		return p.fail(ctx, c, c.previous)
 	}
 	return nil

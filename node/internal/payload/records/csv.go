@@ -15,6 +15,9 @@ func newCSV(r io.Reader, o Options) (Reader, error) {
 	return table{stream}, err
 }
 
+// Columns implements [Table].
+func (t table) Columns() []string { return t.stream.Columns() }
+
 // Next implements [Reader].
 func (t table) Next() (Record, error) {
 	row, err := t.stream.Next()

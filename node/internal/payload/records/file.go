@@ -214,7 +214,13 @@ func (f *File) explain(err error) error {
 	case f.content.failure != nil:
 		return &ReadError{f.content.failure}
 	case fault.Code(err) == fault.Limit:
-		return limitError(Reason(err))
+		reason := Reason(err)
+		if strings.Contains(reason, fmt.Sprintf("more than %d bytes", f.source.MaxSize)) {
+			reason += ", or raise file.max_size"
+		} else if strings.Contains(reason, "the record is larger") && f.options.limit() < MaxRecord {
+			reason += "; raise max_body"
+		}
+		return limitError(reason)
 	}
 	return err
 }
@@ -222,6 +228,14 @@ func (f *File) explain(err error) error {
 type explained struct {
 	Reader
 	file *File
+}
+
+// Columns implements [Table].
+func (e explained) Columns() []string {
+	if t, ok := e.Reader.(Table); ok {
+		return t.Columns()
+	}
+	return nil
 }
 
 // Next implements [Reader].

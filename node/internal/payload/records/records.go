@@ -52,6 +52,12 @@ type Reader interface {
 	Next() (Record, error)
 }
 
+// Table is a [Reader] of rows below a header.
+type Table interface {
+	// Columns returns the names in the header, once it has been read.
+	Columns() []string
+}
+
 // Options describe a document.
 type Options struct {
 	Format    string

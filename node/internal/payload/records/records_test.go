@@ -150,6 +150,7 @@ var examples = map[string]example{
 	"xml mixed":       {"a.xml", "<l><head/><i/></l>", records.Options{}, "1 \"\"\nERROR line 1: the root element contains both <head> and <i>"},
 	"xml misspelled":  {"a.xml", "<l><i/><i/></l>", records.Options{Path: "item"}, "ERROR the document has no element item, but <i> repeats"},
 	"xml no records":  {"a.xml", "<l><head/></l>", records.Options{Path: "item"}, ""},
+	"xml error page":  {"a.xml", "<error>Unavailable</error>", records.Options{}, "ERROR the root element contains text"},
 	"xml truncated":   {"a.xml", "<l><i/>\n", records.Options{}, "1 \"\"\nERROR line 2: the XML document is truncated"},
 	"xml entities":    {"a.xml", `<!DOCTYPE l [<!ENTITY a "b">]><l><i>&a;</i></l>`, records.Options{}, "ERROR line 1: a DOCTYPE with declarations"},
 	"fixed":           {"a.txt", "T\n\nKö  1234 rest\nx\n", records.Options{Format: records.Fixed, Columns: columns, CSV: skip2}, "3 {\"a\":\"Kö\",\"b\":\"1234\"}\n4 {\"a\":\"x\",\"b\":\"\"}"},

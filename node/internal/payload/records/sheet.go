@@ -36,6 +36,11 @@ func NewSheet(content *io.SectionReader, o Options) (*Sheet, error) {
 // HeaderLine returns the row number of the header; 0 if none has been read.
 func (s *Sheet) HeaderLine() int { return s.line }
 
+// Columns implements [Table].
+func (s *Sheet) Columns() []string {
+	return slices.DeleteFunc(slices.Clone(s.names), func(name string) bool { return name == "" })
+}
+
 // Close removes the sheet's temporary files.
 func (s *Sheet) Close() { _ = s.rows.Close() } // nothing is lost if that fails
 

@@ -30,6 +30,7 @@ type elements struct {
 
 	open     []element
 	rooted   bool   // the root element has started
+	text     bool   // the root element contains text
 	first    string // name of the first record
 	previous string // name of the element that ended last, until another starts
 	repeated string // an element that occurs twice in a row
@@ -115,6 +116,7 @@ func (e *elements) outside(t xml.Token) error {
 		if len(e.open) == 0 && len(bytes.Trim(t, " \t\r\n")) > 0 {
 			return errors.New("unexpected text outside the root element; check that the file is XML")
 		}
+		e.text = e.text || len(e.open) == 1 && len(bytes.TrimSpace(t)) > 0
 	case xml.Directive:
 		if bytes.ContainsRune(t, '[') {
 			return errors.New("a DOCTYPE with declarations is not allowed; remove it from the document")
@@ -229,6 +231,8 @@ func (e *elements) end() error {
 	switch {
 	case len(e.open) > 0:
 		return e.failure(io.EOF)
+	case e.first == "" && e.text:
+		return errors.New("the root element contains text instead of records; check that this is the expected document")
 	case e.first == "" && e.repeated != "":
 		return fmt.Errorf("the document has no element %s, but <%.60s> repeats; check file.record", strings.Join(e.path, "/"), e.repeated)
 	}

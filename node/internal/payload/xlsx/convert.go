@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/node/library/shape"
 )
 
 // precision is the number of significant digits that Excel retains.
@@ -22,9 +24,10 @@ func numeric(cell Cell, as Type, comma bool) (value, format string, ok bool) {
 	case as == AsDate || cell.Kind == Date:
 		return fromDate(text)
 	case as == AsNumber && comma:
-		return fromDecimal(text, ",")
+		plain, _ := shape.Notation{Decimal: ','}.Number(text) // empty if it is not a number
+		return fromDecimal(plain.String())
 	case as == AsNumber:
-		return fromDecimal(text, ".")
+		return fromDecimal(text)
 	}
 	return "", "", false
 }
@@ -47,17 +50,17 @@ func fromNumber(text string) (value, format string, ok bool) {
 }
 
 // fromDecimal accepts a plain decimal that Excel can hold exactly, and shows its decimal places.
-func fromDecimal(text, mark string) (value, format string, ok bool) {
+func fromDecimal(text string) (value, format string, ok bool) {
 	unsigned, negative := strings.CutPrefix(text, "-")
 	if !negative {
 		unsigned = strings.TrimPrefix(text, "+")
 	}
-	whole, fraction, _ := strings.Cut(unsigned, mark)
+	whole, fraction, _ := strings.Cut(unsigned, ".")
 	significant := strings.TrimLeft(whole+strings.TrimRight(fraction, "0"), "0")
 	if !isDigits(whole+fraction) || len(significant) > precision || len(text) > 100 {
 		return "", "", false
 	}
-	number, err := strconv.ParseFloat(strings.Replace(text, mark, ".", 1), 64)
+	number, err := strconv.ParseFloat(text, 64)
 	if fraction == "" {
 		format = "0"
 	} else if width := len("0.") + len(fraction); width <= len(fixedFormat) {

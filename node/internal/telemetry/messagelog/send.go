@@ -76,7 +76,7 @@ func (l *Log) prepare(ctx context.Context, t *target, cid string) (*resend, erro
 	case needsSource && t.settled() == "":
 		return r, errors.New("its source no longer has it among the failed messages: it was moved or removed; discard the message if it needs no further action")
 	case needsSource && (len(t.input) == 0 || string(t.input) == "null" || cx.Meta == nil): // without an input the service reads the source
-		return r, errors.New("its source no longer has it, and no complete copy is stored; put it into the source again")
+		return r, errors.New("its source no longer has it, and no complete copy is stored; to repeat a file, copy it into the watched folder again")
 	case needsSource:
 		r.warnings = append(r.warnings, "its source no longer has it, so the service gets the stored copy")
 	}

@@ -6,8 +6,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"net/http"
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/internal/connector"
@@ -96,17 +98,33 @@ func (b *batched) open(ctx context.Context, serviceName string, schema []byte) e
 	case saved.Finished: // the file was completed, and has been submitted again
 		saved = checkpoint{}
 	}
-	b.progress.start(b.delivery, saved)
-	if b.reader, err = b.read(ctx, serviceName, schema, saved.Position); errors.Is(err, errChanged) {
-		b.log.Warn("file or channel settings changed since the last checkpoint; starting at the first record", "message", b.delivery.ID)
-		saved = checkpoint{}
+	if saved.Batches > 0 {
 		b.progress.start(b.delivery, saved)
-		b.reader, err = b.read(ctx, serviceName, schema, saved.Position)
+		if b.done, b.unsaved, err = saved, false, errChanged; saved.Settings == b.settings() {
+			b.reader, err = b.read(ctx, serviceName, schema, saved.Position)
+		}
+		if !errors.Is(err, errChanged) {
+			return err
+		}
+		b.log.Warn("file or channel settings changed since the last checkpoint; starting at the first record", "message", b.delivery.ID)
+		saved.Restarts++
 	}
-	if b.done, b.unsaved = saved, false; err != nil || saved.Batches > 0 {
+	b.done = checkpoint{Settings: b.settings(), Restarts: saved.Restarts}
+	b.unsaved = saved.Restarts > 0
+	b.progress.start(b.delivery, b.done)
+	if b.reader, err = b.read(ctx, serviceName, schema, payload.Position{}); err != nil {
 		return err
 	}
 	return journalError(b.journal.reset())
+}
+
+// settings returns a checksum of the settings that decide which values a record has.
+func (b *batched) settings() uint32 {
+	s := b.channel.S
+	return crc32.ChecksumIEEE(fmt.Appendf(nil, "%q", []any{
+		s.Body, s.File.Charset, s.File.Columns, s.CSV.Delimiter, s.CSV.Quote, s.CSV.Header, s.CSV.Charset, s.CSV.Decimal, s.CSV.DateFormat,
+		s.XML.Namespaces, s.XML.Arrays, strconv.FormatBool(s.XML.Strip),
+	}))
 }
 
 // next makes the next batch with a valid record the current one. Batches without any that
@@ -182,6 +200,9 @@ func (b *batched) conclude(ctx context.Context, s *step) (err error) {
 
 func (b *batched) fill(_ context.Context, c *service.Call) *service.Error {
 	c.Message.Batch = &service.Batch{Index: b.done.Batches}
+	if b.done.Restarts > 0 { // a service that deduplicates by ID and index must not skip these batches
+		c.Message.ID = fmt.Sprintf("%s/restart-%d", b.delivery.ID, b.done.Restarts)
+	}
 	if b.fault != nil {
 		return b.fault
 	}
@@ -194,6 +215,9 @@ func (b *batched) locate(fault *service.Error) *service.Error {
 	switch s := b.current; {
 	case b.fault == nil && s.Valid > 0:
 		located.Message = fmt.Sprintf("batch %d (%s): %s", s.info.Index, strings.TrimPrefix(fmt.Sprintf("%s, lines %d to %d", s.Entry, s.First, s.Last), ", "), fault.Message)
+		if fault.Code == service.CodeTooLarge {
+			located.Message += "; reduce file.batch"
+		}
 	case b.done.Batches > 0:
 		located.Message += fmt.Sprintf(" (%d earlier records have been processed)", b.done.Records-b.done.Rejected)
 	}
@@ -204,7 +228,7 @@ func (b *batched) advance() bool {
 	s := b.current
 	b.m.records.WithLabelValues(b.channel.Name, "processed").Add(float64(s.Valid))
 	b.m.records.WithLabelValues(b.channel.Name, "rejected").Add(float64(s.info.Rejected - b.done.Rejected))
-	b.current, b.done = nil, checkpoint{Position: s.End, Batches: s.info.Index + 1, Rejected: s.info.Rejected, Finished: s.info.Last}
+	b.current, b.done.Position, b.done.Batches, b.done.Rejected, b.done.Finished = nil, s.End, s.info.Index+1, s.info.Rejected, s.info.Last
 	b.unsaved = b.journal.save(b.done) != nil // the next batch retries, and reports the error
 	b.progress.update(b.delivery, b.done, b.reader.file.BytesRead())
 	if s.info.Last && s.info.Rejected > 0 {
@@ -249,7 +273,10 @@ func badRecords(rejects []payload.Reject) *service.Error {
 	if len(rejects) > 1 {
 		more = fmt.Sprintf(" (and %d more in this batch)", len(rejects)-1)
 	}
-	fault := service.Errorf(http.StatusBadRequest, service.CodeInvalid, "%s%s; correct the file, or set file.bad_records=reject to process the valid records", rejects[0], more)
+	if first := rejects[0].Error; !strings.Contains(first, " csv.") && !strings.Contains(first, " file.") { // otherwise a setting is the remedy
+		more += "; correct the file, or set file.bad_records=reject to process the valid records"
+	}
+	fault := service.Errorf(http.StatusBadRequest, service.CodeInvalid, "%s%s", rejects[0], more)
 	fault.Details = details
 	return fault
 }

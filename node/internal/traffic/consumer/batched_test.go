@@ -199,15 +199,69 @@ func TestJournalIsVerified(t *testing.T) {
 	}
 }
 
+// Batches that were read with another decimal mark are repeated, under an ID of their own.
+func TestChangedNotationRestartsFile(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, i := t.TempDir(), &importer{}
+		n := start(t, "a", dir, typed{i}, inBatches)
+		write(t, filepath.Join(dir, "a.csv"), "n\n1.000\n2\n3.500\n")
+		time.Sleep(time.Minute)
+		n.stop()
+		wantBatches(t, i, "0 [1,2]")
+		if err := os.Rename(filepath.Join(dir, "failed/a.csv"), filepath.Join(dir, "a.csv")); err != nil {
+			t.Fatal(err)
+		}
+		again := &importer{}
+		start(t, "a", dir, typed{again}, inBatches+`,"csv":{"decimal":"comma"}`)
+		time.Sleep(time.Minute)
+		wantBatches(t, again, "0 [1000,2]", "1 last [3500]")
+		wantFiles(t, dir, "done/DAY/a.csv")
+		if got, want := again.messages[0].ID, i.messages[0].ID+"/restart-1"; got != want {
+			t.Errorf("the message ID is %s, want %s", got, want)
+		}
+	})
+}
+
+// A resend that a stopping node interrupts is continued without another resend.
+func TestInterruptedResendContinues(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir, i := t.TempDir(), &importer{do: failAt(0)}
+		n := start(t, "a", dir, typed{i}, inBatches)
+		write(t, filepath.Join(dir, "a.csv"), "n\n1\n2\n3\n")
+		time.Sleep(time.Minute)
+		synctest.Wait()
+		c, reported := &service.Call{CID: "resend", Message: &service.Message{ID: i.messages[0].ID, Source: "orders"}}, make(chan error, 2)
+		go func() {
+			_ = n.Resend(t.Context(), c, func(_ context.Context, invalid error) ([]byte, error) { // the folder shows the result
+				time.Sleep(time.Second)
+				reported <- invalid
+				return nil, invalid
+			})
+		}()
+		synctest.Wait()
+		n.stop()
+		if first, second := <-reported, <-reported; first != nil || second == nil {
+			t.Errorf("the resend reported %v, then %v; want a success and the interruption", first, second)
+		}
+		again := &importer{}
+		start(t, "b", dir, typed{again}, inBatches)
+		time.Sleep(time.Minute)
+		wantBatches(t, again, "1 last [3]")
+		wantFiles(t, dir, "done/DAY/a.csv")
+	})
+}
+
 func TestFileFails(t *testing.T) {
 	for name, c := range map[string]struct {
 		settings, content string
 		calls             int
 		want              []string
 	}{
-		"bad record":       {inBatches, "n\n1\n2\n3\nx\n", 1, []string{`line 5: n: \"x\"`, "file.bad_records=reject", "2 earlier records", `"line": 5`}},
+		"bad record":       {inBatches, "n\n1\n2\n3\nx\n", 1, []string{`line 5, field n: \"x\"`, "file.bad_records=reject", "2 earlier records", `"line": 5`}},
 		"nothing is valid": {rejecting, "n\nx\ny\nz\n", 0, []string{"no record is valid (3 rejected)", "line 2"}},
 		"wrong header":     {rejecting, "m\n1\n", 0, []string{"the columns do not match"}},
+		"one line":         {rejecting, "Service unavailable", 0, []string{"the columns do not match"}},
+		"one line, whole":  {`,"file":{"settle":"0s"}`, "1,2\n", 0, []string{"the columns do not match"}},
 		"truncated":        {rejecting + `,"body":"json"`, `[{"n":1},{"n":2},{"n":3}`, 1, []string{"truncated"}},
 		"record too large": {rejecting + `,"max_body":"4B"`, "n\n12345\n", 0, []string{"line 2", "limit of 4 bytes", `"status": 413`}},
 		"file too large":   {`,"file":{"settle":"0s","batch":2,"max_size":"3B"}`, "n\n1\n", 0, []string{"file.max_size"}},

@@ -229,7 +229,7 @@ func (f *feed) reasons() []string {
 	}
 	if n := len(f.dead); n > 0 {
 		newest := f.dead[0]
-		all = append(all, fmt.Sprintf("%d failed; the latest is %s: %s; %s", n, newest.ID, newest.Error, f.remedy))
+		all = append(all, fmt.Sprintf("%d failed; the latest is %s: %s; %s; for details, run signalbox trace %s", n, newest.ID, newest.Error, f.remedy, newest.CID))
 	}
 	return all
 }

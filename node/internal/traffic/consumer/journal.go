@@ -25,6 +25,9 @@ type checkpoint struct {
 	Batches  int   `json:"batches"`
 	Rejected int64 `json:"rejected"`
 	Finished bool  `json:"finished,omitempty"`
+
+	Settings uint32 `json:"settings"`           // checksum of the settings that give records their values
+	Restarts int    `json:"restarts,omitempty"` // how often completed batches had to be repeated
 }
 
 // journalLine is one line of JSON in a journal. Rejected records and checkpoints share a file,

@@ -171,13 +171,16 @@ func (l *loan) deliver(ctx context.Context, d *connector.Delivery, c *service.Ca
 		return f.settled(ctx, d, connector.Done, reply)
 	case errors.Is(err, errNotStarted):
 		return errors.Join(err, f.settled(ctx, d, connector.Returned, nil))
-	case ctx.Err() != nil:
+	case ctx.Err() != nil, errors.Is(err, errInterrupted):
 		return f.settled(ctx, d, connector.Returned, nil)
 	}
 	return f.bury(ctx, d, c.CID, service.AsError(err), 1)
 }
 
-var errNotStarted = errors.New("the node is stopping; try again later")
+var (
+	errNotStarted  = errors.New("the node is stopping; try again later")
+	errInterrupted = errors.New("the channel stopped between two batches")
+)
 
 // resend makes each remaining call of a message once.
 func (l *loan) resend(ctx context.Context, w work, c *service.Call, run func(context.Context, error) ([]byte, error)) (reply []byte, err error) {
@@ -189,8 +192,9 @@ func (l *loan) resend(ctx context.Context, w work, c *service.Call, run func(con
 		}
 		c.Input, c.Reply, c.Deadline = nil, service.Reply{}, time.Now().Add(l.feed.channel.S.Timeout.Std())
 		fault := w.fill(ctx, c)
-		if err != nil || !first && l.closing.Load() {
-			fault = service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the channel stopped before the file was finished; resend it to continue")
+		interrupted := err != nil || !first && l.closing.Load()
+		if interrupted {
+			fault = service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the channel stopped during the resend; it continues with the file when it runs again")
 		}
 		if fault == nil {
 			if reply, err = run(ctx, nil); err != nil {
@@ -203,6 +207,9 @@ func (l *loan) resend(ctx context.Context, w work, c *service.Call, run func(con
 		}
 		closeBlobs(c)
 		release()
+		if interrupted {
+			return nil, errInterrupted
+		}
 		if err != nil || !w.advance() {
 			return reply, err
 		}

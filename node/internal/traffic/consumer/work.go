@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
+	"strings"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
@@ -76,6 +77,9 @@ func (w whole) fill(ctx context.Context, c *service.Call) (fault *service.Error)
 		var err error
 		if c.Input, err = w.rules.Input(d.Body, m, info.Input, nil); err != nil {
 			fault = unreadable(err)
+			if strings.Contains(fault.Message, "after top-level value") {
+				fault.Message += "; if each line is a JSON value, set body=jsonl"
+			}
 		}
 	}
 	if blank && (fault != nil || w.rejects(c.Service, c.Input)) {
