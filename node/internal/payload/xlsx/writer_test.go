@@ -60,7 +60,7 @@ func TestWrittenCells(t *testing.T) {
 		{in: Cell{Text: "-19.90"}, column: number, kind: Number},
 		{in: Cell{Text: "19,90"}, column: number, comma: true, kind: Number, shown: "19.90"},
 		{in: Cell{Text: "1.23"}, column: number, comma: true},
-		{in: Cell{Text: "1.249,50"}, column: number, comma: true, want: Cell{Text: "1249.5", Kind: Number}},
+		{in: Cell{Text: "1.249,50"}, column: number, comma: true, kind: Number, shown: "1249.50"},
 		{in: Cell{Text: "1,234"}, column: number},
 		{in: Cell{Text: "1234567890.1234567"}, column: number},
 		{in: Cell{Text: "1234.5"}, column: Column{Type: AsNumber, Format: "#,##0.00"}, kind: Number, shown: "1,234.50"},
