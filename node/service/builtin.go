@@ -10,6 +10,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"reflect"
 	"strings"
 	"time"
 
@@ -41,7 +42,7 @@ func DecodeArgs(op string, args json.RawMessage, into any) error {
 		}
 		err = errors.New("unexpected data after the JSON object")
 	}
-	return Errorf(http.StatusInternalServerError, CodeArguments, "invalid arguments for %s: %v", op, err)
+	return Errorf(http.StatusInternalServerError, CodeArguments, "invalid arguments for %s: %s", op, explainArgs(err, args, reflect.TypeOf(into)))
 }
 
 type invokeArgs struct {

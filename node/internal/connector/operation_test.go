@@ -45,7 +45,7 @@ func TestOperation(t *testing.T) {
 func TestOperationArguments(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct{ args, want string }{
-		"unknown field": {`{"connection":"front","time":2}`, `unknown field "time"`},
+		"unknown field": {`{"connection":"front","time":2}`, `unknown option "time"`},
 		"no connection": {`{"times":2}`, "connection is required"},
 		"wrong type":    {`{"connection":"front","times":"2"}`, "times"},
 		"no object":     {`[]`, "invalid arguments for door.open"},
