@@ -79,8 +79,8 @@ func (s *link) startWaiting(call *service.Call, d demand) (done func(), spill []
 	}
 	switch stuck := r.blocked() >= s.spec.MaxOpen; {
 	case stuck && len(spill) == 0:
-		e := s.refusal(service.CodeSQL, "pool_exhausted", fmt.Sprintf("all %d connections of the pool are held by transactions or cursors "+
-			"whose calls need another connection; increase max_open, or run the statement in the transaction", s.spec.MaxOpen))
+		e := s.refusal(service.CodeSQL, "pool_exhausted", fmt.Sprintf("every connection of the pool (max_open is %d) is held by a transaction or cursor "+
+			"whose call needs another connection; increase max_open, or run the statement in the transaction", s.spec.MaxOpen))
 		annotate(e, "transient", true, "")
 		return done, nil, e
 	case stuck || d.schema:

@@ -32,8 +32,10 @@ func suite(t *testing.T, driver string, s *testservers.Server) {
 	switch driver {
 	case "postgres":
 		t.Run("lost session", func(t *testing.T) { postgresLostSession(t, db) })
+		t.Run("blocked write", func(t *testing.T) { postgresBlockedWrite(t, db) })
 	case "mysql":
 		t.Run("implicit ends", func(t *testing.T) { mysqlImplicitEnds(t, db) })
+		t.Run("blocked write", func(t *testing.T) { mysqlBlockedWrite(t, db) })
 	}
 	for name, test := range map[string]func(*testing.T, *database){
 		"commit and rollback": commitAndRollback, "caught error": caughtError, "savepoints": savepoints, "misuse": misuse,

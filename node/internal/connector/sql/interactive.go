@@ -14,6 +14,7 @@ import (
 type openTx struct {
 	link   *link
 	id     string
+	root   *service.Call
 	life   context.Context //nolint:containedctx // it ends with the transaction, and interrupts what runs in it
 	cancel context.CancelCauseFunc
 
@@ -52,7 +53,7 @@ func (a *endArgs) Read(operation string) error {
 }
 
 func runBegin(ctx context.Context, l *link, c *service.Call, a *beginArgs) (beginResult, error) {
-	t := &openTx{link: l, id: "tx_" + rand.Text(), gate: newGate(), cursors: map[*cursor]struct{}{}}
+	t := &openTx{link: l, id: "tx_" + rand.Text(), root: rootOf(c), gate: newGate(), cursors: map[*cursor]struct{}{}}
 	err := l.execute(ctx, statement{Call: c}, bound{}, func(ctx context.Context, _ execer, _ bound) (err error) {
 		t.tx, err = l.begin(ctx)
 		return err
@@ -74,6 +75,7 @@ func runCommit(ctx context.Context, l *link, c *service.Call, a *endArgs) (any, 
 	defer t.finish()
 	ctx, cancel := t.limited(ctx)
 	defer cancel()
+	l.awaitOutsiders(t.root)
 	t.closeCursors(ctx)
 	if t.failed != "" || ctx.Err() != nil {
 		t.tx.rollback(ctx)
@@ -101,11 +103,15 @@ func runRollback(_ context.Context, l *link, c *service.Call, a *endArgs) (any, 
 // abort interrupts a running statement and rolls back, unless the transaction has ended.
 func (t *openTx) abort(cause error) {
 	t.cancel(cause)
+	if service.AsError(cause).Code == service.CodeOutDown { // the node is stopping, and may not have interrupted them yet
+		t.link.cancelOutsiders(t.root, cause)
+	}
 	t.gate.wait()
 	defer t.gate.leave()
 	if t.tx == nil {
 		return
 	}
+	t.link.awaitOutsiders(t.root)
 	t.closeCursors(t.life)
 	t.tx.rollback(t.life)
 	t.finish()

@@ -63,7 +63,7 @@ func savepoints(t *testing.T, db *database) {
 		r.ok(errors.Join(r.insert(tx, 1), exec("savepoint s"), r.insert(tx, 2)))
 		r.fails(r.insert(tx, 1), "constraint", "unique", "")
 		r.fails(exec("rollback"), "", "", "not allowed")
-		r.fails(exec("commit"), "", "", "not allowed")
+		r.fails(exec("commit"), "", "", "return from the callback to commit")
 		return errors.Join(exec("rollback to savepoint s"), exec("release savepoint s"), r.insert(tx, 3))
 	}))
 	r.has("1 3")
@@ -183,7 +183,7 @@ func poolOfOne(t *testing.T, db *database) {
 		ctx, cancel := context.WithTimeout(t.Context(), 20*time.Millisecond)
 		defer cancel()
 		_, err := r.Do(ctx, "sql.query", `{"connection":"db","sql":"select 1"}`)
-		r.fails(err, "", "", "hold all 1 connections")
+		r.fails(err, "", "", "hold every connection of the pool (max_open is 1)")
 		if h, err := r.Ping(t.Context(), "db"); err != nil || h.State != outgoing.Up {
 			t.Errorf("health with a busy pool: %+v, %v", h, err)
 		}
@@ -285,7 +285,7 @@ func TestSQLiteEndsTransaction(t *testing.T) {
 	r.fails(r.transact(func(_ *sdk.Ctx, tx *sdk.Tx) error {
 		r.ok(r.insert(tx, 1))
 		_, err := tx.Exec(r.sql("insert or rollback into TBL (id) values (1)"), nil)
-		r.fails(err, "constraint", "unique", "")
+		r.fails(err, "constraint", "unique", "db: UNIQUE constraint failed")
 		r.fails(r.insert(tx, 2), "reason", "aborted", "")
 		return nil
 	}), "reason", "aborted", "")

@@ -69,22 +69,32 @@ type rowError struct {
 func (e *rowError) Error() string { return e.err.Error() }
 func (e *rowError) Unwrap() error { return e.err }
 
-func inRow(e *service.Error, index int) { annotate(e, "row", index, fmt.Sprintf(" (row %d)", index+1)) }
+func inRow(e *service.Error, index int) {
+	annotate(e, "row", index, fmt.Sprintf(" (row at index %d)", index))
+}
 
-func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (json.RawMessage, error) {
-	st := statement{SQL: a.SQL, Call: c, Tx: a.Transaction}
-	sh, err := l.allowed(statement{SQL: a.SQL})
+// bindMany checks the statement and reads its rows.
+func (s *link) bindMany(a *manyArgs) (*shape, paramRows, error) {
+	sh, err := s.allowed(statement{SQL: a.SQL})
 	if err != nil {
-		return nil, l.wrong(err)
+		return nil, paramRows{}, s.wrong(err)
 	}
-	columns := columnsOf(sh)
-	rows, err := l.bindRows(a.Rows, columns)
+	rows, err := s.bindRows(a.Rows, columnsOf(sh))
 	if err != nil {
-		e := service.AsError(l.wrong(err))
+		e := service.AsError(s.wrong(err))
 		if row, ok := errors.AsType[*rowError](err); ok {
 			inRow(e, row.index)
 		}
-		return nil, e
+		return nil, paramRows{}, e
+	}
+	return sh, rows, nil
+}
+
+func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (json.RawMessage, error) {
+	st := statement{SQL: a.SQL, Call: c, Tx: a.Transaction}
+	sh, rows, err := l.bindMany(a)
+	if err != nil {
+		return nil, err
 	}
 	var affected int64
 	b := bound{source: a.SQL, text: sh.text, keyword: sh.keyword, traits: sh.traits, atomic: true}
@@ -92,7 +102,7 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (js
 		if l.dialect.many != nil {
 			affected, err = l.dialect.many(ctx, on, b.text, rows)
 		} else {
-			affected, err = l.runEach(ctx, on, b, columns.order, rows)
+			affected, err = l.runEach(ctx, on, b, columnsOf(sh).order, rows)
 		}
 		return err
 	})

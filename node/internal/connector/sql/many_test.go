@@ -40,15 +40,15 @@ func execMany(t *testing.T, db *database) {
 		}
 		rows[2345]["id"] = 2
 		_, failure := c.SQLExecMany("db", insert, rows)
-		r.fails(failure, "row", "2345", "(row 2346)")
+		r.fails(failure, "row", "2345", "(row at index 2345)")
 		r.fails(failure, "constraint", "unique", "")
 		return err
 	}))
 	r.fails(r.transact(func(_ *sdk.Ctx, tx *sdk.Tx) error {
 		_, err := tx.ExecMany(insert, []params{row(4, "", 0), row(1, "", 0)})
-		r.fails(err, "row", "1", "(row 2)")
+		r.fails(err, "row", "1", "(row at index 1)")
 		return nil
-	}), "reason", "aborted", "(row 2)")
+	}), "reason", "aborted", "(row at index 1)")
 	r.has("1 2 3")
 	manyTimes(t, r)
 	manyLikeExec(t, r)
@@ -97,12 +97,12 @@ func TestExecManyRejects(t *testing.T) {
 	for rows, want := range map[string]string{
 		`null`:                        "rows must be an array",
 		`{"a":1}`:                     "rows must be an array",
-		`[{"a":1},[1]]`:               "must be an object with the statement's named parameters (row 2)",
-		`[{"a":1},{"a":1},{}]`:        "no value for :a; use null for a missing value (row 3)",
-		`[{"a":1,"b":2}]`:             `does not use the parameter "b" (row 1)`,
+		`[{"a":1},[1]]`:               "must be an object with the statement's named parameters (row at index 1)",
+		`[{"a":1},{"a":1},{}]`:        "no value for :a; use null for a missing value (row at index 2)",
+		`[{"a":1,"b":2}]`:             `does not use the parameter "b" (row at index 0)`,
 		`[{"a":[1]}]`:                 ":a is an array",
-		`[{"a":{"base64":"?"}}]`:      "not valid base64 (row 1)",
-		`[{"a":1}],"params":{"a":1}`:  `unknown field "params"`,
+		`[{"a":{"base64":"?"}}]`:      "not valid base64 (row at index 0)",
+		`[{"a":1}],"params":{"a":1}`:  `unknown option "params"`,
 		`[{"a":1}],"transaction":"x"`: "already ended",
 
 		`[` + strings.Repeat(`{"a":1},`, 100_000) + `{"a":1}]`: "at most 100000 rows",

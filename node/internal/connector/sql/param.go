@@ -138,7 +138,7 @@ func paramFromJSON(text json.RawMessage) (any, error) {
 			Base64 *string `json:"base64"`
 		}
 		if err := json.Unmarshal(text, &bytes); err != nil || bytes.Base64 == nil {
-			return nil, errors.New(`is an object; the only object allowed is {"base64": "…"}, for binary data`)
+			return nil, errors.New(`is an object; the only object allowed is {"base64": "…"}, for binary data; for a JSON column, use JSON.stringify`)
 		}
 		b, err := base64.StdEncoding.DecodeString(*bytes.Base64)
 		if err != nil {

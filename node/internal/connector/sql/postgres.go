@@ -12,6 +12,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgconn/ctxwatch"
 	"github.com/jackc/pgx/v5/stdlib"
 
 	"signalbox.internal/odb"
@@ -24,6 +25,7 @@ func openPostgres(cfg sqlConfig) (connectFunc, dialect, error) {
 		return nil, dialect{}, err
 	}
 	conf.DialFunc = cfg.dial
+	conf.BuildContextWatcherHandler = func(c *pgconn.PgConn) ctxwatch.Handler { return &postgresInterrupter{conn: c} }
 	inner := stdlib.GetConnector(*conf, stdlib.OptionBeforeConnect(func(_ context.Context, c *pgx.ConnConfig) error {
 		password, err := cfg.password()
 		c.Password = password

@@ -132,6 +132,9 @@ func errResultTooLarge() error {
 type tooManyRows struct{ limit int }
 
 func (e *tooManyRows) Error() string {
+	if e.limit == 1 {
+		return "the query returned more than 1 row"
+	}
 	return fmt.Sprintf("the query returned more than %d rows", e.limit)
 }
 

@@ -36,6 +36,8 @@ func (se *session) abort(cause error) {
 type sessions struct {
 	open atomic.Int64 // len(byID), so that statements need no lock while it is 0
 
+	outsiders sync.Map // its keys are the running [*outsider] statements
+
 	mu      sync.Mutex
 	byID    map[string]*session
 	watched map[*service.Call]struct{} // calls whose end is awaited

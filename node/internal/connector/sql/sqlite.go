@@ -169,6 +169,9 @@ func sqliteFault(err error) (dbFault, bool) {
 		return dbFault{}, false
 	}
 	f := dbFault{message: strings.TrimPrefix(e.Error(), "sqlite3: "), number: int(e.ExtendedCode())}
+	if rest, ok := strings.CutPrefix(f.message, "constraint failed: "); ok && strings.Contains(rest, "constraint failed") {
+		f.message = rest
+	}
 	switch e.ExtendedCode() {
 	case sqlite3.CONSTRAINT_UNIQUE, sqlite3.CONSTRAINT_PRIMARYKEY, sqlite3.CONSTRAINT_ROWID:
 		f.constraint = constraintUnique

@@ -56,6 +56,8 @@ func (s *link) execute(ctx context.Context, st statement, b bound, do func(conte
 		return err
 	}
 	defer done()
+	ctx, untrack := s.trackOutsider(ctx, st.Call)
+	defer untrack()
 	err = s.twice(ctx, []bound{b}, func() error {
 		if b.typed || b.atomic {
 			return s.alone(ctx, func(tx execer) error { return do(ctx, tx, b) })
@@ -65,9 +67,13 @@ func (s *link) execute(ctx context.Context, st statement, b bound, do func(conte
 	if err == nil {
 		return nil
 	}
+	unknown := s.mayStillApply(ctx, b, err)
 	err = s.report(ctx, err)
+	if unknown {
+		annotate(service.AsError(err), "outcome", "unknown", "; the outcome is unknown, because the statement may still take effect")
+	}
 	if e := service.AsError(err); e.Code == service.CodeTimeout && s.exhausted() {
-		e.Message += fmt.Sprintf("; open transactions or cursors hold all %d connections of the pool (max_open)", s.spec.MaxOpen)
+		e.Message += fmt.Sprintf("; open transactions or cursors hold every connection of the pool (max_open is %d)", s.spec.MaxOpen)
 	}
 	return err
 }
