@@ -7,12 +7,12 @@ import * as sdk from "../index";
 import { CallContext, classes, connections } from "./call";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
-import { type Answer, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
+import { type Answer, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
 import { LongNumber } from "./number";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
-import { type Ask, askOf } from "./sql";
+import { type Ask, askOf, resetTransactions, transactionPending } from "./sql";
 import { readsStored, resultText, withResponses } from "./stored";
 
 export { sdk };
@@ -104,6 +104,7 @@ let settledAs = "";
 /** Runs a body and makes text of its outcome; "" when that is still to come: see `settled`. */
 export function perform(body: () => unknown): string {
   settledAs = "";
+  resetTransactions();
   try {
     const result = body();
     if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return resultText(result);
@@ -130,9 +131,10 @@ const callResult = (value: unknown): string => (holdResult!(value) ? heldMark : 
 /** Runs a handler on its input, JSON to JSON, as `perform` does; written out, since every call comes through here. */
 export function run(name: string, cid: string, channel: string, input: Answer): string {
   settledAs = "";
+  resetTransactions();
   try {
     const result = (services.get(name) as Service).def.handle(new CallContext(cid, name, channel, callHost, conn), open(input));
-    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return callResult(result);
+    if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function" && !transactionPending()) return callResult(result);
     later(result as PromiseLike<unknown>, callResult);
     return "";
   } catch (error) {
@@ -142,7 +144,8 @@ export function run(name: string, cid: string, channel: string, input: Answer): 
 
 /** The outcome of an async handler; "" while its promise is not settled. */
 export function settled(): string {
-  return settledAs;
+  if (!transactionPending() || settledAs === "" || settledAs.startsWith(faultMark)) return settledAs;
+  return describeFault(new Error("a transaction was rolled back because its async callback never settled; await the transaction, and resolve what it awaits"));
 }
 
 /** The fault of the first promise rejection without a handler; "" when there is none. */

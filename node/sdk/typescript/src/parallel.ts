@@ -20,7 +20,7 @@ export interface Pending<T> {
 /** A connection whose methods prepare a call instead of making it. */
 type Preparing<C> = { readonly [K in keyof C]: C[K] extends (...args: infer A) => infer R ? (...args: A) => Pending<R> : never };
 
-/** Prepares SQL statements. Each runs on its own pooled connection, outside any transaction. */
+/** Prepares SQL statements. Each runs on its own pooled connection, and is rejected inside a transaction on it. */
 interface PreparingSql {
   query<R = Row>(...args: Parameters<SqlConnection["query"]>): Pending<R[]>;
   one<R = Row>(...args: Parameters<SqlConnection["one"]>): Pending<R | null>;

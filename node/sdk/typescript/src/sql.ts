@@ -1,7 +1,11 @@
+import { ServiceError } from "./error";
 import type { Host } from "./host";
+import { idle, jobsPending } from "./jobs";
 import type { Arguments } from "./operations";
 import { Outgoing } from "./outgoing";
+import { nextRejection, throwUnhandled } from "./rejections";
 import type { Row, SqlChange, SqlConnection, SqlExecutor, SqlParams, SqlRows, SqlStatement } from "./sqltypes";
+import { checkLists, checkParams, checkRows } from "./sqlvalues";
 
 /** Runs sql.one and gives its row or null, or sql.query and gives its rows. */
 export type Ask = (one: boolean, connection: string, sql: string, params: SqlParams | undefined, most?: number) => unknown;
@@ -30,6 +34,9 @@ interface Batch<R> {
   rows: R[];
 }
 
+const misuse = (connection: string, message: string): ServiceError =>
+  new ServiceError("invalid_arguments", `${connection}: ${message}`, 500, { connection });
+
 /** Runs a cleanup whose error must not hide another one. The node repeats it when the call ends. */
 function quietly(cleanup: () => unknown): void {
   try {
@@ -41,6 +48,7 @@ function quietly(cleanup: () => unknown): void {
 
 function* batches<R>(run: Run, target: Target, sql: string, params: SqlParams | undefined, size: number | undefined): IterableIterator<R[]> {
   const { connection } = target;
+  checkParams(connection, params);
   let { cursor, rows } = run("sql.open", { ...target, sql, params, size }) as Batch<R>;
   try {
     for (;;) {
@@ -64,37 +72,69 @@ class Transaction implements SqlExecutor {
   }
 
   query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[] {
+    checkParams(this.#target.connection, params);
     return (this.#run("sql.query", { ...this.#target, sql, params, max_rows: options?.maxRows }) as SqlRows<R>).rows;
   }
 
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the row type
   one<R = Row>(sql: string, params?: SqlParams): R | null {
+    checkParams(this.#target.connection, params);
     return this.#run("sql.one", { ...this.#target, sql, params }) as R | null;
   }
 
   exec(sql: string, params?: SqlParams): SqlChange {
+    checkParams(this.#target.connection, params);
     return change(this.#run("sql.exec", { ...this.#target, sql, params }) as RawChange);
   }
 
   execMany(sql: string, rows: readonly unknown[]): { affected: number } {
+    checkRows(this.#target.connection, rows);
     return this.#run("sql.execMany", { ...this.#target, sql, rows }) as { affected: number };
   }
 
   batches<R = Row>(sql: string, params?: SqlParams, size?: number): IterableIterator<R[]> {
     return batches(this.#run, this.#target, sql, params, size);
   }
+
+  /** Not part of the type; it explains the mistake to untyped code. */
+  transaction(): never {
+    throw misuse(this.#target.connection, 'transactions cannot be nested; use tx.exec("SAVEPOINT s") and tx.exec("ROLLBACK TO SAVEPOINT s") to undo a part');
+  }
 }
 
+let unsettled = 0;
+
+/** Whether the async callback of a transaction has not settled yet. */
+export const transactionPending = (): boolean => unsettled > 0;
+
+/** Forgets the transactions of the previous call, which the node has rolled back. */
+export function resetTransactions(): void {
+  unsettled = 0;
+}
+
+const isGenerator = (value: unknown): boolean =>
+  typeof value === "object" && /^\[object (Async)?Generator]$/.test(Object.prototype.toString.call(value));
+
+/** Runs `work` in a transaction. Work that leaves a promise rejection unhandled has failed, as if it had thrown. */
 function transact(run: Run, connection: string, work: (tx: SqlExecutor) => unknown): unknown {
   const { transaction } = run("sql.begin", { connection, scoped: true }) as { transaction: string };
   const target = { connection, transaction };
-  const commit = (result: unknown): unknown => {
-    run("sql.commit", target);
-    return result;
-  };
+  const from = nextRejection();
   const rollback = (error: unknown): never => {
     quietly(() => run("sql.rollback", target));
     throw error;
+  };
+  const commit = (result: unknown): unknown => {
+    try {
+      throwUnhandled(from, nextRejection());
+    } catch (error) {
+      rollback(error);
+    }
+    if (isGenerator(result)) {
+      rollback(misuse(connection, "the callback of a transaction cannot be or return a generator, because its code would run after the commit; use an ordinary or async function"));
+    }
+    run("sql.commit", target);
+    return result;
   };
   let result: unknown;
   try {
@@ -102,8 +142,12 @@ function transact(run: Run, connection: string, work: (tx: SqlExecutor) => unkno
   } catch (error) {
     rollback(error);
   }
-  const pending = typeof (result as PromiseLike<unknown> | null | undefined)?.then === "function";
-  return pending ? Promise.resolve(result).then(commit, rollback) : commit(result);
+  if (typeof (result as PromiseLike<unknown> | null | undefined)?.then !== "function") return commit(result);
+  unsettled++;
+  return Promise.resolve(result)
+    .then((value) => (jobsPending() ? idle().then(() => value) : value)) // work that it did not await can still fail
+    .then(commit, rollback)
+    .finally(() => unsettled--);
 }
 
 export class SqlOutgoing extends Outgoing implements SqlConnection {
@@ -115,19 +159,23 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
   }
 
   query<R = Row>(sql: string, params?: SqlParams, options?: { maxRows?: number }): R[] {
+    checkLists(this.connection, params);
     return this.ask(false, this.connection, sql, params, options?.maxRows) as R[];
   }
 
   // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the row type
   one<R = Row>(sql: string, params?: SqlParams): R | null {
+    checkLists(this.connection, params);
     return this.ask(true, this.connection, sql, params) as R | null;
   }
 
   exec(sql: string, params?: SqlParams): SqlChange {
+    checkLists(this.connection, params);
     return change(this.run("sql.exec", { connection: this.connection, sql, params }) as RawChange);
   }
 
   execMany(sql: string, rows: readonly unknown[]): { affected: number } {
+    checkRows(this.connection, rows);
     return this.run("sql.execMany", { connection: this.connection, sql, rows }) as { affected: number };
   }
 
@@ -137,6 +185,7 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
 
   transaction(statements: readonly SqlStatement[] | ((tx: SqlExecutor) => unknown)): any {
     if (typeof statements === "function") return transact(this.run, this.connection, statements);
+    for (const { params } of statements) checkLists(this.connection, params);
     const asked = statements.map(({ maxRows, ...rest }) => ({ ...rest, max_rows: maxRows }));
     const results = this.run("sql.transaction", { connection: this.connection, statements: asked }) as (RawChange | SqlRows)[];
     return results.map((r) => ("rows" in r ? r : change(r)));

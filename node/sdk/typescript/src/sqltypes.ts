@@ -75,7 +75,8 @@ export interface SqlExecutor {
 export interface SqlConnection extends SqlExecutor {
   /**
    * Runs `work` in a transaction and returns its result. It commits when `work` returns or its promise resolves, and
-   * rolls back when it throws or the call ends. Until then, use `tx` instead of the connection. It is never retried.
+   * rolls back when it throws, leaves a promise rejection unhandled or the call ends. Until then, use `tx` instead of the
+   * connection. It is never retried.
    */
   transaction<T>(work: (tx: SqlExecutor) => T): T;
   /** Runs statements in one transaction: all of them or none. */

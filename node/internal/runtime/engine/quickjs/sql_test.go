@@ -1,6 +1,7 @@
 package quickjs_test
 
 import (
+	"maps"
 	"testing"
 	"time"
 
@@ -14,9 +15,7 @@ import (
 func TestSQL(t *testing.T) {
 	testkit.NoRerun(t)
 	ops := sdktest.SQL(t, map[string][]string{"db": {"create table item (id integer primary key)"}})
-	for name, op := range sdktest.State(t, "") {
-		ops[name] = op
-	}
+	maps.Copy(ops, sdktest.State(t, ""))
 	n := newNode(t, quickjs.Config{}, ops)
 	n.deploy(folder(t, "sql"))
 	for _, tc := range []struct{ scenario, result, ids string }{
@@ -30,6 +29,12 @@ func TestSQL(t *testing.T) {
 		{"failed row", `[2,"aborted"]`, `[]`},
 		{"batches", `[[1,2],[3]]`, `[1,2,3,11,13]`},
 		{"break", `[1]`, `[1,2,3]`},
+		{"unhandled rejection", `"no"`, `[]`},
+		{"late rejection", `"no"`, `[]`},
+		{"handled rejection", `"no"`, `[1]`},
+		{"not awaited", `"started"`, `[1]`},
+		{"bad arguments", `[]`, `[]`},
+		{"NaN outside a transaction", `[]`, `[]`},
 		{"once after rollback", `"ran"`, `[]`},
 		{"once after commit", `"once.lost"`, `[1]`},
 	} {
@@ -40,7 +45,7 @@ func TestSQL(t *testing.T) {
 		t.Errorf("endless loop: %v, want a timeout", err)
 	}
 	n.want("sql.take", `null`, `[]`)
-	for _, scenario := range []string{"never settles", "out of memory"} {
+	for _, scenario := range []string{"never settles", "not awaited, never settles", "out of memory"} {
 		if out, err := n.call("sql.scenario", `"`+scenario+`"`); err == nil {
 			t.Errorf("%s = %s, want an error", scenario, out)
 		}

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/service"
 )
@@ -46,6 +47,8 @@ func (b *bench) host(op string, args []byte) ([]byte, error) {
 		return checkValue(b.ctx, args)
 	case "test.effect":
 		return judgeEffect(args)
+	case "test.sql":
+		return checkSQL(args)
 	}
 	onBlobs := service.BlobOperations()
 	maps.Copy(onBlobs, fileops.Operations(""))
@@ -92,6 +95,21 @@ func judgeEffect(args []byte) ([]byte, error) {
 		failure = a.Error
 	}
 	return json.Marshal(service.MayHaveEffect(a.Op, a.Args, a.Result, failure))
+}
+
+// checkSQL applies the node's checks to the arguments of a faked SQL operation.
+func checkSQL(args []byte) ([]byte, error) {
+	var a struct {
+		Op   string
+		Args json.RawMessage
+	}
+	if err := service.DecodeArgs("test.sql", args, &a); err != nil {
+		return nil, err
+	}
+	if err := sql.Check(a.Op, a.Args); err != nil {
+		return nil, err
+	}
+	return []byte("null"), nil
 }
 
 // maxTestLog bounds the lines that are kept of one test.

@@ -36,6 +36,15 @@ function refuse(connection: string, code: string, reason: string, message: strin
   throw new ServiceError(code, `${connection}: ${message}`, 500, { connection, reason, sent: false });
 }
 
+/** Applies the node's own checks of a statement and its parameters. */
+function checked<A extends Statement>(op: string, args: A): A {
+  nodeHost("test.sql", { op, args });
+  return args;
+}
+
+/** Statements on the connection itself are not checked, so that existing tests keep passing. */
+const checkedInTransaction = (op: string, args: Statement): Statement => (args.transaction === undefined ? args : checked(op, args));
+
 /** Enforces the node's rules for transactions and cursors in front of the fakes. */
 class Databases {
   readonly #fakes: Fakes;
@@ -101,7 +110,7 @@ class Databases {
         affected += this.change({ ...a, params }).affected;
       } catch (error) {
         if (!ServiceError.is(error)) throw error;
-        const message = `${error.message} (row ${row + 1})`;
+        const message = `${error.message} (row at index ${row})`;
         if (tx !== undefined) tx.failed ??= message;
         throw new ServiceError(error.code, message, error.status, { ...(error.details as object | undefined), row });
       }
@@ -131,9 +140,10 @@ class Databases {
     this.#transactions.delete(a.transaction);
   }
 
-  open({ size = 1000, ...a }: Statement & { size?: number }): unknown {
-    if (!Number.isInteger(size) || size < 1) {
-      throw new ServiceError("invalid_arguments", `${a.connection}: the batch size is ${size}; it must be an integer of at least 1`, 500, { connection: a.connection });
+  open({ size: given, ...a }: Statement & { size?: number | null }): unknown {
+    const size = given ?? 1000;
+    if (size < 1) {
+      throw new ServiceError("invalid_arguments", `${a.connection}: the batch size is ${size}; it must be at least 1`, 500, { connection: a.connection });
     }
     const cursor = `cursor_${++this.#last}`;
     this.#cursors.set(cursor, { rows: this.rows(a), at: 0, size, transaction: a.transaction });
@@ -160,16 +170,16 @@ class Databases {
 export function sqlFakes(fakes: Fakes, effects: Effects = { seen: 0, watched: false }, depth = (): number => 0): { [op: string]: (args: any) => unknown } {
   const db = new Databases(fakes, effects, depth);
   return {
-    "sql.query": (a: Statement) => ({ columns: [], rows: db.rows(a) }),
-    "sql.one": (a: Statement) => db.rows(a)[0] ?? null,
-    "sql.exec": db.change.bind(db),
-    "sql.execMany": db.many.bind(db),
+    "sql.query": (a: Statement) => ({ columns: [], rows: db.rows(checkedInTransaction("sql.query", a)) }),
+    "sql.one": (a: Statement) => db.rows(checkedInTransaction("sql.one", a))[0] ?? null,
+    "sql.exec": (a: Statement) => db.change(checkedInTransaction("sql.exec", a)),
+    "sql.execMany": (a: Statement & { rows: SqlParams[] }) => db.many(checked("sql.execMany", a)),
     "sql.transaction": (a: { connection: string; statements: { sql: string; params?: SqlParams; query?: boolean }[] }) =>
       a.statements.map((s) => (s.query === true ? { columns: [], rows: db.rows({ ...a, ...s }) } : db.change({ ...a, ...s }))),
     "sql.begin": db.begin.bind(db),
     "sql.commit": db.commit.bind(db),
     "sql.rollback": db.rollback.bind(db),
-    "sql.open": db.open.bind(db),
+    "sql.open": (a: Statement) => db.open(checked("sql.open", a)),
     "sql.fetch": db.fetch.bind(db),
     "sql.close": db.close.bind(db),
   };

@@ -26,6 +26,10 @@ const cases: [name: string, result: unknown, last: string][] = [
   ["failed row", [2, "aborted"], "sql.commit"],
   ["batches", [[1, 2], [3]], "sql.commit"],
   ["break", [1], "sql.close"],
+  ["unhandled rejection", "no", "sql.rollback"],
+  ["late rejection", "no", "sql.rollback"],
+  ["handled rejection", "no", "sql.commit"],
+  ["bad arguments", [], "sql.open"],
   ["once after rollback", "ran", "sql.rollback"],
   ["once after commit", "once.lost", "sql.commit"],
 ];

@@ -28,6 +28,27 @@ function twice(ctx: Ctx, key: string, work: () => unknown): unknown {
   return caught(() => ctx.once(key, () => "ran"));
 }
 
+const inList = "select id from item where id in (:ids)";
+
+/** Calls that the node and the fake must both reject, with a part of the message. */
+const badArguments: [string, (db: any) => unknown][] = [
+  [":id is NaN; use null for a missing value (row at index 1)", (db) => db.execMany(insert, rowsOf(1, NaN))],
+  [":id is an invalid Date", (db) => db.transaction((tx: any) => tx.execMany(insert, [{ id: new Date("x") }]))],
+  [":id is -Infinity", (db) => db.transaction((tx: any) => tx.exec(insert, { id: -Infinity }))],
+  [":id is Infinity", (db) => [...db.batches("select :id", { id: Infinity })]],
+  ["index 1 of the parameter :ids is NaN", (db) => db.query(inList, { ids: [1, NaN] })],
+  ["no value for :id", (db) => db.execMany(insert, [{ id: undefined }])],
+  ['does not use the parameter "more"', (db) => db.execMany(insert, [{ id: 1, more: 2 }])],
+  ["each row must be an object", (db) => db.execMany(insert, [null])],
+  ["allowed only as IN", (db) => db.transaction((tx: any) => tx.query("select :id", { id: [1] }))],
+  ["use JSON.stringify", (db) => db.transaction((tx: any) => tx.one("select :id", { id: { a: 1 } }))],
+  ["COMMIT is not allowed inside a transaction", (db) => db.transaction((tx: any) => tx.exec("COMMIT"))],
+  ["SAVEPOINT", (db) => db.transaction((tx: any) => tx.transaction(() => 1))],
+  ["generator", (db) => db.transaction(function* (tx: any) { yield tx.exec(insert, { id: 1 }); })],
+  ['"size" must be an integer, not a string', (db) => [...db.batches(select, {}, "5")]],
+  ['"size" must be an integer, not 1.5', (db) => [...db.batches(select, {}, 1.5)]],
+];
+
 const scenarios: { [name: string]: (db: SqlConnection, ctx: Ctx) => unknown } = {
   commit: (db) => db.transaction((tx) => [tx.exec(insert, { id: 1 }), tx.one("select id from item where id in (:ids)", { ids: [1, 2] })][1]),
   throw: (db) => caught(() => db.transaction((tx) => [tx.exec(insert, { id: 1 }), no()])),
@@ -68,6 +89,33 @@ const scenarios: { [name: string]: (db: SqlConnection, ctx: Ctx) => unknown } = 
   },
   "once after rollback": (db, ctx) => twice(ctx, "rollback", () => db.transaction((tx) => [tx.exec(insert, { id: 1 }), no()])),
   "once after commit": (db, ctx) => twice(ctx, "commit", () => db.transaction((tx) => tx.exec(insert, { id: 1 }))),
+  "unhandled rejection": (db) => caught(() => db.transaction((tx) => {
+    [1, 2].forEach(async (id) => (id === 2 ? no() : tx.exec(insert, { id })));
+  })),
+  "late rejection": (db) => db.transaction(async (tx) => {
+    [1, 2].forEach(async (id) => {
+      for (let i = 1; i < 5 * id; i++) await Promise.resolve();
+      return id === 2 ? no() : tx.exec(insert, { id });
+    });
+  }).catch(outcome),
+  "handled rejection": (db) => db.transaction(async (tx) => [tx.exec(insert, { id: 1 }), await (async () => no())().catch(outcome)][1]),
+  "not awaited": (db) => {
+    void db.transaction(async (tx) => tx.exec(insert, { id: await Promise.resolve(1) }));
+    return "started";
+  },
+  "not awaited, never settles": (db) => {
+    void db.transaction((tx) => new Promise(() => tx.exec(insert, { id: 1 })));
+    return "started";
+  },
+  "bad arguments": (db) => badArguments.flatMap(([want, work]) => {
+    try {
+      work(db);
+    } catch (error) {
+      return ServiceError.is(error, "invalid_arguments") && error.message.includes(want) ? [] : [`${want}: ${String(error)}`];
+    }
+    return [`${want}: accepted`];
+  }),
+  "NaN outside a transaction": (db) => db.query("select id from item where id = :id", { id: NaN }),
   "endless loop": (db) => db.transaction((tx) => {
     tx.exec(insert, { id: 1 });
     for (;;) Math.random();
