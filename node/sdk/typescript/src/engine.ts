@@ -68,7 +68,7 @@ function frozen<T>(value: T): T {
 }
 
 /** The host of every call: the node, but what never changes is asked for once. */
-const callHost: Host = (op, args) => {
+const callHost: Host = (op, args, check) => {
   switch (op) {
     case "call.settings":
       return (settings ??= frozen(nodeHost(op, args) as sdk.Settings));
@@ -78,7 +78,7 @@ const callHost: Host = (op, args) => {
       return nodeHost("invoke:" + service, input);
     }
   }
-  if (!readsStored(op)) return nodeHost(op, args);
+  if (!readsStored(op)) return nodeHost(op, args, check);
   const text = nodeText(op, args);
   return text.includes('"headers":') ? withResponses(open(text)) : open(text);
 };

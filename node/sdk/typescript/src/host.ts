@@ -21,8 +21,11 @@ interface Bridge {
 /** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. A number means that there was no memory for it. */
 export type Answer = readonly [unknown] | string | number;
 
-/** How an operation is run: by the node, or by a fake in a test. */
-export type Host = (op: string, args: object) => unknown;
+/**
+ * How an operation is run: by the node, or by a fake in a test. `check` is called first, unless the arguments are known
+ * to be plain data with finite numbers.
+ */
+export type Host = (op: string, args: object, check?: () => void) => unknown;
 
 interface Fault {
   code: string;
@@ -70,7 +73,11 @@ export const nodeText = (op: string, args: unknown): string => {
 };
 
 /** Runs an operation in the node. */
-export const nodeHost = (op: string, args: unknown): unknown => open(direct?.(op, args) ?? nodeText(op, args));
+export const nodeHost = (op: string, args: unknown, check?: () => void): unknown => {
+  const answer = direct?.(op, args) ?? null;
+  if (answer === null) check?.();
+  return open(answer ?? nodeText(op, args));
+};
 
 let current: Host = nodeHost;
 

@@ -5,7 +5,7 @@ import type { Arguments } from "./operations";
 /** An outgoing connection by its name. */
 export class Outgoing {
   protected readonly connection: string;
-  protected readonly run: <Op extends keyof Arguments>(op: Op, args: Arguments[Op]) => unknown;
+  protected readonly run: <Op extends keyof Arguments>(op: Op, args: Arguments[Op], check?: () => void) => unknown;
 
   constructor(connection: string, host: Host) {
     this.connection = connection;

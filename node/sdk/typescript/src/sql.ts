@@ -27,7 +27,7 @@ interface Target {
   readonly transaction?: string;
 }
 
-type Run = <Op extends keyof Arguments>(op: Op, args: Arguments[Op]) => unknown;
+type Run = <Op extends keyof Arguments>(op: Op, args: Arguments[Op], check?: () => void) => unknown;
 
 interface Batch<R> {
   cursor: string | null;
@@ -45,6 +45,9 @@ function quietly(cleanup: () => unknown): void {
     // The call has reached its deadline, or the node is stopping.
   }
 }
+
+const execMany = (run: Run, target: Target, sql: string, rows: readonly unknown[]): { affected: number } =>
+  run("sql.execMany", { ...target, sql, rows }, () => { checkRows(target.connection, rows); }) as { affected: number };
 
 function* batches<R>(run: Run, target: Target, sql: string, params: SqlParams | undefined, size: number | undefined): IterableIterator<R[]> {
   const { connection } = target;
@@ -88,8 +91,7 @@ class Transaction implements SqlExecutor {
   }
 
   execMany(sql: string, rows: readonly unknown[]): { affected: number } {
-    checkRows(this.#target.connection, rows);
-    return this.#run("sql.execMany", { ...this.#target, sql, rows }) as { affected: number };
+    return execMany(this.#run, this.#target, sql, rows);
   }
 
   batches<R = Row>(sql: string, params?: SqlParams, size?: number): IterableIterator<R[]> {
@@ -175,8 +177,7 @@ export class SqlOutgoing extends Outgoing implements SqlConnection {
   }
 
   execMany(sql: string, rows: readonly unknown[]): { affected: number } {
-    checkRows(this.connection, rows);
-    return this.run("sql.execMany", { connection: this.connection, sql, rows }) as { affected: number };
+    return execMany(this.run, { connection: this.connection }, sql, rows);
   }
 
   batches<R = Row>(sql: string, params?: SqlParams, size?: number): IterableIterator<R[]> {

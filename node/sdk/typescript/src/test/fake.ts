@@ -121,7 +121,8 @@ class FakeContext extends CallContext implements FakeCtx {
     const logs: LogLine[] = [];
     const said: Said = { reply: null };
     const run = operations(fakes, logs, said, () => this);
-    super(fakes.cid ?? "test-0001", fakes.service ?? "test", fakes.channel ?? "test", (op, given) => {
+    super(fakes.cid ?? "test-0001", fakes.service ?? "test", fakes.channel ?? "test", (op, given, check) => {
+      check?.();
       const args = copy(given);
       if (!op.startsWith("call.")) calls.push({ op, args });
       return run(op, args);

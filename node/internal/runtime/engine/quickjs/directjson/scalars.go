@@ -144,15 +144,13 @@ func extremePowerOfTwo(f float64) bool {
 	return fraction == 0.5 && (exponent < -20 || exponent > 53)
 }
 
-// appendFloat writes f as JSON.stringify does, unless it is an extreme power of two.
+// appendFloat writes a finite f as JSON.stringify does, unless it is an extreme power of two.
 func appendFloat(out []byte, f float64) []byte {
 	switch size := math.Abs(f); {
 	case size == 0:
 		return append(out, '0')
 	case size >= 1e-6 && size < 1e21:
 		return strconv.AppendFloat(out, f, 'f', -1, 64)
-	case math.IsNaN(f) || math.IsInf(f, 0):
-		return append(out, "null"...)
 	}
 	out = strconv.AppendFloat(out, f, 'e', -1, 64)
 	if n := len(out); out[n-4] == 'e' && out[n-2] == '0' { // e-07 is written e-7

@@ -64,6 +64,9 @@ func (w *writer) value(v value, depth int) bool {
 		w.out = strconv.AppendInt(w.out, int64(int32(v.Fu.Fuint641)), 10) //nolint:gosec // the low half is the integer
 	case lib.EJS_TAG_FLOAT64:
 		f := math.Float64frombits(v.Fu.Fuint641)
+		if math.IsNaN(f) || math.IsInf(f, 0) { // the SDK relies on this to skip its own search for them
+			return false
+		}
 		w.out = appendFloat(w.out, f)
 		return !extremePowerOfTwo(f)
 	case lib.EJS_TAG_BOOL:
