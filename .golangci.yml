@@ -85,7 +85,7 @@ linters:
               desc: only node/internal/runtime/engine/quickjs bundles TypeScript
         drivers:
           list-mode: lax
-          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/internal/connector/sql/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/tests/bench/**", "!**/build/**"]
+          files: ["**", "!**/odb/sqldb/**", "!**/odb/replica/**", "!**/node/internal/connector/sql/**", "!**/node/internal/telemetry/messagelog/**", "!**/node/tests/**", "!**/build/**"]
           deny:
             - pkg: github.com/ncruces/go-sqlite3
               desc: database drivers are for odb/sqldb, odb/replica, node/internal/connector/sql and the files of node/internal/telemetry/messagelog
