@@ -67,7 +67,7 @@ removed, unless --raw is given.`,
 			}
 			return a.Show(done, func(o *screen.Screen) {
 				word := map[bool]string{true: "would have", false: "has"}[done.DryRun]
-				o.Line("dictionary %s %s %d rows: %d added, %d removed", screen.Clean(done.Dictionary), word, done.Lines, done.Added, done.Removed)
+				o.Line("dictionary %s %s %s: %d added, %d removed", screen.Clean(done.Dictionary), word, screen.Plural(done.Lines, "row"), done.Added, done.Removed)
 			})
 		}),
 	}

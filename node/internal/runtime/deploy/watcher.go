@@ -154,7 +154,12 @@ func (w *Watcher) report(ctx context.Context, name, suffix, text string) {
 			w.log.WarnContext(ctx, "cannot remove old deployment report", "file", path+s, "error", err)
 		}
 	}
-	if err := os.WriteFile(path+suffix, []byte(text), 0o600); err != nil {
+	partial := filepath.Join(w.cfg.Dir, ".report.part") // a script that waits for the report must not see it empty
+	err := os.WriteFile(partial, []byte(text), 0o600)
+	if err == nil {
+		err = os.Rename(partial, path+suffix)
+	}
+	if err != nil {
 		w.log.WarnContext(ctx, "cannot write deployment report", "file", path+suffix, "error", err)
 	}
 }
