@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
@@ -69,6 +70,8 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 		return h.check(ctx, args)
 	case "test.effect":
 		return judgeEffect(args)
+	case "test.sql":
+		return checkSQL(args)
 	}
 	onBlobs := service.BlobOperations()
 	maps.Copy(onBlobs, fileops.Operations(""))
@@ -115,6 +118,21 @@ func judgeEffect(args []byte) ([]byte, error) {
 		failure = a.Error
 	}
 	return json.Marshal(service.MayHaveEffect(a.Op, a.Args, a.Result, failure))
+}
+
+// checkSQL applies the node's checks to the arguments of a faked SQL operation.
+func checkSQL(args []byte) ([]byte, error) {
+	var a struct {
+		Op   string
+		Args json.RawMessage
+	}
+	if err := service.DecodeArgs("test.sql", args, &a); err != nil {
+		return nil, err
+	}
+	if err := sql.Check(a.Op, a.Args); err != nil {
+		return nil, err
+	}
+	return []byte("null"), nil
 }
 
 // check validates a service's input or output with a real invoker, and returns the value

@@ -129,7 +129,7 @@ func (w *worker) command(temp string) (*exec.Cmd, error) {
 	m, cfg := w.module, w.module.engine.cfg
 	boot, err := json.Marshal(map[string]any{
 		"network": w.listener.Addr().Network(), "address": w.listener.Addr().String(), "token": w.token,
-		"node": cfg.Node, "root": m.root(), "manifest": map[string]any{"name": m.name, "settings": m.settings},
+		"node": cfg.Node, "root": m.root(), "manifest": map[string]any{"name": m.name, "settings": m.settings, "zato": m.zato},
 		"writable": append([]string{m.root(), temp}, cfg.Writable...), "hidden": append([]string{}, cfg.Hidden...),
 	})
 	if err != nil {
@@ -204,7 +204,7 @@ func (w *worker) tell(ctx context.Context, f frame) ([]byte, error) {
 		return nil, err
 	}
 	blocked := time.AfterFunc(w.module.engine.cfg.LoadTimeout, func() { w.stop(errors.New("it no longer reads its control link")) })
-	err := w.control.write(w.life, f)
+	err := w.control.write(w.life, f) //nolint:contextcheck // the link is shared, so one call must not interrupt a frame
 	if blocked.Stop(); err != nil || f.kind != kindStack {
 		return nil, err
 	}
