@@ -420,7 +420,7 @@ func TestRestoreRefuses(t *testing.T) {
 		}, `"odb"`},
 		"bad setting": {func(_ *backup.Manifest, p map[string][]byte) {
 			p["settings"] = []byte(`{"cluster":"acme","settings":{"service_vms":"-1"}}`)
-		}, "an integer from 1"},
+		}, "an integer from 0"},
 	} {
 		m, p := manifest, map[string][]byte{}
 		m.Names = append([]string(nil), manifest.Names...)

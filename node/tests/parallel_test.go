@@ -124,10 +124,13 @@ func TestSlowPartnerDoesNotStallPackage(t *testing.T) {
 	t.Parallel()
 	var arrived atomic.Int64
 	respond := make(chan struct{})
-	n := startParallel(t, func(http.ResponseWriter, *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		arrived.Add(1)
 		<-respond
-	})
+	}))
+	defer server.Close()
+	n := nodetest.Up(t, builder.Binary(t), t.TempDir()) // with the race detector, starting 200 VMs takes a minute
+	install(t, n.API, parallelServices, fmt.Sprintf(parallelDefinitions, server.URL))
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer close(respond)
@@ -139,7 +142,7 @@ func TestSlowPartnerDoesNotStallPackage(t *testing.T) {
 		})
 	}
 	testkit.Eventually(t, "200 requests have arrived", func() bool { return arrived.Load() == 200 })
-	if a := n.Do("POST", "/quick", "{}"); a.Body != `"quick"` {
+	if a := nodetest.Do(t, "POST", n.Traffic+"/quick", "{}"); a.Body != `"quick"` {
 		t.Errorf("other service: %d %s", a.Status, a.Body)
 	}
 }
