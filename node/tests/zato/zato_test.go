@@ -37,8 +37,8 @@ func start(t *testing.T, python string) *site {
 	return s
 }
 
-// run runs a command, checks its exit code and that its output has each text, and returns the output.
-func (s *site) run(command string, code int, texts ...string) string {
+// run runs a command, and checks its exit code and that its output has each text.
+func (s *site) run(command string, code int, texts ...string) {
 	s.T.Helper()
 	var out strings.Builder
 	got := cli.Main(s.T.Context(), cli.Env{
@@ -53,7 +53,6 @@ func (s *site) run(command string, code int, texts ...string) string {
 			s.T.Errorf("%s: the output lacks %q\n%s", command, text, &out)
 		}
 	}
-	return out.String()
 }
 
 func (s *site) want(method, path, body string, status int, text string, headers ...string) nodetest.Answer {
