@@ -9,6 +9,7 @@ import (
 	"os"
 	"regexp"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -300,13 +301,12 @@ func TestNodeWithoutPython(t *testing.T) {
 	testkit.Eventually(t, "the node forwards requests", func() bool {
 		return strings.TrimSpace(plain.Do(http.MethodPost, "/divide", "12", "Content-Type", "application/json").Body) == "6"
 	})
-	nodes, err := plain.API.Nodes(t.Context())
-	for _, n := range nodes {
-		if n.Name == "plain" && n.Ready {
-			t.Error("the node without Python is in rotation")
-		}
-	}
-	if err = errors.Join(err, deployPython(t.Context(), first.API, "calc", divider(3))); err == nil || !strings.Contains(err.Error(), "node plain has Python disabled; to enable it") {
+	testkit.Eventually(t, "the node is out of rotation, with a reason", func() bool {
+		nodes, _ := plain.API.Nodes(t.Context())
+		return slices.ContainsFunc(nodes, func(n client.Node) bool { return n.Name == "plain" && !n.Ready && strings.Contains(n.Why, "Python") })
+	})
+	err := deployPython(t.Context(), first.API, "calc", divider(3))
+	if !regexp.MustCompile(`node plain has Python disabled; to enable it.* up --python; nothing was switched.*--force`).MatchString(fmt.Sprint(err)) {
 		t.Errorf("deploy: got %v", err)
 	}
 }
@@ -383,9 +383,11 @@ func TestPythonXMLRecipe(t *testing.T) {
 	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
 		t.Fatal(err)
 	}
-	n.Apply("kind: channel\nname: receipt\nspec: {method: POST, path: /receipt, service: orders.receipt, body: text}")
+	n.Apply("kind: channel\nname: receipt\nspec: {method: POST, path: /receipt, service: orders.receipt, body: binary}")
 	for body, want := range map[string]string{
-		`<?xml version="1.0" encoding="UTF-8"?><order>21</order>`: "<receipt>42</receipt>", "<order>-1</order>": "positiveInteger", "<order>": "orders.invalid_xml",
+		`<?xml version="1.0" encoding="UTF-8"?><order>21</order>`:                  "<receipt>42</receipt>",
+		"<?xml version='1.0' encoding='ISO-8859-1'?><!-- \xe4 --><order>4</order>": "<receipt>8</receipt>",
+		"<order>-1</order>": "positiveInteger", "<order>": "orders.invalid_xml",
 	} {
 		if a := n.Do(http.MethodPost, "/receipt", body, "Content-Type", "application/xml"); !strings.Contains(a.Body, want) {
 			t.Errorf("%s: got %+v, want %s", body, a, want)

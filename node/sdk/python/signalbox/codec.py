@@ -80,6 +80,13 @@ def to_base64(data: bytes | bytearray | memoryview) -> str:
     return binascii.b2a_base64(data, newline=False).decode()
 
 
+def binary(name: str, data: bytes | None) -> str | None:
+    """Encodes an argument that must be bytes. The node would read a str as Base64."""
+    if not isinstance(data, bytes | bytearray | memoryview | None):
+        raise TypeError(f"{name} must be bytes, not {type(data).__name__}; encode a string with str.encode")
+    return None if data is None else to_base64(data)
+
+
 def from_base64(text: str) -> bytes:
     return binascii.a2b_base64(text)
 

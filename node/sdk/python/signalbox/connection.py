@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from .errors import ServiceError
 from .host import Host
 from .schema import reader
 
@@ -14,7 +15,12 @@ class Connection:
         self.name = name
 
     def _run(self, operation: str, arguments: dict[str, Any], result: Any = Any) -> Any:
-        return reader(result)(self._host(operation, {"connection": self.name, **arguments}))
+        try:
+            return reader(result)(self._host(operation, {"connection": self.name, **arguments}))
+        except ServiceError as error:
+            before, choice, names = error.message.partition("exactly one of ")
+            error.message = before + choice + names.replace("base64", "data")  # its name in Python
+            raise
 
     def ping(self) -> dict[str, Any]:
         """Tests the connection and returns its health."""

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Concatenate, Generic, ParamSpec, TypeVar,
 
 from .codec import Duration, duration
 from .errors import ServiceError
+from .result import has_decimals, with_decimals
 from .scalars import Mismatch, Reader
 from .schema import Schema, compile_hint
 
@@ -33,33 +34,39 @@ class Service(Generic[P, R]):
         if len(parameters) not in (1, 2) or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(f"service {name}: the function must accept (ctx) or (ctx, input)")
         self._parameter = parameters[1].name if len(parameters) == 2 else None
+        self._optional = len(parameters) == 2 and parameters[1].default is not inspect.Parameter.empty
 
     def __call__(self, ctx: "Context", /, *args: P.args, **kwargs: P.kwargs) -> R:
         return self.function(ctx, *args, **kwargs)
 
-    def _compile(self, name: str | None) -> tuple[Schema | None, Reader]:
+    def _compile(self, name: str | None, optional: bool = False) -> tuple[Schema | None, Reader]:
         # Only this hint is resolved: that of ctx may be imported for type checkers alone.
         function = inspect.unwrap(self.function)
 
         def holder() -> None: ...
 
         holder.__annotations__ = {"hint": function.__annotations__.get(name, Any)}
-        return compile_hint(get_type_hints(holder, function.__globals__, include_extras=True)["hint"])
+        hint = get_type_hints(holder, function.__globals__, include_extras=True)["hint"]
+        return compile_hint(hint | None if optional and hint is not Any else hint)
 
     @cached_property
     def input(self) -> tuple[Schema | None, Reader]:
         """The schema and converter of the input. They are compiled on first use, so hints may refer to later classes."""
-        return self._compile(self._parameter)
+        return self._compile(self._parameter, self._optional)
 
     @cached_property
     def output(self) -> tuple[Schema | None, Reader]:
         """The schema and converter of the result."""
         return self._compile("return")
 
+    @cached_property
+    def _decimal_output(self) -> Schema | None:
+        return self.output[0] if has_decimals(self.output[0]) else None
+
     def handle(self, ctx: "Context", value: Any) -> Any:
-        """Converts parsed JSON to the input type and runs the function."""
+        """Converts parsed JSON to the input type, runs the function and converts the numbers that it declares as Decimal."""
         function: Callable[..., Any] = self.function
-        if self._parameter is None:
+        if self._parameter is None or (value is None and self._optional):
             result = function(ctx)
         else:
             try:
@@ -71,8 +78,9 @@ class Service(Generic[P, R]):
         if inspect.iscoroutine(result):
             import asyncio
 
-            return asyncio.run(result)
-        return result
+            result = asyncio.run(result)
+        schema = self._decimal_output
+        return result if schema is None else with_decimals(result, schema, schema.get("$defs", {}))
 
 
 def service(name: str, *, timeout: Duration | None = None) -> Callable[[Callable[Concatenate["Context", P], R]], Service[P, R]]:

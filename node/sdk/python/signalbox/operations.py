@@ -11,7 +11,7 @@ import datetime
 import typing
 
 from .blob import Blob
-from .codec import given
+from .codec import binary, given
 from .connection import Connection
 from .host import Host
 
@@ -90,18 +90,18 @@ class FileConnection(Connection):
         result: FileInfo | None = self._run("file.stat", given(**{"path": path}), FileInfo | None)
         return result
 
-    def write(self, path: str, *, text: str | None = None, json: typing.Any | None = None, data: str | None = None, blob: Blob | None = None, charset: str | None = None, replace: bool | None = None) -> FileInfo:
+    def write(self, path: str, *, text: str | None = None, json: typing.Any | None = None, data: builtins.bytes | None = None, blob: Blob | None = None, charset: str | None = None, replace: bool | None = None) -> FileInfo:
         """Writes a file atomically and creates missing parent folders.
 
         path: Path relative to the connection's folder.
-        text: Text to write. Set exactly one of text, json, base64 and blob.
+        text: Text to write. Set exactly one of text, json, data and blob.
         json: Value to write as JSON.
         data: Bytes to write unchanged.
         blob: Blob to write, of any size.
         charset: Character set in which to encode the text. Defaults to UTF-8.
         replace: Overwrite an existing file. Otherwise, an existing file is an error.
         """
-        result: FileInfo = self._run("file.write", given(**{"path": path, "text": text, "json": json, "base64": data, "blob": blob, "charset": charset, "replace": replace}), FileInfo)
+        result: FileInfo = self._run("file.write", given(**{"path": path, "text": text, "json": json, "base64": binary("data", data), "blob": blob, "charset": charset, "replace": replace}), FileInfo)
         return result
 
 

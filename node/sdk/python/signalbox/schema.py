@@ -177,7 +177,11 @@ class _Compiler:
             for name in required:
                 if name not in value:
                     raise Mismatch(f"missing property {name!r}")
-            return build(**{attributes.get(n, n): _at(n, reader, value[n]) for n, reader in readers.items() if n in value})
+            arguments = {attributes.get(n, n): _at(n, reader, value[n]) for n, reader in readers.items() if n in value}
+            try:
+                return build(**arguments)
+            except ValueError as error:  # from __post_init__
+                raise Mismatch(str(error) or f"is not a valid {cls.__name__}") from error
 
         self.open[cls] = read
         properties = {}

@@ -2,16 +2,17 @@
 
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, fields
+from dataclasses import dataclass, fields, is_dataclass
 from datetime import date
 from decimal import Decimal
+from itertools import count
 from typing import Any, TypeVar, overload
 
 from . import codec
 from .connection import Connection
 from .errors import ServiceError
 from .host import Host
-from .scalars import parse_datetime
+from .scalars import Mismatch, parse_datetime
 from .schema import convert
 
 T = TypeVar("T")
@@ -60,14 +61,23 @@ def _value(value: Any) -> Any:
 
 
 def _params(params: Params | None) -> Row | None:
+    if params is not None and not hasattr(params, "items"):
+        raise TypeError(
+            f'SQL parameters must be a dict, not {type(params).__name__}: write :name in the statement, and pass {{"name": value}}'
+        )
     return None if params is None else {name: _value(value) for name, value in params.items()}
 
 
-def _row(row: Row, into: type[T] | None) -> Any:
+def _row(row: Row, into: type[T] | None, number: int = 1) -> Any:
     for name, value in row.items():
         if type(value) is dict:
             row[name] = _binary(value)
-    return row if into is None else convert(row, into)
+    try:
+        return row if into is None else convert(row, into)
+    except Mismatch as error:
+        null = len(error.path) == 1 and row.get(error.path[0], "") is None
+        reason = f'the column {error.path[0]} is NULL; add "| None" to the type of its field' if null else str(error)
+        raise ValueError(f"row {number} does not match {getattr(into, '__name__', into)}: {reason}") from None
 
 
 class Executor:
@@ -88,7 +98,7 @@ class Executor:
     def query(self, sql: str, params: Params | None = None, *, into: type[T] | None = None, max_rows: int | None = None) -> list[Any]:
         """Returns all rows. More than `max_rows`, or than the connection allows, is an error."""
         result = self._send("sql.query", sql=sql, params=_params(params), max_rows=max_rows)
-        return [_row(row, into) for row in result["rows"]]
+        return [_row(row, into, n) for n, row in enumerate(result["rows"], 1)]
 
     @overload
     def one(self, sql: str, params: Params | None = None) -> Row | None: ...
@@ -112,7 +122,7 @@ class Executor:
 
     def exec_many(self, sql: str, rows: Iterable[Any]) -> int:
         """Runs a statement atomically for each dict or dataclass, and returns the number of affected rows."""
-        listed = [_params(row if isinstance(row, Mapping) else {f.name: getattr(row, f.name) for f in fields(row)}) for row in rows]
+        listed = [_params({f.name: getattr(row, f.name) for f in fields(row)} if is_dataclass(row) else row) for row in rows]
         return int(self._send("sql.execMany", sql=sql, rows=listed)["affected"])
 
     @overload
@@ -122,10 +132,11 @@ class Executor:
     def batches(self, sql: str, params: Params | None = None, *, size: int = 1000, into: type[T] | None = None) -> Iterator[list[Any]]:
         """Iterates over a result of any length."""
         batch = self._send("sql.open", sql=sql, params=_params(params), size=size)
+        numbers = count(1)
         try:
             while True:
                 if batch["rows"]:
-                    yield [_row(row, into) for row in batch["rows"]]
+                    yield [_row(row, into, next(numbers)) for row in batch["rows"]]
                 if batch["cursor"] is None:
                     return
                 batch = self._host("sql.fetch", {"connection": self.name, "cursor": batch["cursor"]})

@@ -13,17 +13,22 @@ import (
 
 func TestKit(t *testing.T) {
 	t.Parallel()
-	src := testdata(t, "calls.py", "state.py", "test_kit.py")
+	src := testdata(t, "calls.py", "state.py", "test_kit.py", "conversions.py", "test_plain.py")
 	src.Files["tests/broken_test.py"] = []byte("\nimport no_such_module  # imports\n")
 	report, err := newRig(t, python.Config{}).Test(t.Context(), src, engine.TestOptions{Timeout: testkit.Patience})
 	if err != nil {
 		t.Fatal(err)
 	}
 	failures := map[string]string{
-		"Kit > test_bad_subtest": placeOf(t, src, "subtest") + " 1 != 2 (n=2)",
-		"test_bad_assert":        placeOf(t, src, "asserts") + " failed: assert 1 + 1 == 3  # asserts [info before]",
-		"test_bad_exit":          "exit status 4",
-		"(top level)":            placeOf(t, src, "imports") + " the module no_such_module is not installed",
+		"Kit > test_bad_subtest":      placeOf(t, src, "subtest") + " 1 != 2 (n=2)",
+		"test_bad_assert":             placeOf(t, src, "asserts") + " failed: assert 1 + 1 == 3  # asserts [info before]",
+		"TestPlain > test_bad_method": placeOf(t, src, "plain"),
+		"Generates > test_bad_yield":  "contains yield",
+		"test_bad_generator":          "contains yield",
+		"test_bad_fixture":            "requires tmp_path, but pytest fixtures",
+		"test_bad_output":             "does not match the schema\n/amount: must",
+		"test_bad_exit":               "exit status 4",
+		"(top level)":                 placeOf(t, src, "imports") + " the module no_such_module is not installed",
 	}
 	for _, r := range report.Tests {
 		got := ""

@@ -1,11 +1,13 @@
 """Runs calls and carries their host operations to the node."""
 
+import contextvars
 import threading
 from collections.abc import Callable
 from typing import Any
 
 from .. import codec, host
 from ..errors import ServiceError, from_node
+from ..isolation import fork
 from . import faults, output
 from .link import CALL, COMMAND, ERROR, LOG, OPERATION, RESULT, Link
 
@@ -16,6 +18,14 @@ services: dict[str, Handler] = {}
 commands: dict[str, Handler] = {}
 
 MAX_MESSAGE = 64 << 20
+
+_imported = contextvars.Context()
+
+
+def save_context() -> None:
+    """Makes later root calls and commands start with the current context variables."""
+    global _imported
+    _imported = contextvars.copy_context()
 
 
 class Call:
@@ -101,7 +111,8 @@ def serve(link: Link) -> None:
     """Runs calls until the node closes the link."""
     try:
         while True:
-            run(link, *link.receive())
+            kind, head, body = link.receive()
+            fork(_imported).run(run, link, kind, head, body)
     except (OSError, EOFError):
         pass
     finally:

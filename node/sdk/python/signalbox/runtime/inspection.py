@@ -14,6 +14,8 @@ from .uses import Uses
 
 Message = dict[str, Any]
 
+_NOT_UTF8 = 'the file is not valid UTF-8: save it as UTF-8, or declare its encoding in the first line, as in "# coding: latin-1"'
+
 
 def _message(file: str | None, line: int | None, text: str, column: int | None = 1) -> Message:
     return {"file": file or "", "line": line or 0, "column": max(column or 1, 1) if line else 0, "text": text}
@@ -27,6 +29,8 @@ def _missing(package: Package, module: str) -> str:
 def failure(package: Package, error: BaseException) -> Message:
     """Describes an exception from parsing or importing a file."""
     if isinstance(error, SyntaxError) and (file := faults.relative(error.filename)):
+        if "'utf-8' codec can't decode" in error.msg or error.msg.startswith("Non-UTF-8 code"):
+            return _message(file, error.lineno, _NOT_UTF8)
         hint = "; Python 2 syntax is not supported" if "Missing parentheses" in error.msg or "must be parenthesized" in error.msg else ""
         return _message(file, error.lineno, f"{type(error).__name__}: {error.msg}{hint}", error.offset)
     file, line, _ = next(iter(faults.origin(error)), ("", 0, ""))
@@ -42,6 +46,8 @@ def _parse(package: Package, files: list[str], errors: list[Message], warned: li
             warnings.simplefilter("always")
             try:
                 trees[file] = ast.parse(source.read(), package.path(file))
+            except UnicodeDecodeError:
+                errors.append(_message(file, 0, _NOT_UTF8))
             except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
                 errors.append({**failure(package, error), "file": file})
             warned.extend(_message(file, warning.lineno, str(warning.message)) for warning in caught)

@@ -54,6 +54,7 @@ def main() -> None:
     def load(_: call.Call, body: bytes) -> bytes:
         plan = codec.loads(body)
         call.services.update({d.name: d.handle for d in package.load(plan)})
+        call.save_context()
         return b"null"
 
     def test(_: call.Call, body: bytes) -> bytes:

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from types import ModuleType
 from typing import Any
 
-from .. import codec
+from .. import codec, result
 from ..context import Connections, Context
 from ..declaration import Service, declared
 from . import faults
@@ -28,7 +28,8 @@ def _declares(node: ast.AST) -> bool:
 
 def _declaration(service: Service[..., Any]) -> Declaration:
     def handle(call: Call, body: bytes) -> bytes:
-        return codec.dumps(service.handle(Context(call.host, call.cid, call.service, call.channel), codec.loads(body)))
+        ctx = Context(call.host, call.cid, call.service, call.channel)
+        return result.encode(service.name, service.handle(ctx, codec.loads(body)))
 
     def spec() -> dict[str, Any]:
         return codec.given(doc=service.doc, timeout=service.timeout, input=service.input[0], output=service.output[0])

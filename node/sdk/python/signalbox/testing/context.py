@@ -1,13 +1,19 @@
 """A context whose effects are all faked."""
 
 from collections.abc import Callable, Mapping
+from contextvars import copy_context
 from functools import partial
-from typing import Any, TypeVar
+from keyword import iskeyword
+from typing import Any, TypeVar, get_type_hints
 
 from .. import codec, host
 from ..context import Context
 from ..declaration import Service
 from ..errors import ServiceError
+from ..isolation import fork
+from ..result import encode
+from ..scalars import Mismatch
+from ..schema import reader
 from .sql import SqlFake, SqlFakes
 from .state import Fake, State
 
@@ -38,7 +44,8 @@ class FakeContext(Context):
 
     - "http": a function from the request to the response, both dicts;
     - "sql": a function of the statement and its parameters that returns rows, a Change or None;
-    - other types: a dict with a function for each method, which receives the method's keyword arguments.
+    - other types: a dict with a function for each method, which receives the method's keyword arguments
+      and returns what the method does, such as a FileInfo from signalbox.operations.
 
     `host` replaces operations by name, and `dictionaries` has the CSV table of each dictionary.
     """
@@ -78,7 +85,7 @@ class FakeContext(Context):
             "respond": partial(setattr, self, "reply"),
             "invoke": self._invoke,
             "parallel": lambda a: [self._settle(one) for one in a["calls"]],
-            "http.request": lambda a: {"status": 200, "headers": {}, **self._connection("http", a["connection"])(a)},
+            "http.request": self._http,
             **SqlFakes(self._sql).operations(),
             **self._state.operations(),
             **(host or {}),
@@ -88,6 +95,12 @@ class FakeContext(Context):
     def _connection(self, kind: str, name: str) -> Any:
         return _lookup(self._conn.get(kind), name, f"the {kind} connection {name}", f'conn={{"{kind}": {{"{name}": …}}}}')
 
+    def _http(self, request: dict[str, Any]) -> dict[str, Any]:
+        name = request["connection"]
+        if not isinstance(response := self._connection("http", name)(request), Mapping):
+            raise AssertionError(f'the fake for the http connection {name} must return a dict such as {{"status": 200, "json": …}}')
+        return {"status": 200, "headers": {}, **response}
+
     def _sql(self, name: str) -> SqlFake:
         fake: SqlFake = self._connection("sql", name)
         return fake
@@ -95,7 +108,7 @@ class FakeContext(Context):
     def _invoke(self, arguments: dict[str, Any]) -> Any:
         name = arguments["service"]
         target = _lookup(self._services, name, f"the service {name}", f'invoke={{"{name}": …}}')
-        return call(target, arguments.get("input"), self) if isinstance(target, Service) else target(arguments.get("input"))
+        return _call(target, arguments.get("input"), self) if isinstance(target, Service) else target(arguments.get("input"))
 
     def _settle(self, one: dict[str, Any]) -> dict[str, Any]:
         try:
@@ -108,7 +121,19 @@ class FakeContext(Context):
         method = "".join("_" + c.lower() if c.isupper() else c for c in verb)
         name = arguments["connection"]
         fake = _lookup(self._connection(kind, name), method, f"{method} of {name}", f'conn={{"{kind}": {{"{name}": {{"{method}": …}}}}}}')
-        return fake(**{key: value for key, value in arguments.items() if key != "connection"})
+        named = {key + "_" * iskeyword(key): value for key, value in arguments.items() if key != "connection"}
+        if "base64" in named:
+            named["data"] = codec.from_base64(named.pop("base64"))
+        result = fake(**named)
+        if real := getattr(getattr(self.conn, kind)(name), method, None) if hasattr(self.conn, kind) else None:
+            try:
+                reader(get_type_hints(real)["return"])(_copy(result))
+            except Mismatch as error:
+                expected = str(real.__annotations__["return"]).replace("builtins.", "")
+                raise AssertionError(
+                    f"the fake for {method} of the {kind} connection {name} must return {expected} (see signalbox.operations): {error}"
+                ) from None
+        return result
 
     def _run(self, operation: str, arguments: Any) -> Any:
         arguments = _copy(arguments)
@@ -140,8 +165,11 @@ def _node() -> host.Host:
 
 
 def call(service: Service[..., R], input: Any = None, ctx: Context | None = None) -> R:
-    """Calls a service as a node does: validates the input, runs the function and validates the result."""
-    ctx = ctx or FakeContext()
+    """Calls a service as a node with validate_output does: validates the input, runs the function and validates the result."""
+    return fork(copy_context()).run(_call, service, input, ctx or FakeContext())
+
+
+def _call(service: Service[..., R], input: Any, ctx: Context) -> R:
     node = _node()
     checked = node("test.check", {"service": service.name, "schema": service.input[0], "value": input, "side": "input"})
     caller, ctx.service = ctx.service, service.name
@@ -151,5 +179,6 @@ def call(service: Service[..., R], input: Any = None, ctx: Context | None = None
     finally:
         host.current.reset(token)
         ctx.service = caller
+    encode(service.name, result)
     node("test.check", {"service": service.name, "schema": service.output[0], "value": result, "side": "output"})
     return result
