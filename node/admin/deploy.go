@@ -52,7 +52,7 @@ func (a *API) deployProblem(c *call, err error) error {
 		return a.staleProblem(c, stale)
 	}
 	if stuck, ok := errors.AsType[*deploy.NotPreparedError](err); ok {
-		return refuse(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment to take it out of rotation", stuck.Error())
+		return refuse(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was switched. Fix that node, or force the deployment (--force) to take it out of rotation", stuck.Error())
 	}
 	p := problemOf(err)
 	if p.Status >= http.StatusInternalServerError {

@@ -81,10 +81,30 @@ func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProble
 	}
 	o.Line("")
 	var rows [][]screen.Cell
-	for _, p := range problems {
+	for _, p := range mergeServices(problems) {
 		rows = append(rows, screen.Row(p.Node, p.Kind, p.Name, screen.Styled(screen.Red, p.Reason)))
 	}
 	o.Table([]string{"NODE", "KIND", "NAME", "PROBLEM"}, rows)
+}
+
+// mergeServices combines the services that a node cannot run for the same reason, as those of one package do.
+func mergeServices(problems []client.NodeProblem) (merged []client.NodeProblem) {
+	first, more := map[[2]string]int{}, map[int]int{}
+	for _, p := range problems {
+		if p.Kind == "service" {
+			key := [2]string{p.Node, p.Reason}
+			if i, seen := first[key]; seen {
+				more[i]++
+				continue
+			}
+			first[key] = len(merged)
+		}
+		merged = append(merged, p)
+	}
+	for i, n := range more {
+		merged[i].Name += fmt.Sprintf(" and %d more", n)
+	}
+	return merged
 }
 
 // revisionText says where the revision is in force: of a node that does not answer

@@ -226,6 +226,9 @@ func notRunning(res client.Deployed) error {
 func (d *deployer) refused(found []deploy.Found, err error) error {
 	p, ok := errors.AsType[*client.Problem](err)
 	if !ok || len(p.Messages) == 0 {
+		if strings.HasPrefix(err.Error(), "deploy: ") {
+			return err
+		}
 		return fmt.Errorf("deploy: %w", err)
 	}
 	if d.a.Flags.Output != command.OutputTable {

@@ -46,7 +46,7 @@ printed to stderr. Developers also see the cause and the source location.`,
 			if later {
 				started, err := c.Start(ctx, given[0], body, cid)
 				if err != nil {
-					return a.invokeFailed(given[0], err)
+					return a.invokeFailed(given[0], explainMissing(ctx, c, given[0], err))
 				}
 				return a.Show(started, func(o *screen.Screen) {
 					o.Line("%s", started.CID)
@@ -55,7 +55,7 @@ printed to stderr. Developers also see the cause and the source location.`,
 			}
 			answer, err := c.Invoke(ctx, given[0], body, cid)
 			if err != nil {
-				return a.invokeFailed(given[0], err)
+				return a.invokeFailed(given[0], explainMissing(ctx, c, given[0], err))
 			}
 			return a.WriteAnswer(answer.Body)
 		}),
@@ -64,6 +64,20 @@ printed to stderr. Developers also see the cause and the source location.`,
 	cmd.Flags().BoolVar(&later, "async", false, "start the call and print its correlation ID without waiting for the response (not durable)")
 	cmd.Flags().StringVar(&cid, "cid", "", "correlation ID of the call (default: generated)")
 	return cmd
+}
+
+// explainMissing replaces "not found" with the reason if the service is deployed but the node cannot run it.
+func explainMissing(ctx context.Context, c *client.Client, name string, err error) error {
+	if command.ExitCode(err) != command.ExitNotFound {
+		return err
+	}
+	services, _ := c.Services(ctx) //nolint:errcheck // without the list, the original error stands
+	for _, s := range services {
+		if s.Name == name && !s.Running && s.Problem != "" {
+			return fmt.Errorf("the service is deployed, but this node cannot run it: %s", s.Problem)
+		}
+	}
+	return err
 }
 
 // invokeFailed tells a service's error with all that the API knows of it. The

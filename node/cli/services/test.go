@@ -90,6 +90,11 @@ func (t *tester) test(ctx context.Context, found []deploy.Found) error {
 	reports := make([]testReport, 0, len(found))
 	failed := 0
 	for i := range found {
+		if found[i].Engine() == engine.Python {
+			if _, err := workers.Interpreter(ctx); err != nil {
+				return fmt.Errorf("test package %s: %w; install Python, or select an interpreter with --python=PATH", found[i].Name, cmp.Or(errors.Unwrap(err), err))
+			}
+		}
 		r, err := t.pkg(ctx, engines[found[i].Engine()], &found[i])
 		if err != nil {
 			return err

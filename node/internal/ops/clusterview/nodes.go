@@ -103,6 +103,9 @@ func (c *Cluster) describe(r peer.Reply[hello]) api.Node {
 		if !h.Certificate.IsZero() {
 			n.CertificateEnds = &h.Certificate
 		}
+		if !h.Ready && v.Meta.Partial {
+			n.Why = cmp.Or(n.Why, "it cannot run all deployed Python services; see signalbox status")
+		}
 		if h.ODB != odbUp {
 			n.Why = "it cannot use the ODB: " + h.ODB
 		}

@@ -57,6 +57,9 @@ func (p *Peers) Prepare(ctx context.Context, pkgs []odb.Package) []deploy.NodePr
 	var out []deploy.NodePrepared
 	for _, r := range peer.Each(ctx, p.nodes, own, ask) {
 		if !r.Node.Local && p.counts(ctx, r.Node, r.Err) {
+			if refusal, ok := errors.AsType[*peer.Refusal](r.Err); ok {
+				r.Err = errors.New(refusal.Reason) // the status between nodes means nothing to the user
+			}
 			out = append(out, deploy.NodePrepared{Node: r.Node.Name, Err: r.Err})
 		}
 	}
