@@ -114,6 +114,7 @@ func crm(w http.ResponseWriter, r *http.Request) {
 }
 
 func TestProjectRunsAfterOneImport(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s := start(t, testkit.PythonWith(t, "sqlalchemy"))
 	remote := httptest.NewServer(http.HandlerFunc(crm))
@@ -205,6 +206,7 @@ func pack(t *testing.T, name string) client.Package {
 }
 
 func TestSessions(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for driver, server := range map[string]func(testing.TB) *testservers.Server{"sqlite": nil, "postgres": testservers.Postgres, "mysql": testservers.MariaDB} {
 		t.Run(driver, func(t *testing.T) {
