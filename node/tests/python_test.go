@@ -128,6 +128,11 @@ def connections(ctx):
     print("ä", file=writer)
     assert files.write("a.txt", blob=writer.finish()).modified.year > 2000
     assert files.read("a.txt", as_="base64").data == "ä\n".encode() and files.stat("none") is None
+    assert files.write("a.txt", data=b"\xff", replace=True).size == 1
+    try:
+        raise AssertionError(files.write("b.txt"))
+    except ServiceError as error:
+        assert "text, json, data and blob" in str(error), error
     return [f.name for f in files.list()] + [db.ping()["state"]]
 `
 
