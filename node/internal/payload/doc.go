@@ -1,9 +1,7 @@
-// Package payload makes the input of a service from the bytes and the media type of a
-// message, by the rules of the channel that took it. Channels of all transports share it.
+// Package payload converts the bytes and media type of a message to the input of a service, by the
+// [Rules] of the channel that received it. Channels of all transports share it. [Batches] does the
+// same for the records of a file.
 //
-// It offers [Rules]. A body that cannot be read is a [*library.Error] or another error
-// that is fit for the sender; one whose JSON would be too long is [ErrTooLarge].
-//
-// It reads nothing itself: whoever has the bytes bounds them. It imports odb, node/library
-// and node/service.
+// An error is suitable for the sender. It wraps [ErrTooLarge] if the resulting JSON is too long.
+// The caller bounds the size of a body.
 package payload

@@ -6,6 +6,5 @@
 // node's part: makes the registry run what the snapshot says), and [Watcher]
 // (the deploy folder).
 //
-// It runs no code itself (node/internal/runtime/engine/… does). It imports odb, odb/transfer,
-// node/service and node/internal/runtime/engine/quickjs.
+// It runs no code itself (node/internal/runtime/engine/… does).
 package deploy
