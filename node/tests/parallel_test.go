@@ -15,7 +15,7 @@ import (
 
 const parallelDefinitions = `kind: outgoing
 name: partner
-spec: {type: http, url: %q, allow: [127.0.0.0/8], retries: 0}
+spec: {type: http, url: %q, allow: [127.0.0.0/8], retries: 0, ping_every: 0s}
 ---
 kind: outgoing
 name: db
