@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/odb"
 )
 
@@ -144,12 +145,13 @@ func (a *API) listCalls(c *call) (any, error) {
 		return nil, err
 	}
 	_, defined := snap.Get("service", name)
-	if _, runs := a.cfg.Services.Get(name); !defined && !runs {
+	info, runs := a.cfg.Services.Get(name)
+	if !defined && !runs {
 		return nil, missing("service", name)
 	}
 	out := api.Calls{Callers: []api.Caller{}, Used: references(snap, "service", name)}
 	uses, known := a.cfg.Services.Uses(name)
-	out.Known, out.Calls = known, callsOf(uses)
+	out.Known, out.Calls = known, callsOf(outgoing.Resolve(snap, info.Spec, uses))
 	callers := a.cfg.Services.Callers(name)
 	for _, caller := range slices.Sorted(maps.Keys(callers)) {
 		for _, u := range callers[caller] {

@@ -4,16 +4,18 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 // namedInCode lists the places where the code of a service names a definition. Unlike references
 // in definitions, these do not block a deletion or follow a rename.
-func (a *API) namedInCode(kind, name string) []api.Reference {
+func (a *API) namedInCode(snap *odb.Snapshot, kind, name string) []api.Reference {
 	var items []api.Reference
 	for _, s := range a.cfg.Services.List() {
 		uses, _ := a.cfg.Services.Uses(s.Name)
-		for _, u := range uses {
+		for _, u := range outgoing.Resolve(snap, s.Spec, uses) {
 			if u.Name == name && definitionKind(u) == kind {
 				items = append(items, api.Reference{Kind: "service", Name: s.Name, Code: u.File + ":" + strconv.Itoa(u.Line)})
 			}

@@ -195,11 +195,14 @@ func (a *API) showDefinition(c *call) (any, error) {
 // showReferences lists what refers to a definition, with the places.
 func (a *API) showReferences(c *call) (any, error) {
 	snap, def, err := a.find(c)
-	inCode := a.namedInCode(c.param("kind"), odb.CleanName(c.param("name")))
+	if snap == nil {
+		return nil, err
+	}
+	inCode := a.namedInCode(snap, c.param("kind"), odb.CleanName(c.param("name")))
 	switch {
 	case err == nil:
 		return api.List[api.Reference]{Items: append(references(snap, def.Kind, def.Name), inCode...)}, nil
-	case snap != nil && len(inCode) > 0: // code can use a definition that does not exist
+	case len(inCode) > 0: // code can use a definition that does not exist
 		return api.List[api.Reference]{Items: inCode}, nil
 	}
 	return nil, err

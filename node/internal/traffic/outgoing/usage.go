@@ -13,6 +13,27 @@ import (
 // mostPlaces is how many source locations a problem lists.
 const mostPlaces = 5
 
+// Resolve returns the uses of a service with the names of the connections that they reach. If a
+// REST and an SQL connection share a name, the Zato importer adds a suffix to one of them, and
+// Zato services, which are those that parse their own input, find it under its original name.
+func Resolve(snap *odb.Snapshot, s service.Spec, uses []service.Use) []service.Use {
+	if !s.Unparsed {
+		return uses
+	}
+	has := func(name, kind string) bool {
+		spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
+		return ok && spec.Type == kind
+	}
+	suffixes := map[string]string{"http": "-rest", "sql": "-sql"}
+	uses = slices.Clone(uses)
+	for i, u := range uses {
+		if renamed := u.Name + suffixes[u.Kind]; !has(u.Name, u.Kind) && has(renamed, u.Kind) {
+			uses[i].Name = renamed
+		}
+	}
+	return uses
+}
+
 // missing returns one problem for each connection that the code of an enabled service names and
 // that does not exist, or has a type that the code cannot use.
 func (m *Manager) missing(snap *odb.Snapshot) []odb.Problem {
@@ -27,7 +48,7 @@ func (m *Manager) missing(snap *odb.Snapshot) []odb.Problem {
 	places := map[string][]string{} // by connection
 	for _, s := range m.cfg.Services.List() {
 		uses, _ := m.cfg.Services.Uses(s.Name)
-		for _, u := range uses {
+		for _, u := range Resolve(snap, s.Spec, uses) {
 			if s.Settings.Disabled || u.Name == "" || types[u.Kind] == nil {
 				continue
 			}
