@@ -163,11 +163,58 @@ func TestDeploymentErrors(t *testing.T) {
 		"a.py:4:9: SyntaxError: Missing parentheses": {"a.py", head + "        print 'x'\n"},
 		"a.py:4:":                  {"a.py", head + "        raise ValueError, 'x'\n"},
 		"a.py:4:1: the module sud": {"a.py", head + "        import suds\n"},
-		"zato must be 3.0":         {"a.py", head + "        pass\n", "signalbox.yaml", "zato: 5\n"},
-		"user-conf/b.ini:2: expec": {"a.py", head + "        pass\n", "user-conf/b.ini", "[a]\nb\n"},
-		"a.py:2:1: SyntaxError: A": {"a.py", head + "        pass\n    input = 'a', 1\n"},
+		"0o prefix for octal integers; Python 2 syntax": {"a.py", head + "        return 0755\n"},
+		"b.py:1:1: SyntaxError":                         {"a.py", head + "        import b\n", "b.py", "print 'x'\n"},
+		"c.py:3:5: SyntaxError":                         {"a.py", head + "        pass\n", "c.py", "from a import A\nclass C(A):\n    print 'x'\n"},
+		"zato must be 3.0":                              {"a.py", head + "        pass\n", "signalbox.yaml", "zato: 5\n"},
+		"user-conf/b.ini:2: expec":                      {"a.py", head + "        pass\n", "user-conf/b.ini", "[a]\nb\n"},
+		"a.py:2:1: SyntaxError: A":                      {"a.py", head + "        pass\n    input = 'a', 1\n"},
 	} {
 		s.run("import zato "+folder(t, files...), 1, want, "nothing was changed")
+	}
+}
+
+func TestLegacyProject(t *testing.T) {
+	t.Parallel()
+	s := start(t, testkit.Python(t))
+	remote := httptest.NewServer(http.HandlerFunc(crm))
+	defer remote.Close()
+	s.env["CRM_HOST"] = remote.URL
+	dir := folder(t, "a.py", `import sys
+reload(sys)
+sys.setdefaultencoding("utf-8")
+from zato.server.service import Service
+class Both(Service):
+    def handle(self):
+        self.response.payload = [self.out.rest["crm"].name, self.out.sql["crm"].one("select 1 as n")["n"]]
+class Typo(Service):
+    def handle(self):
+        getattr(self, self.request.payload["how"])("misspelled")
+    def unused(self):
+        conn = self.kvdb.conn
+        conn.ttl("a")
+        self.out.sql["absent"]
+`, "tools/report.py", "print 'x'\n", "enmasse.yaml", `outgoing_rest: [{name: crm, host: "${CRM_HOST}", url_path: /}]
+sql: [{name: crm, type: sqlite, db_name: crm.db}]
+channel_rest: [{name: both, url_path: /both, service: a.both}, {name: typo, url_path: /typo, service: a.typo}]
+`)
+	s.run("import zato "+dir, 0, "tools/report.py:1:1: SyntaxError", "the file is ignored", "a.py:13:1: self.kvdb.conn.ttl is not supported")
+	s.want("GET", "/both", "", 200, `["crm",1]`)
+	for _, how := range []string{"invoke", "invoke_async"} {
+		failed := s.want("POST", "/typo", `{"how":"`+how+`"}`, 500, "internal")
+		s.run("trace "+s.stored(failed), 0, "a.py:10", `"misspelled" not found`)
+	}
+	calls, err := s.API.Calls(t.Context(), "a.both")
+	if text, _ := json.Marshal(calls); err != nil || !strings.Contains(string(text), `"crm-sql"`) {
+		t.Errorf("calls: %s %v", text, err)
+	}
+	for _, name := range []string{"crm", "crm-sql"} {
+		if found, err := s.API.References(t.Context(), "outgoing", name); err != nil || len(found) != 1 {
+			t.Errorf("references to %s: %v %v", name, found, err)
+		}
+	}
+	if status, err := s.API.Status(t.Context()); err != nil || status.Problems != 1 { // the connection named absent
+		t.Errorf("got %d problems, want 1: %v", status.Problems, err)
 	}
 }
 

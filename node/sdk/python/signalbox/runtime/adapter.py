@@ -41,6 +41,10 @@ class Adapter:
         """Selects the files to import. `trees` has all Python files except tests and vendored code."""
         raise NotImplementedError
 
+    def ignores(self, file: str, trees: dict[str, "ast.Module"]) -> bool:
+        """Reports whether the package can be deployed although this file cannot be parsed."""
+        return False
+
     def prepare(self) -> None:
         """Runs before any file is imported, if the adapter has entries."""
 

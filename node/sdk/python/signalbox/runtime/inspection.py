@@ -2,6 +2,7 @@
 
 import ast
 import importlib.util
+import re
 import sys
 import warnings
 from collections.abc import Iterator
@@ -24,10 +25,15 @@ def _missing(package: Package, module: str) -> str:
     return f"the module {module} is not installed {where}: install it for {sys.executable}, or add it to the package's vendor folder"
 
 
+def _is_python2(error: SyntaxError) -> bool:
+    by_message = any(text in error.msg for text in ("Missing parentheses", "must be parenthesized", "leading zeros"))
+    return by_message or bool(re.search(r"""^\s*raise [\w.]+ *,|\b\d+L\b|\bur['"]| <> """, error.text or ""))
+
+
 def failure(package: Package, error: BaseException) -> Message:
     """Describes an exception from parsing or importing a file."""
     if isinstance(error, SyntaxError) and (file := faults.relative(error.filename)):
-        hint = "; Python 2 syntax is not supported" if "Missing parentheses" in error.msg or "must be parenthesized" in error.msg else ""
+        hint = "; Python 2 syntax is not supported" if _is_python2(error) else ""
         return _message(file, error.lineno, f"{type(error).__name__}: {error.msg}{hint}", error.offset)
     file, line, _ = next(iter(faults.origin(error)), ("", 0, ""))
     return _message(
@@ -89,9 +95,11 @@ def inspect(package: Package, files: list[str]) -> dict[str, Any]:
     errors: list[Message] = []
     warned: list[Message] = []
     trees = _parse(package, files, errors, warned)
-    if errors:
-        return {"errors": errors}
     plan = {name: entries for name in ADAPTERS if (entries := package.adapter(name).entries(trees))}
+    if needed := [error for error in errors if not any(package.adapter(name).ignores(error["file"], trees) for name in plan)]:
+        return {"errors": needed}
+    warned += [{**error, "text": error["text"] + "; the file is ignored because no service uses it"} for error in errors]
+    errors.clear()
     for name in plan:
         package.adapter(name).check(trees, lambda file, line, text: warned.append(_message(file, line, text)))
     try:

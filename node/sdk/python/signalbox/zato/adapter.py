@@ -38,6 +38,12 @@ class Zato(Adapter):
 
         return syntax.entries(trees)
 
+    def ignores(self, file: str, trees: dict[str, "ast.Module"]) -> bool:
+        from . import syntax
+
+        with open(self.package.path(file), encoding="utf-8", errors="replace") as source:
+            return syntax.is_script(file, source.read(), trees)
+
     def check(self, trees: dict[str, "ast.Module"], warn: Report) -> None:
         import ast
 

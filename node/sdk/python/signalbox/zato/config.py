@@ -61,10 +61,21 @@ def parse(text: str, file: str) -> Bunch:
     return top
 
 
+class _Files(Bunch):
+    def __missing__(self, name: str) -> Any:
+        raise KeyError(f"user_config has no file {name}; the package's user-conf folders have: {', '.join(sorted(self)) or 'no files'}")
+
+    def __getattr__(self, name: str) -> Any:
+        try:
+            return self[name]
+        except KeyError as error:
+            raise AttributeError(*error.args) from None
+
+
 @cache
 def load(root: str) -> Bunch:
     """Returns the files by their names without the extension."""
-    files = Bunch()
+    files = _Files()
     for folder, _, names in sorted(os.walk(root)):
         if os.path.basename(folder) not in ("user-conf", "user_conf"):
             continue

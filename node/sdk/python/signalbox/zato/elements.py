@@ -18,6 +18,11 @@ class Elem:
         self.name = name.removeprefix("-")
         self.default = default
 
+    @property
+    def kind(self) -> str:
+        """The type's name in error messages."""
+        return dict(self.schema).get("format") or dict(self.schema).get("type") or type(self).__name__.lower()
+
     def read(self, value: Any) -> Any:
         return value
 

@@ -106,5 +106,7 @@ def for_caller(error: Exception, profile: str) -> ServiceError | None:
 
 def from_callee(error: ServiceError, cid: str) -> Exception:
     """Returns the exception for the error of a service in another package."""
+    if error.code == "service_not_found":  # a defect of the calling code, not of its request
+        return ZatoException(cid, error.message)
     kind = _CODES.get(error.code)
     return kind(cid, error.message) if kind and kind.status == error.status and not error.details else error

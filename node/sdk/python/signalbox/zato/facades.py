@@ -117,7 +117,12 @@ class Time(Partial):
         from zoneinfo import ZoneInfo
 
         moment = datetime.now(timezone.utc if tz == "UTC" else ZoneInfo(tz))
-        return self._format(moment, format) if needs_format else moment
+        if needs_format:
+            return self._format(moment, format)
+        try:
+            return __import__("arrow").Arrow.fromdatetime(moment)
+        except ImportError:
+            return moment
 
     def utcnow(self, format: str = "YYYY-MM-DDTHH:mm:ss", needs_format: bool = True) -> Any:
         return self.now(format, "UTC", needs_format)

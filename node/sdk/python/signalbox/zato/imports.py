@@ -1,5 +1,6 @@
 """Makes the imports of a Zato project work: the zato modules, Python 2 names, and the project's own modules."""
 
+import builtins
 import importlib
 import os
 import sys
@@ -135,10 +136,17 @@ class Finder:
         return found
 
 
+def _reload(module: ModuleType) -> ModuleType:
+    return module if module is sys else importlib.reload(module)
+
+
 def install(package: Package) -> None:
     """Adds the finder and the project's folders. Folders other than src and source have the lowest precedence."""
     sys.meta_path.insert(sys.meta_path.index(PathFinder), Finder(package))
     vars(urllib)["__getattr__"] = _from_urllib
+    # Python 2 code calls these at the top level to select UTF-8, which is now the default.
+    vars(builtins)["reload"] = _reload
+    vars(sys)["setdefaultencoding"] = lambda encoding: None
     folders: set[str] = set()
     for folder, _, files in os.walk(package.root):
         while any(file.endswith(".py") for file in files) and _own(folder + os.sep) and folder != package.root:

@@ -1,8 +1,11 @@
 """A Redis client on the cluster's key/value store."""
 
+import math
+import random
 import re
 from collections.abc import Callable, Iterator, Mapping
 from datetime import timedelta
+from decimal import Decimal
 from fnmatch import fnmatchcase
 from functools import partial
 from typing import Any
@@ -70,6 +73,30 @@ class Redis(Partial):
             time, value = value, time
         return self.set(name, value, ex=time)
 
+    def getset(self, name: Any, value: Any) -> str | None:
+        while True:  # unlike update, this removes the expiry
+            old = self._scope.run("kv.get", {"key": _key(name)})
+            condition = {"was": old.get("value")} if old["found"] else {"absent": True}
+            if self._kv.set(_key(name), _stored(value), **condition):
+                return _text(old.get("value"))
+
+    def append(self, key: Any, value: Any) -> int:
+        return len(str(self._kv.update(_key(key), lambda old: _stored((_text(old) or "") + _key(value)))).encode())
+
+    def strlen(self, name: Any) -> int:
+        return len((self.get(name) or "").encode())
+
+    def type(self, name: Any) -> str:
+        """Returns "hash" for a set too."""
+        probes: dict[str, Callable[[Any], Any]] = {"string": lambda key: self.get(key) is not None, "list": self.llen, "hash": self.hlen}
+        for kind, probe in probes.items():
+            try:
+                return kind if probe(name) else "none"
+            except ServiceError as error:
+                if error.code != "kv.type":
+                    raise
+        return "none"
+
     def delete(self, *names: Any) -> int:
         return sum(self._kv.delete(_key(name)) for name in names)
 
@@ -98,6 +125,18 @@ class Redis(Partial):
         return self.incr(name, -amount)
 
     incrby, decrby = incr, decr
+
+    def incrbyfloat(self, name: Any, amount: float = 1.0) -> float:
+        def add(old: Any) -> str | int:
+            try:
+                total = Decimal("0" if old is None else str(old)) + Decimal(_key(amount))
+            except ArithmeticError:
+                total = Decimal("NaN")
+            if not math.isfinite(total):
+                raise ValueError(f"incrbyfloat {_key(name)}: the value and the amount must be finite numbers")
+            return _stored(format(total.normalize(), "f"))
+
+        return float(self._kv.update(_key(name), add))
 
     def scan_iter(self, match: str | None = None, count: int | None = None) -> Iterator[str]:
         pattern = _key(match or "*")
@@ -150,6 +189,14 @@ class Redis(Partial):
 
     def smembers(self, name: Any) -> Any:
         return {*self.hgetall(name)}
+
+    def spop(self, name: Any, count: int | None = None) -> Any:
+        taken: list[str] = []
+        wanted = 1 if count is None else count
+        while len(taken) < wanted and (members := self.hkeys(name)):
+            # Of concurrent callers, only one succeeds in deleting a member.
+            taken += [member for member in random.sample(members, min(len(members), wanted - len(taken))) if self.hdel(name, member)]
+        return next(iter(taken), None) if count is None else taken
 
     srem, sismember, scard = hdel, hexists, hlen
 

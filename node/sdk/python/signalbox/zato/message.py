@@ -172,6 +172,16 @@ class Request:
         return other
 
 
+class _Undeclared(str):
+    """The initial payload of a service that declares no output."""
+
+    def __setattr__(self, name: str, value: Any) -> None:
+        raise AttributeError(f"cannot set {name} in response.payload: the service declares no output; declare it, or assign a dict")
+
+    def __setitem__(self, name: Any, value: Any) -> None:
+        raise TypeError("cannot set an item of response.payload: the service declares no output; declare it, or assign a dict")
+
+
 class Response:
     """`self.response`."""
 
@@ -183,7 +193,7 @@ class Response:
         self.content_type: str | None = None
         self.result, self.result_details = "ZATO_OK", ""
         output = declaration.output
-        self._payload: Any = Output(declaration) if output.elements else ""
+        self._payload: Any = Output(declaration) if output.elements else _Undeclared()
         if output.model:
             self._payload = object.__new__(output.model) if models.is_model(output.model) else []
         self._initial = self._payload
@@ -207,7 +217,7 @@ class Response:
             return "" if not payload and (self._status() >= 300 or self._status() == 204) else payload.getvalue()
         if payload is self._initial and models.is_model(type(payload)) and not vars(payload):
             return ""
-        return "" if payload is None else payload
+        return "" if payload is None or isinstance(payload, _Undeclared) else payload
 
     def _status(self) -> int:
         return int(self.status_code.split()[0] if isinstance(self.status_code, str) else self.status_code or 200)

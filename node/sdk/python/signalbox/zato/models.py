@@ -133,7 +133,7 @@ def read(hint: Any, value: Any, cid: str, path: str = "") -> Any:
         if hint in (date, datetime) and not isinstance(value, date):
             return parse_time(value) if hint is datetime else parse_time(value).date()
     except (ValueError, TypeError, AttributeError, OverflowError):
-        raise BadRequest(cid, f"the input element {path} is not a valid {hint.__name__}") from None
+        raise BadRequest(cid, f"the input element {path} is not a valid {'integer' if hint is int else hint.__name__}") from None
     return value
 
 

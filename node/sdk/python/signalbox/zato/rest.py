@@ -92,7 +92,10 @@ class Response:
 
     def raise_for_status(self) -> None:
         if not self.ok:
-            error: Any = getattr(sys.modules.get("requests.exceptions"), "HTTPError", OSError)
+            try:
+                error = __import__("requests").HTTPError
+            except ImportError:
+                error = OSError
             raised = error(f"{self.status_code} {self.reason} from {self.url.partition('?')[0]}")
             raised.response = self
             raise raised

@@ -5,8 +5,10 @@ import logging
 import os
 import re
 import sys
+from collections import defaultdict
 from datetime import datetime, timedelta
 from functools import cached_property
+from itertools import count
 from typing import Any
 
 from ..errors import ServiceError
@@ -31,11 +33,13 @@ _OPTIONS = frozenset(
 UNSUPPORTED = frozenset(
     "amqp audit_pii broker_client cassandra_conn cassandra_query cloud commands def_ definition email im invoke_by_id invoke_by_impl_name "  # noqa: SIM905
     "invoke_retry keysight microsoft msg new_instance odb "
-    "patterns publish pubsub rules schedule search sms sso static_config translate usage vault worker_store".split()
+    "patterns publish pubsub rules schedule search sms sso static_config translate vault worker_store".split()
 )
 
 local: dict[str, type["Service"]] = {}
 """The Zato services of this package, by name."""
+
+_calls: dict[str, "count[int]"] = defaultdict(lambda: count(1))
 
 
 def derived_name(file: str, name: str) -> str:
@@ -52,6 +56,7 @@ class Service:
     name: Any = ""
     logger: Any = logging.getLogger("service")
     _zato: Scope
+    _zato_usage: int
     cid: str
     invocation_time: datetime
     handle_return_time: datetime
@@ -126,6 +131,11 @@ class Service:
         return self.get_impl_name()
 
     @cached_property
+    def usage(self) -> int:
+        """The number of calls of this service in this worker, including the current one."""
+        return self._zato_usage
+
+    @cached_property
     def outgoing(self) -> Outgoing:
         return Outgoing(self._zato)
 
@@ -175,7 +185,10 @@ class Service:
         if options.get("callback"):
             Unsupported("invoke_async with a callback")()
         value = json.loads(values.encode(payload))
-        return str(self._zato.run("call.async", {"service": name, "input": value}))
+        try:
+            return str(self._zato.run("call.async", {"service": name, "input": value}))
+        except ServiceError as error:
+            raise errors.from_callee(error, self.cid) from None
 
     def log_input(self, user_msg: str = "", level: int = logging.INFO, suppress_keys: Any = None) -> dict[str, Any]:
         request = self.request
@@ -209,6 +222,7 @@ def instance(cls: type[Service], name: str, declaration: Declaration, scope: Sco
     service = object.__new__(cls)
     request, response = message.Request(scope), message.Response(declaration)
     vars(service).update(_zato=scope, cid=scope.cid, name=name, request=request, response=response, invocation_time=facades.utcnow())
+    service._zato_usage = next(_calls[name])
     if cls.logger is Service.logger:
         service.logger = logging.getLogger(name)
     cls.__init__(service)

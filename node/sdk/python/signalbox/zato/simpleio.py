@@ -91,7 +91,7 @@ class Declaration:
             try:
                 result[element.name] = self._absent(element, cid) if value is _ABSENT else None if value is None else element.read(value)
             except _BAD_VALUE:
-                raise BadRequest(cid, f"the input element {element.name} is not a valid {type(element).__name__}") from None
+                raise BadRequest(cid, f"the input element {element.name} is not a valid {element.kind}") from None
         return result
 
     def _absent(self, element: Elem, cid: str) -> Any:
@@ -118,7 +118,7 @@ class Declaration:
                 try:
                     value = None if value is None else element.write(value)
                 except _BAD_VALUE as error:
-                    raise ValueError(f"the output element {name} is not a valid {type(element).__name__}") from error
+                    raise ValueError(f"the output element {name} is not a valid {element.kind}") from error
             elif not element.optional and self.profile != "4.1":
                 raise ValueError(f"the required output element {name} is missing")
             elif self.profile == "3.0":

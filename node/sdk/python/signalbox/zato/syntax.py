@@ -1,6 +1,8 @@
 """Finds service files, dependencies and unsupported API in syntax trees."""
 
 import ast
+import re
+from collections import Counter
 from collections.abc import Iterator
 
 from .outgoing import clean_name
@@ -50,6 +52,26 @@ def entries(trees: dict[str, ast.Module]) -> list[str]:
     return sorted(files - {""})
 
 
+def is_script(file: str, source: str, trees: dict[str, ast.Module]) -> bool:
+    """Reports whether a file that cannot be parsed defines no service, and no other file imports it."""
+    imported, bases = set[str](), {"Service", "AdminService"}
+    for tree in trees.values():
+        for node in ast.walk(tree):
+            if isinstance(node, ast.ClassDef):
+                bases.add(node.name)
+            elif isinstance(node, ast.ImportFrom):
+                imported.update((node.module or "").split("."))
+            elif isinstance(node, ast.alias):
+                imported.update(node.name.split("."))
+                bases.add(node.asname or "")
+            elif isinstance(node, ast.Assign) and _last(node.value):
+                bases.add(_last(node.targets[0]))
+    inherited = re.findall(r"\w+", " ".join(re.findall(r"\bclass[ \t]+\w+[ \t]*\(([^:]{0,1000})", source)))
+    module = file.removesuffix(".py").removesuffix("/__init__").rpartition("/")[2]
+    uses_api = re.search(r"\b(?:from|import)[ \t]+(?:signalbox|zato\.server)\b", source)
+    return module not in imported and not uses_api and bases.isdisjoint(inherited)
+
+
 def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
     """Yields the kind and name of the service, connection or cache that a node refers to."""
     owner: list[str] = []
@@ -95,11 +117,32 @@ def unsupported(trees: dict[str, ast.Module]) -> Iterator[tuple[str, int, str]]:
             elif isinstance(node, ast.ClassDef):
                 own.update(_last(t) for s in node.body for t in getattr(s, "targets", [getattr(s, "target", s)]))
     for file, tree in trees.items():
-        found = {(getattr(node, "lineno", 0), text) for node in ast.walk(tree) for text in _problems(node, own)}
+        aliased = _aliased(tree)
+        found = {(getattr(node, "lineno", 0), text) for node in ast.walk(tree) for text in _problems(node, own, aliased)}
         yield from ((file, line, text) for line, text in sorted(found))
 
 
-def _problems(node: ast.AST, own: set[str]) -> Iterator[str]:
+def _aliased(tree: ast.Module) -> dict[ast.AST, list[str]]:
+    """Returns the full names of expressions such as k.get, if their function assigns k only once, as in k = self.kvdb.conn."""
+    chains: dict[ast.AST, list[str]] = {}
+    for function in ast.walk(tree):
+        if not isinstance(function, ast.FunctionDef):
+            continue
+        nodes = list(ast.walk(function))
+        stores = Counter(n.id for n in nodes if isinstance(n, ast.Name) and isinstance(n.ctx, ast.Store))
+        stores.update(n.arg for n in nodes if isinstance(n, ast.arg))
+        aliases: dict[str, list[str]] = {}
+        for node in nodes:
+            if isinstance(node, ast.Assign) and isinstance(target := node.targets[0], ast.Name) and stores[target.id] == 1:
+                first, *rest = _chain(node.value) or [""]
+                aliases[target.id] = [*aliases.get(first, [first]), *rest]
+        for node in nodes:
+            if isinstance(node, ast.Attribute) and (chain := _chain(node)) and chain[0] in aliases:
+                chains[node] = [*aliases[chain[0]], *chain[1:]]
+    return chains
+
+
+def _problems(node: ast.AST, own: set[str], aliased: dict[ast.AST, list[str]]) -> Iterator[str]:
     from . import cache, facades, kvdb, names, service
 
     if (
@@ -117,7 +160,7 @@ def _problems(node: ast.AST, own: set[str]) -> Iterator[str]:
             yield explain("invoke_async with a callback")
         if _last(node.func) in ("iteritems", "itervalues", "iterkeys", "has_key") and not node.args[_last(node.func) == "has_key" :]:
             yield f"{_last(node.func)} is a Python 2 method: it works on a Bunch, but fails on a dict"
-    elif isinstance(node, ast.Attribute) and (chain := _chain(node))[:1] == ["self"] and chain[1] not in own:
+    elif isinstance(node, ast.Attribute) and (chain := aliased.get(node) or _chain(node))[:1] == ["self"] and chain[1] not in own:
         path, last = ".".join(chain[1:-1]), chain[-1]
         partial = {
             "kvdb": kvdb.KVDB,

@@ -2,6 +2,7 @@ import random
 import sys
 from datetime import datetime
 from decimal import Decimal
+from importlib.util import find_spec
 
 import anyjson
 from bunch import Bunch, bunchify
@@ -189,3 +190,45 @@ def test_unsupported_api_fails_only_when_called():
             assert "is not supported" in str(error)
         else:
             raise AssertionError("it did not fail")
+
+
+def test_kvdb_read_and_write_commands():
+    def work(self):
+        k = self.kvdb.conn
+        assert [k.getset("a", 1), k.getset("a", "é"), k.append("a", 7), k.get("a"), k.strlen("a")] == [None, "1", 3, "é7", 3]
+        assert [k.incrbyfloat("f", 0.1), k.incrbyfloat("f", 0.2), k.incrbyfloat("f", 99.7), k.incr("f")] == [0.1, 0.3, 100, 101]
+        assert "finite numbers" in message(lambda: k.incrbyfloat("a")) and k.get("a") == "é7"
+        k.rpush("l", 1), k.sadd("s", "x", "y", "z")
+        assert [k.type(key) for key in "alsn"] == ["string", "list", "hash", "none"]
+        assert sorted([k.spop("s"), *k.spop("s", 5)]) == ["x", "y", "z"] and k.spop("s") is None
+
+    within(work)
+
+
+def message(work, *args):
+    try:
+        work(*args)
+    except Exception as error:
+        return str(error)
+    raise AssertionError("it did not fail")
+
+
+def test_messages():
+    assert "user_config has no file cr; the package's user-conf folders have: crm" in message(within, lambda s: s.user_config.cr)
+    assert "declares no output" in message(within, lambda s: setattr(s.response.payload, "a", 1))
+    assert message(request, Echo, {"id": "x"}).endswith("id is not a valid integer")
+
+
+def test_usage_counts_calls():
+    assert within(lambda s: s.usage) + 1 == within(lambda s: s.usage)
+
+
+def test_optional_libraries():
+    def work(self):
+        try:
+            self.out.rest["crm"].conn.get(self.cid).raise_for_status()
+        except OSError as error:
+            return type(error).__name__, type(self.time.utcnow(needs_format=False)).__name__
+
+    want = "HTTPError" if find_spec("requests") else "OSError", "Arrow" if find_spec("arrow") else "datetime"
+    assert within(work, ctx=FakeContext(conn={"http": {"crm": lambda r: {"status": 500}}})) == want
