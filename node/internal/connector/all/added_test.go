@@ -26,10 +26,15 @@ func TestAddedProtocol(t *testing.T) {
 	s.line("node/internal/connector/all/all.go", "\t\thttp.Connector{}", "\t\ttide.Connector{},")
 	s.line("node/internal/connector/all/all.go", ")", "\t\"signalbox.internal/node/internal/connector/tide\"")
 
-	if err := os.MkdirAll(filepath.Join(s.scratch, "node/sdk/typescript/src"), 0o700); err != nil {
-		t.Fatal(err)
+	for _, folder := range []string{"node/sdk/typescript/src", "node/sdk/python/signalbox"} {
+		if err := os.MkdirAll(filepath.Join(s.scratch, folder), 0o700); err != nil {
+			t.Fatal(err)
+		}
 	}
 	s.run("run", "./node/internal/connector/sdkgen", s.scratch)
+	if python, err := os.ReadFile(filepath.Join(s.scratch, "node/sdk/python/signalbox/operations.py")); !strings.Contains(string(python), "def tide(") {
+		t.Errorf("the Python SDK has no binding for the added protocol (%v):\n%s", err, python)
+	}
 	for _, made := range []string{"node/sdk/typescript/src/operations.ts", "node/sdk/typescript/groups.go"} {
 		s.add(made, filepath.Join(s.scratch, made))
 	}
