@@ -35,7 +35,10 @@ export default async function files({ page, step, look, at, api, row }) {
     gate.on('request', (_, response) => response.end())
     for (const response of waiting) response.end()
     await page.getByRole('heading', { name: 'Files in progress' }).waitFor({ state: 'hidden' })
-    for (const { kind, name } of made.toReversed()) await succeeds(`definitions/${kind}/${name}`, { method: 'DELETE', headers: { 'If-Match': '"1"' } })
+    const [inbox, partner, channel] = made
+    const services = ['e2e.drop', 'e2e.load'].map((name) => ({ kind: 'service', name })) // without their connections, they would be problems
+    for (const { kind, name } of [channel, ...services, inbox, partner]) await succeeds(`definitions/${kind}/${name}`, { method: 'DELETE', headers: { 'If-Match': '"1"' } })
+    await page.getByText('All definitions are active').waitFor()
   })
   gate.close()
 }
