@@ -152,9 +152,15 @@ func TestDamagedVoter(t *testing.T) {
 	}
 	testkit.Eventually(t, "it to vote again", func() bool {
 		l, err := victim.present()
-		v, _ := voting(t, late)
-		return err == nil && l.quiet.Load() == 0 && v == 3
+		if err != nil || l.quiet.Load() != 0 {
+			return false
+		}
+		seenByLate, _ := voting(t, late)
+		seenByVictim, _ := voting(t, victim)
+		return seenByLate == 3 && seenByVictim == 3
 	})
+	must(t, late.SetMark(t.Context(), "m", "promoted")) // a member lists a promotion before it is committed
+	victim.has(t, "promoted")
 	must(t, holder.Close())
 	must(t, late.SetMark(t.Context(), "m", "4"))
 	same(t, all[:2])
