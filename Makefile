@@ -16,6 +16,7 @@ H2SPEC_VERSION    := v2.2.1+incompatible
 # MySQL, which Debian does not have: the one of make test-integration, and those that make chaos tries as well.
 MYSQL_VERSION     := 9.6.0
 MYSQL_OLDER       := 8.0.33 8.4.2
+MINIO_VERSION     := 2025.01.20.14.49.07
 GOLANGCI  := $(CURDIR)/.tools/golangci-lint-$(GOLANGCI_VERSION)/golangci-lint
 BENCHSTAT := $(CURDIR)/.tools/benchstat-$(BENCHSTAT_VERSION)/benchstat
 VULNCHECK := $(CURDIR)/.tools/govulncheck-$(VULNCHECK_VERSION)/govulncheck
@@ -24,7 +25,8 @@ WINRES    := $(CURDIR)/.tools/go-winres-$(WINRES_VERSION)/go-winres
 H2SPEC    := $(CURDIR)/.tools/h2spec-$(H2SPEC_VERSION)/h2spec
 
 # What the integration, chaos and bench tiers install.
-SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables python3-lxml python3-sqlalchemy
+SERVERS := curl haproxy postgresql pgbouncer mariadb-server redis-server default-jdk-headless libh2-java iproute2 iptables python3-lxml python3-sqlalchemy \
+	rabbitmq-server mosquitto openssh-server vsftpd dovecot-imapd slapd python3-zeep php-soap php-cli
 DESKTOP := gcc nodejs npm pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev xvfb openbox xdotool imagemagick dbus fonts-dejavu-core
 
 # Runs a tier with the binary that test-binary builds once for all packages.
@@ -89,7 +91,7 @@ test-binary: go
 	@go build -o "$(TEST_DIR)/signalbox" ./node/cmd/signalbox
 
 test-servers: go $(H2SPEC)
-	@build/setup.sh --optional $(SERVERS) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION)
+	@build/setup.sh --optional $(SERVERS) $(DESKTOP) chromium mysql-server=$(MYSQL_VERSION) minio-server=$(MINIO_VERSION)
 	@rm -f "$(TEST_DIR)/signalbox-desktop"
 	@if build/setup.sh --check nodejs npm >/dev/null; then build/ui.sh deps; fi
 	@if build/setup.sh --check $(DESKTOP) >/dev/null; then build/desktop.sh build "$(TEST_DIR)/signalbox-desktop"; fi

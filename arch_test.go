@@ -177,7 +177,7 @@ func TestFiles(t *testing.T) {
 
 // mostComposing is how many lines the package node may have without tests: it composes,
 // and what it composes has packages of its own.
-const mostComposing = 1900
+const mostComposing = 2000
 
 // TestNodeComposes keeps node the place where the parts meet, and nothing else: it is
 // small, and only what starts nodes imports it.

@@ -50,6 +50,10 @@ works() {
 	chromium) command -v "${CHROMIUM:-chromium}" >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ;;
 	default-jdk-headless) command -v javac >/dev/null ;;
 	libh2-java) [ -f /usr/share/java/h2.jar ] ;;
+	openssh-server) command -v sshd >/dev/null ;;
+	dovecot-imapd) command -v dovecot >/dev/null ;;
+	php-cli) command -v php >/dev/null ;;
+	php-soap) php -r 'exit(class_exists("SoapClient") ? 0 : 1);' >/dev/null 2>&1 ;;
 	nsis) command -v makensis >/dev/null ;;
 	debootstrap) [ -x /usr/sbin/debootstrap ] ;;
 	systemd-container) command -v systemd-nspawn >/dev/null ;;

@@ -123,7 +123,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	}
 	n.registry, n.tracer = service.NewRegistry(), trace.New()
 	n.outgoing, err = outgoing.New(outgoing.Config{
-		Secrets: n.sealer, Credentials: n.security, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
+		Node: n.cfg.Name, Secrets: n.sealer, Credentials: n.security, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
 			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name,
 		}),

@@ -13,12 +13,27 @@ const TransportHTTP = "http"
 
 // ChannelSpec is an inbound endpoint that calls a service.
 type ChannelSpec struct {
-	Transport   string            `json:"transport" title:"Transport" help:"How messages arrive. http: as requests to a path; file: as files placed in a folder." enum:"*" default:"http"`
-	Enabled     bool              `json:"enabled" title:"Enabled" help:"A disabled channel accepts no messages and responds as if it did not exist." default:"true"`
-	Method      string            `json:"method" title:"Method" help:"HTTP method; ANY matches all methods." enum:"GET,POST,PUT,PATCH,DELETE,ANY" default:"GET" when:"transport=http"`
-	Path        string            `json:"path" title:"Path" help:"URL path. {name} matches one segment, and a trailing {name...} matches the rest of the path. The most specific pattern wins." required:"true" example:"/orders/{id}" when:"transport=http"`
-	Connection  string            `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. File channels require a connection of type folder." ref:"outgoing" required:"true" when:"transport=file"`
-	File        FileRules         `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`
+	Transport  string    `json:"transport" title:"Transport" help:"How messages arrive. http: as requests to a path; file: as files in a folder, on a file server or in a bucket; topic: from a durable topic; amqp, mqtt, kafka: from a broker; sql: as rows of a table; imap: as mail; websocket: from a WebSocket server." enum:"*" default:"http"`
+	Enabled    bool      `json:"enabled" title:"Enabled" help:"A disabled channel accepts no messages and responds as if it did not exist." default:"true"`
+	Method     string    `json:"method" title:"Method" help:"HTTP method; ANY matches all methods." enum:"GET,POST,PUT,PATCH,DELETE,ANY" default:"GET" when:"transport=http"`
+	Path       string    `json:"path" title:"Path" help:"URL path. {name} matches one segment, and a trailing {name...} matches the rest of the path. The most specific pattern wins." required:"true" example:"/orders/{id}" when:"transport=http"`
+	Connection string    `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. Its type must match the transport; file channels accept folder, sftp, ftp and s3." ref:"outgoing" required:"true" when:"transport=file,amqp,mqtt,kafka,sql,imap,websocket"`
+	File       FileRules `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`
+
+	Topic TopicSource `json:"topic" title:"Topic" help:"Which topic the channel subscribes to, and the limits of its backlog." when:"transport=topic"`
+
+	AMQP AMQPSource `json:"amqp" title:"AMQP" help:"Which queue is consumed." when:"transport=amqp"`
+
+	MQTT MQTTSource `json:"mqtt" title:"MQTT" help:"Which topics are subscribed to." when:"transport=mqtt"`
+
+	Kafka KafkaSource `json:"kafka" title:"Kafka" help:"Which topics are consumed, and by which consumer group." when:"transport=kafka"`
+
+	SQL SQLSource `json:"sql" title:"SQL" help:"Which rows are read, and how progress is recorded." when:"transport=sql"`
+
+	IMAP IMAPSource `json:"imap" title:"IMAP" help:"Which mailbox is read, and what happens to mail afterwards." when:"transport=imap"`
+
+	WebSocket WebSocketSource `json:"websocket" title:"WebSocket" help:"How the WebSocket connection is used." when:"transport=websocket"`
+
 	Service     string            `json:"service" title:"Service" help:"The service that handles the messages." ref:"service" required:"true"`
 	Security    []string          `json:"security" title:"Security" help:"Security definitions accepted by the channel; a caller must satisfy any one of them. If empty, the channel is public." ref:"security" when:"transport=http"`
 	PassAuth    bool              `json:"pass_authorization" title:"Pass Authorization header" help:"Pass the Authorization header to the service, for services that check credentials themselves. By default, the channel removes it. The message log never stores it." when:"transport=http"`
@@ -31,17 +46,26 @@ type ChannelSpec struct {
 	Status      int               `json:"status" title:"Status" help:"Status code of a successful response, unless the service sets one." default:"200" min:"200" max:"299" when:"transport=http"`
 	Headers     map[string]string `json:"headers" title:"Headers" help:"Headers added to every response." when:"transport=http"`
 	Timeout     Duration          `json:"timeout" title:"Timeout" help:"Time limit for the whole request; the service's own timeout may be shorter. A request that exceeds it receives 504." default:"60s"`
-	MaxInFlight int               `json:"max_in_flight" title:"Max concurrent files" help:"How many files one node processes at a time; 1 preserves their order." when:"transport=file" default:"1" min:"1" max:"1000"`
-	Attempts    int               `json:"attempts" title:"Attempts" help:"Maximum number of attempts to process a file before it is moved to the failed folder. A file that the service rejects (4xx) is moved there immediately." when:"transport=file" default:"5" min:"1" max:"1000"`
-	Backoff     Duration          `json:"backoff" title:"Initial backoff" help:"Delay before the second attempt. It doubles with each further attempt, up to 5m." when:"transport=file" default:"1s"`
-	XML         XMLRules          `json:"xml" title:"XML" help:"How XML requests and responses map to objects."`
-	CSV         CSVRules          `json:"csv" title:"CSV" help:"Format of incoming CSV data."`
-	CORS        CORSRules         `json:"cors" title:"CORS" help:"Which other origins may call the channel from a browser." when:"transport=http"`
-	RateLimit   RateLimit         `json:"rate_limit" title:"Rate limit" help:"Requests over the limit are rejected with 429. Counted per node." when:"transport=http"`
-	Balancing   BalancingRules    `json:"balancing" title:"Balancing" help:"Which node handles a request, and its priority in the queue." when:"transport=http"`
-	Messages    ChannelMessages   `json:"messages" title:"Messages" help:"What is stored about this channel's messages."`
-	AllowIPs    []string          `json:"allow_ips" title:"Allowed addresses" help:"IP addresses or CIDR networks that may call the channel; all others receive 403. If empty, any address is allowed." example:"10.1.0.0/16" when:"transport=http"`
-	Description string            `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	MaxInFlight int               `json:"max_in_flight" title:"Max concurrent messages" help:"How many messages one node processes at a time. 1 preserves their order; messages with the same key keep their order with any value." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"1" min:"1" max:"1000"`
+	Attempts    int               `json:"attempts" title:"Attempts" help:"Maximum number of attempts to process a message before it becomes a dead letter or, for a file, moves to the failed folder. A message that the service rejects (4xx) fails immediately." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"5" min:"1" max:"1000"`
+	Backoff     Duration          `json:"backoff" title:"Initial backoff" help:"Delay before the second attempt. It doubles with each further attempt, up to 5m." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"1s"`
+
+	MaxWait     Duration `json:"max_wait" title:"Max wait" help:"While the outgoing connection that made a call fail is down, the message waits without using attempts, until it is this old. 0s disables waiting." when:"transport=topic,amqp,mqtt,kafka,sql,imap,websocket" default:"24h"`
+	Nodes       string   `json:"nodes" title:"Nodes" help:"all: every node consumes, unless the source permits only one consumer; one: one node consumes, and another takes over if it fails. Any other value is the name of the only node that consumes." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"all"`
+	ExpectEvery Duration `json:"expect_every" title:"Expect a message every" help:"Report a problem if no message has arrived for this long. 0s disables the check." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" example:"26h"`
+
+	Async bool `json:"async" title:"Asynchronous" help:"Store the request durably, respond with 202, and then call the service with retries." when:"transport=http"`
+
+	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http"`
+
+	XML         XMLRules        `json:"xml" title:"XML" help:"How XML requests and responses map to objects."`
+	CSV         CSVRules        `json:"csv" title:"CSV" help:"Format of incoming CSV data."`
+	CORS        CORSRules       `json:"cors" title:"CORS" help:"Which other origins may call the channel from a browser." when:"transport=http"`
+	RateLimit   RateLimit       `json:"rate_limit" title:"Rate limit" help:"Requests over the limit are rejected with 429. Counted per node." when:"transport=http"`
+	Balancing   BalancingRules  `json:"balancing" title:"Balancing" help:"Which node handles a request, and its priority in the queue." when:"transport=http"`
+	Messages    ChannelMessages `json:"messages" title:"Messages" help:"What is stored about this channel's messages."`
+	AllowIPs    []string        `json:"allow_ips" title:"Allowed addresses" help:"IP addresses or CIDR networks that may call the channel; all others receive 403. If empty, any address is allowed." example:"10.1.0.0/16" when:"transport=http"`
+	Description string          `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
 // XMLRules say how XML maps to objects and back on a channel.
@@ -90,6 +114,7 @@ func (s *ChannelSpec) Validate() Faults {
 	}
 	s.CSV.validate(&f)
 	s.validateRecords(&f)
+	s.validateTransport(&f)
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
 		f.Add("/rate_limit/per", "must be greater than 0")
 	}
@@ -108,6 +133,27 @@ func (s *ChannelSpec) Validate() Faults {
 		f.Add("/timeout", "must be greater than 0")
 	}
 	return f
+}
+
+func (s *ChannelSpec) validateTransport(f *Faults) {
+	switch s.Transport {
+	case TransportHTTP:
+		s.validateSOAP(f)
+	case "topic":
+		s.validateTopic(f)
+	case "amqp":
+		s.validateAMQP(f)
+	case "mqtt":
+		s.validateMQTT(f)
+	case "kafka":
+		s.validateKafka(f)
+	case "sql":
+		s.validateSQL(f)
+	case "imap":
+		s.validateIMAP(f)
+	case "websocket":
+		s.validateWebSocket(f)
+	}
 }
 
 // Claims makes one method and path shape unique: /a/{x} and /a/{y} are the same.

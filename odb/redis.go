@@ -63,6 +63,7 @@ func (s *RedisSpec) Validate() Faults {
 	if s.User != "" && s.Password.IsZero() {
 		f.Add("/password", "is required when user is set")
 	}
+	s.TLS.rejectMode(&f, "the field encryption decides whether TLS is used")
 	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
 		f.Add("/tls/key", "a client certificate and its key must be set together")
 	}

@@ -36,6 +36,9 @@ type Host interface {
 	// Name is the name of the definition.
 	Name() string
 
+	// Node is the name of this node, which is unique in the cluster.
+	Node() string
+
 	// Log writes to the node's log under the definition's name.
 	Log() *slog.Logger
 
@@ -54,6 +57,10 @@ type Host interface {
 	// Present returns a function that puts the credential of the definition's security
 	// on a request; nil when it names none.
 	Present() (func(*http.Request) error, error)
+
+	// Token returns an OAuth 2 access token of the definition's security. After the remote
+	// system has rejected a token, pass it as rejected to get another one.
+	Token(ctx context.Context, rejected string) (string, error)
 
 	// Retain keeps the link open for a session, such as a transaction, until release is called
 	// once. Operations that name the session ([Continued]) reach this link even after its

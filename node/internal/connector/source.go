@@ -5,14 +5,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/service"
-	"signalbox.internal/odb"
 )
 
 // Receiver is a [Link] that feeds channels.
 type Receiver interface {
 	// Receive begins to take what the channel names. ctx bounds the beginning alone. After
 	// an error it is tried again.
-	Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (Source, error)
+	Receive(ctx context.Context, channel Subscription) (Source, error)
 }
 
 // Source hands out the messages of one channel. Next belongs to one goroutine;
@@ -23,7 +22,8 @@ type Source interface {
 	// one begun after a while.
 	Next(ctx context.Context) (*Delivery, error)
 
-	// Close ends the source. What was not settled comes again, to this node or another.
+	// Close ends the source. What was not settled comes again, to this node or another. It
+	// returns within a few seconds even if the remote system is frozen.
 	Close() error
 }
 
@@ -35,6 +35,27 @@ type Delivery struct {
 	Type    string         // media type; empty when it is not known
 	Body    []byte         // of at most the channel's max_body
 	Meta    map[string]any // what else the service sees of it: JSON, such as the queue, headers, the file's name
+
+	// Key orders messages: those with the same key run one at a time, in the order of Next.
+	// Messages without a key have no order.
+	Key string
+
+	// Time is when the message was published, if the source knows. max_wait counts from it.
+	Time time.Time
+
+	// Revoked, if not nil, is closed when this node has lost the message, for example in a
+	// rebalance. The runner starts no further attempt, lets a running call finish, and still
+	// settles the delivery.
+	Revoked <-chan struct{}
+
+	// Extend, if set, is called every ExtendEvery while the runner holds the message, so that
+	// the remote system does not deliver it to another consumer. An error revokes the message.
+	Extend      func(ctx context.Context) error
+	ExtendEvery time.Duration
+
+	// Failed, if set, records that so many attempts have failed, so that the count survives a
+	// redelivery. It is best effort.
+	Failed func(ctx context.Context, attempts int)
 
 	// Stream replaces Body on a channel that passes the content in batches or as a blob.
 	Stream *Stream

@@ -64,7 +64,7 @@ func New(t testing.TB, connectors ...connector.Connector) *Box {
 	t.Helper()
 	b := &Box{T: t, Vault: Vault{}, Log: &testkit.Buffer{}, Metrics: prometheus.NewRegistry()}
 	m, err := outgoing.New(outgoing.Config{
-		Secrets: b.Vault, Credentials: b.Vault, Connectors: connectors, Registerer: b.Metrics,
+		Node: "node-1", Secrets: b.Vault, Credentials: b.Vault, Connectors: connectors, Registerer: b.Metrics,
 		Log: slog.New(slog.NewTextHandler(b.Log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {

@@ -14,7 +14,6 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/service"
-	"signalbox.internal/odb"
 )
 
 // link is a folder. It is opened for each use: a disk that was away is there again.
@@ -90,8 +89,8 @@ func (l *link) Ping(ctx context.Context) error {
 }
 
 // Receive implements [connector.Receiver].
-func (l *link) Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (connector.Source, error) {
-	return file.Receive(ctx, l, l.node, channel)
+func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
+	return file.Receive(ctx, l, l.node, channel.Named)
 }
 
 // Close implements [connector.Link].

@@ -100,7 +100,7 @@ func (f *feed) run(ctx, calls context.Context, before *feed) {
 
 // session takes messages from one source until it comes to its end.
 func (f *feed) session(ctx, calls context.Context) error {
-	source, release, err := f.m.cfg.Connections.Receive(ctx, f.channel)
+	source, release, err := f.m.cfg.Connections.Receive(ctx, connector.Subscription{Named: f.channel})
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ type Services interface {
 type Connections interface {
 	// Receive begins to take the messages of a channel; release is called when the
 	// source is closed.
-	Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (source connector.Source, release func(), err error)
+	Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error)
 }
 
 // Observer is told of every call of a channel's service. It must not block.

@@ -42,6 +42,12 @@ func (m *Manager) hostOf(c *connection, spec *odb.OutgoingSpec) (*host, error) {
 // Name implements [connector.Host], as the other methods do.
 func (h *host) Name() string { return h.name }
 
+func (h *host) Node() string { return h.m.cfg.Node }
+
+func (h *host) Token(context.Context, string) (string, error) {
+	return "", fmt.Errorf("the security definition %q is not of type oauth2", h.spec.Security)
+}
+
 func (h *host) Log() *slog.Logger { return h.m.log.With("outgoing", h.name) }
 
 func (h *host) Dial(ctx context.Context, network, address string) (net.Conn, error) {

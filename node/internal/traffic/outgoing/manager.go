@@ -32,6 +32,7 @@ type Credentials interface {
 
 // Config is what a manager needs.
 type Config struct {
+	Node        string // name of the node
 	Secrets     Secrets
 	Credentials Credentials
 	Connectors  []connector.Connector // the protocols, one for each type of outgoing

@@ -7,13 +7,12 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
-	"signalbox.internal/odb"
 )
 
 // Receive begins to take the messages of a channel from the connection that it names.
 // release is called when the source is closed: until then the connection stays open, also
 // when its definition has changed.
-func (m *Manager) Receive(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (source connector.Source, release func(), err error) {
+func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error) {
 	name, transport := channel.S.Connection, channel.S.Transport
 	c, err := m.acquire(name, nil)
 	if err != nil {

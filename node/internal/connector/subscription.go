@@ -1,0 +1,68 @@
+package connector
+
+import (
+	"context"
+	"time"
+
+	"signalbox.internal/odb"
+)
+
+// Subscription is what a [Receiver] needs to feed one channel on one node.
+type Subscription struct {
+	odb.Named[*odb.ChannelSpec]
+
+	// Exclusive reports that no other node consumes the channel.
+	Exclusive bool
+	// Cursor is the channel's durable position. It is nil unless the link requires a single
+	// consumer; see [Singleton].
+	Cursor Cursor
+	// Members returns the names of all nodes in the cluster, whether they are up or not. It can
+	// be nil, and ok is false while they are unknown.
+	Members func() (names []string, ok bool)
+}
+
+// Singleton is a [Receiver] whose remote system cannot share some channels among consumers.
+type Singleton interface {
+	// SingleConsumer reports whether only one node at a time may consume the channel. It does
+	// no I/O.
+	SingleConsumer(channel *odb.ChannelSpec) bool
+}
+
+// Cursor is a set of values that the ODB stores for a channel; see [odb.CursorEntry] for the
+// limits. Its methods are safe for concurrent use.
+type Cursor interface {
+	// Load returns all entries.
+	Load(ctx context.Context) (map[string][]byte, error)
+	// Save stores entries, all or none, and deletes those with an empty value. It fails once
+	// another node has taken over the channel.
+	Save(ctx context.Context, entries map[string][]byte) error
+}
+
+// Prober is a [Source] that can verify that it still receives messages. The runner calls Probe
+// periodically, concurrently with Next and Settle, and replaces the source if it fails or does
+// not return in time. Every source that uses the network implements it.
+type Prober interface {
+	// Probe makes a round trip on the connection that the messages arrive on, or reports a
+	// missed heartbeat of that connection.
+	Probe(ctx context.Context) error
+}
+
+// Measurer is a [Source] that knows how many messages wait at the remote system. Backlog may
+// run concurrently with the source's other methods.
+type Measurer interface {
+	Backlog(ctx context.Context) (Backlog, error)
+}
+
+// Backlog describes the messages that wait for a channel on all nodes.
+type Backlog struct {
+	Messages int64
+	Oldest   time.Duration // age of the oldest; 0 if unknown
+}
+
+// Prefetcher is a [Source] that delivers ahead, so that messages with different keys can run
+// in parallel while others wait for their predecessors.
+type Prefetcher interface {
+	// Prefetch is how many unsettled deliveries the runner may hold. Without it, or if it is
+	// smaller, the limit is the channel's max_in_flight.
+	Prefetch() int
+}

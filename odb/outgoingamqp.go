@@ -1,0 +1,6 @@
+package odb
+
+// AMQPConnection holds the settings of an outgoing connection of type amqp.
+type AMQPConnection struct{}
+
+func (s *OutgoingSpec) validateAMQP(*Faults) {}

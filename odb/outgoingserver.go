@@ -1,0 +1,24 @@
+package odb
+
+import (
+	"net/netip"
+	"strings"
+)
+
+// validateServer checks the settings that protocols with a host and a port share. startTLS is
+// whether the protocol can upgrade an unencrypted connection.
+func (s *OutgoingSpec) validateServer(f *Faults, startTLS bool) {
+	_, err := netip.ParseAddr(s.Host)
+	switch {
+	case s.Host == "":
+		f.Add("/host", "is required")
+	case err != nil && strings.ContainsAny(s.Host, ":/@ \t\r\n"):
+		f.Add("/host", "must be a host name or an IP address, without a scheme, port or user name")
+	}
+	if s.TLS.Mode == TLSStart && !startTLS {
+		f.Add("/tls/mode", "must be required or none, because %s has no STARTTLS", s.Type)
+	}
+	if s.Timeout == 0 {
+		f.Add("/timeout", "must be greater than 0")
+	}
+}

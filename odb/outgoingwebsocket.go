@@ -1,0 +1,6 @@
+package odb
+
+// WebSocketConnection holds the settings of an outgoing connection of type websocket.
+type WebSocketConnection struct{}
+
+func (s *OutgoingSpec) validateWebSocket(*Faults) {}
