@@ -100,7 +100,7 @@ func (f *feed) run(ctx, calls context.Context, before *feed) {
 
 // session takes messages from one source until it comes to its end.
 func (f *feed) session(ctx, calls context.Context) error {
-	source, release, err := f.m.cfg.Connections.Receive(ctx, connector.Subscription{Named: f.channel})
+	source, release, err := f.receive(ctx, connector.Subscription{Named: f.channel})
 	if err != nil {
 		return err
 	}
@@ -244,4 +244,15 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	case <-timer.C:
 		return true
 	}
+}
+
+func (f *feed) receive(ctx context.Context, sub connector.Subscription) (connector.Source, func(), error) {
+	if sub.S.Transport != "topic" && !sub.S.Async {
+		return f.m.cfg.Connections.Receive(ctx, sub)
+	}
+	if f.m.cfg.Topics == nil {
+		return nil, nil, errors.New("this node has no topics")
+	}
+	source, err := f.m.cfg.Topics.Receive(ctx, sub)
+	return source, func() {}, err
 }

@@ -40,6 +40,12 @@ type Connections interface {
 	Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error)
 }
 
+// DeadLetters stores the failed messages of sources that are no [connector.Keeper].
+type DeadLetters interface {
+	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
+	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, why connector.Failure) error
+}
+
 // Observer is told of every call of a channel's service. It must not block.
 type Observer interface {
 	ChannelStart(channel string)
@@ -54,6 +60,10 @@ type Config struct {
 	Invoker     Invoker
 	Services    Services
 	Connections Connections
+	// Topics feeds the channels with transport=topic and the HTTP channels with async=true.
+	Topics connector.Receiver
+	// DeadLetters is required by all sources that are no [connector.Keeper].
+	DeadLetters DeadLetters
 	Observer    Observer
 	Tracer      *trace.Tracer // is told of every attempt; nil: nobody is
 	// Takes tells whether the node takes work now; while it does not, messages wait.
@@ -111,7 +121,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	next := map[string]*feed{}
 	var problems []odb.Problem
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
-		if !d.S.Enabled || d.S.Transport == odb.TransportHTTP {
+		if !d.S.Enabled || d.S.Transport == odb.TransportHTTP && !d.S.Async {
 			continue
 		}
 		from, _ := snap.Get("outgoing", d.S.Connection)
