@@ -12,8 +12,10 @@ type FileRules struct {
 	Settle  Duration `json:"settle" title:"Settle time" help:"A file is picked up once its size and modification time have not changed for this long, so the writer must not pause for longer. Use 0s if the sender writes to a temporary name and renames the finished file." default:"10s"`
 	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is scanned." default:"5s"`
 	Charset string   `json:"charset" title:"Character set" help:"Encoding of files that do not declare their own. Defaults to UTF-8." example:"windows-1252"`
-	After   string   `json:"after" title:"After processing" help:"What happens to a file after the service has processed it. move: move it to a dated subfolder of the done folder; delete: delete it." enum:"move,delete" default:"move"`
+	After   string   `json:"after" title:"After processing" help:"What happens to a file after the service has processed it. move: move it to a dated subfolder of the done folder; delete: delete it; keep: leave it and change nothing in the folder. With keep, one node polls, the ODB records which files were processed, and failed files become dead letters." enum:"move,delete,keep" default:"move"`
 	Empty   string   `json:"empty" title:"Empty files" help:"trigger: the service is called without content, unless its input schema rejects that; fail: the file moves to the failed folder." enum:"trigger,fail" default:"trigger"`
+
+	DoneFile string `json:"done_file" title:"Marker file" help:"Pick up a file only when this marker file exists next to it. {name} stands for the file's name, and {stem} for its name without the extension. The marker is deleted afterwards, unless after is keep." example:"{name}.done"`
 
 	Batch      int    `json:"batch" title:"Batch size" help:"Stream each file to the service as lists of at most this many records, also from gzip or zip. max_body then limits one batch. 0 passes the whole file in one call." min:"0" max:"100000" example:"1000"`
 	BadRecords string `json:"bad_records" title:"Bad records" help:"What happens to a record of a batch that cannot be read or does not match the service's input schema. fail: the file fails; reject: the record is written to a CSV file in the rejected folder and the others are processed." enum:"fail,reject" default:"fail"`
@@ -41,6 +43,13 @@ func (r *FileRules) Validate() Faults {
 	}
 	if _, err := ParseColumns(r.Columns); err != nil {
 		f.Add("/columns", "%v", err)
+	}
+	if rest := strings.NewReplacer("{name}", "", "{stem}", "").Replace(r.DoneFile); r.DoneFile != "" &&
+		(len(r.DoneFile)-len(rest) != len("{name}") || rest == "" || strings.ContainsAny(rest, "/\\{}\x00\r\n")) {
+		f.Add("/done_file", "must be a file name with one {name} or {stem}, such as {name}.done, got %q", r.DoneFile)
+	}
+	if r.After == "keep" && r.BadRecords == "reject" {
+		f.Add("/bad_records", "cannot be reject with file.after=keep, because the report is written to the folder")
 	}
 	needsBatch := func(field string, set bool) {
 		if set && r.Batch == 0 {

@@ -1,6 +1,22 @@
 package odb
 
-// FTPConnection holds the settings of an outgoing connection of type ftp.
-type FTPConnection struct{}
+import "strings"
 
-func (s *OutgoingSpec) validateFTP(*Faults) {}
+// FTPConnection holds the settings of an outgoing connection of type ftp. tls.mode selects
+// implicit TLS (required), explicit TLS (starttls) or none.
+type FTPConnection struct {
+	Folder  string `json:"folder" title:"Folder" help:"Existing folder on the server that all paths are relative to. A relative path starts at the user's home folder." default:"." example:"/out"`
+	Charset string `json:"charset" title:"Character set" help:"Encoding of file names on the server. Defaults to UTF-8." example:"windows-1252"`
+	MaxOpen int    `json:"max_open" title:"Max connections" help:"Maximum number of simultaneous logins per node. Further operations wait for a free one." default:"4" min:"1" max:"100"`
+}
+
+func (s *OutgoingSpec) validateFTP(f *Faults) {
+	s.validateServer(f, true)
+	validateRemoteFolder(f, "/ftp/folder", s.FTP.Folder)
+	if strings.ContainsAny(s.Username, "\x00\r\n") {
+		f.Add("/username", "must not contain line breaks")
+	}
+	if strings.ContainsAny(s.FTP.Charset, "; \"\t") {
+		f.Add("/ftp/charset", "must be a character set such as windows-1252, got %q", s.FTP.Charset)
+	}
+}

@@ -1,6 +1,45 @@
 package odb
 
-// SFTPConnection holds the settings of an outgoing connection of type sftp.
-type SFTPConnection struct{}
+import (
+	"slices"
+	"strings"
+)
 
-func (s *OutgoingSpec) validateSFTP(*Faults) {}
+// SFTPConnection holds the settings of an outgoing connection of type sftp.
+type SFTPConnection struct {
+	Folder     string `json:"folder" title:"Folder" help:"Existing folder on the server that all paths are relative to. A relative path starts at the user's home folder." default:"." example:"/out"`
+	HostKey    string `json:"host_key" title:"Host key fingerprints" help:"SHA256 fingerprints of the accepted host keys, separated by commas. Any other key is rejected, and the connection test shows its fingerprint." example:"SHA256:4k1…"`
+	PrivateKey Secret `json:"private_key" title:"Private key" help:"The user's private key, in OpenSSH or PEM format. It can be combined with a password if the server requires both."`
+	Passphrase Secret `json:"passphrase" title:"Passphrase" help:"Passphrase of an encrypted private key."`
+	Legacy     bool   `json:"legacy" title:"Legacy algorithms" help:"Also offer weak algorithms that old servers require, such as CBC ciphers, SHA-1 key exchange, and ssh-rsa and ssh-dss host keys."`
+}
+
+// Fingerprints returns the entries of HostKey, without base64 padding.
+func (c *SFTPConnection) Fingerprints() []string {
+	all := strings.Fields(strings.ReplaceAll(c.HostKey, ",", " "))
+	for i := range all {
+		all[i] = strings.TrimRight(all[i], "=")
+	}
+	return all
+}
+
+func (s *OutgoingSpec) validateSFTP(f *Faults) {
+	s.validateServer(f, false)
+	validateRemoteFolder(f, "/sftp/folder", s.SFTP.Folder)
+	if s.Username == "" {
+		f.Add("/username", "is required")
+	}
+	if slices.ContainsFunc(s.SFTP.Fingerprints(), func(p string) bool { return !strings.HasPrefix(p, "SHA256:") }) {
+		f.Add("/sftp/host_key", "must be fingerprints that start with SHA256:, as ssh-keygen -l prints them; leave it empty to see the server's in the connection test")
+	}
+	if !s.SFTP.Passphrase.IsZero() && s.SFTP.PrivateKey.IsZero() {
+		f.Add("/sftp/passphrase", "requires sftp.private_key")
+	}
+}
+
+// validateRemoteFolder checks the base folder of a file server or bucket.
+func validateRemoteFolder(f *Faults, pointer, folder string) {
+	if strings.ContainsAny(folder, "\x00\r\n") || slices.Contains(strings.Split(folder, "/"), "..") {
+		f.Add(pointer, "must be a path such as orders/in, without .. or line breaks, got %q", folder)
+	}
+}
