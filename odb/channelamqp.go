@@ -1,6 +1,52 @@
 package odb
 
-// AMQPSource holds the settings of a channel with the transport amqp.
-type AMQPSource struct{}
+import (
+	"strconv"
+	"strings"
+)
 
-func (s *ChannelSpec) validateAMQP(*Faults) {}
+// AMQPSource holds the settings of a channel with the transport amqp.
+type AMQPSource struct {
+	Queue       string `json:"queue" title:"Queue" help:"Name of the queue to consume." required:"true" example:"orders"`
+	Prefetch    int    `json:"prefetch" title:"Prefetch" help:"How many unacknowledged messages the broker sends to one node. 0 means the same as max_in_flight. A higher value increases throughput and memory use." min:"0" max:"10000"`
+	OrderBy     string `json:"order_by" title:"Order by" help:"Which messages a node processes one at a time, in order: those with the same routing key, or those with the same value of a header." enum:"none,routing_key,header" default:"none"`
+	OrderHeader string `json:"order_header" title:"Ordering header" help:"Name of the header that holds the ordering key." when:"order_by=header" required:"true" example:"customer"`
+	Reply       bool   `json:"reply" title:"Reply" help:"If a message has the reply_to property, send the service's response or error to that queue." default:"true"`
+
+	Declare      bool              `json:"declare" title:"Declare the queue" help:"Create the queue as a durable queue if it does not exist."`
+	QueueType    string            `json:"queue_type" title:"Queue type" help:"Type of the declared queue. Quorum queues are replicated and count deliveries." enum:"classic,quorum" default:"classic"`
+	Arguments    map[string]string `json:"arguments" title:"Queue arguments" help:"Arguments of the declared queue, such as x-max-length. Integers, true and false are sent with their type."`
+	Exchange     string            `json:"exchange" title:"Exchange" help:"Bind the queue to this exchange."`
+	ExchangeType string            `json:"exchange_type" title:"Exchange type" help:"existing: the exchange must exist; any other value creates a durable exchange of that type if it does not." enum:"existing,direct,topic,fanout" default:"existing"`
+	RoutingKeys  []string          `json:"routing_keys" title:"Binding keys" help:"Routing keys or patterns that bind the queue to the exchange. If empty, the queue's name is used. Removing a key here does not remove its binding." example:"orders.#"`
+}
+
+func (s *ChannelSpec) validateAMQP(f *Faults) {
+	a := &s.AMQP
+	checkAMQPName(f, "/amqp/queue", a.Queue)
+	checkAMQPName(f, "/amqp/exchange", a.Exchange)
+	for i, key := range a.RoutingKeys {
+		checkAMQPName(f, "/amqp/routing_keys/"+strconv.Itoa(i), key)
+	}
+	for _, name := range sortedKeys(a.Arguments) {
+		checkAMQPName(f, "/amqp/arguments/"+escapePointer(name), name)
+		if name == "x-queue-type" {
+			f.Add("/amqp/arguments/"+name, "is not allowed; set amqp.queue_type instead")
+		}
+	}
+	if a.Prefetch != 0 && a.Prefetch < s.MaxInFlight {
+		f.Add("/amqp/prefetch", "must be 0 or at least max_in_flight (%d)", s.MaxInFlight)
+	}
+	if a.Declare && strings.HasPrefix(a.Queue, "amq.") {
+		f.Add("/amqp/queue", "cannot be declared, because the broker reserves names that start with amq.")
+	}
+	requires := func(field string, set bool, other string, present bool) {
+		if set && !present {
+			f.Add("/amqp/"+field, "requires amqp.%s", other)
+		}
+	}
+	requires("queue_type", a.QueueType == "quorum", "declare", a.Declare)
+	requires("arguments", len(a.Arguments) > 0, "declare", a.Declare)
+	requires("routing_keys", len(a.RoutingKeys) > 0, "exchange", a.Exchange != "")
+	requires("exchange_type", a.ExchangeType != "existing" && a.ExchangeType != "", "exchange", a.Exchange != "")
+}

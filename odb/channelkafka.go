@@ -1,6 +1,36 @@
 package odb
 
-// KafkaSource holds the settings of a channel with the transport kafka.
-type KafkaSource struct{}
+import (
+	"strconv"
+	"time"
+)
 
-func (s *ChannelSpec) validateKafka(*Faults) {}
+// KafkaSource holds the settings of a channel with the transport kafka.
+type KafkaSource struct {
+	Topics         []string `json:"topics" title:"Topics" help:"Names of the topics to consume. They must exist." required:"true" example:"orders"`
+	Group          string   `json:"group" title:"Consumer group" help:"The consumer group that stores the channel's offsets. Defaults to the channel's name; set it before you rename the channel."`
+	From           string   `json:"from" title:"Start position" help:"Where to start in a partition for which the group has no offset. newest: with records published from now on; oldest: with the oldest retained record." enum:"newest,oldest" default:"newest"`
+	OrderBy        string   `json:"order_by" title:"Order by" help:"Which records are processed one at a time, in order. key: those of a partition with the same key, and those of a partition without a key; partition: all records of a partition; none: no order." enum:"key,partition,none" default:"key"`
+	Prefetch       int      `json:"prefetch" title:"Prefetch" help:"How many unprocessed records one node looks ahead to find records that can run in parallel. 0 means four times max_in_flight." min:"0" max:"10000"`
+	CommitEvery    Duration `json:"commit_every" title:"Commit interval" help:"How often the offsets of processed records are committed. After a crash, the records processed since the last commit are delivered again." default:"1s"`
+	SessionTimeout Duration `json:"session_timeout" title:"Session timeout" help:"How long the group waits for a node that has stopped sending heartbeats before it reassigns the node's partitions. Brokers accept 6s to 30m by default." default:"30s"`
+}
+
+func (s *ChannelSpec) validateKafka(f *Faults) {
+	k := &s.Kafka
+	for i, topic := range k.Topics {
+		checkKafkaTopic(f, "/kafka/topics/"+strconv.Itoa(i), topic)
+	}
+	if len(k.Group) > 255 {
+		f.Add("/kafka/group", "must be at most 255 bytes long")
+	}
+	if k.Prefetch != 0 && k.Prefetch < s.MaxInFlight {
+		f.Add("/kafka/prefetch", "must be 0 or at least max_in_flight (%d)", s.MaxInFlight)
+	}
+	if k.CommitEvery.Std() < 10*time.Millisecond {
+		f.Add("/kafka/commit_every", "must be at least 10ms")
+	}
+	if d := k.SessionTimeout.Std(); d < time.Second || d > time.Hour {
+		f.Add("/kafka/session_timeout", "must be between 1s and 1h")
+	}
+}

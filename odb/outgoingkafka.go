@@ -1,6 +1,71 @@
 package odb
 
-// KafkaConnection holds the settings of an outgoing connection of type kafka.
-type KafkaConnection struct{}
+import (
+	"net"
+	"strconv"
+	"strings"
+	"time"
+)
 
-func (s *OutgoingSpec) validateKafka(*Faults) {}
+// KafkaConnection holds the settings of an outgoing connection of type kafka.
+type KafkaConnection struct {
+	Brokers     []string `json:"brokers" title:"Bootstrap brokers" help:"Brokers to contact first, as HOST:PORT. The addresses that they advertise must also be reachable and allowed." required:"true" example:"kafka-1.example.com:9093"`
+	SASL        string   `json:"sasl" title:"SASL mechanism" help:"How to log in. plain and scram use username and password; oauth uses the OAuth 2 definition named in security." enum:"none,plain,scram-sha-256,scram-sha-512,oauth" default:"none"`
+	ClientID    string   `json:"client_id" title:"Client ID" help:"Identifies this client in the brokers' logs and quotas." default:"signalbox"`
+	Topic       string   `json:"topic" title:"Default topic" help:"Topic for records that name none."`
+	Compression string   `json:"compression" title:"Compression" help:"Compression of published record batches. Channels read every format." enum:"none,gzip,snappy,lz4,zstd" default:"snappy"`
+	MaxMessage  Size     `json:"max_message" title:"Max message size" help:"Largest record batch that is published, before compression, from 1KiB to 64MiB. Keep it within the topic's max.message.bytes." default:"1MiB"`
+}
+
+// CheckKafkaTopic returns an error unless Kafka accepts name as the name of a topic.
+func CheckKafkaTopic(name string) error {
+	illegal := func(r rune) bool { return !isAlnum(r) && r != '.' && r != '_' && r != '-' }
+	if name == "" || name == "." || name == ".." || len(name) > 249 || strings.ContainsFunc(name, illegal) {
+		return Errorf(Invalid, "check topic", name, "a Kafka topic name consists of 1 to 249 letters, digits, dots, underscores and hyphens")
+	}
+	return nil
+}
+
+func checkKafkaTopic(f *Faults, pointer, name string) {
+	if CheckKafkaTopic(name) != nil {
+		f.Add(pointer, "must consist of 1 to 249 letters, digits, dots, underscores and hyphens, got %q", name)
+	}
+}
+
+func (s *OutgoingSpec) validateKafka(f *Faults) {
+	k := &s.Kafka
+	for i, broker := range k.Brokers {
+		host, port, err := net.SplitHostPort(broker)
+		if n, _ := strconv.ParseUint(port, 10, 64); err != nil || host == "" || n < 1 || n > 65535 || strings.ContainsAny(host, "/@, \t\r\n") {
+			f.Add("/kafka/brokers/"+strconv.Itoa(i), "must be one HOST:PORT, without a scheme or user name")
+		}
+	}
+	withPassword := k.SASL == "plain" || strings.HasPrefix(k.SASL, "scram")
+	switch {
+	case withPassword && s.Username == "":
+		f.Add("/username", "is required with kafka.sasl=%s", k.SASL)
+	case !withPassword && s.Username != "":
+		f.Add("/username", "requires kafka.sasl to be plain, scram-sha-256 or scram-sha-512")
+	}
+	switch {
+	case k.SASL == "oauth" && s.Security == "":
+		f.Add("/security", "is required with kafka.sasl=oauth")
+	case k.SASL != "oauth" && s.Security != "":
+		f.Add("/security", "requires kafka.sasl=oauth")
+	}
+	if k.Topic != "" {
+		checkKafkaTopic(f, "/kafka/topic", k.Topic)
+	}
+	if len(k.ClientID) > 255 {
+		f.Add("/kafka/client_id", "must be at most 255 bytes long")
+	}
+	if k.MaxMessage < 1<<10 || k.MaxMessage > 64<<20 {
+		f.Add("/kafka/max_message", "must be between 1KiB and 64MiB")
+	}
+	if s.TLS.Mode == TLSStart {
+		f.Add("/tls/mode", "must be required or none, because Kafka has no STARTTLS")
+	}
+	if s.Timeout.Std() < time.Second {
+		f.Add("/timeout", "must be at least 1s")
+	}
+}
