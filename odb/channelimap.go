@@ -1,6 +1,58 @@
 package odb
 
-// IMAPSource holds the settings of a channel with the transport imap.
-type IMAPSource struct{}
+import (
+	"slices"
+	"strings"
+	"unicode"
+)
 
-func (s *ChannelSpec) validateIMAP(*Faults) {}
+// IMAPSource holds the settings of a channel with the transport imap.
+type IMAPSource struct {
+	Folder  string   `json:"folder" title:"Folder" help:"The mailbox folder that is read. Separate nested names as the server does, usually with / or a dot." default:"INBOX"`
+	After   string   `json:"after" title:"After processing" help:"move: move the mail to the done folder; flag: set the flag, and skip mail that has it; delete: delete the mail; keep: leave the mailbox unchanged and store the position in the ODB." enum:"move,flag,delete,keep" default:"move"`
+	Done    string   `json:"done" title:"Done folder" help:"Folder for processed mail. It is created if missing." default:"Done" when:"after=move"`
+	Failed  string   `json:"failed" title:"Failed folder" help:"Folder for mail that could not be processed. It is created if missing." default:"Failed" when:"after=move,delete"`
+	Flag    string   `json:"flag" title:"Flag" help:"Marks processed mail: a system flag, or a keyword such as Processed if the server supports keywords. Mail programs also set the default flag when a person reads the mail." default:"\\Seen" when:"after=flag"`
+	Start   string   `json:"start" title:"Start with" help:"all: also process the mail that is in the folder when the channel first starts; new: only mail that arrives later." enum:"all,new" default:"all" when:"after=keep"`
+	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is searched. Servers that support IDLE also announce new mail immediately." default:"1m"`
+	MaxSize Size     `json:"max_size" title:"Max mail size" help:"Largest mail that is processed, including its encoded attachments. max_body limits only its text, HTML and headers." default:"25MiB"`
+	Charset string   `json:"charset" title:"Character set" help:"Encoding of text that declares none and is not valid UTF-8." default:"windows-1252"`
+}
+
+func (s *ChannelSpec) validateIMAP(f *Faults) {
+	m := &s.IMAP
+	folder := func(at, name string, applies bool) {
+		switch {
+		case !applies:
+		case name == "" || strings.ContainsFunc(name, unicode.IsControl):
+			f.Add(at, "must be a folder name without control characters, got %.100q", name)
+		case at != "/imap/folder" && strings.EqualFold(name, m.Folder):
+			f.Add(at, "must differ from imap.folder, or the same mail would be processed again")
+		}
+	}
+	folder("/imap/folder", m.Folder, true)
+	folder("/imap/done", m.Done, m.After == "move")
+	folder("/imap/failed", m.Failed, m.After == "move" || m.After == "delete")
+	if m.After == "flag" && !validIMAPFlag(m.Flag) {
+		f.Add("/imap/flag", `must be \Seen, \Flagged, \Answered or a keyword such as Processed, got %.100q`, m.Flag)
+	}
+	if m.Every == 0 {
+		f.Add("/imap/every", "must be greater than 0")
+	}
+	if m.MaxSize == 0 {
+		f.Add("/imap/max_size", "must be greater than 0")
+	}
+	if m.Charset == "" || strings.ContainsAny(m.Charset, "; \"\t") {
+		f.Add("/imap/charset", "must be a character set such as windows-1252, got %.100q", m.Charset)
+	}
+	if s.Body != "auto" && s.Body != "blob" {
+		f.Add("/body", "must be auto for the parsed mail, or blob for the original message")
+	}
+}
+
+func validIMAPFlag(flag string) bool {
+	if slices.Contains([]string{`\seen`, `\flagged`, `\answered`}, strings.ToLower(flag)) {
+		return true
+	}
+	return flag != "" && !strings.ContainsFunc(flag, func(r rune) bool { return !isAlnum(r) && !strings.ContainsRune("$_-.", r) })
+}

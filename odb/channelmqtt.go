@@ -1,6 +1,62 @@
 package odb
 
-// MQTTSource holds the settings of a channel with the transport mqtt.
-type MQTTSource struct{}
+import (
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
 
-func (s *ChannelSpec) validateMQTT(*Faults) {}
+// MQTTSource holds the settings of a channel with the transport mqtt.
+type MQTTSource struct {
+	Topics      []string `json:"topics" title:"Topic filters" help:"Filters to subscribe to. + matches one level, and a trailing # matches all remaining levels." required:"true" example:"plant/+/temperature"`
+	QoS         int      `json:"qos" title:"QoS" help:"1: the broker stores each message until it has been processed, if it was published with QoS 1 or 2; 0: messages can be lost." default:"1" min:"0" max:"1"`
+	ClientID    string   `json:"client_id" title:"Client ID" help:"Identifies the channel's session at the broker; no other client may use it. By default, it is derived from the channel's ID. With shared_group, the node's name is appended."`
+	Session     Duration `json:"session" title:"Session expiry" help:"How long the broker retains the session and its queued messages while no node is connected. With MQTT 3.1.1, the broker's configuration decides instead." default:"168h"`
+	Retained    string   `json:"retained" title:"Retained messages" help:"deliver: retained messages are delivered once, when a filter is first subscribed to; ignore: only messages published after that are delivered." enum:"deliver,ignore" default:"deliver"`
+	SharedGroup string   `json:"shared_group" title:"Shared subscription group" help:"If set, every node consumes and the broker distributes the messages among them, so order is not preserved. Requires MQTT 5. By default, one node consumes at a time."`
+	Prefetch    int      `json:"prefetch" title:"Prefetch" help:"How many unacknowledged messages a node holds, so that other topics proceed while one is being retried. The broker may send fewer." default:"100" min:"1" max:"10000"`
+	Buffer      Size     `json:"buffer" title:"QoS 0 buffer" help:"Memory for QoS 0 messages that wait for the service. When it is full, further QoS 0 messages are dropped and counted." default:"16MiB"`
+}
+
+func (s *ChannelSpec) validateMQTT(f *Faults) {
+	m := &s.MQTT
+	if len(m.Topics) == 0 {
+		f.Add("/mqtt/topics", "must list at least one topic filter, such as plant/#")
+	}
+	for i, filter := range m.Topics {
+		at := "/mqtt/topics/" + strconv.Itoa(i)
+		switch {
+		case strings.HasPrefix(filter, "$share/"):
+			f.Add(at, "must not start with $share; set mqtt.shared_group instead")
+		case !validMQTTFilter(filter):
+			f.Add(at, "must be a topic filter in which + and # each fill a whole level and # comes last, got %.100q", filter)
+		case slices.Contains(m.Topics[:i], filter):
+			f.Add(at, "is listed twice")
+		}
+	}
+	if !ValidMQTTString(m.ClientID) || len(m.ClientID) > 200 {
+		f.Add("/mqtt/client_id", "must have at most 200 bytes and no control characters")
+	}
+	if !ValidMQTTString(m.SharedGroup) || strings.ContainsAny(m.SharedGroup, "/+#") || len(m.SharedGroup) > 200 {
+		f.Add("/mqtt/shared_group", "must be a name of at most 200 bytes without /, + or #")
+	}
+	if expiry := m.Session.Std(); expiry < time.Second || expiry >= math.MaxUint32*time.Second {
+		f.Add("/mqtt/session", "must be at least 1s and less than 136 years")
+	}
+	if m.Buffer == 0 {
+		f.Add("/mqtt/buffer", "must be greater than 0")
+	}
+}
+
+func validMQTTFilter(filter string) bool {
+	levels := strings.Split(filter, "/")
+	for i, level := range levels {
+		wildcard := level == "+" || level == "#" && i == len(levels)-1
+		if !wildcard && strings.ContainsAny(level, "+#") {
+			return false
+		}
+	}
+	return filter != "" && ValidMQTTString(filter)
+}

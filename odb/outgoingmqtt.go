@@ -1,6 +1,41 @@
 package odb
 
-// MQTTConnection holds the settings of an outgoing connection of type mqtt.
-type MQTTConnection struct{}
+import (
+	"math"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+)
 
-func (s *OutgoingSpec) validateMQTT(*Faults) {}
+// MQTTConnection holds the settings of an outgoing connection of type mqtt.
+type MQTTConnection struct {
+	Version   int      `json:"version" title:"Protocol version" help:"5 for MQTT 5, or 3 for MQTT 3.1.1." default:"5" min:"3" max:"5"`
+	KeepAlive Duration `json:"keep_alive" title:"Keep-alive interval" help:"How often the broker is pinged. A connection is replaced if the broker does not respond within another interval." default:"30s"`
+	ClientID  string   `json:"client_id" title:"Client ID prefix" help:"Start of the generated client IDs, for brokers that grant permissions by client ID." default:"signalbox"`
+}
+
+func (s *OutgoingSpec) validateMQTT(f *Faults) {
+	s.validateServer(f, false)
+	m := &s.MQTT
+	if m.Version != 3 && m.Version != 5 {
+		f.Add("/mqtt/version", "must be 5 for MQTT 5, or 3 for MQTT 3.1.1")
+	}
+	if keep := m.KeepAlive.Std(); keep < time.Second || keep > math.MaxUint16*time.Second {
+		f.Add("/mqtt/keep_alive", "must be between 1s and 18h")
+	}
+	if m.ClientID == "" || !ValidMQTTString(m.ClientID) || len(m.ClientID) > 200 {
+		f.Add("/mqtt/client_id", "must have 1 to 200 bytes and no control characters")
+	}
+	if m.Version == 3 && s.Username == "" && !s.Password.IsZero() {
+		f.Add("/username", "is required with a password in MQTT 3.1.1")
+	}
+}
+
+// ValidMQTTString reports whether MQTT can carry text as a topic, client ID or property.
+// Brokers close the connection of a client that sends any other.
+func ValidMQTTString(text string) bool {
+	return len(text) <= math.MaxUint16 && utf8.ValidString(text) && !strings.ContainsFunc(text, func(r rune) bool {
+		return unicode.IsControl(r) || unicode.Is(unicode.Noncharacter_Code_Point, r)
+	})
+}

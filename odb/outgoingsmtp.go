@@ -1,6 +1,48 @@
 package odb
 
-// SMTPConnection holds the settings of an outgoing connection of type smtp.
-type SMTPConnection struct{}
+import (
+	"net/mail"
+	"strings"
+)
 
-func (s *OutgoingSpec) validateSMTP(*Faults) {}
+// SMTPConnection holds the settings of an outgoing connection of type smtp.
+type SMTPConnection struct {
+	From       string `json:"from" title:"Sender" help:"Default sender address, optionally with a name. If empty, every message must name its sender." example:"Orders <orders@example.com>"`
+	Auth       string `json:"auth" title:"Authentication" help:"auto: XOAUTH2 if security is set, otherwise PLAIN or LOGIN as the server offers, and none without a user name; any other value selects that mechanism." enum:"auto,plain,login,xoauth2,none" default:"auto"`
+	Hello      string `json:"hello" title:"EHLO name" help:"Host name that the node announces to the server. By default, the node's IP address on the connection." example:"signalbox.example.com"`
+	MaxMessage Size   `json:"max_message" title:"Max message size" help:"A larger message is rejected before it is sent. Encoding adds about 37% to the size of attachments." default:"25MiB"`
+}
+
+func (s *OutgoingSpec) validateSMTP(f *Faults) {
+	s.validateServer(f, true)
+	m := &s.SMTP
+	if _, err := mail.ParseAddress(m.From); err != nil && m.From != "" {
+		f.Add("/smtp/from", "must be a mail address such as orders@example.com or Orders <orders@example.com>, got %.100q", m.From)
+	}
+	if strings.ContainsFunc(m.Hello, func(r rune) bool { return !isAlnum(r) && !strings.ContainsRune(".-_[]:", r) }) {
+		f.Add("/smtp/hello", "must be a host name, got %.100q", m.Hello)
+	}
+	if m.MaxMessage == 0 {
+		f.Add("/smtp/max_message", "must be greater than 0")
+	}
+	s.validateMailLogin(f, "/smtp/auth", m.Auth)
+}
+
+// validateMailLogin checks that the credentials match the mechanism, which pointer names.
+func (s *OutgoingSpec) validateMailLogin(f *Faults, pointer, mechanism string) {
+	token := s.Security != ""
+	switch {
+	case mechanism == "xoauth2" && !token:
+		f.Add("/security", "must name an OAuth 2 security definition for xoauth2")
+	case token && mechanism != "auto" && mechanism != "xoauth2":
+		f.Add(pointer, "must be auto or xoauth2 when security is set")
+	case token && !s.Password.IsZero():
+		f.Add("/password", "cannot be combined with security")
+	case mechanism == "none" && (s.Username != "" || !s.Password.IsZero()):
+		f.Add(pointer, "cannot be none when a user name or password is set")
+	case s.Username == "" && (s.Type == "imap" || token || !s.Password.IsZero() || mechanism == "plain" || mechanism == "login"):
+		f.Add("/username", "is required to log in")
+	case strings.ContainsAny(s.Username, "\x00\x01\r\n"):
+		f.Add("/username", "must not contain control characters")
+	}
+}
