@@ -37,7 +37,7 @@ type ChannelSpec struct {
 	Service     string            `json:"service" title:"Service" help:"The service that handles the messages." ref:"service" required:"true"`
 	Security    []string          `json:"security" title:"Security" help:"Security definitions accepted by the channel; a caller must satisfy any one of them. If empty, the channel is public." ref:"security" when:"transport=http"`
 	PassAuth    bool              `json:"pass_authorization" title:"Pass Authorization header" help:"Pass the Authorization header to the service, for services that check credentials themselves. By default, the channel removes it. The message log never stores it." when:"transport=http"`
-	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob" default:"auto"`
+	Body        string            `json:"body" title:"Body" help:"Accepted body format. auto: chosen by Content-Type (JSON, XML, form or CSV; other types receive 415), or by extension for files; text, binary: passed to the service as a string or as base64; blob: any content, passed as a handle to bytes that stay outside the service's memory; xlsx, jsonl, lines, fixed: an array of the rows, JSON values, lines or fixed-width records; soap: a SOAP 1.1 or 1.2 envelope (HTTP only); none: no body is accepted, and the service reads a file itself." enum:"auto,json,xml,form,csv,text,binary,none,xlsx,jsonl,lines,fixed,blob,soap" default:"auto"`
 	MaxBody     Size              `json:"max_body" title:"Max body size" help:"A larger body is rejected with 413; a gzip body is also measured after decompression. With file.batch, this limits one batch. Blobs and uploaded files use disk space (spool_size in node.toml) instead of memory. For other bodies, regardless of this setting, 413 is also returned for a body that the node has no memory for and, for a TypeScript service, JSON or text larger than half of service_memory (32MiB unless changed in node.toml); an array of small objects needs eight times its size in service memory. XML is limited to 500,000 elements, attributes and text nodes, and CSV to 1,000,000 fields." default:"1MiB"`
 	Multipart   bool              `json:"multipart" title:"Multipart" help:"Also accept multipart/form-data, if body is auto or form. Text fields are read as in a form, and files become blobs. A body can have 1,000 parts and 1MiB of text fields." when:"transport=http"`
 	Params      string            `json:"params" title:"Parameters" help:"merge: path and query parameters become fields of the input object (path overrides body, and body overrides query); separate: they are available only in ctx.http." enum:"merge,separate" default:"merge" when:"transport=http"`
@@ -136,6 +136,9 @@ func (s *ChannelSpec) Validate() Faults {
 }
 
 func (s *ChannelSpec) validateTransport(f *Faults) {
+	if s.Body == BodySOAP && s.Transport != TransportHTTP {
+		f.Add("/body", "can be soap only if transport is http")
+	}
 	switch s.Transport {
 	case TransportHTTP:
 		s.validateSOAP(f)
