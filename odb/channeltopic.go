@@ -1,6 +1,61 @@
 package odb
 
-// TopicSource holds the settings of a channel with the transport topic.
-type TopicSource struct{}
+// TransportTopic is the transport of channels that subscribe to a durable topic.
+const TransportTopic = "topic"
 
-func (s *ChannelSpec) validateTopic(*Faults) {}
+// MaxTopicMessage is the size limit of a message of a topic or an asynchronous channel, in
+// bytes of JSON.
+const MaxTopicMessage = 4 << 20
+
+// TopicSource holds the settings of a channel whose messages are stored in the ODB: a
+// subscription to a topic, or an asynchronous HTTP channel.
+type TopicSource struct {
+	Name        string   `json:"name" title:"Topic name" help:"The topic to subscribe to. The channel receives every message that is published after its creation, and stores them while it is disabled. Asynchronous HTTP channels have no topic name." example:"orders"`
+	MaxMessages int      `json:"max_messages" title:"Max backlog messages" help:"How many undelivered messages are stored for the channel, delayed ones included. At the limit, publishers are rejected; nothing is dropped." default:"1000000" min:"1" max:"1000000000"`
+	MaxBytes    Size     `json:"max_bytes" title:"Max backlog size" help:"Total size of the undelivered messages, including about 300 bytes of metadata each. At the limit, publishers are rejected; nothing is dropped." default:"2GiB"`
+	Deduplicate Duration `json:"deduplicate" title:"Deduplication window" help:"A message is ignored if one with the same id or Idempotency-Key was accepted within this period. A topic uses the longest window of its subscriptions. 0s disables deduplication." default:"24h"`
+}
+
+// Queued reports whether the channel's messages are stored in the ODB before they are processed.
+func (s *ChannelSpec) Queued() bool {
+	return s.Transport == TransportTopic || s.Transport == TransportHTTP && s.Async
+}
+
+func (s *ChannelSpec) validateTopic(f *Faults) {
+	if s.Topic.Name == "" {
+		f.Add("/topic/name", "is required, for example orders")
+	} else if err := CheckName(s.Topic.Name); err != nil {
+		f.Add("/topic/name", "%v", err)
+	}
+	if s.Body != "auto" && s.Body != "json" {
+		f.Add("/body", "must be auto or json, because the messages of a topic are JSON")
+	}
+	s.validateBacklog(f)
+}
+
+func (s *ChannelSpec) validateAsync(f *Faults) {
+	if !s.Async {
+		return
+	}
+	conflict := func(field string, set bool, why string) {
+		if set {
+			f.Add(field, "cannot be combined with async: %s", why)
+		}
+	}
+	conflict("/topic/name", s.Topic.Name != "", "the requests are stored for this channel only; call ctx.publish to reach a topic")
+	conflict("/body", s.Body == "blob", "a blob exists only during its request; use binary for content of up to 3MiB")
+	conflict("/body", s.Body == "soap", "a SOAP client expects the service's response")
+	conflict("/multipart", s.Multipart, "uploaded files exist only during their request")
+	conflict("/pass_authorization", s.PassAuth, "credentials are not stored; authenticate callers with a security definition")
+	conflict("/status", s.Status != 200 && s.Status != 202, "the response is always 202")
+	if s.MaxBody > MaxTopicMessage {
+		f.Add("/max_body", "must be at most 4MiB with async, because each request is stored in the ODB")
+	}
+	s.validateBacklog(f)
+}
+
+func (s *ChannelSpec) validateBacklog(f *Faults) {
+	if s.Topic.MaxBytes == 0 {
+		f.Add("/topic/max_bytes", "must be greater than 0")
+	}
+}
