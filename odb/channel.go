@@ -20,7 +20,9 @@ type ChannelSpec struct {
 	Connection string    `json:"connection" title:"Connection" help:"The outgoing connection that messages are read from. Its type must match the transport; file channels accept folder, sftp, ftp and s3." ref:"outgoing" required:"true" when:"transport=file,amqp,mqtt,kafka,sql,imap,websocket"`
 	File       FileRules `json:"file" title:"Files" help:"Which files are picked up, when, and what happens to them afterwards." when:"transport=file"`
 
-	Topic TopicSource `json:"topic" title:"Topic" help:"Which topic the channel subscribes to, and the limits of its backlog." when:"transport=topic"`
+	Async bool `json:"async" title:"Asynchronous" help:"Store the request in the ODB, respond with 202 and a message ID, and then call the service with retries. An Idempotency-Key header deduplicates requests." when:"transport=http"`
+
+	Topic TopicSource `json:"topic" title:"Topic" help:"Which topic the channel subscribes to, and the limits of its backlog." when:"transport=topic" or:"async"`
 
 	AMQP AMQPSource `json:"amqp" title:"AMQP" help:"Which queue is consumed." when:"transport=amqp"`
 
@@ -46,15 +48,13 @@ type ChannelSpec struct {
 	Status      int               `json:"status" title:"Status" help:"Status code of a successful response, unless the service sets one." default:"200" min:"200" max:"299" when:"transport=http"`
 	Headers     map[string]string `json:"headers" title:"Headers" help:"Headers added to every response." when:"transport=http"`
 	Timeout     Duration          `json:"timeout" title:"Timeout" help:"Time limit for the whole request; the service's own timeout may be shorter. A request that exceeds it receives 504." default:"60s"`
-	MaxInFlight int               `json:"max_in_flight" title:"Max concurrent messages" help:"How many messages one node processes at a time. 1 preserves their order; messages with the same key keep their order with any value." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"1" min:"1" max:"1000"`
-	Attempts    int               `json:"attempts" title:"Attempts" help:"Maximum number of attempts to process a message before it becomes a dead letter or, for a file, moves to the failed folder. A message that the service rejects (4xx) fails immediately." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"5" min:"1" max:"1000"`
-	Backoff     Duration          `json:"backoff" title:"Initial backoff" help:"Delay before the second attempt. It doubles with each further attempt, up to 5m." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"1s"`
+	MaxInFlight int               `json:"max_in_flight" title:"Max concurrent messages" help:"How many messages one node processes at a time. 1 preserves their order; messages with the same key keep their order with any value." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" or:"async" default:"1" min:"1" max:"1000"`
+	Attempts    int               `json:"attempts" title:"Attempts" help:"Maximum number of attempts to process a message before it becomes a dead letter or, for a file, moves to the failed folder. A message that the service rejects (4xx) fails immediately." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" or:"async" default:"5" min:"1" max:"1000"`
+	Backoff     Duration          `json:"backoff" title:"Initial backoff" help:"Delay before the second attempt. It doubles with each further attempt, up to 5m." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" or:"async" default:"1s"`
 
-	MaxWait     Duration `json:"max_wait" title:"Max wait" help:"While the outgoing connection that made a call fail is down, the message waits without using attempts, until it is this old. 0s disables waiting." when:"transport=topic,amqp,mqtt,kafka,sql,imap,websocket" default:"24h"`
+	MaxWait     Duration `json:"max_wait" title:"Max wait" help:"While the outgoing connection that made a call fail is down, the message waits without using attempts, until it is this old. 0s disables waiting." when:"transport=topic,amqp,mqtt,kafka,sql,imap,websocket" or:"async" default:"24h"`
 	Nodes       string   `json:"nodes" title:"Nodes" help:"all: every node consumes, unless the source permits only one consumer; one: one node consumes, and another takes over if it fails. Any other value is the name of the only node that consumes." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"all"`
 	ExpectEvery Duration `json:"expect_every" title:"Expect a message every" help:"Report a problem if no message has arrived for this long. 0s disables the check." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" example:"26h"`
-
-	Async bool `json:"async" title:"Asynchronous" help:"Store the request durably, respond with 202, and then call the service with retries." when:"transport=http"`
 
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http"`
 
@@ -142,7 +142,8 @@ func (s *ChannelSpec) validateTransport(f *Faults) {
 	switch s.Transport {
 	case TransportHTTP:
 		s.validateSOAP(f)
-	case "topic":
+		s.validateAsync(f)
+	case TransportTopic:
 		s.validateTopic(f)
 	case "amqp":
 		s.validateAMQP(f)

@@ -133,7 +133,7 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	if choice, ok := f.choice(v); !ok {
 		if value != nil && choice != "" {
-			d.faults.Add(at+"/"+f.Name, "%s applies only when %s is %s", f.Name, f.WhenField, strings.Join(f.WhenIn, " or "))
+			d.faults.Add(at+"/"+f.Name, "%s applies only when %s", f.Name, f.Condition())
 		}
 		return
 	}

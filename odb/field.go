@@ -30,7 +30,8 @@ const (
 // Field describes one field of a spec, read off its struct tags: `json` (name),
 // `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the
 // `when` of other fields have), `ref` (a kind),
-// `required`, `when` ("type=http,sql": only with that value of that field),
+// `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier
+// boolean field that makes the field apply regardless of `when`),
 // `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which
 // credentials are kept like secrets).
 type Field struct {
@@ -46,6 +47,7 @@ type Field struct {
 	Multiline bool      `json:"multiline,omitempty"`
 	WhenField string    `json:"when_field,omitempty"` // applies only while that field …
 	WhenIn    []string  `json:"when_in,omitempty"`    // … has one of these values
+	WhenOr    string    `json:"when_or,omitempty"`    // … or this boolean field is true
 	Min       *int64    `json:"min,omitempty"`
 	Max       *int64    `json:"max,omitempty"`
 	Item      *Field    `json:"item,omitempty"`
@@ -55,6 +57,7 @@ type Field struct {
 
 	index    int           // in the struct
 	chooser  int           // index of WhenField in the struct; -1 when the field always applies
+	enabler  int           // index of WhenOr in the struct, if it is set
 	standard reflect.Value // Default in the field's own type
 }
 
@@ -97,6 +100,9 @@ func structFields(t reflect.Type) []Field {
 		if j := slices.IndexFunc(fields, func(other Field) bool { return other.Name == f.WhenField }); j >= 0 {
 			f.chooser = fields[j].index
 		}
+		if j := slices.IndexFunc(fields, func(other Field) bool { return other.Name == f.WhenOr }); j >= 0 {
+			f.enabler = fields[j].index
+		}
 		f.standard = f.defaultIn(sf.Type)
 		fields = append(fields, f)
 	}
@@ -124,7 +130,7 @@ func whenValues(t reflect.Type, name string) []string {
 func (f *Field) readTags(tag reflect.StructTag) {
 	f.Title, f.Help = tag.Get("title"), tag.Get("help")
 	f.Default, f.Example = tag.Get("default"), tag.Get("example")
-	f.Ref = tag.Get("ref")
+	f.Ref, f.WhenOr = tag.Get("ref"), tag.Get("or")
 	f.Required = tag.Get("required") == "true"
 	f.Multiline = tag.Get("multiline") == "true"
 	f.Credentials = tag.Get("credentials") == "true"
@@ -206,7 +212,19 @@ func (f *Field) choice(object reflect.Value) (value string, applies bool) {
 		return "", true
 	}
 	value = object.Field(f.chooser).String()
-	return value, slices.Contains(f.WhenIn, value)
+	return value, slices.Contains(f.WhenIn, value) || f.WhenOr != "" && object.Field(f.enabler).Bool()
+}
+
+// Condition says when the field applies, such as "type is http or sql"; empty if it always does.
+func (f Field) Condition() string {
+	if f.WhenField == "" {
+		return ""
+	}
+	text := f.WhenField + " is " + strings.Join(f.WhenIn, " or ")
+	if f.WhenOr != "" {
+		text += ", or when " + f.WhenOr + " is true"
+	}
+	return text
 }
 
 // defaultValue returns the default as decoded JSON; nil when there is none.

@@ -49,7 +49,7 @@ func choices(fields []Field) []any {
 			absent := map[string]any{}
 			for _, f := range fields {
 				switch {
-				case f.WhenField != chooser.Name:
+				case f.WhenField != chooser.Name, f.WhenOr != "":
 				case !slices.Contains(f.WhenIn, value):
 					absent[f.Name] = false
 				case f.Required:
@@ -69,7 +69,18 @@ func choices(fields []Field) []any {
 			}
 		}
 	}
+	for _, f := range fields {
+		if f.WhenOr != "" {
+			either := []any{given(f.WhenField, map[string]any{"enum": f.WhenIn}), given(f.WhenOr, map[string]any{"const": true})}
+			out = append(out, map[string]any{"if": map[string]any{"anyOf": either}, "else": map[string]any{"properties": map[string]any{f.Name: false}}})
+		}
+	}
 	return out
+}
+
+// given matches the objects whose field is present and matches schema.
+func given(field string, schema map[string]any) map[string]any {
+	return map[string]any{"properties": map[string]any{field: schema}, "required": []string{field}}
 }
 
 func fieldSchema(f Field) map[string]any {
@@ -94,7 +105,11 @@ func fieldSchema(f Field) map[string]any {
 		set("x-ref", f.Ref, f.Ref != "")
 	}
 	if f.WhenField != "" {
-		s["x-when"] = map[string]any{"field": f.WhenField, "in": f.WhenIn}
+		when := map[string]any{"field": f.WhenField, "in": f.WhenIn}
+		if f.WhenOr != "" {
+			when["or"] = f.WhenOr
+		}
+		s["x-when"] = when
 	}
 	return s
 }

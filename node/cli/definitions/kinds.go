@@ -103,7 +103,7 @@ func helpText(f odb.Field) string {
 		parts = append(parts, "One of "+strings.Join(f.Enum, ", ")+".")
 	}
 	if f.WhenField != "" {
-		parts = append(parts, "Only when "+f.WhenField+" is "+strings.Join(f.WhenIn, " or ")+".")
+		parts = append(parts, "Only when "+f.Condition()+".")
 	}
 	if f.Example != "" {
 		parts = append(parts, "Example: "+f.Example)

@@ -43,6 +43,9 @@ type Delivery struct {
 	// Time is when the message was published, if the source knows. max_wait counts from it.
 	Time time.Time
 
+	// Origin is the context in which the message was published; nil if the source stores none.
+	Origin *Origin
+
 	// Revoked, if not nil, is closed when this node has lost the message, for example in a
 	// rebalance. The runner starts no further attempt, lets a running call finish, and still
 	// settles the delivery.
