@@ -22,6 +22,7 @@ export type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Sc
 export type * from "./src/sqltypes";
 export type { Parallel, ParallelCalls, Pending, Settled } from "./src/parallel";
 export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span } from "./src/state";
+export type { Published, PublishOptions, TopicInfo } from "./src/topics";
 export type { FileConnection, FileContent, FileInfo } from "./src/operations";
 export * from "./src/library/csv";
 export type { Data, Encoding } from "./src/library/data";

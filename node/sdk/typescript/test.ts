@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 export { call, fakeCtx } from "./src/test/fake";
+export type { Publication } from "./src/test/topics";
 export type { FakeCtx, Fakes, HttpAnswer, HttpFake, HostCall, LogLine } from "./src/test/fake";
 export type * from "./src/test/sql";
 export { expect } from "./src/test/expect";

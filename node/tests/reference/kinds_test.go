@@ -58,7 +58,11 @@ func fieldDescription(prefix string, f odb.Field) string {
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if f.WhenField != "" {
-		add("*Only if %s is %s.*", code(prefix+f.WhenField), strings.ReplaceAll(codes(f.WhenIn), ", ", " or "))
+		or := ""
+		if f.WhenOr != "" {
+			or = ", or if " + code(prefix+f.WhenOr) + " is `true`"
+		}
+		add("*Only if %s is %s%s.*", code(prefix+f.WhenField), strings.ReplaceAll(codes(f.WhenIn), ", ", " or "), or)
 	}
 	if f.Help != "" {
 		add("%s", prose(f.Help))

@@ -19,7 +19,7 @@ export interface Field {
   ref?: string
   required: boolean
   multiline: boolean
-  when?: { field: string; in: string[] }
+  when?: { field: string; in: string[]; or?: string }
   min?: number
   max?: number
   pattern?: RegExp
@@ -89,7 +89,7 @@ function mapOrAny(schema: Schema): FieldType {
 function whenOf(schema: Schema): Field['when'] {
   const when = schema['x-when']
   if (!isObject(when) || typeof when.field !== 'string' || !Array.isArray(when.in)) return undefined
-  return { field: when.field, in: when.in.map(String) }
+  return { field: when.field, in: when.in.map(String), ...(typeof when.or === 'string' && { or: when.or }) }
 }
 
 function exampleOf(schema: Schema): string | undefined {
@@ -120,7 +120,8 @@ function words(name: string): string {
 /** Whether a field applies, given the object that it is in. */
 export function applies(field: Field, siblings: Field[], object: unknown): boolean {
   if (!field.when) return true
-  const { field: name, in: values } = field.when
+  const { field: name, in: values, or } = field.when
+  if (or !== undefined && isObject(object) && object[or] === true) return true
   const chooser = siblings.find((other) => other.name === name)
   const chosen = isObject(object) ? (object[name] ?? chooser?.default) : chooser?.default
   return values.includes(String(chosen))

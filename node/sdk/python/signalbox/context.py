@@ -15,6 +15,7 @@ from .operations import Generated
 from .parallel import Settled
 from .schema import convert
 from .sql import SqlConnection
+from .topics import Published
 
 P = ParamSpec("P")
 T = TypeVar("T")
@@ -124,6 +125,14 @@ class Context:
     ) -> Any:
         """Runs `work` once per key in the cluster. Every call returns the stored JSON form of its result."""
         return state.once(self.host, key, work, given(keep=duration(keep), wait=duration(wait), lost=lost))
+
+    def publish(self, topic: str, body: Any, *, id: str | None = None, key: str | None = None, delay: Duration | None = None) -> Published:
+        """Stores a message, as JSON of at most 4 MiB, for every subscription of a topic. It is durable on return.
+
+        `id` deduplicates, and messages with the same `key` keep their order. After the error "topic.outcome_unknown"
+        the message may have been stored; publish it again with the same `id`.
+        """
+        return convert(self.host("topic.publish", {"topic": topic, "body": body, **given(id=id, key=key, delay=duration(delay))}), Published)
 
     def remaining(self) -> timedelta | None:
         """Returns the time until the deadline."""

@@ -4,6 +4,8 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from .topics import Topic
+
 
 @dataclass
 class User:
@@ -67,6 +69,7 @@ class Message:
     batch: Batch | None = None
     meta: dict[str, Any] = field(default_factory=dict)
     """Everything that the transport reports, as JSON."""
+    topic: Topic | None = None
 
 
 @dataclass

@@ -8,6 +8,8 @@ import { Response, type ResponseData } from "./response";
 import type { Service } from "./service";
 import { type Ask, askOf, sqlClasses, SqlOutgoing } from "./sql";
 import { cache, type Cache, dictionary, type Dictionary, type KeyValues, keyValues, lock, type Lock, once, type OnceOptions, type Span } from "./state";
+import { storable } from "./stored";
+import type { Published, PublishOptions } from "./topics";
 import { xml } from "./library/xml";
 
 const nameOf = (target: Service | string): string => (typeof target === "string" ? target : target.name);
@@ -107,6 +109,10 @@ export class CallContext implements Ctx {
 
   once<T>(key: string, work: () => T, options?: OnceOptions): T {
     return once(this.#host, key, work, options);
+  }
+
+  publish(topic: string, body: unknown, options?: PublishOptions): Published {
+    return this.#host("topic.publish", { ...options, topic, body: body ?? null }, () => { storable(body, "the message"); }) as Published;
   }
 
   remaining(): number | null {

@@ -5,6 +5,7 @@ import type { Parallel } from "./parallel";
 import type { Service } from "./service";
 import type { SqlConnection } from "./sqltypes";
 import type { Cache, Dictionary, KeyValues, Lock, OnceOptions, Span } from "./state";
+import type { Published, PublishOptions, TopicInfo } from "./topics";
 
 /** Who called: the security definition that matched and the name it gave. */
 export interface User {
@@ -50,6 +51,8 @@ export interface MessageInfo {
   readonly file?: { readonly name: string; readonly path: string; readonly size: number; readonly modified: string };
   /** The position of the input in its file, on a channel with `file.batch`. */
   readonly batch?: BatchInfo;
+  /** How the message was published, on a topic channel. */
+  readonly topic?: TopicInfo;
 }
 
 /** One batch of a file. A batch can repeat; the message ID and `index` identify it. */
@@ -198,6 +201,13 @@ export interface Ctx extends Parallel {
    * The call that runs the work gets its result unchanged; later calls get it as it is stored in JSON.
    */
   once<T>(key: string, work: () => T, options?: OnceOptions): T;
+
+  /**
+   * Stores a message, as JSON of at most 4 MiB, for every subscription of a topic. It is durable when the call returns.
+   * After the errors "topic.full", "topic.no_subscription" and "topic.unavailable" nothing was stored. After
+   * "topic.outcome_unknown" it may have been; publish again with the same id.
+   */
+  publish(topic: string, body: unknown, options?: PublishOptions): Published;
 
   /** Milliseconds until the deadline; null when there is none. */
   remaining(): number | null;

@@ -70,6 +70,8 @@ class FakeContext(Context):
         self.calls: list[tuple[str, Any]] = []
         """The name and arguments of every operation, in order."""
         self.logs: list[dict[str, Any]] = []
+        self.published: list[dict[str, Any]] = []
+        """The topic, body and options of every published message, without duplicates."""
         self.reply: dict[str, Any] | None = None
         """The arguments of `respond`."""
         self._services, self._conn = invoke, conn or {}
@@ -86,6 +88,7 @@ class FakeContext(Context):
             "invoke": self._invoke,
             "parallel": lambda a: [self._settle(one) for one in a["calls"]],
             "http.request": self._http,
+            "topic.publish": self._publish,
             **SqlFakes(self._sql).operations(),
             **self._state.operations(),
             **(host or {}),
@@ -100,6 +103,13 @@ class FakeContext(Context):
         if not isinstance(response := self._connection("http", name)(request), Mapping):
             raise AssertionError(f'the fake for the http connection {name} must return a dict such as {{"status": 200, "json": …}}')
         return {"status": 200, "headers": {}, **response}
+
+    def _publish(self, message: dict[str, Any]) -> dict[str, Any]:
+        id = message.get("id")
+        if id and any((p["topic"], p.get("id")) == (message["topic"], id) for p in self.published):
+            return {"id": id, "duplicate": True}
+        self.published.append(message)
+        return {"id": id or f"message-{len(self.published)}", "duplicate": False}
 
     def _sql(self, name: str) -> SqlFake:
         fake: SqlFake = self._connection("sql", name)

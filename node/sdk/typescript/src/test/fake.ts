@@ -14,6 +14,7 @@ import { parallelFake } from "./parallel";
 import { type SqlFake, sqlFakes } from "./sql";
 import { type Effects, type StateFakes, stateOps } from "./state";
 import { copy, missing } from "./support";
+import { type Publication, publishFake } from "./topics";
 
 /** The answer of a faked system; status 200 when left out. */
 export interface HttpAnswer {
@@ -75,6 +76,8 @@ export interface FakeCtx extends Ctx {
   readonly calls: readonly HostCall[];
   /** Every line that the handler logged. */
   readonly logs: readonly LogLine[];
+  /** Every message that the handler published, without duplicates. */
+  readonly published: readonly Publication[];
   /** What the handler gave to `respond`; null when nothing. */
   readonly reply: Reply | null;
 }
@@ -96,8 +99,9 @@ const firstMessage: MessageInfo = { id: "test-0001", source: "test", attempt: 1,
 
 const firstRun: JobInfo = { name: "test", run: "test-0001", planned: "2026-01-01T00:00:00Z", origin: "schedule", attempt: 1 };
 
-/** What a handler passed to `respond`. */
+/** What a handler passed to `respond` and `publish`. */
 interface Said {
+  published: Publication[];
   reply: Reply | null;
   bodyMissing?: boolean | undefined;
 }
@@ -119,7 +123,7 @@ class FakeContext extends CallContext implements FakeCtx {
   constructor(fakes: Fakes) {
     const calls: HostCall[] = [];
     const logs: LogLine[] = [];
-    const said: Said = { reply: null };
+    const said: Said = { reply: null, published: [] };
     const run = operations(fakes, logs, said, () => this);
     super(fakes.cid ?? "test-0001", fakes.service ?? "test", fakes.channel ?? "test", (op, given, check) => {
       check?.();
@@ -134,6 +138,10 @@ class FakeContext extends CallContext implements FakeCtx {
 
   get reply(): Reply | null {
     return this.#said.reply;
+  }
+
+  get published(): readonly Publication[] {
+    return this.#said.published;
   }
 
   get bodyMissing(): boolean {
@@ -208,6 +216,7 @@ function operations(fakes: Fakes, logs: LogLine[], said: Said, self: () => Ctx):
       const answer = fake({ ...rest, ...(content_type && { contentType: content_type }), ...(timeout_ms && { timeoutMs: timeout_ms }) });
       return copy({ status: 200, headers: {}, ...inForm(answer, (rest as HttpRequest).as) });
     },
+    "topic.publish": publishFake(said.published),
     ...sqlFakes(fakes, effects, () => depth),
     ...operatedFakes(fakes),
     ...stateOps(fakes, effects),
