@@ -1,6 +1,36 @@
 package odb
 
-// LDAPConnection holds the settings of an outgoing connection of type ldap.
-type LDAPConnection struct{}
+import (
+	"net/netip"
+	"strconv"
+	"strings"
+)
 
-func (s *OutgoingSpec) validateLDAP(*Faults) {}
+// LDAPConnection holds the settings of an outgoing connection of type ldap.
+type LDAPConnection struct {
+	BaseDN           string   `json:"base_dn" title:"Base DN" help:"Where searches start unless they specify a base." example:"dc=example,dc=com"`
+	FallbackHosts    []string `json:"fallback_hosts" title:"Fallback hosts" help:"Servers that are tried in order, on the same port, if the host cannot be reached."`
+	PageSize         int      `json:"page_size" title:"Page size" help:"Number of entries requested at a time. It must not exceed the server's limit." default:"500" min:"1" max:"10000"`
+	MaxEntries       int      `json:"max_entries" title:"Max entries" help:"A search that finds more entries fails; results are never silently truncated." default:"10000" min:"1" max:"1000000"`
+	MaxResult        Size     `json:"max_result" title:"Max result size" help:"A search fails if the server sends more data." default:"16MiB"`
+	BinaryAttributes []string `json:"binary_attributes" title:"Binary attributes" help:"Attributes that are always returned as binary data, in addition to well-known ones such as objectGUID, objectSid and jpegPhoto."`
+	MaxOpen          int      `json:"max_open" title:"Max connections" help:"Maximum number of concurrent operations per node, each on its own connection." default:"10" min:"1" max:"1000"`
+}
+
+func (s *OutgoingSpec) validateLDAP(f *Faults) {
+	s.validateServer(f, true)
+	for i, host := range s.LDAP.FallbackHosts {
+		if _, err := netip.ParseAddr(host); err != nil && (host == "" || strings.ContainsAny(host, ":/@ \t\r\n")) {
+			f.Add("/ldap/fallback_hosts/"+strconv.Itoa(i), "must be a host name or an IP address, without a scheme or port")
+		}
+	}
+	if s.LDAP.BaseDN != "" && !strings.Contains(s.LDAP.BaseDN, "=") {
+		f.Add("/ldap/base_dn", "must be a distinguished name such as dc=example,dc=com")
+	}
+	if s.LDAP.MaxResult < 64<<10 {
+		f.Add("/ldap/max_result", "must be at least 64KiB")
+	}
+	if s.Username == "" && !s.Password.IsZero() {
+		f.Add("/username", "is required with a password; omit both for anonymous access")
+	}
+}
