@@ -21,6 +21,7 @@ type OutgoingSpec struct {
 	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10"`
 	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http"`
 	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket"`
+	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http"`
 	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http"`
 	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB"`
 	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD"`

@@ -11,7 +11,7 @@ import (
 
 // SecuritySpec is a credential: a channel demands it or an outgoing presents it.
 type SecuritySpec struct {
-	Type     string `json:"type" title:"Type" help:"Authentication method." enum:"basic,apikey,jwt,certificate" default:"basic"`
+	Type     string `json:"type" title:"Type" help:"Authentication method. jwt and certificate apply only to incoming requests, and oauth2 only to outgoing connections." enum:"basic,apikey,jwt,certificate,oauth2" default:"basic"`
 	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true"`
 	Username string `json:"username" title:"User" help:"User name for HTTP Basic. For an API key, the user name that services see." when:"type=basic,apikey"`
 	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic." when:"type=basic" required:"true"`
@@ -39,6 +39,19 @@ type SecuritySpec struct {
 	Revoked     string   `json:"revoked" title:"Revocation lists" help:"Certificate revocation lists (CRLs) from the CAs, in PEM format." when:"type=certificate" multiline:"true"`
 	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate"`
 
+	TokenURL     string            `json:"token_url" title:"Token URL" help:"URL of the provider's token endpoint." when:"type=oauth2" required:"true" example:"https://login.partner.example/oauth/token"`
+	Grant        string            `json:"grant" title:"Grant" help:"client_credentials: the application acts on its own behalf; refresh_token: it acts for the user who authorized it." when:"type=oauth2" enum:"client_credentials,refresh_token" default:"client_credentials"`
+	ClientID     string            `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oauth2" required:"true"`
+	ClientSecret Secret            `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client with a refresh token has none." when:"type=oauth2"`
+	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client ID and secret are sent. header: with HTTP Basic; body: as form fields." when:"type=oauth2" enum:"header,body" default:"header"`
+	RefreshToken Secret            `json:"refresh_token" title:"Refresh token" help:"The initial refresh token. If the provider rotates it, the cluster stores and uses its successors until you set a different one." when:"type=oauth2"`
+	Scopes       []string          `json:"scopes" title:"Scopes" help:"Scopes to request." when:"type=oauth2" example:"orders.write"`
+	Params       map[string]string `json:"params" title:"Parameters" help:"Additional form fields of the token request, such as audience or resource. They are not encrypted." when:"type=oauth2"`
+	TokenAllow   []string          `json:"token_allow" title:"Allowed networks" help:"The token endpoint and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oauth2"`
+	TokenTimeout Duration          `json:"token_timeout" title:"Token timeout" help:"Time limit for one token request." when:"type=oauth2" default:"10s"`
+	TLS          TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for the token endpoint." when:"type=oauth2"`
+	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token requests." when:"type=oauth2"`
+
 	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
 }
 
@@ -62,6 +75,9 @@ func (s *SecuritySpec) Validate() Faults {
 		s.validateJWT(&f)
 	case "certificate":
 		s.validateCertificate(&f)
+	case "oauth2":
+		s.validateOAuth(&f)
+		s.TLS.rejectMode(&f, "the scheme of token_url decides whether TLS is used")
 	}
 	return f
 }

@@ -59,8 +59,11 @@ type Host interface {
 	Present() (func(*http.Request) error, error)
 
 	// Token returns an OAuth 2 access token of the definition's security. After the remote
-	// system has rejected a token, pass it as rejected to get another one.
+	// system has rejected a token, pass it as rejected to get another one. The error is a [*StepError].
 	Token(ctx context.Context, rejected string) (string, error)
+
+	// UseProxy routes a transport through the proxy of the definition, if it has one.
+	UseProxy(t *http.Transport) error
 
 	// Retain keeps the link open for a session, such as a transaction, until release is called
 	// once. Operations that name the session ([Continued]) reach this link even after its

@@ -59,12 +59,23 @@ func (v Vault) Present(name string) (func(*http.Request) error, error) {
 	}, nil
 }
 
+// Has reports whether the vault has a token for the security definition: an entry "oauth2:NAME".
+func (v Vault) Has(name string) bool { return v["oauth2:"+name] != "" }
+
+// Token returns the entry "oauth2:NAME", or, once that was rejected, "oauth2:NAME:next" if it exists.
+func (v Vault) Token(_ context.Context, name, rejected string) (string, error) {
+	if next := v["oauth2:"+name+":next"]; next != "" && rejected != "" {
+		return next, nil
+	}
+	return v["oauth2:"+name], nil
+}
+
 // New returns a manager of the connectors without definitions. It ends with the test.
 func New(t testing.TB, connectors ...connector.Connector) *Box {
 	t.Helper()
 	b := &Box{T: t, Vault: Vault{}, Log: &testkit.Buffer{}, Metrics: prometheus.NewRegistry()}
 	m, err := outgoing.New(outgoing.Config{
-		Node: "node-1", Secrets: b.Vault, Credentials: b.Vault, Connectors: connectors, Registerer: b.Metrics,
+		Node: "node-1", Secrets: b.Vault, Credentials: b.Vault, Tokens: b.Vault, Connectors: connectors, Registerer: b.Metrics,
 		Log: slog.New(slog.NewTextHandler(b.Log, &slog.HandlerOptions{Level: slog.LevelDebug})),
 	})
 	if err != nil {

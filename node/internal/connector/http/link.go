@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -32,6 +33,7 @@ type link struct {
 	client  *http.Client
 	pool    *http.Transport
 	present func(*http.Request) error // nil without a credential
+	token   func(ctx context.Context, rejected string) (string, error)
 	breaker *breaker
 	hidden  connector.Redactor
 }
@@ -42,7 +44,7 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	if err != nil {
 		return nil, err
 	}
-	h := &link{name: host.Name(), spec: spec, base: base, header: http.Header{"User-Agent": {"signalbox"}}, breaker: newBreaker(spec.Breaker)}
+	h := &link{name: host.Name(), spec: spec, base: base, header: http.Header{"User-Agent": {"signalbox"}}, breaker: newBreaker(spec.Breaker), token: host.Token}
 	headers, query, hidden, err := spec.Open(host.Secret)
 	if err != nil {
 		return nil, fmt.Errorf("read the credentials: %w", err)
@@ -71,7 +73,6 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 		return nil, err
 	}
 	h.pool = &http.Transport{
-		// No Proxy: the environment of the process decides nothing.
 		DialContext: host.Dial, TLSClientConfig: tlsConfig, TLSHandshakeTimeout: spec.ConnectTimeout.Std(),
 		// As many wait for the next call as were used: to open one costs more than a call.
 		ForceAttemptHTTP2: true, MaxConnsPerHost: mostConnections, MaxIdleConnsPerHost: mostConnections,
@@ -79,7 +80,7 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 		HTTP2: signsOfLife(spec),
 	}
 	h.client = &http.Client{Transport: noReplay{h.pool}, CheckRedirect: h.redirect}
-	return h, nil
+	return h, host.UseProxy(h.pool)
 }
 
 // credentialForms returns how messages may have a credential: whole, without its
@@ -114,6 +115,8 @@ type attempt struct {
 	stale   bool // a connection that was used before broke without an answer
 	refused bool // the breaker let nothing through
 	number  int
+
+	authorization string // the header that was sent
 }
 
 // try makes one attempt, when the breaker lets it.
@@ -123,7 +126,7 @@ func (h *link) try(ctx context.Context, p plan) attempt {
 		return attempt{err: err, refused: true}
 	}
 	start := time.Now()
-	a := h.send(ctx, p)
+	a := h.sendAuthorized(ctx, p)
 	done(h.verdict(ctx, a, time.Since(start)))
 	return a
 }
@@ -149,6 +152,10 @@ func (h *link) send(ctx context.Context, p plan) (a attempt) {
 		return attempt{err: err, stale: trace.used.Load()}
 	}
 	defer answer.Body.Close()
+	if answer.StatusCode == http.StatusProxyAuthRequired && h.spec.Proxy.URL != "" {
+		return attempt{err: &httpproxy.RefusedError{Status: answer.StatusCode}}
+	}
+	a.authorization = r.Header.Get("Authorization")
 	a.answer, a.err = h.read(limited, answer, p.spool)
 	return a
 }
@@ -174,7 +181,15 @@ func (h *link) verdict(ctx context.Context, a attempt, took time.Duration) outco
 func (h *link) failure(ctx context.Context, a attempt, sent bool) error {
 	details := map[string]any{"attempts": a.number, "sent": sent}
 	if known, ok := errors.AsType[*service.Error](a.err); ok {
-		return known
+		if known.Code != service.CodeOutgoing {
+			return known
+		}
+		if ctx.Err() == nil { // no access token
+			return &connector.Seen{Down: true, Err: known}
+		}
+	}
+	if step := stepOf(a.err); step != "" {
+		details["step"] = string(step)
 	}
 	switch guard, _ := errors.AsType[*netguard.Error](a.err); {
 	case a.refused:
@@ -221,7 +236,11 @@ func (h *link) Ping(ctx context.Context) error {
 	}
 	switch {
 	case a.err != nil && !errors.Is(a.err, errTooLarge):
-		return h.failure(ctx, a, a.sent)
+		err := h.failure(ctx, a, a.sent)
+		if seen, ok := errors.AsType[*connector.Seen](err); ok && stepOf(a.err) != "" {
+			seen.Err.Message = fmt.Sprintf("%s: %s failed: %s", h.name, stepOf(a.err), strings.TrimPrefix(seen.Err.Message, h.name+": "))
+		}
+		return err
 	case a.answer.Status >= http.StatusInternalServerError:
 		return h.answeredDown(a.answer.Status)
 	}

@@ -152,10 +152,7 @@ func (h *link) request(ctx context.Context, p plan, trace *attemptTrace) (*http.
 	r.Header, r.Host = p.header.Clone(), p.host
 	if h.present != nil {
 		if err := h.present(r); err != nil {
-			return nil, &service.Error{
-				Code: service.CodeOutDown, Status: http.StatusServiceUnavailable, Cause: err, Details: map[string]any{"connection": h.name},
-				Message: fmt.Sprintf("the credentials of the outgoing connection %q cannot be used", h.name),
-			}
+			return nil, h.credentialFailure(err)
 		}
 	}
 	return r, nil

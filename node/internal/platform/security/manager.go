@@ -148,6 +148,8 @@ func newTable(list []*credential) *table {
 		case "certificate":
 			t.certs = append(t.certs, c)
 			continue
+		case "oauth2":
+			continue
 		case "apikey":
 			if !headers[c.key] {
 				headers[c.key] = true
@@ -219,6 +221,7 @@ func (m *Manager) fill(ctx context.Context, c *credential, spec *odb.SecuritySpe
 		return m.fillToken(ctx, c, spec, prev, open)
 	case "certificate":
 		return m.fillClients(c, spec, prev)
+	case "oauth2": // package oauth uses it
 	default:
 		return fmt.Errorf("this release does not support the type %q", c.kind)
 	}

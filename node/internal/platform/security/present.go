@@ -34,7 +34,7 @@ func (m *Manager) presentable(name string) (*credential, error) {
 	case c == nil:
 		return nil, fmt.Errorf("present credentials: security definition %q not found", name)
 	case c.kind == "jwt" || c.kind == "certificate":
-		return nil, fmt.Errorf("present credentials: security/%s has type %s, which works only for incoming requests; use basic or apikey", name, c.kind)
+		return nil, fmt.Errorf("present credentials: security/%s has type %s, which works only for incoming requests; use basic, apikey or oauth2", name, c.kind)
 	case !c.enabled:
 		return nil, fmt.Errorf("present credentials: security/%s is disabled", name)
 	case c.fault != "":

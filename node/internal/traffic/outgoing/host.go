@@ -10,6 +10,8 @@ import (
 	"net/netip"
 	"time"
 
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/httpproxy"
 	"signalbox.internal/node/internal/platform/netguard"
 	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/odb"
@@ -21,6 +23,7 @@ type host struct {
 	conn   *connection
 	name   string
 	spec   *odb.OutgoingSpec
+	allow  []netip.Prefix
 	dialer net.Dialer
 }
 
@@ -34,7 +37,7 @@ func (m *Manager) hostOf(c *connection, spec *odb.OutgoingSpec) (*host, error) {
 		}
 		allow = append(allow, p)
 	}
-	return &host{m: m, conn: c, name: c.name, spec: spec, dialer: net.Dialer{
+	return &host{m: m, conn: c, name: c.name, spec: spec, allow: allow, dialer: net.Dialer{
 		Timeout: spec.ConnectTimeout.Std(), KeepAlive: 30 * time.Second, Control: netguard.Control(allow),
 	}}, nil
 }
@@ -44,8 +47,28 @@ func (h *host) Name() string { return h.name }
 
 func (h *host) Node() string { return h.m.cfg.Node }
 
-func (h *host) Token(context.Context, string) (string, error) {
-	return "", fmt.Errorf("the security definition %q is not of type oauth2", h.spec.Security)
+func (h *host) usesTokens() bool {
+	return h.m.cfg.Tokens != nil && h.m.cfg.Tokens.Has(h.spec.Security)
+}
+
+func (h *host) Token(ctx context.Context, rejected string) (string, error) {
+	if !h.usesTokens() {
+		return "", connector.AtStep(connector.StepLogin, fmt.Errorf("security must name a definition of type oauth2, but it is %q", h.spec.Security))
+	}
+	token, err := h.m.cfg.Tokens.Token(ctx, h.spec.Security, rejected)
+	return token, connector.AtStep(connector.StepLogin, err)
+}
+
+func (h *host) presentToken(r *http.Request) error {
+	token, err := h.Token(r.Context(), "")
+	if err == nil {
+		r.Header.Set("Authorization", "Bearer "+token)
+	}
+	return err
+}
+
+func (h *host) UseProxy(t *http.Transport) error {
+	return httpproxy.Use(t, h.spec.Proxy, h.allow, func(password odb.Secret) (string, error) { return h.Secret("/proxy/password", password) })
 }
 
 func (h *host) Log() *slog.Logger { return h.m.log.With("outgoing", h.name) }
@@ -61,6 +84,9 @@ func (h *host) Secret(pointer string, secret odb.Secret) (string, error) {
 func (h *host) Present() (func(*http.Request) error, error) {
 	if h.spec.Security == "" {
 		return nil, nil
+	}
+	if h.usesTokens() {
+		return h.presentToken, nil
 	}
 	present, err := h.m.cfg.Credentials.Present(h.spec.Security)
 	if err != nil {

@@ -30,11 +30,18 @@ type Credentials interface {
 	Present(security string) (func(*http.Request) error, error)
 }
 
+// Tokens supplies the access tokens of OAuth 2 security definitions; *oauth.Manager implements it.
+type Tokens interface {
+	Has(security string) bool
+	Token(ctx context.Context, security, rejected string) (string, error)
+}
+
 // Config is what a manager needs.
 type Config struct {
 	Node        string // name of the node
 	Secrets     Secrets
 	Credentials Credentials
+	Tokens      Tokens                // applied before this manager; nil: OAuth 2 is unavailable
 	Connectors  []connector.Connector // the protocols, one for each type of outgoing
 	Log         *slog.Logger          // nil means slog.Default()
 	Registerer  prometheus.Registerer // nil publishes no metrics

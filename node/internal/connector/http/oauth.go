@@ -1,0 +1,65 @@
+package http
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"net"
+	"net/http"
+	"strings"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/httpproxy"
+	"signalbox.internal/node/service"
+)
+
+// sendAuthorized sends a request, and once more with a new access token if the first was rejected.
+// A 401 means that the request had no effect, so this is safe for every method.
+func (h *link) sendAuthorized(ctx context.Context, p plan) attempt {
+	a := h.send(ctx, p)
+	rejected, bearer := strings.CutPrefix(a.authorization, "Bearer ")
+	if !bearer || a.err != nil || a.answer.Status != http.StatusUnauthorized || h.present == nil {
+		return a
+	}
+	next, err := h.token(ctx, rejected)
+	if err != nil || next == rejected || a.answer.redirected {
+		return a
+	}
+	if a.answer.Blob != nil {
+		p.spool.Release(*a.answer.Blob)
+	}
+	return h.send(ctx, p)
+}
+
+// credentialFailure is the error of a request whose credentials are unavailable.
+func (h *link) credentialFailure(err error) *service.Error {
+	if failed, ok := errors.AsType[*connector.StepError](err); ok {
+		return h.fail(http.StatusBadGateway, service.CodeOutgoing, failed.Error(), map[string]any{"sent": false, "step": string(failed.Step)})
+	}
+	return &service.Error{
+		Code: service.CodeOutDown, Status: http.StatusServiceUnavailable, Cause: err, Details: map[string]any{"connection": h.name},
+		Message: `the credentials of the outgoing connection "` + h.name + `" cannot be used`,
+	}
+}
+
+// stepOf returns the step at which connecting failed, or "" for any other error.
+func stepOf(err error) connector.Step {
+	_, dns := errors.AsType[*net.DNSError](err)
+	_, certificate := errors.AsType[*tls.CertificateVerificationError](err)
+	_, record := errors.AsType[tls.RecordHeaderError](err)
+	proxy, _ := errors.AsType[*httpproxy.RefusedError](err)
+	op, _ := errors.AsType[*net.OpError](err)
+	switch {
+	case dns:
+		return connector.StepDNS
+	case certificate, record, errors.Is(err, http.ErrSchemeMismatch), op != nil && op.Op == "remote error":
+		return connector.StepTLS
+	case proxy != nil && proxy.Status == http.StatusProxyAuthRequired:
+		return connector.StepLogin
+	case proxy != nil && proxy.Status == http.StatusForbidden:
+		return connector.StepPermission
+	case proxy != nil, op != nil && (op.Op == "dial" || op.Op == "proxyconnect"):
+		return connector.StepTCP
+	}
+	return ""
+}
