@@ -86,7 +86,7 @@ func operations() map[string]operation {
 			return text{id}, err
 		}),
 	}
-	for _, more := range []map[string]operation{accountOperations(), memberOperations(), runOperations(), onceOperations()} {
+	for _, more := range []map[string]operation{accountOperations(), memberOperations(), runOperations(), onceOperations(), durableOperations()} {
 		maps.Copy(all, more)
 	}
 	return all

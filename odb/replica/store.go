@@ -65,6 +65,8 @@ type Store struct {
 	openings   openings    // of this process
 	suspect    atomic.Bool // an error suggested damage, so the next opening checks thoroughly
 
+	durableSlots chan struct{} // see durableWrites
+
 	stop func() // ends work
 	work sync.WaitGroup
 
@@ -113,7 +115,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.complete()
 	s := &Store{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "replica"), operations: operations(),
-		clock: &clock{wall: cfg.Clock}, crossing: newCrossing(cfg.Listener, cfg.Dial),
+		clock: &clock{wall: cfg.Clock}, crossing: newCrossing(cfg.Listener, cfg.Dial), durableSlots: make(chan struct{}, durableWrites),
 	}
 	s.packages = packages{folder: cfg.Folder}
 	s.transfers.arriving = transfer.NewFolder(s.packages.all(), odb.MaxArchive)

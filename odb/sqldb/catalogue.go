@@ -31,7 +31,7 @@ const joinTokenColumns = `SELECT id, hash, uses, uses_left, approve, maker, note
 const joinColumns = `SELECT id, name, code, addr, state, decider, at_us, expires_us FROM odb_join_request`
 
 // catalogue holds the text of every statement. A placeholder is written "?".
-var catalogue = [statements]sqlText{
+var catalogue = withDurable([statements]sqlText{
 	bumpRevision:   {all: `UPDATE odb_revision SET rev = rev + 1 WHERE id = 1`},
 	lockRevision:   {all: `UPDATE odb_revision SET rev = rev WHERE id = 1`},
 	holdRevision:   {by: map[string]string{"oracle": `SELECT id FROM odb_revision WHERE id = 1 {HOLD}`}},
@@ -281,7 +281,7 @@ var catalogue = [statements]sqlText{
 	readMeta:     {all: `SELECT value, at_us, {NOW} FROM odb_meta WHERE name = ?`},
 	insertMeta:   {all: `INSERT INTO odb_meta (name, value, at_us) VALUES (?, ?, {NOW} + ?)`},
 	deleteMeta:   {all: `DELETE FROM odb_meta WHERE name = ?`},
-}
+})
 
 // statement returns the dialect's SQL of a statement.
 func (d *dialect) statement(s statement) string { return d.expand(d.textOf(s)) }

@@ -110,7 +110,11 @@ func (d *dumpWriter) dump(t *tx) (DumpSummary, error) {
 	if err := d.mark(dumpHeader{dumpFormat, dumpVersion, sum.Schema, sum.Kind, sum.Revision, sum.At}); err != nil {
 		return sum, err
 	}
-	for _, tab := range tables() {
+	all, err := t.tables()
+	if err != nil {
+		return sum, err
+	}
+	for _, tab := range all {
 		s, err := d.table(t, tab)
 		if err != nil {
 			return sum, fmt.Errorf("dump %s: %w", tab.name, err)

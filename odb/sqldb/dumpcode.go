@@ -32,8 +32,12 @@ func MissingCode(r io.Reader) ([]odb.Package, error) {
 		if d.mark.Complete || d.mark.Table == "" {
 			return c.missing()
 		}
+		last := d.mark.Table == packageTable // it follows the definitions
 		if err := c.table(d); err != nil {
 			return nil, err
+		}
+		if last {
+			return c.missing()
 		}
 	}
 }

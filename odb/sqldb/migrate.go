@@ -22,6 +22,8 @@ type migrator struct {
 	log     *slog.Logger
 	asItIs  bool // no step is made
 
+	additions []step // see durableSteps; they are made even with asItIs
+
 	// For tests: after is called after a step and its journal row, cut between
 	// the two; unlocked leaves the lock out of stepwise.
 	after, cut func(version int) error
@@ -43,8 +45,10 @@ type session interface {
 
 func (m *migrator) run(ctx context.Context) error {
 	// A database that is up to date is not written to: it may have no room.
-	if at, err := appliedSchema(ctx, m.db, m.dialect); err == nil && at == len(m.steps) && len(m.steps) > 0 {
-		return nil
+	if at, err := appliedSchema(ctx, m.db, m.dialect); err == nil && at >= len(m.steps) && at <= m.newest() && len(m.steps) > 0 {
+		if done, err := additionsDone(ctx, m.db, m.dialect); err != nil || done >= len(m.additions) {
+			return err
+		}
 	} else if err == nil && m.asItIs {
 		return &odb.Error{Kind: odb.Conflict, Err: &odb.Unmigrated{At: at, Wanted: len(m.steps)}}
 	}
@@ -65,6 +69,14 @@ func (m *migrator) run(ctx context.Context) error {
 		}
 	}
 	return err
+}
+
+// newest returns the highest schema that the migrator accepts.
+func (m *migrator) newest() int {
+	if len(m.additions) > 0 {
+		return max(len(m.steps), durableSchema)
+	}
+	return len(m.steps)
 }
 
 // fit refuses a server on which the first step would be left half done.
@@ -161,25 +173,25 @@ func (m *migrator) missing(ctx context.Context, s session) error {
 	if err := s.QueryRowContext(ctx, m.dialect.statement(schemaVersion)).Scan(&done); err != nil {
 		return fmt.Errorf("read journal: %w", err)
 	}
-	if done > len(m.steps) {
+	if done > m.newest() {
 		return &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", done, len(m.steps))}
+			"the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", done, m.newest())}
 	}
 	for v := done + 1; v <= len(m.steps); v++ {
-		if err := m.step(ctx, s, v, v == done+1); err != nil {
+		if err := m.step(ctx, s, m.steps[v-1], v, v == done+1); err != nil {
 			return fmt.Errorf("step %d (%s): %w", v, m.steps[v-1].name, err)
 		}
 	}
 	if done < len(m.steps) {
 		m.log.InfoContext(ctx, "database migrated", "from", done, "to", len(m.steps))
 	}
-	return nil
+	return m.add(ctx, s)
 }
 
 // step makes one step and journals it. The first open step may have been made
 // by a migrator that died before it could journal it.
-func (m *migrator) step(ctx context.Context, s session, version int, first bool) error {
-	_, err := s.ExecContext(ctx, m.dialect.expand(m.steps[version-1].text))
+func (m *migrator) step(ctx context.Context, s session, st step, version int, first bool) error {
+	_, err := s.ExecContext(ctx, m.dialect.expand(st.text))
 	resumed := err != nil && first && !m.dialect.ddlInTx &&
 		(m.dialect.exists(err) || m.dialect.classOf(err) == classUnique)
 	if err != nil && !resumed {
@@ -188,8 +200,7 @@ func (m *migrator) step(ctx context.Context, s session, version int, first bool)
 	if err := hook(m.cut, version); err != nil {
 		return err
 	}
-	_, err = s.ExecContext(ctx, m.dialect.expand(insertStep),
-		version, m.steps[version-1].name)
+	_, err = s.ExecContext(ctx, m.dialect.expand(insertStep), version, st.name)
 	return errors.Join(err, hook(m.after, version))
 }
 
@@ -252,10 +263,10 @@ const planOp = "plan migrations"
 
 // stepsAfter returns the names of the migrations that follow a schema.
 func stepsAfter(schema int, where string) (open []string, err error) {
-	if schema > SchemaVersion() {
-		return nil, odb.Errorf(odb.Conflict, planOp, where, "the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", schema, SchemaVersion())
+	if schema > MaxSchemaVersion() {
+		return nil, odb.Errorf(odb.Conflict, planOp, where, "the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", schema, MaxSchemaVersion())
 	}
-	for _, s := range steps()[schema:] {
+	for _, s := range steps()[min(schema, SchemaVersion()):] {
 		open = append(open, s.name)
 	}
 	return open, nil

@@ -37,6 +37,8 @@ type DB struct {
 	log      *slog.Logger
 	closed   atomic.Bool
 
+	writeSlots, readSlots slots
+
 	// Shorter in tests.
 	patience  time.Duration // how long a write waits while a copy runs
 	freezeFor time.Duration // how long a freeze lasts that is not renewed
@@ -81,7 +83,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		return nil, d.typed(ctx, "open ODB", dsn.Where(), d.unwritable(dsn.Where(), err))
 	}
 	db := &DB{patience: usualPatience, freezeFor: usualFreeze, dialect: d, where: p.where, polls: p.poll, sessions: p.sessions, log: cmp.Or(cfg.Log, slog.Default()).With("component", "odb")}
-	m := migrator{db: p.write, dialect: d, steps: steps(), log: db.log, asItIs: cfg.AsItIs}
+	m := migrator{db: p.write, dialect: d, steps: steps(), additions: durableSteps(), log: db.log, asItIs: cfg.AsItIs}
 	if err := m.run(ctx); err != nil {
 		return nil, errors.Join(d.typed(ctx, "migrate ODB", p.where, d.unwritable(p.where, err)), p.close())
 	}
@@ -91,6 +93,7 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if db.read, err = newPool(ctx, p.read, d, false); err != nil {
 		return nil, errors.Join(d.typed(ctx, "open ODB", p.where, err), db.write.close(), p.close())
 	}
+	db.writeSlots, db.readSlots = newSlots(db.write, 0), newSlots(db.read, 1)
 	return db, nil
 }
 

@@ -113,9 +113,17 @@ func (l *loader) load() (DumpSummary, error) {
 	if err != nil {
 		return sum, err
 	}
-	if sum.Schema > SchemaVersion() {
+	if sum.Schema > MaxSchemaVersion() {
 		return sum, &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the dump has schema %d, but this binary supports only up to %d; use a newer version of Signalbox", sum.Schema, SchemaVersion())}
+			"the dump has schema %d, but this binary supports only up to %d; use a newer version of Signalbox", sum.Schema, MaxSchemaVersion())}
+	}
+	if sum.Schema >= durableSchema {
+		err = l.activate()
+	} else { // an emptied database may have been at that schema
+		_, err = l.run(deleteVersion, int64(durableSchema))
+	}
+	if err != nil {
+		return sum, err
 	}
 	left := tables()
 	for {
@@ -183,6 +191,8 @@ func (l *loader) store(stmt *sql.Stmt, tab table, values []any) error {
 					return err
 				}
 				v = l.d.blob(b)
+			} else if l.d.bytes != nil {
+				v = l.d.bytes(nil)
 			}
 		}
 		args[i] = v

@@ -206,5 +206,77 @@ const (
 	readMeta
 	insertMeta
 	deleteMeta
+
+	lowestVersion
+	insertVersion
+	deleteVersion
+	beginDurable
+
+	lockQueues
+	lockQueues4
+	lockQueues64
+	insertQueue
+	growQueue
+	countQueue
+	shrinkQueue
+	advanceQueue
+	allQueues
+	deleteQueue
+
+	insertMessage
+	insertMessage16
+	messageSizes
+	readMessages
+	countAttempts
+	deleteMessages
+
+	insertDelayed
+	nextDue
+	dueMessages
+	releaseDelayed
+	deleteDelayed
+
+	findMessageIDs
+	findMessageIDs4
+	findMessageIDs64
+	insertMessageID
+	insertMessageID16
+	deleteMessageID
+	expiredMessageIDs
+	deleteExpiredIDs
+	channelLastChanged
+	orphanedQueues
+
+	lockDeadCount
+	insertDeadCount
+	updateDeadCount
+	allDeadCounts
+	lockDeadLetter
+	insertDeadLetter
+	readDeadLetter
+	deleteDeadLetter
+	allDeadLetters
+	deadLettersOf
+
+	lockFence
+	readCursor
+	insertCursorEntry
+	deleteCursorEntry
+	deleteCursor
+	firstCursor
+	nextCursor
+	cursorLastWritten
+
+	delayedAfter
+	readDelayed
+	replaceDelayed
+	replaceMessage
+	firstDeadLetters
+	deadLettersAfter
+	replaceDeadSummary
+	replaceDeadBody
+	lockCursorEntry
+	replaceCursorEntry
+
 	statements // their number
 )

@@ -44,13 +44,17 @@ var (
 // refers to it. It reads them from the migrations, so that none is forgotten.
 func tables() []table {
 	var all []table
-	for n, s := range steps() {
+	for n, s := range slices.Concat(steps(), durableSteps()) {
+		since := n + 1
+		if since > SchemaVersion() {
+			since = durableSchema
+		}
 		if m := createdTable.FindStringSubmatch(s.text); m != nil {
-			all = append(all, newTable(m[1], s.text, n+1))
+			all = append(all, newTable(m[1], s.text, since))
 		}
 		if m := addedColumn.FindStringSubmatch(s.text); m != nil {
 			i := slices.IndexFunc(all, func(t table) bool { return t.name == m[1] })
-			all[i].columns = append(all[i].columns, newColumn(m[2:], n+1))
+			all[i].columns = append(all[i].columns, newColumn(m[2:], since))
 		}
 	}
 	for i := range all {

@@ -1,5 +1,8 @@
 package sqldb
 
-// SchemaVersion returns the number of the newest migration that this program
-// knows: the schema that it makes of every database it opens.
+// SchemaVersion returns the schema to which this binary migrates every database that it opens.
 func SchemaVersion() int { return len(steps()) }
+
+// MaxSchemaVersion returns the newest schema that this binary supports. A database reaches it
+// when it stores its first message, dead letter or cursor.
+func MaxSchemaVersion() int { return max(SchemaVersion(), durableSchema) }

@@ -1,0 +1,200 @@
+package replica
+
+import (
+	"context"
+
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+var _ odb.Durable = (*Store)(nil)
+
+// The arguments and results of the commands of [odb.Durable].
+type (
+	count     struct{ N int }
+	queueStep struct {
+		Queue string
+		Limit int
+	}
+	deadLetter struct {
+		Letter odb.DeadLetter
+		Limit  odb.QueueLimit
+	}
+	cursorWrite struct {
+		Name    string
+		Fence   odb.Lease
+		Entries []odb.CursorEntry
+	}
+)
+
+// durableOperations returns the commands of format 2.
+func durableOperations() map[string]operation {
+	counted := func(n int, err error) (count, error) { return count{n}, err }
+	return map[string]operation{
+		"publish messages": doing(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
+			all, err := db.Enqueue(ctx, a.All)
+			return list[odb.Enqueued]{all}, err
+		}),
+		"settle messages": just(func(ctx context.Context, db *sqldb.DB, a list[odb.Settlement]) error {
+			return db.SettleQueued(ctx, a.All)
+		}),
+		"release delayed messages": doing(func(ctx context.Context, db *sqldb.DB, a queueStep) (count, error) {
+			return counted(db.ReleaseDelayed(ctx, a.Queue, a.Limit))
+		}),
+		"purge queue": doing(func(ctx context.Context, db *sqldb.DB, a queueStep) (count, error) {
+			return counted(db.PurgeQueue(ctx, a.Queue, a.Limit))
+		}),
+		"store dead letter": just(func(ctx context.Context, db *sqldb.DB, a deadLetter) error {
+			return db.PutDeadLetter(ctx, a.Letter, a.Limit)
+		}),
+		"delete dead letter": doing(func(ctx context.Context, db *sqldb.DB, a text) (done, error) {
+			found, err := db.DeleteDeadLetter(ctx, a.Text)
+			return done{found}, err
+		}),
+		"write cursor": just(func(ctx context.Context, db *sqldb.DB, a cursorWrite) error {
+			return db.WriteCursor(ctx, a.Name, a.Fence, a.Entries)
+		}),
+		"delete cursor": just(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteCursor(ctx, a.Text) }),
+		"replace payloads": just(func(ctx context.Context, db *sqldb.DB, a list[odb.PayloadReplacement]) error {
+			return db.ReplacePayloads(ctx, a.All)
+		}),
+		"prune durable": doing(func(ctx context.Context, db *sqldb.DB, _ text) (count, error) {
+			return counted(db.PruneDurable(ctx))
+		}),
+	}
+}
+
+// durableWrites is how many commands of [odb.Durable] a member has in flight. It bounds what a
+// lease or a configuration change can find ahead of it in the log.
+const durableWrites = 2
+
+// askDurable is [ask] within that limit.
+func askDurable[R any](ctx context.Context, s *Store, name, key string, args any) (none R, err error) {
+	select {
+	case s.durableSlots <- struct{}{}:
+		defer func() { <-s.durableSlots }()
+		return ask[R](ctx, s, name, key, args)
+	case <-ctx.Done():
+		return none, odb.Errorf(odb.Unavailable, name, key, "%w", ctx.Err())
+	}
+}
+
+func (s *Store) tellDurable(ctx context.Context, name, key string, args any) error {
+	_, err := askDurable[done](ctx, s, name, key, args)
+	return err
+}
+
+// Enqueue implements [odb.Queues].
+func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]odb.Enqueued, error) {
+	if err := sqldb.CheckPublications(publications); err != nil || len(publications) == 0 {
+		return nil, err
+	}
+	out, err := askDurable[list[odb.Enqueued]](ctx, s, "publish messages", "", list[odb.Publication]{publications})
+	return out.All, err
+}
+
+// ReadQueue implements [odb.Queues].
+func (s *Store) ReadQueue(ctx context.Context, q odb.QueueQuery) ([]odb.Queued, error) {
+	return read(ctx, s, "read queue", q.Queue, func(db *sqldb.DB) ([]odb.Queued, error) { return db.ReadQueue(ctx, q) })
+}
+
+// SettleQueued implements [odb.Queues].
+func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) error {
+	if len(settlements) == 0 {
+		return nil
+	}
+	return s.tellDurable(ctx, "settle messages", "", list[odb.Settlement]{settlements})
+}
+
+// ReleaseDelayed implements [odb.Queues].
+func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
+	out, err := askDurable[count](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
+	return out.N, err
+}
+
+// QueueStates implements [odb.Queues].
+func (s *Store) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
+	return read(ctx, s, "read queue states", "", func(db *sqldb.DB) ([]odb.QueueState, error) { return db.QueueStates(ctx) })
+}
+
+// PurgeQueue implements [odb.Queues].
+func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, error) {
+	out, err := askDurable[count](ctx, s, "purge queue", queue, queueStep{queue, limit})
+	return out.N, err
+}
+
+// PutDeadLetter implements [odb.DeadLetters].
+func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) error {
+	if err := sqldb.CheckDeadLetter(letter); err != nil {
+		return err
+	}
+	return s.tellDurable(ctx, "store dead letter", letter.ID, deadLetter{letter, limit})
+}
+
+// DeadLetter implements [odb.DeadLetters].
+func (s *Store) DeadLetter(ctx context.Context, id string) (odb.DeadLetter, error) {
+	return read(ctx, s, "read dead letter", id, func(db *sqldb.DB) (odb.DeadLetter, error) { return db.DeadLetter(ctx, id) })
+}
+
+// ListDeadLetters implements [odb.DeadLetters].
+func (s *Store) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) ([]odb.DeadLetter, error) {
+	return read(ctx, s, "list dead letters", q.Channel, func(db *sqldb.DB) ([]odb.DeadLetter, error) { return db.ListDeadLetters(ctx, q) })
+}
+
+// DeleteDeadLetter implements [odb.DeadLetters].
+func (s *Store) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
+	out, err := askDurable[done](ctx, s, "delete dead letter", id, text{id})
+	return out.Done, err
+}
+
+// CountDeadLetters implements [odb.DeadLetters].
+func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) {
+	return read(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
+}
+
+// ReadCursor implements [odb.Cursors].
+func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
+	return read(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
+}
+
+// WriteCursor implements [odb.Cursors]. Every change of a lease's holder is in the log, so each
+// replica checks the fence itself.
+func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
+	if err := sqldb.CheckCursor(name, entries); err != nil {
+		return err
+	}
+	return s.tellDurable(ctx, "write cursor", name, cursorWrite{name, fence, entries})
+}
+
+// CursorNames implements [odb.Cursors].
+func (s *Store) CursorNames(ctx context.Context) ([]string, error) {
+	return read(ctx, s, "list cursors", "", func(db *sqldb.DB) ([]string, error) { return db.CursorNames(ctx) })
+}
+
+// DeleteCursor implements [odb.Cursors].
+func (s *Store) DeleteCursor(ctx context.Context, name string) error {
+	return s.tellDurable(ctx, "delete cursor", name, text{name})
+}
+
+// ReadPayloads implements [odb.Payloads].
+func (s *Store) ReadPayloads(ctx context.Context, after odb.PayloadRef) ([]odb.Payload, error) {
+	return read(ctx, s, "read stored messages", "", func(db *sqldb.DB) ([]odb.Payload, error) { return db.ReadPayloads(ctx, after) })
+}
+
+// ReplacePayloads implements [odb.Payloads].
+func (s *Store) ReplacePayloads(ctx context.Context, replacements []odb.PayloadReplacement) error {
+	if len(replacements) == 0 {
+		return nil
+	}
+	return s.tellDurable(ctx, "replace payloads", "", list[odb.PayloadReplacement]{replacements})
+}
+
+// PruneDurable implements [odb.Durable].
+func (s *Store) PruneDurable(ctx context.Context) (int, error) {
+	n, err := read(ctx, s, "find expired message data", "", func(db *sqldb.DB) (int, error) { return db.Prunable(ctx) })
+	if err != nil || n == 0 {
+		return 0, err
+	}
+	out, err := askDurable[count](ctx, s, "prune durable", "", text{})
+	return out.N, err
+}

@@ -1,0 +1,139 @@
+package sqldb
+
+import (
+	"context"
+	"database/sql"
+	"math"
+
+	"signalbox.internal/odb"
+)
+
+// CheckDeadLetter returns an Invalid error for a dead letter that no store accepts.
+func CheckDeadLetter(letter odb.DeadLetter) error {
+	var faults odb.Faults
+	checkName(&faults, "/id", letter.ID, maxQueueName)
+	checkName(&faults, "/channel", letter.Channel, maxQueueName)
+	checkSize(&faults, "/summary", letter.Summary, odb.MaxDeadLetterSummary)
+	checkSize(&faults, "/body", letter.Body, odb.MaxQueuedBody)
+	return faults.Err("store dead letter", "")
+}
+
+// PutDeadLetter implements [odb.DeadLetters]. Writers lock a dead letter before its channel's count.
+func (db *DB) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) error {
+	const op = "store dead letter"
+	if err := CheckDeadLetter(letter); err != nil {
+		return err
+	}
+	size := int64(len(letter.Body))
+	return db.changeDurable(ctx, op, letter.ID, func(t *durableTx) error {
+		replaced, err := t.removeDeadLetter(letter.ID)
+		if err != nil {
+			return err
+		}
+		var letters, bytes int64
+		counted, err := t.has(lockDeadCount, []any{letter.Channel}, &letters, &bytes)
+		if err != nil {
+			return err
+		}
+		if !replaced && exceeds(limit, letters+1, bytes+size) {
+			return odb.Errorf(odb.Conflict, op, letter.ID,
+				"the channel has reached its limit with %d dead letters of %d bytes; resend or discard some", letters, bytes)
+		}
+		if !counted {
+			t.queue(insertDeadCount, letter.Channel)
+		}
+		t.queue(insertDeadLetter, letter.ID, letter.Channel, micros(letter.At), size, t.bytes(letter.Summary), t.bytes(letter.Body))
+		t.queue(updateDeadCount, int64(1), size, letter.Channel)
+		return t.adding()
+	})
+}
+
+func (t *durableTx) removeDeadLetter(id string) (bool, error) {
+	var channel string
+	var size int64
+	found, err := t.has(lockDeadLetter, []any{id}, &channel, &size)
+	if found {
+		t.queue(deleteDeadLetter, id)
+		t.queue(updateDeadCount, int64(-1), -size, channel)
+	}
+	return found, err
+}
+
+// DeleteDeadLetter implements [odb.DeadLetters].
+func (db *DB) DeleteDeadLetter(ctx context.Context, id string) (found bool, err error) {
+	if !validName(id, maxQueueName) {
+		return false, nil
+	}
+	err = db.changeDurable(ctx, "delete dead letter", id, func(t *durableTx) error {
+		found, err = t.removeDeadLetter(id)
+		return err
+	})
+	return found && err == nil, err
+}
+
+// DeadLetter implements [odb.DeadLetters].
+func (db *DB) DeadLetter(ctx context.Context, id string) (letter odb.DeadLetter, err error) {
+	const op = "read dead letter"
+	found := false
+	if validName(id, maxQueueName) {
+		err = db.lookDurable(ctx, op, id, func(t *durableTx) error {
+			letter, found, err = t.deadLetter(id)
+			return err
+		})
+	}
+	if err == nil && !found {
+		return odb.DeadLetter{}, odb.Errorf(odb.NotFound, op, id, "no such dead letter")
+	}
+	return letter, err
+}
+
+func (t *durableTx) deadLetter(id string) (odb.DeadLetter, bool, error) {
+	l := odb.DeadLetter{ID: id}
+	var at int64
+	found, err := t.has(readDeadLetter, []any{id}, &l.Channel, &at, &l.Summary, &l.Body)
+	l.At = moment(at)
+	return l, found, err
+}
+
+// ListDeadLetters implements [odb.DeadLetters].
+func (db *DB) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) (letters []odb.DeadLetter, err error) {
+	before, id := int64(math.MaxInt64), " " // sorts before every ID
+	if !q.BeforeAt.IsZero() {
+		before = micros(q.BeforeAt)
+	}
+	if validName(q.BeforeID, maxQueueName) {
+		id = q.BeforeID
+	}
+	s, args := allDeadLetters, []any{micros(q.Since), before, before, id, pageSize(q.Limit, maxStepRows)}
+	if q.Channel != "" {
+		if !validName(q.Channel, maxQueueName) {
+			return nil, nil
+		}
+		s, args = deadLettersOf, append([]any{q.Channel}, args...)
+	}
+	err = db.lookDurable(ctx, "list dead letters", q.Channel, func(t *durableTx) error {
+		return t.each(s, args, func(rows *sql.Rows) error {
+			var l odb.DeadLetter
+			var at int64
+			err := rows.Scan(&l.ID, &l.Channel, &at, &l.Summary)
+			l.At = moment(at)
+			letters = append(letters, l)
+			return err
+		})
+	})
+	return letters, err
+}
+
+// CountDeadLetters implements [odb.DeadLetters].
+func (db *DB) CountDeadLetters(ctx context.Context) (map[string]int64, error) {
+	counts := map[string]int64{}
+	return counts, db.look(ctx, "count dead letters", "", func(t *tx) error {
+		return t.each(allDeadCounts, nil, func(rows *sql.Rows) error {
+			var channel string
+			var n int64
+			err := rows.Scan(&channel, &n)
+			counts[channel] = n
+			return err
+		})
+	})
+}
