@@ -13,7 +13,8 @@ type DeadLetters interface {
 	PutDeadLetter(ctx context.Context, letter DeadLetter, limit QueueLimit) error
 	// DeadLetter returns a dead letter with its body, or NotFound.
 	DeadLetter(ctx context.Context, id string) (DeadLetter, error)
-	// ListDeadLetters returns dead letters without their bodies, by descending At and ID.
+	// ListDeadLetters returns dead letters without their bodies, by descending At and ID unless
+	// the query asks for the oldest first.
 	ListDeadLetters(ctx context.Context, q DeadLetterQuery) ([]DeadLetter, error)
 	// DeleteDeadLetter removes a dead letter and reports whether it existed.
 	DeleteDeadLetter(ctx context.Context, id string) (bool, error)
@@ -41,5 +42,6 @@ type DeadLetterQuery struct {
 	// BeforeAt and BeforeID select those that follow this position in the list.
 	BeforeAt time.Time
 	BeforeID string
-	Limit    int // at most 1,000; 0 means 100
+	Oldest   bool // ascending order; BeforeAt and BeforeID then refer to the ascending list
+	Limit    int  // at most 1,000; 0 means 100
 }

@@ -7,7 +7,7 @@ import (
 
 // Queues stores the undelivered messages of durable topics. A queue belongs to one subscription,
 // is identified by the ID of its channel, and is created by its first message. Each write is
-// one transaction, however many messages it has.
+// one transaction, within the limits [MaxBatch] and [MaxBatchBytes].
 type Queues interface {
 	// Enqueue appends each publication to all its queues or to none, in the order given, and
 	// returns one outcome per publication. Within a queue, messages become visible in the order
@@ -19,12 +19,12 @@ type Queues interface {
 	// SettleQueued removes messages or records their attempts. Unknown messages are ignored.
 	SettleQueued(ctx context.Context, settlements []Settlement) error
 	// ReleaseDelayed appends at most limit delayed messages that are due to the end of their
-	// queue, the earliest first, and returns how many.
+	// queue, the earliest first, and returns how many. It may do fewer, but at least one.
 	ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error)
 	// QueueStates describes all queues. Its cost does not depend on their lengths.
 	QueueStates(ctx context.Context) ([]QueueState, error)
 	// PurgeQueue deletes at most limit messages of a queue, delayed ones included, and returns
-	// how many. Sequence numbers are not reused.
+	// how many. It may do fewer, but at least one. Sequence numbers are not reused.
 	PurgeQueue(ctx context.Context, queue string, limit int) (int, error)
 }
 
@@ -46,7 +46,8 @@ const (
 	MaxQueuedBody = 5 << 20
 )
 
-// QueueLimit names a queue and its capacity, which includes delayed messages.
+// QueueLimit names a queue and its capacity, which includes delayed messages. Bytes are counted
+// as stored, and a limit of 0 does not restrict.
 type QueueLimit struct {
 	Queue       string
 	MaxMessages int64

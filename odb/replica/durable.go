@@ -11,7 +11,7 @@ var _ odb.Durable = (*Store)(nil)
 
 // The arguments and results of the commands of [odb.Durable].
 type (
-	count     struct{ N int }
+	affected  struct{ N int }
 	queueStep struct {
 		Queue string
 		Limit int
@@ -29,7 +29,7 @@ type (
 
 // durableOperations returns the commands of format 2.
 func durableOperations() map[string]operation {
-	counted := func(n int, err error) (count, error) { return count{n}, err }
+	counted := func(n int, err error) (affected, error) { return affected{n}, err }
 	return map[string]operation{
 		"publish messages": doing(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
 			all, err := db.Enqueue(ctx, a.All)
@@ -38,10 +38,10 @@ func durableOperations() map[string]operation {
 		"settle messages": just(func(ctx context.Context, db *sqldb.DB, a list[odb.Settlement]) error {
 			return db.SettleQueued(ctx, a.All)
 		}),
-		"release delayed messages": doing(func(ctx context.Context, db *sqldb.DB, a queueStep) (count, error) {
+		"release delayed messages": doing(func(ctx context.Context, db *sqldb.DB, a queueStep) (affected, error) {
 			return counted(db.ReleaseDelayed(ctx, a.Queue, a.Limit))
 		}),
-		"purge queue": doing(func(ctx context.Context, db *sqldb.DB, a queueStep) (count, error) {
+		"purge queue": doing(func(ctx context.Context, db *sqldb.DB, a queueStep) (affected, error) {
 			return counted(db.PurgeQueue(ctx, a.Queue, a.Limit))
 		}),
 		"store dead letter": just(func(ctx context.Context, db *sqldb.DB, a deadLetter) error {
@@ -58,7 +58,7 @@ func durableOperations() map[string]operation {
 		"replace payloads": just(func(ctx context.Context, db *sqldb.DB, a list[odb.PayloadReplacement]) error {
 			return db.ReplacePayloads(ctx, a.All)
 		}),
-		"prune durable": doing(func(ctx context.Context, db *sqldb.DB, _ text) (count, error) {
+		"prune durable": doing(func(ctx context.Context, db *sqldb.DB, _ text) (affected, error) {
 			return counted(db.PruneDurable(ctx))
 		}),
 	}
@@ -108,7 +108,7 @@ func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) 
 
 // ReleaseDelayed implements [odb.Queues].
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
-	out, err := askDurable[count](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
+	out, err := askDurable[affected](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
 	return out.N, err
 }
 
@@ -119,7 +119,7 @@ func (s *Store) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
 
 // PurgeQueue implements [odb.Queues].
 func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, error) {
-	out, err := askDurable[count](ctx, s, "purge queue", queue, queueStep{queue, limit})
+	out, err := askDurable[affected](ctx, s, "purge queue", queue, queueStep{queue, limit})
 	return out.N, err
 }
 
@@ -149,7 +149,7 @@ func (s *Store) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
 
 // CountDeadLetters implements [odb.DeadLetters].
 func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) {
-	return read(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
+	return read(ctx, s, "affected dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
 }
 
 // ReadCursor implements [odb.Cursors].
@@ -195,6 +195,6 @@ func (s *Store) PruneDurable(ctx context.Context) (int, error) {
 	if err != nil || n == 0 {
 		return 0, err
 	}
-	out, err := askDurable[count](ctx, s, "prune durable", "", text{})
+	out, err := askDurable[affected](ctx, s, "prune durable", "", text{})
 	return out.N, err
 }

@@ -97,20 +97,10 @@ func (t *durableTx) deadLetter(id string) (odb.DeadLetter, bool, error) {
 
 // ListDeadLetters implements [odb.DeadLetters].
 func (db *DB) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) (letters []odb.DeadLetter, err error) {
-	before, id := int64(math.MaxInt64), " " // sorts before every ID
-	if !q.BeforeAt.IsZero() {
-		before = micros(q.BeforeAt)
+	if q.Channel != "" && !validName(q.Channel, maxQueueName) {
+		return nil, nil
 	}
-	if validName(q.BeforeID, maxQueueName) {
-		id = q.BeforeID
-	}
-	s, args := allDeadLetters, []any{micros(q.Since), before, before, id, pageSize(q.Limit, maxStepRows)}
-	if q.Channel != "" {
-		if !validName(q.Channel, maxQueueName) {
-			return nil, nil
-		}
-		s, args = deadLettersOf, append([]any{q.Channel}, args...)
-	}
+	s, args := deadLetterQuery(q)
 	err = db.lookDurable(ctx, "list dead letters", q.Channel, func(t *durableTx) error {
 		return t.each(s, args, func(rows *sql.Rows) error {
 			var l odb.DeadLetter
@@ -122,6 +112,24 @@ func (db *DB) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) (lette
 		})
 	})
 	return letters, err
+}
+
+func deadLetterQuery(q odb.DeadLetterQuery) (statement, []any) {
+	since, at, id := micros(q.Since), micros(q.BeforeAt), " " // sorts before every ID
+	if validName(q.BeforeID, maxQueueName) {
+		id = q.BeforeID
+	}
+	all, ofChannel, args := allDeadLettersOldest, deadLettersOfOldest, []any{max(since, at), at, id}
+	if !q.Oldest {
+		if q.BeforeAt.IsZero() {
+			at = math.MaxInt64
+		}
+		all, ofChannel, args = allDeadLetters, deadLettersOf, []any{since, at, at, id}
+	}
+	if args = append(args, pageSize(q.Limit, maxStepRows)); q.Channel == "" {
+		return all, args
+	}
+	return ofChannel, append([]any{q.Channel}, args...)
 }
 
 // CountDeadLetters implements [odb.DeadLetters].

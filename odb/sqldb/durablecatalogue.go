@@ -13,11 +13,13 @@ const (
 		|| set_config('enable_sort', 'off', true) || set_config('jit', 'off', true)
 		|| set_config('idle_in_transaction_session_timeout', '10000', true) <> ''`
 
-	messageRange   = ` FROM odb_message WHERE queue = ? AND seq >= ? AND seq <= ?`
-	delayedKey     = ` WHERE queue = ? AND due_us = ? AND seq = ?`
-	insertMessages = `INSERT INTO odb_message (queue, seq, at_us, attempts, bytes, body) `
-	insertIDs      = `INSERT INTO odb_message_id (hash, until_us) `
-	letterPage     = ` at_us >= ? AND at_us <= ? AND (at_us < ? OR id < ?) ORDER BY at_us DESC, id DESC {LIMIT}`
+	messageRange     = ` FROM odb_message WHERE queue = ? AND seq >= ? AND seq <= ?`
+	delayedKey       = ` WHERE queue = ? AND due_us = ? AND seq = ?`
+	insertMessages   = `INSERT INTO odb_message (queue, seq, at_us, attempts, bytes, body) `
+	insertIDs        = `INSERT INTO odb_message_id (hash, until_us) `
+	letterColumns    = `SELECT id, channel, at_us, summary FROM odb_dead_letter WHERE`
+	oldestLetterPage = ` at_us >= ? AND (at_us > ? OR id > ?) ORDER BY at_us, id {LIMIT}`
+	letterPage       = ` at_us >= ? AND at_us <= ? AND (at_us < ? OR id < ?) ORDER BY at_us DESC, id DESC {LIMIT}`
 )
 
 // locking is a query that locks the rows it returns. SQLite has only one writer.
@@ -103,8 +105,11 @@ func deadLetterTexts() map[statement]sqlText {
 		insertDeadLetter: {all: `INSERT INTO odb_dead_letter (id, channel, at_us, bytes, summary, body) VALUES ` + list(6)},
 		readDeadLetter:   {all: `SELECT channel, at_us, summary, body FROM odb_dead_letter WHERE id = ?`},
 		deleteDeadLetter: {all: `DELETE FROM odb_dead_letter WHERE id = ?`},
-		allDeadLetters:   {all: `SELECT id, channel, at_us, summary FROM odb_dead_letter WHERE` + letterPage},
-		deadLettersOf:    {all: `SELECT id, channel, at_us, summary FROM odb_dead_letter WHERE channel = ? AND` + letterPage},
+		allDeadLetters:   {all: letterColumns + letterPage},
+		deadLettersOf:    {all: letterColumns + ` channel = ? AND` + letterPage},
+
+		allDeadLettersOldest: {all: letterColumns + oldestLetterPage},
+		deadLettersOfOldest:  {all: letterColumns + ` channel = ? AND` + oldestLetterPage},
 	}
 }
 

@@ -257,6 +257,8 @@ const (
 	deleteDeadLetter
 	allDeadLetters
 	deadLettersOf
+	allDeadLettersOldest
+	deadLettersOfOldest
 
 	lockFence
 	readCursor

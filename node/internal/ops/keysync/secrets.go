@@ -152,6 +152,13 @@ func (s *Secrets) Prepare(ctx context.Context, snap *odb.Snapshot) {
 	}
 }
 
+// Fetch asks the other nodes for a key that this node lacks. It returns within seconds.
+func (s *Secrets) Fetch(ctx context.Context, id string) {
+	ctx, cancel := context.WithTimeout(ctx, missingPatience)
+	defer cancel()
+	s.fetch(ctx, []string{id})
+}
+
 // missing returns the ids of keys that seal something and are not in have.
 func missing(snap *odb.Snapshot, have []string) []string {
 	var ids []string

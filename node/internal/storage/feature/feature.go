@@ -18,9 +18,12 @@ const (
 	largeChangeSet = "more than 100,000 changes at once"
 	repairedPEM    = "a PKCS#7 bundle or irregular PEM formatting"
 	negativeSerial = "a certificate with a negative serial number"
+
+	// DurableMessages is the storage of queues, dead letters and cursors.
+	DurableMessages = "durable messages"
 )
 
-var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial}
+var capabilities = []string{largeChangeSet, repairedPEM, negativeSerial, DurableMessages}
 
 // baselineText lists the features of the releases that announce none. It never changes.
 //

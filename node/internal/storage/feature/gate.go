@@ -32,7 +32,15 @@ type Gate struct {
 // It must run before the changes reach the ODB. An older replica would reject a change that
 // the others apply, and an older node would stop serving the definition.
 func (g Gate) Admit(ctx context.Context, changes []odb.Change) error {
-	used := usedBy(changes)
+	return g.check(ctx, usedBy(changes))
+}
+
+// Require is [Gate.Admit] for an operation, named by, that uses one capability.
+func (g Gate) Require(ctx context.Context, capability, by string) error {
+	return g.check(ctx, usage{capability: by})
+}
+
+func (g Gate) check(ctx context.Context, used usage) error {
 	if len(used) == 0 {
 		return nil
 	}

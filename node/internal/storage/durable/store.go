@@ -1,0 +1,228 @@
+package durable
+
+import (
+	"context"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/odb"
+)
+
+// ODB runs calls on the node's current database; see link.Link.
+type ODB interface {
+	Durable(op string, call func(odb.Durable) error) error
+}
+
+// Fixed is an [ODB] that never moves.
+type Fixed struct{ Store odb.Durable }
+
+// Durable implements [ODB].
+func (f Fixed) Durable(_ string, call func(odb.Durable) error) error { return call(f.Store) }
+
+// Config is what a [Store] needs.
+type Config struct {
+	ODB  ODB
+	Ring *security.Keyring
+	// Admit returns an error while a member of the cluster does not support durable messages.
+	// nil admits all writes.
+	Admit func(ctx context.Context) error
+	// FetchKey asks other nodes for a key that the ring lacks. It may be nil.
+	FetchKey func(ctx context.Context, id string)
+}
+
+// Store implements [odb.Queues], [odb.DeadLetters] and [odb.Cursors] with plaintext contents.
+// It is safe for concurrent use.
+type Store struct {
+	cfg      Config
+	admitted atomic.Bool
+
+	fetching  sync.Mutex
+	lastFetch time.Time
+}
+
+var (
+	_ odb.Queues      = (*Store)(nil)
+	_ odb.DeadLetters = (*Store)(nil)
+	_ odb.Cursors     = (*Store)(nil)
+)
+
+// New returns a store. It does not access the ODB.
+func New(cfg Config) *Store { return &Store{cfg: cfg} }
+
+// call runs an operation on the current database.
+func call[R any](s *Store, op string, do func(odb.Durable) (R, error)) (result R, err error) {
+	err = s.cfg.ODB.Durable(op, func(d odb.Durable) error {
+		result, err = do(d)
+		return err
+	})
+	return result, err
+}
+
+// write is [call] for an operation that older members must not encounter.
+func write[R any](ctx context.Context, s *Store, op string, do func(odb.Durable) (R, error)) (none R, err error) {
+	if s.cfg.Admit != nil && !s.admitted.Load() {
+		if err := s.cfg.Admit(ctx); err != nil {
+			return none, odb.Errorf(odb.Unavailable, op, "", "%w", err)
+		}
+		s.admitted.Store(true)
+	}
+	return call(s, op, do)
+}
+
+// exec is [write] for an operation without a result.
+func (s *Store) exec(ctx context.Context, op string, do func(odb.Durable) error) error {
+	_, err := write(ctx, s, op, func(d odb.Durable) (struct{}, error) { return struct{}{}, do(d) })
+	return err
+}
+
+// Enqueue implements [odb.Queues].
+func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]odb.Enqueued, error) {
+	encrypted := make([]odb.Publication, len(publications))
+	for i, p := range publications {
+		var err error
+		if p.Body, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadQueued}, p.Body); err != nil {
+			return nil, err
+		}
+		encrypted[i] = p
+	}
+	return write(ctx, s, "publish messages", func(d odb.Durable) ([]odb.Enqueued, error) { return d.Enqueue(ctx, encrypted) })
+}
+
+// ReadQueue implements [odb.Queues]. The result ends before a message that cannot be decrypted;
+// if that is the first one, the error says why. The message stays in the queue.
+func (s *Store) ReadQueue(ctx context.Context, q odb.QueueQuery) ([]odb.Queued, error) {
+	const op = "read queue"
+	messages, err := call(s, op, func(d odb.Durable) ([]odb.Queued, error) { return d.ReadQueue(ctx, q) })
+	if err != nil {
+		return nil, err
+	}
+	for i, m := range messages {
+		if messages[i].Body, err = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadQueued}, m.Body); err == nil {
+			continue
+		}
+		if i > 0 {
+			return messages[:i], nil
+		}
+		return nil, odb.Errorf(odb.Unavailable, op, q.Queue, "message %d: %w", m.Seq, err)
+	}
+	return messages, nil
+}
+
+// SettleQueued implements [odb.Queues].
+func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) error {
+	return s.exec(ctx, "settle messages", func(d odb.Durable) error { return d.SettleQueued(ctx, settlements) })
+}
+
+// ReleaseDelayed implements [odb.Queues].
+func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
+	return write(ctx, s, "release delayed messages", func(d odb.Durable) (int, error) { return d.ReleaseDelayed(ctx, queue, limit) })
+}
+
+// QueueStates implements [odb.Queues].
+func (s *Store) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
+	return call(s, "read queue states", func(d odb.Durable) ([]odb.QueueState, error) { return d.QueueStates(ctx) })
+}
+
+// PurgeQueue implements [odb.Queues].
+func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, error) {
+	return write(ctx, s, "purge queue", func(d odb.Durable) (int, error) { return d.PurgeQueue(ctx, queue, limit) })
+}
+
+// PutDeadLetter implements [odb.DeadLetters].
+func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) (err error) {
+	if letter.Summary, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterSummary, Name: letter.ID}, letter.Summary); err != nil {
+		return err
+	}
+	if letter.Body, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterBody, Name: letter.ID}, letter.Body); err != nil {
+		return err
+	}
+	return s.exec(ctx, "store dead letter", func(d odb.Durable) error { return d.PutDeadLetter(ctx, letter, limit) })
+}
+
+// DeadLetter implements [odb.DeadLetters].
+func (s *Store) DeadLetter(ctx context.Context, id string) (odb.DeadLetter, error) {
+	const op = "read dead letter"
+	l, err := call(s, op, func(d odb.Durable) (odb.DeadLetter, error) { return d.DeadLetter(ctx, id) })
+	if err != nil {
+		return odb.DeadLetter{}, err
+	}
+	if l.Summary, err = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadDeadLetterSummary, Name: id}, l.Summary); err == nil {
+		l.Body, err = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadDeadLetterBody, Name: id}, l.Body)
+	}
+	if err != nil {
+		return odb.DeadLetter{}, odb.Errorf(odb.Unavailable, op, id, "%w", err)
+	}
+	return l, nil
+}
+
+// ListDeadLetters implements [odb.DeadLetters]. A summary that cannot be decrypted is nil, so
+// that one such dead letter does not hide the others.
+func (s *Store) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) ([]odb.DeadLetter, error) {
+	letters, err := call(s, "list dead letters", func(d odb.Durable) ([]odb.DeadLetter, error) { return d.ListDeadLetters(ctx, q) })
+	for i, l := range letters {
+		letters[i].Summary, _ = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadDeadLetterSummary, Name: l.ID}, l.Summary) //nolint:errcheck // DeadLetter reports it
+	}
+	return letters, err
+}
+
+// DeleteDeadLetter implements [odb.DeadLetters].
+func (s *Store) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
+	return write(ctx, s, "delete dead letter", func(d odb.Durable) (bool, error) { return d.DeleteDeadLetter(ctx, id) })
+}
+
+// CountDeadLetters implements [odb.DeadLetters].
+func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) {
+	return call(s, "count dead letters", func(d odb.Durable) (map[string]int64, error) { return d.CountDeadLetters(ctx) })
+}
+
+// ReadCursor implements [odb.Cursors].
+func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
+	const op = "read cursor"
+	entries, err := call(s, op, func(d odb.Durable) ([]odb.CursorEntry, error) { return d.ReadCursor(ctx, name, after, limit) })
+	if err != nil {
+		return nil, err
+	}
+	for i, e := range entries {
+		if entries[i].Value, err = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadCursor, Name: name, Key: e.Key}, e.Value); err != nil {
+			return nil, odb.Errorf(odb.Unavailable, op, name, "entry %s: %w", e.Key, err)
+		}
+	}
+	return entries, nil
+}
+
+// WriteCursor implements [odb.Cursors].
+func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
+	encrypted := make([]odb.CursorEntry, len(entries))
+	for i, e := range entries {
+		var err error
+		if e.Value, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadCursor, Name: name, Key: e.Key}, e.Value); err != nil {
+			return err
+		}
+		encrypted[i] = e
+	}
+	return s.exec(ctx, "write cursor", func(d odb.Durable) error { return d.WriteCursor(ctx, name, fence, encrypted) })
+}
+
+// CursorNames implements [odb.Cursors].
+func (s *Store) CursorNames(ctx context.Context) ([]string, error) {
+	return call(s, "list cursors", func(d odb.Durable) ([]string, error) { return d.CursorNames(ctx) })
+}
+
+// DeleteCursor implements [odb.Cursors].
+func (s *Store) DeleteCursor(ctx context.Context, name string) error {
+	return s.exec(ctx, "delete cursor", func(d odb.Durable) error { return d.DeleteCursor(ctx, name) })
+}
+
+// Prune removes everything that [odb.Durable.PruneDurable] can, and returns how much that was.
+// It needs no admission, because there is nothing to remove before the first admitted write.
+func (s *Store) Prune(ctx context.Context) (total int, err error) {
+	const fewLeft = 100 // IDs expire continuously, so a busy topic never reaches 0
+	for {
+		n, err := call(s, "remove expired message data", func(d odb.Durable) (int, error) { return d.PruneDurable(ctx) })
+		if total += n; err != nil || n < fewLeft {
+			return total, err
+		}
+	}
+}
