@@ -33,6 +33,7 @@ func Run(t *testing.T, cfg Config) {
 	tests := definitionTests()
 	maps.Copy(tests, otherTests())
 	maps.Copy(tests, runTests())
+	maps.Copy(tests, durableTests())
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

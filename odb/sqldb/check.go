@@ -136,15 +136,23 @@ func (c *checker) schema(ctx context.Context) bool {
 	switch {
 	case applied == 0:
 		c.Add("schema", odb.FindingWarning, "there are no tables yet", "no action needed; they are created when a node starts, or by \"signalbox odb migrate\"")
-	case applied > c.Knows:
-		c.Add("schema", odb.FindingFault, fmt.Sprintf("is %d, but this binary supports only up to %d", applied, c.Knows), "use a newer version of Signalbox")
+	case applied > MaxSchemaVersion():
+		c.Add("schema", odb.FindingFault, fmt.Sprintf("is %d, but this binary supports only up to %d", applied, MaxSchemaVersion()), "use a newer version of Signalbox")
 	case applied < c.Knows:
 		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d; this binary requires %d", applied, c.Knows), "start the node, or run \"signalbox odb migrate\"")
+	case !c.hasAdditions(ctx):
+		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d, without the tables for durable messages", applied), "start the node, or run \"signalbox odb migrate\"")
 	default:
+		c.Knows = applied
 		c.Add("schema", odb.FindingOK, fmt.Sprintf("is %d, up to date", applied), "")
 		return true
 	}
 	return false
+}
+
+func (c *checker) hasAdditions(ctx context.Context) bool {
+	done, err := additionsDone(ctx, c.db.read.db, c.db.dialect)
+	return err == nil && done >= len(durableSteps())
 }
 
 // times measures latency and clock; the median of a few, as one may be unlucky.
