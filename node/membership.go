@@ -54,9 +54,13 @@ func (n *Node) openGossip(ctx context.Context) error {
 	}
 	n.onClose(n.roster.Close)
 	n.code.Peers = n.distribution.Holders
-	witnesses := func() ([]replica.Witness, error) { return n.group.Witnesses() }
-	n.store.Admit = feature.Gate{ID: n.identity.ID(), Store: n.store, View: n.roster.View, Witnesses: witnesses}.Admit
+	n.store.Admit = n.features().Admit
 	return nil
+}
+
+func (n *Node) features() feature.Gate {
+	witnesses := func() ([]replica.Witness, error) { return n.group.Witnesses() }
+	return feature.Gate{ID: n.identity.ID(), Store: n.store, View: n.roster.View, Witnesses: witnesses}
 }
 
 func (n *Node) announceFeatures(ctx context.Context) error {

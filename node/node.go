@@ -38,6 +38,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
@@ -109,6 +110,7 @@ type Node struct {
 	sealer    *security.Sealer
 	place     placement.Running
 	store     *link.Link
+	durable   *durable.Store
 	group     *raftgroup.Group // of the nodes, when they keep the ODB themselves
 	meet      func()           // starts what replicas need before the first configuration; nil: that is not to be done now
 	cache     *lastgood.Cache

@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/placement"
@@ -36,6 +38,7 @@ func (n *Node) openStore(ctx context.Context) error {
 	}
 	n.store = link.New(place.Start(ctx), n.log, func(ctx context.Context, dsn string) (odb.Store, error) { return place.Open(ctx, dsn) })
 	n.onClose(n.store.Close)
+	n.durable = n.newDurable()
 	n.place = placement.Running{Place: &place, Link: n.store}
 	n.code = deploy.NewCache(filepath.Join(n.cfg.Dir, datadir.Packages), n.store, n.log)
 	n.cache = lastgood.NewCache(lastgood.CacheConfig{
@@ -175,4 +178,14 @@ func (n *Node) acceptODB(ctx context.Context) (int64, []string, error) {
 		case <-tick.C:
 		}
 	}
+}
+
+// newDurable returns the store of queues, dead letters and cursors. The parts that its callbacks
+// use are built later, before anything is served.
+func (n *Node) newDurable() *durable.Store {
+	return durable.New(durable.Config{
+		ODB: n.store, Ring: n.keyring,
+		Admit:    func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
+		FetchKey: func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
+	})
 }
