@@ -123,6 +123,7 @@ type Call struct {
 	bodyMissing bool // the service named a body for its reply, but the value was undefined
 
 	effects *effects // nil unless this call or a calling one watches them
+	outages outages  // only of a root call
 }
 
 // Root returns the call that began the tree of calls; it is the same one for all of them.

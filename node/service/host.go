@@ -76,6 +76,7 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	}()
 	value, err := op(ctx, c, args)
 	if err != nil {
+		c.noteTopicOutage(AsError(err))
 		return nil, AsError(err)
 	}
 	if raw, ok := value.(json.RawMessage); ok {

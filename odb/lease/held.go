@@ -16,11 +16,16 @@ var ErrLost = errors.New("the lease was lost")
 type Held struct {
 	keeper *Keeper
 	lease  odb.Lease
+	valid  context.Context
 	until  atomic.Pointer[time.Time]
 }
 
 // Lease returns the lease as it was taken. Its name, holder and term fence writes.
 func (h *Held) Lease() odb.Lease { return h.lease }
+
+// Valid returns a context that is canceled shortly before another process can take the lease.
+// Unlike the context of the work, it is not canceled when the keeper stops.
+func (h *Held) Valid() context.Context { return h.valid }
 
 // Until returns the moment, by this process's clock, before which nobody else can take the
 // lease. Each renewal moves it.
@@ -52,7 +57,7 @@ func (k *Keeper) hold(ctx context.Context, l odb.Lease, sent time.Time, ttl time
 	}
 	lapse := time.AfterFunc(trusted(ttl)-time.Since(sent), lose)
 	defer lapse.Stop()
-	done, held := make(chan struct{}), &Held{keeper: k, lease: l}
+	done, held := make(chan struct{}), &Held{keeper: k, lease: l, valid: mine}
 	held.lasts(sent, ttl)
 	go func() {
 		defer close(done)

@@ -62,6 +62,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	name := args.Target()
 	c, err := m.acquireFor(args, op.types)
 	if err != nil {
+		noteOutage(call, name, err)
 		return nil, err
 	}
 	defer c.release()
@@ -76,6 +77,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	if err == nil {
 		if !op.Passive {
 			c.tracker.up()
+			call.ClearOutage(name)
 		}
 		m.metrics.observe(c, time.Since(start), nil, len(raw), result)
 		call.Exchange.End(span, trace.Fault{})
@@ -84,6 +86,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	e := service.AsError(err)
 	m.metrics.observe(c, time.Since(start), e, len(raw), result)
 	call.Exchange.End(span, e.Fault())
+	noteOutage(call, name, err)
 	if seen, ok := errors.AsType[*connector.Seen](err); ok {
 		c.see(seen)
 		if seen.Answered {
@@ -91,6 +94,15 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 		}
 	}
 	return nil, e
+}
+
+// noteOutage records a failure that suggests that the remote system is unavailable.
+func noteOutage(call *service.Call, name string, err error) {
+	e := service.AsError(err)
+	seen, _ := errors.AsType[*connector.Seen](err)
+	if seen != nil && seen.Down || e.Code == service.CodeOutDown || e.Code == service.CodeTimeout {
+		call.NoteOutage(service.Outage{Connection: name, Err: e})
+	}
 }
 
 func (m *Manager) opPing(ctx context.Context, _ *service.Call, args json.RawMessage) (any, error) {

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 // Receive begins to take the messages of a channel from the connection that it names.
@@ -18,15 +19,30 @@ func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (
 	if err != nil {
 		return nil, nil, err
 	}
+	defer func() {
+		if release == nil { // also after a panic
+			c.release()
+		}
+	}()
 	link, ok := c.link.(connector.Receiver)
 	if !ok || m.connectors[c.typ].Transport() != transport {
-		c.release()
 		return nil, nil, service.Errorf(http.StatusInternalServerError, service.CodeNoOut,
 			"the outgoing connection %q has type %s, which does not support channels with the transport %s", name, c.typ, transport)
 	}
 	if source, err = link.Receive(ctx, channel); err != nil {
-		c.release()
 		return nil, nil, fmt.Errorf("receive messages from %s: %w", name, err)
 	}
 	return source, c.release, nil
+}
+
+// SingleConsumer implements [connector.Singleton] for the connection that a channel names. It
+// is false while that connection is not active.
+func (m *Manager) SingleConsumer(channel *odb.ChannelSpec) bool {
+	c, err := m.acquire(channel.Connection, nil)
+	if err != nil {
+		return false
+	}
+	defer c.release()
+	link, ok := c.link.(connector.Singleton)
+	return ok && link.SingleConsumer(channel)
 }
