@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
 	"time"
 
@@ -16,88 +15,169 @@ import (
 // longestPause is the longest wait between two attempts.
 const longestPause = 5 * time.Minute
 
-// deliver calls the service with a message until it is settled. The error is that of the
-// settling.
-func (f *feed) deliver(ctx, calls context.Context, d *connector.Delivery) error {
-	if d.Redelivered {
-		defer f.deadChanged()
+// deliver calls the service until a message has a verdict, and settles it.
+func (s *session) deliver(w *worker, h *held) (connector.Verdict, error) {
+	if h.Redelivered && s.keeper {
+		defer s.deadChanged()
 	}
 	p := &process{
-		feed: f, delivery: d, work: f.workOf(d), cid: trace.NewCID(), repeated: d.Redelivered,
-		message: service.Message{ID: d.ID, Source: f.channel.Name, Time: time.Now(), Meta: d.Meta, Attempt: max(d.Attempt, 1)},
+		feed: s.feed, delivery: h, work: s.workOf(h.Delivery), cid: cidOf(h.Delivery), repeated: h.Redelivered,
+		message: service.Message{ID: h.ID, Source: s.channel.Name, Time: h.taken, Meta: h.Meta, Attempt: max(h.Attempt, 1)},
 	}
-	verdict := p.complete(ctx, calls)
-	for verdict == connector.Done && p.more {
-		p.message.Attempt = 1
-		verdict = p.complete(ctx, calls)
-	}
-	p.work.close()
+	defer p.resume()
+	verdict := p.completeAll(s.ctx, s.calls)
 	if verdict != connector.Dead {
-		return f.settled(ctx, d, verdict, p.answer)
+		return verdict, s.settle(w, h, verdict, p.answer)
 	}
-	defer f.burying(d.ID)()
-	f.record(p.noted, p.repeated, false)
-	return f.bury(ctx, d, p.cid, p.fault, p.message.Attempt)
+	defer s.burying(h.ID)()
+	why := s.failure(h.Delivery, p.cid, p.fault, p.message.Attempt)
+	if !s.keeper && !p.store(s.ctx, why) {
+		s.record(p.noted, p.repeated, true)
+		return connector.Returned, s.settle(w, h, connector.Returned, nil)
+	}
+	s.record(p.noted, p.repeated, false)
+	defer s.deadChanged()
+	return verdict, s.settle(w, h, verdict, s.obituary(why, p.fault))
+}
+
+func cidOf(d *connector.Delivery) string {
+	if d.Origin != nil && d.Origin.CID != "" {
+		return d.Origin.CID
+	}
+	return trace.NewCID()
 }
 
 // process is the state of one delivery.
 type process struct {
 	*feed
-	delivery *connector.Delivery
+	delivery *held
 	work     work
 	cid      string
 	message  service.Message
 	repeated bool // an earlier attempt at the message has failed
 
-	noted  *trace.Exchange // of the last attempt
-	answer []byte
-	fault  *service.Error
-	more   bool // another call follows the one that succeeded
+	noted   *trace.Exchange // of the last attempt
+	answer  []byte
+	fault   *service.Error
+	outages []service.Outage // of the last attempt
+	more    bool             // another call follows the one that succeeded
+
+	blocked bool    // the channel reports that the message is waiting
+	outage  *outage // that it is waiting for
+	doubts  int     // how often other calls succeeded while it waited for a connection
+	refused int     // how often it has waited for a circuit breaker
 }
 
-// complete retries the current call until it has a verdict. It records every attempt but the
-// last one of a dead message.
+// completeAll makes all calls of a message, until one fails.
+func (p *process) completeAll(ctx, calls context.Context) connector.Verdict {
+	defer p.work.close()
+	verdict := p.complete(ctx, calls)
+	for verdict == connector.Done && p.more {
+		p.message.Attempt = 1
+		verdict = p.complete(ctx, calls)
+	}
+	return verdict
+}
+
+// complete retries the current call until it has a verdict. It does not record the last attempt
+// of a dead message, or the repeated attempts during an outage.
 func (p *process) complete(ctx, calls context.Context) connector.Verdict {
 	spec := p.channel.S
-	defer p.waits(p.delivery.ID, nil)
 	p.answer, p.more = nil, false
-	for pause := spec.Backoff.Std(); ; pause, p.repeated = min(2*pause, longestPause), true {
+	for pause := spec.Backoff.Std(); ; p.repeated = true {
 		_, deployed := p.m.cfg.Services.Get(spec.Service)
-		size, ok := p.work.ready(ctx, spec.Service)
-		if !ok {
-			return connector.Done
+		if verdict := p.try(ctx, calls); verdict != 0 {
+			return verdict
 		}
-		release, err := p.m.hold(ctx, size)
-		if err != nil {
-			return connector.Returned
+		next := judge(p.fault, deployed)
+		if p.delivery.Fault != nil && !p.isFile() {
+			next = give
 		}
-		p.attempt(calls)
-		release()
-		if p.fault == nil {
-			p.more = p.work.advance()
-			p.record(p.noted, p.repeated, false)
-			return connector.Done
+		if next == again && p.outwait(ctx) {
+			continue
 		}
-		if calls.Err() != nil { // the node stops: the service did not fail
+		if next == again && len(p.outages) > 0 && p.mayWait() && p.interrupted(ctx) { // the cause is still unknown
 			p.record(p.noted, p.repeated, true)
 			return connector.Returned
 		}
-		next := judge(p.fault, deployed)
+		p.resume()
 		if next == give || next == again && p.message.Attempt >= spec.Attempts {
 			return connector.Dead
 		}
 		p.record(p.noted, p.repeated, true)
 		p.log.Warn("message failed; will retry", "message", p.delivery.ID, "cid", p.cid, "attempt", p.message.Attempt, "error", p.fault)
 		if next == again {
-			p.message.Attempt++
+			p.countAttempt(ctx)
 		} else {
-			p.waits(p.delivery.ID, p.fault)
+			p.block(p.fault.Message)
 			pause = min(pause, longestWait) // an operator is about to fix it
 		}
-		if !sleep(ctx, cmp.Or(asked(p.fault), pause)) {
+		if !p.pause(ctx, cmp.Or(asked(p.fault), pause), nil, nil) {
 			return connector.Returned
 		}
+		pause = min(2*pause, longestPause)
 	}
+}
+
+// try makes one attempt. It returns no verdict if the service failed.
+func (p *process) try(ctx, calls context.Context) connector.Verdict {
+	if p.delivery.revoked() {
+		return connector.Returned
+	}
+	size, ok := p.work.ready(ctx, p.channel.S.Service)
+	if !ok {
+		return connector.Done
+	}
+	release, err := p.m.hold(ctx, size)
+	defer release()
+	if err != nil || p.delivery.revoked() {
+		return connector.Returned
+	}
+	p.attempt(calls)
+	switch {
+	case p.fault == nil:
+		p.more = p.work.advance()
+		p.record(p.noted, p.repeated, false)
+		p.succeeded()
+		return connector.Done
+	case calls.Err() != nil: // the call was canceled; the service did not fail
+		p.record(p.noted, p.repeated, true)
+		return connector.Returned
+	}
+	return 0
+}
+
+// countAttempt records a failed attempt, at the source too if it stores the count.
+func (p *process) countAttempt(ctx context.Context) {
+	if failed, attempts := p.delivery.Failed, p.message.Attempt; failed != nil {
+		_ = do(context.WithoutCancel(ctx), p.log, p.limits.probe, func(ctx context.Context) error { // best effort
+			failed(ctx, attempts)
+			return nil
+		})
+	}
+	p.message.Attempt++
+}
+
+// interrupted reports whether the message must go back to its source.
+func (p *process) interrupted(ctx context.Context) bool {
+	return ctx.Err() != nil || p.delivery.revoked()
+}
+
+// pause waits for d, or until either channel is ready. It returns false if it was interrupted.
+func (p *process) pause(ctx context.Context, d time.Duration, either, or <-chan struct{}) bool {
+	p.sleeping.Add(1)
+	defer p.sleeping.Add(-1)
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C:
+	case <-either:
+	case <-or:
+	case <-ctx.Done():
+	case <-p.delivery.Revoked:
+	case <-p.delivery.lost:
+	}
+	return !p.interrupted(ctx)
 }
 
 // record ends the exchange of an attempt.
@@ -110,21 +190,25 @@ func (f *feed) record(e *trace.Exchange, redelivered, retrying bool) {
 
 // attempt makes the current call once, if its input can be read.
 func (p *process) attempt(ctx context.Context) {
-	d, spec, noted := p.delivery, p.channel.S, p.m.cfg.Tracer.Begin(p.cid, time.Now())
+	p.answer = nil
+	d, spec, noted := p.delivery.Delivery, p.channel.S, p.m.cfg.Tracer.Begin(p.cid, time.Now())
 	c := &service.Call{CID: p.cid, Service: spec.Service, Channel: spec.Transport, Message: new(p.message), Exchange: noted}
 	defer closeBlobs(c)
 	if p.noted = noted; noted != nil {
 		noted.Transport, noted.Channel, noted.Source, noted.Attempt, noted.In = c.Channel, p.channel.Name, d.ID, c.Message.Attempt, sizeOf(d)
 		noted.Call = c
 	}
+	d.Origin.Restore(c)
 	span := noted.Begin(trace.Root, trace.Input, "")
-	p.fault = p.work.fill(ctx, c)
+	if err := guard(p.log, func() error { p.fault = p.work.fill(ctx, c); return nil }); err != nil {
+		p.fault = service.Errorf(http.StatusInternalServerError, service.CodeInternal, "cannot read the message: %v", err)
+	}
 	noted.End(span, p.fault.Fault())
 	if p.fault == nil {
 		p.answer, p.fault = p.call(ctx, c)
 	} else {
-		p.m.cfg.Observer.ChannelStart(p.channel.Name)
-		p.m.cfg.Observer.ChannelEnd(p.channel.Name, p.fault.HTTPStatus(), 0, sizeOf(d), 0)
+		p.observer().ChannelStart(p.channel.Name)
+		p.observer().ChannelEnd(p.channel.Name, p.fault.HTTPStatus(), 0, sizeOf(d), 0)
 		if noted != nil {
 			noted.Fault, noted.Status = p.fault.Fault(), p.fault.HTTPStatus()
 			noted.Input, noted.InputType = d.Body, cmp.Or(d.Type, "application/octet-stream")
@@ -133,6 +217,7 @@ func (p *process) attempt(ctx context.Context) {
 	if p.fault == nil {
 		return
 	}
+	p.outages = suspects(c.TakeOutages(), p.fault)
 	located := p.work.locate(p.fault)
 	if noted != nil && c.Message.Batch != nil {
 		noted.Fault.Message = located.Fault().Message
@@ -160,7 +245,7 @@ func (f *feed) call(ctx context.Context, c *service.Call) ([]byte, *service.Erro
 	start, status := time.Now(), http.StatusOK
 	f.m.calls.Add(1)
 	defer f.m.calls.Add(-1)
-	f.m.cfg.Observer.ChannelStart(f.channel.Name)
+	f.observer().ChannelStart(f.channel.Name)
 	answer, err := f.m.cfg.Invoker.Invoke(ctx, c)
 	var fault *service.Error
 	if err != nil {
@@ -171,7 +256,7 @@ func (f *feed) call(ctx context.Context, c *service.Call) ([]byte, *service.Erro
 	if fault != nil {
 		status = fault.HTTPStatus()
 	}
-	f.m.cfg.Observer.ChannelEnd(f.channel.Name, status, time.Since(start), int64(len(c.Input)), int64(len(answer)))
+	f.observer().ChannelEnd(f.channel.Name, status, time.Since(start), int64(len(c.Input)), int64(len(answer)))
 	return answer, fault
 }
 
@@ -186,45 +271,6 @@ func errorStatus(c *service.Call) *service.Error {
 		c.Exchange.Fault = fault.Fault()
 	}
 	return fault
-}
-
-// settled tells the source what became of a message. It does so also when the node stops.
-func (f *feed) settled(ctx context.Context, d *connector.Delivery, v connector.Verdict, reply []byte) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), f.channel.S.Timeout.Std())
-	defer cancel()
-	if err := d.Settle(ctx, v, reply); err != nil {
-		return fmt.Errorf("settle the message %s: %w", d.ID, err)
-	}
-	return nil
-}
-
-// bury settles a message that no attempt can help.
-func (f *feed) bury(ctx context.Context, d *connector.Delivery, cid string, fault *service.Error, attempts int) error {
-	f.log.Error("message failed permanently", "message", d.ID, "cid", cid, "attempts", attempts, "error", fault)
-	why := connector.Failure{
-		ID: d.ID, Message: d.ID, CID: cid, At: time.Now().UTC(), Node: f.m.cfg.Node, Channel: f.channel.Name, Service: f.channel.S.Service,
-		Attempts: attempts, Status: fault.HTTPStatus(), Code: fault.Code, Error: fault.Message, Details: fault.Details, Type: d.Type, Meta: d.Meta,
-	}
-	text, err := json.MarshalIndent(why, "", "  ")
-	if err != nil { // the details are the service's own
-		why.Details = nil
-		text, _ = json.MarshalIndent(why, "", "  ")
-	}
-	if err := f.settled(ctx, d, connector.Dead, append(text, '\n')); err != nil {
-		return err
-	}
-	f.deadChanged()
-	return nil
-}
-
-// waits notes that a message waits for what its service lacks; nil: it does not.
-func (f *feed) waits(message string, lack *service.Error) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	delete(f.waiting, message)
-	if lack != nil {
-		f.waiting[message] = lack.Message
-	}
 }
 
 // verdict is what an error of a call means for its message.

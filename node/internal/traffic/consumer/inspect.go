@@ -10,8 +10,10 @@ import (
 func (f *feed) inspect(ctx context.Context, source connector.Inspector) {
 	defer f.stuck.Store(nil)
 	for {
-		stuck := source.Inspect(ctx)
-		f.stuck.Store(&stuck)
+		stuck, err := within(ctx, f.log, f.limits.receive, func(ctx context.Context) ([]connector.Stuck, error) { return source.Inspect(ctx), nil })
+		if err == nil {
+			f.stuck.Store(&stuck)
+		}
 		if !sleep(ctx, lookEvery) {
 			return
 		}

@@ -5,8 +5,8 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -14,87 +14,37 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
 
-	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
-	"signalbox.internal/node/service"
-	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
-// Invoker calls services; [*service.Invoker] is one.
-type Invoker interface {
-	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
-	NewBlobs() *service.Blobs
-}
+const (
+	bodyFactor = 12                     // bytes of memory that a call needs per byte of its message
+	pollEvery  = 250 * time.Millisecond // how often Takes and Members are polled, for all channels
+)
 
-// Services describes the services that can be called; [*service.Registry] is one.
-type Services interface {
-	Get(name string) (service.Info, bool)
-	Validator(name string) *service.Validator
-}
-
-// Connections have the messages; *outgoing.Manager is one.
-type Connections interface {
-	// Receive begins to take the messages of a channel; release is called when the
-	// source is closed.
-	Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error)
-}
-
-// DeadLetters stores the failed messages of sources that are no [connector.Keeper].
-type DeadLetters interface {
-	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
-	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, why connector.Failure) error
-}
-
-// Observer is told of every call of a channel's service. It must not block.
-type Observer interface {
-	ChannelStart(channel string)
-	// ChannelEnd has the status that the answer would have in HTTP, and the bytes of what the
-	// service was given and answered.
-	ChannelEnd(channel string, status int, took time.Duration, in, out int64)
-}
-
-// Config is what a manager needs; all but Tracer, NodeUp, BodyMemory and Log is required.
-type Config struct {
-	Node        string // name of the node
-	Invoker     Invoker
-	Services    Services
-	Connections Connections
-	// Topics feeds the channels with transport=topic and the HTTP channels with async=true.
-	Topics connector.Receiver
-	// DeadLetters is required by all sources that are no [connector.Keeper].
-	DeadLetters DeadLetters
-	Observer    Observer
-	Tracer      *trace.Tracer // is told of every attempt; nil: nobody is
-	// Takes tells whether the node takes work now; while it does not, messages wait.
-	Takes func() bool
-	// NodeUp reports whether another node is up; nil means that all are.
-	NodeUp func(name string) bool
-	Drain  time.Duration // how long calls in flight may go on when the node stops
-	// BodyMemory is how many bytes all messages that services work on may take together,
-	// what is made of their bodies included; 0 means that there is no bound.
-	BodyMemory int64
-	TempDir    string       // for the string tables of large workbooks; empty means the system's
-	Log        *slog.Logger // nil means slog.Default()
-}
-
-// bodyFactor is how much memory a call takes for each byte of its message.
-const bodyFactor = 12
-
-// Manager keeps the channels of the newest snapshot running. All its methods may be called
-// by any number of goroutines.
+// Manager runs the channels of the newest snapshot. It is safe for concurrent use.
 type Manager struct {
 	cfg    Config
 	log    *slog.Logger
 	wake   chan struct{}
-	bodies *semaphore.Weighted // nil: no bound
-	calls  atomic.Int64        // of services, that run
+	bodies *semaphore.Weighted // nil: no limit
+	calls  atomic.Int64        // running calls of services
+
+	accepting gate // open while the node accepts work
+	alone     gate // open while the cluster has no other node
+	outages   outages
+
+	leaving chan struct{}
+	leave   func()
+	left    chan struct{} // closed when Run has returned
 
 	records *prometheus.CounterVec
+	metrics *metrics
 
-	mu    sync.Mutex
-	feeds map[string]*feed // by the channel's name: those that shall run
-	last  map[string]*feed // by that name, too: those that began last, which may be ending
+	mu      sync.Mutex
+	feeds   map[string]*feed // the active definitions, by channel name
+	started []*feed          // including replaced ones that have not ended yet
 }
 
 // New returns a manager without channels.
@@ -103,30 +53,39 @@ func New(cfg Config) (*Manager, error) {
 	if missing {
 		return nil, errors.New("intake config: node, invoker, services, connections, observer and takes are all required")
 	}
-	var bodies *semaphore.Weighted
-	if cfg.BodyMemory > 0 {
-		bodies = semaphore.NewWeighted(cfg.BodyMemory)
+	if cfg.Cursors != nil && cfg.Leases == nil {
+		return nil, errors.New("intake config: cursors require leases")
 	}
-	return &Manager{
-		bodies: bodies, cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "intake"), wake: make(chan struct{}, 1),
-		feeds: map[string]*feed{}, last: map[string]*feed{}, records: newRecordCounter(),
-	}, nil
+	cfg.LeaseTTL, cfg.Log = cmp.Or(cfg.LeaseTTL, 10*time.Second), cmp.Or(cfg.Log, slog.Default())
+	m := &Manager{
+		cfg: cfg, log: cfg.Log.With("component", "intake"), wake: make(chan struct{}, 1),
+		leaving: make(chan struct{}), left: make(chan struct{}), records: newRecordCounter(), metrics: newMetrics(),
+	}
+	m.leave = sync.OnceFunc(func() { close(m.leaving) })
+	if cfg.BodyMemory > 0 {
+		m.bodies = semaphore.NewWeighted(cfg.BodyMemory)
+	}
+	return m, nil
 }
 
-// Apply has the channels of snap run, in place of those before. One that is changed ends
-// the calls that it has begun, then begins anew.
+// Apply activates the channels of snap. A channel restarts, after its running calls have
+// finished, if it, its connection or the connection's security has changed.
 func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	next := map[string]*feed{}
 	var problems []odb.Problem
+	connections := map[string]odb.Named[*odb.OutgoingSpec]{}
+	for _, c := range odb.Each[*odb.OutgoingSpec](snap) {
+		connections[c.Name] = c
+	}
 	for _, d := range odb.Each[*odb.ChannelSpec](snap) {
 		if !d.S.Enabled || d.S.Transport == odb.TransportHTTP && !d.S.Async {
 			continue
 		}
-		from, _ := snap.Get("outgoing", d.S.Connection)
-		old := m.feeds[d.Name]
-		if old.runs(d, from) {
+		from := connections[d.S.Connection]
+		old, version := m.feeds[d.Name], versionOf(snap, d, from)
+		if old != nil && old.version == version {
 			next[d.Name] = old
 			continue
 		}
@@ -140,22 +99,22 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 			continue
 		}
 		rules.TempDir = m.cfg.TempDir
-		next[d.Name] = newFeed(m, d, from, rules)
+		next[d.Name] = newFeed(m, d, version, limitsOf(d.S, from.S), rules)
 	}
 	for name, old := range m.feeds {
 		if next[name] != old {
 			old.stop()
 		}
+		if next[name] == nil {
+			m.metrics.forget(name)
+		}
 	}
 	m.feeds = next
-	select {
-	case m.wake <- struct{}{}:
-	default:
-	}
+	signal(m.wake)
 	return problems
 }
 
-// bounded returns a channel that takes no message which the node has no memory for.
+// bounded returns a channel that accepts no message which the node has no memory for.
 func (m *Manager) bounded(d odb.Named[*odb.ChannelSpec]) odb.Named[*odb.ChannelSpec] {
 	if m.bodies != nil {
 		spec := *d.S // it is shared
@@ -177,61 +136,93 @@ func (m *Manager) hold(ctx context.Context, size int) (release func(), err error
 	return func() { m.bodies.Release(n) }, nil
 }
 
-// Run runs the channels until ctx ends; then calls in flight may end.
+// Run runs the channels until ctx is canceled or Leave is called. Calls in flight then have
+// [Config.Drain] to finish.
 func (m *Manager) Run(ctx context.Context) error {
+	defer close(m.left)
 	calls, cut := context.WithCancel(context.WithoutCancel(ctx))
 	defer cut()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	var running sync.WaitGroup
-	for {
-		for f, before := range m.starting() {
-			running.Go(func() { f.run(ctx, calls, before) })
+	poll := time.NewTicker(pollEvery)
+	defer poll.Stop()
+	for changed := true; ctx.Err() == nil; {
+		m.accepting.set(m.cfg.Takes())
+		m.alone.set(m.isAlone())
+		if changed {
+			if m.start(ctx, calls, &running) > 0 {
+				poll.Reset(pollEvery)
+			} else {
+				poll.Stop()
+			}
 		}
+		changed = false
 		select {
 		case <-m.wake:
+			changed = true
+		case <-poll.C:
+		case <-m.leaving:
+			cancel()
 		case <-ctx.Done():
-			timer := time.AfterFunc(m.cfg.Drain, cut)
-			defer timer.Stop()
-			running.Wait()
-			return nil
 		}
+	}
+	defer time.AfterFunc(m.cfg.Drain, cut).Stop()
+	running.Wait()
+	m.outages.watchers.Wait()
+	return nil
+}
+
+// Leave stops all channels permanently. It waits until their messages are settled and their
+// leases released, or ctx is canceled. A node calls it while it can still reach the ODB.
+func (m *Manager) Leave(ctx context.Context) {
+	m.leave()
+	select {
+	case <-m.left:
+	case <-ctx.Done():
 	}
 }
 
-// starting returns the channels that have not begun, each with the one of its name that
-// ran before; nil for none.
-func (m *Manager) starting() map[*feed]*feed {
+// start starts the new feeds, each after its predecessors, and returns the number of all feeds.
+func (m *Manager) start(ctx, calls context.Context, running *sync.WaitGroup) int {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	all := map[*feed]*feed{}
-	for name, f := range m.feeds {
-		if m.last[name] != f {
-			all[f], m.last[name] = m.last[name], f
+	m.started = slices.DeleteFunc(m.started, func(f *feed) bool { return closed(f.ended) })
+	for _, f := range m.feeds {
+		if f.begun {
+			continue
 		}
+		var before []<-chan struct{}
+		for _, old := range m.started {
+			if old.channel.Name == f.channel.Name || old.channel.ID == f.channel.ID {
+				before = append(before, old.ended)
+			}
+		}
+		f.begun, m.started = true, append(m.started, f)
+		running.Go(func() { f.run(ctx, calls, before) })
 	}
-	return all
+	return len(m.feeds)
 }
 
+// members returns the names of all nodes, if they are known.
+func (m *Manager) members() (names []string, ok bool) {
+	if m.cfg.Members == nil {
+		return nil, false
+	}
+	return m.cfg.Members()
+}
+
+func (m *Manager) isAlone() bool {
+	names, ok := m.members()
+	return m.cfg.Leases == nil || ok && len(names) == 1 && names[0] == m.cfg.Node
+}
+
+// current returns the active feeds, by name.
 func (m *Manager) current() []*feed {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	all := make([]*feed, 0, len(m.feeds))
-	for _, f := range m.feeds {
-		all = append(all, f)
-	}
-	return all
+	return slices.SortedFunc(maps.Values(m.feeds), func(a, b *feed) int { return cmp.Compare(a.channel.Name, b.channel.Name) })
 }
 
-// Running returns how many messages services work on now.
+// Running returns how many messages services are processing.
 func (m *Manager) Running() int64 { return m.calls.Load() }
-
-// Problems tells of channels that get no messages, and of messages that are dead.
-func (m *Manager) Problems() []odb.Problem {
-	var all []odb.Problem
-	for _, f := range m.current() {
-		for _, reason := range append(f.reasons(), f.stuckReasons()...) {
-			all = append(all, odb.Problem{Kind: "channel", Name: f.channel.Name, Reason: reason})
-		}
-	}
-	slices.SortStableFunc(all, func(a, b odb.Problem) int { return strings.Compare(a.Name, b.Name) })
-	return all
-}

@@ -66,9 +66,3 @@ func newRecordCounter() *prometheus.CounterVec {
 		Help: "Records of completed batches on channels with file.batch, by outcome: processed or rejected.",
 	}, []string{"channel", "outcome"})
 }
-
-// Describe implements [prometheus.Collector].
-func (m *Manager) Describe(to chan<- *prometheus.Desc) { m.records.Describe(to) }
-
-// Collect implements [prometheus.Collector].
-func (m *Manager) Collect(to chan<- prometheus.Metric) { m.records.Collect(to) }

@@ -1,9 +1,12 @@
 package consumer
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"io"
 	"io/fs"
 	"net/http"
 	"strings"
@@ -53,9 +56,12 @@ func (w whole) fill(ctx context.Context, c *service.Call) (fault *service.Error)
 	switch {
 	case d.Fault != nil:
 		return d.Fault
+	case d.Origin.Decoded():
+		c.Input = d.Body
+		return nil
 	case setting == payload.None:
 		return nil
-	case d.Stream != nil:
+	case d.Stream != nil || setting == "blob":
 		return w.attach(ctx, c)
 	}
 	if setting == payload.Auto && d.Type == service.TypeOfName(".xlsx") {
@@ -68,7 +74,7 @@ func (w whole) fill(ctx context.Context, c *service.Call) (fault *service.Error)
 		}
 	}
 	m.DefaultCharset = w.channel.S.File.Charset
-	blank := m.Kind != payload.Binary && records.Blank(d.Body)
+	blank := w.isFile() && m.Kind != payload.Binary && records.Blank(d.Body)
 	if blank && w.channel.S.File.Empty == "fail" {
 		return connector.EmptyFile()
 	}
@@ -99,6 +105,9 @@ func (f *feed) rejects(serviceName string, input []byte) bool {
 // attach passes the message as a blob, without copying it.
 func (w whole) attach(ctx context.Context, c *service.Call) *service.Error {
 	s := w.delivery.Stream
+	if s == nil {
+		return w.attachBody(c)
+	}
 	content, err := s.Open(ctx)
 	if err != nil {
 		return unreadable(&records.ReadError{Err: err})
@@ -112,6 +121,16 @@ func (w whole) attach(ctx context.Context, c *service.Call) *service.Error {
 		return service.AsError(err)
 	}
 	return nil
+}
+
+func (w whole) attachBody(c *service.Call) *service.Error {
+	d := w.delivery
+	c.Blobs = w.m.cfg.Invoker.NewBlobs()
+	blob, err := c.Blobs.Attach(bytes.NewReader(d.Body), int64(len(d.Body)), cmp.Or(d.Type, "application/octet-stream"), "", io.NopCloser(nil))
+	if err == nil {
+		c.Input, err = json.Marshal(blob)
+	}
+	return service.AsError(err)
 }
 
 // unreadable converts an error in reading a message. Only a failure of the source is retried.

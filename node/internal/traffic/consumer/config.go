@@ -1,0 +1,81 @@
+package consumer
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// Invoker calls services; [*service.Invoker] is one.
+type Invoker interface {
+	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
+	NewBlobs() *service.Blobs
+}
+
+// Services describes the services that can be called; [*service.Registry] is one.
+type Services interface {
+	Get(name string) (service.Info, bool)
+	Validator(name string) *service.Validator
+}
+
+// Connections opens sources and checks outgoing connections; [*outgoing.Manager] is one.
+type Connections interface {
+	connector.Singleton
+	// Receive opens the source of a channel. release is called after the source is closed.
+	Receive(ctx context.Context, channel connector.Subscription) (source connector.Source, release func(), err error)
+	// Ping checks a connection now.
+	Ping(ctx context.Context, name string) (outgoing.Health, error)
+}
+
+// DeadLetters stores the failed messages of sources that are no [connector.Keeper].
+type DeadLetters interface {
+	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
+	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, why connector.Failure) error
+}
+
+// Observer is notified of every call of a channel's service. It must not block.
+type Observer interface {
+	ChannelStart(channel string)
+	// ChannelEnd reports the HTTP status of the outcome and the sizes of the input and output.
+	ChannelEnd(channel string, status int, took time.Duration, in, out int64)
+}
+
+// Config configures a manager. Node, Invoker, Services, Connections, Observer and Takes are required.
+type Config struct {
+	Node        string // name of the node
+	Invoker     Invoker
+	Services    Services
+	Connections Connections
+	// Topics feeds the channels with transport=topic and the HTTP channels with async=true.
+	Topics connector.Receiver
+	// DeadLetters is required by all sources that are no [connector.Keeper].
+	DeadLetters DeadLetters
+	Observer    Observer
+	Tracer      *trace.Tracer // records attempts; nil records none
+
+	// Leases elects single consumers. Without it, the node acts as the only one in its cluster.
+	Leases   odb.Leases
+	LeaseTTL time.Duration // how long a failed single consumer delays its successor; 0 means 10s
+	// Cursors stores the positions of sources and, for expect_every, the time of the last message.
+	// It requires Leases.
+	Cursors odb.Cursors
+	// Members returns the names of all nodes; ok is false while they are unknown. It can be nil.
+	Members func() (names []string, ok bool)
+	// NodeUp reports whether another node is up; nil means that all are.
+	NodeUp func(name string) bool
+
+	// Takes reports whether the node accepts work. While it does not, its channels are paused.
+	Takes func() bool
+	Drain time.Duration // how long calls in flight may continue when the node stops
+	// BodyMemory limits the memory of all messages that services are processing, including
+	// their decoded bodies, in bytes; 0 means no limit.
+	BodyMemory int64
+	TempDir    string       // for the string tables of large workbooks; empty means the system's
+	Log        *slog.Logger // nil means slog.Default()
+}

@@ -1,0 +1,138 @@
+package consumer
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/lease"
+)
+
+const cursorPage = 500
+
+// cursor implements [connector.Cursor].
+type cursor struct {
+	store odb.Cursors
+	name  string
+	fence func(context.Context) (odb.Lease, error)
+}
+
+// Load requires the fence too, so that it never reads a position that another node still advances.
+func (c cursor) Load(ctx context.Context) (map[string][]byte, error) {
+	if _, err := c.fence(ctx); err != nil {
+		return nil, fmt.Errorf("load the channel's position: %w", err)
+	}
+	all := map[string][]byte{}
+	for after := ""; ; {
+		page, err := c.store.ReadCursor(ctx, c.name, after, cursorPage)
+		if err != nil {
+			return nil, fmt.Errorf("load the channel's position: %w", err)
+		}
+		if len(page) == 0 {
+			return all, nil
+		}
+		for _, e := range page {
+			all[e.Key], after = e.Value, e.Key
+		}
+	}
+}
+
+// Save implements [connector.Cursor].
+func (c cursor) Save(ctx context.Context, entries map[string][]byte) error {
+	list := make([]odb.CursorEntry, 0, len(entries))
+	for _, key := range slices.Sorted(maps.Keys(entries)) {
+		list = append(list, odb.CursorEntry{Key: key, Value: entries[key]})
+	}
+	fence, err := c.fence(ctx)
+	if err == nil {
+		err = c.store.WriteCursor(ctx, c.name, fence, list)
+	}
+	if err != nil {
+		return fmt.Errorf("save the channel's position: %w", err)
+	}
+	return nil
+}
+
+func heldFence(held *lease.Held) func(context.Context) (odb.Lease, error) {
+	return func(context.Context) (odb.Lease, error) { return held.Lease(), nil }
+}
+
+// lazyFence holds a lease only while a cursor is in use.
+type lazyFence struct {
+	m    *Manager
+	name string
+
+	mu       sync.Mutex
+	lease    odb.Lease // zero until it is first taken
+	until    time.Time
+	released bool
+}
+
+// get returns the lease, with at least half of its time left.
+func (l *lazyFence) get(ctx context.Context) (odb.Lease, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.released {
+		return odb.Lease{}, lease.ErrLost
+	}
+	if ttl := l.m.cfg.LeaseTTL; time.Until(l.until) < ttl/2 {
+		if err := l.extend(ctx, ttl); err != nil {
+			return odb.Lease{}, err
+		}
+	}
+	return l.lease, nil
+}
+
+// extend renews or takes the lease. It fails once if another node has held it in between, so
+// that the source restarts from that node's position.
+func (l *lazyFence) extend(ctx context.Context, ttl time.Duration) error {
+	store, sent := l.m.cfg.Leases, time.Now()
+	current, err := store.ReadLease(ctx, l.name)
+	if err != nil && odb.KindOf(err) != odb.NotFound {
+		return err
+	}
+	mine := holderOf(current) == l.m.cfg.Node // possibly an earlier process of this node
+	if l.lease.Term != 0 && current.Term != l.lease.Term && !mine {
+		l.lease = odb.Lease{}
+		return fmt.Errorf("node %s has taken over the channel", holderOf(current))
+	}
+	if mine && current.Left > 0 {
+		current, err = store.RenewLease(ctx, current, ttl)
+	}
+	if !mine || current.Left == 0 && (err == nil || odb.KindOf(err) == odb.Conflict) {
+		current, err = store.TakeLease(ctx, l.name, l.m.cfg.Node+" "+odb.NewID(), ttl)
+	}
+	if err == nil {
+		l.lease, l.until = current, sent.Add(ttl)
+	}
+	return err
+}
+
+// reserve tries to keep other nodes from the lease for at least d.
+func (l *lazyFence) reserve(ctx context.Context, d time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, storeLimit)
+	defer cancel()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if err := l.extend(ctx, d+l.m.cfg.LeaseTTL); err != nil {
+		l.m.log.Debug("cannot reserve lease; another node may start early", "lease", l.name, "error", err)
+	}
+}
+
+func (l *lazyFence) release(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, grace)
+	defer cancel()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.released = true; time.Until(l.until) > 0 && l.lease.Term != 0 {
+		_ = l.m.cfg.Leases.ReleaseLease(ctx, l.lease) // otherwise it expires
+	}
+}
+
+// holderOf returns the node that holds or last held a lease.
+func holderOf(l odb.Lease) string { return l.Holder[:max(0, strings.LastIndexByte(l.Holder, ' '))] }

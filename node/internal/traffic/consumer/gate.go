@@ -1,0 +1,81 @@
+package consumer
+
+import (
+	"context"
+	"sync"
+	"time"
+)
+
+// gate broadcasts a polled condition, so that channels need no timers of their own. The zero
+// value is a closed gate.
+type gate struct {
+	mu     sync.Mutex
+	open   context.Context // nil while closed
+	shut   context.CancelFunc
+	opened chan struct{} // nil unless somebody waits
+}
+
+func (g *gate) set(open bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	switch {
+	case open && g.open == nil:
+		g.open, g.shut = context.WithCancel(context.Background())
+		if g.opened != nil {
+			close(g.opened)
+			g.opened = nil
+		}
+	case !open && g.open != nil:
+		g.shut()
+		g.open = nil
+	}
+}
+
+// enter returns a context that is canceled with cause when the gate closes. If the gate is
+// closed, it returns only a channel that is closed when the gate opens.
+func (g *gate) enter(ctx context.Context, cause error) (inside context.Context, exit func(), opened <-chan struct{}) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if g.open == nil {
+		if g.opened == nil {
+			g.opened = make(chan struct{})
+		}
+		return nil, nil, g.opened
+	}
+	inside, cancel := context.WithCancelCause(ctx)
+	stop := context.AfterFunc(g.open, func() { cancel(cause) }) //nolint:contextcheck // either of the two cancels it
+	return inside, func() { stop(); cancel(nil) }, nil
+}
+
+// signal wakes the reader of a channel with capacity 1.
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+func closed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}
+
+// sleep waits for d, and returns false if ctx is canceled first.
+func sleep(ctx context.Context, d time.Duration) bool { return sleepOr(ctx, d, nil) }
+
+// sleepOr is sleep that wake can cut short.
+func sleepOr(ctx context.Context, d time.Duration, wake <-chan struct{}) bool {
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-timer.C:
+	case <-wake:
+	}
+	return true
+}

@@ -1,0 +1,211 @@
+package consumer
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/lease"
+)
+
+// connecting is the reason of a channel that is down but has not failed.
+const connecting = "connecting"
+
+// enter changes the state. The caller holds f.mu.
+func (f *feed) enter(state, reason, failure string) {
+	if f.state != state {
+		f.since = time.Now()
+	}
+	f.state, f.reason, f.down = state, reason, failure
+}
+
+// become changes to a state that is not a problem.
+func (f *feed) become(state, reason string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.enter(state, reason, "")
+}
+
+func (f *feed) connecting() { f.become(api.ChannelDown, connecting) }
+
+func (f *feed) isUp() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.down != "" {
+		f.log.Info("channel resumed receiving messages")
+	}
+	f.enter(api.ChannelUp, "", "")
+}
+
+func (f *feed) isDown(err error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.down == "" {
+		f.log.Warn("channel cannot receive messages", "error", err)
+	}
+	f.enter(api.ChannelDown, describe(err), describe(err))
+}
+
+// describe returns the part of an error that operators may see.
+func describe(err error) string {
+	if e, ok := errors.AsType[*service.Error](err); ok {
+		return e.Message
+	}
+	return err.Error()
+}
+
+// awaitLease makes the channel's state follow a keeper that does not hold the lease; nil ends that.
+func (f *feed) awaitLease(keeper *lease.Keeper) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.election = keeper
+	f.followElection()
+}
+
+// followElection updates the state from the last look at the lease. The caller holds f.mu.
+func (f *feed) followElection() {
+	if f.election == nil {
+		return
+	}
+	switch seen := f.election.Seen(); {
+	case seen.Err != nil:
+		why := "the channel's single consumer needs a lease, but the ODB is unavailable: " + seen.Err.Error()
+		f.enter(api.ChannelPaused, why, why)
+	case seen.Left > 0 && holderOf(seen.Lease) != f.m.cfg.Node:
+		f.enter(api.ChannelStandby, "node "+holderOf(seen.Lease)+" consumes this channel", "")
+	default:
+		f.enter(api.ChannelStandby, "waiting for the channel's lease", "")
+	}
+}
+
+// block reports why a message waits without using attempts. It logs only the first such message.
+func (p *process) block(why string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.waiting) == 0 {
+		p.stalled = time.Now()
+		p.log.Warn("messages are waiting", "reason", why)
+	}
+	p.waiting[p], p.blocked = why, true
+}
+
+// resume ends the wait of a message.
+func (p *process) resume() {
+	p.leaveOutage()
+	if !p.blocked {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.waiting, p)
+	p.blocked = false
+}
+
+// blockage returns why messages are waiting, or "". The caller holds f.mu.
+func (f *feed) blockage() (why string) {
+	for _, reason := range f.waiting {
+		why = max(why, "messages are waiting: "+reason) // the same one each time
+	}
+	return why
+}
+
+// Status returns the condition of the channels on this node, by name. It performs no I/O, but
+// requests a new measurement of each backlog.
+func (m *Manager) Status() []api.ChannelStatus {
+	feeds := m.current()
+	all := make([]api.ChannelStatus, len(feeds))
+	for i, f := range feeds {
+		all[i] = f.status()
+		signal(f.measure)
+	}
+	return all
+}
+
+func (f *feed) status() api.ChannelStatus {
+	status := api.ChannelStatus{
+		Channel: f.channel.Name, Transport: f.channel.S.Transport, Node: f.m.cfg.Node,
+		LastMessage: f.arrivals.last.get(), Backlog: f.backlog.Load(),
+	}
+	if s := f.session.Load(); s != nil {
+		held, running := s.queue.count()
+		status.InFlight = max(running-int(f.sleeping.Load()), 0)
+		status.Waiting = held - status.InFlight
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.followElection()
+	status.State, status.Reason, status.Since = f.state, f.reason, f.since.UTC()
+	if f.state == api.ChannelUp && len(f.waiting) > 0 && len(f.waiting) >= status.InFlight+int(f.sleeping.Load()) {
+		status.State, status.Reason, status.Since = api.ChannelPaused, f.blockage(), f.stalled.UTC()
+	}
+	return status
+}
+
+// Problems reports channels that receive no messages, and messages that wait or have failed.
+func (m *Manager) Problems() []odb.Problem {
+	var all []odb.Problem
+	members, known := m.members()
+	for _, f := range m.current() {
+		reasons := append(f.reasons(), f.stuckReasons()...)
+		if node := f.namedNode(); node != "" && node != m.cfg.Node && known && !slices.Contains(members, node) {
+			reasons = append(reasons, fmt.Sprintf("no node consumes this channel: the cluster has no node named %q; set nodes to all, one or the name of a node", node))
+		} else if node != "" && node != m.cfg.Node && m.cfg.NodeUp != nil && !m.cfg.NodeUp(node) {
+			reasons = append(reasons, fmt.Sprintf("only node %s consumes this channel, and it is not up", node))
+		}
+		if why := f.silence(); why != "" {
+			reasons = append(reasons, why)
+		}
+		for _, reason := range reasons {
+			all = append(all, odb.Problem{Kind: "channel", Name: f.channel.Name, Reason: reason})
+		}
+	}
+	return all
+}
+
+func (f *feed) reasons() (all []string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.followElection()
+	if f.down != "" {
+		all = append(all, fmt.Sprintf("no messages received since %s: %s", f.since.UTC().Format(time.RFC3339), f.down))
+	}
+	if why := f.blockage(); why != "" {
+		all = append(all, why)
+	}
+	if n := len(f.dead); n > 0 {
+		newest := f.dead[0]
+		all = append(all, fmt.Sprintf("%d failed; the latest is %s: %s; %s; for details, run signalbox trace %s", n, newest.ID, newest.Error, f.remedy, newest.CID))
+	}
+	return all
+}
+
+// Summarize merges the statuses that nodes report into one entry per channel, by name.
+func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
+	rank := []string{api.ChannelUp, api.ChannelDown, api.ChannelPaused, api.ChannelStandby}
+	statuses = slices.SortedFunc(slices.Values(statuses), func(a, b api.ChannelStatus) int {
+		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Node, b.Node))
+	})
+	all := []api.ChannelSummary{}
+	for _, s := range statuses {
+		if len(all) == 0 || all[len(all)-1].Channel != s.Channel {
+			all = append(all, api.ChannelSummary{ChannelStatus: api.ChannelStatus{Channel: s.Channel, Transport: s.Transport}})
+		}
+		sum := &all[len(all)-1]
+		if len(sum.Nodes) == 0 || cmp.Or(slices.Index(rank, s.State)-slices.Index(rank, sum.State), s.Since.Compare(sum.Since)) < 0 {
+			sum.State, sum.Reason, sum.Since = s.State, s.Reason, s.Since
+		}
+		if s.LastMessage.After(sum.LastMessage) {
+			sum.LastMessage = s.LastMessage
+		}
+		if s.Backlog != nil && (sum.Backlog == nil || s.Backlog.Measured.After(sum.Backlog.Measured)) {
+			sum.Backlog = s.Backlog
+		}
+		sum.InFlight, sum.Waiting, sum.Nodes = sum.InFlight+s.InFlight, sum.Waiting+s.Waiting, append(sum.Nodes, s)
+	}
+	return all
+}

@@ -1,0 +1,92 @@
+package consumer
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+)
+
+// held is a delivery that has not been settled.
+type held struct {
+	*connector.Delivery
+	taken time.Time
+
+	seq  uint64
+	size int
+	next *held // its successor with the same key
+
+	lost    chan struct{} // closed when Extend has failed; nil without Extend
+	renewal *renewal
+}
+
+// renewal calls Extend periodically. It needs no goroutine in between.
+type renewal struct {
+	mu      sync.Mutex
+	timer   *time.Timer
+	stopped bool
+	running chan struct{} // closed when the last Extend has returned; nil before the first
+	cancel  context.CancelFunc
+}
+
+func (h *held) revoked() bool { return closed(h.Revoked) || closed(h.lost) }
+
+// renew extends a message until stopRenewal is called.
+func (s *session) renew(h *held) {
+	if h.Extend == nil || h.ExtendEvery <= 0 {
+		return
+	}
+	r := &renewal{}
+	h.lost, h.renewal = make(chan struct{}), r
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.timer = time.AfterFunc(h.ExtendEvery, func() { s.extend(h) })
+}
+
+func (s *session) extend(h *held) {
+	r, done := h.renewal, make(chan struct{})
+	defer close(done)
+	ctx, cancel := context.WithCancel(context.WithoutCancel(s.ctx))
+	defer cancel()
+	r.mu.Lock()
+	stopped := r.stopped
+	r.running, r.cancel = done, cancel
+	r.mu.Unlock()
+	if stopped {
+		return
+	}
+	err := do(ctx, s.log, max(h.ExtendEvery, grace), h.Extend)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case r.stopped:
+	case err == nil:
+		r.timer.Reset(h.ExtendEvery)
+	default:
+		if h.Key != "" { // the source may have successors that it has not delivered yet
+			s.end(fmt.Errorf("extend the claim on message %s: %w", h.ID, err))
+		} else {
+			s.log.Warn("cannot extend the claim on a message; it may be delivered again", "message", h.ID, "error", err)
+		}
+		close(h.lost)
+	}
+}
+
+// stopRenewal returns when no Extend is running, so that none can undo the settlement.
+func (h *held) stopRenewal() {
+	r := h.renewal
+	if r == nil {
+		return
+	}
+	r.mu.Lock()
+	r.stopped = true
+	r.timer.Stop()
+	running, cancel := r.running, r.cancel
+	r.mu.Unlock()
+	if running != nil {
+		cancel()
+		<-running
+	}
+}

@@ -1,0 +1,55 @@
+package consumer
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+)
+
+const (
+	measureEvery = 30 * time.Second // how often a backlog is measured if nobody asks for it
+	measureGap   = time.Second      // the least time between two measurements
+)
+
+// monitor starts the periodic checks that the source supports. They run until ctx is canceled.
+func (s *session) monitor(ctx context.Context) {
+	if prober, ok := s.source.(connector.Prober); ok {
+		s.helpers.Go(func() { s.probe(ctx, prober) })
+	}
+	if measurer, ok := s.source.(connector.Measurer); ok {
+		s.helpers.Go(func() { s.measureBacklog(ctx, measurer) })
+	}
+	if keeper, ok := s.source.(connector.Keeper); ok {
+		s.helpers.Go(func() { s.watch(ctx, keeper) })
+	}
+	if inspector, ok := s.source.(connector.Inspector); ok {
+		s.helpers.Go(func() { s.inspect(ctx, inspector) })
+	}
+}
+
+// probe ends the session when the remote system stops responding.
+func (s *session) probe(ctx context.Context, source connector.Prober) {
+	for sleep(ctx, s.limits.probeEvery) {
+		if err := do(ctx, s.log, s.limits.probe, source.Probe); err != nil && ctx.Err() == nil {
+			s.hurry()
+			s.end(fmt.Errorf("the source failed its health check: %s", describe(err)))
+			return
+		}
+	}
+}
+
+func (s *session) measureBacklog(ctx context.Context, source connector.Measurer) {
+	defer s.backlog.Store(nil)
+	for ok := true; ok; ok = sleep(ctx, measureGap) && sleepOr(ctx, measureEvery-measureGap, s.measure) {
+		backlog, err := within(ctx, s.log, s.limits.probe, source.Backlog)
+		if err != nil {
+			s.backlog.Store(nil)
+			s.log.Debug("cannot measure the backlog", "error", err)
+			continue
+		}
+		s.backlog.Store(&api.ChannelBacklog{Messages: backlog.Messages, OldestSeconds: backlog.Oldest.Seconds(), Measured: time.Now().UTC()})
+	}
+}
