@@ -188,8 +188,8 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.intake, err = consumer.New(consumer.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
-		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool),
-		Takes:   n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
+		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), Leases: n.store, Cursors: n.durable, Members: func() ([]string, bool) { return n.roster.Names() },
+		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})
 	if err != nil {
 		return err

@@ -123,6 +123,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	calls, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
 	defer cancel()
 	n.admin.Drain(calls)
+	n.intake.Leave(calls)
 	n.schedule.Leave(context.Background(), time.Second)
 	n.floating.Leave(context.Background())
 	n.mesh.Tell(context.Background())
@@ -184,6 +185,7 @@ func (n *Node) drain() {
 	defer cancel()
 	var runs, calls sync.WaitGroup
 	calls.Go(func() { n.admin.Drain(ctx) })
+	calls.Go(func() { n.intake.Leave(ctx) })
 	runs.Go(func() { n.schedule.Leave(ctx, n.cfg.DrainTimeout) })
 	n.mesh.Leave(context.Background())
 	n.floating.Leave(ctx)
