@@ -14,7 +14,7 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// claim is a file in this node's work folder.
+// claim is a file that this node processes.
 type claim struct {
 	Info
 	id       string // of its message
@@ -22,22 +22,42 @@ type claim struct {
 	previous []byte // its error record, if it was reclaimed from the failed folder
 
 	interrupted bool // it was found in the work folder
+	inPlace     bool // it was not moved, so its sender can replace it
+	marked      marked
 }
 
-// messageID identifies a file by its name, size and modification time.
+// messageID identifies a file by its name, size, modification time and version.
 func messageID(f Info) string {
-	return fmt.Sprintf("%s/%d/%s", f.Name, f.Size, f.Modified.Format(time.RFC3339Nano))
+	id := fmt.Sprintf("%s/%d/%s", f.Name, f.Size, f.Modified.Format(time.RFC3339Nano))
+	if f.Version != "" {
+		id += "/" + f.Version
+	}
+	return id
 }
 
-// deliver reads a file of the work folder for the service.
+// deliver reads a file whose name is held.
 func (p *picker) deliver(ctx context.Context, f claim) (*connector.Delivery, error) {
+	d, err := p.read(ctx, f)
+	if err != nil {
+		return nil, err
+	}
+	p.addProgress(d)
+	settle := p.settle
+	if f.inPlace {
+		settle = p.settleInPlace
+	}
+	d.Settle = func(ctx context.Context, v connector.Verdict, reply []byte) error {
+		p.finish(ctx, f.Name, func(ctx context.Context) error { return settle(ctx, f, v, reply) })
+		return nil
+	}
+	return d, nil
+}
+
+// read returns a delivery with the content of a file. The caller adds the functions that write.
+func (p *poller) read(ctx context.Context, f claim) (*connector.Delivery, error) {
 	d := &connector.Delivery{
 		ID: f.id, Type: p.mediaType(f.Name),
 		Meta: map[string]any{"file": map[string]any{"name": f.Name, "path": f.Path, "size": f.Size, "modified": f.Modified}},
-		Settle: func(ctx context.Context, v connector.Verdict, reply []byte) error {
-			p.finish(ctx, f.Name, func(ctx context.Context) error { return p.settle(ctx, f, v, reply) })
-			return nil
-		},
 	}
 	if f.Size == 0 && p.spec.File.Empty == "fail" {
 		d.Fault = connector.EmptyFile()
@@ -67,7 +87,7 @@ func (p *picker) deliver(ctx context.Context, f claim) (*connector.Delivery, err
 }
 
 // mediaType tells what a file has in it, by the channel's settings, else by its name.
-func (p *picker) mediaType(name string) string {
+func (p *poller) mediaType(name string) string {
 	kind := map[string]string{
 		"json": "application/json", "xml": "application/xml", "csv": "text/csv", "form": "application/x-www-form-urlencoded", "text": "text/plain",
 	}[p.spec.Body]
@@ -114,6 +134,9 @@ func (p *picker) archive(ctx context.Context, from, folder, name string) (string
 	folder = path.Join(folder, time.Now().Format(time.DateOnly))
 	to := path.Join(folder, name)
 	err := place(ctx, p.system, from, to, false)
+	if errors.Is(err, fs.ErrExist) && p.inPlace && p.copied(ctx, from, to) {
+		return to, p.system.Remove(ctx, from)
+	}
 	if errors.Is(err, fs.ErrExist) {
 		to = path.Join(folder, stamped(name))
 		err = place(ctx, p.system, from, to, false)

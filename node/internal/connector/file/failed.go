@@ -3,8 +3,10 @@ package file
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
+	"io"
 	"io/fs"
 	"iter"
 	"path"
@@ -12,6 +14,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
 )
 
 // record is the error record of a failed file. It outlives the file when that is moved back.
@@ -53,15 +56,20 @@ func (p *picker) failedBefore(ctx context.Context, c claim) (recorded, copied bo
 
 // sameContent reports whether two files of that size can be read and are equal.
 func (p *picker) sameContent(ctx context.Context, a, b string, size int64) bool {
-	const chunk = 1 << 20
-	for offset := int64(0); offset < size; offset += chunk {
-		x, errX := p.system.Read(ctx, a, offset, chunk)
-		y, errY := p.system.Read(ctx, b, offset, chunk)
-		if errX != nil || errY != nil || !bytes.Equal(x, y) {
+	var sums [2][]byte
+	for i, name := range []string{a, b} {
+		f, err := p.system.Open(ctx, name)
+		if err != nil {
 			return false
 		}
+		sum := sha256.New()
+		n, err := service.Copy(ctx, sum, io.NewSectionReader(f, 0, size))
+		if errors.Join(err, f.Close()) != nil || n != size {
+			return false
+		}
+		sums[i] = sum.Sum(nil)
 	}
-	return true
+	return bytes.Equal(sums[0], sums[1])
 }
 
 // clearFailure removes what an earlier failure of c has left in the failed folder.
@@ -102,7 +110,10 @@ func (p *picker) fail(ctx context.Context, c claim, reason []byte) error {
 }
 
 // Remedy implements [connector.Keeper].
-func (*picker) Remedy() string {
+func (p *picker) Remedy() string {
+	if p.marker.required() {
+		return "move it out of " + failedFolder + " and back into the channel's folder, and create its marker file, to retry it"
+	}
 	return "move it out of " + failedFolder + " and back into the channel's folder to retry it"
 }
 

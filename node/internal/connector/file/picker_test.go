@@ -52,7 +52,7 @@ func TestSettledDuringALook(t *testing.T) {
 			t.Errorf("the first file cannot be settled, or the second written: %v", err)
 		}
 	}}
-	source, err := file.Receive(t.Context(), system, "a", odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "orders"}, S: spec.(*odb.ChannelSpec)})
+	source, err := file.Receive(t.Context(), system, "a", connector.Subscription{Named: odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "orders"}, S: spec.(*odb.ChannelSpec)}})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,6 +72,9 @@ func (p *picker) Reclaim(ctx context.Context, id string) (*connector.Delivery, e
 	if err != nil {
 		return nil, err
 	}
+	if p.inPlace {
+		return p.reclaimInPlace(ctx, id, r)
+	}
 	name := originalName(id)
 	c := claim{Info: Info{Name: name, Path: path.Join(p.work, name)}, id: id, failedAs: r.name, previous: r.text}
 	if !p.hold(name) {
@@ -105,6 +108,10 @@ func (p *picker) Discard(ctx context.Context, id string) error {
 	if err != nil {
 		return err
 	}
+	if !p.hold(failedPath(r.name)) { // it is being resent in place
+		return connector.ErrNotDead
+	}
+	defer p.release(failedPath(r.name))
 	to, err := p.archive(ctx, failedPath(r.name), discardedFolder, r.name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return connector.ErrNotDead

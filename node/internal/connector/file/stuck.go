@@ -22,12 +22,12 @@ type unsettled struct {
 // fatal reports whether an error concerns the whole connection rather than one file.
 func fatal(ctx context.Context, err error) bool {
 	_, down := errors.AsType[*connector.Seen](err)
-	return down || ctx.Err() != nil
+	return down || err != nil && ctx.Err() != nil
 }
 
 // finish runs move, which takes a held file out of the work folder, and schedules a retry
 // if that fails. A file that the service or an operator has removed counts as moved.
-func (p *picker) finish(ctx context.Context, name string, move func(context.Context) error) {
+func (p *poller) finish(ctx context.Context, name string, move func(context.Context) error) {
 	err := move(ctx)
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -40,21 +40,21 @@ func (p *picker) finish(ctx context.Context, name string, move func(context.Cont
 }
 
 // retryUnsettled retries the failed moves and returns the files that remain.
-func (p *picker) retryUnsettled(ctx context.Context) map[string]unsettled {
+func (p *poller) retryUnsettled(ctx context.Context) map[string]unsettled {
 	for name, u := range p.unsettledFiles() {
 		p.finish(ctx, name, u.retry)
 	}
 	return p.unsettledFiles()
 }
 
-func (p *picker) unsettledFiles() map[string]unsettled {
+func (p *poller) unsettledFiles() map[string]unsettled {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.unsettled)
 }
 
 // noteTake records why a file could not be taken; nil clears the record.
-func (p *picker) noteTake(name string, err error) {
+func (p *poller) noteTake(name string, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err == nil {
@@ -65,7 +65,7 @@ func (p *picker) noteTake(name string, err error) {
 }
 
 // forgetSkipped drops the records of skipped files that are no longer queued.
-func (p *picker) forgetSkipped() {
+func (p *poller) forgetSkipped() {
 	queued := make(map[string]bool, len(p.queue))
 	for _, c := range p.queue {
 		queued[c.Name] = true
@@ -77,10 +77,15 @@ func (p *picker) forgetSkipped() {
 
 // Inspect implements [connector.Inspector].
 func (p *picker) Inspect(ctx context.Context) []connector.Stuck {
-	return append(p.ownStuck(), p.otherClaims(ctx)...)
+	remedy := fmt.Sprintf("check the permissions and free space of %s and %s", doneFolder, failedFolder)
+	if p.inPlace {
+		return p.ownStuck("move or delete it", remedy)
+	}
+	return append(p.ownStuck("move it out of "+p.work, remedy), p.otherClaims(ctx)...)
 }
 
-func (p *picker) ownStuck() (stuck []connector.Stuck) {
+// ownStuck reports skipped and unsettled files. action is what settling a file does.
+func (p *poller) ownStuck(action, remedy string) (stuck []connector.Stuck) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if names := slices.Sorted(maps.Keys(p.skipped)); len(names) > 0 {
@@ -90,8 +95,8 @@ func (p *picker) ownStuck() (stuck []connector.Stuck) {
 	}
 	if names := slices.Sorted(maps.Keys(p.unsettled)); len(names) > 0 {
 		stuck = append(stuck, connector.Stuck{Reason: fmt.Sprintf(
-			"processed %s but cannot move it out of %s: %v; check the permissions and free space of %s and %s; the node keeps retrying",
-			summary(names[0], len(names)), p.work, p.unsettled[names[0]].err, doneFolder, failedFolder)})
+			"processed %s but cannot %s: %v; %s; the node keeps retrying",
+			summary(names[0], len(names)), action, p.unsettled[names[0]].err, remedy)})
 	}
 	return stuck
 }
@@ -107,7 +112,7 @@ func (p *picker) otherClaims(ctx context.Context) (stuck []connector.Stuck) {
 		}
 		if files, _ := p.files(ctx, folder); len(files) > 0 { // the folder need not exist
 			stuck = append(stuck, connector.Stuck{Node: node.Name, Reason: fmt.Sprintf(
-				"node %s is not up and left %s in %s, possibly partly processed; start that node or, if it will not return, move the files back into the channel's folder",
+				"node %s is not up and left %s in %s, possibly partly processed; start that node or, if it will not return, remove it with signalbox nodes remove so that another node processes the files",
 				node.Name, summary(files[0].Name, len(files)), folder)})
 		}
 	}

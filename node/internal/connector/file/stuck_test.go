@@ -45,7 +45,7 @@ func newInbox(t *testing.T, after string) *inbox {
 	if err != nil {
 		t.Fatal(err)
 	}
-	in.source, err = file.Receive(t.Context(), in, "a", odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "orders"}, S: spec.(*odb.ChannelSpec)})
+	in.source, err = file.Receive(t.Context(), in, "a", connector.Subscription{Named: odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{Name: "orders"}, S: spec.(*odb.ChannelSpec)}})
 	if err != nil {
 		t.Fatal(err)
 	}

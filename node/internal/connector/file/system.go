@@ -50,6 +50,7 @@ type Info struct {
 	Modified time.Time `json:"modified"`
 	Folder   bool      `json:"folder" help:"True for a folder."`
 	Link     bool      `json:"-"` // to the file; only List tells
+	Version  string    `json:"-"` // changes with the content, such as an ETag; empty if unknown
 }
 
 func byName(x, y Info) int { return strings.Compare(x.Name, y.Name) }

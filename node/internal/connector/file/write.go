@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"path"
 	"strings"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/charset"
@@ -89,6 +90,9 @@ func writeWhole(ctx context.Context, s System, name string, body []byte, replace
 
 // writeStream is writeWhole for a body of any size.
 func writeStream(ctx context.Context, s System, name string, body io.Reader, replace bool) (info Info, err error) {
+	if store, ok := s.(ObjectStore); ok {
+		return store.Publish(ctx, name, body, replace)
+	}
 	half := path.Join(path.Dir(name), halfBegin+rand.Text()+halfEnd)
 	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
 		return Info{}, err
@@ -101,7 +105,9 @@ func writeStream(ctx context.Context, s System, name string, body io.Reader, rep
 		err = place(ctx, s, half, name, replace)
 	}
 	if err != nil {
-		_ = s.Remove(context.WithoutCancel(ctx), half) // what could not be written may not be there
+		cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second) // the server may be frozen
+		defer cancel()
+		_ = s.Remove(cleanup, half) // it may not exist
 		return Info{}, err
 	}
 	info.Name, info.Path = path.Base(name), name

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
 )
 
 // link is a folder. It is opened for each use: a disk that was away is there again.
@@ -90,8 +91,11 @@ func (l *link) Ping(ctx context.Context) error {
 
 // Receive implements [connector.Receiver].
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
-	return file.Receive(ctx, l, l.node, channel.Named)
+	return file.Receive(ctx, l, l.node, channel)
 }
+
+// SingleConsumer implements [connector.Singleton].
+func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return file.ReadOnly(channel) }
 
 // Close implements [connector.Link].
 func (l *link) Close() error { return nil }

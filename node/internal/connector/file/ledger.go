@@ -1,0 +1,176 @@
+package file
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"signalbox.internal/node/internal/connector"
+)
+
+// The keys of a ledger are "f_HASH" for a file name, and "j_HASH_N" for segment N of the journal
+// of a message ID.
+const (
+	filePrefix    = "f_"
+	journalPrefix = "j_"
+
+	maxDeletes = 200 // per write to the ODB
+)
+
+func ledgerKey(prefix, text string) string {
+	sum := sha256.Sum256([]byte(text))
+	return prefix + hex.EncodeToString(sum[:16])
+}
+
+// outcome is what a ledger stores for a file that was processed or has failed.
+type outcome struct {
+	ID      string             `json:"id"` // has the file's name, size and time
+	Failure *connector.Failure `json:"failure,omitempty"`
+}
+
+// ledger is the cursor of a read-only channel, with a copy in memory.
+type ledger struct {
+	cursor connector.Cursor
+
+	mu       sync.Mutex
+	files    map[string]outcome
+	journals map[string][]byte
+}
+
+func loadLedger(ctx context.Context, cursor connector.Cursor) (*ledger, error) {
+	entries, err := cursor.Load(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("load the list of processed files: %w", err)
+	}
+	l := &ledger{cursor: cursor, files: map[string]outcome{}, journals: map[string][]byte{}}
+	l.apply(entries)
+	return l, nil
+}
+
+func (l *ledger) apply(entries map[string][]byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for key, value := range entries {
+		var o outcome
+		switch {
+		case len(value) == 0:
+			delete(l.files, key)
+			delete(l.journals, key)
+		case strings.HasPrefix(key, journalPrefix):
+			l.journals[key] = value
+		case strings.HasPrefix(key, filePrefix) && json.Unmarshal(value, &o) == nil:
+			l.files[key] = o
+		}
+	}
+}
+
+func (l *ledger) save(ctx context.Context, entries map[string][]byte) error {
+	if err := l.cursor.Save(ctx, entries); err != nil {
+		return err
+	}
+	l.apply(entries)
+	return nil
+}
+
+// outcome returns the outcome of a message; false if it has none.
+func (l *ledger) outcome(id string) (outcome, bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	o := l.files[ledgerKey(filePrefix, originalName(id))]
+	return o, o.ID == id && id != ""
+}
+
+// record replaces the outcome of an earlier version of the file.
+func (l *ledger) record(ctx context.Context, o outcome) error {
+	const maxText = 16 << 10
+	value, err := json.Marshal(o)
+	if err == nil && len(value) > maxText && o.Failure != nil {
+		o.Failure.Details, o.Failure.Error = nil, truncate(o.Failure.Error, maxText)
+		value, err = json.Marshal(o)
+	}
+	if err != nil {
+		return err
+	}
+	return l.save(ctx, map[string][]byte{ledgerKey(filePrefix, originalName(o.ID)): value})
+}
+
+func (l *ledger) failures() (all []connector.Failure) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, o := range l.files {
+		if o.Failure != nil {
+			f := *o.Failure
+			f.ID = originalName(o.ID)
+			all = append(all, f)
+		}
+	}
+	return all
+}
+
+// prune deletes the outcomes of files that are not in the listing, and the journals that no
+// listed file can continue.
+func (l *ledger) prune(ctx context.Context, listing []Info) error {
+	for keys := range slices.Chunk(l.obsolete(listing), maxDeletes) {
+		entries := make(map[string][]byte, len(keys))
+		for _, key := range keys {
+			entries[key] = nil
+		}
+		if err := l.save(ctx, entries); err != nil {
+			return fmt.Errorf("update the list of processed files: %w", err)
+		}
+	}
+	return nil
+}
+
+func (l *ledger) obsolete(listing []Info) []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	live := make(map[string]bool, len(listing))
+	for _, f := range listing {
+		key := ledgerKey(filePrefix, f.Name)
+		live[key] = true
+		if len(l.journals) == 0 {
+			continue
+		}
+		if o, id := l.files[key], messageID(f); o.ID != id || o.Failure != nil {
+			live[ledgerKey(journalPrefix, id)] = true
+		}
+	}
+	keys := slices.AppendSeq(slices.Collect(maps.Keys(l.files)), maps.Keys(l.journals))
+	const hashed = len(filePrefix) + 32
+	return slices.DeleteFunc(keys, func(key string) bool { return live[key[:min(len(key), hashed)]] })
+}
+
+// ledgerSegments stores the journal of one message in a ledger.
+type ledgerSegments struct {
+	*ledger
+	id string
+}
+
+func (s ledgerSegments) key(n int64) string {
+	return ledgerKey(journalPrefix, s.id) + "_" + strconv.FormatInt(n, 10)
+}
+
+func (s ledgerSegments) load(_ context.Context, n int64) ([]byte, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.journals[s.key(n)], nil
+}
+
+func (s ledgerSegments) store(ctx context.Context, n int64, data []byte) error {
+	return s.save(ctx, map[string][]byte{s.key(n): data})
+}
+
+func (s ledgerSegments) remove(ctx context.Context, n int64) (bool, error) {
+	if data, err := s.load(ctx, n); len(data) == 0 {
+		return false, err
+	}
+	return true, s.store(ctx, n, nil)
+}

@@ -1,0 +1,56 @@
+package file
+
+import (
+	"context"
+	"path"
+	"slices"
+)
+
+// adoptOrphans moves the claims of nodes that cannot continue them into this node's work folder.
+// These are the nodes that have left the cluster, or all others if this one is the only consumer.
+// A file that cannot be moved now is tried again at the next poll.
+func (p *picker) adoptOrphans(ctx context.Context) error {
+	var members []string
+	known := false
+	if p.members != nil {
+		members, known = p.members()
+		known = known && slices.Contains(members, p.node) // a removed node must not adopt anything
+	}
+	if p.inPlace || !known && !p.exclusive {
+		return nil
+	}
+	nodes, err := p.system.List(ctx, workFolder)
+	if fatal(ctx, err) {
+		return err
+	}
+	for _, node := range nodes {
+		removed := known && !slices.Contains(members, node.Name)
+		if node.Name == p.node || !node.Folder || node.Link || !removed && !p.exclusive {
+			continue
+		}
+		folder := path.Join(workFolder, node.Name, p.channel)
+		if err := p.adopt(ctx, folder); fatal(ctx, err) {
+			return err
+		}
+		if removed { // both fail unless the folder is empty
+			_ = p.system.Remove(ctx, folder)
+			_ = p.system.Remove(ctx, path.Dir(folder))
+		}
+	}
+	return nil
+}
+
+func (p *picker) adopt(ctx context.Context, folder string) error {
+	files, err := p.files(ctx, folder)
+	for _, f := range files {
+		if !p.hold(f.Name) {
+			continue
+		}
+		err := p.moveToWork(ctx, f.Path, f.Name)
+		p.release(f.Name)
+		if fatal(ctx, err) {
+			return err
+		}
+	}
+	return err
+}

@@ -1,0 +1,213 @@
+package file
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/glob"
+	"signalbox.internal/odb"
+)
+
+// Receive starts the source of a file channel on the named node.
+func Receive(ctx context.Context, s System, node string, channel connector.Subscription) (connector.Source, error) {
+	pattern, err := glob.Compile(DecodeName(channel.S.File.Pattern))
+	if err != nil {
+		return nil, fmt.Errorf("file.pattern: %w", err)
+	}
+	p := &poller{
+		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile),
+		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
+	}
+	if ReadOnly(channel.S) {
+		return newTracker(ctx, p, channel.Cursor)
+	}
+	return newPicker(ctx, p, node, channel)
+}
+
+// ReadOnly reports whether a channel leaves its folder unchanged. Such a channel needs a single
+// consumer and a cursor; see [connector.Singleton].
+func ReadOnly(channel *odb.ChannelSpec) bool { return channel.File.After == "keep" }
+
+// poller finds the files of a channel that are complete. It is the common part of [picker] and
+// [tracker].
+type poller struct {
+	system  System
+	channel string
+	spec    *odb.ChannelSpec
+	pattern glob.Pattern
+	marker  marker
+
+	// Only Next uses these.
+	settled map[string]sighting // by name, since the last poll
+	queue   []candidate
+	next    time.Time // of the next poll
+
+	mu        sync.Mutex
+	held      map[string]bool      // names of deliveries that are not settled
+	skipped   map[string]error     // files that could not be delivered, by name
+	unsettled map[string]unsettled // by name
+}
+
+// sighting is a file as it was first seen.
+type sighting struct {
+	Info
+	since time.Time
+}
+
+// candidate is a file to deliver.
+type candidate struct {
+	Info
+	claimed bool // it is in the work folder
+	marked  marked
+}
+
+var errNameInUse = errors.New("a file with this name is being processed; try again when it is done")
+
+// poll returns the next delivery. look fills the queue, and take returns nil for a file that
+// cannot be delivered now.
+func (p *poller) poll(ctx context.Context, look func(context.Context) error, take func(context.Context, candidate) (*connector.Delivery, error)) (*connector.Delivery, error) {
+	for {
+		for len(p.queue) > 0 {
+			next := p.queue[0]
+			p.queue = p.queue[1:]
+			if !p.hold(next.Name) {
+				continue
+			}
+			d, err := take(ctx, next)
+			if d == nil {
+				p.release(next.Name)
+			}
+			if err != nil && fatal(ctx, err) {
+				return nil, err
+			}
+			if errors.Is(err, fs.ErrNotExist) || errors.Is(err, errNameInUse) {
+				err = nil // another node was faster, or the file waits for its namesake
+			}
+			p.noteTake(next.Name, err)
+			if d != nil {
+				return d, nil
+			}
+		}
+		timer := time.NewTimer(time.Until(p.next))
+		select {
+		case <-ctx.Done():
+			timer.Stop()
+			return nil, ctx.Err()
+		case <-timer.C:
+		}
+		p.retryUnsettled(ctx)
+		if err := look(ctx); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// enqueue queues the files that have not changed for file.settle, and schedules the next poll.
+func (p *poller) enqueue(files []Info, markers markers) {
+	now, wait, seen := time.Now(), p.spec.File.Every.Std(), make(map[string]sighting, len(files))
+	for _, f := range files {
+		s, known := p.settled[f.Name]
+		if !known || !same(s.Info, f) {
+			s = sighting{f, now}
+		}
+		seen[f.Name] = s
+		if rest := p.spec.File.Settle.Std() - now.Sub(s.since); rest > 0 {
+			wait = min(wait, rest)
+			continue
+		}
+		p.queue = append(p.queue, candidate{Info: f, marked: markers.of(f.Name)})
+	}
+	p.settled, p.next = seen, now.Add(wait)
+	p.forgetSkipped()
+}
+
+// files lists the files of a folder by name. It omits links, whose target changes when they move.
+func (p *poller) files(ctx context.Context, folder string) ([]Info, error) {
+	all, err := p.system.List(ctx, folder)
+	if err != nil {
+		return nil, fmt.Errorf("list folder %s: %w", folder, err)
+	}
+	all = slices.DeleteFunc(all, func(i Info) bool { return i.Folder || i.Link })
+	slices.SortFunc(all, byName)
+	return all, nil
+}
+
+// wanted returns the files of a listing that match the channel's pattern and have their marker.
+func (p *poller) wanted(listing []Info) ([]Info, markers) {
+	var files []Info
+	for _, f := range listing {
+		if p.pattern.Match(DecodeName(f.Name)) && !ignored(f.Name) && !p.marker.matches(f.Name) {
+			files = append(files, f)
+		}
+	}
+	found := p.marker.find(listing, files)
+	return slices.DeleteFunc(files, func(f Info) bool { return !found.ready(f.Name) }), found
+}
+
+// same reports whether a file has not changed.
+func same(x, y Info) bool {
+	return x.Size == y.Size && x.Modified.Equal(y.Modified) && x.Version == y.Version
+}
+
+// unchanged reports whether a file still exists as it was seen.
+func (p *poller) unchanged(ctx context.Context, f Info) (bool, error) {
+	now, err := p.system.Stat(ctx, f.Path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return false, fmt.Errorf("stat %s: %w", f.Path, err)
+	}
+	return err == nil && same(f, now), nil
+}
+
+// Probe implements [connector.Prober].
+func (p *poller) Probe(ctx context.Context) error {
+	_, err := p.system.Stat(ctx, ".")
+	return err
+}
+
+// backlog measures the wanted files, except those for which skip is true.
+func (p *poller) backlog(ctx context.Context, skip func(Info) bool) (b connector.Backlog, err error) {
+	listing, err := p.files(ctx, ".")
+	files, _ := p.wanted(listing)
+	for _, f := range slices.DeleteFunc(files, skip) {
+		b.Messages++
+		b.Oldest = max(b.Oldest, time.Since(f.Modified))
+	}
+	return b, err
+}
+
+// closing returns the context of a source's last operations.
+func (p *poller) closing() (context.Context, context.CancelFunc) {
+	if _, local := p.system.(Journals); local {
+		return context.WithTimeout(context.Background(), 10*time.Second)
+	}
+	return context.WithTimeout(context.Background(), 3*time.Second)
+}
+
+// hold reserves a name; false if it is already reserved.
+func (p *poller) hold(name string) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	free := !p.held[name]
+	p.held[name] = true
+	return free
+}
+
+func (p *poller) release(name string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	delete(p.held, name)
+}
+
+// holding returns the names of the deliveries that are not settled.
+func (p *poller) holding() map[string]bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return maps.Clone(p.held)
+}
