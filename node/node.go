@@ -31,6 +31,7 @@ import (
 	"signalbox.internal/node/internal/platform/advertise"
 	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/deploy/distribute"
@@ -38,6 +39,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
@@ -111,6 +113,8 @@ type Node struct {
 	place     placement.Running
 	store     *link.Link
 	durable   *durable.Store
+	letters   *deadletter.Store
+	tokens    *oauth.Manager
 	group     *raftgroup.Group // of the nodes, when they keep the ODB themselves
 	meet      func()           // starts what replicas need before the first configuration; nil: that is not to be done now
 	cache     *lastgood.Cache

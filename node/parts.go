@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -26,6 +27,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/otlp"
@@ -61,7 +63,7 @@ func (n *Node) parts() []any {
 		n.roster, n.group, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling,
 		n.mesh, n.redis, n.floating, n.figures,
 		// What follows the configuration: what is referred to before what refers to it.
-		n.security, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
+		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
 		n.engine, n.python, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused),
 		stats.Spool{Of: n.spool},
@@ -121,9 +123,12 @@ func (n *Node) openServices(context.Context) (err error) {
 	if n.security, err = security.New(security.Config{Sealer: n.sealer, Now: n.clock.Now, Log: n.log}); err != nil {
 		return err
 	}
+	n.tokens = oauth.New(oauth.Config{Secrets: n.sealer, Leases: n.store, Cursors: n.durable, Now: n.clock.Now, Log: n.log})
+	n.onClose(n.tokens.Close)
+	n.letters = deadletter.New(deadletter.Config{Letters: n.durable, Leases: n.store})
 	n.registry, n.tracer = service.NewRegistry(), trace.New()
 	n.outgoing, err = outgoing.New(outgoing.Config{
-		Node: n.cfg.Name, Secrets: n.sealer, Credentials: n.security, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
+		Node: n.cfg.Name, Secrets: n.sealer, Credentials: n.security, Tokens: n.tokens, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
 			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name,
 		}),
@@ -188,7 +193,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.intake, err = consumer.New(consumer.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
-		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), Leases: n.store, Cursors: n.durable, Members: func() ([]string, bool) { return n.roster.Names() },
+		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Members: func() ([]string, bool) { return n.roster.Names() },
 		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})
 	if err != nil {

@@ -32,6 +32,8 @@ type Message struct {
 	Output    bool      `json:"output,omitempty" jsonschema:"the output is stored"`
 	Resent    string    `json:"resent,omitempty" jsonschema:"correlation ID of the original message, for a resend"`
 
+	DeadLetter string `json:"dead_letter,omitempty" jsonschema:"key of the dead letter that was stored in the ODB for this message"`
+
 	// The life cycle belongs to the message; the fields above describe one of its attempts.
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
 	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`

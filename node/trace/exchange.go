@@ -81,6 +81,7 @@ type Details struct {
 
 	Identity    string // of the message that a resend repeats; the same for all its attempts
 	Retrying    bool   // the attempt failed, and its source will deliver the message again
+	DeadLetter  string // key of the dead letter that this attempt led to
 	Redelivered bool   // its source has delivered the message before
 	Call        any    // the root *service.Call, from which a sink copies what a resend needs; may be nil
 

@@ -103,6 +103,11 @@ type Failure struct {
 	Details  any            `json:"details,omitempty"`
 	Type     string         `json:"type,omitempty"`
 	Meta     map[string]any `json:"meta,omitempty"`
+
+	// From the trace of the last attempt, for dead letters.
+	Version  string   `json:"-"`
+	Place    string   `json:"-"`
+	Outgoing []string `json:"-"`
 }
 
 // Verdict is what became of a delivery.

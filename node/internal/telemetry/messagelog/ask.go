@@ -24,6 +24,7 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/trace", peer.Take(l.ownTrace))
 	mux.Handle("POST /messages/resend", peer.Take(l.ownResend))
 	mux.Handle("POST /messages/history", peer.Take(l.ownHistories))
+	mux.Handle("POST /messages/mark", peer.Take(l.ownMark))
 	mux.Handle("POST /messages/discard", peer.Take(l.ownDiscard))
 }
 
@@ -76,6 +77,16 @@ func (l *Log) page(ctx context.Context, q question) (api.Messages, error) {
 		out.Items = append(out.Items, r.Answer.Items...)
 		if at := (cursor{r.Answer.At, newTag(r.Node.ID)}); r.Answer.More && (end == nil || order(at, *end) < 0) {
 			end = &at
+		}
+	}
+	if l.cfg.Letters != nil {
+		rows, last, err := l.letterPage(ctx, q)
+		if err != nil && l.cfg.Letters.Any() {
+			l.cfg.Log.DebugContext(ctx, "cannot list dead letters", "error", err)
+			addMissing(&out.Coverage, odbName)
+		}
+		if out.Items = append(out.Items, rows...); last != nil && (end == nil || order(*last, *end) < 0) {
+			end = last
 		}
 	}
 	slices.SortFunc(out.Items, func(a, b api.Message) int { return order(placeOf(a), placeOf(b)) })
@@ -157,6 +168,9 @@ type kept struct {
 func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error) {
 	if _, _, err := parseID(id); err != nil {
 		return api.MessageContent{}, err
+	}
+	if key, ok := letterKey(id); ok {
+		return l.letterContent(ctx, key)
 	}
 	replies, coverage := ask(ctx, l, "/messages/content", one{id}, l.ownContent)
 	for _, r := range replies {

@@ -36,6 +36,9 @@ func (l *Log) Discard(ctx context.Context, in api.Discard, by string) (api.Disca
 }
 
 func (l *Log) discard(ctx context.Context, o order) api.Discarded {
+	if key, ok := letterKey(o.ID); ok {
+		return l.discardLetter(ctx, key, o)
+	}
 	out, err := atOwner(ctx, l, "/messages/discard", o, l.ownDiscard)
 	if err != nil {
 		out = api.Discarded{Outcome: skipped, Error: err.Error()}
@@ -53,6 +56,9 @@ func (l *Log) ownDiscard(ctx context.Context, o order) (api.Discarded, error) {
 	if t.subject != o.ID && !o.Forwarded {
 		o.ID, o.Forwarded = t.subject, true
 		return l.discard(ctx, o), nil
+	}
+	if t.summary.Letter != "" && !t.message.Resolved {
+		return l.discardLetter(ctx, t.summary.Letter, o), nil
 	}
 	out := api.Discarded{Service: t.summary.Service, Outcome: api.ResolvedByDiscard}
 	_, unlock, err := l.lock(t)

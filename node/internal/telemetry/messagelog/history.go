@@ -44,6 +44,7 @@ type historyQuery struct {
 type attempt struct {
 	api.MessageAttempt
 	Retrying   bool            `json:"retrying,omitempty"`
+	Letter     string          `json:"letter,omitempty"` // key of the dead letter that it led to
 	Matches    bool            `json:"matches,omitempty"`
 	Resolution *api.Resolution `json:"resolution,omitempty"` // by its marks
 }
@@ -63,7 +64,7 @@ const (
 )
 
 func attemptOf(m api.Message) attempt {
-	a := attempt{Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
+	a := attempt{Letter: m.DeadLetter, Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
 	}}
 	if len(a.Error) > longestAttemptError {
@@ -111,6 +112,9 @@ func (a *attempt) kind() string {
 	kind := a.Outcome
 	if a.Resend {
 		kind += " resend"
+	}
+	if a.Letter != "" {
+		kind += " letter"
 	}
 	if a.Matches {
 		kind += " match"

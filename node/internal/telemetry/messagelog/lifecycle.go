@@ -43,7 +43,8 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter question
 	}
 	for _, m := range rows { // of a node with an earlier release, or omitted from a long history
 		h := all[m.Identity]
-		if !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.ID == m.ID }) {
+		key, isLetter := letterKey(m.ID)
+		if !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.ID == m.ID || isLetter && a.Letter == key }) {
 			a := attemptOf(m)
 			a.Matches = true
 			h.Attempts = append(h.Attempts, a)
@@ -82,7 +83,9 @@ func isOldNode(err error) bool {
 func addMissing(c *api.Coverage, nodes ...string) {
 	for _, name := range nodes {
 		if !slices.Contains(c.Missing, name) {
-			c.Missing, c.Nodes = append(c.Missing, name), c.Nodes-1
+			if c.Missing = append(c.Missing, name); name != odbName {
+				c.Nodes--
+			}
 		}
 	}
 }
@@ -140,13 +143,15 @@ func (h *history) describe(m *api.Message) {
 	}
 	subject, resolution := h.Attempts[h.subject()], h.resolution()
 	switch {
+	case isLetterID(m.ID):
+		m.State, m.Attempts = api.MessageFailed, max(m.Attempts, m.Attempt)
 	case subject.Outcome == outcomes[done]:
 		m.State = api.MessageDone
 	case resolution != nil:
 		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
 	case subject.Retrying:
 		m.State = api.MessageRetrying
-	case subject.Outcome == outcomes[refused] && hasCaller(m.Transport):
+	case subject.Outcome == outcomes[refused] && hasCaller(m.Transport) && subject.Letter == "":
 		m.State = api.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state
@@ -206,7 +211,7 @@ func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 		out.Next, out.Coverage = part.Next, part.Coverage
 		all := l.describeAll(ctx, part.Items, q, &out.Coverage)
 		for _, m := range part.Items {
-			if all[m.Identity].row() != m.ID || q.Unresolved && m.State != api.MessageFailed {
+			if !isListed(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
 			if len(out.Items) == want {

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -21,15 +22,16 @@ import (
 
 // Config is what a log needs. All is required but what says otherwise.
 type Config struct {
-	Node   string      // name of this node
-	ID     string      // its id
-	Dir    string      // where the messages are kept; made when it is needed
-	Nodes  *peer.Nodes // all of the cluster
-	Sealer Sealer
-	Sender *Sender  // nil: nothing can be sent again
-	Runs   odb.Runs // of jobs
-	Log    *slog.Logger
-	Now    func() time.Time // nil means time.Now
+	Node    string      // name of this node
+	ID      string      // its id
+	Dir     string      // where the messages are kept; made when it is needed
+	Nodes   *peer.Nodes // all of the cluster
+	Sealer  Sealer
+	Sender  *Sender           // nil: nothing can be sent again
+	Runs    odb.Runs          // of jobs
+	Letters *deadletter.Store // nil: there are none
+	Log     *slog.Logger
+	Now     func() time.Time // nil means time.Now
 }
 
 // Sealer encrypts content with the keys of the cluster; *security.Keyring is one.

@@ -76,6 +76,7 @@ type summary struct {
 
 	Identity    string `json:"id,omitempty"` // of a resend or a job's attempt; see sharedIdentity
 	Retrying    bool   `json:"rt,omitempty"` // its source will deliver it again
+	Letter      string `json:"dl,omitempty"` // key of its dead letter
 	Context     string `json:"cx,omitempty"` // the encrypted callContext
 	ContextLost bool   `json:"cl,omitempty"` // the call had a context that could not be stored
 }
@@ -114,7 +115,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		Status: e.Status, Took: e.Took.Microseconds(), Code: e.Fault.Code, Error: cut(e.Fault.Message), Place: e.Fault.Place,
 		Security: e.Security, User: cut(e.User), Client: cut(e.Client), Method: cut(e.Method), Path: cut(e.Path),
 		In: max(e.In, int64(len(e.Input))), Out: max(e.Out, int64(len(e.Output))), InType: cut(e.InputType), OutType: cut(e.OutputType),
-		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying,
+		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, Letter: e.DeadLetter,
 	}
 	if call, ok := e.Call.(*service.Call); ok && call.Job != nil && e.Identity == "" {
 		r.summary.Identity = runPrefix + call.Job.Run
@@ -175,7 +176,7 @@ func (r *record) shown(node, tag string) api.Message {
 		ID: idOf(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Place,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
-		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent,
+		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.Letter,
 	}
 	m.Identity = cmp.Or(s.sharedIdentity(), m.ID)
 	if s.Retrying {

@@ -92,7 +92,7 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, by string) (api.ResentM
 // named returns what to send for a name: the message of that id, or those that failed of that
 // correlation id.
 func (l *Log) named(ctx context.Context, id string) ([]order, error) {
-	if _, tag, err := parseID(id); err == nil && l.isOfNode(tag) {
+	if _, tag, err := parseID(id); err == nil && (l.isOfNode(tag) || isLetterID(id)) {
 		return []order{{ID: id}}, nil
 	}
 	if id == "" { // an empty filter would select every message
@@ -103,7 +103,7 @@ func (l *Log) named(ctx context.Context, id string) ([]order, error) {
 		return nil, err
 	}
 	found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool {
-		return m.Outcome == outcomes[refused] && hasCaller(m.Transport) && m.Resent == ""
+		return m.Outcome == outcomes[refused] && hasCaller(m.Transport) && m.Resent+m.DeadLetter == ""
 	})
 	if orders := l.unsent(ctx, found.Items); len(orders) > 0 {
 		return orders, nil
@@ -185,6 +185,8 @@ type order struct {
 	DryRun    bool   `json:"dry_run"`
 	By        string `json:"by"`
 	Forwarded bool   `json:"forwarded"` // ID is the subject of its message
+
+	Result *api.Resent `json:"result,omitempty"` // to be recorded for an attempt that led to a dead letter
 }
 
 // answer is what became of an order.
@@ -195,6 +197,9 @@ type answer struct {
 
 // order has the node that keeps a message send it.
 func (l *Log) order(ctx context.Context, o order) answer {
+	if key, ok := letterKey(o.ID); ok {
+		return l.resendLetter(ctx, key, o)
+	}
 	out, err := atOwner(ctx, l, "/messages/resend", o, l.ownResend)
 	if err != nil {
 		out = answer{Resent: api.Resent{Outcome: skipped, Error: err.Error()}}
@@ -214,6 +219,9 @@ func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
 	if t.subject != o.ID && !o.Forwarded {
 		o.ID, o.Forwarded = t.subject, true
 		return l.order(ctx, o), nil
+	}
+	if t.summary.Letter != "" && !t.message.Resolved {
+		return l.resendLetter(ctx, t.summary.Letter, o), nil
 	}
 	earlier, unlock, err := l.lock(t)
 	defer func() { unlock() }()

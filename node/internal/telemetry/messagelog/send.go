@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -29,7 +30,13 @@ type Sources interface {
 	Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error
 	// Discard removes a dead message, and reports whether it was there.
 	Discard(ctx context.Context, channel, id string) (bool, error)
+	// Redeliver prepares the resend of a dead letter through the channel with an ID. deliver works
+	// as Resend does, and lasts at most timeout.
+	Redeliver(ctx context.Context, channelID string, d *connector.Delivery) (deliver Deliver, timeout time.Duration, err error)
 }
+
+// Deliver completes c with the input of a message and calls run; see [Sources.Resend].
+type Deliver = func(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error
 
 // Sender is what messages are sent again with. All but Sources is required.
 type Sender struct {
@@ -49,7 +56,9 @@ type Sender struct {
 type resend struct {
 	*target
 	call       *service.Call
-	fromSource bool // the input comes from the source's dead message, not from the log
+	fromSource bool        // the input comes from the source's dead message, not from the log
+	deliver    Deliver     // set for a dead letter
+	fault      trace.Fault // of the last call
 	warnings   []string
 }
 
@@ -124,11 +133,17 @@ func (s *Sender) send(ctx context.Context, r *resend, then bool, out *api.Resent
 		called = true
 		reply, err := s.invoke(ctx, invoker, r, invalid)
 		report(out, r.call, err)
+		if err != nil {
+			r.fault = service.AsError(err).Fault()
+		}
 		return reply, err
 	}
 	if !r.fromSource {
 		_, _ = run(ctx, s.fill(r.call, r.record, r.input)) // out has the result
 		return nil
+	}
+	if r.deliver != nil {
+		return r.deliver(ctx, r.call, run)
 	}
 	err := s.Sources().Resend(ctx, r.call, run)
 	if err != nil && called {

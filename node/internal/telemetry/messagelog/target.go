@@ -87,7 +87,7 @@ func (t *target) settled() string {
 
 // hasSource reports whether a channel took the message from a connection.
 func (l *Log) hasSource(t *target) bool {
-	return l.cfg.Sender.Sources != nil && sourceIdentity(t.summary.Channel, t.summary.Source) != ""
+	return l.cfg.Sender.Sources != nil && t.summary.Letter == "" && sourceIdentity(t.summary.Channel, t.summary.Source) != ""
 }
 
 // atOwner runs an order on the node that stores its message.

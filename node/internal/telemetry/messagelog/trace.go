@@ -18,6 +18,10 @@ func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
 		out.Spans = append(out.Spans, r.Answer.Spans...)
 		out.Missing += r.Answer.Missing
 	}
+	if len(out.Messages) == 0 && l.cfg.Letters != nil && cid != "" { // a dead letter outlives its trace
+		rows, _, _ := l.letterPage(ctx, question{MessageQuery: api.MessageQuery{CID: cid, Limit: mostTraced}})
+		out.Messages = append(out.Messages, rows...)
+	}
 	l.describeAll(ctx, out.Messages, question{}, &out.Coverage)
 	slices.SortStableFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
 	slices.SortStableFunc(out.Spans, func(a, b api.Span) int { return a.Start.Compare(b.Start) })

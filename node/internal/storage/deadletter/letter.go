@@ -1,0 +1,118 @@
+// Package deadletter stores the failed messages of topics, brokers and other sources in the ODB
+// until they are resent or discarded. It neither lists them with other messages nor calls
+// services; packages messagelog and consumer do.
+package deadletter
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+)
+
+// KeyLength is the length of [Letter.Key].
+const KeyLength = 20
+
+// maxText is where texts in a summary are truncated, in bytes.
+const maxText = 2000
+
+// Letter describes a dead letter. Its JSON is the stored summary.
+type Letter struct {
+	Key       string    `json:"-"`
+	ChannelID string    `json:"-"`
+	At        time.Time `json:"-"` // of the last delivery; a resend does not change it
+
+	Channel   string   `json:"channel"` // its name when the message failed
+	Transport string   `json:"transport"`
+	Source    string   `json:"source"` // the message ID, possibly truncated
+	Service   string   `json:"service"`
+	Version   string   `json:"version,omitempty"`
+	Node      string   `json:"node"`
+	CID       string   `json:"cid"`
+	Attempts  int      `json:"attempts"`
+	Status    int      `json:"status"`
+	Code      string   `json:"code"`
+	Error     string   `json:"error"`
+	Place     string   `json:"place,omitempty"`
+	Outgoing  []string `json:"outgoing,omitempty"` // the connections that the last attempt called
+	Type      string   `json:"type,omitempty"`
+	Size      int64    `json:"size"`
+	HasBody   bool     `json:"has_body"`        // false for an oversized message whose source withheld it
+	Parts     int      `json:"parts,omitempty"` // additional rows that hold the rest of a large message
+
+	Resends []Resend `json:"resends,omitempty"` // the latest ones that had an idempotency key
+}
+
+// Resend is the result of a resend request with an idempotency key.
+type Resend struct {
+	Key    string     `json:"key"`
+	Result api.Resent `json:"result"`
+}
+
+// header precedes the body in the stored content, on a line of its own.
+type header struct {
+	ID    string         `json:"id"`
+	Key   string         `json:"key,omitempty"`
+	Type  string         `json:"type,omitempty"`
+	Time  time.Time      `json:"time,omitzero"`
+	Meta  map[string]any `json:"meta,omitempty"`
+	Fault *fault         `json:"fault,omitempty"`
+
+	Origin *connector.Origin `json:"origin,omitempty"`
+}
+
+type fault struct {
+	Status  int    `json:"status"`
+	Code    string `json:"code"`
+	Message string `json:"message"`
+}
+
+// KeyOf returns the key of a message's dead letter. A redelivery has the same key, so it replaces
+// the letter. The body is included because publishers can reuse an ID for different messages.
+func KeyOf(channelID string, d *connector.Delivery) string {
+	h := sha256.New()
+	fmt.Fprintf(h, "%q%q", channelID, d.ID)
+	_, _ = h.Write(d.Body)
+	return hex.EncodeToString(h.Sum(nil))[:KeyLength]
+}
+
+func encode(d *connector.Delivery) ([]byte, error) {
+	h := header{ID: d.ID, Key: d.Key, Type: d.Type, Time: d.Time, Meta: d.Meta, Origin: d.Origin}
+	if d.Fault != nil {
+		h.Fault = &fault{d.Fault.HTTPStatus(), d.Fault.Code, d.Fault.Message}
+	}
+	line, err := json.Marshal(h)
+	if err != nil {
+		return nil, fmt.Errorf("encode the message's metadata: %w", err)
+	}
+	return append(append(line, '\n'), d.Body...), nil
+}
+
+func decode(content []byte) (*connector.Delivery, error) {
+	line, body, _ := bytes.Cut(content, []byte{'\n'})
+	var h header
+	decoder := json.NewDecoder(bytes.NewReader(line))
+	decoder.UseNumber()
+	if err := decoder.Decode(&h); err != nil {
+		return nil, fmt.Errorf("decode the message's metadata: %w", err)
+	}
+	d := &connector.Delivery{ID: h.ID, Key: h.Key, Type: h.Type, Time: h.Time, Meta: h.Meta, Origin: h.Origin, Body: body, Redelivered: true}
+	if h.Fault != nil {
+		d.Fault = service.Errorf(h.Fault.Status, h.Fault.Code, "%s", h.Fault.Message)
+	}
+	return d, nil
+}
+
+func truncate(s string) string {
+	if len(s) <= maxText {
+		return s
+	}
+	return strings.ToValidUTF8(s[:maxText], "") + "…"
+}

@@ -1,0 +1,173 @@
+package deadletter
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"slices"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// The capacity of each channel. When it is reached, the channel holds its messages instead.
+const (
+	MaxLetters = 100_000
+	MaxBytes   = 1 << 30
+)
+
+// partSize is how much of a message one row holds.
+const partSize = 4 << 20
+
+// partsSuffix follows the channel's ID in the rows that continue a large message. These rows
+// are dated partsAt, before any letter, so that lists omit them.
+const partsSuffix = "+"
+
+var partsAt = time.Unix(1, 0)
+
+// Config is what a store needs.
+type Config struct {
+	Letters odb.DeadLetters // must encrypt summaries and bodies
+	Leases  odb.Leases
+}
+
+// Store is the cluster's dead letters. It is safe for concurrent use.
+type Store struct {
+	cfg     Config
+	names   atomic.Pointer[channelNames]
+	counts  atomic.Pointer[map[string]int64]
+	changed chan struct{}
+}
+
+// New returns a store.
+func New(cfg Config) *Store {
+	s := &Store{cfg: cfg, changed: make(chan struct{}, 1)}
+	s.names.Store(&channelNames{})
+	s.counts.Store(&map[string]int64{})
+	return s
+}
+
+// Put stores a message that has no attempts left. It is durable when Put returns.
+func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, why connector.Failure) error {
+	content, err := encode(d)
+	if err != nil {
+		return err
+	}
+	parts := slices.Collect(slices.Chunk(content, partSize))
+	l := Letter{
+		Key: KeyOf(channel.ID, d), ChannelID: channel.ID, At: why.At, Channel: channel.Name, Transport: channel.S.Transport, Source: d.ID,
+		Service: why.Service, Version: why.Version, Node: why.Node, CID: why.CID, Attempts: why.Attempts, Status: why.Status, Code: why.Code,
+		Error: why.Error, Place: why.Place, Outgoing: why.Outgoing, Type: d.Type, Size: int64(len(d.Body)), Parts: len(parts) - 1,
+		HasBody: d.Stream == nil && (len(d.Body) > 0 || d.Fault == nil),
+	}
+	for i, part := range parts[1:] {
+		row := odb.DeadLetter{ID: partID(l.Key, i), Channel: channel.ID + partsSuffix, At: partsAt, Summary: []byte("{}"), Body: part}
+		if err := s.put(ctx, row); err != nil {
+			return err
+		}
+	}
+	return s.write(ctx, l, parts[0])
+}
+
+func partID(key string, index int) string { return key + "p" + strconv.Itoa(index) }
+
+func (s *Store) write(ctx context.Context, l Letter, first []byte) error {
+	l.Source, l.Error, l.Code, l.Type, l.Place = truncate(l.Source), truncate(l.Error), fmt.Sprintf("%.100s", l.Code), fmt.Sprintf("%.100s", l.Type), fmt.Sprintf("%.200s", l.Place)
+	l.Outgoing = l.Outgoing[:min(len(l.Outgoing), 10)]
+	summary, err := json.Marshal(l)
+	if err != nil {
+		return fmt.Errorf("encode the dead letter: %w", err)
+	}
+	defer s.recount()
+	return s.put(ctx, odb.DeadLetter{ID: l.Key, Channel: l.ChannelID, At: l.At, Summary: summary, Body: first})
+}
+
+func (s *Store) put(ctx context.Context, row odb.DeadLetter) error {
+	err := s.cfg.Letters.PutDeadLetter(ctx, row, odb.QueueLimit{Queue: row.Channel, MaxMessages: MaxLetters, MaxBytes: MaxBytes})
+	if odb.KindOf(err) == odb.Conflict {
+		return fmt.Errorf("the channel has reached its limit of %d dead letters or %s; resend or discard some: %w", MaxLetters, odb.Size(MaxBytes), err)
+	}
+	return err
+}
+
+// letterOf decodes a row. An unreadable letter is still listed, so that it can be discarded.
+func (s *Store) letterOf(row odb.DeadLetter) Letter {
+	var l Letter
+	if err := json.Unmarshal(row.Summary, &l); err != nil {
+		l = Letter{Status: 500, Error: "the dead letter cannot be decrypted or decoded"}
+	}
+	l.Key, l.ChannelID, l.At = row.ID, row.Channel, row.At
+	l.Channel = cmp.Or(s.nameOf(row.Channel), l.Channel)
+	return l
+}
+
+// Query selects letters; zero fields do not restrict.
+type Query struct {
+	Channel  string    // its name
+	From, To time.Time // To is exclusive
+	Oldest   bool      // oldest first
+	// AfterAt and AfterKey select the letters that follow this position in the list.
+	AfterAt  time.Time
+	AfterKey string
+}
+
+// pageSize is how many letters one request reads.
+const pageSize = 200
+
+// Each calls visit for the selected letters in order, until it returns false.
+func (s *Store) Each(ctx context.Context, q Query, visit func(Letter) bool) error {
+	rows := odb.DeadLetterQuery{Channel: s.idOf(q.Channel), Since: partsAt.Add(time.Second), Oldest: q.Oldest, BeforeAt: q.AfterAt, BeforeID: q.AfterKey, Limit: pageSize}
+	if q.From.After(rows.Since) {
+		rows.Since = q.From
+	}
+	if !q.Oldest && q.AfterAt.IsZero() && !q.To.IsZero() {
+		rows.BeforeAt, rows.BeforeID = q.To, "z" // follows every key
+	}
+	to := cmp.Or(q.To, time.UnixMicro(math.MaxInt64))
+	for {
+		page, err := s.cfg.Letters.ListDeadLetters(ctx, rows)
+		if err != nil {
+			return err
+		}
+		for _, row := range page {
+			if row.At.Before(to) && !visit(s.letterOf(row)) || q.Oldest && !row.At.Before(to) {
+				return nil
+			}
+			rows.BeforeAt, rows.BeforeID = row.At, row.ID
+		}
+		if len(page) < pageSize {
+			return nil
+		}
+	}
+}
+
+// Get returns a letter and its message, which cannot be settled. The error is NotFound if the
+// letter was resent or discarded.
+func (s *Store) Get(ctx context.Context, key string) (Letter, *connector.Delivery, error) {
+	row, err := s.cfg.Letters.DeadLetter(ctx, key)
+	if err != nil {
+		return Letter{}, nil, err
+	}
+	l := s.letterOf(row)
+	d, err := s.message(ctx, l, row.Body)
+	return l, d, err
+}
+
+func (s *Store) message(ctx context.Context, l Letter, first []byte) (*connector.Delivery, error) {
+	content := slices.Clip(first)
+	for i := range l.Parts {
+		part, err := s.cfg.Letters.DeadLetter(ctx, partID(l.Key, i))
+		if odb.KindOf(err) == odb.NotFound {
+			return nil, fmt.Errorf("its removal was interrupted; discard it again")
+		} else if err != nil {
+			return nil, err
+		}
+		content = append(content, part.Body...)
+	}
+	return decode(content)
+}

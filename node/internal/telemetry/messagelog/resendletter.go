@@ -1,0 +1,141 @@
+package messagelog
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// rememberedKeys is how many idempotency keys of resends a letter retains.
+const rememberedKeys = 10
+
+var errNoLetter = errors.New("it is already resolved: its dead letter was resent or discarded")
+
+func (l *Log) claim(ctx context.Context, key string) (*deadletter.Claim, error) {
+	c, err := l.cfg.Letters.Claim(ctx, key)
+	if odb.KindOf(err) == odb.NotFound {
+		return nil, errNoLetter
+	}
+	return c, err
+}
+
+// resendLetter resends a dead letter on this node. Success removes it.
+func (l *Log) resendLetter(ctx context.Context, key string, o order) answer {
+	out := answer{Resent: api.Resent{ID: o.ID, Outcome: skipped}}
+	c, err := l.claim(ctx, key)
+	if err == nil {
+		defer c.Release(ctx)
+		out.Was, out.Service = c.CID, c.Service
+		if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == o.Key }); i >= 0 {
+			return answer{Resent: c.Resends[i].Result}
+		}
+		err = l.resendClaimed(context.WithoutCancel(ctx), c, o, &out.Resent)
+	}
+	if err != nil {
+		out.Outcome, out.CID, out.Error, out.Resolved = skipped, "", err.Error(), errors.Is(err, errNoLetter)
+		out.Before = out.Resolved && o.Once
+	}
+	return out
+}
+
+// resendClaimed fills out with the result of a resend. After an error the service was not called.
+func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, o order, out *api.Resent) error {
+	message, err := c.Message(ctx)
+	if err != nil {
+		return err
+	}
+	deliver, timeout, err := l.cfg.Sender.Sources().Redeliver(ctx, c.ChannelID, message)
+	if err != nil || o.DryRun {
+		out.Outcome = waiting
+		return err
+	}
+	if err := c.Extend(ctx, timeout); err != nil {
+		return err
+	}
+	t := &target{record: recordOfLetter(c.Letter), message: rowOfLetter(c.Letter)}
+	r := &resend{target: t, call: callOf(t.record, callContext{}, trace.NewCID()), fromSource: true, deliver: deliver}
+	if o.Version != versionThen {
+		r.call.Service = "" // the channel's current one
+	}
+	out.CID = r.call.CID
+	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
+	if o.Key != "" {
+		if err := saveResend(ctx, c, o.Key, *out); err != nil {
+			return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
+		}
+	}
+	if err := l.cfg.Sender.send(ctx, r, o.Version == versionThen, out); err != nil {
+		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == o.Key })
+		return errors.Join(err, c.Save(ctx))
+	}
+	if out.Outcome == outcomes[done] {
+		err = c.Remove(ctx)
+		l.markAttempt(ctx, t.message, o, *out)
+	} else {
+		c.Attempts, c.Status, c.Error, c.Code, c.Place = c.Attempts+1, out.Status, out.Error, r.fault.Code, r.fault.Place
+		err = saveResend(ctx, c, o.Key, *out)
+	}
+	if err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("its dead letter could not be updated and is still listed: %v", err))
+	}
+	out.Warning = strings.Join(r.warnings, "; ")
+	return nil
+}
+
+func saveResend(ctx context.Context, c *deadletter.Claim, key string, result api.Resent) error {
+	if key != "" {
+		result.Error = fmt.Sprintf("%.150s", result.Error)
+		c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key }), deadletter.Resend{Key: key, Result: result})
+		c.Resends = c.Resends[max(0, len(c.Resends)-rememberedKeys):]
+	}
+	return c.Save(ctx)
+}
+
+// discardLetter deletes a dead letter.
+func (l *Log) discardLetter(ctx context.Context, key string, o order) api.Discarded {
+	c, err := l.claim(ctx, key)
+	if err != nil {
+		return api.Discarded{ID: o.ID, Outcome: skipped, Error: err.Error()}
+	}
+	defer c.Release(ctx)
+	if err := c.Remove(context.WithoutCancel(ctx)); err != nil {
+		return api.Discarded{ID: o.ID, Service: c.Service, Outcome: skipped, Error: err.Error()}
+	}
+	l.markAttempt(ctx, rowOfLetter(c.Letter), o, api.Resent{ID: o.ID, Outcome: api.ResolvedByDiscard})
+	return api.Discarded{ID: o.ID, Service: c.Service, Outcome: api.ResolvedByDiscard}
+}
+
+// markAttempt records the resolution of a letter with the attempt that led to it, if a reachable
+// node still has that.
+func (l *Log) markAttempt(ctx context.Context, letter api.Message, o order, result api.Resent) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+	defer cancel()
+	key, _ := letterKey(letter.ID)
+	for _, a := range l.histories(ctx, []api.Message{letter}, question{}, &api.Coverage{})[letter.Identity].Attempts {
+		if a.Letter != key {
+			continue
+		}
+		o.ID, o.Result = a.ID, &result
+		if _, err := atOwner(ctx, l, "/messages/mark", o, l.ownMark); err != nil {
+			l.cfg.Log.DebugContext(ctx, "cannot record the resolution of a dead letter", "message", a.ID, "error", err)
+		}
+	}
+}
+
+func (l *Log) ownMark(ctx context.Context, o order) (struct{}, error) {
+	id, _, err := parseID(o.ID)
+	if err != nil || o.Result == nil {
+		return struct{}{}, err
+	}
+	if o.Result.Outcome == api.ResolvedByDiscard {
+		o.Key = discardKey
+	}
+	return struct{}{}, l.mark(ctx, id, o.Key, o.By, *o.Result)
+}

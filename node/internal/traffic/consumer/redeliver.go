@@ -1,0 +1,68 @@
+package consumer
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+)
+
+// resendFunc calls the service of a resent message. If invalid is set, it returns that instead.
+type resendFunc = func(ctx context.Context, invalid error) ([]byte, error)
+
+// Redeliver prepares the resend of a dead letter with the current settings of its channel. It
+// needs no open source, so it works on any node. deliver completes c and calls run once, within
+// timeout; after an error, run was not called.
+func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.Delivery) (deliver func(context.Context, *service.Call, resendFunc) error, timeout time.Duration, err error) {
+	f := m.feedWithID(channelID)
+	if f == nil {
+		return nil, 0, errors.New("its channel is disabled or deleted; enable or restore the channel, or discard the message")
+	}
+	spec := f.channel.S
+	if d.Fault != nil && d.Fault.HTTPStatus() == http.StatusRequestEntityTooLarge {
+		if len(d.Body) == 0 {
+			return nil, 0, errors.New("it was too large to be stored; only its sender can resend it")
+		}
+		if int64(len(d.Body)) <= int64(spec.MaxBody) {
+			d.Fault = nil
+		}
+	}
+	return func(ctx context.Context, c *service.Call, run resendFunc) error {
+		ctx, cancel := context.WithTimeout(ctx, spec.Timeout.Std())
+		defer cancel()
+		release, err := m.hold(ctx, len(d.Body))
+		if err != nil {
+			return fmt.Errorf("%s has no memory for the message now; try again later", m.cfg.Node)
+		}
+		defer release()
+		m.calls.Add(1)
+		defer m.calls.Add(-1)
+		c.Service = cmp.Or(c.Service, spec.Service)
+		c.Deadline, _ = ctx.Deadline()
+		c.Message = &service.Message{ID: d.ID, Source: f.channel.Name, Attempt: 1, Time: time.Now(), Meta: d.Meta}
+		if d.Origin != nil {
+			c.HTTP, c.User = d.Origin.HTTP, d.Origin.User
+		}
+		defer closeBlobs(c)
+		var invalid error
+		if fault := f.workOf(d).fill(ctx, c); fault != nil {
+			invalid = fault
+		}
+		_, _ = run(ctx, invalid) // run reports the result
+		return nil
+	}, spec.Timeout.Std(), nil
+}
+
+func (m *Manager) feedWithID(id string) *feed {
+	for _, f := range m.current() {
+		if f.channel.ID == id {
+			return f
+		}
+	}
+	return nil
+}
