@@ -67,6 +67,7 @@ type Config struct {
 	Diagnosis    Diagnosis
 	ODB          ODBTools
 	KeyValues    KeyValues
+	Topics       Topics
 	Dictionaries Dictionaries
 	// Stats are the live figures of this node, or of all nodes.
 	Stats func(ctx context.Context, all bool) api.Stats
@@ -264,6 +265,7 @@ func (cfg *Config) check() error {
 	need("Sealer", cfg.Sealer != nil)
 	need("Keys", cfg.Keys != nil)
 	need("Cluster", cfg.Cluster != nil)
+	need("Topics", cfg.Topics != nil)
 	need("Joins", cfg.Joins != nil)
 	need("Restarts", cfg.Restarts != nil)
 	need("Replacement", cfg.Replacement != nil)

@@ -36,6 +36,7 @@ type endpoint struct {
 	timeout  time.Duration
 	accepts  []string // media types that a body may have, for Accept
 
+	definition odb.Named[*odb.ChannelSpec]
 	paramNames []string // of params
 
 	toldLarge atomic.Int64 // when the log last told of a body that is too large, in Unix seconds
@@ -56,7 +57,7 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 		return nil, err
 	}
 	e := &endpoint{
-		id: d.ID, name: d.Name, raw: d.Spec, spec: d.S, pattern: pattern, method: d.S.Method,
+		id: d.ID, name: d.Name, raw: d.Spec, definition: d, spec: d.S, pattern: pattern, method: d.S.Method,
 		maxBody: int64(d.S.MaxBody), timeout: d.S.Timeout.Std(), cors: newCORS(d.S),
 	}
 	for i, s := range pattern.Segments {

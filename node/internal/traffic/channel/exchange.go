@@ -118,6 +118,10 @@ func (x *exchange) serve(ctx context.Context, parts []string) {
 	}
 	x.call.Exchange = x.noted
 	x.call.Deadline = x.start.Add(x.e.timeout)
+	if x.e.spec.Async {
+		x.enqueue(ctx)
+		return
+	}
 	out, err := x.m.invoker.Invoke(ctx, &x.call)
 	if err != nil {
 		x.fail(x.serviceProblem(ctx, err))

@@ -49,6 +49,7 @@ type Config struct {
 	Invoker  Invoker       // required
 	Services Services      // required
 	Security Authenticator // required
+	Backlog  Backlog       // required for asynchronous channels
 	Observer Observer      // nil observes nothing
 	Tracer   *trace.Tracer // is told of every request; nil: nobody is
 	// BodyMemory is how many bytes all requests with a body may take together, what is
@@ -65,6 +66,7 @@ type Manager struct {
 	invoker  Invoker
 	services Services
 	security Authenticator
+	backlog  Backlog
 	observer Observer
 	tracer   *trace.Tracer
 	log      *slog.Logger
@@ -94,8 +96,8 @@ func New(cfg Config) (*Manager, error) {
 	}
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer,
-		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
-		spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
+		log:     cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
+		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {
 		m.now = time.Now

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -45,6 +46,7 @@ func codes() []string {
 		service.CodeInternal, service.CodeTimeout, service.CodeInvalid, service.CodeOutput, service.CodeDisabled,
 		service.CodeBusy, service.CodeDepth, service.CodeMemory, service.CodeStack, service.CodeOutgoing,
 		service.CodeOutDown, service.CodeSQL, service.CodeSpoolFull,
+		topics.CodeFull, topics.CodeNoSubscription, topics.CodeUnavailable, topics.CodeOutcomeUnknown,
 	}
 }
 
@@ -105,6 +107,11 @@ var told = map[string]struct {
 	service.CodeOutDown:   {"a remote system is unavailable; try again later", 5 * time.Second},
 	service.CodeSpoolFull: {noSpace, retrySpool},
 	service.CodeTooLarge:  {"the request, or data read or produced while processing it, exceeds a size limit", 0},
+
+	topics.CodeFull:           {"the message was not stored because the backlog is full; try again later", 5 * time.Second},
+	topics.CodeNoSubscription: {"the message was not stored because it has no recipient", 0},
+	topics.CodeUnavailable:    {"the message was not stored; try again later", 5 * time.Second},
+	topics.CodeOutcomeUnknown: {"the message may or may not have been stored; try again with the same idempotency key", time.Second},
 }
 
 // untold are the node's own codes that tell nothing beyond themselves.

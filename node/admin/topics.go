@@ -1,0 +1,81 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// Topics are the cluster's durable topics.
+type Topics interface {
+	Subscriptions(ctx context.Context) ([]api.Subscription, error)
+	// Publish returns a [*service.Error] if the message is rejected.
+	Publish(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error)
+	// Purge returns the number of deleted messages, also with an error.
+	Purge(ctx context.Context, id string) (int64, error)
+}
+
+func (a *API) topicRoutes() []route {
+	return []route{
+		{
+			method: http.MethodGet, path: "/subscriptions", role: odb.Viewer, id: "listSubscriptions", answer: api.List[api.Subscription]{}, handle: a.listSubscriptions,
+			summary: "List the backlogs of topic channels and asynchronous HTTP channels, including those that deleted channels left.",
+		},
+		{
+			method: http.MethodPost, path: "/subscriptions/{id}/purge", role: odb.Admin, id: "purgeSubscription", timeout: time.Hour, answer: api.Purged{}, handle: a.purgeSubscription,
+			summary: "Permanently delete a subscription's undelivered messages, including delayed ones. Dead letters remain.",
+		},
+		{
+			method: http.MethodPost, path: "/topics/{name}/publish", role: odb.Operator, id: "publish", limit: odb.MaxTopicMessage + smallBody, body: api.Publish{}, answer: api.Published{}, handle: a.publish,
+			summary: "Store a message for every subscription of a topic. Returns once the message is durable.",
+		},
+	}
+}
+
+func (a *API) listSubscriptions(c *call) (any, error) {
+	all, err := a.cfg.Topics.Subscriptions(c.Context())
+	return api.List[api.Subscription]{Items: all}, err
+}
+
+func (a *API) purgeSubscription(c *call) (any, error) {
+	id := c.param("id")
+	for _, channel := range a.cfg.Snapshot().List("channel") {
+		if channel.ID == id {
+			c.about("channel", channel.Name)
+		}
+	}
+	n, err := a.cfg.Topics.Purge(c.Context(), id)
+	if err == nil || n > 0 {
+		a.audit(c, "subscription purged", "subscription", id, "messages", n)
+	}
+	return api.Purged{Messages: n}, err
+}
+
+func (a *API) publish(c *call) (any, error) {
+	in, err := decode[api.Publish](c)
+	if err != nil {
+		return nil, err
+	}
+	topic := c.param("name")
+	out, err := a.cfg.Topics.Publish(c.Context(), c.cid(), topic, in)
+	if err != nil {
+		return nil, publishProblem(service.AsError(err))
+	}
+	a.audit(c, "message published", "topic", topic, "id", out.ID, "duplicate", out.Duplicate)
+	return out, nil
+}
+
+func publishProblem(e *service.Error) *api.Problem {
+	switch e.Code {
+	case service.CodeArguments:
+		return refuse(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", e.Message)
+	case topics.CodeNoSubscription:
+		return refuse(http.StatusNotFound, e.Code, "%s", e.Message)
+	}
+	return refuse(e.HTTPStatus(), e.Code, "%s", e.Message)
+}

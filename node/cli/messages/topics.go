@@ -1,0 +1,158 @@
+package messages
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/odb"
+)
+
+func newTopics(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "topics", Short: "Show the backlogs of topics and asynchronous channels",
+		Long: `Lists each subscription: a channel with transport=topic, or an HTTP channel with
+async=true. DEPTH counts the messages that are waiting or being processed, and
+DELAYED those that are not yet due. IN/S and OUT/S are the messages stored and
+completed per second over the last minute. DEAD counts dead letters; list them
+with "signalbox messages --unresolved".
+
+A backlog is orphaned if its channel was deleted or no longer consumes stored
+messages. It remains until the channel is restored or the backlog is purged.`,
+		Example: `  signalbox topics
+  signalbox topics -o json | jq '.[] | select(.oldest_seconds > 60)'`,
+		Args: command.Args(0, 0, ""),
+		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
+			all, err := c.Subscriptions(ctx)
+			if err != nil {
+				return fmt.Errorf("list subscriptions: %w", err)
+			}
+			return a.Show(all, func(o *screen.Screen) { subscriptionTable(o, all) })
+		}),
+	}
+	cmd.AddCommand(newPublish(a), newPurge(a))
+	return cmd
+}
+
+func subscriptionTable(o *screen.Screen, all []client.Subscription) {
+	if len(all) == 0 {
+		o.Line("no subscriptions; create a channel with transport=topic or async=true")
+		return
+	}
+	styles := map[string]screen.Style{api.SubscriptionActive: screen.Green, api.SubscriptionDisabled: screen.Yellow, api.SubscriptionOrphaned: screen.Red}
+	var rows [][]screen.Cell
+	for _, s := range all {
+		oldest := "-"
+		if s.Depth > 0 {
+			oldest = odb.Duration(time.Duration(s.Oldest) * time.Second).String()
+		}
+		rows = append(rows, screen.Row(
+			screen.OrDash(s.Topic), cmp.Or(s.Channel, s.ID), screen.Styled(styles[s.State], s.State), s.Depth, s.Delayed, oldest,
+			strconv.FormatFloat(s.InRate, 'f', 1, 64), strconv.FormatFloat(s.OutRate, 'f', 1, 64), s.DeadLetters,
+		))
+	}
+	o.Table([]string{"TOPIC", "CHANNEL", "STATE", "DEPTH", "DELAYED", "OLDEST", "IN/S", "OUT/S", "DEAD"}, rows)
+}
+
+// completeSubscription completes the first argument with a field of the subscriptions.
+func (a *app) completeSubscription(field func(client.Subscription) string) command.Completer {
+	return func(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {
+		if len(given) > 0 {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		return a.Ask(cmd, func(ctx context.Context, c *client.Client) (names []string, err error) {
+			all, err := c.Subscriptions(ctx)
+			for _, s := range all {
+				if name := field(s); name != "" && !slices.Contains(names, name) {
+					names = append(names, name)
+				}
+			}
+			return names, err
+		}), cobra.ShellCompDirectiveNoFileComp
+	}
+}
+
+func newPublish(a *app) *cobra.Command {
+	var in client.Publish
+	var data string
+	cmd := &cobra.Command{
+		Use: "publish TOPIC", Short: "Publish a message to a topic",
+		Long: `Stores a JSON message for every subscription of the topic and prints its ID. If
+the topic has no subscription, nothing is stored and the exit code is 3.`,
+		Example: `  signalbox topics publish orders -d '{"order": 1001}'
+  signalbox topics publish orders -d @order.json --id order-1001 --key customer-7
+  signalbox topics publish reminders -d '{"order": 1001}' --delay 24h`,
+		Args:              command.Args(1, 1, "TOPIC"),
+		ValidArgsFunction: a.completeSubscription(func(s client.Subscription) string { return s.Topic }),
+		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) (err error) {
+			if in.Body, err = a.CallInput(data); err != nil {
+				return err
+			}
+			if in.Body == nil {
+				return command.Usagef("the message is missing").Trying(`add -d '{"order": 1001}'`)
+			}
+			out, err := c.Publish(ctx, given[0], in)
+			if err != nil {
+				return fmt.Errorf("publish to %s: %w", given[0], err)
+			}
+			return a.Show(out, func(o *screen.Screen) {
+				o.Line("%s %s", screen.Pick(out.Duplicate, "ignored the duplicate", "published"), screen.Clean(out.ID))
+			})
+		}),
+	}
+	cmd.Flags().StringVarP(&data, "data", "d", "", "message: JSON, @FILE, or - for standard input")
+	cmd.Flags().StringVar(&in.ID, "id", "", "message ID, which deduplicates (default: generated)")
+	cmd.Flags().StringVar(&in.Key, "key", "", "process messages with this key in order")
+	cmd.Flags().StringVar(&in.Delay, "delay", "", "deliver the message after this duration, such as 10m")
+	return cmd
+}
+
+func newPurge(a *app) *cobra.Command {
+	var yes bool
+	cmd := &cobra.Command{
+		Use: "purge CHANNEL", Short: "Delete the undelivered messages of a subscription",
+		Long: `Permanently deletes a subscription's undelivered messages, including delayed
+ones. Other subscriptions of the topic and dead letters are not affected, and
+running calls complete. For a deleted channel, pass the ID that "signalbox
+topics" shows.
+
+Requires the admin role and is recorded in the audit log.`,
+		Example:           `  signalbox topics purge billing --yes`,
+		Args:              command.Args(1, 1, "CHANNEL"),
+		ValidArgsFunction: a.completeSubscription(func(s client.Subscription) string { return cmp.Or(s.Channel, s.ID) }),
+		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			name := odb.CleanName(given[0])
+			all, err := c.Subscriptions(ctx)
+			if err != nil {
+				return fmt.Errorf("list subscriptions: %w", err)
+			}
+			i := slices.IndexFunc(all, func(s client.Subscription) bool { return name != "" && (s.Channel == name || s.ID == name) })
+			if i < 0 {
+				return command.Failf(command.ExitNotFound, "no subscription has the channel name or ID %q", name).Trying("signalbox topics")
+			}
+			if !yes {
+				if err := a.Confirm(fmt.Sprintf("permanently delete %s of %s", screen.Plural(all[i].Depth+all[i].Delayed, "undelivered message"), screen.Clean(name))); err != nil {
+					return err
+				}
+			}
+			out, err := c.PurgeSubscription(ctx, all[i].ID)
+			if err != nil {
+				return fmt.Errorf("purge %s: %w", name, err)
+			}
+			return a.Show(out, func(o *screen.Screen) {
+				o.Line("deleted %s of %s", screen.Plural(out.Messages, "message"), screen.Clean(name))
+			})
+		}),
+	}
+	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	return cmd
+}

@@ -1,0 +1,82 @@
+package channel
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// Backlog stores the calls of asynchronous channels.
+type Backlog interface {
+	// Defer returns once the call is durable. Its error is a [*service.Error].
+	Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error)
+}
+
+// Validators provides the input validators of services; [*service.Registry] is one.
+type Validators interface {
+	Validator(service string) *service.Validator
+}
+
+// enqueue validates and stores the call of an asynchronous channel, and responds with 202.
+func (x *exchange) enqueue(ctx context.Context) {
+	if x.unacceptable(http.StatusAccepted) { // before anything is stored
+		x.fail(x.notAcceptable())
+		return
+	}
+	if len(x.call.Input) == 0 {
+		x.call.Input = []byte("null")
+	}
+	if x.noted != nil {
+		x.noted.Input = x.call.Input
+	}
+	if p := x.validate(ctx); p != nil {
+		x.fail(p)
+		return
+	}
+	delete(x.info.Header, "Cookie")
+	delete(x.info.Header, "Proxy-Authorization")
+	ctx, cancel := context.WithDeadline(ctx, x.call.Deadline)
+	defer cancel()
+	key := strings.Trim(x.r.Header.Get("Idempotency-Key"), `"`) // clients send it with or without quotes
+	stored, err := x.m.backlog.Defer(ctx, x.e.definition, &x.call, key)
+	if err != nil {
+		p := x.serviceProblem(ctx, err)
+		x.blame(p, service.AsError(err).Fault().Message)
+		x.fail(p)
+		return
+	}
+	out, _ := json.Marshal(stored) // a string and a boolean
+	if x.noted != nil {
+		x.noted.Output = out
+	}
+	x.call.Reply.Status = http.StatusAccepted
+	x.answer(ctx, out)
+}
+
+// validate checks the input as the invoker will. If the service is not deployed, any input
+// is stored.
+func (x *exchange) validate(ctx context.Context) *problem.Doc {
+	validators, ok := x.m.services.(Validators)
+	if !ok {
+		return nil
+	}
+	var faults odb.Faults
+	omitted := 0
+	validators.Validator(x.call.Service).Validate(x.call.Input, func(v service.Violation) {
+		if len(faults) == service.MaxViolations {
+			omitted++
+		} else {
+			faults = append(faults, odb.Fault{Pointer: v.Pointer(), Message: v.Message})
+		}
+	})
+	if len(faults) == 0 {
+		return nil
+	}
+	return x.serviceProblem(ctx, service.InvalidInput(x.call.Service, faults, omitted))
+}

@@ -1,0 +1,166 @@
+package topics
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/odb"
+)
+
+const (
+	nearlyFull = 0.8
+	purgeBatch = 1000
+)
+
+// Subscriptions reads the backlogs of all subscriptions, and the orphaned ones, from the ODB.
+func (m *Manager) Subscriptions(ctx context.Context) ([]api.Subscription, error) {
+	list, err := m.cfg.Store.QueueStates(ctx)
+	if err != nil {
+		return nil, err
+	}
+	dead, err := m.cfg.Store.CountDeadLetters(ctx)
+	if err != nil {
+		return nil, err
+	}
+	routes, now := m.routes.Load(), time.Now()
+	all := []api.Subscription{}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for queue, state := range routes.statesOf(list) {
+		s := routes.describe(state)
+		s.DeadLetters = dead[queue]
+		if o := m.queues[queue]; o != nil {
+			s.InRate, s.OutRate = o.rates(state, now)
+		}
+		all = append(all, s)
+	}
+	slices.SortFunc(all, func(a, b api.Subscription) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.ID, b.ID))
+	})
+	return all, nil
+}
+
+func (r *routes) describe(state odb.QueueState) api.Subscription {
+	c, exists := r.channels[state.Queue]
+	s := api.Subscription{
+		ID: state.Queue, Channel: c.Name, State: api.SubscriptionOrphaned, Depth: state.Messages, Delayed: state.Delayed,
+		Bytes: state.Bytes, Oldest: state.Oldest.Seconds(), Published: state.Published,
+	}
+	if !exists || !c.S.Queued() {
+		if !strings.HasPrefix(state.Topic, requestPrefix) {
+			s.Topic = state.Topic
+		}
+		return s
+	}
+	s.Topic, s.Service, s.State = c.S.Topic.Name, c.S.Service, api.SubscriptionActive
+	s.MaxMessages, s.MaxBytes = int64(c.S.Topic.MaxMessages), int64(c.S.Topic.MaxBytes)
+	if !c.S.Enabled {
+		s.State = api.SubscriptionDisabled
+	}
+	return s
+}
+
+// Purge deletes as many of a subscription's messages as it has when Purge starts, and returns
+// how many it deleted, also with an error. Calls that are already running complete.
+func (m *Manager) Purge(ctx context.Context, id string) (purged int64, err error) {
+	list, err := m.cfg.Store.QueueStates(ctx)
+	if err != nil {
+		return 0, err
+	}
+	state, ok := m.routes.Load().statesOf(list)[id]
+	if !ok {
+		return 0, odb.Errorf(odb.NotFound, "purge subscription", id, "no subscription has this ID; run signalbox topics to list them")
+	}
+	defer m.discardReadAhead(context.WithoutCancel(ctx), id)
+	for total := state.Messages + state.Delayed; purged < total; {
+		n, err := m.cfg.Store.PurgeQueue(ctx, id, int(min(purgeBatch, total-purged)))
+		if purged += int64(n); err != nil || n == 0 {
+			return purged, err
+		}
+	}
+	return purged, nil
+}
+
+// discardReadAhead stops the consumer from delivering purged messages. If a node cannot be
+// told, the lease is released, which the consumer notices within a second.
+func (m *Manager) discardReadAhead(ctx context.Context, queue string) {
+	defer signal(m.repoll)
+	m.reset(queue)
+	if m.cfg.Peers == nil {
+		return
+	}
+	asking, cancel := context.WithTimeout(ctx, peer.Patience)
+	defer cancel()
+	replies := peer.AskAll(asking, m.cfg.Peers, resetPath, queue, func(context.Context) (struct{}, error) { return struct{}{}, nil })
+	if !slices.ContainsFunc(replies, func(r peer.Reply[struct{}]) bool { return r.Err != nil }) {
+		return
+	}
+	ctx, cancel = context.WithTimeout(ctx, odbTimeout)
+	defer cancel()
+	l, err := m.cfg.Leases.ReadLease(ctx, leaseName(queue))
+	if err == nil && l.Left > 0 {
+		err = m.cfg.Leases.ReleaseLease(ctx, l)
+	}
+	if err != nil {
+		m.log.WarnContext(ctx, "cannot interrupt the consumer of a purged subscription; it may still deliver messages that it has read", "subscription", queue, "error", err)
+	}
+}
+
+// Problems reports backlogs that are nearly full or orphaned, subscriptions that have not
+// received an expected message, and consumers that cannot use the ODB.
+func (m *Manager) Problems() []odb.Problem {
+	var all []odb.Problem
+	add := func(channel, reason string) {
+		if reason != "" {
+			all = append(all, odb.Problem{Kind: "channel", Name: channel, Reason: reason})
+		}
+	}
+	routes := m.routes.Load()
+	m.mu.Lock()
+	for queue, o := range m.queues {
+		s := routes.describe(o.state)
+		add(cmp.Or(s.Channel, s.ID), backlogProblem(s))
+		if s.State != api.SubscriptionActive || m.failing.err != nil {
+			continue
+		}
+		if every := routes.channels[queue].S.ExpectEvery; every > 0 && time.Since(o.arrived) > every.Std() {
+			add(s.Channel, fmt.Sprintf("no message has arrived since %s, but expect_every is %s", o.arrived.UTC().Format(time.RFC3339), every))
+		}
+	}
+	m.mu.Unlock()
+	for _, s := range m.currentSources() {
+		s.mu.Lock()
+		for activity, o := range s.failing {
+			if err := o.after(m.cfg.Patience); err != nil {
+				add(s.channel.Name, fmt.Sprintf("cannot %s: %v", activity, err))
+			}
+		}
+		s.mu.Unlock()
+	}
+	slices.SortFunc(all, func(a, b odb.Problem) int {
+		return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.Reason, b.Reason))
+	})
+	return all
+}
+
+// backlogProblem has no counts in its text, so that the problem is stable while they change.
+func backlogProblem(s api.Subscription) string {
+	messages := s.Depth + s.Delayed
+	switch {
+	case messages == 0:
+		return ""
+	case s.State == api.SubscriptionOrphaned && s.Channel == "":
+		return "this deleted channel left undelivered messages; roll back the deletion to deliver them, or run signalbox topics purge " + s.ID
+	case s.State == api.SubscriptionOrphaned:
+		return "stored messages are not being delivered because the channel is no longer asynchronous or subscribed to a topic; restore that setting until they are delivered, or run signalbox topics purge " + s.ID
+	case float64(messages) >= nearlyFull*float64(s.MaxMessages) || float64(s.Bytes) >= nearlyFull*float64(s.MaxBytes):
+		return "the backlog is at least 80% full, and publishers are rejected at the limit; run signalbox topics for details, and check the service or raise topic.max_messages and topic.max_bytes"
+	}
+	return ""
+}

@@ -1,0 +1,135 @@
+package topics
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// ackLinger is how long an acknowledgement waits for others to share its transaction.
+const ackLinger = 25 * time.Millisecond
+
+func (t *term) delivery(m odb.Queued) *connector.Delivery {
+	seq, size := m.Seq, int64(len(m.Body))
+	d := &connector.Delivery{
+		Attempt: m.Attempts + 1, Redelivered: m.Attempts > 0, Type: "application/json", Time: m.At, Revoked: t.revoked.Done(),
+		Failed: func(_ context.Context, attempts int) {
+			if attempts > 0 {
+				t.mu.Lock()
+				defer t.mu.Unlock()
+				t.record(seq, attempts)
+			}
+		},
+		Settle: func(_ context.Context, v connector.Verdict, _ []byte) error {
+			t.settle(seq, size, v)
+			return nil
+		},
+	}
+	h, body, err := decode(m.Body)
+	if err != nil {
+		d.ID, d.Body = fmt.Sprintf("%s-%d", t.channel.ID, seq), m.Body[:min(size, odb.MaxTopicMessage)]
+		d.Fault = service.Errorf(http.StatusBadRequest, "invalid_body", "%v", err)
+		return d
+	}
+	d.ID, d.Key, d.Body, d.Origin = h.ID, h.Key, body, &h.Origin
+	if h.Origin.Decoded() { // the HTTP channel has checked the size of the request
+		return d
+	}
+	d.Meta = map[string]any{"topic": map[string]any{"name": h.Topic, "key": h.Key, "published": h.Published.Format(time.RFC3339Nano)}}
+	if limit := t.channel.S.MaxBody; int64(len(body)) > int64(limit) {
+		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the message has %d bytes, which exceeds the channel's max_body of %s; raise it and resend the message", len(body), limit)
+	}
+	return d
+}
+
+// settle never waits for the ODB. Acknowledgements are written in the order of their
+// settlement, so after a crash each key repeats only its latest messages, in order.
+func (t *term) settle(seq, size int64, v connector.Verdict) {
+	if t.checkLease(); v == connector.Returned {
+		t.revoke() // its successors must not overtake it, so the next term reads it again
+	}
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if v != connector.Returned {
+		t.record(seq, 0)
+	}
+	t.out--
+	t.bytes -= size
+	signal(t.settled)
+}
+
+// record queues a settlement. t.mu must be held.
+func (t *term) record(seq int64, attempts int) {
+	if !t.lost {
+		t.acks = append(t.acks, odb.Settlement{Queue: t.channel.ID, Seq: seq, Attempts: attempts})
+		signal(t.acked)
+	}
+}
+
+// acknowledge writes settlements until ctx ends, and then tries once to write the rest.
+func (t *term) acknowledge(ctx context.Context) {
+	for {
+		select {
+		case <-t.acked:
+			sleep(ctx, ackLinger)
+		case <-ctx.Done():
+		}
+		last := ctx.Err() != nil
+		err := t.flush(context.WithoutCancel(ctx))
+		if last {
+			if err != nil {
+				t.log.WarnContext(ctx, "cannot acknowledge messages; they will be delivered again", "error", err)
+			}
+			return
+		}
+		if err != nil {
+			sleep(ctx, retryPause)
+			signal(t.acked)
+		}
+	}
+}
+
+// flush writes the settlements that are queued when it starts. It first verifies the lease: in
+// a restored ODB, the same sequence numbers can belong to other messages.
+func (t *term) flush(ctx context.Context) error {
+	t.checkLease()
+	t.mu.Lock()
+	pending := t.acks // later ones are only appended
+	t.mu.Unlock()
+	for batch := range slices.Chunk(pending, readAhead) {
+		started := time.Now()
+		written, err := t.write(ctx, batch)
+		if t.note("acknowledge messages", err, started); !written {
+			return err
+		}
+		t.mu.Lock()
+		if !t.lost {
+			t.acks = t.acks[len(batch):]
+		}
+		t.mu.Unlock()
+		signal(t.settled)
+	}
+	return nil
+}
+
+func (t *term) write(ctx context.Context, batch []odb.Settlement) (written bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, min(odbTimeout, time.Until(t.held.Until())))
+	defer cancel()
+	own := t.held.Lease()
+	current, err := t.m.cfg.Leases.ReadLease(ctx, own.Name)
+	if err != nil {
+		return false, err
+	}
+	if current.Holder != own.Holder || current.Term != own.Term || current.Left == 0 {
+		t.lose()
+		return false, nil
+	}
+	err = t.m.cfg.Store.SettleQueued(ctx, batch)
+	return err == nil, err
+}

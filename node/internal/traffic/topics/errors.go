@@ -1,0 +1,58 @@
+package topics
+
+import (
+	"errors"
+	"net/http"
+
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// The codes with which a publisher is rejected, all with status 503.
+const (
+	CodeFull           = "topic.full"
+	CodeNoSubscription = "topic.no_subscription"
+	CodeUnavailable    = "topic.unavailable"
+	CodeOutcomeUnknown = "topic.outcome_unknown"
+)
+
+// rejected returns the error of a message that was certainly not stored.
+func rejected(status int, code, format string, args ...any) *service.Error {
+	e := service.Errorf(status, code, format, args...)
+	e.Details = map[string]any{"sent": false}
+	return e
+}
+
+func invalid(format string, args ...any) *service.Error {
+	return rejected(http.StatusInternalServerError, service.CodeArguments, "cannot publish: "+format, args...)
+}
+
+func tooLarge(what string, size, limit int) *service.Error {
+	return rejected(http.StatusRequestEntityTooLarge, service.CodeTooLarge, "the size of %s is %d bytes, but the limit is %d; store large data elsewhere and publish a reference to it", what, size, limit)
+}
+
+// unavailable keeps the cause out of the message, because it can name hosts.
+func unavailable(cause error) *service.Error {
+	e := rejected(http.StatusServiceUnavailable, CodeUnavailable, "the message was not stored because the ODB is unavailable, overloaded or not writable; try again later")
+	e.Cause = cause
+	return e
+}
+
+func outcomeUnknown(cause error) *service.Error {
+	e := service.Errorf(http.StatusServiceUnavailable, CodeOutcomeUnknown, "the ODB did not confirm the message, so it may or may not have been stored; publish it again with the same id")
+	e.Details, e.Cause = map[string]any{"outcome": "unknown"}, cause
+	return e
+}
+
+// writeFailure classifies an error of Enqueue. In doubt, the outcome is unknown.
+func writeFailure(err error) *service.Error {
+	if is[*odb.Away](err) || is[*odb.Unwritable](err) || is[*odb.Frozen](err) || is[*odb.Moved](err) || is[*odb.Unmigrated](err) || odb.KindOf(err) == odb.Invalid {
+		return unavailable(err)
+	}
+	return outcomeUnknown(err)
+}
+
+func is[E error](err error) bool {
+	_, ok := errors.AsType[E](err)
+	return ok
+}

@@ -1,0 +1,198 @@
+package topics
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/odb"
+)
+
+// Store holds the messages.
+type Store interface {
+	odb.Queues
+	CountDeadLetters(ctx context.Context) (map[string]int64, error)
+}
+
+// Configuration is the stored configuration.
+type Configuration interface {
+	Revision(ctx context.Context) (int64, error)
+}
+
+// Config is what a manager needs. Node, Store and Leases are required.
+type Config struct {
+	Node   string // name of this node
+	Store  Store
+	Leases odb.Leases
+	Peers  *peer.Nodes // nil if there are no other nodes
+
+	// Before a topic without subscriptions is rejected, Await is called with the latest revision
+	// of Configuration. It returns once the manager has applied it. Both can be nil.
+	Configuration Configuration
+	Await         func(ctx context.Context, revision int64) error
+
+	Poll     time.Duration // between readings of all queues' states; 0 means 1s
+	Idle     time.Duration // after which a consumer without work releases its lease; 0 means 5s
+	LeaseTTL time.Duration // 0 means 8s
+	Patience time.Duration // how long the ODB may fail before that is reported; 0 means 15s
+	Log      *slog.Logger  // nil means slog.Default()
+}
+
+// odbTimeout limits each call to the ODB.
+const odbTimeout = 10 * time.Second
+
+// Manager publishes and delivers the messages of one node. It is safe for concurrent use.
+type Manager struct {
+	cfg     Config
+	log     *slog.Logger
+	routes  atomic.Pointer[routes]
+	writer  *writer
+	hints   *hints
+	metrics *metrics
+	repoll  chan struct{}
+	holding atomic.Int64 // number of leases
+
+	mu      sync.Mutex
+	sources map[string]*source // by queue; the latest, which may be closing
+	queues  map[string]*observed
+	failing outage // of the poll
+}
+
+// routes are the channels of one snapshot. They never change.
+type routes struct {
+	channels map[string]odb.Named[*odb.ChannelSpec] // all of them, by ID
+	topics   map[string]*target
+	queued   int // number of channels that have a queue
+}
+
+// target is where a message is stored.
+type target struct {
+	name     string // scope of deduplication
+	queues   []odb.QueueLimit
+	remember time.Duration
+}
+
+func (t *target) add(c odb.Named[*odb.ChannelSpec]) *target {
+	t.queues = append(t.queues, odb.QueueLimit{Queue: c.ID, MaxMessages: int64(c.S.Topic.MaxMessages), MaxBytes: int64(c.S.Topic.MaxBytes)})
+	t.remember = max(t.remember, c.S.Topic.Deduplicate.Std())
+	return t
+}
+
+// New returns a manager without subscriptions.
+func New(cfg Config) *Manager {
+	cfg.Poll, cfg.Idle = cmp.Or(cfg.Poll, time.Second), cmp.Or(cfg.Idle, 5*time.Second)
+	cfg.LeaseTTL, cfg.Patience = cmp.Or(cfg.LeaseTTL, 8*time.Second), cmp.Or(cfg.Patience, 15*time.Second)
+	m := &Manager{
+		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "topics"), repoll: make(chan struct{}, 1),
+		hints: &hints{peers: cfg.Peers, pending: map[string]map[string]bool{}}, metrics: newMetrics(),
+		sources: map[string]*source{}, queues: map[string]*observed{},
+	}
+	m.writer = newWriter(cfg.Store, m.stored)
+	m.routes.Store(&routes{})
+	return m
+}
+
+// Apply activates the subscriptions of snap, including the disabled ones.
+func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
+	next := &routes{channels: map[string]odb.Named[*odb.ChannelSpec]{}, topics: map[string]*target{}}
+	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
+		next.channels[c.ID] = c
+		if c.S.Queued() {
+			next.queued++
+		}
+		if name := c.S.Topic.Name; c.S.Transport == odb.TransportTopic {
+			next.topics[name] = cmp.Or(next.topics[name], &target{name: name}).add(c)
+		}
+	}
+	if previous := m.routes.Swap(next); previous.queued+next.queued > 0 {
+		signal(m.repoll)
+	}
+	return nil
+}
+
+// Run polls the queues until ctx ends. Publishing works without it.
+func (m *Manager) Run(ctx context.Context) error {
+	for ctx.Err() == nil {
+		timer := time.NewTimer(m.poll(ctx))
+		select {
+		case <-ctx.Done():
+		case <-timer.C:
+		case <-m.repoll:
+			sleep(ctx, minPoll)
+		}
+		timer.Stop()
+	}
+	return nil
+}
+
+// Close waits for the writes, hints and closed sources that are still finishing.
+func (m *Manager) Close() error {
+	m.writer.close()
+	m.hints.close()
+	for _, s := range m.currentSources() {
+		s.stop()
+		<-s.done
+	}
+	return nil
+}
+
+func (m *Manager) currentSources() map[string]*source {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return maps.Clone(m.sources)
+}
+
+func (m *Manager) source(queue string) *source {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.sources[queue]
+}
+
+// outage is a series of consecutive failures.
+type outage struct {
+	err   error
+	since time.Time
+}
+
+// note records the result of an attempt that started at the given time.
+func (o *outage) note(err error, started time.Time) {
+	if o.err == nil {
+		o.since = started
+	}
+	o.err = err
+}
+
+// after returns the latest error if the failures have lasted for d.
+func (o *outage) after(d time.Duration) error {
+	if o.err == nil || time.Since(o.since) < d {
+		return nil
+	}
+	return o.err
+}
+
+func signal(c chan<- struct{}) {
+	select {
+	case c <- struct{}{}:
+	default:
+	}
+}
+
+// sleep reports false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	if d <= 0 {
+		return ctx.Err() == nil
+	}
+	timer := time.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-ctx.Done():
+		return false
+	case <-timer.C:
+		return true
+	}
+}

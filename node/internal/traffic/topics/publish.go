@@ -1,0 +1,204 @@
+package topics
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+const (
+	opPublish = "topic.publish"
+	maxDelay  = 366 * 24 * time.Hour
+	// requestPrefix starts the topic of an asynchronous channel. A topic's name cannot contain a slash.
+	requestPrefix = "channel/"
+)
+
+// Operations returns the host operation behind ctx.publish.
+func (m *Manager) Operations() map[string]service.Operation {
+	return map[string]service.Operation{opPublish: m.opPublish}
+}
+
+func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+	var in struct {
+		Topic string          `json:"topic"`
+		Body  json.RawMessage `json:"body"`
+		ID    string          `json:"id"`
+		Key   string          `json:"key"`
+		Delay string          `json:"delay"`
+	}
+	if err := service.DecodeArgs(opPublish, args, &in); err != nil {
+		return nil, err
+	}
+	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
+	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, originOf(c, span))
+	c.Exchange.End(span, service.AsError(err).Fault())
+	return out, err
+}
+
+func originOf(c *service.Call, span int) connector.Origin {
+	o := connector.Origin{CID: c.CID, Trace: http.Header{}}
+	c.Exchange.Lead(span, o.Trace)
+	return o
+}
+
+// Publish stores a message for every subscription of a topic, and returns once it is durable.
+// The error is a [*service.Error].
+func (m *Manager) Publish(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error) {
+	return m.publish(ctx, topic, in, connector.Origin{CID: cid})
+}
+
+func (m *Manager) publish(ctx context.Context, topic string, in api.Publish, origin connector.Origin) (api.Published, error) {
+	topic = odb.CleanName(topic)
+	delay, err := check(topic, in)
+	if err != nil {
+		return api.Published{}, m.metrics.reject(err)
+	}
+	to, err := m.resolve(ctx, topic)
+	if err != nil {
+		return api.Published{}, m.metrics.reject(err)
+	}
+	if len(in.Body) == 0 {
+		in.Body = json.RawMessage("null")
+	}
+	out, err := m.store(ctx, to, &header{ID: in.ID, Topic: topic, Key: in.Key, Origin: origin}, in.Body, delay)
+	return out, m.metrics.reject(err)
+}
+
+// check validates a publication and returns its delay.
+func check(topic string, in api.Publish) (time.Duration, error) {
+	if len(topic) > 4*odb.MaxName {
+		return 0, invalid("the topic's name has more than %d characters", odb.MaxName)
+	}
+	if err := odb.CheckName(topic); err != nil {
+		return 0, invalid("invalid topic: %v", err)
+	}
+	if len(in.ID) > odb.MaxMessageID || len(in.Key) > odb.MaxMessageID {
+		return 0, invalid("id and key can have at most %d bytes each", odb.MaxMessageID)
+	}
+	if !utf8.ValidString(in.ID) || strings.ContainsFunc(in.ID, unicode.IsControl) {
+		return 0, invalid("the id %q contains a control character or is not UTF-8", in.ID)
+	}
+	if in.Delay == "" {
+		return 0, nil
+	}
+	delay, err := odb.ParseDuration(in.Delay)
+	if err != nil || delay < 0 || delay.Std() > maxDelay {
+		return 0, invalid("delay must be a duration from 0s to 366d, such as 10m, got %.40q", in.Delay)
+	}
+	return delay.Std(), nil
+}
+
+// resolve returns the subscriptions of a topic. This node may not yet know the first one.
+func (m *Manager) resolve(ctx context.Context, topic string) (*target, error) {
+	if to := m.routes.Load().topics[topic]; to != nil {
+		return to, nil
+	}
+	if m.cfg.Configuration != nil {
+		ctx, cancel := context.WithTimeout(ctx, odbTimeout)
+		defer cancel()
+		revision, err := m.cfg.Configuration.Revision(ctx)
+		if err == nil {
+			err = m.cfg.Await(ctx, revision)
+		}
+		if err != nil {
+			return nil, unavailable(err)
+		}
+	}
+	if to := m.routes.Load().topics[topic]; to != nil {
+		return to, nil
+	}
+	return nil, rejected(http.StatusServiceUnavailable, CodeNoSubscription,
+		"the message was not stored because the topic %s has no subscription; check the name, or create a channel with transport=topic and topic.name=%s", topic, topic)
+}
+
+// Defer stores the call of an asynchronous HTTP channel and returns its message ID. The
+// idempotency key can be empty; it is scoped to the channel, the caller, the method and the path.
+func (m *Manager) Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error) {
+	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
+	h := &header{Origin: originOf(c, span)}
+	h.HTTP, h.User = c.HTTP, c.User
+	if idempotencyKey != "" {
+		user := cmp.Or(c.User, &service.User{})
+		sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{channel.ID, user.Security, user.Name, c.HTTP.Method, c.HTTP.Path, idempotencyKey}))
+		h.ID = hex.EncodeToString(sum[:16])
+	}
+	out, err := m.store(ctx, (&target{name: requestPrefix + channel.ID}).add(channel), h, c.Input, 0)
+	c.Exchange.End(span, service.AsError(err).Fault())
+	return out, m.metrics.reject(err)
+}
+
+// store generates an ID if h has none. Such a message is not deduplicated.
+func (m *Manager) store(ctx context.Context, to *target, h *header, body []byte, delay time.Duration) (api.Published, error) {
+	if len(body) > odb.MaxTopicMessage {
+		return api.Published{}, tooLarge("the message", len(body), odb.MaxTopicMessage)
+	}
+	p := odb.Publication{Topic: to.name, Queues: to.queues, Delay: delay}
+	if h.ID != "" {
+		p.ID, p.Remember = h.ID, to.remember
+	} else {
+		h.ID = odb.NewID()
+	}
+	h.Published = time.Now().UTC().Truncate(time.Millisecond)
+	var err error
+	if p.Body, err = encode(h, body); err != nil {
+		return api.Published{}, service.AsError(err)
+	}
+	outcome, err := m.writer.write(ctx, p)
+	if err != nil {
+		return api.Published{}, err
+	}
+	if outcome.Full != "" {
+		return api.Published{}, rejected(http.StatusServiceUnavailable, CodeFull,
+			"the message was not stored because the backlog of the channel %s is full; try again later, or raise its topic.max_messages and topic.max_bytes",
+			cmp.Or(m.routes.Load().channels[outcome.Full].Name, outcome.Full))
+	}
+	m.metrics.accept(h.Topic, outcome.Duplicate)
+	return api.Published{ID: h.ID, Duplicate: outcome.Duplicate}, nil
+}
+
+// stored wakes the consumers of a committed batch.
+func (m *Manager) stored(batch []odb.Publication) {
+	queues := map[string]bool{}
+	for _, p := range batch {
+		if p.Delay > 0 {
+			if p.Delay < m.cfg.Poll {
+				signal(m.repoll)
+			}
+			continue
+		}
+		for _, q := range p.Queues {
+			queues[q.Queue] = true
+		}
+	}
+	for queue := range queues {
+		if m.wake(queue) {
+			delete(queues, queue)
+		}
+	}
+	m.hints.send(queues)
+}
+
+// wake tells this node's source that its queue has new messages, and reports whether it is
+// the consumer.
+func (m *Manager) wake(queue string) bool {
+	s := m.source(queue)
+	if s == nil {
+		return false
+	}
+	s.wake(hintedStagger)
+	return s.term.Load() != nil
+}

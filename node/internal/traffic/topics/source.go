@@ -1,0 +1,241 @@
+package topics
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/lease"
+)
+
+const (
+	// Before it asks for a free lease, a node waits this long for each node that ranks above it.
+	// All nodes get a hint at about the same time, but they poll at different times.
+	hintedStagger = 25 * time.Millisecond
+	polledStagger = 600 * time.Millisecond
+	maxRank       = 3
+
+	retryPause = 250 * time.Millisecond
+	closeWait  = 3 * time.Second
+)
+
+func leaseName(queue string) string { return "topic/" + queue }
+
+// source is one channel's subscription on this node. It competes for the subscription's lease
+// while the queue has work, and delivers messages during the [term] of that lease.
+type source struct {
+	m       *Manager
+	channel odb.Named[*odb.ChannelSpec]
+	log     *slog.Logger
+	stop    context.CancelFunc
+	stopped <-chan struct{}
+	done    chan struct{} // closed when the lease has been released
+	work    chan struct{} // the queue may have new messages
+	arrived chan struct{} // the term has deliveries for Next
+	due     atomic.Bool   // delayed messages can be released
+	term    atomic.Pointer[term]
+
+	mu      sync.Mutex
+	woken   time.Time
+	stagger time.Duration
+	keeper  *lease.Keeper      // nil unless it competes for or holds the lease
+	retire  context.CancelFunc // stops keeper
+	failing map[string]*outage // by activity
+}
+
+// Receive implements [connector.Receiver] for topic channels and asynchronous HTTP channels.
+func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
+	if err := m.health(); err != nil {
+		return nil, err
+	}
+	life, stop := context.WithCancel(context.WithoutCancel(ctx))
+	s := &source{
+		m: m, channel: channel.Named, log: m.log.With("channel", channel.Name), stop: stop, stopped: life.Done(),
+		done: make(chan struct{}), work: make(chan struct{}, 1), arrived: make(chan struct{}, 1), failing: map[string]*outage{},
+	}
+	m.mu.Lock()
+	previous := m.sources[channel.ID]
+	m.sources[channel.ID] = s
+	m.mu.Unlock()
+	go s.run(life, previous)
+	signal(m.repoll)
+	return s, nil
+}
+
+// health returns an error if the queues have been unreadable for some time.
+func (m *Manager) health() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := m.failing.after(m.cfg.Patience); err != nil {
+		return fmt.Errorf("read topics from the ODB: %w", err)
+	}
+	return nil
+}
+
+// run competes for the lease whenever there is work. previous is the channel's source before a
+// change or rename; it may still be finishing messages.
+func (s *source) run(ctx context.Context, previous *source) {
+	defer s.remove()
+	if previous != nil {
+		<-previous.done
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-s.work:
+		}
+		if interrupted := s.compete(ctx); interrupted && sleep(ctx, retryPause) {
+			s.wake(hintedStagger)
+		}
+	}
+}
+
+func (s *source) remove() {
+	s.m.mu.Lock()
+	defer s.m.mu.Unlock()
+	if s.m.sources[s.channel.ID] == s {
+		delete(s.m.sources, s.channel.ID)
+	}
+	close(s.done)
+}
+
+// compete returns after one term, or when the queue has been emptied by another node. It
+// reports whether a term ended with work left.
+func (s *source) compete(ctx context.Context) (interrupted bool) {
+	ctx, retire := context.WithCancel(ctx)
+	defer retire()
+	rank := time.Duration(min(s.m.rank(s.channel.ID), maxRank))
+	var started time.Time
+	keeper := lease.New(lease.Config{
+		Store: s.m.cfg.Leases, Name: leaseName(s.channel.ID), Holder: s.m.cfg.Node, TTL: s.m.cfg.LeaseTTL, Succeeds: true,
+		Log: slog.New(warnings{s.log.Handler()}),
+		// The first attempt has already been staggered. Later ones take over from another node.
+		Wants: func(free time.Duration) bool {
+			return time.Since(started) < polledStagger/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxRank))*polledStagger/2
+		},
+		Work: func(ctx context.Context, held *lease.Held) {
+			defer retire()
+			interrupted = !newTerm(s, held).run(ctx)
+		},
+	})
+	s.mu.Lock()
+	s.keeper, s.retire = keeper, retire
+	pause := rank * s.stagger
+	s.mu.Unlock()
+	if sleep(ctx, pause) {
+		started = time.Now()
+		_ = keeper.Run(ctx) // always nil
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.keeper, s.retire = nil, nil
+	clear(s.failing)
+	return interrupted
+}
+
+func (s *source) wake(stagger time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.woken, s.stagger = time.Now(), stagger
+	signal(s.work)
+}
+
+// observe reacts to the state of the queue, which was read after the given time.
+func (s *source) observe(state odb.QueueState, polled time.Time) {
+	if t := s.term.Load(); t != nil {
+		t.verify(state, polled)
+	}
+	due := state.Delayed > 0 && state.NextDue <= 0
+	if s.due.Store(due); due || state.Messages > 0 {
+		s.wake(polledStagger)
+	}
+	s.mu.Lock()
+	keeper := s.keeper
+	if keeper != nil && s.term.Load() == nil && s.woken.Before(polled) {
+		select {
+		case <-s.work:
+		default:
+		}
+		s.retire()
+	}
+	s.mu.Unlock()
+	if keeper != nil {
+		s.note("acquire the subscription's lease", keeper.Seen().Err, polled)
+	}
+}
+
+// note records the result of an activity, for [Manager.Problems].
+func (s *source) note(activity string, err error, started time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.failing[activity] == nil {
+		s.failing[activity] = &outage{}
+	}
+	s.failing[activity].note(err, started)
+}
+
+// Next implements [connector.Source].
+func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
+	for ctx.Err() == nil {
+		if t := s.term.Load(); t != nil {
+			if d := t.next(); d != nil {
+				return d, nil
+			}
+		}
+		select {
+		case <-s.arrived:
+		case <-ctx.Done():
+		case <-s.stopped:
+			return nil, errors.New("the subscription is closed")
+		}
+	}
+	return nil, ctx.Err()
+}
+
+// Close writes the remaining acknowledgements and releases the lease. If the ODB is slow, that
+// continues in the background.
+func (s *source) Close() error {
+	s.stop()
+	timer := time.NewTimer(closeWait)
+	defer timer.Stop()
+	select {
+	case <-s.done:
+	case <-timer.C:
+	}
+	return nil
+}
+
+// Prefetch implements [connector.Prefetcher].
+func (s *source) Prefetch() int { return max(readAhead, 2*s.channel.S.MaxInFlight) }
+
+// Probe implements [connector.Prober] from the shared poll.
+func (s *source) Probe(context.Context) error { return s.m.health() }
+
+// Backlog implements [connector.Measurer] from the shared poll.
+func (s *source) Backlog(context.Context) (connector.Backlog, error) {
+	s.m.mu.Lock()
+	defer s.m.mu.Unlock()
+	var state odb.QueueState
+	if o := s.m.queues[s.channel.ID]; o != nil {
+		state = o.state
+	}
+	return connector.Backlog{Messages: state.Messages, Oldest: state.Oldest}, s.m.failing.err
+}
+
+// warnings drops log records below the warning level, because leases change hands routinely.
+type warnings struct{ slog.Handler }
+
+func (w warnings) Enabled(ctx context.Context, level slog.Level) bool {
+	return level >= slog.LevelWarn && w.Handler.Enabled(ctx, level)
+}
+
+func (w warnings) WithAttrs(attrs []slog.Attr) slog.Handler {
+	return warnings{w.Handler.WithAttrs(attrs)}
+}

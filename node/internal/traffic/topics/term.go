@@ -1,0 +1,217 @@
+package topics
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/lease"
+)
+
+// Limits of the messages that have been read but not settled. The subscriptions that a node
+// consumes share nodeAheadBytes.
+const (
+	readAhead      = 1000
+	minAheadBytes  = 256 << 10
+	maxAheadBytes  = 8 << 20
+	nodeAheadBytes = 64 << 20
+)
+
+const (
+	// refillPause lets settlements accumulate, so that a nearly full window is not refilled
+	// one message at a time.
+	refillPause  = 10 * time.Millisecond
+	releaseBatch = 200
+)
+
+// term is the consumption of a queue under one lease. It starts at the head of the queue, so
+// whatever an earlier term left unacknowledged precedes all later messages.
+type term struct {
+	*source
+	held    *lease.Held
+	revoked context.Context // ends when no further attempt may start
+	revoke  context.CancelFunc
+	settled chan struct{} // a delivery was settled, or acknowledgements were written
+	acked   chan struct{} // acks has grown
+
+	mu     sync.Mutex
+	after  int64     // the last sequence number that was read
+	readAt time.Time // when
+	ready  []*connector.Delivery
+	out    int   // deliveries that Next returned and that are not settled
+	bytes  int64 // of ready and out
+	acks   []odb.Settlement
+	lost   bool // the queue may belong to another node or database, so nothing may be written
+}
+
+func newTerm(s *source, held *lease.Held) *term {
+	t := &term{source: s, held: held, settled: make(chan struct{}, 1), acked: make(chan struct{}, 1)}
+	t.revoked, t.revoke = context.WithCancel(context.Background())
+	return t
+}
+
+// run reports whether the term ended because it was idle. It returns when all deliveries are
+// settled or the source is closed, and the acknowledgements are written.
+func (t *term) run(ctx context.Context) (idle bool) {
+	t.m.holding.Add(1)
+	defer t.m.holding.Add(-1)
+	t.term.Store(t)
+	defer t.term.Store(nil)
+	defer context.AfterFunc(ctx, t.revoke)()
+	writing, finish := context.WithCancel(context.WithoutCancel(ctx))
+	var writer sync.WaitGroup
+	writer.Go(func() { t.acknowledge(writing) })
+	defer writer.Wait()
+	defer finish()
+
+	idle = t.consume(t.revoked) //nolint:contextcheck // it ends with ctx
+	t.revoke()
+	for t.outstanding() > 0 {
+		select {
+		case <-t.settled:
+		case <-t.stopped:
+			return false
+		}
+	}
+	return idle
+}
+
+// consume keeps the window filled until ctx ends or the queue has been empty for some time.
+func (t *term) consume(ctx context.Context) (idle bool) {
+	timer := time.NewTimer(t.m.cfg.Idle)
+	defer timer.Stop()
+	for more := true; ctx.Err() == nil; {
+		if t.due.Swap(false) {
+			more = t.releaseDelayed(ctx) || more
+		}
+		if q := t.room(); more && q.Limit > 0 && q.MaxBytes > 0 {
+			var found bool
+			if found, more = t.read(ctx, q); found {
+				timer.Reset(t.m.cfg.Idle)
+			}
+			if q = t.room(); more && (q.Limit < readAhead/4 || q.MaxBytes < t.aheadBytes()/4) {
+				sleep(ctx, refillPause)
+			}
+			continue
+		}
+		select {
+		case <-ctx.Done():
+		case <-t.work:
+			more = true
+		case <-t.settled:
+			timer.Reset(t.m.cfg.Idle)
+		case <-timer.C:
+			if t.empty() {
+				return true
+			}
+			timer.Reset(t.m.cfg.Idle)
+		}
+	}
+	return false
+}
+
+func (t *term) aheadBytes() int64 {
+	return min(max(nodeAheadBytes/t.m.holding.Load(), minAheadBytes), maxAheadBytes)
+}
+
+// room returns the query for the messages that fit into the window. Unwritten acknowledgements
+// also stop the reading, which bounds the duplicates after a crash.
+func (t *term) room() odb.QueueQuery {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	window := t.Prefetch()
+	limit := min(window-len(t.ready)-t.out, 2*window-len(t.ready)-t.out-len(t.acks), batchRows)
+	return odb.QueueQuery{Queue: t.channel.ID, After: t.after, Limit: limit, MaxBytes: t.aheadBytes() - t.bytes}
+}
+
+// read reports whether it found messages, and whether more may follow without a further wake-up.
+func (t *term) read(ctx context.Context, q odb.QueueQuery) (found, more bool) {
+	reading, cancel := context.WithTimeout(ctx, odbTimeout)
+	defer cancel()
+	started := time.Now()
+	messages, err := t.m.cfg.Store.ReadQueue(reading, q)
+	if t.note("read messages", err, started); err != nil {
+		return false, sleep(ctx, retryPause)
+	}
+	if len(messages) == 0 {
+		return false, false
+	}
+	deliveries := make([]*connector.Delivery, len(messages))
+	var size int64
+	for i, m := range messages {
+		deliveries[i] = t.delivery(m)
+		size += int64(len(m.Body))
+	}
+	t.mu.Lock()
+	t.ready, t.bytes = append(t.ready, deliveries...), t.bytes+size
+	t.after, t.readAt = messages[len(messages)-1].Seq, time.Now()
+	t.mu.Unlock()
+	signal(t.arrived)
+	// The result does not show whether MaxBytes cut it short, so only an empty one ends the reading.
+	return true, true
+}
+
+// releaseDelayed moves one batch of due messages into the queue, and reports whether there were any.
+func (t *term) releaseDelayed(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
+	defer cancel()
+	started := time.Now()
+	n, err := t.m.cfg.Store.ReleaseDelayed(ctx, t.channel.ID, releaseBatch)
+	t.note("release delayed messages", err, started)
+	if n > 0 { // the poll shows whether more are due, or when
+		signal(t.m.repoll)
+	}
+	return n > 0
+}
+
+// next returns nil if no delivery is ready.
+func (t *term) next() *connector.Delivery {
+	t.checkLease()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if len(t.ready) == 0 || t.revoked.Err() != nil {
+		return nil
+	}
+	d := t.ready[0]
+	t.ready[0], t.ready = nil, t.ready[1:]
+	t.out++
+	return d
+}
+
+// checkLease does not rely on timers, which can fire late after the process was frozen.
+func (t *term) checkLease() {
+	if time.Now().After(t.held.Until()) {
+		t.lose()
+	}
+}
+
+// verify ends the term if the queue's sequence numbers have gone back, as after a restore.
+func (t *term) verify(state odb.QueueState, polled time.Time) {
+	t.mu.Lock()
+	restored := state.LastSeq < t.after && t.readAt.Before(polled)
+	t.mu.Unlock()
+	if restored {
+		t.lose()
+	}
+}
+
+func (t *term) lose() {
+	t.revoke()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.lost, t.acks = true, nil
+}
+
+func (t *term) outstanding() int {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.out
+}
+
+func (t *term) empty() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return len(t.ready)+t.out+len(t.acks) == 0
+}
