@@ -112,8 +112,7 @@ func (m *Manager) discardReadAhead(ctx context.Context, queue string) {
 	}
 }
 
-// Problems reports backlogs that are nearly full or orphaned, subscriptions that have not
-// received an expected message, and consumers that cannot use the ODB.
+// Problems reports backlogs that are nearly full or orphaned, and consumers that cannot use the ODB.
 func (m *Manager) Problems() []odb.Problem {
 	var all []odb.Problem
 	add := func(channel, reason string) {
@@ -123,15 +122,9 @@ func (m *Manager) Problems() []odb.Problem {
 	}
 	routes := m.routes.Load()
 	m.mu.Lock()
-	for queue, o := range m.queues {
+	for _, o := range m.queues {
 		s := routes.describe(o.state)
 		add(cmp.Or(s.Channel, s.ID), backlogProblem(s))
-		if s.State != api.SubscriptionActive || m.failing.err != nil {
-			continue
-		}
-		if every := routes.channels[queue].S.ExpectEvery; every > 0 && time.Since(o.arrived) > every.Std() {
-			add(s.Channel, fmt.Sprintf("no message has arrived since %s, but expect_every is %s", o.arrived.UTC().Format(time.RFC3339), every))
-		}
 	}
 	m.mu.Unlock()
 	for _, s := range m.currentSources() {

@@ -19,8 +19,7 @@ const (
 // observed is what the polls have shown of a queue.
 type observed struct {
 	state   odb.QueueState
-	samples []sample  // within rateWindow, oldest first
-	arrived time.Time // when Published last changed, or the queue was first observed
+	samples []sample // within rateWindow, oldest first
 }
 
 type sample struct {
@@ -35,9 +34,6 @@ func sampleOf(s odb.QueueState, at time.Time) sample {
 func (o *observed) add(s odb.QueueState, now time.Time) {
 	if s.Published < o.state.Published { // the ODB was restored
 		o.samples = nil
-	}
-	if s.Published != o.state.Published || o.arrived.IsZero() {
-		o.arrived = now
 	}
 	o.state = s
 	if n := len(o.samples); n == 0 || now.Sub(o.samples[n-1].at) >= sampleEvery {
