@@ -62,11 +62,13 @@ func rules() []rule {
 		{post, "/jobs/*/backfill", changesIt, true},
 		{post, "/runs/*/cancel", changesIt, false},
 		{put, "/kv/*", changesIt, false},
+		{post, "/topics/*/publish", changesIt, false},
 		{post, "/dictionaries/*/import", changesIt, true},
 		{post, "/messages/resend", changesIt, true},
 		{post, "/messages/discard", changesIt, false},
 
 		{post, "/apply", destructive, false}, // with prune it deletes
+		{post, "/subscriptions/*/purge", destructive, false},
 		{post, "/rollback", destructive, true},
 		{post, "/services/*/rollback", destructive, false},
 		{put, "/accounts/*", destructive, false},

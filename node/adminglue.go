@@ -24,7 +24,7 @@ func (n *Node) openAdmin(context.Context) error {
 		Sealer: n.sealer, Keys: n.secretSync, Cluster: n.cluster, RotateGossipKeys: n.gossipSync.Rotate, Joins: n.admission, Restarts: n.rolling, Replacement: n.replacement, Authorities: n.authority.Trusted, Scheduler: n.schedule, Messages: n.messages, Invoker: n.invoker, Services: n.registry,
 		Deployer: n.deployer, Outgoings: n.cluster, Audit: n.audit, ODB: n.place, Stats: n.cluster.Stats, Figures: n.cluster.Figures,
 		Logs: n.logs, Diagnosis: n.diagnosis,
-		KeyValues: n.state, Dictionaries: n.state,
+		KeyValues: n.state, Dictionaries: n.state, Topics: n.topics,
 		Metrics:    promhttp.HandlerFor(n.metrics, promhttp.HandlerOpts{}),
 		Upgrades:   upgrade.API{Process: n.opts.Upgrade, ODB: n.store.Where, Health: n.store.Health, Messages: n.running},
 		LastAccess: n.lastAccess, Away: n.odbAway, AcceptODB: n.acceptODB,

@@ -61,6 +61,7 @@ import (
 	"signalbox.internal/node/internal/traffic/limits"
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -131,6 +132,7 @@ type Node struct {
 	security *security.Manager
 	outgoing *outgoing.Manager
 	intake   *consumer.Manager
+	topics   *topics.Manager
 	registry *service.Registry
 	tracer   *trace.Tracer
 	traces   *otlp.Exporter

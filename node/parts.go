@@ -37,6 +37,7 @@ import (
 	"signalbox.internal/node/internal/traffic/limits"
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -63,7 +64,7 @@ func (n *Node) parts() []any {
 		n.roster, n.group, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling,
 		n.mesh, n.redis, n.floating, n.figures,
 		// What follows the configuration: what is referred to before what refers to it.
-		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
+		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
 		n.engine, n.python, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused),
 		stats.Spool{Of: n.spool},
@@ -138,7 +139,12 @@ func (n *Node) openServices(context.Context) (err error) {
 	}
 	n.onClose(n.outgoing.Close)
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Log: n.log})
-	host, err := service.NewHost(n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
+	n.topics = topics.New(topics.Config{
+		Node: n.cfg.Name, Store: n.durable, Leases: n.store, Peers: n.peers, Configuration: n.store, Log: n.log,
+		Await: func(ctx context.Context, revision int64) error { return n.rec.Changed(ctx, revision) },
+	})
+	n.onClose(n.topics.Close)
+	host, err := service.NewHost(n.topics.Operations(), n.outgoing.Operations(), n.state.Operations(), fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)))
 	if err != nil {
 		return err
 	}
@@ -186,13 +192,13 @@ func (n *Node) openEngines() (err error) {
 func (n *Node) openEdges(ctx context.Context) (err error) {
 	n.channels, err = channel.New(channel.Config{
 		Invoker: n.invoker, Services: n.registry, Security: n.security, Observer: n.observer(), Tracer: n.tracer, Log: n.log,
-		BodyMemory: n.opts.Memory.Bodies, Spool: n.spool,
+		BodyMemory: n.opts.Memory.Bodies, Spool: n.spool, Backlog: n.topics,
 	})
 	if err != nil {
 		return err
 	}
 	n.intake, err = consumer.New(consumer.Config{
-		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
+		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Topics: n.topics, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
 		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Members: func() ([]string, bool) { return n.roster.Names() },
 		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})

@@ -116,6 +116,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.logs.Handle(mux)
 	n.diagnosis.Handle(mux)
 	n.state.Handle(mux)
+	n.topics.Handle(mux)
 	n.secretSync.Handle(mux)
 	n.gossipSync.Handle(mux)
 	n.replacement.Handle(mux)

@@ -225,6 +225,18 @@
     - code: dictionary.system
       status: [500]
       meaning: The dictionary has no system with this name.
+    - code: topic.full
+      status: [503]
+      meaning: A subscription of the [topic](../guides/topics.md), or the asynchronous channel, has reached `topic.max_messages` or `topic.max_bytes`. The message was not stored for any subscription. `signalbox topics` shows the backlogs.
+    - code: topic.no_subscription
+      status: [503]
+      meaning: No channel subscribes to the topic, so the message was not stored. The admin API returns this code with status 404.
+    - code: topic.outcome_unknown
+      status: [503]
+      meaning: The ODB did not confirm the message, so it may or may not have been stored. Publish it again with the same `id` or `Idempotency-Key`.
+    - code: topic.unavailable
+      status: [503]
+      meaning: The ODB is unavailable, overloaded or not writable. The message was not stored.
     - code: kv.away
       status: [503]
       meaning: Redis is unavailable, and the operation was not performed. `signalbox status` shows the reason.
