@@ -263,6 +263,7 @@ func (e *ears) Consumer() <-chan raft.RPC { return e.life.asked }
 // AppendEntries implements [raft.Transport]. Heartbeats come this way, so what it notes is
 // never old.
 func (e *ears) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
+	q.Entries = sendable(q.Entries) // raft reads from the request how far the member has come
 	asked := time.Now()
 	err := e.NetworkTransport.AppendEntries(id, to, q, a)
 	if err == nil && a.Success {

@@ -143,17 +143,17 @@ func (s *Store) lead(ctx context.Context, l *life, r request) (outcome, error) {
 
 // command writes a request into the log and returns what came of it.
 func (s *Store) command(ctx context.Context, l *life, r request) (outcome, error) {
-	if s.operations[r.Name] == nil {
+	if s.operations[r.Name] == nil || formatOf(r.Name) > s.cfg.format {
 		return refused(odb.Errorf(odb.Unavailable, r.Name, "", "the leader runs an older version that does not support this operation; upgrade it first")), nil
 	}
 	return s.propose(ctx, l, r.ID, r.Name, r.Args)
 }
 
 func (s *Store) propose(ctx context.Context, l *life, id, name string, args []byte) (outcome, error) {
-	if err := s.mayLead(ctx, l); err != nil {
-		return outcome{}, err
+	if older := s.olderMember(ctx, l, formatOf(name)); older != "" {
+		return refused(odb.Errorf(odb.Unavailable, name, "", "member %s runs an older version that does not support this operation; upgrade it first", older)), nil
 	}
-	f := l.raft.Apply(encode(command{Format: s.cfg.format, ID: id, Name: name, At: s.clock.now(), Args: args}), s.cfg.Pace)
+	f := l.raft.Apply(encode(command{Format: formatOf(name), ID: id, Name: name, At: s.clock.now(), Args: args}), s.cfg.Pace)
 	if err := f.Error(); err != nil {
 		// Of these raft says that the log did not get it.
 		for _, refused := range []error{raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout} {

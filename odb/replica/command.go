@@ -12,9 +12,19 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// format is that of commands. It grows when a command changes its meaning or its
-// arguments, or a new one comes; a replica stops at one that is newer than itself.
-const format = 1
+// format is the newest format of commands; a replica stops at a command with a newer one.
+// Each command keeps the format that introduced it, so older releases can still apply theirs.
+const format = 2
+
+var secondFormat = durableOperations()
+
+// formatOf returns the format that introduced a command.
+func formatOf(name string) int {
+	if secondFormat[name] != nil {
+		return 2
+	}
+	return 1
+}
 
 // command is an entry of the log: an operation with all that it is made of.
 type command struct {

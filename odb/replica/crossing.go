@@ -216,7 +216,11 @@ func (l *lane) Addr() net.Addr { return l.crossing.listener.Addr() }
 func (l *lane) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
-	return l.connect(ctx, string(address))
+	conn, err := l.connect(ctx, string(address))
+	if err != nil {
+		return nil, err
+	}
+	return &patientConn{Conn: conn}, nil
 }
 
 func (l *lane) connect(ctx context.Context, address string) (net.Conn, error) {

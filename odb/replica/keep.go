@@ -98,9 +98,9 @@ func (s *Store) keep(ctx context.Context) {
 			}
 			continue
 		}
-		err = errors.Join(l.speak(s.cfg.Pace), s.elect(ctx, l))
+		err = errors.Join(l.speak(s.cfg.Pace), s.elect(ctx, l), l.compactLog(ctx, s.cfg.logGrowth))
 		if n%shrinkEvery == 0 {
-			err = errors.Join(err, l.machine.shrink(ctx))
+			err = errors.Join(err, l.shrinkSettled(ctx))
 		}
 		if n%tidyEvery == 0 {
 			l.snapshots.dropCopy(copyRetention * s.cfg.Pace)

@@ -34,6 +34,7 @@ type life struct {
 	obeyed    obeyed
 	confirmed confirmations
 	elders    elders
+	care      housekeeping
 	met       acquaintances
 	asked     chan raft.RPC // what raft is asked
 	openings  openings      // as it introduces itself

@@ -171,8 +171,11 @@ func (m *machine) catchUp(ctx context.Context, p point) error {
 	}
 }
 
-// stride is how many entries are made at once.
-const stride = 64
+// How many entries, and about how many bytes of them, are applied at once.
+const (
+	stride      = 64
+	strideBytes = 4 << 20
+)
 
 // advance reports whether all up to a point is made, and makes what can be.
 func (m *machine) advance(p point) (bool, error) {
@@ -187,12 +190,12 @@ func (m *machine) advance(p point) (bool, error) {
 	}
 	for m.reached < p.Position {
 		var logs []*raft.Log
-		for i := m.reached + 1; i <= min(p.Position, m.reached+stride); i++ {
+		for i, size := m.reached+1, 0; i <= min(p.Position, m.reached+stride) && size < strideBytes; i++ {
 			l := new(raft.Log)
 			if err := m.journal.GetLog(i, l); err != nil { // a snapshot is on its way
 				return false, nil //nolint:nilerr // it is waited for
 			}
-			logs = append(logs, l)
+			logs, size = append(logs, l), size+len(l.Data)
 		}
 		if _, err := m.replay(logs); err != nil {
 			return false, err

@@ -45,6 +45,8 @@ type Config struct {
 	format   int
 	small    int64
 	patience time.Duration
+
+	logGrowth int64 // see the constant
 }
 
 // Store is a replica of an ODB that its members keep themselves: a [odb.Store] that any
@@ -89,6 +91,7 @@ var errClosed = errors.New("the replica is closed")
 func (c *Config) complete() {
 	c.Pace, c.format = cmp.Or(c.Pace, time.Second), cmp.Or(c.format, format)
 	c.patience, c.small = cmp.Or(c.patience, patience*c.Pace), cmp.Or(c.small, smallState)
+	c.logGrowth = cmp.Or(c.logGrowth, logGrowth)
 	if c.Clock == nil {
 		c.Clock = time.Now
 	}

@@ -2,60 +2,53 @@ package replica
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strconv"
 	"sync"
 
 	"github.com/hashicorp/raft"
 )
 
-// elders knows whether a leader may write its commands: not while a voter that answers
-// would not know them. In a rolling upgrade the older program leads, so its majority stays.
+// elders remembers when a leader last found no member with an older format.
 type elders struct {
-	mu   sync.Mutex
-	term uint64 // in which none was found
+	mu      sync.Mutex
+	term    uint64
+	members []raft.Server
 }
 
-// mayLead hands the lead over when an older program votes. Who does not answer does not
-// count: it stops at the first newer command, until it is updated.
-func (s *Store) mayLead(ctx context.Context, l *life) error {
-	if s.cfg.format == 1 { // nobody is older
-		return nil
+// olderMember returns the ID of a member that would not understand a format, or "". A member
+// that does not respond is not counted: it stops at the first newer command until it is upgraded.
+func (s *Store) olderMember(ctx context.Context, l *life, needed int) raft.ServerID {
+	if needed == 1 {
+		return ""
 	}
 	l.elders.mu.Lock()
 	defer l.elders.mu.Unlock()
-	term := l.raft.CurrentTerm()
-	if l.elders.term == term {
-		return nil
+	term, asked := l.raft.CurrentTerm(), s.others(l)
+	if l.elders.term == term && slices.Equal(l.elders.members, asked) {
+		return ""
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.cfg.Pace/4)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.Pace/4)
 	defer cancel()
-	var asked []raft.Server
-	for _, x := range s.others(l) {
-		if x.Suffrage == raft.Voter {
-			asked = append(asked, x)
-		}
-	}
 	found := make([]int, len(asked))
 	var work sync.WaitGroup
 	for i, x := range asked {
-		work.Go(func() { found[i] = s.formatOf(ctx, s.addressOf(x)) })
+		work.Go(func() { found[i] = s.askFormat(ctx, s.addressOf(x)) })
 	}
 	work.Wait()
 	for i, x := range asked {
 		if found[i] > 0 && found[i] < s.cfg.format {
-			return fmt.Errorf("%w: %s runs an older version and remains the leader until it is upgraded (%w)", errElsewhere, x.ID,
-				l.raft.LeadershipTransferToServer(x.ID, x.Address).Error())
+			return x.ID
 		}
 	}
-	l.elders.term = term
-	return nil
+	l.elders.term, l.elders.members = term, asked
+	return ""
 }
 
-// formatOf asks a member for the newest commands that it knows; 0 when it does not answer.
-func (s *Store) formatOf(ctx context.Context, address string) int {
+// askFormat asks a member for the newest commands that it knows; 0 when it does not answer.
+func (s *Store) askFormat(ctx context.Context, address string) int {
 	res, err := s.call(ctx, http.MethodGet, address, "/format", nil)
 	if err != nil {
 		return 0

@@ -77,7 +77,7 @@ func (c *checker) run(ctx context.Context, dsn odb.DSN, log *slog.Logger) {
 
 // content looks at what the database holds.
 func (c *checker) content(ctx context.Context) {
-	for _, check := range []func(context.Context){c.times, c.mode, c.counts, c.log, c.definitions, c.audit, c.packages} {
+	for _, check := range []func(context.Context){c.times, c.mode, c.counts, c.log, c.definitions, c.audit, c.packages, c.queues} {
 		check(ctx)
 	}
 }

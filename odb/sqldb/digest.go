@@ -40,7 +40,7 @@ func (t *tx) checksums() ([]TableSum, error) {
 	}
 	var sums []TableSum
 	for _, tab := range all {
-		var d digest
+		d := newDigest(tab)
 		err := t.rows(tab, func(values []any) error {
 			d.add(tab.columns, values)
 			return nil
@@ -115,9 +115,16 @@ func valueOf(dest any) any {
 // digest sums up the rows of one table. The order of the rows does not count:
 // databases sort texts differently.
 type digest struct {
-	rows [][sha256.Size]byte
-	buf  []byte
+	rows  [][sha256.Size]byte
+	buf   []byte
+	count int64
+
+	// A table that can hold a backlog adds up its row hashes instead, in constant memory.
+	adds  bool
+	total [sha256.Size / 8]uint64
 }
+
+func newDigest(tab table) digest { return digest{adds: tab.since == durableSchema} }
 
 // add takes a row. Its canonical form has what is not null, by name, so that a
 // column that a newer schema adds changes nothing.
@@ -138,7 +145,15 @@ func (d *digest) add(columns []column, values []any) {
 		}
 	}
 	d.buf = b
-	d.rows = append(d.rows, sha256.Sum256(b))
+	d.count++
+	row := sha256.Sum256(b)
+	if !d.adds {
+		d.rows = append(d.rows, row)
+		return
+	}
+	for i := range d.total {
+		d.total[i] += binary.BigEndian.Uint64(row[8*i:])
+	}
 }
 
 func (d *digest) sum(name string) TableSum {
@@ -147,5 +162,8 @@ func (d *digest) sum(name string) TableSum {
 	for i := range d.rows {
 		_, _ = h.Write(d.rows[i][:]) // a hash takes everything
 	}
-	return TableSum{Table: name, Rows: int64(len(d.rows)), SHA256: hex.EncodeToString(h.Sum(nil))}
+	if d.adds {
+		_ = binary.Write(h, binary.BigEndian, d.total)
+	}
+	return TableSum{Table: name, Rows: d.count, SHA256: hex.EncodeToString(h.Sum(nil))}
 }

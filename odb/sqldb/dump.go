@@ -144,7 +144,7 @@ func (d *dumpWriter) table(t *tx, tab table) (TableSum, error) {
 	if err := d.mark(head); err != nil {
 		return TableSum{}, err
 	}
-	var sums digest
+	sums := newDigest(tab)
 	err := t.rows(tab, func(values []any) error {
 		sums.add(tab.columns, values)
 		if d.rows++; d.progress != nil && d.rows%progressEvery == 0 {

@@ -92,6 +92,10 @@ func queueTexts() map[statement]sqlText {
 		channelLastChanged: {all: `SELECT MAX(s.at_us) FROM odb_change c JOIN odb_change_set s ON s.rev = c.rev WHERE c.def_id = ?`},
 		orphanedQueues: {all: `SELECT q.name FROM odb_queue q WHERE q.messages = 0 AND q.postponed = 0
 			AND NOT EXISTS (SELECT d.id FROM odb_definition d WHERE d.id = q.name) ORDER BY q.name`},
+		wrongCounters: {all: `SELECT (SELECT COUNT(*) FROM odb_queue q WHERE q.messages <> (SELECT COUNT(*) FROM odb_message m WHERE m.queue = q.name)
+				OR q.postponed <> (SELECT COUNT(*) FROM odb_delayed d WHERE d.queue = q.name))
+			+ (SELECT COUNT(*) FROM odb_dead_count c WHERE c.letters <> (SELECT COUNT(*) FROM odb_dead_letter l WHERE l.channel = c.channel))
+			FROM odb_schema WHERE version = 0`},
 	}
 }
 

@@ -255,8 +255,17 @@ func Plan(ctx context.Context, cfg Config) (schema int, open []string, err error
 	if schema, err = appliedSchema(ctx, p.read, d); err != nil {
 		return 0, nil, err
 	}
-	open, err = stepsAfter(schema, dsn.Where())
-	return schema, open, err
+	if open, err = stepsAfter(schema, dsn.Where()); err != nil {
+		return schema, nil, err
+	}
+	added := 0
+	if schema > 0 {
+		added, err = additionsDone(ctx, p.read, d)
+	}
+	for _, s := range durableSteps()[min(added, len(durableSteps())):] {
+		open = append(open, s.name)
+	}
+	return schema, open, d.typed(ctx, op, dsn.Where(), err)
 }
 
 const planOp = "plan migrations"

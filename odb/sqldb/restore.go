@@ -151,7 +151,11 @@ func (l *loader) table(tab table) (TableSum, error) {
 		return TableSum{}, err
 	}
 	defer func() { _ = stmt.Close() }() // it ends with the transaction
-	var sums digest
+	sums, messages := newDigest(tab), messageLoader{t: durableTx{tx: l.tx}}
+	store := func(values []any) error { return l.store(stmt, tab, values) }
+	if tab.name == "odb_message" {
+		store = messages.add
+	}
 	for {
 		values, there, err := l.in.row(tab)
 		if err != nil {
@@ -161,12 +165,15 @@ func (l *loader) table(tab table) (TableSum, error) {
 			break
 		}
 		sums.add(tab.columns, values)
-		if err := l.store(stmt, tab, values); err != nil {
-			return TableSum{}, fmt.Errorf("row %d: %w", len(sums.rows), err)
+		if err := store(values); err != nil {
+			return TableSum{}, fmt.Errorf("row %d: %w", sums.count, err)
 		}
 		if l.rows++; l.progress != nil && l.rows%progressEvery == 0 {
 			l.progress(Progress{Table: tab.name, Rows: l.rows})
 		}
+	}
+	if err := messages.flush(); err != nil {
+		return TableSum{}, err
 	}
 	if l.progress != nil {
 		l.progress(Progress{Table: tab.name, Rows: l.rows})

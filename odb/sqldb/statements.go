@@ -246,6 +246,7 @@ const (
 	deleteExpiredIDs
 	channelLastChanged
 	orphanedQueues
+	wrongCounters
 
 	lockDeadCount
 	insertDeadCount

@@ -40,6 +40,9 @@ type Store struct {
 
 	fetching  sync.Mutex
 	lastFetch time.Time
+
+	rotating sync.Mutex
+	rotation Reencryption
 }
 
 var (

@@ -65,11 +65,11 @@ func Reopen(ctx context.Context, dsn string, log *slog.Logger) error {
 		return err
 	}
 	cfg := sqldb.Config{DSN: dsn, Log: log}
-	_, open, err := sqldb.Plan(ctx, cfg) // opening would make tables, and a file
+	schema, _, err := sqldb.Plan(ctx, cfg) // opening would make tables, and a file
 	if err != nil {
 		return err
 	}
-	if len(open) > 0 {
+	if schema < sqldb.SchemaVersion() {
 		return odb.Errorf(odb.Conflict, "reopen ODB", "", "its schema does not match this release")
 	}
 	db, err := sqldb.Open(ctx, cfg)

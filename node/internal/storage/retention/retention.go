@@ -2,6 +2,7 @@ package retention
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 
 	"signalbox.internal/odb"
@@ -13,7 +14,9 @@ import (
 type Config struct {
 	Store   odb.Store
 	Running func(ctx context.Context) int64 // the lowest revision that a node runs
-	Log     *slog.Logger
+	// Prune removes expired deduplication IDs and the cursors of deleted channels. It may be nil.
+	Prune func(ctx context.Context) (int, error)
+	Log   *slog.Logger
 	// Acted writes into the audit log what was done.
 	Acted func(action, outcome, subject, detail string)
 }
@@ -31,7 +34,12 @@ func (c Config) free(ctx context.Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	var pruneErr error
+	if c.Prune != nil { // first, so that its disk space is reclaimed too
+		_, pruneErr = c.Prune(ctx)
+	}
 	done, err := c.Store.Free(ctx, keep, c.Running(ctx))
+	err = errors.Join(err, pruneErr)
 	what := done.Removed()
 	switch {
 	case err != nil && ctx.Err() == nil && odb.KindOf(err) != odb.Unavailable:

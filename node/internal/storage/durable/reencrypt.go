@@ -1,0 +1,112 @@
+package durable
+
+import (
+	"context"
+	"crypto/sha256"
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/odb"
+)
+
+// Reencryption is the progress of [Store.Reencrypt].
+type Reencryption struct {
+	Key        string // the primary key, with which values are encrypted
+	Values     int    // re-encrypted so far
+	Unreadable int    // left unchanged, because they cannot be decrypted
+	Finished   bool
+
+	after odb.PayloadRef
+}
+
+// Reencrypt re-encrypts everything that the primary key did not encrypt, in small transactions.
+// With a positive duration it returns after about that long, and the next call continues. A
+// call after a finished pass starts a new one.
+func (s *Store) Reencrypt(ctx context.Context, duration time.Duration) (Reencryption, error) {
+	s.rotating.Lock()
+	defer s.rotating.Unlock()
+	r := &s.rotation
+	for began := time.Now(); ; {
+		if primary := s.cfg.Ring.Primary(); r.Finished || r.Key != primary {
+			*r = Reencryption{Key: primary}
+		}
+		err := s.reencryptPage(ctx, r)
+		if err != nil || r.Finished || duration > 0 && time.Since(began) >= duration {
+			return *r, err
+		}
+	}
+}
+
+func (s *Store) page(ctx context.Context, after odb.PayloadRef) ([]odb.Payload, error) {
+	return call(s, "read stored messages", func(d odb.Durable) ([]odb.Payload, error) { return d.ReadPayloads(ctx, after) })
+}
+
+func (s *Store) reencryptPage(ctx context.Context, r *Reencryption) error {
+	page, err := s.page(ctx, r.after)
+	if err != nil || len(page) == 0 {
+		r.Finished = err == nil
+		return err
+	}
+	var replacements []odb.PayloadReplacement
+	unreadable := 0
+	for _, p := range page {
+		if len(p.Data) == 0 || security.EncryptedBy(p.Data) == r.Key {
+			continue
+		}
+		plain, err := s.decrypt(ctx, p.Ref, p.Data)
+		if err != nil {
+			unreadable++
+			continue
+		}
+		old := sha256.Sum256(p.Data)
+		if p.Data, err = s.encrypt(p.Ref, plain); err != nil {
+			return err
+		}
+		replacements = append(replacements, odb.PayloadReplacement{Payload: p, Old: old})
+	}
+	if err := s.cfg.ODB.Durable("re-encrypt stored messages", func(d odb.Durable) error { return d.ReplacePayloads(ctx, replacements) }); err != nil {
+		return err
+	}
+	r.after, r.Values, r.Unreadable = page[len(page)-1].Ref, r.Values+len(replacements), r.Unreadable+unreadable
+	return nil
+}
+
+// KeyUsage counts the stored values by the ID of their key, and those that cannot be decrypted.
+// It reads all of them.
+func (s *Store) KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error) {
+	byKey = map[string]int{}
+	for after := (odb.PayloadRef{}); ; {
+		page, err := s.page(ctx, after)
+		if err != nil || len(page) == 0 {
+			return byKey, unreadable, err
+		}
+		for _, p := range page {
+			if _, err := s.decrypt(ctx, p.Ref, p.Data); err != nil {
+				unreadable++
+			} else if len(p.Data) > 0 {
+				byKey[security.EncryptedBy(p.Data)]++
+			}
+		}
+		after = page[len(page)-1].Ref
+	}
+}
+
+// Check adds to a report whether all stored values can be decrypted, if there are any.
+func (s *Store) Check(ctx context.Context, report *odb.CheckReport) {
+	const check = "message keys"
+	byKey, unreadable, err := s.KeyUsage(ctx)
+	total := unreadable
+	for _, n := range byKey {
+		total += n
+	}
+	switch {
+	case err != nil:
+		report.Add(check, odb.FindingWarning, "cannot be checked: "+err.Error(), "")
+	case unreadable > 0:
+		report.Add(check, odb.FindingFault, fmt.Sprintf("%d of %d stored values of messages, dead letters and cursors cannot be decrypted", unreadable, total),
+			"start a node that has their key, or restore the key ring from a backup")
+	case total > 0:
+		report.Add(check, odb.FindingOK, fmt.Sprintf("all %d stored values of messages, dead letters and cursors can be decrypted", total), "")
+	}
+}
