@@ -86,7 +86,7 @@ func (n *Node) openCluster(context.Context) error {
 	})
 	n.gossipSync = keysync.NewGossip(keysync.GossipConfig{Keys: n.gossipKeys, Nodes: n.peers, Rejoin: n.roster.Rejoin, Log: n.log})
 	n.replacement = keysync.NewReplacement(keysync.ReplacementConfig{
-		Node: n.cfg.Name, Store: n.store, Authority: n.authority, Ring: n.keyring, Sealer: n.sealer, Gossip: n.gossipSync, Nodes: n.peers,
+		Node: n.cfg.Name, Store: n.store, Authority: n.authority, Ring: n.keyring, Sealer: n.sealer, Messages: n.durable, Gossip: n.gossipSync, Nodes: n.peers,
 		Refresh: n.roster.Refresh, Remove: n.cluster.Remove, Renew: n.certs.Renew, Changed: n.changed, Trusts: n.authorityChanged,
 		Active: func() bool { return n.begun() && !n.stopping.Load() }, Ended: n.keysReplaced, Log: n.log,
 	})

@@ -50,6 +50,7 @@ type Config struct {
 
 	Sealer       Sealer
 	Keys         Keys
+	Encrypted    EncryptedMessages // may be nil
 	Cluster      Cluster
 	Joins        Joins
 	Restarts     Restarts

@@ -34,7 +34,13 @@ func (a *API) odbRoutes() []route {
 	}
 }
 
-func (a *API) checkODB(c *call) (any, error) { return a.cfg.ODB.CheckODB(c.Context()) }
+func (a *API) checkODB(c *call) (any, error) {
+	report, err := a.cfg.ODB.CheckODB(c.Context())
+	if err == nil && a.cfg.Encrypted != nil && report.Worst() != odb.FindingFault {
+		a.cfg.Encrypted.Check(c.Context(), &report)
+	}
+	return report, err
+}
 
 func (a *API) showODBGroup(c *call) (any, error) {
 	g := a.cfg.Cluster.ODBGroup(c.Context())

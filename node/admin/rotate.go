@@ -31,11 +31,11 @@ func (a *API) secretRoutes() []route {
 		{method: http.MethodGet, path: "/secrets", role: odb.Viewer, id: "listSecrets", summary: "List the locations of the configuration's secrets and the keys that encrypt them. Secret values are never returned.", answer: api.Secrets{}, handle: a.listSecrets},
 		{
 			method: post, path: "/secrets/rotate", role: odb.Admin, id: "rotateKeys", timeout: 2 * time.Minute, body: api.RotateKeys{}, answer: api.Rotation{}, handle: a.rotateKeys,
-			summary: "Generate a new key and re-encrypt secrets with it, one batch of definitions per request. Repeat with the returned key until the rotation is finished.",
+			summary: "Generate a new key and re-encrypt secrets and stored messages with it, one batch per request. Repeat with the returned key until the rotation is finished.",
 		},
 		{
 			method: post, path: "/secrets/forget", role: odb.Admin, id: "forgetKeys", timeout: 5 * time.Minute, body: api.ForgetKeys{}, answer: api.ForgottenKeys{}, handle: a.forgetKeys,
-			summary: "Delete all keys except the primary, once the current configuration no longer needs them. A dry run reports which earlier revisions still do.",
+			summary: "Delete all keys except the primary, once the current configuration and the stored messages no longer need them. A dry run reports which earlier revisions still do.",
 		},
 	}
 }
@@ -112,8 +112,7 @@ func (a *API) rotateKeys(c *call) (any, error) {
 	for try := 0; ; try++ {
 		part := a.nextPart(snap, key, rotateBatch>>try)
 		if len(part.changes) == 0 {
-			part.Finished = true
-			return part.Rotation, a.cfg.Store.SetMark(c.Context(), rotationMark, rotationDone+key)
+			return a.finishRotation(c.Context(), part.Rotation)
 		}
 		rev, err := a.commit(c, rotateReason, part.changes)
 		if err == nil {
@@ -253,6 +252,9 @@ func (a *API) forgetKeys(c *call) (any, error) {
 	}
 	if in.DryRun || len(ids) == 0 {
 		return out, nil
+	}
+	if err := a.checkMessageKeys(c.Context(), primary); err != nil {
+		return nil, err
 	}
 	if err := a.cfg.Keys.Forget(ids...); err != nil {
 		return nil, err

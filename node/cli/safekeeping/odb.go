@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -164,14 +165,18 @@ func (a *app) migrate(ctx context.Context, dsn string, plan bool) error {
 	}
 	return a.Show(m, func(o *screen.Screen) {
 		switch {
+		case m.Made && m.Schema >= m.Knows:
+			o.Line("The missing tables were added; the schema remains at version %d.", m.Schema)
 		case m.Made:
 			o.Line("The schema is now at version %d (previously %d).", m.Knows, m.Schema)
 		case len(m.Steps) == 0:
 			o.Line("The schema is up to date at version %d.", m.Schema)
+		case m.Schema >= m.Knows:
+			o.Line("The schema is at version %d; tables and indexes to add: %s.", m.Schema, strings.Join(m.Steps, ", "))
 		default:
 			o.Line("The schema is at version %d; %s to reach version %d:", m.Schema, screen.Plural(len(m.Steps), "step"), m.Knows)
 			for i, name := range m.Steps {
-				o.Line("  %d  %s", m.Schema+i+1, name)
+				o.Line("  %d  %s", min(m.Schema+i+1, m.Knows), name) // added tables do not raise the version
 			}
 		}
 	})
@@ -186,7 +191,8 @@ switches over. A failure before the switch leaves everything unchanged.
 
 Nodes keep serving traffic and switch to the new database automatically within a
 second, or when they restart. Configuration changes are delayed for a few
-seconds during the move.
+seconds during the move. With a large backlog of messages the move takes longer,
+and changes and new messages are rejected until it has finished.
 
 Afterwards, the old database rejects changes. Delete it when you no longer need
 it, or make it writable again with "signalbox odb reopen".`,

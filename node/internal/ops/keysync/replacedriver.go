@@ -119,6 +119,9 @@ func (d *replacing) step(ctx context.Context) error {
 	case api.ReplaceTrust:
 		d.enter(api.ReplaceGossip)
 	case api.ReplaceSecrets:
+		if err := d.reencryptMessages(ctx); err != nil {
+			return err
+		}
 		if err := d.reseal(ctx); err != nil {
 			return err
 		}
@@ -175,6 +178,18 @@ func (d *replacing) replaceGossip(ctx context.Context) error {
 	d.now.Waiting = nil
 	d.enter(api.ReplaceSecrets)
 	return nil
+}
+
+// reencryptMessages re-encrypts the queued messages, dead letters and cursors.
+func (d *replacing) reencryptMessages(ctx context.Context) error {
+	if d.cfg.Messages == nil {
+		return nil
+	}
+	progress, err := d.cfg.Messages.Reencrypt(ctx, 0)
+	if progress.Unreadable > 0 {
+		d.cfg.Log.WarnContext(ctx, "some stored messages cannot be decrypted and were not re-encrypted", "values", progress.Unreadable)
+	}
+	return err
 }
 
 // reseal seals all secrets anew, those of the history too, and has the nodes read them. Who

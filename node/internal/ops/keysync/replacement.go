@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
 )
 
@@ -46,6 +47,7 @@ type ReplacementConfig struct {
 	Authority *cluster.Authority
 	Ring      *security.Keyring
 	Sealer    *security.Sealer
+	Messages  *durable.Store // re-encrypted with the secrets; may be nil
 	Gossip    *Gossip
 	Nodes     *peer.Nodes
 	Refresh   func(context.Context) error // reads the list of nodes anew

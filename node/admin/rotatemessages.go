@@ -1,0 +1,52 @@
+package admin
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/odb"
+)
+
+// reencryptFor is how long one request of a rotation re-encrypts stored messages.
+const reencryptFor = 10 * time.Second
+
+// EncryptedMessages are the queued messages, dead letters and cursors in the ODB; see [durable.Store].
+type EncryptedMessages interface {
+	Reencrypt(ctx context.Context, duration time.Duration) (durable.Reencryption, error)
+	KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error)
+	Check(ctx context.Context, report *odb.CheckReport)
+}
+
+// finishRotation continues a rotation whose definitions are done with the stored messages.
+func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation, error) {
+	if a.cfg.Encrypted != nil {
+		progress, err := a.cfg.Encrypted.Reencrypt(ctx, reencryptFor)
+		if r.Messages = progress.Values; err != nil || !progress.Finished {
+			return r, err
+		}
+		if progress.Unreadable > 0 {
+			r.Failed = append(r.Failed, api.UnsealProblem{Kind: "odb", Name: "messages", Reason: fmt.Sprintf(
+				"%d stored values cannot be decrypted; start a node that has their key, or discard the messages", progress.Unreadable)})
+		}
+	}
+	r.Finished = true
+	return r, a.cfg.Store.SetMark(ctx, rotationMark, rotationDone+r.Key)
+}
+
+// checkMessageKeys returns a conflict if deleting all keys but the primary would lose messages.
+func (a *API) checkMessageKeys(ctx context.Context, primary string) error {
+	if a.cfg.Encrypted == nil {
+		return nil
+	}
+	byKey, _, err := a.cfg.Encrypted.KeyUsage(ctx)
+	delete(byKey, primary)
+	if stale := keysOf(byKey); err == nil && len(stale) > 0 {
+		return refuse(http.StatusConflict, api.CodeConflict,
+			"messages, dead letters or cursors are still encrypted with key %s; rotate the keys first (signalbox secrets rotate)", stale[0])
+	}
+	return err
+}
