@@ -1,0 +1,103 @@
+package deadletter_test
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/sqldb"
+)
+
+var (
+	channel = odb.Named[*odb.ChannelSpec]{Definition: odb.Definition{ID: odb.NewID(), Name: "orders"}, S: &odb.ChannelSpec{Transport: "amqp"}}
+	start   = time.Unix(1.8e9, 0)
+)
+
+func open(t *testing.T) (*deadletter.Store, *sqldb.DB) {
+	t.Helper()
+	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	return deadletter.New(deadletter.Config{Letters: db, Leases: db}), db
+}
+
+func put(t *testing.T, s *deadletter.Store, d *connector.Delivery, why connector.Failure) string {
+	t.Helper()
+	if err := s.Put(t.Context(), channel, d, why); err != nil {
+		t.Fatal(err)
+	}
+	return deadletter.KeyOf(channel.ID, d)
+}
+
+func sources(t *testing.T, s *deadletter.Store, q deadletter.Query) (all []string) {
+	t.Helper()
+	if err := s.Each(t.Context(), q, func(l deadletter.Letter) bool { all = append(all, l.Source); return true }); err != nil {
+		t.Fatal(err)
+	}
+	return all
+}
+
+func TestRedeliveryReplacesButAReusedIDDoesNot(t *testing.T) {
+	s, _ := open(t)
+	for _, body := range []string{"a", "a", "b"} {
+		put(t, s, &connector.Delivery{ID: "1", Body: []byte(body)}, connector.Failure{At: start})
+	}
+	if got := sources(t, s, deadletter.Query{}); len(got) != 2 {
+		t.Errorf("got %v, want two letters", got)
+	}
+}
+
+func TestLargeMessageIsStoredWholeAndRemovedWhole(t *testing.T) {
+	s, db := open(t)
+	hostile := strings.Repeat("\x00<", 100_000) // six bytes each in JSON
+	d := &connector.Delivery{ID: hostile, Type: hostile, Body: bytes.Repeat([]byte("0123456\n"), 9<<17), Meta: map[string]any{"text": "a\nb"}}
+	key := put(t, s, d, connector.Failure{At: start, Error: hostile, Code: hostile, Place: hostile})
+	if got := sources(t, s, deadletter.Query{}); len(got) != 1 {
+		t.Fatalf("%d letters are listed, want 1", len(got))
+	}
+	c, err := s.Claim(t.Context(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := s.Claim(t.Context(), key); !errors.Is(err, deadletter.ErrClaimed) {
+		t.Errorf("second claim: %v", err)
+	}
+	got, err := c.Message(t.Context())
+	if err != nil || got.ID != d.ID || !bytes.Equal(got.Body, d.Body) || got.Meta["text"] != "a\nb" {
+		t.Fatalf("the message changed: %v", err)
+	}
+	if err := c.Remove(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if counts, err := db.CountDeadLetters(t.Context()); err != nil || len(counts) != 0 {
+		t.Errorf("rows remain: %v, %v", counts, err)
+	}
+}
+
+func TestListsAcrossPages(t *testing.T) {
+	s, _ := open(t)
+	var all []string
+	for i := range 230 {
+		all = append(all, fmt.Sprint(i))
+		put(t, s, &connector.Delivery{ID: all[i]}, connector.Failure{At: start.Add(time.Duration(i) * time.Second)})
+	}
+	q := deadletter.Query{From: start.Add(5 * time.Second), To: start.Add(225 * time.Second), Oldest: true}
+	if got := sources(t, s, q); !slices.Equal(got, all[5:225]) {
+		t.Errorf("oldest first: %v", got)
+	}
+	q.Oldest = false
+	got := sources(t, s, q)
+	if slices.Reverse(got); !slices.Equal(got, all[5:225]) {
+		t.Errorf("newest first, reversed: %v", got)
+	}
+}
