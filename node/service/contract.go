@@ -56,6 +56,7 @@ type HTTPInfo struct {
 	Remote  string              // client address without port
 
 	Unparsed *Unparsed `json:",omitempty"` // nil unless the service has [Spec.Unparsed]
+	SOAP     *SOAPInfo `json:",omitempty"` // nil unless the channel has body=soap
 }
 
 // Job is the run of a job behind a call.

@@ -18,6 +18,7 @@ const (
 	Text   = "text"
 	Binary = "binary"
 	Blob   = "blob"
+	SOAP   = "soap" // converted by package soap
 	None   = "none"
 )
 
@@ -29,6 +30,7 @@ func Accepted(setting string) []string {
 		XML:  {"application/xml", "text/xml", "application/*+xml"},
 		Form: {"application/x-www-form-urlencoded"},
 		CSV:  {"text/csv"},
+		SOAP: {"text/xml", "application/soap+xml", "multipart/related"},
 	}
 	if setting == Auto {
 		return []string{"application/json", "application/*+json", "application/xml", "text/xml", "application/*+xml", "application/x-www-form-urlencoded", "text/csv"}

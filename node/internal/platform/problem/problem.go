@@ -73,12 +73,17 @@ func Write(w http.ResponseWriter, r *http.Request, doc Doc) {
 	if doc.CID == "" {
 		doc.CID = cid(w, r)
 	}
-	body := encode(doc)
+	WriteAs(w, r, doc, ContentType, encode(doc))
+}
+
+// WriteAs is like [Write] for a protocol with its own error format. It sends body, and uses only
+// the Status, CID and RetryAfter of doc.
+func WriteAs(w http.ResponseWriter, r *http.Request, doc Doc, contentType string, body []byte) {
 	h := w.Header()
 	for _, name := range []string{"Content-Encoding", "Content-Disposition", "Etag", "Last-Modified", "Expires", "Accept-Ranges"} {
 		h.Del(name)
 	}
-	h.Set("Content-Type", ContentType)
+	h.Set("Content-Type", contentType)
 	h.Set("Content-Length", strconv.Itoa(len(body)))
 	h.Set("Cache-Control", "no-store")
 	h.Set("X-Content-Type-Options", "nosniff")

@@ -21,10 +21,14 @@ func HTTPInfo(h *service.HTTPInfo) any {
 	for name, values := range h.Header {
 		headers[strings.ToLower(name)] = joined(name, values)
 	}
-	return map[string]any{
+	info := map[string]any{
 		"method": h.Method, "path": h.Path, "pattern": h.Pattern, "params": orEmpty(h.Params), "query": first,
 		"queryAll": orEmpty(h.Query), "headers": headers, "remote": h.Remote,
 	}
+	if h.SOAP != nil {
+		info["soap"] = h.SOAP
+	}
+	return info
 }
 
 // joined makes one text of the values of a header. Most are lists with commas, but

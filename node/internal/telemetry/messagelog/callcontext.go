@@ -47,7 +47,7 @@ func (r *record) keepContext(c *service.Call, limit int64) {
 		info := *c.HTTP
 		info.Header = maps.Clone(info.Header)
 		maps.DeleteFunc(info.Header, isCredential)
-		cx.HTTP, named = &info, append(named, info.Params, info.Query, info.Header)
+		cx.HTTP, named = &info, append(named, info.Params, info.Query, info.Header, info.SOAP)
 	}
 	text, err := json.Marshal(cx)
 	switch {

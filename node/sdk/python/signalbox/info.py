@@ -19,6 +19,18 @@ class User:
 
 
 @dataclass
+class SoapRequest:
+    """The request of a channel with body=soap."""
+
+    operation: str
+    """Without a WSDL, the local name of the body element."""
+    action: str = ""
+    version: str = "1.1"
+    headers: dict[str, Any] = field(default_factory=dict)
+    """The SOAP headers by local name, without WS-Security."""
+
+
+@dataclass
 class Request:
     """The HTTP request of a call."""
 
@@ -35,6 +47,7 @@ class Request:
     """The headers without credentials. Names are in lower case."""
     remote: str
     """The client's address, without a port."""
+    soap: SoapRequest | None = None
 
 
 @dataclass

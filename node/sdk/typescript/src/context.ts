@@ -35,6 +35,16 @@ export interface HttpInfo {
   readonly headers: { readonly [name: string]: string };
   /** The client's address without its port. */
   readonly remote: string;
+  /** The SOAP request, on a channel with `body: soap`. */
+  readonly soap?: {
+    /** Without a WSDL, the local name of the body element. */
+    readonly operation: string;
+    /** The SOAP action as sent by the client; it may be empty. */
+    readonly action: string;
+    readonly version: "1.1" | "1.2";
+    /** The SOAP headers by local name, without WS-Security. */
+    readonly headers: { readonly [name: string]: unknown };
+  };
 }
 
 /** The message behind a call, such as a file. It may come again when a node dies: its id tells. */
