@@ -37,3 +37,9 @@ type ChannelSummary struct {
 	ChannelStatus
 	Nodes []ChannelStatus `json:"nodes" jsonschema:"on each responding node"`
 }
+
+// Consumers lists the enabled channels that consume messages, by name.
+type Consumers struct {
+	Channels []ChannelSummary `json:"channels"`
+	Coverage Coverage         `json:"coverage"`
+}
