@@ -70,7 +70,7 @@ func (n *Node) openCluster(context.Context) error {
 			ID: n.identity.ID(), Name: n.cfg.Name, Version: n.opts.Version, Started: n.started, Supervised: n.opts.Supervised,
 			Traffic: n.reach.TrafficURL(), Control: n.reach.ControlURL(), ProxyProtocol: n.cfg.ProxyProtocol,
 		},
-		Condition: n.condition, Nodes: n.peers, Roster: n.roster, GossipKeys: n.gossipKeys,
+		Condition: n.condition, Consumers: n.intake.Status, Nodes: n.peers, Roster: n.roster, GossipKeys: n.gossipKeys,
 		Authority: n.authority.Certificate, Control: n.certs.Get, Traffic: n.certificates.Served, Store: n.store,
 		ODB: clusterview.ODB{
 			Health: n.rec.Health, Where: n.store.Where, NoRoom: n.store.NoRoom, Group: n.group.View, Rescue: n.group.Rescue,

@@ -36,6 +36,8 @@ type Config struct {
 	Changed func(ctx context.Context, revision int64) error
 	// Problems are the definitions that the node could not put into force.
 	Problems func() []odb.Problem
+	// Consumers returns the condition of the channels that consume messages. It may be nil.
+	Consumers func(ctx context.Context) api.Consumers
 
 	// LastAccess is accounts and tokens as they were last read; they count while the
 	// ODB is away. nil, as a function or as what it returns: nobody but the node's

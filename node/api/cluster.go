@@ -42,6 +42,8 @@ type Status struct {
 
 	ConnectionsDown []Connection `json:"connections_down,omitempty" jsonschema:"outgoing connections that are down on at least one responding node"`
 
+	ChannelsIdle []ChannelStatus `json:"channels_idle,omitempty" jsonschema:"channels that should consume messages but are up on no responding node"`
+
 	Floating *Floating `json:"floating,omitempty" jsonschema:"absent if the responding node has no floating address configured"`
 
 	Files []FileProgress `json:"files,omitempty" jsonschema:"files that channels are processing in batches, on all responding nodes"`

@@ -70,6 +70,9 @@ func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProble
 	for _, c := range s.ConnectionsDown {
 		o.Facts([2]string{"partner ", downText(c)})
 	}
+	for _, c := range s.ChannelsIdle {
+		o.Facts([2]string{"channel ", idleText(c)})
+	}
 	for _, f := range s.Files {
 		o.Facts([2]string{"file    ", progressText(f)})
 	}

@@ -70,6 +70,7 @@ type Config struct {
 	Recorder   *stats.Recorder
 	Figures    *history.Archive
 	Outgoings  Outgoings
+	Consumers  func() []api.ChannelStatus // of this node
 	Balancer   Balancing
 	Requests   *accesslog.Log
 	Leader     func() (node string, term int64) // of the scheduler; the name is empty when there is none
@@ -98,6 +99,7 @@ func (c *Cluster) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET /certificates", peer.Tell(c.ownCertificates))
 	mux.HandleFunc("GET /requests", peer.Tell(c.ownRequests))
 	mux.HandleFunc("GET /connections", peer.Tell(c.namedConnections))
+	mux.HandleFunc("GET /consumers", peer.Tell(c.ownConsumers))
 	mux.HandleFunc("GET /balancer", peer.Tell(c.ownBalancing))
 	mux.HandleFunc("GET /running", peer.Tell(c.ownRunning))
 	mux.HandleFunc("GET /failed", peer.Tell(c.ownFailed))

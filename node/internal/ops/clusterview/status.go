@@ -29,6 +29,7 @@ func (c *Cluster) Status(ctx context.Context) api.Status {
 	asked.Go(func() { s.ODBGroup = c.ODBGroup(ctx) })
 	asked.Go(func() { s.LastTick = c.cfg.LastTick(ctx) })
 	asked.Go(func() { s.ConnectionsDown = down(c.allConnections(ctx)) })
+	asked.Go(func() { s.ChannelsIdle = c.idleChannels(ctx) })
 	s.Requests = c.requests(ctx)
 	asked.Wait()
 	if s.ODB.State != "up" && s.ODB.State != "read-only" {

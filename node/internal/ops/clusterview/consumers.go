@@ -1,0 +1,32 @@
+package clusterview
+
+import (
+	"context"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/consumer"
+)
+
+// Consumers returns the condition of the channels that consume messages, on all responding nodes.
+func (c *Cluster) Consumers(ctx context.Context) api.Consumers {
+	got, coverage := gather(ctx, c.cfg.Nodes, "/consumers", c.ownConsumers)
+	return api.Consumers{Channels: consumer.Summarize(slices.Concat(got...)), Coverage: coverage}
+}
+
+func (c *Cluster) ownConsumers(context.Context) []api.ChannelStatus {
+	if c.cfg.Consumers == nil {
+		return nil
+	}
+	return c.cfg.Consumers()
+}
+
+// idleChannels returns the channels that are up on no node.
+func (c *Cluster) idleChannels(ctx context.Context) (idle []api.ChannelStatus) {
+	for _, channel := range c.Consumers(ctx).Channels {
+		if channel.State != api.ChannelUp {
+			idle = append(idle, channel.ChannelStatus)
+		}
+	}
+	return idle
+}
