@@ -1,0 +1,72 @@
+package admin
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"signalbox.internal/node/internal/payload/soap"
+	"signalbox.internal/node/internal/payload/wsdl"
+	"signalbox.internal/odb"
+)
+
+// loadWSDL compiles the WSDL of a definition as the nodes will. It returns nil if there is none.
+func loadWSDL(kind string, raw json.RawMessage) (*wsdl.Service, error) {
+	if kind != "channel" && kind != "outgoing" || !bytes.Contains(raw, []byte(`"wsdl"`)) {
+		return nil, nil
+	}
+	decoded, _ := odb.Decode(kind, raw) //nolint:errcheck // the caller's own validation reports this
+	switch spec := decoded.(type) {
+	case *odb.ChannelSpec:
+		server, err := soap.NewServer(spec)
+		if err != nil {
+			return nil, err
+		}
+		return server.Service, nil
+	case *odb.OutgoingSpec:
+		client, err := soap.NewClient(&spec.SOAP)
+		if err != nil {
+			return nil, err
+		}
+		return client.Service, nil
+	}
+	return nil, nil
+}
+
+// checkWSDL rejects a definition whose WSDL cannot be used. It is not part of [odb.Decode], whose
+// result must not depend on the release.
+func checkWSDL(kind, name string, raw json.RawMessage) error {
+	_, err := loadWSDL(kind, raw)
+	if err == nil {
+		return nil
+	}
+	pointer := "/soap/wsdl"
+	if errors.Is(err, soap.ErrNoOperation) {
+		pointer = "/soap/operations"
+	}
+	return odb.Faults{{Pointer: pointer, Message: err.Error()}}.Err("save", kind+"/"+name)
+}
+
+// checkWSDLs applies [checkWSDL] to the changes of a plan.
+func checkWSDLs(planned []odb.PlannedChange) error {
+	for _, p := range planned {
+		if err := checkWSDL(p.Kind, p.Name, p.Spec); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// wsdlWarnings names the unsupported constructs in the WSDL of a definition.
+func wsdlWarnings(kind, name string, raw json.RawMessage) []string {
+	s, _ := loadWSDL(kind, raw) //nolint:errcheck // checkWSDL reports this
+	if s == nil {
+		return nil
+	}
+	warnings := slices.Clone(s.Warnings)
+	for i, text := range warnings {
+		warnings[i] = kind + " " + name + ": soap.wsdl: " + text
+	}
+	return warnings
+}
