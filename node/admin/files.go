@@ -111,6 +111,9 @@ func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (p
 		return nil, nil, err
 	}
 	planned, err = odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.cfg.Sealer.Seal})
+	if err == nil {
+		err = checkWSDLs(planned)
+	}
 	if err != nil {
 		return nil, nil, err
 	}

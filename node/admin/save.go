@@ -82,6 +82,9 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 		c.w.Header().Set("ETag", etag(def.Version))
 		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec)}, nil
 	}
+	if err := checkWSDL(t.kind, t.name, after); err != nil {
+		return nil, faultsAt(err, "/spec")
+	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
 		change.Op, change.Base = odb.Update, def.Version

@@ -13,8 +13,11 @@ import (
 
 // specWarnings returns the warnings about a definition that is valid but probably a mistake.
 func (a *API) specWarnings(kind, name string, spec json.RawMessage) []string {
-	if kind == "channel" {
-		return channelWarnings(name, spec)
+	switch kind {
+	case "channel":
+		return append(channelWarnings(name, spec), wsdlWarnings(kind, name, spec)...)
+	case "outgoing":
+		return wsdlWarnings(kind, name, spec)
 	}
 	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
 	if kind != "job" || json.Unmarshal(spec, &fields) != nil {

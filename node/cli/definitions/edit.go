@@ -49,6 +49,9 @@ type editor struct {
 
 // apply makes one change.
 func (ed editor) apply(spec map[string]any, e edit) error {
+	if handled, err := setWSDL(spec, ed.fields, e); handled {
+		return err
+	}
 	err := ed.object(spec, ed.fields, e.field, e)
 	if err == nil {
 		return nil

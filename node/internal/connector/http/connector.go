@@ -1,5 +1,5 @@
 // Package http is the connector for HTTP: what outgoing definitions of type "http"
-// lead to, and the operation http.request.
+// lead to, and the operations http.request and soap.call.
 //
 // It imports node/internal/connector and what a connector may import.
 package http
@@ -31,6 +31,7 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
 		requestOp: connector.Do(requestOp, "Sends a request and returns the response, regardless of its status.", send),
+		soapOp:    connector.Do(soapOp, "Calls a SOAP operation. A fault is an error with details.fault.", callSOAP),
 	}
 }
 

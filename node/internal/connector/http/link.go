@@ -35,6 +35,7 @@ type link struct {
 	present func(*http.Request) error // nil without a credential
 	token   func(ctx context.Context, rejected string) (string, error)
 	breaker *breaker
+	soap    soapLink
 	hidden  connector.Redactor
 }
 
@@ -67,6 +68,9 @@ func open(spec *odb.OutgoingSpec, host connector.Host) (*link, error) {
 	}
 	if _, err := h.base.fixed().build(spec.PingPath, nil, nil); err != nil {
 		return nil, fmt.Errorf("read the ping path: %w", err)
+	}
+	if h.soap, err = openSOAP(spec, host); err != nil {
+		return nil, err
 	}
 	tlsConfig, err := host.TLS(spec.TLS)
 	if err != nil {
@@ -241,7 +245,7 @@ func (h *link) Ping(ctx context.Context) error {
 			seen.Err.Message = fmt.Sprintf("%s: %s failed: %s", h.name, stepOf(a.err), strings.TrimPrefix(seen.Err.Message, h.name+": "))
 		}
 		return err
-	case a.answer.Status >= http.StatusInternalServerError:
+	case a.answer.Status >= http.StatusInternalServerError && !h.rejectsPing(a.answer.Status):
 		return h.answeredDown(a.answer.Status)
 	}
 	return nil

@@ -43,6 +43,7 @@ type request struct {
 	ContentType string            // of the body
 	Timeout     time.Duration     // of the whole call; 0 leaves it to ctx and the definition
 	Retry       retry
+	Idempotent  bool   // may be repeated regardless of its method
 	CID         string // sent on as X-Correlation-ID
 	NoteEffect  func() // see [service.Call.NoteEffect]; may be nil
 }
@@ -104,7 +105,7 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 	}
 	trace.Tell(ctx, p.header)
 	trace.SetMethod(ctx, p.method)
-	p.safe = slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
+	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	if r.Retry == retryKeyed && !p.safe {
 		if p.header.Get("Idempotency-Key") == "" && p.header.Get("X-Idempotency-Key") == "" {
 			return plan{}, fmt.Errorf("retrying %s requires an Idempotency-Key header, so that the remote system can detect duplicates", p.method)
@@ -150,6 +151,10 @@ func (h *link) request(ctx context.Context, p plan, trace *attemptTrace) (*http.
 		setStream(r, p.stream)
 	}
 	r.Header, r.Host = p.header.Clone(), p.host
+	if action, ok := r.Header["Soapaction"]; ok {
+		delete(r.Header, "Soapaction")
+		r.Header["SOAPAction"] = action //nolint:staticcheck // some servers match this name case-sensitively
+	}
 	if h.present != nil {
 		if err := h.present(r); err != nil {
 			return nil, h.credentialFailure(err)

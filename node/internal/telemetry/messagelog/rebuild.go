@@ -106,6 +106,9 @@ func (s *Sender) fill(c *service.Call, r *record, input []byte) error {
 	if spec.Body == payload.Blob {
 		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel now has body=blob; only its sender can resend this body")
 	}
+	if spec.Body == payload.SOAP {
+		return s.fillSOAP(c, spec, input, r.summary.InType)
+	}
 	rules, err := payload.RulesOf(spec)
 	if err != nil {
 		return fmt.Errorf("read rules of channel %s: %w", r.summary.Channel, err)

@@ -12,6 +12,7 @@ import (
 	"github.com/rs/cors"
 
 	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/library"
 	"signalbox.internal/odb"
 )
@@ -31,6 +32,7 @@ type endpoint struct {
 	cors     *cors.Cors // nil without CORS
 	limiter  *limiter   // nil without a rate limit
 	bodies   *payload.Rules
+	soap     *soap.Server // nil unless body is soap
 	xmlOut   library.XMLFormat
 	maxBody  int64
 	timeout  time.Duration
@@ -85,6 +87,11 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 	if e.bodies, err = payload.RulesOf(d.S); err != nil {
 		return nil, err
 	}
+	if d.S.Body == odb.BodySOAP {
+		if e.soap, err = soap.NewServer(d.S); err != nil {
+			return nil, fmt.Errorf("read soap.wsdl: %w", err)
+		}
+	}
 	e.accepts = payload.Accepted(d.S.Body)
 	if d.S.Multipart {
 		e.accepts = append(slices.Clip(e.accepts), multipartType)
@@ -100,7 +107,9 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 }
 
 // spools reports whether large bodies go to the spool instead of memory.
-func (e *endpoint) spools() bool { return e.spec.Body == payload.Blob || e.spec.Multipart }
+func (e *endpoint) spools() bool {
+	return e.spec.Body == payload.Blob || e.spec.Multipart || e.spec.SOAP.MTOM
+}
 
 // formatXML prepares how answers are written as XML, and tries it.
 func (e *endpoint) formatXML(s *odb.ChannelSpec) error {

@@ -40,6 +40,7 @@ type exchange struct {
 	call     service.Call
 	info     service.HTTPInfo
 	user     service.User
+	soap     *soapExchange // nil unless this is a SOAP request
 }
 
 // ServeHTTP finds the channel of a request and lets it answer.
@@ -55,7 +56,7 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		m.options(w, r, routes, parts)
 		return
 	}
-	e := routes.root.find(parts, r.Method)
+	e := routes.route(r, parts)
 	if e == nil {
 		m.unmatched(w, r, routes, parts)
 		return
@@ -106,6 +107,10 @@ func (x *exchange) serve(ctx context.Context, parts []string) {
 	if cid := x.r.Header[cidHeader]; len(cid) > 0 {
 		x.call.CID = cid[0]
 	}
+	if x.e.soap != nil {
+		x.serveSOAP(ctx, parts)
+		return
+	}
 	p := x.admit(ctx)
 	if p == nil {
 		x.negotiate()
@@ -135,7 +140,7 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 	if len(x.e.allow) > 0 && !contains(x.e.allow, clientOf(x.r.RemoteAddr)) {
 		return &problem.Doc{Status: http.StatusForbidden, Code: codeAddress, Detail: "requests from this address are not allowed"}
 	}
-	if len(x.e.spec.Security) > 0 {
+	if len(x.e.spec.Security) > 0 && !x.awaitsToken() && !x.publicWSDL() {
 		span := x.noted.BeginAt(trace.Root, x.start, trace.Security)
 		id, err := x.m.security.Authenticate(x.r, x.e.spec.Security)
 		if err != nil {
@@ -150,7 +155,7 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 		x.user = service.User{Security: id.Security, Name: id.Name, Claims: id.Claims}
 		x.call.User = &x.user
 	}
-	if l := x.e.limiter; l != nil {
+	if l := x.e.limiter; l != nil && (!x.awaitsToken() || x.e.spec.RateLimit.By != "user") {
 		key := l.key(x.user.Name, x.user.Security, clientOf(x.r.RemoteAddr))
 		if wait, ok := l.take(key, x.m.now()); !ok {
 			return &problem.Doc{Status: http.StatusTooManyRequests, Code: codeRate, Detail: "rate limit exceeded", RetryAfter: wait}
@@ -220,5 +225,9 @@ func (x *exchange) fail(p *problem.Doc) {
 	}
 	x.status = p.Status
 	x.blame(p, p.Detail)
+	if x.soap != nil {
+		x.failSOAP(p)
+		return
+	}
 	x.m.refuse(x.w, x.r, p)
 }

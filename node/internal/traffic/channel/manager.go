@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -75,6 +76,7 @@ type Manager struct {
 	routes   atomic.Pointer[routes]
 	refused  map[string]*atomic.Int64 // by code; the map never changes
 	spool    *service.Spool
+	nonces   soap.Nonces
 	bodies   *bodyMemory // nil: no bound
 }
 

@@ -55,12 +55,16 @@ const hidden = "internal error; an operator can find the cause by running signal
 
 // refuse answers with a problem and counts it.
 func (m *Manager) refuse(w http.ResponseWriter, r *http.Request, p *problem.Doc) {
-	n, ok := m.refused[p.Code]
+	m.count(p.Code)
+	problem.Write(w, r, *p)
+}
+
+func (m *Manager) count(code string) {
+	n, ok := m.refused[code]
 	if !ok {
 		n = m.refused[codeServiceErr]
 	}
 	n.Add(1)
-	problem.Write(w, r, *p)
 }
 
 // unmatched answers a request that no channel takes. The path is not echoed.

@@ -40,6 +40,18 @@ class FileContent:
     modified: datetime.datetime = dataclasses.field(metadata={"json": "modified"})
 
 
+@dataclasses.dataclass(kw_only=True)
+class SoapResponse:
+    status: int = dataclasses.field(metadata={"json": "status"})
+    """HTTP status."""
+    body: typing.Any = dataclasses.field(metadata={"json": "body"})
+    """Content of the response; null for a one-way operation."""
+    headers: typing.Any = dataclasses.field(metadata={"json": "headers"})
+    """SOAP headers by local name."""
+    xml: str | None = dataclasses.field(default=None, metadata={"json": "xml"})
+    """The response envelope, if the call used xml."""
+
+
 class FileConnection(Connection):
     """An outgoing file connection."""
 
@@ -105,9 +117,31 @@ class FileConnection(Connection):
         return result
 
 
+class SoapConnection(Connection):
+    """An outgoing soap connection."""
+
+    def call(self, *, operation: str | None = None, body: typing.Any | None = None, xml: str | None = None, action: str | None = None, headers: typing.Any | None = None, http_headers: typing.Mapping[str, str] | None = None, idempotent: bool | None = None, timeout_ms: int | None = None) -> SoapResponse:
+        """Calls a SOAP operation. A fault is an error with details.fault.
+
+        operation: Name of the operation in the WSDL. Without a WSDL, the name of the body element, as {namespace}name.
+        body: Content of the request. Without an operation, its properties are the elements of the SOAP body.
+        xml: Content of the SOAP body as XML text, instead of body.
+        action: SOAP action. Defaults to that of the operation or the connection.
+        headers: SOAP headers by element name. A header that the WSDL does not declare is named {namespace}name.
+        http_headers: Additional HTTP headers.
+        idempotent: The operation can safely run twice, so it is retried even if the request may have arrived.
+        timeout_ms: Time limit in milliseconds for the call, including retries.
+        """
+        result: SoapResponse = self._run("soap.call", given(**{"operation": operation, "body": body, "xml": xml, "action": action, "headers": headers, "http_headers": http_headers, "idempotent": idempotent, "timeout_ms": timeout_ms}), SoapResponse)
+        return result
+
+
 class Generated:
     def __init__(self, host: Host) -> None:
         self._host = host
 
     def file(self, name: str) -> FileConnection:
         return FileConnection(self._host, name)
+
+    def soap(self, name: str) -> SoapConnection:
+        return SoapConnection(self._host, name)

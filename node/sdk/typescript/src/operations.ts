@@ -96,6 +96,8 @@ export interface Arguments {
 export interface Operated {
   /** The outgoing connection of that name. */
   file(name: string): FileConnection;
+  /** The outgoing connection of that name. */
+  soap(name: string): SoapConnection;
 }
 
 export interface FilePathArgs {
@@ -189,6 +191,44 @@ export interface FileConnection {
   ping(): Health;
 }
 
+export interface SoapCall {
+  /** Name of the operation in the WSDL. Without a WSDL, the name of the body element, as {namespace}name. */
+  readonly operation?: string;
+  /** Content of the request. Without an operation, its properties are the elements of the SOAP body. */
+  readonly body?: unknown;
+  /** Content of the SOAP body as XML text, instead of body. */
+  readonly xml?: string;
+  /** SOAP action. Defaults to that of the operation or the connection. */
+  readonly action?: string;
+  /** SOAP headers by element name. A header that the WSDL does not declare is named {namespace}name. */
+  readonly headers?: unknown;
+  /** Additional HTTP headers. */
+  readonly httpHeaders?: { readonly [name: string]: string };
+  /** The operation can safely run twice, so it is retried even if the request may have arrived. */
+  readonly idempotent?: boolean;
+  /** Time limit in milliseconds for the call, including retries. */
+  readonly timeoutMs?: number;
+}
+
+export interface SoapResponse {
+  /** HTTP status. */
+  readonly status: number;
+  /** Content of the response; null for a one-way operation. */
+  readonly body: unknown;
+  /** SOAP headers by local name. */
+  readonly headers: unknown;
+  /** The response envelope, if the call used xml. */
+  readonly xml?: string;
+}
+
+/** An outgoing connection for the operations soap.*: it throws ServiceError. */
+export interface SoapConnection {
+  /** Calls a SOAP operation. A fault is an error with details.fault. */
+  call(args?: SoapCall): SoapResponse;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 /** What the node calls the fields of those operations that have other names here. */
 export const operations: { readonly [op: string]: { readonly args?: Names; readonly result?: Names } } = {
   "file.delete": {},
@@ -197,4 +237,5 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "file.read": {},
   "file.stat": {},
   "file.write": {},
+  "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
 };
