@@ -24,14 +24,14 @@ export const charge = service({ name: "billing.charge", handle: (ctx, input: any
   if (!r.ok) throw new ServiceError("billing.declined", "declined " + input.n, 422);
 } });`
 
-// bank declines every charge until it is opened.
-type bank struct {
+// acquirer declines every charge until it is opened.
+type acquirer struct {
 	open    atomic.Bool
 	mu      sync.Mutex
 	charges []string
 }
 
-func (b *bank) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (b *acquirer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var charge json.RawMessage
 	if !b.open.Load() || json.NewDecoder(r.Body).Decode(&charge) != nil {
 		w.WriteHeader(http.StatusPaymentRequired)
@@ -42,16 +42,16 @@ func (b *bank) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	b.charges = append(b.charges, string(charge))
 }
 
-func (b *bank) charged() []string {
+func (b *acquirer) charged() []string {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return slices.Clone(b.charges)
 }
 
 // startBilling deploys a subscription whose messages all fail, with further channel settings.
-func startBilling(t *testing.T, n *nodetest.Node, settings string) *bank {
+func startBilling(t *testing.T, n *nodetest.Node, settings string) *acquirer {
 	t.Helper()
-	b := &bank{}
+	b := &acquirer{}
 	n.Apply(fmt.Sprintf("kind: outgoing\nname: bank\nspec: {url: %q, allow: [127.0.0.1]}", serveHTTP(t, b)))
 	n.Deploy("billing", billingService)
 	n.Apply("kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: billing.charge" + settings + "}")
@@ -138,7 +138,7 @@ func TestDeadLetterLifeCycle(t *testing.T) {
 		t.Errorf("charged %s, want %s", got, want)
 	}
 	awaitListed(t, n, unresolved, 0)
-	testkit.Eventually(t, func() bool { return len(problemsExceptScheduler(t, n)) == 0 })
+	testkit.Eventually(t, "no problem remains", func() bool { return len(problemsExceptScheduler(t, n)) == 0 })
 }
 
 // With keep=none there is no message log to fall back on, as after the loss of a node.
