@@ -58,13 +58,8 @@ const (
 func (a *API) table() []route {
 	all := slices.Concat(
 		a.statusRoutes(), a.logRoutes(), a.supportRoutes(), a.figureRoutes(), a.definitionRoutes(), a.changeRoutes(), a.serviceRoutes(), a.accountRoutes(), a.auditRoutes(), a.secretRoutes(),
-<<<<<<< Updated upstream
-		a.odbRoutes(), a.storageRoutes(), a.joinRoutes(), a.nodeRoutes(), a.balancerRoutes(), a.restartRoutes(), a.replacementRoutes(), a.upgradeRoutes(), a.certificateRoutes(),
-		a.scheduleRoutes(), a.jobRoutes(), a.runRoutes(), a.keyValueRoutes(), a.dictionaryRoutes(), a.messageRoutes(), a.topicRoutes(),
-=======
 		a.odbRoutes(), a.storageRoutes(), a.joinRoutes(), a.nodeRoutes(), a.balancerRoutes(), a.consumerRoutes(), a.restartRoutes(), a.replacementRoutes(), a.upgradeRoutes(), a.certificateRoutes(),
-		a.scheduleRoutes(), a.jobRoutes(), a.runRoutes(), a.keyValueRoutes(), a.dictionaryRoutes(), a.messageRoutes(),
->>>>>>> Stashed changes
+		a.scheduleRoutes(), a.jobRoutes(), a.runRoutes(), a.keyValueRoutes(), a.dictionaryRoutes(), a.messageRoutes(), a.topicRoutes(),
 	)
 	for i := range all {
 		rt := &all[i]
