@@ -1,0 +1,83 @@
+package mqtt
+
+import (
+	"context"
+	"crypto/rand"
+	"encoding/base64"
+	"net/http"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/service"
+)
+
+// maxStored is the largest oversized payload that a dead letter retains.
+const maxStored = 4 << 20
+
+// Estimates of the memory that a queued message and each of its headers need besides their text.
+const (
+	entryOverhead  = 512
+	headerOverhead = 48
+)
+
+func (m *message) headerSize() int {
+	size := len(m.topic) + len(m.contentType) + len(m.responseTopic) + len(m.correlation)
+	for name, value := range m.headers {
+		size += len(name) + len(value) + headerOverhead
+	}
+	return size
+}
+
+func (s *source) entryOf(m *message) *entry {
+	e := &entry{message: m, size: len(m.payload), arrived: time.Now()}
+	if size, skipped := s.wire.skipped(m.payload); skipped {
+		e.size = size
+	}
+	if e.size > s.wire.limit {
+		m.payload = nil
+	}
+	e.cost = int64(cap(m.payload) + m.headerSize() + entryOverhead)
+	return e
+}
+
+func (s *source) delivery(e *entry) *connector.Delivery {
+	d := &connector.Delivery{
+		// MQTT has no message ID. Packet IDs are reused and equal payloads are common, so an ID
+		// derived from them could name two messages.
+		ID:  strings.ToLower(rand.Text()),
+		Key: e.topic, Body: e.payload, Time: e.arrived, Redelivered: e.duplicate, Meta: map[string]any{"mqtt": e.meta()},
+		Settle: func(ctx context.Context, v connector.Verdict, _ []byte) error { return s.settle(ctx, e, v) },
+	}
+	if e.qos > 0 {
+		d.Revoked = s.wire.alive.Done()
+	}
+	// The content type is free text in MQTT, so it never overrides an explicit body setting.
+	if body := s.channel.S.Body; body == "auto" && strings.Contains(e.contentType, "/") || body == "text" {
+		d.Type = e.contentType
+	}
+	if limit := s.channel.S.MaxBody; int64(e.size) > int64(limit) {
+		d.Fault = service.Errorf(http.StatusRequestEntityTooLarge, service.CodeTooLarge,
+			"the message on %.200q has %d bytes, which exceeds the channel's max_body of %s", e.topic, e.size, limit)
+		if e.size > maxStored {
+			d.Body = nil
+		}
+	}
+	return d
+}
+
+// meta returns ctx.message.mqtt.
+func (m *message) meta() map[string]any {
+	meta := map[string]any{"topic": m.topic, "qos": int(m.qos), "retained": m.retain, "duplicate": m.duplicate, "headers": m.headers}
+	if m.headers == nil {
+		meta["headers"] = map[string]string{}
+	}
+	for name, value := range map[string]string{
+		"content_type": m.contentType, "response_topic": m.responseTopic, "correlation_data": base64.StdEncoding.EncodeToString(m.correlation),
+	} {
+		if value != "" {
+			meta[name] = value
+		}
+	}
+	return meta
+}

@@ -1,0 +1,76 @@
+package mqtt
+
+import (
+	"cmp"
+	"context"
+	"errors"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// SingleConsumer implements [connector.Singleton].
+func (*link) SingleConsumer(channel *odb.ChannelSpec) bool { return channel.MQTT.SharedGroup == "" }
+
+// Receive implements [connector.Receiver].
+func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
+	ctx, cancel := context.WithTimeout(ctx, l.spec.Timeout.Std())
+	defer cancel()
+	rules, v5 := &channel.S.MQTT, l.spec.MQTT.Version == 5
+	if rules.SharedGroup != "" && !v5 {
+		return nil, errors.New("mqtt.shared_group requires MQTT 5; set the connection's mqtt.version to 5, or remove the group")
+	}
+	clientID, filters := l.identity(channel)
+	known, err := loadSubscriptions(ctx, l.cursor(channel), clientID)
+	if err != nil {
+		return nil, err
+	}
+	w, err := l.dial(ctx, max(int(channel.S.MaxBody), maxStored))
+	if err != nil {
+		return nil, err
+	}
+	defer w.bind(ctx)()
+	sure, err := known.begin(ctx, filters, v5)
+	if err != nil {
+		w.fail(err)
+		return nil, err
+	}
+	s := newSource(l, channel, w)
+	s.session, err = l.login(ctx, w, options{
+		clientID: clientID, expiry: rules.Session.Std(), window: uint16(s.Prefetch()), receive: s.receive, //nolint:gosec // validated
+	})
+	if err != nil {
+		return nil, err
+	}
+	if !s.session.resumed && known.established() {
+		s.log.Warn("the broker no longer has the channel's session; messages published in the meantime are lost", "client_id", clientID)
+	}
+	qos := byte(rules.QoS) //nolint:gosec // validated
+	if err := known.update(ctx, s.session, filters, qos, rules.Retained == "deliver", !v5 && sure && s.session.resumed); err != nil {
+		s.session.close()
+		return nil, err
+	}
+	s.downgrades = known.downgrades()
+	return s, nil
+}
+
+// identity returns the client ID of a channel on this node, and the filters that it requests.
+func (l *link) identity(channel connector.Subscription) (clientID string, filters []string) {
+	rules := &channel.S.MQTT
+	clientID = cmp.Or(rules.ClientID, l.spec.MQTT.ClientID+"-"+channel.ID)
+	if rules.SharedGroup == "" {
+		return clientID, rules.Topics
+	}
+	for _, filter := range rules.Topics {
+		filters = append(filters, "$share/"+rules.SharedGroup+"/"+filter)
+	}
+	return clientID + "-" + l.host.Node(), filters
+}
+
+func (l *link) cursor(channel connector.Subscription) connector.Cursor {
+	if channel.Cursor != nil && l.SingleConsumer(channel.S) {
+		return channel.Cursor
+	}
+	local, _ := l.cursors.LoadOrStore(channel.ID, &localCursor{})
+	return local.(*localCursor) //nolint:errcheck // the map holds nothing else
+}

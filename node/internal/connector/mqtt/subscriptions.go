@@ -1,0 +1,168 @@
+package mqtt
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"signalbox.internal/node/internal/connector"
+)
+
+const cursorKey = "mqtt_session"
+
+// subscriptions records what a channel's session is subscribed to, because MQTT has no way to ask.
+type subscriptions struct {
+	ClientID string           `json:"client_id"`
+	Filters  map[string]grant `json:"filters"`
+	// Unsure is set while an MQTT 3.1.1 login is under way. If the login is interrupted, the
+	// broker may have replaced a lost session with one that has no subscriptions.
+	Unsure bool `json:"unsure,omitempty"`
+
+	cursor connector.Cursor
+	stored string
+}
+
+// grant is the outcome of a subscription request.
+type grant struct {
+	Confirmed bool `json:"confirmed"`
+	Requested byte `json:"requested"`
+	Granted   byte `json:"granted"`
+}
+
+func loadSubscriptions(ctx context.Context, cursor connector.Cursor, clientID string) (*subscriptions, error) {
+	entries, err := cursor.Load(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the channel's subscriptions: %w", err)
+	}
+	s := &subscriptions{}
+	if json.Unmarshal(entries[cursorKey], s) != nil || s.ClientID != clientID || s.Filters == nil {
+		s = &subscriptions{ClientID: clientID, Filters: map[string]grant{}}
+	}
+	s.cursor, s.stored = cursor, string(entries[cursorKey])
+	return s, nil
+}
+
+// save stores the record if it has changed.
+func (s *subscriptions) save(ctx context.Context) error {
+	text, err := json.Marshal(s)
+	if err == nil && string(text) != s.stored {
+		err = s.cursor.Save(ctx, map[string][]byte{cursorKey: text})
+	}
+	if err != nil {
+		return fmt.Errorf("store the channel's subscriptions: %w", err)
+	}
+	s.stored = string(text)
+	return nil
+}
+
+// begin records the filters before they are requested, so that they can always be removed later.
+// It reports whether the record could be trusted until now.
+func (s *subscriptions) begin(ctx context.Context, filters []string, v5 bool) (sure bool, err error) {
+	sure, s.Unsure = !s.Unsure, !v5
+	for _, filter := range filters {
+		if _, known := s.Filters[filter]; !known {
+			s.Filters[filter] = grant{}
+		}
+	}
+	return sure, s.save(ctx)
+}
+
+// established reports whether the channel has had a subscription with this client ID.
+func (s *subscriptions) established() bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(s.Filters)), func(g grant) bool { return g.Confirmed })
+}
+
+// update makes the session's subscriptions match filters. With trusted, confirmed ones are not
+// requested again, because an MQTT 3.1.1 broker would resend its retained messages.
+func (s *subscriptions) update(ctx context.Context, c client, filters []string, qos byte, retained, trusted bool) error {
+	s.Unsure = false
+	for filter, g := range s.Filters {
+		if !trusted || g.Requested != qos || g.Granted < qos {
+			s.Filters[filter] = grant{}
+		}
+	}
+	// New filters come first, so that there is no gap when one replaces another.
+	var rejected error
+	for _, filter := range filters {
+		if s.Filters[filter].Confirmed {
+			continue
+		}
+		granted, err := c.subscribe(ctx, filter, qos, retained)
+		if _, refused := errors.AsType[*rejection](err); refused {
+			rejected = connector.AtStep(connector.StepPermission, fmt.Errorf("the broker rejected the subscription to %s: %w", filter, err))
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("subscribe to %s: %w", filter, err)
+		}
+		s.Filters[filter] = grant{Confirmed: true, Requested: qos, Granted: granted}
+	}
+	for filter := range s.Filters {
+		if slices.Contains(filters, filter) {
+			continue
+		}
+		// A broker that denies the request would deny it at every reconnect.
+		if err := c.unsubscribe(ctx, filter); err != nil && !errors.As(err, new(*rejection)) {
+			return fmt.Errorf("unsubscribe from %s: %w", filter, err)
+		}
+		delete(s.Filters, filter)
+	}
+	if err := s.save(ctx); err != nil {
+		return err
+	}
+	return rejected
+}
+
+// downgrades describes the subscriptions that have a lower QoS than requested.
+func (s *subscriptions) downgrades() []connector.Stuck {
+	var all []connector.Stuck
+	for _, filter := range slices.Sorted(maps.Keys(s.Filters)) {
+		if g := s.Filters[filter]; g.Granted < g.Requested {
+			all = append(all, connector.Stuck{Reason: fmt.Sprintf(
+				"the broker granted only QoS %d for %s, so messages can be lost; allow QoS 1 at the broker, or set mqtt.qos to 0", g.Granted, filter)})
+		}
+	}
+	return all
+}
+
+// localCursor holds the record of a shared subscription, which has one session per node and
+// no cursor in the ODB.
+type localCursor struct {
+	entries atomic.Pointer[map[string][]byte]
+}
+
+func (c *localCursor) Load(context.Context) (map[string][]byte, error) {
+	if entries := c.entries.Load(); entries != nil {
+		return *entries, nil
+	}
+	return map[string][]byte{}, nil
+}
+
+func (c *localCursor) Save(_ context.Context, entries map[string][]byte) error {
+	c.entries.Store(&entries)
+	return nil
+}
+
+// matches reports whether a topic matches a filter.
+func matches(filter, topic string) bool {
+	for {
+		want, filterRest, moreWanted := strings.Cut(filter, "/")
+		level, topicRest, moreLevels := strings.Cut(topic, "/")
+		switch {
+		case want == "#":
+			return true
+		case want != "+" && want != level:
+			return false
+		case !moreLevels:
+			return !moreWanted || filterRest == "#"
+		case !moreWanted:
+			return false
+		}
+		filter, topic = filterRest, topicRest
+	}
+}
