@@ -131,7 +131,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.outgoing, err = outgoing.New(outgoing.Config{
 		Node: n.cfg.Name, Secrets: n.sealer, Credentials: n.security, Tokens: n.tokens, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
-			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name,
+			DataFolder: n.cfg.DataFolder, Files: filepath.Join(n.cfg.Dir, datadir.Files), FileRoots: n.cfg.Roots(), Node: n.cfg.Name, Registerer: n.metrics,
 		}),
 	})
 	if err != nil {

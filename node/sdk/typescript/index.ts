@@ -22,6 +22,8 @@ export type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Sc
 export type * from "./src/sqltypes";
 export type { Parallel, ParallelCalls, Pending, Settled } from "./src/parallel";
 export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span } from "./src/state";
+export type { MqttInfo } from "./src/mqtt";
+export type { MqttConnection, MqttPublishArgs } from "./src/operations";
 export type { Published, PublishOptions, TopicInfo } from "./src/topics";
 export type { FileConnection, FileContent, FileInfo } from "./src/operations";
 export * from "./src/library/csv";

@@ -3,9 +3,12 @@
 package all
 
 import (
+	"github.com/prometheus/client_golang/prometheus"
+
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/folder"
 	"signalbox.internal/node/internal/connector/http"
+	"signalbox.internal/node/internal/connector/mqtt"
 	"signalbox.internal/node/internal/connector/sql"
 )
 
@@ -15,6 +18,8 @@ type Config struct {
 	Files      string   // folder of the node's own for files; made when missing
 	FileRoots  []string // other folders whose files definitions may use
 	Node       string   // name of the node
+
+	Registerer prometheus.Registerer // may be nil
 }
 
 // Connectors returns the protocols. One more is a line here.
@@ -22,6 +27,7 @@ func Connectors(cfg Config) []connector.Connector {
 	return []connector.Connector{
 		http.Connector{},
 		sql.Connector{Files: cfg.DataFolder},
+		mqtt.New(cfg.Registerer),
 		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},
 	}
 }

@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from .mqtt import Mqtt
 from .topics import Topic
 
 
@@ -83,6 +84,7 @@ class Message:
     meta: dict[str, Any] = field(default_factory=dict)
     """Everything that the transport reports, as JSON."""
     topic: Topic | None = None
+    mqtt: Mqtt | None = None
 
 
 @dataclass

@@ -41,6 +41,11 @@ class FileContent:
 
 
 @dataclasses.dataclass(kw_only=True)
+class MqttPublished:
+    pass
+
+
+@dataclasses.dataclass(kw_only=True)
 class SoapResponse:
     status: int = dataclasses.field(metadata={"json": "status"})
     """HTTP status."""
@@ -117,6 +122,28 @@ class FileConnection(Connection):
         return result
 
 
+class MqttConnection(Connection):
+    """An outgoing mqtt connection."""
+
+    def publish(self, topic: str, *, json: typing.Any | None = None, text: str | None = None, data: builtins.bytes | None = None, qos: int | None = None, retain: bool | None = None, headers: typing.Mapping[str, str] | None = None, content_type: str | None = None, response_topic: str | None = None, correlation_data: builtins.bytes | None = None, expires_ms: int | None = None) -> MqttPublished:
+        """Publishes a message. With QoS 1 or 2, it returns when the broker has confirmed it.
+
+        topic: Topic name, without wildcards.
+        json: Payload, sent as JSON. Set at most one of json, text and base64; without any, the payload is empty.
+        text: Payload, sent as UTF-8.
+        data: Binary payload.
+        qos: 0, 1 (default) or 2. With 0, the broker confirms nothing.
+        retain: The broker stores the message for later subscribers. An empty payload deletes the stored one.
+        headers: User properties. Requires MQTT 5.
+        content_type: Media type; application/json by default for json. Requires MQTT 5.
+        response_topic: Topic on which the receiver should reply. Requires MQTT 5.
+        correlation_data: Base64 data that a reply repeats. Requires MQTT 5.
+        expires_ms: The broker discards the message after this time, rounded up to seconds. Requires MQTT 5.
+        """
+        result: MqttPublished = self._run("mqtt.publish", given(**{"topic": topic, "json": json, "text": text, "base64": binary("data", data), "qos": qos, "retain": retain, "headers": headers, "content_type": content_type, "response_topic": response_topic, "correlation_data": binary("correlation_data", correlation_data), "expires_ms": expires_ms}), MqttPublished)
+        return result
+
+
 class SoapConnection(Connection):
     """An outgoing soap connection."""
 
@@ -142,6 +169,9 @@ class Generated:
 
     def file(self, name: str) -> FileConnection:
         return FileConnection(self._host, name)
+
+    def mqtt(self, name: str) -> MqttConnection:
+        return MqttConnection(self._host, name)
 
     def soap(self, name: str) -> SoapConnection:
         return SoapConnection(self._host, name)

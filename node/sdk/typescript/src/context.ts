@@ -5,6 +5,7 @@ import type { Parallel } from "./parallel";
 import type { Service } from "./service";
 import type { SqlConnection } from "./sqltypes";
 import type { Cache, Dictionary, KeyValues, Lock, OnceOptions, Span } from "./state";
+import type { MqttInfo } from "./mqtt";
 import type { Published, PublishOptions, TopicInfo } from "./topics";
 
 /** Who called: the security definition that matched and the name it gave. */
@@ -63,6 +64,8 @@ export interface MessageInfo {
   readonly batch?: BatchInfo;
   /** How the message was published, on a topic channel. */
   readonly topic?: TopicInfo;
+  /** On an MQTT channel. Its messages get a new ID at each delivery. */
+  readonly mqtt?: MqttInfo;
 }
 
 /** One batch of a file. A batch can repeat; the message ID and `index` identify it. */

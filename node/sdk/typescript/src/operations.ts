@@ -97,6 +97,8 @@ export interface Operated {
   /** The outgoing connection of that name. */
   file(name: string): FileConnection;
   /** The outgoing connection of that name. */
+  mqtt(name: string): MqttConnection;
+  /** The outgoing connection of that name. */
   soap(name: string): SoapConnection;
 }
 
@@ -191,6 +193,42 @@ export interface FileConnection {
   ping(): Health;
 }
 
+export interface MqttPublishArgs {
+  /** Topic name, without wildcards. */
+  readonly topic: string;
+  /** Payload, sent as JSON. Set at most one of json, text and base64; without any, the payload is empty. */
+  readonly json?: unknown;
+  /** Payload, sent as UTF-8. */
+  readonly text?: string;
+  /** Binary payload. */
+  readonly base64?: string;
+  /** 0, 1 (default) or 2. With 0, the broker confirms nothing. */
+  readonly qos?: number;
+  /** The broker stores the message for later subscribers. An empty payload deletes the stored one. */
+  readonly retain?: boolean;
+  /** User properties. Requires MQTT 5. */
+  readonly headers?: { readonly [name: string]: string };
+  /** Media type; application/json by default for json. Requires MQTT 5. */
+  readonly contentType?: string;
+  /** Topic on which the receiver should reply. Requires MQTT 5. */
+  readonly responseTopic?: string;
+  /** Base64 data that a reply repeats. Requires MQTT 5. */
+  readonly correlationData?: string;
+  /** The broker discards the message after this time, rounded up to seconds. Requires MQTT 5. */
+  readonly expiresMs?: number;
+}
+
+export interface MqttPublished {
+}
+
+/** An outgoing connection for the operations mqtt.*: it throws ServiceError. */
+export interface MqttConnection {
+  /** Publishes a message. With QoS 1 or 2, it returns when the broker has confirmed it. */
+  publish(args: MqttPublishArgs): MqttPublished;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface SoapCall {
   /** Name of the operation in the WSDL. Without a WSDL, the name of the body element, as {namespace}name. */
   readonly operation?: string;
@@ -237,5 +275,6 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "file.read": {},
   "file.stat": {},
   "file.write": {},
+  "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
 };
