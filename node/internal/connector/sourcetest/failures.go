@@ -67,7 +67,9 @@ func failures(s *scenario) {
 		})
 	}
 	s.unresolved(0)
-	s.awaitProblem(false)
+	if s.Full || len(s.fleet.Boxes) == 1 { // another node learns of it only at its next poll
+		s.awaitProblem(false)
+	}
 	if len(s.missing([]int{rejected})) == 0 {
 		s.t.Error("a discarded message was processed")
 	}

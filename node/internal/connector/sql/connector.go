@@ -1,5 +1,5 @@
 // Package sql is the connector for outgoing definitions of type "sql". It provides the sql.*
-// operations: statements, transactions and cursors.
+// operations: statements, transactions and cursors. It also feeds channels with the rows of a table.
 //
 // It imports node/internal/connector, what a connector may import, and odb/oraconn.
 package sql
@@ -17,8 +17,8 @@ type Connector struct {
 // Type implements [connector.Connector].
 func (Connector) Type() string { return "sql" }
 
-// Transport implements [connector.Connector]: tables feed no channels.
-func (Connector) Transport() string { return "" }
+// Transport implements [connector.Connector].
+func (Connector) Transport() string { return "sql" }
 
 // Open implements [connector.Connector].
 func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {

@@ -14,12 +14,16 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/internal/connector/sourcetest"
 	connector "signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	sourcetest.RunNodeIfChild()
+	goleak.VerifyTestMain(m)
+}
 
 // box is a manager of SQL connections; dir has their SQLite files.
 type box struct {
@@ -29,7 +33,11 @@ type box struct {
 
 func newBox(t testing.TB) *box {
 	t.Helper()
-	dir := filepath.Join(t.TempDir(), "data")
+	return boxIn(t, filepath.Join(t.TempDir(), "data"))
+}
+
+func boxIn(t testing.TB, dir string) *box {
+	t.Helper()
 	return &box{connectortest.New(t, connector.Connector{Files: dir}), dir}
 }
 

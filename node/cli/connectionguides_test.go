@@ -1,0 +1,42 @@
+package cli_test
+
+import (
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/nodetest"
+)
+
+func TestSQLSourcesGuide(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	followConnectionGuide(t, "sql-sources.md")
+}
+
+// followConnectionGuide runs the commands of a guide against a new node and compares their output
+// with the guide's. replacements adapt the commands to the test's servers, as old and new strings.
+func followConnectionGuide(t *testing.T, name string, replacements ...string) {
+	t.Helper()
+	needPrograms(t, "bash")
+	binary, err := exec.LookPath("signalbox") // provided by testscript
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
+	const patience = `sleep() { [ $SECONDS -lt 120 ] || exit 1; command sleep 0.2; }` + "\n" // bounds the guide's loops
+	out := typed(t, dir, patience+strings.NewReplacer(replacements...).Replace(guideBlocks(t, name, "sh")))
+	rest := out
+	for line := range strings.Lines(guideBlocks(t, name, "")) {
+		want := strings.TrimSpace(line)
+		at := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(want), "…", ".*")).FindStringIndex(rest)
+		if at == nil {
+			t.Fatalf("%s: the output lacks %s, or has it out of order:\n%s", name, want, out)
+		}
+		rest = rest[at[1]:]
+	}
+}

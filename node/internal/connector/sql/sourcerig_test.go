@@ -1,0 +1,220 @@
+package sql_test
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/odb"
+)
+
+// sourceDB is a database that sources read, with a pool for the test's own statements.
+type sourceDB struct {
+	driver string
+	server *testservers.Server // nil for SQLite
+	dir    string              // of the SQLite file
+	db     *sql.DB
+	types  *strings.Replacer
+	tables atomic.Int64
+}
+
+func openDatabase(t *testing.T, kind string) *sourceDB {
+	t.Helper()
+	d := &sourceDB{driver: kind}
+	var err error
+	switch kind {
+	case "sqlite":
+		d.dir = t.TempDir()
+		d.types = strings.NewReplacer("{serial}", "INTEGER PRIMARY KEY AUTOINCREMENT", "{time}", "DATETIME", "{text}", "TEXT", "{bytes}", "BLOB")
+		d.db, err = sql.Open("sqlite3", "file:"+filepath.Join(d.dir, "test.sqlite")+"?_pragma=busy_timeout(60000)&_pragma=journal_mode(wal)&_pragma=synchronous(off)")
+	case "postgres":
+		d.server = testservers.Postgres(t)
+		d.types = strings.NewReplacer("{serial}", "BIGSERIAL PRIMARY KEY", "{time}", "TIMESTAMP", "{text}", "TEXT", "{bytes}", "BYTEA")
+		d.db, err = sql.Open("pgx", d.server.DSN())
+	default:
+		start := map[string]func(testing.TB) *testservers.Server{"mariadb": testservers.MariaDB, "mysql": testservers.MySQL}[kind]
+		d.driver, d.server = "mysql", start(t)
+		d.types = strings.NewReplacer("{serial}", "BIGINT PRIMARY KEY AUTO_INCREMENT", "{time}", "DATETIME(6)", "{text}", "LONGTEXT", "{bytes}", "VARBINARY(16)")
+		d.db, err = sql.Open("mysql", d.server.DSN())
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = d.db.Close() })
+	return d
+}
+
+const outboxColumns = "id {serial}, k VARCHAR(40), payload {text}, claimed_by VARCHAR(100), claimed_until BIGINT"
+
+// tableRig is a table and a connection to its database.
+type tableRig struct {
+	*sourceDB
+	t      *testing.T
+	box    *box
+	table  string
+	cursor *memoryCursor
+}
+
+func (d *sourceDB) newRig(t *testing.T, columns string) *tableRig {
+	t.Helper()
+	r := &tableRig{sourceDB: d, t: t, table: fmt.Sprint("t", d.tables.Add(1)), cursor: &memoryCursor{entries: map[string][]byte{}}}
+	r.exec("CREATE TABLE {table} (" + d.types.Replace(columns) + ")")
+	if d.server == nil {
+		r.box = boxIn(t, d.dir)
+		r.box.Put(connectortest.Specs{"db": `{"type":"sql","driver":"sqlite","database":"test.sqlite","options":{"synchronous":"off"}}`})
+		return r
+	}
+	r.box = newBox(t)
+	r.box.Vault["PW"] = d.server.Password
+	r.box.Put(connectortest.Specs{"db": serverSpec(d.driver, d.server, "")})
+	return r
+}
+
+func (r *tableRig) exec(text string) {
+	r.t.Helper()
+	if _, err := r.db.ExecContext(r.t.Context(), strings.ReplaceAll(text, "{table}", r.table)); err != nil {
+		r.t.Fatalf("%.200s: %v", text, err)
+	}
+}
+
+func (r *tableRig) count(condition string) (n int) {
+	r.t.Helper()
+	if err := r.db.QueryRowContext(r.t.Context(), "SELECT COUNT(*) FROM "+r.table+" WHERE "+condition).Scan(&n); err != nil {
+		r.t.Fatal(err)
+	}
+	return n
+}
+
+// tryOpen opens a source. settings are further members of the channel's sql object.
+func (r *tableRig) tryOpen(settings string) (*reader, error) {
+	r.t.Helper()
+	spec, err := odb.Decode("channel", fmt.Appendf(nil, `{"transport":"sql","connection":"db","service":"s","sql":{"table":%q,"every":"10ms"%s}}`, r.table, settings))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	subscription := connector.Subscription{Cursor: r.cursor}
+	subscription.Name, subscription.S = "rows", spec.(*odb.ChannelSpec)
+	source, release, err := r.box.Receive(r.t.Context(), subscription)
+	if err != nil {
+		return nil, err
+	}
+	s := &reader{Source: source, t: r.t}
+	s.close = sync.OnceFunc(func() {
+		if err := source.Close(); err != nil {
+			r.t.Error(err)
+		}
+		release()
+	})
+	r.t.Cleanup(s.close)
+	return s, nil
+}
+
+func (r *tableRig) open(settings string) *reader {
+	r.t.Helper()
+	s, err := r.tryOpen(settings)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	return s
+}
+
+// reader consumes a source in a test.
+type reader struct {
+	connector.Source
+	t     *testing.T
+	close func()
+}
+
+func (s *reader) next() *connector.Delivery {
+	s.t.Helper()
+	ctx, cancel := context.WithTimeout(s.t.Context(), testkit.Patience)
+	defer cancel()
+	d, err := s.Next(ctx)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return d
+}
+
+// expect returns the next deliveries, which must have these IDs.
+func (s *reader) expect(ids ...string) (all []*connector.Delivery) {
+	s.t.Helper()
+	for _, id := range ids {
+		d := s.next()
+		if d.ID != id {
+			s.t.Fatalf("the next ID is %s, want %s", d.ID, id)
+		}
+		all = append(all, d)
+	}
+	return all
+}
+
+func (s *reader) settle(v connector.Verdict, deliveries ...*connector.Delivery) {
+	s.t.Helper()
+	for _, d := range deliveries {
+		if err := d.Settle(s.t.Context(), v, nil); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+}
+
+func (s *reader) done(ids ...string) {
+	s.t.Helper()
+	s.settle(connector.Done, s.expect(ids...)...)
+}
+
+// idleUntil keeps the source polling until a fact holds. It must deliver nothing.
+func (s *reader) idleUntil(fact string, holds func() bool) {
+	s.t.Helper()
+	ctx, cancel := context.WithCancel(s.t.Context())
+	var polling sync.WaitGroup
+	defer polling.Wait()
+	defer cancel()
+	polling.Go(func() {
+		if d, err := s.Next(ctx); ctx.Err() == nil {
+			s.t.Errorf("next = %+v, %v; want nothing", d, err)
+		}
+	})
+	testkit.Eventually(s.t, fact, holds)
+}
+
+func (s *reader) wantBacklog(want int64) {
+	s.t.Helper()
+	if b, err := s.Source.(connector.Measurer).Backlog(s.t.Context()); err != nil || b.Messages != want {
+		s.t.Errorf("backlog = %d, %v; want %d", b.Messages, err, want)
+	}
+}
+
+type memoryCursor struct {
+	mu      sync.Mutex
+	entries map[string][]byte
+}
+
+func (c *memoryCursor) Load(context.Context) (map[string][]byte, error) { return c.snapshot(), nil }
+
+func (c *memoryCursor) snapshot() map[string][]byte {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return maps.Clone(c.entries)
+}
+
+func (c *memoryCursor) Save(_ context.Context, entries map[string][]byte) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for key, value := range entries {
+		if c.entries[key] = []byte(string(value)); len(value) == 0 {
+			delete(c.entries, key)
+		}
+	}
+	return nil
+}
