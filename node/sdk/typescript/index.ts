@@ -20,6 +20,7 @@ export type {
 } from "./src/context";
 export type { Health, HttpConnection, HttpOptions, HttpRequest, HttpResponse, Scalar } from "./src/connection";
 export type * from "./src/sqltypes";
+export type { SqlRowInfo } from "./src/context";
 export type { Parallel, ParallelCalls, Pending, Settled } from "./src/parallel";
 export type { Cache, Dictionary, KeyHash, KeyList, KeyValues, Lock, OnceOptions, SetOptions, Span } from "./src/state";
 export type { MqttInfo } from "./src/mqtt";

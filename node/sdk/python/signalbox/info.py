@@ -72,6 +72,18 @@ class Batch:
 
 
 @dataclass
+class SqlRow:
+    """The row that a message was read from. Binary values are hexadecimal."""
+
+    table: str
+    id: str
+    key: str | None = None
+    position: str | None = None
+    row: dict[str, Any] | None = None
+    """The columns in `sql.columns`, if the body is in `sql.body_column`."""
+
+
+@dataclass
 class Message:
     """The message of a call. It can be delivered more than once, always with the same `id`."""
 
@@ -85,6 +97,7 @@ class Message:
     """Everything that the transport reports, as JSON."""
     topic: Topic | None = None
     mqtt: Mqtt | None = None
+    sql: SqlRow | None = None
 
 
 @dataclass

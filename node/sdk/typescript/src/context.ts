@@ -64,8 +64,22 @@ export interface MessageInfo {
   readonly batch?: BatchInfo;
   /** How the message was published, on a topic channel. */
   readonly topic?: TopicInfo;
+  /** The row, on a SQL channel. */
+  readonly sql?: SqlRowInfo;
   /** On an MQTT channel. Its messages get a new ID at each delivery. */
   readonly mqtt?: MqttInfo;
+}
+
+/** The row that a message was read from. Binary values are hexadecimal. */
+export interface SqlRowInfo {
+  readonly table: string;
+  readonly id: string;
+  /** The ordering key, with `sql.key_column`. */
+  readonly key?: string;
+  /** With `sql.mode=position`. */
+  readonly position?: string;
+  /** The columns in `sql.columns`, if the body is in `sql.body_column`. */
+  readonly row?: { readonly [column: string]: unknown };
 }
 
 /** One batch of a file. A batch can repeat; the message ID and `index` identify it. */
