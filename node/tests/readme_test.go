@@ -163,7 +163,7 @@ func TestTour(t *testing.T) {
 		t.Fatalf("%d commands, %d answers: %v\n%s", len(commands), len(answers), err, out)
 	}
 	for _, want := range append(answers,
-		"HTTP/1.1 201 Created", "Location: /demo/orders/PO-1001", "Location: /demo/orders/PO-1003",
+		"HTTP/1.1 201 Created", "Location: /demo/orders/PO-1001", "Location: /demo/orders/PO-1003", `"id":"PO-1004","ordered_on"`,
 		`"pointer":`, `"user":"demo"`, `"user":"demo-app"`, "HTTP/1.1 401 Unauthorized", "rates.convert",
 	) {
 		if !shows(string(out), want) {

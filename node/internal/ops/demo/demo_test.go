@@ -58,8 +58,8 @@ func TestDocumentsPlan(t *testing.T) {
 		count[c.Kind]++
 		names[c.Kind+"/"+c.Name] = true
 	}
-	if count["channel"] != 6 || count["outgoing"] != 2 || count["security"] != 2 || count["job"] != 2 || len(plan) != 12 {
-		t.Errorf("the plan creates %v, want 6 channels, 2 outgoings, 2 securities and 2 jobs", count)
+	if count["channel"] != 8 || count["outgoing"] != 2 || count["security"] != 2 || count["job"] != 2 || len(plan) != 14 {
+		t.Errorf("the plan creates %v, want 8 channels, 2 outgoings, 2 securities and 2 jobs", count)
 	}
 	services := declaredServices(t)
 	for _, c := range plan {

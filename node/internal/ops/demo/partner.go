@@ -25,12 +25,14 @@ const (
 //	GET  /v1/shipments/{id}  look at one
 //	GET  /v1/health          200 while it runs
 //	POST /v1/simulate        {"fail": 3}: the next 3 calls of /v1/shipments answer 503
+//	                         {"down": true}: all calls and the health check fail until {"down": false}
 type Partner struct {
 	mux  *http.ServeMux
 	book *shipments
 
 	mu   sync.Mutex
 	fail int // calls that will still be refused
+	down bool
 }
 
 // NewPartner returns a partner without shipments.
@@ -62,8 +64,8 @@ func (p *Partner) failing(h http.HandlerFunc) http.HandlerFunc {
 func (p *Partner) takeFailure() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.fail == 0 {
-		return false
+	if p.down || p.fail == 0 {
+		return p.down
 	}
 	p.fail--
 	return true
@@ -97,14 +99,29 @@ func (p *Partner) get(w http.ResponseWriter, r *http.Request) {
 }
 
 func (p *Partner) health(w http.ResponseWriter, _ *http.Request) {
+	p.mu.Lock()
+	down := p.down
+	p.mu.Unlock()
+	if down {
+		refuse(w, http.StatusServiceUnavailable, "simulated outage")
+		return
+	}
 	answer(w, http.StatusOK, map[string]bool{"ok": true})
 }
 
 func (p *Partner) simulate(w http.ResponseWriter, r *http.Request) {
 	var req struct {
-		Fail *int `json:"fail"`
+		Fail *int  `json:"fail"`
+		Down *bool `json:"down"`
 	}
 	if !read(w, r, &req) {
+		return
+	}
+	if req.Down != nil && req.Fail == nil {
+		p.mu.Lock()
+		p.down = *req.Down
+		p.mu.Unlock()
+		answer(w, http.StatusOK, map[string]bool{"down": *req.Down})
 		return
 	}
 	if req.Fail == nil || *req.Fail < 0 || *req.Fail > maxFailures {
