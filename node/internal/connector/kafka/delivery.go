@@ -1,0 +1,68 @@
+package kafka
+
+import (
+	"context"
+	"encoding/base64"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/broker"
+)
+
+// deliveryOf leaves Time unset: a record's timestamp is often an event time, and a channel that reads
+// old records must still wait for a connection that is down.
+func (s *source) deliveryOf(p *partition, r *kgo.Record) *connector.Delivery {
+	// The timestamp distinguishes the records of a topic that was deleted and recreated.
+	id := append(make([]byte, 0, 96), p.prefix...)
+	id = strconv.AppendInt(append(strconv.AppendInt(id, r.Offset, 10), '@'), r.Timestamp.UnixMilli(), 10)
+	d := &connector.Delivery{ID: string(id), Revoked: p.revoked}
+	switch s.spec.Kafka.OrderBy {
+	case "key":
+		d.Key = p.prefix + string(r.Key)
+	case "partition":
+		d.Key = p.prefix
+	}
+	headers := make(map[string]any, len(r.Headers))
+	for _, h := range r.Headers {
+		value := textOf(h.Value)
+		headers[h.Key] = value
+		if strings.EqualFold(h.Key, contentTypeHeader) {
+			d.Type = value
+		}
+	}
+	meta := map[string]any{
+		"topic": p.id.topic, "partition": int(r.Partition), "offset": r.Offset, "headers": headers,
+		"timestamp": r.Timestamp.UTC().Format("2006-01-02T15:04:05.000Z"), "tombstone": r.Value == nil,
+	}
+	switch {
+	case r.Key == nil:
+	case utf8.Valid(r.Key):
+		meta["key"] = string(r.Key)
+	default:
+		meta["key_base64"] = textOf(r.Key)
+	}
+	d.Meta = map[string]any{"kafka": meta}
+	broker.SetBody(d, r.Value, int64(s.spec.MaxBody))
+	d.Settle = func(_ context.Context, v connector.Verdict, _ []byte) error {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		p.settle(r, v != connector.Returned)
+		if v == connector.Returned && s.interrupt != nil {
+			s.interrupt()
+		}
+		return nil
+	}
+	return d
+}
+
+// textOf returns UTF-8 as it is, and other bytes as base64.
+func textOf(b []byte) string {
+	if utf8.Valid(b) {
+		return string(b)
+	}
+	return base64.StdEncoding.EncodeToString(b)
+}
