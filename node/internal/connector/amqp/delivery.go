@@ -126,7 +126,9 @@ func (s *source) metaOf(m *amqp091.Delivery, headers map[string]any) map[string]
 		if at.Year() > 9999 { // the publisher sent milliseconds
 			at = time.UnixMilli(at.Unix())
 		}
-		meta["timestamp"] = at.UTC().Format(time.RFC3339)
+		if at.Year() >= 1970 && at.Year() < 9999 {
+			meta["timestamp"] = at.UTC().Format(time.RFC3339)
+		}
 	}
 	return meta
 }
