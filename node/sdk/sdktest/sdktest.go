@@ -24,6 +24,8 @@ type Kit struct {
 	inv   *service.Invoker
 	job   *service.Job
 	blobs *service.Blobs
+
+	message *service.Message
 }
 
 // New returns a kit with these services and nothing else; what they use beyond
@@ -58,6 +60,14 @@ func New(t testing.TB, fakes Fakes, services ...service.Service) *Kit {
 // ByJob returns a kit like this one whose calls are runs of a job.
 func (k *Kit) ByJob(job service.Job) *Kit { return &Kit{t: k.t, blobs: k.blobs, inv: k.inv, job: &job} }
 
+// ByMessage returns a kit like this one whose calls come from a channel's message. Its Meta has one
+// entry named after the transport, such as {"amqp": sdk.AMQPInfo{…}}.
+func (k *Kit) ByMessage(m service.Message) *Kit {
+	other := *k
+	other.message = &m
+	return &other
+}
+
 // Invoke calls a service and decodes its answer into out; the error is a
 // *service.Error. input is anything that encodes to JSON.
 func (k *Kit) Invoke(name string, input, out any) error {
@@ -81,7 +91,7 @@ func (k *Kit) call(name string, input any) (*service.Call, []byte, error) {
 	if err != nil {
 		k.t.Fatalf("encode input of %s: %v", name, err)
 	}
-	c := &service.Call{CID: "test", Service: name, Channel: "test", Input: in, Job: k.job, Blobs: k.blobs}
+	c := &service.Call{CID: "test", Service: name, Channel: "test", Input: in, Job: k.job, Message: k.message, Blobs: k.blobs}
 	result, err := k.inv.Invoke(context.Background(), c)
 	return c, result, err
 }

@@ -14,6 +14,7 @@ export type {
 } from "./src/schema";
 export { blobs } from "./src/blob";
 export type { Blob, BlobOptions, BlobRange, BlobWriter, Multipart, MultipartValue } from "./src/blob";
+export type { AmqpInfo, KafkaInfo } from "./src/brokers";
 export { ServiceError } from "./src/error";
 export type {
   BatchInfo, Connections, Ctx, HttpInfo, JobInfo, Log, LogFields, MessageInfo, Reply, Services, Settings, User,

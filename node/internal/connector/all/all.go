@@ -6,8 +6,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/amqp"
 	"signalbox.internal/node/internal/connector/folder"
 	"signalbox.internal/node/internal/connector/http"
+	"signalbox.internal/node/internal/connector/kafka"
 	"signalbox.internal/node/internal/connector/mqtt"
 	"signalbox.internal/node/internal/connector/sql"
 )
@@ -26,6 +28,8 @@ type Config struct {
 func Connectors(cfg Config) []connector.Connector {
 	return []connector.Connector{
 		http.Connector{},
+		amqp.Connector{},
+		kafka.Connector{},
 		sql.Connector{Files: cfg.DataFolder},
 		mqtt.New(cfg.Registerer),
 		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},

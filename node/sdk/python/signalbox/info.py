@@ -4,6 +4,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
+from .brokers import Amqp, Kafka
 from .mqtt import Mqtt
 from .topics import Topic
 
@@ -96,6 +97,8 @@ class Message:
     meta: dict[str, Any] = field(default_factory=dict)
     """Everything that the transport reports, as JSON."""
     topic: Topic | None = None
+    amqp: Amqp | None = None
+    kafka: Kafka | None = None
     mqtt: Mqtt | None = None
     sql: SqlRow | None = None
 

@@ -17,6 +17,26 @@ from .host import Host
 
 
 @dataclasses.dataclass(kw_only=True)
+class AmqpReply:
+    json: typing.Any | None = dataclasses.field(default=None, metadata={"json": "json"})
+    """The body, if it is JSON and has no other content type."""
+    text: str | None = dataclasses.field(default=None, metadata={"json": "text"})
+    """The body, if it is other UTF-8 text."""
+    data: builtins.bytes | None = dataclasses.field(default=None, metadata={"json": "base64"})
+    """Any other body, encoded as base64."""
+    content_type: str = dataclasses.field(metadata={"json": "content_type"})
+    """The content_type property of the reply."""
+    headers: builtins.dict[str, typing.Any] = dataclasses.field(metadata={"json": "headers"})
+    """The headers of the reply."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class AmqpPublished:
+    id: str = dataclasses.field(metadata={"json": "id"})
+    """The message_id property of the message."""
+
+
+@dataclasses.dataclass(kw_only=True)
 class FileInfo:
     name: str = dataclasses.field(metadata={"json": "name"})
     path: str = dataclasses.field(metadata={"json": "path"})
@@ -41,6 +61,16 @@ class FileContent:
 
 
 @dataclasses.dataclass(kw_only=True)
+class KafkaPublished:
+    topic: str = dataclasses.field(metadata={"json": "topic"})
+    """The topic that stores the record."""
+    partition: int = dataclasses.field(metadata={"json": "partition"})
+    """The partition that stores the record."""
+    offset: int = dataclasses.field(metadata={"json": "offset"})
+    """The record's offset in the partition."""
+
+
+@dataclasses.dataclass(kw_only=True)
 class MqttPublished:
     pass
 
@@ -55,6 +85,61 @@ class SoapResponse:
     """SOAP headers by local name."""
     xml: str | None = dataclasses.field(default=None, metadata={"json": "xml"})
     """The response envelope, if the call used xml."""
+
+
+class AmqpConnection(Connection):
+    """An outgoing amqp connection."""
+
+    def call(self, *, exchange: str | None = None, routing_key: str | None = None, json: typing.Any | None = None, text: str | None = None, data: builtins.bytes | None = None, blob: Blob | None = None, headers: typing.Mapping[str, typing.Any] | None = None, id: str | None = None, content_type: str | None = None, content_encoding: str | None = None, type: str | None = None, app_id: str | None = None, user_id: str | None = None, priority: int | None = None, expires_ms: int | None = None, persistent: bool | None = None, mandatory: bool | None = None, timeout_ms: int | None = None) -> AmqpReply:
+        """Publishes a request and waits for its reply.
+
+        exchange: The exchange; by default, the connection's. An empty name routes to the queue that the routing key names.
+        routing_key: The routing key; by default, the connection's.
+        json: A value to send as JSON.
+        text: Text to send as UTF-8.
+        data: Bytes to send, encoded as base64.
+        blob: A blob whose content is sent.
+        headers: Headers with any JSON values, up to 64KiB.
+        id: The message_id property; by default, a random ID.
+        content_type: The media type; by default, it follows from the body or the connection.
+        content_encoding: The content_encoding property. It does not change the body.
+        type: The type property, such as the name of an event.
+        app_id: The app_id property.
+        user_id: The user_id property. RabbitMQ requires it to match the connection's user.
+        priority: The priority, from 0 to 255.
+        expires_ms: How long the message may wait in a queue, in milliseconds. 0 means no limit.
+        persistent: Whether the broker writes the message to disk.
+        mandatory: Whether the call fails if no queue receives the message.
+        timeout_ms: How long to wait for the reply, in milliseconds; by default, the connection's timeout.
+        """
+        result: AmqpReply = self._run("amqp.call", given(**{"exchange": exchange, "routing_key": routing_key, "json": json, "text": text, "base64": binary("data", data), "blob": blob, "headers": headers, "id": id, "content_type": content_type, "content_encoding": content_encoding, "type": type, "app_id": app_id, "user_id": user_id, "priority": priority, "expires_ms": expires_ms, "persistent": persistent, "mandatory": mandatory, "timeout_ms": timeout_ms}), AmqpReply)
+        return result
+
+    def publish(self, *, exchange: str | None = None, routing_key: str | None = None, json: typing.Any | None = None, text: str | None = None, data: builtins.bytes | None = None, blob: Blob | None = None, headers: typing.Mapping[str, typing.Any] | None = None, id: str | None = None, content_type: str | None = None, content_encoding: str | None = None, type: str | None = None, app_id: str | None = None, user_id: str | None = None, priority: int | None = None, expires_ms: int | None = None, persistent: bool | None = None, mandatory: bool | None = None, correlation_id: str | None = None, reply_to: str | None = None) -> AmqpPublished:
+        """Publishes a message and waits for the broker's confirmation.
+
+        exchange: The exchange; by default, the connection's. An empty name routes to the queue that the routing key names.
+        routing_key: The routing key; by default, the connection's.
+        json: A value to send as JSON.
+        text: Text to send as UTF-8.
+        data: Bytes to send, encoded as base64.
+        blob: A blob whose content is sent.
+        headers: Headers with any JSON values, up to 64KiB.
+        id: The message_id property; by default, a random ID.
+        content_type: The media type; by default, it follows from the body or the connection.
+        content_encoding: The content_encoding property. It does not change the body.
+        type: The type property, such as the name of an event.
+        app_id: The app_id property.
+        user_id: The user_id property. RabbitMQ requires it to match the connection's user.
+        priority: The priority, from 0 to 255.
+        expires_ms: How long the message may wait in a queue, in milliseconds. 0 means no limit.
+        persistent: Whether the broker writes the message to disk.
+        mandatory: Whether the call fails if no queue receives the message.
+        correlation_id: The correlation_id property.
+        reply_to: The queue that the receiver should reply to.
+        """
+        result: AmqpPublished = self._run("amqp.publish", given(**{"exchange": exchange, "routing_key": routing_key, "json": json, "text": text, "base64": binary("data", data), "blob": blob, "headers": headers, "id": id, "content_type": content_type, "content_encoding": content_encoding, "type": type, "app_id": app_id, "user_id": user_id, "priority": priority, "expires_ms": expires_ms, "persistent": persistent, "mandatory": mandatory, "correlation_id": correlation_id, "reply_to": reply_to}), AmqpPublished)
+        return result
 
 
 class FileConnection(Connection):
@@ -122,6 +207,27 @@ class FileConnection(Connection):
         return result
 
 
+class KafkaConnection(Connection):
+    """An outgoing kafka connection."""
+
+    def publish(self, *, topic: str | None = None, key: str | None = None, key_base64: str | None = None, json: typing.Any | None = None, text: str | None = None, data: builtins.bytes | None = None, blob: Blob | None = None, tombstone: bool | None = None, headers: typing.Mapping[str, str] | None = None, partition: int | None = None) -> KafkaPublished:
+        """Publishes a record and waits until all in-sync replicas have it.
+
+        topic: The topic; by default, the connection's.
+        key: The record's key. Records with the same key go to the same partition.
+        key_base64: A binary key, encoded as base64.
+        json: A value to send as JSON.
+        text: Text to send as UTF-8.
+        data: Bytes to send, encoded as base64.
+        blob: A blob whose content is sent.
+        tombstone: Publish a record without a value, which deletes its key from a compacted topic.
+        headers: Headers of the record. content-type follows from the body unless it is set here.
+        partition: The partition; by default, it follows from the key.
+        """
+        result: KafkaPublished = self._run("kafka.publish", given(**{"topic": topic, "key": key, "key_base64": key_base64, "json": json, "text": text, "base64": binary("data", data), "blob": blob, "tombstone": tombstone, "headers": headers, "partition": partition}), KafkaPublished)
+        return result
+
+
 class MqttConnection(Connection):
     """An outgoing mqtt connection."""
 
@@ -167,8 +273,14 @@ class Generated:
     def __init__(self, host: Host) -> None:
         self._host = host
 
+    def amqp(self, name: str) -> AmqpConnection:
+        return AmqpConnection(self._host, name)
+
     def file(self, name: str) -> FileConnection:
         return FileConnection(self._host, name)
+
+    def kafka(self, name: str) -> KafkaConnection:
+        return KafkaConnection(self._host, name)
 
     def mqtt(self, name: str) -> MqttConnection:
         return MqttConnection(self._host, name)

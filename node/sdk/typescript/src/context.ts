@@ -1,3 +1,4 @@
+import type { AmqpInfo, KafkaInfo } from "./brokers";
 import type { Blob } from "./blob";
 import type { HttpConnection } from "./connection";
 import type { Operated } from "./operations";
@@ -64,6 +65,10 @@ export interface MessageInfo {
   readonly batch?: BatchInfo;
   /** How the message was published, on a topic channel. */
   readonly topic?: TopicInfo;
+  /** The properties and headers, on an AMQP channel. */
+  readonly amqp?: AmqpInfo;
+  /** The position, key and headers, on a Kafka channel. */
+  readonly kafka?: KafkaInfo;
   /** The row, on a SQL channel. */
   readonly sql?: SqlRowInfo;
   /** On an MQTT channel. Its messages get a new ID at each delivery. */

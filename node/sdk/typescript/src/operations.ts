@@ -95,11 +95,123 @@ export interface Arguments {
 /** The connections whose methods are their operations. */
 export interface Operated {
   /** The outgoing connection of that name. */
+  amqp(name: string): AmqpConnection;
+  /** The outgoing connection of that name. */
   file(name: string): FileConnection;
+  /** The outgoing connection of that name. */
+  kafka(name: string): KafkaConnection;
   /** The outgoing connection of that name. */
   mqtt(name: string): MqttConnection;
   /** The outgoing connection of that name. */
   soap(name: string): SoapConnection;
+}
+
+export interface AmqpCallArgs {
+  /** The exchange; by default, the connection's. An empty name routes to the queue that the routing key names. */
+  readonly exchange?: string;
+  /** The routing key; by default, the connection's. */
+  readonly routingKey?: string;
+  /** A value to send as JSON. */
+  readonly json?: unknown;
+  /** Text to send as UTF-8. */
+  readonly text?: string;
+  /** Bytes to send, encoded as base64. */
+  readonly base64?: string;
+  /** A blob whose content is sent. */
+  readonly blob?: Blob;
+  /** Headers with any JSON values, up to 64KiB. */
+  readonly headers?: { readonly [name: string]: unknown };
+  /** The message_id property; by default, a random ID. */
+  readonly id?: string;
+  /** The media type; by default, it follows from the body or the connection. */
+  readonly contentType?: string;
+  /** The content_encoding property. It does not change the body. */
+  readonly contentEncoding?: string;
+  /** The type property, such as the name of an event. */
+  readonly type?: string;
+  /** The app_id property. */
+  readonly appId?: string;
+  /** The user_id property. RabbitMQ requires it to match the connection's user. */
+  readonly userId?: string;
+  /** The priority, from 0 to 255. */
+  readonly priority?: number;
+  /** How long the message may wait in a queue, in milliseconds. 0 means no limit. */
+  readonly expiresMs?: number;
+  /** Whether the broker writes the message to disk. */
+  readonly persistent?: boolean;
+  /** Whether the call fails if no queue receives the message. */
+  readonly mandatory?: boolean;
+  /** How long to wait for the reply, in milliseconds; by default, the connection's timeout. */
+  readonly timeoutMs?: number;
+}
+
+export interface AmqpReply {
+  /** The body, if it is JSON and has no other content type. */
+  readonly json?: unknown;
+  /** The body, if it is other UTF-8 text. */
+  readonly text?: string;
+  /** Any other body, encoded as base64. */
+  readonly base64?: string;
+  /** The content_type property of the reply. */
+  readonly contentType: string;
+  /** The headers of the reply. */
+  readonly headers: { readonly [name: string]: unknown };
+}
+
+export interface AmqpPublishArgs {
+  /** The exchange; by default, the connection's. An empty name routes to the queue that the routing key names. */
+  readonly exchange?: string;
+  /** The routing key; by default, the connection's. */
+  readonly routingKey?: string;
+  /** A value to send as JSON. */
+  readonly json?: unknown;
+  /** Text to send as UTF-8. */
+  readonly text?: string;
+  /** Bytes to send, encoded as base64. */
+  readonly base64?: string;
+  /** A blob whose content is sent. */
+  readonly blob?: Blob;
+  /** Headers with any JSON values, up to 64KiB. */
+  readonly headers?: { readonly [name: string]: unknown };
+  /** The message_id property; by default, a random ID. */
+  readonly id?: string;
+  /** The media type; by default, it follows from the body or the connection. */
+  readonly contentType?: string;
+  /** The content_encoding property. It does not change the body. */
+  readonly contentEncoding?: string;
+  /** The type property, such as the name of an event. */
+  readonly type?: string;
+  /** The app_id property. */
+  readonly appId?: string;
+  /** The user_id property. RabbitMQ requires it to match the connection's user. */
+  readonly userId?: string;
+  /** The priority, from 0 to 255. */
+  readonly priority?: number;
+  /** How long the message may wait in a queue, in milliseconds. 0 means no limit. */
+  readonly expiresMs?: number;
+  /** Whether the broker writes the message to disk. */
+  readonly persistent?: boolean;
+  /** Whether the call fails if no queue receives the message. */
+  readonly mandatory?: boolean;
+  /** The correlation_id property. */
+  readonly correlationId?: string;
+  /** The queue that the receiver should reply to. */
+  readonly replyTo?: string;
+}
+
+export interface AmqpPublished {
+  /** The message_id property of the message. */
+  readonly id: string;
+}
+
+/** An outgoing connection for the operations amqp.*: it throws ServiceError. */
+export interface AmqpConnection {
+  /** Publishes a request and waits for its reply. */
+  call(args?: AmqpCallArgs): AmqpReply;
+  /** Publishes a message and waits for the broker's confirmation. */
+  publish(args?: AmqpPublishArgs): AmqpPublished;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
 }
 
 export interface FilePathArgs {
@@ -193,6 +305,46 @@ export interface FileConnection {
   ping(): Health;
 }
 
+export interface KafkaPublishArgs {
+  /** The topic; by default, the connection's. */
+  readonly topic?: string;
+  /** The record's key. Records with the same key go to the same partition. */
+  readonly key?: string;
+  /** A binary key, encoded as base64. */
+  readonly keyBase64?: string;
+  /** A value to send as JSON. */
+  readonly json?: unknown;
+  /** Text to send as UTF-8. */
+  readonly text?: string;
+  /** Bytes to send, encoded as base64. */
+  readonly base64?: string;
+  /** A blob whose content is sent. */
+  readonly blob?: Blob;
+  /** Publish a record without a value, which deletes its key from a compacted topic. */
+  readonly tombstone?: boolean;
+  /** Headers of the record. content-type follows from the body unless it is set here. */
+  readonly headers?: { readonly [name: string]: string };
+  /** The partition; by default, it follows from the key. */
+  readonly partition?: number;
+}
+
+export interface KafkaPublished {
+  /** The topic that stores the record. */
+  readonly topic: string;
+  /** The partition that stores the record. */
+  readonly partition: number;
+  /** The record's offset in the partition. */
+  readonly offset: number;
+}
+
+/** An outgoing connection for the operations kafka.*: it throws ServiceError. */
+export interface KafkaConnection {
+  /** Publishes a record and waits until all in-sync replicas have it. */
+  publish(args?: KafkaPublishArgs): KafkaPublished;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface MqttPublishArgs {
   /** Topic name, without wildcards. */
   readonly topic: string;
@@ -269,12 +421,15 @@ export interface SoapConnection {
 
 /** What the node calls the fields of those operations that have other names here. */
 export const operations: { readonly [op: string]: { readonly args?: Names; readonly result?: Names } } = {
+  "amqp.call": { args: { routing_key: ["routingKey"], content_type: ["contentType"], content_encoding: ["contentEncoding"], app_id: ["appId"], user_id: ["userId"], expires_ms: ["expiresMs"], timeout_ms: ["timeoutMs"] }, result: { content_type: ["contentType"] } },
+  "amqp.publish": { args: { routing_key: ["routingKey"], content_type: ["contentType"], content_encoding: ["contentEncoding"], app_id: ["appId"], user_id: ["userId"], expires_ms: ["expiresMs"], correlation_id: ["correlationId"], reply_to: ["replyTo"] } },
   "file.delete": {},
   "file.list": {},
   "file.move": {},
   "file.read": {},
   "file.stat": {},
   "file.write": {},
+  "kafka.publish": { args: { key_base64: ["keyBase64"] } },
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
 };
