@@ -2,31 +2,39 @@ package replica
 
 import (
 	"errors"
+	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/odb"
 )
 
-// TestRollingUpgrade updates two members of three: the old one leads, whatever happens, as
-// long as it answers. When it does not, the others go on, and it stops when it returns.
+// TestRollingUpgrade upgrades two members of three. Existing commands work under any leader,
+// and new ones are rejected while the old member responds. If it does not, the others continue,
+// and it stops when it returns.
 func TestRollingUpgrade(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	// A new leader waits a quarter of a pace for the other members to report their format.
 	all := newGroup(t, steady, func(c *Config) {
-		if c.ID != "box0" {
-			c.format = 2
+		if c.ID == "box0" {
+			c.format = 1
 		}
 	})
-	for _, b := range all {
+	for i, b := range all {
 		b.takeLead(t)
 		must(t, b.SetMark(t.Context(), "m", b.cfg.ID))
-		testkit.Eventually(t, "the old one leads after a write on "+b.cfg.ID, func() bool { return leaderOf(t, all) == 0 })
+		want := "member box0 runs an older version"
+		if i == 0 {
+			want = "the leader runs an older version"
+		}
+		if err := all[1].publish(t.Context(), 1, 1); odb.KindOf(err) != odb.Unavailable || !strings.Contains(err.Error(), want) {
+			t.Errorf("under leader %s: %v, want %q", b.cfg.ID, err, want)
+		}
 		same(t, all)
 	}
 	must(t, all[0].Close())
-	all[1].takeLead(t)
-	must(t, all[1].SetMark(t.Context(), "m", "newer"))
+	must(t, all[1].publish(t.Context(), 1, 1))
 	all[0].open(t)
 	testkit.Eventually(t, "the old one stops", func() bool {
 		must(t, all[1].SetMark(t.Context(), "m", "newer")) // each write triggers replication
@@ -35,7 +43,7 @@ func TestRollingUpgrade(t *testing.T) {
 	})
 	must(t, all[1].SetMark(t.Context(), "m", "goes on"))
 	must(t, all[0].Close())
-	all[0].cfg.format = 2
+	all[0].cfg.format = format
 	all[0].open(t)
 	stopped := all[1].life.raft.LastIndex()
 	testkit.Eventually(t, "the upgraded one catches up", func() bool {

@@ -80,7 +80,7 @@ func ownProcess(t *testing.T) bool {
 	if os.Getenv(wearing) != "" {
 		return true
 	}
-	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=5m")
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$", "-test.v", "-test.timeout=15m")
 	cmd.Env = append(os.Environ(), wearing+"=1")
 	out, err := cmd.CombinedOutput()
 	t.Logf("%s", out)

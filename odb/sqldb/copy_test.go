@@ -55,15 +55,19 @@ func writes(ctx context.Context, db *DB) map[string]func() error {
 		"CreateToken": func() error {
 			return db.CreateToken(ctx, odb.Token{ID: odb.NewID(), Account: "admin", Role: odb.Viewer, Hash: strings.Repeat("0f", 32)})
 		},
-		"DeleteToken":  func() error { return db.DeleteToken(ctx, "x") },
-		"TakeLease":    func() error { _, err := db.TakeLease(ctx, "new", "x", time.Second); return err },
-		"RenewLease":   func() error { _, err := db.RenewLease(ctx, lease, time.Second); return err },
-		"ReleaseLease": func() error { return db.ReleaseLease(ctx, lease) },
-		"WriteRuns":    func() error { return db.WriteRuns(ctx, lease, odb.RunSet{}) },
-		"AskRuns":      func() error { _, err := db.AskRuns(ctx, nil); return err },
-		"PauseJob":     func() error { return db.PauseJob(ctx, odb.JobState{Job: odb.AllJobs}) },
-		"ClaimAccount": func() error { _, err := db.ClaimAccount(ctx, "claimer", "hash"); return err },
-		"Unlock":       func() error { return db.Unlock(ctx, "admin") },
+		"DeleteToken":   func() error { return db.DeleteToken(ctx, "x") },
+		"TakeLease":     func() error { _, err := db.TakeLease(ctx, "new", "x", time.Second); return err },
+		"RenewLease":    func() error { _, err := db.RenewLease(ctx, lease, time.Second); return err },
+		"ReleaseLease":  func() error { return db.ReleaseLease(ctx, lease) },
+		"WriteRuns":     func() error { return db.WriteRuns(ctx, lease, odb.RunSet{}) },
+		"AskRuns":       func() error { _, err := db.AskRuns(ctx, nil); return err },
+		"PauseJob":      func() error { return db.PauseJob(ctx, odb.JobState{Job: odb.AllJobs}) },
+		"ClaimAccount":  func() error { _, err := db.ClaimAccount(ctx, "claimer", "hash"); return err },
+		"Enqueue":       func() error { return publish(ctx, db, "q", 1, 1) },
+		"SettleQueued":  func() error { return db.SettleQueued(ctx, []odb.Settlement{{Queue: "q", Seq: 1}}) },
+		"PutDeadLetter": func() error { return db.PutDeadLetter(ctx, odb.DeadLetter{ID: "d", Channel: "q"}, odb.QueueLimit{}) },
+		"WriteCursor":   func() error { return db.WriteCursor(ctx, "c", lease, nil) },
+		"Unlock":        func() error { return db.Unlock(ctx, "admin") },
 		"AppendAudit": func() error {
 			_, err := db.AppendAudit(ctx, []odb.AuditEntry{{Action: "test", Outcome: "done"}})
 			return err

@@ -47,7 +47,7 @@ func newMigrator(t *testing.T, d *dialect, path string) *migrator {
 // journal returns what the journal has, version by version.
 func journal(t *testing.T, db *sql.DB) []string {
 	t.Helper()
-	rows, err := db.QueryContext(t.Context(), `SELECT version, name, at_us FROM odb_schema ORDER BY version`)
+	rows, err := db.QueryContext(t.Context(), `SELECT version, name, at_us FROM odb_schema WHERE version >= 0 ORDER BY version`)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -198,7 +198,7 @@ func TestMigrateRefusesNewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Open(t.Context(), Config{DSN: "sqlite:" + path, Log: slog.New(slog.DiscardHandler)})
-	want := fmt.Sprintf("schema 99, but this binary supports only up to %d", len(steps()))
+	want := fmt.Sprintf("schema 99, but this binary supports only up to %d", MaxSchemaVersion())
 	if odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), want) {
 		t.Errorf("Open() = %v, want a conflict with %q", err, want)
 	}

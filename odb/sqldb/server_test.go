@@ -40,6 +40,7 @@ func serverTests() []serverTest {
 		{"dump", serverDumps},
 		{"copy", serverCopies},
 		{"deadlock", serverDeadlock},
+		{"backlog", serverIsNotStarved},
 		{"locks and answers that go", serverFreesShared},
 		{"hanging", serverFreesLocks},
 	}
@@ -167,7 +168,7 @@ func migratorAt(t *testing.T, text string) (m *migrator, end func() error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &migrator{db: p.write, dialect: d, steps: steps(), log: slog.New(slog.DiscardHandler)}, p.close
+	return &migrator{db: p.write, dialect: d, steps: steps(), additions: durableSteps(), log: slog.New(slog.DiscardHandler)}, p.close
 }
 
 func serverMigratesAfterCrash(t *testing.T, s *testServer) {

@@ -1,0 +1,111 @@
+package replica
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime/debug"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/odb"
+)
+
+// The load of the targets: one transaction for each round of 64 publishers, and a stored body of
+// 1 kB with its envelope and encryption.
+const (
+	publishers = 64
+	storedBody = 1200
+)
+
+// onDiskBox returns a group of one on a real disk.
+func onDiskBox(t *testing.T) *box {
+	t.Helper()
+	b := newBox(t, "one", func(c *Config) { c.Folder, c.Pace = filepath.Join(t.TempDir(), "one"), time.Second })
+	must(t, b.Begin(t.Context(), b.address))
+	return b
+}
+
+// flow publishes, reads and settles about n messages, and returns the time for each.
+func (b *box) flow(t *testing.T, n int) time.Duration {
+	t.Helper()
+	began, after := time.Now(), int64(0)
+	for range n / publishers {
+		must(t, b.publish(t.Context(), publishers, storedBody))
+		messages, err := b.ReadQueue(t.Context(), odb.QueueQuery{Queue: "q", After: after, Limit: publishers})
+		if must(t, err); len(messages) != publishers {
+			t.Fatalf("read %d messages", len(messages))
+		}
+		var done []odb.Settlement
+		for _, m := range messages {
+			after, done = m.Seq, append(done, odb.Settlement{Queue: "q", Seq: m.Seq})
+		}
+		must(t, b.SettleQueued(t.Context(), done))
+	}
+	return time.Since(began) / time.Duration(n/publishers*publishers)
+}
+
+// TestMessageWear counts what a member writes for a message that passes through a backlog.
+func TestMessageWear(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	if !ownProcess(t) {
+		return
+	}
+	const messages = 64_000 // several compactions of the log
+	b := onDiskBox(t)
+	for _, backlog := range []int{0, 4000} {
+		must(t, b.publish(t.Context(), backlog, storedBody))
+		before := written(t)
+		took := b.flow(t, messages)
+		each := (written(t) - before) / messages
+		t.Logf("backlog %d: %d messages/s, %d bytes written per message", backlog, time.Second/took, each)
+		testkit.Within(t, "a message", took, time.Second/1700)
+		if each >= 8000 {
+			t.Errorf("backlog %d: a message writes %d bytes; want under 8,000", backlog, each)
+		}
+	}
+}
+
+// TestBacklog compares the rate and memory at a backlog of 100,000 and of 1,000,000 messages.
+// REPLICA_TEST_BACKLOG replaces the smaller number.
+func TestBacklog(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	if !ownProcess(t) {
+		return
+	}
+	small, err := strconv.Atoi(os.Getenv("REPLICA_TEST_BACKLOG"))
+	if err != nil {
+		small = 100_000
+	}
+	b, stored := onDiskBox(t), 0
+	measure := func(backlog int) (time.Duration, int) {
+		for ; stored < backlog; stored += 500 {
+			must(t, b.publish(t.Context(), 500, storedBody))
+		}
+		took := b.flow(t, small/2)
+		rss := residentKB(t)
+		t.Logf("backlog %d: %d messages/s, RSS %d MB", backlog, time.Second/took, rss>>10)
+		return took, rss
+	}
+	took, rss := measure(small)
+	tookLarge, rssLarge := measure(10 * small)
+	testkit.Within(t, "a message behind the large backlog", tookLarge, took*5/4) // 80 % of the rate
+	if rssLarge > rss*6/5 {
+		t.Errorf("RSS grew from %d to %d kB", rss, rssLarge)
+	}
+}
+
+// residentKB returns the resident memory of this process after a garbage collection.
+func residentKB(t *testing.T) (n int) {
+	t.Helper()
+	debug.FreeOSMemory()
+	text, err := os.ReadFile("/proc/self/status")
+	must(t, err)
+	_, after, _ := strings.Cut(string(text), "VmRSS:")
+	_, err = fmt.Sscan(after, &n)
+	must(t, err)
+	return n
+}
