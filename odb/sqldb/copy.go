@@ -238,7 +238,8 @@ func (t *tx) discard() error {
 			return fmt.Errorf("empty %s: %w", tab.name, err)
 		}
 	}
-	return nil
+	_, err := t.run(deleteVersion, int64(durableSchema))
+	return err
 }
 
 // arriving marks the new database, so that nobody uses it before the old one is
