@@ -47,7 +47,7 @@ append the output of --settings to the definition.`,
   signalbox wsdl orders.wsdl --settings >> erp.yaml`,
 		Args: command.Args(1, 1, "FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
-			text, imports, err := readWSDL(given[0])
+			text, imports, err := readWSDL(given[0], func(text string) { a.Warn("%s", text) })
 			if err != nil {
 				return err
 			}

@@ -2,6 +2,7 @@ package definitions
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net/url"
 	"os"
@@ -16,8 +17,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// readWSDL reads a WSDL and the local files that it imports. It downloads nothing.
-func readWSDL(name string) (text string, imports []odb.WSDLImport, err error) {
+// readWSDL reads a WSDL and the local files that it imports. It downloads nothing. Documents that
+// are too large together are compacted.
+func readWSDL(name string, warn func(string)) (text string, imports []odb.WSDLImport, err error) {
 	if strings.Contains(name, "://") {
 		return "", nil, command.Usagef("a WSDL is never downloaded; save %s and its imports as local files", name)
 	}
@@ -25,7 +27,18 @@ func readWSDL(name string) (text string, imports []odb.WSDLImport, err error) {
 		return "", nil, err
 	}
 	folder := &wsdlFolder{dir: filepath.Dir(name)}
-	if imports, err = wsdl.Collect(text, folder.find); err != nil {
+	imports, err = wsdl.Collect(text, folder.find)
+	if errors.Is(err, wsdl.ErrTooLarge) {
+		text = wsdl.Compact(text)
+		imports, err = wsdl.Collect(text, func(ref wsdl.Reference) (string, string, error) {
+			location, content, err := folder.find(ref)
+			return location, wsdl.Compact(content), err
+		})
+		if err == nil {
+			warn("comments, documentation and indentation were removed from the WSDL to keep it within 2 MiB")
+		}
+	}
+	if err != nil {
 		return "", nil, odb.Errorf(odb.Invalid, "read", name, "%w", err)
 	}
 	return text, imports, nil
@@ -109,9 +122,9 @@ func (w *wsdlFolder) scan() []wsdlFile {
 }
 
 // setWSDL handles soap.wsdl=@FILE, which also replaces soap.imports, and reports whether e is that edit.
-func setWSDL(spec map[string]any, fields []odb.Field, e edit) (bool, error) {
+func (ed editor) setWSDL(spec map[string]any, e edit) (bool, error) {
 	name, fromFile := strings.CutPrefix(e.value, "@")
-	if e.field != "soap.wsdl" || e.op != "=" || !slices.ContainsFunc(fields, func(f odb.Field) bool { return f.Name == "soap" }) {
+	if e.field != "soap.wsdl" || e.op != "=" || !slices.ContainsFunc(ed.fields, func(f odb.Field) bool { return f.Name == "soap" }) {
 		return false, nil
 	}
 	settings, _ := spec["soap"].(map[string]any)
@@ -121,7 +134,7 @@ func setWSDL(spec map[string]any, fields []odb.Field, e edit) (bool, error) {
 	if !fromFile || name == "-" {
 		return false, nil
 	}
-	text, imports, err := readWSDL(name)
+	text, imports, err := readWSDL(name, ed.warn)
 	if err != nil {
 		return true, fmt.Errorf("%s: %w", e.field, err)
 	}

@@ -21,6 +21,9 @@ const (
 	MaxDocuments = 500
 )
 
+// ErrTooLarge means that a WSDL and its imports exceed [MaxSize].
+var ErrTooLarge = errors.New("the WSDL and its imports are larger than 2 MiB; remove unused operations and types, or omit the WSDL and map the XML in the service")
+
 // document is the WSDL or one of its imports.
 type document struct {
 	location string // empty for the WSDL itself
@@ -122,7 +125,7 @@ func resolve(base, location string) string {
 // is reported as an unsupported construct where it is used.
 func (l link) optional() bool {
 	return l.location == "" || isSchemaNS(l.namespace) ||
-		slices.Contains([]string{XMLNS, mimeNS, encodingNS, wsdlNS, "http://www.w3.org/2004/08/xop/include"}, l.namespace)
+		slices.Contains([]string{XMLNS, mimeNS, encodingNS, wsdlNS, xopNS}, l.namespace)
 }
 
 // readDocuments parses a WSDL and its imports, and connects their links.
@@ -184,7 +187,7 @@ func checkSize(size, imports int) error {
 		return fmt.Errorf("the WSDL has more than %d imported documents", MaxDocuments)
 	}
 	if size > MaxSize {
-		return fmt.Errorf("the WSDL and its imports are larger than %d MiB; remove their annotations or unused operations, or omit the WSDL and map the XML in the service", MaxSize>>20)
+		return ErrTooLarge
 	}
 	return nil
 }

@@ -19,6 +19,7 @@ const (
 	soap11NS   = "http://schemas.xmlsoap.org/wsdl/soap/"
 	soap12NS   = "http://schemas.xmlsoap.org/wsdl/soap12/"
 	encodingNS = "http://schemas.xmlsoap.org/soap/encoding/"
+	xopNS      = "http://www.w3.org/2004/08/xop/include"
 	mimeNS     = "http://www.w3.org/2005/05/xmlmime"
 )
 

@@ -228,7 +228,7 @@ func (c *compiler) globalElement(name xml.Name) *Element {
 	switch {
 	case declared:
 		c.fill(e, s)
-	case !isSchemaNS(name.Space): // a .NET DataSet embeds xs:schema
+	case !isSchemaNS(name.Space) && name.Space != xopNS: // a .NET DataSet embeds xs:schema
 		c.warn("the element %s is not defined; its content is mapped without a schema", Key(name))
 	}
 	return e

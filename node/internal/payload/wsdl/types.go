@@ -30,6 +30,10 @@ func (c *compiler) complete(t *Type) *Type {
 		c.complexType(t, s)
 		c.listFields(t)
 	}
+	// Some schemas, such as ONVIF's, describe the MTOM form of binary content instead of its type.
+	if len(t.Fields) == 1 && t.Fields[0].Element.Name == (xml.Name{Space: xopNS, Local: "Include"}) {
+		t.Simple, t.Content, t.Fields, t.byName, t.byKey = builtin("base64Binary"), nil, nil, nil, nil
+	}
 	return t
 }
 
