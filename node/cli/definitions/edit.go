@@ -49,7 +49,7 @@ type editor struct {
 
 // apply makes one change.
 func (ed editor) apply(spec map[string]any, e edit) error {
-	if handled, err := setWSDL(spec, ed.fields, e); handled {
+	if handled, err := ed.setWSDL(spec, e); handled {
 		return err
 	}
 	err := ed.object(spec, ed.fields, e.field, e)
