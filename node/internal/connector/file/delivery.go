@@ -133,13 +133,10 @@ func (p *picker) complete(ctx context.Context, c claim) error {
 func (p *picker) archive(ctx context.Context, from, folder, name string) (string, error) {
 	folder = path.Join(folder, time.Now().Format(time.DateOnly))
 	to := path.Join(folder, name)
-	err := place(ctx, p.system, from, to, false)
-	if errors.Is(err, fs.ErrExist) && p.inPlace && p.copied(ctx, from, to) {
-		return to, p.system.Remove(ctx, from)
-	}
+	err := p.move(ctx, from, to)
 	if errors.Is(err, fs.ErrExist) {
-		to = path.Join(folder, stamped(name))
-		err = place(ctx, p.system, from, to, false)
+		to = path.Join(folder, p.stamp(ctx, from, name))
+		err = p.move(ctx, from, to)
 	}
 	return to, err
 }

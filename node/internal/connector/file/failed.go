@@ -93,7 +93,7 @@ func (p *picker) fail(ctx context.Context, c claim, reason []byte) error {
 	_, err := p.system.Stat(ctx, failedPath(name))
 	// A file that is named like an error record could be overwritten by one.
 	if err == nil && !copied || strings.HasSuffix(strings.ToLower(name), reasonEnd) {
-		name, copied = stamped(c.Name), false
+		name, copied = p.stamp(ctx, c.Path, c.Name), false
 	}
 	recordPath := failedPath(reasonName(name))
 	if _, err := writeWhole(ctx, p.system, recordPath, reason, true); err != nil {
@@ -102,8 +102,8 @@ func (p *picker) fail(ctx context.Context, c claim, reason []byte) error {
 	if copied {
 		return p.system.Remove(ctx, c.Path)
 	}
-	err = place(ctx, p.system, c.Path, failedPath(name), false)
-	if err != nil && name != c.failedAs {
+	err = p.move(ctx, c.Path, failedPath(name))
+	if err != nil && name != c.failedAs && !p.inPlace {
 		_ = p.system.Remove(ctx, recordPath) // each retry uses a new name
 	}
 	return err

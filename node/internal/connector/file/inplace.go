@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
 	"io/fs"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 )
@@ -58,7 +60,9 @@ func (p *picker) reclaimInPlace(ctx context.Context, id string, r record) (d *co
 	p.addProgress(d)
 	d.Redelivered = true
 	d.Settle = func(ctx context.Context, v connector.Verdict, reply []byte) error {
-		p.finish(ctx, name, func(ctx context.Context) error { return p.settleFailed(ctx, c, failedPath(reasonName(r.name)), v, reply) })
+		p.finish(ctx, name, func(ctx context.Context) error {
+			return p.settleFailed(ctx, c, failedPath(reasonName(r.name)), v, reply)
+		})
 		return nil
 	}
 	return d, nil
@@ -80,6 +84,26 @@ func (p *picker) settleFailed(ctx context.Context, c claim, recordPath string, v
 		return err
 	}
 	return p.system.Remove(ctx, recordPath)
+}
+
+// move moves a file to a free name, or completes an interrupted move.
+func (p *picker) move(ctx context.Context, from, to string) error {
+	err := place(ctx, p.system, from, to, false)
+	if errors.Is(err, fs.ErrExist) && p.inPlace && p.copied(ctx, from, to) {
+		return p.system.Remove(ctx, from)
+	}
+	return err
+}
+
+// stamp returns another name for the file at from. In place, the name depends only on the file, so
+// that retries of a failing deletion do not leave a copy each.
+func (p *picker) stamp(ctx context.Context, from, name string) string {
+	if p.inPlace {
+		if f, err := p.system.Stat(ctx, from); err == nil {
+			return stampedAt(name, f.Modified.Add(time.Duration(crc32.ChecksumIEEE([]byte(f.Version)))%time.Second))
+		}
+	}
+	return stamped(name)
 }
 
 // copied reports whether a move was interrupted after its copy, so that only the deletion remains.

@@ -71,13 +71,15 @@ func truncate(name string, size int) string {
 }
 
 // stamped inserts the time of day before the extension, to avoid a name that is in use.
-func stamped(name string) string {
+func stamped(name string) string { return stampedAt(name, time.Now()) }
+
+func stampedAt(name string, at time.Time) string {
 	const maxExtension = 32
 	ext := path.Ext(name)
 	if len(ext) > maxExtension {
 		ext = ""
 	}
-	suffix := time.Now().Format("-150405.000000000") + ext
+	suffix := at.Format("-150405.000000000") + ext
 	return truncate(strings.TrimSuffix(name, ext), maxName-len(suffix)) + suffix
 }
 

@@ -77,6 +77,7 @@ func read(ctx context.Context, s System, c *service.Call, a *readArgs) (content,
 		return out, err
 	}
 	defer f.Close() //nolint:errcheck // only read
+	defer context.AfterFunc(ctx, func() { _ = f.Close() })()
 	switch {
 	case length > mostRead:
 		return content{}, tooLarge(a.Connection, fmt.Sprintf(

@@ -1,0 +1,3 @@
+// Package systems has the tests that local folders, SFTP, FTP and S3 all pass, against real
+// servers. It has no code of its own.
+package systems

@@ -1,0 +1,162 @@
+package ftp
+
+import (
+	"bytes"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file/remote"
+)
+
+// maxReply limits the response to one command, in bytes.
+const maxReply = 1 << 20
+
+// socket is a TCP connection that records progress and ends with its session.
+type socket struct {
+	net.Conn
+	session *session
+	detach  func() bool
+	control bool
+	reply   int  // bytes since the last command
+	failed  bool // a read or write has failed on this or one of its data connections
+}
+
+func (s *session) dial(address string, control bool) (*socket, error) {
+	conn, err := connector.DialTCP(s.life, s.link.host, address)
+	if err != nil {
+		return nil, err
+	}
+	return &socket{Conn: conn, session: s, control: control, detach: context.AfterFunc(s.life, func() { _ = conn.Close() })}, nil
+}
+
+func (c *socket) touch() {
+	c.session.progress.Touch()
+	if !c.control { // commands alone do not show that the server responds
+		c.session.link.pool.progress.Touch()
+	}
+}
+
+// Read implements [net.Conn].
+func (c *socket) Read(p []byte) (int, error) {
+	n, err := c.Conn.Read(p)
+	if c.control {
+		if c.reply += n; c.reply > maxReply {
+			n, err = 0, errors.New("the server's response is too long")
+		}
+		if n > 0 {
+			c.session.link.pool.progress.Touch()
+		}
+	} else if n > 0 {
+		c.touch()
+	}
+	if err != nil && (c.control || !errors.Is(err, io.EOF)) {
+		c.session.control.failed = true
+	}
+	return n, err
+}
+
+// Write implements [net.Conn].
+func (c *socket) Write(p []byte) (int, error) {
+	n, err := c.Conn.Write(p)
+	if c.reply = 0; err == nil {
+		c.touch()
+	} else if c.control {
+		c.failed = true
+	}
+	return n, err
+}
+
+// Close implements [net.Conn].
+func (c *socket) Close() error {
+	c.detach()
+	return c.Conn.Close()
+}
+
+// dialData opens a data connection to the host of the control connection, whatever address the
+// server has announced.
+func (s *session) dialData(announced string) (net.Conn, error) {
+	host, _, _ := net.SplitHostPort(s.control.RemoteAddr().String())
+	_, port, _ := net.SplitHostPort(announced)
+	conn, err := s.dial(net.JoinHostPort(host, port), false)
+	if err != nil {
+		return nil, connector.AtStep(connector.StepTCP, fmt.Errorf("open a data connection: %w; check that firewalls allow the server's passive ports", errors.Unwrap(err)))
+	}
+	if s.tls == nil {
+		return conn, nil
+	}
+	return &securedData{Conn: tls.Client(conn, s.tls), socket: conn}, nil
+}
+
+// securedData is a data connection with TLS. Its handshake starts with the first read or write,
+// because servers accept the connection only after the command.
+type securedData struct {
+	*tls.Conn
+	socket *socket
+	upload bool
+}
+
+// Write implements [net.Conn].
+func (c *securedData) Write(p []byte) (int, error) {
+	c.upload = true
+	return c.Conn.Write(p)
+}
+
+// Handshake is what the library calls instead of Write for an empty upload.
+func (c *securedData) Handshake() error {
+	c.upload = true
+	return c.HandshakeContext(c.socket.session.life)
+}
+
+// Close reads the session tickets of TLS 1.3 after an upload. Closing a socket with unread data
+// resets it, and the server would lose the end of the file.
+func (c *securedData) Close() error {
+	if c.upload && c.CloseWrite() == nil {
+		if half, ok := c.socket.Conn.(interface{ CloseWrite() error }); ok {
+			_ = half.CloseWrite()
+		}
+		_, _ = io.CopyN(io.Discard, c.Conn, maxReply)
+	}
+	_ = c.Conn.Close() // the server's reply says whether the transfer is complete
+	return nil
+}
+
+// tap receives the library's trace of a session, and discards it unless a listing is in progress.
+// It limits the listing's size, and finds the links in it that the library reports as files.
+type tap struct {
+	overflow func()
+	active   bool
+	size     int
+	line     []byte
+	special  map[string]bool // names
+}
+
+func (t *tap) start() { t.active, t.size, t.line, t.special = true, 0, nil, map[string]bool{} }
+
+// Write implements [io.Writer].
+func (t *tap) Write(p []byte) (int, error) {
+	if !t.active {
+		return len(p), nil
+	}
+	if t.size += len(p); t.size > remote.MaxListingSize {
+		t.overflow()
+		return 0, remote.ErrListing
+	}
+	for part := range bytes.Lines(p) {
+		if t.line = append(t.line, part...); !bytes.HasSuffix(part, []byte("\n")) {
+			break
+		}
+		facts, name, _ := strings.Cut(strings.TrimLeft(strings.TrimRight(string(t.line), "\r\n"), " "), " ")
+		if _, kind, ok := strings.Cut(";"+strings.ToLower(facts), ";type="); ok && !strings.HasPrefix(kind, "file;") && !strings.HasPrefix(kind, "dir;") &&
+			!strings.HasPrefix(kind, "cdir;") && !strings.HasPrefix(kind, "pdir;") {
+			t.special[name] = true
+		}
+		t.line = t.line[:0]
+	}
+	return len(p), nil
+}

@@ -1,0 +1,127 @@
+// Package s3 is the connector for object stores with the S3 API. Its operations and its channels
+// are those of node/internal/connector/file. It uses only the credentials of the definition.
+package s3
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"path"
+	"strings"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/odb"
+)
+
+// Connector opens connections of type s3.
+type Connector struct{}
+
+// Type implements [connector.Connector].
+func (Connector) Type() string { return "s3" }
+
+// Transport implements [connector.Connector].
+func (Connector) Transport() string { return "file" }
+
+// Operations implements [connector.Connector].
+func (Connector) Operations() map[string]connector.Operation { return file.Operations() }
+
+// Open implements [connector.Connector].
+func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	if err := s3utils.CheckValidBucketName(spec.S3.Bucket); err != nil {
+		return nil, fmt.Errorf("s3.bucket: %w", err)
+	}
+	secure := spec.TLS.Mode == odb.TLSRequired
+	if secure {
+		if _, err := h.TLS(spec.TLS); err != nil {
+			return nil, err
+		}
+	}
+	dial := func(ctx context.Context, _, address string) (net.Conn, error) {
+		return connector.Dial(ctx, h, spec, address)
+	}
+	l := &link{spec: spec, host: h, bucket: spec.S3.Bucket, transport: &http.Transport{
+		DialContext: dial, DialTLSContext: dial, MaxIdleConnsPerHost: 16, IdleConnTimeout: time.Minute,
+		DisableCompression: true, MaxResponseHeaderBytes: 1 << 20,
+	}}
+	if prefix := strings.Trim(path.Clean("/"+spec.S3.Prefix), "/"); prefix != "" {
+		l.prefix = prefix + "/"
+	}
+	options := &minio.Options{
+		Creds: credentials.New(keys{l}), Secure: secure, Transport: watched{l.transport}, Region: spec.S3.Region,
+		BucketLookup: minio.BucketLookupDNS, MaxRetries: 3,
+	}
+	if spec.S3.PathStyle {
+		options.BucketLookup = minio.BucketLookupPath
+	}
+	endpoint := strings.TrimSuffix(connector.Address(spec, 80, 443), map[bool]string{false: ":80", true: ":443"}[secure])
+	var err error
+	if l.core, err = minio.NewCore(endpoint, options); err != nil {
+		return nil, fmt.Errorf("host: %w", err)
+	}
+	l.core.SetS3EnableDualstack(false)
+	return l, nil
+}
+
+// link is a folder in a bucket.
+type link struct {
+	spec      *odb.OutgoingSpec
+	host      connector.Host
+	bucket    string
+	prefix    string // empty, or ends with a slash
+	transport *http.Transport
+	core      *minio.Core
+}
+
+var _ file.ObjectStore = (*link)(nil)
+
+// Ping implements [connector.Link].
+func (l *link) Ping(ctx context.Context) error {
+	_, err := l.Stat(ctx, ".")
+	return err
+}
+
+// Receive implements [connector.Receiver].
+func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
+	return file.Receive(ctx, l, l.host.Node(), channel)
+}
+
+// SingleConsumer implements [connector.Singleton]. An object cannot be claimed atomically.
+func (*link) SingleConsumer(*odb.ChannelSpec) bool { return true }
+
+// Close implements [connector.Link].
+func (l *link) Close() error {
+	l.transport.CloseIdleConnections()
+	return nil
+}
+
+// keys opens the secret for each request, because one that is stored outside can change.
+type keys struct{ link *link }
+
+// Retrieve implements [credentials.Provider].
+func (k keys) Retrieve() (credentials.Value, error) {
+	spec := k.link.spec
+	if spec.Username == "" {
+		return credentials.Value{SignerType: credentials.SignatureAnonymous}, nil
+	}
+	if spec.Password.IsZero() {
+		return credentials.Value{}, connector.AtStep(connector.StepLogin, errors.New("password is empty; set it to the secret access key"))
+	}
+	secret, err := k.link.host.Secret("/password", spec.Password)
+	return credentials.Value{AccessKeyID: spec.Username, SecretAccessKey: secret, SignerType: credentials.SignatureV4}, connector.AtStep(connector.StepLogin, err)
+}
+
+// RetrieveWithCredContext implements [credentials.Provider].
+func (k keys) RetrieveWithCredContext(*credentials.CredContext) (credentials.Value, error) {
+	return k.Retrieve()
+}
+
+// IsExpired implements [credentials.Provider].
+func (keys) IsExpired() bool { return true }

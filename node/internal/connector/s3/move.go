@@ -1,0 +1,86 @@
+package s3
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+
+	"github.com/minio/minio-go/v7"
+
+	"signalbox.internal/node/internal/connector/file"
+)
+
+// copyPartSize keeps each copy request short, because the server shows no progress during one.
+const copyPartSize = 64 << 20
+
+var (
+	errFolderMove = errors.New("S3 cannot move a folder; move its files")
+	errCopy       = errors.New("the server did not confirm the copy")
+)
+
+// Rename checks the name first, which can race with another client.
+func (l *link) Rename(ctx context.Context, from, to string) error {
+	if err := l.checkFree(ctx, to); err != nil {
+		return err
+	}
+	return l.Replace(ctx, from, to)
+}
+
+// Replace copies on the server and then deletes. An interruption leaves both objects.
+func (l *link) Replace(ctx context.Context, from, to string) error {
+	target, err := l.key(to)
+	if err != nil {
+		return err
+	}
+	source, err := l.head(ctx, from)
+	if errors.Is(err, fs.ErrNotExist) {
+		if keys, _ := l.children(ctx, from); len(keys) > 0 {
+			return errFolderMove
+		}
+	}
+	if err != nil || from == to {
+		return err
+	}
+	source.Key = l.prefix + file.DecodeName(from)
+	if err := l.copy(ctx, &source, target); err != nil {
+		return err
+	}
+	switch now, err := l.head(ctx, from); {
+	case errors.Is(err, fs.ErrNotExist), err == nil && now.ETag != source.ETag: // a newer version stays
+		return nil
+	case err != nil:
+		return err
+	}
+	return l.delete(ctx, source.Key)
+}
+
+func (l *link) copy(ctx context.Context, source *minio.ObjectInfo, target string) error {
+	unchanged := map[string]string{"x-amz-copy-source-if-match": `"` + source.ETag + `"`}
+	if source.Size <= copyPartSize {
+		var copied minio.ObjectInfo
+		err := l.call(ctx, func(ctx context.Context) (err error) {
+			copied, err = l.core.CopyObject(ctx, l.bucket, source.Key, l.bucket, target, unchanged, minio.CopySrcOptions{}, minio.PutObjectOptions{})
+			return err
+		})
+		return confirmed(copied.ETag, err)
+	}
+	size := max(copyPartSize, source.Size/maxParts+1)
+	options := minio.PutObjectOptions{ContentType: source.ContentType, UserMetadata: source.UserMetadata}
+	return l.multipart(ctx, target, options, func(id string, number int) (string, bool, error) {
+		offset := int64(number-1) * size
+		var part minio.CompletePart
+		err := l.call(ctx, func(ctx context.Context) (err error) {
+			part, err = l.core.CopyObjectPart(ctx, l.bucket, source.Key, l.bucket, target, id, number, offset, min(size, source.Size-offset), unchanged)
+			return err
+		})
+		return part.ETag, offset+size >= source.Size, confirmed(part.ETag, err)
+	})
+}
+
+// confirmed detects an error in the body of a response with status 200, which the library ignores.
+func confirmed(etag string, err error) error {
+	if err == nil && etag == "" {
+		return errCopy
+	}
+	return err
+}

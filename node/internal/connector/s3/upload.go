@@ -1,0 +1,156 @@
+package s3
+
+import (
+	"bytes"
+	"context"
+	"crypto/md5" //nolint:gosec // the protocol's checksum against corruption
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path"
+	"time"
+
+	"github.com/minio/minio-go/v7"
+
+	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/node/internal/connector/file/remote"
+	"signalbox.internal/node/service"
+)
+
+// An upload holds one part in memory.
+const (
+	partSize = 8 << 20
+	maxParts = 10_000
+)
+
+var errTooLarge = fmt.Errorf("an upload is limited to %d GiB", maxParts*partSize>>30)
+
+func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
+	_, err := l.Publish(ctx, name, body, false)
+	return err
+}
+
+// Publish implements [file.ObjectStore].
+func (l *link) Publish(ctx context.Context, name string, body io.Reader, replace bool) (file.Info, error) {
+	key, err := l.key(name)
+	if err != nil {
+		return file.Info{}, err
+	}
+	options := minio.PutObjectOptions{ContentType: service.TypeOfName(path.Base(name)), DisableContentSha256: true}
+	if !replace {
+		if err := l.checkFree(ctx, name); err != nil { // not every server supports the condition
+			return file.Info{}, err
+		}
+		options.SetMatchETagExcept("*")
+	}
+	size, err := l.upload(ctx, key, body, options)
+	if errors.Is(err, errConflict) {
+		err = fs.ErrExist
+	}
+	if err != nil {
+		return file.Info{}, err
+	}
+	if o, err := l.head(ctx, name); err == nil && o.Size == size { // a consumer may already have removed it
+		return infoOf(name, &o), nil
+	}
+	return remote.Info(name, size, time.Now().Truncate(time.Second), false), nil
+}
+
+// checkFree returns fs.ErrExist if a name is in use. A user who may only write cannot tell.
+func (l *link) checkFree(ctx context.Context, name string) error {
+	switch _, err := l.Stat(ctx, name); {
+	case err == nil:
+		return fs.ErrExist
+	case errors.Is(err, fs.ErrNotExist), errors.Is(err, fs.ErrPermission):
+		return nil
+	default:
+		return err
+	}
+}
+
+// errConflict tells a failed condition of an upload from a change of the file that it reads.
+var errConflict = errors.New("the object was created by another client")
+
+func (l *link) upload(ctx context.Context, key string, body io.Reader, options minio.PutObjectOptions) (size int64, err error) {
+	var part bytes.Buffer
+	if sized, ok := body.(interface{ Size() int64 }); ok {
+		if sized.Size() > maxParts*partSize {
+			return 0, errTooLarge
+		}
+		part.Grow(int(min(sized.Size(), partSize)) + bytes.MinRead)
+	}
+	next := func() (checksum string, err error) {
+		part.Reset()
+		n, err := part.ReadFrom(io.LimitReader(remote.NewBody(ctx, body, new(remote.Progress)), partSize))
+		size += n
+		sum := md5.Sum(part.Bytes()) //nolint:gosec // see the import
+		return base64.StdEncoding.EncodeToString(sum[:]), err
+	}
+	checksum, err := next()
+	if err != nil {
+		return 0, err
+	}
+	if size < partSize {
+		return size, conflict(l.call(ctx, func(ctx context.Context) error {
+			_, err := l.core.PutObject(ctx, l.bucket, key, bytes.NewReader(part.Bytes()), size, checksum, "", options)
+			return err
+		}))
+	}
+	err = l.multipart(ctx, key, options, func(id string, number int) (etag string, last bool, err error) {
+		err = l.call(ctx, func(ctx context.Context) error {
+			sent, err := l.core.PutObjectPart(ctx, l.bucket, key, id, number, bytes.NewReader(part.Bytes()), int64(part.Len()),
+				minio.PutObjectPartOptions{Md5Base64: checksum, DisableContentSha256: true})
+			etag = sent.ETag
+			return err
+		})
+		if err == nil {
+			checksum, err = next()
+		}
+		return etag, part.Len() == 0, err
+	})
+	return size, err
+}
+
+func conflict(err error) error {
+	if errors.Is(err, remote.ErrChanged) {
+		return errConflict
+	}
+	return err
+}
+
+// multipart creates an object from the parts that send provides, and aborts the upload if it fails.
+func (l *link) multipart(ctx context.Context, key string, options minio.PutObjectOptions, send func(id string, number int) (etag string, last bool, err error)) (err error) {
+	var id string
+	err = l.call(ctx, func(ctx context.Context) (err error) {
+		id, err = l.core.NewMultipartUpload(ctx, l.bucket, key, minio.PutObjectOptions{ContentType: options.ContentType, UserMetadata: options.UserMetadata})
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	defer func() {
+		if err != nil {
+			cleanup, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Second) // the server may be frozen
+			defer cancel()
+			_ = l.call(cleanup, func(ctx context.Context) error { return l.core.AbortMultipartUpload(ctx, l.bucket, key, id) })
+		}
+	}()
+	var parts []minio.CompletePart
+	for last := false; !last; {
+		part := minio.CompletePart{PartNumber: len(parts) + 1}
+		if part.PartNumber > maxParts {
+			return errTooLarge
+		}
+		if part.ETag, last, err = send(id, part.PartNumber); err != nil {
+			return err
+		}
+		parts = append(parts, part)
+	}
+	options.UserMetadata = nil
+	return conflict(l.call(ctx, func(ctx context.Context) error {
+		_, err := l.core.CompleteMultipartUpload(ctx, l.bucket, key, id, parts, options)
+		return err
+	}))
+}

@@ -1,0 +1,196 @@
+package sftp
+
+import (
+	"cmp"
+	"context"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"strings"
+
+	"golang.org/x/crypto/ssh"
+
+	"signalbox.internal/node/internal/connector"
+)
+
+var errHostKey = errors.New("the host key is not accepted")
+
+// login connects and authenticates. The end of ctx closes the connection.
+//
+// A server presents only the host key of the negotiated type, and a fingerprint does not reveal
+// its type. So after a mismatch, login connects again without that type.
+func (l *link) login(ctx context.Context) (*ssh.Client, error) {
+	config, hidden, err := l.config()
+	if err != nil {
+		return nil, connector.AtStep(connector.StepLogin, err)
+	}
+	accepted := l.spec.SFTP.Fingerprints()
+	var rejected []ssh.PublicKey
+	for {
+		var presented ssh.PublicKey
+		client, err := l.handshake(ctx, *config, func(key ssh.PublicKey) bool {
+			return slices.Contains(accepted, ssh.FingerprintSHA256(key))
+		}, &presented)
+		if err == nil {
+			l.keyType = presented.Type()
+			return client, nil
+		}
+		if errors.Is(err, errHostKey) {
+			rejected = append(rejected, presented)
+			before := len(config.HostKeyAlgorithms)
+			config.HostKeyAlgorithms = slices.DeleteFunc(config.HostKeyAlgorithms, func(a string) bool { return keyType(a) == presented.Type() })
+			if left := len(config.HostKeyAlgorithms); len(accepted) > 0 && left > 0 && left < before {
+				continue
+			}
+		} else if presented != nil || len(rejected) == 0 {
+			return nil, l.explain(err, presented != nil, hidden)
+		}
+		return nil, connector.AtStep(connector.StepLogin, hostKeyError(rejected, len(accepted) > 0))
+	}
+}
+
+// handshake makes one attempt, and stores the server's first host key in presented.
+func (l *link) handshake(ctx context.Context, config ssh.ClientConfig, accept func(ssh.PublicKey) bool, presented *ssh.PublicKey) (*ssh.Client, error) {
+	address := connector.Address(l.spec, 22, 22)
+	conn, err := connector.DialTCP(ctx, l.host, address)
+	if err != nil {
+		return nil, err
+	}
+	context.AfterFunc(ctx, func() { _ = conn.Close() })
+	first := make(chan ssh.PublicKey, 1) // the callback also runs at each later key exchange
+	config.HostKeyCallback = func(_ string, _ net.Addr, key ssh.PublicKey) error {
+		select {
+		case first <- key:
+		default:
+		}
+		if !accept(key) {
+			return errHostKey
+		}
+		return nil
+	}
+	secured, channels, requests, err := ssh.NewClientConn(conn, address, &config)
+	select {
+	case *presented = <-first:
+	default:
+	}
+	if err != nil {
+		return nil, err
+	}
+	return ssh.NewClient(secured, channels, requests), nil
+}
+
+func hostKeyError(keys []ssh.PublicKey, configured bool) error {
+	var shown []string
+	for _, key := range keys {
+		shown = append(shown, fmt.Sprintf("%s (%s)", ssh.FingerprintSHA256(key), key.Type()))
+	}
+	if !configured {
+		return fmt.Errorf("unknown host key %s; verify the fingerprint with the server's operator, then set sftp.host_key to it", shown[0])
+	}
+	return fmt.Errorf("the host key has changed or the connection is being intercepted: the server presents %s; verify the fingerprint with the server's operator, then add it to sftp.host_key",
+		strings.Join(shown, ", "))
+}
+
+// explain adds a remedy to the error of a handshake. verified is whether the host key was accepted.
+func (l *link) explain(err error, verified bool, hidden connector.Redactor) error {
+	if _, named := errors.AsType[*connector.StepError](err); named {
+		return err
+	}
+	remedy := "check that this port belongs to an SFTP server (FTPS is type ftp)"
+	if _, mismatch := errors.AsType[*ssh.AlgorithmNegotiationError](err); mismatch {
+		remedy = "the server must enable a current algorithm"
+		if !l.spec.SFTP.Legacy {
+			remedy = "if the server supports only old algorithms, set sftp.legacy=true"
+		}
+	} else if verified {
+		remedy = "check username, password and sftp.private_key"
+	}
+	return connector.AtStep(connector.StepLogin, fmt.Errorf("%s; %s", hidden.Clean(err.Error()), remedy))
+}
+
+// keyType returns the type of the keys that a host key algorithm uses.
+func keyType(algorithm string) string {
+	if algorithm == ssh.KeyAlgoRSASHA256 || algorithm == ssh.KeyAlgoRSASHA512 {
+		return ssh.KeyAlgoRSA
+	}
+	return algorithm
+}
+
+// config opens the secrets, which can change between logins.
+func (l *link) config() (*ssh.ClientConfig, connector.Redactor, error) {
+	algorithms := ssh.SupportedAlgorithms()
+	if l.spec.SFTP.Legacy {
+		weak := ssh.InsecureAlgorithms()
+		algorithms.KeyExchanges = append(algorithms.KeyExchanges, weak.KeyExchanges...)
+		algorithms.Ciphers = append(algorithms.Ciphers, weak.Ciphers...)
+		algorithms.MACs = append(algorithms.MACs, weak.MACs...)
+		algorithms.HostKeys = append(algorithms.HostKeys, weak.HostKeys...)
+	}
+	config := &ssh.ClientConfig{
+		User: l.spec.Username, Config: ssh.Config{KeyExchanges: algorithms.KeyExchanges, Ciphers: algorithms.Ciphers, MACs: algorithms.MACs},
+	}
+	// Ed25519 comes first by default, so that the fingerprint is the one that OpenSSH shows.
+	for _, preferred := range []bool{true, false} {
+		for _, a := range algorithms.HostKeys {
+			if !strings.Contains(a, "-cert") && (keyType(a) == cmp.Or(l.keyType, ssh.KeyAlgoED25519)) == preferred {
+				config.HostKeyAlgorithms = append(config.HostKeyAlgorithms, a)
+			}
+		}
+	}
+	if !l.spec.SFTP.PrivateKey.IsZero() {
+		signer, err := l.signer()
+		if err != nil {
+			return nil, nil, err
+		}
+		config.Auth = append(config.Auth, ssh.PublicKeys(signer))
+	}
+	if l.spec.Password.IsZero() {
+		return config, nil, nil
+	}
+	password, err := l.host.Secret("/password", l.spec.Password)
+	config.Auth = append(config.Auth, ssh.Password(password), ssh.KeyboardInteractive(answerWith(password)))
+	return config, connector.Hide(password), err
+}
+
+// answerWith responds to hidden prompts with the password. A visible answer could be logged.
+func answerWith(password string) ssh.KeyboardInteractiveChallenge {
+	return func(_, _ string, _ []string, visible []bool) ([]string, error) {
+		answers := make([]string, len(visible))
+		for i := range answers {
+			if !visible[i] {
+				answers[i] = password
+			}
+		}
+		return answers, nil
+	}
+}
+
+func (l *link) signer() (ssh.Signer, error) {
+	text, err := l.host.Secret("/sftp/private_key", l.spec.SFTP.PrivateKey)
+	if err != nil {
+		return nil, err
+	}
+	key := []byte(strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF")))
+	signer, err := ssh.ParsePrivateKey(key)
+	if _, encrypted := errors.AsType[*ssh.PassphraseMissingError](err); encrypted {
+		if l.spec.SFTP.Passphrase.IsZero() {
+			return nil, errors.New("sftp.private_key is encrypted; set sftp.passphrase")
+		}
+		var passphrase string
+		if passphrase, err = l.host.Secret("/sftp/passphrase", l.spec.SFTP.Passphrase); err != nil {
+			return nil, err
+		}
+		signer, err = ssh.ParsePrivateKeyWithPassphrase(key, []byte(passphrase))
+	}
+	switch {
+	case errors.Is(err, x509.IncorrectPasswordError):
+		return nil, errors.New("sftp.passphrase does not decrypt sftp.private_key")
+	case err != nil && strings.Contains(text, "PuTTY-User-Key-File"):
+		return nil, errors.New("sftp.private_key is in PuTTY's format; convert it with puttygen KEY.ppk -O private-openssh -o KEY")
+	case err != nil:
+		return nil, fmt.Errorf("sftp.private_key is not a private key in OpenSSH or PEM format: %w", err)
+	}
+	return signer, nil
+}

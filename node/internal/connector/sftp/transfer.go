@@ -1,0 +1,119 @@
+package sftp
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io"
+	"os"
+	"time"
+
+	"github.com/pkg/sftp"
+
+	"signalbox.internal/node/internal/connector/file"
+	"signalbox.internal/node/internal/connector/file/remote"
+)
+
+// Reads and writes keep 2 MiB in flight, which is the window of an SSH channel.
+const (
+	blockSize     = 512 << 10
+	blocksAhead   = 4
+	writesAhead   = 64 // packets of 32 KiB
+	closeWaitTime = 2 * time.Second
+)
+
+func (l *link) Read(ctx context.Context, name string, offset, length int64) ([]byte, error) {
+	return remote.Read(ctx, l, name, offset, length)
+}
+
+func (l *link) Open(ctx context.Context, name string) (file.Reader, error) {
+	s, err := l.session(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var t target
+	opened := make(chan *sftp.File, 1)
+	release := func() {
+		wait, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeWaitTime)
+		defer cancel()
+		_ = s.run(wait, new(remote.Progress), func() error {
+			if f := <-opened; f != nil {
+				return f.Close()
+			}
+			return nil
+		})
+	}
+	var f *sftp.File
+	err = s.run(ctx, new(remote.Progress), func() (err error) {
+		defer func() { opened <- f }()
+		if t, err = s.existing(name); err != nil {
+			return err
+		}
+		if !t.info.Mode().IsRegular() { // a pipe would block the server
+			return remote.ErrNotFile
+		}
+		if f, err = s.client.Open(t.path); err != nil {
+			return err
+		}
+		if info, err := f.Stat(); err == nil { // the name may have been replaced since it was resolved
+			t.info = info
+		}
+		return nil
+	})
+	if err != nil {
+		go release() // the file can still open after ctx has ended
+		return nil, err
+	}
+	l.addReaders(1)
+	return remote.NewReader(ctx, remote.Content{
+		Info: infoOf(name, t.info), BlockSize: blockSize, Ahead: blocksAhead,
+		Fetch: func(ctx context.Context, p []byte, offset int64) error {
+			return s.run(ctx, new(remote.Progress), func() error { return readFull(f, p, offset) })
+		},
+		Release: func() { release(); l.addReaders(-1) },
+	}), nil
+}
+
+// readFull continues after short reads, which the library mistakes for the end of the file.
+func readFull(f *sftp.File, p []byte, offset int64) error {
+	const packetSize = 32 << 10 // the library completes reads up to this size
+	n, err := f.ReadAt(p, offset)
+	for errors.Is(err, io.EOF) && n < len(p) {
+		var more int
+		if more, err = f.ReadAt(p[n:min(len(p), n+packetSize)], offset+int64(n)); errors.Is(err, io.EOF) {
+			return remote.ErrChanged
+		}
+		if n += more; err == nil && n < len(p) {
+			err = io.EOF
+		}
+	}
+	return err
+}
+
+func (l *link) Create(ctx context.Context, name string, body io.Reader) error {
+	s, err := l.session(ctx)
+	if err != nil {
+		return err
+	}
+	var progress remote.Progress
+	return s.run(ctx, &progress, func() error {
+		t, err := s.resolve(name)
+		if err != nil {
+			return err
+		}
+		if t.info != nil {
+			return os.ErrExist
+		}
+		f, err := s.client.OpenFile(t.path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC) // not every server supports O_EXCL
+		if err != nil {
+			return err
+		}
+		_, err = f.ReadFromWithConcurrency(remote.NewBody(ctx, body, &progress), writesAhead)
+		if version, _ := s.client.HasExtension("fsync@openssh.com"); err == nil && version == "1" {
+			if err = f.Sync(); errors.Is(err, os.ErrPermission) { // the server's configuration can deny the request
+				err = nil
+			}
+		}
+		return cmp.Or(err, f.Close())
+	})
+}
