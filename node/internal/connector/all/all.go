@@ -8,9 +8,12 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/amqp"
 	"signalbox.internal/node/internal/connector/folder"
+	"signalbox.internal/node/internal/connector/ftp"
 	"signalbox.internal/node/internal/connector/http"
 	"signalbox.internal/node/internal/connector/kafka"
 	"signalbox.internal/node/internal/connector/mqtt"
+	"signalbox.internal/node/internal/connector/s3"
+	"signalbox.internal/node/internal/connector/sftp"
 	"signalbox.internal/node/internal/connector/sql"
 )
 
@@ -33,5 +36,8 @@ func Connectors(cfg Config) []connector.Connector {
 		sql.Connector{Files: cfg.DataFolder},
 		mqtt.New(cfg.Registerer),
 		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},
+		sftp.Connector{},
+		ftp.Connector{},
+		s3.Connector{},
 	}
 }
