@@ -5,10 +5,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 const (
@@ -37,6 +40,7 @@ func (f *feed) obituary(why connector.Failure, fault *service.Error) []byte {
 // store stores the dead letter, with retries. It returns false if it was interrupted first.
 func (p *process) store(ctx context.Context, why connector.Failure) bool {
 	defer p.resume()
+	why = traced(why, p.noted)
 	for pause := firstWait; ; pause = min(2*pause, storeLimit) {
 		err := errors.New("this node has no dead letter store")
 		if letters := p.m.cfg.DeadLetters; letters != nil {
@@ -45,6 +49,9 @@ func (p *process) store(ctx context.Context, why connector.Failure) bool {
 			})
 		}
 		if err == nil {
+			if p.noted != nil {
+				p.noted.DeadLetter = deadletter.KeyOf(p.channel.ID, p.delivery.Delivery)
+			}
 			return true
 		}
 		p.block("cannot store a dead letter: " + describe(err))
@@ -52,6 +59,21 @@ func (p *process) store(ctx context.Context, why connector.Failure) bool {
 			return false
 		}
 	}
+}
+
+// traced adds what the trace of the last attempt shows; e can be nil.
+func traced(why connector.Failure, e *trace.Exchange) connector.Failure {
+	if e == nil {
+		return why
+	}
+	why.Version, why.Place = e.Version, e.Fault.Place
+	spans, _ := e.Spans()
+	for _, span := range spans {
+		if span.Kind == trace.Outgoing && !slices.Contains(why.Outgoing, span.Name) {
+			why.Outgoing = append(why.Outgoing, span.Name)
+		}
+	}
+	return why
 }
 
 // settled settles a reclaimed message, even if ctx is canceled.

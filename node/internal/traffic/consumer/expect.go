@@ -54,14 +54,13 @@ func (f *feed) unshared() bool {
 // any node or the last change of the channel, whichever is later.
 func (f *feed) expect(ctx context.Context) {
 	a, period, started := &f.arrivals, f.channel.S.ExpectEvery.Std(), time.Now()
-	changed := f.channel.Updated
-	if changed.IsZero() {
-		changed = started
-	}
 	retry := min(f.resolution(), recheckEach)
 	for {
 		err := f.shareArrivals(context.WithoutCancel(ctx))
-		last := latest(changed, a.shared.get(), a.last.get())
+		last := latest(f.channel.Updated, a.shared.get(), a.last.get())
+		if last.IsZero() {
+			last = started
+		}
 		// After a restart, the channel gets a moment to fetch what arrived in the meantime.
 		wait := time.Until(latest(last.Add(period+f.resolution()), started.Add(min(period, recheckEach))))
 		if wait <= 0 && (err == nil || f.m.isAlone() && !a.last.get().IsZero()) { // otherwise it cannot know

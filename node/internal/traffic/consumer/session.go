@@ -147,9 +147,10 @@ func (s *session) settle(w *worker, h *held, v connector.Verdict, reply []byte) 
 	if s.hurried.Load() != 0 {
 		parent, limit = context.WithoutCancel(parent), grace
 	}
-	ctx, cancel := context.WithTimeout(parent, limit)
-	defer cancel()
-	w.settling.Store(s.now())
+	now := s.now()
+	ctx := &lazyDeadline{parent: parent, at: s.began.Add(time.Duration(now) + limit)}
+	defer ctx.stop()
+	w.settling.Store(now)
 	defer w.settling.Store(0)
 	if err := h.Settle(ctx, v, reply); err != nil {
 		if ctx.Err() != nil {
