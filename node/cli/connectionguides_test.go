@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -15,6 +17,17 @@ func TestSQLSourcesGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	followConnectionGuide(t, "sql-sources.md")
+}
+
+func TestRedisGuide(t *testing.T) {
+	t.Parallel()
+	followConnectionGuide(t, "redis.md", "port: 6379", fmt.Sprint("port: ", testservers.Redis(t).Port))
+}
+
+func TestLDAPGuide(t *testing.T) {
+	t.Parallel()
+	s := testservers.Slapd(t, "", "")
+	followConnectionGuide(t, "ldap.md", "port: 389", fmt.Sprint("port: ", s.Port), "$LDAP_PASSWORD", s.Password)
 }
 
 // followConnectionGuide runs the commands of a guide against a new node and compares their output

@@ -1,0 +1,127 @@
+package sdk
+
+import "encoding/json"
+
+// LDAPParams are the values of the :name parameters in a filter or DN: strings, numbers or
+// []byte. They are escaped.
+type LDAPParams map[string]any
+
+// MarshalJSON implements [json.Marshaler].
+func (p LDAPParams) MarshalJSON() ([]byte, error) {
+	tagged := make(map[string]any, len(p))
+	for name, v := range p {
+		tagged[name] = taggedValue(v)
+	}
+	return json.Marshal(tagged)
+}
+
+// LDAPValues are the values of an attribute: strings, numbers or []byte.
+type LDAPValues []any
+
+// MarshalJSON implements [json.Marshaler].
+func (v LDAPValues) MarshalJSON() ([]byte, error) { return json.Marshal(taggedValues(v)) }
+
+// LDAPSearch selects entries.
+type LDAPSearch struct {
+	Filter     string     `json:"filter"` // such as (uid=:uid)
+	Params     LDAPParams `json:"params,omitempty"`
+	Base       string     `json:"base,omitempty"`  // empty: the connection's base DN
+	Scope      string     `json:"scope,omitempty"` // sub (default), one or base
+	Attributes []string   `json:"attributes,omitempty"`
+	Max        int        `json:"max,omitempty"` // more entries are an error; 0: the connection's limit
+}
+
+// LDAPResult is the result of a search.
+type LDAPResult struct {
+	Entries   []LDAPEntry `json:"entries"`
+	Referrals []string    `json:"referrals"` // URLs of other servers; they are not followed
+}
+
+// LDAPEntry is an entry. Its attributes are named as the server spells them.
+type LDAPEntry struct {
+	DN         string              `json:"dn"`
+	Attributes map[string][]string `json:"attributes"`
+	Binary     map[string][][]byte `json:"binary"`
+}
+
+// LDAPChange changes one attribute. Without values, delete and replace remove it.
+type LDAPChange struct {
+	Op        string     `json:"op"` // add, delete or replace
+	Attribute string     `json:"attribute"`
+	Values    LDAPValues `json:"values,omitempty"`
+}
+
+// LDAPLogin names a user by DN or by Filter, and has the password to check.
+type LDAPLogin struct {
+	DN       string     `json:"dn,omitempty"`
+	Filter   string     `json:"filter,omitempty"`
+	Base     string     `json:"base,omitempty"`
+	Params   LDAPParams `json:"params,omitempty"`
+	Password string     `json:"password"`
+}
+
+// LDAP is an outgoing LDAP connection. Each DN can have :name parameters.
+type LDAP struct {
+	ctx  *Ctx
+	name string
+}
+
+// LDAP returns the outgoing LDAP connection with that name.
+func (c *Ctx) LDAP(connection string) LDAP { return LDAP{c, connection} }
+
+// Search returns all matching entries.
+func (l LDAP) Search(s LDAPSearch) (result LDAPResult, err error) {
+	err = l.ctx.Host("ldap.search", struct {
+		Connection string `json:"connection"`
+		LDAPSearch
+	}{l.name, s}, &result)
+	return result, err
+}
+
+// Authenticate returns the user's DN; ok is false if the user is unknown or the password is wrong.
+func (l LDAP) Authenticate(login LDAPLogin) (dn string, ok bool, err error) {
+	var user *LDAPEntry
+	err = l.ctx.Host("ldap.authenticate", struct {
+		Connection string `json:"connection"`
+		LDAPLogin
+	}{l.name, login}, &user)
+	if err != nil || user == nil {
+		return "", false, err
+	}
+	return user.DN, true, nil
+}
+
+// Add creates an entry and returns its DN.
+func (l LDAP) Add(dn string, params LDAPParams, attributes map[string]LDAPValues) (string, error) {
+	return l.write("ldap.add", dn, params, map[string]any{"attributes": attributes})
+}
+
+// Modify applies changes to an entry, in order and atomically.
+func (l LDAP) Modify(dn string, params LDAPParams, changes ...LDAPChange) error {
+	_, err := l.write("ldap.modify", dn, params, map[string]any{"changes": changes})
+	return err
+}
+
+// Rename renames or moves an entry and returns its new DN.
+func (l LDAP) Rename(dn, to string, params LDAPParams) (string, error) {
+	return l.write("ldap.rename", dn, params, map[string]any{"to": to})
+}
+
+// SetPassword sets a password with the Password Modify operation. oldPassword can be empty.
+func (l LDAP) SetPassword(dn string, params LDAPParams, oldPassword, password string) error {
+	_, err := l.write("ldap.setPassword", dn, params, map[string]any{"old_password": oldPassword, "password": password})
+	return err
+}
+
+// Delete deletes an entry and reports whether it existed.
+func (l LDAP) Delete(dn string, params LDAPParams) (existed bool, err error) {
+	err = l.ctx.Host("ldap.delete", map[string]any{"connection": l.name, "dn": dn, "params": params}, &existed)
+	return existed, err
+}
+
+func (l LDAP) write(operation, dn string, params LDAPParams, args map[string]any) (string, error) {
+	args["connection"], args["dn"], args["params"] = l.name, dn, params
+	var changed LDAPEntry
+	err := l.ctx.Host(operation, args, &changed)
+	return changed.DN, err
+}
