@@ -109,7 +109,7 @@ type modifyArgs struct {
 type change struct {
 	Op        string            `json:"op" help:"add: add the values; delete: remove them; replace: replace all values. Without values, delete and replace remove the attribute." enum:"add,delete,replace" required:"true"`
 	Attribute string            `json:"attribute" required:"true"`
-	Values    []connector.Value `json:"values"`
+	Values    []connector.Value `json:"values,omitempty"`
 }
 
 // Read implements [connector.Reader].
