@@ -11,7 +11,9 @@ import (
 	"signalbox.internal/node/internal/connector/ftp"
 	"signalbox.internal/node/internal/connector/http"
 	"signalbox.internal/node/internal/connector/kafka"
+	"signalbox.internal/node/internal/connector/ldap"
 	"signalbox.internal/node/internal/connector/mqtt"
+	"signalbox.internal/node/internal/connector/redis"
 	"signalbox.internal/node/internal/connector/s3"
 	"signalbox.internal/node/internal/connector/sftp"
 	"signalbox.internal/node/internal/connector/sql"
@@ -34,6 +36,8 @@ func Connectors(cfg Config) []connector.Connector {
 		amqp.Connector{},
 		kafka.Connector{},
 		sql.Connector{Files: cfg.DataFolder},
+		ldap.Connector{},
+		redis.Connector{},
 		mqtt.New(cfg.Registerer),
 		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},
 		sftp.Connector{},

@@ -31,7 +31,7 @@ import datetime
 import typing
 
 from .blob import Blob
-from .codec import binary, given
+from .codec import binary, given, tagged, untagged
 from .connection import Connection
 from .host import Host
 `
@@ -74,6 +74,9 @@ func (p *pythonFile) method(group, verb string, op connector.Operation) string {
 		if p.fieldType(group, f, true) == pythonBytes {
 			value = fmt.Sprintf("binary(%q, %[1]s)", name)
 		}
+		if contains(f.Type, reflect.TypeFor[connector.Value]()) {
+			value = "tagged(" + name + ")"
+		}
 		values = append(values, fmt.Sprintf("%q: %s", f.name, value))
 		if help := f.Tag.Get("help"); help != "" {
 			if strings.Contains(help, "exactly one of") {
@@ -89,8 +92,25 @@ func (p *pythonFile) method(group, verb string, op connector.Operation) string {
 	if op.Result.Kind() == reflect.Pointer {
 		result += " | None"
 	}
-	return fmt.Sprintf("\n    def %s(%s) -> %s:\n        \"\"\"%s\n        \"\"\"\n        result: %[3]s = self._run(%[5]q, given(**{%[6]s}), %[3]s)\n        return result\n",
-		pythonName(verb), strings.Join(required, ", "), result, docstring(doc), group+"."+verb, strings.Join(values, ", "))
+	run := fmt.Sprintf("self._run(%q, given(**{%s}), %s)", group+"."+verb, strings.Join(values, ", "), result)
+	if contains(op.Result, reflect.TypeFor[connector.Tagged]()) {
+		run = "untagged(" + run + ")"
+	}
+	return fmt.Sprintf("\n    def %s(%s) -> %s:\n        \"\"\"%s\n        \"\"\"\n        result: %[3]s = %[5]s\n        return result\n",
+		pythonName(verb), strings.Join(required, ", "), result, docstring(doc), run)
+}
+
+// contains reports whether a type is part or has it at any depth.
+func contains(t, part reflect.Type) bool {
+	switch kind := t.Kind(); {
+	case t == part:
+		return true
+	case kind == reflect.Pointer, kind == reflect.Slice, kind == reflect.Map:
+		return contains(t.Elem(), part)
+	case kind == reflect.Struct:
+		return slices.ContainsFunc(fieldsOf(t), func(f field) bool { return contains(f.Type, part) })
+	}
+	return false
 }
 
 func (p *pythonFile) fieldType(group string, f field, argument bool) string {
@@ -110,6 +130,8 @@ func (p *pythonFile) typeOf(group string, t reflect.Type, argument bool) string 
 		return "datetime.datetime"
 	case t == reflect.TypeFor[[]byte]():
 		return pythonBytes
+	case t == reflect.TypeFor[connector.Value]():
+		return "str | int | float | " + pythonBytes
 	case t == reflect.TypeFor[service.Blob]():
 		return "Blob"
 	case t.Kind() == reflect.Pointer:

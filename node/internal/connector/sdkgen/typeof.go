@@ -49,6 +49,8 @@ func (g *generator) typeOf(group string, t reflect.Type, inline bool) string {
 	switch {
 	case t == reflect.TypeFor[time.Time](), t == reflect.TypeFor[[]byte]():
 		return "string"
+	case t == reflect.TypeFor[connector.Value]():
+		return "(string | number | { readonly base64: string })"
 	case t == reflect.TypeFor[service.Blob]():
 		return "Blob"
 	case t == reflect.TypeFor[service.Parts]():
@@ -64,7 +66,11 @@ func (g *generator) typeOf(group string, t reflect.Type, inline bool) string {
 	case reflect.Pointer:
 		return g.typeOf(group, t.Elem(), inline)
 	case reflect.Slice, reflect.Array:
-		return "readonly " + strings.TrimPrefix(g.typeOf(group, t.Elem(), inline), "readonly ") + "[]"
+		element := g.typeOf(group, t.Elem(), inline)
+		if strings.HasPrefix(element, "readonly ") {
+			element = "(" + element + ")"
+		}
+		return "readonly " + element + "[]"
 	case reflect.Map:
 		return "{ readonly [name: string]: " + g.typeOf(group, t.Elem(), inline) + " }"
 	case reflect.Struct:

@@ -87,6 +87,24 @@ def binary(name: str, data: bytes | None) -> str | None:
     return None if data is None else to_base64(data)
 
 
+def tagged(value: Any) -> Any:
+    """Replaces bytes at any depth with {"base64": …}, for arguments that can be text or binary."""
+    if isinstance(value, bytes | bytearray | memoryview):
+        return {"base64": to_base64(value)}
+    if dataclasses.is_dataclass(value) and not isinstance(value, type):
+        value = _plain(value)
+    if isinstance(value, Mapping):
+        return {name: tagged(item) for name, item in value.items()}
+    return [tagged(item) for item in value] if isinstance(value, list | tuple | set | frozenset) else value
+
+
+def untagged(value: Any) -> Any:
+    """Replaces {"base64": …} with bytes, also in nested lists."""
+    if isinstance(value, list):
+        return [untagged(item) for item in value]
+    return from_base64(value["base64"]) if isinstance(value, dict) else value
+
+
 def from_base64(text: str) -> bytes:
     return binascii.a2b_base64(text)
 

@@ -11,7 +11,7 @@ import datetime
 import typing
 
 from .blob import Blob
-from .codec import binary, given
+from .codec import binary, given, tagged, untagged
 from .connection import Connection
 from .host import Host
 
@@ -68,6 +68,41 @@ class KafkaPublished:
     """The partition that stores the record."""
     offset: int = dataclasses.field(metadata={"json": "offset"})
     """The record's offset in the partition."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class LdapChanged:
+    dn: str = dataclasses.field(metadata={"json": "dn"})
+    """The entry's DN, with its parameters inserted."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class LdapUser:
+    dn: str = dataclasses.field(metadata={"json": "dn"})
+
+
+@dataclasses.dataclass(kw_only=True)
+class LdapChange:
+    op: str = dataclasses.field(metadata={"json": "op"})
+    """add: add the values; delete: remove them; replace: replace all values. Without values, delete and replace remove the attribute."""
+    attribute: str = dataclasses.field(metadata={"json": "attribute"})
+    values: builtins.list[str | int | float | builtins.bytes] | None = dataclasses.field(default=None, metadata={"json": "values"})
+
+
+@dataclasses.dataclass(kw_only=True)
+class LdapEntry:
+    dn: str = dataclasses.field(metadata={"json": "dn"})
+    attributes: builtins.dict[str, builtins.list[str]] = dataclasses.field(metadata={"json": "attributes"})
+    """Text attributes, named as the server spells them."""
+    binary: builtins.dict[str, builtins.list[builtins.bytes]] = dataclasses.field(metadata={"json": "binary"})
+    """Binary attributes."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class LdapSearchResult:
+    entries: builtins.list[LdapEntry] = dataclasses.field(metadata={"json": "entries"})
+    referrals: builtins.list[str] = dataclasses.field(metadata={"json": "referrals"})
+    """URLs of other servers that may have more entries. They are not followed."""
 
 
 @dataclasses.dataclass(kw_only=True)
@@ -228,6 +263,84 @@ class KafkaConnection(Connection):
         return result
 
 
+class LdapConnection(Connection):
+    """An outgoing ldap connection."""
+
+    def add(self, dn: str, attributes: typing.Mapping[str, typing.Sequence[str | int | float | builtins.bytes]], *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None) -> LdapChanged:
+        """Creates an entry.
+
+        dn: The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com.
+        params: Values of the parameters. They are escaped.
+        attributes: The values of each attribute, including objectClass. Empty lists are omitted.
+        """
+        result: LdapChanged = self._run("ldap.add", given(**{"dn": dn, "params": tagged(params), "attributes": tagged(attributes)}), LdapChanged)
+        return result
+
+    def authenticate(self, password: str, *, dn: str | None = None, filter: str | None = None, base: str | None = None, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None) -> LdapUser | None:
+        """Checks a password. Returns the user, or null if the user is unknown or the password is wrong.
+
+        password: The password to check. An empty one is always wrong.
+        dn: The user's DN, with :name parameters. Set either dn or filter.
+        filter: A filter that finds the user, such as (uid=:uid).
+        base: Where filter searches. Defaults to the connection's base DN.
+        params: Values of the parameters. They are escaped.
+        """
+        result: LdapUser | None = self._run("ldap.authenticate", given(**{"password": password, "dn": dn, "filter": filter, "base": base, "params": tagged(params)}), LdapUser | None)
+        return result
+
+    def delete(self, dn: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None) -> bool:
+        """Deletes an entry that has no children. Returns false if it did not exist.
+
+        dn: The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com.
+        params: Values of the parameters. They are escaped.
+        """
+        result: bool = self._run("ldap.delete", given(**{"dn": dn, "params": tagged(params)}), bool)
+        return result
+
+    def modify(self, dn: str, changes: typing.Sequence[LdapChange], *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None) -> LdapChanged:
+        """Applies changes to an entry, in order and atomically.
+
+        dn: The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com.
+        params: Values of the parameters. They are escaped.
+        """
+        result: LdapChanged = self._run("ldap.modify", given(**{"dn": dn, "params": tagged(params), "changes": tagged(changes)}), LdapChanged)
+        return result
+
+    def rename(self, dn: str, to: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None) -> LdapChanged:
+        """Renames or moves an entry.
+
+        dn: The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com.
+        params: Values of the parameters. They are escaped.
+        to: The new DN, with :name parameters.
+        """
+        result: LdapChanged = self._run("ldap.rename", given(**{"dn": dn, "params": tagged(params), "to": to}), LdapChanged)
+        return result
+
+    def search(self, filter: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None, base: str | None = None, scope: typing.Literal["sub", "one", "base"] | None = None, attributes: typing.Sequence[str] | None = None, max: int | None = None) -> LdapSearchResult:
+        """Returns all entries that match a filter, reading as many pages as needed.
+
+        filter: Search filter with :name parameters, such as (uid=:uid).
+        params: Values of the parameters in filter and base. They are escaped.
+        base: DN at which the search starts. Defaults to the connection's base DN.
+        scope: sub (default): the base and everything below it; one: its children; base: only the base.
+        attributes: Attributes to return. By default, all except operational ones; + selects those.
+        max: Fail if more entries match. It cannot exceed the connection's max_entries.
+        """
+        result: LdapSearchResult = self._run("ldap.search", given(**{"filter": filter, "params": tagged(params), "base": base, "scope": scope, "attributes": attributes, "max": max}), LdapSearchResult)
+        return result
+
+    def set_password(self, dn: str, password: str, *, params: typing.Mapping[str, str | int | float | builtins.bytes] | None = None, old_password: str | None = None) -> LdapChanged:
+        """Sets a password with the Password Modify operation, so that the server hashes it.
+
+        dn: The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com.
+        params: Values of the parameters. They are escaped.
+        password: The new password.
+        old_password: The current password, if the server should verify it.
+        """
+        result: LdapChanged = self._run("ldap.setPassword", given(**{"dn": dn, "params": tagged(params), "password": password, "old_password": old_password}), LdapChanged)
+        return result
+
+
 class MqttConnection(Connection):
     """An outgoing mqtt connection."""
 
@@ -247,6 +360,30 @@ class MqttConnection(Connection):
         expires_ms: The broker discards the message after this time, rounded up to seconds. Requires MQTT 5.
         """
         result: MqttPublished = self._run("mqtt.publish", given(**{"topic": topic, "json": json, "text": text, "base64": binary("data", data), "qos": qos, "retain": retain, "headers": headers, "content_type": content_type, "response_topic": response_topic, "correlation_data": binary("correlation_data", correlation_data), "expires_ms": expires_ms}), MqttPublished)
+        return result
+
+
+class RedisConnection(Connection):
+    """An outgoing redis connection."""
+
+    def command(self, command: str, *, args: typing.Sequence[str | int | float | builtins.bytes] | None = None, binary: bool | None = None) -> typing.Any:
+        """Runs one command and returns its reply.
+
+        command: Name of the command, such as GET.
+        args: Its arguments, including a subcommand.
+        binary: Return all stored values as binary data. By default, only those that are not UTF-8 are.
+        """
+        result: typing.Any = untagged(self._run("redis.command", given(**{"command": command, "args": tagged(args), "binary": binary}), typing.Any))
+        return result
+
+    def pipeline(self, commands: typing.Sequence[typing.Sequence[str | int | float | builtins.bytes]], *, atomic: bool | None = None, binary: bool | None = None) -> builtins.list[typing.Any]:
+        """Sends several commands in one round trip and returns their replies.
+
+        commands: At most 10,000 commands, each a list of its name and arguments.
+        atomic: Run them with MULTI and EXEC, so that no other client's command runs between them.
+        binary: Return all stored values as binary data. By default, only those that are not UTF-8 are.
+        """
+        result: builtins.list[typing.Any] = untagged(self._run("redis.pipeline", given(**{"commands": tagged(commands), "atomic": atomic, "binary": binary}), builtins.list[typing.Any]))
         return result
 
 
@@ -282,8 +419,14 @@ class Generated:
     def kafka(self, name: str) -> KafkaConnection:
         return KafkaConnection(self._host, name)
 
+    def ldap(self, name: str) -> LdapConnection:
+        return LdapConnection(self._host, name)
+
     def mqtt(self, name: str) -> MqttConnection:
         return MqttConnection(self._host, name)
+
+    def redis(self, name: str) -> RedisConnection:
+        return RedisConnection(self._host, name)
 
     def soap(self, name: str) -> SoapConnection:
         return SoapConnection(self._host, name)

@@ -101,7 +101,11 @@ export interface Operated {
   /** The outgoing connection of that name. */
   kafka(name: string): KafkaConnection;
   /** The outgoing connection of that name. */
+  ldap(name: string): LdapConnection;
+  /** The outgoing connection of that name. */
   mqtt(name: string): MqttConnection;
+  /** The outgoing connection of that name. */
+  redis(name: string): RedisConnection;
   /** The outgoing connection of that name. */
   soap(name: string): SoapConnection;
 }
@@ -345,6 +349,128 @@ export interface KafkaConnection {
   ping(): Health;
 }
 
+export interface LdapAddArgs {
+  /** The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com. */
+  readonly dn: string;
+  /** Values of the parameters. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+  /** The values of each attribute, including objectClass. Empty lists are omitted. */
+  readonly attributes: { readonly [name: string]: readonly (string | number | { readonly base64: string })[] };
+}
+
+export interface LdapChanged {
+  /** The entry's DN, with its parameters inserted. */
+  readonly dn: string;
+}
+
+export interface LdapAuthenticateArgs {
+  /** The password to check. An empty one is always wrong. */
+  readonly password: string;
+  /** The user's DN, with :name parameters. Set either dn or filter. */
+  readonly dn?: string;
+  /** A filter that finds the user, such as (uid=:uid). */
+  readonly filter?: string;
+  /** Where filter searches. Defaults to the connection's base DN. */
+  readonly base?: string;
+  /** Values of the parameters. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+}
+
+export interface LdapUser {
+  readonly dn: string;
+}
+
+export interface LdapEntryArgs {
+  /** The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com. */
+  readonly dn: string;
+  /** Values of the parameters. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+}
+
+export interface LdapChange {
+  /** add: add the values; delete: remove them; replace: replace all values. Without values, delete and replace remove the attribute. */
+  readonly op: "add" | "delete" | "replace";
+  readonly attribute: string;
+  readonly values?: readonly (string | number | { readonly base64: string })[];
+}
+
+export interface LdapModifyArgs {
+  /** The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com. */
+  readonly dn: string;
+  /** Values of the parameters. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+  readonly changes: readonly LdapChange[];
+}
+
+export interface LdapRenameArgs {
+  /** The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com. */
+  readonly dn: string;
+  /** Values of the parameters. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+  /** The new DN, with :name parameters. */
+  readonly to: string;
+}
+
+export interface LdapSearchArgs {
+  /** Search filter with :name parameters, such as (uid=:uid). */
+  readonly filter: string;
+  /** Values of the parameters in filter and base. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+  /** DN at which the search starts. Defaults to the connection's base DN. */
+  readonly base?: string;
+  /** sub (default): the base and everything below it; one: its children; base: only the base. */
+  readonly scope?: "sub" | "one" | "base";
+  /** Attributes to return. By default, all except operational ones; + selects those. */
+  readonly attributes?: readonly string[];
+  /** Fail if more entries match. It cannot exceed the connection's max_entries. */
+  readonly max?: number;
+}
+
+export interface LdapEntry {
+  readonly dn: string;
+  /** Text attributes, named as the server spells them. */
+  readonly attributes: { readonly [name: string]: readonly string[] };
+  /** Binary attributes. */
+  readonly binary: { readonly [name: string]: readonly string[] };
+}
+
+export interface LdapSearchResult {
+  readonly entries: readonly LdapEntry[];
+  /** URLs of other servers that may have more entries. They are not followed. */
+  readonly referrals: readonly string[];
+}
+
+export interface LdapSetPasswordArgs {
+  /** The entry's DN, with :name parameters, such as uid=:uid,ou=people,dc=example,dc=com. */
+  readonly dn: string;
+  /** Values of the parameters. They are escaped. */
+  readonly params?: { readonly [name: string]: (string | number | { readonly base64: string }) };
+  /** The new password. */
+  readonly password: string;
+  /** The current password, if the server should verify it. */
+  readonly oldPassword?: string;
+}
+
+/** An outgoing connection for the operations ldap.*: it throws ServiceError. */
+export interface LdapConnection {
+  /** Creates an entry. */
+  add(args: LdapAddArgs): LdapChanged;
+  /** Checks a password. Returns the user, or null if the user is unknown or the password is wrong. */
+  authenticate(args: LdapAuthenticateArgs): LdapUser | null;
+  /** Deletes an entry that has no children. Returns false if it did not exist. */
+  delete(args: LdapEntryArgs): boolean;
+  /** Applies changes to an entry, in order and atomically. */
+  modify(args: LdapModifyArgs): LdapChanged;
+  /** Renames or moves an entry. */
+  rename(args: LdapRenameArgs): LdapChanged;
+  /** Returns all entries that match a filter, reading as many pages as needed. */
+  search(args: LdapSearchArgs): LdapSearchResult;
+  /** Sets a password with the Password Modify operation, so that the server hashes it. */
+  setPassword(args: LdapSetPasswordArgs): LdapChanged;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface MqttPublishArgs {
   /** Topic name, without wildcards. */
   readonly topic: string;
@@ -377,6 +503,34 @@ export interface MqttPublished {
 export interface MqttConnection {
   /** Publishes a message. With QoS 1 or 2, it returns when the broker has confirmed it. */
   publish(args: MqttPublishArgs): MqttPublished;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
+export interface RedisCommandArgs {
+  /** Name of the command, such as GET. */
+  readonly command: string;
+  /** Its arguments, including a subcommand. */
+  readonly args?: readonly (string | number | { readonly base64: string })[];
+  /** Return all stored values as binary data. By default, only those that are not UTF-8 are. */
+  readonly binary?: boolean;
+}
+
+export interface RedisPipelineArgs {
+  /** At most 10,000 commands, each a list of its name and arguments. */
+  readonly commands: readonly (readonly (string | number | { readonly base64: string })[])[];
+  /** Run them with MULTI and EXEC, so that no other client's command runs between them. */
+  readonly atomic?: boolean;
+  /** Return all stored values as binary data. By default, only those that are not UTF-8 are. */
+  readonly binary?: boolean;
+}
+
+/** An outgoing connection for the operations redis.*: it throws ServiceError. */
+export interface RedisConnection {
+  /** Runs one command and returns its reply. */
+  command(args: RedisCommandArgs): unknown;
+  /** Sends several commands in one round trip and returns their replies. */
+  pipeline(args: RedisPipelineArgs): readonly unknown[];
   /** Tries the connection and says how it is. */
   ping(): Health;
 }
@@ -430,6 +584,15 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "file.stat": {},
   "file.write": {},
   "kafka.publish": { args: { key_base64: ["keyBase64"] } },
+  "ldap.add": {},
+  "ldap.authenticate": {},
+  "ldap.delete": {},
+  "ldap.modify": {},
+  "ldap.rename": {},
+  "ldap.search": {},
+  "ldap.setPassword": { args: { old_password: ["oldPassword"] } },
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
+  "redis.command": {},
+  "redis.pipeline": {},
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
 };
