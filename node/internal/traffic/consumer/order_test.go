@@ -230,7 +230,7 @@ func TestOrderAndSettlementProperty(t *testing.T) {
 				published[key]++
 			}
 			r := run(t, "n", newStore("n"), b, &handler{do: h.handle}, fmt.Sprintf(`,"attempts":1000,"backoff":"100ms","max_in_flight":%d`, h.limit))
-			for step := 0; step < 5000; step++ {
+			for range 5000 {
 				pass(time.Second)
 				r.paused.Store(h.roll(15) == 0)
 				if h.roll(15) == 0 && !rebalanced.Swap(true) {

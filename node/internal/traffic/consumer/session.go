@@ -37,6 +37,8 @@ type session struct {
 }
 
 // serve runs a session, closes its source, and reports whether any message was settled.
+//
+//nolint:contextcheck // the session's contexts derive from ctx
 func (f *feed) serve(ctx, calls context.Context, source connector.Source, release func()) (worked bool) {
 	defer f.close(ctx, source, release)
 	defer f.lend(source, calls.Done())()
@@ -91,7 +93,7 @@ func (s *session) prefetch() (n int) {
 func (s *session) announce(parent context.Context) {
 	switch cause := context.Cause(parent); {
 	case cause == nil:
-		s.isDown(context.Cause(s.ctx))
+		s.isDown(context.Cause(s.ctx)) //nolint:contextcheck // it derives from parent
 	case errors.Is(cause, context.Canceled):
 		s.become(api.ChannelPaused, "the channel is stopping")
 	default:
