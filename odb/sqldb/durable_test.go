@@ -219,7 +219,7 @@ func TestBacklogDoesNotStarve(t *testing.T) {
 // serverIsNotStarved blocks all publishers on a queue's lock, which must leave sessions for
 // leases and configuration changes.
 func serverIsNotStarved(t *testing.T, s *testServer) {
-	ctx, db := t.Context(), openDSN(t, s.fresh(t))
+	ctx, db := t.Context(), openDSN(t, strings.Replace(s.fresh(t), "pool=4", "pool=8", 1))
 	mustDo(t, publish(ctx, db, "q", 1, 1))
 	var work sync.WaitGroup
 	defer work.Wait()
@@ -234,7 +234,7 @@ func serverIsNotStarved(t *testing.T, s *testServer) {
 				}
 			})
 		}
-		testkit.Eventually(t, "publishers wait", func() bool { return db.write.db.Stats().InUse > 1 })
+		testkit.Eventually(t, "publishers wait", func() bool { return db.write.db.Stats().InUse >= cap(db.writeSlots) })
 		for i := range 3 {
 			if _, err := db.TakeLease(ctx, fmt.Sprint("l", i), "h", time.Minute); err != nil {
 				return err

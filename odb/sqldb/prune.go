@@ -93,15 +93,15 @@ func (t *durableTx) orphanedQueues() (old []string, err error) {
 }
 
 // orphanedCursors returns the cursors of channels that were deleted long ago. If the history no
-// longer has the deletion, the cursor's last write counts.
+// longer has the deletion, the last write counts. Their names are channel/ID or arrival/ID.
 func (t *durableTx) orphanedCursors() (old []string, err error) {
 	names, err := t.cursorNames()
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range names {
-		id, ok := strings.CutPrefix(name, "channel/")
-		if !ok || id == "" {
+		kind, id, _ := strings.Cut(name, "/")
+		if kind != "channel" && kind != "arrival" || id == "" {
 			continue
 		}
 		var skip any

@@ -3,6 +3,7 @@ package sqldb
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"maps"
 	"math"
 	"slices"
@@ -137,8 +138,22 @@ func (db *DB) SettleQueued(ctx context.Context, settlements []odb.Settlement) er
 				t.removeMessages(name, q, ranges(done[name]))
 			}
 		}
-		return nil
+		return t.flushWithoutErasing()
 	})
+}
+
+// flushWithoutErasing keeps a replica from overwriting the pages of deleted messages with zeros,
+// which would write every message to its flash memory twice more. Their bodies are encrypted.
+func (t *durableTx) flushWithoutErasing() error {
+	if replayOf(t.ctx) == nil {
+		return t.flush()
+	}
+	_, err := t.sql.ExecContext(t.ctx, `PRAGMA secure_delete = fast`)
+	if err == nil {
+		err = t.flush()
+	}
+	_, restored := t.sql.ExecContext(t.ctx, `PRAGMA secure_delete = on`)
+	return errors.Join(err, restored)
 }
 
 // ranges sorts numbers and returns the first and last of each consecutive run.
