@@ -1,0 +1,119 @@
+package openapi
+
+import (
+	"cmp"
+	"net/http"
+	"strconv"
+	"strings"
+
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/odb"
+)
+
+func described(kind, description string) object {
+	return object{"type": kind, "description": description}
+}
+
+func problemSchema() object {
+	fault := object{"type": "object", "required": []any{"pointer", "message"}, "properties": object{
+		"pointer": described("string", "JSON pointer to the invalid value."),
+		"message": described("string", "Why the value is invalid."),
+	}}
+	return object{"type": "object", "description": "An error, in the format of RFC 9457.", "required": []any{"title", "status", "code"}, "properties": object{
+		"title":   described("string", "The HTTP status as text."),
+		"status":  described("integer", "The HTTP status."),
+		"detail":  described("string", "What went wrong."),
+		"code":    described("string", "A stable error code."),
+		"cid":     described("string", "The correlation ID of the request."),
+		"errors":  object{"type": "array", "description": "The validation errors.", "items": fault},
+		"details": object{"description": "Additional data from the service."},
+	}}
+}
+
+// problemResponses returns the shared error responses by name.
+func problemResponses() object {
+	all := object{}
+	for name, description := range map[string]string{
+		"BadRequest":           "The request is malformed or its input is invalid.",
+		"Unauthorized":         "The credentials are missing, invalid or expired.",
+		"Forbidden":            "The credentials or the client's address do not grant access.",
+		"TooLarge":             "The request body is too large.",
+		"UnsupportedMediaType": "The Content-Type or Content-Encoding is not accepted.",
+		"RateLimited":          "The rate limit is exceeded.",
+		"ClientError":          "The service or the channel rejected the request.",
+		"ServerError":          "The service failed, timed out or is unavailable.",
+	} {
+		headers := object{}
+		if name == "RateLimited" || name == "ServerError" {
+			headers["Retry-After"] = object{"description": "Seconds to wait before retrying.", "required": name == "RateLimited", "schema": object{"type": "integer"}}
+		}
+		all[name] = object{"description": description, "headers": headers, "content": object{problem.ContentType: media(object{"$ref": schemaPrefix + "Problem"})}}
+	}
+	return all
+}
+
+// responses describes the responses of a channel. out refers to the output schema and may be nil.
+func (g *generator) responses(s *odb.ChannelSpec, out object, hasBody bool) object {
+	status, description := s.Status, "The service succeeded."
+	if s.Body == odb.BodySOAP {
+		return object{
+			strconv.Itoa(status): object{"description": "The response of the operation.", "content": soapContent()},
+			"202":                object{"description": "A one-way operation succeeded."},
+			"default":            object{"description": "A SOAP fault.", "content": soapContent()},
+		}
+	}
+	if s.Async {
+		status, description = http.StatusAccepted, "The request is stored and will be processed later."
+		out = object{"type": "object", "required": []any{"id"}, "properties": object{
+			"id":        described("string", "The ID of the stored message."),
+			"duplicate": described("boolean", "A request with the same Idempotency-Key was already stored."),
+		}}
+	}
+	success := object{"description": description, "headers": object{
+		"X-Correlation-ID": object{"description": "Identifies the request in logs and traces.", "schema": object{"type": "string"}},
+	}}
+	if status != http.StatusNoContent {
+		success["content"] = g.responseContent(s, out)
+	}
+	all := object{strconv.Itoa(status): success}
+	add := func(applies bool, status, name string) {
+		if applies {
+			all[status] = object{"$ref": "#/components/responses/" + name}
+		}
+	}
+	add(true, "400", "BadRequest")
+	add(len(s.Security) > 0, "401", "Unauthorized")
+	add(len(s.Security)+len(s.AllowIPs) > 0, "403", "Forbidden")
+	add(hasBody, "413", "TooLarge")
+	add(hasBody, "415", "UnsupportedMediaType")
+	add(s.RateLimit.Requests > 0, "429", "RateLimited")
+	add(true, "4XX", "ClientError")
+	add(true, "5XX", "ServerError")
+	return all
+}
+
+func (g *generator) responseContent(s *odb.ChannelSpec, out object) object {
+	if isBlob(g.schemas.resolve(out)) {
+		return object{anyType: media(binary())}
+	}
+	var asXML object
+	if isObject(g.schemas.resolve(out)) && s.XML.Root != "" {
+		asXML = object{"allOf": []any{out}, "xml": object{"name": s.XML.Root}}
+	}
+	fixed := ""
+	for name, value := range s.Headers {
+		if strings.EqualFold(name, "Content-Type") {
+			fixed, _, _ = strings.Cut(strings.ToLower(value), ";")
+			fixed = strings.TrimSpace(fixed)
+		}
+	}
+	switch {
+	case s.Answer == "xml":
+		return object{cmp.Or(fixed, xmlType): media(asXML)}
+	case s.Answer == "json" || fixed != "":
+		return object{cmp.Or(fixed, jsonType): media(out)}
+	case out == nil && !s.Async: // the service may respond with content of its own
+		return object{jsonType: object{}, xmlType: object{}, anyType: object{}}
+	}
+	return object{jsonType: media(out), xmlType: media(asXML)}
+}
