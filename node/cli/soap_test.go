@@ -42,7 +42,7 @@ signalbox set channel stock soap.operations.0.name=Reserve soap.operations.0.ser
 sed 's|"stock.xsd"|"https://erp.example/Stock?xsd=1"|' stock.wsdl > remote.wsdl
 printf 'kind: outgoing\nname: other\nspec:\n  url: http://127.0.0.1:11223/stock\n  ping_every: 0s\n' > other.yaml
 signalbox wsdl remote.wsdl --settings >> other.yaml
-signalbox apply -f other.yaml --yes
+signalbox apply -f other.yaml
 signalbox get outgoing other -o json | grep -o 'Stock?xsd=1"'
 rm stock.xsd
 signalbox set outgoing erp soap.wsdl=@stock.wsdl 2>&1 || echo rejected

@@ -4,8 +4,13 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"time"
 
+	"github.com/google/jsonschema-go/jsonschema"
+
+	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/library/shape"
 	"signalbox.internal/node/service"
 )
 
@@ -51,11 +56,36 @@ func (c *Ctx) SOAPCall(connection string, r SOAPRequest, out any) (*SOAPResponse
 		return nil, err
 	}
 	if out != nil && len(response.Body) > 0 {
-		if err := decode(response.Body, out); err != nil {
+		if err := decodeTyped(response.Body, out); err != nil {
 			return nil, fmt.Errorf("decode the SOAP response from %s: %w", connection, err)
 		}
 	}
 	return &response, nil
+}
+
+// decodeTyped is decode that also converts strings to the numbers and booleans that out declares.
+// Decimals, large integers and all values without a WSDL arrive as strings.
+func decodeTyped(data []byte, out any) error {
+	err := decode(data, out)
+	if _, mismatch := errors.AsType[*json.UnmarshalTypeError](err); !mismatch {
+		return err
+	}
+	schema, schemaErr := jsonschema.ForType(reflect.TypeOf(out).Elem(), nil)
+	if schemaErr != nil {
+		return err
+	}
+	text, err := json.Marshal(schema)
+	if err != nil {
+		return err
+	}
+	value, err := ordered.Decode(data)
+	if err != nil {
+		return err
+	}
+	if data, err = ordered.Append(nil, shape.Of(text).Typed(value), 0); err != nil {
+		return err
+	}
+	return decode(data, out)
 }
 
 // SOAPFaultOf returns the fault in an error of [Ctx.SOAPCall], or nil if the call failed otherwise.
