@@ -13,7 +13,7 @@ import start from './start.mjs'
 
 /** Fixed, so that an area always finds the same state. What fills or stops a cluster comes last. */
 const lanes = [
-  ['screens', 'monitoring', 'services', 'npm', 'files', 'security', 'clusters', 'full'],
+  ['screens', 'monitoring', 'services', 'npm', 'files', 'queues', 'security', 'clusters', 'full'],
   ['definitions', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'nodeui', 'nodes', 'away'],
 ]
 

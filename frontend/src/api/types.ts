@@ -414,6 +414,48 @@ export interface RollbackRequest {
   reason?: string;
 }
 
+/** ChannelStatus is the condition of a channel that consumes messages, on one node or on all. */
+export interface ChannelStatus {
+  channel: string;
+  transport: string;
+  /** absent in the summary of all nodes */
+  node?: string;
+  /** up, down, paused or standby; in a summary, the first of these that any node has */
+  state: string;
+  /** when the state began */
+  since?: string;
+  /** why the channel is not up */
+  reason?: string;
+  /** absent if no message has arrived since the channel started */
+  last_message?: string;
+  /** messages that are being processed */
+  in_flight: number;
+  /** received messages that wait for their turn, a retry or an outgoing connection */
+  waiting: number;
+  /** absent if the source does not report it */
+  backlog?: ChannelBacklog;
+}
+
+/** ChannelBacklog describes the messages that wait at a channel's source, for all nodes. */
+export interface ChannelBacklog {
+  messages: number;
+  /** age of the oldest message; absent if unknown */
+  oldest_seconds?: number;
+  measured: string;
+}
+
+/** ChannelSummary is the condition of a channel in the cluster. */
+export interface ChannelSummary extends ChannelStatus {
+  /** on each responding node */
+  nodes: ChannelStatus[];
+}
+
+/** Consumers lists the enabled channels that consume messages, by name. */
+export interface Consumers {
+  channels: ChannelSummary[];
+  coverage: Coverage;
+}
+
 /** CheckRequest is code to be looked at without deploying it. */
 export interface CheckRequest {
   packages: Package[];
@@ -584,6 +626,8 @@ export interface Status {
   last_backup?: LastBackup;
   /** outgoing connections that are down on at least one responding node */
   connections_down?: Connection[];
+  /** channels that should consume messages but are up on no responding node */
+  channels_idle?: ChannelStatus[];
   /** absent if the responding node has no floating address configured */
   floating?: Floating;
   /** files that channels are processing in batches, on all responding nodes */
@@ -1502,6 +1546,8 @@ export interface Message {
   output?: boolean;
   /** correlation ID of the original message, for a resend */
   resent?: string;
+  /** key of the dead letter that was stored in the ODB for this message */
+  dead_letter?: string;
   /** shared by all attempts of one message */
   identity?: string;
   /** done, refused, retrying, failed (awaiting a resend or discard) or resolved */
@@ -2066,6 +2112,8 @@ export interface Rotation {
   done: number;
   /** definitions that could not be re-encrypted and are unchanged */
   failed: UnsealProblem[];
+  /** number of stored values of messages, dead letters and cursors re-encrypted so far */
+  messages?: number;
   finished: boolean;
   /** the last revision that the rotation created or observed */
   revision: number;
@@ -2219,6 +2267,63 @@ export interface NodeText {
   text?: string;
   /** why no data was collected */
   error?: string;
+}
+
+/** Subscription is the backlog of a topic channel or an asynchronous HTTP channel. */
+export interface Subscription {
+  /** ID of the channel */
+  id: string;
+  /** name of the channel; empty if it was deleted */
+  channel: string;
+  /** empty for an asynchronous HTTP channel */
+  topic: string;
+  service?: string;
+  /** active; disabled: messages accumulate; orphaned: the channel was deleted or no longer consumes stored messages */
+  state: string;
+  /** messages that are waiting or being processed */
+  depth: number;
+  /** messages that are not yet due */
+  delayed: number;
+  /** stored size of both */
+  bytes: number;
+  /** 0 if orphaned */
+  max_messages: number;
+  /** 0 if orphaned */
+  max_bytes: number;
+  /** age of the oldest message that is due */
+  oldest_seconds: number;
+  /** messages stored since the channel was created */
+  published: number;
+  /** messages stored, averaged over the last minute */
+  in_per_second: number;
+  /** messages completed or purged, averaged over the last minute */
+  out_per_second: number;
+  dead_letters: number;
+}
+
+/** Publish is a message for a topic. */
+export interface Publish {
+  /** any JSON of at most 4MiB */
+  body: unknown;
+  /** message ID and deduplication key; at most 200 bytes */
+  id?: string;
+  /** messages with the same key are processed in order; at most 200 bytes */
+  key?: string;
+  /** a duration such as 10m */
+  delay?: string;
+}
+
+/** Published is the result of a publication. */
+export interface Published {
+  id: string;
+  /** the ID was already accepted, so nothing was stored */
+  duplicate: boolean;
+}
+
+/** Purged is the result of purging a subscription. */
+export interface Purged {
+  /** number of deleted messages */
+  messages: number;
 }
 
 /** Upgrade is the last change of the program that a node runs, while it ran. */
@@ -2935,7 +3040,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets). */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets). */
 export interface Field {
   name: string;
   title: string;
@@ -2952,6 +3057,8 @@ export interface Field {
   when_field?: string;
   /** … has one of these values */
   when_in?: string[];
+  /** … or this boolean field is true */
+  when_or?: string;
   min?: number;
   max?: number;
   item?: Field;

@@ -26,6 +26,7 @@ export interface Place {
 export const places: Place[] = [
   { id: '', title: 'place.overview', key: 'o', role: 'viewer', screen: ClusterHome },
   { id: 'messages', title: 'place.messages', key: 'm', role: 'operator', screen: lazy(() => import('../screens/messages/Messages')) },
+  { id: 'queues', title: 'place.queues', key: 'q', role: 'viewer', screen: lazy(() => import('../screens/queues/Queues')) },
   { id: 'statistics', title: 'place.statistics', key: 't', role: 'viewer', screen: lazy(() => import('../screens/statistics/Statistics')) },
   { id: 'logs', title: 'place.logs', key: 'i', role: 'operator', screen: lazy(() => import('../screens/logs/Logs')) },
   { id: 'services', title: 'place.services', key: 's', role: 'viewer', screen: lazy(() => import('../screens/services/Services')) },

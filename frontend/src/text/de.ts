@@ -22,6 +22,7 @@ import { odb } from './de/odb'
 import { overview } from './de/overview'
 import { packages } from './de/packages'
 import { preferences } from './de/preferences'
+import { queues } from './de/queues'
 import { services } from './de/services'
 import { signin } from './de/signin'
 import { state } from './de/state'
@@ -54,6 +55,7 @@ export const de = {
   ...overview,
   ...packages,
   ...preferences,
+  ...queues,
   ...services,
   ...signin,
   ...state,

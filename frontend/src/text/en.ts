@@ -22,6 +22,7 @@ import { odb } from './en/odb'
 import { overview } from './en/overview'
 import { packages } from './en/packages'
 import { preferences } from './en/preferences'
+import { queues } from './en/queues'
 import { services } from './en/services'
 import { signin } from './en/signin'
 import { state } from './en/state'
@@ -55,6 +56,7 @@ export const en = {
   ...overview,
   ...packages,
   ...preferences,
+  ...queues,
   ...services,
   ...signin,
   ...state,

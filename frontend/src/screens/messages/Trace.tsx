@@ -26,7 +26,7 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
   const [sending, setSending] = useState<string>()
   const [discarding, setDiscarding] = useState<string>()
   const messages = trace.data?.messages ?? []
-  const message = messages.find((one) => one.id === chosen) ?? messages.findLast((one) => one.outcome === 'failed') ?? messages[0]
+  const message = messages.find((one) => one.id === chosen) ?? messages.findLast((one) => one.dead_letter && chosen?.endsWith(one.dead_letter)) ?? messages.findLast((one) => one.outcome === 'failed') ?? messages[0]
   return (
     <div className="page">
       <div className="head">

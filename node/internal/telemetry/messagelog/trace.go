@@ -18,9 +18,11 @@ func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
 		out.Spans = append(out.Spans, r.Answer.Spans...)
 		out.Missing += r.Answer.Missing
 	}
-	if len(out.Messages) == 0 && l.cfg.Letters != nil && cid != "" { // a dead letter outlives its trace
+	if l.cfg.Letters != nil && cid != "" { // a dead letter outlives its trace
 		rows, _, _ := l.letterPage(ctx, question{MessageQuery: api.MessageQuery{CID: cid, Limit: mostTraced}})
-		out.Messages = append(out.Messages, rows...)
+		out.Messages = append(out.Messages, slices.DeleteFunc(rows, func(letter api.Message) bool {
+			return slices.ContainsFunc(out.Messages, func(m api.Message) bool { return m.DeadLetter == letter.DeadLetter })
+		})...)
 	}
 	l.describeAll(ctx, out.Messages, question{}, &out.Coverage)
 	slices.SortStableFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })

@@ -1,0 +1,54 @@
+// The state of each consuming channel, with the reason if it is not up.
+import { Fragment } from 'react'
+import type { ChannelSummary, Cluster } from '../../api/types'
+import { href } from '../../shared/router/router'
+import { most, Rest } from '../../shared/ui/Rest'
+import { StateMark } from '../../shared/ui/State'
+import { Ago, For } from '../../shared/ui/time'
+import { number, t } from '../../text'
+
+export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: readonly ChannelSummary[] }) {
+  const troubledFirst = [...list].sort((a, b) => Number(a.state === 'up') - Number(b.state === 'up'))
+  return (
+    <div className="backends" role="region" aria-label={t('queues.consumers')} tabIndex={0}>
+      <table className="plain">
+        <thead>
+          <tr>
+            <th>{t('messages.channel')}</th>
+            <th>{t('queues.transport')}</th>
+            <th>{t('column.state')}</th>
+            <th>{t('column.nodes')}</th>
+            <th className="right">{t('queues.processing')}</th>
+            <th className="right" title={t('queues.waiting.help')}>{t('queues.waiting')}</th>
+            <th className="right" title={t('queues.backlog.help')}>{t('queues.backlog')}</th>
+            <th>{t('queues.last')}</th>
+          </tr>
+        </thead>
+        <tbody>
+          {troubledFirst.slice(0, most).map((one) => (
+            <Fragment key={one.channel}>
+              <tr>
+                <td><a href={href(['c', cluster.id, 'd', 'channel', one.channel])}>{one.channel}</a></td>
+                <td>{one.transport}</td>
+                <td className="whole"><State state={one.state} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
+                <td>{one.nodes.filter((node) => node.state === 'up').map((node) => node.node).join(', ') || '–'}</td>
+                <td className="right">{number(one.in_flight)}</td>
+                <td className="right">{number(one.waiting)}</td>
+                <td className="right">{one.backlog ? number(one.backlog.messages) : '–'}</td>
+                <td className="whole">{one.last_message ? <Ago at={one.last_message} /> : '–'}</td>
+              </tr>
+              {one.reason && <tr className="reason"><td colSpan={8} className="small warn-text">{one.reason}</td></tr>}
+            </Fragment>
+          ))}
+        </tbody>
+      </table>
+      <Rest all={list.length} />
+    </div>
+  )
+}
+
+function State({ state }: { state: string }) {
+  if (state === 'paused') return <span className="state" data-state="degraded">{t('queues.paused')}</span>
+  if (state === 'standby') return <span className="state" data-state="unknown">{t('queues.standby')}</span>
+  return <StateMark state={state} />
+}

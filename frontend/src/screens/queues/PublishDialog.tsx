@@ -1,0 +1,45 @@
+import { Textarea, TextInput } from '@mantine/core'
+import { useMutation } from '@tanstack/react-query'
+import { useState } from 'react'
+import { readJSON } from '../../api/json'
+import { admin } from '../../api/queries'
+import type { Cluster, Published } from '../../api/types'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { notify } from '../../shared/ui/notice'
+import { Failed } from '../../shared/ui/states'
+import { t } from '../../text'
+
+function jsonError(text: string): string | undefined {
+  try {
+    readJSON(text)
+    return undefined
+  } catch (error) {
+    return t('state.fault', { why: error instanceof Error ? error.message : '' })
+  }
+}
+
+/** Publishes one message to all subscriptions of a topic. */
+export function PublishDialog({ cluster, topic, onClose }: { cluster: Cluster; topic: string; onClose: () => void }) {
+  const [body, setBody] = useState('{}')
+  const [key, setKey] = useState('')
+  const publish = useMutation({
+    mutationFn: () => admin<Published>(cluster.id, `topics/${encodeURIComponent(topic)}/publish`, { method: 'POST', body: { body: readJSON(body), key } }),
+    onSuccess: ({ id }) => {
+      notify(t('queues.published', { id }))
+      onClose()
+    },
+  })
+  const error = jsonError(body)
+  return (
+    <Confirm
+      calm cluster={cluster} title={t('queues.publish.title', { topic })} action={t('queues.publish')} busy={publish.isPending} ready={!error}
+      aside={<CopyCommand cluster={cluster} words={['topics', 'publish', topic, '-d', body, ...(key ? ['--key', key] : [])]} />}
+      onConfirm={() => publish.mutate()} onClose={onClose}
+    >
+      <Textarea data-autofocus label={t('queues.body')} rows={8} classNames={{ input: 'mono' }} value={body} error={error} onChange={(event) => setBody(event.currentTarget.value)} />
+      <TextInput mt="sm" label={t('queues.key')} description={t('queues.key.help')} value={key} onChange={(event) => setKey(event.currentTarget.value)} />
+      {publish.isError && <Failed error={publish.error} />}
+    </Confirm>
+  )
+}

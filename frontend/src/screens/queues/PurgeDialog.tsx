@@ -1,0 +1,30 @@
+import { useMutation } from '@tanstack/react-query'
+import { admin } from '../../api/queries'
+import { confirmed } from '../../api/role'
+import type { Cluster, Purged, Subscription } from '../../api/types'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { notify } from '../../shared/ui/notice'
+import { Failed } from '../../shared/ui/states'
+import { t } from '../../text'
+
+/** Deletes the undelivered messages of a subscription. */
+export function PurgeDialog({ cluster, of, onClose }: { cluster: Cluster; of: Subscription; onClose: () => void }) {
+  const name = of.channel || of.id
+  const purge = useMutation({
+    mutationFn: () => admin<Purged>(cluster.id, `subscriptions/${encodeURIComponent(of.id)}/purge`, { method: 'POST', headers: confirmed(cluster) }),
+    onSuccess: ({ messages }) => {
+      notify(t('queues.purged', { n: messages }))
+      onClose()
+    },
+  })
+  return (
+    <Confirm
+      cluster={cluster} title={t('queues.purge.title', { name })} action={t('queues.purge')} busy={purge.isPending}
+      aside={<CopyCommand cluster={cluster} words={['topics', 'purge', name]} />} onConfirm={() => purge.mutate()} onClose={onClose}
+    >
+      <p>{t('queues.purge.help', { n: of.depth + of.delayed })}</p>
+      {purge.isError && <Failed error={purge.error} />}
+    </Confirm>
+  )
+}

@@ -1,0 +1,38 @@
+// The channels that consume messages, and the backlogs of durable topics.
+import { useQuery } from '@tanstack/react-query'
+import { admin } from '../../api/queries'
+import type { Cluster, Consumers, List, Subscription } from '../../api/types'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Missing } from '../../shared/ui/Missing'
+import { Shown } from '../../shared/ui/states'
+import { t } from '../../text'
+import { ConsumerTable } from './ConsumerTable'
+import { SubscriptionTable } from './SubscriptionTable'
+
+const usePolled = <T,>(cluster: Cluster, path: string) =>
+  useQuery({ queryKey: ['c', cluster.id, path], queryFn: ({ signal }) => admin<T>(cluster.id, path, { signal }), refetchInterval: 2_000 })
+
+export default function Queues({ cluster }: { cluster: Cluster }) {
+  const consumers = usePolled<Consumers>(cluster, 'consumers')
+  const subscriptions = usePolled<List<Subscription>>(cluster, 'subscriptions')
+  return (
+    <div className="page queues">
+      <div className="head">
+        <div className="grow"><h1>{t('place.queues')}</h1><div className="quiet">{t('queues.help')}</div></div>
+      </div>
+      <div className="row"><h2 className="grow">{t('queues.consumers')}</h2><CopyCommand cluster={cluster} words={['consumers']} /></div>
+      <Shown of={consumers} isNew>
+        {({ channels, coverage }) => (
+          <>
+            <Missing coverage={coverage} />
+            {channels.length === 0 ? <p className="quiet">{t('queues.consumers.none')}</p> : <ConsumerTable cluster={cluster} list={channels} />}
+          </>
+        )}
+      </Shown>
+      <div className="row"><h2 className="grow">{t('queues.topics')}</h2><CopyCommand cluster={cluster} words={['topics']} /></div>
+      <Shown of={subscriptions} isNew>
+        {({ items }) => (items.length === 0 ? <p className="quiet">{t('queues.topics.none')}</p> : <SubscriptionTable cluster={cluster} list={items} />)}
+      </Shown>
+    </div>
+  )
+}
