@@ -15,7 +15,7 @@ type ChannelStatus struct {
 	Channel     string    `json:"channel"`
 	Transport   string    `json:"transport"`
 	Node        string    `json:"node,omitempty" jsonschema:"absent in the summary of all nodes"`
-	State       string    `json:"state" jsonschema:"up, down, paused or standby; in a summary, the first of these that any node has"`
+	State       string    `json:"state" jsonschema:"up, down, paused or standby; in a summary, the first of these that any node has, or paused if only paused nodes have messages"`
 	Since       time.Time `json:"since,omitzero" jsonschema:"when the state began"`
 	Reason      string    `json:"reason,omitempty" jsonschema:"why the channel is not up"`
 	LastMessage time.Time `json:"last_message,omitzero" jsonschema:"absent if no message has arrived since the channel started"`

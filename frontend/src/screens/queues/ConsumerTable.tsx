@@ -17,7 +17,7 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
             <th>{t('messages.channel')}</th>
             <th>{t('queues.transport')}</th>
             <th>{t('column.state')}</th>
-            <th>{t('column.nodes')}</th>
+            <th className="right">{t('queues.nodes')}</th>
             <th className="right">{t('queues.processing')}</th>
             <th className="right" title={t('queues.waiting.help')}>{t('queues.waiting')}</th>
             <th className="right" title={t('queues.backlog.help')}>{t('queues.backlog')}</th>
@@ -31,7 +31,7 @@ export function ConsumerTable({ cluster, list }: { cluster: Cluster; list: reado
                 <td><a href={href(['c', cluster.id, 'd', 'channel', one.channel])}>{one.channel}</a></td>
                 <td>{one.transport}</td>
                 <td className="whole"><State state={one.state} /> {one.since && <span className="small quiet"><For at={one.since} /></span>}</td>
-                <td>{one.nodes.filter((node) => node.state === 'up').map((node) => node.node).join(', ') || '–'}</td>
+                <td className="right" title={one.nodes.map((node) => `${node.node}: ${node.state}`).join('\n')}>{one.nodes.filter((node) => node.state === 'up').length} / {one.nodes.length}</td>
                 <td className="right">{number(one.in_flight)}</td>
                 <td className="right">{number(one.waiting)}</td>
                 <td className="right">{one.backlog ? number(one.backlog.messages) : '–'}</td>

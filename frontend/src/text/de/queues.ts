@@ -17,6 +17,7 @@ export const queues = {
   'queues.key': 'Schlüssel',
   'queues.key.help': 'Optional. Nachrichten mit demselben Schlüssel werden der Reihe nach verarbeitet.',
   'queues.last': 'Letzte Nachricht',
+  'queues.nodes': 'Knoten aktiv',
   'queues.oldest': 'Älteste',
   'queues.orphaned': 'kein Consumer',
   'queues.paused': 'pausiert',

@@ -16,6 +16,7 @@ export const queues = {
   'queues.key': 'Key',
   'queues.key.help': 'Optional. Messages with the same key are processed in order.',
   'queues.last': 'Last message',
+  'queues.nodes': 'Nodes up',
   'queues.oldest': 'Oldest',
   'queues.orphaned': 'no consumer',
   'queues.paused': 'paused',

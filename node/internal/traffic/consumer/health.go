@@ -207,5 +207,18 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 		}
 		sum.InFlight, sum.Waiting, sum.Nodes = sum.InFlight+s.InFlight, sum.Waiting+s.Waiting, append(sum.Nodes, s)
 	}
+	for i := range all {
+		noteStall(&all[i])
+	}
 	return all
+}
+
+// noteStall marks a channel as paused if all its messages are held by paused nodes. The others
+// are then up only because they have nothing to do.
+func noteStall(sum *api.ChannelSummary) {
+	working := func(s api.ChannelStatus) bool { return s.State == api.ChannelUp && s.InFlight+s.Waiting > 0 }
+	i := slices.IndexFunc(sum.Nodes, func(s api.ChannelStatus) bool { return s.State == api.ChannelPaused && s.Waiting > 0 })
+	if i >= 0 && !slices.ContainsFunc(sum.Nodes, working) {
+		sum.State, sum.Reason, sum.Since = api.ChannelPaused, sum.Nodes[i].Reason, sum.Nodes[i].Since
+	}
 }
