@@ -100,9 +100,8 @@ exits with code 5 when it learns of its removal. Drain the node first: requests
 still in flight after its drain timeout are aborted. Its name can then be
 reused. To reuse the host, join it again with a new data directory.
 
-Files that the node was processing remain in work/NODE/CHANNEL in the channel's
-folder. The command lists those that other nodes can see; move them back to have
-them processed.
+Other nodes take over the files that the node was processing, if they watch the
+same folder. Files in a folder on the node's own disk stay in work/NODE/CHANNEL.
 
 A removed node still holds the cluster's keys. If the host is compromised, pass
 --stolen to run "signalbox keys replace" on the remaining nodes as well.
@@ -129,7 +128,6 @@ A node cannot remove itself, so send the command to another node with --url or
 			if err := c.RemoveNode(ctx, n.ID); err != nil {
 				return err
 			}
-			a.warnLeftFiles(ctx, c, n.Name)
 			if stolen {
 				a.Note("node %s removed", screen.Clean(n.Name))
 				a.noteDatabase(ctx)
