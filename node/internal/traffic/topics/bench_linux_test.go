@@ -1,0 +1,208 @@
+package topics_test
+
+import (
+	"database/sql"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/sdk"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+const (
+	publishers = 64
+	consumers  = 16
+)
+
+var perPublisher = flag.Int("per-publisher", 300, "messages that each publisher of the bench tier sends")
+
+type padded struct {
+	Pad string `json:"pad"`
+}
+
+// load has services that publish, consume and call ctx.once.
+type load struct{ done atomic.Int64 }
+
+func (l *load) options(t *testing.T) nodetest.Options {
+	t.Helper()
+	repeat := func(do func(*sdk.Ctx) error) func(*sdk.Ctx, *int) (*int, error) {
+		return func(ctx *sdk.Ctx, n *int) (*int, error) {
+			for range *n {
+				if err := do(ctx); err != nil {
+					return nil, err
+				}
+			}
+			return n, nil
+		}
+	}
+	body := padded{strings.Repeat("x", 990)}
+	publish, err1 := sdk.Func("load.publish", repeat(func(ctx *sdk.Ctx) error {
+		_, err := ctx.Publish("load", body, sdk.PublishOptions{})
+		return err
+	}), sdk.Timeout(5*time.Minute))
+	once, err2 := sdk.Func("load.once", repeat(func(ctx *sdk.Ctx) error {
+		_, err := sdk.Once(ctx, odb.NewID(), sdk.OnceOptions{}, func() (int, error) { return 1, nil })
+		return err
+	}), sdk.Timeout(5*time.Minute))
+	consume, err3 := sdk.Func("load.consume", func(*sdk.Ctx, *padded) (*int64, error) { return new(l.done.Add(1)), nil })
+	if err := errors.Join(err1, err2, err3); err != nil {
+		t.Fatal(err)
+	}
+	return nodetest.Options{Compiled: []service.Module{service.Compiled("load", publish, once, consume)}}
+}
+
+// callAll has every publisher repeat a service's work so many times.
+func callAll(t *testing.T, n *nodetest.Node, name string, each int) {
+	t.Helper()
+	var all errgroup.Group
+	for range publishers {
+		all.Go(func() error {
+			_, err := n.API.Invoke(t.Context(), name, fmt.Append(nil, each), "")
+			return err
+		})
+	}
+	if err := all.Wait(); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// publishToDone returns the time per message until all are acknowledged in the ODB.
+func (l *load) publishToDone(t *testing.T, n *nodetest.Node) time.Duration {
+	t.Helper()
+	n.Apply(fmt.Sprintf("kind: channel\nname: load\nspec: {transport: topic, topic: {name: load}, service: load.consume, max_in_flight: %d, nodes: %q}\n", consumers, n.Name))
+	start, total := time.Now(), int64(publishers**perPublisher)
+	callAll(t, n, "load.publish", *perPublisher)
+	awaitSubscription(t, n, "load", func(s client.Subscription) bool { return s.Depth == 0 })
+	each := time.Since(start) / time.Duration(total)
+	if done := l.done.Load(); done < total {
+		t.Fatalf("%d of %d messages were processed", done, total)
+	}
+	t.Logf("topic: %d messages/s, %d duplicates", time.Second/each, l.done.Load()-total)
+	return each
+}
+
+func TestRateOnPostgres(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	server, l := testservers.Postgres(t), &load{}
+	plain := skipLocked(t, server.DSN())
+	t.Logf("SKIP LOCKED queue: %d messages/s", time.Second/plain)
+	o := l.options(t)
+	o.Settings = map[string]string{"odb": server.DSN()}
+	testkit.Within(t, "time per message, compared with a SKIP LOCKED queue", l.publishToDone(t, nodetest.Start(t, o)), plain)
+}
+
+// skipLocked returns the time per message of a queue with one transaction for each insert and delete.
+func skipLocked(t *testing.T, dsn string) time.Duration {
+	t.Helper()
+	db, err := sql.Open("pgx", dsn)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	db.SetMaxIdleConns(publishers + consumers)
+	if _, err := db.ExecContext(t.Context(), "create table plain (id bigserial primary key, body bytea)"); err != nil {
+		t.Fatal(err)
+	}
+	all, ctx := errgroup.WithContext(t.Context())
+	start, total, body := time.Now(), int64(publishers**perPublisher), make([]byte, 1000)
+	for range publishers {
+		all.Go(func() (err error) {
+			for i := 0; i < *perPublisher && err == nil; i++ {
+				_, err = db.ExecContext(ctx, "insert into plain (body) values ($1)", body)
+			}
+			return err
+		})
+	}
+	var done atomic.Int64
+	for range consumers {
+		all.Go(func() error {
+			for done.Load() < total {
+				var body []byte
+				switch err := db.QueryRowContext(ctx, "delete from plain where id = (select id from plain order by id for update skip locked limit 1) returning body").Scan(&body); {
+				case errors.Is(err, sql.ErrNoRows):
+					<-time.After(5 * time.Millisecond)
+				case err != nil:
+					return err
+				default:
+					done.Add(1)
+				}
+			}
+			return nil
+		})
+	}
+	if err := all.Wait(); err != nil {
+		t.Fatal(err)
+	}
+	return time.Since(start) / time.Duration(total)
+}
+
+func TestRateReplicated(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	l := &load{}
+	nodes := replicated(t, l.options(t))
+	start, each := time.Now(), max(*perPublisher/10, 1)
+	callAll(t, nodes[0], "load.once", each)
+	once := time.Since(start) / time.Duration(publishers*each)
+	t.Logf("ctx.once: %d calls/s", time.Second/once)
+
+	before := writtenBytes(t)
+	testkit.Within(t, "time per message, compared with a fifth of ctx.once", l.publishToDone(t, nodes[0]), once/5)
+	written := (writtenBytes(t) - before) / (len(nodes) * publishers * *perPublisher)
+	t.Logf("%d bytes written per message and node, including the network and the message log", written)
+	if written > 8000 {
+		t.Errorf("a message writes %d bytes per node, want at most 8000", written)
+	}
+}
+
+func writtenBytes(t *testing.T) (n int) {
+	t.Helper()
+	text, err := os.ReadFile("/proc/self/io")
+	if err == nil {
+		_, after, _ := strings.Cut(string(text), "wchar: ")
+		_, err = fmt.Sscan(after, &n)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
+
+func TestIdleChannels(t *testing.T) {
+	testkit.Needs(t, testkit.Bench)
+	const channels, period = 200, 10 * time.Second
+	n := nodetest.Start(t, nodetest.Options{})
+	var definitions []string
+	for i := range channels {
+		definitions = append(definitions, fmt.Sprintf("kind: channel\nname: c%d\nspec: {transport: topic, topic: {name: all}, service: signalbox.echo}\n", i))
+	}
+	n.Apply(strings.Join(definitions, "---\n"))
+	if _, err := n.API.Publish(t.Context(), "all", client.Publish{Body: []byte("1")}); err != nil { // so that every queue exists
+		t.Fatal(err)
+	}
+	cpu := func() time.Duration {
+		<-time.After(period)
+		var u syscall.Rusage
+		if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+			t.Fatal(err)
+		}
+		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
+	}
+	before := cpu() // after the leases have been released
+	used := cpu() - before
+	t.Logf("a node with %d idle subscriptions uses %.2f%% of a core", channels, 100*used.Seconds()/period.Seconds())
+	testkit.Within(t, "CPU time of an idle node in "+period.String(), used, period*2/100)
+}
