@@ -32,6 +32,7 @@ func TestReleasedClusterIsUpgraded(t *testing.T) {
 			workloads := allWorkloads()
 			delete(workloads, "once")    // that release repeats work whose error was wrapped
 			delete(workloads, "batches") // and has no file.batch
+			delete(workloads, "topics")  // or topics
 			resume := c.run(workloads)
 			c.binary = builder.Binary(t)
 			c.fleet.Upgrade(c.binary)

@@ -51,6 +51,7 @@ func allWorkloads() map[string]workload {
 		"list":    &listWorkload{},
 		"locks":   &locksWorkload{},
 		"once":    &onceWorkload{},
+		"topics":  &topicsWorkload{},
 	}
 }
 

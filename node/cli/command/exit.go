@@ -85,7 +85,7 @@ func ExitCode(err error) int {
 // is no code: then something between us and the node has answered.
 func problemCode(p *client.Problem) int {
 	switch p.Code {
-	case client.CodeNotFound, "service_not_found":
+	case client.CodeNotFound, "service_not_found", "topic.no_subscription":
 		return ExitNotFound
 	case client.CodeConflict, client.CodePrecondition:
 		return ExitConflict

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net/url"
 	"os"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -101,7 +103,8 @@ func TestRateOnPostgres(t *testing.T) {
 	plain := skipLocked(t, server.DSN())
 	t.Logf("SKIP LOCKED queue: %d messages/s", time.Second/plain)
 	o := l.options(t)
-	o.Settings = map[string]string{"odb": server.DSN()}
+	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(server.User, server.Password), Host: server.Address(), Path: server.Database, RawQuery: "sslmode=disable"}
+	o.Settings = map[string]string{"odb": dsn.String()}
 	testkit.Within(t, "time per message, compared with a SKIP LOCKED queue", l.publishToDone(t, nodetest.Start(t, o)), plain)
 }
 
@@ -193,6 +196,13 @@ func TestIdleChannels(t *testing.T) {
 	if _, err := n.API.Publish(t.Context(), "all", client.Publish{Body: []byte("1")}); err != nil { // so that every queue exists
 		t.Fatal(err)
 	}
+	nodetest.Eventually(t, func() error {
+		all, err := n.API.Subscriptions(t.Context())
+		if slices.ContainsFunc(all, func(s client.Subscription) bool { return s.Depth > 0 }) {
+			return errors.New("a subscription has a backlog")
+		}
+		return err
+	})
 	cpu := func() time.Duration {
 		<-time.After(period)
 		var u syscall.Rusage
