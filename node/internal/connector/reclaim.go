@@ -9,6 +9,9 @@ import (
 // removed, or reclaimed by another caller.
 var ErrNotDead = errors.New("the source has no failed message with this id")
 
+// ErrStandby reports that a source is not open on this node, because another one consumes its channel.
+var ErrStandby = errors.New("another node consumes the channel")
+
 // Reclaimer is a [Keeper] whose dead messages can be resent or discarded one by one. Its
 // methods may run concurrently with each other and with Next, but not during or after Close.
 // An id is the [Delivery.ID] of the message, which [Failure.Message] stores.

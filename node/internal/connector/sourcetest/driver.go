@@ -40,6 +40,8 @@ type Driver struct {
 	// ClaimsUntilRemoved means that the messages of a killed node stay claimed until it
 	// restarts or is removed from the cluster.
 	ClaimsUntilRemoved bool
+	// Keeper means that failed messages stay at the source, so that the consuming node resends them.
+	Keeper bool
 	// UnstableIDs means that a redelivered message can have another ID.
 	UnstableIDs bool
 	// AtMostOnce means that the protocol has no acknowledgements, so messages that are in flight

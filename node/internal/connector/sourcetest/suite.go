@@ -49,6 +49,9 @@ func Run(t *testing.T, d Driver) {
 			scenarios := map[string]func(*scenario){
 				"retry": retry, "failures": failures, "order": order, "outage": outage, "cut": cut, "sharing": sharing, "bulk": bulk,
 			}
+			if d.Keeper {
+				scenarios["handover"] = handover
+			}
 			if d.Full {
 				scenarios["freeze"] = freeze
 			}

@@ -26,6 +26,7 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/history", peer.Take(l.ownHistories))
 	mux.Handle("POST /messages/mark", peer.Take(l.ownMark))
 	mux.Handle("POST /messages/discard", peer.Take(l.ownDiscard))
+	mux.Handle("POST "+sourcePath, peer.Take(l.ownSource))
 }
 
 // ask puts a question to all nodes.

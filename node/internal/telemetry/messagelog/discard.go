@@ -76,7 +76,7 @@ func (l *Log) ownDiscard(ctx context.Context, o order) (api.Discarded, error) {
 func (l *Log) discardLocked(ctx context.Context, t *target, by string) (warning string, err error) {
 	wasDead := false
 	if l.hasSource(t) && t.message.State != api.MessageDone {
-		wasDead, err = l.cfg.Sender.Sources().Discard(ctx, t.summary.Channel, t.summary.Source)
+		wasDead, err = l.discardDead(ctx, t)
 		if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 			if spec, ok := l.cfg.Sender.channel(t.record); ok && spec.Enabled {
 				return "", err

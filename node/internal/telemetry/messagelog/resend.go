@@ -263,7 +263,7 @@ func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *api.Res
 		return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 	}
 	ctx = context.WithoutCancel(ctx) // what was begun is not broken off by who asked for it
-	if err = l.cfg.Sender.send(ctx, r, o.Version == versionThen, out); err != nil {
+	if err = l.send(ctx, r, o.Version == versionThen, out); err != nil {
 		out.CID, out.Error = "", err.Error() // frees the key
 	}
 	out.Warning = strings.Join(r.warnings, "; ")

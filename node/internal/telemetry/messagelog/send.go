@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -56,9 +57,10 @@ type Sender struct {
 type resend struct {
 	*target
 	call       *service.Call
-	fromSource bool        // the input comes from the source's dead message, not from the log
-	deliver    Deliver     // set for a dead letter
-	fault      trace.Fault // of the last call
+	fromSource bool         // the input comes from the source's dead message, not from the log
+	consumer   *member.View // the other node that has the source, if any
+	deliver    Deliver      // set for a dead letter
+	fault      trace.Fault  // of the last call
 	warnings   []string
 }
 
@@ -72,7 +74,7 @@ func (l *Log) prepare(ctx context.Context, t *target, cid string) (*resend, erro
 	r.call = callOf(t.record, cx, cid)
 	var err error
 	if l.hasSource(t) {
-		r.fromSource, err = l.cfg.Sender.Sources().IsDead(ctx, t.summary.Channel, t.summary.Source)
+		r.fromSource, r.consumer, err = l.findDead(ctx, t)
 	}
 	needsSource := l.hasSource(t) && !errors.Is(err, errors.ErrUnsupported)
 	switch {

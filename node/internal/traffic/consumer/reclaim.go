@@ -10,6 +10,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 )
@@ -90,6 +91,9 @@ func (m *Manager) tryBorrow(channel, id string) (l *loan, err error) {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.followElection(); f.loan == nil && f.state == api.ChannelStandby && f.isFile() {
+		return nil, connector.ErrStandby
+	}
 	if f.loan == nil && f.down != "" {
 		return nil, fmt.Errorf("the source of channel %s is unavailable on %s: %s", channel, m.cfg.Node, f.down)
 	}

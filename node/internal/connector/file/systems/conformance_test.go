@@ -20,8 +20,11 @@ func TestConformance(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	for kind, start := range servers() {
 		t.Run(kind, func(t *testing.T) {
+			if kind != "sftp" {
+				testkit.Needs(t, testkit.Chaos)
+			}
 			s, after := start(t), "delete"
-			d := sourcetest.Driver{Full: testkit.In(testkit.Chaos), Bulk: 60, Server: s.control, Order: sourcetest.FIFO}
+			d := sourcetest.Driver{Full: testkit.In(testkit.Chaos), Bulk: 60, Keeper: true, Server: s.control, Order: sourcetest.FIFO}
 			if kind == "folder" {
 				d.Settings, after = map[string]string{"file_roots": s.root}, "keep"
 			}
