@@ -116,7 +116,9 @@ func (c *client) bearer(ctx context.Context) (oauth.Auth, error) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.token, c.rejected = token, ""
+	if c.token = token; token == c.rejected { // the provider has no other one
+		c.rejected = ""
+	}
 	return oauth.Auth{Token: token}, nil
 }
 

@@ -30,7 +30,9 @@ func (s *source) adjustStart(_ context.Context, fetched map[string]map[int32]kgo
 }
 
 // finishTimeout is how long a rebalance waits for running calls.
-func (s *source) finishTimeout() time.Duration { return min(s.spec.Timeout.Std(), time.Hour) + 5*time.Second }
+func (s *source) finishTimeout() time.Duration {
+	return min(s.spec.Timeout.Std(), time.Hour) + 5*time.Second
+}
 
 // onRevoked lets running calls finish and commits before another member gets the partitions.
 func (s *source) onRevoked(ctx context.Context, cl *kgo.Client, revoked map[string][]int32) {

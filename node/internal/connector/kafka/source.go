@@ -85,7 +85,9 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 }
 
 // batchLimit is the size of the largest decompressed batch.
-func (s *source) batchLimit() int { return int(min(max(minBatchLimit, 2*int64(s.spec.MaxBody)), 1<<30)) }
+func (s *source) batchLimit() int {
+	return int(min(max(minBatchLimit, 2*int64(s.spec.MaxBody)), 1<<30))
+}
 
 // Prefetch implements [connector.Prefetcher].
 func (s *source) Prefetch() int { return cmp.Or(s.spec.Kafka.Prefetch, 4*s.spec.MaxInFlight) }

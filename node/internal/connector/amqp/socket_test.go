@@ -1,0 +1,53 @@
+package amqp
+
+import (
+	"bytes"
+	"encoding/binary"
+	"encoding/json"
+	"io"
+	"testing"
+	"testing/iotest"
+)
+
+func contentHeader(bodySize uint64) []byte {
+	frame := []byte{contentHeaderType, 0, 1, 0, 0, 0, 14, 0, 60, 0, 0}
+	return append(binary.BigEndian.AppendUint64(frame, bodySize), 0, 0, 0xce)
+}
+
+func TestFrameReaderLowersOnlyBodySizes(t *testing.T) {
+	// The body frame contains what looks like a content header.
+	body := append(append([]byte{3, 0, 1, 0, 0, 0, 22}, contentHeader(1<<40)...), 0xce)
+	in := bytes.Join([][]byte{contentHeader(100), body, contentHeader(1 << 40)}, nil)
+	want := bytes.Join([][]byte{contentHeader(100), body, contentHeader(101)}, nil)
+	got, err := io.ReadAll(newFrameReader(iotest.OneByteReader(bytes.NewReader(in)), 100))
+	if err != nil || !bytes.Equal(got, want) {
+		t.Errorf("got %x, %v; want %x", got, err, want)
+	}
+}
+
+func FuzzFrameReader(f *testing.F) {
+	f.Add(contentHeader(1 << 40))
+	f.Fuzz(func(t *testing.T, in []byte) {
+		got, err := io.ReadAll(newFrameReader(bytes.NewReader(in), 100))
+		if err != nil || len(got) > len(in) || len(in)-len(got) >= bodySizeAt+8 {
+			t.Errorf("read %d of %d bytes: %v", len(got), len(in), err)
+		}
+	})
+}
+
+func FuzzHeaders(f *testing.F) {
+	f.Add([]byte(`{"a":[1,2.5,{"b":null}],"c":"d"}`))
+	f.Fuzz(func(t *testing.T, in []byte) {
+		var headers map[string]json.RawMessage
+		if json.Unmarshal(in, &headers) != nil {
+			return
+		}
+		table, err := tableFromJSON(headers)
+		if err != nil {
+			return
+		}
+		if _, err := json.Marshal(tableToJSON(table)); err != nil || table.Validate() != nil {
+			t.Errorf("%s became %v: %v, %v", in, table, err, table.Validate())
+		}
+	})
+}

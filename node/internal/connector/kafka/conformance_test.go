@@ -1,0 +1,42 @@
+package kafka_test
+
+import (
+	"context"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/connector/sourcetest"
+)
+
+func TestConformance(t *testing.T) {
+	t.Parallel()
+	sourcetest.Run(t, sourcetest.Driver{
+		Full: testkit.In(testkit.Chaos), Order: sourcetest.ByKeyAcrossNodes,
+		NewQueue: func(t *testing.T, env sourcetest.Env) sourcetest.Queue {
+			t.Helper()
+			c := newProxiedCluster(t, 4, env.Proxy)
+			producer := c.client()
+			return sourcetest.Queue{
+				Connection: c.connection(spec{"timeout": "5s", "ping_every": "1s"}, nil),
+				Channel: spec{"transport": "kafka", "kafka": spec{
+					"topics": []string{topic}, "from": "oldest", "commit_every": "50ms", "session_timeout": "4s",
+				}},
+				Publish: func(ctx context.Context, messages []sourcetest.Message) error {
+					var records []*kgo.Record
+					for _, m := range messages {
+						records = append(records, &kgo.Record{Key: []byte(m.Key), Value: m.Body})
+					}
+					return producer.ProduceSync(ctx, records...).FirstErr()
+				},
+				Remaining: func(context.Context) (lag int, _ error) {
+					for _, p := range c.PartitionInfos(topic) {
+						lag += int(p.HighWatermark - max(c.offset(env.Name, p.Partition), 0))
+					}
+					return lag, nil
+				},
+			}
+		},
+	})
+}
