@@ -70,15 +70,25 @@ func RabbitMQ(t testing.TB) *Rabbit {
 		"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {127,0,0,1} +sbwt none +sbwtdcpu none +sbwtdio none +stbt u",
 		program,
 	}
-	r.ready = func() error {
-		if !strings.Contains(r.output.String(), "completed with") {
-			return errors.New("the broker has not finished starting")
-		}
-		return nil
-	}
+	r.ready = r.awaitStart
 	t.Cleanup(r.Kill)
 	r.Start()
 	return r
+}
+
+// awaitStart waits longer than for other servers, because the broker's start is CPU-intensive.
+func (r *Rabbit) awaitStart() error {
+	late := time.After(4 * startTime)
+	for !strings.Contains(r.output.String(), "completed with") {
+		select {
+		case <-r.ended:
+			return errors.New("RabbitMQ exited")
+		case <-late:
+			return errors.New("RabbitMQ has not finished starting")
+		case <-time.After(50 * time.Millisecond):
+		}
+	}
+	return nil
 }
 
 func (r *Rabbit) configure(dir, cookie string) {

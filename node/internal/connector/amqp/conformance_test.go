@@ -14,11 +14,13 @@ import (
 )
 
 func TestConformance(t *testing.T) {
-	r, full := rabbit(t), testkit.In(testkit.Chaos)
+	var r *testservers.Rabbit
+	full := testkit.In(testkit.Chaos)
 	if full {
 		r = testservers.RabbitMQ(t) // the suite restarts it
 	} else {
 		t.Parallel()
+		r = rabbit(t)
 	}
 	sourcetest.Run(t, sourcetest.Driver{
 		Full: full, Server: r.Server, Order: sourcetest.ByKey,

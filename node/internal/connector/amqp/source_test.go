@@ -95,7 +95,7 @@ func TestConsumerTimeoutUsesNoAttempts(t *testing.T) {
 	testkit.NoRerun(t)
 	r, p, b := rabbit(t), newPeer(t).declare(amqp091.Table{"x-queue-type": "quorum"}), open(t, nil)
 	p.send(amqp091.Publishing{Body: []byte("held")}, amqp091.Publishing{Body: []byte("prefetched")})
-	r.Eval(t, `application:set_env(rabbit, consumer_timeout, 1000)`)
+	r.Eval(t, `application:set_env(rabbit, consumer_timeout, 2000)`)
 	restore := func() { r.Eval(t, `application:set_env(rabbit, consumer_timeout, 1800000)`) }
 	defer restore()
 	source := must(receive(t, b, p.channel()))(t)

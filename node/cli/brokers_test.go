@@ -1,0 +1,28 @@
+package cli_test
+
+import (
+	"strconv"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+)
+
+func TestAMQPGuide(t *testing.T) {
+	t.Parallel()
+	r := testservers.RabbitMQ(t)
+	followConnectionGuide(t, "amqp.md", "5672", strconv.Itoa(r.Port), "username=guest", "username="+r.User, "password=guest", "password="+r.Password)
+}
+
+func TestKafkaGuide(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	cluster, err := kfake.NewCluster(kfake.SeedTopics(3, "orders"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(cluster.Close)
+	followConnectionGuide(t, "kafka.md", "127.0.0.1:9092", cluster.ListenAddrs()[0])
+}
