@@ -156,7 +156,7 @@ func skipLocked(t *testing.T, dsn string) time.Duration {
 func TestRateReplicated(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	l := &load{}
-	nodes := replicated(t, l.options(t))
+	nodes := replicated(t, "lan", l.options(t))
 	start, each := time.Now(), max(*perPublisher/10, 1)
 	callAll(t, nodes[0], "load.once", each)
 	once := time.Since(start) / time.Duration(publishers*each)
@@ -169,6 +169,20 @@ func TestRateReplicated(t *testing.T) {
 	if written > 8000 {
 		t.Errorf("a message writes %d bytes per node, want at most 8000", written)
 	}
+
+	latencies := make([]time.Duration, 21)
+	for i := range latencies {
+		start, done := time.Now(), l.done.Load()
+		if _, err := nodes[1].API.Publish(t.Context(), "load", client.Publish{Body: []byte(`{"pad":""}`)}); err != nil {
+			t.Fatal(err)
+		}
+		for l.done.Load() == done && time.Since(start) < time.Minute {
+			<-time.After(200 * time.Microsecond)
+		}
+		latencies[i] = time.Since(start)
+	}
+	slices.Sort(latencies)
+	testkit.Within(t, "median time from publishing on one node to the call on another", latencies[len(latencies)/2], 50*time.Millisecond)
 }
 
 func writtenBytes(t *testing.T) (n int) {
@@ -211,6 +225,7 @@ func TestIdleChannels(t *testing.T) {
 		}
 		return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 	}
+	cpu()
 	before := cpu() // after the leases have been released
 	used := cpu() - before
 	t.Logf("a node with %d idle subscriptions uses %.2f%% of a core", channels, 100*used.Seconds()/period.Seconds())

@@ -227,9 +227,9 @@ spec: {type: basic, username: bob, password: other-password}
 }
 
 // replicated starts three nodes that replicate the ODB.
-func replicated(t *testing.T, o nodetest.Options) []*nodetest.Node {
+func replicated(t *testing.T, network string, o nodetest.Options) []*nodetest.Node {
 	t.Helper()
-	o.Settings = map[string]string{"odb": "replicated"}
+	o.Settings = map[string]string{"odb": "replicated", "network": network}
 	first := nodetest.Start(t, o)
 	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
@@ -245,12 +245,13 @@ func replicated(t *testing.T, o nodetest.Options) []*nodetest.Node {
 	return nodes
 }
 
-// A backlog and a dead letter survive the restart of every node, and are delivered in order.
+// A backlog and a dead letter survive a restart, and are delivered in order. The chaos tier
+// restarts every node.
 func TestReplicatedRestartAndResend(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	nodes := replicated(t, nodetest.Options{})
+	nodes := replicated(t, "bench", nodetest.Options{})
 	const billing = "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward, max_in_flight: 4, backoff: 50ms, attempts: %d}\n"
 	p := deployServices(t, nodes[0], fmt.Sprintf(billing, 1))
 	p.failing.Store(true)
@@ -275,6 +276,9 @@ func TestReplicatedRestartAndResend(t *testing.T) {
 	for i, n := range nodes {
 		for j := range each {
 			publish(1 + i*each + j)
+		}
+		if i != 1 && !testkit.In(testkit.Chaos) {
+			continue
 		}
 		if err := n.Stop(); err != nil {
 			t.Fatal(err)

@@ -25,6 +25,15 @@ const (
 	closeWait  = 3 * time.Second
 )
 
+// maxShortLeases is how many leases a node renews at the usual rate. Each renewal is a write.
+const maxShortLeases = 32
+
+// longLeases reports whether leases should last a minute, and so be renewed rarely: no other
+// node could take over, or the renewals would crowd out other writes.
+func (m *Manager) longLeases() bool {
+	return m.holding.Load() > maxShortLeases || m.cfg.Peers != nil && len(m.cfg.Peers.Views()) == 1
+}
+
 func leaseName(queue string) string { return "topic/" + queue }
 
 // source is one channel's subscription on this node. It competes for the subscription's lease
@@ -115,7 +124,8 @@ func (s *source) compete(ctx context.Context) (interrupted bool) {
 	var started time.Time
 	keeper := lease.New(lease.Config{
 		Store: s.m.cfg.Leases, Name: leaseName(s.channel.ID), Holder: s.m.cfg.Node, TTL: s.m.cfg.LeaseTTL, Succeeds: true,
-		Log: slog.New(warnings{s.log.Handler()}),
+		Alone: s.m.longLeases,
+		Log:   slog.New(warnings{s.log.Handler()}),
 		// The first attempt has already been staggered. Later ones take over from another node.
 		Wants: func(free time.Duration) bool {
 			return time.Since(started) < polledStagger/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxRank))*polledStagger/2

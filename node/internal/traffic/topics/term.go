@@ -149,8 +149,7 @@ func (t *term) read(ctx context.Context, q odb.QueueQuery) (found, more bool) {
 	t.after, t.readAt = messages[len(messages)-1].Seq, time.Now()
 	t.mu.Unlock()
 	signal(t.arrived)
-	// The result does not show whether MaxBytes cut it short, so only an empty one ends the reading.
-	return true, true
+	return true, len(messages) == q.Limit || size+odb.MaxQueuedBody > q.MaxBytes // MaxBytes may have cut it short
 }
 
 // releaseDelayed moves one batch of due messages into the queue, and reports whether there were any.
