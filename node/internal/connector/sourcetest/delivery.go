@@ -77,7 +77,7 @@ func bulk(s *scenario) {
 		messages = append(messages, s.publish(min(500, count-len(messages)), 50)...)
 	}
 	s.delivered(messages)
-	_, duplicates := s.summary()
+	duplicates := s.duplicates()
 	s.t.Logf("%d messages, 0 lost, %d duplicates", count, duplicates)
 	if duplicates > count/10 { // a rebalance may repeat a few
 		s.t.Errorf("%d duplicates among %d messages, although nothing failed", duplicates, count)

@@ -96,8 +96,7 @@ func (s *scenario) recovered(messages []int) {
 	s.delivered(s.publish(3, 0))
 	s.unresolved(0)
 	s.awaitProblem(false)
-	_, duplicates := s.summary()
-	s.t.Logf("%d duplicates", duplicates)
+	s.t.Logf("%d duplicates", s.duplicates())
 }
 
 // drain checks that a stopping node finishes and acknowledges its running call, and that the

@@ -16,7 +16,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node"
+	"signalbox.internal/node" //nolint:depguard // a test kit that runs whole nodes, like nodetest
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
@@ -38,19 +38,21 @@ func Main(m *testing.M) {
 }
 
 // RunNodeIfChild runs a node and exits if [Run] started this process. Otherwise it returns.
+//
+//nolint:forbidigo // this is the main function of that process
 func RunNodeIfChild() {
 	if len(os.Args) < 4 || os.Args[1] != "run" || os.Args[2] != "--dir" {
 		return
 	}
 	status := 0
-	if err := runNode(os.Args[3]); err != nil {
+	if err := runNode(os.Args[3], os.Stdout, os.Stderr); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		status = 1
 	}
 	os.Exit(status)
 }
 
-func runNode(dir string) error {
+func runNode(dir string, stdout, stderr io.Writer) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
 	defer stop()
 	cfg, _, err := config.Load(dir, func(string) (string, bool) { return "", false }, nil)
@@ -66,7 +68,7 @@ func runNode(dir string) error {
 		return err
 	}
 	n, err := node.Open(ctx, node.Options{
-		Config: cfg, Version: "test", Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+		Config: cfg, Version: "test", Log: slog.New(slog.NewTextHandler(stderr, nil)),
 		Compiled: []service.Module{module},
 	})
 	if err != nil {
@@ -80,11 +82,11 @@ func runNode(dir string) error {
 		return err
 	}
 	info := n.Info()
-	if err := json.NewEncoder(os.Stdout).Encode(Spec{"ready": true, "traffic": info.Traffic, "control": info.Control, "ca": info.CA}); err != nil {
+	if err := json.NewEncoder(stdout).Encode(Spec{"ready": true, "traffic": info.Traffic, "control": info.Control, "ca": info.CA}); err != nil {
 		return err
 	}
 	context.AfterFunc(ctx, func() {
-		time.AfterFunc(stoppingGrace, func() { fmt.Fprintln(os.Stdout, stoppingLine) })
+		time.AfterFunc(stoppingGrace, func() { _, _ = fmt.Fprintln(stdout, stoppingLine) })
 	})
 	return <-ended
 }

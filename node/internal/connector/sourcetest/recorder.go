@@ -66,7 +66,6 @@ type ledger struct {
 	warmups   map[string]int // by node
 	calls     map[int][]call // by message
 	successes map[int]int    // by message
-	order     []int          // messages, by their first success
 	faults    []string
 }
 
@@ -114,9 +113,7 @@ func (l *ledger) decode(input []byte) (b body, err error) {
 func (l *ledger) succeed(n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.successes[n]++; l.successes[n] == 1 {
-		l.order = append(l.order, n)
-	}
+	l.successes[n]++
 }
 
 // fault records a violation, which fails the scenario when it ends.
@@ -163,12 +160,12 @@ func (l *ledger) warmed() (messages, nodes int) {
 	return messages, len(l.warmups)
 }
 
-// summary returns the messages by their first success, and the number of further successes.
-func (l *ledger) summary() (order []int, duplicates int) {
+// duplicates counts the successes after the first of each message.
+func (l *ledger) duplicates() (duplicates int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, n := range l.successes {
 		duplicates += n - 1
 	}
-	return slices.Clone(l.order), duplicates
+	return duplicates
 }

@@ -85,13 +85,16 @@ func (s *source) maintain(every time.Duration) {
 	}
 }
 
+// failure returns why maintenance has stopped; nil while it runs.
+func (s *source) failure() error { return context.Cause(s.alive) }
+
 // Next implements [connector.Source].
 func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
 	for {
 		var err error
 		switch {
 		case s.alive.Err() != nil:
-			err = context.Cause(s.alive)
+			err = s.failure()
 		case len(s.ready) > 0:
 			row := s.ready[0]
 			s.ready[0], s.ready = loadedRow{}, s.ready[1:]
@@ -162,8 +165,8 @@ func (s *source) Prefetch() int {
 
 // Probe implements [connector.Prober].
 func (s *source) Probe(ctx context.Context) error {
-	if s.alive.Err() != nil {
-		return context.Cause(s.alive)
+	if err := s.failure(); err != nil {
+		return err
 	}
 	_, err := s.table.query(ctx, "SELECT 1 FROM "+s.table.Table+" WHERE 1 = 0", nil)
 	return err

@@ -3,7 +3,6 @@ package sql
 import (
 	"context"
 	"crypto/rand"
-
 	"fmt"
 	"maps"
 	"math"
