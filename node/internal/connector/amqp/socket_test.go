@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"io"
+	"math"
 	"testing"
 	"testing/iotest"
 )
@@ -50,4 +51,11 @@ func FuzzHeaders(f *testing.F) {
 			t.Errorf("%s became %v: %v, %v", in, table, err, table.Validate())
 		}
 	})
+}
+
+func TestNonFiniteHeadersBecomeStrings(t *testing.T) {
+	got, err := json.Marshal(valueToJSON([]any{math.NaN(), float32(math.Inf(1))}))
+	if want := `["NaN","+Inf"]`; err != nil || string(got) != want {
+		t.Errorf("got %s, %v; want %s", got, err, want)
+	}
 }

@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	"context"
 	"fmt"
-	"math"
 	"testing"
 	"time"
 
@@ -35,11 +34,11 @@ func TestDeclarationAndMetadata(t *testing.T) {
 	for range 3 {
 		check(t, p.Publish(p.queue, "orders.new", false, false, amqp091.Publishing{
 			MessageId: "m1", ContentType: "text/plain", ContentEncoding: "ISO-8859-1", Timestamp: time.Unix(1_700_000_000_000, 0),
-			Headers: amqp091.Table{"raw": []byte{255}, "nan": math.NaN(), "big": int64(1 << 60), "price": amqp091.Decimal{Scale: 2, Value: 1990}},
+			Headers: amqp091.Table{"raw": []byte{255}, "big": int64(1 << 60), "price": amqp091.Decimal{Scale: 2, Value: 1990}},
 		}))
 	}
 	d := next(t, source)
-	want := fmt.Sprintf(`{"amqp":{"content_type":"text/plain","exchange":%[1]q,"headers":{"big":"1152921504606846976","nan":"NaN","price":"19.90","raw":"/w=="},`+
+	want := fmt.Sprintf(`{"amqp":{"content_type":"text/plain","exchange":%[1]q,"headers":{"big":"1152921504606846976","price":"19.90","raw":"/w=="},`+
 		`"message_id":"m1","priority":0,"queue":%[1]q,"redelivered":false,"routing_key":"orders.new","timestamp":"2023-11-14T22:13:20Z"}}`, p.queue)
 	if got := text(d.Meta); got != want || d.Type != "text/plain; charset=iso-8859-1" || d.Key != "/orders.new" {
 		t.Errorf("got type %q, key %q and\n%s, want\n%s", d.Type, d.Key, got, want)
@@ -54,8 +53,11 @@ func TestMessageIDs(t *testing.T) {
 	p := newPeer(t).declare(nil)
 	source := must(receive(t, open(t, nil), p.channel()))(t)
 	messages := []amqp091.Publishing{
-		{Body: []byte("a")}, {Body: []byte("a")},
-		{MessageId: "reused", Body: []byte("a")}, {MessageId: "reused", Body: []byte("b")}, {MessageId: "\xff\x00", Body: []byte("a")},
+		{Body: []byte("a")},
+		{Body: []byte("a")},
+		{MessageId: "reused", Body: []byte("a")},
+		{MessageId: "reused", Body: []byte("b")},
+		{MessageId: "\xff\x00", Body: []byte("a")},
 	}
 	p.send(messages...)
 	seen := map[string]*connector.Delivery{}
