@@ -1,9 +1,6 @@
 package sdk
 
-import (
-	"encoding/json"
-	"time"
-)
+import "time"
 
 // MQTTMessage is a message to publish. At most one of JSON, Text and Base64 is its payload.
 type MQTTMessage struct {
@@ -47,17 +44,4 @@ type MQTTInfo struct {
 }
 
 // MQTT describes the MQTT message of the call; nil if there is none.
-func (c *Ctx) MQTT() *MQTTInfo { return transportInfo[MQTTInfo](c, "mqtt") }
-
-// transportInfo decodes what a transport reports about the call's message; nil if the message
-// came from another transport.
-func transportInfo[T any](c *Ctx, transport string) (info *T) {
-	if c.Message() == nil {
-		return nil
-	}
-	text, err := json.Marshal(c.Message().Meta[transport])
-	if err != nil || json.Unmarshal(text, &info) != nil {
-		return nil
-	}
-	return info
-}
+func (c *Ctx) MQTT() *MQTTInfo { return brokerInfo[MQTTInfo](c, "mqtt") }

@@ -55,9 +55,9 @@ type session struct {
 	resumed bool // the broker had a session with this client ID
 }
 
-// close disconnects, also from a frozen broker.
-func (s *session) close() {
-	ctx, cancel := context.WithTimeout(context.Background(), closeTime)
+// close disconnects, also from a frozen broker and after ctx has ended.
+func (s *session) close(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), closeTime)
 	defer cancel()
 	defer s.wire.bind(ctx)()
 	// Closing a socket with unread data resets it, and the broker may then discard what it has

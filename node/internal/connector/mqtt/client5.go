@@ -57,7 +57,7 @@ func connect5(ctx context.Context, w *wire, o options) (client, bool, error) {
 		c.maxPacket = int(*limit)
 	}
 	// Otherwise, calls would wait for a reconnect until their timeout.
-	context.AfterFunc(w.alive, func() { _ = c.state.Close() })
+	context.AfterFunc(w.alive, func() { _ = c.state.Close() }) //nolint:contextcheck // it outlives the login
 	return c, ack.SessionPresent, nil
 }
 

@@ -85,7 +85,7 @@ func (l *link) Ping(ctx context.Context) error {
 // Close implements [connector.Link].
 func (l *link) Close() error {
 	if l.publisher != nil {
-		l.publisher.close()
+		l.publisher.close(context.Background())
 	}
 	l.calls.Wait()
 	return nil
@@ -103,7 +103,7 @@ func (l *link) publishing(ctx context.Context) (*session, error) {
 		if l.publisher.wire.err() == nil {
 			return l.publisher, nil
 		}
-		l.publisher.close()
+		l.publisher.close(ctx)
 		l.publisher = nil
 	}
 	w, err := l.dial(ctx, 0)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	paho "github.com/eclipse/paho.mqtt.golang"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
@@ -19,8 +20,6 @@ import (
 	"signalbox.internal/node/internal/connector/mqtt"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/odb"
-
-	"github.com/prometheus/client_golang/prometheus"
 )
 
 type spec = sourcetest.Spec

@@ -47,17 +47,17 @@ func TestInvalidArguments(t *testing.T) {
 	t.Parallel()
 	f := newFixture(t, testkit.Port(t), 3, nil)
 	for args, want := range map[string]string{
-		`"topic":""`:                                       "without +, #",
-		`"topic":"a/#"`:                                    "without +, #",
-		`"topic":"a\u0000"`:                                "control characters",
-		`"topic":"a","qos":3`:                              "expected 0, 1 or 2",
-		`"topic":"a","text":"x","json":1`:                  "only one of",
-		`"topic":"a","base64":"?"`:                         "not valid base64",
-		`"topic":"a","headers":{"a":"\n"}`:                 "control character",
-		`"topic":"a","headers":{"a":"b"}`:                  "require MQTT 5",
-		`"topic":"a","response_topic":"+"`:                 "response_topic",
-		`"topic":"a","expires_ms":-1`:                      "expires_ms",
-		`"topic":"` + strings.Repeat("a", 1<<16) + `"`:     "topic is",
+		`"topic":""`:                                   "without +, #",
+		`"topic":"a/#"`:                                "without +, #",
+		`"topic":"a\u0000"`:                            "control characters",
+		`"topic":"a","qos":3`:                          "expected 0, 1 or 2",
+		`"topic":"a","text":"x","json":1`:              "only one of",
+		`"topic":"a","base64":"?"`:                     "not valid base64",
+		`"topic":"a","headers":{"a":"\n"}`:             "control character",
+		`"topic":"a","headers":{"a":"b"}`:              "require MQTT 5",
+		`"topic":"a","response_topic":"+"`:             "response_topic",
+		`"topic":"a","expires_ms":-1`:                  "expires_ms",
+		`"topic":"` + strings.Repeat("a", 1<<16) + `"`: "topic is",
 		`"topic":"a","json":{"$blob":"sbxblob_ABCDEFGHIJKLMNOPQRSTUVWXYZ"}`: "contains a blob",
 	} {
 		f.Refused("mqtt.publish", `{"connection":"broker",`+args+`}`, service.CodeArguments, want)

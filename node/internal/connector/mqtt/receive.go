@@ -45,9 +45,8 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 	if !s.session.resumed && known.established() {
 		s.log.Warn("the broker no longer has the channel's session; messages published in the meantime are lost", "client_id", clientID)
 	}
-	qos := byte(rules.QoS) //nolint:gosec // validated
-	if err := known.update(ctx, s.session, filters, qos, rules.Retained == "deliver", !v5 && sure && s.session.resumed); err != nil {
-		s.session.close()
+	if err := known.update(ctx, s.session, filters, rules, !v5 && sure && s.session.resumed); err != nil {
+		s.session.close(ctx)
 		return nil, err
 	}
 	s.downgrades = known.downgrades()

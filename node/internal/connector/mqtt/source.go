@@ -214,7 +214,7 @@ func (s *source) finish(e *entry, verdict connector.Verdict) (due []func() error
 
 // Close implements [connector.Source].
 func (s *source) Close() error {
-	s.session.close()
+	s.session.close(context.Background())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if lost := slices.DeleteFunc(s.queue, func(e *entry) bool { return e.qos > 0 || e.skip }); len(lost) > 0 {

@@ -116,6 +116,23 @@ func TestRemovedFiltersAreUnsubscribed(t *testing.T) {
 	}
 }
 
+func TestSharedSubscription(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, testservers.Mosquitto(t, nil).Port, 5, nil)
+	member := func(id string) *source {
+		return f.open(spec{"topics": "plant/#", "shared_group": "g", "client_id": id})
+	}
+	a, b := member("a"), member("b")
+	for range 4 {
+		f.publish("plant/a", "1", nil)
+	}
+	a.consume("1", "1")
+	b.next("1")
+	b.close()
+	member("b").consume("1", "1") // its share has waited for it
+	a.awaitBacklog(0)
+}
+
 func TestSharedFilterRemovedWhileTheNodeWasDown(t *testing.T) {
 	t.Parallel()
 	port := testservers.Mosquitto(t, nil).Port

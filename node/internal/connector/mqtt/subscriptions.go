@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
 )
 
 const cursorKey = "mqtt_session"
@@ -79,7 +80,8 @@ func (s *subscriptions) established() bool {
 
 // update makes the session's subscriptions match filters. With trusted, confirmed ones are not
 // requested again, because an MQTT 3.1.1 broker would resend its retained messages.
-func (s *subscriptions) update(ctx context.Context, c client, filters []string, qos byte, retained, trusted bool) error {
+func (s *subscriptions) update(ctx context.Context, c client, filters []string, rules *odb.MQTTSource, trusted bool) error {
+	qos, retained := byte(rules.QoS&1), rules.Retained == "deliver"
 	s.Unsure = false
 	for filter, g := range s.Filters {
 		if !trusted || g.Requested != qos || g.Granted < qos {
