@@ -38,6 +38,8 @@ linters:
     - sloglint
 
   settings:
+    misspell:
+      ignore-rules: [mosquitto]
     depguard:
       # The coarse arrows, so that an editor shows them at once. The layer rule is in layers_test.go.
       rules:
