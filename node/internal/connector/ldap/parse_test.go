@@ -36,22 +36,37 @@ func FuzzParameter(f *testing.F) {
 	for _, seed := range []string{"*)(uid=*", "a,b=c+d", " x ", "#", "\x00\xff", `\`, ":v"} {
 		f.Add(seed)
 	}
-	f.Fuzz(func(t *testing.T, value string) {
-		b := newBinder(map[string]connector.Value{"v": []byte(value)})
-		filter, err := b.filter("(uid=:v)")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if p, _ := goldap.CompileFilter(filter); p.Tag != goldap.FilterEqualityMatch || p.Children[1].Data.String() != value {
-			t.Errorf("%q becomes the filter %s", value, filter)
-		}
-		if dn, err := b.dn("dn", "uid=:v,dc=x"); err == nil {
-			if parsed, err := goldap.ParseDN(dn); err != nil || len(parsed.RDNs) != 2 || parsed.RDNs[0].Attributes[0].Value != value {
-				t.Errorf("%q becomes the DN %s (%v)", value, dn, err)
+	f.Fuzz(checkParameter)
+}
+
+func TestAllShortParameters(t *testing.T) {
+	t.Parallel()
+	alphabet := strings.Split(" #,+=\"\\<;*():a0é\x00\n\xff", "")
+	for _, a := range alphabet {
+		for _, b := range alphabet {
+			for _, c := range alphabet {
+				checkParameter(t, a+b+c)
 			}
 		}
-		_, _ = b.filter(value) // as a template, it must not panic
-	})
+	}
+}
+
+func checkParameter(t *testing.T, value string) {
+	t.Helper()
+	b := newBinder(map[string]connector.Value{"v": []byte(value)})
+	filter, err := b.filter("(uid=:v)")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if p, _ := goldap.CompileFilter(filter); p.Tag != goldap.FilterEqualityMatch || p.Children[1].Data.String() != value {
+		t.Errorf("%q becomes the filter %s", value, filter)
+	}
+	if dn, err := b.dn("dn", "uid=:v,dc=x"); err == nil {
+		if parsed, err := goldap.ParseDN(dn); err != nil || len(parsed.RDNs) != 2 || parsed.RDNs[0].Attributes[0].Value != value {
+			t.Errorf("%q becomes the DN %s (%v)", value, dn, err)
+		}
+	}
+	_, _ = b.filter(value) // as a template, it must not panic
 }
 
 // rangingServer returns at most three values of an attribute at a time, as Active Directory does
