@@ -181,7 +181,9 @@ func (c *converter) callers(j *job) {
 	case !noSecurity(name) && len(groups) > 0:
 		j.leave("list the allowed credentials in either security or groups and import again", "it requires both a credential and a group membership, but a Signalbox channel accepts any one of its credentials")
 	case !noSecurity(name):
-		if as := c.demanded(j, name); as != "" {
+		if s := c.find(familySecurity, name); s != nil && s.spec["type"] == "oauth2" {
+			j.leave("give the credential a jwks_url and import again", "its credential %s can fetch tokens but cannot verify them", shownName(name))
+		} else if as := c.demanded(j, name); as != "" {
 			j.set("security", []string{as})
 		}
 	case len(groups) > 0:

@@ -45,11 +45,12 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 			return importer.Result{}, odb.Errorf(odb.Invalid, "convert", "", "allowed network %d: %w", i+1, err)
 		}
 	}
-	c := &converter{cfg: cfg, current: map[string]json.RawMessage{}, byName: map[string]*job{}, claims: map[string]*job{}, used: map[string]bool{}, made: map[string]bool{}, unsaid: map[family]bool{}}
+	c := &converter{cfg: cfg, current: map[string]json.RawMessage{}, byName: map[string]*job{}, claims: map[string]*job{}, used: map[string]bool{}, made: map[string]bool{}, unsaid: map[family]bool{}, subscriptions: map[string][]*job{}}
 	for _, d := range cfg.Current {
 		c.current[d.Key()] = d.Spec
 	}
 	c.addCode(in)
+	in.expand()
 	if p := cfg.Placeholder; p != "" && !c.exists("service", p) {
 		return importer.Result{}, odb.Errorf(odb.NotFound, "convert", "service/"+p, "the placeholder service does not exist")
 	}
@@ -57,11 +58,16 @@ func Convert(in *Input, cfg Config) (importer.Result, error) {
 	c.prepare(in)
 	c.nameAll()
 	c.claimed()
-	for _, f := range []family{familySecurity, familyGroup, familyREST, familySQL, familyChannel, familyJob, familyCache} {
-		for _, j := range c.jobs {
-			if j.o.typ.family == f && !j.left() {
-				c.convert(j)
-			}
+	// What is referred to comes first: credentials, then connections, then channels.
+	order := func(j *job) family {
+		if j.o.typ.family >= familyConnectionOf {
+			return familyREST
+		}
+		return j.o.typ.family
+	}
+	for _, j := range slices.SortedStableFunc(slices.Values(c.jobs), func(a, b *job) int { return int(order(a) - order(b)) }) {
+		if !j.left() {
+			c.convert(j)
 		}
 	}
 	c.chain()
@@ -80,6 +86,8 @@ type converter struct {
 	made    map[string]bool // names of variables that we made up
 	notes   []string
 	unsaid  map[family]bool // of one of them the files do not say whether it is on
+
+	subscriptions map[string][]*job // by topic
 }
 
 // need is a variable with the object that needs it.
@@ -112,17 +120,23 @@ func (j *job) note(attr, text string, args ...any) {
 	j.notes = append(j.notes, importer.Note{Attribute: attr, Text: fmt.Sprintf(text, args...)})
 }
 
-func (j *job) set(field string, value any) { j.spec[field] = value }
+// set sets a field, or with OBJECT.FIELD one of a nested object.
+func (j *job) set(field string, value any) {
+	outer, inner, nested := strings.Cut(field, ".")
+	if !nested {
+		j.spec[field] = value
+		return
+	}
+	object, ok := j.spec[outer].(map[string]any)
+	if !ok {
+		object = map[string]any{}
+		j.spec[outer] = object
+	}
+	object[inner] = value
+}
 
 // text returns an attribute that is a text or a number, without blanks around it.
-func (j *job) text(names ...string) string {
-	for _, name := range names {
-		if s := strings.TrimSpace(scalarText(j.o.attrs[name])); s != "" {
-			return s
-		}
-	}
-	return ""
-}
+func (j *job) text(names ...string) string { return j.o.first(names...) }
 
 // exists reports whether the cluster has a definition; of a cluster that is not
 // known it has any.
@@ -135,7 +149,7 @@ func (c *converter) exists(kind, name string) bool {
 func (c *converter) prepare(in *Input) {
 	for _, o := range in.objects {
 		j := &job{o: o, spec: map[string]any{}}
-		c.jobs = append(c.jobs, j)
+		c.jobs, o.job = append(c.jobs, j), j
 		if o.typ.family == familyLeft {
 			j.leave(o.typ.do, "%s", cmp.Or(o.typ.why, "Signalbox has no equivalent kind"))
 			continue
@@ -198,28 +212,14 @@ func (c *converter) convert(j *job) {
 	} else if v := j.o.attrs["is_active"]; !ok && isSet(v) {
 		j.note("is_active", "neither true nor false; the definition is disabled")
 		j.set("enabled", false)
-	} else if !ok && (j.o.typ.family == familyChannel || j.o.typ.family == familyJob) {
+	} else if !ok && (j.o.typ.kind == "channel" || j.o.typ.family == familyJob) {
 		c.silent(j)
 	}
 	if d := j.text("description"); d != "" {
 		j.set("description", d)
 	}
-	switch j.o.typ.family {
-	case familySecurity:
-		c.security(j)
-	case familyGroup:
-		c.group(j)
-	case familyREST:
-		c.rest(j)
-	case familySQL:
-		c.sql(j)
-	case familyChannel:
-		c.channel(j)
-	case familyJob:
-		c.schedule(j)
-	case familyCache:
-		c.cache(j)
-	case familyLeft:
+	if convert := j.o.typ.convert; convert != nil {
+		convert(c, j)
 	}
 	if j.o.typ.kind == "" || j.left() {
 		return

@@ -50,14 +50,14 @@ func design() string {
 			b.WriteString(" (and `http_soap` with the matching `connection` and `transport: plain_http`)")
 		case familySecurity:
 			b.WriteString(" (and sections named after a credential type)")
-		case familyGroup, familySQL, familyJob, familyCache, familyLeft:
+		default:
 		}
 		if t.kind != "" {
 			b.WriteString(", imported as kind `" + t.kind + "`")
 		}
 		b.WriteString(":\n\n" + attributeTable(t.attrs()))
 	}
-	b.WriteString("\nCredential types: `basic_auth` becomes basic; `apikey` becomes apikey; `bearer_token` becomes apikey (with `static_token`, `is_static_token` or `static_header`) or jwt (with `jwks_url`). These types are skipped:\n\n")
+	b.WriteString("\nCredential types: `basic_auth` becomes basic; `apikey` becomes apikey; `bearer_token` becomes apikey (with `static_token`, `is_static_token` or `static_header`), jwt (with `jwks_url`) or oauth2 (with `auth_endpoint`). These types are skipped:\n\n")
 	for _, name := range sortedKeys(securityTypes()) {
 		if why := securityTypes()[name]; why != "" {
 			fmt.Fprintf(&b, "- `%s`: %s\n", name, why)

@@ -60,9 +60,10 @@ func TestSamples(t *testing.T) {
 	t.Parallel()
 	here := services("orders.create", "orders.get", "orders.ping", "orders.nightly", "orders.report", "bank.account.get", "bank.raw", "json.one", "later")
 	tests := map[string]zato.Config{
-		"modern.yaml":  {Current: here, LookupEnv: env(map[string]string{"STOCK_HOST": "https://stock.example"})},
-		"classic.yaml": {Current: here, Placeholder: "later", Services: map[string]string{"nobody": "later"}},
-		"classic.json": {Allow: []string{"10.0.0.0/8"}},
+		"modern.yaml":    {Current: here, LookupEnv: env(map[string]string{"STOCK_HOST": "https://stock.example"})},
+		"classic.yaml":   {Current: here, Placeholder: "later", Services: map[string]string{"nobody": "later"}},
+		"protocols.yaml": {Current: here},
+		"classic.json":   {Allow: []string{"10.0.0.0/8"}},
 	}
 	for file, cfg := range tests {
 		t.Run(file, func(t *testing.T) {

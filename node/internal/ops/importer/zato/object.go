@@ -25,6 +25,9 @@ func (o *object) classify() {
 	o.typ = typeOf(section)
 	if o.section == "zato_generic_connection" {
 		o.sub = orElse(scalarText(o.attrs["type_"]), scalarText(o.attrs["type"]))
+		if t := typeOf(strings.ReplaceAll(o.sub, "-", "_")); t != nil && t.family >= familyAMQP {
+			o.typ = t
+		}
 	}
 	if o.typ == nil && o.section == "http_soap" {
 		o.typ = &objectType{family: familyLeft, why: "its type cannot be determined from connection (channel or outgoing) and transport (plain_http or soap)"}

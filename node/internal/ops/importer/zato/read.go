@@ -43,6 +43,11 @@ type object struct {
 	line    int // of its first line; 0 is not known
 	attrs   map[string]any
 	sub     string // of a security definition: its type
+
+	job        *job
+	connection *object // of a channel that consumes messages
+	polled     bool    // a channel was split off this mailbox
+	token      bool    // it has inherited a WS-Security UsernameToken
 }
 
 // Read adds a file to the input, with the files that it includes. An error names

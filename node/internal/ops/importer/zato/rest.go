@@ -123,7 +123,7 @@ func (j *job) address() {
 // presented names the credential that the connection presents.
 func (c *converter) presented(j *job) {
 	name := j.text("security", "security_name", "sec_def", "sec_name")
-	if noSecurity(name) || name == byRBAC {
+	if noSecurity(name) || name == byRBAC || j.o.token {
 		return
 	}
 	as := c.demanded(j, name)
@@ -131,7 +131,7 @@ func (c *converter) presented(j *job) {
 		return
 	}
 	if s := c.find(familySecurity, name); s != nil && s.spec["type"] == "jwt" {
-		j.leave("fetch and send the token in a service", "its credential %s can verify tokens but cannot fetch them", shownName(name))
+		j.leave("create a credential of type oauth2 for the connection", "its credential %s can verify tokens but cannot fetch them", shownName(name))
 		return
 	}
 	j.set("security", as)
@@ -148,15 +148,17 @@ func hostOf(address string) string {
 
 // allow lets a connection reach what the user allows, and the private address that
 // stands in it: whoever wrote it down meant it.
-func (c *converter) allow(j *job, host string) {
+func (c *converter) allow(j *job, hosts ...string) {
 	allow := slices.Clone(c.cfg.Allow)
-	if host == "localhost" {
-		allow = append(allow, "127.0.0.1", "::1")
-		j.note("host", "private addresses are blocked by default; this connection is allowed to reach localhost")
-	}
-	if addr, err := netip.ParseAddr(host); err == nil && (addr.IsPrivate() || addr.IsLoopback()) {
-		allow = append(allow, addr.String())
-		j.note("host", "private addresses are blocked by default; this connection is allowed to reach %s", addr)
+	for _, host := range hosts {
+		if host == "localhost" {
+			allow = append(allow, "127.0.0.1", "::1")
+			j.note("host", "private addresses are blocked by default; this connection is allowed to reach localhost")
+		}
+		if addr, err := netip.ParseAddr(host); err == nil && (addr.IsPrivate() || addr.IsLoopback()) {
+			allow = append(allow, addr.String())
+			j.note("host", "private addresses are blocked by default; this connection is allowed to reach %s", addr)
+		}
 	}
 	if len(allow) > 0 {
 		j.set("allow", slices.Compact(allow))

@@ -68,7 +68,12 @@ func (c *converter) keep(j *job, attr, field, why string) {
 		Ref string `json:"ref"`
 	}
 	raw := c.current[j.o.typ.kind+"/"+j.as]
-	if json.Unmarshal(raw, &stored) == nil && json.Unmarshal(stored[field], &ref) == nil && ref.Ref != "" && !strings.HasPrefix(ref.Ref, "env:") {
+	for name := range strings.SplitSeq(field, ".") {
+		stored = nil
+		_ = json.Unmarshal(raw, &stored) // a missing field leaves nothing to decode
+		raw = stored[name]
+	}
+	if json.Unmarshal(raw, &ref) == nil && ref.Ref != "" && !strings.HasPrefix(ref.Ref, "env:") {
 		j.set(field, map[string]any{"ref": ref.Ref})
 		j.note(attr, "%s; the existing value is kept", why)
 		return
@@ -79,6 +84,15 @@ func (c *converter) keep(j *job, attr, field, why string) {
 	}
 	c.refer(j, field, name, why)
 	j.note(attr, "%s; set it with: signalbox set %s %s %s=-", why, j.o.typ.kind, importer.Quote(j.as), field)
+}
+
+// retain starts an object of settings from the cluster's, because it holds what the files lack and
+// an administrator has added, such as a host key or a WSDL.
+func (c *converter) retain(j *job, field string) {
+	var stored map[string]any
+	if json.Unmarshal(c.current[j.o.typ.kind+"/"+j.as], &stored) == nil && stored[field] != nil {
+		j.set(field, stored[field])
+	}
 }
 
 // refer makes a field a reference to a variable.

@@ -26,8 +26,8 @@ func securityTypes() map[string]string {
 		"oauth":              "OAuth 1.0 signatures are not supported",
 		"jwt":                "these tokens are issued by Zato's login service, which Signalbox does not have; use basic, or jwt with an identity provider's keys",
 		"ntlm":               "NTLM is not supported",
-		"wss":                "WS-Security is not supported",
-		"aws":                "AWS signatures are not supported",
+		"wss":                "a UsernameToken is copied to the outgoing SOAP connections that name it; for a channel, use a basic credential and set soap.username_token",
+		"aws":                "its access key is copied to the S3 connections that name it",
 		"openstack":          "OpenStack is not supported",
 		"openstack_security": "OpenStack is not supported",
 		"xpath_sec":          "credentials in the message body are not supported",
@@ -56,11 +56,14 @@ func securityAttributes() []attribute {
 		guarding(formed(isTexts, mapped("audience", "audience"))),
 		guarding(mapped("jwks_url", "jwks_url")),
 		formed(nil, mapped("claims", "claims")),
+		mapped("token_url", "auth_endpoint", "auth_server_url"),
+		mapped("grant, client_auth", "grant_type", "client_auth_method", "client_id_field", "client_secret_field", "data_format"),
+		formed(isTexts, mapped("scopes", "scopes")),
+		formed(nil, mapped("params", "extra_fields")),
 		noted(isTrue, "the credential's rate limit is not imported; set rate_limit on the channel", "is_rate_limit_active"),
 		noted(isSet, "the credential's rate limit is not imported; set rate_limit on the channel", "rate_limiting", "quota_tier"),
 		harmless("handled with is_rate_limit_active", "rate_limit_def", "rate_limit_type", "rate_limit_check_parent_def"),
-		harmless("a Zato storage detail, or applies to another credential type", "password_type", "sec_type", "auth_server_url", "auth_endpoint",
-			"client_id_field", "client_secret_field", "grant_type", "scopes", "extra_fields", "data_format", "client_auth_method", "jwt_algorithm",
+		harmless("a Zato storage detail, or applies to another credential type", "password_type", "sec_type", "jwt_algorithm",
 			"key_id", "private_key", "proto_version", "sig_method", "max_nonce_log", "ttl", "mode", "use_digest", "reject_empty_nonce_creat",
 			"reject_stale_tokens", "reject_expiry_limit", "nonce_freshness_time"),
 	)
@@ -120,8 +123,8 @@ func (c *converter) apiKey(j *job) {
 }
 
 // bearer makes what there is here of the three things that a bearer token is in
-// 4.x: a fixed token is an API key, a check of tokens is jwt, and there is no
-// client that fetches tokens. Exports of 4.x say of a fixed token that it is one, and
+// 4.x: a fixed token is an API key, a check of tokens is jwt, and a client that
+// fetches tokens is oauth2. Exports of 4.x say of a fixed token that it is one, and
 // do not have it.
 func (c *converter) bearer(j *job) {
 	fixed, said := truth(j.o.attrs["is_static_token"])
@@ -152,8 +155,7 @@ func (c *converter) bearer(j *job) {
 			}
 		}
 	default:
-		j.leave("fetch and send the token in a service, or give the connection a static token",
-			"fetching tokens from an authorization server is not supported")
+		c.oauth(j)
 	}
 }
 
