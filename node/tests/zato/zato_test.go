@@ -123,7 +123,7 @@ func TestProjectRunsAfterOneImport(t *testing.T) {
 	const command = "import zato testdata/shop"
 	s.run(command+" --dry-run", 0, "package shop can be deployed", "create channel/orders", "nothing was changed")
 	s.want("GET", "/stats", "", 404, "not_found")
-	s.run(command, 0, "package shop deployed", "api.order-api.create-order", "testdata/shop/src/api/misc.py:55:1: self.email is not supported", "cache/customers")
+	s.run(command, 0, "package shop deployed", "api.order-api.create-order", "testdata/shop/src/api/misc.py:55:1: self.sms is not supported", "cache/customers")
 	s.run(command, 0, "package shop unchanged", "nothing to change")
 
 	login := []string{"Authorization", "Basic c2hvcDpwbGFudGVkLXBhc3N3b3Jk"}
@@ -141,7 +141,7 @@ func TestProjectRunsAfterOneImport(t *testing.T) {
 	s.want("POST", "/raw", "\xff\x00", 200, "ff00 Bearer own", "Authorization", "Bearer own")
 	s.want("POST", "/raw", "a=1&a=2", 200, "613d3126613d32 None ['1', '2']", "Content-Type", "application/x-www-form-urlencoded")
 	failed := s.want("POST", "/mail", `{"to":"x"}`, 500, "internal")
-	s.run("trace "+s.stored(failed), 0, "src/api/misc.py:55", "self.email.smtp.get is not supported")
+	s.run("trace "+s.stored(failed), 0, "src/api/misc.py:55", "self.sms.twilio.get is not supported")
 
 	// A resent call has the same raw body, and no credentials.
 	failed = s.want("POST", "/raw?fail=once", "\xfe", 500, "internal", "Authorization", "Bearer planted")

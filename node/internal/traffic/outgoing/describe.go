@@ -16,6 +16,18 @@ type description struct {
 	Driver      string `json:"driver,omitempty"`
 	URL         string `json:"url,omitempty"` // without its query
 	ContentType string `json:"content_type,omitempty"`
+
+	Signature *signature `json:"signature,omitempty"` // of the SOAP operation that the arguments name
+}
+
+type signature struct {
+	Input  []string `json:"input"`
+	Output []string `json:"output"`
+}
+
+// signer is a link that knows the parameters of its operations.
+type signer interface {
+	Signature(operation string) (input, output []string, ok bool)
 }
 
 func describe(spec *odb.OutgoingSpec) description {
@@ -31,14 +43,24 @@ func describe(spec *odb.OutgoingSpec) description {
 
 // opDescribe returns the description of a connection, or null if it does not exist.
 func (m *Manager) opDescribe(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
-	var on connector.On
+	var on struct {
+		connector.On
+		Operation string `json:"operation"`
+	}
 	if err := service.DecodeArgs("outgoing.describe", args, &on); err != nil {
 		return nil, err
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if c := m.conns[on.Connection]; c != nil {
-		return c.description, nil
+	c := m.conns[on.Connection]
+	if c == nil {
+		return nil, nil
 	}
-	return nil, nil
+	d := c.description
+	if link, ok := c.link.(signer); ok && on.Operation != "" {
+		if input, output, ok := link.Signature(on.Operation); ok {
+			d.Signature = &signature{input, output}
+		}
+	}
+	return d, nil
 }

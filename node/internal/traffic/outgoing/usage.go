@@ -1,6 +1,7 @@
 package outgoing
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,18 +14,19 @@ import (
 // mostPlaces is how many source locations a problem lists.
 const mostPlaces = 5
 
-// Resolve returns the uses of a service with the names of the connections that they reach. If a
-// REST and an SQL connection share a name, the Zato importer adds a suffix to one of them, and
+// Resolve returns the uses of a service with the names of the connections that they reach. If two
+// connections of different types share a name, the Zato importer adds a suffix to one of them, and
 // Zato services, which are those that parse their own input, find it under its original name.
 func Resolve(snap *odb.Snapshot, s service.Spec, uses []service.Use) []service.Use {
 	if !s.Unparsed {
 		return uses
 	}
+	types := map[string]string{"soap": "http", "mail": "smtp", "file": "ftp"}
 	has := func(name, kind string) bool {
 		spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
-		return ok && spec.Type == kind
+		return ok && spec.Type == cmp.Or(types[kind], kind)
 	}
-	suffixes := map[string]string{"http": "-rest", "sql": "-sql"}
+	suffixes := map[string]string{"http": "-rest", "sql": "-sql", "soap": "-soap", "mail": "-smtp", "file": "-ftp"}
 	uses = slices.Clone(uses)
 	for i, u := range uses {
 		if renamed := u.Name + suffixes[u.Kind]; !has(u.Name, u.Kind) && has(renamed, u.Kind) {

@@ -132,7 +132,9 @@ class Context:
         `id` deduplicates, and messages with the same `key` keep their order. After the error "topic.outcome_unknown"
         the message may have been stored; publish it again with the same `id`.
         """
-        return convert(self.host("topic.publish", {"topic": topic, "body": body, **given(id=id, key=key, delay=duration(delay))}), Published)
+        return convert(
+            self.host("topic.publish", {"topic": topic, "body": body, **given(id=id, key=key, delay=duration(delay))}), Published
+        )
 
     def remaining(self) -> timedelta | None:
         """Returns the time until the deadline."""

@@ -142,7 +142,8 @@ func TestObjects(t *testing.T) {
 		"header perhaps":     {"security", `type: apikey, username: X-API-Token, password: planted-x`, importer.Changed, `"header":"X-API-Token"`, "used as one"},
 		"user of a key":      {"security", `type: apikey, username: enmasse, password: planted-x`, importer.Taken, `"username":"enmasse"`, ""},
 		"claims":             {"security", `type: bearer_token, jwks_url: "https://id.example/keys", claims: [a=b, c]`, importer.Left, "", "name=value"},
-		"token service":      {"security", `type: bearer_token, auth_endpoint: "https://id.example"`, importer.Left, "", "fetching tokens"},
+		"token service":      {"security", `type: bearer_token, auth_endpoint: "https://id.example", username: u, password: planted-x`, importer.Taken, `"type":"oauth2"`, ""},
+		"password grant":     {"security", `type: bearer_token, auth_endpoint: "https://id.example", grant_type: password`, importer.Left, "", "grant type"},
 		"its own limit":      {"security", `type: basic_auth, username: u, password: planted-x, is_rate_limit_active: true, rate_limit_def: "*=1/m"`, importer.Changed, `"username":"u"`, "credential's rate limit"},
 		"number as password": {"security", `type: basic_auth, username: u, password: 0123456789`, importer.Taken, `"password":"0123456789"`, ""},
 

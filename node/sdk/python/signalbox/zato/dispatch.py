@@ -6,7 +6,7 @@ from contextlib import nullcontext
 from typing import Any
 
 from .. import codec, dbapi
-from . import errors, facades, values
+from . import errors, facades, soap, values
 from .scope import Scope
 from .service import Service, instance, name_of
 from .simpleio import Declaration
@@ -67,6 +67,8 @@ class Runner:
         if old:
             service.validate_input()
         getattr(service, handler)()
+        if getattr(vars(service.request).get("amqp"), "rejected", False):
+            raise errors.BadRequest(scope.cid, "the service rejected the message")
         if old:
             service.validate_output()
         _hook(service, "after_handle")
@@ -85,6 +87,8 @@ class Runner:
         status = response._status()
         reply = codec.given(status=None if status == 200 else status, headers=headers or None)
         kind = response.content_type or scope.unparsed.get("responseType")
+        if scope.http.get("soap") and isinstance(value, str | bytes):
+            value, kind = soap.enveloped(value, scope.http["soap"]["version"])
         if isinstance(value, str | bytes):
             usual = {"json": "application/json", "xml": "application/xml"}.get(form or "", "text/plain; charset=utf-8")
             reply.update(codec.content(value), content_type=kind or usual)

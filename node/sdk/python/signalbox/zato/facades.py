@@ -18,7 +18,7 @@ from .scope import Scope
 from .unsupported import Partial, fail
 
 _SECRET = re.compile("password|secret|token|auth_data|api_?key", re.IGNORECASE)
-_CHANNELS = {"http": "http-soap", "async": "invoke-async", "scheduler": "scheduler"}
+_CHANNELS = {"http": "http-soap", "async": "invoke-async", "scheduler": "scheduler", "amqp": "amqp", "topic": "publish"}
 
 
 def utcnow() -> datetime:

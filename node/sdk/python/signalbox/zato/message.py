@@ -12,6 +12,7 @@ from urllib.parse import urlencode
 from . import models
 from .bunch import Bunch, bunchify
 from .errors import BadRequest
+from .messaging import AMQPRequest
 from .scope import Scope
 from .simpleio import Declaration, Output
 from .values import Body, dumps, fields, is_element, parse_xml
@@ -70,6 +71,12 @@ class Request:
         result = HTTP(self, self._scope.http or {})
         result.method = result.method or (self._scope.options.get("wsgi_environ") or {}).get("REQUEST_METHOD")
         return result
+
+    @cached_property
+    def amqp(self) -> AMQPRequest | None:
+        if self._scope.channel != "amqp":
+            return None
+        return AMQPRequest(self._scope.run("call.message", None), self.raw_request)
 
     @cached_property
     def channel_params(self) -> Bunch:

@@ -14,6 +14,7 @@ from typing import Any
 
 from . import bunch, elements, errors, facades, models, values
 from .bunch import Bunch
+from .mail import SMTPMessage
 from .service import Service
 
 
@@ -46,6 +47,7 @@ NAMES: dict[str, Any] = {
     "Service": Service,
     "AdminService": Service,
     "AdminSIO": type("AdminSIO", (), {}),
+    "SMTPMessage": SMTPMessage,
     "Model": models.Model,
     "Integer": elements.Int,
     "Boolean": elements.Bool,
@@ -62,7 +64,7 @@ NAMES: dict[str, Any] = {
     "as_bool": elements.Bool("").read,
     "DATA_FORMAT": _FORMATS,
     "SIMPLE_IO": Bunch(FORMAT=_FORMATS),
-    "CHANNEL": _constants("http-soap", "invoke", "invoke-async", "scheduler", "amqp", "service", "startup-service", "websocket"),
+    "CHANNEL": _constants("http-soap", "invoke", "invoke-async", "scheduler", "amqp", "publish", "service", "startup-service", "websocket"),
     "URL_TYPE": _constants("plain_http", "soap"),
     "CONTENT_TYPE": Bunch(JSON="application/json", PLAIN_XML="application/xml"),
     "CACHE": Bunch(TYPE=_constants("builtin", "memcached")),

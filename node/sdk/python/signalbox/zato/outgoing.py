@@ -2,10 +2,13 @@
 
 import re
 from collections.abc import Callable
+from functools import cached_property
 from typing import Any
 
 from .scope import Scope
 from .unsupported import Partial
+
+_ALSO = {"ftp": "sftp"}
 
 
 def clean_name(name: str) -> str:
@@ -27,7 +30,7 @@ class Store:
             # The importer adds the suffix if connections of two types have the same name.
             for candidate in dict.fromkeys((name, clean_name(name), f"{clean_name(name)}-{self._suffix}")):
                 description = self._scope.run("outgoing.describe", {"connection": candidate})
-                if description and description["type"] == self._kind:
+                if description and description["type"] in (self._kind, _ALSO.get(self._kind)):
                     self._found[name] = self._wrap(self._scope, candidate, description)
                     break
         return self._found.get(name, default)
@@ -53,9 +56,30 @@ def _sql(scope: Scope, name: str, description: dict[str, Any]) -> Any:
     return Pool(scope, name, description["driver"])
 
 
+def _soap(scope: Scope, name: str, _: dict[str, Any]) -> Any:
+    from .soap import Connection
+
+    return Connection(scope, name)
+
+
+def _ftp(scope: Scope, name: str, _: dict[str, Any]) -> Any:
+    from .ftp import Files
+
+    return Files(scope, name)
+
+
 class Outgoing(Partial):
     _label = "self.outgoing"
 
     def __init__(self, scope: Scope) -> None:
         self.rest = self.plain_http = Store(scope, "http", "rest", _rest)
         self.sql = Store(scope, "sql", "sql", _sql)
+        self.soap = Store(scope, "http", "soap", _soap)
+        self.ftp = Store(scope, "ftp", "ftp", _ftp)
+        self._scope = scope
+
+    @cached_property
+    def amqp(self) -> Any:
+        from .messaging import AMQP
+
+        return AMQP(self._scope)

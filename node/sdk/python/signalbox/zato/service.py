@@ -17,6 +17,8 @@ from . import config, errors, facades, message, values
 from .bunch import Bunch, bunchify
 from .cache import Caches
 from .kvdb import KVDB
+from .mail import Email
+from .messaging import AMQP, MessageID, PubSub
 from .outgoing import Outgoing
 from .scope import Handoff, Scope
 from .simpleio import Declaration
@@ -31,9 +33,9 @@ _OPTIONS = frozenset(
 )
 
 UNSUPPORTED = frozenset(
-    "amqp audit_pii broker_client cassandra_conn cassandra_query cloud commands def_ definition email im invoke_by_id invoke_by_impl_name "  # noqa: SIM905
+    "audit_pii broker_client cassandra_conn cassandra_query cloud commands def_ definition im invoke_by_id invoke_by_impl_name "  # noqa: SIM905
     "invoke_retry keysight microsoft msg new_instance odb "
-    "patterns publish pubsub rules schedule search sms sso static_config translate vault worker_store".split()
+    "patterns rules schedule search sms sso static_config translate vault worker_store".split()
 )
 
 local: dict[str, type["Service"]] = {}
@@ -146,6 +148,21 @@ class Service:
     @cached_property
     def rest(self) -> Any:
         return Outgoing(self._zato).rest
+
+    @cached_property
+    def amqp(self) -> AMQP:
+        return AMQP(self._zato)
+
+    @cached_property
+    def email(self) -> Email:
+        return Email(self._zato)
+
+    @cached_property
+    def pubsub(self) -> PubSub:
+        return PubSub(self._zato)
+
+    def publish(self, topic_name: str, data: Any = None, **keywords: Any) -> MessageID:
+        return PubSub(self._zato).publish(topic_name, data, **keywords)
 
     @cached_property
     def kvdb(self) -> KVDB:

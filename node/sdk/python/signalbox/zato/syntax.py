@@ -89,8 +89,8 @@ def uses(node: ast.AST) -> Iterator[tuple[str, ast.expr]]:
             return
     elif isinstance(node, ast.Attribute) and _chain(node) == ["self", "cache", "default"]:
         yield "cache", ast.copy_location(ast.Constant("default"), node)
-    if name and len(owner) > 1 and (owner[-2] in ("out", "outgoing") or owner == ["self", "rest"]):
-        kind = {"rest": "http", "plain_http": "http", "sql": "sql"}.get(owner[-1])
+    if name and len(owner) > 1 and (owner[-2] in ("out", "outgoing") or owner in (["self", "rest"], ["self", "email", "smtp"])):
+        kind = {"rest": "http", "plain_http": "http", "sql": "sql", "soap": "soap", "ftp": "file", "smtp": "mail"}.get(owner[-1])
         if kind:
             yield kind, _cleaned(name)
 
@@ -143,7 +143,7 @@ def _aliased(tree: ast.Module) -> dict[ast.AST, list[str]]:
 
 
 def _problems(node: ast.AST, own: set[str], aliased: dict[ast.AST, list[str]]) -> Iterator[str]:
-    from . import cache, facades, kvdb, names, service
+    from . import cache, facades, kvdb, messaging, names, service
 
     if (
         isinstance(node, ast.ImportFrom)
@@ -168,12 +168,14 @@ def _problems(node: ast.AST, own: set[str], aliased: dict[ast.AST, list[str]]) -
             "cache": cache.Caches,
             "cache.default": cache.Cache,
             "server": facades.Server,
+            "pubsub": messaging.PubSub,
             "time": facades.Time,
             "crypto": facades.Crypto,
         }
         if (
             (not path and last in service.UNSUPPORTED)
-            or (path in ("out", "outgoing") and last not in ("rest", "plain_http", "sql"))
+            or (path in ("out", "outgoing") and last not in ("rest", "plain_http", "sql", "soap", "ftp", "amqp"))
+            or (path == "email" and last != "smtp")
             or (path in partial and not hasattr(partial[path], last))
         ):
             yield explain(".".join(chain))

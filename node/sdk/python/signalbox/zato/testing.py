@@ -29,6 +29,9 @@ def _run(ctx: FakeContext, cls: type[service.Service], profile: str | None, urls
         name = arguments["connection"]
         if name in ctx._conn.get("http", ()):
             return {"type": "http", "url": urls.get(name, "http://localhost")}
+        for group, kind in {"amqp": "amqp", "mail": "smtp", "soap": "http", "file": "ftp"}.items():
+            if name in ctx._conn.get(group, ()) and operation not in ctx._fakes:
+                return {"type": kind}
         return ctx.host(operation, arguments) if operation in ctx._fakes else None
 
     def invoke(name: str, data: bytes, handoff: Handoff) -> bytes:

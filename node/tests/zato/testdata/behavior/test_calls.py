@@ -179,11 +179,11 @@ def test_bunch():
 
 
 def test_unsupported_api_fails_only_when_called():
-    from zato.common import PUBSUB, SMTPMessage
+    from zato.common import PUBSUB, IMAPMessage
     from zato.common.util import get_config
 
     assert PUBSUB.DEFAULT is not None
-    for work in (lambda s: SMTPMessage(), lambda s: get_config(), lambda s: s.outgoing.soap["a"], lambda s: s.pubsub.publish("a")):
+    for work in (lambda s: IMAPMessage(), lambda s: get_config(), lambda s: s.outgoing.odoo["a"], lambda s: s.pubsub.subscribe("a")):
         try:
             within(work)
         except NotImplementedError as error:

@@ -52,4 +52,4 @@ class Mail(Service):
     def handle(self):
         recipient = self.request.input.to
         self.logger.info("sending to %s", recipient)
-        self.email.smtp.get("default").conn.send(recipient)
+        self.sms.twilio.get("default").conn.send(recipient)

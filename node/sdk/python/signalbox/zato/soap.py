@@ -1,0 +1,112 @@
+"""`self.outgoing.soap`: raw XML requests, and a client for the operations of the connection's WSDL."""
+
+from collections.abc import Callable
+from functools import cached_property, partial
+from typing import Any
+
+from .. import codec
+from ..errors import ServiceError
+from . import values
+from .bunch import Bunch, bunchify
+from .scope import Scope
+from .unsupported import Partial
+
+_ENVELOPES = {"1.1": "http://schemas.xmlsoap.org/soap/envelope/", "1.2": "http://www.w3.org/2003/05/soap-envelope"}
+
+
+def _xml(data: Any) -> str:
+    if values.is_element(data):
+        data = values.format_xml(data)
+    text = data.decode() if isinstance(data, bytes) else str(data)
+    return text.partition("?>")[2] if text.lstrip().startswith("<?xml") else text
+
+
+def _envelope(text: str) -> Any:
+    """Returns the root element if the text is a SOAP envelope."""
+    try:
+        root = values.parse_xml(text.encode())
+    except SyntaxError:
+        return None
+    return root if root.tag in ("{" + namespace + "}Envelope" for namespace in _ENVELOPES.values()) else None
+
+
+def enveloped(data: str | bytes, version: str) -> tuple[str, str]:
+    """Returns the response of a SOAP channel for XML that a service has assigned, and its content type."""
+    text = _xml(data)
+    if _envelope(text) is None:
+        text = f'<s:Envelope xmlns:s="{_ENVELOPES[version]}"><s:Body>{text}</s:Body></s:Envelope>'
+    return text, ("text/xml" if version == "1.1" else "application/soap+xml") + "; charset=utf-8"
+
+
+class Response:
+    ok = True
+
+    def __init__(self, result: dict[str, Any]) -> None:
+        self.status_code, self.text = result["status"], result.get("xml", "")
+        self.content = self.text.encode()
+
+    @cached_property
+    def data(self) -> Any:
+        return values.parse_xml(self.content) if self.text else None
+
+
+class _Operations:
+    def __init__(self, call: Callable[..., Any]) -> None:
+        self._call = call
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return partial(self._call, name)
+
+
+class Client(Partial):
+    """Offers the part of suds that calls operations."""
+
+    _label = "the SOAP client"
+
+    def __init__(self, scope: Scope, name: str) -> None:
+        self._scope, self._name = scope, name
+        self.service = _Operations(self._call)
+        self.factory = Bunch(create=lambda _: Bunch())
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *_: Any) -> None:
+        return None
+
+    def _call(self, operation: str, /, *args: Any, **keywords: Any) -> Any:
+        signature = self._scope.run("outgoing.describe", {"connection": self._name, "operation": operation}).get("signature")
+        if signature is None and args:
+            raise TypeError(f"{self._name} has no WSDL with the operation {operation}; upload one with soap.wsdl=@FILE")
+        inputs, outputs = (signature["input"], signature["output"]) if signature else ((), ())
+        if len(args) > len(inputs):
+            raise TypeError(f"{operation} takes {len(inputs)} arguments, but got {len(args)}")
+        body = {name: value for name, value in (dict(zip(inputs, args, strict=False)) | keywords).items() if value is not None}
+        result = self._scope.run("soap.call", {"connection": self._name, "operation": operation, "body": body})["body"]
+        return bunchify(result.get(outputs[0]) if len(outputs) == 1 and isinstance(result, dict) else result)
+
+
+class Connection(Partial):
+    _label = "self.outgoing.soap[…]"
+
+    def __init__(self, scope: Scope, name: str) -> None:
+        self._scope, self.name, self.conn = scope, name, self
+
+    def client(self) -> Client:
+        return Client(self._scope, self.name)
+
+    def send(self, cid: str, data: Any = "", *_: Any, headers: dict[str, str] | None = None, **__: Any) -> Response:
+        """Sends XML as the body. Of an envelope, only the body is used. A fault raises ServiceError."""
+        text = _xml(data)
+        if (root := _envelope(text)) is not None:
+            if root.find("{*}Header/*") is not None:
+                raise ServiceError("invalid_arguments", "SOAP headers in an envelope are not sent; use the connection's soap settings", 500)
+            text = "".join(map(_xml, root.findall("{*}Body/*")))
+        http = dict(headers or {})
+        action = next((http.pop(name).strip('"') for name in list(http) if name.lower() == "soapaction"), None)
+        arguments = codec.given(action=action, http_headers=http or None)
+        return Response(self._scope.run("soap.call", {"connection": self.name, "xml": text, **arguments}))
+
+    post = send
