@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"signalbox.internal/node/internal/ops/importer"
 	"signalbox.internal/odb"
 )
 
@@ -164,6 +165,6 @@ func (c *converter) subscription(j *job) {
 	j.o.attrs["service"] = name
 	c.source(j, "topic")
 	topic := j.text("topic_name")
-	j.set("topic.name", topic)
+	j.set("topic.name", importer.CleanName(topic))
 	c.subscriptions[topic] = append(c.subscriptions[topic], j)
 }

@@ -7,7 +7,7 @@ from typing import Any
 from .. import codec
 from . import values
 from .bunch import Bunch
-from .outgoing import Store
+from .outgoing import Store, clean_name
 from .scope import Scope
 from .unsupported import Partial
 
@@ -38,7 +38,7 @@ class PubSub(Partial):
             data = {key: value for key, value in keywords.items() if key not in _OPTIONS} or ""
         body = json.loads(values.encode(data.decode() if isinstance(data, bytes) else data))
         options = codec.given(id=keywords.get("msg_id"), key=keywords.get("group_id"))
-        return MessageID(self._scope.run("topic.publish", {"topic": topic_name, "body": body, **options})["id"])
+        return MessageID(self._scope.run("topic.publish", {"topic": clean_name(topic_name), "body": body, **options})["id"])
 
 
 class AMQP(Partial):

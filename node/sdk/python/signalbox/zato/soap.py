@@ -80,7 +80,7 @@ class Client(Partial):
         signature = self._scope.run("outgoing.describe", {"connection": self._name, "operation": operation}).get("signature")
         if signature is None and args:
             raise TypeError(f"{self._name} has no WSDL with the operation {operation}; upload one with soap.wsdl=@FILE")
-        inputs, outputs = (signature["input"], signature["output"]) if signature else ((), ())
+        inputs, outputs = (signature["input"], signature["output"]) if signature else ([], [])
         if len(args) > len(inputs):
             raise TypeError(f"{operation} takes {len(inputs)} arguments, but got {len(args)}")
         body = {name: value for name, value in (dict(zip(inputs, args, strict=False)) | keywords).items() if value is not None}

@@ -22,7 +22,7 @@ def test_publish():
     ctx = FakeContext()
     assert within(lambda s: s.pubsub.publish("/orders/new", data={"n": 1}, msg_id="m1", has_gd=True), ctx=ctx).msg_id == "m1"
     within(lambda s: s.publish("orders", n=2, priority=7), ctx=ctx)
-    assert ctx.published == [{"topic": "/orders/new", "body": {"n": 1}, "id": "m1"}, {"topic": "orders", "body": {"n": 2}}]
+    assert ctx.published == [{"topic": "orders-new", "body": {"n": 1}, "id": "m1"}, {"topic": "orders", "body": {"n": 2}}]
 
 
 def test_amqp():
