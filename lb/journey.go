@@ -135,7 +135,12 @@ func (b *Balancer) forward(j *journey, one *Backend) outcome {
 	one.flights.add(mine)
 	defer one.flights.remove(mine)
 	one.figures.inFlight.Add(1)
-	defer one.figures.inFlight.Add(-1)
+	tunneled := false
+	defer func() {
+		if !tunneled {
+			one.figures.inFlight.Add(-1)
+		}
+	}()
 	if j.failed != admitted {
 		one.figures.retries.Add(1)
 	}
@@ -148,8 +153,12 @@ func (b *Balancer) forward(j *journey, one *Backend) outcome {
 	b.budget.earn()
 	began := j.now
 	j.code = ""
-	res := one.pool.Forward(j.w, j.r, upstream.Options{Header: j.describe(), Line: &mine.line, OnHeader: func(_ int, h http.Header) bool {
-		return b.takesAnswer(j, one, h)
+	res := one.pool.Forward(j.w, j.r, upstream.Options{Header: j.describe(), Line: &mine.line, OnHeader: func(status int, h http.Header) bool {
+		taken := b.takesAnswer(j, one, h)
+		if tunneled = taken && status == http.StatusSwitchingProtocols; tunneled {
+			b.switched(j, one, began)
+		}
+		return taken
 	}})
 	if watched {
 		t.exchanged(res)
@@ -161,6 +170,8 @@ func (b *Balancer) forward(j *journey, one *Backend) outcome {
 		defer one.trial.Store(false)
 	}
 	switch {
+	case tunneled && res.Begun: // how a long connection ends says nothing about the node
+		return answered
 	case res.Dropped:
 		return b.passedOn(j, one)
 	case res.Err == nil:
@@ -184,6 +195,20 @@ func (b *Balancer) forward(j *journey, one *Backend) outcome {
 		j.failed, j.paid = refusedLost, mine.paid.Load()
 	}
 	return uncertain
+}
+
+// switched completes the request of a tunnel, which then counts neither as load nor as latency.
+func (b *Balancer) switched(j *journey, one *Backend, began int64) {
+	now := b.clock()
+	one.figures.inFlight.Add(-1)
+	one.figures.count(now, began)
+	if one.troubled.Load() {
+		one.worked(now)
+	}
+	if j.trial {
+		j.trial = false
+		one.trial.Store(false)
+	}
 }
 
 // takesAnswer looks at the header of a node's answer, and reports whether it is for the client.

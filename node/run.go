@@ -124,6 +124,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	defer cancel()
 	n.admin.Drain(calls)
 	n.intake.Leave(calls)
+	n.channels.CloseSockets(calls)
 	n.schedule.Leave(context.Background(), time.Second)
 	n.floating.Leave(context.Background())
 	n.mesh.Tell(context.Background())
@@ -186,6 +187,7 @@ func (n *Node) drain() {
 	var runs, calls sync.WaitGroup
 	calls.Go(func() { n.admin.Drain(ctx) })
 	calls.Go(func() { n.intake.Leave(ctx) })
+	calls.Go(func() { n.channels.CloseSockets(ctx) })
 	runs.Go(func() { n.schedule.Leave(ctx, n.cfg.DrainTimeout) })
 	n.mesh.Leave(context.Background())
 	n.floating.Leave(ctx)

@@ -56,6 +56,9 @@ type ChannelSpec struct {
 	Nodes       string   `json:"nodes" title:"Nodes" help:"all: every node consumes, unless the source permits only one consumer; one: one node consumes, and another takes over if it fails. Any other value is the name of the only node that consumes." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" default:"all"`
 	ExpectEvery Duration `json:"expect_every" title:"Expect a message every" help:"Report a problem if no message has arrived for this long. 0s disables the check." when:"transport=file,topic,amqp,mqtt,kafka,sql,imap,websocket" example:"26h"`
 
+	Upgrade string      `json:"upgrade" title:"Upgrade" help:"websocket: accept WebSocket connections instead of requests. Each message calls the service, and its result is sent back." enum:"none,websocket" default:"none" when:"transport=http"`
+	Socket  SocketRules `json:"socket" title:"WebSocket server" help:"Settings of a channel with upgrade=websocket." when:"upgrade=websocket"`
+
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http"`
 
 	XML         XMLRules        `json:"xml" title:"XML" help:"How XML requests and responses map to objects."`
@@ -143,6 +146,7 @@ func (s *ChannelSpec) validateTransport(f *Faults) {
 	case TransportHTTP:
 		s.validateSOAP(f)
 		s.validateAsync(f)
+		s.validateUpgrade(f)
 	case TransportTopic:
 		s.validateTopic(f)
 	case "amqp":

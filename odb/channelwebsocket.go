@@ -1,6 +1,51 @@
 package odb
 
-// WebSocketSource holds the settings of a channel with the transport websocket.
-type WebSocketSource struct{}
+import (
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+)
 
-func (s *ChannelSpec) validateWebSocket(*Faults) {}
+// UpgradeWebSocket is the [ChannelSpec.Upgrade] of an HTTP channel that accepts WebSocket connections.
+const UpgradeWebSocket = "websocket"
+
+// WebSocketSource holds the settings of a channel with the transport websocket.
+type WebSocketSource struct {
+	Subscribe string `json:"subscribe" title:"Subscribe message" help:"A text message that is sent each time the channel connects." multiline:"true"`
+}
+
+// SocketRules hold the settings of an HTTP channel with upgrade=websocket.
+type SocketRules struct {
+	Origins        []string `json:"origins" title:"Origins" help:"Origins whose web pages may connect, or * for any. Pages from the channel's own host and clients that send no Origin header can always connect." example:"https://shop.example"`
+	Subprotocols   []string `json:"subprotocols" title:"Subprotocols" help:"Accepted subprotocols, in order of preference. If any are listed, a client must offer one of them." example:"ocpp1.6"`
+	PingEvery      Duration `json:"ping_every" title:"Ping interval" help:"How often a client is pinged and its credentials are checked again. It is disconnected if it does not respond within another interval." default:"30s"`
+	MaxConnections int      `json:"max_connections" title:"Max connections" help:"How many clients can be connected to one node. Others receive 503." default:"1000" min:"1" max:"1000000"`
+}
+
+func (s *ChannelSpec) validateWebSocket(*Faults) {} // its only setting is free text
+
+func (s *ChannelSpec) validateUpgrade(f *Faults) {
+	if s.Upgrade != UpgradeWebSocket {
+		return
+	}
+	conflict := func(field string, set bool, why string) {
+		if set {
+			f.Add(field, "cannot be combined with upgrade=websocket: %s", why)
+		}
+	}
+	conflict("/method", s.Method != http.MethodGet, "the handshake is a GET request")
+	conflict("/async", s.Async, "call ctx.publish in the service instead")
+	conflict("/body", s.Body == "none" || s.Body == BodySOAP, "choose the format of the messages")
+	conflict("/multipart", s.Multipart, "messages have no parts")
+	conflict("/compress", s.Compress, "messages are not compressed")
+	if s.Socket.PingEvery.Std() < 100*time.Millisecond {
+		f.Add("/socket/ping_every", "must be at least 100ms")
+	}
+	for i, origin := range s.Socket.Origins {
+		if u, err := url.Parse(origin); origin != "*" && (err != nil || u.Host == "" || origin != u.Scheme+"://"+u.Host) {
+			f.Add("/socket/origins/"+strconv.Itoa(i), "must be * or an origin such as https://shop.example, got %q", origin)
+		}
+	}
+	checkSubprotocols(f, "/socket/subprotocols/", s.Socket.Subprotocols)
+}

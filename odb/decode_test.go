@@ -102,7 +102,7 @@ func TestDecodeFaults(t *testing.T) {
 		"outgoing, bad URL":     {"outgoing", `{"url":"partner.example/x"}`, []string{`/url: must be a URL such as https://api.partner.example/v1, got "partner.example/x"`}},
 		"outgoing, password":    {"outgoing", `{"url":"https://u:hunter2@h/"}`, []string{"/url: must not contain credentials; put them in a security definition and reference it in the security field"}},
 		"outgoing, host param":  {"outgoing", `{"url":"https://{host}/x"}`, []string{"/url: has a parameter in the host; parameters are allowed only in the path"}},
-		"outgoing, sql":         {"outgoing", `{"type":"sql","host":"h","database":"d","url":"https://h/"}`, []string{"/url: url applies only when type is http"}},
+		"outgoing, sql":         {"outgoing", `{"type":"sql","host":"h","database":"d","url":"https://h/"}`, []string{"/url: url applies only when type is http or websocket"}},
 		"outgoing, sql host":    {"outgoing", `{"type":"sql","database":"d"}`, []string{"/host: host is required for postgres"}},
 		"outgoing, sqlite path": {"outgoing", `{"type":"sql","driver":"sqlite","database":"../x"}`, []string{`/database: for sqlite, must be a plain file name in the node's data_folder, got "../x"`}},
 		"outgoing, option":      {"outgoing", `{"type":"sql","host":"h","database":"d","options":{"sslrootcert":"/etc/passwd"}}`, []string{"/options/sslrootcert: is not allowed for postgres; valid options are sslmode, application_name, search_path, timezone, statement_timeout, target_session_attrs, prepare"}},
@@ -131,7 +131,7 @@ func TestDecodeDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := &odb.ChannelSpec{
-		Transport: "http", Enabled: true, Method: "GET", Path: "/a", Service: "s", Security: []string{"one"}, Body: "auto",
+		Transport: "http", Enabled: true, Method: "GET", Path: "/a", Service: "s", Security: []string{"one"}, Body: "auto", Upgrade: "none",
 		MaxBody: 1 << 20, Params: "merge", Answer: "auto", Status: 200, Headers: map[string]string{"A": "1.50", "B": "true"},
 		Timeout: odb.Duration(time.Minute), XML: odb.XMLRules{Root: "response"},
 		CSV:  odb.CSVRules{Delimiter: "auto", Quote: "auto", Header: "auto", Charset: "auto"},

@@ -13,15 +13,15 @@ type OutgoingSpec struct {
 	Type    string `json:"type" title:"Type" help:"Type of the remote system." enum:"*" default:"http"`
 	Enabled bool   `json:"enabled" title:"Enabled" help:"Calls through a disabled connection fail immediately." default:"true"`
 
-	URL            string            `json:"url" title:"URL" help:"Base URL, to which a service can append a path. May contain {name} parameters." when:"type=http" required:"true" example:"https://api.partner.example/v1/customers/{id}"`
-	Headers        map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization, Cookie or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=http" credentials:"true"`
-	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http" credentials:"true"`
+	URL            string            `json:"url" title:"URL" help:"Base URL, to which a service can append a path. May contain {name} parameters. For websocket, the complete ws or wss URL." when:"type=http,websocket" required:"true" example:"https://api.partner.example/v1/customers/{id}"`
+	Headers        map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization, Cookie or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true"`
+	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true"`
 	Security       string            `json:"security" title:"Security" help:"The security definition used to authenticate: Basic, API key or OAuth 2. Kafka and mail connections accept only OAuth 2." ref:"security" when:"type=http,kafka,smtp,imap,websocket"`
 	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s"`
 	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10"`
 	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http"`
 	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket"`
-	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http"`
+	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket"`
 	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http"`
 	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB"`
 	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD"`

@@ -28,6 +28,7 @@ export type { MqttInfo } from "./src/mqtt";
 export type { MqttConnection, MqttPublishArgs } from "./src/operations";
 export type { Published, PublishOptions, TopicInfo } from "./src/topics";
 export type { LdapChange, LdapConnection, LdapEntry, LdapSearchResult, RedisConnection } from "./src/operations";
+export type { WebsocketConnection, WebsocketResponse } from "./src/operations";
 export type { FileConnection, FileContent, FileInfo } from "./src/operations";
 export * from "./src/library/csv";
 export type { Data, Encoding } from "./src/library/data";

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/connector/s3"
 	"signalbox.internal/node/internal/connector/sftp"
 	"signalbox.internal/node/internal/connector/sql"
+	"signalbox.internal/node/internal/connector/websocket"
 )
 
 // Config is what connectors need of the node besides their definitions.
@@ -43,5 +44,6 @@ func Connectors(cfg Config) []connector.Connector {
 		sftp.Connector{},
 		ftp.Connector{},
 		s3.Connector{},
+		websocket.Connector{},
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
 )
 
 const cidHeader = "X-Correlation-Id"
@@ -106,6 +107,10 @@ func (x *exchange) serve(ctx context.Context, parts []string) {
 	}
 	if cid := x.r.Header[cidHeader]; len(cid) > 0 {
 		x.call.CID = cid[0]
+	}
+	if x.e.spec.Upgrade == odb.UpgradeWebSocket {
+		x.upgrade(ctx, parts)
+		return
 	}
 	if x.e.soap != nil {
 		x.serveSOAP(ctx, parts)

@@ -53,6 +53,9 @@ type Config struct {
 	Backlog  Backlog       // required for asynchronous channels
 	Observer Observer      // nil observes nothing
 	Tracer   *trace.Tracer // is told of every request; nil: nobody is
+	// Takes reports whether the node accepts work. While it does not, WebSocket connections are
+	// closed. nil means that it always does.
+	Takes func() bool
 	// BodyMemory is how many bytes all requests with a body may take together, what is
 	// made of their bodies included; 0 means that there is no bound.
 	BodyMemory int64
@@ -76,6 +79,8 @@ type Manager struct {
 	routes   atomic.Pointer[routes]
 	refused  map[string]*atomic.Int64 // by code; the map never changes
 	spool    *service.Spool
+	takes    func() bool
+	sockets  *sockets
 	nonces   soap.Nonces
 	bodies   *bodyMemory // nil: no bound
 }
@@ -98,7 +103,8 @@ func New(cfg Config) (*Manager, error) {
 	}
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer,
-		log:     cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
+		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
+		takes: cfg.Takes, sockets: newSockets(),
 		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {

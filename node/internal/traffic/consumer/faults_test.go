@@ -192,6 +192,26 @@ func TestChangesRestartTheChannel(t *testing.T) {
 	})
 }
 
+// feed poses as a WebSocket server, whose connections can have a security definition.
+type feed struct{ *broker }
+
+func (feed) Type() string      { return "websocket" }
+func (feed) Transport() string { return "websocket" }
+
+func TestChangedSecurityRestartsTheChannel(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := &broker{}
+		r := run(t, "n", newStore("n"), feed{b}, &handler{}, "")
+		for i, header := range []string{"X-Key", "X-Key", "X-Other"} {
+			r.apply(connectortest.Specs{"security/key": `{"type":"apikey","header":"` + header + `","key":{"ref":"env:KEY"}}`})
+			synctest.Wait()
+			if got, want := len(b.subscriptions()), []int{1, 1, 2}[i]; got != want {
+				t.Errorf("step %d: the source was opened %d times, want %d", i, got, want)
+			}
+		}
+	})
+}
+
 func TestMetrics(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		b := &broker{prefetch: 3}

@@ -135,7 +135,13 @@ func run(t testing.TB, name string, s *store, b connector.Connector, h service.S
 	r.specs = connectortest.Specs{
 		"broker": `{"type":"amqp","username":"u","host":"broker.test"}`, "crm": connectortest.HTTPSpec("http://crm.test", ""), "service/orders.import": serviceSpec,
 	}
-	r.apply(connectortest.Specs{"channel/orders": brokerChannel(settings)})
+	r.specs["channel/orders"] = brokerChannel(settings)
+	if b.Type() == "websocket" {
+		r.specs["security/key"] = `{"type":"apikey","header":"X-Key","key":{"ref":"env:KEY"}}`
+		r.specs["broker"] = `{"type":"websocket","url":"wss://feed.test","security":"key"}`
+		r.specs["channel/orders"] = `{"transport":"websocket","connection":"broker","service":"orders.import"}`
+	}
+	r.apply(nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan error, 1)
 	go func() { ended <- r.Run(ctx) }()

@@ -85,6 +85,13 @@ class SqlRow:
 
 
 @dataclass
+class WebSocket:
+    """A message from a WebSocket server."""
+
+    binary: bool
+
+
+@dataclass
 class Message:
     """The message of a call. It can be delivered more than once, always with the same `id`."""
 
@@ -101,6 +108,7 @@ class Message:
     kafka: Kafka | None = None
     mqtt: Mqtt | None = None
     sql: SqlRow | None = None
+    websocket: WebSocket | None = None
 
 
 @dataclass

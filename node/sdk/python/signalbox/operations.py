@@ -122,6 +122,21 @@ class SoapResponse:
     """The response envelope, if the call used xml."""
 
 
+@dataclasses.dataclass(kw_only=True)
+class WebsocketResponse:
+    json: typing.Any | None = dataclasses.field(default=None, metadata={"json": "json"})
+    """The response, if it is a text message that contains JSON."""
+    text: str | None = dataclasses.field(default=None, metadata={"json": "text"})
+    """The response, if it is a text message."""
+    data: builtins.bytes | None = dataclasses.field(default=None, metadata={"json": "base64"})
+    """The response, if it is a binary message."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class WebsocketSendResult:
+    pass
+
+
 class AmqpConnection(Connection):
     """An outgoing amqp connection."""
 
@@ -406,6 +421,34 @@ class SoapConnection(Connection):
         return result
 
 
+class WebsocketConnection(Connection):
+    """An outgoing websocket connection."""
+
+    def request(self, *, json: typing.Any | None = None, text: str | None = None, data: builtins.bytes | None = None, blob: Blob | None = None, match: str | None = None, timeout_ms: int | None = None) -> WebsocketResponse:
+        """Sends a message and returns the server's response.
+
+        json: A value to send as JSON.
+        text: Text to send as UTF-8.
+        data: Bytes to send, encoded as base64.
+        blob: A blob whose content is sent.
+        match: A top-level field of json, such as id. The response is the first message with the same value in that field. Without it, the response is the next message.
+        timeout_ms: Time limit in milliseconds. The default is the connection's timeout.
+        """
+        result: WebsocketResponse = self._run("websocket.request", given(**{"json": json, "text": text, "base64": binary("data", data), "blob": blob, "match": match, "timeout_ms": timeout_ms}), WebsocketResponse)
+        return result
+
+    def send(self, *, json: typing.Any | None = None, text: str | None = None, data: builtins.bytes | None = None, blob: Blob | None = None) -> WebsocketSendResult:
+        """Sends a message and returns when the server has read it.
+
+        json: A value to send as JSON.
+        text: Text to send as UTF-8.
+        data: Bytes to send, encoded as base64.
+        blob: A blob whose content is sent.
+        """
+        result: WebsocketSendResult = self._run("websocket.send", given(**{"json": json, "text": text, "base64": binary("data", data), "blob": blob}), WebsocketSendResult)
+        return result
+
+
 class Generated:
     def __init__(self, host: Host) -> None:
         self._host = host
@@ -430,3 +473,6 @@ class Generated:
 
     def soap(self, name: str) -> SoapConnection:
         return SoapConnection(self._host, name)
+
+    def websocket(self, name: str) -> WebsocketConnection:
+        return WebsocketConnection(self._host, name)

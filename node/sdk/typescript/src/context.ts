@@ -73,6 +73,8 @@ export interface MessageInfo {
   readonly sql?: SqlRowInfo;
   /** On an MQTT channel. Its messages get a new ID at each delivery. */
   readonly mqtt?: MqttInfo;
+  /** On a channel with the transport websocket. */
+  readonly websocket?: { readonly binary: boolean };
 }
 
 /** The row that a message was read from. Binary values are hexadecimal. */

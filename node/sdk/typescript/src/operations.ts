@@ -108,6 +108,8 @@ export interface Operated {
   redis(name: string): RedisConnection;
   /** The outgoing connection of that name. */
   soap(name: string): SoapConnection;
+  /** The outgoing connection of that name. */
+  websocket(name: string): WebsocketConnection;
 }
 
 export interface AmqpCallArgs {
@@ -573,6 +575,54 @@ export interface SoapConnection {
   ping(): Health;
 }
 
+export interface WebsocketRequestArgs {
+  /** A value to send as JSON. */
+  readonly json?: unknown;
+  /** Text to send as UTF-8. */
+  readonly text?: string;
+  /** Bytes to send, encoded as base64. */
+  readonly base64?: string;
+  /** A blob whose content is sent. */
+  readonly blob?: Blob;
+  /** A top-level field of json, such as id. The response is the first message with the same value in that field. Without it, the response is the next message. */
+  readonly match?: string;
+  /** Time limit in milliseconds. The default is the connection's timeout. */
+  readonly timeoutMs?: number;
+}
+
+export interface WebsocketResponse {
+  /** The response, if it is a text message that contains JSON. */
+  readonly json?: unknown;
+  /** The response, if it is a text message. */
+  readonly text?: string;
+  /** The response, if it is a binary message. */
+  readonly base64?: string;
+}
+
+export interface WebsocketSendArgs {
+  /** A value to send as JSON. */
+  readonly json?: unknown;
+  /** Text to send as UTF-8. */
+  readonly text?: string;
+  /** Bytes to send, encoded as base64. */
+  readonly base64?: string;
+  /** A blob whose content is sent. */
+  readonly blob?: Blob;
+}
+
+export interface WebsocketSendResult {
+}
+
+/** An outgoing connection for the operations websocket.*: it throws ServiceError. */
+export interface WebsocketConnection {
+  /** Sends a message and returns the server's response. */
+  request(args?: WebsocketRequestArgs): WebsocketResponse;
+  /** Sends a message and returns when the server has read it. */
+  send(args?: WebsocketSendArgs): WebsocketSendResult;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 /** What the node calls the fields of those operations that have other names here. */
 export const operations: { readonly [op: string]: { readonly args?: Names; readonly result?: Names } } = {
   "amqp.call": { args: { routing_key: ["routingKey"], content_type: ["contentType"], content_encoding: ["contentEncoding"], app_id: ["appId"], user_id: ["userId"], expires_ms: ["expiresMs"], timeout_ms: ["timeoutMs"] }, result: { content_type: ["contentType"] } },
@@ -595,4 +645,6 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "redis.command": {},
   "redis.pipeline": {},
   "soap.call": { args: { http_headers: ["httpHeaders"], timeout_ms: ["timeoutMs"] } },
+  "websocket.request": { args: { timeout_ms: ["timeoutMs"] } },
+  "websocket.send": {},
 };

@@ -52,6 +52,15 @@
     - code: not_found
       status: [404]
       meaning: No channel matches the path.
+    - code: origin_not_allowed
+      status: [403]
+      meaning: A web page opened a WebSocket connection, but its origin is not in the channel's `socket.origins`.
+    - code: too_many_connections
+      status: [503]
+      meaning: The node has reached the channel's `socket.max_connections`.
+    - code: upgrade_required
+      status: [426]
+      meaning: The channel accepts only WebSocket connections, or the client offered none of its subprotocols.
     - code: rate_limited
       status: [429]
       meaning: The channel's rate limit was exceeded. Retry after the time in `Retry-After`.

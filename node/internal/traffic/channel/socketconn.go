@@ -1,0 +1,150 @@
+package channel
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/service"
+)
+
+// closeWait bounds the closing handshake.
+const closeWait = time.Second
+
+// socket is a WebSocket connection of a client. Its messages are processed one at a time.
+type socket struct {
+	m           *Manager
+	e           *endpoint
+	conn        *websocket.Conn
+	raw         net.Conn
+	parts       []string
+	user        service.User
+	request     *http.Request // the template of its messages
+	credentials *http.Request // the handshake as it arrived
+
+	activity atomic.Int64 // changes when a message starts or ends; odd in between
+
+	once    sync.Once
+	closing chan struct{} // no further message starts
+	status  websocket.StatusCode
+	reason  string
+}
+
+// incoming is a message that is being received.
+type incoming struct {
+	r    io.Reader
+	read chan struct{} // closed at its end
+	err  error
+}
+
+// Read implements [io.Reader].
+func (m *incoming) Read(p []byte) (n int, err error) {
+	if m.err == nil {
+		if n, m.err = m.r.Read(p); m.err == io.EOF { //nolint:errorlint // a wrapped one is a lost connection
+			close(m.read)
+		}
+	}
+	return n, m.err
+}
+
+// close closes the connection after the current message.
+func (s *socket) close(status websocket.StatusCode, reason string) {
+	s.once.Do(func() {
+		s.status, s.reason = status, reason
+		close(s.closing)
+	})
+}
+
+func (s *socket) run(ctx context.Context) {
+	defer s.m.sockets.remove(s)
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(s.m.sockets.aborted, func() { cancel(); _ = s.raw.Close() })() //nolint:contextcheck // either of the two cancels it
+	var helpers sync.WaitGroup
+	defer helpers.Wait()
+	messages := make(chan *incoming)
+	helpers.Go(func() { s.receive(ctx, messages) })
+	helpers.Go(func() { s.supervise(ctx) })
+	for open := true; open; {
+		select {
+		case <-s.closing:
+			open = false
+		case m := <-messages:
+			s.activity.Add(1)
+			s.handle(ctx, m)
+			s.activity.Add(1)
+		}
+	}
+	defer time.AfterFunc(closeWait, func() { _ = s.raw.Close() }).Stop()
+	_ = s.conn.Close(s.status, s.reason) // the client may be gone
+	cancel()
+}
+
+// receive waits for the next message while the service processes the current one, because the
+// library handles pings only while it is being read.
+func (s *socket) receive(ctx context.Context, messages chan<- *incoming) {
+	for {
+		_, r, err := s.conn.Reader(ctx)
+		if err != nil {
+			s.close(websocket.StatusProtocolError, "") // reaches the client only if it is still connected
+			return
+		}
+		m := &incoming{r: r, read: make(chan struct{})}
+		select {
+		case messages <- m:
+		case <-s.closing:
+			return
+		}
+		select {
+		case <-m.read:
+		case <-s.closing:
+			return
+		}
+	}
+}
+
+// supervise closes the connection if the client stops responding or loses its authorization.
+func (s *socket) supervise(ctx context.Context) {
+	every := s.e.spec.Socket.PingEvery.Std()
+	tick := time.NewTicker(every)
+	defer tick.Stop()
+	for {
+		select {
+		case <-s.closing:
+			return
+		case <-tick.C:
+		}
+		if !s.authorized() {
+			s.close(websocket.StatusPolicyViolation, "the credentials are no longer valid")
+		}
+		before := s.activity.Load()
+		if before%2 == 1 { // the pong could queue behind the next message
+			continue
+		}
+		limited, cancel := context.WithTimeout(ctx, every)
+		err := s.conn.Ping(limited)
+		cancel()
+		if err != nil && s.activity.Load() == before {
+			s.close(websocket.StatusPolicyViolation, "no response to a ping")
+		}
+	}
+}
+
+// authorized checks the credentials of the handshake again, so that expired tokens and changed
+// passwords take effect.
+func (s *socket) authorized() bool {
+	if len(s.e.spec.Security) == 0 {
+		return true
+	}
+	_, err := s.m.security.Authenticate(s.credentials, s.e.spec.Security)
+	refusal, _ := errors.AsType[*security.Refusal](err)
+	return refusal == nil || refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusForbidden
+}

@@ -1,0 +1,176 @@
+package channel
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/coder/websocket"
+
+	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+)
+
+// frameSize is the size above which a reply is sent in several frames.
+const frameSize = 64 << 10
+
+// handle processes a message as a request, so that decoding, limits, errors, statistics and the
+// message log are the same as for HTTP.
+func (s *socket) handle(ctx context.Context, m *incoming) {
+	defer func() {
+		if p := recover(); p != nil { // the reply has begun and cannot be completed
+			s.m.log.DebugContext(ctx, "WebSocket reply aborted", "channel", s.e.name, "cause", p)
+			s.close(websocket.StatusInternalError, "the reply was aborted")
+		}
+	}()
+	w := &reply{s: s, ctx: ctx, header: http.Header{}}
+	r := s.request.Clone(ctx)
+	r.Header.Set(cidHeader, trace.NewCID())
+	r.Body = io.NopCloser(m)
+	stalled := time.AfterFunc(s.e.timeout+closeWait, func() { // for reads that have no deadline of their own
+		select {
+		case <-m.read:
+		default:
+			_ = s.raw.Close()
+		}
+	})
+	defer stalled.Stop()
+	code := s.call(ctx, w, r)
+	if err := w.finish(); err != nil {
+		s.close(websocket.StatusPolicyViolation, "the reply was not read in time")
+		return
+	}
+	if code != codeTooLarge {
+		_, _ = io.CopyN(io.Discard, m, s.e.maxBody+1) // the rest of a rejected message
+	}
+	switch {
+	case code == codeTooLarge || m.err == nil:
+		s.close(websocket.StatusMessageTooBig, "the message is too large")
+	case m.err != io.EOF: //nolint:errorlint // a wrapped one is a lost connection
+		s.close(websocket.StatusPolicyViolation, "the message is incomplete")
+	}
+}
+
+// call calls the service with a message. It returns the error code if the message was rejected first.
+func (s *socket) call(ctx context.Context, w *reply, r *http.Request) (code string) {
+	m, now := s.m, s.m.now()
+	x := &exchange{m: m, e: s.e, w: w, r: r, start: now, admitted: now, user: s.user}
+	x.call.CID, x.call.Blobs = r.Header.Get(cidHeader), service.NewBlobs(m.spool)
+	if len(s.e.spec.Security) > 0 {
+		x.call.User = &x.user
+	}
+	x.noted = m.begin(&x.trace, w, r, now)
+	if m.observer != nil {
+		m.observer.ChannelStart(s.e.name)
+	}
+	defer x.end(ctx)
+	x.negotiate()
+	x.describe(s.parts)
+	p := s.throttle(now)
+	if p == nil {
+		p = x.read() //nolint:contextcheck // the request has it
+	}
+	if p != nil {
+		x.fail(p)
+		return p.Code
+	}
+	x.call.Exchange, x.call.Deadline = x.noted, now.Add(s.e.timeout)
+	if out, err := m.invoker.Invoke(ctx, &x.call); err != nil {
+		x.fail(x.serviceProblem(ctx, err))
+	} else if x.call.Reply.Raw == nil && x.call.Reply.Blob == nil && (len(out) == 0 || string(out) == "null") {
+		x.status = http.StatusNoContent
+	} else {
+		x.answer(ctx, out)
+	}
+	return ""
+}
+
+func (s *socket) throttle(now time.Time) *problem.Doc {
+	l := s.e.limiter
+	if l == nil {
+		return nil
+	}
+	if wait, ok := l.take(l.key(s.user.Name, s.user.Security, clientOf(s.request.RemoteAddr)), now); !ok {
+		return &problem.Doc{
+			Status: http.StatusTooManyRequests, Code: codeRate, Detail: "rate limit exceeded", Details: map[string]any{"retry_after_ms": wait.Milliseconds()},
+		}
+	}
+	return nil
+}
+
+// reply turns the body of an HTTP response into one message.
+type reply struct {
+	s      *socket
+	ctx    context.Context
+	header http.Header
+	body   []byte
+	stream io.WriteCloser // once the body exceeds one frame
+	cancel context.CancelFunc
+	err    error
+}
+
+// Header implements [http.ResponseWriter].
+func (w *reply) Header() http.Header { return w.header }
+
+// WriteHeader implements [http.ResponseWriter]. A message has no status.
+func (*reply) WriteHeader(int) {}
+
+// SetReadDeadline limits the time for receiving the message.
+func (w *reply) SetReadDeadline(at time.Time) error { return w.s.raw.SetReadDeadline(at) }
+
+// Write implements [http.ResponseWriter].
+func (w *reply) Write(p []byte) (int, error) {
+	if w.stream == nil && len(w.body)+len(p) <= frameSize {
+		w.body = append(w.body, p...)
+		return len(p), nil
+	}
+	if w.stream == nil && w.err == nil {
+		if w.stream, w.err = w.s.conn.Writer(w.limited(), w.kind()); w.err == nil && len(w.body) > 0 {
+			_, w.err = w.stream.Write(w.body)
+		}
+	}
+	if w.err == nil {
+		_, w.err = w.stream.Write(p)
+	}
+	if w.err != nil {
+		return 0, w.err
+	}
+	return len(p), nil
+}
+
+// limited returns the context of the write. The library closes the connection when it expires.
+func (w *reply) limited() (ctx context.Context) {
+	ctx, w.cancel = context.WithTimeout(w.ctx, w.s.e.timeout) //nolint:gosec // finish cancels it
+	return ctx
+}
+
+func (w *reply) finish() error {
+	switch {
+	case w.err != nil:
+	case w.stream != nil:
+		w.err = w.stream.Close()
+	case len(w.body) > 0:
+		w.err = w.s.conn.Write(w.limited(), w.kind(), w.body)
+	}
+	if w.cancel != nil {
+		w.cancel()
+	}
+	if errors.Is(w.err, context.DeadlineExceeded) {
+		w.s.m.log.DebugContext(w.ctx, "disconnected a WebSocket client that does not read", "channel", w.s.e.name, "remote", w.s.request.RemoteAddr)
+	}
+	return w.err
+}
+
+// kind returns the type of the message. A text message must be UTF-8.
+func (w *reply) kind() websocket.MessageType {
+	contentType := strings.ToLower(w.header.Get("Content-Type"))
+	name, _, _ := strings.Cut(contentType, ";")
+	if !otherCharset(contentType) && (strings.HasPrefix(name, "text/") || strings.HasSuffix(name, "json") || strings.HasSuffix(name, "xml")) {
+		return websocket.MessageText
+	}
+	return websocket.MessageBinary
+}
