@@ -165,8 +165,12 @@ func (p *poller) unchanged(ctx context.Context, f Info) (bool, error) {
 	return err == nil && same(f, now), nil
 }
 
-// Probe implements [connector.Prober].
+// Probe implements [connector.Prober]. On a slow line, a request can wait behind a transfer for
+// longer than a probe may take, so a transfer that makes progress is sufficient.
 func (p *poller) Probe(ctx context.Context) error {
+	if s, ok := p.system.(Transferring); ok && s.Transferring() {
+		return nil
+	}
 	_, err := p.system.Stat(ctx, ".")
 	return err
 }

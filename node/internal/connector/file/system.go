@@ -34,6 +34,12 @@ type System interface {
 	MakeFolder(ctx context.Context, name string) error
 }
 
+// Transferring is a [System] whose requests can wait behind its transfers.
+type Transferring interface {
+	// Transferring reports whether data has just moved.
+	Transferring() bool
+}
+
 // Reader is an open file. It is safe for concurrent use. As a blob, it can outlive its link.
 type Reader interface {
 	io.ReaderAt

@@ -25,7 +25,7 @@ func newTracker(ctx context.Context, base *poller, cursor connector.Cursor) (con
 	if cursor == nil {
 		return nil, errors.New("file.after=keep requires a cursor in the ODB")
 	}
-	if err := base.Probe(ctx); err != nil {
+	if _, err := base.system.Stat(ctx, "."); err != nil {
 		return nil, err
 	}
 	l, err := loadLedger(ctx, cursor)

@@ -72,6 +72,11 @@ func (l *link) Ping(ctx context.Context) error {
 	})
 }
 
+// Transferring implements [file.Transferring]. Requests wait only while all logins are in use.
+func (l *link) Transferring() bool {
+	return len(l.pool.slots) == cap(l.pool.slots) && l.pool.progress.Recent()
+}
+
 // Receive implements [connector.Receiver].
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	return file.Receive(ctx, l, l.host.Node(), channel)

@@ -79,6 +79,13 @@ func (l *link) Ping(ctx context.Context) error {
 	return err
 }
 
+// Transferring implements [file.Transferring].
+func (l *link) Transferring() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.current != nil && l.current.life.Err() == nil && l.current.transfers.Recent()
+}
+
 // Receive implements [connector.Receiver].
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	return file.Receive(ctx, l, l.host.Node(), channel)

@@ -17,6 +17,7 @@ import (
 	library "github.com/pkg/sftp"
 	"golang.org/x/crypto/ssh"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/sftp"
@@ -206,6 +207,7 @@ func TestListedNamesStayInTheFolder(t *testing.T) {
 }
 
 func TestEndlessListing(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := serveListing(t, listing{names: []string{strings.Repeat("n", 100_000)}, endless: true})
 	b.Refused("file.list", `{"connection":"c"}`, "file_failed", "the listing exceeds")

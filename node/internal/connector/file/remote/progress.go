@@ -25,6 +25,9 @@ func (p *Progress) wait(delta int) {
 	p.last, p.waiting = time.Now(), p.waiting+delta
 }
 
+// Recent reports whether data has moved within the last second.
+func (p *Progress) Recent() bool { return p.idle() < time.Second }
+
 func (p *Progress) idle() time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
