@@ -74,7 +74,7 @@ func (s *session) run(ctx context.Context, op func(*session) error) (err error) 
 		}
 	}()
 	err = op(s)
-	if local, ok := errors.AsType[*localError](context.Cause(s.life)); ok {
+	if local, ok := errors.AsType[*localError](context.Cause(s.life)); ok { //nolint:contextcheck // it reads the cause
 		return local
 	}
 	if _, named := errors.AsType[*connector.StepError](err); named || unusable(err) || s.control != nil && s.control.failed && err != nil {

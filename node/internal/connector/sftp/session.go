@@ -134,7 +134,7 @@ func (s *session) run(ctx context.Context, own *remote.Progress, op func() error
 		return ctx.Err()
 	case err := <-done:
 		if err != nil && s.life.Err() != nil {
-			return connector.Unavailable(s.name, true, context.Cause(s.life))
+			return connector.Unavailable(s.name, true, context.Cause(s.life)) //nolint:contextcheck // it reads the cause
 		}
 		if _, unusable := errors.AsType[*connector.StepError](err); unusable {
 			return connector.Unavailable(s.name, false, err)

@@ -84,7 +84,7 @@ func (s *session) readFolder(ctx context.Context, folder string) ([]fs.FileInfo,
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	start := s.listed.Load()
-	entries, err := s.client.ReadDirContext(listingLimit{ctx, func() {
+	entries, err := s.client.ReadDirContext(listingLimit{ctx, func() { //nolint:contextcheck // it wraps ctx
 		if s.listed.Load()-start > remote.MaxListingSize {
 			cancel(remote.ErrListing)
 		}
