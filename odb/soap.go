@@ -1,6 +1,7 @@
 package odb
 
 import (
+	"cmp"
 	"net/url"
 	"strconv"
 	"strings"
@@ -90,8 +91,7 @@ func (s *OutgoingSpec) validateSOAP(f *Faults) {
 func (s *ChannelSpec) validateSOAP(f *Faults) {
 	o := &s.SOAP
 	if s.Body != BodySOAP {
-		if o.WSDL != "" || o.Port != "" || o.Address != "" || o.MTOM || len(o.Imports)+len(o.Operations)+len(o.Understood) > 0 ||
-			o.UsernameToken != "" && o.UsernameToken != TokenNone || o.Publish != "" && o.Publish != "public" {
+		if o.configured() {
 			f.Add("/soap", "requires body to be soap, but it is %s", s.Body)
 		}
 		return
@@ -119,7 +119,23 @@ func (s *ChannelSpec) validateSOAP(f *Faults) {
 	if o.Publish == "authenticated" && len(s.Security) == 0 {
 		f.Add("/soap/publish", "cannot be authenticated, because the channel has no security")
 	}
-	if u, err := url.Parse(o.Address); o.Address != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "") {
+	if o.Address != "" && !isEndpointURL(o.Address) {
 		f.Add("/soap/address", "must be an http or https URL without a query")
 	}
+}
+
+// configured reports whether a setting differs from its default.
+func (s *SOAPServer) configured() bool {
+	texts := s.WSDL != "" || s.Port != "" || s.Address != ""
+	lists := len(s.Imports)+len(s.Operations)+len(s.Understood) > 0
+	choices := cmp.Or(s.UsernameToken, TokenNone) != TokenNone || cmp.Or(s.Publish, "public") != "public"
+	return texts || lists || choices || s.MTOM
+}
+
+func isEndpointURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.RawQuery != "" || u.Fragment != "" {
+		return false
+	}
+	return u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
 }

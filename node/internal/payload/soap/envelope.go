@@ -10,6 +10,7 @@ import (
 	"errors"
 	"fmt"
 	"mime"
+	"slices"
 	"strings"
 
 	"signalbox.internal/node/library/charset"
@@ -169,11 +170,11 @@ type Error struct {
 // Error implements error.
 func (e *Error) Error() string {
 	var b strings.Builder
-	for i := len(e.path) - 1; i >= 0; i-- {
-		if b.Len() > 0 && !strings.HasPrefix(e.path[i], "[") {
+	for _, step := range slices.Backward(e.path) {
+		if b.Len() > 0 && !strings.HasPrefix(step, "[") {
 			b.WriteByte('.')
 		}
-		fmt.Fprintf(&b, "%.100s", e.path[i])
+		fmt.Fprintf(&b, "%.100s", step)
 	}
 	if b.Len() > 0 {
 		b.WriteString(": ")

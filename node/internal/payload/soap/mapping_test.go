@@ -79,7 +79,7 @@ func TestInvalidValues(t *testing.T) {
 	p := newPeers(t, orders())
 	for body, want := range map[string]string{
 		`{}`:                          "body: id is required",
-		`{"id":1,"nmae":2}`:           `unknown property "nmae"; expected id, customer`,
+		`{"id":1,"nome":2}`:           `unknown property "nome"; expected id, customer`,
 		`{"id":1.5}`:                  `body.id: "1.5" is not a valid xs:long`,
 		`{"id":9223372036854775808}`:  "is not a valid xs:long",
 		`{"id":[1]}`:                  "got an array",

@@ -112,7 +112,8 @@ func (d *document) addLink(e *xmlmap.Element, attribute string) {
 func resolve(base, location string) string {
 	location = strings.ReplaceAll(strings.TrimSpace(location), `\`, "/")
 	ref, err := url.Parse(location)
-	if location == "" || err == nil && ref.IsAbs() || strings.HasPrefix(location, "/") && !strings.Contains(base, "://") {
+	rooted := strings.HasPrefix(location, "/") && !strings.Contains(base, "://")
+	if location == "" || rooted || err == nil && ref.IsAbs() {
 		return location
 	}
 	if from, baseErr := url.Parse(base); err == nil && baseErr == nil && from.IsAbs() {
@@ -175,7 +176,8 @@ func (l link) find(from *document, docs []*document, byLocation, byNamespace map
 		return d
 	}
 	for _, d := range docs {
-		if d != from && l.location != "" && (path.Base(d.location) == path.Base(l.location) || l.attribute == "location" && d.namespace() == l.namespace) {
+		sameWSDL := l.attribute == "location" && d.namespace() == l.namespace
+		if d != from && l.location != "" && (sameWSDL || path.Base(d.location) == path.Base(l.location)) {
 			return d
 		}
 	}

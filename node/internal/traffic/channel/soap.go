@@ -121,7 +121,7 @@ func (x *exchange) readEnvelope(ctx context.Context) (m *soap.Message, p *proble
 	if contentType != "" && payload.MediaOf(contentType, payload.XML).Kind == "" {
 		return nil, x.unsupported()
 	}
-	body, p := x.readBody(payload.Media{Kind: payload.XML})
+	body, p := x.readBody(payload.Media{Kind: payload.XML}) //nolint:contextcheck // it uses the request's context
 	return soap.NewMessage(body, contentType), p
 }
 

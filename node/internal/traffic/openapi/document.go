@@ -70,9 +70,16 @@ func Generate(snap *odb.Snapshot, services []service.Info, o Options) ([]byte, e
 	return append(text, '\n'), err
 }
 
+func isBaseURL(text string) bool {
+	u, err := url.Parse(text)
+	if err != nil || u.User != nil || strings.ContainsAny(text, "?#{}") {
+		return false
+	}
+	return u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+}
+
 func (o Options) check(snap *odb.Snapshot) error {
-	u, err := url.Parse(o.Server)
-	if o.Server != "" && (err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.User != nil || strings.ContainsAny(o.Server, "?#{}")) {
+	if o.Server != "" && !isBaseURL(o.Server) {
 		return odb.Errorf(odb.Invalid, "describe", "channels", "the server must be an http or https URL without credentials or a query, such as https://api.acme.example")
 	}
 	for _, name := range o.Channels {
