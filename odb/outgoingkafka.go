@@ -20,7 +20,8 @@ type KafkaConnection struct {
 // CheckKafkaTopic returns an error unless Kafka accepts name as the name of a topic.
 func CheckKafkaTopic(name string) error {
 	illegal := func(r rune) bool { return !isAlnum(r) && r != '.' && r != '_' && r != '-' }
-	if name == "" || name == "." || name == ".." || len(name) > 249 || strings.ContainsFunc(name, illegal) {
+	reserved := name == "" || name == "." || name == ".."
+	if reserved || len(name) > 249 || strings.ContainsFunc(name, illegal) {
 		return Errorf(Invalid, "check topic", name, "a Kafka topic name consists of 1 to 249 letters, digits, dots, underscores and hyphens")
 	}
 	return nil
@@ -36,7 +37,9 @@ func (s *OutgoingSpec) validateKafka(f *Faults) {
 	k := &s.Kafka
 	for i, broker := range k.Brokers {
 		host, port, err := net.SplitHostPort(broker)
-		if n, _ := strconv.ParseUint(port, 10, 64); err != nil || host == "" || n < 1 || n > 65535 || strings.ContainsAny(host, "/@, \t\r\n") {
+		number, errPort := strconv.ParseUint(port, 10, 16)
+		validPort := errPort == nil && number > 0
+		if err != nil || host == "" || !validPort || strings.ContainsAny(host, "/@, \t\r\n") {
 			f.Add("/kafka/brokers/"+strconv.Itoa(i), "must be one HOST:PORT, without a scheme or user name")
 		}
 	}

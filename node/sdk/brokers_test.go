@@ -1,7 +1,6 @@
 package sdk_test
 
 import (
-	"encoding/json"
 	"maps"
 	"testing"
 
@@ -12,8 +11,8 @@ import (
 
 func TestBrokerFakes(t *testing.T) {
 	type result struct {
-		Price  json.RawMessage `json:"price"`
-		Offset int64           `json:"offset"`
+		Price  string `json:"price"`
+		Offset int64  `json:"offset"`
 	}
 	bridge, err := sdk.Func("orders.bridge", func(c *sdk.Ctx, _ *struct{}) (*result, error) {
 		if c.Kafka() != nil {
@@ -28,7 +27,7 @@ func TestBrokerFakes(t *testing.T) {
 			return nil, err
 		}
 		at, err := c.KafkaPublish("events", sdk.KafkaRecord{Topic: "orders", Key: id, JSON: reply.JSON})
-		return &result{reply.JSON, at.Offset}, err
+		return &result{string(reply.JSON), at.Offset}, err
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -39,7 +38,7 @@ func TestBrokerFakes(t *testing.T) {
 	kit := sdktest.New(t, fakes, bridge).ByMessage(service.Message{Meta: map[string]any{"amqp": sdk.AMQPInfo{RoutingKey: "orders.new"}}})
 	for offset := range int64(2) {
 		var got result
-		if err := kit.Invoke("orders.bridge", struct{}{}, &got); err != nil || string(got.Price) != "7" || got.Offset != offset {
+		if err := kit.Invoke("orders.bridge", struct{}{}, &got); err != nil || got.Price != "7" || got.Offset != offset {
 			t.Fatalf("got %+v, %v; want price 7 at offset %d", got, err, offset)
 		}
 	}

@@ -76,7 +76,7 @@ func (l *link) client() (_ *client, err error) {
 func (l *link) Ping(ctx context.Context) error {
 	ctx, cancel := l.bound(ctx)
 	defer cancel()
-	c, err := l.client()
+	c, err := l.client() //nolint:contextcheck // the client outlives the call
 	if err != nil {
 		return err
 	}

@@ -117,7 +117,7 @@ func publish(ctx context.Context, l *link, call *service.Call, a *publishArgs) (
 	if err != nil {
 		return published{}, err
 	}
-	c, err := l.client()
+	c, err := l.client() //nolint:contextcheck // the client outlives the call
 	if err != nil {
 		return published{}, broker.Unavailable(a.Connection, false, err)
 	}

@@ -56,7 +56,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		link: l, spec: channel.S, group: cmp.Or(k.Group, channel.Name),
 		assigned: map[partitionID]*partition{}, committing: make(chan struct{}, 1),
 	}
-	c, err := l.client()
+	c, err := l.client() //nolint:contextcheck // the client outlives the call
 	if err != nil {
 		return nil, err
 	}
@@ -67,7 +67,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, err
 	}
 	s.life, s.end = context.WithCancelCause(context.WithoutCancel(ctx))
-	s.client, err = l.newClient(
+	s.client, err = l.newClient( //nolint:contextcheck // the client outlives the call
 		kgo.ConsumerGroup(s.group), kgo.ConsumeTopics(k.Topics...), kgo.DisableAutoCommit(), kgo.BlockRebalanceOnPoll(),
 		kgo.FetchIsolationLevel(kgo.ReadCommitted()), kgo.KeepControlRecords(), kgo.WithDecompressor(s.decompressor),
 		kgo.FetchMaxBytes(fetchBytes), kgo.FetchMaxPartitionBytes(fetchPartitionBytes), kgo.FetchMaxWait(2*time.Second),
@@ -95,10 +95,7 @@ func (s *source) Prefetch() int { return cmp.Or(s.spec.Kafka.Prefetch, 4*s.spec.
 // Next implements [connector.Source]. It fetches only when no fetched record is left.
 func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
 	for {
-		if s.life.Err() != nil {
-			return nil, s.client.explain(context.Cause(s.life))
-		}
-		if err := ctx.Err(); err != nil {
+		if err := cmp.Or(s.failure(), ctx.Err()); err != nil {
 			return nil, err
 		}
 		s.mu.Lock()
@@ -110,11 +107,19 @@ func (s *source) Next(ctx context.Context) (*connector.Delivery, error) {
 		polling, interrupt := context.WithCancel(ctx)
 		s.interrupt = interrupt
 		s.mu.Unlock()
-		stop := context.AfterFunc(s.life, interrupt)
+		stop := context.AfterFunc(s.life, interrupt) //nolint:contextcheck // either context ends the poll
 		s.poll(polling)
 		stop()
 		interrupt()
 	}
+}
+
+// failure returns why the source has ended, or nil.
+func (s *source) failure() error {
+	if s.life.Err() == nil {
+		return nil
+	}
+	return s.client.explain(context.Cause(s.life))
 }
 
 func (s *source) nextReady() *partition {
@@ -180,8 +185,8 @@ func (s *source) partition(id partitionID) *partition {
 // Probe implements [connector.Prober]. While some partitions are available, the others are reported
 // by Inspect instead.
 func (s *source) Probe(ctx context.Context) error {
-	if s.life.Err() != nil {
-		return s.client.explain(context.Cause(s.life))
+	if err := s.failure(); err != nil {
+		return err
 	}
 	partitions, err := s.client.partitions(ctx, s.spec.Kafka.Topics)
 	if err != nil {
