@@ -54,4 +54,4 @@ type WebSocketInfo struct {
 }
 
 // WebSocket describes the WebSocket message of the call; nil if there is none.
-func (c *Ctx) WebSocket() *WebSocketInfo { return transportInfo[WebSocketInfo](c, "websocket") }
+func (c *Ctx) WebSocket() *WebSocketInfo { return brokerInfo[WebSocketInfo](c, "websocket") }
