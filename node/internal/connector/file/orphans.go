@@ -25,7 +25,8 @@ func (p *picker) adoptOrphans(ctx context.Context) error {
 	}
 	for _, node := range nodes {
 		removed := known && !slices.Contains(members, node.Name)
-		if node.Name == p.node || !node.Folder || node.Link || !removed && !p.exclusive {
+		other := node.Name != p.node && node.Folder && !node.Link
+		if !other || !removed && !p.exclusive {
 			continue
 		}
 		folder := path.Join(workFolder, node.Name, p.channel)

@@ -77,7 +77,8 @@ func (s *session) run(ctx context.Context, op func(*session) error) (err error) 
 	if local, ok := errors.AsType[*localError](context.Cause(s.life)); ok { //nolint:contextcheck // it reads the cause
 		return local
 	}
-	if _, named := errors.AsType[*connector.StepError](err); named || unusable(err) || s.control != nil && s.control.failed && err != nil {
+	broken := err != nil && s.control != nil && s.control.failed
+	if _, named := errors.AsType[*connector.StepError](err); named || unusable(err) || broken {
 		s.close(err)
 	}
 	return err

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"strings"
 
 	"signalbox.internal/node/internal/connector"
@@ -152,8 +153,8 @@ func (t *tap) Write(p []byte) (int, error) {
 			break
 		}
 		facts, name, _ := strings.Cut(strings.TrimLeft(strings.TrimRight(string(t.line), "\r\n"), " "), " ")
-		if _, kind, ok := strings.Cut(";"+strings.ToLower(facts), ";type="); ok && !strings.HasPrefix(kind, "file;") && !strings.HasPrefix(kind, "dir;") &&
-			!strings.HasPrefix(kind, "cdir;") && !strings.HasPrefix(kind, "pdir;") {
+		_, rest, typed := strings.Cut(";"+strings.ToLower(facts), ";type=")
+		if kind, _, _ := strings.Cut(rest, ";"); typed && !slices.Contains([]string{"file", "dir", "cdir", "pdir"}, kind) {
 			t.special[name] = true
 		}
 		t.line = t.line[:0]
