@@ -156,7 +156,7 @@ func skipLocked(t *testing.T, dsn string) time.Duration {
 func TestRateReplicated(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	l := &load{}
-	nodes := replicated(t, "lan", l.options(t))
+	nodes := replicated(t, "wired", l.options(t))
 	start, each := time.Now(), max(*perPublisher/10, 1)
 	callAll(t, nodes[0], "load.once", each)
 	once := time.Since(start) / time.Duration(publishers*each)
