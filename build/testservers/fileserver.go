@@ -59,7 +59,7 @@ func (s *FileServer) Stop() {
 }
 
 // signalSessions signals the server's descendants. It finds them only on Linux.
-func (s *FileServer) signalSessions(sig os.Signal) {
+func (s *Server) signalSessions(sig os.Signal) {
 	for _, pid := range descendants(s.PID()) {
 		if p, err := os.FindProcess(pid); err == nil {
 			_ = p.Signal(sig) // it may have exited

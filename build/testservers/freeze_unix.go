@@ -7,11 +7,17 @@ import (
 	"syscall"
 )
 
-// Freeze stops the server without ending it, and Thaw has it go on.
-func (s *Server) Freeze() { s.signal(syscall.SIGSTOP) }
+// Freeze suspends the server and the processes that serve its sessions.
+func (s *Server) Freeze() {
+	s.signal(syscall.SIGSTOP)
+	s.signalSessions(syscall.SIGSTOP)
+}
 
 // Thaw ends Freeze.
-func (s *Server) Thaw() { s.signal(syscall.SIGCONT) }
+func (s *Server) Thaw() {
+	s.signalSessions(syscall.SIGCONT)
+	s.signal(syscall.SIGCONT)
+}
 
 func (s *Server) signal(sig os.Signal) {
 	s.t.Helper()
