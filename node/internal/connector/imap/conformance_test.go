@@ -1,0 +1,61 @@
+package imap_test
+
+import (
+	"context"
+	"encoding/json"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/internal/connector/mail"
+	"signalbox.internal/node/internal/connector/mail/mailtest"
+	"signalbox.internal/node/internal/connector/sourcetest"
+)
+
+func TestMain(m *testing.M) { sourcetest.Main(m) }
+
+func TestConformance(t *testing.T) {
+	t.Parallel()
+	for _, after := range []string{"move", "keep"} {
+		t.Run(after, func(t *testing.T) {
+			if after == "keep" {
+				testkit.Needs(t, testkit.Chaos)
+			}
+			t.Parallel()
+			server := testservers.Dovecot(t, nil)
+			sourcetest.Run(t, sourcetest.Driver{
+				Full: testkit.In(testkit.Chaos), Bulk: 100, Server: server, Order: sourcetest.FIFO, Single: true,
+				Body: func(input []byte) ([]byte, error) {
+					var m mail.Message
+					err := json.Unmarshal(input, &m)
+					return []byte(m.Text), err
+				},
+				NewQueue: func(_ *testing.T, env sourcetest.Env) sourcetest.Queue {
+					return queue(mailtest.Mailbox{Server: server, User: env.Name}, env.Proxy(server.Address()), after)
+				},
+			})
+		})
+	}
+}
+
+func queue(box mailtest.Mailbox, port int, after string) sourcetest.Queue {
+	q := sourcetest.Queue{
+		Connection: connection(box, spec{"port": port, "password": box.Server.Password, "timeout": "3s", "ping_every": "1s"}),
+		Channel:    spec{"transport": "imap", "body": "auto", "imap": spec{"after": after, "every": "500ms"}},
+		Publish: func(_ context.Context, messages []sourcetest.Message) error {
+			var all [][]byte
+			for _, m := range messages {
+				kind := "text/plain; charset=utf-8"
+				if m.Malformed {
+					kind = "multipart/mixed; boundary=missing"
+				}
+				all = append(all, append([]byte("Content-Type: "+kind+"\r\n\r\n"), m.Body...))
+			}
+			return box.Append("INBOX", all...)
+		},
+	}
+	if after != "keep" {
+		q.Remaining = func(context.Context) (int, error) { return box.Count("INBOX") }
+	}
+	return q
+}

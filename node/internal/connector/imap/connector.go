@@ -1,0 +1,59 @@
+// Package imap is the connector for mailboxes: outgoing definitions of type imap, and the source
+// of channels with the transport imap. Package mail parses the messages.
+package imap
+
+import (
+	"context"
+	"sync"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// Connector opens IMAP connections.
+type Connector struct{}
+
+// Type implements [connector.Connector].
+func (Connector) Type() string { return "imap" }
+
+// Transport implements [connector.Connector].
+func (Connector) Transport() string { return "imap" }
+
+// Operations implements [connector.Connector]. Only channels use the connection.
+func (Connector) Operations() map[string]connector.Operation { return nil }
+
+// Open implements [connector.Connector].
+func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
+	l := &link{spec: spec, host: h, address: connector.Address(spec, 143, 993)}
+	if spec.TLS.Mode != odb.TLSNone {
+		if _, err := connector.TLSConfig(h, spec, l.address); err != nil {
+			return nil, err
+		}
+	}
+	return l, nil
+}
+
+type link struct {
+	spec    *odb.OutgoingSpec
+	host    connector.Host
+	address string
+
+	// unsettled holds the verdicts that could not be applied, by channel and message ID. Without
+	// it, a full mailbox would make the service process the same mail at every reconnect.
+	unsettled sync.Map
+}
+
+// Ping implements [connector.Link]. It logs in and reads nothing.
+func (l *link) Ping(ctx context.Context) error {
+	s, err := l.connect(ctx, func() {})
+	if err == nil {
+		s.close()
+	}
+	return err
+}
+
+// Close implements [connector.Link].
+func (*link) Close() error { return nil }
+
+// SingleConsumer implements [connector.Singleton]. IMAP cannot reserve a message for one client.
+func (*link) SingleConsumer(*odb.ChannelSpec) bool { return true }

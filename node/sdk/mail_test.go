@@ -1,0 +1,39 @@
+package sdk_test
+
+import (
+	"encoding/json"
+	"testing"
+
+	"signalbox.internal/node/internal/connector/mail"
+	"signalbox.internal/node/sdk"
+	"signalbox.internal/node/sdk/sdktest"
+	"signalbox.internal/node/service"
+)
+
+func TestMail(t *testing.T) {
+	echo, err := sdk.Func("mail.echo", func(c *sdk.Ctx, m *sdk.Mail) (*string, error) {
+		sent, err := c.MailSend("outbox", sdk.OutgoingMail{
+			To: []string{m.From.Address}, Subject: c.IMAP().Folder + ": " + m.Subject,
+			Attachments: []sdk.OutgoingAttachment{{Name: m.Attachments[0].Name, Blob: &m.Attachments[0].Blob}},
+		})
+		return &sent.MessageID, err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var outbox sdktest.Outbox
+	kit := sdktest.New(t, outbox.Fakes(), echo).ByMessage(service.Message{Meta: map[string]any{"imap": sdk.IMAPInfo{Folder: "INBOX"}}})
+	parsed, err := mail.Parse([]byte("From: ada@example.org\nSubject: Order\nContent-Type: text/csv; name=a.csv\n\n1,2"), "utf-8", 1000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	parsed.Attachments[0].Blob = kit.Blob(parsed.Attachments[0].Content, "text/csv", "a.csv")
+	var id json.RawMessage
+	if err := kit.Invoke("mail.echo", parsed, &id); err != nil {
+		t.Fatal(err)
+	}
+	got := outbox.Sent()[0]
+	if string(id) != `"mail-1@example.com"` || got.To[0] != "ada@example.org" || got.Subject != "INBOX: Order" || string(kit.Bytes(*got.Attachments[0].Blob)) != "1,2" {
+		t.Errorf("sent %+v as %s", got, id)
+	}
+}
