@@ -10,12 +10,14 @@ import (
 	"signalbox.internal/node/internal/connector/folder"
 	"signalbox.internal/node/internal/connector/ftp"
 	"signalbox.internal/node/internal/connector/http"
+	"signalbox.internal/node/internal/connector/imap"
 	"signalbox.internal/node/internal/connector/kafka"
 	"signalbox.internal/node/internal/connector/ldap"
 	"signalbox.internal/node/internal/connector/mqtt"
 	"signalbox.internal/node/internal/connector/redis"
 	"signalbox.internal/node/internal/connector/s3"
 	"signalbox.internal/node/internal/connector/sftp"
+	"signalbox.internal/node/internal/connector/smtp"
 	"signalbox.internal/node/internal/connector/sql"
 	"signalbox.internal/node/internal/connector/websocket"
 )
@@ -40,6 +42,8 @@ func Connectors(cfg Config) []connector.Connector {
 		ldap.Connector{},
 		redis.Connector{},
 		mqtt.New(cfg.Registerer),
+		smtp.Connector{},
+		imap.Connector{},
 		folder.Connector{Own: cfg.Files, Roots: cfg.FileRoots, Node: cfg.Node},
 		sftp.Connector{},
 		ftp.Connector{},

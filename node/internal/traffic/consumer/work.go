@@ -59,6 +59,8 @@ func (w whole) fill(ctx context.Context, c *service.Call) (fault *service.Error)
 	case d.Origin.Decoded():
 		c.Input = d.Body
 		return nil
+	case w.channel.S.Transport == "imap":
+		return w.parseMail(c)
 	case setting == payload.None:
 		return nil
 	case d.Stream != nil || setting == "blob":

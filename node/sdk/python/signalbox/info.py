@@ -5,6 +5,7 @@ from datetime import datetime
 from typing import Any
 
 from .brokers import Amqp, Kafka
+from .mail import Imap
 from .mqtt import Mqtt
 from .topics import Topic
 
@@ -107,6 +108,7 @@ class Message:
     amqp: Amqp | None = None
     kafka: Kafka | None = None
     mqtt: Mqtt | None = None
+    imap: Imap | None = None
     sql: SqlRow | None = None
     websocket: WebSocket | None = None
 

@@ -106,6 +106,38 @@ class LdapSearchResult:
 
 
 @dataclasses.dataclass(kw_only=True)
+class MailAttachment:
+    name: str = dataclasses.field(metadata={"json": "name"})
+    """File name."""
+    type: str | None = dataclasses.field(default=None, metadata={"json": "type"})
+    """Media type; by default, that of the blob or of the name's extension."""
+    blob: Blob | None = dataclasses.field(default=None, metadata={"json": "blob"})
+    """Content. Set exactly one of blob, base64 and text."""
+    data: builtins.bytes | None = dataclasses.field(default=None, metadata={"json": "base64"})
+    """Binary content."""
+    text: str | None = dataclasses.field(default=None, metadata={"json": "text"})
+    """Content, sent as UTF-8."""
+    content_id: str | None = dataclasses.field(default=None, metadata={"json": "content_id"})
+    """Makes it an inline image, which the HTML refers to as cid:ID."""
+
+
+@dataclasses.dataclass(kw_only=True)
+class MailRejection:
+    address: str = dataclasses.field(metadata={"json": "address"})
+    code: int = dataclasses.field(metadata={"json": "code"})
+    """SMTP reply code."""
+    message: str = dataclasses.field(metadata={"json": "message"})
+
+
+@dataclasses.dataclass(kw_only=True)
+class MailSent:
+    message_id: str = dataclasses.field(metadata={"json": "message_id"})
+    """The Message-ID header, without angle brackets."""
+    rejected: builtins.list[MailRejection] = dataclasses.field(metadata={"json": "rejected"})
+    """Recipients that the server rejected permanently. The others were accepted."""
+
+
+@dataclasses.dataclass(kw_only=True)
 class MqttPublished:
     pass
 
@@ -356,6 +388,28 @@ class LdapConnection(Connection):
         return result
 
 
+class MailConnection(Connection):
+    """An outgoing mail connection."""
+
+    def send(self, *, from_: str | None = None, to: typing.Sequence[str] | None = None, cc: typing.Sequence[str] | None = None, bcc: typing.Sequence[str] | None = None, reply_to: typing.Sequence[str] | None = None, subject: str | None = None, text: str | None = None, html: str | None = None, attachments: typing.Sequence[MailAttachment] | None = None, headers: typing.Mapping[str, str] | None = None, message_id: str | None = None) -> MailSent:
+        """Sends a mail, and returns when the server has accepted it.
+
+        from_: Sender; by default, the connection's smtp.from.
+        to: Recipients, each as a@example.com or Name <a@example.com>.
+        cc: Recipients of a copy.
+        bcc: Recipients that the message does not name.
+        reply_to: Addresses for replies.
+        subject: Line breaks become spaces.
+        text: Plain text body.
+        html: HTML body. With text, mail programs choose between them.
+        attachments: Files and inline images.
+        headers: Further headers, such as In-Reply-To.
+        message_id: By default, an ID is generated that stays the same when the call's message or job is retried.
+        """
+        result: MailSent = self._run("mail.send", given(**{"from": from_, "to": to, "cc": cc, "bcc": bcc, "reply_to": reply_to, "subject": subject, "text": text, "html": html, "attachments": attachments, "headers": headers, "message_id": message_id}), MailSent)
+        return result
+
+
 class MqttConnection(Connection):
     """An outgoing mqtt connection."""
 
@@ -464,6 +518,9 @@ class Generated:
 
     def ldap(self, name: str) -> LdapConnection:
         return LdapConnection(self._host, name)
+
+    def mail(self, name: str) -> MailConnection:
+        return MailConnection(self._host, name)
 
     def mqtt(self, name: str) -> MqttConnection:
         return MqttConnection(self._host, name)

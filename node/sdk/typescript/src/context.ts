@@ -6,6 +6,7 @@ import type { Parallel } from "./parallel";
 import type { Service } from "./service";
 import type { SqlConnection } from "./sqltypes";
 import type { Cache, Dictionary, KeyValues, Lock, OnceOptions, Span } from "./state";
+import type { ImapInfo } from "./mail";
 import type { MqttInfo } from "./mqtt";
 import type { Published, PublishOptions, TopicInfo } from "./topics";
 
@@ -73,6 +74,8 @@ export interface MessageInfo {
   readonly sql?: SqlRowInfo;
   /** On an MQTT channel. Its messages get a new ID at each delivery. */
   readonly mqtt?: MqttInfo;
+  /** On an IMAP channel. */
+  readonly imap?: ImapInfo;
   /** On a channel with the transport websocket. */
   readonly websocket?: { readonly binary: boolean };
 }

@@ -103,6 +103,8 @@ export interface Operated {
   /** The outgoing connection of that name. */
   ldap(name: string): LdapConnection;
   /** The outgoing connection of that name. */
+  mail(name: string): MailConnection;
+  /** The outgoing connection of that name. */
   mqtt(name: string): MqttConnection;
   /** The outgoing connection of that name. */
   redis(name: string): RedisConnection;
@@ -473,6 +475,68 @@ export interface LdapConnection {
   ping(): Health;
 }
 
+export interface MailAttachment {
+  /** File name. */
+  readonly name: string;
+  /** Media type; by default, that of the blob or of the name's extension. */
+  readonly type?: string;
+  /** Content. Set exactly one of blob, base64 and text. */
+  readonly blob?: Blob;
+  /** Binary content. */
+  readonly base64?: string;
+  /** Content, sent as UTF-8. */
+  readonly text?: string;
+  /** Makes it an inline image, which the HTML refers to as cid:ID. */
+  readonly contentId?: string;
+}
+
+export interface MailSendArgs {
+  /** Sender; by default, the connection's smtp.from. */
+  readonly from?: string;
+  /** Recipients, each as a@example.com or Name <a@example.com>. */
+  readonly to?: readonly string[];
+  /** Recipients of a copy. */
+  readonly cc?: readonly string[];
+  /** Recipients that the message does not name. */
+  readonly bcc?: readonly string[];
+  /** Addresses for replies. */
+  readonly replyTo?: readonly string[];
+  /** Line breaks become spaces. */
+  readonly subject?: string;
+  /** Plain text body. */
+  readonly text?: string;
+  /** HTML body. With text, mail programs choose between them. */
+  readonly html?: string;
+  /** Files and inline images. */
+  readonly attachments?: readonly MailAttachment[];
+  /** Further headers, such as In-Reply-To. */
+  readonly headers?: { readonly [name: string]: string };
+  /** By default, an ID is generated that stays the same when the call's message or job is retried. */
+  readonly messageId?: string;
+}
+
+export interface MailRejection {
+  readonly address: string;
+  /** SMTP reply code. */
+  readonly code: number;
+  readonly message: string;
+}
+
+export interface MailSent {
+  /** The Message-ID header, without angle brackets. */
+  readonly messageId: string;
+  /** Recipients that the server rejected permanently. The others were accepted. */
+  readonly rejected: readonly MailRejection[];
+}
+
+/** An outgoing connection for the operations mail.*: it throws ServiceError. */
+export interface MailConnection {
+  /** Sends a mail, and returns when the server has accepted it. */
+  send(args?: MailSendArgs): MailSent;
+  /** Tries the connection and says how it is. */
+  ping(): Health;
+}
+
 export interface MqttPublishArgs {
   /** Topic name, without wildcards. */
   readonly topic: string;
@@ -641,6 +705,7 @@ export const operations: { readonly [op: string]: { readonly args?: Names; reado
   "ldap.rename": {},
   "ldap.search": {},
   "ldap.setPassword": { args: { old_password: ["oldPassword"] } },
+  "mail.send": { args: { reply_to: ["replyTo"], attachments: ["attachments", { content_id: ["contentId"] }], message_id: ["messageId"] }, result: { message_id: ["messageId"] } },
   "mqtt.publish": { args: { content_type: ["contentType"], response_topic: ["responseTopic"], correlation_data: ["correlationData"], expires_ms: ["expiresMs"] } },
   "redis.command": {},
   "redis.pipeline": {},
