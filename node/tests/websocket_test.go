@@ -120,6 +120,7 @@ func (n chat) awaitSockets(channel string, want int) {
 }
 
 func TestWebSocketChannel(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n := startChat(t)
 	t.Run("messages", func(t *testing.T) {
@@ -146,7 +147,7 @@ func TestWebSocketChannel(t *testing.T) {
 	t.Run("handshake", func(t *testing.T) {
 		const key = "kind: security\nname: key\nspec: {type: apikey, username: ada, header: Authorization, prefix: Bearer, key: %s}"
 		n.Apply(fmt.Sprintf(key, "0123456789abcdef"))
-		n.Apply(socketChannel("c", "security: [key], socket: {origins: ['https://shop.example'], subprotocols: [v1], max_connections: 1, ping_every: 1s}"))
+		n.Apply(socketChannel("c", "security: [key], socket: {origins: ['https://shop.example'], subprotocols: [v1], max_connections: 1, ping_every: 2s}"))
 		good := []string{"v1", "bearer", "0123456789abcdef"}
 		for want, options := range map[int]*websocket.DialOptions{
 			http.StatusUnauthorized:    {Subprotocols: good[:1]},
@@ -162,11 +163,16 @@ func TestWebSocketChannel(t *testing.T) {
 		}
 		c, _ := dialSocket(t, n.Traffic+"/c/1", &websocket.DialOptions{Subprotocols: good, HTTPHeader: http.Header{"Origin": {"https://shop.example"}}})
 		c.send(`"who"`).expect(`"adamap[room:1] [v1] []"`)
+		closed := make(chan error, 1)
+		go func() { // reading responds to pings
+			_, _, err := c.Read(t.Context())
+			closed <- err
+		}()
 		if _, got := dialSocket(t, n.Traffic+"/c/1", &websocket.DialOptions{Subprotocols: good}); got != http.StatusServiceUnavailable {
 			t.Errorf("a connection above the limit got %d", got)
 		}
 		n.Apply(fmt.Sprintf(key, "fedcba9876543210"))
-		if _, _, err := c.Read(t.Context()); !strings.Contains(fmt.Sprint(err), "the credentials are no longer valid") {
+		if err := <-closed; !strings.Contains(fmt.Sprint(err), "the credentials are no longer valid") {
 			t.Errorf("after the key has changed: %v", err)
 		}
 	})

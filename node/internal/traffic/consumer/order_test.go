@@ -163,7 +163,7 @@ func (h *history) handle(_ context.Context, c *service.Call) error {
 	}
 	h.running[key] = true
 	h.mu.Unlock()
-	time.Sleep(time.Duration(h.roll(400)) * time.Millisecond)
+	<-time.After(time.Duration(h.roll(400)) * time.Millisecond) // on the clock of synctest
 	outcome := h.roll(10)
 	h.mu.Lock()
 	defer h.mu.Unlock()

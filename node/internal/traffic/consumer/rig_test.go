@@ -205,9 +205,9 @@ func wantList(t *testing.T, what string, got []string, want ...string) {
 	}
 }
 
-// pass advances the clock, and waits until all goroutines are blocked.
+// pass advances the clock of synctest, and waits until all goroutines are blocked.
 func pass(d time.Duration) {
-	time.Sleep(d)
+	<-time.After(d)
 	synctest.Wait()
 }
 
