@@ -101,6 +101,18 @@ linters:
           deny:
             - pkg: github.com/sijms/go-ora
               desc: the driver panics; odb/oraconn contains it
+        protocols:
+          list-mode: lax
+          files: ["**", "!**/node/internal/connector/**", "!**/build/**", "!$test"]
+          deny:
+            - pkg: github.com/rabbitmq/amqp091-go
+              desc: protocol clients belong in node/internal/connector
+            - pkg: github.com/twmb/franz-go
+              desc: protocol clients belong in node/internal/connector
+            - pkg: github.com/eclipse/paho
+              desc: protocol clients belong in node/internal/connector
+            - pkg: github.com/minio/minio-go
+              desc: protocol clients belong in node/internal/connector
         desktop:
           list-mode: lax
           files: ["**", "!**/app/desktop/**"]
