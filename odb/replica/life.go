@@ -107,7 +107,7 @@ func (s *Store) open(ctx context.Context) (l *life, err error) {
 	}
 	l.era = eraOf(mark)
 	l.transport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
-		ServerAddressProvider: whereabouts{s.cfg.Address}, Logger: l.config.Logger, Stream: lane, MaxPool: 2, Timeout: 10 * time.Second,
+		ServerAddressProvider: whereabouts{s.cfg.Address, s.cfg.ID, lane.Addr().String()}, Logger: l.config.Logger, Stream: lane, MaxPool: 2, Timeout: 10 * time.Second,
 		MaxRPCsInFlight: 1, // raft's pipeline can deadlock after a failed response, which blocks replication and shutdown
 	})
 	return l, l.brake.stopped()
@@ -148,11 +148,17 @@ func (s *Store) openLog(l *life) (newest raft.SnapshotMeta, err error) {
 }
 
 // whereabouts tells raft where a member is now.
-type whereabouts struct{ address func(id string) string }
+type whereabouts struct {
+	address           func(id string) string
+	ownID, ownAddress string
+}
 
 func (w whereabouts) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	if a := w.address(string(id)); a != "" {
 		return raft.ServerAddress(a), nil
+	}
+	if string(id) == w.ownID { // raft asks for every request, and would log its fallback to this value
+		return raft.ServerAddress(w.ownAddress), nil
 	}
 	return "", errors.New("unknown address")
 }
