@@ -420,7 +420,7 @@ export interface ChannelStatus {
   transport: string;
   /** absent in the summary of all nodes */
   node?: string;
-  /** up, down, paused or standby; in a summary, the first of these that any node has */
+  /** up, down, paused or standby; in a summary, the first of these that any node has, or paused if only paused nodes have messages */
   state: string;
   /** when the state began */
   since?: string;
