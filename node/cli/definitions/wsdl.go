@@ -44,7 +44,7 @@ The command needs no cluster and downloads nothing.
 To upload a WSDL, use signalbox set with soap.wsdl=@FILE. For a definition file,
 append the output of --settings to the definition.`,
 		Example: `  signalbox wsdl orders.wsdl
-  signalbox wsdl orders.wsdl --settings >> erp.yaml`,
+  signalbox wsdl orders.wsdl --settings > soap.yaml`,
 		Args: command.Args(1, 1, "FILE"),
 		RunE: func(_ *cobra.Command, given []string) error {
 			text, imports, err := readWSDL(given[0], func(text string) { a.Warn("%s", text) })
