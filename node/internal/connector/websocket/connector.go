@@ -58,7 +58,7 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 func (l *link) Ping(ctx context.Context) error {
 	conn, err := l.dial(ctx)
 	if err == nil {
-		s := newSocket(conn, int64(l.spec.WebSocket.MaxMessage))
+		s := newSocket(conn, int64(l.spec.WebSocket.MaxMessage)) //nolint:contextcheck // it reads until the connection is closed
 		defer s.close()
 		if err = s.confirm(ctx); err != nil {
 			err = fmt.Errorf("ping the server: %w", err)

@@ -89,7 +89,7 @@ type response struct {
 type sendResult struct{}
 
 func send(ctx context.Context, l *link, c *service.Call, a *sendArgs) (sendResult, error) {
-	return sendResult{}, l.exchange(ctx, c, a, l.senders, l.spec.Timeout.Std(), nil)
+	return sendResult{}, l.exchange(ctx, c, a, l.spec.Timeout.Std(), nil)
 }
 
 func request(ctx context.Context, l *link, c *service.Call, a *requestArgs) (r response, err error) {
@@ -100,7 +100,7 @@ func request(ctx context.Context, l *link, c *service.Call, a *requestArgs) (r r
 	w := &waiter{response: make(chan message, 1), accepts: func(m message) bool {
 		return a.Match == "" || int64(len(m.data)) > limit || fieldOf(m.data, a.Match) == a.matched
 	}}
-	if err = l.exchange(ctx, c, &a.sendArgs, l.requesters, timeout, w); err != nil {
+	if err = l.exchange(ctx, c, &a.sendArgs, timeout, w); err != nil {
 		return r, err
 	}
 	switch m := <-w.response; {
@@ -118,9 +118,9 @@ func request(ctx context.Context, l *link, c *service.Call, a *requestArgs) (r r
 	return r, nil
 }
 
-// exchange sends a message on a socket of a pool. If it succeeds, w has its response; without w,
+// exchange sends a message. If it succeeds, w has its response; without w,
 // the server has read the message.
-func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, p *pool, timeout time.Duration, w *waiter) error {
+func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, timeout time.Duration, w *waiter) error {
 	data, err := a.Bytes(c, l.name, int64(l.spec.WebSocket.MaxMessage), limitSetting)
 	if err != nil {
 		return err
@@ -128,6 +128,10 @@ func (l *link) exchange(ctx context.Context, c *service.Call, a *sendArgs, p *po
 	kind := ws.MessageText
 	if a.Base64 != nil || a.Blob != nil {
 		kind = ws.MessageBinary
+	}
+	p := l.senders
+	if w != nil {
+		p = l.requesters
 	}
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -104,7 +104,7 @@ func (p *pool) get(ctx context.Context) (*socket, error) {
 	if err != nil {
 		return nil, err
 	}
-	return newSocket(c, int64(p.link.spec.WebSocket.MaxMessage)), nil
+	return newSocket(c, int64(p.link.spec.WebSocket.MaxMessage)), nil //nolint:contextcheck // it reads until the connection is closed
 }
 
 func (p *pool) put(s *socket) {

@@ -46,7 +46,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (con
 		return nil, err
 	}
 	s := &source{link: l, channel: channel.ID, conn: c, inbox: inbox, closing: make(chan struct{}), ended: make(chan struct{})}
-	go s.read(int64(channel.S.MaxBody))
+	go s.read(int64(channel.S.MaxBody)) //nolint:contextcheck // it reads until the connection is closed
 	return s, nil
 }
 

@@ -40,7 +40,7 @@ func (s *socket) handle(ctx context.Context, m *incoming) {
 	})
 	defer stalled.Stop()
 	code := s.call(ctx, w, r)
-	if err := w.finish(); err != nil {
+	if err := w.finish(); err != nil { //nolint:contextcheck // w has it
 		s.close(websocket.StatusPolicyViolation, "the reply was not read in time")
 		return
 	}
