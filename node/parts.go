@@ -199,7 +199,8 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 	}
 	n.intake, err = consumer.New(consumer.Config{
 		Node: n.cfg.Name, Invoker: n.invoker, Services: n.registry, Connections: n.outgoing, Topics: n.topics, Observer: n.recorder, Tracer: n.tracer, Log: n.log,
-		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable, Members: func() ([]string, bool) { return n.roster.Names() },
+		TempDir: filepath.Join(n.cfg.Dir, datadir.Spool), DeadLetters: n.letters, Leases: n.store, Cursors: n.durable,
+		Members: func() ([]string, bool) { return n.roster.Names() }, Left: func(name string) bool { return n.roster.Left(name) },
 		Takes: n.takesWork, Drain: n.cfg.DrainTimeout, BodyMemory: n.opts.Memory.Bodies / 2, NodeUp: func(name string) bool { return n.roster.IsUp(name) },
 	})
 	if err != nil {

@@ -16,7 +16,9 @@ func HasBlob(text []byte) bool { return bytes.Contains(text, []byte(`"$blob":"`+
 
 // checkStorable rejects a handle in the arguments of an operation that stores values.
 func checkStorable(op string, args []byte) error {
-	if group, _, _ := strings.Cut(op, "."); (group == "kv" || group == "cache" || group == "once" || group == "topic") && HasBlob(args) {
+	group, _, _ := strings.Cut(op, ".")
+	stores := group == "kv" || group == "cache" || group == "once" || group == "topic"
+	if stores && HasBlob(args) {
 		return wrongBlobArgs("%s: a blob cannot be stored, because it is valid only during its call; write it to a file and store the path", op)
 	}
 	return nil

@@ -16,9 +16,8 @@ type Subscription struct {
 	// Cursor is the channel's durable position. It is nil unless the link requires a single
 	// consumer; see [Singleton].
 	Cursor Cursor
-	// Members returns the names of all nodes in the cluster, whether they are up or not. It can
-	// be nil, and ok is false while they are unknown.
-	Members func() (names []string, ok bool)
+	// Left reports whether a node was removed from this cluster. It can be nil.
+	Left func(node string) bool
 }
 
 // Singleton is a [Receiver] whose remote system cannot share some channels among consumers.

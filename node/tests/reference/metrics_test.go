@@ -15,8 +15,9 @@ import (
 // metricSections groups metrics by the word after "signalbox_".
 var metricSections = []section{
 	{"Channels and rejected requests", "channel refused"},
+	{"Consumers, topics and dead letters", "consumer topic dead"},
 	{"Services", "service spool python"},
-	{"Outgoing connections", "outgoing"},
+	{"Outgoing connections", "outgoing oauth"},
 	{"Jobs", "scheduler"},
 	{"Caches and Redis", "cache redis"},
 	{"Certificates", "certificate"},

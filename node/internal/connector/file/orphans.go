@@ -3,20 +3,13 @@ package file
 import (
 	"context"
 	"path"
-	"slices"
 )
 
 // adoptOrphans moves the claims of nodes that cannot continue them into this node's work folder.
 // These are the nodes that have left the cluster, or all others if this one is the only consumer.
 // A file that cannot be moved now is tried again at the next poll.
 func (p *picker) adoptOrphans(ctx context.Context) error {
-	var members []string
-	known := false
-	if p.members != nil {
-		members, known = p.members()
-		known = known && slices.Contains(members, p.node) // a removed node must not adopt anything
-	}
-	if p.inPlace || !known && !p.exclusive {
+	if p.inPlace || p.left == nil && !p.exclusive {
 		return nil
 	}
 	nodes, err := p.system.List(ctx, workFolder)
@@ -24,7 +17,7 @@ func (p *picker) adoptOrphans(ctx context.Context) error {
 		return err
 	}
 	for _, node := range nodes {
-		removed := known && !slices.Contains(members, node.Name)
+		removed := p.left != nil && p.left(node.Name)
 		other := node.Name != p.node && node.Folder && !node.Link
 		if !other || !removed && !p.exclusive {
 			continue

@@ -28,11 +28,11 @@ type picker struct {
 	node, work string
 	inPlace    bool
 	exclusive  bool
-	members    func() ([]string, bool)
+	left       func(node string) bool
 }
 
 func newPicker(ctx context.Context, base *poller, node string, channel connector.Subscription) (connector.Source, error) {
-	p := &picker{poller: base, node: node, work: path.Join(workFolder, node, channel.Name), exclusive: channel.Exclusive, members: channel.Members}
+	p := &picker{poller: base, node: node, work: path.Join(workFolder, node, channel.Name), exclusive: channel.Exclusive, left: channel.Left}
 	if _, p.inPlace = p.system.(ObjectStore); p.inPlace {
 		p.work = "."
 		if err := p.Probe(ctx); err != nil {

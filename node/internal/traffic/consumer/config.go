@@ -67,6 +67,8 @@ type Config struct {
 	Cursors odb.Cursors
 	// Members returns the names of all nodes; ok is false while they are unknown. It can be nil.
 	Members func() (names []string, ok bool)
+	// Left reports whether a node was removed from the cluster. It can be nil.
+	Left func(name string) bool
 	// NodeUp reports whether another node is up; nil means that all are.
 	NodeUp func(name string) bool
 

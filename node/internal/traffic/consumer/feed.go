@@ -166,7 +166,7 @@ func (f *feed) open(ctx context.Context, r role) (source connector.Source, relea
 	var result *opened
 	abandoned := false
 	err = do(ctx, f.log, f.limits.receive, func(ctx context.Context) error {
-		source, release, err := f.receive(ctx, connector.Subscription{Named: f.channel, Exclusive: r.exclusive, Cursor: r.cursor, Members: f.m.cfg.Members})
+		source, release, err := f.receive(ctx, connector.Subscription{Named: f.channel, Exclusive: r.exclusive, Cursor: r.cursor, Left: f.m.cfg.Left})
 		if err != nil {
 			return err
 		}

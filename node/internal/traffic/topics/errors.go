@@ -46,7 +46,8 @@ func outcomeUnknown(cause error) *service.Error {
 
 // writeFailure classifies an error of Enqueue. In doubt, the outcome is unknown.
 func writeFailure(err error) *service.Error {
-	if is[*odb.Away](err) || is[*odb.Unwritable](err) || is[*odb.Frozen](err) || is[*odb.Moved](err) || is[*odb.Unmigrated](err) || odb.KindOf(err) == odb.Invalid {
+	closed := is[*odb.Unwritable](err) || is[*odb.Frozen](err) || is[*odb.Moved](err) || is[*odb.Unmigrated](err)
+	if closed || is[*odb.Away](err) || odb.KindOf(err) == odb.Invalid {
 		return unavailable(err)
 	}
 	return outcomeUnknown(err)

@@ -261,12 +261,7 @@ func testOrphans(t *testing.T, s *site) {
 	s.put("work/down/orders/1", "x")
 	s.put("work/removed/orders/2", "x")
 	s.put("work/removed/other/3", "x")
-	for _, members := range [][]string{nil, {"down"}} { // they are unknown, or this node was removed
-		s.put("z", "x")
-		c := s.channel(`,"after":"delete"`, connector.Subscription{Members: func() ([]string, bool) { return members, members != nil }})
-		c.settle(c.next("z"), connector.Done)
-	}
-	c := s.channel(`,"after":"delete"`, connector.Subscription{Members: func() ([]string, bool) { return []string{"a", "down"}, true }})
+	c := s.channel(`,"after":"delete"`, connector.Subscription{Left: func(node string) bool { return node == "removed" }})
 	d := c.next("2")
 	if !d.Redelivered {
 		t.Error("an adopted file does not count as redelivered")
