@@ -30,7 +30,7 @@ A backlog is orphaned if its channel was deleted or no longer consumes stored
 messages. It remains until the channel is restored or the backlog is purged.`,
 		Example: `  signalbox topics
   signalbox topics -o json | jq '.[] | select(.oldest_seconds > 60)'`,
-		Args: command.Args(0, 0, ""),
+		Args: command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			all, err := c.Subscriptions(ctx)
 			if err != nil {
