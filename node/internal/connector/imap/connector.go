@@ -47,7 +47,7 @@ type link struct {
 func (l *link) Ping(ctx context.Context) error {
 	s, err := l.connect(ctx, func() {})
 	if err == nil {
-		s.close()
+		s.close(ctx)
 	}
 	return err
 }

@@ -187,8 +187,8 @@ func (s *session) run(ctx context.Context, commands func() error) (err error) {
 }
 
 // close logs out, and returns quickly even if the server is frozen.
-func (s *session) close() {
-	ctx, cancel := context.WithTimeout(context.Background(), logoutTime)
+func (s *session) close(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), logoutTime)
 	defer cancel()
 	_ = s.do(ctx, func() error { return s.Logout().Wait() }) // the server also cleans up without it
 	_ = s.Close()

@@ -76,7 +76,7 @@ func (l *link) Receive(ctx context.Context, channel connector.Subscription) (_ c
 		err = s.resume(ctx, folder)
 	}
 	if err != nil {
-		s.session.close()
+		s.session.close(ctx)
 		return nil, err
 	}
 	if rules.After == "flag" {
@@ -293,6 +293,6 @@ func (s *source) Close() error {
 	s.stop()
 	s.working.Wait()
 	s.poll.Stop()
-	s.session.close()
+	s.session.close(s.life)
 	return nil
 }

@@ -113,8 +113,11 @@ func TestSend(t *testing.T) {
 		"to": []string{`"Müller, Jörg" <joerg@müller.example>`, "ada@example.org"}, "cc": "ada@example.org", "bcc": "hidden@example.org", "reply_to": "help@example.com",
 		"subject": "Bestätigung 注文", "text": "Grüße\n.\nend ", "html": `<img src="cid:logo">`, "headers": object{"In-Reply-To": "<1@example.org>"},
 		"attachments": []object{
-			{"name": "Übersicht 1.bin", "blob": f.blob(large, "")}, {"name": "logo.png", "base64": "iVBORw==", "content_id": "logo"},
-			{"name": "a.csv", "blob": f.blob([]byte("\xe4"), "text/csv; charset=windows-1252")}, {"name": "notes", "text": "ä"}, {"name": "empty.pdf", "base64": ""},
+			{"name": "Übersicht 1.bin", "blob": f.blob(large, "")},
+			{"name": "logo.png", "base64": "iVBORw==", "content_id": "logo"},
+			{"name": "a.csv", "blob": f.blob([]byte("\xe4"), "text/csv; charset=windows-1252")},
+			{"name": "notes", "text": "ä"},
+			{"name": "empty.pdf", "base64": ""},
 		},
 	})
 	got := fmt.Sprintf("%s %s %s\n%v %v %v %v\n%s|%q|%s|%s", received.Hello, received.From, received.To, m.From, m.To, m.CC, m.ReplyTo, m.Subject, m.Text, m.HTML, m.Headers["in-reply-to"])

@@ -4,7 +4,7 @@ package mailtest
 import (
 	"crypto/tls"
 	"io"
-	"log"
+	"log/slog"
 	"net"
 	"net/netip"
 	"slices"
@@ -56,7 +56,7 @@ func NewSMTP(t testing.TB, o SMTPOptions) *SMTP {
 	s := &SMTP{Port: int(netip.MustParseAddrPort(listener.Addr().String()).Port()), options: o}
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) { return &session{server: s, conn: c}, nil }))
 	server.Domain, server.TLSConfig, server.MaxMessageBytes, server.MaxLineLength = "localhost", o.TLS, o.MaxSize, 1000
-	server.AllowInsecureAuth, server.ErrorLog = o.TLS == nil, log.New(io.Discard, "", 0)
+	server.AllowInsecureAuth, server.ErrorLog = o.TLS == nil, slog.NewLogLogger(slog.DiscardHandler, slog.LevelError)
 	if o.Implicit {
 		listener = tls.NewListener(listener, o.TLS)
 	}
