@@ -124,7 +124,9 @@ func TestPruneAndIdle(t *testing.T) {
 		mustDo(t, err)
 		def, _ := snap.Get("service", name)
 		ids[name] = def.ID
-		mustDo(t, db.WriteCursor(ctx, "channel/"+def.ID, fence, []odb.CursorEntry{{Key: "k", Value: []byte("1")}}))
+		for _, prefix := range []string{"arrival/", "channel/", "oauth/"} {
+			mustDo(t, db.WriteCursor(ctx, prefix+def.ID, fence, []odb.CursorEntry{{Key: "k", Value: []byte("1")}}))
+		}
 		mustDo(t, publish(ctx, db, def.ID, 1, 1))
 	}
 	mustDo(t, db.SettleQueued(ctx, []odb.Settlement{{Queue: ids["kept"], Seq: 1}, {Queue: ids["drained"], Seq: 1}}))
@@ -140,7 +142,7 @@ func TestPruneAndIdle(t *testing.T) {
 		}
 	}
 	prune(129, 0)
-	prune(131, 3)
+	prune(131, 7)
 	db.ran = func(s statement) {
 		if s == readGate {
 			t.Error("an idle database started a write transaction")
@@ -150,7 +152,7 @@ func TestPruneAndIdle(t *testing.T) {
 	names, _ := db.CursorNames(ctx)
 	states, _ := db.QueueStates(ctx)
 	letters, _ := db.CountDeadLetters(ctx)
-	if !slices.Equal(names, []string{"channel/" + ids["kept"]}) || len(states) != 2 || states[0].Messages+states[1].Messages != 1 || len(letters) != 1 {
+	if !slices.Equal(names, []string{"arrival/" + ids["kept"], "channel/" + ids["kept"], "oauth/" + ids["kept"]}) || len(states) != 2 || states[0].Messages+states[1].Messages != 1 || len(letters) != 1 {
 		t.Errorf("left: %q, %+v, %v", names, states, letters)
 	}
 }

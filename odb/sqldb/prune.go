@@ -92,8 +92,8 @@ func (t *durableTx) orphanedQueues() (old []string, err error) {
 	return old, nil
 }
 
-// orphanedCursors returns the cursors of channels that were deleted long ago. If the history no
-// longer has the deletion, the last write counts. Their names are channel/ID or arrival/ID.
+// orphanedCursors returns the cursors of definitions that were deleted long ago. If the history no
+// longer has the deletion, the last write counts. Their names are channel/ID, arrival/ID or oauth/ID.
 func (t *durableTx) orphanedCursors() (old []string, err error) {
 	names, err := t.cursorNames()
 	if err != nil {
@@ -101,7 +101,7 @@ func (t *durableTx) orphanedCursors() (old []string, err error) {
 	}
 	for _, name := range names {
 		kind, id, _ := strings.Cut(name, "/")
-		if kind != "channel" && kind != "arrival" || id == "" {
+		if kind != "channel" && kind != "arrival" && kind != "oauth" || id == "" {
 			continue
 		}
 		var skip any
