@@ -70,7 +70,7 @@ func (l *link) publishers(ctx context.Context) (*publishers, error) {
 	if p := l.current.Load(); p != nil && p.alive() {
 		return p, nil
 	}
-	s, err := l.connect(ctx, "publisher", int64(l.spec.AMQP.MaxMessage))
+	s, err := l.connect(ctx, "publisher", bodyLimits{max: int64(l.spec.AMQP.MaxMessage)})
 	if err != nil {
 		return nil, err
 	}

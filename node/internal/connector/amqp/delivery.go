@@ -54,6 +54,7 @@ type held struct {
 	since       time.Time
 	failed      atomic.Int64
 	truncated   bool // its dead letter has no body
+	large       bool // it occupies a slot of the frame reader
 
 	replyTo, correlationID string
 }
@@ -83,11 +84,16 @@ func (s *source) deliveryOf(m *amqp091.Delivery) *connector.Delivery {
 		Failed: func(_ context.Context, attempts int) { h.failed.Store(int64(attempts)) },
 	}
 	maxBody := int64(s.spec.MaxBody)
-	body, err := decodeBody(m, broker.ReadLimit(maxBody))
-	broker.SetBody(d, body, maxBody)
+	body, err := decodeBody(m, broker.StoreLimit(maxBody))
+	broker.SetWholeBody(d, body, maxBody)
 	if err != nil {
 		d.Fault = service.Errorf(http.StatusBadRequest, service.CodeGzip, "%v", err)
 	}
+	if m.Headers[unreadableHeaders] != nil && d.Fault == nil {
+		d.Fault = service.Errorf(http.StatusBadRequest, "invalid_body",
+			"the message's headers cannot be read: they exceed 128KiB, %d levels of nesting or %d entries, or have an unknown type", libraryDepth, libraryElements)
+	}
+	h.large = s.socket.frames.isLarge(int64(len(m.Body)))
 	h.truncated = len(d.Body) < len(body)
 	return d
 }
@@ -135,6 +141,9 @@ func (s *source) metaOf(m *amqp091.Delivery, headers map[string]any) map[string]
 
 func (h *held) settle(ctx context.Context, v connector.Verdict, response []byte) (err error) {
 	s := h.source
+	if h.large {
+		defer s.socket.frames.release()
+	}
 	if v == connector.Returned {
 		s.history.remember(h.fingerprint, progress{int(h.failed.Load()), h.since})
 		if err := s.ch.Reject(h.tag, true); !errors.Is(err, amqp091.ErrClosed) { // closing has requeued it

@@ -37,9 +37,8 @@ func (e *blockedError) Error() string {
 	return fmt.Sprintf("the broker is blocking publishers (%s); check its memory and disk alarms", e.reason)
 }
 
-// connect opens a connection whose incoming bodies are truncated above maxBody. purpose appears in
-// the broker's list of connections.
-func (l *link) connect(ctx context.Context, purpose string, maxBody int64) (*session, error) {
+// connect opens a connection. purpose appears in the broker's list of connections.
+func (l *link) connect(ctx context.Context, purpose string, limits bodyLimits) (*session, error) {
 	var auth amqp091.Authentication = &amqp091.ExternalAuth{}
 	if l.spec.AMQP.Auth != "external" {
 		password, err := l.host.Secret("/password", l.spec.Password)
@@ -52,11 +51,11 @@ func (l *link) connect(ctx context.Context, purpose string, maxBody int64) (*ses
 	if err != nil {
 		return nil, err
 	}
-	s := &session{socket: newSocket(conn, maxBody)}
+	s := &session{socket: newSocket(conn, limits)}
 	stop := context.AfterFunc(ctx, func() { s.socket.abort(errTimeout) })
 	s.conn, err = amqp091.Open(s.socket, amqp091.Config{
 		SASL: []amqp091.Authentication{auth}, Vhost: l.spec.AMQP.VHost, Locale: "en_US",
-		Heartbeat: l.spec.AMQP.Heartbeat.Std(), FrameSize: 128 << 10,
+		Heartbeat: l.spec.AMQP.Heartbeat.Std(), FrameSize: frameSize,
 		Properties: amqp091.Table{"product": "Signalbox", "connection_name": l.host.Node() + " " + l.host.Name() + " " + purpose},
 	})
 	if !stop() {

@@ -4,8 +4,10 @@ import (
 	"bytes"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 	"io"
 	"math"
+	"net"
 	"testing"
 	"testing/iotest"
 )
@@ -20,7 +22,7 @@ func TestFrameReaderLowersOnlyBodySizes(t *testing.T) {
 	body := append(append([]byte{3, 0, 1, 0, 0, 0, 22}, contentHeader(1<<40)...), 0xce)
 	in := bytes.Join([][]byte{contentHeader(100), body, contentHeader(1 << 40)}, nil)
 	want := bytes.Join([][]byte{contentHeader(100), body, contentHeader(101)}, nil)
-	got, err := io.ReadAll(newFrameReader(iotest.OneByteReader(bytes.NewReader(in)), 100))
+	got, err := io.ReadAll(newFrameReader(iotest.OneByteReader(bytes.NewReader(in)), bodyLimits{max: 100}, nil))
 	if err != nil || !bytes.Equal(got, want) {
 		t.Errorf("got %x, %v; want %x", got, err, want)
 	}
@@ -28,9 +30,10 @@ func TestFrameReaderLowersOnlyBodySizes(t *testing.T) {
 
 func FuzzFrameReader(f *testing.F) {
 	f.Add(contentHeader(1 << 40))
+	f.Add(append([]byte{contentHeaderType, 0, 1, 0, 0, 0, 25, 0, 60, 18: 0, 0x20, 0, 0, 0, 0, 7, 1, 'a', 'A'}, 0, 0, 0, 0, 0xce))
 	f.Fuzz(func(t *testing.T, in []byte) {
-		got, err := io.ReadAll(newFrameReader(bytes.NewReader(in), 100))
-		if err != nil || len(got) > len(in) || len(in)-len(got) >= bodySizeAt+8 {
+		got, err := io.ReadAll(newFrameReader(bytes.NewReader(in), bodyLimits{max: 100}, nil))
+		if err != nil && !errors.Is(err, io.ErrUnexpectedEOF) || len(got) > 3*len(in) {
 			t.Errorf("read %d of %d bytes: %v", len(got), len(in), err)
 		}
 	})
@@ -57,5 +60,17 @@ func TestNonFiniteHeadersBecomeStrings(t *testing.T) {
 	got, err := json.Marshal(valueToJSON([]any{math.NaN(), float32(math.Inf(1))}))
 	if want := `["NaN","+Inf"]`; err != nil || string(got) != want {
 		t.Errorf("got %s, %v; want %s", got, err, want)
+	}
+}
+
+func TestFrameReaderWaitsForLargeBodiesToSettle(t *testing.T) {
+	closed, frame := make(chan struct{}), contentHeader(50)
+	close(closed) // so waiting is an error
+	r := newFrameReader(bytes.NewReader(append(contentHeader(10), frame...)), bodyLimits{max: 100, large: 10}, closed)
+	for range maxLargeBodies {
+		r.slots <- struct{}{}
+	}
+	if got, err := io.ReadAll(r); !errors.Is(err, net.ErrClosed) || !bytes.Equal(got, contentHeader(10)) {
+		t.Errorf("got %x, %v; want only the small message", got, err)
 	}
 }

@@ -32,7 +32,8 @@ type source struct {
 func (l *link) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
 	ctx, cancel := l.bound(ctx)
 	defer cancel()
-	conn, err := l.connect(ctx, "channel "+channel.Name, broker.ReadLimit(int64(channel.S.MaxBody)))
+	maxBody := int64(channel.S.MaxBody)
+	conn, err := l.connect(ctx, "channel "+channel.Name, bodyLimits{max: broker.StoreLimit(maxBody), large: broker.ReadLimit(maxBody)})
 	if err != nil {
 		return nil, err
 	}

@@ -5,6 +5,8 @@ import (
 	"compress/gzip"
 	"context"
 	"fmt"
+	"math"
+	"strings"
 	"testing"
 	"time"
 
@@ -150,14 +152,23 @@ func compressed(body []byte) amqp091.Publishing {
 func TestLargeAndCompressedBodies(t *testing.T) {
 	dead := newPeer(t).declare(nil)
 	p := newPeer(t).declare(amqp091.Table{"x-dead-letter-exchange": "", "x-dead-letter-routing-key": dead.queue})
-	const huge = 20 << 20
-	p.send(amqp091.Publishing{Body: make([]byte, huge)}, amqp091.Publishing{Body: make([]byte, 2<<20)},
-		compressed(make([]byte, huge)), amqp091.Publishing{ContentEncoding: "gzip", Body: []byte("plain")}, compressed([]byte("small")))
+	const large, huge = 5 << 20, 64<<20 + 1<<18
+	stored := amqp091.Publishing{Body: make([]byte, large)}
+	p.send(amqp091.Publishing{Body: make([]byte, huge)}, stored, stored, stored,
+		compressed(make([]byte, large)), amqp091.Publishing{ContentEncoding: "gzip", Body: []byte("plain")}, compressed([]byte("small")))
 	source := must(receive(t, open(t, nil), spec{"amqp": spec{"queue": p.queue}}))(t)
 	for i, want := range []struct {
 		code string
 		size int
-	}{{service.CodeTooLarge, 0}, {service.CodeTooLarge, 2 << 20}, {service.CodeTooLarge, 0}, {service.CodeGzip, 5}, {"", 5}} {
+	}{
+		{service.CodeTooLarge, 0},
+		{service.CodeTooLarge, large},
+		{service.CodeTooLarge, large},
+		{service.CodeTooLarge, large},
+		{service.CodeTooLarge, large},
+		{service.CodeGzip, 5},
+		{"", 5},
+	} {
 		d := next(t, source)
 		if code := d.Fault.Fault().Code; code != want.code || len(d.Body) != want.size {
 			t.Errorf("message %d has the fault %q and %d bytes, want %+v", i, code, len(d.Body), want)
@@ -166,5 +177,59 @@ func TestLargeAndCompressedBodies(t *testing.T) {
 	}
 	if got := len(dead.get(true).Body); got != huge {
 		t.Errorf("the dead-letter exchange received %d bytes, want %d", got, huge)
+	}
+}
+
+func TestUnreadableHeadersDoNotBlockTheQueue(t *testing.T) {
+	t.Parallel()
+	nested := func(depth int) amqp091.Table {
+		table := amqp091.Table{}
+		for range depth {
+			table = amqp091.Table{"a": table}
+		}
+		return table
+	}
+	p := newPeer(t).declare(nil)
+	source := must(receive(t, open(t, nil), p.channel()))(t)
+	for i, c := range []struct {
+		headers  amqp091.Table
+		readable bool
+	}{
+		{nested(33), false},
+		{amqp091.Table{"a": make([]any, 8193)}, false},
+		{nested(32), true},
+		{amqp091.Table{"a": make([]any, 8192), "b": 1.5, "c": float32(1), "d": time.Now(), "e": int16(1), "f": int32(1), "g": true}, true},
+	} {
+		p.send(amqp091.Publishing{ContentType: "text/plain", Headers: c.headers, MessageId: "m", Body: []byte("body")})
+		d := next(t, source)
+		if (d.Fault == nil) != c.readable || string(d.Body) != "body" || d.Type != "text/plain" || !strings.HasPrefix(d.ID, "m.") {
+			t.Errorf("message %d has the ID %s, the type %q, the body %q and the fault %v", i, d.ID, d.Type, d.Body, d.Fault)
+		}
+		check(t, d.Settle(t.Context(), connector.Dead, []byte("{}")))
+	}
+}
+
+// Some versions of RabbitMQ cannot parse NaN. They must then not confirm the message.
+func TestNaNHeaderArrivesOrIsNotConfirmed(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"classic", "quorum"} {
+		p := newPeer(t).declare(amqp091.Table{"x-queue-type": kind})
+		source := must(receive(t, open(t, nil), p.channel()))(t)
+		closed := p.NotifyClose(make(chan *amqp091.Error, 1))
+		ctx, cancel := context.WithTimeout(t.Context(), testkit.Patience)
+		err := p.sendAll(ctx, amqp091.Publishing{Headers: amqp091.Table{"n": math.NaN()}, Body: []byte("nan")})
+		check(t, ctx.Err())
+		cancel()
+		if err != nil {
+			t.Logf("%s: the broker closed the publisher: %v", kind, <-closed)
+		} else if d := next(t, source); !strings.Contains(text(d.Meta), `"n":"NaN"`) {
+			t.Errorf("%s: the metadata is %s", kind, text(d.Meta))
+		}
+		other := newPeer(t)
+		other.queue = p.queue
+		other.send(amqp091.Publishing{Body: []byte("next")})
+		if d := next(t, source); string(d.Body) != "next" {
+			t.Errorf("%s: got %q, want the next message", kind, d.Body)
+		}
 	}
 }

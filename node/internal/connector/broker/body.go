@@ -111,8 +111,22 @@ func Guarded(err error) bool {
 	return guarded
 }
 
-// maxRetained is the size of the largest oversized body that a dead letter includes.
-const maxRetained = 4 << 20
+// The largest oversized bodies that a dead letter includes: for any source, and for one that
+// limits how many such bodies are in memory.
+const (
+	maxRetained = 4 << 20
+	maxStored   = 64 << 20
+)
+
+// StoreLimit is [ReadLimit] for a source that limits how many large bodies are in memory.
+func StoreLimit(maxBody int64) int64 { return max(maxBody, maxStored) }
+
+// SetWholeBody is [SetBody] with [StoreLimit].
+func SetWholeBody(d *connector.Delivery, body []byte, maxBody int64) {
+	if SetBody(d, body, maxBody); int64(len(body)) <= StoreLimit(maxBody) {
+		d.Body = body
+	}
+}
 
 // ReadLimit returns how many bytes of a body a channel can use, as input or in a dead letter.
 func ReadLimit(maxBody int64) int64 { return max(maxBody, maxRetained) }

@@ -46,7 +46,7 @@ func (s *source) deliveryOf(p *partition, r *kgo.Record) *connector.Delivery {
 		meta["key_base64"] = textOf(r.Key)
 	}
 	d.Meta = map[string]any{"kafka": meta}
-	broker.SetBody(d, r.Value, int64(s.spec.MaxBody))
+	broker.SetWholeBody(d, r.Value, int64(s.spec.MaxBody))
 	d.Settle = func(_ context.Context, v connector.Verdict, _ []byte) error {
 		s.mu.Lock()
 		defer s.mu.Unlock()

@@ -220,7 +220,7 @@ func TestDecompressionIsBounded(t *testing.T) {
 			t.Errorf("the fault is %v, want too_large", d.Fault)
 		}
 	}
-	next(t, s, "") // too large for a dead letter
+	next(t, s, strings.Repeat("x", 5<<20))
 	next(t, s, "last")
 	pollInBackground(t, s)
 	testkit.Eventually(t, "the stopped partition is reported", func() bool {
