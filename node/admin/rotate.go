@@ -149,6 +149,11 @@ func (a *API) rotationKey(c *call, asked string) (string, error) {
 		return "", err
 	}
 	a.audit(c, "key made", "key", key)
+	if a.cfg.Encrypted != nil {
+		if err := a.cfg.Encrypted.Supersede(c.Context(), key, primary); err != nil {
+			return "", err
+		}
+	}
 	return key, a.cfg.Store.SetMark(c.Context(), rotationMark, rotationBegun+key)
 }
 
@@ -253,7 +258,7 @@ func (a *API) forgetKeys(c *call) (any, error) {
 	if in.DryRun || len(ids) == 0 {
 		return out, nil
 	}
-	if err := a.checkMessageKeys(c.Context(), primary); err != nil {
+	if err := a.checkMessageKeys(c.Context(), primary, ids); err != nil {
 		return nil, err
 	}
 	if err := a.cfg.Keys.Forget(ids...); err != nil {

@@ -18,6 +18,8 @@ const reencryptFor = 10 * time.Second
 type EncryptedMessages interface {
 	Reencrypt(ctx context.Context, duration time.Duration) (durable.Reencryption, error)
 	KeyUsage(ctx context.Context) (byKey map[string]int, unreadable int, err error)
+	Supersede(ctx context.Context, current string, old ...string) error
+	PurgeUnreadable(ctx context.Context, queue string) (int64, error)
 	Check(ctx context.Context, report *odb.CheckReport)
 }
 
@@ -30,7 +32,7 @@ func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation,
 		}
 		if progress.Unreadable > 0 {
 			r.Failed = append(r.Failed, api.UnsealProblem{Kind: "odb", Name: "messages", Reason: fmt.Sprintf(
-				"%d stored values cannot be decrypted; start a node that has their key, or discard the messages", progress.Unreadable)})
+				"%d stored values cannot be decrypted; start a node that has their key, or delete them (signalbox topics purge CHANNEL --unreadable, and discard such dead letters)", progress.Unreadable)})
 		}
 	}
 	r.Finished = true
@@ -38,9 +40,18 @@ func (a *API) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation,
 }
 
 // checkMessageKeys returns a conflict if deleting all keys but the primary would lose messages.
-func (a *API) checkMessageKeys(ctx context.Context, primary string) error {
+// It first waits until no node uses the old keys for new messages.
+func (a *API) checkMessageKeys(ctx context.Context, primary string, old []string) error {
 	if a.cfg.Encrypted == nil {
 		return nil
+	}
+	if err := a.cfg.Encrypted.Supersede(ctx, primary, old...); err != nil {
+		return err
+	}
+	select {
+	case <-time.After(2 * durable.KeyCheckInterval):
+	case <-ctx.Done():
+		return ctx.Err()
 	}
 	byKey, _, err := a.cfg.Encrypted.KeyUsage(ctx)
 	delete(byKey, primary)

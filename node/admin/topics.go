@@ -29,6 +29,7 @@ func (a *API) topicRoutes() []route {
 		{
 			method: http.MethodPost, path: "/subscriptions/{id}/purge", role: odb.Admin, id: "purgeSubscription", timeout: time.Hour, answer: api.Purged{}, handle: a.purgeSubscription,
 			summary: "Permanently delete a subscription's undelivered messages, including delayed ones. Dead letters remain.",
+			query:   []param{{"unreadable", "boolean", "delete only the messages that this node cannot decrypt", false}},
 		},
 		{
 			method: http.MethodPost, path: "/topics/{name}/publish", role: odb.Operator, id: "publish", limit: odb.MaxTopicMessage + smallBody, body: api.Publish{}, answer: api.Published{}, handle: a.publish,
@@ -49,7 +50,17 @@ func (a *API) purgeSubscription(c *call) (any, error) {
 			c.about("channel", channel.Name)
 		}
 	}
-	n, err := a.cfg.Topics.Purge(c.Context(), id)
+	unreadable, err := c.queryBool("unreadable")
+	if err != nil {
+		return nil, err
+	}
+	var n int64
+	switch {
+	case !unreadable:
+		n, err = a.cfg.Topics.Purge(c.Context(), id)
+	case a.cfg.Encrypted != nil:
+		n, err = a.cfg.Encrypted.PurgeUnreadable(c.Context(), id)
+	}
 	if err == nil || n > 0 {
 		a.audit(c, "subscription purged", "subscription", id, "messages", n)
 	}

@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"net/http"
+	"net/url"
 
 	"signalbox.internal/node/api"
 )
@@ -42,5 +43,12 @@ func (c *Client) Publish(ctx context.Context, topic string, in Publish) (Publish
 func (c *Client) PurgeSubscription(ctx context.Context, id string) (Purged, error) {
 	var out Purged
 	err := c.call(ctx, request{method: http.MethodPost, path: path("subscriptions", id, "purge")}, &out)
+	return out, err
+}
+
+// PurgeUnreadable deletes only those messages of a subscription that the node cannot decrypt.
+func (c *Client) PurgeUnreadable(ctx context.Context, id string) (Purged, error) {
+	var out Purged
+	err := c.call(ctx, request{method: http.MethodPost, path: path("subscriptions", id, "purge"), query: url.Values{"unreadable": {"true"}}}, &out)
 	return out, err
 }

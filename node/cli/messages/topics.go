@@ -117,13 +117,16 @@ the topic has no subscription, nothing is stored and the exit code is 3.`,
 }
 
 func newPurge(a *app) *cobra.Command {
-	var yes bool
+	var yes, unreadable bool
 	cmd := &cobra.Command{
 		Use: "purge CHANNEL", Short: "Delete the undelivered messages of a subscription",
 		Long: `Permanently deletes a subscription's undelivered messages, including delayed
 ones. Other subscriptions of the topic and dead letters are not affected, and
 running calls complete. For a deleted channel, pass the ID that "signalbox
 topics" shows.
+
+A message that cannot be decrypted blocks its subscription. If no node or backup
+has its key, --unreadable deletes only such messages.
 
 Requires the admin role and is recorded in the audit log.`,
 		Example:           `  signalbox topics purge billing --yes`,
@@ -139,12 +142,16 @@ Requires the admin role and is recorded in the audit log.`,
 			if i < 0 {
 				return command.Failf(command.ExitNotFound, "no subscription has the channel name or ID %q", name).Trying("signalbox topics")
 			}
+			purge, what := c.PurgeSubscription, screen.Plural(all[i].Depth+all[i].Delayed, "undelivered message")
+			if unreadable {
+				purge, what = c.PurgeUnreadable, "the unreadable messages"
+			}
 			if !yes {
-				if err := a.Confirm(fmt.Sprintf("permanently delete %s of %s", screen.Plural(all[i].Depth+all[i].Delayed, "undelivered message"), screen.Clean(name))); err != nil {
+				if err := a.Confirm(fmt.Sprintf("permanently delete %s of %s", what, screen.Clean(name))); err != nil {
 					return err
 				}
 			}
-			out, err := c.PurgeSubscription(ctx, all[i].ID)
+			out, err := purge(ctx, all[i].ID)
 			if err != nil {
 				return fmt.Errorf("purge %s: %w", name, err)
 			}
@@ -154,5 +161,6 @@ Requires the admin role and is recorded in the audit log.`,
 		}),
 	}
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
+	cmd.Flags().BoolVar(&unreadable, "unreadable", false, "delete only the messages that the node cannot decrypt")
 	return cmd
 }

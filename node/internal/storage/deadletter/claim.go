@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
 )
 
@@ -22,6 +23,8 @@ type Claim struct {
 	store *Store
 	lease odb.Lease
 	first []byte
+
+	unreadable error // why it cannot be decrypted; it can then only be removed
 }
 
 // Claim reserves a letter for a resend or discard. The caller must call Release. The error is
@@ -35,7 +38,9 @@ func (s *Store) Claim(ctx context.Context, key string) (*Claim, error) {
 	}
 	c := &Claim{store: s, lease: lease}
 	row, err := s.cfg.Letters.DeadLetter(ctx, key)
-	if err != nil {
+	if errors.Is(err, durable.ErrUnreadable) {
+		row, c.unreadable = odb.DeadLetter{ID: key}, err
+	} else if err != nil {
 		c.Release(ctx)
 		return nil, err
 	}
@@ -51,6 +56,9 @@ func (c *Claim) Extend(ctx context.Context, d time.Duration) error {
 
 // Message returns the stored message. It cannot be settled.
 func (c *Claim) Message(ctx context.Context) (*connector.Delivery, error) {
+	if c.unreadable != nil {
+		return nil, c.unreadable
+	}
 	return c.store.message(ctx, c.Letter, c.first)
 }
 
@@ -59,8 +67,9 @@ func (c *Claim) Save(ctx context.Context) error { return c.store.write(ctx, c.Le
 
 // Remove deletes the letter. Its description goes last, so an interrupted removal stays visible.
 func (c *Claim) Remove(ctx context.Context) error {
-	for i := range c.Parts {
-		if _, err := c.store.cfg.Letters.DeleteDeadLetter(ctx, partID(c.Key, i)); err != nil {
+	for i, found := 0, c.unreadable != nil; i < c.Parts || found && c.unreadable != nil; i++ { // an unreadable letter hides its number of parts
+		var err error
+		if found, err = c.store.cfg.Letters.DeleteDeadLetter(ctx, partID(c.Key, i)); err != nil {
 			return err
 		}
 	}

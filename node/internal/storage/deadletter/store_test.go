@@ -11,7 +11,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -99,5 +101,28 @@ func TestListsAcrossPages(t *testing.T) {
 	got := sources(t, s, q)
 	if slices.Reverse(got); !slices.Equal(got, all[5:225]) {
 		t.Errorf("newest first, reversed: %v", got)
+	}
+}
+
+func TestUndecryptableLetterCanBeDiscarded(t *testing.T) {
+	plain, db := open(t)
+	key := put(t, plain, &connector.Delivery{ID: "1", Body: make([]byte, 5<<20)}, connector.Failure{At: start})
+	ring, err := security.OpenKeyring(filepath.Join(t.TempDir(), "keys", "ring"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := deadletter.New(deadletter.Config{Letters: durable.New(durable.Config{ODB: durable.Fixed{Store: db}, Ring: ring}), Leases: db})
+	c, err := s.Claim(t.Context(), key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.Message(t.Context()); !errors.Is(err, durable.ErrUnreadable) {
+		t.Errorf("reading it: %v", err)
+	}
+	if err := c.Remove(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if counts, err := db.CountDeadLetters(t.Context()); err != nil || len(counts) != 0 {
+		t.Errorf("rows remain: %v, %v", counts, err)
 	}
 }

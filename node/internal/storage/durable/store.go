@@ -30,6 +30,8 @@ type Config struct {
 	Admit func(ctx context.Context) error
 	// FetchKey asks other nodes for a key that the ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
+	// Marks tells a node that it missed a key rotation. It may be nil.
+	Marks odb.Marks
 }
 
 // Store implements [odb.Queues], [odb.DeadLetters] and [odb.Cursors] with plaintext contents.
@@ -40,6 +42,8 @@ type Store struct {
 
 	fetching  sync.Mutex
 	lastFetch time.Time
+
+	keyChecked atomic.Pointer[time.Time]
 
 	rotating sync.Mutex
 	rotation Reencryption
@@ -82,6 +86,9 @@ func (s *Store) exec(ctx context.Context, op string, do func(odb.Durable) error)
 
 // Enqueue implements [odb.Queues].
 func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]odb.Enqueued, error) {
+	if err := s.useCurrentKey(ctx, "publish messages"); err != nil {
+		return nil, err
+	}
 	encrypted := make([]odb.Publication, len(publications))
 	for i, p := range publications {
 		var err error
@@ -108,7 +115,8 @@ func (s *Store) ReadQueue(ctx context.Context, q odb.QueueQuery) ([]odb.Queued, 
 		if i > 0 {
 			return messages[:i], nil
 		}
-		return nil, odb.Errorf(odb.Unavailable, op, q.Queue, "message %d: %w", m.Seq, err)
+		return nil, odb.Errorf(odb.Unavailable, op, q.Queue,
+			"message %d %w: %w; to delete only such messages, run signalbox topics purge %s --unreadable", m.Seq, ErrUnreadable, err, q.Queue)
 	}
 	return messages, nil
 }
@@ -135,6 +143,9 @@ func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, e
 
 // PutDeadLetter implements [odb.DeadLetters].
 func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) (err error) {
+	if err := s.useCurrentKey(ctx, "store dead letter"); err != nil {
+		return err
+	}
 	if letter.Summary, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterSummary, Name: letter.ID}, letter.Summary); err != nil {
 		return err
 	}
@@ -155,7 +166,7 @@ func (s *Store) DeadLetter(ctx context.Context, id string) (odb.DeadLetter, erro
 		l.Body, err = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadDeadLetterBody, Name: id}, l.Body)
 	}
 	if err != nil {
-		return odb.DeadLetter{}, odb.Errorf(odb.Unavailable, op, id, "%w", err)
+		return odb.DeadLetter{}, odb.Errorf(odb.Unavailable, op, id, "it %w and can only be discarded: %w", ErrUnreadable, err)
 	}
 	return l, nil
 }
@@ -189,7 +200,8 @@ func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) (
 	}
 	for i, e := range entries {
 		if entries[i].Value, err = s.decrypt(ctx, odb.PayloadRef{Kind: odb.PayloadCursor, Name: name, Key: e.Key}, e.Value); err != nil {
-			return nil, odb.Errorf(odb.Unavailable, op, name, "entry %s: %w", e.Key, err)
+			return nil, odb.Errorf(odb.Unavailable, op, name,
+				"entry %s %w: %w; to start over, delete the definition and create it again", e.Key, ErrUnreadable, err)
 		}
 	}
 	return entries, nil
@@ -197,6 +209,9 @@ func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) (
 
 // WriteCursor implements [odb.Cursors].
 func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
+	if err := s.useCurrentKey(ctx, "write cursor"); err != nil {
+		return err
+	}
 	encrypted := make([]odb.CursorEntry, len(entries))
 	for i, e := range entries {
 		var err error

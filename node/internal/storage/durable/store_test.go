@@ -173,3 +173,63 @@ func TestWritesWaitForAdmission(t *testing.T) {
 	must(t, err)
 	readable(t, s, 2)
 }
+
+func TestNodeThatMissedARotationAdoptsTheKey(t *testing.T) {
+	t.Parallel()
+	f, ctx := filled(t, 1), t.Context()
+	on := func(ring *security.Keyring, fetch func(context.Context, string)) *durable.Store {
+		return durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: ring, Marks: f.db, FetchKey: fetch})
+	}
+	stale, old := newRing(t), f.ring.Primary()
+	_, err := stale.Adopt(f.ring.Text(), nil)
+	must(t, errors.Join(err, stale.Promote(old)))
+	key, err := f.ring.Rotate()
+	must(t, err)
+	_, err = f.Reencrypt(ctx, 0)
+	must(t, errors.Join(err, on(f.ring, nil).Supersede(ctx, key, old), f.ring.Forget(old)))
+
+	fence, err := f.db.TakeLease(ctx, "other", "h", time.Hour)
+	must(t, err)
+	write := func(s *durable.Store) []error {
+		_, err := s.Enqueue(ctx, []odb.Publication{message(secret, 0)})
+		return []error{
+			err, s.PutDeadLetter(ctx, odb.DeadLetter{ID: "d", Channel: "q", Summary: []byte(secret), Body: []byte(secret)}, odb.QueueLimit{}),
+			s.WriteCursor(ctx, "c", fence, []odb.CursorEntry{{Key: "k", Value: []byte(secret)}}),
+		}
+	}
+	for i, err := range write(on(stale, nil)) {
+		if odb.KindOf(err) != odb.Unavailable || !strings.Contains(err.Error(), key) {
+			t.Errorf("write %d without the current key: %v", i, err)
+		}
+	}
+	if err := on(stale, nil).Supersede(ctx, old, key); odb.KindOf(err) != odb.Conflict {
+		t.Errorf("returning to the old key: %v", err)
+	}
+	must(t, errors.Join(write(on(stale, func(_ context.Context, id string) {
+		_, err := stale.Adopt(f.ring.Text(), []string{id})
+		must(t, err)
+	}))...))
+	readable(t, f.Store, 2)
+
+	newer, err := f.ring.Rotate() // as a key replacement does, which leaves the mark unchanged
+	if must(t, errors.Join(append(write(on(f.ring, nil)), err)...)); f.ring.Primary() != newer {
+		t.Error("a newer key was reverted")
+	}
+}
+
+func TestPurgeUnreadable(t *testing.T) {
+	t.Parallel()
+	f, ctx := filled(t, 1), t.Context()
+	lost := durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: newRing(t)})
+	for _, s := range []odb.Queues{lost, f.Store, f.db} { // a lost key, a valid message, a corrupt one
+		_, err := s.Enqueue(ctx, []odb.Publication{message(secret, 0)})
+		must(t, err)
+	}
+	if _, err := f.ReadQueue(ctx, odb.QueueQuery{Queue: "q", After: 1}); !errors.Is(err, durable.ErrUnreadable) || !strings.Contains(err.Error(), "topics purge q --unreadable") {
+		t.Errorf("the error is %v", err)
+	}
+	if n, err := f.PurgeUnreadable(ctx, "q"); n != 2 || err != nil {
+		t.Errorf("purged %d, %v; want 2", n, err)
+	}
+	readable(t, f.Store, 2)
+}

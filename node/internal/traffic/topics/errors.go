@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 
+	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -47,7 +48,7 @@ func outcomeUnknown(cause error) *service.Error {
 // writeFailure classifies an error of Enqueue. In doubt, the outcome is unknown.
 func writeFailure(err error) *service.Error {
 	closed := is[*odb.Unwritable](err) || is[*odb.Frozen](err) || is[*odb.Moved](err) || is[*odb.Unmigrated](err)
-	if closed || is[*odb.Away](err) || odb.KindOf(err) == odb.Invalid {
+	if closed || is[*odb.Away](err) || odb.KindOf(err) == odb.Invalid || errors.Is(err, durable.ErrStaleKey) {
 		return unavailable(err)
 	}
 	return outcomeUnknown(err)
