@@ -28,6 +28,7 @@ type Letter struct {
 	Key       string    `json:"-"`
 	ChannelID string    `json:"-"`
 	At        time.Time `json:"-"` // of the last delivery; a resend does not change it
+	Orphaned  bool      `json:"-"` // its channel has been deleted
 
 	Channel   string   `json:"channel"` // its name when the message failed
 	Transport string   `json:"transport"`

@@ -102,7 +102,8 @@ func (s *Store) letterOf(row odb.DeadLetter) Letter {
 		l = Letter{Status: 500, Error: "the dead letter cannot be decrypted or decoded"}
 	}
 	l.Key, l.ChannelID, l.At = row.ID, row.Channel, row.At
-	l.Channel = cmp.Or(s.nameOf(row.Channel), l.Channel)
+	name := s.nameOf(row.Channel)
+	l.Channel, l.Orphaned = cmp.Or(name, l.Channel), name == ""
 	return l
 }
 

@@ -113,6 +113,7 @@ func (l *Log) isNode(filter, name string) bool {
 }
 
 // letterContent returns the body of a dead letter, as far as its channel's rules allow showing it.
+// The rules of a deleted channel are unknown, so its letters show nothing.
 func (l *Log) letterContent(ctx context.Context, key string) (api.MessageContent, error) {
 	d, message, err := l.cfg.Letters.Get(ctx, key)
 	if odb.KindOf(err) == odb.NotFound {
@@ -121,7 +122,7 @@ func (l *Log) letterContent(ctx context.Context, key string) (api.MessageContent
 		return api.MessageContent{}, err
 	}
 	rule := l.rules.Load().of(d.Channel)
-	if rule.content == keepNone || len(rule.redact) > 0 && !json.Valid(message.Body) {
+	if d.Orphaned || rule.content == keepNone || len(rule.redact) > 0 && !json.Valid(message.Body) {
 		return api.MessageContent{}, nil
 	}
 	body, _ := redacted(message.Body, rule.redact)
