@@ -12,8 +12,12 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// maxStored is the largest oversized payload that a dead letter retains.
-const maxStored = 4 << 20
+// The largest oversized payloads that a dead letter retains. Above maxSmall it needs QoS 1, because
+// one payload could otherwise displace a whole buffer of QoS 0 messages.
+const (
+	maxSmall  = 4 << 20
+	maxStored = 64 << 20
+)
 
 // Estimates of the memory that a queued message and each of its headers need besides their text.
 const (
@@ -34,7 +38,8 @@ func (s *source) entryOf(m *message) *entry {
 	if size, skipped := s.wire.skipped(m.payload); skipped {
 		e.size = size
 	}
-	if e.size > s.wire.limit {
+	e.large = e.size > max(int(s.channel.S.MaxBody), maxSmall)
+	if e.size > s.wire.limit || e.large && m.qos == 0 {
 		m.payload = nil
 	}
 	e.cost = int64(cap(m.payload) + m.headerSize() + entryOverhead)

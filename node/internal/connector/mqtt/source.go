@@ -56,6 +56,7 @@ type entry struct {
 	size    int // of the payload as published
 	cost    int64
 	arrived time.Time
+	large   bool // oversized and above maxSmall
 	skip    bool // is acknowledged without being delivered
 	settled bool
 }
@@ -79,6 +80,9 @@ func (s *source) receive(m *message) {
 	defer s.mu.Unlock()
 	defer s.wake()
 	class := min(m.qos, 1)
+	if e.large && !slices.ContainsFunc(s.unacked, func(other *entry) bool { return other.large }) {
+		e.cost -= int64(cap(m.payload)) // one such message does not count, so it causes no reconnect
+	}
 	exceeds := func(limit int64) bool { return s.bytes[class] > 0 && s.bytes[class]+e.cost > limit }
 	switch {
 	case m.qos == 0 && exceeds(int64(rules.Buffer)):
@@ -87,7 +91,7 @@ func (s *source) receive(m *message) {
 	case m.qos == 0:
 	case s.inFlight[m.packetID]: // some brokers repeat a message that is not acknowledged quickly
 		return
-	case s.overrun || exceeds(int64(s.Prefetch())*(int64(s.channel.S.MaxBody)+headerRoom)+maxStored):
+	case s.overrun || exceeds(int64(s.Prefetch())*(int64(s.channel.S.MaxBody)+headerRoom)+maxSmall):
 		s.overrun = true
 		return
 	default:

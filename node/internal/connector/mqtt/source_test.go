@@ -216,7 +216,7 @@ func TestOversizedMessages(t *testing.T) {
 	bothVersions(t, func(t *testing.T, version int) {
 		f := newFixture(t, testservers.Mosquitto(t, nil).Port, version, nil)
 		s := f.open(plant)
-		for size, stored := range map[int]bool{1025: true, 4 << 20: true, 4<<20 + 1: false, 6 << 20: false} {
+		for size, stored := range map[int]bool{1025: true, 6 << 20: true, 64<<20 + 1: false} {
 			body := strings.Repeat("x", size)
 			f.publish("plant/big", body, nil)
 			if !stored {
