@@ -41,10 +41,11 @@ func (f *feed) obituary(why connector.Failure, fault *service.Error) []byte {
 func (p *process) store(ctx context.Context, why connector.Failure) bool {
 	defer p.resume()
 	why = traced(why, p.noted)
+	limit := storeLimit * time.Duration(1+len(p.delivery.Body)/(4<<20)) // a large body needs one request per part
 	for pause := firstWait; ; pause = min(2*pause, storeLimit) {
 		err := errors.New("this node has no dead letter store")
 		if letters := p.m.cfg.DeadLetters; letters != nil {
-			err = do(context.WithoutCancel(ctx), p.log, storeLimit, func(ctx context.Context) error {
+			err = do(context.WithoutCancel(ctx), p.log, limit, func(ctx context.Context) error {
 				return letters.Put(ctx, p.channel, p.delivery.Delivery, why)
 			})
 		}
