@@ -126,6 +126,8 @@ func TestClientCoversTheAPI(t *testing.T) {
 	keyValueCalls(t, c)
 	dictionaryCalls(t, c)
 	messageCalls(t, c)
+	topicCalls(t, c)
+	must2(c.ChannelsOpenAPI(ctx, client.ChannelsOpenAPIQuery{}))(t)
 
 	must2(c.Certificates(ctx))(t)
 	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true}))(t)

@@ -2,7 +2,9 @@ package admin_test
 
 import (
 	"context"
+	"testing"
 
+	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
@@ -20,4 +22,13 @@ func (noTopics) Publish(_ context.Context, _, _ string, in api.Publish) (api.Pub
 
 func (noTopics) Purge(_ context.Context, id string) (int64, error) {
 	return 0, odb.Errorf(odb.NotFound, "purge subscription", id, "no subscription has this ID")
+}
+
+func topicCalls(t *testing.T, c *client.Client) {
+	t.Helper()
+	must2(c.Subscriptions(t.Context()))(t)
+	must2(c.Publish(t.Context(), "orders", client.Publish{Body: []byte("1")}))(t)
+	if _, err := c.PurgeSubscription(t.Context(), "unknown"); err == nil {
+		t.Error("an unknown subscription was purged")
+	}
 }

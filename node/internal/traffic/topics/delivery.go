@@ -38,7 +38,7 @@ func (t *term) delivery(m odb.Queued) *connector.Delivery {
 		return d
 	}
 	d.ID, d.Key, d.Body, d.Origin = h.ID, h.Key, body, &h.Origin
-	if h.Origin.Decoded() { // the HTTP channel has checked the size of the request
+	if h.Decoded() { // the HTTP channel has checked the size of the request
 		return d
 	}
 	d.Meta = map[string]any{"topic": map[string]any{"name": h.Topic, "key": h.Key, "published": h.Published.Format(time.RFC3339Nano)}}

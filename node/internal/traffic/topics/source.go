@@ -120,7 +120,7 @@ func (s *source) remove() {
 func (s *source) compete(ctx context.Context) (interrupted bool) {
 	ctx, retire := context.WithCancel(ctx)
 	defer retire()
-	rank := time.Duration(min(s.m.rank(s.channel.ID), maxRank))
+	rank := min(s.m.rank(s.channel.ID), maxRank)
 	var started time.Time
 	keeper := lease.New(lease.Config{
 		Store: s.m.cfg.Leases, Name: leaseName(s.channel.ID), Holder: s.m.cfg.Node, TTL: s.m.cfg.LeaseTTL, Succeeds: true,
@@ -137,7 +137,7 @@ func (s *source) compete(ctx context.Context) (interrupted bool) {
 	})
 	s.mu.Lock()
 	s.keeper, s.retire = keeper, retire
-	pause := rank * s.stagger
+	pause := time.Duration(rank) * s.stagger
 	s.mu.Unlock()
 	if sleep(ctx, pause) {
 		started = time.Now()
