@@ -124,7 +124,8 @@ func withReadableHeaders(frame []byte) []byte {
 		}
 	}
 	table, after, found := cutLong(rest)
-	if !ok || !found || flags&headers == 0 || len(frame) <= frameSize && readableFields(table, true, 0) {
+	hasTable := ok && found && flags&headers != 0
+	if !hasTable || len(frame) <= frameSize && readableFields(table, true, 0) {
 		return frame
 	}
 	marker := append(append([]byte{byte(len(unreadableHeaders))}, unreadableHeaders...), 't', 1)
