@@ -203,7 +203,7 @@ func InvalidInput(service string, faults odb.Faults, omitted int) *Error {
 }
 
 func mismatch(status int, code, what string, faults odb.Faults, omitted int) *Error {
-	e := &Error{Code: code, Status: status, Message: what + " does not match the schema", Details: faults, omitted: omitted}
+	e := &Error{Code: code, Status: status, Message: what + schemaMismatch, Details: faults, omitted: omitted}
 	e.Message += e.Omitted()
 	if status >= http.StatusInternalServerError {
 		e.Cause = faults

@@ -218,7 +218,7 @@ func (p *process) attempt(ctx context.Context) {
 		return
 	}
 	p.outages = suspects(c.TakeOutages(), p.fault)
-	located := p.work.locate(p.fault)
+	located := p.work.locate(p.fault.Explained())
 	if noted != nil && c.Message.Batch != nil {
 		noted.Fault.Message = located.Fault().Message
 	}
