@@ -63,7 +63,7 @@ func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {
 	case m.Behind > 0:
 		return screen.Styled(screen.Yellow, fmt.Sprintf("%s behind", screen.Plural(m.Behind, "entry")))
 	}
-	return screen.Text("level")
+	return screen.Text("in sync")
 }
 
 func heardText(m client.ODBMember) string {

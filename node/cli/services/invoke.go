@@ -99,5 +99,9 @@ func (a *app) invokeFailed(name string, err error) error {
 			fmt.Fprintf(&b, "\n%s: %s", part.label, strings.TrimSpace(part.text))
 		}
 	}
-	return noService(fmt.Errorf("invoke %s: %w%s", name, err, b.String()))
+	err = fmt.Errorf("invoke %s: %w%s", name, err, b.String())
+	if p.Code == "topic.no_subscription" {
+		return command.Failf(command.ExitNotFound, "%w", err).Trying("signalbox topics")
+	}
+	return noService(err)
 }

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -32,7 +33,8 @@ func (c *Cluster) Ping(ctx context.Context, name string) (api.Ping, error) {
 	if odb.KindOf(err) == odb.NotFound {
 		return p, err
 	}
-	p.Error = err.Error()
+	e := service.AsError(err)
+	p.Error = e.Code + ": " + e.Fault().Message // with its cause, unless the message has it
 	return p, nil
 }
 

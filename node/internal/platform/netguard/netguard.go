@@ -27,7 +27,7 @@ func (e *Error) Error() string {
 	if !e.Addr.IsValid() {
 		return "the address is not allowed: " + e.Kind
 	}
-	return fmt.Sprintf("the address %s is not allowed (%s); to permit it, add its network to the allowed networks", e.Addr, e.Kind)
+	return fmt.Sprintf("the address %s is not allowed (%s); to permit it, add its network to the allowed networks (the field allow of an outgoing connection)", e.Addr, e.Kind)
 }
 
 // Check returns an [*Error] when addr is not an address of the public internet

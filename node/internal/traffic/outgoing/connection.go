@@ -145,7 +145,16 @@ func (c *connection) ping(ctx context.Context) error {
 		return nil
 	}
 	c.failures++
-	return service.AsError(err)
+	return c.pingError(err)
+}
+
+// pingError attributes a plain error to the connection, because no service is involved.
+func (c *connection) pingError(err error) *service.Error {
+	e := service.AsError(err)
+	if e.Code == service.CodeInternal && e.Cause != nil {
+		return connector.Unavailable(c.tracker.report().Name, false, e.Cause).Err
+	}
+	return e
 }
 
 // see keeps what the error of a call tells of the far side.
