@@ -147,7 +147,7 @@ func TestNewFeaturesNeedNoRunningMembers(t *testing.T) {
 	}
 	f.Join(f.Token(client.CreateJoinToken{}), f.Add())
 	_, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: channelFile("b", "body: jsonl")})
-	if want := "not supported by node box3 (joined but never started)"; err == nil || !strings.Contains(err.Error(), want) {
+	if want := "node box3 has joined and has not started yet"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("apply returned %v, want %q", err, want)
 	}
 }

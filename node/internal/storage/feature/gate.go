@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/odb"
@@ -52,13 +53,19 @@ func (g Gate) check(ctx context.Context, used usage) error {
 	for _, name := range used.names() {
 		var lacking []string
 		for _, p := range peers {
-			if !slices.Contains(p.tokens, token(name)) {
+			if p.pending() == "" && !slices.Contains(p.tokens, token(name)) {
 				lacking = append(lacking, p.title)
 			}
 		}
 		if len(lacking) > 0 {
 			faults.Add("", "%s uses %s, which is not supported by %s; finish upgrading the cluster (or remove members that are permanently gone), then try again",
 				used[name], name, strings.Join(lacking, ", "))
+		}
+	}
+	for _, p := range peers {
+		if why := p.pending(); why != "" {
+			first := used.names()[0]
+			faults.Add("", "%s uses %s, which every member must support, but %s %s", used[first], first, p.title, why)
 		}
 	}
 	return faults.Err("", "")
@@ -69,6 +76,27 @@ type peer struct {
 	id, title string
 	tokens    []string
 	outdated  bool // it runs a release that announces nothing, so its record is stale
+	unstarted bool // it has joined, but never reported
+	starting  bool // it runs a release that announces, or has only just joined
+}
+
+// startupTime is how long after joining a silent node is assumed to be starting rather than old.
+const startupTime = 2 * time.Minute
+
+// processStart excludes the nodes that are silent only because this one has just restarted.
+var processStart = time.Now()
+
+// pending says why a member's features are not known yet, and what to do; "" if they are known.
+func (p peer) pending() string {
+	switch {
+	case p.outdated || len(p.tokens) > 0:
+		return ""
+	case p.unstarted:
+		return "has joined and has not started yet; try again when it is up, or remove it if it is permanently gone"
+	case p.starting:
+		return "is starting and has not announced its features yet; try again when it is up"
+	}
+	return ""
 }
 
 func (g Gate) peers(ctx context.Context) ([]peer, error) {
@@ -87,9 +115,8 @@ func (g Gate) peers(ctx context.Context) ([]peer, error) {
 		}
 		v, _ := g.View(n.ID)
 		p := peer{id: n.ID, title: "node " + n.Name, outdated: v.Instance != "" && !v.Meta.Features}
-		if v.Instance == "" && n.Control == "" {
-			p.title += " (joined but never started)"
-		}
+		p.unstarted = v.Instance == "" && n.Control == ""
+		p.starting = v.Meta.Features || n.Joined.After(processStart) && time.Since(n.Joined) < startupTime
 		all = append(all, p)
 	}
 	for _, w := range witnesses {

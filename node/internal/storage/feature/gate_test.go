@@ -169,10 +169,21 @@ func TestGate(t *testing.T) {
 			t.Fatalf("got %v, want %q", err, want)
 		}
 	}
-	expect("node other (joined but never started), witness third")
+	pending := func(why string) {
+		t.Helper()
+		err := gate.Admit(ctx, change("channel", `{"transport":"topic","topic":{"name":"a"},"body":"xlsx"}`))
+		if odb.KindOf(err) != odb.Invalid || strings.Count(err.Error(), "node other") != 1 || !strings.Contains(err.Error(), "but node other "+why) {
+			t.Fatalf("got %v, want %q once", err, why)
+		}
+	}
+	expect("witness third")
+	pending("has joined and has not started yet; try again")
 	must(db.ReportMember(ctx, other, odb.MemberReport{Control: "127.0.0.1:1"}))
 	must(Announce(ctx, db, witness))
+	pending("is starting")
+	heard = member.View{Instance: "a"} // a release that announces nothing
 	expect("node other")
+	heard = member.View{}
 	must(db.SetMark(ctx, markPrefix+other, tokens(capabilities))) // a release in between
 	expect("node other")
 	must(Announce(ctx, db, other))
