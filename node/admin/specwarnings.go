@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/library/charset"
@@ -12,10 +14,11 @@ import (
 )
 
 // specWarnings returns the warnings about a definition that is valid but probably a mistake.
-func (a *API) specWarnings(kind, name string, spec json.RawMessage) []string {
+// connection returns the spec that an outgoing connection has after the same change.
+func (a *API) specWarnings(kind, name string, spec json.RawMessage, connection connectionSpec) []string {
 	switch kind {
 	case "channel":
-		return append(channelWarnings(name, spec), wsdlWarnings(kind, name, spec)...)
+		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, connection), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
 	}
@@ -39,6 +42,48 @@ func channelWarnings(name string, spec json.RawMessage) []string {
 		return []string{fmt.Sprintf("channel %s: file.charset %q is unknown, so its files will fail; use a name such as windows-1252 or utf-16le", name, fields.File.Charset)}
 	}
 	return nil
+}
+
+// connectionSpec returns the spec of an outgoing connection, or nil.
+type connectionSpec func(name string) json.RawMessage
+
+// connectionsIn looks for connections in docs, and then in snap.
+func connectionsIn(snap *odb.Snapshot, docs ...odb.Document) connectionSpec {
+	given := map[string]json.RawMessage{}
+	for _, doc := range docs {
+		if doc.Kind == "outgoing" {
+			given[doc.Name] = doc.Spec
+		}
+	}
+	return func(name string) json.RawMessage {
+		if spec, ok := given[name]; ok || snap == nil {
+			return spec
+		}
+		def, _ := snap.Get("outgoing", name)
+		return def.Spec
+	}
+}
+
+// connectionWarnings reports a channel whose connection cannot feed it. That is not an error,
+// because earlier releases accepted such file channels.
+func connectionWarnings(name string, spec json.RawMessage, connection connectionSpec) []string {
+	var channel struct{ Transport, Connection string }
+	var outgoing struct{ Type string }
+	if json.Unmarshal(spec, &channel) != nil || channel.Connection == "" || json.Unmarshal(connection(channel.Connection), &outgoing) != nil {
+		return nil
+	}
+	has, needs := cmp.Or(outgoing.Type, "http"), []string{channel.Transport}
+	switch channel.Transport {
+	case "file":
+		needs = []string{"folder", "sftp", "ftp", "s3"}
+	case "", odb.TransportHTTP, odb.TransportTopic:
+		return nil
+	}
+	if slices.Contains(needs, has) {
+		return nil
+	}
+	return []string{fmt.Sprintf("channel %s: the connection %s has type %s, so the channel will be down; transport=%s requires a connection of type %s",
+		name, channel.Connection, has, channel.Transport, strings.Join(needs, " or "))}
 }
 
 // pastWarning describes a single run whose time has passed, and is empty otherwise.
