@@ -87,6 +87,9 @@ type Content struct {
 type MessageContent struct {
 	Input  *Content `json:"input,omitempty"`
 	Output *Content `json:"output,omitempty"`
+
+	Metadata *Content `json:"metadata,omitempty" jsonschema:"of a dead letter: a JSON object with its ordering key and the metadata of its source, such as the MQTT topic"`
+	Omitted  string   `json:"omitted,omitempty" jsonschema:"why the input of a dead letter is not returned"`
 }
 
 // Trace is all that is known of one correlation id, on all nodes that answered.

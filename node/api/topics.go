@@ -26,6 +26,9 @@ type Subscription struct {
 	InRate      float64 `json:"in_per_second" jsonschema:"messages stored, averaged over the last minute"`
 	OutRate     float64 `json:"out_per_second" jsonschema:"messages completed or purged, averaged over the last minute"`
 	DeadLetters int64   `json:"dead_letters"`
+
+	FormerChannel string `json:"former_channel,omitempty" jsonschema:"last name of a deleted channel, if its deletion is among the recent changes"`
+	DeletedIn     int64  `json:"deleted_in,omitempty" jsonschema:"the revision that deleted it"`
 }
 
 // Publish is a message for a topic.

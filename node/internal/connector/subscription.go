@@ -65,3 +65,10 @@ type Prefetcher interface {
 	// smaller, the limit is the channel's max_in_flight.
 	Prefetch() int
 }
+
+// Elector is a [Source] that is open on every node, but elects one of them to consume.
+type Elector interface {
+	// Standby reports whether messages are waiting that this node may not consume, and since when.
+	// holder is the node that may, or "" until one takes over. It does no I/O.
+	Standby() (holder string, since time.Time, standby bool)
+}

@@ -149,7 +149,11 @@ func backlogProblem(s api.Subscription) string {
 	case messages == 0:
 		return ""
 	case s.State == api.SubscriptionOrphaned && s.Channel == "":
-		return "this deleted channel left undelivered messages; roll back the deletion to deliver them, or run signalbox topics purge " + s.ID
+		what := "requests"
+		if s.Topic != "" {
+			what = "messages of the topic " + s.Topic
+		}
+		return "this deleted channel left undelivered " + what + "; roll back the deletion (signalbox topics shows it) to deliver them, or run signalbox topics purge " + s.ID
 	case s.State == api.SubscriptionOrphaned:
 		return "stored messages are not being delivered because the channel is no longer asynchronous or subscribed to a topic; restore that setting until they are delivered, or run signalbox topics purge " + s.ID
 	case float64(messages) >= nearlyFull*float64(s.MaxMessages) || float64(s.Bytes) >= nearlyFull*float64(s.MaxBytes):
