@@ -1,0 +1,43 @@
+package messagelog
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"slices"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/service"
+)
+
+// shownLetter returns the body and metadata of a dead letter without the fields to redact.
+func shownLetter(d deadletter.Letter, message *connector.Delivery, redact []string) (out api.MessageContent) {
+	body, changed := redacted(message.Body, redact)
+	valid := json.Valid(message.Body)
+	switch {
+	case !d.HasBody && d.Code == service.CodeTooLarge:
+		out.Omitted = "the message exceeded the channel's max_body and was too large to store"
+	case !d.HasBody:
+		out.Omitted = "its source did not provide the body; see the message's error"
+	case len(redact) > 0 && !valid:
+		out.Omitted = "it is not JSON, so the fields in messages.redact cannot be removed"
+	case valid:
+		out.Input = shownContent(body, d.Type, true)
+	default:
+		out.Input = shownContent(body, cmp.Or(d.Type, "application/octet-stream"), true)
+	}
+	if changed { // a key is often the value of a field, which may be the redacted one
+		redact = append(slices.Clip(redact), "key")
+	}
+	meta := map[string]any{}
+	if maps.Copy(meta, message.Meta); message.Key != "" {
+		meta["key"] = message.Key
+	}
+	if text, err := json.Marshal(meta); err == nil && len(meta) > 0 {
+		text, _ = redacted(text, redact)
+		out.Metadata = shownContent(text, "", true)
+	}
+	return out
+}
