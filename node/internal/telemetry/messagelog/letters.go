@@ -1,9 +1,7 @@
 package messagelog
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"strings"
@@ -121,16 +119,14 @@ func (l *Log) letterContent(ctx context.Context, key string) (api.MessageContent
 	} else if err != nil {
 		return api.MessageContent{}, err
 	}
+	if d.Orphaned {
+		return api.MessageContent{Omitted: "its channel was deleted, so the rules for showing its content are unknown; restore the channel to read it"}, nil
+	}
 	rule := l.rules.Load().of(d.Channel)
-	if d.Orphaned || rule.content == keepNone || len(rule.redact) > 0 && !json.Valid(message.Body) {
-		return api.MessageContent{}, nil
+	if rule.content == keepNone {
+		return api.MessageContent{Omitted: "the setting messages.content=none hides it"}, nil
 	}
-	body, _ := redacted(message.Body, rule.redact)
-	media := d.Type
-	if !json.Valid(body) {
-		media = cmp.Or(media, "application/octet-stream")
-	}
-	return api.MessageContent{Input: shownContent(body, media, d.HasBody)}, nil
+	return shownLetter(d, message, rule.redact), nil
 }
 
 // isListed reports whether a row represents its message. Attempts that led to a dead letter do so
