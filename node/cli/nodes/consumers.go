@@ -76,6 +76,8 @@ func consumerRow(s client.ChannelStatus) []screen.Cell {
 }
 
 func idleText(s client.ChannelStatus) string {
-	state := screen.Pick(s.State == client.ChannelStandby, "on standby", s.State)
-	return fmt.Sprintf("%s has been %s since %s: %s", s.Channel, state, screen.LocalTime(s.Since), s.Reason)
+	if s.State == client.ChannelStandby { // Since is when a node went on standby, not when consumption stopped
+		return fmt.Sprintf("%s is on standby on all responding nodes: %s", s.Channel, s.Reason)
+	}
+	return fmt.Sprintf("%s has been %s since %s: %s", s.Channel, s.State, screen.LocalTime(s.Since), s.Reason)
 }

@@ -119,7 +119,7 @@ func (f *feed) run(ctx, calls context.Context, before []<-chan struct{}) {
 		checks.Go(func() { f.expect(ctx) })
 	}
 	if node := f.namedNode(); node != "" && node != f.m.cfg.Node {
-		f.become(api.ChannelStandby, "only node "+node+" consumes this channel")
+		f.become(api.ChannelStandby, "only node "+node+consumes)
 		<-ctx.Done()
 	}
 	for ctx.Err() == nil {

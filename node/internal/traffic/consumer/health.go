@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
@@ -77,9 +79,36 @@ func (f *feed) followElection() {
 		why := "the channel's single consumer needs a lease, but the ODB is unavailable: " + seen.Err.Error()
 		f.enter(api.ChannelPaused, why, why)
 	case seen.Left > 0 && holderOf(seen.Lease) != f.m.cfg.Node:
-		f.enter(api.ChannelStandby, "node "+holderOf(seen.Lease)+" consumes this channel", "")
+		f.enter(api.ChannelStandby, f.standbyReason(holderOf(seen.Lease)), "")
 	default:
-		f.enter(api.ChannelStandby, "waiting for the channel's lease", "")
+		f.enter(api.ChannelStandby, f.standbyReason(""), "")
+	}
+}
+
+// consumes ends the reason of a node that is on standby for another one.
+const consumes = " consumes this channel"
+
+// standbyReason describes the holder of the channel's lease; "" means that there is none.
+func (f *feed) standbyReason(holder string) string {
+	switch {
+	case holder == "":
+		return "waiting for the channel's lease"
+	case f.m.cfg.NodeUp != nil && !f.m.cfg.NodeUp(holder):
+		return "node " + holder + " holds the channel's lease but is not up; another node takes over when the lease expires"
+	}
+	return "node " + holder + consumes
+}
+
+// followSource puts a channel on standby if its source leaves the messages to another node.
+func (f *feed) followSource(status *api.ChannelStatus) {
+	s := f.session.Load()
+	if s == nil || status.State != api.ChannelUp {
+		return
+	}
+	if elector, ok := s.source.(connector.Elector); ok {
+		if holder, since, standby := elector.Standby(); standby {
+			status.State, status.Reason, status.Since = api.ChannelStandby, f.standbyReason(holder), since.UTC()
+		}
 	}
 }
 
@@ -121,6 +150,7 @@ func (m *Manager) Status() []api.ChannelStatus {
 	all := make([]api.ChannelStatus, len(feeds))
 	for i, f := range feeds {
 		all[i] = f.status()
+		f.followSource(&all[i])
 		signal(f.measure)
 	}
 	return all
@@ -209,8 +239,16 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 	}
 	for i := range all {
 		noteStall(&all[i])
+		noteVacancy(&all[i])
 	}
 	return all
+}
+
+// noteVacancy qualifies the consumer that the nodes name if all of them are on standby.
+func noteVacancy(sum *api.ChannelSummary) {
+	if node, ok := strings.CutSuffix(sum.Reason, consumes); ok && sum.State == api.ChannelStandby {
+		sum.Reason = node + " should consume this channel, but is not responding or has not started to"
+	}
 }
 
 // noteStall marks a channel as paused if all its messages are held by paused nodes. The others

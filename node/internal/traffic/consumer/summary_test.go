@@ -1,6 +1,7 @@
 package consumer_test
 
 import (
+	"strings"
 	"testing"
 
 	"signalbox.internal/node/api"
@@ -20,5 +21,13 @@ func TestIdleNodesDoNotHideAStalledChannel(t *testing.T) {
 		if got := consumer.Summarize([]api.ChannelStatus{c.first, c.second})[0].State; got != c.want {
 			t.Errorf("%s: got %s, want %s", name, got, c.want)
 		}
+	}
+}
+
+func TestSummaryQualifiesAConsumerThatDidNotRespond(t *testing.T) {
+	standby := api.ChannelStatus{Node: "a", State: api.ChannelStandby, Reason: "node b consumes this channel"}
+	got := consumer.Summarize([]api.ChannelStatus{standby})[0]
+	if got.State != api.ChannelStandby || !strings.HasPrefix(got.Reason, "node b should consume this channel, but is not responding") {
+		t.Errorf("got %s: %s", got.State, got.Reason)
 	}
 }
