@@ -40,7 +40,36 @@ func (a *API) topicRoutes() []route {
 
 func (a *API) listSubscriptions(c *call) (any, error) {
 	all, err := a.cfg.Topics.Subscriptions(c.Context())
+	a.nameDeleted(c.Context(), all)
 	return api.List[api.Subscription]{Items: all}, err
+}
+
+// deletionsSearched is how many revisions of channels are searched for the deletion of one.
+const deletionsSearched = 100
+
+// nameDeleted adds the former names of deleted channels, as far as the history shows them.
+func (a *API) nameDeleted(ctx context.Context, all []api.Subscription) {
+	unnamed := map[string]*api.Subscription{}
+	for i, s := range all {
+		if s.Channel == "" {
+			unnamed[s.ID] = &all[i]
+		}
+	}
+	if len(unnamed) == 0 {
+		return
+	}
+	revisions, err := a.cfg.Store.History(ctx, odb.HistoryQuery{Kind: "channel", Limit: deletionsSearched})
+	if err != nil {
+		return // the IDs still identify them
+	}
+	for _, r := range revisions {
+		for _, e := range r.Changes {
+			if s := unnamed[e.ID]; s != nil && e.Op == odb.Delete {
+				s.FormerChannel, s.DeletedIn = e.Name, r.Revision
+				delete(unnamed, e.ID)
+			}
+		}
+	}
 }
 
 func (a *API) purgeSubscription(c *call) (any, error) {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -93,7 +94,7 @@ trace".`,
 			if err != nil {
 				return fmt.Errorf("list messages: %w", err)
 			}
-			return a.Show(wholeMessages(page.Items), func(o *screen.Screen) { messageTable(o, page) })
+			return a.Show(wholeMessages(page.Items), func(o *screen.Screen) { messageTable(o, page, q.Unresolved) })
 		}),
 	}
 	f.flags(a, cmd)
@@ -152,19 +153,28 @@ func wholeMessages(all []client.Message) []wholeMessage {
 	return out
 }
 
-func messageTable(o *screen.Screen, page client.Messages) {
+// messageTable with identify adds the columns that select one message for a resend or discard.
+func messageTable(o *screen.Screen, page client.Messages, identify bool) {
 	if len(page.Items) == 0 && page.Next == "" {
 		o.Line("no messages found")
 	}
 	var rows [][]screen.Cell
 	for _, m := range page.Items {
 		took := screen.Styled(screen.StyleIf(m.Slow, screen.Yellow), screen.FormatMillis(m.TookMS))
-		rows = append(rows, screen.Row(
+		row := screen.Row(
 			m.At, screen.Styled(outcomeStyle(m.Outcome), m.Outcome), took, screen.OrDash(cmp.Or(m.Service, m.Path)), m.CID, max(m.Attempts, 1), screen.OrDash(state(m)), why(m),
-		))
+		)
+		if identify {
+			row = slices.Insert(row, len(row)-1, screen.Row(screen.OrDash(m.Channel), m.ID)...)
+		}
+		rows = append(rows, row)
+	}
+	head := []string{"TIME", "OUTCOME", "DURATION", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "REASON"}
+	if identify {
+		head = slices.Insert(head, len(head)-1, "CHANNEL", "ID")
 	}
 	if len(rows) > 0 {
-		o.Table([]string{"TIME", "OUTCOME", "DURATION", "SERVICE", "CORRELATION ID", "ATTEMPTS", "STATE", "REASON"}, rows)
+		o.Table(head, rows)
 	}
 	if page.Next != "" {
 		o.Line("next page:  --after %s", page.Next)
@@ -184,8 +194,10 @@ func newShow(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "show ID", Short: "Show the stored input and output of a message",
 		Long: `Prints the stored content of a message. By default, only the input of failed
-messages is stored. Every access is recorded in the audit log. To find message
-IDs, run "signalbox messages -o json".`,
+messages is stored. A dead letter also has its ordering key and the metadata of
+its source, such as the MQTT topic. Every access is recorded in the audit log.
+To find message IDs, run "signalbox messages --unresolved" or "signalbox
+messages -o json".`,
 		Example: `  signalbox messages show 1k2m3n4p5q6r-a1b2c3`,
 		Args:    command.Args(1, 1, "ID"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
@@ -194,7 +206,12 @@ IDs, run "signalbox messages -o json".`,
 				return fmt.Errorf("read message: %w", err)
 			}
 			return a.Show(m, func(o *screen.Screen) {
-				if m.Input == nil && m.Output == nil {
+				if m.Metadata != nil {
+					o.Line("metadata: %s", screen.Clean(m.Metadata.Text))
+				}
+				if m.Omitted != "" {
+					o.Line("the input is not available: %s", screen.Clean(m.Omitted))
+				} else if m.Input == nil && m.Output == nil {
 					o.Line("no content is stored for this message; the monitoring definition controls which content is stored")
 				}
 				content(o, "input", m.Input)

@@ -61,6 +61,28 @@ func subscriptionTable(o *screen.Screen, all []client.Subscription) {
 		))
 	}
 	o.Table([]string{"TOPIC", "CHANNEL", "STATE", "DEPTH", "DELAYED", "OLDEST", "IN/S", "OUT/S", "DEAD"}, rows)
+	for _, s := range all {
+		if s.FormerChannel != "" {
+			o.Line("%s", deletedText(s))
+		}
+	}
+}
+
+func deletedText(s client.Subscription) string {
+	return fmt.Sprintf("the channel %s was deleted in revision %d; roll that back to deliver its backlog, or run: signalbox topics purge %s",
+		screen.Clean(s.FormerChannel), s.DeletedIn, s.ID)
+}
+
+// noSubscription explains a name that no subscription has. A former name does not select a
+// backlog, because several deleted channels can share it.
+func noSubscription(all []client.Subscription, name string) error {
+	for _, s := range all {
+		if name != "" && s.FormerChannel == name {
+			return command.Failf(command.ExitNotFound, "the channel %s was deleted in revision %d, so its backlog is selected by ID", name, s.DeletedIn).
+				Trying("signalbox topics purge %s", s.ID)
+		}
+	}
+	return command.Failf(command.ExitNotFound, "no subscription has the channel name or ID %q", name).Trying("signalbox topics")
 }
 
 // completeSubscription completes the first argument with a field of the subscriptions.
@@ -140,7 +162,7 @@ Requires the admin role and is recorded in the audit log.`,
 			}
 			i := slices.IndexFunc(all, func(s client.Subscription) bool { return name != "" && (s.Channel == name || s.ID == name) })
 			if i < 0 {
-				return command.Failf(command.ExitNotFound, "no subscription has the channel name or ID %q", name).Trying("signalbox topics")
+				return noSubscription(all, name)
 			}
 			purge, what := c.PurgeSubscription, screen.Plural(all[i].Depth+all[i].Delayed, "undelivered message")
 			if unreadable {
