@@ -141,6 +141,9 @@ func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	switch {
 	case value != nil:
 		d.value(value, f, to, at+"/"+f.Name)
+		if list, ok := value.([]any); ok && f.Required && len(list) == 0 {
+			d.faults.Add(at+"/"+f.Name, "%s is required", f.Name)
+		}
 	case f.Type == TypeObject:
 		d.object(nil, f.Fields, to, at+"/"+f.Name)
 	case f.Default != "":

@@ -83,7 +83,7 @@ func TestDecodeFaults(t *testing.T) {
 		"applies to several": {"security", `{"type":"jwt","jwks_url":"https://h/","username":"u"}`, []string{"/username: username applies only when type is basic or apikey"}},
 		"bad choice, no more": {
 			"security", `{"type":"basci","password":5,"claims":{}}`,
-			[]string{`/type: invalid value "basci"; must be one of basic, apikey, jwt, certificate; did you mean "basic"?`},
+			[]string{`/type: invalid value "basci"; must be one of basic, apikey, jwt, certificate, oauth2; did you mean "basic"?`},
 		},
 		"secret empty":       {"security", `{"username":"u","password":""}`, []string{"/password: the secret is empty"}},
 		"secret of a number": {"security", `{"username":"u","password":5}`, []string{`/password: a secret must be a string or {"ref": "env:NAME"}, {"ref": "file:PATH"}, {"ref": "cred:NAME"} or {"ref": "sealed:…"}`}},
@@ -132,6 +132,7 @@ func TestDecodeDefaults(t *testing.T) {
 	}
 	want := &odb.ChannelSpec{
 		Transport: "http", Enabled: true, Method: "GET", Path: "/a", Service: "s", Security: []string{"one"}, Body: "auto", Upgrade: "none",
+		SOAP:    odb.SOAPServer{UsernameToken: "none", Publish: "public"},
 		MaxBody: 1 << 20, Params: "merge", Answer: "auto", Status: 200, Headers: map[string]string{"A": "1.50", "B": "true"},
 		Timeout: odb.Duration(time.Minute), XML: odb.XMLRules{Root: "response"},
 		CSV:  odb.CSVRules{Delimiter: "auto", Quote: "auto", Header: "auto", Charset: "auto"},

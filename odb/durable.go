@@ -10,7 +10,7 @@ type Durable interface {
 	Cursors
 	Payloads
 	// PruneDurable removes a batch of expired deduplication IDs, and the cursors and empty
-	// queues of channels that were deleted over 30 days ago. It returns how many it removed,
+	// queues of definitions that were deleted over 30 days ago. It returns how many it removed,
 	// and writes nothing if there are none. It never removes messages or dead letters.
 	PruneDurable(ctx context.Context) (int, error)
 }

@@ -52,7 +52,7 @@ func choices(fields []Field) []any {
 				case f.WhenField != chooser.Name, f.WhenOr != "":
 				case !slices.Contains(f.WhenIn, value):
 					absent[f.Name] = false
-				case f.Required:
+				case f.Required, f.hasRequired():
 					needed = append(needed, f.Name)
 				}
 			}
@@ -78,6 +78,11 @@ func choices(fields []Field) []any {
 	return out
 }
 
+// hasRequired reports whether f is an object that is invalid without some of its fields.
+func (f *Field) hasRequired() bool {
+	return slices.ContainsFunc(f.Fields, func(inner Field) bool { return inner.Required && inner.WhenField == "" })
+}
+
 // given matches the objects whose field is present and matches schema.
 func given(field string, schema map[string]any) map[string]any {
 	return map[string]any{"properties": map[string]any{field: schema}, "required": []string{field}}
@@ -95,6 +100,7 @@ func fieldSchema(f Field) map[string]any {
 	set("default", f.defaultValue(), f.Default != "")
 	set("examples", f.examples(), f.Example != "")
 	set("minLength", 1, f.Required && f.Type == TypeString)
+	set("minItems", 1, f.Required && f.Type == TypeList)
 	set("minimum", f.Min, f.Min != nil)
 	set("maximum", f.Max, f.Max != nil)
 	set("x-multiline", true, f.Multiline)

@@ -101,14 +101,16 @@ func (p *pythonFile) method(group, verb string, op connector.Operation) string {
 }
 
 // contains reports whether a type is part or has it at any depth.
-func contains(t, part reflect.Type) bool {
+func contains(t, part reflect.Type, outer ...reflect.Type) bool {
 	switch kind := t.Kind(); {
 	case t == part:
 		return true
+	case slices.Contains(outer, t):
+		return false
 	case kind == reflect.Pointer, kind == reflect.Slice, kind == reflect.Map:
-		return contains(t.Elem(), part)
+		return contains(t.Elem(), part, append(outer, t)...)
 	case kind == reflect.Struct:
-		return slices.ContainsFunc(fieldsOf(t), func(f field) bool { return contains(f.Type, part) })
+		return slices.ContainsFunc(fieldsOf(t), func(f field) bool { return contains(f.Type, part, append(outer, t)...) })
 	}
 	return false
 }

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/sdk/typescript"
 	"signalbox.internal/node/service"
@@ -30,7 +31,7 @@ func TestWrappers(t *testing.T) {
 		t.Fatal(err)
 	}
 	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, slices.Collect(maps.Keys(fileops.Operations(""))),
-		slices.Collect(maps.Keys(state.New(state.Config{}).Operations())))
+		slices.Collect(maps.Keys(state.New(state.Config{}).Operations())), slices.Collect(maps.Keys(new(topics.Manager).Operations())))
 	used := usedOperations(t)
 	for _, op := range offered {
 		if !slices.Contains(used, op) && !slices.Contains(forToolkits, op) {
