@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"time"
 
 	"golang.org/x/sync/semaphore"
 
@@ -21,6 +22,9 @@ const (
 // maxWaiting bounds the bytes of the messages that wait for a transaction.
 const maxWaiting = 32 << 20
 
+// maxGather bounds the wait of a transaction for more publishers.
+const maxGather = 5 * time.Millisecond
+
 // writer commits concurrent publications together. One transaction runs at a time, and the
 // publications that arrive meanwhile form the next, so a lone publisher never waits.
 type writer struct {
@@ -28,6 +32,7 @@ type writer struct {
 	committed func([]odb.Publication)
 	memory    *semaphore.Weighted
 	flusher   sync.WaitGroup
+	added     chan struct{} // waiting has grown
 
 	mu       sync.Mutex
 	waiting  []*request
@@ -43,7 +48,7 @@ type request struct {
 }
 
 func newWriter(store odb.Queues, committed func([]odb.Publication)) *writer {
-	return &writer{store: store, committed: committed, memory: semaphore.NewWeighted(maxWaiting)}
+	return &writer{store: store, committed: committed, added: make(chan struct{}, 1), memory: semaphore.NewWeighted(maxWaiting)}
 }
 
 // write returns the outcome of p, or a [*service.Error].
@@ -77,6 +82,7 @@ func (w *writer) add(r *request) bool {
 		return false
 	}
 	w.waiting = append(w.waiting, r)
+	signal(w.added)
 	if !w.flushing {
 		w.flushing = true
 		w.flusher.Go(w.flush)
@@ -115,11 +121,35 @@ func (w *writer) next() []*request {
 
 func (w *writer) flush() {
 	for batch := w.next(); len(batch) > 0; batch = w.next() {
-		w.commit(batch)
+		start := time.Now()
+		if others := w.commit(batch); others+len(batch) > 1 {
+			w.gather(others+len(batch), min(time.Since(start)/4, maxGather))
+		}
 	}
 }
 
-func (w *writer) commit(batch []*request) {
+// gather waits until so many publications are waiting, for at most limit. Busy publishers return
+// right after a commit. Without the wait they would form two groups that take turns, at half the rate.
+func (w *writer) gather(want int, limit time.Duration) {
+	timer := time.NewTimer(limit)
+	defer timer.Stop()
+	for w.count() < min(want, batchRows) {
+		select {
+		case <-w.added:
+		case <-timer.C:
+			return
+		}
+	}
+}
+
+func (w *writer) count() int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return len(w.waiting)
+}
+
+// commit returns how many other publications arrived in the meantime.
+func (w *writer) commit(batch []*request) (others int) {
 	publications := make([]odb.Publication, len(batch))
 	for i, r := range batch {
 		publications[i] = r.publication
@@ -127,6 +157,7 @@ func (w *writer) commit(batch []*request) {
 	ctx, cancel := context.WithTimeout(context.Background(), odbTimeout)
 	defer cancel()
 	outcomes, err := w.store.Enqueue(ctx, publications)
+	others = w.count()
 	var stored []odb.Publication
 	for i, r := range batch {
 		if err != nil {
@@ -137,6 +168,7 @@ func (w *writer) commit(batch []*request) {
 		close(r.done)
 	}
 	w.committed(stored)
+	return others
 }
 
 func (w *writer) close() {
