@@ -51,6 +51,7 @@ works() {
 	default-jdk-headless) command -v javac >/dev/null ;;
 	libh2-java) [ -f /usr/share/java/h2.jar ] ;;
 	openssh-server) command -v sshd >/dev/null ;;
+	mosquitto-clients) command -v mosquitto_pub >/dev/null ;;
 	dovecot-imapd) command -v dovecot >/dev/null ;;
 	php-cli) command -v php >/dev/null ;;
 	php-soap) php -r 'exit(class_exists("SoapClient") ? 0 : 1);' >/dev/null 2>&1 ;;
