@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -159,11 +160,45 @@ func (c *Client) Response(call Call, m *Message) (body any, headers *ordered.Obj
 	if op != nil {
 		output = op.Output
 	}
+	if err := checkResponse(output, m.body); err != nil {
+		return nil, nil, err
+	}
 	if body, err = d.content(output); err != nil {
 		return nil, nil, err
 	}
 	headers, err = d.headers(output)
 	return body, headers, err
+}
+
+// checkResponse rejects a body that is not the declared message, which may be nil. It ignores
+// namespaces, because many servers qualify elements incorrectly.
+func checkResponse(declared *wsdl.Message, body *xmlmap.Element) error {
+	unexpected := func(want *wsdl.Element) error {
+		if len(body.Children) == 0 {
+			return invalid("the Body is empty, but the WSDL requires the element %s", want.Name.Local)
+		}
+		return invalid("the Body contains the element %s, but the WSDL requires %s", fault.Quote(wsdl.Key(body.Children[0].Name)), want.Name.Local)
+	}
+	switch {
+	case declared == nil:
+		return nil
+	case declared.Wrapper == nil:
+		for _, part := range declared.Parts.Fields {
+			if body.Child(part.Element.Name.Local) == nil {
+				return unexpected(part.Element)
+			}
+		}
+		return nil
+	case len(body.Children) == 0:
+		return unexpected(declared.Wrapper)
+	}
+	got, parts := body.Children[0], declared.Wrapper.Type.Fields
+	isPart := func(f *wsdl.Field) bool { return got.Child(f.Element.Name.Local) != nil }
+	// SOAP does not prescribe the name of an rpc response, so its parts identify it.
+	if got.Name.Local == declared.Wrapper.Name.Local || declared.RPC && (len(parts) == 0 || slices.ContainsFunc(parts, isPart)) {
+		return nil
+	}
+	return unexpected(declared.Wrapper)
 }
 
 // ExpectsResponse reports whether the WSDL declares a response for an operation.

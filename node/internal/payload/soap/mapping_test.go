@@ -157,6 +157,27 @@ func TestTolerantResponses(t *testing.T) {
 	}
 }
 
+func TestResponseMustBeTheDeclaredMessage(t *testing.T) {
+	p := newPeers(t, orders())
+	const other = `<Error xmlns="urn:x"><msg>no</msg></Error>`
+	for _, tc := range []struct{ operation, body, want string }{
+		{"Echo", other, `the element "{urn:x}Error", but the WSDL requires EchoResponse`},
+		{"Echo", "", "the Body is empty, but the WSDL requires the element EchoResponse"},
+		{"Echo", `<EchoResponse xmlns="urn:wrong"/>`, ""},
+		{"Add", `<Result><sum>5</sum></Result>`, ""},
+		{"Add", other, "requires AddResponse"},
+		{"Add", "", "the Body is empty"},
+		{"Notify", "", ""},
+	} {
+		_, _, err := p.client.Response(soap.Call{Operation: tc.operation}, must(p.parse(soap.Payload{Bytes: []byte(envelope("", tc.body))})))
+		if tc.want != "" {
+			wantError(t, err, tc.want)
+		} else if err != nil {
+			t.Errorf("%s with %q: %v", tc.operation, tc.body, err)
+		}
+	}
+}
+
 func BenchmarkSOAPRoundTrip(b *testing.B) {
 	p := newPeers(b, orders())
 	line := `{"sku":"A-100","price":{"@currency":"EUR","#text":"19.90"},"sizes":[1,2]}`

@@ -224,6 +224,7 @@ func (l *loader) message(abstract, bound *xmlmap.Element, rpc bool, wrapper stri
 	l.listFields(parts)
 	switch {
 	case rpc:
+		m.RPC = true
 		own, _ := abstract.Resolve(abstract.Attr("", "message"))
 		m.Wrapper = &Element{Name: l.checked(xml.Name{Space: cmp.Or(body.Attr("", "namespace"), own.Space), Local: wrapper}), Type: parts}
 	case len(content.Children) == 1:

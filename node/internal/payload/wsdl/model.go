@@ -55,6 +55,7 @@ type Message struct {
 	// Wrapper is the only element of the body, whose content is the message's value. If it is nil,
 	// the value holds the body's elements, as described by Parts.
 	Wrapper *Element
+	RPC     bool // Wrapper is not declared in a schema, and its children are the parts
 	Parts   *Type
 	Headers []*Element
 }
