@@ -16,16 +16,42 @@ const (
 	storeTimeout = 10 * time.Second
 	lockPoll     = 100 * time.Millisecond
 	entryKey     = "grant"
+	maxEarlier   = 4
 )
 
 // stored is the cluster's current grant of a definition.
 type stored struct {
 	grant
-	// Origin is a hash of the configured refresh token that this grant descends from. Setting
-	// another one starts over.
+	// Origin is a hash of the configured refresh token that this grant descends from.
 	Origin string `json:"origin"`
 	// Settings is a hash of the definition that Access was requested with.
 	Settings string `json:"settings"`
+	// Earlier holds the rotated refresh tokens of previous origins, newest first. A rollback needs
+	// them, because the configured token that it restores has been used up.
+	Earlier []earlier `json:"earlier,omitempty"`
+}
+
+// earlier is the latest successor of a refresh token that is no longer configured.
+type earlier struct {
+	Origin  string `json:"origin"`
+	Refresh string `json:"refresh"`
+}
+
+// switchTo returns the state for another configured refresh token. A token that was never
+// rotated, such as a mistyped one, is not retained, so it displaces no working grant.
+func (s stored) switchTo(configured string) stored {
+	next := stored{grant: grant{Refresh: configured}, Origin: digest(configured)}
+	if s.Refresh != "" && digest(s.Refresh) != s.Origin {
+		next.Earlier = []earlier{{s.Origin, s.Refresh}}
+	}
+	for _, e := range s.Earlier {
+		if e.Origin == next.Origin {
+			next.Refresh = e.Refresh
+		} else if len(next.Earlier) < maxEarlier {
+			next.Earlier = append(next.Earlier, e)
+		}
+	}
+	return next
 }
 
 func digest(text string) string {
@@ -105,7 +131,7 @@ func (s *source) load(ctx context.Context, lock odb.Lease, configured string) (s
 	if len(entries) == 1 && json.Unmarshal(entries[0].Value, &state) == nil && state.Origin == digest(configured) {
 		return state, nil
 	}
-	state = stored{grant: grant{Refresh: configured}, Origin: digest(configured)}
+	state = state.switchTo(configured)
 	return state, s.save(ctx, lock, state)
 }
 

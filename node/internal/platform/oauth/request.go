@@ -102,6 +102,9 @@ func (s *source) transport() (*http.Transport, error) {
 // explain describes a failed request without the response's body, which can echo credentials.
 func (s *source) explain(ctx context.Context, err error, secret, refresh string) error {
 	text, advice := err.Error(), ""
+	if strings.HasPrefix(text, "oauth2: cannot parse") || strings.HasSuffix(text, "missing access_token") { // the library has no error types for these
+		advice = "; check token_url"
+	}
 	if failed, ok := errors.AsType[*url.Error](err); ok {
 		text = "cannot reach the token endpoint: " + failed.Err.Error()
 	}

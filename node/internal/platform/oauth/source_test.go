@@ -112,10 +112,13 @@ func TestRejectionsAreLimited(t *testing.T) {
 
 func TestBadResponses(t *testing.T) {
 	for want, respond := range map[string]http.HandlerFunc{
-		"missing access_token": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") },
-		"cannot parse json":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>HIDDEN") },
-		"header cannot carry":  func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"access_token":"a\r\nb"}`) },
-		"status 307":           func(w http.ResponseWriter, r *http.Request) { http.Redirect(w, r, "/other", http.StatusTemporaryRedirect) },
+		"missing access_token":   func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "{}") },
+		"cannot parse json":      func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>HIDDEN") },
+		"value; check token_url": func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, "<html>") },
+		"header cannot carry":    func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"access_token":"a\r\nb"}`) },
+		"status 307": func(w http.ResponseWriter, r *http.Request) {
+			http.Redirect(w, r, "/other", http.StatusTemporaryRedirect)
+		},
 		"invalid_scope ••• is": func(w http.ResponseWriter, _ *http.Request) {
 			fmt.Fprint(w, `{"error":"invalid_scope","error_description":"HIDDEN is wrong"}`)
 		},
@@ -165,4 +168,40 @@ func TestRotatedTokenIsStoredAfterAnOutageOfTheODB(t *testing.T) {
 		}
 		return err
 	})
+}
+
+func TestRollbackContinuesTheRotatedGrant(t *testing.T) {
+	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = db.Close() })
+	// The provider rotates tokens, and returns the one that it received as the access token.
+	provider := func(w http.ResponseWriter, r *http.Request) {
+		if sent := r.FormValue("refresh_token"); strings.HasPrefix(sent, "TYPO") {
+			fmt.Fprint(w, `{"error":"invalid_grant"}`)
+		} else {
+			fmt.Fprintf(w, `{"access_token":%q,"refresh_token":"after-%s"}`, sent, sent)
+		}
+	}
+	use := func(configured, want string) {
+		t.Helper()
+		r := newRig(t, Config{Leases: db, Cursors: db}, `,"grant":"refresh_token","refresh_token":{"ref":"env:`+configured+`"}`, provider)
+		if got, err := r.Token(t.Context(), "login", ""); got != want {
+			t.Fatalf("with %s, the provider accepted %q (%v), want %q", configured, got, err, want)
+		}
+		r.fetches.Wait()
+	}
+	use("A", "A")
+	for i := range maxEarlier + 1 {
+		use(fmt.Sprint("TYPO", i), "")
+	}
+	use("A", "after-A")
+	use("B", "B")
+	use("A", "after-after-A")
+	use("B", "after-B")
+	for i := range maxEarlier {
+		use(fmt.Sprint("C", i), fmt.Sprint("C", i))
+	}
+	use("A", "A") // it was displaced
 }
