@@ -201,6 +201,10 @@ func (g *generator) operation(r route, path odb.Pattern) object {
 	if r.S.Description != "" {
 		op["description"] = r.S.Description
 	}
+	if needsUsernameToken(r.S) {
+		op["description"] = strings.TrimSpace(r.S.Description + "\n\nRequires a WS-Security UsernameToken in the SOAP header.")
+		g.warn("channel %s: OpenAPI has no security scheme for its UsernameToken, so only the description mentions it", r.Name)
+	}
 	if limit := r.S.RateLimit; limit.Requests > 0 {
 		op["x-rate-limit"] = object{"requests": limit.Requests, "per": limit.Per.String(), "burst": cmp.Or(limit.Burst, limit.Requests), "by": limit.By}
 	}

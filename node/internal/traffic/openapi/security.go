@@ -12,7 +12,7 @@ import (
 // mechanism share a scheme, so the document does not reveal who has access.
 func (g *generator) security(s *odb.ChannelSpec) []map[string][]string {
 	requirements := []map[string][]string{}
-	if s.Body == odb.BodySOAP && s.SOAP.UsernameToken != odb.TokenNone { // the credentials are in the envelope
+	if needsUsernameToken(s) {
 		return requirements
 	}
 	var enabled, disabled []*odb.SecuritySpec
@@ -38,6 +38,12 @@ func (g *generator) security(s *odb.ChannelSpec) []map[string][]string {
 		}
 	}
 	return requirements
+}
+
+// needsUsernameToken reports whether a channel expects credentials in the SOAP envelope, for which
+// OpenAPI has no security scheme.
+func needsUsernameToken(s *odb.ChannelSpec) bool {
+	return s.Body == odb.BodySOAP && s.SOAP.UsernameToken != odb.TokenNone
 }
 
 // schemeOf returns the security scheme of a definition, or nil if it cannot authenticate requests.
