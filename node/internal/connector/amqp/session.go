@@ -59,7 +59,7 @@ func (l *link) connect(ctx context.Context, purpose string, limits bodyLimits) (
 		Properties: amqp091.Table{"product": "Signalbox", "connection_name": l.host.Node() + " " + l.host.Name() + " " + purpose},
 	})
 	if !stop() {
-		return nil, connector.AtStep(connector.StepLogin, errTimeout)
+		return nil, connector.AtStep(connector.StepLogin, fmt.Errorf("%w; if it is running, check username and password, because RabbitMQ delays a rejection by 3s", errTimeout))
 	}
 	if err != nil {
 		_ = s.socket.Close()

@@ -98,6 +98,7 @@ func (l *link) explain(err error, verified bool, hidden connector.Redactor) erro
 	if _, named := errors.AsType[*connector.StepError](err); named {
 		return err
 	}
+	text := hidden.Clean(err.Error())
 	remedy := "check that this port belongs to an SFTP server (FTPS is type ftp)"
 	if _, mismatch := errors.AsType[*ssh.AlgorithmNegotiationError](err); mismatch {
 		remedy = "the server must enable a current algorithm"
@@ -106,8 +107,12 @@ func (l *link) explain(err error, verified bool, hidden connector.Redactor) erro
 		}
 	} else if verified {
 		remedy = "check username, password and sftp.private_key"
+		// The library reports this if the server denies keyboard-interactive login without a prompt.
+		if strings.Contains(text, "unexpected message type 51") {
+			text = "the server rejected the credentials, and may accept only keys"
+		}
 	}
-	return connector.AtStep(connector.StepLogin, fmt.Errorf("%s; %s", hidden.Clean(err.Error()), remedy))
+	return connector.AtStep(connector.StepLogin, fmt.Errorf("%s; %s", text, remedy))
 }
 
 // keyType returns the type of the keys that a host key algorithm uses.

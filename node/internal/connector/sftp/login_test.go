@@ -213,3 +213,12 @@ func TestEndlessListing(t *testing.T) {
 	b.Refused("file.list", `{"connection":"c"}`, "file_failed", "the listing exceeds")
 	wantPing(t, b)
 }
+
+func TestPasswordIsDeniedWithoutAPrompt(t *testing.T) {
+	t.Parallel()
+	config := &ssh.ServerConfig{KeyboardInteractiveCallback: func(ssh.ConnMetadata, ssh.KeyboardInteractiveChallenge) (*ssh.Permissions, error) {
+		return nil, ssh.ErrNoAuth
+	}}
+	b := serve(t, config, ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)), library.InMemHandler())
+	wantPing(t, b, "login failed: the server rejected the credentials", "sftp.private_key")
+}
