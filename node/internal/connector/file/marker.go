@@ -7,22 +7,25 @@ import (
 	"io/fs"
 	"path"
 	"strings"
+	"time"
 )
 
 // marker is a parsed file.done_file. The zero value requires no marker.
 type marker struct {
 	prefix, suffix string
 	stem           bool // the file's extension is not part of the marker's name
+	kept           bool // markers are never deleted, so one can belong to an earlier version of its file
 }
 
-func parseMarker(template string) (m marker) {
+func parseMarker(template string, kept bool) marker {
+	m := marker{kept: kept}
 	if m.prefix, m.suffix, m.stem = strings.Cut(template, "{stem}"); !m.stem {
 		m.prefix, m.suffix, _ = strings.Cut(template, "{name}")
 	}
 	return m
 }
 
-func (m marker) required() bool { return m != marker{} }
+func (m marker) required() bool { return m.prefix != "" || m.suffix != "" || m.stem }
 
 // nameFor returns the name of a file's marker.
 func (m marker) nameFor(name string) string {
@@ -40,8 +43,9 @@ func (m marker) matches(name string) bool {
 
 // marked is an existing marker and the files that it releases.
 type marked struct {
-	name  string // empty if there is none
-	files []string
+	name     string // empty if there is none
+	modified time.Time
+	files    []string
 }
 
 // markers are the markers of one listing, by lowercase name.
@@ -57,13 +61,14 @@ func (m marker) find(listing, files []Info) markers {
 	found := map[string]marked{}
 	for _, f := range listing {
 		if m.matches(f.Name) {
-			found[strings.ToLower(f.Name)] = marked{name: f.Name}
+			found[strings.ToLower(f.Name)] = marked{name: f.Name, modified: f.Modified}
 		}
 	}
 	for _, f := range files {
 		key := strings.ToLower(m.nameFor(f.Name))
 		if one, ok := found[key]; ok {
-			found[key] = marked{one.name, append(one.files, f.Name)}
+			one.files = append(one.files, f.Name)
+			found[key] = one
 		}
 	}
 	return markers{m, found}
@@ -71,7 +76,14 @@ func (m marker) find(listing, files []Info) markers {
 
 func (m markers) of(name string) marked { return m.found[strings.ToLower(m.marker.nameFor(name))] }
 
-func (m markers) ready(name string) bool { return !m.marker.required() || m.of(name).name != "" }
+// ready reports whether a file needs no marker, or has one that releases it.
+func (m markers) ready(f Info) bool {
+	if !m.marker.required() {
+		return true
+	}
+	one := m.of(f.Name)
+	return one.name != "" && (!m.marker.kept || !one.modified.Before(f.Modified))
+}
 
 // dropMarker deletes a marker once all of its files have left the folder, so that it cannot
 // release a later file with the same name.

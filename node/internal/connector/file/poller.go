@@ -22,7 +22,7 @@ func Receive(ctx context.Context, s System, node string, channel connector.Subsc
 		return nil, fmt.Errorf("file.pattern: %w", err)
 	}
 	p := &poller{
-		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile),
+		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, ReadOnly(channel.S)),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
 	}
 	if ReadOnly(channel.S) {
@@ -139,16 +139,21 @@ func (p *poller) files(ctx context.Context, folder string) ([]Info, error) {
 	return all, nil
 }
 
-// wanted returns the files of a listing that match the channel's pattern and have their marker.
-func (p *poller) wanted(listing []Info) ([]Info, markers) {
-	var files []Info
+// matching returns the files of a listing that match the channel's pattern.
+func (p *poller) matching(listing []Info) (files []Info) {
 	for _, f := range listing {
 		if p.pattern.Match(DecodeName(f.Name)) && !ignored(f.Name) && !p.marker.matches(f.Name) {
 			files = append(files, f)
 		}
 	}
+	return files
+}
+
+// wanted returns the matching files that have their marker.
+func (p *poller) wanted(listing []Info) ([]Info, markers) {
+	files := p.matching(listing)
 	found := p.marker.find(listing, files)
-	return slices.DeleteFunc(files, func(f Info) bool { return !found.ready(f.Name) }), found
+	return slices.DeleteFunc(files, func(f Info) bool { return !found.ready(f) }), found
 }
 
 // same reports whether a file has not changed.
@@ -175,11 +180,11 @@ func (p *poller) Probe(ctx context.Context) error {
 	return err
 }
 
-// backlog measures the wanted files, except those for which skip is true.
+// backlog measures the matching files, except those for which skip is true. It includes files
+// that wait for their marker, so that a wrong file.done_file is visible.
 func (p *poller) backlog(ctx context.Context, skip func(Info) bool) (b connector.Backlog, err error) {
 	listing, err := p.files(ctx, ".")
-	files, _ := p.wanted(listing)
-	for _, f := range slices.DeleteFunc(files, skip) {
+	for _, f := range slices.DeleteFunc(p.matching(listing), skip) {
 		b.Messages++
 		b.Oldest = max(b.Oldest, time.Since(f.Modified))
 	}

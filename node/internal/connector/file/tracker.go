@@ -129,7 +129,7 @@ func (t *tracker) Close() (err error) {
 
 // Remedy implements [connector.Keeper].
 func (*tracker) Remedy() string {
-	return "resend it with signalbox messages resend, or replace the file with a corrected one"
+	return "replace the file with a corrected one"
 }
 
 // Failures implements [connector.Keeper]. The ID of a failure is the name of its file.

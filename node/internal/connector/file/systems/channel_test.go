@@ -202,7 +202,7 @@ func testMarker(_ *testing.T, s *site) {
 		s.put(name, "x")
 	}
 	c := s.channel(settings, connector.Subscription{})
-	c.wantBacklog(2)
+	c.wantBacklog(3) // a.csv waits for its marker
 	c.settle(c.next("b.csv"), connector.Done)
 	s.wantFiles("a.csv", "b.OK", "b.xml", "orphan.ok")
 	c.next("b.xml")
@@ -213,6 +213,28 @@ func testMarker(_ *testing.T, s *site) {
 	s.put("a.ok", "")
 	c.settle(c.next("a.csv"), connector.Done)
 	s.wantFiles("orphan.ok")
+}
+
+// On a read-only channel, the marker of an earlier version does not release a file.
+func testOldMarker(t *testing.T, s *site) {
+	s.put("a.done", "")
+	testkit.Eventually(t, "the file is newer than its marker", func() bool {
+		s.put("a", "half")
+		data, err := s.system.Stat(t.Context(), "a")
+		marker, markerErr := s.system.Stat(t.Context(), "a.done")
+		s.check(errors.Join(err, markerErr))
+		return data.Modified.After(marker.Modified)
+	})
+	s.put("b", "whole")
+	s.put("b.done", "")
+	c := s.channel(`,"after":"keep","done_file":"{name}.done"`, connector.Subscription{Cursor: &cursor{entries: map[string][]byte{}}})
+	c.settle(c.next("b"), connector.Done)
+	c.wantBacklog(1)
+	s.put("a", "whole")
+	s.put("a.done", "")
+	if d := c.next("a"); string(d.Body) != "whole" {
+		t.Errorf("got %q, want the complete file", d.Body)
+	}
 }
 
 func testKeep(t *testing.T, s *site) {

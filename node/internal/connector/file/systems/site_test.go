@@ -240,7 +240,7 @@ func TestSystems(t *testing.T) {
 		"operations": testOperations, "names": testNames, "links": testLinks, "large": testLarge, "listing": testListing,
 		"failedUpload": testFailedUpload, "outlive": testReaderOutlivesLink, "outage": testOutage, "slow": testSlowTransfer, "ping": testPing,
 		"channel": testChannel, "resend": testResend, "journal": testJournal, "marker": testMarker, "keep": testKeep,
-		"orphans": testOrphans, "inPlace": testInPlace,
+		"orphans": testOrphans, "inPlace": testInPlace, "oldMarker": testOldMarker,
 	}
 	for kind, start := range servers() {
 		t.Run(kind, func(t *testing.T) {
