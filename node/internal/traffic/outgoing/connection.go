@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"net/http"
 	"sync"
 	"time"
 
@@ -131,6 +133,12 @@ func (c *connection) ping(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, c.pingLimit)
 	defer cancel()
 	err := c.link.Ping(limited)
+	if limited.Err() != nil && isBareDeadline(err) {
+		err = &service.Error{
+			Code: service.CodeTimeout, Status: http.StatusGatewayTimeout, Details: map[string]any{"connection": c.tracker.report().Name},
+			Message: fmt.Sprintf("the server did not respond within %s", c.pingLimit),
+		}
+	}
 	switch {
 	case err == nil:
 		c.tracker.up()
@@ -146,6 +154,11 @@ func (c *connection) ping(ctx context.Context) error {
 	}
 	c.failures++
 	return c.pingError(err)
+}
+
+// isBareDeadline reports whether err is an expired deadline that names neither a step nor a cause.
+func isBareDeadline(err error) bool {
+	return errors.Is(err, context.DeadlineExceeded) && err.Error() == context.DeadlineExceeded.Error()
 }
 
 // pingError attributes a plain error to the connection, because no service is involved.

@@ -68,6 +68,11 @@ func testOutage(t *testing.T, s *site) {
 			}
 		})
 	}
+	calling.Go(func() {
+		if _, err := s.Ping(t.Context(), "c"); err == nil || !strings.Contains(err.Error(), "did not respond") {
+			t.Errorf("ping of a frozen server: %v", err)
+		}
+	})
 	calling.Wait()
 	proxy.Thaw()
 	s.heals()
