@@ -45,6 +45,7 @@ type editor struct {
 	read   func(name string) (string, error)  // content of a local file; "-" is standard input
 	secret func(field string) (string, error) // a secret typed by the user or from standard input
 	warn   func(text string)
+	path   string // of the field that is being edited, as it was typed
 }
 
 // apply makes one change.
@@ -52,6 +53,7 @@ func (ed editor) apply(spec map[string]any, e edit) error {
 	if handled, err := ed.setWSDL(spec, e); handled {
 		return err
 	}
+	ed.path = e.field
 	err := ed.object(spec, ed.fields, e.field, e)
 	if err == nil {
 		return nil
@@ -217,7 +219,7 @@ func (ed editor) listEdit(obj map[string]any, name string, f odb.Field, e edit) 
 // away, so that its default holds.
 func (ed editor) convert(f odb.Field, value string) (any, error) {
 	if f.Type == odb.TypeSecret {
-		return ed.secretValue(f, value)
+		return ed.secretValue(value)
 	}
 	if name, ok := strings.CutPrefix(value, "@"); ok {
 		content, err := ed.read(name)
@@ -318,7 +320,7 @@ func (ed editor) listValue(f odb.Field, value string) (any, error) {
 }
 
 // secretValue keeps a reference as one and takes clear text, which the node seals.
-func (ed editor) secretValue(f odb.Field, value string) (any, error) {
+func (ed editor) secretValue(value string) (any, error) {
 	for _, scheme := range []string{"env:", "file:", "cred:", "sealed:"} {
 		if strings.HasPrefix(value, scheme) {
 			return map[string]any{"ref": value}, nil
@@ -330,12 +332,12 @@ func (ed editor) secretValue(f odb.Field, value string) (any, error) {
 	case value == "":
 		return nil, nil
 	case value == "-":
-		value, err = ed.secret(f.Name)
+		value, err = ed.secret(ed.path)
 	case fromFile:
 		value, err = ed.read(name)
 		value = textfile.TrimEnd(value)
 	default:
-		ed.warn("the secret was passed on the command line, so it remains in the shell history and may have been visible to other users of this host. Use " + f.Name + "=- to be prompted for it, or " + f.Name + "=@FILE")
+		ed.warn("the secret was passed on the command line, so it remains in the shell history and may have been visible to other users of this host. Use " + ed.path + "=- to be prompted for it, or " + ed.path + "=@FILE")
 	}
 	if err == nil && value == "" {
 		err = errors.New("the secret is empty")

@@ -181,6 +181,14 @@ func TestSecretInClearIsWarnedAbout(t *testing.T) {
 	}
 }
 
+func TestSecretWarningNamesTheFullPath(t *testing.T) {
+	var warned string
+	ed := editor{fields: fieldsOf(t, "outgoing"), warn: func(s string) { warned = s }}
+	if _, err := editAll(ed, "{}", []string{"proxy.password=x"}); err != nil || !strings.Contains(warned, "Use proxy.password=- ") || !strings.HasSuffix(warned, " proxy.password=@FILE") {
+		t.Errorf("got the warning %q, %v", warned, err)
+	}
+}
+
 // FuzzEdit: whatever is typed, set gives an error or a spec that can be sent, and
 // an edit of one field leaves the others alone.
 func FuzzEdit(f *testing.F) {

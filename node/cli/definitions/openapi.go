@@ -16,9 +16,10 @@ func newOpenAPI(a *app) *cobra.Command {
 	var q client.ChannelsOpenAPIQuery
 	cmd := &cobra.Command{
 		Use: "openapi [CHANNEL]...", Short: "Describe HTTP channels as an OpenAPI document",
-		Long: `Prints an OpenAPI 3.1 document in JSON for all enabled HTTP channels, or for the
-given ones. It is generated from the channels' settings and security, and from the
-input and output schemas of their services. It contains no credentials.`,
+		Long: `Prints an OpenAPI 3.1 document for all enabled HTTP channels, or for the given
+ones, as JSON or, with -o yaml, as YAML. It is generated from the channels'
+settings and security, and from the input and output schemas of their services.
+It contains no credentials.`,
 		Example: `  signalbox openapi > openapi.json
   signalbox openapi orders.create orders.get --server https://api.acme.example --title Orders`,
 		Args: command.Args(0, -1, "CHANNEL"),
@@ -40,8 +41,7 @@ input and output schemas of their services. It contains no credentials.`,
 			for _, warning := range doc.Warnings {
 				a.Warn("%s", screen.Clean(warning))
 			}
-			a.Out.Write(string(text))
-			return a.Out.Err
+			return a.WriteAnswer(text)
 		}),
 	}
 	cmd.Flags().StringVar(&q.Server, "server", "", "base URL at which clients reach the channels")

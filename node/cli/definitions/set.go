@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -84,6 +85,9 @@ func (s *setter) run(ctx context.Context, given []string) error {
 		e, err := parseEdit(g)
 		if err != nil {
 			return err
+		}
+		if s.kind == "outgoing" && e == (edit{"type", "=", "soap"}) {
+			return command.Failf(command.ExitFailed, "set %s: a SOAP connection has the type http", s.key()).Trying("type=http url=URL soap.wsdl=@FILE")
 		}
 		edits = append(edits, e)
 	}
@@ -205,6 +209,9 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 			}
 			return command.Failf(command.ExitConflict, "%w", err).Trying("review %s, then retry; nothing was changed", review)
 		}
+		if removals := removalsFor(err); removals != "" && d.Version > 0 {
+			return command.Failf(command.ExitCode(err), "%w", err).Trying("to remove stored settings that no longer apply, add %s", removals)
+		}
 		return err
 	}
 	s.a.warnProblems(w.Problems)
@@ -216,6 +223,18 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 		}
 		o.Line("%s %s %s (version %d, revision %d)", s.kind, screen.Clean(w.Name), what, w.Version, w.Revision)
 	})
+}
+
+// inapplicable matches the validation error of a field that does not apply, and captures its path.
+var inapplicable = regexp.MustCompile(`/spec/([\w/]+): \w+ applies only when`)
+
+// removalsFor returns the edits that remove the fields that err rejects as inapplicable.
+func removalsFor(err error) string {
+	var edits []string
+	for _, match := range inapplicable.FindAllStringSubmatch(err.Error(), -1) {
+		edits = append(edits, strings.ReplaceAll(match[1], "/", ".")+":=null")
+	}
+	return strings.Join(edits, " ")
 }
 
 // warnProblems tells which of the changed definitions are not in force.
