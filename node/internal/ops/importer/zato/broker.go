@@ -145,20 +145,42 @@ func (c *converter) topic(j *job) {
 	}
 }
 
+const (
+	externalClients       = "external clients cannot use topics directly"
+	externalClientsRemedy = "publish from the service of an HTTP channel, and subscribe with a topic channel"
+)
+
+func endpointAttributes() []attribute {
+	return slices.Concat(
+		harmless("copied to the subscriptions that name this endpoint", "service_name", "service"),
+		harmless("only endpoints of type service or srv are imported", "endpoint_type"),
+		harmless("every service can publish to every topic", "topic_patterns", "role", "service_id", "security_name", "security_id", "ws_channel_id"),
+	)
+}
+
+// pubsubEndpoint creates nothing, because a subscription names its service directly.
+func (c *converter) pubsubEndpoint(j *job) {
+	if !j.o.isServiceEndpoint() {
+		j.leave(externalClientsRemedy, externalClients)
+	}
+}
+
 func subscriptionAttributes() []attribute {
 	return slices.Concat(
-		mapped("topic.name", "topic_list", "topic_name"),
-		mapped("service", "push_service", "service", "service_name"),
+		mapped("topic.name", "topic_list", "topic_list_json", "topic_name"),
+		mapped("service", "push_service", "service", "service_name", "endpoint_name"),
 		noted(isSet, "a failed message gets 5 attempts and then becomes a dead letter; set attempts and max_wait", "max_retry_time", "delivery_max_retry"),
-		harmless("only delivery to a service is imported", "delivery_type", "delivery_method", "push_type", "push_rest_endpoint", "security", "sub_key", "endpoint_name", "endpoint_type"),
+		harmless("only delivery to a service is imported", "delivery_type", "delivery_method", "push_type", "push_rest_endpoint", "security", "sub_key", "rest_connection", "endpoint_type"),
 	)
 }
 
 func (c *converter) subscription(j *job) {
 	name := j.text("push_service", "service", "service_name")
 	switch {
-	case j.text("push_rest_endpoint") != "":
+	case j.text("push_rest_endpoint", "rest_connection") != "":
 		j.leave("create a topic channel whose service calls that connection", "it delivers to a REST connection, but a subscription must call a service")
+	case name == "" && j.o.isServiceEndpoint():
+		j.leave("add the endpoint with its service_name to the files and import again", "the service of its endpoint %s is not in the files", shownName(j.text("endpoint_name")))
 	case name == "":
 		j.leave("create a topic channel with a service", "it does not deliver to a service, and external clients cannot pull messages")
 	}

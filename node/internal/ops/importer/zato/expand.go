@@ -1,6 +1,7 @@
 package zato
 
 import (
+	"encoding/json"
 	"maps"
 	"slices"
 	"strings"
@@ -16,6 +17,7 @@ func (in *Input) expand() {
 	}
 	for _, o := range in.objects {
 		o.inherit(named)
+		o.inheritEndpoint(named)
 		all = append(all, o.parts()...)
 	}
 	in.objects = all
@@ -47,6 +49,30 @@ func (o *object) inherit(named map[string][]*object) {
 			}
 		}
 	}
+}
+
+// inheritEndpoint copies the service of the endpoint that a Zato 3 subscription names. A
+// disabled endpoint disables its subscriptions.
+func (o *object) inheritEndpoint(named map[string][]*object) {
+	name := o.first("endpoint_name")
+	if o.typ.family != familySubscription || name == "" {
+		return
+	}
+	for _, other := range named[name] {
+		if other.typ.family != familyEndpoint || !other.isServiceEndpoint() {
+			continue
+		}
+		if o.first("push_service", "service", "service_name") == "" {
+			o.attrs["service_name"] = other.first("service_name", "service")
+		}
+		if active, ok := truth(other.attrs["is_active"]); ok && !active {
+			o.attrs["is_active"] = false
+		}
+	}
+}
+
+func (o *object) isServiceEndpoint() bool {
+	return slices.Contains([]string{"service", "srv"}, o.first("endpoint_type"))
 }
 
 // first returns the first of some attributes that is a text or a number.
@@ -109,7 +135,16 @@ func (o *object) withConnection(section string, names ...string) []*object {
 
 // perTopic returns one subscription for each topic. Zato's subscriptions need no name.
 func (o *object) perTopic() (all []*object) {
-	topics := slices.Concat(texts(o.attrs["topic_list"]), texts(o.attrs["topic_name"]))
+	var topics []string
+	if json.Unmarshal([]byte(o.first("topic_list_json")), &topics) != nil { // a list, not JSON text
+		topics = texts(o.attrs["topic_list_json"])
+	}
+	seen := map[string]bool{}
+	topics = slices.DeleteFunc(slices.Concat(texts(o.attrs["topic_list"]), topics, texts(o.attrs["topic_name"])), func(topic string) bool {
+		repeated := seen[topic]
+		seen[topic] = true
+		return repeated
+	})
 	if len(topics) == 0 {
 		topics = []string{""}
 	}
@@ -117,6 +152,7 @@ func (o *object) perTopic() (all []*object) {
 		one := o.derive("", o.typ)
 		maps.Copy(one.attrs, o.attrs)
 		delete(one.attrs, "topic_list")
+		delete(one.attrs, "topic_list_json")
 		one.attrs["topic_name"] = topic
 		one.attrs["name"] = strings.Trim(topic+"."+o.first("push_service", "service_name", "service", "push_rest_endpoint", "security", "name"), "./")
 		all = append(all, one)

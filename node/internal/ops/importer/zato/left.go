@@ -10,7 +10,7 @@ func leftTypes() []objectType {
 		left("IBM MQ is not supported", "", "channel_jms_wmq", "outconn_jms_wmq", "outconn_wmq", "def_jms_wmq", "channel_wmq", "channel_ibm_mq", "outgoing_ibm_mq"),
 		left("ZeroMQ is not supported", "", "channel_zmq", "outconn_zmq", "outgoing_zmq"),
 		left("STOMP is not supported", "", "channel_stomp", "outconn_stomp"),
-		left("external clients cannot use topics directly", "publish from the service of an HTTP channel, and subscribe with a topic channel", "pubsub_endpoint", "pubsub_permission"),
+		left(externalClients, externalClientsRemedy, "pubsub_permission"),
 		left("Memcached is not supported", "use a built-in cache", "cache_memcached"),
 		left("SMB is not supported", "mount the share and create a connection of type folder", "smb", "outconn_smb"),
 		left("file transfer channels are not imported", "create a channel with transport=file on a folder, sftp or ftp connection", "channel_file_transfer"),

@@ -38,6 +38,7 @@ const (
 	familyIMAPChannel
 	familySubscription
 	familyTopic
+	familyEndpoint
 
 	// familyConnectionOf is added to the family of a channel for the connection that is split off it.
 	familyConnectionOf
@@ -83,6 +84,7 @@ func types() []objectType {
 		{family: familyKafkaChannel, names: []string{"channel_kafka"}, kind: "channel", word: "kafka", attrs: kafkaChannelAttributes, convert: (*converter).kafkaChannel},
 		{family: familySubscription, names: []string{"pubsub_subscription", "pubsub_sub"}, kind: "channel", word: "topic", attrs: subscriptionAttributes, convert: (*converter).subscription},
 		{family: familyTopic, names: []string{"pubsub_topic"}, attrs: topicAttributes, convert: (*converter).topic},
+		{family: familyEndpoint, names: []string{"pubsub_endpoint"}, attrs: endpointAttributes, convert: (*converter).pubsubEndpoint},
 	}
 }
 
