@@ -165,9 +165,28 @@ type kept struct {
 	Content api.MessageContent `json:"content"`
 }
 
-// Content returns what is kept of the content of a message.
+// messageID returns the ID of the only message with a correlation ID. A message ID is unchanged.
+func (l *Log) messageID(ctx context.Context, id string) (string, error) {
+	if id == "" || l.isMessageID(id) {
+		_, _, err := parseID(id)
+		return id, err
+	}
+	found, err := l.messages(ctx, question{MessageQuery: api.MessageQuery{CID: id, Limit: 2}})
+	switch {
+	case err != nil:
+		return "", err
+	case len(found.Items) == 0:
+		return "", notFound(id, found.Coverage.Missing)
+	case len(found.Items) > 1:
+		return "", odb.Errorf(odb.Invalid, "find message", id, "several messages have this correlation ID; pass a message ID, such as %s or %s", found.Items[0].ID, found.Items[1].ID)
+	}
+	return found.Items[0].ID, nil
+}
+
+// Content returns the stored content of the message with a message ID or correlation ID.
 func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error) {
-	if _, _, err := parseID(id); err != nil {
+	id, err := l.messageID(ctx, id)
+	if err != nil {
 		return api.MessageContent{}, err
 	}
 	if key, ok := letterKey(id); ok {

@@ -24,6 +24,8 @@ type question struct {
 	Handed  bool  `json:"handed"`     // also those that another node answered
 	From    int64 `json:"from_id"`    // ids in [From, To)
 	To      int64 `json:"to_id"`
+
+	omitRefusedCalls bool // omit refused messages whose caller received the error
 }
 
 // page is what one node answers.

@@ -214,6 +214,9 @@ func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 			if !isListed(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
+			if q.omitRefusedCalls && m.Outcome == outcomes[refused] && m.State == api.MessageRefused {
+				continue
+			}
 			if len(out.Items) == want {
 				out.Next = out.Items[want-1].ID
 				return out, nil

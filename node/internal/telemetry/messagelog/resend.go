@@ -92,7 +92,7 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, by string) (api.ResentM
 // named returns what to send for a name: the message of that id, or those that failed of that
 // correlation id.
 func (l *Log) named(ctx context.Context, id string) ([]order, error) {
-	if _, tag, err := parseID(id); err == nil && (l.isOfNode(tag) || isLetterID(id)) {
+	if l.isMessageID(id) {
 		return []order{{ID: id}}, nil
 	}
 	if id == "" { // an empty filter would select every message
@@ -109,6 +109,12 @@ func (l *Log) named(ctx context.Context, id string) ([]order, error) {
 		return orders, nil
 	}
 	return []order{{ID: id}}, nil // which tells that there is none
+}
+
+// isMessageID tells a message ID from a correlation ID.
+func (l *Log) isMessageID(id string) bool {
+	_, tag, err := parseID(id)
+	return err == nil && (l.isOfNode(tag) || isLetterID(id))
 }
 
 // isOfNode reports whether a node of the cluster has messages whose ids end so. Some
@@ -149,8 +155,9 @@ func (l *Log) coverage() api.Coverage {
 // selected lists what a query is for. What comes after its first page is not part of it, or
 // messages that fail again would never come to an end.
 func (l *Log) selected(ctx context.Context, q api.MessageQuery) (api.Messages, error) {
-	if len(q.Outcome) == 0 && !q.Unresolved {
-		q.Outcome = []string{outcomes[failed]}
+	byDefault := len(q.Outcome) == 0 && !q.Unresolved
+	if byDefault {
+		q.Outcome = []string{outcomes[failed], outcomes[refused]}
 	}
 	after, end, _ := strings.Cut(q.After, "~")
 	if us, err := strconv.ParseInt(end, 36, 64); err == nil {
@@ -159,7 +166,7 @@ func (l *Log) selected(ctx context.Context, q api.MessageQuery) (api.Messages, e
 		q.To = l.cfg.Now()
 	}
 	q.After = after
-	found, err := l.messages(ctx, question{MessageQuery: q, Oldest: true, Content: true})
+	found, err := l.messages(ctx, question{MessageQuery: q, Oldest: true, Content: true, omitRefusedCalls: byDefault})
 	if found.Next != "" {
 		found.Next += "~" + strconv.FormatInt(q.To.UnixMicro(), 36)
 	}

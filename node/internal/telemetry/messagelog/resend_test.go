@@ -216,3 +216,40 @@ func TestRefusedBody(t *testing.T) {
 		t.Errorf("the service %q gets %s", c.Service, c.Input)
 	}
 }
+
+func TestFilterSelectsRefusedMessagesWithoutCaller(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"messages":{"keep":"all","content":"all"}}`))
+	for _, transport := range []string{"http", "file"} {
+		r.pass(transport, func(e *trace.Exchange) {
+			e.Transport, e.Status, e.Fault = transport, 422, trace.Fault{Status: 422, Code: "orders.empty", Message: "the order is empty"}
+			if transport == "file" {
+				e.Source, e.Attempt, e.Method = "a.csv", 1, ""
+			}
+		})
+		r.clock.add(time.Millisecond)
+	}
+	r.settled(t)
+	got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Limit: 1}}, "ada")
+	if err != nil || len(got.Items) != 1 || got.Items[0].Was != "file" || r.called() != 1 {
+		t.Errorf("got %+v (%v) after %d calls, want only the file", got.Items, err, r.called())
+	}
+}
+
+func TestContentByCorrelationID(t *testing.T) {
+	t.Parallel()
+	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
+	for _, cid := range []string{"order-1", "shared", "shared"} {
+		r.pass(cid, fail)
+		r.clock.add(time.Millisecond)
+	}
+	r.settled(t)
+	if got, err := r.Content(t.Context(), "order-1"); err != nil || got.Input == nil || !strings.Contains(got.Input.Text, "Ada") {
+		t.Errorf("got %+v, %v", got, err)
+	}
+	for cid, want := range map[string]string{"shared": "several messages", "absent": "not found", "": "not a valid"} {
+		if _, err := r.Content(t.Context(), cid); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: %v, want %q", cid, err, want)
+		}
+	}
+}
