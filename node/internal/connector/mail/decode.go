@@ -16,9 +16,9 @@ import (
 type decoder struct{ fallback string }
 
 // text converts data that is labeled with a character set. Invalid bytes become U+FFFD. It fails
-// only if the character set is unknown and data is not UTF-8.
+// only if the character set is unknown and data is not plain UTF-8.
 func (d decoder) text(label string, data []byte) (string, error) {
-	switch label = strings.ToLower(label); label {
+	switch label = strings.ToLower(canonical(label)); label {
 	case "", "us-ascii", "ascii", "unknown-8bit", "x-unknown":
 		if label = "utf-8"; !utf8.Valid(data) {
 			label = d.fallback
@@ -27,6 +27,8 @@ func (d decoder) text(label string, data []byte) (string, error) {
 		label = "windows-1252"
 	case "gb2312":
 		label = "gb18030"
+	case "utf-7":
+		return fromUTF7(data), nil
 	}
 	if text, err := charset.UTF8(label, data); err == nil {
 		return string(text), nil
@@ -37,7 +39,7 @@ func (d decoder) text(label string, data []byte) (string, error) {
 		if data, err = io.ReadAll(r); err != nil {
 			return "", fmt.Errorf("the text is not valid %.40s: %w", label, err)
 		}
-	case !utf8.Valid(data):
+	case !utf8.Valid(data), bytes.ContainsAny(data, "\x00\x0e\x1b"): // UTF-32 and ISO 2022 can be valid UTF-8
 		return "", fmt.Errorf("the character set %.40q is unknown", label)
 	}
 	return strings.ToValidUTF8(string(data), "\uFFFD"), nil

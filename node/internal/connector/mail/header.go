@@ -41,8 +41,8 @@ func (d decoder) header(value string) string {
 		}
 		gap, next := value[at:m[0]], value[m[2]:m[3]]
 		adjacent := at > 0 && strings.TrimSpace(gap) == ""
-		// Each ISO 2022 word is complete, and joining them would repeat its escape sequences.
-		if !adjacent || !strings.EqualFold(next, label) || strings.Contains(label, "2022") {
+		// Each ISO 2022 or UTF-7 word is complete, and joining them would garble their shift sequences.
+		if !adjacent || !strings.EqualFold(next, label) || strings.Contains(label, "2022") || strings.EqualFold(canonical(label), "utf-7") {
 			flush()
 			from, label = m[0], next
 		}

@@ -70,7 +70,7 @@ type parser struct {
 // UTF-8. maxText limits the total size of the text, the HTML and the message's headers.
 func Parse(raw []byte, fallback string, maxText int) (*Message, error) {
 	p := &parser{decoder: decoder{fallback}, maxText: maxText, attachments: []Attachment{}}
-	header, body, err := p.split(bytes.TrimPrefix(raw, []byte("\ufeff")))
+	header, body, err := p.split(trimMbox(bytes.TrimPrefix(raw, []byte("\ufeff"))))
 	if err == nil && len(header) == 0 {
 		err = errors.New("it has no headers")
 	}
@@ -106,6 +106,30 @@ func Parse(raw []byte, fallback string, maxText int) (*Message, error) {
 	return m, nil
 }
 
+// trimMbox removes the "From " line that precedes a message in an mbox file.
+func trimMbox(raw []byte) []byte {
+	rest, found := bytes.CutPrefix(raw, []byte("From "))
+	if !found || bytes.HasPrefix(bytes.TrimLeft(rest, " \t"), []byte(":")) {
+		return raw
+	}
+	_, rest, _ = bytes.Cut(rest, []byte("\n"))
+	return rest
+}
+
+// fieldsOnly returns a header without the lines that lack a colon, and their continuations.
+func fieldsOnly(header []byte) (fields []byte) {
+	keep := false
+	for line := range bytes.Lines(header) {
+		if line[0] != ' ' && line[0] != '\t' {
+			keep = bytes.IndexByte(line, ':') >= 0
+		}
+		if keep {
+			fields = append(fields, line...)
+		}
+	}
+	return fields
+}
+
 func unbracket(id string) string { return strings.Trim(id, "<> \t") }
 
 func (p *parser) count(size int) error {
@@ -132,6 +156,12 @@ func (p *parser) split(entity []byte) (mail.Header, []byte, error) {
 		return mail.Header{}, entity[bodyAt:], nil
 	}
 	m, err := mail.ReadMessage(bytes.NewReader(entity[:end]))
+	// Without an empty line or any field, the malformed lines may be the text, which must not be lost.
+	if err != nil && bodyAt > end {
+		if fields := fieldsOnly(entity[:end]); len(fields) > 0 {
+			m, err = mail.ReadMessage(bytes.NewReader(fields))
+		}
+	}
 	if err != nil {
 		return nil, nil, fmt.Errorf("%.150s", strings.ToValidUTF8(err.Error(), "?"))
 	}
@@ -164,7 +194,7 @@ func (p *parser) part(header mail.Header, body []byte, parent string, depth int)
 	}
 	blobType := kind
 	if label := params["charset"]; label != "" {
-		blobType = cmp.Or(mime.FormatMediaType(kind, map[string]string{"charset": label}), kind)
+		blobType = cmp.Or(mime.FormatMediaType(kind, map[string]string{"charset": canonical(label)}), kind)
 	}
 	p.attachments = append(p.attachments, Attachment{
 		Name: name, Type: kind, Size: len(content), ContentID: id, Content: content, Blob: service.Blob{Type: blobType},

@@ -77,7 +77,11 @@ Epilogue
 `
 
 func TestParse(t *testing.T) {
-	for _, raw := range []string{order, strings.ReplaceAll(order, "\n", "\r\n"), "\ufeff" + order} {
+	for _, raw := range []string{
+		order, strings.ReplaceAll(order, "\n", "\r\n"), "\ufeff" + order,
+		"From joerg@example.com Mon Jan  4 09:30:00 2027\n" + order, "From joerg@example.com\n" + order,
+		strings.Replace(order, "Date:", "no colon\n continued: here\nDate:", 1),
+	} {
 		m := mustParse(t, raw)
 		got := fmt.Sprintf("%s|%s|%q|%q|%s|%q|%s|%q", m.MessageID, m.Date, m.From, m.To, m.Subject, m.Text, m.HTML, m.Headers["received"])
 		for _, a := range m.Attachments {
@@ -101,6 +105,7 @@ func TestSubjects(t *testing.T) {
 		"=?shift_jis?B?kw==?= =?Shift_JIS?B?+pZ7?=":                     "日本",
 		"=?ISO-2022-JP?B?GyRCRnwbKEI=?= =?ISO-2022-JP?B?GyRCS1wbKEI=?=": "日本",
 		"=?koi8-r?B?+sHLwdo=?= =?windows-1250?Q?_=B3?=":                 "Заказ ł",
+		"=?utf-7?Q?+APw?= =?utf-7?Q?ber?=":                              "über",
 		"=?gb2312?B?tqm1pQ==?=":                                         "订单",
 		"=?ks_c_5601-1987?B?wda5rg==?=":                                 "주문",
 		"=?iso-8859-1*de?Q?=80?=":                                       "€",
@@ -161,6 +166,11 @@ func TestTexts(t *testing.T) {
 		"Content-Type: text/plain; charset=utf-8\n\nä\xc3":                           "ä\uFFFD",
 		"Content-Type: TEXT/PLAIN; CHARSET=\"KOI8-R\"\n\n\xfa":                       "З",
 		"Content-Type: text/plain; charset=no-such-set\n\nplain":                     "plain",
+		"Content-Type: text/plain; charset=CP932\n\n\x93\xfa\x87\x40":                "日①",
+		"Content-Type: text/plain; charset=cp949\n\n\xc1\xd6\x81\x41":                "주갂",
+		"Content-Type: text/plain; charset=cp950\n\n\xa4\xa4":                        "中",
+		"Content-Type: text/plain; charset=UTF-7\n\nGr+APwA3w-e, 1 +- 1":             "Grüße, 1 + 1",
+		"Content-Type: text/plain; charset=unicode-1-1-utf-7\n\n+2D3eAA. +AP":        "😀. \uFFFD",
 		"Content-Type: text\n\nplain":                                                "plain",
 		"Content-Transfer-Encoding: Base64\n\nYQ==\nYg== \nYw":                       "abc",
 		"Content-Transfer-Encoding: quoted-printable\n\na=b=3d\x01=":                 "a=b=\x01",
@@ -177,13 +187,15 @@ func TestTexts(t *testing.T) {
 
 func TestMalformed(t *testing.T) {
 	for raw, want := range map[string]string{
-		"":                                      "no headers",
-		"not a mail\n\n":                        "malformed header line",
-		"Content-Type: multipart/mixed\n\ntext": "no boundary",
-		order[:len(order)-30]:                   "may be truncated",
-		"Content-Transfer-Encoding: base64\n\nYW*j":             "base64 is damaged",
-		"Content-Transfer-Encoding: x-uuencode\n\nx":            `"x-uuencode" is not supported`,
-		"Content-Type: text/plain; charset=no-such-set\n\n\xff": `"no-such-set" is unknown`,
+		"":                                       "no headers",
+		"not a mail\n\n":                         "malformed header line",
+		"Subject: a\ntext without an empty line": "malformed header line",
+		"Content-Type: text/plain; charset=iso-2022-kr\n\n\x1b$)C\x0eAV\x0f": `"iso-2022-kr" is unknown`,
+		"Content-Type: multipart/mixed\n\ntext":                              "no boundary",
+		order[:len(order)-30]:                                                "may be truncated",
+		"Content-Transfer-Encoding: base64\n\nYW*j":                          "base64 is damaged",
+		"Content-Transfer-Encoding: x-uuencode\n\nx":                         `"x-uuencode" is not supported`,
+		"Content-Type: text/plain; charset=no-such-set\n\n\xff":              `"no-such-set" is unknown`,
 	} {
 		if _, err := parse(raw); err == nil || !strings.Contains(err.Error(), want) || errors.Is(err, mail.ErrTooLarge) {
 			t.Errorf("%.80q: %v, want %q", raw, err, want)

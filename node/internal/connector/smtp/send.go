@@ -196,6 +196,8 @@ func (m *submission) submit(s *session) error {
 	return err
 }
 
+var errNoSMTPUTF8 = errors.New("the mail was not sent: an address has non-ASCII characters before the @, and the server does not offer SMTPUTF8")
+
 // address sends the envelope. It fails if a recipient is rejected temporarily, so that a retry
 // reaches every recipient exactly once.
 func (m *submission) address(s *session) error {
@@ -204,7 +206,7 @@ func (m *submission) address(s *session) error {
 		return serverLimitError(limit)
 	}
 	if international, _ := s.Extension("SMTPUTF8"); !international && !isASCII(m.from+strings.Join(m.recipients, "")) {
-		return &refusal{"an address", 553, "it does not support non-ASCII characters before the @ (SMTPUTF8)"}
+		return errNoSMTPUTF8
 	}
 	if err := s.Mail(m.from); err != nil {
 		return refused("the sender "+m.from, err)
@@ -241,6 +243,8 @@ func (m *submission) failure(caller context.Context, connection string, err erro
 	case responded:
 		seen = connector.Rejected(connection, err)
 		seen.Down = r.code == codeClosing
+	case errors.Is(err, errNoSMTPUTF8):
+		seen = connector.Rejected(connection, err)
 	case caller.Err() != nil:
 		return withDetails(connector.Stopped(caller, connection), details)
 	case errors.As(err, new(*connector.StepError)):

@@ -229,7 +229,9 @@ func TestRejections(t *testing.T) {
 	f := newFixture(t, mailtest.SMTPOptions{}, nil)
 	f.fails(object{"to": []string{"ada@example.org", "busy@example.org"}}, service.CodeOutgoing, "the recipient busy@example.org: 450", "false")
 	err := f.fails(object{"to": "unknown@example.org"}, service.CodeOutgoing, "no such user", "false")
-	f.fails(object{"to": "jörg@example.org"}, service.CodeOutgoing, "SMTPUTF8", "false")
+	if err := f.fails(object{"to": "jörg@example.org"}, service.CodeOutgoing, "does not offer SMTPUTF8", "false"); strings.Contains(fmt.Sprint(err.Details), "smtp_code") {
+		t.Errorf("the details have a code that the server did not send: %v", err.Details)
+	}
 	if len(f.Received()) > 0 || connectortest.Detail(err, "smtp_code") != "550" || f.HealthOf("mail").State != outgoing.Up {
 		t.Errorf("%d sent; details %v; health %+v", len(f.Received()), err.Details, f.HealthOf("mail"))
 	}
