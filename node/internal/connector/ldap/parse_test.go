@@ -31,6 +31,15 @@ func TestFilterParameters(t *testing.T) {
 	}
 }
 
+func TestEmptySubstring(t *testing.T) {
+	t.Parallel()
+	const want = `(|(cn=*)(sn=a*b)(o=*\2a\2a*))`
+	got, err := newBinder(map[string]connector.Value{"v": {}, "stars": []byte("**")}).filter("(|(cn=*:v*)(sn=a*:v*:v*b)(o=*:stars*))")
+	if got != want {
+		t.Errorf("got %s, %v; want %s", got, err, want)
+	}
+}
+
 // FuzzParameter checks that the server receives each value unchanged, and no other structure.
 func FuzzParameter(f *testing.F) {
 	for _, seed := range []string{"*)(uid=*", "a,b=c+d", " x ", "#", "\x00\xff", `\`, ":v"} {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"regexp"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -18,6 +19,9 @@ const maxFilterDepth = 32
 
 // maxTemplate is the length of the longest filter or DN, after its parameters are inserted.
 const maxTemplate = 256 << 10
+
+// wildcards matches what an empty value leaves of *:name*. With "**", a filter matches nothing.
+var wildcards = regexp.MustCompile(`\*{2,}`)
 
 // binder inserts the values of :name parameters into filters and DNs.
 type binder struct {
@@ -58,6 +62,7 @@ func (b *binder) filter(template string) (string, error) {
 		return goldap.EscapeFilter(value), err
 	})
 	if err == nil {
+		filter = wildcards.ReplaceAllString(filter, "*")
 		_, err = goldap.CompileFilter(filter)
 		if e, ok := errors.AsType[*goldap.Error](err); ok {
 			err = errors.New(strings.TrimPrefix(e.Err.Error(), "ldap: "))
