@@ -73,6 +73,7 @@ type dbFault struct {
 	lost       bool   // the session is gone, or the server is not ready
 	stale      bool   // this session is of no use any more, and others may be as it is
 	advice     string // what to try
+	denied     bool   // the server rejected the credentials
 }
 
 // sqlConfig is what a driver needs to connect.

@@ -59,7 +59,11 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 	switch {
 	case connecting:
 		details["sent"] = false
-		return fail(http.StatusBadGateway, service.CodeOutgoing, "the database could not be reached: "+c.err.Error()), true
+		cause := s.connectFailure(c.err)
+		if step, ok := errors.AsType[*connector.StepError](cause); ok {
+			details["step"] = string(step.Step)
+		}
+		return &service.Error{Status: http.StatusBadGateway, Code: service.CodeOutgoing, Message: s.name + ": " + cause.Error(), Details: details, Cause: cause}, true
 	case fromDB && !f.lost:
 		f.describe(details)
 		if f.advice != "" {
@@ -76,6 +80,19 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 		return fail(http.StatusBadGateway, service.CodeOutgoing, "the connection to the database was lost: "+err.Error()), true
 	}
 	return fail(http.StatusInternalServerError, service.CodeSQL, err.Error()), false
+}
+
+// connectFailure explains why no session was opened. The server's own error takes precedence,
+// because a driver also reports the attempts that preceded it, such as one with TLS.
+func (s *link) connectFailure(err error) error {
+	f, fromDB := s.dialect.fault(err)
+	switch {
+	case f.denied:
+		return connector.AtStep(connector.StepLogin, errors.New(s.hidden.Clean(f.message)+"; check username and password"))
+	case fromDB && !f.lost && f.sqlstate != "":
+		return errors.New("the database rejected the connection: " + s.hidden.Clean(f.message))
+	}
+	return errors.New("the database could not be reached: " + s.hidden.Clean(err.Error()))
 }
 
 // describe adds what the database told to the details of an error.

@@ -142,7 +142,9 @@ func (s *link) ensureReady(ctx context.Context) error {
 	}
 	for i, text := range s.spec.Init {
 		if e := s.runInit(ctx, text); e != nil {
-			e.Message = fmt.Sprintf("%s (init statement %d)", e.Message, i+1)
+			if details, _ := e.Details.(map[string]any); details["sent"] != false { // otherwise connecting failed
+				e.Message = fmt.Sprintf("%s (init statement %d)", e.Message, i+1)
+			}
 			if ctx.Err() != nil {
 				return e
 			}

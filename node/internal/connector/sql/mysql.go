@@ -249,6 +249,8 @@ func mysqlFault(err error) (dbFault, bool) {
 		f.transient = true
 	case 1243, 1615: // the prepared statement is gone, or its table keeps changing
 		f.transient, f.undone = true, true
+	case 1045, 1698:
+		f.denied = true
 	case 1040, 1053, 1203, 1927:
 		f.lost = true
 	case 1047, 1792, 1836: // outside of its cluster's majority, or read-only since a fail-over

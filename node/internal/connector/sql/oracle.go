@@ -119,6 +119,8 @@ func oracleFault(err error) (dbFault, bool) {
 		f.constraint = constraintNotNull
 	case 2290:
 		f.constraint = constraintCheck
+	case 1017, 28000, 28001:
+		f.denied = true
 	case 54, 60, 8177:
 		f.transient = true
 	case 28, 1012, 1033, 1034, 1089, 1090, 1092, 3113, 3114, 3135, 12514, 12528, 12537, 12541:

@@ -188,6 +188,8 @@ func postgresFault(err error) (dbFault, bool) {
 		f.transient = true
 	case "57P01", "57P02", "57P03", "57P05", "53300":
 		f.lost = true
+	case "28000", "28P01":
+		f.denied = true
 	case "25006": // read-only since a fail-over
 		f.lost, f.stale, f.undone = true, true, true
 	case "0A000":

@@ -100,11 +100,15 @@ func secrecy(t *testing.T, driver string, s *testservers.Server) {
 	b := newBox(t)
 	const wrong = "wr0ng:pass/word@+%41"
 	b.Vault["PW"] = wrong
-	b.Put(connectortest.Specs{"db": serverSpec(driver, s, ``)})
+	b.Put(connectortest.Specs{"db": serverSpec(driver, s, `,"init":["select 1"]`)})
 	_, first := b.Do(context.Background(), "sql.query", `{"connection":"db","sql":"select 1"}`)
 	_, second := b.Ping(context.Background(), "db")
 	if first == nil || second == nil || first.Code != service.CodeOutgoing {
 		t.Fatalf("a wrong password: %v, %v", first, second)
+	}
+	if text := first.Fault().Message; !strings.HasPrefix(text, "db: login failed: ") || !strings.HasSuffix(text, "check username and password") ||
+		strings.Count(text, "login failed") != 1 || connectortest.Detail(first, "step") != "login" {
+		t.Errorf("a wrong password: %s, %v", text, first.Details)
 	}
 	b.Vault["PW"] = s.Password // the next connection opens the secret anew
 	b.Must("sql.query", `{"connection":"db","sql":"select 1"}`)
