@@ -196,8 +196,8 @@ func newShow(a *app) *cobra.Command {
 		Long: `Prints the stored content of a message. By default, only the input of failed
 messages is stored. A dead letter also has its ordering key and the metadata of
 its source, such as the MQTT topic. Every access is recorded in the audit log.
-To find message IDs, run "signalbox messages --unresolved" or "signalbox
-messages -o json".`,
+ID is a message ID, or a correlation ID that only one message has. To find
+message IDs, run "signalbox messages --unresolved" or "signalbox messages -o json".`,
 		Example: `  signalbox messages show 1k2m3n4p5q6r-a1b2c3`,
 		Args:    command.Args(1, 1, "ID"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
