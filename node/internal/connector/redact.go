@@ -3,6 +3,7 @@ package connector
 import (
 	"context"
 	"net/url"
+	"regexp"
 	"strings"
 
 	"signalbox.internal/node/service"
@@ -26,7 +27,7 @@ func Hide(secret string) Redactor {
 // Clean returns text in one line of bounded length, without any secret.
 func (r Redactor) Clean(text string) string {
 	for _, secret := range r {
-		text = strings.ReplaceAll(text, secret, "•••")
+		text = hide(text, secret)
 	}
 	text = strings.Join(strings.Fields(strings.ToValidUTF8(text, "�")), " ")
 	if len(text) > maxMessage {
@@ -34,6 +35,17 @@ func (r Redactor) Clean(text string) string {
 	}
 	return text
 }
+
+// hide replaces a secret. One of up to three letters or digits is replaced only as a whole word,
+// because the gaps in other words would reveal it.
+func hide(text, secret string) string {
+	if !shortWord.MatchString(secret) {
+		return strings.ReplaceAll(text, secret, "•••")
+	}
+	return regexp.MustCompile(`\b`+secret+`\b`).ReplaceAllString(text, "•••")
+}
+
+var shortWord = regexp.MustCompile(`^\w{1,3}$`)
 
 // Stopped is the error of a call through the connection called name whose context has
 // ended: its deadline has passed, its caller is gone, or the node is stopping.

@@ -12,3 +12,13 @@ func TestMessagesAreShort(t *testing.T) {
 		t.Errorf("Clean = %d bytes %q", len(got), got)
 	}
 }
+
+func TestShortSecretsAreNotRevealed(t *testing.T) {
+	t.Parallel()
+	if got := Hide("n").Clean("unwilling to verify password=n"); got != "unwilling to verify password=•••" {
+		t.Errorf("Clean = %q", got)
+	}
+	if got := Hide("s3cr").Clean("PASSs3crx"); got != "PASS•••x" {
+		t.Errorf("Clean = %q", got)
+	}
+}
