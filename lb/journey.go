@@ -184,6 +184,11 @@ func (b *Balancer) forward(j *journey, one *Backend) outcome {
 		return b.givenUp(j, res)
 	}
 	b.blame(j.w, one, began, res.Err)
+	return j.broken(res)
+}
+
+// broken returns the outcome of a forwarded request that the other node failed.
+func (j *journey) broken(res upstream.Result) outcome {
 	switch {
 	case res.Begun:
 		panic(http.ErrAbortHandler) // the client must not take what it has for the whole answer
@@ -192,7 +197,7 @@ func (b *Balancer) forward(j *journey, one *Backend) outcome {
 	}
 	j.failed = refusedBroken
 	if errors.Is(res.Err, errLost) {
-		j.failed, j.paid = refusedLost, mine.paid.Load()
+		j.failed, j.paid = refusedLost, j.mine.paid.Load()
 	}
 	return uncertain
 }

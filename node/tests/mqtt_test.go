@@ -115,14 +115,14 @@ func startSensors(t *testing.T, broker *testservers.Server, subscribed func()) (
 	return sent, stop
 }
 
-// settledOn returns how many messages a channel has finished on a node.
-func settledOn(t *testing.T, b *nodetest.Box, channel string) int {
+// settledOn returns how many messages the channel readings has finished on a node.
+func settledOn(t *testing.T, b *nodetest.Box) int {
 	t.Helper()
 	text, err := b.API.Metrics(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	match := regexp.MustCompile(`signalbox_consumer_settled_total{channel="` + channel + `",verdict="done"} (\d+)`).FindSubmatch(text)
+	match := regexp.MustCompile(`signalbox_consumer_settled_total{channel="readings",verdict="done"} (\d+)`).FindSubmatch(text)
 	if match == nil {
 		return 0
 	}
@@ -203,14 +203,14 @@ func TestReadingsSurviveOutageAndNodeLoss(t *testing.T) {
 	<-time.After(outage / 2)
 	var victim *nodetest.Box
 	for _, b := range fleet.Boxes {
-		if victim == nil || settledOn(t, b, "readings") > settledOn(t, victim, "readings") {
+		if victim == nil || settledOn(t, b) > settledOn(t, victim) {
 			victim = b
 		}
 	}
 	victim.Kill()
 	<-time.After(outage / 2)
 	testkit.Eventually(t, "another node consumes the readings", func() bool {
-		return settledOn(t, fleet.Boxes[(victim.Index+1)%3], "readings")+settledOn(t, fleet.Boxes[(victim.Index+2)%3], "readings") > 0
+		return settledOn(t, fleet.Boxes[(victim.Index+1)%3])+settledOn(t, fleet.Boxes[(victim.Index+2)%3]) > 0
 	})
 	before, _ := api.counts()
 	waiting, back := int(sent.Load())-before, time.Now()

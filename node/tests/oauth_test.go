@@ -141,7 +141,10 @@ func TestOAuthRefreshTokenIsSharedByTheCluster(t *testing.T) {
 
 	late := nodetest.Join(t, "late", nodes[0].JoinToken(client.CreateJoinToken{}).Token)
 	p.revokeAccess()
-	testkit.Succeeds(t, func() error { _, err := late.API.Invoke(t.Context(), "shop.post", json.RawMessage("{}"), ""); return err })
+	testkit.Succeeds(t, func() error {
+		_, err := late.API.Invoke(t.Context(), "shop.post", json.RawMessage("{}"), "")
+		return err
+	})
 	p.want(t, 5, 49)
 }
 

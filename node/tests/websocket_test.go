@@ -76,9 +76,9 @@ func dialSocket(t *testing.T, url string, options *websocket.DialOptions) (c soc
 	return socketClient{conn, t}, response.StatusCode
 }
 
-func openSocket(t *testing.T, url string, protocols ...string) socketClient {
+func openSocket(t *testing.T, url string) socketClient {
 	t.Helper()
-	c, status := dialSocket(t, url, &websocket.DialOptions{Subprotocols: protocols})
+	c, status := dialSocket(t, url, &websocket.DialOptions{})
 	if c.Conn == nil {
 		t.Fatalf("%s responded with %d", url, status)
 	}

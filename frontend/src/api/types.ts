@@ -1617,6 +1617,10 @@ export interface Content {
 export interface MessageContent {
   input?: Content;
   output?: Content;
+  /** of a dead letter: a JSON object with its ordering key and the metadata of its source, such as the MQTT topic */
+  metadata?: Content;
+  /** why the input of a dead letter is not returned */
+  omitted?: string;
 }
 
 /** Trace is all that is known of one correlation id, on all nodes that answered. */
@@ -2299,6 +2303,10 @@ export interface Subscription {
   /** messages completed or purged, averaged over the last minute */
   out_per_second: number;
   dead_letters: number;
+  /** last name of a deleted channel, if its deletion is among the recent changes */
+  former_channel?: string;
+  /** the revision that deleted it */
+  deleted_in?: number;
 }
 
 /** Publish is a message for a topic. */

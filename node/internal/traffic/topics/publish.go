@@ -44,7 +44,7 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 		return nil, err
 	}
 	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
-	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, originOf(c, span))
+	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, originOf(c, span)) //nolint:contextcheck // Lead only writes headers
 	c.Exchange.End(span, service.AsError(err).Fault())
 	return out, err
 }
@@ -129,7 +129,7 @@ func (m *Manager) resolve(ctx context.Context, topic string) (*target, error) {
 // idempotency key can be empty; it is scoped to the channel, the caller, the method and the path.
 func (m *Manager) Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error) {
 	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
-	h := &header{Origin: originOf(c, span)}
+	h := &header{Origin: originOf(c, span)} //nolint:contextcheck // Lead only writes headers
 	h.HTTP, h.User = c.HTTP, c.User
 	if idempotencyKey != "" {
 		user := cmp.Or(c.User, &service.User{})
