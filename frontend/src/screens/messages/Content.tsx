@@ -4,7 +4,7 @@ import { Button } from '@mantine/core'
 import { useState } from 'react'
 import { readJSON, writeJSON } from '../../api/json'
 import { sees } from '../../api/role'
-import type { Cluster, Message, Role, Content as Text } from '../../api/types'
+import type { Cluster, Message, MessageContent, Role, Content as Text } from '../../api/types'
 import { copyText } from '../../shared/ui/copy'
 import { Shown } from '../../shared/ui/states'
 import { number, t } from '../../text'
@@ -13,23 +13,35 @@ import { useContent, useReadRole } from './queries'
 export function Content({ cluster, message }: { cluster: Cluster; message: Message }) {
   const [asked, setAsked] = useState(false)
   const role = useReadRole(cluster)
-  const content = useContent(cluster, message.id, asked)
+  // A dead letter has the whole body. Its ID ends with its key instead of the node's tag.
+  const letter = message.dead_letter && !message.resolved ? message.id.replace(/-.*/, `-${message.dead_letter}`) : undefined
+  const content = useContent(cluster, letter ?? message.id, asked)
   return (
     <section aria-labelledby="content">
       <h2 id="content">{t('trace.content')}</h2>
-      {!message.input && !message.output
+      {!message.input && !message.output && !letter
         ? <p className="quiet">{t('trace.content.none')} {sees(cluster, 'developer') && <a href={`#/c/${encodeURIComponent(cluster.id)}/d/monitoring`}>{t('trace.content.settings')}</a>}</p>
         : !sees(cluster, role as Role)
           ? <p className="quiet">{t('role.needs', { role })}</p>
           : !asked
             ? <p><Button variant="default" onClick={() => setAsked(true)}>{t('trace.content.show')}</Button> <span className="quiet small">{t('trace.content.audit')}</span></p>
-            : <Shown of={content}>{({ input, output }) => <div className="contents"><Part title={t('trace.input')} of={input} /><Part title={t('trace.output')} of={output} /></div>}</Shown>}
+            : <Shown of={content}>{(stored) => <Parts of={stored} />}</Shown>}
     </section>
   )
 }
 
-function Part({ title, of }: { title: string; of: Text | undefined }) {
-  if (!of) return <div><h3>{title}</h3><p className="quiet small">{t('trace.content.notKept')}</p></div>
+/** A dead letter has metadata instead of an output. */
+function Parts({ of: { input, output, metadata, omitted } }: { of: MessageContent }) {
+  return (
+    <div className="contents">
+      <Part title={t('trace.input')} of={input} absent={omitted} />
+      {metadata ? <Part title={t('trace.metadata')} of={metadata} /> : <Part title={t('trace.output')} of={output} />}
+    </div>
+  )
+}
+
+function Part({ title, of, absent }: { title: string; of: Text | undefined; absent?: string | undefined }) {
+  if (!of) return <div><h3>{title}</h3><p className="quiet small">{absent ?? t('trace.content.notKept')}</p></div>
   const text = pretty(of)
   return (
     <div>

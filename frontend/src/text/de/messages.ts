@@ -94,6 +94,7 @@ export const messages = {
   'trace.kind.security': 'Anmeldung',
   'trace.kind.service': 'Dienst',
   'trace.logs': 'Logzeilen',
+  'trace.metadata': 'Metadaten',
   'trace.missing': { one: '{n} weiteres wurde nicht aufgehoben.', other: '{n} weitere wurden nicht aufgehoben.' },
   'trace.none': 'Unter dieser Korrelations-Id ist nichts bekannt',
   'trace.none.help': 'Vielleicht ging es gut und wurde nicht aufgehoben, oder es ist schon vergessen. Das Log hat vielleicht noch Zeilen davon.',

@@ -93,6 +93,7 @@ export const messages = {
   'trace.kind.security': 'authentication',
   'trace.kind.service': 'service',
   'trace.logs': 'Log lines',
+  'trace.metadata': 'Metadata',
   'trace.missing': { one: '{n} more was not stored.', other: '{n} more were not stored.' },
   'trace.none': 'No trace found for this correlation ID',
   'trace.none.help': 'The message may have succeeded without being stored, or it has expired. The logs may still mention it.',
