@@ -42,7 +42,7 @@ export default async function queues({ page, step, look, at, api, row }) {
     await subscription().getByRole('link', { name: '1', exact: true }).click()
     await row(/the order has no customer/).click()
     await page.getByRole('button', { name: /^Discard/ }).first().waitFor()
-    await page.getByRole('region', { name: 'Content' }).getByRole('button').click()
+    await page.getByRole('region', { name: 'Input and output' }).getByRole('button').click()
     await page.getByLabel('Metadata').getByText(/e2e\.orders/).waitFor()
     await look('queues-dead-letter')
     const { items } = (await api('messages?unresolved=true&channel=e2e-billing')).body
