@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -70,16 +71,16 @@ func TestBacklogLeavesLogAndDisk(t *testing.T) {
 // slow link.
 type meteredConn struct {
 	net.Conn
-	sent int
+	sent atomic.Int64
 }
 
 func (c *meteredConn) Read(p []byte) (int, error) {
-	c.sent = 0
+	c.sent.Store(0)
 	return c.Conn.Read(p)
 }
 
 func (c *meteredConn) Write(p []byte) (int, error) {
-	if c.sent += len(p); c.sent > 2*mostSent {
+	if c.sent.Add(int64(len(p))) > 2*mostSent {
 		return 0, os.ErrDeadlineExceeded
 	}
 	return c.Conn.Write(p)
