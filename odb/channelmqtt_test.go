@@ -30,7 +30,7 @@ func TestMQTTSettings(t *testing.T) {
 	}.check(t, "outgoing", `"type":"mqtt","host":"broker"`)
 	settingsCases{
 		`"mqtt":{"topics":["#","+/a/+","$SYS/#","a//b"]}`: "",
-		`"mqtt":{"topics":[]}`:                            "at least one",
+		`"mqtt":{"topics":[]}`:                            "topics is required",
 		`"mqtt":{"topics":["a/#/b"]}`:                     "# comes last",
 		`"mqtt":{"topics":["a+"]}`:                        "whole level",
 		`"mqtt":{"topics":["a\n"]}`:                       "topic filter",
