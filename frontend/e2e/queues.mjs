@@ -40,7 +40,7 @@ export default async function queues({ page, step, look, at, api, row }) {
   })
   await step('the number of dead letters leads to the message', async () => {
     await subscription().getByRole('link', { name: '1', exact: true }).click()
-    await row(/the order has no customer/).click()
+    await row(/the order has no customer/).getByRole('link').first().click()
     await page.getByRole('button', { name: /^Discard/ }).first().waitFor()
     await page.getByRole('region', { name: 'Input and output' }).getByRole('button').click()
     await page.getByLabel('Metadata').getByText(/e2e\.orders/).waitFor()

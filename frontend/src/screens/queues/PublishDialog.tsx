@@ -37,7 +37,7 @@ export function PublishDialog({ cluster, topic, onClose }: { cluster: Cluster; t
       aside={<CopyCommand cluster={cluster} words={['topics', 'publish', topic, '-d', body, ...(key ? ['--key', key] : [])]} />}
       onConfirm={() => publish.mutate()} onClose={onClose}
     >
-      <Textarea data-autofocus label={t('queues.body')} rows={8} classNames={{ input: 'mono' }} value={body} error={error} onChange={(event) => setBody(event.currentTarget.value)} />
+      <Textarea data-autofocus label={t('queues.body')} styles={{ input: { height: 160 } }} classNames={{ input: 'mono' }} value={body} error={error} onChange={(event) => setBody(event.currentTarget.value)} />
       <TextInput mt="sm" label={t('queues.key')} description={t('queues.key.help')} value={key} onChange={(event) => setKey(event.currentTarget.value)} />
       {publish.isError && <Failed error={publish.error} />}
     </Confirm>
