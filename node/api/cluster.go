@@ -36,6 +36,8 @@ type Status struct {
 	Problems int        `json:"problems" jsonschema:"number of inactive definitions, counted per node"`
 	Version  string     `json:"version"`
 
+	Health *ClusterHealth `json:"health,omitempty" jsonschema:"everything that needs attention; absent in earlier releases"`
+
 	Requests   *Requests   `json:"requests,omitempty" jsonschema:"channel traffic on all nodes in the last minute"`
 	LastChange *LastChange `json:"last_change,omitempty" jsonschema:"absent if nothing has ever changed or the ODB is unavailable"`
 	LastBackup *LastBackup `json:"last_backup,omitempty" jsonschema:"absent if the cluster has never been backed up or the ODB is unavailable"`

@@ -79,6 +79,105 @@ export interface ChangePassword {
   password: string;
 }
 
+/** Alert is an open incident: a [Finding] that has held for its rule's duration. */
+export interface Alert {
+  /** incident ID; the same in every notification of the incident */
+  id: string;
+  rule: string;
+  /** KIND/NAME of the affected object */
+  object: string;
+  /** warning or critical */
+  severity: string;
+  /** when the condition started */
+  since: string;
+  message: string;
+  condition: string;
+  /** the underlying error, if any */
+  detail?: string;
+  /** the measured value, in the unit of the rule's threshold */
+  value?: number;
+  acknowledged_by?: string;
+  acknowledged_at?: string;
+  /** absent unless a mute matches the alert */
+  muted_until?: string;
+  /** delivery state per notifier */
+  notifications?: AlertNotification[];
+}
+
+/** AlertNotification is the delivery state of one alert to one notifier. */
+export interface AlertNotification {
+  notifier: string;
+  /** absent until the delivery succeeds */
+  sent_at?: string;
+  /** why the latest attempt failed */
+  error?: string;
+}
+
+/** Alerts lists the open incidents and the active mutes. */
+export interface Alerts {
+  /** the most severe first */
+  items: Alert[];
+  mutes: AlertMute[];
+  /** why the list may be outdated or incomplete */
+  warning?: string;
+}
+
+/** AlertMute suppresses the notifications of matching alerts until it expires. */
+export interface AlertMute {
+  id: string;
+  /** absent for all rules */
+  rule?: string;
+  /** KIND/NAME, where * matches any text; absent for all objects */
+  object?: string;
+  until: string;
+  by: string;
+  reason?: string;
+}
+
+/** MuteRequest creates an [AlertMute]. */
+export interface MuteRequest {
+  /** defaults to all rules */
+  rule?: string;
+  /** KIND/NAME, where * matches any text; defaults to all objects */
+  object?: string;
+  /** duration, such as 2h or 7d */
+  for: string;
+  reason?: string;
+}
+
+/** AlertEvent is one entry of the timeline. */
+export interface AlertEvent {
+  id: string;
+  at: string;
+  /** fired, resolved, acknowledged, muted, unmuted, notified or notify_failed */
+  type: string;
+  /** incident ID; absent for a mute */
+  incident?: string;
+  rule?: string;
+  object?: string;
+  condition?: string;
+  severity?: string;
+  /** the alert's message, the reason for a mute, or the error of a notification */
+  message?: string;
+  /** the account that acted */
+  by?: string;
+  notifier?: string;
+}
+
+/** AlertEvents is one page of the timeline, newest first. */
+export interface AlertEvents {
+  items: AlertEvent[];
+  /** value of after for the next page; absent on the last page */
+  next?: string;
+}
+
+/** NotifierTest is the result of sending a test notification. */
+export interface NotifierTest {
+  ok: boolean;
+  error?: string;
+  took_ms: number;
+}
+
 /** AuditPage is a part of the audit log, oldest first. */
 export interface AuditPage {
   entries: AuditEntry[];
@@ -618,6 +717,8 @@ export interface Status {
   /** number of inactive definitions, counted per node */
   problems: number;
   version: string;
+  /** everything that needs attention; absent in earlier releases */
+  health?: ClusterHealth;
   /** channel traffic on all nodes in the last minute */
   requests?: Requests;
   /** absent if nothing has ever changed or the ODB is unavailable */
@@ -1080,6 +1181,68 @@ export interface FiguresPoint {
   mean_ms: number;
   p50_ms: number;
   p99_ms: number;
+}
+
+/** ClusterHealth is the health model that the console, status, metrics and alerts share. */
+export interface ClusterHealth {
+  /** ok, warning or critical: the highest severity among the findings */
+  state: string;
+  /** when the cluster entered this state, as observed by the responding node */
+  since?: string;
+  /** conditions that need attention, the most severe first */
+  findings: Finding[];
+  /** number of further findings that exceed the size limit */
+  omitted?: number;
+  /** conditions that could not be fully evaluated, for example because the ODB or a node is unavailable */
+  unchecked?: string[];
+}
+
+/** Finding is an alert rule whose condition currently holds for one object. */
+export interface Finding {
+  /** name of the built-in rule or alert definition */
+  rule: string;
+  /** what the rule checks, such as connection_down or error_rate */
+  condition: string;
+  /** warning or critical */
+  severity: string;
+  /** kind of the affected definition, or node or cluster */
+  kind: string;
+  /** name of the affected object */
+  name: string;
+  /** when the condition started, or was first observed */
+  since: string;
+  /** one English sentence that names the object and the condition */
+  message: string;
+  /** the underlying error, if any */
+  detail?: string;
+  /** the measured value, in the unit of the condition's threshold */
+  value?: number;
+  /** how long the condition must hold before an alert fires */
+  for_seconds?: number;
+  /** the finding is shown but never fires an alert */
+  no_alert?: boolean;
+}
+
+/** AlertRule is an effective rule: a built-in one, or an alert definition. */
+export interface AlertRule {
+  name: string;
+  condition: string;
+  /** warning or critical */
+  severity: string;
+  threshold?: number;
+  /** unit of the threshold: percent, messages, days or seconds; absent if the condition has no threshold */
+  unit?: string;
+  /** how long the condition must hold before an alert fires */
+  for_seconds: number;
+  /** name patterns that the rule is limited to */
+  objects?: string[];
+  /** findings are shown but never fire an alert */
+  no_alert?: boolean;
+  disabled?: boolean;
+  /** a built-in rule has this name */
+  built_in?: boolean;
+  /** an alert definition has this name; it replaces a built-in rule of the same name */
+  defined?: boolean;
 }
 
 /** Started says that a call runs and under which id its outcome will be. */
@@ -2479,7 +2642,7 @@ export interface CheckReport {
   /** how far the database clock is ahead of this host's, in nanoseconds */
   clock_away: number;
   tables?: TableCount[];
-  findings: Finding[];
+  findings: OdbFinding[];
 }
 
 /** Answer is what a service answered. */
@@ -3136,7 +3299,7 @@ export interface TableCount {
 }
 
 /** Finding is one thing that a check looked at. */
-export interface Finding {
+export interface OdbFinding {
   /** name of the check */
   check: string;
   /** ok, warning or fault */

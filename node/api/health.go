@@ -1,0 +1,70 @@
+package api
+
+import "time"
+
+// The values of [ClusterHealth.State]. The last two are also the severities of findings and alerts.
+const (
+	HealthOK       = "ok"
+	HealthWarning  = "warning"
+	HealthCritical = "critical"
+)
+
+// The values of [Finding.Condition].
+const (
+	ConditionConnectionDown    = "connection_down"    // kind outgoing
+	ConditionConnectionMissing = "connection_missing" // kind service: its code uses an undefined connection
+	ConditionNodeDown          = "node_down"          // kind node
+	ConditionNodeDrained       = "node_drained"       // kind node: drained or in maintenance
+	ConditionErrorRate         = "error_rate"         // kind service or channel; the value is a percentage
+	ConditionUnresolved        = "unresolved"         // kind service; the value is a number of messages
+	ConditionJobFailed         = "job_failed"         // kind job
+	ConditionJobLate           = "job_late"           // kind job
+	ConditionBacklog           = "backlog"            // kind channel; the value is a number of messages
+	ConditionChannelSilent     = "channel_silent"     // kind channel
+	ConditionChannelDown       = "channel_down"       // kind channel: no node consumes its messages
+	ConditionCertificate       = "certificate"        // kind certificate or node; the value is the days left
+	ConditionDisk              = "disk"               // kind node; the value is the percentage used
+	ConditionBackupAge         = "backup_age"         // kind cluster; the value is in days
+	ConditionODB               = "odb"                // kind cluster: unavailable, behind, or one failure from losing quorum
+	ConditionRedis             = "redis"              // kind cluster
+	ConditionInactive          = "inactive"           // any kind: a node could not activate the definition
+)
+
+// ClusterHealth is the health model that the console, status, metrics and alerts share.
+type ClusterHealth struct {
+	State     string    `json:"state" jsonschema:"ok, warning or critical: the highest severity among the findings"`
+	Since     time.Time `json:"since,omitzero" jsonschema:"when the cluster entered this state, as observed by the responding node"`
+	Findings  []Finding `json:"findings" jsonschema:"conditions that need attention, the most severe first"`
+	Omitted   int       `json:"omitted,omitempty" jsonschema:"number of further findings that exceed the size limit"`
+	Unchecked []string  `json:"unchecked,omitempty" jsonschema:"conditions that could not be fully evaluated, for example because the ODB or a node is unavailable"`
+}
+
+// Finding is an alert rule whose condition currently holds for one object.
+type Finding struct {
+	Rule       string    `json:"rule" jsonschema:"name of the built-in rule or alert definition"`
+	Condition  string    `json:"condition" jsonschema:"what the rule checks, such as connection_down or error_rate"`
+	Severity   string    `json:"severity" jsonschema:"warning or critical"`
+	Kind       string    `json:"kind" jsonschema:"kind of the affected definition, or node or cluster"`
+	Name       string    `json:"name" jsonschema:"name of the affected object"`
+	Since      time.Time `json:"since" jsonschema:"when the condition started, or was first observed"`
+	Message    string    `json:"message" jsonschema:"one English sentence that names the object and the condition"`
+	Detail     string    `json:"detail,omitempty" jsonschema:"the underlying error, if any"`
+	Value      float64   `json:"value,omitempty" jsonschema:"the measured value, in the unit of the condition's threshold"`
+	ForSeconds float64   `json:"for_seconds,omitempty" jsonschema:"how long the condition must hold before an alert fires"`
+	NoAlert    bool      `json:"no_alert,omitempty" jsonschema:"the finding is shown but never fires an alert"`
+}
+
+// AlertRule is an effective rule: a built-in one, or an alert definition.
+type AlertRule struct {
+	Name       string   `json:"name"`
+	Condition  string   `json:"condition"`
+	Severity   string   `json:"severity" jsonschema:"warning or critical"`
+	Threshold  float64  `json:"threshold,omitempty"`
+	Unit       string   `json:"unit,omitempty" jsonschema:"unit of the threshold: percent, messages, days or seconds; absent if the condition has no threshold"`
+	ForSeconds float64  `json:"for_seconds" jsonschema:"how long the condition must hold before an alert fires"`
+	Objects    []string `json:"objects,omitempty" jsonschema:"name patterns that the rule is limited to"`
+	NoAlert    bool     `json:"no_alert,omitempty" jsonschema:"findings are shown but never fire an alert"`
+	Disabled   bool     `json:"disabled,omitempty"`
+	BuiltIn    bool     `json:"built_in,omitempty" jsonschema:"a built-in rule has this name"`
+	Defined    bool     `json:"defined,omitempty" jsonschema:"an alert definition has this name; it replaces a built-in rule of the same name"`
+}
