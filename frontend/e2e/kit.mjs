@@ -143,8 +143,7 @@ async function look(kit, name) {
     const squeezed = await page.locator('h1').evaluateAll((all) => all.filter((one) => one.offsetHeight > one.offsetWidth).map((one) => one.textContent))
     assert.deepEqual(squeezed, [], `${name}: no title is squeezed into a column`)
     const { violations } = await audit(page)
-    const serious = violations.filter((one) => one.impact === 'serious' || one.impact === 'critical')
-    assert.deepEqual(serious.map((one) => `${one.id}: ${one.nodes.map((element) => element.html.slice(0, 160)).join(' | ')}`), [], `${name} in ${scheme} is accessible`)
+    assert.deepEqual(violations.map((one) => `${one.id}: ${one.nodes.map((element) => element.html.slice(0, 160)).join(' | ')}`), [], `${name} in ${scheme} is accessible`)
     if (!shots) continue
     for (const [width, height] of sizes) {
       await page.setViewportSize({ width, height })

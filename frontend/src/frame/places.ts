@@ -25,6 +25,9 @@ export interface Place {
 /** In the order of the navigation. */
 export const places: Place[] = [
   { id: '', title: 'place.overview', key: 'o', role: 'viewer', screen: ClusterHome },
+  { id: 'alerts', title: 'place.alerts', key: 'w', role: 'viewer', screen: lazy(() => import('../screens/alerts/Alerts')) },
+  { id: 'flow', title: 'place.flow', key: 'f', role: 'viewer', screen: lazy(() => import('../screens/flow/FlowMap')) },
+  { id: 'guide', title: 'place.guide', key: 'z', role: 'developer', screen: lazy(() => import('../screens/guide/Guide')) },
   { id: 'messages', title: 'place.messages', key: 'm', role: 'operator', screen: lazy(() => import('../screens/messages/Messages')) },
   { id: 'queues', title: 'place.queues', key: 'q', role: 'viewer', screen: lazy(() => import('../screens/queues/Queues')) },
   { id: 'statistics', title: 'place.statistics', key: 't', role: 'viewer', screen: lazy(() => import('../screens/statistics/Statistics')) },

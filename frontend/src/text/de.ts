@@ -1,23 +1,30 @@
 import { about } from './de/about'
 import { access } from './de/access'
 import { accounts } from './de/accounts'
+import { alerts } from './de/alerts'
 import { apply } from './de/apply'
 import { audit } from './de/audit'
 import { backup } from './de/backup'
 import { balancer } from './de/balancer'
 import { changes } from './de/changes'
+import { chart } from './de/chart'
 import { clusters } from './de/clusters'
 import { common } from './de/common'
 import { compare } from './de/compare'
 import { definitions } from './de/definitions'
 import { exporting } from './de/export'
+import { failures } from './de/failures'
+import { flow } from './de/flow'
 import { frame } from './de/frame'
+import { guide } from './de/guide'
+import { health } from './de/health'
 import { history } from './de/history'
 import { jobs } from './de/jobs'
 import { keys } from './de/keys'
 import { logs } from './de/logs'
 import { messages } from './de/messages'
 import { nodes } from './de/nodes'
+import { objects } from './de/objects'
 import { odb } from './de/odb'
 import { overview } from './de/overview'
 import { packages } from './de/packages'
@@ -34,23 +41,30 @@ export const de = {
   ...about,
   ...access,
   ...accounts,
+  ...alerts,
   ...apply,
   ...audit,
   ...backup,
   ...balancer,
   ...changes,
+  ...chart,
   ...clusters,
   ...common,
   ...compare,
   ...definitions,
   ...exporting,
+  ...failures,
+  ...flow,
   ...frame,
+  ...guide,
+  ...health,
   ...history,
   ...jobs,
   ...keys,
   ...logs,
   ...messages,
   ...nodes,
+  ...objects,
   ...odb,
   ...overview,
   ...packages,

@@ -1,23 +1,30 @@
 import { about } from './en/about'
 import { access } from './en/access'
 import { accounts } from './en/accounts'
+import { alerts } from './en/alerts'
 import { apply } from './en/apply'
 import { audit } from './en/audit'
 import { backup } from './en/backup'
 import { balancer } from './en/balancer'
 import { changes } from './en/changes'
+import { chart } from './en/chart'
 import { clusters } from './en/clusters'
 import { common } from './en/common'
 import { compare } from './en/compare'
 import { definitions } from './en/definitions'
 import { exporting } from './en/export'
+import { failures } from './en/failures'
+import { flow } from './en/flow'
 import { frame } from './en/frame'
+import { guide } from './en/guide'
+import { health } from './en/health'
 import { history } from './en/history'
 import { jobs } from './en/jobs'
 import { keys } from './en/keys'
 import { logs } from './en/logs'
 import { messages } from './en/messages'
 import { nodes } from './en/nodes'
+import { objects } from './en/objects'
 import { odb } from './en/odb'
 import { overview } from './en/overview'
 import { packages } from './en/packages'
@@ -35,23 +42,30 @@ export const en = {
   ...about,
   ...access,
   ...accounts,
+  ...alerts,
   ...apply,
   ...audit,
   ...backup,
   ...balancer,
   ...changes,
+  ...chart,
   ...clusters,
   ...common,
   ...compare,
   ...definitions,
   ...exporting,
+  ...failures,
+  ...flow,
   ...frame,
+  ...guide,
+  ...health,
   ...history,
   ...jobs,
   ...keys,
   ...logs,
   ...messages,
   ...nodes,
+  ...objects,
   ...odb,
   ...overview,
   ...packages,

@@ -1,0 +1,5 @@
+import type { Text } from '../text'
+
+export const alerts = {
+  'place.alerts': 'Alerts',
+} satisfies Record<string, Text>

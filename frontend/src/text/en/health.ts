@@ -1,0 +1,4 @@
+import type { Text } from '../text'
+
+export const health = {
+} satisfies Record<string, Text>
