@@ -1,0 +1,105 @@
+package odb
+
+import (
+	"net/mail"
+	"net/url"
+	"strconv"
+	"strings"
+)
+
+// The values of [NotifierSpec.Type].
+const (
+	NotifierMail    = "mail"
+	NotifierWebhook = "webhook"
+	NotifierService = "service"
+)
+
+// NotifierSpec is a destination for alert notifications.
+type NotifierSpec struct {
+	Type    string `json:"type" title:"Type" help:"mail: send a mail through an SMTP connection; webhook: post JSON to a URL; service: call a service." enum:"mail,webhook,service" default:"mail"`
+	Enabled bool   `json:"enabled" title:"Enabled" help:"A disabled notifier receives no alerts, but can still be tested." default:"true"`
+
+	Connection string   `json:"connection" title:"Connection" help:"The outgoing connection of type smtp that sends the mail." ref:"outgoing" when:"type=mail" required:"true"`
+	To         []string `json:"to" title:"Recipients" help:"Mail addresses, optionally with names." when:"type=mail" required:"true" example:"ops@example.com"`
+	From       string   `json:"from" title:"Sender" help:"Sender address. Defaults to smtp.from of the connection." when:"type=mail" example:"Signalbox <signalbox@example.com>"`
+
+	URL     Secret            `json:"url" title:"URL" help:"The http or https URL that receives the POST requests. It is treated as a secret, because webhook URLs usually contain a token." when:"type=webhook" required:"true"`
+	Format  string            `json:"format" title:"Format" help:"json: the notification as a JSON object; slack: a message for a Slack incoming webhook; teams: an Adaptive Card for a Microsoft Teams workflow." enum:"json,slack,teams" default:"json" when:"type=webhook"`
+	Headers map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=webhook" credentials:"true"`
+	Allow   []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=webhook" example:"10.20.0.0/16"`
+	TLS     TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=webhook"`
+	Proxy   ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=webhook"`
+
+	Service string `json:"service" title:"Service" help:"The service that receives the notification as its input." ref:"service" when:"type=service" required:"true"`
+
+	Severity string   `json:"severity" title:"Minimum severity" help:"warning: all alerts; critical: only critical alerts." enum:"warning,critical" default:"warning"`
+	Rules    []string `json:"rules" title:"Rules" help:"Only alerts of these rules; * matches any text. If empty, all rules." example:"connection*"`
+	Objects  []string `json:"objects" title:"Objects" help:"Only alerts about these objects, as KIND/NAME or NAME; * matches any text. If empty, all objects." example:"service/orders.*"`
+
+	Timeout     Duration `json:"timeout" title:"Timeout" help:"Time limit for one delivery attempt. Failed deliveries are retried." default:"10s"`
+	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+}
+
+// maxNotifierList limits the recipients and filters of a notifier.
+const maxNotifierList = 100
+
+// Validate implements [Spec].
+func (s *NotifierSpec) Validate() Faults {
+	var f Faults
+	checkList := func(field string, list []string, valid func(string) bool, expected string) {
+		if len(list) > maxNotifierList {
+			f.Add("/"+field, "must have at most %d entries, got %d", maxNotifierList, len(list))
+			return
+		}
+		for i, item := range list {
+			if !valid(item) {
+				f.Add("/"+field+"/"+strconv.Itoa(i), "must be %s, got %.100q", expected, item)
+			}
+		}
+	}
+	isPattern := func(text string) bool { return strings.TrimSpace(text) != "" && len(text) <= 256 }
+	checkList("rules", s.Rules, isPattern, "a rule name or a pattern of at most 256 bytes")
+	checkList("objects", s.Objects, isPattern, "KIND/NAME or a pattern of at most 256 bytes")
+	checkList("to", s.To, isMailAddress, "a mail address such as ops@example.com")
+	if s.From != "" && !isMailAddress(s.From) {
+		f.Add("/from", "must be a mail address such as signalbox@example.com, got %.100q", s.From)
+	}
+	if s.Timeout == 0 {
+		f.Add("/timeout", "must be greater than 0")
+	}
+	if s.Type == NotifierWebhook {
+		s.validateWebhook(&f)
+	}
+	return f
+}
+
+func isMailAddress(text string) bool {
+	_, err := mail.ParseAddress(text)
+	return err == nil
+}
+
+// validateWebhook never quotes the URL. An encrypted or external URL is checked when it is used.
+func (s *NotifierSpec) validateWebhook(f *Faults) {
+	if text := s.URL.Clear(); text != "" {
+		if u, err := url.Parse(strings.TrimSpace(text)); err != nil || !isHTTPURL(u) {
+			f.Add("/url", "must be a URL such as https://hooks.example.com/TOKEN")
+		}
+	}
+	for _, name := range sortedKeys(s.Headers) {
+		if !validHeader(name, s.Headers[name]) {
+			f.Add("/headers/"+escapePointer(name), "is not a valid header")
+		}
+	}
+	for i, network := range s.Allow {
+		if _, err := ParsePrefix(network); err != nil {
+			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+		}
+	}
+	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
+		f.Add("/tls/key", "a client certificate and its key must be set together")
+	}
+	s.TLS.rejectMode(f, "the scheme of the URL decides whether TLS is used")
+}
+
+// tidy moves a private key out of the client certificate, so that it is stored as a secret.
+func (s *NotifierSpec) tidy() { s.TLS.tidy() }
