@@ -1,6 +1,8 @@
 import '@mantine/core/styles.css'
+import './theme/fonts.css'
 import './theme/tokens.css'
 import './theme/app.css'
+import './theme/blocks.css'
 import { MantineProvider } from '@mantine/core'
 import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { createRoot } from 'react-dom/client'

@@ -73,14 +73,14 @@ export function number(value: number, digits = 0): string {
   return cached(`${language} ${digits}`, () => new Intl.NumberFormat(language, { maximumFractionDigits: digits })).format(value)
 }
 
-/** A point in time in the reader's zone. */
+/** A date and time in the reader's time zone. Every language uses the 24-hour clock. */
 export function time(at: string | Date): string {
-  return cached(language, () => new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium' })).format(new Date(at))
+  return timeAs(new Date(at).getTime(), { dateStyle: 'medium', timeStyle: 'medium' })
 }
 
 /** A point in time with the parts that are wanted, in the reader's zone unless they name one. */
 export function timeAs(at: string | number, parts: Intl.DateTimeFormatOptions): string {
-  return cached(language + JSON.stringify(parts), () => new Intl.DateTimeFormat(language, parts)).format(new Date(at))
+  return cached(language + JSON.stringify(parts), () => new Intl.DateTimeFormat(language, { ...parts, hourCycle: 'h23' })).format(new Date(at))
 }
 
 /** A length of time in its largest fitting unit: "12 s", "4 min", "3 h", "2 d". */
@@ -97,3 +97,12 @@ export const millis = (ms: number): string => number(ms, ms < 10 ? 1 : 0)
 
 /** A length of time from a fraction of a millisecond to days. */
 export const took = (ms: number): string => (ms < 1000 ? `${millis(ms)} ms` : ms < 60_000 ? `${number(ms / 1000, 1)} s` : span(ms / 1000))
+
+const byteUnits = ['B', 'KiB', 'MiB', 'GiB', 'TiB']
+
+/** A size in its largest fitting binary unit: "512 B", "1.5 KiB", "20 MiB". */
+export function bytes(size: number): string {
+  const power = Math.min(Math.floor(Math.log2(Math.max(size, 1)) / 10), byteUnits.length - 1)
+  const value = size / 1024 ** power
+  return `${number(value, value < 10 ? 1 : 0)} ${byteUnits[power]}`
+}

@@ -12,7 +12,7 @@ const red: MantineColorsTuple = [
 // The greys of the dark look, in the tone of tokens.css: Mantine draws inputs, menus and
 // what is disabled with them.
 const dark: MantineColorsTuple = [
-  '#e3e8ea', '#c3cdd1', '#9fadb2', '#7c8b91', '#414b4f', '#31393c', '#1e2326', '#16191b', '#121516', '#0c0e0f',
+  '#e3e8ea', '#c3cdd1', '#9fadb2', '#7c8b91', '#3b4348', '#2a3034', '#1b1f22', '#16191b', '#121516', '#0c0e0f',
 ]
 
 /** Mantine's side of the design system; the tokens themselves are in tokens.css. */
@@ -21,10 +21,11 @@ export const theme = createTheme({
   primaryColor: 'steel',
   primaryShade: { light: 7, dark: 6 },
   defaultRadius: 'sm',
+  radius: { sm: 'var(--sb-radius)', md: 'var(--sb-radius-large)' },
   fontFamily: 'var(--sb-font)',
   fontFamilyMonospace: 'var(--sb-mono)',
-  fontSizes: { xs: '12px', sm: '13px', md: '14px', lg: '16px', xl: '20px' },
-  spacing: { xs: '4px', sm: '8px', md: '12px', lg: '16px', xl: '24px' },
+  fontSizes: { xs: 'var(--sb-small)', sm: 'var(--sb-body)', md: 'var(--sb-body)', lg: 'var(--sb-title)', xl: 'var(--sb-page)' },
+  spacing: { xs: 'var(--sb-1)', sm: 'var(--sb-2)', md: 'var(--sb-3)', lg: 'var(--sb-4)', xl: 'var(--sb-5)' },
   focusRing: 'auto',
   respectReducedMotion: true,
   cursorType: 'pointer',

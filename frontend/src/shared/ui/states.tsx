@@ -1,6 +1,7 @@
 // The states that every screen has: loading, nothing there, refused or failed.
 import { Button, Loader } from '@mantine/core'
 import type { UseQueryResult } from '@tanstack/react-query'
+import type { LucideIcon } from 'lucide-react'
 import { type ReactNode, useEffect, useState } from 'react'
 import { problemOf } from '../../api/http'
 import type { Problem } from '../../api/types'
@@ -22,9 +23,11 @@ export function Loading() {
   )
 }
 
-export function Blank({ title, children }: { title: string; children?: ReactNode }) {
+/** An empty state: what is missing and, as children, what to do next. */
+export function Blank({ title, icon: Icon, children }: { title: string; icon?: LucideIcon; children?: ReactNode }) {
   return (
     <div className="blank">
+      {Icon && <span className="blank-icon"><Icon size={20} aria-hidden /></span>}
       <h2>{title}</h2>
       {children}
     </div>
