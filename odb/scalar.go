@@ -106,8 +106,13 @@ func number(value any, f *Field, to reflect.Value) string {
 	}
 	if f.Type == TypeNumber {
 		v, err := n.Float64()
-		if err != nil {
+		switch {
+		case err != nil:
 			return fmt.Sprintf("%s is out of range", n)
+		case f.Min != nil && v < float64(*f.Min):
+			return fmt.Sprintf("%s is too small; the minimum is %d", n, *f.Min)
+		case f.Max != nil && v > float64(*f.Max):
+			return fmt.Sprintf("%s is too large; the maximum is %d", n, *f.Max)
 		}
 		to.SetFloat(v)
 		return ""

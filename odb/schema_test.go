@@ -121,6 +121,7 @@ func (g guesser) value(f Field) any {
 func (g guesser) scalar(f Field, bad bool) any {
 	good := map[FieldType][]any{
 		TypeBoolean:  {true, false},
+		TypeNumber:   {0, 0.5, 7, 100},
 		TypeDuration: {"5s", "0s", "0", "1h30m", "+1s", ".5s", "1.5h", "2µs"},
 		TypeSize:     {"5", "5B", "1MiB", "1 kB", " 5 ", 4096, 0},
 		TypeSecret:   {"text", map[string]any{"ref": "env:X"}, map[string]any{"ref": "sealed:o1.k.AA"}, map[string]any{"ref": "cred:a.b"}},
@@ -133,6 +134,7 @@ func (g guesser) scalar(f Field, bad bool) any {
 		TypeSecret:   {"", 5, map[string]any{"ref": 5}, map[string]any{"ref": "x:y"}, map[string]any{"ref": "env:"}, map[string]any{"ref": "cred:.."}, map[string]any{"ref": "cred:a/b"}, map[string]any{"ref": "cred:a b"}, map[string]any{"ref": "env:x", "y": 1}, map[string]any{}},
 		TypeString:   {5, true, 1.5, map[string]any{}},
 		TypeInteger:  {"5", 1.5, true, map[string]any{}},
+		TypeNumber:   {"5", -0.5, 1e10, true},
 	}
 	if f.Required && f.Type == TypeString {
 		wrong[TypeString] = append(wrong[TypeString], "")

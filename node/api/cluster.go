@@ -155,6 +155,20 @@ type Node struct {
 	ProxyProtocol string `json:"proxy_protocol,omitempty" jsonschema:"peers that must use the PROXY protocol on the traffic port; absent if there are none or the node is not responding"`
 	// Floating is told by the node itself: it has the address when that names it.
 	Floating *Floating `json:"floating,omitempty" jsonschema:"this node's view of the floating address; absent if none is configured or the node is not responding"`
+
+	Drained   bool           `json:"drained,omitempty" jsonschema:"the rotation is draining and no request is in progress"`
+	Resources *NodeResources `json:"resources,omitempty" jsonschema:"absent if the node is not responding or runs an earlier release"`
+}
+
+// NodeResources is the current resource usage of a node's process.
+type NodeResources struct {
+	CPUPercent        float64 `json:"cpu_percent" jsonschema:"recent CPU usage of the process; 100 means all available cores"`
+	CPUs              int     `json:"cpus" jsonschema:"number of cores available to the process"`
+	MemoryBytes       int64   `json:"memory_bytes" jsonschema:"memory used by the process"`
+	MemoryLimitBytes  int64   `json:"memory_limit_bytes,omitempty" jsonschema:"memory of the host or container; absent if unknown"`
+	DiskUsedBytes     int64   `json:"disk_used_bytes,omitempty" jsonschema:"used space on the file system of the data directory, including reserved space"`
+	DiskTotalBytes    int64   `json:"disk_total_bytes,omitempty" jsonschema:"size of that file system; absent if unknown"`
+	RequestsPerSecond float64 `json:"requests_per_second" jsonschema:"channel traffic on this node in the last minute"`
 }
 
 // Floating is the floating address, which one node of the cluster has at a time, as the node

@@ -1,0 +1,54 @@
+package odb
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode/utf8"
+)
+
+// AlertSpec is a rule of the health model. A definition with the name of a built-in rule
+// replaces that rule; any other name adds a rule.
+type AlertSpec struct {
+	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,odb,redis,inactive" required:"true"`
+	Threshold   float64  `json:"threshold" title:"Threshold" help:"The value at which the condition holds; 0 uses the built-in rule's value. error_rate and disk: percent. unresolved and backlog: messages. job_late: seconds. certificate: days left. backup_age: days." when:"condition=error_rate,unresolved,job_late,backlog,certificate,disk,backup_age" min:"0" max:"1000000000"`
+	For         Duration `json:"for" title:"Alert after" help:"How long the condition must hold before an alert fires. The finding is shown immediately." example:"5m"`
+	Severity    string   `json:"severity" title:"Severity" help:"The severity of the rule's findings and alerts." enum:"warning,critical" default:"warning"`
+	Objects     []string `json:"objects" title:"Objects" help:"Names of the objects to check, where * matches any text and a leading ! excludes. Defaults to all objects." example:"orders.*, !orders.test"`
+	Notify      bool     `json:"notify" title:"Fire alerts" help:"If disabled, findings are shown but never fire an alert." default:"true"`
+	Enabled     bool     `json:"enabled" title:"Enabled" help:"A disabled rule is not evaluated." default:"true"`
+	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+}
+
+// The limits of an alert rule.
+const (
+	maxAlertPatterns = 100
+	maxAlertDelay    = Duration(30 * 24 * time.Hour)
+)
+
+// Validate checks percentages, the delay and the name patterns.
+func (s *AlertSpec) Validate() Faults {
+	var f Faults
+	if (s.Condition == "error_rate" || s.Condition == "disk") && s.Threshold > 100 {
+		f.Add("/threshold", "%g is out of range; must be a percentage between 0 and 100", s.Threshold)
+	}
+	if s.For > maxAlertDelay {
+		f.Add("/for", "%s is out of range; must be at most 30d", s.For)
+	}
+	if len(s.Objects) > maxAlertPatterns {
+		f.Add("/objects", "has %d patterns; at most %d are allowed, so use * to match several names", len(s.Objects), maxAlertPatterns)
+		return f
+	}
+	for i, pattern := range s.Objects {
+		name := strings.TrimPrefix(pattern, "!")
+		switch at := fmt.Sprintf("/objects/%d", i); {
+		case strings.TrimSpace(name) == "":
+			f.Add(at, "is empty; enter a name or a pattern such as orders.*")
+		case utf8.RuneCountInString(name) > MaxName:
+			f.Add(at, "has more than %d characters", MaxName)
+		case strings.ContainsAny(name, "/,?[]{}!"):
+			f.Add(at, "%q cannot match a name; give one name per item, without its kind, and use only * as a wildcard", pattern)
+		}
+	}
+	return f
+}
