@@ -45,6 +45,7 @@ func Kinds() []Kind {
 		{"monitoring", "Monitoring", "Message storage, logging and trace export settings for all nodes.", func() Spec { return new(MonitoringSpec) }, false, false},
 		{"notifier", "Notifier", "A destination for alerts: mail, a webhook or a service.", func() Spec { return new(NotifierSpec) }, false, false},
 		{"redis", "Redis", "An external Redis server for fast-changing data: statistics and service state.", func() Spec { return new(RedisSpec) }, false, false},
+		{"alert", "Alert rule", "A condition that affects the cluster's health and fires an alert.", func() Spec { return new(AlertSpec) }, false, false},
 	}, testKinds()...)
 }
 
