@@ -855,6 +855,28 @@ export interface Node {
   proxy_protocol?: string;
   /** this node's view of the floating address; absent if none is configured or the node is not responding */
   floating?: Floating;
+  /** the rotation is draining and no request is in progress */
+  drained?: boolean;
+  /** absent if the node is not responding or runs an earlier release */
+  resources?: NodeResources;
+}
+
+/** NodeResources is the current resource usage of a node's process. */
+export interface NodeResources {
+  /** recent CPU usage of the process; 100 means all available cores */
+  cpu_percent: number;
+  /** number of cores available to the process */
+  cpus: number;
+  /** memory used by the process */
+  memory_bytes: number;
+  /** memory of the host or container; absent if unknown */
+  memory_limit_bytes?: number;
+  /** used space on the file system of the data directory, including reserved space */
+  disk_used_bytes?: number;
+  /** size of that file system; absent if unknown */
+  disk_total_bytes?: number;
+  /** channel traffic on this node in the last minute */
+  requests_per_second: number;
 }
 
 /** Floating is the floating address, which one node of the cluster has at a time, as the node knows it that tells. */
