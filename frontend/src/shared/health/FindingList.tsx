@@ -1,0 +1,62 @@
+import { Button } from '@mantine/core'
+import { useState } from 'react'
+import type { Cluster, Finding } from '../../api/types'
+import { t } from '../../text'
+import { href } from '../router/router'
+import { For } from '../ui/time'
+import { actionOf } from './action'
+import { causeOf, titleOf } from './describe'
+import { HealthMark } from './HealthMark'
+
+interface Props {
+  cluster: Cluster
+  findings: readonly Finding[]
+  /** Findings that the server omitted from the list. */
+  omitted?: number | undefined
+  /** How many rows are shown at first. */
+  limit?: number
+  /** One link per finding, without cause or button. Further findings link to the overview. */
+  compact?: boolean
+}
+
+/** Findings, each with the action that leads to its fix. */
+export function FindingList({ cluster, findings, omitted = 0, compact = false, limit = compact ? 3 : 6 }: Props) {
+  const [expanded, setExpanded] = useState(false)
+  const shown = expanded ? findings : findings.slice(0, limit)
+  const hidden = findings.length - shown.length + omitted
+  const Row = compact ? CompactRow : FullRow
+  const more = t('health.more', { n: hidden })
+  return (
+    <ul className="findings" data-compact={compact || undefined}>
+      {shown.map((one) => <Row key={`${one.rule} ${one.kind}/${one.name}`} cluster={cluster} finding={one} />)}
+      {hidden > 0 && (
+        <li className="small quiet">
+          {compact && <a href={href(['c', cluster.id])}>{more}</a>}
+          {!compact && (shown.length < findings.length ? <button type="button" className="link" onClick={() => setExpanded(true)}>{more}</button> : more)}
+        </li>
+      )}
+    </ul>
+  )
+}
+
+function CompactRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
+  const title = titleOf(finding)
+  return <li><HealthMark state={finding.severity} iconOnly /><a className="cut" href={actionOf(cluster, finding).to} title={title}>{title}</a></li>
+}
+
+function FullRow({ cluster, finding }: { cluster: Cluster; finding: Finding }) {
+  const { label, to } = actionOf(cluster, finding)
+  const title = titleOf(finding)
+  const cause = causeOf(finding)
+  return (
+    <li data-condition={finding.condition}>
+      <HealthMark state={finding.severity} iconOnly />
+      <div className="grow">
+        <div className="findings-title">{title}</div>
+        {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+      </div>
+      {finding.since && <span className="small quiet findings-since"><For at={finding.since} /></span>}
+      {to !== location.hash && <Button component="a" href={to} variant="default" aria-label={`${label}: ${title}`}>{label}</Button>}
+    </li>
+  )
+}

@@ -1,0 +1,35 @@
+import { CircleCheck, OctagonAlert, TriangleAlert } from 'lucide-react'
+import { clusterHealth, severityOf } from '../../api/findings'
+import type { Cluster, Finding, Status } from '../../api/types'
+import { t } from '../../text'
+import { StateMark } from '../ui/State'
+import { conditionLabel, titleOf } from './describe'
+import './health.css'
+
+const icons = { ok: CircleCheck, warning: TriangleAlert, critical: OctagonAlert }
+const known = (state: string) => (state === 'ok' || state === 'critical' ? state : 'warning')
+
+/** A severity as shape, colour and text. With `iconOnly`, only screen readers get the text. */
+export function HealthMark({ state, label, title, iconOnly = false }: { state: string; label?: string; title?: string; iconOnly?: boolean }) {
+  const severity = known(state)
+  const Icon = icons[severity]
+  return (
+    <span className="health-mark" data-state={severity} title={title}>
+      <Icon size={14} aria-hidden />
+      <span className={iconOnly ? 'sr' : 'cut'}>{label ?? t(`health.state.${severity}`)}</span>
+    </span>
+  )
+}
+
+/** The health of one object, for a table cell or a heading: its most severe finding, or "Healthy". */
+export function ObjectHealth({ findings }: { findings: readonly Finding[] | undefined }) {
+  const first = findings?.[0]
+  if (!first) return <HealthMark state="ok" />
+  return <HealthMark state={severityOf(findings)} label={conditionLabel(first.condition)} title={findings.map(titleOf).join('\n')} />
+}
+
+/** The health of a cluster. Until it has responded to a signed-in user, only its reachability is known. */
+export function ClusterHealthMark({ cluster, status }: { cluster: Cluster; status: Status | undefined }) {
+  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={cluster.state} />
+  return <HealthMark state={clusterHealth(status).state} />
+}

@@ -1,0 +1,17 @@
+import { Button } from '@mantine/core'
+import { useMutation } from '@tanstack/react-query'
+import { admin } from '../../api/queries'
+import { may } from '../../api/role'
+import type { Cluster, NotifierTest } from '../../api/types'
+import { t } from '../../text'
+import { notify, notifyFailure } from '../ui/notice'
+
+/** Sends a test notification through a saved notifier. */
+export function TestNotifier({ cluster, name }: { cluster: Cluster; name: string }) {
+  const test = useMutation({
+    mutationFn: () => admin<NotifierTest>(cluster.id, `notifiers/${encodeURIComponent(name)}/test`, { method: 'POST' }),
+    onSuccess: ({ ok, error = '' }) => notify(t(ok ? 'health.test.sent' : 'health.test.failed', { name, error }), !ok),
+    onError: notifyFailure,
+  })
+  return may(cluster, 'operator') && <Button variant="default" loading={test.isPending} onClick={() => test.mutate()}>{t('health.test')}</Button>
+}

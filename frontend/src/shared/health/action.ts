@@ -1,0 +1,40 @@
+// Where an operator goes to resolve a finding.
+import { sees } from '../../api/role'
+import type { Cluster } from '../../api/types'
+import { t } from '../../text'
+import { failedAt } from '../router/behind'
+import { href } from '../router/router'
+import type { Subject } from './describe'
+
+export interface Action {
+  label: string
+  to: string
+}
+
+const pages: Readonly<Record<string, string[]>> = { service: ['services'], job: ['jobs'], node: ['nodes', 'node'] }
+const definitionKinds: readonly string[] = ['outgoing', 'channel', 'certificate', 'security', 'balancer', 'calendar', 'cache', 'dictionary', 'monitoring', 'redis', 'alert', 'notifier']
+
+/** The page of an object. Parts of a node, such as its clock, are shown on the nodes page. */
+export function objectAt(cluster: string, kind: string, name: string): string {
+  const page = pages[kind]
+  if (page !== undefined) return href(['c', cluster, ...page, name])
+  return href(definitionKinds.includes(kind) ? ['c', cluster, 'd', kind, name] : ['c', cluster, 'nodes'])
+}
+
+/** The action of a finding, among those that the account's role allows. */
+export function actionOf(cluster: Cluster, { condition, kind, name }: Subject): Action {
+  const page = (...path: string[]) => href(['c', cluster.id, ...path])
+  const filter = kind === 'cluster' ? {} : { [kind]: name }
+  if (condition === 'unresolved' && sees(cluster, 'operator')) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', ...filter }) }
+  if (condition === 'error_rate' && sees(cluster, 'operator')) return { label: t('health.action.failures'), to: failedAt(cluster.id, filter) }
+  if (condition === 'backup_age' && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
+  if (condition === 'backlog') return { label: t('health.action.queues'), to: page('queues') }
+  if (condition === 'odb' || condition === 'backup_age') return { label: t('health.action.database'), to: page('odb') }
+  if (condition === 'certificate' && kind !== 'certificate') return { label: t('health.action.certificates'), to: page('keys') }
+  return { label: openLabel(kind), to: objectAt(cluster.id, kind, name) }
+}
+
+function openLabel(kind: string): string {
+  if (kind === 'outgoing' || kind === 'channel' || kind === 'service' || kind === 'job' || kind === 'node') return t(`health.open.${kind}`)
+  return t(definitionKinds.includes(kind) ? 'health.open.definition' : 'health.open.nodes')
+}

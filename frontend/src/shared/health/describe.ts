@@ -1,0 +1,31 @@
+// Translates findings and alerts. The server's messages are English.
+import type { Finding } from '../../api/types'
+import { t } from '../../text'
+
+export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail'>
+
+export const conditions = [
+  'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
+  'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'odb', 'redis', 'inactive', 'nodes_down', 'problems',
+] as const
+export type Condition = (typeof conditions)[number]
+
+/** A later release may report conditions that this console does not know. */
+export const isCondition = (text: string): text is Condition => (conditions as readonly string[]).includes(text)
+
+/** A short name of the condition, for table cells. */
+export const conditionLabel = (condition: string): string => (isCondition(condition) ? t(`health.label.${condition}`) : condition)
+
+/** One line that names the object and the condition. */
+export function titleOf({ condition, name, message, value = 0 }: Subject): string {
+  if (!isCondition(condition)) return message
+  if (condition === 'certificate' && value < 1) return t(value < 0 ? 'health.expired' : 'health.expiresToday', { name })
+  return t(`health.title.${condition}`, { name, n: condition === 'error_rate' ? Math.ceil(value) : Math.floor(value) })
+}
+
+/** The conditions whose title omits facts that the server's message has. */
+const summarized: readonly string[] = ['connection_missing', 'odb', 'redis', 'job_late', 'channel_silent', 'backup_age']
+
+/** The cause, as the server reports it. */
+export const causeOf = ({ condition, message, detail }: Subject): string =>
+  [summarized.includes(condition) ? message : '', detail ?? ''].filter(Boolean).join(' · ')
