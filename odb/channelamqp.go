@@ -8,17 +8,17 @@ import (
 // AMQPSource holds the settings of a channel with the transport amqp.
 type AMQPSource struct {
 	Queue       string `json:"queue" title:"Queue" help:"Name of the queue to consume." required:"true" example:"orders"`
-	Prefetch    int    `json:"prefetch" title:"Prefetch" help:"How many unacknowledged messages the broker sends to one node. 0 means the same as max_in_flight. A higher value increases throughput and memory use." min:"0" max:"10000"`
-	OrderBy     string `json:"order_by" title:"Order by" help:"Which messages a node processes one at a time, in order: those with the same routing key, or those with the same value of a header." enum:"none,routing_key,header" default:"none"`
-	OrderHeader string `json:"order_header" title:"Ordering header" help:"Name of the header that holds the ordering key." when:"order_by=header" required:"true" example:"customer"`
-	Reply       bool   `json:"reply" title:"Reply" help:"If a message has the reply_to property, send the service's response or error to that queue." default:"true"`
+	Prefetch    int    `json:"prefetch" title:"Prefetch" help:"How many unacknowledged messages the broker sends to one node. 0 means the same as max_in_flight. A higher value increases throughput and memory use." min:"0" max:"10000" advanced:"true"`
+	OrderBy     string `json:"order_by" title:"Order by" help:"Which messages a node processes one at a time, in order: those with the same routing key, or those with the same value of a header." enum:"none,routing_key,header" default:"none" advanced:"true"`
+	OrderHeader string `json:"order_header" title:"Ordering header" help:"Name of the header that holds the ordering key." when:"order_by=header" required:"true" example:"customer" advanced:"true"`
+	Reply       bool   `json:"reply" title:"Reply" help:"If a message has the reply_to property, send the service's response or error to that queue." default:"true" advanced:"true"`
 
 	Declare      bool              `json:"declare" title:"Declare the queue" help:"Create the queue as a durable queue if it does not exist."`
-	QueueType    string            `json:"queue_type" title:"Queue type" help:"Type of the declared queue. Quorum queues are replicated and count deliveries." enum:"classic,quorum" default:"classic"`
-	Arguments    map[string]string `json:"arguments" title:"Queue arguments" help:"Arguments of the declared queue, such as x-max-length. Integers, true and false are sent with their type."`
-	Exchange     string            `json:"exchange" title:"Exchange" help:"Bind the queue to this exchange."`
-	ExchangeType string            `json:"exchange_type" title:"Exchange type" help:"existing: the exchange must exist; any other value creates a durable exchange of that type if it does not." enum:"existing,direct,topic,fanout" default:"existing"`
-	RoutingKeys  []string          `json:"routing_keys" title:"Binding keys" help:"Routing keys or patterns that bind the queue to the exchange. If empty, the queue's name is used. Removing a key here does not remove its binding." example:"orders.#"`
+	QueueType    string            `json:"queue_type" title:"Queue type" help:"Type of the declared queue. Quorum queues are replicated and count deliveries." enum:"classic,quorum" default:"classic" advanced:"true"`
+	Arguments    map[string]string `json:"arguments" title:"Queue arguments" help:"Arguments of the declared queue, such as x-max-length. Integers, true and false are sent with their type." advanced:"true"`
+	Exchange     string            `json:"exchange" title:"Exchange" help:"Bind the queue to this exchange." advanced:"true"`
+	ExchangeType string            `json:"exchange_type" title:"Exchange type" help:"existing: the exchange must exist; any other value creates a durable exchange of that type if it does not." enum:"existing,direct,topic,fanout" default:"existing" advanced:"true"`
+	RoutingKeys  []string          `json:"routing_keys" title:"Binding keys" help:"Routing keys or patterns that bind the queue to the exchange. If empty, the queue's name is used. Removing a key here does not remove its binding." example:"orders.#" advanced:"true"`
 }
 
 func (s *ChannelSpec) validateAMQP(f *Faults) {

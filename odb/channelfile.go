@@ -10,20 +10,20 @@ import (
 type FileRules struct {
 	Pattern string   `json:"pattern" title:"File name pattern" help:"Which files to pick up, ignoring case: * matches any characters, ? matches one, and [a-c] matches one in the range. Separate several patterns with commas, or write *.{csv,xml}. Hidden, temporary and lock files are always ignored." default:"*" example:"ORD*.csv"`
 	Settle  Duration `json:"settle" title:"Settle time" help:"A file is picked up once its size and modification time have not changed for this long, so the writer must not pause for longer. Use 0s if the sender writes to a temporary name and renames the finished file." default:"10s"`
-	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is scanned." default:"5s"`
-	Charset string   `json:"charset" title:"Character set" help:"Encoding of files that do not declare their own. Defaults to UTF-8." example:"windows-1252"`
+	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is scanned." default:"5s" advanced:"true"`
+	Charset string   `json:"charset" title:"Character set" help:"Encoding of files that do not declare their own. Defaults to UTF-8." example:"windows-1252" advanced:"true"`
 	After   string   `json:"after" title:"After processing" help:"What happens to a file after the service has processed it. move: move it to a dated subfolder of the done folder; delete: delete it; keep: leave it and change nothing in the folder. With keep, one node polls, and the ODB records which files were processed or have failed." enum:"move,delete,keep" default:"move"`
-	Empty   string   `json:"empty" title:"Empty files" help:"trigger: the service is called without content, unless its input schema rejects that; fail: the file moves to the failed folder." enum:"trigger,fail" default:"trigger"`
+	Empty   string   `json:"empty" title:"Empty files" help:"trigger: the service is called without content, unless its input schema rejects that; fail: the file moves to the failed folder." enum:"trigger,fail" default:"trigger" advanced:"true"`
 
-	DoneFile string `json:"done_file" title:"Marker file" help:"Pick up a file only when this marker file exists next to it. {name} stands for the file's name, and {stem} for its name without the extension. The marker is deleted afterwards, unless after is keep." example:"{name}.done"`
+	DoneFile string `json:"done_file" title:"Marker file" help:"Pick up a file only when this marker file exists next to it. {name} stands for the file's name, and {stem} for its name without the extension. The marker is deleted afterwards, unless after is keep." example:"{name}.done" advanced:"true"`
 
 	Batch      int    `json:"batch" title:"Batch size" help:"Stream each file to the service as lists of at most this many records, also from gzip or zip. max_body then limits one batch. 0 passes the whole file in one call." min:"0" max:"100000" example:"1000"`
-	BadRecords string `json:"bad_records" title:"Bad records" help:"What happens to a record of a batch that cannot be read or does not match the service's input schema. fail: the file fails; reject: the record is written to a CSV file in the rejected folder and the others are processed." enum:"fail,reject" default:"fail"`
-	MaxSize    Size   `json:"max_size" title:"Max file size" help:"Largest file that is streamed in batches or passed as a blob. It applies before and after decompression." default:"10GiB"`
-	Entries    string `json:"entries" title:"Zip entries" help:"Pattern of the files that are streamed from a zip archive. By default, all are." example:"*.csv"`
-	Record     string `json:"record" title:"Record" help:"Where the records of a batch are: the name of the repeated XML element, or the key of the JSON array. Separate nested names with /. By default, the children of the root element, or the top-level array." example:"items/item"`
-	Sheet      string `json:"sheet" title:"Sheet" help:"Name of the sheet to read from an xlsx workbook. By default, the first visible sheet."`
-	Columns    string `json:"columns" title:"Fixed-width columns" help:"Fields of a line with body=fixed, separated by commas: NAME:FROM-TO with character positions from 1, or NAME:WIDTH for a field that follows the previous one." example:"sku:1-8,name:30,price:10"`
+	BadRecords string `json:"bad_records" title:"Bad records" help:"What happens to a record of a batch that cannot be read or does not match the service's input schema. fail: the file fails; reject: the record is written to a CSV file in the rejected folder and the others are processed." enum:"fail,reject" default:"fail" advanced:"true"`
+	MaxSize    Size   `json:"max_size" title:"Max file size" help:"Largest file that is streamed in batches or passed as a blob. It applies before and after decompression." default:"10GiB" advanced:"true"`
+	Entries    string `json:"entries" title:"Zip entries" help:"Pattern of the files that are streamed from a zip archive. By default, all are." example:"*.csv" advanced:"true"`
+	Record     string `json:"record" title:"Record" help:"Where the records of a batch are: the name of the repeated XML element, or the key of the JSON array. Separate nested names with /. By default, the children of the root element, or the top-level array." example:"items/item" advanced:"true"`
+	Sheet      string `json:"sheet" title:"Sheet" help:"Name of the sheet to read from an xlsx workbook. By default, the first visible sheet." advanced:"true"`
+	Columns    string `json:"columns" title:"Fixed-width columns" help:"Fields of a line with body=fixed, separated by commas: NAME:FROM-TO with character positions from 1, or NAME:WIDTH for a field that follows the previous one." example:"sku:1-8,name:30,price:10" show:"body=fixed"`
 }
 
 // Validate implements [Spec].

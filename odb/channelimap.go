@@ -14,9 +14,9 @@ type IMAPSource struct {
 	Failed  string   `json:"failed" title:"Failed folder" help:"Folder for mail that could not be processed. It is created if missing." default:"Failed" when:"after=move,delete"`
 	Flag    string   `json:"flag" title:"Flag" help:"Marks processed mail: a system flag, or a keyword such as Processed if the server supports keywords. Mail programs also set the default flag when a person reads the mail." default:"\\Seen" when:"after=flag"`
 	Start   string   `json:"start" title:"Start with" help:"all: also process the mail that is in the folder when the channel first starts; new: only mail that arrives later." enum:"all,new" default:"all" when:"after=keep"`
-	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is searched. Servers that support IDLE also announce new mail immediately." default:"1m"`
-	MaxSize Size     `json:"max_size" title:"Max mail size" help:"Largest mail that is processed, including its encoded attachments. max_body limits only its text, HTML and headers." default:"25MiB"`
-	Charset string   `json:"charset" title:"Character set" help:"Encoding of text that declares none and is not valid UTF-8." default:"windows-1252"`
+	Every   Duration `json:"every" title:"Poll interval" help:"How often the folder is searched. Servers that support IDLE also announce new mail immediately." default:"1m" advanced:"true"`
+	MaxSize Size     `json:"max_size" title:"Max mail size" help:"Largest mail that is processed, including its encoded attachments. max_body limits only its text, HTML and headers." default:"25MiB" advanced:"true"`
+	Charset string   `json:"charset" title:"Character set" help:"Encoding of text that declares none and is not valid UTF-8." default:"windows-1252" advanced:"true"`
 }
 
 func (s *ChannelSpec) validateIMAP(f *Faults) {

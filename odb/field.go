@@ -34,6 +34,10 @@ const (
 // boolean field that makes the field apply regardless of `when`),
 // `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which
 // credentials are kept like secrets).
+//
+// Three tags affect only forms, through [Schema]: `advanced` folds the field; `show`
+// ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and
+// may name a field of an enclosing object; `oneof` titles a choice among the fields that share it.
 type Field struct {
 	Name      string    `json:"name"`
 	Title     string    `json:"title"`
@@ -59,6 +63,9 @@ type Field struct {
 	chooser  int           // index of WhenField in the struct; -1 when the field always applies
 	enabler  int           // index of WhenOr in the struct, if it is set
 	standard reflect.Value // Default in the field's own type
+
+	advanced    bool
+	show, oneOf string
 }
 
 // Fields describes the fields of a spec, in the order of its declaration. They
@@ -134,6 +141,7 @@ func (f *Field) readTags(tag reflect.StructTag) {
 	f.Required = tag.Get("required") == "true"
 	f.Multiline = tag.Get("multiline") == "true"
 	f.Credentials = tag.Get("credentials") == "true"
+	f.advanced, f.show, f.oneOf = tag.Get("advanced") == "true", tag.Get("show"), tag.Get("oneof")
 	f.Min, f.Max = bound(tag.Get("min")), bound(tag.Get("max"))
 	if enum := tag.Get("enum"); enum != "" {
 		f.Enum = strings.Split(enum, ",")

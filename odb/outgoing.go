@@ -15,37 +15,37 @@ type OutgoingSpec struct {
 
 	URL            string            `json:"url" title:"URL" help:"Base URL, to which a service can append a path. May contain {name} parameters. For websocket, the complete ws or wss URL." when:"type=http,websocket" required:"true" example:"https://api.partner.example/v1/customers/{id}"`
 	Headers        map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization, Cookie or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true"`
-	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true"`
+	Query          map[string]string `json:"query" title:"Query" help:"Query parameters sent with every request. Credentials are encrypted at rest. They are recognized by name (such as key, token or sig) or by the prefix secret: on the value." when:"type=http,websocket" credentials:"true" advanced:"true"`
 	Security       string            `json:"security" title:"Security" help:"The security definition used to authenticate: Basic, API key or OAuth 2. Kafka and mail connections accept only OAuth 2." ref:"security" when:"type=http,kafka,smtp,imap,websocket"`
-	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s"`
-	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10"`
-	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http"`
+	Timeout        Duration          `json:"timeout" title:"Timeout" help:"Time limit for one attempt, including reading the response. The caller's deadline may be shorter." when:"type=http,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"30s" advanced:"true"`
+	Retries        int               `json:"retries" title:"Retries" help:"Number of retries after a network error or a 502, 503 or 504 response. A request is retried only when that is safe: its method is idempotent, or nothing was sent." when:"type=http" default:"2" min:"0" max:"10" advanced:"true"`
+	Breaker        BreakerRules      `json:"breaker" title:"Circuit breaker" help:"Suspends calls to a remote system that keeps failing." when:"type=http" advanced:"true"`
 	TLS            TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=http,amqp,mqtt,kafka,ftp,s3,smtp,imap,ldap,redis,websocket"`
-	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket"`
-	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http"`
-	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB"`
-	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD"`
-	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as healthy." when:"type=http"`
-	Allow          []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" example:"10.20.0.0/16"`
+	Proxy          ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=http,websocket" advanced:"true"`
+	FollowRedirect bool              `json:"follow_redirects" title:"Follow redirects" help:"Follow up to 10 redirects within the same origin (scheme, host and port). Otherwise the redirect is returned as the response." when:"type=http" advanced:"true"`
+	MaxAnswer      Size              `json:"max_answer" title:"Max response size" help:"A larger response causes an error." when:"type=http" default:"10MiB" advanced:"true"`
+	PingMethod     string            `json:"ping_method" title:"Ping method" help:"HTTP method of the health check." when:"type=http" enum:"HEAD,GET,OPTIONS" default:"HEAD" advanced:"true"`
+	PingPath       string            `json:"ping_path" title:"Ping path" help:"Path of the health check, relative to the URL. Any status below 500 counts as healthy." when:"type=http" advanced:"true"`
+	Allow          []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" example:"10.20.0.0/16" show:"driver!=sqlite"`
 
 	Driver       string            `json:"driver" title:"Driver" help:"Database type." when:"type=sql" enum:"sqlite,postgres,mysql,oracle" default:"postgres"`
-	Host         string            `json:"host" title:"Host" help:"Host name or address of the server. Not used with sqlite." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis"`
-	Port         int               `json:"port" title:"Port" help:"Server port; 0 means the protocol's default port." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" min:"0" max:"65535"`
+	Host         string            `json:"host" title:"Host" help:"Host name or address of the server. Not used with sqlite." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
+	Port         int               `json:"port" title:"Port" help:"Server port; 0 means the protocol's default port." when:"type=sql,amqp,mqtt,sftp,ftp,s3,smtp,imap,ldap,redis" min:"0" max:"65535" show:"driver!=sqlite"`
 	Database     string            `json:"database" title:"Database" help:"Name of the database or Oracle service. For sqlite, the name of a file in the node's data_folder." when:"type=sql" required:"true"`
-	Username     string            `json:"username" title:"User" help:"User name. For LDAP, the bind DN; for S3, the access key ID." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis"`
-	Password     Secret            `json:"password" title:"Password" help:"The user's password. For S3, the secret access key." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis"`
-	Options      map[string]string `json:"options" title:"Options" help:"Driver options. Only options known to be safe are accepted." when:"type=sql"`
+	Username     string            `json:"username" title:"User" help:"User name. For LDAP, the bind DN; for S3, the access key ID." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
+	Password     Secret            `json:"password" title:"Password" help:"The user's password. For S3, the secret access key." when:"type=sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis" show:"driver!=sqlite"`
+	Options      map[string]string `json:"options" title:"Options" help:"Driver options. Only options known to be safe are accepted." when:"type=sql" advanced:"true"`
 	Init         []string          `json:"init" title:"Init statements" help:"Statements run when the connection is first established, such as CREATE TABLE IF NOT EXISTS. They must be idempotent." when:"type=sql" multiline:"true"`
-	MaxOpen      int               `json:"max_open" title:"Max connections" help:"Maximum number of open connections per node." when:"type=sql" default:"10" min:"1" max:"1000"`
-	MaxIdle      int               `json:"max_idle" title:"Idle connections" help:"Number of connections kept open while the pool is idle." when:"type=sql" default:"2" min:"0" max:"1000"`
-	MaxLifetime  Duration          `json:"max_lifetime" title:"Max lifetime" help:"A connection is replaced after this time." when:"type=sql" default:"30m"`
-	QueryTimeout Duration          `json:"query_timeout" title:"Query timeout" help:"Time limit for one statement. The caller's deadline may be shorter." when:"type=sql" default:"30s"`
-	MaxRows      int               `json:"max_rows" title:"Max rows" help:"A query that returns more rows fails; results are never silently truncated." when:"type=sql" default:"10000" min:"1" max:"1000000"`
+	MaxOpen      int               `json:"max_open" title:"Max connections" help:"Maximum number of open connections per node." when:"type=sql" default:"10" min:"1" max:"1000" advanced:"true"`
+	MaxIdle      int               `json:"max_idle" title:"Idle connections" help:"Number of connections kept open while the pool is idle." when:"type=sql" default:"2" min:"0" max:"1000" advanced:"true"`
+	MaxLifetime  Duration          `json:"max_lifetime" title:"Max lifetime" help:"A connection is replaced after this time." when:"type=sql" default:"30m" advanced:"true"`
+	QueryTimeout Duration          `json:"query_timeout" title:"Query timeout" help:"Time limit for one statement. The caller's deadline may be shorter." when:"type=sql" default:"30s" advanced:"true"`
+	MaxRows      int               `json:"max_rows" title:"Max rows" help:"A query that returns more rows fails; results are never silently truncated." when:"type=sql" default:"10000" min:"1" max:"1000000" advanced:"true"`
 	Folder       FolderRules       `json:"folder" title:"Folder" help:"Location of the files." when:"type=folder"`
 
 	AMQP AMQPConnection `json:"amqp" title:"AMQP" help:"Settings of an AMQP connection." when:"type=amqp"`
 
-	MQTT MQTTConnection `json:"mqtt" title:"MQTT" help:"Settings of an MQTT connection." when:"type=mqtt"`
+	MQTT MQTTConnection `json:"mqtt" title:"MQTT" help:"Settings of an MQTT connection." when:"type=mqtt" advanced:"true"`
 
 	Kafka KafkaConnection `json:"kafka" title:"Kafka" help:"Settings of a Kafka connection." when:"type=kafka"`
 
@@ -57,7 +57,7 @@ type OutgoingSpec struct {
 
 	SMTP SMTPConnection `json:"smtp" title:"SMTP" help:"Settings of an SMTP connection." when:"type=smtp"`
 
-	IMAP IMAPConnection `json:"imap" title:"IMAP" help:"Settings of an IMAP connection." when:"type=imap"`
+	IMAP IMAPConnection `json:"imap" title:"IMAP" help:"Settings of an IMAP connection." when:"type=imap" advanced:"true"`
 
 	LDAP LDAPConnection `json:"ldap" title:"LDAP" help:"Settings of an LDAP connection." when:"type=ldap"`
 
@@ -65,22 +65,22 @@ type OutgoingSpec struct {
 
 	WebSocket WebSocketConnection `json:"websocket" title:"WebSocket" help:"Settings of a WebSocket connection." when:"type=websocket"`
 
-	SOAP SOAPClient `json:"soap" title:"SOAP" help:"Settings for calling a SOAP service." when:"type=http"`
+	SOAP SOAPClient `json:"soap" title:"SOAP" help:"Settings for calling a SOAP service." when:"type=http" advanced:"true"`
 
-	ConnectTimeout Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for connecting to the remote system." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"5s"`
-	PingEvery      Duration `json:"ping_every" title:"Ping interval" help:"How often the remote system's health is checked. With 0s, health is inferred from regular calls only." default:"30s"`
-	Description    string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	ConnectTimeout Duration `json:"connect_timeout" title:"Connect timeout" help:"Time limit for connecting to the remote system." when:"type=http,sql,amqp,mqtt,kafka,sftp,ftp,s3,smtp,imap,ldap,redis,websocket" default:"5s" advanced:"true" show:"driver!=sqlite"`
+	PingEvery      Duration `json:"ping_every" title:"Ping interval" help:"How often the remote system's health is checked. With 0s, health is inferred from regular calls only." default:"30s" advanced:"true"`
+	Description    string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
 }
 
 // TLSRules are the TLS options of a connection.
 type TLSRules struct {
-	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required"`
-	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true"`
-	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true"`
-	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate."`
-	ServerName string `json:"server_name" title:"Server name" help:"Name expected in the server's certificate. Defaults to the URL's host."`
-	MinVersion string `json:"min_version" title:"Minimum version" help:"Minimum TLS version." enum:"1.2,1.3" default:"1.2"`
-	SkipVerify bool   `json:"skip_verify" title:"Skip verification" help:"Accept any server certificate. Use only for testing: the connection can then be intercepted."`
+	Mode       string `json:"mode" title:"Mode" help:"required: the connection starts with a TLS handshake; starttls: it starts unencrypted and must be upgraded before login (SMTP, IMAP, FTP and LDAP); none: no encryption. With a URL, its scheme decides instead." enum:"required,starttls,none" default:"required" show:"type!=http,websocket,oauth2"`
+	CA         string `json:"ca" title:"CA certificates" help:"PEM CA certificates used to verify the server. If empty, the system's are used." multiline:"true" advanced:"true"`
+	Cert       string `json:"cert" title:"Client certificate" help:"PEM certificate presented to the server." multiline:"true" advanced:"true"`
+	Key        Secret `json:"key" title:"Client key" help:"PEM private key of the client certificate." advanced:"true"`
+	ServerName string `json:"server_name" title:"Server name" help:"Name expected in the server's certificate. Defaults to the URL's host." advanced:"true"`
+	MinVersion string `json:"min_version" title:"Minimum version" help:"Minimum TLS version." enum:"1.2,1.3" default:"1.2" advanced:"true"`
+	SkipVerify bool   `json:"skip_verify" title:"Skip verification" help:"Accept any server certificate. Use only for testing: the connection can then be intercepted." advanced:"true"`
 }
 
 // The values of [TLSRules.Mode].

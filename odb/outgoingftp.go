@@ -6,8 +6,8 @@ import "strings"
 // implicit TLS (required), explicit TLS (starttls) or none.
 type FTPConnection struct {
 	Folder  string `json:"folder" title:"Folder" help:"Existing folder on the server that all paths are relative to. A relative path starts at the user's home folder." default:"." example:"/out"`
-	Charset string `json:"charset" title:"Character set" help:"Encoding of file names on the server. Defaults to UTF-8." example:"windows-1252"`
-	MaxOpen int    `json:"max_open" title:"Max connections" help:"Maximum number of simultaneous logins per node. Further operations wait for a free one." default:"4" min:"1" max:"100"`
+	Charset string `json:"charset" title:"Character set" help:"Encoding of file names on the server. Defaults to UTF-8." example:"windows-1252" advanced:"true"`
+	MaxOpen int    `json:"max_open" title:"Max connections" help:"Maximum number of simultaneous logins per node. Further operations wait for a free one." default:"4" min:"1" max:"100" advanced:"true"`
 }
 
 func (s *OutgoingSpec) validateFTP(f *Faults) {

@@ -7,7 +7,7 @@ type S3Connection struct {
 	Bucket    string `json:"bucket" title:"Bucket" help:"Name of an existing bucket." required:"true" example:"orders"`
 	Prefix    string `json:"prefix" title:"Prefix" help:"Folder in the bucket that all paths are relative to. By default, the whole bucket." example:"partners/acme"`
 	Region    string `json:"region" title:"Region" help:"Region of the bucket, which requests are signed for." default:"us-east-1"`
-	PathStyle bool   `json:"path_style" title:"Path-style addressing" help:"Address the bucket as HOST/BUCKET. Otherwise it is addressed as BUCKET.HOST." default:"true"`
+	PathStyle bool   `json:"path_style" title:"Path-style addressing" help:"Address the bucket as HOST/BUCKET. Otherwise it is addressed as BUCKET.HOST." default:"true" advanced:"true"`
 }
 
 func (s *OutgoingSpec) validateS3(f *Faults) {

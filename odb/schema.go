@@ -2,6 +2,7 @@ package odb
 
 import (
 	"slices"
+	"strings"
 
 	"signalbox.internal/odb/timetable"
 )
@@ -9,7 +10,8 @@ import (
 // Schema returns the JSON Schema (2020-12) of a kind's spec. Beyond the
 // standard it has `x-ref` (the kind that a text names), `x-when` (the field and
 // values under which a field applies), `x-secret`, `x-secret-names` (which names of a
-// map, in lower case, stand for secrets), `x-type` (duration, size, json) and
+// map, in lower case, stand for secrets), `x-type` (duration, size, json),
+// `x-advanced`, `x-show` and `x-one-of` (the form tags of [Field]) and
 // `x-order` (the order of declaration), from which forms are made. It describes
 // what [Encode] writes; [Decode] forgives a little more, and Validate knows more
 // than a schema can say.
@@ -106,6 +108,12 @@ func fieldSchema(f Field) map[string]any {
 	set("x-multiline", true, f.Multiline)
 	set("x-secret-names", secretNames, f.Credentials)
 	set("x-required", true, f.Required && f.WhenField != "")
+	set("x-advanced", true, f.advanced)
+	set("x-one-of", f.oneOf, f.oneOf != "")
+	if field, values, ok := strings.Cut(f.show, "="); ok {
+		field, not := strings.CutSuffix(field, "!")
+		s["x-show"] = map[string]any{"field": field, "in": strings.Split(values, ","), "not": not}
+	}
 	if f.Type != TypeList {
 		set("enum", f.Enum, f.Enum != nil)
 		set("x-ref", f.Ref, f.Ref != "")

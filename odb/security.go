@@ -15,44 +15,44 @@ type SecuritySpec struct {
 	Enabled  bool   `json:"enabled" title:"Enabled" help:"A disabled credential grants no access." default:"true"`
 	Username string `json:"username" title:"User" help:"User name for HTTP Basic. For an API key, the user name that services see." when:"type=basic,apikey"`
 	Password Secret `json:"password" title:"Password" help:"Password for HTTP Basic." when:"type=basic" required:"true"`
-	Realm    string `json:"realm" title:"Realm" help:"Realm shown to the client." when:"type=basic" default:"Signalbox"`
+	Realm    string `json:"realm" title:"Realm" help:"Realm shown to the client." when:"type=basic" default:"Signalbox" advanced:"true"`
 
 	Header string `json:"header" title:"Header" help:"Header that carries the key." when:"type=apikey" default:"X-API-Key"`
-	Prefix string `json:"prefix" title:"Prefix" help:"Text that precedes the key in the header, such as Bearer." when:"type=apikey"`
+	Prefix string `json:"prefix" title:"Prefix" help:"Text that precedes the key in the header, such as Bearer." when:"type=apikey" advanced:"true"`
 	Key    Secret `json:"key" title:"Key" help:"The API key." when:"type=apikey" required:"true"`
 
 	Algorithms []string          `json:"algorithms" title:"Algorithms" help:"Accepted signature algorithms. All must be from one family: HS, or RS/PS/ES/EdDSA." when:"type=jwt" default:"RS256" enum:"HS256,HS384,HS512,RS256,RS384,RS512,PS256,PS384,PS512,ES256,ES384,ES512,EdDSA"`
 	Secret     Secret            `json:"secret" title:"Shared secret" help:"Shared secret for the HS algorithms, at least 32 bytes long." when:"type=jwt"`
 	PublicKeys string            `json:"public_keys" title:"Public keys" help:"PEM public keys or certificates, or a JWKS document." when:"type=jwt" multiline:"true"`
-	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"Path of a JWKS file on every node. It is reloaded when it changes." when:"type=jwt"`
+	JWKSFile   string            `json:"jwks_file" title:"JWKS file" help:"Path of a JWKS file on every node. It is reloaded when it changes." when:"type=jwt" advanced:"true"`
 	JWKSURL    string            `json:"jwks_url" title:"JWKS URL" help:"URL of a JWKS document. It is refreshed at the jwks_every interval and when a token has an unknown key ID (at most once every 10 seconds)." when:"type=jwt"`
-	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m"`
+	JWKSEvery  Duration          `json:"jwks_every" title:"JWKS refresh" help:"How often the JWKS document is refreshed." when:"type=jwt" default:"15m" advanced:"true"`
 	JWKSAllow  []string          `json:"jwks_allow" title:"JWKS allowed networks" help:"The JWKS URL may resolve to a private, loopback or metadata address only if the address is in one of these networks." when:"type=jwt"`
 	Issuer     string            `json:"issuer" title:"Issuer" help:"Required value of the iss claim. If empty, any issuer is accepted." when:"type=jwt"`
 	Audience   []string          `json:"audience" title:"Audience" help:"The aud claim must contain one of these values. If empty, any audience is accepted." when:"type=jwt"`
-	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt"`
-	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user name." when:"type=jwt" default:"sub"`
-	Leeway     Duration          `json:"leeway" title:"Leeway" help:"Allowed clock skew." when:"type=jwt" default:"30s"`
+	Claims     map[string]string `json:"claims" title:"Required claims" help:"Claims and their required values. An array claim must contain the value, and a scope claim is treated as a space-separated list. A valid token without them receives 403." when:"type=jwt" advanced:"true"`
+	UserClaim  string            `json:"user_claim" title:"User claim" help:"Claim that services see as the user name." when:"type=jwt" default:"sub" advanced:"true"`
+	Leeway     Duration          `json:"leeway" title:"Leeway" help:"Allowed clock skew." when:"type=jwt" default:"30s" advanced:"true"`
 
 	Authority   string   `json:"authority" title:"Certificate authority" help:"PEM certificates of the CAs that issue client certificates. An individual client's certificate can also be listed." when:"type=certificate" required:"true" multiline:"true"`
 	Subjects    []string `json:"subjects" title:"Subjects" help:"The client certificate must contain one of these as its common name, DNS name, email address or URI. If empty, any certificate issued by the CA is accepted." when:"type=certificate" example:"erp.acme.example"`
-	Revoked     string   `json:"revoked" title:"Revocation lists" help:"Certificate revocation lists (CRLs) from the CAs, in PEM format." when:"type=certificate" multiline:"true"`
-	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate"`
+	Revoked     string   `json:"revoked" title:"Revocation lists" help:"Certificate revocation lists (CRLs) from the CAs, in PEM format." when:"type=certificate" multiline:"true" advanced:"true"`
+	RevokedFile string   `json:"revoked_file" title:"Revocation list file" help:"Path of a PEM or DER file of CRLs on every node. It is reloaded when it changes." when:"type=certificate" advanced:"true"`
 
 	TokenURL     string            `json:"token_url" title:"Token URL" help:"URL of the provider's token endpoint." when:"type=oauth2" required:"true" example:"https://login.partner.example/oauth/token"`
 	Grant        string            `json:"grant" title:"Grant" help:"client_credentials: the application acts on its own behalf; refresh_token: it acts for the user who authorized it." when:"type=oauth2" enum:"client_credentials,refresh_token" default:"client_credentials"`
 	ClientID     string            `json:"client_id" title:"Client ID" help:"ID of the application at the provider." when:"type=oauth2" required:"true"`
 	ClientSecret Secret            `json:"client_secret" title:"Client secret" help:"Secret of the application. A public client with a refresh token has none." when:"type=oauth2"`
-	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client ID and secret are sent. header: with HTTP Basic; body: as form fields." when:"type=oauth2" enum:"header,body" default:"header"`
+	ClientAuth   string            `json:"client_auth" title:"Client authentication" help:"How the client ID and secret are sent. header: with HTTP Basic; body: as form fields." when:"type=oauth2" enum:"header,body" default:"header" advanced:"true"`
 	RefreshToken Secret            `json:"refresh_token" title:"Refresh token" help:"The initial refresh token. If the provider rotates it, the cluster stores and uses its successors until you set a different one." when:"type=oauth2"`
 	Scopes       []string          `json:"scopes" title:"Scopes" help:"Scopes to request." when:"type=oauth2" example:"orders.write"`
-	Params       map[string]string `json:"params" title:"Parameters" help:"Additional form fields of the token request, such as audience or resource. They are not encrypted." when:"type=oauth2"`
+	Params       map[string]string `json:"params" title:"Parameters" help:"Additional form fields of the token request, such as audience or resource. They are not encrypted." when:"type=oauth2" advanced:"true"`
 	TokenAllow   []string          `json:"token_allow" title:"Allowed networks" help:"The token endpoint and its proxy may have a private, loopback or metadata address only if it is in one of these networks." when:"type=oauth2"`
-	TokenTimeout Duration          `json:"token_timeout" title:"Token timeout" help:"Time limit for one token request." when:"type=oauth2" default:"10s"`
+	TokenTimeout Duration          `json:"token_timeout" title:"Token timeout" help:"Time limit for one token request." when:"type=oauth2" default:"10s" advanced:"true"`
 	TLS          TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate for the token endpoint." when:"type=oauth2"`
-	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token requests." when:"type=oauth2"`
+	Proxy        ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy for token requests." when:"type=oauth2" advanced:"true"`
 
-	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
 }
 
 // Validate checks what tags cannot: that a secret is not empty, and where a

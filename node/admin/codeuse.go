@@ -27,7 +27,7 @@ func (a *API) namedInCode(snap *odb.Snapshot, kind, name string) []api.Reference
 // definitionKind returns the kind of the definition that a use names.
 func definitionKind(u service.Use) string {
 	switch u.Kind {
-	case service.UseService, "cache", "dictionary":
+	case service.UseService, "cache", "dictionary", "topic":
 		return u.Kind
 	}
 	return "outgoing" // every other kind of use is a group of connection operations

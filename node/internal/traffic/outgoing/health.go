@@ -25,8 +25,9 @@ type Health struct {
 	Type        string    `json:"type"` // of the definition; empty when the definition is not in force
 	Enabled     bool      `json:"enabled"`
 	State       State     `json:"state"`
-	Since       time.Time `json:"since,omitzero"`        // when the state began
-	LastError   string    `json:"last_error,omitempty"`  // the newest one, without credentials
+	Since       time.Time `json:"since,omitzero"`       // when the state began
+	LastError   string    `json:"last_error,omitempty"` // the newest one, without credentials
+	LastErrorAt time.Time `json:"last_error_at,omitzero"`
 	LastContact time.Time `json:"last_contact,omitzero"` // when the far side last answered
 	InFlight    int64     `json:"in_flight"`             // calls, without pings
 	Breaker     string    `json:"breaker,omitempty"`     // "closed", "open", "half_open"; only of HTTP
@@ -60,7 +61,7 @@ func (t *tracker) up() {
 func (t *tracker) down(err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.h.LastError = shown(err)
+	t.h.LastError, t.h.LastErrorAt = shown(err), t.now()
 	if t.h.State != Down {
 		t.h.State, t.h.Since = Down, t.now()
 		t.log.Warn("outgoing connection is down", "error", err.Error())
