@@ -1968,6 +1968,70 @@ export interface KeyedNode {
   error?: string;
 }
 
+/** ChannelFile is a file that a channel has not processed successfully yet. */
+export interface ChannelFile {
+  name: string;
+  /** waiting, needs_marker (its marker file is missing), processing (including retries) or failed */
+  state: string;
+  /** in bytes */
+  size: number;
+  modified: string;
+  /** the node that processes the file or on which it failed; for a waiting file, the node that sees it, if only one of several does */
+  node?: string;
+  /** why the file failed or cannot be picked up */
+  error?: string;
+  /** time of the last failure */
+  failed?: string;
+  attempts?: number;
+  /** correlation ID of the failed message; use it to resend or discard the file */
+  cid?: string;
+}
+
+/** FileList is the start of a list of files. */
+export interface FileList {
+  items: ChannelFile[];
+  /** number of files, including those beyond the limit */
+  total: number;
+}
+
+/** ChannelFiles are the unfinished files of a file channel, on all nodes. */
+export interface ChannelFiles {
+  processing: FileList;
+  /** oldest first */
+  waiting: FileList;
+  /** most recent failure first */
+  failed: FileList;
+  /** why nodes could not list their files; the lists may be incomplete */
+  errors?: string[];
+}
+
+/** LastMessages has the time of each channel's most recent message. */
+export interface LastMessages {
+  /** by channel name; absent if no responding node has received a message since it started */
+  channels: Record<string, string>;
+  coverage: Coverage;
+}
+
+/** TestConnection asks for a test of an outgoing connection that need not be saved. */
+export interface TestConnection {
+  /** name under which the spec would be saved; required to use the stored secrets of that connection */
+  name?: string;
+  spec: unknown;
+}
+
+/** ConnectionTest is the result of testing a connection on one node. */
+export interface ConnectionTest {
+  ok: boolean;
+  /** the node that ran the test */
+  node: string;
+  took_ms: number;
+  /** the step that failed: settings, DNS, TCP, TLS, login, permission or ping */
+  step?: string;
+  error?: string;
+  /** what the test did not verify */
+  note?: string;
+}
+
 /** CopyODB asks for the ODB to be moved to another database. */
 export interface CopyODB {
   /** DSN of an empty database, including its password, which is stored encrypted and never shown; or replicated, to have the nodes host the ODB */
@@ -3233,7 +3297,7 @@ export interface OdbProblem {
   reason: string;
 }
 
-/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets). */
+/** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets). Three tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. */
 export interface Field {
   name: string;
   title: string;
