@@ -3,8 +3,11 @@
 import { Select } from '@mantine/core'
 import { sees } from '../../api/role'
 import type { Cluster, FiguresRange } from '../../api/types'
-import { lengthOf, type Range } from '../../shared/list/range'
-import { RangeField } from '../../shared/list/RangeField'
+import { type Scope, useFigures } from '../../shared/chart/queries'
+import { usePageRange } from '../../shared/chart/range'
+import { RangePicker } from '../../shared/chart/RangePicker'
+import { TrafficCharts } from '../../shared/chart/TrafficCharts'
+import type { Range } from '../../shared/list/range'
 import { type MessageFilter, messagesAt } from '../../shared/router/behind'
 import { href, replace, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -12,22 +15,19 @@ import { Figure } from '../../shared/ui/Figure'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { number, t, took } from '../../text'
-import { Chart } from './Chart'
-import { type Bar, growth } from './chart'
-import { useChanges, useFigures } from './queries'
+import { growth } from './growth'
 import './statistics.css'
 import { FiguresTable } from './Table'
 import { Tops } from './Tops'
 
-export const scopes = ['service', 'channel', 'outgoing', 'node'] as const
-export type Scope = (typeof scopes)[number]
+const scopes = ['service', 'channel', 'outgoing', 'node'] as const
 const compares = ['before', 'day', 'week', 'year'] as const
 
 export default function StatisticsScreen({ cluster, route: { query } }: { cluster: Cluster; route: Route }) {
   const scope = scopes.find((one) => one === query.scope) ?? 'service'
-  const range: Range = query.from || query.to ? { from: query.from, to: query.to } : { last: lengthOf(query.last) ? query.last : '1h' }
+  const [range, onRange] = usePageRange()
   const compare = compares.find((one) => one === query.compare) ?? 'before'
-  const figures = useFigures(cluster, { scope, name: query.name, compare, range })
+  const figures = useFigures(cluster.id, { scope, name: query.name, compare, range })
   const put = (next: Record<string, string | undefined>) => replace(href(['c', cluster.id, 'statistics'], { ...query, ...next }))
   return (
     <div className="page full" style={{ overflowY: 'auto' }}>
@@ -36,12 +36,12 @@ export default function StatisticsScreen({ cluster, route: { query } }: { cluste
         <div className="actions"><CopyCommand cluster={cluster} words={['stats', query.name, '--scope', scope, ...(range.last ? ['--last', range.last] : [...(range.from ? ['--from', range.from] : []), ...(range.to ? ['--to', range.to] : [])]), '--compare', compare]} /></div>
       </div>
       <div className="tools bottom">
-        <RangeField range={range} onChange={(next) => put({ last: undefined, from: undefined, to: undefined, ...next })} />
+        <RangePicker range={range} onRange={onRange} />
         <Select label={t('statistics.compare')} w={190} allowDeselect={false} value={compare} data={compares.map((one) => ({ value: one, label: t(`statistics.compare.${one}`) }))} onChange={(next) => put({ compare: next ?? undefined })} />
         {query.name && <button type="button" className="chip" aria-pressed onClick={() => put({ name: undefined })}>{query.name} ✕</button>}
       </div>
       <Tabs label={t('statistics.scope')} now={scope} tabs={scopes.map((one) => [one, t(`statistics.scope.${one}`)])} onTab={(next) => put({ scope: next, name: undefined })} />
-      <Shown of={figures} isNew>{(data) => <Figures key={scope} cluster={cluster} scope={scope} name={query.name} range={range} data={data} pick={(name) => href(['c', cluster.id, 'statistics'], { ...query, name })} />}</Shown>
+      <Shown of={figures} isNew>{(data) => <Figures key={scope} cluster={cluster} scope={scope} name={query.name} compare={compare} range={range} onRange={onRange} data={data} pick={(name) => href(['c', cluster.id, 'statistics'], { ...query, name })} />}</Shown>
     </div>
   )
 }
@@ -52,6 +52,8 @@ interface FiguresProps {
   name: string | undefined
   /** As it was asked for: messages may be kept longer than counts. */
   range: Range
+  onRange: (next: Range) => void
+  compare: string
   data: FiguresRange
   /** The address of the statistics of one name. */
   pick: (name: string) => string
@@ -60,35 +62,23 @@ interface FiguresProps {
 /** The messages behind figures: those of one name, or of all, in the same time. */
 export type Behind = (name: string | undefined, more?: MessageFilter) => string | undefined
 
-function Figures({ cluster, scope, name, range, data, pick }: FiguresProps) {
-  const changes = useChanges(cluster, data.from, data.to).data ?? []
+function Figures({ cluster, scope, name, range, onRange, compare, data, pick }: FiguresProps) {
   const behind: Behind = (of, more) => (sees(cluster, 'operator') ? messagesAt(cluster.id, { ...(of && { [scope]: of }), ...range, ...more }) : undefined)
   const empty = data.all.count === 0
   return (
     <>
-      {data.warning && <div className="box warn small" role="status" style={{ paddingBlock: 6 }}>{data.warning}</div>}
+      {!empty && <Totals data={data} behind={(more) => behind(name, more)} />}
+      <TrafficCharts cluster={cluster} scope={scope} name={name} compare={compare} range={range} onRange={onRange} />
       {empty && <Blank title={t('statistics.none')}><p className="quiet">{t('statistics.none.help')}</p></Blank>}
-      {!empty && (
-        <>
-          <Totals data={data} behind={(more) => behind(name, more)} />
-          <Chart range={data} changes={changes} behind={(from, to) => behind(name, { last: undefined, from, to })} changed={(bar) => changesAt(cluster, bar)} />
-          {name === undefined && data.items.length > 5 && <Tops items={data.items} pick={pick} />}
-          <FiguresTable scope={scope} data={data} behind={behind} pick={pick} />
-        </>
-      )}
+      {name === undefined && data.items.length > 5 && <Tops items={data.items} pick={pick} />}
+      {!empty && <FiguresTable scope={scope} data={data} behind={behind} pick={pick} />}
     </>
   )
 }
 
-/** What the changes of a part made of all definitions. */
-function changesAt(cluster: Cluster, { changes }: Bar): string {
-  const revisions = changes.map((one) => one.revision)
-  return href(['c', cluster.id, 'history', 'compare'], { from: String(Math.min(...revisions) - 1), to: String(Math.max(...revisions)) })
-}
-
 /** What is told of all together, and how it was in the time that it is compared with. */
 function Totals({ data: { all }, behind }: { data: FiguresRange; behind: (more?: MessageFilter) => string | undefined }) {
-  const { before } = all
+  const before = all.before?.count ? all.before : undefined // an empty period has no latency to compare with
   const share = (of: { count: number; failed: number } | undefined) => (of && of.count > 0 ? (100 * of.failed) / of.count : undefined)
   const was = (text: string | undefined) => (text === undefined ? t('statistics.before.none') : t('statistics.before', { text }))
   return (

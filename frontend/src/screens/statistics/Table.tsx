@@ -1,10 +1,11 @@
 // The figures of each name, as a list to search, to order and to save.
 import { useMemo } from 'react'
 import type { FiguresRange, RangeFigures } from '../../api/types'
+import type { Scope } from '../../shared/chart/queries'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { number, t } from '../../text'
-import { growth } from './chart'
-import type { Behind, Scope } from './Statistics'
+import { growth } from './growth'
+import type { Behind } from './Statistics'
 
 export function FiguresTable({ scope, data, behind, pick }: { scope: Scope; data: FiguresRange; behind: Behind; pick: (name: string) => string }) {
   const columns = columnsOf(scope, data.all, behind)
