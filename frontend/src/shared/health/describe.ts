@@ -4,14 +4,15 @@ import { t } from '../../text'
 
 export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail'>
 
+/** The conditions of the server's rules. A later release may report others. */
 export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
-  'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'odb', 'redis', 'inactive', 'nodes_down', 'problems',
+  'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'odb', 'redis', 'inactive',
 ] as const
-export type Condition = (typeof conditions)[number]
 
-/** A later release may report conditions that this console does not know. */
-export const isCondition = (text: string): text is Condition => (conditions as readonly string[]).includes(text)
+/** With those that api/findings derives for an earlier release. */
+const translated = [...conditions, 'nodes_down', 'problems'] as const
+const isCondition = (text: string): text is (typeof translated)[number] => (translated as readonly string[]).includes(text)
 
 /** A short name of the condition, for table cells. */
 export const conditionLabel = (condition: string): string => (isCondition(condition) ? t(`health.label.${condition}`) : condition)

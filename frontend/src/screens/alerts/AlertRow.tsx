@@ -1,0 +1,43 @@
+import { Button } from '@mantine/core'
+import { may } from '../../api/role'
+import type { Alert, AlertNotification, Cluster } from '../../api/types'
+import { actionOf } from '../../shared/health/action'
+import { causeOf, titleOf } from '../../shared/health/describe'
+import { HealthMark } from '../../shared/health/HealthMark'
+import { href } from '../../shared/router/router'
+import { notifyFailure } from '../../shared/ui/notice'
+import { For } from '../../shared/ui/time'
+import { t, time } from '../../text'
+import { useAlertChange } from './queries'
+import { subjectOf } from './subject'
+
+/** An open incident: its cause, who was notified, and its actions. */
+export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: Alert; onMute: () => void }) {
+  const change = useAlertChange(cluster.id)
+  const subject = subjectOf(alert)
+  const cause = causeOf(subject)
+  const acknowledge = () => change.mutate({ path: `alerts/${encodeURIComponent(alert.id)}/ack`, method: 'POST' }, { onError: notifyFailure })
+  return (
+    <li className="alert-row">
+      <HealthMark state={alert.severity} iconOnly />
+      <div className="grow">
+        <a className="findings-title" href={actionOf(cluster, subject).to}>{titleOf(subject)}</a>
+        {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+        <div className="row wrap small quiet">
+          <For at={alert.since} />
+          <a className="mono" href={href(['c', cluster.id, 'timeline'], { incident: alert.id })} title={t('alerts.incident')}>{alert.id}</a>
+          {alert.acknowledged_by && <span className="badge" data-tone="accent">{t('alerts.acknowledgedBy', { by: alert.acknowledged_by })}</span>}
+          {alert.muted_until && <span className="badge">{t('alerts.mutedUntil', { until: time(alert.muted_until) })}</span>}
+          {alert.notifications?.map((one) => <Delivery key={one.notifier} of={one} />)}
+        </div>
+      </div>
+      {may(cluster, 'operator') && !alert.acknowledged_by && <Button variant="default" loading={change.isPending} onClick={acknowledge}>{t('alerts.acknowledge')}</Button>}
+      {may(cluster, 'operator') && !alert.muted_until && <Button variant="default" onClick={onMute}>{t('alerts.muteOne')}</Button>}
+    </li>
+  )
+}
+
+function Delivery({ of: { notifier: name, sent_at: sentAt, error } }: { of: AlertNotification }) {
+  if (sentAt) return <span className="badge" data-tone="ok" title={time(sentAt)}>{t('alerts.sent', { name })}</span>
+  return error ? <span className="bad-text alert-error">{t('alerts.notSent', { name, error })}</span> : <span className="badge">{t('alerts.sending', { name })}</span>
+}

@@ -1,0 +1,71 @@
+// The effective alert rules: the built-in ones and the definitions.
+import { Button } from '@mantine/core'
+import { may } from '../../api/role'
+import type { AlertRule, Cluster } from '../../api/types'
+import { conditions } from '../../shared/health/describe'
+import { HealthMark } from '../../shared/health/HealthMark'
+import { href } from '../../shared/router/router'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Shown } from '../../shared/ui/states'
+import { span, t } from '../../text'
+import { useRules } from './queries'
+import './alerts.css'
+
+export default function Rules({ cluster }: { cluster: Cluster }) {
+  const rules = useRules(cluster.id)
+  return (
+    <div className="page">
+      <div className="head">
+        <div className="grow"><h1>{t('place.alertRules')}</h1><div className="quiet">{t('alerts.rules.help')}</div></div>
+        <div className="actions">
+          <CopyCommand cluster={cluster} words={['alerts', 'rules']} />
+          {rules.data && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'alert'])}>{t('alerts.rules.new')}</Button>}
+        </div>
+      </div>
+      <Shown of={rules} isNew>
+        {(list) => (
+          <table className="plain alert-rules">
+            <thead>
+              <tr><th>{t('column.name')}</th><th>{t('alerts.rules.condition')}</th><th>{t('alerts.rules.severity')}</th><th>{t('alerts.rules.fires')}</th><th><span className="sr">{t('alerts.actions')}</span></th></tr>
+            </thead>
+            <tbody>{list.map((one) => <RuleRow key={one.name} cluster={cluster} rule={one} />)}</tbody>
+          </table>
+        )}
+      </Shown>
+    </div>
+  )
+}
+
+function firesText({ disabled, no_alert: noAlert, for_seconds: seconds }: AlertRule): string {
+  if (disabled) return t('alerts.disabled')
+  if (noAlert) return t('alerts.rules.never')
+  return seconds > 0 ? t('alerts.rules.after', { span: span(seconds) }) : t('alerts.rules.immediately')
+}
+
+/** The form of a new definition that replaces a built-in rule, filled with that rule's settings. */
+function customizeAt(cluster: string, { name, condition, severity, threshold, for_seconds: seconds, no_alert: noAlert }: AlertRule): string {
+  const spec = { condition, severity, threshold, for: seconds > 0 ? `${seconds}s` : undefined, notify: !noAlert }
+  return href(['c', cluster, 'new', 'alert'], { preset: JSON.stringify({ name, spec }) })
+}
+
+function RuleRow({ cluster, rule }: { cluster: Cluster; rule: AlertRule }) {
+  const { name } = rule
+  const condition = conditions.find((one) => one === rule.condition)
+  return (
+    <tr>
+      <td>
+        {rule.defined ? <a href={href(['c', cluster.id, 'd', 'alert', name])}>{name}</a> : name}{' '}
+        {rule.defined && rule.built_in && <span className="badge" data-tone="accent">{t('alerts.rules.customized')}</span>}
+      </td>
+      <td>
+        {condition ? t(`alerts.when.${condition}`, { n: rule.threshold ?? 0 }) : rule.condition}
+        {rule.objects && <div className="small quiet">{rule.objects.join(', ')}</div>}
+      </td>
+      <td><HealthMark state={rule.severity} /></td>
+      <td>{firesText(rule)}</td>
+      <td className="right">
+        {!rule.defined && may(cluster, 'developer') && <a href={customizeAt(cluster.id, rule)} aria-label={`${t('alerts.rules.customize')}: ${name}`}>{t('alerts.rules.customize')}</a>}
+      </td>
+    </tr>
+  )
+}

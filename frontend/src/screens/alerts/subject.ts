@@ -1,0 +1,18 @@
+import type { Alert, AlertMute } from '../../api/types'
+import type { Subject } from '../../shared/health/describe'
+import { t } from '../../text'
+
+/** Splits KIND/NAME. */
+export function splitObject(object: string): { kind: string; name: string } {
+  const slash = object.indexOf('/')
+  return { kind: object.slice(0, Math.max(slash, 0)), name: object.slice(slash + 1) }
+}
+
+export const subjectOf = (alert: Alert): Subject => ({ ...alert, ...splitObject(alert.object) })
+
+/** Which alerts a mute covers. */
+export function scopeOf({ rule, object }: Pick<AlertMute, 'rule' | 'object'>): string {
+  if (rule && object) return t('alerts.scope.both', { rule, object })
+  if (rule) return t('alerts.scope.rule', { rule })
+  return object ? t('alerts.scope.object', { object }) : t('alerts.scope.all')
+}
