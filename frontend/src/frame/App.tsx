@@ -17,6 +17,7 @@ import { Blank, Loading, Shown } from '../shared/ui/states'
 import { t, useLanguage } from '../text'
 import { places } from './places'
 import { Shell } from './Shell'
+import { TabTitle } from './TabTitle'
 
 const Preferences = lazy(() => import('../screens/preferences/Preferences'))
 const About = lazy(() => import('../screens/about/About'))
@@ -37,6 +38,7 @@ export function App() {
   document.documentElement.lang = language
   return (
     <Shell key={language} clusters={clusters.data ?? []} cluster={cluster} route={route}>
+      <TabTitle clusters={clusters.data ?? []} cluster={cluster} />
       <Suspense fallback={<Loading />}>
         <Shown of={clusters}>{(list) => <Screen route={route} clusters={list} cluster={cluster} />}</Shown>
       </Suspense>

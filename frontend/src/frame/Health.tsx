@@ -1,24 +1,29 @@
-// How the cluster is, in the header: its state, the partners that are down, and how many
-// requests fail. What is wrong leads to what is behind it.
-import { failedOf } from '../api/failed'
-import { failedShare, fewer, healthOf, keepers, noticeable } from '../api/health'
-import { sees } from '../api/role'
+// The cluster's health in the header, with its most severe finding.
+import { clusterHealth } from '../api/findings'
+import { fewer, keepers } from '../api/health'
 import { useOverview } from '../api/status'
 import type { Cluster, Status } from '../api/types'
+import { titleOf } from '../shared/health/describe'
+import { HealthMark } from '../shared/health/HealthMark'
 import { keepText } from '../shared/nodes/Keepers'
-import { failedAt } from '../shared/router/behind'
 import { href } from '../shared/router/router'
 import { StateMark } from '../shared/ui/State'
-import { number, t } from '../text'
+import { t } from '../text'
 
 export function Health({ cluster }: { cluster: Cluster }) {
-  const status = useOverview(cluster, 10_000)?.status
+  const status = useOverview(cluster, 5_000)?.status
+  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={cluster.state} />
+  const { state, findings, omitted = 0 } = clusterHealth(status)
+  const [first] = findings
+  const others = findings.length + omitted - 1
   return (
     <>
-      <StateMark state={healthOf(cluster.state, status)} />
-      {status && cluster.state === 'up' && <Majority cluster={cluster} status={status} />}
-      {status && <PartnersDown cluster={cluster} status={status} />}
-      {status && cluster.state === 'up' && <Failing cluster={cluster} status={status} />}
+      <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map(titleOf).join('\n')}>
+        <HealthMark state={state} />
+        {first && <span className="cut">{titleOf(first)}</span>}
+        {others > 0 && <span className="badge">+{others}</span>}
+      </a>
+      <Majority cluster={cluster} status={status} />
     </>
   )
 }
@@ -30,31 +35,6 @@ function Majority({ cluster, status }: { cluster: Cluster; status: Status }) {
   return (
     <a className="state partners" data-state={keepers(group)} href={href(['c', cluster.id, 'odb'])} title={keepText(group, status.revision)}>
       <span className="cut">{group.majority ? t('shell.noSpare') : t('shell.noMajority')}</span>
-    </a>
-  )
-}
-
-function PartnersDown({ cluster, status }: { cluster: Cluster; status: Status }) {
-  const down = status.connections_down ?? []
-  const [first] = down
-  if (!first) return null
-  const to = down.length === 1 ? ['c', cluster.id, 'd', 'outgoing', first.name] : ['c', cluster.id, 'd', 'outgoing']
-  return (
-    <a className="state partners" data-state="down" href={href(to)} title={down.map((one) => `${one.name}: ${one.error ?? ''}`).join('\n')}>
-      <span className="cut">{down.length === 1 ? t('partner.isDown', { name: first.name }) : t('partner.areDown', { n: down.length })}</span>
-    </a>
-  )
-}
-
-/** The share of requests that failed, once it is noticeable. */
-function Failing({ cluster, status }: { cluster: Cluster; status: Status }) {
-  const recent = status.requests?.recent
-  const share = failedShare(status)
-  if (!recent || share < noticeable) return null
-  const to = sees(cluster, 'operator') ? failedAt(cluster.id) : href(['c', cluster.id, 'services'])
-  return (
-    <a className="state failing" data-state="down" href={to} title={t('shell.failing.help', { failed: failedOf(recent), n: recent.count })}>
-      <span className="cut">{t('shell.failing', { share: number(100 * share, share < 0.1 ? 1 : 0) })}</span>
     </a>
   )
 }

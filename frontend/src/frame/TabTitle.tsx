@@ -1,0 +1,47 @@
+// The browser tab's title, which shows an incident while the tab is in the background.
+import { useEffect } from 'react'
+import { clusterHealth } from '../api/findings'
+import { call } from '../api/http'
+import { useStatus } from '../api/status'
+import type { Cluster, List, Status } from '../api/types'
+import { t } from '../text'
+
+const hiddenRefreshMs = 30_000
+
+/** An unreachable cluster counts as one problem, because its findings are outdated. */
+function problemsOf(cluster: Cluster, status: Status | undefined): number {
+  if (cluster.state === 'down') return 1
+  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return 0
+  const { findings, omitted = 0 } = clusterHealth(status)
+  return findings.length + omitted
+}
+
+/** The title for the open cluster or, without one, for all clusters. `live` is the open cluster's latest status. */
+function tabTitle(clusters: readonly Cluster[], open: string | undefined, live?: Status): string {
+  const cluster = clusters.find((one) => one.id === open)
+  const n = (cluster ? [cluster] : clusters).reduce((sum, one) => sum + problemsOf(one, live ?? one.status?.status), 0)
+  return [n > 0 ? t('health.count', { n }) : '', cluster?.name ?? '', 'Signalbox'].filter(Boolean).join(' · ')
+}
+
+/** A hidden page neither renders nor polls, so the title then has its own slow poll. */
+export function TabTitle({ clusters, cluster }: { clusters: readonly Cluster[]; cluster: Cluster | undefined }): null {
+  const open = cluster?.id
+  const live = useStatus(open ?? '', cluster?.state === 'up' && !!cluster.signed_in_as, 5_000)
+  const title = tabTitle(clusters, open, live.data)
+  useEffect(() => {
+    document.title = title
+    const refresh = async () => {
+      const { items } = await call<List<Cluster>>('clusters')
+      document.title = tabTitle(items, open)
+    }
+    // After a failure the title stays; the page reports the error when it is visible again.
+    const timer = setInterval(() => { if (document.hidden) refresh().catch(() => undefined) }, hiddenRefreshMs)
+    const restore = () => { if (!document.hidden) document.title = title }
+    document.addEventListener('visibilitychange', restore)
+    return () => {
+      clearInterval(timer)
+      document.removeEventListener('visibilitychange', restore)
+    }
+  }, [title, open])
+  return null
+}
