@@ -39,7 +39,8 @@ type MessageAttempt struct {
 
 // Discard selects failed messages to resolve without processing them.
 type Discard struct {
-	IDs []string `json:"ids" jsonschema:"1 to 1000 IDs; a correlation ID selects its failed messages"`
+	IDs   []string      `json:"ids,omitempty" jsonschema:"at most 1000 IDs; a correlation ID selects its failed messages"`
+	Query *MessageQuery `json:"query,omitempty" jsonschema:"discard the matching unresolved messages, oldest first, instead of ids; limit and after apply to a single request"`
 }
 
 // Discarded is the result of discarding one message.
@@ -54,5 +55,6 @@ type Discarded struct {
 // DiscardedMessages are the results of one request.
 type DiscardedMessages struct {
 	Items    []Discarded `json:"items"`
+	Next     string      `json:"next,omitempty" jsonschema:"value of the query's after for the next page; absent on the last page"`
 	Coverage Coverage    `json:"coverage"`
 }

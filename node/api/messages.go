@@ -66,6 +66,8 @@ type MessageQuery struct {
 	After     string    `json:"after,omitempty" jsonschema:"next from the previous response"`
 
 	Unresolved bool `json:"unresolved,omitempty" jsonschema:"only failed messages that have not been resent or discarded"`
+
+	Cause string `json:"cause,omitempty" jsonschema:"only the messages of this failure group; implies unresolved"`
 }
 
 // Messages are those of all nodes that answered, the newest first.
@@ -143,6 +145,8 @@ type Resent struct {
 
 	Resolved bool   `json:"resolved,omitempty" jsonschema:"the message had already succeeded or been discarded before this request"`
 	Warning  string `json:"warning,omitempty" jsonschema:"the resend repeats work or differs from the original call"`
+
+	Message *Message `json:"message,omitempty" jsonschema:"the original message; only in a dry run"`
 }
 
 // ResentMessages is what became of the messages of one request.

@@ -70,6 +70,19 @@ func (s *Store) count(ctx context.Context) {
 // Any reports whether there were letters when they were last counted.
 func (s *Store) Any() bool { return len(*s.counts.Load()) > 0 }
 
+// Counts returns the number of letters by channel ID when they were last counted. The map must
+// not be modified.
+func (s *Store) Counts() map[string]int64 { return *s.counts.Load() }
+
+// Oldest returns the oldest letter of the channel with an ID; false if it has none.
+func (s *Store) Oldest(ctx context.Context, channelID string) (Letter, bool, error) {
+	rows, err := s.cfg.Letters.ListDeadLetters(ctx, odb.DeadLetterQuery{Channel: channelID, Oldest: true, Limit: 1})
+	if err != nil || len(rows) == 0 {
+		return Letter{}, false, err
+	}
+	return s.letterOf(rows[0]), true, nil
+}
+
 // byChannel returns the counts by channel name. Those of deleted channels are under "".
 func (s *Store) byChannel() map[string]int64 {
 	counts := map[string]int64{}

@@ -14,7 +14,21 @@ import (
 // them from the dead messages of their sources.
 func (l *Log) Discard(ctx context.Context, in api.Discard, by string) (api.DiscardedMessages, error) {
 	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: l.coverage()}
-	if len(in.IDs) == 0 || len(in.IDs) > mostResent {
+	switch {
+	case in.Query != nil && len(in.IDs) > 0:
+		return out, odb.Errorf(odb.Invalid, "discard messages", "", "ids and query cannot be combined")
+	case in.Query != nil:
+		q := *in.Query
+		q.Unresolved = true
+		found, err := l.selected(ctx, q)
+		if err != nil {
+			return out, err
+		}
+		out.Next, out.Coverage = found.Next, found.Coverage
+		for _, m := range found.Items {
+			in.IDs = append(in.IDs, m.ID)
+		}
+	case len(in.IDs) == 0 || len(in.IDs) > mostResent:
 		return out, odb.Errorf(odb.Invalid, "discard messages", "", "got %d ids; expected 1 to %d", len(in.IDs), mostResent)
 	}
 	until := time.Now().Add(longestResend)
@@ -95,5 +109,6 @@ func (l *Log) discardLocked(ctx context.Context, t *target, by string) (warning 
 	if err := l.mark(ctx, t.id, discardKey, by, api.Resent{ID: t.message.ID, Outcome: api.ResolvedByDiscard}); err != nil {
 		return "", fmt.Errorf("record the discard: %w", err)
 	}
+	l.open.recheck(t.message.Identity)
 	return warning, nil
 }

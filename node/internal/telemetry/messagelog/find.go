@@ -205,12 +205,13 @@ type matcher struct {
 	field   string // with text: its whole value, in content
 	content bool
 	calls   string // a connection; empty: any or none
+	cause   string // a failure group; empty: any or none
 	open    func(sealed, cid, side string) []byte
 }
 
 // newMatcher reads what is searched for.
 func (l *Log) newMatcher(q question) *matcher {
-	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, open: l.unseal}
+	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, cause: q.Cause, open: l.unseal}
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
@@ -276,6 +277,9 @@ func (m *matcher) mayHave(doc []byte) bool {
 func (m *matcher) matches(r *record, s *sqlite3.Stmt) bool {
 	called := func(e event) bool { return e.Kind == string(trace.Outgoing) && e.Name == m.calls }
 	if m.calls != "" && !slices.ContainsFunc(r.summary.Spans, called) {
+		return false
+	}
+	if m.cause != "" && r.cause().String() != m.cause {
 		return false
 	}
 	if m.text == "" && m.field == "" {

@@ -76,7 +76,7 @@ func attemptOf(m api.Message) attempt {
 // ownHistories returns this node's attempts, by identity.
 func (l *Log) ownHistories(ctx context.Context, q historyQuery) (map[string]history, error) {
 	l.catchUp(ctx)
-	q.Filter.After = ""
+	q.Filter.After, q.Filter.Cause = "", "" // a message has the cause of its row, not of earlier attempts
 	l.between(&q.Filter)
 	var ids []int64
 	found, alike := map[string]history{}, map[[2]string]int{}

@@ -14,6 +14,8 @@ const perTick = 1 << 11
 
 func firstID(at time.Time) int64 { return at.UnixMicro() * perTick }
 
+func timeOfID(id int64) time.Time { return time.UnixMicro(id / perTick).UTC() }
+
 // idOf returns the id of a message in the whole cluster.
 func idOf(id int64, tag string) string { return strconv.FormatInt(id, 36) + "-" + tag }
 

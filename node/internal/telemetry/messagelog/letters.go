@@ -87,6 +87,9 @@ func (l *Log) letterMatches(ctx context.Context, q question, d deadletter.Letter
 	if !q.admits(r) || m.calls != "" && !slices.Contains(d.Outgoing, m.calls) || !l.isNode(q.Node, d.Node) {
 		return false
 	}
+	if m.cause != "" && r.cause().String() != m.cause {
+		return false
+	}
 	if m.field == "" && strings.Contains(strings.ToLower(d.Error), m.text) {
 		return true
 	}

@@ -197,6 +197,10 @@ func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter questi
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [longestLook] has passed.
 func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
+	if err := checkCause(q.Cause); err != nil {
+		return api.Messages{}, err
+	}
+	q.Unresolved = q.Unresolved || q.Cause != ""
 	if q.Unresolved && len(q.Outcome) == 0 {
 		q.Outcome = []string{outcomes[failed], outcomes[refused]}
 	}
@@ -212,6 +216,9 @@ func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 		all := l.describeAll(ctx, part.Items, q, &out.Coverage)
 		for _, m := range part.Items {
 			if !isListed(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
+				continue
+			}
+			if q.Cause != "" && causeOfMessage(m).String() != q.Cause { // nodes of earlier releases ignore this filter
 				continue
 			}
 			if q.omitRefusedCalls && m.Outcome == outcomes[refused] && m.State == api.MessageRefused {

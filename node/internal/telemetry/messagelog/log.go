@@ -59,11 +59,15 @@ type Log struct {
 	waiting []*record
 	bytes   int64
 
+	open    openIndex
+	letters letterCounts
+
 	refused    ring
 	busy       sync.Map // ids of the attempts that are being resent or discarded
 	kept, lost atomic.Int64
 	disk       trouble
-	ask        chan func() // what the writing goroutine does for others
+	ask        chan func()   // what the writing goroutine does for others
+	opened     chan struct{} // closed when the store has its files
 	ended      chan struct{}
 }
 
@@ -73,7 +77,10 @@ func New(cfg Config) *Log {
 		cfg.Now = time.Now
 	}
 	cfg.Log = cfg.Log.With("component", "messages")
-	return &Log{cfg: cfg, tag: newTag(cfg.ID), store: &store{dir: cfg.Dir, now: cfg.Now, log: cfg.Log}, ask: make(chan func()), ended: make(chan struct{})}
+	return &Log{
+		cfg: cfg, tag: newTag(cfg.ID), store: &store{dir: cfg.Dir, now: cfg.Now, log: cfg.Log}, open: openIndex{byIdentity: map[string]*failure{}},
+		ask: make(chan func()), opened: make(chan struct{}), ended: make(chan struct{}),
+	}
 }
 
 // Apply takes what the configuration says of messages.
@@ -143,6 +150,7 @@ func (l *Log) Run(ctx context.Context) error {
 	l.store.mu.Lock()
 	l.store.files = found.files
 	l.store.mu.Unlock()
+	close(l.opened)
 	defer l.store.close()
 	trimmed := time.Time{}
 	tick := time.NewTicker(writeEvery)
@@ -230,6 +238,9 @@ func (l *Log) write(all []*record) error {
 				s.id = 0
 			}
 			return err
+		}
+		for _, s := range some {
+			l.open.observe(s.record, l.tag)
 		}
 	}
 	return nil

@@ -136,20 +136,22 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		}
 	}
 	if r.summary.Place != "" {
-		r.summary.Place = rootPlace(r.summary.Spans, trace.Root, r.summary.Place, r.summary.Error)
+		if origin := r.summary.origin(trace.Root); origin != nil {
+			r.summary.Place = origin.Place
+		}
 	}
 	return r
 }
 
-// rootPlace returns where an error began: in the service that was called last of those that
-// failed with the same one.
-func rootPlace(spans []event, parent int, place, why string) string {
-	for i, s := range slices.Backward(spans) {
-		if s.Parent == parent && s.Kind == string(trace.Service) && s.Error == why && s.Place != "" {
-			return rootPlace(spans, i, s.Place, why)
+// origin returns the span below parent where the error began: the innermost of the services that
+// failed with the same error. It is nil if there is none.
+func (s *summary) origin(parent int) *event {
+	for i, e := range slices.Backward(s.Spans) {
+		if e.Parent == parent && e.Kind == string(trace.Service) && e.Error == s.Error && e.Place != "" {
+			return cmp.Or(s.origin(i), &s.Spans[i])
 		}
 	}
-	return place
+	return nil
 }
 
 // cut copies a text, which may be a part of something larger, and keeps its beginning.

@@ -236,6 +236,9 @@ func (l *Log) ownResend(ctx context.Context, o order) (answer, error) {
 		return answer{Resent: same.Resent}, nil
 	}
 	out.Was, out.Service, out.Resolved = t.cid, t.summary.Service, t.settled() != ""
+	if o.DryRun {
+		out.Message = &t.message
+	}
 	switch {
 	case err != nil:
 	case o.Once && (t.message.Resolved || earlier.resolution() != nil): // a successful message is repeated once, too
@@ -277,5 +280,6 @@ func (l *Log) resendLocked(ctx context.Context, t *target, o order, out *api.Res
 	if err := l.mark(ctx, t.id, o.Key, o.By, *out); err != nil {
 		l.cfg.Log.WarnContext(ctx, "cannot record outcome of resent message", "cid", out.CID, "error", err)
 	}
+	l.open.recheck(t.message.Identity)
 	return err
 }

@@ -33,6 +33,9 @@ func (l *Log) resendLetter(ctx context.Context, key string, o order) answer {
 	if err == nil {
 		defer c.Release(ctx)
 		out.Was, out.Service = c.CID, c.Service
+		if o.DryRun {
+			out.Message = new(rowOfLetter(c.Letter))
+		}
 		if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == o.Key }); i >= 0 {
 			return answer{Resent: c.Resends[i].Result}
 		}

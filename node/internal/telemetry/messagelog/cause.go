@@ -1,0 +1,106 @@
+package messagelog
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// cause identifies a failure group. Nodes compare causes, so its derivation must not change.
+type cause [6]byte
+
+func (c cause) String() string { return hex.EncodeToString(c[:]) }
+
+// maxPattern is how much of an error determines its cause, in bytes after normalization.
+const maxPattern = 300
+
+func causeOf(service, channel, code, place, text string) cause {
+	if service != "" {
+		channel = ""
+	}
+	sum := sha256.Sum256([]byte(strings.Join([]string{service, channel, code, place, patternOf(text)}, "\x00")))
+	return cause(sum[:len(cause{})])
+}
+
+func (r *record) cause() cause {
+	s := &r.summary
+	return causeOf(s.Service, s.Channel, s.Code, s.Place, s.Error)
+}
+
+func causeOfMessage(m api.Message) cause {
+	return causeOf(m.Service, m.Channel, m.Code, m.Place, m.Error)
+}
+
+// checkCause accepts an empty filter and the ID of a failure group.
+func checkCause(text string) error {
+	if text != "" && (len(text) != 2*len(cause{}) || strings.Trim(text, "0123456789abcdef") != "") {
+		return odb.Errorf(odb.Invalid, "list messages", "", "cause is %.50q; expected the ID of a failure group, as listed by signalbox messages --groups", text)
+	}
+	return nil
+}
+
+// patternOf replaces the variable parts of an error with "*": quoted values, e-mail addresses and
+// words with a digit, which covers numbers, IDs, times and network addresses.
+func patternOf(text string) string {
+	var out strings.Builder
+	unclosed := "" // quotes that have no closing one, so that the rest is searched only once
+	for text != "" && out.Len() < maxPattern {
+		first, n := utf8.DecodeRuneInString(text)
+		switch {
+		case isWordPart(first):
+			n = wordLength(text)
+			if strings.ContainsAny(text[:n], "0123456789@") {
+				out.WriteByte('*')
+			} else {
+				out.WriteString(text[:n])
+			}
+		case strings.ContainsRune("\"'`", first) && !strings.ContainsRune(unclosed, first):
+			out.WriteRune(first)
+			if end := closingQuote(text); end > 0 {
+				n = end + 1
+				out.WriteByte('*')
+				out.WriteRune(first)
+			} else {
+				unclosed += string(first)
+			}
+		default:
+			out.WriteRune(first)
+		}
+		text = text[n:]
+	}
+	return out.String()
+}
+
+func isWordPart(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || r == '_' }
+
+// wordLength returns the length of the word that starts text. Punctuation between its parts, as
+// in 10.0.0.7:80, a UUID or "can't", belongs to it.
+func wordLength(text string) (n int) {
+	for i, r := range text {
+		switch {
+		case isWordPart(r):
+			n = i + utf8.RuneLen(r)
+		case i > n || !strings.ContainsRune("-.:,+@'", r):
+			return n
+		}
+	}
+	return n
+}
+
+// closingQuote returns the index of the quote that closes the one at the start of text, or 0.
+func closingQuote(text string) int {
+	for i := 1; i < len(text); i++ {
+		switch text[i] {
+		case '\\':
+			i++
+		case text[0]:
+			return i
+		}
+	}
+	return 0
+}

@@ -1,0 +1,251 @@
+package messagelog
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"sync"
+	"time"
+	"unique"
+
+	"signalbox.internal/node/api"
+)
+
+// openIndex holds this node's failures that may be unresolved, so that they can be counted without
+// reading the log. Writes add to it. [Log.refresh] loads older failures and removes resolved ones.
+type openIndex struct {
+	mu         sync.Mutex
+	byIdentity map[string]*failure
+
+	refreshing sync.Mutex
+	loadedTo   int64 // stored messages up to this id have been observed; guarded by refreshing
+}
+
+// failure is the last unsuccessful delivery of a message on this node.
+type failure struct {
+	id      int64
+	cause   cause
+	origin  unique.Handle[origin]
+	linked  *link // nil if it is the only attempt, so that its marks alone determine its state
+	resend  bool  // it represents the message only if the original has expired
+	pending bool  // not counted: it is linked and unchecked, or its job run has attempts left
+	due     int64 // when its state is next checked, as an id
+	changes int   // detects a change during a check
+}
+
+type origin struct{ transport, channel, service string }
+
+// link is what finds the other attempts at a message.
+type link struct{ cid, source string }
+
+const (
+	// Another node can resolve a linked failure, so it is checked again at intervals that grow with
+	// its age.
+	minRecheck = 2 * time.Second
+	maxRecheck = 30 * time.Second
+
+	// refreshTime bounds the work of one request on the index. The next request continues it.
+	refreshTime = 1500 * time.Millisecond
+	// recheckTime is the part of it in which failures are checked again without a known change.
+	recheckTime = 50 * time.Millisecond
+
+	marksPerRound = 5000
+)
+
+// observe updates the index with a stored attempt. Attempts may be observed twice and in any order.
+func (x *openIndex) observe(r *record, tag string) {
+	s := &r.summary
+	shared := s.sharedIdentity()
+	if !r.matters || r.handed || shared == "" && s.Resent != "" {
+		return
+	}
+	identity := cmp.Or(shared, idOf(r.id, tag))
+	needsAction := (r.outcome == failed || r.outcome == refused && !hasCaller(s.Transport)) && !s.Retrying && s.Letter == ""
+	var next *failure
+	if needsAction {
+		next = &failure{id: r.id, cause: r.cause(), origin: unique.Make(origin{s.Transport, s.Channel, s.Service}), resend: s.Resent != "", pending: shared != ""}
+	}
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	f := x.byIdentity[identity]
+	switch {
+	case f == nil && next == nil:
+		return
+	case f == nil:
+		f, x.byIdentity[identity] = next, next
+	case next != nil && !next.resend && (f.resend || next.id > f.id):
+		next.linked = f.linked
+		f, x.byIdentity[identity] = next, next
+	}
+	if f.linked == nil && shared != "" {
+		f.linked = &link{r.cid, s.Source}
+	}
+	f.due, f.changes = 0, f.changes+1
+}
+
+// recheck makes the next refresh check the state of a message.
+func (x *openIndex) recheck(identity string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if f := x.byIdentity[identity]; f != nil {
+		f.due, f.changes = 0, f.changes+1
+	}
+}
+
+// each visits the unresolved messages. visit must not retain f.
+func (x *openIndex) each(visit func(f *failure)) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	for _, f := range x.byIdentity {
+		if !f.pending {
+			visit(f)
+		}
+	}
+}
+
+// check is a copy of a failure whose state is being determined.
+type check struct {
+	failure
+	identity string
+}
+
+// due drops the failures that precede the id from or are no longer stored, and returns those to
+// check: the changed ones first.
+func (x *openIndex) due(s *store, from, now int64) (all []check) {
+	x.mu.Lock()
+	oldest := max(from, s.oldestFailure()) // under the lock, so that it covers every observed failure
+	maps.DeleteFunc(x.byIdentity, func(identity string, f *failure) bool {
+		if f.id >= oldest && f.due <= now {
+			all = append(all, check{*f, identity})
+		}
+		return f.id < oldest
+	})
+	x.mu.Unlock()
+	slices.SortFunc(all, func(a, b check) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(b.id, a.id)) })
+	return all
+}
+
+// settle records the state of a checked failure, unless it has changed meanwhile.
+func (x *openIndex) settle(c check, state string, now int64) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	f := x.byIdentity[c.identity]
+	switch {
+	case f == nil || f.id != c.id || f.changes != c.changes:
+	case state != api.MessageFailed && state != api.MessageRetrying:
+		delete(x.byIdentity, c.identity)
+	case f.linked == nil:
+		f.due = math.MaxInt64
+	default:
+		wait := min(max((now-f.id)/4, minRecheck.Microseconds()*perTick), maxRecheck.Microseconds()*perTick)
+		f.pending, f.due = state == api.MessageRetrying, now+wait
+	}
+}
+
+// refresh brings the index up to date. partial reports that it ran out of time.
+func (l *Log) refresh(ctx context.Context) (partial bool, err error) {
+	select {
+	case <-l.opened:
+	case <-ctx.Done():
+		return false, ctx.Err()
+	}
+	l.catchUp(ctx)
+	until := time.Now().Add(refreshTime)
+	l.open.refreshing.Lock()
+	defer l.open.refreshing.Unlock()
+	if err := l.loadOpen(ctx, until); err != nil {
+		return false, err
+	}
+	var retained question
+	l.between(&retained)
+	now, spent := firstID(l.cfg.Now()), time.Duration(0)
+	for part := range slices.Chunk(l.open.due(l.store, retained.From, now), marksPerRound) {
+		linked, err := l.checkMarks(part, now)
+		if err != nil {
+			return false, err
+		}
+		for round := range slices.Chunk(linked, mostPerRound) {
+			changed, start := round[0].due == 0, time.Now()
+			if start.After(until) || !changed && spent > recheckTime {
+				return changed || l.open.loadedTo != math.MaxInt64, nil
+			}
+			l.checkAttempts(ctx, round, now)
+			spent += time.Since(start)
+		}
+	}
+	return l.open.loadedTo != math.MaxInt64, nil
+}
+
+// loadOpen observes the failures that were stored before the node started, oldest first.
+func (l *Log) loadOpen(ctx context.Context, until time.Time) error {
+	for l.open.loadedTo != math.MaxInt64 && time.Now().Before(until) {
+		q := question{MessageQuery: api.MessageQuery{Unresolved: true, Limit: marksPerRound}, Oldest: true, From: l.open.loadedTo + 1, To: math.MaxInt64}
+		more, at, err := l.store.list(ctx, q, &matcher{}, func(r *record) { l.open.observe(r, l.tag) })
+		if err != nil {
+			return err
+		}
+		if l.open.loadedTo = at; !more {
+			l.open.loadedTo = math.MaxInt64
+		}
+	}
+	return nil
+}
+
+// oldestFailure returns the first id that retention has left on the shelf of failures.
+func (s *store) oldestFailure() int64 {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	oldest := int64(math.MaxInt64)
+	for _, f := range s.files {
+		if f.shelf == shelfMatters {
+			oldest = min(oldest, f.from)
+		}
+	}
+	return oldest
+}
+
+// checkMarks settles the failures whose marks determine their state, and returns the others.
+func (l *Log) checkMarks(all []check, now int64) (linked []check, err error) {
+	ids := make([]int64, len(all))
+	for i, c := range all {
+		ids[i] = c.id
+	}
+	marked, err := l.store.marksOf(ids...)
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range all {
+		switch {
+		case marked[c.id].resolution() != nil:
+			l.open.settle(c, api.MessageResolved, now)
+		case c.linked == nil:
+			l.open.settle(c, api.MessageFailed, now)
+		default:
+			linked = append(linked, c)
+		}
+	}
+	return linked, nil
+}
+
+// checkAttempts settles failures by their attempts on all nodes, as the list of messages does.
+func (l *Log) checkAttempts(ctx context.Context, all []check, now int64) {
+	ctx, cancel := context.WithTimeout(ctx, refreshTime)
+	defer cancel()
+	rows := make([]api.Message, len(all))
+	for i, c := range all {
+		o := c.origin.Value()
+		rows[i] = api.Message{
+			ID: idOf(c.id, l.tag), Identity: c.identity, CID: c.linked.cid, Source: c.linked.source, Transport: o.transport, Channel: o.channel, Outcome: outcomes[failed],
+		}
+	}
+	filter := question{MessageQuery: api.MessageQuery{Unresolved: true, Outcome: []string{outcomes[failed], outcomes[refused]}}}
+	histories := l.describeAll(ctx, rows, filter, &api.Coverage{})
+	for i, m := range rows {
+		if !isListed(m, histories[m.Identity], api.Coverage{}) {
+			m.State = "" // a later attempt or a dead letter represents the message
+		}
+		l.open.settle(all[i], m.State, now)
+	}
+}
