@@ -9,8 +9,8 @@ import type { MessageFilter } from '../../shared/router/behind'
 import { traceAt } from '../../shared/router/behind'
 import { go } from '../../shared/router/router'
 import { t } from '../../text'
-import { outcomes, outcomesOf, toggled } from './filter'
-import { outcomeText } from './words'
+import { outcomes, outcomesOf, toggled } from '../../shared/messages/filter'
+import { outcomeText } from '../../shared/messages/words'
 
 interface Props {
   cluster: Cluster

@@ -13,12 +13,12 @@ import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t, timeAs, took } from '../../text'
 import { Discard } from './Discard'
-import { filterOf, isOpen, optionsOf, wantedOf } from './filter'
+import { filterOf, isOpen, optionsOf, wantedOf } from '../../shared/messages/filter'
 import { Filters } from './Filters'
-import { LifeCycleMark, needsAction, stateOf } from './LifeCycle'
+import { LifeCycleMark, needsAction, stateOf } from '../../shared/messages/LifeCycle'
 import { useMessages } from './queries'
 import { SendAgain } from './SendAgain'
-import { OutcomeMark, titleOf } from './words'
+import { OutcomeMark, titleOf } from '../../shared/messages/words'
 
 /** A resend, or with discard the ids of messages to discard. */
 interface Action { ids?: string[]; query?: MessageQuery; discard?: string[]; done?: () => void }

@@ -11,10 +11,10 @@ import { Missing } from '../../shared/ui/Missing'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
-import { optionsOf } from './filter'
+import { optionsOf } from '../../shared/messages/filter'
 import { resend } from './queries'
-import { countsOf, newKey, sendAll, type Sent } from './sendAll'
-import { OutcomeMark } from './words'
+import { countsOf, newKey, sendAll, type Sent } from '../../shared/messages/sendAll'
+import { OutcomeMark } from '../../shared/messages/words'
 
 interface Props {
   cluster: Cluster

@@ -5,7 +5,7 @@ import { href } from '../../shared/router/router'
 import { most, Rest } from '../../shared/ui/Rest'
 import { t, took } from '../../text'
 import { type Row, timelineOf } from './timeline'
-import { kindText } from './words'
+import { kindText } from '../../shared/messages/words'
 
 export function Timeline({ cluster, spans, missing }: { cluster: Cluster; spans: readonly Span[]; missing: number }) {
   const { rows, took: whole } = timelineOf(spans)

@@ -14,12 +14,12 @@ import { Ago, At } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
 import { Content } from './Content'
 import { Discard } from './Discard'
-import { Attempts, LifeCycleMark, needsAction, Resolved } from './LifeCycle'
+import { Attempts, LifeCycleMark, needsAction, Resolved } from '../../shared/messages/LifeCycle'
 import { useTrace } from './queries'
 import { SendAgain } from './SendAgain'
 import { Timeline } from './Timeline'
 import { causeOf } from './timeline'
-import { kindText, OutcomeMark, titleOf } from './words'
+import { kindText, OutcomeMark, titleOf } from '../../shared/messages/words'
 
 export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: string; chosen: string | undefined }) {
   const trace = useTrace(cluster, cid)

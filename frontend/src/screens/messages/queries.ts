@@ -3,7 +3,7 @@ import { type InfiniteData, keepPreviousData, useInfiniteQuery, useQuery, useQue
 import { admin } from '../../api/queries'
 import type { Cluster, Definition, DiscardedMessages, List, MessageContent, Messages, Resend, ResentMessages, Trace } from '../../api/types'
 import type { MessageFilter } from '../../shared/router/behind'
-import { isOpen, searchOf, wantedOf } from './filter'
+import { isOpen, searchOf, wantedOf } from '../../shared/messages/filter'
 
 const enc = encodeURIComponent
 const pageLength = 200

@@ -1,7 +1,7 @@
 // The life cycle of a message: its state, how it was resolved, and its attempts.
 import type { Cluster, Message } from '../../api/types'
-import { traceAt } from '../../shared/router/behind'
-import { At } from '../../shared/ui/time'
+import { traceAt } from '../router/behind'
+import { At } from '../ui/time'
 import { type Key, t } from '../../text'
 import { OutcomeMark } from './words'
 
@@ -25,6 +25,9 @@ export function LifeCycleMark({ message }: { message: Message }) {
   if (!state) return null
   return <span className="life-cycle" data-state={stateOf(message)}><span aria-hidden>{state.sign}</span> {t(state.text)}</span>
 }
+
+/** The state of a message that needs or needed action, and otherwise its outcome. */
+export const StatusMark = ({ message }: { message: Message }) => (states[stateOf(message)] ? <LifeCycleMark message={message} /> : <OutcomeMark outcome={message.outcome} status={message.status} />)
 
 export function Resolved({ cluster, message: { resolution, cid } }: { cluster: Cluster; message: Message }) {
   if (!resolution) return null

@@ -1,8 +1,8 @@
 // Which messages are wanted: as the address has it, and as the API takes it.
 import { queryOf } from '../../api/queries'
 import type { MessageQuery } from '../../api/types'
-import { instantsOf } from '../../shared/list/range'
-import { type MessageFilter, messageFields } from '../../shared/router/behind'
+import { instantsOf } from '../list/range'
+import { type MessageFilter, messageFields } from '../router/behind'
 
 export const outcomes = ['done', 'failed', 'refused', 'slow'] as const
 export type Outcome = (typeof outcomes)[number]

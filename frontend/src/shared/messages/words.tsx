@@ -1,6 +1,7 @@
 // Outcomes of messages, and what is done for them: told by a sign and a word, not by colour alone.
 import type { Message } from '../../api/types'
 import { type Key, t } from '../../text'
+import './messages.css'
 
 const signs: Readonly<Record<string, string>> = { done: '✓', failed: '✕', refused: '⊘', skipped: '–', waiting: '…', processing: '…' }
 const outcomes: Readonly<Record<string, Key>> = {
@@ -22,9 +23,13 @@ const kinds: Readonly<Record<string, Key>> = {
 
 export const kindText = (kind: string): string => (kinds[kind] ? t(kinds[kind]) : kind)
 
-/** What a message is called where it has no name: its request, or what it was for. */
+/** Names a message by its request, file or job, or else by its channel or service. */
 export function titleOf(of: Pick<Message, 'method' | 'path' | 'channel' | 'service' | 'transport' | 'source'>): string {
   if (of.path) return [of.method, of.path].filter(Boolean).join(' ')
+  if (of.transport === 'scheduler' && of.source) return t('messages.job', { name: of.source })
   const file = of.transport === 'file' && of.source?.split('/')[0]
   return file ? `${file} (${of.channel})` : (of.channel ?? of.service ?? of.transport)
 }
+
+/** An error without the prefixes that every exception of a service has. */
+export const errorText = (error = ''): string => error.replace(/^(?:the service failed: )+(?:Error: )?(?=.)/, '')
