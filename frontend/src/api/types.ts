@@ -1151,6 +1151,41 @@ export interface Translated {
   code: string;
 }
 
+/** FailureGroup is the unresolved messages that share a cause: the service, the error code, the source line, and the error without its variable parts. */
+export interface FailureGroup {
+  /** ID of the group; the filter cause selects its messages */
+  cause: string;
+  /** the error, with numbers, IDs and quoted values replaced by * */
+  pattern: string;
+  /** number of unresolved messages */
+  count: number;
+  first: string;
+  last: string;
+  /** the newest message, which has the group's service, code and source line */
+  sample: Message;
+  /** the service that contains the source line: the sample's service, or one that it called */
+  source_service?: string;
+  /** hash of that service's package when the sample failed */
+  source_version?: string;
+}
+
+/** FailureGroupQuery selects failure groups; zero fields do not restrict. */
+export interface FailureGroupQuery {
+  service?: string;
+  cause?: string;
+}
+
+/** FailureGroups are the groups of all nodes that responded, the largest first. */
+export interface FailureGroups {
+  /** at most 200 */
+  items: FailureGroup[];
+  /** number of unresolved messages, including those of omitted groups */
+  total: number;
+  /** the counts are incomplete, because a node is still indexing its messages or reading them took too long */
+  partial?: boolean;
+  coverage: Coverage;
+}
+
 /** FiguresRange is what was counted in a length of time, on all nodes together. */
 export interface FiguresRange {
   scope: string;
@@ -1639,8 +1674,10 @@ export interface MessageAttempt {
 
 /** Discard selects failed messages to resolve without processing them. */
 export interface Discard {
-  /** 1 to 1000 IDs; a correlation ID selects its failed messages */
-  ids: string[];
+  /** at most 1000 IDs; a correlation ID selects its failed messages */
+  ids?: string[];
+  /** discard the matching unresolved messages, oldest first, instead of ids; limit and after apply to a single request */
+  query?: MessageQuery;
 }
 
 /** Discarded is the result of discarding one message. */
@@ -1657,6 +1694,8 @@ export interface Discarded {
 /** DiscardedMessages are the results of one request. */
 export interface DiscardedMessages {
   items: Discarded[];
+  /** value of the query's after for the next page; absent on the last page */
+  next?: string;
   coverage: Coverage;
 }
 
@@ -1778,6 +1817,8 @@ export interface MessageQuery {
   after?: string;
   /** only failed messages that have not been resent or discarded */
   unresolved?: boolean;
+  /** only the messages of this failure group; implies unresolved */
+  cause?: string;
 }
 
 /** Messages are those of all nodes that answered, the newest first. */
@@ -1879,6 +1920,8 @@ export interface Resent {
   resolved?: boolean;
   /** the resend repeats work or differs from the original call */
   warning?: string;
+  /** the original message; only in a dry run */
+  message?: Message;
 }
 
 /** ResentMessages is what became of the messages of one request. */
@@ -2581,6 +2624,51 @@ export interface Published {
 export interface Purged {
   /** number of deleted messages */
   messages: number;
+}
+
+/** TrialRequest runs undeployed code with the stored input of a message. */
+export interface TrialRequest {
+  package: Package;
+  /** message ID or correlation ID */
+  message: string;
+  /** let the code use real connections, topics and shared state; otherwise these operations are blocked */
+  live?: boolean;
+}
+
+/** Trial is the result of a [TrialRequest]. The message itself is unchanged. */
+export interface Trial {
+  /** done, failed, refused, blocked (the code needs live) or invalid (it does not compile) */
+  outcome: string;
+  /** the service that was called */
+  service?: string;
+  status?: number;
+  took_ms: number;
+  /** truncated to 64 KiB */
+  output?: Content;
+  code?: string;
+  error?: string;
+  /** file:line of the error */
+  place?: string;
+  /** the package that contains the source line */
+  package?: string;
+  /** the first 100 operations on connections, topics and shared state */
+  operations: TrialOperation[];
+  /** the first 100 lines that the code logged */
+  log: string[];
+  /** why the package does not compile */
+  messages: BuildMessage[];
+  /** how the call differs from the original */
+  warning?: string;
+}
+
+/** TrialOperation is an operation that a trial ran or blocked. */
+export interface TrialOperation {
+  /** such as sql.query */
+  operation: string;
+  /** name of the connection, topic or cache */
+  target?: string;
+  /** done, failed or blocked */
+  outcome: string;
 }
 
 /** Upgrade is the last change of the program that a node runs, while it ran. */
