@@ -98,6 +98,7 @@ export const jobs = {
   'jobs.run.done': 'erledigt',
   'jobs.run.failed': 'gescheitert',
   'jobs.run.help': '{service} wird sofort einmal aufgerufen. Der Zeitplan bleibt, wie er ist.',
+  'jobs.run.pending': 'Der Lauf von {name} ist nach einer Minute noch nicht beendet. Öffnen Sie den Job, um den Status zu sehen.',
   'jobs.run.planned': 'wartet',
   'jobs.run.skipped': 'ausgelassen',
   'jobs.run.started': 'läuft',

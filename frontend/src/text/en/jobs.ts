@@ -97,6 +97,7 @@ export const jobs = {
   'jobs.run.done': 'done',
   'jobs.run.failed': 'failed',
   'jobs.run.help': 'Calls {service} once, immediately. The schedule is not affected.',
+  'jobs.run.pending': 'The run of {name} has not finished after one minute. Open the job to see its status.',
   'jobs.run.planned': 'pending',
   'jobs.run.skipped': 'skipped',
   'jobs.run.started': 'running',

@@ -2,11 +2,13 @@ package demo
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net"
 	"net/http"
 	"slices"
+	"sync"
 	"time"
 
 	"signalbox.internal/odb"
@@ -17,6 +19,9 @@ import (
 const (
 	partnerAddr = "127.0.0.1:11224"
 	partnerName = "demo.partner" // the definition that leads to it
+
+	generatorName = "demo.generator" // the traffic generator's connection, which shares that address
+	trafficJob    = "demo.traffic"
 )
 
 // Config is what the demo needs of the node that shows it.
@@ -29,13 +34,16 @@ type Config struct {
 	Apply    func(context.Context, odb.ChangeSet) (odb.Revision, error)
 	Changed  func(ctx context.Context, revision int64) error // returns when it is in force
 	Audit    func(odb.AuditEntry)
+	Traffic  func() string // URL of the node's traffic port
+	Runs     func(context.Context, odb.RunQuery) ([]odb.Run, error)
 }
 
 // Demo is the demo on a node: the partner's stand-in and what is deployed.
 type Demo struct {
-	cfg      Config
-	listener net.Listener
-	server   *http.Server
+	cfg       Config
+	listener  net.Listener
+	server    *http.Server
+	generator *generator
 }
 
 // Open takes the partner's port.
@@ -51,7 +59,10 @@ func Open(ctx context.Context, cfg Config) (*Demo, error) {
 			return nil, fmt.Errorf("open the demo: %w", err)
 		}
 	}
-	return &Demo{cfg: cfg, listener: l, server: &http.Server{Handler: NewPartner(), ReadHeaderTimeout: 10 * time.Second}}, nil
+	partner := newPartner(time.Now)
+	g := newGenerator(cfg.Traffic, partner)
+	partner.mux.Handle("POST /v1/traffic", g)
+	return &Demo{cfg: cfg, listener: l, generator: g, server: &http.Server{Handler: partner, ReadHeaderTimeout: 10 * time.Second}}, nil
 }
 
 // Close lets go of the partner's port.
@@ -60,8 +71,13 @@ func (d *Demo) Close() error { return d.listener.Close() }
 // Partner is the URL of the partner's API.
 func (d *Demo) Partner() string { return "http://" + d.listener.Addr().String() }
 
-// Run serves the partner until ctx ends.
+// Run serves the partner and runs the traffic generator until ctx ends.
 func (d *Demo) Run(ctx context.Context) error {
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	wg.Go(func() { d.generator.run(ctx) })
 	defer context.AfterFunc(ctx, func() { _ = d.server.Close() })()
 	if err := d.server.Serve(d.listener); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serve the demo's partner: %w", err)
@@ -78,6 +94,7 @@ func (d *Demo) Install(ctx context.Context) error {
 		return err
 	}
 	snap := d.cfg.Snapshot()
+	d.resumeTraffic(ctx, snap)
 	docs, err := Documents(d.Partner())
 	if err != nil {
 		return err
@@ -89,7 +106,7 @@ func (d *Demo) Install(ctx context.Context) error {
 		case !exists && !hasServices(doc, snap):
 		case !exists:
 			wanted = append(wanted, doc)
-		case doc.Name == partnerName && doc.Kind == "outgoing":
+		case (doc.Name == partnerName || doc.Name == generatorName) && doc.Kind == "outgoing":
 			if doc, err = withAddress(doc, current); err != nil {
 				return err
 			}
@@ -106,6 +123,24 @@ func (d *Demo) Install(ctx context.Context) error {
 	}
 	d.cfg.Audit(odb.AuditEntry{Actor: actor.Name, Source: actor.Source, Action: "installDemo", Outcome: odb.AuditDone, Revision: rev.Revision})
 	return d.cfg.Changed(ctx, rev.Revision)
+}
+
+// resumeTraffic continues a session that a restart interrupted, because the job's last run
+// still reports it. A session that cannot be read is not worth failing the start for.
+func (d *Demo) resumeTraffic(ctx context.Context, snap *odb.Snapshot) {
+	job, ok := snap.Get("job", trafficJob)
+	if !ok {
+		return
+	}
+	runs, err := d.cfg.Runs(ctx, odb.RunQuery{Job: job.ID, States: []odb.RunState{odb.RunDone}, Limit: 1})
+	var s session
+	if err != nil || len(runs) == 0 || json.Unmarshal([]byte(runs[0].Output), &s) != nil {
+		return
+	}
+	select {
+	case d.generator.sessions <- s:
+	case <-ctx.Done():
+	}
 }
 
 // hasServices reports whether all services that a definition names are there. A package that

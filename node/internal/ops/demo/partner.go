@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -33,6 +34,8 @@ type Partner struct {
 	mu   sync.Mutex
 	fail int // calls that will still be refused
 	down bool
+
+	outage atomic.Bool // like down, but controlled by the traffic generator
 }
 
 // NewPartner returns a partner without shipments.
@@ -53,7 +56,7 @@ func (p *Partner) ServeHTTP(w http.ResponseWriter, r *http.Request) { p.mux.Serv
 // failing answers 503 in place of h while there are failures left to simulate.
 func (p *Partner) failing(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		if !p.takeFailure() {
+		if !p.outage.Load() && !p.takeFailure() {
 			h(w, r)
 			return
 		}
@@ -102,7 +105,7 @@ func (p *Partner) health(w http.ResponseWriter, _ *http.Request) {
 	p.mu.Lock()
 	down := p.down
 	p.mu.Unlock()
-	if down {
+	if down || p.outage.Load() {
 		refuse(w, http.StatusServiceUnavailable, "simulated outage")
 		return
 	}
