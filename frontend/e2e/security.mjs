@@ -94,7 +94,7 @@ export default async function security(kit) {
   })
   await step('certificates tell when they end', async () => {
     await at('/keys')
-    await heading('Certificates and keys')
+    await heading('Keys and CA')
     await page.getByText('matches the saved fingerprint').waitFor()
     assert.equal(await page.getByRole('table', { name: 'Node certificates' }).getByRole('row').count(), kit.up.nodes.length + 1)
     await look('security-certificates')
@@ -136,7 +136,7 @@ export default async function security(kit) {
     await look('security-access-viewer')
     for (const name of ['Audit log', 'Accounts', 'Backup', 'Plan and apply']) assert.equal(await page.getByRole('navigation').getByRole('link', { name, exact: true }).count(), 0, name)
     await at('/odb')
-    await heading('ODB')
+    await heading('Database')
     assert.equal(await button('Check now').count(), 0)
     await at('/history')
     await page.locator('.entry > summary').first().click()

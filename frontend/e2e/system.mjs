@@ -169,7 +169,7 @@ async function storage(kit) {
     const id = await kit.add(moving, 'Moving')
     await kit.on(id, async () => {
       await at('/odb')
-      await heading('ODB')
+      await heading('Database')
       await button('Check now').click()
       await page.getByRole('table', { name: 'Check' }).waitFor()
       await look('system-odb')

@@ -1,8 +1,11 @@
 import { Fragment } from 'react'
 import { useFixed } from '../api/queries'
 import { Dialog } from '../shared/ui/Dialog'
+import { kindTitle } from '../shared/ui/kinds'
 import { type Key, t } from '../text'
-import { places } from './places'
+import { kindKeys, places } from './places'
+
+type Shortcut = [keys: string[], action: string]
 
 const general: [string[], Key][] = [
   [['Ctrl', 'K'], 'keys.palette'],
@@ -25,17 +28,24 @@ const general: [string[], Key][] = [
 export function KeySheet({ onClose }: { onClose: () => void }) {
   const fixed = useFixed()
   const list: Key[] = ['keys.switcher', 'keys.nth', 'home.title'] // what only a list of clusters has
-  const all: [string[], Key][] = [...general.filter(([, what]) => !fixed || !list.includes(what)), ...places.map((place): [string[], Key] => [['g', place.key], place.title])]
+  const pages: Shortcut[] = [
+    ...places.map((place): Shortcut => [['g', place.key], t(place.title)]),
+    ...[...kindKeys].map(([kind, key]): Shortcut => [['g', key], kindTitle(kind)]),
+  ]
   return (
-    <Dialog onClose={onClose} title={t('keys.title')}>
-      <div className="keys">
-        {all.map(([keys, what]) => (
-          <Fragment key={what}>
-            <span>{keys.map((key) => <kbd key={key} style={{ marginRight: 4 }}>{key}</kbd>)}</span>
-            <span>{t(what)}</span>
-          </Fragment>
-        ))}
+    <Dialog onClose={onClose} title={t('keys.title')} size="xl" yOffset="4vh">
+      <div className="key-sheet">
+        <Shortcuts list={general.filter(([, what]) => !fixed || !list.includes(what)).map(([keys, what]) => [keys, t(what)])} />
+        <Shortcuts list={pages.toSorted(([, a], [, b]) => a.localeCompare(b))} />
       </div>
     </Dialog>
+  )
+}
+
+function Shortcuts({ list }: { list: Shortcut[] }) {
+  return (
+    <div className="keys">
+      {list.map(([keys, what]) => <Fragment key={keys.join(' ')}><span>{keys.map((key) => <kbd key={key}>{key}</kbd>)}</span><span>{what}</span></Fragment>)}
+    </div>
   )
 }

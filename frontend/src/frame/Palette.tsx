@@ -7,21 +7,25 @@ import * as z from 'zod/mini'
 import { admin, allDefinitions, useFixed } from '../api/queries'
 import { may, sees } from '../api/role'
 import type { Cluster, Kind, List } from '../api/types'
-import { best } from '../shared/list/fuzzy'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
 import { traceAt } from '../shared/router/behind'
 import { appLink, openLink } from '../shared/router/link'
 import { go, href } from '../shared/router/router'
 import { commandLine } from '../shared/ui/command'
 import { copyText } from '../shared/ui/copy'
+import { kindName, kindTitle } from '../shared/ui/kinds'
 import { useStored } from '../shared/ui/store'
-import { t } from '../text'
+import { optionalText, t, useLanguage } from '../text'
 import { addressOf, places } from './places'
+import { search } from './search'
+import { entryOf } from './sections'
 
 interface Item {
   title: string
   hint: string
   to: string
+  /** Other words that users search for. */
+  synonyms?: string | undefined
   run?: () => void
   words?: Words | undefined
   of?: Cluster | undefined
@@ -56,7 +60,7 @@ export function Palette({ clusters, cluster, only, onClose }: Props) {
   const start: Item[] = only ? items : [...recent.flatMap((one) => known.get(one.to) ?? []), ...items.filter((item) => !recent.some((one) => one.to === item.to))]
   const link = linkItem(typed)
   const trace = cidItem(typed, cluster)
-  const objectsFound = best(typed, start, (item) => item.title + ' ' + item.hint, limit)
+  const objectsFound = search(typed, start, limit)
   const found = link ? [link] : trace?.sure ? [trace.item] : trace ? [...objectsFound, trace.item] : objectsFound
   const active = Math.min(at, Math.max(found.length - 1, 0))
   useEffect(() => {
@@ -85,7 +89,7 @@ export function Palette({ clusters, cluster, only, onClose }: Props) {
         }}
       />
       <div className="options" role="listbox" id="palette" ref={list} aria-label={t('palette.found')}>
-        {found.length === 0 && <p className="quiet" style={{ padding: 12 }}>{t('list.nothing')}</p>}
+        {found.length === 0 && <p className="quiet" style={{ padding: 'var(--sb-3)' }}>{t('list.nothing')}</p>}
         {found.map((item, i) => (
           <div key={item.to + item.title} id={`palette-${i}`} role="option" aria-selected={i === active} onClick={() => run(item)} onMouseMove={() => setAt(i)}>
             <span className="grow cut">{item.title}</span><span className="quiet small cut">{item.hint}</span>
@@ -115,25 +119,32 @@ function cidItem(typed: string, cluster: Cluster | undefined): { item: Item; sur
 function acts(cluster: Cluster | undefined, fixed: boolean): Item[] {
   const general = fixed ? [] : [{ title: t('home.title'), hint: 'g h', to: href([]) }, { title: t('add.title'), hint: '', to: href(['add']) }, { title: t('drift.title'), hint: '', to: href(['compare']) }, { title: t('prefs.title'), hint: '', to: href(['preferences']) }, { title: t('prefs.import'), hint: '', to: href(['add'], { by: 'file' }) }, { title: t('about.title'), hint: '', to: href(['about']) }]
   if (!cluster) return general
-  const mine = places.filter((place) => sees(cluster, place.role)).map((place) => ({ title: t(place.title), hint: `${cluster.name} · g ${place.key}`, to: addressOf(place, cluster) }))
+  const mine = places.filter((place) => sees(cluster, place.role)).map((place) => ({ title: t(place.title), hint: `${cluster.name} · g ${place.key}`, to: addressOf(place, cluster), synonyms: optionalText(`synonyms.place.${place.id || 'overview'}`) }))
   return [...mine, ...general]
 }
 
 /** Every definition of the clusters that can be asked now, and making a new one of each kind. */
 function useObjects(clusters: Cluster[]): Item[] {
+  const language = useLanguage()
   const open = clusters.filter((cluster) => cluster.state === 'up' && cluster.signed_in_as)
   const answers = useQueries({
-    queries: open.map((cluster) => ({ queryKey: ['c', cluster.id, 'palette', cluster.read_only], staleTime: 60_000, queryFn: ({ signal }: { signal: AbortSignal }) => readObjects(cluster, signal) })),
+    queries: open.map((cluster) => ({ queryKey: ['c', cluster.id, 'palette', cluster.read_only, language], staleTime: 60_000, queryFn: ({ signal }: { signal: AbortSignal }) => readObjects(cluster, signal) })),
   })
   return answers.flatMap((answer) => answer.data ?? [])
+}
+
+/** Tells a list of definitions from the screen of the same name, such as Services. */
+function listTitle(kind: Kind): string {
+  const id = `d/${kind.name}`
+  return entryOf(id) === id ? kindTitle(kind) : `${kindTitle(kind)}: ${t('shell.definitions')}`
 }
 
 async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[]> {
   const kinds = (await admin<List<Kind>>(cluster.id, 'kinds', { signal })).items
   const lists = await Promise.all(kinds.map((kind) => allDefinitions(cluster.id, kind.name, signal)))
   return kinds.flatMap((kind, i) => [
-    { title: kind.title, hint: `${cluster.name} · ${t('shell.definitions')}`, to: href(['c', cluster.id, 'd', kind.name]) },
-    ...(may(cluster, 'developer') ? [{ title: t('definition.new', { kind: kind.title }), hint: cluster.name, to: href(['c', cluster.id, 'new', kind.name]) }] : []),
-    ...(lists[i] ?? []).map((one) => ({ title: one.name, hint: `${kind.title} · ${cluster.name}`, to: href(['c', cluster.id, 'd', kind.name, one.name]) })),
+    { title: listTitle(kind), hint: cluster.name, to: href(['c', cluster.id, 'd', kind.name]), synonyms: optionalText(`synonyms.kind.${kind.name}`) },
+    ...(may(cluster, 'developer') ? [{ title: t('definition.new', { kind: kindName(kind) }), hint: cluster.name, to: href(['c', cluster.id, 'new', kind.name]) }] : []),
+    ...(lists[i] ?? []).map((one) => ({ title: one.name, hint: `${kindName(kind)} · ${cluster.name}`, to: href(['c', cluster.id, 'd', kind.name, one.name]) })),
   ])
 }

@@ -1,22 +1,24 @@
 // The frame around every screen: band, bar, strip of the connection, navigation.
-import { Button, Menu } from '@mantine/core'
-import { Fragment, type ReactNode, useState } from 'react'
-import { useFixed, useKinds } from '../api/queries'
+import './frame.css'
+import { Button } from '@mantine/core'
+import { X } from 'lucide-react'
+import { type ReactNode, useState } from 'react'
+import { useFixed } from '../api/queries'
 import { sees } from '../api/role'
 import type { Cluster } from '../api/types'
 import { go, href, type Route } from '../shared/router/router'
 import { dismiss, useNotices } from '../shared/ui/notice'
 import { Ago, For } from '../shared/ui/time'
-import { type Language, languages, setLanguage, t } from '../text'
-import { looks, useLook } from '../theme/mode'
-import { Health } from './Health'
+import { t } from '../text'
 import { KeyringStrip } from './KeyringStrip'
 import { useKeys } from './keys'
 import { KeySheet } from './KeySheet'
 import { LockStrip } from './LockStrip'
+import { Navigation } from './Navigation'
 import { Palette } from './Palette'
-import { addressOf, type Group, groups, places } from './places'
+import { addressOf, kindKeys, places } from './places'
 import { ClusterAgain, PageAgain } from './Reconnect'
+import { type Overlay, TopBar } from './TopBar'
 import { Boundary } from './window/Boundary'
 import { AppNotice } from './window/Notice'
 import { Window } from './window/Window'
@@ -29,7 +31,7 @@ interface Props {
 }
 
 export function Shell({ clusters, cluster, route, children }: Props) {
-  const [open, setOpen] = useState<'palette' | 'switcher' | 'help'>()
+  const [open, setOpen] = useState<Overlay>()
   const fixed = useFixed()
   useKeys({
     palette: () => setOpen('palette'),
@@ -39,6 +41,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
       if (key === 'h') go(href([]))
       const place = places.find((one) => one.key === key)
       if (place && cluster && sees(cluster, place.role)) go(addressOf(place, cluster))
+      for (const [kind, own] of kindKeys) if (own === key && cluster) go(href(['c', cluster.id, 'd', kind]))
     },
     cluster: (n) => {
       const one = clusters[n - 1]
@@ -47,9 +50,11 @@ export function Shell({ clusters, cluster, route, children }: Props) {
   })
   return (
     <div className="shell">
-      {cluster?.protected ? <div className="band">{t('shell.protected', { name: cluster.name })}</div> : <span hidden />}
-      <Bar clusters={clusters} cluster={cluster} onOpen={setOpen} />
-      <div className="strips"><AppNotice /><PageAgain /><LockStrip /><KeyringStrip />{cluster && <Connection cluster={cluster} />}</div>
+      <header>
+        {cluster?.protected && <div className="band">{t('shell.protected', { name: cluster.name })}</div>}
+        <TopBar clusters={clusters} cluster={cluster} onOpen={setOpen} />
+        <div className="strips"><AppNotice /><PageAgain /><LockStrip /><KeyringStrip />{cluster && <Connection cluster={cluster} />}</div>
+      </header>
       {cluster?.signed_in_as && <Navigation cluster={cluster} route={route} />}
       <main className={'main' + (cluster?.signed_in_as ? '' : ' wide')} id="main" tabIndex={-1}><Boundary at={route.path.join('/')}>{children}</Boundary></main>
       {open === 'help' && <KeySheet onClose={() => setOpen(undefined)} />}
@@ -57,49 +62,6 @@ export function Shell({ clusters, cluster, route, children }: Props) {
       <Window clusters={clusters} cluster={cluster} onOpen={setOpen} />
       <Notices />
     </div>
-  )
-}
-
-function Bar({ clusters, cluster, onOpen }: { clusters: Cluster[]; cluster: Cluster | undefined; onOpen: (what: 'palette' | 'switcher' | 'help') => void }) {
-  const [look, setLook] = useLook()
-  const fixed = useFixed()
-  const named = cluster && <><span className="dot" style={{ background: cluster.colour || 'var(--sb-accent)' }} /><span className="cut">{cluster.name}</span>{cluster.environment && <span className="tag">{cluster.environment}</span>}{cluster.tag && <span className="tag">{cluster.tag}</span>}</>
-  return (
-    <header className="bar">
-      <a href={href([])} className="row" style={{ fontWeight: 700, color: 'inherit' }} title={fixed ? t('place.overview') : t('home.title')}>
-        <img src="./icon.svg" width={22} height={22} alt="" /> Signalbox
-      </a>
-      {fixed
-        ? <span className="row" style={{ fontWeight: 600, minWidth: 0 }}>{named}</span>
-        : <button type="button" className="switch" aria-haspopup="dialog" onClick={() => onOpen('switcher')}>{named ?? <span>{t('shell.choose', { n: clusters.length })}</span>}<span aria-hidden>▾</span></button>}
-      {cluster && <Health cluster={cluster} />}
-      {cluster?.read_only && <span className="tag">{t('shell.readOnly')}</span>}
-      <button type="button" className="switch find" aria-haspopup="dialog" onClick={() => onOpen('palette')}>{t('shell.find')} <kbd>Ctrl K</kbd></button>
-      <Menu position="bottom-end">
-        <Menu.Target><Button variant="default">{t('shell.menu')}</Button></Menu.Target>
-        <Menu.Dropdown>
-          <Menu.Label>{t('shell.look')}</Menu.Label>
-          {looks.map((one) => <Menu.Item key={one} role="menuitemradio" aria-checked={look === one} onClick={() => setLook(one)} rightSection={look === one ? '✓' : ''}>{t(`look.${one}`)}</Menu.Item>)}
-          <Menu.Label>{t('shell.language')}</Menu.Label>
-          {(Object.keys(languages) as Language[]).map((one) => <Menu.Item key={one} lang={one} onClick={() => setLanguage(one)}>{String(languages[one]['language.name'])}</Menu.Item>)}
-          <Menu.Divider />
-          <Menu.Item onClick={() => onOpen('help')} rightSection={<kbd>?</kbd>}>{t('keys.title')}</Menu.Item>
-          {!fixed && ownList()}
-        </Menu.Dropdown>
-      </Menu>
-    </header>
-  )
-}
-
-/** What there is where a list of clusters is kept. */
-function ownList() {
-  return (
-    <>
-      <Menu.Item component="a" href={href(['add'])}>{t('add.title')}</Menu.Item>
-      <Menu.Item component="a" href={href(['compare'])}>{t('drift.title')}</Menu.Item>
-      <Menu.Item component="a" href={href(['preferences'])}>{t('prefs.title')}</Menu.Item>
-      <Menu.Item component="a" href={href(['about'])}>{t('about.title')}</Menu.Item>
-    </>
   )
 }
 
@@ -117,34 +79,6 @@ function Connection({ cluster }: { cluster: Cluster }) {
   )
 }
 
-function Navigation({ cluster, route }: { cluster: Cluster; route: Route }) {
-  const kinds = useKinds(cluster.id)
-  const fixed = useFixed()
-  const [, , section, kind] = route.path
-  const current = (yes: boolean) => (yes ? ('page' as const) : undefined)
-  const placed = (group: Group | undefined) => places.filter((place) => place.group === group && sees(cluster, place.role)).map((place) => (
-    <a key={place.id} href={addressOf(place, cluster)} aria-current={current((section ?? '') === place.id)}>{t(place.title)}</a>
-  ))
-  return (
-    <nav className="nav" aria-label={t('shell.nav')}>
-      {placed(undefined)}
-      {kinds.data && <h2>{t('shell.definitions')}</h2>}
-      {kinds.data?.map((one) => (
-        <a key={one.name} href={href(['c', cluster.id, 'd', one.name])} aria-current={current((section === 'd' || section === 'new') && kind === one.name)}>
-          <span className="cut">{one.title}</span><span className="quiet small">{one.count}</span>
-        </a>
-      ))}
-      {groups.map((group) => {
-        const links = placed(group)
-        return links.length > 0 && <Fragment key={group}><h2>{t(`place.group.${group}`)}</h2>{links}</Fragment>
-      })}
-      <h2>{t('shell.connection')}</h2>
-      <a href={href(['c', cluster.id, 'sign-in'])} aria-current={current(section === 'sign-in')}><span className="cut">{cluster.signed_in_as}</span><span className="quiet small">{cluster.role}</span></a>
-      {!fixed && <a href={href(['c', cluster.id, 'settings'])} aria-current={current(section === 'settings')}>{t('settings.title')}</a>}
-    </nav>
-  )
-}
-
 function Notices() {
   const notices = useNotices()
   return (
@@ -153,7 +87,7 @@ function Notices() {
         <div key={one.id} className={'box row' + (one.bad ? ' bad' : '')}>
           <span className="grow">{one.text}</span>
           {one.act && <Button variant="default" onClick={() => { dismiss(one.id); one.act?.run() }}>{one.act.label}</Button>}
-          <button type="button" className="close" aria-label={t('action.close')} onClick={() => dismiss(one.id)}>✕</button>
+          <button type="button" className="close" aria-label={t('action.close')} onClick={() => dismiss(one.id)}><X size={14} aria-hidden /></button>
         </div>
       ))}
     </div>

@@ -5,7 +5,7 @@ import { createRoot } from 'react-dom/client'
 import { afterEach, expect, it, vi } from 'vitest'
 import type { AppInfo, Cluster } from '../api/types'
 import { App } from './App'
-import { type Place, places } from './places'
+import { kindKeys, type Place, places } from './places'
 import { eventually } from '../testkit'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true
@@ -19,13 +19,13 @@ const cluster: Cluster = {
   state: 'up', since: at, seen: at, addresses: [], signed_in_as: 'ann', role: 'operator',
 }
 
-/** Answers what the frame asks; the poll for changes stays open. */
+/** Answers what the frame asks; the poll for changes and the status request stay open. */
 function serve(role: string) {
   const app: AppInfo = { mode: 'node', version: 'test', fixed: true }
   const answers: Record<string, unknown> = { app, clusters: { items: [{ ...cluster, role }] } }
   vi.stubGlobal('fetch', (input: string) => {
     const path = input.replace(/^.*\/?api\//, '')
-    if (path.startsWith('events')) return new Promise(() => undefined)
+    if (path.startsWith('events') || path.endsWith('/status')) return new Promise(() => undefined)
     return Promise.resolve(Response.json(answers[path] ?? { items: [] }))
   })
   ends.push(() => vi.unstubAllGlobals())
@@ -48,7 +48,7 @@ async function open(address: string) {
 /** What CONTRIBUTING.md says of a new screen: the screen, and its line. */
 function addScreen() {
   const Weather = ({ cluster: of }: { cluster: Cluster }) => <h1>The weather over {of.name}</h1>
-  const line: Place = { id: 'weather', group: 'system', title: 'about.title', key: 'w', role: 'operator', screen: Weather }
+  const line: Place = { id: 'weather', title: 'about.title', key: '9', role: 'operator', screen: Weather }
   places.push(line)
   ends.push(() => places.splice(places.indexOf(line), 1))
 }
@@ -62,7 +62,7 @@ it('a new screen is a line: it has its address, its link, its key and its role',
   expect(link?.getAttribute('href')).toBe('#/c/bench/weather')
   await act(async () => { location.hash = '#/c/bench/nowhere' })
   await until(() => expect(main()).toContain('Not found'))
-  await act(async () => { for (const key of 'gw') dispatchEvent(new KeyboardEvent('keydown', { key })) })
+  await act(async () => { for (const key of 'g9') dispatchEvent(new KeyboardEvent('keydown', { key })) })
   await until(() => expect(main()).toBe('The weather over Test bench'))
 })
 
@@ -76,7 +76,7 @@ it('who may not see a screen has no link to it, and hears who may', async () => 
 })
 
 it('places have keys of their own, and none has that of home', () => {
-  const keys = places.map((place) => place.key)
+  const keys = [...places.map((place) => place.key), ...kindKeys.values()]
   expect(keys).toEqual([...new Set(keys)])
   expect(keys).not.toContain('h')
 })

@@ -6,14 +6,9 @@ import { ClusterHome } from '../screens/overview/Overview'
 import { href, type Route } from '../shared/router/router'
 import type { Key } from '../text'
 
-/** The headings of the navigation; places without one stand above them all. */
-export type Group = 'configuration' | 'security' | 'system'
-export const groups: Group[] = ['configuration', 'security', 'system']
-
 export interface Place {
   /** The first part of its address within the cluster; what follows is the screen's own. */
   id: string
-  group?: Group
   title: Key
   /** After g; unique. */
   key: string
@@ -22,10 +17,13 @@ export interface Place {
   screen: ComponentType<{ cluster: Cluster; route: Route }>
 }
 
-/** In the order of the navigation. */
+/** sections.ts arranges these in the navigation. */
 export const places: Place[] = [
   { id: '', title: 'place.overview', key: 'o', role: 'viewer', screen: ClusterHome },
   { id: 'alerts', title: 'place.alerts', key: 'w', role: 'viewer', screen: lazy(() => import('../screens/alerts/Alerts')) },
+  { id: 'timeline', title: 'place.timeline', key: '1', role: 'viewer', screen: lazy(() => import('../screens/alerts/Timeline')) },
+  { id: 'alert-rules', title: 'place.alertRules', key: '2', role: 'viewer', screen: lazy(() => import('../screens/alerts/Rules')) },
+  { id: 'notifiers', title: 'place.notifiers', key: '3', role: 'viewer', screen: lazy(() => import('../screens/alerts/Notifiers')) },
   { id: 'flow', title: 'place.flow', key: 'f', role: 'viewer', screen: lazy(() => import('../screens/flow/FlowMap')) },
   { id: 'guide', title: 'place.guide', key: 'z', role: 'developer', screen: lazy(() => import('../screens/guide/Guide')) },
   { id: 'messages', title: 'place.messages', key: 'm', role: 'operator', screen: lazy(() => import('../screens/messages/Messages')) },
@@ -37,15 +35,18 @@ export const places: Place[] = [
   { id: 'nodes', title: 'place.nodes', key: 'n', role: 'viewer', screen: lazy(() => import('../screens/nodes/Nodes')) },
   { id: 'balancer', title: 'place.balancer', key: 'l', role: 'viewer', screen: lazy(() => import('../screens/balancer/Balancer')) },
   { id: 'state', title: 'place.state', key: 'v', role: 'operator', screen: lazy(() => import('../screens/state/State')) },
-  { id: 'history', group: 'configuration', title: 'place.history', key: 'r', role: 'viewer', screen: lazy(() => import('../screens/history/History')) },
-  { id: 'apply', group: 'configuration', title: 'place.apply', key: 'p', role: 'developer', screen: lazy(() => import('../screens/apply/Apply')) },
-  { id: 'export', group: 'configuration', title: 'place.export', key: 'e', role: 'viewer', screen: lazy(() => import('../screens/export/Export')) },
-  { id: 'access', group: 'security', title: 'place.access', key: 'y', role: 'viewer', screen: lazy(() => import('../screens/access/Access')) },
-  { id: 'audit', group: 'security', title: 'place.audit', key: 'a', role: 'admin', screen: lazy(() => import('../screens/audit/Audit')) },
-  { id: 'accounts', group: 'security', title: 'place.accounts', key: 'u', role: 'admin', screen: lazy(() => import('../screens/accounts/Accounts')) },
-  { id: 'keys', group: 'security', title: 'place.keys', key: 'k', role: 'viewer', screen: lazy(() => import('../screens/keys/Keys')) },
-  { id: 'backup', group: 'system', title: 'place.backup', key: 'b', role: 'admin', screen: lazy(() => import('../screens/backup/Backup')) },
-  { id: 'odb', group: 'system', title: 'place.odb', key: 'd', role: 'viewer', screen: lazy(() => import('../screens/odb/Odb')) },
+  { id: 'history', title: 'place.history', key: 'r', role: 'viewer', screen: lazy(() => import('../screens/history/History')) },
+  { id: 'apply', title: 'place.apply', key: 'p', role: 'developer', screen: lazy(() => import('../screens/apply/Apply')) },
+  { id: 'export', title: 'place.export', key: 'e', role: 'viewer', screen: lazy(() => import('../screens/export/Export')) },
+  { id: 'access', title: 'place.access', key: 'y', role: 'viewer', screen: lazy(() => import('../screens/access/Access')) },
+  { id: 'audit', title: 'place.audit', key: 'a', role: 'admin', screen: lazy(() => import('../screens/audit/Audit')) },
+  { id: 'accounts', title: 'place.accounts', key: 'u', role: 'admin', screen: lazy(() => import('../screens/accounts/Accounts')) },
+  { id: 'keys', title: 'place.keys', key: 'k', role: 'viewer', screen: lazy(() => import('../screens/keys/Keys')) },
+  { id: 'backup', title: 'place.backup', key: 'b', role: 'admin', screen: lazy(() => import('../screens/backup/Backup')) },
+  { id: 'odb', title: 'place.odb', key: 'd', role: 'viewer', screen: lazy(() => import('../screens/odb/Odb')) },
 ]
+
+/** Definition lists that have a key after g. */
+export const kindKeys = new Map([['channel', 'c'], ['outgoing', 'x']])
 
 export const addressOf = (place: Place, cluster: Cluster) => href(place.id ? ['c', cluster.id, place.id] : ['c', cluster.id])

@@ -47,6 +47,9 @@ export function t(key: Key, args: Args = {}): string {
   return fill(languages[language][key], args, language)
 }
 
+/** The text of a key that is built from server data and may therefore be missing. */
+export const optionalText = (key: string): string | undefined => (Object.hasOwn(en, key) ? t(key as Key) : undefined)
+
 /** The plain texts whose keys begin so, for who cannot ask for one by one. */
 export function texts(prefix: string): Record<string, string> {
   const plain = Object.entries(languages[language]).filter((pair): pair is [string, string] => pair[0].startsWith(prefix) && typeof pair[1] === 'string')

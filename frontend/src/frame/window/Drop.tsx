@@ -72,7 +72,7 @@ export function Drop({ clusters, cluster, byWindow, given, onTaken }: Props) {
           <p className="quiet">{asked.kind === 'package' ? t('drop.package', { name: asked.opened.root || (asked.opened.files[0]?.name ?? '') }) : t('drop.definitions', { n: asked.opened.files.length })}</p>
           <div style={{ display: 'grid', gap: 4 }}>
             {targets.map((one, i) => (
-              <button key={one.id} type="button" className="switch" data-autofocus={i === 0 || undefined} onClick={() => send(one, asked)}>
+              <button key={one.id} type="button" className="card row drop-target" data-autofocus={i === 0 || undefined} onClick={() => send(one, asked)}>
                 <span className="dot" style={{ background: one.colour || 'var(--sb-accent)' }} /><span className="grow cut" style={{ textAlign: 'left' }}>{one.name}</span>
                 {one.environment && <span className="tag">{one.environment}</span>}<span className="quiet small">{t(`state.${one.state}`)}</span>
               </button>

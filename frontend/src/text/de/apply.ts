@@ -33,5 +33,5 @@ export const apply = {
   'apply.same': 'Die Konfiguration ist bei Revision {revision} schon so.',
   'apply.unfit': '{path}: keine Definitionen',
   'apply.unread': 'nicht lesbar',
-  'place.apply': 'Planen und anwenden',
+  'place.apply': 'Planen & anwenden',
 } satisfies Record<keyof typeof en, Text>

@@ -20,7 +20,7 @@ export const audit = {
   'audit.stranger': 'unbekannt',
   'audit.subject': 'Was',
   'audit.verify': 'Prüfung',
-  'place.audit': 'Protokoll',
+  'place.audit': 'Audit-Log',
   'verify.bad': 'Etwas wurde verändert',
   'verify.entries': { one: '{n} Eintrag geprüft', other: '{n} Einträge geprüft' },
   'verify.fault.audit': 'Prüfprotokoll, Eintrag {n}: {why}',

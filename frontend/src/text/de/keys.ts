@@ -32,7 +32,7 @@ export const keys = {
   'keys.serial': 'Seriennummer',
   'keys.traffic': 'Verkehr',
   'keys.yours': 'Ihre Sache',
-  'place.keys': 'Zertifikate und Schlüssel',
+  'place.keys': 'Schlüssel und CA',
   'sealing.begun': 'Ein Schlüsselwechsel wurde begonnen und nicht beendet. Nehmen Sie ihn wieder auf.',
   'sealing.confirm': 'Ein neuer Schlüssel entsteht, und jedes versiegelte Geheimnis der Konfiguration wird damit neu versiegelt, in einigen Revisionen. Alte Schlüssel bleiben für frühere Revisionen, bis sie vergessen werden.',
   'sealing.done': { one: '{n} Definition ist mit dem neuen Schlüssel versiegelt.', other: '{n} Definitionen sind mit dem neuen Schlüssel versiegelt.' },

@@ -53,5 +53,5 @@ export const odb = {
   'odb.worst.fault': 'Es gibt Fehler',
   'odb.worst.ok': 'Alles in Ordnung',
   'odb.worst.warning': 'Es läuft, aber nicht so gut oder sicher, wie es könnte',
-  'place.odb': 'ODB',
+  'place.odb': 'Datenbank',
 } satisfies Record<keyof typeof en, Text>

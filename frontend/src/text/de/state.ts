@@ -18,7 +18,7 @@ export const state = {
   'dictionary.title': 'Wörterbücher',
   'dictionary.translate': 'Übersetzen',
   'dictionary.try': 'Was ein Dienst bekommt',
-  'place.state': 'Gemeinsamer Zustand',
+  'place.state': 'Geteilter Zustand',
   'state.again': 'Neu lesen',
   'state.conflict': 'Es wurde inzwischen geändert und nicht überschrieben.',
   'state.count': { one: '{n} Eintrag', other: '{n} Einträge' },

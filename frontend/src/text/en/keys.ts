@@ -31,7 +31,7 @@ export const keys = {
   'keys.serial': 'Serial number',
   'keys.traffic': 'traffic',
   'keys.yours': 'manual',
-  'place.keys': 'Certificates and keys',
+  'place.keys': 'Keys and CA',
   'sealing.begun': 'A key rotation was started but not completed. Resume it to finish.',
   'sealing.confirm': 'Generates a new key and re-encrypts every secret stored in the configuration, which may take several revisions. Old keys are retained for earlier revisions until you delete them.',
   'sealing.done': { one: '{n} definition was re-encrypted with the new key.', other: '{n} definitions were re-encrypted with the new key.' },

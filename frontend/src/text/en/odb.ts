@@ -52,5 +52,5 @@ export const odb = {
   'odb.worst.fault': 'Errors found',
   'odb.worst.ok': 'No problems found',
   'odb.worst.warning': 'Working, with performance or safety warnings',
-  'place.odb': 'ODB',
+  'place.odb': 'Database',
 } satisfies Record<string, Text>

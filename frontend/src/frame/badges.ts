@@ -1,0 +1,24 @@
+// Assigns health findings to the navigation entries where they can be investigated.
+import type { Finding } from '../api/types'
+import { entryOf } from './sections'
+
+const byCondition = new Map([['unresolved', 'messages'], ['backlog', 'queues'], ['odb', 'odb'], ['backup_age', 'backup'], ['redis', 'd/redis']])
+
+/** Candidate entries, the most specific first. */
+function candidates({ condition, kind }: Finding): (string | undefined)[] {
+  const ofKind = kind === 'node' || kind === 'cluster' ? 'nodes' : entryOf(`d/${kind}`)
+  return [condition === 'certificate' && kind === 'node' ? 'keys' : byCondition.get(condition), ofKind]
+}
+
+const fires = (finding: Finding, now: number) => !finding.no_alert && (!finding.for_seconds || now - Date.parse(finding.since) >= 1000 * finding.for_seconds)
+
+/** Findings by entry id. Each counts for one visible entry, and for Alerts once it has lasted long enough to fire. */
+export function findingsByEntry(findings: readonly Finding[], visible: ReadonlySet<string>, now: number): Map<string, Finding[]> {
+  const found = new Map([...visible].map((id): [string, Finding[]] => [id, []]))
+  for (const finding of findings) {
+    const id = candidates(finding).find((one) => one !== undefined && visible.has(one))
+    if (id !== undefined) found.get(id)?.push(finding)
+    if (fires(finding, now)) found.get('alerts')?.push(finding)
+  }
+  return found
+}
