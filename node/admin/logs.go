@@ -17,6 +17,7 @@ func (a *API) logRoutes() []route {
 				{"cid", "string", "filter by correlation ID", false},
 				{"level", "string", "minimum level: debug, info, warn or error", false},
 				{"component", "string", "filter by component", false},
+				{"service", "string", "filter by service", false},
 				{"q", "string", "case-insensitive text to find anywhere in the line", false},
 				{"from", "string", "start of the time range, inclusive (" + timeHelp + ")", false},
 				{"to", "string", "end of the time range, exclusive (" + timeHelp + ")", false},
@@ -34,7 +35,7 @@ func (a *API) logs(c *call) (any, error) {
 	query := c.URL.Query()
 	q := api.LogQuery{
 		Node: query.Get("node"), CID: query.Get("cid"), Level: query.Get("level"), Component: query.Get("component"), Search: query.Get("q"),
-		Before: query.Get("before"), After: query.Get("after"),
+		Service: query.Get("service"), Before: query.Get("before"), After: query.Get("after"),
 	}
 	switch q.Level {
 	case "", "debug", "info", "warn", "error":

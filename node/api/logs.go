@@ -34,6 +34,7 @@ type LogQuery struct {
 	Before    string // older of an answer: the newest lines before those that it had
 	After     string // cursor of an answer: the oldest lines since
 	Wait      bool   // with After: wait up to 20 s for a line
+	Service   string // only lines whose field "service" has this value
 }
 
 // LogLines are those of all nodes that answered, the oldest first.

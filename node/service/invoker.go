@@ -31,6 +31,7 @@ type Config struct {
 	Timeout  time.Duration // of services that name none; 0 means 30s
 	MaxDepth int           // of nested invokes; 0 means 32
 	Spool    *Spool        // stores blobs; nil means the system's temporary directory
+	Uses     UseObserver   // nil observes nothing
 }
 
 // Invoker runs calls and everything that belongs around them.
@@ -43,12 +44,13 @@ type Invoker struct {
 	timeout  time.Duration
 	maxDepth int
 	spool    *Spool
+	uses     UseObserver
 }
 
 // NewInvoker returns an invoker for the services of cfg.Registry.
 func NewInvoker(cfg Config) *Invoker {
 	return &Invoker{
-		registry: cfg.Registry, host: cfg.Host, observer: cfg.Observer, tracer: cfg.Tracer, spool: cfg.Spool,
+		registry: cfg.Registry, host: cfg.Host, observer: cfg.Observer, tracer: cfg.Tracer, spool: cfg.Spool, uses: cfg.Uses,
 		log:     cmp.Or(cfg.Log, slog.Default()).With("component", "service"),
 		timeout: cmp.Or(cfg.Timeout, 30*time.Second), maxDepth: cmp.Or(cfg.MaxDepth, 32),
 	}
@@ -116,8 +118,10 @@ func (i *Invoker) nested(ctx context.Context, parent *Call, name string, input [
 		if c.effects != nil && OutcomeUnknown(err) {
 			c.NoteEffect()
 		}
+		parent.NoteUse(UseService, name, err)
 		return nil, err
 	}
+	parent.NoteUse(UseService, name, nil)
 	return out, nil
 }
 

@@ -7,10 +7,32 @@ import "slices"
 // a cache or dictionary is the kind of its definition.
 const UseService = "service"
 
+// UseTopic is the kind of a topic to which a service publishes.
+const UseTopic = "topic"
+
+// UseObserver is told of each completed call from a service to another service, a topic or an
+// outgoing connection. It must not block.
+type UseObserver interface {
+	// ServiceUsed reports a call. kind is as in [Use]; status is that of the error, or 0.
+	ServiceUsed(caller, kind, name string, status int)
+}
+
+// NoteUse reports a completed call of this service to the invoker's [UseObserver].
+func (c *Call) NoteUse(kind, name string, err error) {
+	if c == nil || c.inv == nil || c.inv.uses == nil {
+		return
+	}
+	status := 0
+	if err != nil {
+		status = AsError(err).HTTPStatus()
+	}
+	c.inv.uses.ServiceUsed(c.Service, kind, name, status)
+}
+
 // Use is a place in a service's code where it calls another service or an outgoing
 // connection. Name is empty when the code makes it up as it runs.
 type Use struct {
-	Kind   string // UseService, or the group of operations
+	Kind   string // UseService, UseTopic, or the group of operations
 	Name   string
 	File   string // of the package; empty when it is not known
 	Line   int    // from 1; 0 when it is not known

@@ -21,7 +21,7 @@ type LogLines = api.LogLines
 func (c *Client) Logs(ctx context.Context, q LogQuery) (LogLines, error) {
 	v := url.Values{}
 	for name, value := range map[string]string{
-		"node": q.Node, "cid": q.CID, "level": q.Level, "component": q.Component, "q": q.Search, "before": q.Before, "after": q.After,
+		"node": q.Node, "cid": q.CID, "level": q.Level, "component": q.Component, "service": q.Service, "q": q.Search, "before": q.Before, "after": q.After,
 	} {
 		set(v, name, value)
 	}

@@ -53,6 +53,7 @@ definition.`,
 	f.StringVar(&l.query.CID, "cid", "", "filter by correlation ID")
 	f.StringVar(&l.query.Level, "level", "", "minimum level: debug, info, warn or error")
 	f.StringVar(&l.query.Component, "component", "", "filter by component")
+	f.StringVar(&l.query.Service, "service", "", "filter by service")
 	f.StringVar(&l.query.Node, "node", "", "filter by node")
 	f.StringVar(&l.query.Search, "search", "", "filter by text (case-insensitive)")
 	f.IntVarP(&l.query.Limit, "count", "n", 100, "number of lines to show when --since is not set")

@@ -1,6 +1,7 @@
 package logstore
 
 import (
+	"encoding/json"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ type question struct {
 	CID       string    `json:"cid,omitempty"`
 	Level     string    `json:"level,omitempty"`
 	Component string    `json:"component,omitempty"`
+	Service   string    `json:"service,omitempty"`
 	Search    string    `json:"search,omitempty"`
 	From      time.Time `json:"from,omitzero"`
 	To        time.Time `json:"to,omitzero"`
@@ -28,10 +30,21 @@ func (q *question) wants(l *numbered) bool {
 		return false
 	case q.Level != "" && weigh(l.Level) < weigh(q.Level):
 		return false
-	case !q.during(l.At):
+	case !q.during(l.At), !isAbout(l.LogLine, q.Service):
 		return false
 	}
 	return q.Search == "" || contains(l, strings.ToLower(q.Search))
+}
+
+// isAbout reports whether a line belongs to a service. An empty name matches every line.
+func isAbout(l api.LogLine, service string) bool {
+	if service == "" {
+		return true
+	}
+	var fields struct {
+		Service string `json:"service"`
+	}
+	return json.Unmarshal(l.Fields, &fields) == nil && fields.Service == service
 }
 
 // during reports whether a time is within what was asked for.

@@ -63,7 +63,13 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 			return api.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
 		}
 	}
-	out := r.ask(ctx, q, at)
+	ask := func(ctx context.Context) api.LogLines {
+		out := r.ask(ctx, q, at)
+		// Nodes of earlier releases ignore the service filter.
+		out.Items = slices.DeleteFunc(out.Items, func(l api.LogLine) bool { return !isAbout(l, q.Service) })
+		return out
+	}
+	out := ask(ctx)
 	if len(out.Items) > 0 || out.More || !q.Wait || q.After == "" {
 		return out, nil
 	}
@@ -72,7 +78,7 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 	for ctx.Err() == nil && len(out.Items) == 0 && !out.More {
 		at, _ = readCursor(out.Cursor, false) // our own
 		r.waitForAny(ctx, q.Node, at)
-		out = r.ask(context.WithoutCancel(ctx), q, at)
+		out = ask(context.WithoutCancel(ctx))
 	}
 	return out, nil
 }
@@ -189,7 +195,7 @@ func (r *Reader) askEach(ctx context.Context, node string, q func(member.View) q
 // questionOf is what a node is asked. One that the cursor does not know goes by the time.
 func questionOf(q api.LogQuery, at cursor, id string, limit int, onward bool) question {
 	out := question{
-		CID: q.CID, Level: q.Level, Component: q.Component, Search: q.Search, From: q.From, To: q.To, Limit: limit, Onward: onward,
+		CID: q.CID, Level: q.Level, Component: q.Component, Service: q.Service, Search: q.Search, From: q.From, To: q.To, Limit: limit, Onward: onward,
 	}
 	switch n, known := at.Nodes[id]; {
 	case q.After != "" && known:

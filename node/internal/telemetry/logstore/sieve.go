@@ -25,6 +25,9 @@ func newSieve(q *question) *sieve {
 	if isPlain(q.Component) && q.Component != nobody {
 		s.has = append(s.has, []byte(`"component":"`+q.Component+`"`))
 	}
+	if isPlain(q.Service) {
+		s.has = append(s.has, []byte(`"service":"`+q.Service+`"`))
+	}
 	if isPlain(q.Search) {
 		s.search = []byte(strings.ToLower(q.Search))
 	}

@@ -60,8 +60,10 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 		return nil, err
 	}
 	name := args.Target()
+	group, _, _ := strings.Cut(op.name, ".")
 	c, err := m.acquireFor(args, op.types)
 	if err != nil {
+		call.NoteUse(group, name, err)
 		noteOutage(call, name, err)
 		return nil, err
 	}
@@ -74,6 +76,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	call.Exchange.SetPeer(span, c.peer)
 	start := m.metrics.begin(c)
 	result, err := op.Run(call.Exchange.Within(ctx, span), c.link, call, args)
+	call.NoteUse(group, name, err)
 	if err == nil {
 		if !op.Passive {
 			c.tracker.up()

@@ -46,6 +46,7 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
 	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, originOf(c, span)) //nolint:contextcheck // Lead only writes headers
 	c.Exchange.End(span, service.AsError(err).Fault())
+	c.NoteUse(service.UseTopic, odb.CleanName(in.Topic), err)
 	return out, err
 }
 

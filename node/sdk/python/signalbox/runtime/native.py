@@ -51,8 +51,8 @@ class Native(Adapter):
         method, owner, first = node.func.attr, _last_name(node.func.value), node.args[0]
         if owner == "conn" and hasattr(Connections, method):
             yield method, first
-        elif owner in ("ctx", "context") and method in ("invoke", "cache", "dictionary"):
-            yield "service" if method == "invoke" else method, first
+        elif owner in ("ctx", "context") and method in ("invoke", "publish", "cache", "dictionary"):
+            yield {"invoke": "service", "publish": "topic"}.get(method, method), first
         elif owner in ("ctx", "context") and method == "parallel":
             calls = first.elts if isinstance(first, ast.List | ast.Tuple) else [getattr(first, "elt", first)]
             yield from (("service", c.elts[0]) for c in calls if isinstance(c, ast.Tuple) and c.elts)

@@ -1,0 +1,26 @@
+package client
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+)
+
+// Flow is an alias for [api.Flow].
+type Flow = api.Flow
+
+// FlowNode is an alias for [api.FlowNode].
+type FlowNode = api.FlowNode
+
+// FlowEdge is an alias for [api.FlowEdge].
+type FlowEdge = api.FlowEdge
+
+// FlowTraffic is an alias for [api.FlowTraffic].
+type FlowTraffic = api.FlowTraffic
+
+// Flow returns the graph of the cluster's message flows with its recent traffic.
+func (c *Client) Flow(ctx context.Context) (Flow, error) {
+	var out Flow
+	err := c.get(ctx, path("flow"), nil, &out)
+	return out, err
+}
