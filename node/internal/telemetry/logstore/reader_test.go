@@ -1,6 +1,7 @@
 package logstore
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -11,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 )
 
@@ -119,5 +121,31 @@ func TestFollow(t *testing.T) {
 	page, err = all[0].reader.Lines(t.Context(), api.LogQuery{After: cursor, Wait: true})
 	if want := []string{"two news"}; err != nil || !slices.Equal(messages(page), want) {
 		t.Errorf("waited for: %+v, %v, want %q", page, err, want)
+	}
+}
+
+func TestServiceFilterAlsoCoversEarlierReleases(t *testing.T) {
+	t.Parallel()
+	nodes := peertest.New(t, "new", "old")
+	var readers []*Reader
+	for i, n := range nodes {
+		book := Open(t.TempDir())
+		readers = append(readers, &Reader{Book: book, Nodes: n.Nodes})
+		book.levelOf(nobody).Store(int64(slog.LevelInfo))
+		log := slog.New(book.Handler(slog.DiscardHandler))
+		log.Info(fmt.Sprint("wanted ", i), "service", "orders")
+		log.Info("another service", "service", "orders.create", "fields", map[string]string{"service": "orders"})
+		log.Info("no service")
+	}
+	nodes[1].Mux.HandleFunc("POST /logs", peer.Take(func(_ context.Context, q question) (answer, error) {
+		q.Service = ""
+		return readers[1].Book.find(q), nil
+	}))
+	page, err := readers[0].Lines(t.Context(), api.LogQuery{Service: "orders"})
+	if err != nil || len(page.Items) != 2 || page.Items[0].Message != "wanted 0" || page.Items[1].Message != "wanted 1" {
+		t.Errorf("got %q, %v; want the one matching line of each node", messages(page), err)
+	}
+	if own := readers[0].Book.find(question{Service: "orders", Limit: 1}); len(own.Lines) != 1 || own.Lines[0].Message != "wanted 0" {
+		t.Errorf("a node returns %+v; the limit must apply after the filter", own.Lines)
 	}
 }
