@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/clusterview"
 	"signalbox.internal/node/internal/ops/demo"
+	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/rolling"
@@ -123,6 +124,8 @@ type Node struct {
 	lastGood  *lastgood.State // from an earlier life of the node; nil: there is none
 	metrics   *prometheus.Registry
 	recorder  *stats.Recorder
+	edges     *flowmap.Counter
+	flow      *flowmap.Map
 	spool     *service.Spool
 	book      *logstore.Book
 	logs      *logstore.Reader // of all nodes

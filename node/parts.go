@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/ops/demo"
+	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -66,7 +67,7 @@ func (n *Node) parts() []any {
 		// What follows the configuration: what is referred to before what refers to it.
 		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
-		n.engine, n.python, n.audit, n.access, n.book, n.recorder, stats.Refusals(n.refused),
+		n.engine, n.python, n.audit, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
 		stats.Spool{Of: n.spool},
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
@@ -127,7 +128,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	n.tokens = oauth.New(oauth.Config{Secrets: n.sealer, Leases: n.store, Cursors: n.durable, Now: n.clock.Now, Log: n.log})
 	n.onClose(n.tokens.Close)
 	n.letters = deadletter.New(deadletter.Config{Letters: n.durable, Leases: n.store})
-	n.registry, n.tracer = service.NewRegistry(), trace.New()
+	n.registry, n.tracer, n.edges = service.NewRegistry(), trace.New(), flowmap.NewCounter()
 	n.outgoing, err = outgoing.New(outgoing.Config{
 		Node: n.cfg.Name, Secrets: n.sealer, Credentials: n.security, Tokens: n.tokens, Services: n.registry, Observer: n.recorder, Now: n.clock.Now, Log: n.log, Registerer: n.metrics,
 		Connectors: all.Connectors(all.Config{
@@ -156,7 +157,7 @@ func (n *Node) openServices(context.Context) (err error) {
 	}
 	n.spool = datadir.NewSpool(n.cfg.Dir, n.cfg.SpoolSize)
 	n.invoker = service.NewInvoker(service.Config{
-		Registry: n.registry, Host: host, Observer: n.observer(), Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
+		Registry: n.registry, Host: host, Observer: n.observer(), Uses: n.edges, Tracer: n.tracer, Log: n.log, Timeout: n.cfg.ServiceTimeout, Spool: n.spool,
 	})
 	return n.openEngines() //nolint:contextcheck // the engines end with their Close
 }

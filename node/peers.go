@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/clusterview"
+	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/recovery"
@@ -81,6 +82,7 @@ func (n *Node) openCluster(context.Context) error {
 		},
 		Recorder: n.recorder, Figures: n.figures, Outgoings: n.outgoing, Balancer: n.balancer, Requests: n.access, Leader: n.schedule.Leader, LastTick: n.schedule.LastTick, Restart: n.Restart, Rotated: n.mesh.Follow, Redis: n.redisState, Floating: n.floating.View, Log: n.log,
 	})
+	n.flow = flowmap.New(flowmap.Config{Counter: n.edges, Nodes: n.peers, Services: n.registry, Snapshot: n.rec.Snapshot, Consumers: n.cluster.Consumers, Subscriptions: n.topics.Subscriptions})
 	n.secretSync = keysync.NewSecrets(keysync.SecretsConfig{
 		Ring: n.keyring, Nodes: n.peers, Refresh: n.roster.Refresh, Snapshot: n.rec.Snapshot, Taken: n.rec.Hint, Log: n.log,
 	})
@@ -114,6 +116,7 @@ func (n *Node) peerRoutes() http.Handler {
 	n.schedule.Handle(mux)
 	n.messages.Handle(mux)
 	n.logs.Handle(mux)
+	n.flow.Handle(mux)
 	n.diagnosis.Handle(mux)
 	n.state.Handle(mux)
 	n.topics.Handle(mux)

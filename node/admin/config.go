@@ -38,6 +38,8 @@ type Config struct {
 	Problems func() []odb.Problem
 	// Consumers returns the condition of the channels that consume messages. It may be nil.
 	Consumers func(ctx context.Context) api.Consumers
+	// Flow returns the graph of message flows. It may be nil.
+	Flow func(ctx context.Context) api.Flow
 
 	// LastAccess is accounts and tokens as they were last read; they count while the
 	// ODB is away. nil, as a function or as what it returns: nobody but the node's
