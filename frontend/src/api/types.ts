@@ -1240,6 +1240,67 @@ export interface FiguresPoint {
   p99_ms: number;
 }
 
+/** Flow is the graph of a cluster's message flows, with its recent traffic. */
+export interface Flow {
+  /** sorted by kind and name */
+  nodes: FlowNode[];
+  /** sorted by from and to */
+  edges: FlowEdge[];
+  /** length of the period that the counts cover; a node that started later contributes less */
+  window_seconds: number;
+  /** calls in that period that no edge includes, because a node reached its limit of edges */
+  uncounted?: number;
+  /** the cluster nodes whose traffic is included */
+  coverage: Coverage;
+}
+
+/** FlowTraffic is the recent traffic of an element or edge, summed over the responding nodes. */
+export interface FlowTraffic {
+  /** completed calls, averaged over the last minute */
+  per_second?: number;
+  /** completed calls within window_seconds */
+  count?: number;
+  /** calls that failed in the cluster or a remote system: status 500 or higher */
+  failed?: number;
+  /** client errors: status 400 to 499 */
+  refused?: number;
+  /** absent if there was no call in the last 24 hours, or since the nodes started */
+  last_call?: string;
+}
+
+/** FlowNode is an element of the flow map. Its traffic is what a channel or job sent to its service, and what a service, topic or connection was called with. */
+export interface FlowNode extends FlowTraffic {
+  /** channel, job, service, topic or outgoing */
+  kind: string;
+  name: string;
+  /** a channel's transport, a service's engine or a connection's type */
+  type?: string;
+  /** an HTTP channel's method and path, a job's schedule or a service's package */
+  detail?: string;
+  /** the connection or service is used but does not exist, or the topic has no subscription */
+  undefined?: boolean;
+  disabled?: boolean;
+  /** the service is part of Signalbox */
+  built_in?: boolean;
+  /** the service computes names at run time or its code cannot be analyzed, so some edges appear only after a call */
+  dynamic?: boolean;
+}
+
+/** FlowEdge is a path that messages take from one element to another. */
+export interface FlowEdge extends FlowTraffic {
+  /** KIND/NAME */
+  from: string;
+  /** KIND/NAME */
+  to: string;
+  /** definition, code, or traffic if the edge is known only from observed calls */
+  origin: string;
+  /** with line, the first call in the service's code */
+  file?: string;
+  line?: number;
+  /** messages that wait on this edge; absent if it has no queue, or the backlog is unknown */
+  backlog?: number;
+}
+
 /** ClusterHealth is the health model that the console, status, metrics and alerts share. */
 export interface ClusterHealth {
   /** ok, warning or critical: the highest severity among the findings */
