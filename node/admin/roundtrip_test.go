@@ -181,6 +181,7 @@ func clusterCalls(t *testing.T, c *client.Client, r *rig) {
 	}
 	must2(c.Balancer(ctx))(t)
 	must2(c.Consumers(ctx))(t)
+	must2(c.Flow(ctx))(t)
 	must2(c.Running(ctx, ""))(t)
 	must2(c.Failed(ctx, "x"))(t)
 	if n := must2(c.SetRotation(ctx, "node-1", odb.Draining))(t); n.Rotation != "draining" {
