@@ -156,6 +156,20 @@ func TestLicences(t *testing.T) {
 	}
 }
 
+// The bundled fonts are shipped with their licence text.
+func TestFontLicence(t *testing.T) {
+	t.Parallel()
+	const text = "SIL OPEN FONT LICENSE Version 1.1"
+	folder := ui(t, map[string]string{"font": `{"version":"1.0.0","license":"OFL-1.1"}`}, map[string]string{"font/LICENSE": text})
+	var out bytes.Buffer
+	if err := run(t.Context(), []string{"licences", "-ui", folder, self(t)}, &out); err != nil {
+		t.Fatal(err)
+	}
+	if !strings.Contains(out.String(), text) {
+		t.Errorf("the licences lack %q", text)
+	}
+}
+
 // What may not be shipped is an error that names it.
 func TestRefuses(t *testing.T) {
 	t.Parallel()

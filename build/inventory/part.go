@@ -31,7 +31,7 @@ type hash struct{ Algorithm, Hex string }
 
 // mayShip are the licences that Apache-2.0 programs may be shipped with.
 func mayShip() []string {
-	return []string{"0BSD", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "BlueOak-1.0.0", "CC0-1.0", "ISC", "MIT", "MPL-2.0", "Unlicense", "Zlib"}
+	return []string{"0BSD", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "BlueOak-1.0.0", "CC0-1.0", "ISC", "MIT", "MPL-2.0", "OFL-1.1", "Unlicense", "Zlib"}
 }
 
 // licencePatterns are those by which a licence's text is known, the more special one first.
