@@ -13,7 +13,7 @@ import { fileName, pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
-import { number, t } from '../../text'
+import { bytes, number, t } from '../../text'
 import { strength } from './passphrase'
 
 const inspect = (cluster: Cluster, file: Blob, passphrase: string) => postFile<InspectedBackup>(adminPath(cluster.id, 'backup/inspect'), file, { 'X-Passphrase': encodeURIComponent(passphrase) })
@@ -94,16 +94,11 @@ async function write(cluster: Cluster, name: string, passphrase: string, tell: (
     const where = await saveFile(name, request, t('backup.make'))
     return where === undefined ? undefined : { where }
   }
-  const file = await postBlob(request.path, request.body, { signal, progress: (bytes) => tell(t('backup.read', { size: size(bytes) })) })
+  const file = await postBlob(request.path, request.body, { signal, progress: (read) => tell(t('backup.read', { size: bytes(read) })) })
   tell(t('backup.checking'))
   const summary = await inspect(cluster, file, passphrase)
   const where = await saveFile(name, file)
   return where === undefined ? undefined : { where, summary }
-}
-
-function size(bytes: number): string {
-  if (bytes < 1024) return `${bytes} B`
-  return bytes < 1 << 20 ? `${number(bytes / 1024)} KiB` : `${number(bytes / (1 << 20), 1)} MiB`
 }
 
 function Summary({ of }: { of: InspectedBackup }) {
@@ -116,11 +111,11 @@ function Summary({ of }: { of: InspectedBackup }) {
         <dt>{t('column.node')}</dt><dd>{of.node}, {of.version}</dd>
         <dt>{t('column.odb')}</dt><dd>{of.odb_kind}, {t('odb.schemaIs', { n: of.schema })}</dd>
         <dt>{t('backup.ca')}</dt><dd><code>sha256:{of.ca}</code></dd>
-        <dt>{t('backup.size')}</dt><dd>{size(of.bytes)}</dd>
+        <dt>{t('backup.size')}</dt><dd>{bytes(of.bytes)}</dd>
         {of.missing && <><dt>{t('backup.lost')}</dt><dd>{of.missing.flatMap((code) => code.services).join(', ')}</dd></>}
       </dl>
       <details><summary>{t('backup.parts', { n: of.parts.length })}</summary>
-        <table className="plain"><tbody>{of.parts.map((part) => <tr key={part.name}><td>{part.name}</td><td className="right">{size(part.bytes)}</td><td><code>{part.sha256}</code></td></tr>)}</tbody></table>
+        <table className="plain"><tbody>{of.parts.map((part) => <tr key={part.name}><td>{part.name}</td><td className="right">{bytes(part.bytes)}</td><td><code>{part.sha256}</code></td></tr>)}</tbody></table>
       </details>
     </>
   )
@@ -162,7 +157,7 @@ function Inspect({ cluster }: { cluster: Cluster }) {
       <h2>{t('backup.inspect')}</h2>
       <p className="quiet">{t('backup.inspect.help')}</p>
       <form className="form" style={{ maxWidth: 460 }} onSubmit={(event) => { event.preventDefault(); void look() }}>
-        <div className="row"><Button variant="default" onClick={pick}>{t('backup.pick')}</Button>{file && <span className="cut">{file.name} <span className="quiet">{size(file.size)}</span></span>}</div>
+        <div className="row"><Button variant="default" onClick={pick}>{t('backup.pick')}</Button>{file && <span className="cut">{file.name} <span className="quiet">{bytes(file.size)}</span></span>}</div>
         {file && cut && <><div className="box warn" style={{ margin: 0 }}>{t('backup.cut')}</div><CopyCommand open words={['backup', 'inspect', file.name]} /></>}
         {file && !cut && <PasswordInput label={t('backup.passphrase')} autoComplete="off" value={passphrase} onChange={(event) => setPassphrase(event.currentTarget.value)} />}
         {file && !cut && <div className="row"><Button type="submit" variant="default" loading={busy} disabled={!passphrase}>{t('backup.look')}</Button><CopyCommand words={['backup', 'inspect', file.name]} /></div>}

@@ -34,6 +34,7 @@ export default function BalancerScreen({ cluster, route }: { cluster: Cluster; r
           <>
             <Missing coverage={data.coverage} />
             {data.nodes.length === 0 ? <Blank title={t('nodes.empty')} /> : <Backends cluster={cluster} list={data.nodes} nodes={nodes} ask={ask} />}
+            <p className="small quiet note">{t('balancer.errors.help')} <a href={href(['c', cluster.id, 'statistics'])}>{t('balancer.errors.services')}</a></p>
             <Turned balancer={data} />
           </>
         )}
@@ -48,7 +49,7 @@ function Turned({ balancer: { queued, refused } }: { balancer: Balancer }) {
   const codes = Object.entries(refused).sort(([a], [b]) => (a < b ? -1 : 1))
   if (queued === 0 && codes.length === 0) return null
   return (
-    <p className="small quiet" role="status" style={{ margin: '6px 0 0', maxWidth: 'none' }}>
+    <p className="small quiet note" role="status">
       {queued > 0 && <b className="warn-text">{t('balancer.queued', { n: queued })} </b>}
       {codes.length > 0 && t('balancer.refused', { list: codes.map(([code, n]) => `${code} ${number(n)}`).join(', ') })}
     </p>

@@ -8,6 +8,7 @@ import type { Cluster, Kind } from '../../api/types'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { fileName } from '../../shared/ui/file'
+import { kindTitle } from '../../shared/ui/kinds'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -52,7 +53,7 @@ export default function Export({ cluster }: { cluster: Cluster }) {
               {list.map((kind) => (
                 <div key={kind.name}>
                   <div className="row">
-                    <Checkbox className="grow" label={`${kind.title} (${kind.count})`} disabled={kind.count === 0} checked={chosen.kinds.includes(kind.name)} indeterminate={!chosen.kinds.includes(kind.name) && chosen.names.some((one) => one.startsWith(kind.name + '/'))} onChange={() => setChosen(toggleKind(chosen, kind.name))} />
+                    <Checkbox className="grow" label={`${kindTitle(kind)} (${kind.count})`} disabled={kind.count === 0} checked={chosen.kinds.includes(kind.name)} indeterminate={!chosen.kinds.includes(kind.name) && chosen.names.some((one) => one.startsWith(kind.name + '/'))} onChange={() => setChosen(toggleKind(chosen, kind.name))} />
                     {kind.count > 0 && <button type="button" className="link" aria-expanded={open === kind.name} onClick={() => setOpen(open === kind.name ? undefined : kind.name)}>{open === kind.name ? t('export.fold') : t('export.single')}</button>}
                   </div>
                   {open === kind.name && <Names cluster={cluster} kind={kind} chosen={chosen} onChoose={setChosen} />}

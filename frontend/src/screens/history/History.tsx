@@ -8,6 +8,7 @@ import { YamlDiff } from '../../shared/changes/Changes'
 import { RollBack } from '../../shared/changes/RollBack'
 import { filterOf, times, useFilter } from '../../shared/list/filter'
 import { href, replace, type Route } from '../../shared/router/router'
+import { kindName } from '../../shared/ui/kinds'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -55,7 +56,7 @@ function FilterForm({ cluster, filter, put }: { cluster: Cluster; filter: Histor
     <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); send() }}>
       {field('q', t('history.search'), 150, { 'data-search': true })}
       {field('actor', t('audit.actor'), 100)}
-      <Select w={118} clearable label={t('column.kind')} data={(kinds.data ?? []).map((kind) => ({ value: kind.name, label: kind.title }))} value={typed.kind ?? null} onChange={(kind) => send(kind ? { kind } : { kind: '', name: '' })} />
+      <Select w={118} clearable label={t('column.kind')} data={(kinds.data ?? []).map((kind) => ({ value: kind.name, label: kindName(kind) }))} value={typed.kind ?? null} onChange={(kind) => send(kind ? { kind } : { kind: '', name: '' })} />
       {typed.kind && field('name', t('column.name'), 140)}
       {field('from', t('filter.from'), 128, { type: 'date' })}
       {field('to', t('filter.to'), 128, { type: 'date' })}

@@ -37,7 +37,7 @@ function Page() {
       <div style={{ display: 'grid', gap: 12, justifyItems: 'start' }}>
         <Select label={t('prefs.language')} w={240} allowDeselect={false} value={language} data={(Object.keys(languages) as Language[]).map((one) => ({ value: one, label: String(languages[one]['language.name']) }))} onChange={(next) => { if (next) setLanguage(next as Language) }} />
         <div>
-          <div id="look" style={{ fontSize: 13, marginBottom: 2 }}>{t('prefs.look')}</div>
+          <div id="look" style={{ marginBottom: 2 }}>{t('prefs.look')}</div>
           <SegmentedControl aria-labelledby="look" size="xs" value={look} data={looks.map((one) => ({ value: one, label: t(`look.${one}`) }))} onChange={(next) => setLook(next as Look)} transitionDuration={0} />
         </div>
       </div>

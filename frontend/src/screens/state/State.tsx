@@ -8,6 +8,7 @@ import type { Cluster, KeyValue } from '../../api/types'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href, replace, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { kindTitle } from '../../shared/ui/kinds'
 import { Blank, Shown } from '../../shared/ui/states'
 import { Tabs } from '../../shared/ui/Tabs'
 import { In } from '../../shared/ui/time'
@@ -66,7 +67,7 @@ function Entries({ cluster, prefix }: { cluster: Cluster; prefix: string }) {
 /** The kinds of definitions that say how services share. */
 function Related({ cluster }: { cluster: Cluster }) {
   const kinds = useKinds(cluster.id).data?.filter((kind) => ['cache', 'dictionary', 'lock', 'redis'].includes(kind.name)) ?? []
-  return kinds.map((kind, i) => <span key={kind.name}>{i > 0 && ' · '}<a href={href(['c', cluster.id, 'd', kind.name])}>{kind.title}</a></span>)
+  return kinds.map((kind, i) => <span key={kind.name}>{i > 0 && ' · '}<a href={href(['c', cluster.id, 'd', kind.name])}>{kindTitle(kind)}</a></span>)
 }
 
 function Prefix({ prefix, put }: { prefix: string; put: (prefix: string) => void }) {

@@ -1,6 +1,7 @@
 // A list of any rows: search, filters, order, choice of columns (remembered), selection,
 // keyboard, and only the rows in sight in the page.
 import { Button, Menu, TextInput } from '@mantine/core'
+import { Check, Columns3, Download, ListFilter, Search } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import * as z from 'zod/mini'
 import { t } from '../../text'
@@ -25,6 +26,10 @@ export interface TableProps<Row> {
   empty: ReactNode
   /** What the server found, in words: it searches and filters, so the list offers neither. */
   found?: string
+  /** Server-side filters. They replace the column filters and the CSV button, and remain when no row matches. */
+  filters?: ReactNode
+  /** Height of the body rows in pixels, for cells with several lines. */
+  rowHeight?: number
   /** Actions on the selected rows; without it nothing can be selected. */
   selected?: (rows: Row[], clear: () => void) => ReactNode
 }
@@ -44,52 +49,53 @@ export function DataTable<Row>(props: TableProps<Row>) {
   const [search, setSearch] = useState('')
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set())
   const shown = useMemo(() => columns.filter((column) => view.columns.includes(column.id)), [columns, view.columns])
+  const remote = props.filters !== undefined
   const visible = useMemo(
-    () => visibleRows(rows, columns, { ...plainView, ...view, search }, text),
-    [rows, columns, view, search, text],
+    () => visibleRows(rows, columns, { ...plainView, ...view, search, ...(remote && { filters: {} }) }, text),
+    [rows, columns, view, search, text, remote],
   )
-  const filtering = props.found === undefined && (view.filtering === true || Object.keys(view.filters).length > 0)
+  const local = props.found === undefined && !remote
+  const filtering = local && (view.filtering === true || Object.keys(view.filters).length > 0)
   const picked = rows.filter((row) => chosen.has(id(row)))
   const set = (change: Partial<typeof view>) => setView({ ...view, ...change })
-  if (rows.length === 0) return <>{props.empty}</>
+  if (rows.length === 0 && !remote) return <>{props.empty}</>
   return (
     <div className="list">
       <div className="tools">
         {props.found === undefined && (
-          <>
-            <TextInput
-              className="grow" style={{ maxWidth: 320, minWidth: 180 }} placeholder={t('list.search')} aria-label={t('list.search')} data-search
-              value={search} onChange={(event) => setSearch(event.currentTarget.value)}
-            />
-            <Button variant={filtering ? 'light' : 'default'} aria-expanded={filtering} data-filter onClick={() => (filtering ? set({ filtering: false, filters: {} }) : set({ filtering: true }))}>{t('list.filter')}</Button>
-          </>
+          <TextInput
+            className="grow" maw={320} miw={140} placeholder={t('list.search')} aria-label={t('list.search')} data-search leftSection={<Search size={14} aria-hidden />}
+            value={search} onChange={(event) => setSearch(event.currentTarget.value)}
+          />
         )}
-        <Menu closeOnItemClick={false} position="bottom-start">
-          <Menu.Target><Button variant="default">{t('list.columns')}</Button></Menu.Target>
-          <Menu.Dropdown mah="60vh" style={{ overflowY: 'auto' }}>
-            {columns.map((column) => (
-              <Menu.Item
-                key={column.id} role="menuitemcheckbox" aria-checked={view.columns.includes(column.id)}
-                leftSection={<span aria-hidden style={{ width: 14, display: 'inline-block' }}>{view.columns.includes(column.id) ? '✓' : ''}</span>}
-                onClick={() => set({ columns: toggled(view.columns, column.id, columns) })}
-              >
-                {column.title}
-              </Menu.Item>
-            ))}
-          </Menu.Dropdown>
-        </Menu>
-        <Button variant="default" onClick={() => saveText(props.name + '.csv', csv(visible, shown), 'text/csv')}>CSV</Button>
-        <span className="quiet small" role="status">
-          {props.found !== undefined ? props.found : visible.length === rows.length ? t('list.count', { n: rows.length }) : t('list.some', { n: visible.length, all: rows.length })}
-        </span>
+        {local && <Button variant={filtering ? 'light' : 'default'} leftSection={<ListFilter size={14} aria-hidden />} aria-expanded={filtering} data-filter onClick={() => set(filtering ? { filtering: false, filters: {} } : { filtering: true })}>{t('list.filter')}</Button>}
+        {props.filters}
         {picked.length > 0 && <span className="row">{t('list.selected', { n: picked.length })}{props.selected?.(picked, () => setChosen(new Set()))}</span>}
+        <span className="quiet small push" role="status">
+          {props.found ?? (visible.length === rows.length ? t('list.count', { n: rows.length }) : t('list.some', { n: visible.length, all: rows.length }))}
+        </span>
+        <ColumnMenu columns={columns} shown={view.columns} onToggle={(column) => set({ columns: toggled(view.columns, column, columns) })} />
+        {!remote && <Button variant="subtle" color="gray" px="sm" leftSection={<Download size={14} aria-hidden />} onClick={() => saveText(props.name + '.csv', csv(visible, shown), 'text/csv')}>CSV</Button>}
       </div>
-      {visible.length === 0 && !filtering
+      {rows.length === 0 ? props.empty : visible.length === 0 && !filtering
         ? <Blank title={t('list.nothing')}><Button variant="default" onClick={() => { setSearch(''); set({ filters: {} }) }}>{t('list.reset')}</Button></Blank>
         : <Grid {...props} shown={shown} visible={visible} chosen={chosen} setChosen={setChosen} sort={view} onSort={(column) => set(nextSort({ ...plainView, ...view }, column))}
           filters={filtering ? view.filters : undefined} onFilter={(column, value) => set({ filters: withFilter(view.filters, column, value), filtering: true })}
           onReset={() => { setSearch(''); set({ filters: {}, filtering: true }) }} />}
     </div>
+  )
+}
+
+function ColumnMenu({ columns, shown, onToggle }: { columns: { id: string; title: string }[]; shown: string[]; onToggle: (id: string) => void }) {
+  return (
+    <Menu closeOnItemClick={false} position="bottom-end">
+      <Menu.Target><Button variant="subtle" color="gray" px="sm" leftSection={<Columns3 size={14} aria-hidden />}>{t('list.columns')}</Button></Menu.Target>
+      <Menu.Dropdown mah="60vh" style={{ overflowY: 'auto' }}>
+        {columns.map(({ id, title }) => (
+          <Menu.Item key={id} role="menuitemcheckbox" aria-checked={shown.includes(id)} leftSection={<Check size={14} opacity={shown.includes(id) ? 1 : 0} aria-hidden />} onClick={() => onToggle(id)}>{title}</Menu.Item>
+        ))}
+      </Menu.Dropdown>
+    </Menu>
   )
 }
 

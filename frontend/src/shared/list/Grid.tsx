@@ -7,9 +7,9 @@ import type { ShownColumn, TableProps } from './DataTable'
 import { between } from './rows'
 import { grownBy, track, useFitted } from './useFitted'
 
-const rowHeight = 32
+const headHeight = 32
 
-interface GridProps<Row> extends TableProps<Row> {
+interface GridProps<Row> extends Omit<TableProps<Row>, 'filters'> {
   shown: ShownColumn<Row>[]
   visible: Row[]
   chosen: ReadonlySet<string>
@@ -23,13 +23,13 @@ interface GridProps<Row> extends TableProps<Row> {
 }
 
 export function Grid<Row>(props: GridProps<Row>) {
-  const { shown, visible, id, open, selected, label, chosen, filters, onReset } = props
+  const { shown, visible, id, open, selected, label, chosen, filters, onReset, rowHeight = headHeight } = props
   const scroll = useRef<HTMLDivElement>(null)
   useFitted(scroll, shown, selected ? 1 : 0)
   const rows = useVirtualizer({ count: visible.length, getScrollElement: () => scroll.current, estimateSize: () => rowHeight, overscan: 12 })
   const template = (selected ? '34px ' : '') + shown.map((column, i) => (column.width ? track(i, column.width) : 'minmax(' + (column.least ?? 120) + 'px, 1fr)')).join(' ')
   const width = (selected ? 34 : 0) + shown.reduce((sum, column) => sum + (column.width ?? column.least ?? 120), 0)
-  const head = filters ? 2 * rowHeight : rowHeight
+  const head = filters ? 2 * headHeight : headHeight
   const act = useRowActs(props, (index) => {
     rows.scrollToIndex(index)
     requestAnimationFrame(() => scroll.current?.querySelector<HTMLElement>(`[aria-rowindex="${index + 2}"]`)?.focus())
@@ -44,7 +44,7 @@ export function Grid<Row>(props: GridProps<Row>) {
           const row = visible[item.index] as Row
           return (
             <TableRow
-              key={id(row)} row={row} name={id(row)} to={open?.(row)} index={item.index} top={item.start + head} columns={shown} template={template}
+              key={id(row)} row={row} name={id(row)} to={open?.(row)} index={item.index} top={item.start + head} height={rowHeight} columns={shown} template={template}
               chosen={selected ? chosen.has(id(row)) : undefined} first={item.index === (rows.range?.startIndex ?? 0)} act={act}
             />
           )
@@ -139,6 +139,7 @@ interface RowProps<Row> {
   to: string | undefined
   index: number
   top: number
+  height: number
   columns: ShownColumn<Row>[]
   template: string
   chosen: boolean | undefined
@@ -146,11 +147,11 @@ interface RowProps<Row> {
   act: RowActs<Row>
 }
 
-function PlainRow<Row>({ row, name, to, index, top, columns, template, chosen, first, act }: RowProps<Row>) {
+function PlainRow<Row>({ row, name, to, index, top, height, columns, template, chosen, first, act }: RowProps<Row>) {
   return (
     <div
       className="tr body" role="row" aria-rowindex={index + 2} aria-selected={chosen} tabIndex={first ? 0 : -1}
-      onKeyDown={(event) => act.key(event, index)} style={{ gridTemplateColumns: template, top }}
+      onKeyDown={(event) => act.key(event, index)} style={{ gridTemplateColumns: template, top, height }}
     >
       {chosen !== undefined && (
         <div className="td tick" role="gridcell">

@@ -1,5 +1,5 @@
 // Widths by what is in the columns: fonts differ, so no number of pixels is right everywhere.
-import { type RefObject, useLayoutEffect, useRef } from 'react'
+import { type RefObject, useEffect, useLayoutEffect, useReducer, useRef } from 'react'
 
 /** Cells may widen their column by so much; a head is never cut. */
 const most = 1.5
@@ -23,6 +23,13 @@ export const grownBy = 'var(--fit-more, 0px)'
 /** Keeps the columns of the table below grid as wide as their heads and cells need; skip cells stand before them. */
 export function useFitted(grid: RefObject<HTMLElement | null>, shown: readonly Sized[], skip: number): void {
   const grown = useRef(new Map<string, number>())
+  const [, remeasure] = useReducer((n: number) => n + 1, 0)
+  // A bundled font can arrive after the first measurement.
+  useEffect(() => {
+    const fonts = document.fonts as FontFaceSet | undefined
+    fonts?.addEventListener('loadingdone', remeasure)
+    return () => fonts?.removeEventListener('loadingdone', remeasure)
+  }, [])
   // After each drawing, for other rows are in sight then.
   useLayoutEffect(() => {
     const { current } = grid

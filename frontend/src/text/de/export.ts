@@ -4,11 +4,11 @@ import type { Text } from '../text'
 export const exporting = {
   'export.all': 'Alles',
   'export.empty': 'Nichts ist definiert',
-  'export.fold': 'einklappen',
+  'export.fold': 'Einklappen',
   'export.help': 'Definitionen als Dateien: in fester Reihenfolge, ohne Vorgaben, Geheimnisse als Verweise. Der Plan eines Exports zeigt keine Änderung.',
   'export.save': 'Als Datei speichern',
   'export.saved': 'Gespeichert: {where}',
-  'export.single': 'einzelne',
+  'export.single': 'Auswählen…',
   'export.size': { one: '{n} Zeile', other: '{n} Zeilen' },
   'export.what': 'Was',
   'place.export': 'Export',

@@ -15,7 +15,7 @@ export const preferences = {
   'prefs.lock': 'Sperren nach Minuten ohne Taste oder Zeiger',
   'prefs.lock.help': '0 sperrt nie. Nur Zugangsdaten mit Passphrase lassen sich sperren.',
   'prefs.look': 'Aussehen',
-  'prefs.notifications': 'Melden, wenn ein Cluster ausfällt oder zurückkommt',
+  'prefs.notifications': 'Bei Alarmen, Cluster-Ausfällen und Entwarnungen benachrichtigen',
   'prefs.page': 'Sprache und Aussehen',
   'prefs.saved': 'Gespeichert.',
   'prefs.title': 'Einstellungen',

@@ -14,7 +14,7 @@ export const preferences = {
   'prefs.lock': 'Lock after inactivity (minutes)',
   'prefs.lock.help': '0 disables automatic locking. Only passphrase-protected credentials can be locked.',
   'prefs.look': 'Theme',
-  'prefs.notifications': 'Notify me when a cluster goes down or recovers',
+  'prefs.notifications': 'Notify me when an alert fires or a cluster goes down, and on recovery',
   'prefs.page': 'Language and theme',
   'prefs.saved': 'Saved.',
   'prefs.title': 'Settings',

@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import { actionLabel, detailText, furtherChanges } from './describe'
+
+it.each([['putKeyValue', 'Set state entry'], ['nodeStart', 'Node started'], ['listSecrets', 'List secrets'], ['showODB', 'Show ODB']])('labels the action %s', (action, label) => {
+  expect(actionLabel(action)).toBe(label)
+})
+
+it.each([
+  ['200', ''], ['200: signed in', 'signed in'], ['403: requires the role admin', 'requires the role admin (HTTP 403)'], ['500', '(HTTP 500)'], ['100 wrong passwords', '100 wrong passwords'],
+])('shows the detail "%s" as "%s"', (detail, text) => {
+  expect(detailText(detail)).toBe(text)
+})
+
+it('counts the objects that the subject omits', () => {
+  expect(furtherChanges({ detail: '200: configuration changed, changes 7, first channel/a' })).toBe(6)
+  expect(furtherChanges({ detail: '200: deployed, reason changes 7' })).toBe(0)
+})

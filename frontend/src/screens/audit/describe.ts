@@ -1,0 +1,23 @@
+// Readable labels for audit entries. Exports and filters keep the recorded values.
+import type { AuditEntry } from '../../api/types'
+import { optionalText } from '../../text'
+
+/** An action that this release does not know is shown as words: "listSecrets" becomes "List secrets". */
+export function actionLabel(action: string): string {
+  const words = action.replace(/(?<=[a-z])(?=[A-Z])/g, ' ').replace(/\b[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase())
+  return optionalText(`audit.actions.${action}`) ?? words.charAt(0).toUpperCase() + words.slice(1)
+}
+
+export const outcomeLabel = (outcome: string): string => optionalText(`audit.outcomes.${outcome}`) ?? outcome
+
+/** The detail without its leading HTTP status. An error keeps the status in parentheses. */
+export function detailText(detail = ''): string {
+  const [, status, text = ''] = /^([1-5]\d\d)(?:: (.*))?$/s.exec(detail) ?? []
+  if (status === undefined) return detail
+  return Number(status) < 400 ? text : `${text} (HTTP ${status})`.trim()
+}
+
+/** How many objects a revision changed in addition to the subject, which names only the first. */
+export function furtherChanges({ detail = '' }: Pick<AuditEntry, 'detail'>): number {
+  return Number(/^2\d\d: configuration changed, changes (\d+)/.exec(detail)?.[1] ?? 1) - 1
+}
