@@ -41,6 +41,7 @@ func rules() []rule {
 		{post, "/services/check", reads, false},
 		{post, "/services/test", reads, false},
 
+		{post, "/services/try", changesIt, false}, // it can use real connections
 		{post, "/services/*/invoke", changesIt, false},
 		{post, "/deploy", changesIt, false},
 		{post, "/accounts", changesIt, false},

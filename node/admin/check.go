@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -65,9 +66,33 @@ func (a *API) checkPackages(c *call) (any, error) {
 	}
 	items := make([]api.CheckedPackage, len(checked))
 	for i, p := range checked {
+		p.Warnings = append(p.Warnings, a.connectionWarnings(snap, p.Services)...)
 		items[i] = checkedOf(p)
 	}
 	return api.List[api.CheckedPackage]{Items: items}, nil
+}
+
+// maxConnectionWarnings limits the warnings of one package.
+const maxConnectionWarnings = 100
+
+// connectionWarnings reports where code names a connection that is missing or has the wrong type.
+func (a *API) connectionWarnings(snap *odb.Snapshot, services []engine.CheckedService) (warnings []engine.Message) {
+	if a.cfg.CheckUse == nil {
+		return nil
+	}
+	seen := map[service.Use]bool{} // services can share code
+	for _, s := range services {
+		for _, u := range outgoing.Resolve(snap, s.Spec, s.Uses) {
+			if seen[u] || len(warnings) == maxConnectionWarnings {
+				continue
+			}
+			seen[u] = true
+			if text := a.cfg.CheckUse(snap, u); text != "" {
+				warnings = append(warnings, engine.Message{File: u.File, Line: u.Line, Column: u.Column, Text: text})
+			}
+		}
+	}
+	return warnings
 }
 
 // testPackage runs a package's tests.

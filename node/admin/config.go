@@ -36,6 +36,8 @@ type Config struct {
 	Changed func(ctx context.Context, revision int64) error
 	// Problems are the definitions that the node could not put into force.
 	Problems func() []odb.Problem
+	// CheckUse says why code cannot use a connection that it names, or returns "". It may be nil.
+	CheckUse func(*odb.Snapshot, service.Use) string
 	// Consumers returns the condition of the channels that consume messages. It may be nil.
 	Consumers func(ctx context.Context) api.Consumers
 	// Flow returns the graph of message flows. It may be nil.
@@ -62,6 +64,7 @@ type Config struct {
 	Upgrades     Upgrades
 	Scheduler    Scheduler
 	Messages     Messages
+	Trials       Trials
 	Invoker      Invoker
 	Services     Services
 	Deployer     Deployer

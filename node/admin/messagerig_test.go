@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )
 
@@ -16,6 +17,17 @@ func (messages) List(_ context.Context, q client.MessageQuery, content bool) (cl
 		out.Items = append(out.Items, client.Message{ID: "known", CID: "cid-known", Outcome: "failed"})
 	}
 	return out, nil
+}
+
+func (messages) Groups(context.Context, client.FailureGroupQuery) (client.FailureGroups, error) {
+	return client.FailureGroups{Items: []client.FailureGroup{}, Coverage: client.Coverage{Nodes: 1, Of: 1, Missing: []string{}}}, nil
+}
+
+// trials succeeds without running any code.
+type trials struct{}
+
+func (trials) Run(context.Context, deploy.Source, string, bool) (client.Trial, error) {
+	return client.Trial{Outcome: "done"}, nil
 }
 
 func (messages) Content(_ context.Context, id string) (client.MessageContent, error) {

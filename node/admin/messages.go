@@ -15,6 +15,8 @@ import (
 type Messages interface {
 	// List answers one page, the newest first. Only with content may the search look into it.
 	List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error)
+	// Groups returns the unresolved messages grouped by cause.
+	Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error)
 	// Content returns what is kept of the content of a message.
 	Content(ctx context.Context, id string) (api.MessageContent, error)
 	// Trace tells what the nodes noted under a correlation id; without requests and runs.
@@ -43,6 +45,7 @@ func (a *API) messageRoutes() []route {
 				{"outgoing", "string", "only messages that called this connection", false},
 				{"outcome", "array", "done, failed, refused or slow; repeat to match any of several", false},
 				{"unresolved", "boolean", "only failed messages that have not been resent or discarded", false},
+				{"cause", "string", "only the messages of this failure group; implies unresolved", false},
 				{"from", "string", "start of the time range, inclusive (" + timeHelp + ")", false},
 				{"to", "string", "end of the time range, exclusive (" + timeHelp + ")", false},
 				{"search", "string", "text to find in the error or path; FIELD=VALUE searches stored content and requires the role that can read it", false},
@@ -50,6 +53,12 @@ func (a *API) messageRoutes() []route {
 				{"after", "string", "next from the previous page", false},
 			},
 		},
+		{
+			method: get, path: "/messages/groups", role: odb.Operator, id: "listFailureGroups", answer: api.FailureGroups{}, handle: a.listFailureGroups,
+			summary: "List the unresolved messages of all nodes grouped by cause, the largest group first.",
+			query:   []param{{"service", "string", "filter by service", false}, {"cause", "string", "only the group with this ID", false}},
+		},
+		a.trialRoute(),
 		{
 			method: get, path: "/messages/{id}/content", role: odb.Operator, id: "messageContent", audited: true, answer: api.MessageContent{}, handle: a.messageContent,
 			summary: "Get the stored input and output of a message. The monitoring definition sets the required role.",
@@ -74,7 +83,7 @@ func (c *call) messageQuery() (q api.MessageQuery, err error) {
 	v := c.URL.Query()
 	q = api.MessageQuery{
 		CID: v.Get("cid"), Node: v.Get("node"), Channel: v.Get("channel"), Transport: v.Get("transport"), Service: v.Get("service"), Outgoing: v.Get("outgoing"),
-		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"),
+		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Cause: v.Get("cause"),
 	}
 	if q.From, err = c.queryTime("from"); err != nil {
 		return q, err
@@ -109,6 +118,11 @@ func (a *API) listMessages(c *call) (any, error) {
 	content := a.mayReadContent(c) == nil
 	c.notes.looked = content && q.Search != ""
 	return a.cfg.Messages.List(c.Context(), q, content)
+}
+
+func (a *API) listFailureGroups(c *call) (any, error) {
+	v := c.URL.Query()
+	return a.cfg.Messages.Groups(c.Context(), api.FailureGroupQuery{Service: v.Get("service"), Cause: v.Get("cause")})
 }
 
 // mayReadContent refuses who may not read the content of messages.
@@ -172,6 +186,17 @@ func (a *API) resendMessages(c *call) (any, error) {
 	return out, err
 }
 
+// checkSelection validates the query of a discard, whose search looks into message content.
+func (a *API) checkSelection(c *call, q *api.MessageQuery) error {
+	if q.Limit < 0 || q.Limit > 1000 {
+		return refuse(http.StatusBadRequest, api.CodeBadRequest, "limit %d is out of range; use 1 to 1000", q.Limit)
+	}
+	if err := checkOutcomes(q.Outcome); err != nil || q.Search == "" {
+		return err
+	}
+	return a.mayReadContent(c)
+}
+
 // mostAuditedIDs is how many discarded messages one audit entry names.
 const mostAuditedIDs = 20
 
@@ -179,6 +204,11 @@ func (a *API) discardMessages(c *call) (any, error) {
 	in, err := decode[api.Discard](c)
 	if err != nil {
 		return nil, err
+	}
+	if in.Query != nil {
+		if err := a.checkSelection(c, in.Query); err != nil {
+			return nil, err
+		}
 	}
 	out, err := a.cfg.Messages.Discard(c.Context(), in, c.who.account)
 	if err != nil {

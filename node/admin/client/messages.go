@@ -52,6 +52,7 @@ func (c *Client) Messages(ctx context.Context, q MessageQuery) (Messages, error)
 	setTime(v, "from", q.From)
 	setTime(v, "to", q.To)
 	set(v, "search", q.Search)
+	set(v, "cause", q.Cause)
 	setInt(v, "limit", q.Limit)
 	set(v, "after", q.After)
 	if q.Unresolved {

@@ -13,18 +13,27 @@ import (
 )
 
 func newDiscard(a *app) *cobra.Command {
-	return &cobra.Command{
-		Use: "discard ID…", Short: "Resolve failed messages without processing them",
+	cause := ""
+	cmd := &cobra.Command{
+		Use: "discard [ID…]", Short: "Resolve failed messages without processing them",
 		Long: `Marks failed messages as resolved without calling their service. They are
 removed from the list of unresolved messages and are skipped when you resend by
 filter. A failed file is moved from the failed folder to the discarded folder;
 nothing is deleted.
 
-ID is a message ID, or a correlation ID to select all of its failed messages.`,
+ID is a message ID, or a correlation ID to select all of its failed messages.
+Instead of IDs, --cause selects all messages of a failure group.`,
 		Example: `  signalbox messages discard 1k2m3n4p5q6r-a1b2c3
+  signalbox messages discard --cause 3f9a1c07be52
   signalbox messages --unresolved -o json | jq -r '.[].id' | xargs signalbox messages discard`,
-		Args: command.Args(1, 1000, "ID…"),
+		Args: command.Args(0, 1000, "ID…"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
+			if (len(given) == 0) == (cause == "") {
+				return command.Usagef("specify either message IDs or --cause")
+			}
+			if cause != "" {
+				return a.discardGroup(ctx, c, cause)
+			}
 			var all client.DiscardedMessages
 			for ids := range slices.Chunk(given, together) {
 				part, err := c.Discard(ctx, client.Discard{IDs: ids})
@@ -35,6 +44,23 @@ ID is a message ID, or a correlation ID to select all of its failed messages.`,
 			}
 			return a.discarded(all)
 		}),
+	}
+	cmd.Flags().StringVar(&cause, "cause", "", "discard the messages of a failure group, as listed by \"messages --groups\"")
+	return cmd
+}
+
+func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string) error {
+	all := client.DiscardedMessages{Items: []client.Discarded{}}
+	for q := (client.MessageQuery{Cause: cause}); ; {
+		part, err := c.Discard(ctx, client.Discard{Query: &q})
+		if err != nil {
+			return fmt.Errorf("discard messages (%d were handled): %w", len(all.Items), err)
+		}
+		all.Items, all.Coverage = append(all.Items, part.Items...), part.Coverage
+		if q.After = part.Next; q.After == "" {
+			return a.discarded(all)
+		}
+		a.Note("%s so far", screen.Plural(len(all.Items), "message"))
 	}
 }
 

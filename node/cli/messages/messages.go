@@ -31,6 +31,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.StringSliceVar(&f.Outcome, "outcome", nil, "filter by outcome: done, failed, refused or slow")
 	flags.BoolVar(&f.failed, "failed", false, "shorthand for --outcome failed")
 	flags.BoolVar(&f.Unresolved, "unresolved", false, "select only failed messages that still need to be resent or discarded")
+	flags.StringVar(&f.Cause, "cause", "", "select the unresolved messages of a failure group, as listed by \"messages --groups\"")
 	flags.BoolVar(&f.slow, "slow", false, "shorthand for --outcome slow")
 	flags.StringVar(&f.since, "since", "", "select only messages newer than this time or duration")
 	flags.StringVar(&f.until, "until", "", "select only messages older than this time or duration")
@@ -46,6 +47,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 // query reads the flags.
 func (f *filter) query() (q client.MessageQuery, err error) {
 	q = f.MessageQuery
+	q.Unresolved = q.Unresolved || q.Cause != ""
 	if f.failed {
 		q.Outcome = append(q.Outcome, "failed")
 	}
@@ -62,6 +64,7 @@ func (f *filter) query() (q client.MessageQuery, err error) {
 
 func newMessages(a *app) *cobra.Command {
 	var f filter
+	grouped := false
 	cmd := &cobra.Command{
 		Annotations: map[string]string{command.NeedsNoChild: "yes"},
 
@@ -75,17 +78,24 @@ Each message has one row, regardless of the number of attempts. STATE is
 retrying, unresolved, or how the message was resolved: resent, retried or
 discarded.
 
+With --groups, unresolved messages are grouped by cause: the service, the error
+code, the source line and the error without its numbers, IDs and quoted values.
+Pass a group's CAUSE to --cause to list, resend or discard its messages.
+
 To see how a message was processed, pass its correlation ID to "signalbox
 trace".`,
 		Example: `  signalbox messages --unresolved
   signalbox messages --failed --since 1h
   signalbox messages --service orders.save --search customer=4711
-  signalbox messages --failed -o json | jq -r '.[].error' | sort | uniq -c`,
+  signalbox messages --groups`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			q, err := f.query()
 			if err != nil {
 				return err
+			}
+			if grouped {
+				return a.groups(ctx, c, q)
 			}
 			if q.Limit < 1 || q.Limit > 1000 {
 				return command.Usagef("invalid --count %d: must be between 1 and 1000", q.Limit)
@@ -98,6 +108,7 @@ trace".`,
 		}),
 	}
 	f.flags(a, cmd)
+	cmd.Flags().BoolVar(&grouped, "groups", false, "group the unresolved messages by cause")
 	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "maximum number of messages, up to 1000")
 	cmd.Flags().StringVar(&f.After, "after", "", "cursor printed by the previous page, for paging")
 	cmd.AddCommand(newShow(a), newResend(a), newDiscard(a))

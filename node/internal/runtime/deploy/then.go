@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -29,12 +30,37 @@ func (m *Manager) Then(ctx context.Context, name, hash string) (*service.Registr
 	if !slices.Contains(then.Names(), name) {
 		return nil, odb.Errorf(odb.NotFound, op, name, "package %s at %.12s has no such service", pkg.Name, hash)
 	}
+	return m.with(then)
+}
+
+// Undeployed returns the deployed services, with those of one package replaced by a private
+// instance of src. Nothing is stored. Close the registry after the last call. A package that does
+// not compile is an [*engine.BuildError].
+func (m *Manager) Undeployed(ctx context.Context, src Source) (*service.Registry, error) {
+	_, err := src.Check()
+	hash := ""
+	if err == nil {
+		_, hash, err = src.Archive()
+	}
+	if err != nil {
+		return nil, engine.NewBuildError(src.Name, settingsMessage(src, err))
+	}
+	p, err := m.modules.load(ctx, src, hash)
+	if err != nil {
+		return nil, err
+	}
+	defer p.Release() // the registry holds it
+	return m.with(p)
+}
+
+// with returns a registry of the deployed services in which p replaces its package.
+func (m *Manager) with(p *service.Prepared) (*service.Registry, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	next := maps.Clone(m.bound)
-	maps.DeleteFunc(next, func(_ string, b service.Binding) bool { return b.From.Module().Package() == pkg.Name })
-	for _, one := range then.Names() {
-		next[one] = service.Binding{Name: one, From: then, Settings: m.bound[one].Settings}
+	maps.DeleteFunc(next, func(_ string, b service.Binding) bool { return b.From.Module().Package() == p.Module().Package() })
+	for _, one := range p.Names() {
+		next[one] = service.Binding{Name: one, From: p, Settings: m.bound[one].Settings}
 	}
 	r := service.NewRegistry()
 	return r, r.Switch(slices.Collect(maps.Values(next)))

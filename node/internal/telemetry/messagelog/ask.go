@@ -27,6 +27,7 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/mark", peer.Take(l.ownMark))
 	mux.Handle("POST /messages/discard", peer.Take(l.ownDiscard))
 	mux.Handle("POST /messages/unresolved", peer.Take(l.ownCounts))
+	mux.Handle("POST /messages/call", peer.Take(l.ownCall))
 	mux.Handle("POST /messages/groups", peer.Take(l.ownGroups))
 	mux.Handle("POST "+sourcePath, peer.Take(l.ownSource))
 }

@@ -89,7 +89,12 @@ func (l *Log) contextOf(r *record) (cx callContext, err error) {
 	if r.summary.Context == "" {
 		return cx, nil
 	}
-	d := json.NewDecoder(bytes.NewReader(l.unseal(r.summary.Context, r.cid, "context")))
+	return decodeContext(l.unseal(r.summary.Context, r.cid, "context"))
+}
+
+// decodeContext reads a decrypted call context, which is empty if its key has been removed.
+func decodeContext(text []byte) (cx callContext, err error) {
+	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
 	if d.Decode(&cx) != nil {
 		return callContext{}, errors.New("its headers, query or metadata were encrypted with a key that has been removed")

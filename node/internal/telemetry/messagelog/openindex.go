@@ -47,7 +47,7 @@ const (
 	maxRecheck = 30 * time.Second
 
 	// refreshTime bounds the work of one request on the index. The next request continues it.
-	refreshTime = 1500 * time.Millisecond
+	refreshTime = time.Second
 	// recheckTime is the part of it in which failures are checked again without a known change.
 	recheckTime = 50 * time.Millisecond
 

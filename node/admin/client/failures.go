@@ -1,0 +1,50 @@
+package client
+
+import (
+	"context"
+	"net/url"
+
+	"signalbox.internal/node/api"
+)
+
+// FailureGroup is an alias for [api.FailureGroup].
+type FailureGroup = api.FailureGroup
+
+// FailureGroupQuery is an alias for [api.FailureGroupQuery].
+type FailureGroupQuery = api.FailureGroupQuery
+
+// FailureGroups is an alias for [api.FailureGroups].
+type FailureGroups = api.FailureGroups
+
+// TrialRequest is an alias for [api.TrialRequest].
+type TrialRequest = api.TrialRequest
+
+// Trial is an alias for [api.Trial].
+type Trial = api.Trial
+
+// TrialOperation is an alias for [api.TrialOperation].
+type TrialOperation = api.TrialOperation
+
+// The values of [Trial.Outcome] in addition to done, failed and refused.
+const (
+	TrialBlocked = api.TrialBlocked
+	TrialInvalid = api.TrialInvalid
+)
+
+// FailureGroups returns the unresolved messages grouped by cause, the largest group first.
+func (c *Client) FailureGroups(ctx context.Context, q FailureGroupQuery) (FailureGroups, error) {
+	v := url.Values{}
+	set(v, "service", q.Service)
+	set(v, "cause", q.Cause)
+	var groups FailureGroups
+	err := c.get(ctx, path("messages", "groups"), v, &groups)
+	return groups, err
+}
+
+// TryPackage runs an undeployed package with the stored input of a message. A failure of the code
+// is a result, not an error.
+func (c *Client) TryPackage(ctx context.Context, in TrialRequest) (Trial, error) {
+	var trial Trial
+	err := c.post(ctx, path("services", "try"), in, &trial)
+	return trial, err
+}

@@ -1,0 +1,126 @@
+package trial
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+)
+
+const (
+	maxEntries = 100  // operations, and log lines
+	maxText    = 2000 // bytes
+)
+
+// recorder collects the operations, log lines and error of one trial. It is the trial's
+// [slog.Handler] and [trace.Sink].
+type recorder struct {
+	live bool
+
+	mu         sync.Mutex
+	operations []api.TrialOperation
+	blocked    bool
+	lines      []string
+	fault      trace.Fault
+	origin     string // the service that contains fault.Place
+}
+
+// guard returns the operations of all groups, recorded and, unless the trial is live, blocked.
+func (r *recorder) guard(groups []map[string]service.Operation) map[string]service.Operation {
+	all := map[string]service.Operation{}
+	for _, group := range groups {
+		for name, op := range group {
+			all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+				if !r.live {
+					r.record(name, args, api.TrialBlocked)
+					return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "%s is blocked in a trial without real connections", name)
+				}
+				result, err := op(ctx, c, args)
+				if err != nil {
+					r.record(name, args, api.MessageFailed)
+				} else {
+					r.record(name, args, api.MessageDone)
+				}
+				return result, err
+			}
+		}
+	}
+	return all
+}
+
+func (r *recorder) record(operation string, args json.RawMessage, outcome string) {
+	var on struct{ Connection, Topic, Cache, Dictionary string }
+	_ = json.Unmarshal(args, &on) // without a name, the operation is listed alone
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.blocked = r.blocked || outcome == api.TrialBlocked
+	if len(r.operations) < maxEntries {
+		r.operations = append(r.operations, api.TrialOperation{Operation: operation, Target: clip(cmp.Or(on.Connection, on.Topic, on.Cache, on.Dictionary)), Outcome: outcome})
+	}
+}
+
+// Take implements [trace.Sink].
+func (r *recorder) Take(e *trace.Exchange) {
+	if e.Transport == "async" { // a call that the code started without waiting for it
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.fault, r.origin = e.Fault, e.Service
+	spans, _ := e.Spans()
+	for _, s := range slices.Backward(spans) {
+		if s.Kind == trace.Service && s.Fault.Place != "" && s.Fault.Place == e.Fault.Place {
+			r.origin = s.Name
+			return
+		}
+	}
+}
+
+// Handle implements [slog.Handler]. It retains only what the code logs.
+func (r *recorder) Handle(_ context.Context, record slog.Record) error {
+	if record.Message != "service log" {
+		return nil
+	}
+	words := []string{strings.ToLower(record.Level.String())}
+	for a := range record.Attrs {
+		if a.Key == "message" {
+			words = append(words, a.Value.String())
+		}
+		if a.Key != "fields" {
+			continue
+		}
+		if fields, err := json.Marshal(a.Value.Resolve().Any()); err == nil && len(fields) > len("null") {
+			words = append(words, string(fields))
+		}
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.lines) < maxEntries {
+		r.lines = append(r.lines, clip(strings.Join(words, " ")))
+	}
+	return nil
+}
+
+// Enabled implements [slog.Handler].
+func (*recorder) Enabled(context.Context, slog.Level) bool { return true }
+
+// WithAttrs implements [slog.Handler].
+func (r *recorder) WithAttrs([]slog.Attr) slog.Handler { return r }
+
+// WithGroup implements [slog.Handler].
+func (r *recorder) WithGroup(string) slog.Handler { return r }
+
+func clip(text string) string {
+	if len(text) > maxText {
+		return strings.ToValidUTF8(text[:maxText], "") + "…"
+	}
+	return text
+}

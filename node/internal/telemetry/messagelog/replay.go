@@ -1,0 +1,114 @@
+package messagelog
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+// storedCall is what the node that has a message tells the node that replays it.
+type storedCall struct {
+	At        time.Time       `json:"at"`
+	Transport string          `json:"transport"`
+	Channel   string          `json:"channel"`
+	Service   string          `json:"service"`
+	Summary   summary         `json:"summary"`
+	Input     []byte          `json:"input"`
+	Context   json.RawMessage `json:"context,omitempty"` // a decrypted callContext
+	Missing   string          `json:"missing,omitempty"` // why the call cannot be rebuilt
+}
+
+// Replay rebuilds the call of a message as a resend would, and passes it to run. It records nothing
+// and leaves the message and its source unchanged. invalid is set if the channel rejects the input.
+// The warning says how the call differs from the original.
+func (l *Log) Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, invalid error)) (warning string, err error) {
+	if id, err = l.messageID(ctx, id); err != nil {
+		return "", err
+	}
+	if key, ok := letterKey(id); ok {
+		return "", unavailable(id, l.replayLetter(ctx, key, run))
+	}
+	stored, err := atOwner(ctx, l, "/messages/call", order{ID: id}, l.ownCall)
+	if err == nil && stored.Missing != "" {
+		err = errors.New(stored.Missing)
+	}
+	var cx callContext
+	if err == nil && stored.Context != nil {
+		cx, err = decodeContext(stored.Context)
+	}
+	if err != nil {
+		return "", unavailable(id, err)
+	}
+	r := &record{at: stored.At, summary: stored.Summary}
+	r.summary.Transport, r.summary.Channel, r.summary.Service = stored.Transport, stored.Channel, stored.Service
+	c := callOf(r, cx, trace.NewCID())
+	if warning, err = l.cfg.Sender.completeOld(c, r); err != nil {
+		return "", unavailable(id, err)
+	}
+	if spec, ok := l.cfg.Sender.channel(r); ok && spec.File.Batch > 0 {
+		warning = "the service gets only the batch that failed, without the file's metadata and batch position"
+	}
+	run(ctx, c, l.cfg.Sender.fill(c, r, stored.Input))
+	return warning, nil
+}
+
+// unavailable says why a message cannot be replayed; nil for no error.
+func unavailable(id string, err error) error {
+	if _, known := errors.AsType[*odb.Error](err); known || err == nil {
+		return err
+	}
+	return odb.Errorf(odb.Conflict, "try message", id, "%v", err)
+}
+
+func (l *Log) ownCall(ctx context.Context, o order) (storedCall, error) {
+	l.catchUp(ctx)
+	r, input, _, err := l.get(ctx, o.ID)
+	if err != nil {
+		return storedCall{}, err
+	}
+	if r == nil {
+		return storedCall{Missing: "it is no longer stored; messages are deleted when they expire or when storage is full"}, nil
+	}
+	_, lost := l.contextOf(r)
+	if err := cmp.Or(whyNot(r, input), lost); err != nil {
+		return storedCall{Missing: err.Error()}, nil //nolint:nilerr // the reason is the response
+	}
+	s := r.summary
+	s.Spans = nil
+	return storedCall{At: r.at, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Summary: s, Input: input, Context: l.unseal(s.Context, r.cid, "context")}, nil
+}
+
+// replayLetter rejects a letter whose content the monitoring rules hide, because code can return
+// its input.
+func (l *Log) replayLetter(ctx context.Context, key string, run func(context.Context, *service.Call, error)) error {
+	d, message, err := l.cfg.Letters.Get(ctx, key)
+	if odb.KindOf(err) == odb.NotFound {
+		return errNoLetter
+	} else if err != nil {
+		return err
+	}
+	rule := l.rules.Load().of(d.Channel)
+	_, hasSecrets := redacted(message.Body, rule.redact)
+	switch {
+	case rule.content == keepNone:
+		return errors.New("the setting messages.content=none hides its input")
+	case hasSecrets || len(rule.redact) > 0 && !json.Valid(message.Body) || hasRedacted([]any{message.Meta, message.Origin}, rule.redact):
+		return errors.New("its input may contain fields that messages.redact hides")
+	}
+	deliver, _, err := l.cfg.Sender.Sources().Redeliver(ctx, d.ChannelID, message)
+	if err != nil {
+		return err
+	}
+	c := callOf(recordOfLetter(d), callContext{}, trace.NewCID())
+	c.Service = "" // the channel's current one
+	return deliver(ctx, c, func(ctx context.Context, invalid error) ([]byte, error) {
+		run(ctx, c, invalid)
+		return nil, nil
+	})
+}

@@ -1,0 +1,31 @@
+package outgoing
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+// CheckUse says why code cannot use the connection that it names. It returns "" if it can, or if
+// the use is not of a connection.
+func (m *Manager) CheckUse(snap *odb.Snapshot, u service.Use) string {
+	var types []string
+	for name, op := range m.operations {
+		if group, _, _ := strings.Cut(name, "."); group == u.Kind {
+			types = append(types, op.types...)
+		}
+	}
+	spec, found := odb.Find[*odb.OutgoingSpec](snap, "outgoing", u.Name)
+	switch {
+	case u.Name == "" || types == nil:
+		return ""
+	case !found:
+		return fmt.Sprintf("the connection %q does not exist; create it or correct the name", u.Name)
+	case !slices.Contains(types, spec.Type):
+		return fmt.Sprintf("the connection %q has type %s, which conn.%s cannot use", u.Name, spec.Type, u.Kind)
+	}
+	return ""
+}
