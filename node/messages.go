@@ -4,8 +4,11 @@ import (
 	"context"
 	"path/filepath"
 
+	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/trial"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -19,6 +22,14 @@ func (n *Node) openMessages(context.Context) error {
 		},
 	})
 	return nil
+}
+
+// trials returns what runs undeployed code with the input of a message.
+func (n *Node) trials() *trial.Runner {
+	return trial.New(trial.Config{
+		Messages: n.messages, Services: n.services, Timeout: n.cfg.ServiceTimeout, Spool: n.spool, Local: fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)),
+		External: []map[string]service.Operation{n.topics.Operations(), n.outgoing.Operations(), n.state.Operations()},
+	})
 }
 
 // callThen returns what calls a service as it was in the package with a hash.

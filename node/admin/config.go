@@ -280,6 +280,7 @@ func (cfg *Config) check() error {
 	need("Upgrades", cfg.Upgrades != nil)
 	need("Scheduler", cfg.Scheduler != nil)
 	need("Messages", cfg.Messages != nil)
+	need("Trials", cfg.Trials != nil)
 	need("Invoker", cfg.Invoker != nil)
 	need("Services", cfg.Services != nil)
 	need("Deployer", cfg.Deployer != nil)
