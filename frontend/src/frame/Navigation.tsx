@@ -11,12 +11,13 @@ import { findingsByEntry } from './badges'
 import { currentEntry, type Section, sectionsOf } from './sections'
 
 export function Navigation({ cluster, route }: { cluster: Cluster; route: Route }) {
-  const sections = sectionsOf(cluster, useKinds(cluster.id).data)
+  const kinds = useKinds(cluster.id).data
+  const sections = sectionsOf(cluster, kinds)
   const visible = new Set(sections.flatMap((section) => section.entries.map((entry) => entry.id)))
   const findings = findingsByEntry(useHealth(cluster)?.findings ?? [], visible, useNow())
   const current = currentEntry(route)
   return (
-    <nav className="nav" aria-label={t('shell.nav')}>
+    <nav className="nav" aria-label={t('shell.nav')} data-complete={kinds && true}>
       <ul>{sections.map((section) => <Item key={section.title} section={section} current={current} findings={findings} />)}</ul>
       {may(cluster, 'developer') && (
         <a className="nav-action" href={href(['c', cluster.id, 'guide'])} aria-current={current === 'guide' ? 'page' : undefined}>

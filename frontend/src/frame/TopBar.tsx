@@ -57,7 +57,7 @@ function AppMenu({ fixed, onHelp }: { fixed: boolean; onHelp: () => void }) {
   const [look, setLook] = useLook()
   const language = useLanguage()
   return (
-    <Menu position="bottom-end" width={220} withinPortal={false} withInitialFocusPlaceholder={false}>
+    <Menu position="bottom-end" width={220} withinPortal={false}>
       <Menu.Target><button type="button" className="bar-button" aria-label={t('shell.menu')} title={t('shell.menu')}><MenuIcon size={16} aria-hidden /></button></Menu.Target>
       <Menu.Dropdown>
         <Menu.Label>{t('shell.look')}</Menu.Label>

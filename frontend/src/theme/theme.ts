@@ -38,9 +38,9 @@ export const theme = createTheme({
     Select: { defaultProps: { size: 'xs', comboboxProps: { transitionProps: { duration: 0 } } } },
     Textarea: { defaultProps: { size: 'xs', autosize: true } },
     Switch: { defaultProps: { size: 'sm', withThumbIndicator: false } },
-    Checkbox: { defaultProps: { size: 'xs' } },
-    Modal: { defaultProps: { transitionProps: { duration: 0 }, centered: false, yOffset: '8vh', overlayProps: { backgroundOpacity: 0.4 } } },
-    Menu: { defaultProps: { transitionProps: { duration: 0 }, shadow: 'md' } },
+    Checkbox: { defaultProps: { size: 'xs', radius: 4 } },
+    Modal: { defaultProps: { transitionProps: { duration: 0 }, radius: 'md', centered: false, yOffset: '8vh', overlayProps: { backgroundOpacity: 0.4 } } },
+    Menu: { defaultProps: { transitionProps: { duration: 0 }, shadow: 'md', withInitialFocusPlaceholder: false } },
     Popover: { defaultProps: { transitionProps: { duration: 0 } } },
   },
 })

@@ -1,6 +1,7 @@
 // Bearer tokens of accounts: what there is, a new one shown once, and the end of one.
 import { Button, Select, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { KeyRound } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { faultAt } from '../../api/http'
 import { admin, useAccounts, useMe } from '../../api/queries'
@@ -36,7 +37,7 @@ export function Tokens({ cluster }: { cluster: Cluster }) {
     <>
       <div className="tools">{add}<CopyCommand cluster={cluster} words={['access', 'list']} /></div>
       <Shown of={tokens}>
-        {(rows) => <DataTable name="tokens" label={t('tokens.title')} rows={rows} columns={columns} id={id} text={text} empty={<Blank title={t('tokens.empty')} />} />}
+        {(rows) => <DataTable name="tokens" label={t('tokens.title')} rows={rows} columns={columns} id={id} text={text} empty={<Blank icon={KeyRound} title={t('tokens.empty')} />} />}
       </Shown>
       {making && <Make cluster={cluster} onClose={() => setMaking(false)} />}
       {revoking && <Revoke cluster={cluster} token={revoking} own={revoking.id === own} onClose={() => setRevoking(undefined)} />}

@@ -1,6 +1,7 @@
 // Plan and apply: files of definitions against the configuration, shown before anything changes.
 import { Button, Switch, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { FileUp } from 'lucide-react'
 import { useEffect, useRef, useState } from 'react'
 import { type Opened, useDropped } from '../../api/files'
 import { problemOf } from '../../api/http'
@@ -54,7 +55,7 @@ export default function Apply({ cluster }: { cluster: Cluster }) {
         {held.length > 0 && <Button variant="subtle" onClick={() => { setHeld([]); setOpen(undefined); setLeft([]) }}>{t('apply.clear')}</Button>}
       </div>
       {left.length > 0 && <div className="box warn small" role="status">{t('apply.left', { n: left.length })} {listed(left)}</div>}
-      {held.length === 0 ? <Blank title={t('apply.empty')}><p>{t('apply.empty.help')}</p></Blank> : <Planned cluster={cluster} held={held} setHeld={setHeld} prune={prune} setPrune={setPrune} open={open} setOpen={setOpen} />}
+      {held.length === 0 ? <Blank icon={FileUp} title={t('apply.empty')}><p>{t('apply.empty.help')}</p></Blank> : <Planned cluster={cluster} held={held} setHeld={setHeld} prune={prune} setPrune={setPrune} open={open} setOpen={setOpen} />}
     </div>
   )
 }

@@ -2,6 +2,7 @@
 // chosen objects from the first to the second.
 import { Button, NumberInput, Select } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
+import { GitCompareArrows } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import { admin } from '../../api/queries'
 import { may } from '../../api/role'
@@ -41,7 +42,7 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
         <Pick label={t('drift.b')} side={b} clusters={clusters} onChange={(id) => show({ b: id, bt: undefined })} onRevision={(bt) => show({ bt })} />
       </div>
       {clusters.length === 0 || !a.cluster || !b.cluster
-        ? <Blank title={t('drift.choose')}><p className="quiet">{t('drift.choose.help')}</p></Blank>
+        ? <Blank icon={GitCompareArrows} title={t('drift.choose')}><p className="quiet">{t('drift.choose.help')}</p></Blank>
         : <Both key={[a.cluster.id, a.revision, b.cluster.id, b.revision].join()} a={{ ...a, cluster: a.cluster }} b={{ ...b, cluster: b.cluster }} only={query.only} to={(key) => href(['compare'], { a: a.cluster?.id, at: query.at, b: b.cluster?.id, bt: query.bt, only: key })} />}
     </div>
   )

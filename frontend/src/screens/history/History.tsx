@@ -1,5 +1,6 @@
 // Every revision of the configuration: found by who, what and when, two of them compared, any of them brought back.
 import { Button, Checkbox, Select } from '@mantine/core'
+import { SearchX } from 'lucide-react'
 import { useState } from 'react'
 import { useKinds } from '../../api/queries'
 import { may } from '../../api/role'
@@ -39,7 +40,7 @@ export default function History({ cluster, route }: { cluster: Cluster; route: R
       </div>
       {list.isPending && <Loading />}
       {list.isError && <Failed error={list.error} retry={() => void list.refetch()} />}
-      {list.isSuccess && all.length === 0 && !list.hasNextPage && <Blank title={Object.keys(filter).length > 0 ? t('list.nothing') : t('history.empty')} />}
+      {list.isSuccess && all.length === 0 && !list.hasNextPage && <Blank icon={SearchX} title={Object.keys(filter).length > 0 ? t('list.nothing') : t('history.empty')} />}
       {all.map((revision) => (
         <Entry key={revision.revision} cluster={cluster} revision={revision} picked={picked.includes(revision.revision)} onPick={() => pick(revision.revision)} newest={revision.revision === newest} onBack={() => put({ back: String(revision.revision) })} />
       ))}

@@ -2,6 +2,7 @@
 // a file, and replaced by one.
 import { Button, Select, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
+import { BookOpen } from 'lucide-react'
 import { useState } from 'react'
 import type { OpenedFile } from '../../api/files'
 import { saveFile } from '../../api/files'
@@ -28,7 +29,7 @@ export function Dictionaries({ cluster }: { cluster: Cluster }) {
   const make = writes && <Button component="a" href={href(['c', cluster.id, 'new', 'dictionary'])} data-new>{t('dictionary.new')}</Button>
   return (
     <Shown of={all} isNew>
-      {(list) => (list.length === 0 ? <Blank title={t('dictionary.none')}><p className="quiet">{t('dictionary.help')}</p>{make}</Blank> : (
+      {(list) => (list.length === 0 ? <Blank icon={BookOpen} title={t('dictionary.none')}><p className="quiet">{t('dictionary.help')}</p>{make}</Blank> : (
         <>
           <table className="plain" aria-label={t('dictionary.title')}>
             <thead><tr><th>{t('column.name')}</th><th>{t('dictionary.systems')}</th><th><span className="sr">{t('list.acts')}</span></th></tr></thead>

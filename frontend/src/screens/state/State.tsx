@@ -1,6 +1,7 @@
 // What services share between calls: entries by their keys, to look at, change and delete.
 // Caches and dictionaries are definitions and have forms of their own.
 import { Button, TextInput } from '@mantine/core'
+import { Braces } from 'lucide-react'
 import { useMemo, useState } from 'react'
 import { useKinds } from '../../api/queries'
 import { may } from '../../api/role'
@@ -52,7 +53,7 @@ function Entries({ cluster, prefix }: { cluster: Cluster; prefix: string }) {
             <DataTable
               name="state" label={t('place.state')} rows={rows} columns={columns} id={(row) => row.key} text={() => ''} open={(row) => href(['c', cluster.id, 'state', row.key])}
               found={t(entries.hasNextPage ? 'state.first' : 'state.count', { n: rows.length })} {...(writes && { selected })}
-              empty={<Blank title={t(prefix ? 'list.nothing' : 'state.none')}><p className="quiet">{t('state.none.help')}</p>{prefix ? <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'state']))}>{t('list.reset')}</Button> : add}</Blank>}
+              empty={<Blank icon={Braces} title={t(prefix ? 'list.nothing' : 'state.none')}><p className="quiet">{t('state.none.help')}</p>{prefix ? <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'state']))}>{t('list.reset')}</Button> : add}</Blank>}
             />
             {entries.hasNextPage && <div style={{ padding: '8px 0' }}><Button variant="default" loading={entries.isFetchingNextPage} onClick={() => void entries.fetchNextPage()}>{t('list.more')}</Button></div>}
           </div>

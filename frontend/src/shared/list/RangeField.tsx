@@ -1,6 +1,7 @@
 // The field of a filter that says from when to when.
-import { Select, TextInput } from '@mantine/core'
+import { Select } from '@mantine/core'
 import { t } from '../../text'
+import { TimeInput } from '../ui/TimeInput'
 import { instantOf, lengthOf, type Range, wallOf } from './range'
 
 const lengths = ['15m', '1h', '24h', '7d', '30d', '365d'] as const
@@ -33,11 +34,5 @@ export function RangeField({ range, open = false, usual = '', onChange }: Props)
 
 /** Counts when it is left or Enter is pressed: half a date is none. */
 function Instant({ label, at, onChange }: { label: string; at: string | undefined; onChange: (at: string | undefined) => void }) {
-  const take = (wall: string) => { if (wall !== wallOf(at)) onChange(instantOf(wall)) }
-  return (
-    <TextInput
-      key={at} type="datetime-local" step={1} w={212} label={label} defaultValue={wallOf(at)}
-      onBlur={(event) => take(event.currentTarget.value)} onKeyDown={(event) => { if (event.key === 'Enter') take(event.currentTarget.value) }}
-    />
-  )
+  return <TimeInput key={at} withDate w={160} label={label} value={wallOf(at)} onCommit={(wall) => onChange(instantOf(wall))} />
 }

@@ -1,0 +1,30 @@
+import { expect, it } from 'vitest'
+import type { Finding } from '../api/types'
+import { findingsByEntry } from './badges'
+
+const since = '2026-01-02T03:04:05Z'
+const finding = (condition: string, kind: string, more: Partial<Finding> = {}): Finding => ({ rule: condition, condition, severity: 'warning', kind, name: 'x', since, message: '', ...more })
+const all = ['messages', 'queues', 'services', 'd/channel', 'd/outgoing', 'd/certificate', 'jobs', 'nodes', 'balancer', 'odb', 'backup', 'keys']
+
+function badged(one: Finding, visible: string[], seconds = 0): string[] {
+  return [...findingsByEntry([one], new Set(visible), Date.parse(since) + 1000 * seconds)].filter(([, found]) => found.length > 0).map(([id]) => id)
+}
+
+it.each([
+  ['connection_down', 'outgoing', 'd/outgoing'], ['error_rate', 'service', 'services'], ['error_rate', 'channel', 'd/channel'], ['unresolved', 'service', 'messages'],
+  ['backlog', 'channel', 'queues'], ['job_failed', 'job', 'jobs'], ['disk', 'node', 'nodes'], ['certificate', 'node', 'keys'], ['certificate', 'certificate', 'd/certificate'],
+  ['odb', 'cluster', 'odb'], ['backup_age', 'cluster', 'backup'], ['inactive', 'balancer', 'balancer'],
+])('%s on a %s counts for %s', (condition, kind, entry) => {
+  expect(badged(finding(condition, kind), all)).toEqual([entry])
+})
+
+it('falls back to an entry that the role may see', () => {
+  expect(badged(finding('unresolved', 'service'), ['services'])).toEqual(['services'])
+})
+
+it('counts for Alerts only once the rule fires', () => {
+  const down = finding('connection_down', 'outgoing', { for_seconds: 30 })
+  expect(badged(down, ['alerts'], 29)).toEqual([])
+  expect(badged(down, ['alerts'], 30)).toEqual(['alerts'])
+  expect(badged({ ...down, no_alert: true }, ['alerts'], 30)).toEqual([])
+})
