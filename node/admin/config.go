@@ -38,6 +38,8 @@ type Config struct {
 	Problems func() []odb.Problem
 	// CheckUse says why code cannot use a connection that it names, or returns "". It may be nil.
 	CheckUse func(*odb.Snapshot, service.Use) string
+	// Health evaluates the alert rules. It may be nil.
+	Health Health
 	// Consumers returns the condition of the channels that consume messages. It may be nil.
 	Consumers func(ctx context.Context) api.Consumers
 	// Flow returns the graph of message flows. It may be nil.

@@ -17,7 +17,10 @@ func (a *API) health(c *call) (any, error) {
 }
 
 func (a *API) status(c *call) (any, error) {
+	health := make(chan *api.ClusterHealth, 1)
+	go func() { health <- a.clusterHealth(c.Context()) }() // both wait for nodes that hang
 	s := a.cfg.Cluster.Status(c.Context())
+	s.Health = <-health
 	s.Warnings = append(s.Warnings, a.jobWarnings(c.Context())...)
 	s.Warnings = append(s.Warnings, storedWarnings(a.cfg.Snapshot())...)
 	return s, nil

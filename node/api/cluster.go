@@ -212,7 +212,8 @@ type Connection struct {
 	Enabled bool      `json:"enabled"`
 	State   string    `json:"state" jsonschema:"up, down or unknown"`
 	Since   time.Time `json:"since"`
-	Error   string    `json:"error,omitempty" jsonschema:"the last error, while the connection is down"`
+	Error   string    `json:"error,omitempty" jsonschema:"the last error; it remains after the connection recovers"`
+	ErrorAt time.Time `json:"error_at,omitzero" jsonschema:"when the last error occurred"`
 	DownOn  []string  `json:"down_on,omitempty" jsonschema:"in cluster-wide results, names of the nodes on which the connection is down"`
 }
 

@@ -16,16 +16,16 @@ const (
 	ConditionNodeDown          = "node_down"          // kind node
 	ConditionNodeDrained       = "node_drained"       // kind node: drained or in maintenance
 	ConditionErrorRate         = "error_rate"         // kind service or channel; the value is a percentage
-	ConditionUnresolved        = "unresolved"         // kind service; the value is a number of messages
-	ConditionJobFailed         = "job_failed"         // kind job
-	ConditionJobLate           = "job_late"           // kind job
+	ConditionUnresolved        = "unresolved"         // kind service, or channel if none was called; the value is a number of messages
+	ConditionJobFailed         = "job_failed"         // kind job; the value is the number of consecutive failures
+	ConditionJobLate           = "job_late"           // kind job; the value is in seconds
 	ConditionBacklog           = "backlog"            // kind channel; the value is a number of messages
 	ConditionChannelSilent     = "channel_silent"     // kind channel
 	ConditionChannelDown       = "channel_down"       // kind channel: no node consumes its messages
-	ConditionCertificate       = "certificate"        // kind certificate or node; the value is the days left
+	ConditionCertificate       = "certificate"        // kind certificate, node or cluster; the value is the days left
 	ConditionDisk              = "disk"               // kind node; the value is the percentage used
 	ConditionBackupAge         = "backup_age"         // kind cluster; the value is in days
-	ConditionODB               = "odb"                // kind cluster: unavailable, behind, or one failure from losing quorum
+	ConditionODB               = "odb"                // kind cluster: unavailable, behind, read-only, or a replica has stopped
 	ConditionRedis             = "redis"              // kind cluster
 	ConditionInactive          = "inactive"           // any kind: a node could not activate the definition
 )
@@ -67,4 +67,9 @@ type AlertRule struct {
 	Disabled   bool     `json:"disabled,omitempty"`
 	BuiltIn    bool     `json:"built_in,omitempty" jsonschema:"a built-in rule has this name"`
 	Defined    bool     `json:"defined,omitempty" jsonschema:"an alert definition has this name; it replaces a built-in rule of the same name"`
+}
+
+// AlertRules lists the effective rules: the built-in ones first, then the others by name.
+type AlertRules struct {
+	Items []AlertRule `json:"items"`
 }

@@ -79,6 +79,8 @@ type Config struct {
 	Rotated    func()                           // is told that this node may have another rotation
 	Redis      func() *api.Part                 // how it is for this node
 	Floating   func() *api.Floating             // the floating address as this node knows it; nil: its settings name none
+	Dir        string                           // the data directory
+	Memory     int64                            // bytes that the process may use; 0 if unknown
 	Log        *slog.Logger
 }
 
@@ -87,6 +89,7 @@ type Cluster struct {
 	cfg     Config
 	figures asked
 	silent  silences
+	usage   usage
 }
 
 // New returns the cluster that a node belongs to.

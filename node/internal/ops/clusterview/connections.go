@@ -42,7 +42,7 @@ func (c *Cluster) ownConnections() []api.Connection {
 	var out []api.Connection
 	for _, h := range c.cfg.Outgoings.Health() {
 		out = append(out, api.Connection{
-			Name: h.Name, Type: h.Type, Enabled: h.Enabled, State: string(h.State), Since: h.Since, Error: h.LastError,
+			Name: h.Name, Type: h.Type, Enabled: h.Enabled, State: string(h.State), Since: h.Since, Error: h.LastError, ErrorAt: h.LastErrorAt,
 		})
 	}
 	return out
@@ -95,8 +95,15 @@ func mergeConnections(nodes []connectionsOf) []api.Connection {
 // mergeTwo takes b when it is worse than a, of equal ones that which began first.
 func mergeTwo(a, b api.Connection, worse int) api.Connection {
 	downOn := slices.Concat(a.DownOn, b.DownOn)
+	newest := a
+	if worse > 0 || worse == 0 && b.ErrorAt.After(a.ErrorAt) {
+		newest = b
+	}
 	if worse > 0 || worse == 0 && b.Since.Before(a.Since) {
 		a = b
+	}
+	if !newest.ErrorAt.IsZero() { // an earlier release reports no time
+		a.Error, a.ErrorAt = newest.Error, newest.ErrorAt
 	}
 	a.DownOn = downOn
 	return a

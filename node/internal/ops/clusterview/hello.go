@@ -38,6 +38,8 @@ type hello struct {
 	Floating      *api.Floating `json:"floating,omitempty"`
 
 	Files []api.FileProgress `json:"files,omitempty"`
+
+	Resources *api.NodeResources `json:"resources,omitempty"`
 }
 
 // hello tells how this node is.
@@ -61,6 +63,7 @@ func (c *Cluster) hello() hello {
 		h.ODB = now.ODB.Error()
 	}
 	h.Floating, h.Files = c.floating(), now.Files
+	h.Resources = c.resources()
 	return h
 }
 

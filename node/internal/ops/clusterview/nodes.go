@@ -100,6 +100,7 @@ func (c *Cluster) describe(r peer.Reply[hello]) api.Node {
 	case r.Err == nil:
 		n.Revision, n.Ready, n.InFlight, n.PID, n.Problems = h.Revision, h.Ready, h.InFlight, h.PID, len(h.Problems)
 		n.Started, n.Supervised, n.Floating, n.ProxyProtocol = h.Started, h.Supervised, h.Floating, h.ProxyProtocol
+		n.Resources, n.Drained = h.Resources, v.Rotation == odb.Draining && h.InFlight == 0
 		if !h.Certificate.IsZero() {
 			n.CertificateEnds = &h.Certificate
 		}

@@ -60,28 +60,40 @@ func (c *Cluster) awaitODB(ctx context.Context) {
 	}
 }
 
+// ODBState returns the state of the ODB as of this node's last contact with it.
+func (c *Cluster) ODBState() api.Part {
+	since, err := c.cfg.ODB.Health()
+	part := api.Part{State: "up", Since: since}
+	if dsn, dsnErr := odb.ParseDSN(c.cfg.ODB.Where()); dsnErr == nil {
+		part.Kind, part.Where = dsn.Kind, dsn.Where()
+	}
+	if err != nil {
+		return unavailable(part, err)
+	}
+	if since, full := c.cfg.ODB.NoRoom(); full != nil {
+		part.State, part.Since, part.Error = "read-only", since, full.Why
+	}
+	return part
+}
+
+func unavailable(part api.Part, err error) api.Part {
+	part.State, part.Error = "down", err.Error()
+	if _, behind := errors.AsType[*odb.Behind](err); behind {
+		part.State = "behind"
+	}
+	return part
+}
+
 // odbState tells how the ODB is, and whether this node runs its newest revision.
 func (c *Cluster) odbState(ctx context.Context, running int64) (part api.Part, level bool) {
 	ctx, cancel := context.WithTimeout(ctx, odbPatience)
 	defer cancel()
-	since, err := c.cfg.ODB.Health()
-	part = api.Part{State: "up", Since: since}
-	if dsn, dsnErr := odb.ParseDSN(c.cfg.ODB.Where()); dsnErr == nil {
-		part.Kind, part.Where = dsn.Kind, dsn.Where()
-	}
-	var newest int64
-	if err == nil {
-		newest, err = c.cfg.Store.Revision(ctx)
-	}
-	if err != nil {
-		part.State, part.Error = "down", err.Error()
-		if _, behind := errors.AsType[*odb.Behind](err); behind {
-			part.State = "behind"
-		}
+	if part = c.ODBState(); part.State == "down" || part.State == "behind" {
 		return part, false
 	}
-	if since, full := c.cfg.ODB.NoRoom(); full != nil {
-		part.State, part.Since, part.Error = "read-only", since, full.Why
+	newest, err := c.cfg.Store.Revision(ctx)
+	if err != nil {
+		return unavailable(part, err), false
 	}
 	return part, newest == running
 }

@@ -1,0 +1,33 @@
+package client
+
+import (
+	"context"
+
+	"signalbox.internal/node/api"
+)
+
+// These constants are documented in package [api].
+const (
+	HealthOK       = api.HealthOK
+	HealthWarning  = api.HealthWarning
+	HealthCritical = api.HealthCritical
+)
+
+// ClusterHealth is an alias for [api.ClusterHealth].
+type ClusterHealth = api.ClusterHealth
+
+// Finding is an alias for [api.Finding].
+type Finding = api.Finding
+
+// AlertRule is an alias for [api.AlertRule].
+type AlertRule = api.AlertRule
+
+// NodeResources is an alias for [api.NodeResources].
+type NodeResources = api.NodeResources
+
+// AlertRules returns the effective alert rules, including built-in and disabled ones.
+func (c *Client) AlertRules(ctx context.Context) ([]AlertRule, error) {
+	var all api.AlertRules
+	err := c.get(ctx, path("alert-rules"), nil, &all)
+	return all.Items, err
+}

@@ -1,0 +1,147 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/odb"
+)
+
+// startGrace is how long a channel may connect or wait for its lease before it counts as down.
+const startGrace = 10 * time.Second
+
+func (e *evaluation) observeConnections() {
+	down, nodes := map[string]observation{}, map[string][]string{}
+	for _, n := range e.nodes {
+		for _, c := range n.Connections {
+			if first, ok := down[c.Name]; !ok || c.Since.Before(first.Since) {
+				o := observe(api.ConditionConnectionDown, "outgoing", c.Name, "")
+				o.Since, o.Detail = c.Since, c.LastError
+				down[c.Name] = o
+			}
+			nodes[c.Name] = append(nodes[c.Name], n.Name)
+		}
+	}
+	for name, o := range down {
+		o.Message = fmt.Sprintf("Connection %s is down%s.", name, e.onNodes(nodes[name]))
+		if !e.holds(api.ConditionInactive, "outgoing", name) {
+			e.add(o)
+		}
+		if e.holds(o.Condition, o.Kind, name) {
+			e.connectionsDown = append(e.connectionsDown, name)
+		}
+	}
+}
+
+// channelReports groups the observations of the enabled channels by name.
+func (e *evaluation) channelReports() map[string][]consumer.Observation {
+	if e.channels == nil {
+		e.channels = map[string][]consumer.Observation{}
+		for _, n := range e.nodes {
+			for _, c := range n.Channels {
+				e.channels[c.Channel] = append(e.channels[c.Channel], c)
+			}
+		}
+	}
+	return e.channels
+}
+
+func (e *evaluation) observeChannels() {
+	for name, all := range e.channelReports() {
+		spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name)
+		if !ok {
+			continue
+		}
+		o, down := e.channelDown(name, all)
+		switch {
+		case !down:
+			e.observeSilence(name, spec, all)
+		case e.explains(spec, o):
+			e.skip(api.ConditionChannelDown, api.ConditionChannelSilent)
+		default:
+			e.add(o)
+			e.skip(api.ConditionChannelSilent)
+		}
+		if backlog := e.backlogOf(name); backlog > 0 {
+			o := observe(api.ConditionBacklog, "channel", name, fmt.Sprintf("Channel %s has a backlog of %s.", name, plural(int64(backlog), "message")))
+			o.Value = backlog
+			e.add(o)
+		}
+	}
+}
+
+// channelDown reports whether a channel consumes nothing, or fails to on some nodes.
+func (e *evaluation) channelDown(name string, all []consumer.Observation) (observation, bool) {
+	var statuses []api.ChannelStatus
+	var failedOn, reasons []string
+	o := observe(api.ConditionChannelDown, "channel", name, fmt.Sprintf("Channel %s is not consuming messages.", name))
+	for _, c := range all {
+		statuses = append(statuses, c.ChannelStatus)
+		if c.Failure != "" {
+			failedOn, reasons, o.Since = append(failedOn, c.Node), appendNew(reasons, c.Failure), earliest(o.Since, c.Since)
+		}
+		for _, stuck := range c.Stuck {
+			reasons = appendNew(reasons, stuck)
+		}
+	}
+	if len(all) < e.reporting() { // nodes omit a channel that is up and idle
+		statuses = append(statuses, api.ChannelStatus{Channel: name, State: api.ChannelUp})
+	}
+	sum := consumer.Summarize(statuses)[0]
+	o.Detail = strings.Join(reasons, "; ")
+	switch {
+	case sum.State == api.ChannelUp && len(failedOn) > 0:
+		o.Message, o.minor = fmt.Sprintf("Channel %s is not consuming messages%s.", name, e.onNodes(failedOn)), true
+		return o, true
+	case sum.State == api.ChannelUp:
+		o.Message, o.minor = fmt.Sprintf("Channel %s has messages that it cannot consume.", name), true
+		return o, len(reasons) > 0
+	case len(failedOn) > 0:
+		return o, true
+	}
+	o.Detail = sum.Reason
+	return o, e.now.Sub(sum.Since) > startGrace
+}
+
+// explains reports whether another finding is the cause of a channel's outage, or whether a node
+// without a report may be consuming the channel.
+func (e *evaluation) explains(spec *odb.ChannelSpec, o observation) bool {
+	waitsFor := func(connection string) bool {
+		return connection == spec.Connection || slices.ContainsFunc(strings.Fields(o.Detail), func(word string) bool {
+			return strings.Trim(word, `":,;`) == connection
+		})
+	}
+	online := slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return n.reported && n.Rotation == odb.Online })
+	hidden := o.Since.IsZero() && slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return !n.reported && !e.holds(api.ConditionNodeDown, kindNode, n.Name) })
+	return e.odbDown && strings.Contains(o.Detail, "ODB") || !online || hidden || slices.ContainsFunc(e.connectionsDown, waitsFor)
+}
+
+// observeSilence also checks the arrivals on each node, because nodes share them with a delay.
+func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []consumer.Observation) {
+	var since, lastMessage time.Time
+	for _, c := range all {
+		since, lastMessage = latest(since, c.SilentSince), latest(lastMessage, c.LastMessage)
+	}
+	if since.IsZero() || e.now.Sub(lastMessage) < spec.ExpectEvery.Std() {
+		return
+	}
+	o := observe(api.ConditionChannelSilent, "channel", name, fmt.Sprintf("Channel %s has received no message since %s, but expects one every %s.",
+		name, since.UTC().Format(time.RFC3339), spec.ExpectEvery))
+	o.Since = since.Add(spec.ExpectEvery.Std())
+	e.add(o)
+}
+
+// backlogOf returns the newest measurement of a channel's backlog.
+func (e *evaluation) backlogOf(name string) float64 {
+	var newest api.ChannelBacklog
+	for _, c := range e.channelReports()[name] {
+		if c.Backlog != nil && c.Backlog.Measured.After(newest.Measured) {
+			newest = *c.Backlog
+		}
+	}
+	return float64(newest.Messages)
+}

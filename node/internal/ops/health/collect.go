@@ -1,0 +1,132 @@
+package health
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"syscall"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+)
+
+const (
+	// silenceGrace is how long a node that gossip hears may miss requests before it counts as down.
+	silenceGrace = 5 * time.Second
+	// suspectTimeout replaces [timeout] for a node that gossip has lost.
+	suspectTimeout = 500 * time.Millisecond
+	// groupEvery is how often a complete replica group is checked, which costs a request per member.
+	groupEvery = 15 * time.Second
+)
+
+// nodeReport is a member with its report, which is empty unless reported is set.
+type nodeReport struct {
+	member.View // corrected by the outcome of the request
+	report
+	reported bool
+	previous *report // the last report of a node that has none now; nil if there never was one
+}
+
+// peerCache is what earlier evaluations learned about the nodes.
+type peerCache struct {
+	reports map[string]report    // the last one, by node ID
+	silent  map[string]time.Time // the first of the consecutive failed requests, by node ID
+	watch   []string             // the objects that had failures
+
+	group   *api.ODBGroup
+	groupAt time.Time
+}
+
+// collect asks each node once. Only when an object starts to fail does it ask a second time, for
+// the successful calls on the other nodes.
+func (m *Monitor) collect(ctx context.Context, previous *result) []nodeReport {
+	q := reportRequest{Watch: m.peers.watch, MemoryAge: previous.recall().Age}
+	replies := m.ask(ctx, q)
+	failing := map[string]bool{}
+	isNew := false
+	for _, r := range replies {
+		for key, c := range r.Answer.Calls {
+			if c.Failed > 0 {
+				_, watched := slices.BinarySearch(q.Watch, key)
+				failing[key], isNew = true, isNew || !watched
+			}
+		}
+	}
+	m.peers.watch = slices.Sorted(maps.Keys(failing))
+	if isNew && len(replies) > 1 && ctx.Err() == nil {
+		q.Watch = m.peers.watch
+		for _, again := range m.ask(ctx, q) {
+			if i := slices.IndexFunc(replies, func(r peer.Reply[report]) bool { return r.Node.ID == again.Node.ID }); i >= 0 && again.Err == nil {
+				replies[i] = again
+			}
+		}
+	}
+	return m.peers.resolve(replies, m.cfg.Now())
+}
+
+func (m *Monitor) ask(ctx context.Context, q reportRequest) []peer.Reply[report] {
+	own := func(ctx context.Context) (report, error) { return m.ownReport(ctx, q) }
+	return peer.Each(ctx, m.cfg.Nodes, own, func(ctx context.Context, v member.View) (r report, err error) {
+		if v.State != cluster.Up {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, suspectTimeout)
+			defer cancel()
+		}
+		err = m.cfg.Nodes.Ask(ctx, v, reportPath, q, &r)
+		return r, err
+	})
+}
+
+// resolve decides the state of each node from gossip and the outcome of its request.
+func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeReport {
+	reports, silent := map[string]report{}, map[string]time.Time{}
+	nodes := make([]nodeReport, len(replies))
+	for i, r := range replies {
+		n := nodeReport{View: r.Node}
+		last, known := p.reports[n.ID]
+		if known {
+			n.previous, reports[n.ID] = &last, last
+		}
+		_, responded := errors.AsType[*peer.Refusal](r.Err) // an earlier release lacks the route
+		switch {
+		case r.Err == nil:
+			n.State, n.report, n.reported = cluster.Up, r.Answer, true
+			r.Answer.Memory = nil
+			reports[n.ID] = r.Answer
+		case responded:
+			n.State = cluster.Up
+		case n.State != cluster.Up:
+		case errors.Is(r.Err, syscall.ECONNREFUSED):
+			n.State, n.Since, n.Why = cluster.Down, now, "nothing is listening at its address"
+		default:
+			since := earliest(p.silent[n.ID], now)
+			silent[n.ID] = since
+			if now.Sub(since) < silenceGrace {
+				n.report, n.reported = last, known
+			} else {
+				n.State, n.Since, n.Why = cluster.Unknown, since, "it does not respond on its control port: "+r.Err.Error()
+			}
+		}
+		nodes[i] = n
+	}
+	p.reports, p.silent = reports, silent
+	return nodes
+}
+
+// odbGroup returns the replica group, or nil if there is none or it cannot be read in time.
+func (p *peerCache) odbGroup(ctx context.Context, cfg *Config) *api.ODBGroup {
+	complete := p.group == nil || p.group.Majority && !slices.ContainsFunc(p.group.Members, isImpaired)
+	if complete && time.Since(p.groupAt) < groupEvery && cfg.ODB().State == "up" {
+		return p.group
+	}
+	if group := cfg.Group(ctx); ctx.Err() == nil {
+		p.group, p.groupAt = group, time.Now()
+	}
+	return p.group
+}
+
+func isImpaired(m api.ODBMember) bool { return !m.Answers || m.Stopped != "" }

@@ -1,0 +1,126 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"net/http"
+	"strings"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/trace"
+)
+
+// minFailures keeps a few failures of a rarely called object from counting as a high error rate.
+const minFailures = 5
+
+// note is what the counters do not reveal about an object's failures since the last sample.
+type note struct {
+	own          int64            // of a channel: failures in which no service failed
+	inJobs       int64            // of a service: failures in job runs
+	byConnection map[string]int64 // of a service: failures that followed a failed operation of a connection
+	lastError    string
+}
+
+type notes struct {
+	mu  sync.Mutex
+	all map[stats.Key]note
+}
+
+func (n *notes) add(k stats.Key, message string, change func(*note)) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.all == nil {
+		n.all = map[stats.Key]note{}
+	}
+	one := n.all[k]
+	one.lastError = strings.Clone(message[:min(len(message), maxDetailLen+1)])
+	change(&one)
+	n.all[k] = one
+}
+
+func (n *notes) take() map[stats.Key]note {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	all := n.all
+	n.all = nil
+	return all
+}
+
+// Take implements [trace.Sink]: it attributes a failed message to its cause.
+func (m *Monitor) Take(e *trace.Exchange) {
+	if cmp.Or(e.Fault.Status, e.Status) < http.StatusInternalServerError || e.Handed {
+		return
+	}
+	spans, _ := e.Spans()
+	connection, serviceFailed := "", false
+	for i := range spans {
+		if s := &spans[i]; s.Kind == trace.Outgoing && s.Fault.Status >= http.StatusInternalServerError {
+			connection = s.Name
+		}
+	}
+	for i := range spans {
+		s := &spans[i]
+		if s.Kind != trace.Service || s.Fault.Status < http.StatusInternalServerError {
+			continue
+		}
+		serviceFailed = true
+		m.rates.notes.add(stats.Key{Scope: stats.Service, Name: s.Name}, s.Fault.Message, func(n *note) {
+			switch {
+			case e.Transport == "scheduler":
+				n.inJobs++
+			case connection != "" && n.byConnection == nil:
+				n.byConnection = map[string]int64{connection: 1}
+			case connection != "":
+				n.byConnection[connection]++
+			}
+		})
+	}
+	if !serviceFailed && e.Channel != "" {
+		message := cmp.Or(e.Fault.Message, fmt.Sprintf("status %d", e.Status))
+		m.rates.notes.add(stats.Key{Scope: stats.Channel, Name: e.Channel}, message, func(n *note) { n.own++ })
+	}
+}
+
+// sample advances the windows, omitting the failures that a connection's finding covers.
+func (m *Monitor) sample(rules ruleSet, connections []outgoing.Health) {
+	byName := make(map[string]outgoing.Health, len(connections))
+	for _, c := range connections {
+		byName[c.Name] = c
+	}
+	m.rates.sample(m.cfg.Recorder, m.cfg.Now(), func(name string, since time.Time) bool {
+		c := byName[name]
+		recovered := c.LastError != "" && c.Since.After(since) && c.Since.After(c.LastErrorAt)
+		return (c.State == outgoing.Down || recovered) && rules.reports(observe(api.ConditionConnectionDown, "outgoing", name, ""))
+	})
+}
+
+func (e *evaluation) observeErrorRates() {
+	sums := map[string]calls{}
+	for _, n := range e.nodes {
+		for key, c := range n.Calls {
+			sum := sums[key]
+			sums[key] = calls{Total: sum.Total + c.Total, Failed: sum.Failed + c.Failed, Error: cmp.Or(sum.Error, c.Error)}
+		}
+	}
+	for key, c := range sums {
+		kind, name, _ := strings.Cut(key, "/")
+		if c.Failed < minFailures || !e.exists(kind, name) {
+			continue
+		}
+		rate := percent(c.Failed, c.Total)
+		o := observe(api.ConditionErrorRate, kind, name, fmt.Sprintf("%d of %d calls of %s %s (%.0f%%) failed in the last 5 minutes.", c.Failed, c.Total, kind, name, math.Ceil(rate)))
+		o.Value, o.Detail = rate, c.Error
+		e.add(o)
+	}
+}
+
+// exists reports whether a service or channel has not been deleted.
+func (e *evaluation) exists(kind, name string) bool {
+	_, defined := e.snap.Get(kind, name)
+	return defined || kind == "service" && e.hasService(name)
+}

@@ -1,0 +1,143 @@
+package health
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/odb"
+)
+
+// evaluation turns the collected facts into findings. It performs no I/O.
+type evaluation struct {
+	cluster string
+	snap    *odb.Snapshot
+	rules   ruleSet
+	now     time.Time
+
+	hasService func(name string) bool // including compiled ones, which have no definition
+
+	nodes      []nodeReport
+	ledger     ledgerFacts
+	group      *api.ODBGroup
+	unresolved []messagelog.Count
+
+	channels        map[string][]consumer.Observation // see channelReports
+	odbDown         bool                              // a finding says that the ODB cannot be used
+	connectionsDown []string                          // the names of those with a finding
+
+	findings  []api.Finding
+	held      map[[3]string]bool // condition, kind and name of the findings
+	unchecked map[string]bool
+}
+
+// evaluate collects the facts concurrently, within [timeout], and applies the rules.
+func (m *Monitor) evaluate(ctx context.Context) *result {
+	snap := m.cfg.Snapshot()
+	e := &evaluation{cluster: m.cfg.Cluster, snap: snap, rules: enabledRules(snap), held: map[[3]string]bool{}, unchecked: map[string]bool{}}
+	e.hasService = func(name string) bool { _, ok := m.cfg.Services.Get(name); return ok }
+	previous := m.latest()
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	var asked sync.WaitGroup
+	var coverage api.Coverage
+	asked.Go(func() { e.ledger = m.ledger.read(ctx, &m.cfg, snap, e.rules) })
+	asked.Go(func() { e.group = m.peers.odbGroup(ctx, &m.cfg) })
+	if len(e.rules[api.ConditionUnresolved]) > 0 {
+		asked.Go(func() { e.unresolved, coverage = m.cfg.Messages.Unresolved(ctx) })
+	}
+	e.nodes = m.collect(ctx, previous)
+	asked.Wait()
+	if len(coverage.Missing) > 0 {
+		e.skip(api.ConditionUnresolved)
+	}
+	e.now = m.cfg.Now()
+	e.run()
+	health, remembered := e.conclude(newestMemory(previous, e.nodes))
+	return &result{health: health, memory: remembered, revision: snap.Revision(), at: time.Now()}
+}
+
+// run observes causes before their effects, so that an effect can be omitted.
+func (e *evaluation) run() {
+	e.observeNodes()
+	e.observeODB()
+	e.observeRedis()
+	e.observeProblems()
+	e.observeConnections()
+	e.observeChannels()
+	e.observeErrorRates()
+	e.observeJobs()
+	e.observeUnresolved()
+	e.observeCertificates()
+	e.observeBackup()
+}
+
+// add applies the rules to an observation. The first finding of a condition and object wins.
+func (e *evaluation) add(o observation) {
+	if e.holds(o.Condition, o.Kind, o.Name) {
+		return
+	}
+	if len(o.Detail) > maxDetailLen {
+		o.Detail = strings.ToValidUTF8(o.Detail[:maxDetailLen], "") + "…"
+	}
+	for _, r := range e.rules[o.Condition] {
+		if o.violates(r) {
+			e.findings = append(e.findings, o.under(r))
+			e.held[[3]string{o.Condition, o.Kind, o.Name}] = true
+		}
+	}
+}
+
+func (e *evaluation) holds(condition, kind, name string) bool {
+	return e.held[[3]string{condition, kind, name}]
+}
+
+// skip notes conditions that cannot be fully evaluated.
+func (e *evaluation) skip(conditions ...string) {
+	for _, c := range conditions {
+		if len(e.rules[c]) > 0 {
+			e.unchecked[c] = true
+		}
+	}
+}
+
+// conclude dates and sorts the findings, and returns what the next evaluation needs to remember.
+func (e *evaluation) conclude(before memory) (api.ClusterHealth, memory) {
+	after := before.date(e.findings, e.unchecked, e.now)
+	rank := map[string]int{}
+	for i, r := range builtIn() {
+		rank[r.Condition] = i
+	}
+	slices.SortFunc(e.findings, func(a, b api.Finding) int {
+		return cmp.Or(
+			cmp.Compare(a.Severity, b.Severity), // critical precedes warning
+			cmp.Compare(rank[a.Condition], rank[b.Condition]), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Rule, b.Rule),
+		)
+	})
+	after.enter(before, e.findings, e.now)
+	return api.ClusterHealth{
+		State: after.State, Since: after.StateSince, Findings: append([]api.Finding{}, e.findings...), Unchecked: slices.Sorted(maps.Keys(e.unchecked)),
+	}, after
+}
+
+// earliest returns the earlier of two times, ignoring a zero one.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

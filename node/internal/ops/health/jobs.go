@@ -1,0 +1,76 @@
+package health
+
+import (
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+	"signalbox.internal/scheduler/outlook"
+)
+
+func (e *evaluation) observeJobs() {
+	if !e.ledger.jobsKnown {
+		e.skip(api.ConditionJobFailed, api.ConditionJobLate)
+		return
+	}
+	if e.ledger.jobs == nil {
+		return
+	}
+	waiting := map[string]odb.Run{}
+	for _, run := range e.ledger.waiting {
+		if _, ok := waiting[run.Job]; !ok && run.Attempt == 0 { // a retry waits for its backoff
+			waiting[run.Job] = run
+		}
+	}
+	for _, j := range e.ledger.jobs.Jobs() {
+		if !j.Spec.Enabled {
+			continue
+		}
+		e.observeFailure(j)
+		if _, paused := e.ledger.states.Pause(j.ID, e.now); paused {
+			continue
+		}
+		if run, ok := waiting[j.ID]; ok {
+			e.add(e.jobLate(j.Name, run.Planned, "the run is waiting for an earlier run, its group or a node"))
+		} else if due, ok := e.unscheduled(j); ok {
+			e.add(e.jobLate(j.Name, due, "no node is scheduling jobs; see signalbox schedule"))
+		}
+	}
+}
+
+func (e *evaluation) observeFailure(j *outlook.Job) {
+	state := e.ledger.states[j.ID]
+	if state.Failures == 0 {
+		return
+	}
+	o := observe(api.ConditionJobFailed, "job", j.Name, fmt.Sprintf("The last run of job %s failed.", j.Name))
+	switch {
+	case state.Paused && state.By == "":
+		o.Message = fmt.Sprintf("Job %s was paused after %s.", j.Name, plural(int64(state.Failures), "failed run"))
+	case state.Failures > 1:
+		o.Message = fmt.Sprintf("The last %d runs of job %s failed.", state.Failures, j.Name)
+	}
+	last := e.ledger.failed[j.ID]
+	o.Value, o.Since, o.Detail = float64(state.Failures), last.finished, last.reason
+	e.add(o)
+}
+
+// unscheduled returns the first time at which a job was due without the scheduler recording a run.
+func (e *evaluation) unscheduled(j *outlook.Job) (time.Time, bool) {
+	states := e.ledger.states
+	from := latest(latest(e.ledger.scheduled, j.Updated), latest(states[j.ID].Since, states[odb.AllJobs].Since))
+	next := j.Next(states, from, from, 1)
+	if len(next) == 0 || !next[0].At.Before(e.now) {
+		return time.Time{}, false
+	}
+	return next[0].At, true
+}
+
+func (e *evaluation) jobLate(name string, due time.Time, why string) observation {
+	late := e.now.Sub(due).Truncate(time.Second)
+	o := observe(api.ConditionJobLate, "job", name, fmt.Sprintf("Job %s was due %s ago and has not started.", name, odb.Duration(late)))
+	o.Value, o.Detail = late.Seconds(), why
+	o.crossed = func(threshold float64) time.Time { return due.Add(time.Duration(threshold * float64(time.Second))) }
+	return o
+}

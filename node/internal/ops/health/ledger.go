@@ -1,0 +1,126 @@
+package health
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"signalbox.internal/odb"
+	"signalbox.internal/scheduler/outlook"
+)
+
+const (
+	maxRunLookups = 20          // failed jobs whose last error is read in one evaluation
+	maxWaiting    = 1000        // waiting runs that are read
+	backupEvery   = time.Minute // how often a backup that no rule reports is read again
+)
+
+// Store is the part of the ODB that job conditions read.
+type Store interface {
+	JobStates(ctx context.Context) ([]odb.JobState, error)
+	ListRuns(ctx context.Context, q odb.RunQuery) ([]odb.Run, error)
+	Progress(ctx context.Context) (odb.Progress, error)
+}
+
+// ledgerFacts is what an evaluation reads from the ODB.
+type ledgerFacts struct {
+	jobsKnown bool
+	jobs      *outlook.Outlook // nil if there are none
+	states    outlook.States
+	failed    map[string]failedRun // by job ID
+	waiting   []odb.Run            // oldest first
+	scheduled time.Time            // every run that was due up to here has been recorded
+
+	backupKnown bool
+	backedUp    bool
+	backupDue   time.Time // the last backup, or else the creation of the cluster; zero if no backup is needed
+}
+
+// failedRun is the last of a job's consecutive failures.
+type failedRun struct {
+	failures int
+	finished time.Time
+	reason   string
+}
+
+// ledger reads the ODB, and retains what rarely changes.
+type ledger struct {
+	ledgerFacts
+	revision int64 // of jobs
+	backupAt time.Time
+}
+
+func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rules ruleSet) ledgerFacts {
+	state := cfg.ODB().State
+	readable := state == "up" || state == "read-only"
+	if len(snap.List("job")) == 0 {
+		l.jobsKnown, l.jobs = true, nil
+	} else {
+		l.jobsKnown = readable && l.readJobs(ctx, cfg.Store, snap) == nil
+	}
+	overdue := !l.backupDue.IsZero() && rules.reports(backupAge(cfg.Cluster, l.backupDue, l.backedUp, cfg.Now()))
+	if !l.backupKnown || overdue || time.Since(l.backupAt) > backupEvery {
+		l.backupKnown = readable && l.readBackup(ctx, cfg) == nil
+	}
+	return l.ledgerFacts
+}
+
+func (l *ledger) readJobs(ctx context.Context, store Store, snap *odb.Snapshot) error {
+	if l.jobs == nil || l.revision != snap.Revision() {
+		l.jobs, l.revision = outlook.New(snap, l.jobs), snap.Revision()
+	}
+	states, err := store.JobStates(ctx)
+	if err != nil {
+		return err
+	}
+	progress, err := store.Progress(ctx)
+	if err != nil {
+		return err
+	}
+	l.states, l.scheduled = outlook.StatesOf(states), progress.Until
+	l.waiting, err = store.ListRuns(ctx, odb.RunQuery{States: []odb.RunState{odb.RunPlanned}, Origin: odb.BySchedule, Oldest: true, Limit: maxWaiting})
+	if err != nil {
+		return err
+	}
+	l.readFailures(ctx, store, states)
+	return nil
+}
+
+// readFailures looks up the last error of the jobs that have failed since it was last read.
+// A job that it does not reach is still reported, with its previous error or without one.
+func (l *ledger) readFailures(ctx context.Context, store Store, states []odb.JobState) {
+	states = slices.DeleteFunc(states, func(s odb.JobState) bool { return s.Failures == 0 })
+	slices.SortFunc(states, func(a, b odb.JobState) int { return l.failed[a.Job].finished.Compare(l.failed[b.Job].finished) })
+	failed, lookups := map[string]failedRun{}, 0
+	for _, s := range states {
+		last := l.failed[s.Job]
+		if last.failures != s.Failures && lookups < maxRunLookups {
+			lookups++
+			runs, err := store.ListRuns(ctx, odb.RunQuery{Job: s.Job, States: []odb.RunState{odb.RunFailed, odb.RunTimedOut}, Limit: 1})
+			if err == nil {
+				last = failedRun{failures: s.Failures}
+			}
+			if len(runs) > 0 {
+				last.finished, last.reason = runs[0].Finished, runs[0].Reason
+			}
+		}
+		failed[s.Job] = last
+	}
+	l.failed = failed
+}
+
+func (l *ledger) readBackup(ctx context.Context, cfg *Config) error {
+	last, err := cfg.LastBackup(ctx)
+	if err != nil {
+		return err
+	}
+	l.backupAt, l.backedUp, l.backupDue = time.Now(), last != nil, time.Time{}
+	if last != nil {
+		l.backupDue = last.At
+	} else if !cfg.Demo {
+		for _, v := range cfg.Nodes.Views() {
+			l.backupDue = earliest(l.backupDue, v.Joined)
+		}
+	}
+	return nil
+}

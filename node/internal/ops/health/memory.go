@@ -1,0 +1,79 @@
+package health
+
+import (
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+)
+
+// memoryLifetime is the longest gap between two evaluations across which a finding counts as
+// uninterrupted.
+const memoryLifetime = time.Minute
+
+// memory is the start times of an evaluation's findings. Nodes pass it on, and each evaluation
+// continues the cluster's newest one, so that all nodes report the same times.
+type memory struct {
+	Age        time.Duration        `json:"age"`
+	State      string               `json:"state"`
+	StateSince time.Time            `json:"state_since"`
+	Since      map[string]time.Time `json:"since,omitempty"` // by [memoryKey]
+}
+
+func memoryKey(f api.Finding) string {
+	return f.Condition + "/" + f.Rule + "/" + f.Kind + "/" + f.Name
+}
+
+// recall returns the memory of a result with its current age. A nil result is older than any other.
+func (r *result) recall() memory {
+	if r == nil {
+		return memory{Age: 1<<63 - 1}
+	}
+	m := r.memory
+	m.Age = time.Since(r.at)
+	return m
+}
+
+func newestMemory(own *result, nodes []nodeReport) memory {
+	newest := own.recall()
+	for _, n := range nodes {
+		if n.Memory != nil && n.Memory.Age < newest.Age {
+			newest = *n.Memory
+		}
+	}
+	if newest.Age > memoryLifetime {
+		newest.Since = nil
+	}
+	return newest
+}
+
+// date sets the start of each finding: the remembered one, else that of its source, else now.
+// The returned memory also retains the findings that could not be checked.
+func (m memory) date(findings []api.Finding, unchecked map[string]bool, now time.Time) memory {
+	next := memory{Since: make(map[string]time.Time, len(findings))}
+	for key, since := range m.Since {
+		if condition, _, _ := strings.Cut(key, "/"); unchecked[condition] {
+			next.Since[key] = since
+		}
+	}
+	for i, f := range findings {
+		key := memoryKey(f)
+		since, known := m.Since[key]
+		if !known {
+			since = earliest(f.Since, now).UTC().Truncate(time.Millisecond)
+		}
+		findings[i].Since, next.Since[key] = since, since
+	}
+	return next
+}
+
+// enter sets the cluster's state from sorted findings.
+func (m *memory) enter(before memory, findings []api.Finding, now time.Time) {
+	m.State, m.StateSince = api.HealthOK, now.UTC().Truncate(time.Millisecond)
+	if len(findings) > 0 {
+		m.State = findings[0].Severity
+	}
+	if m.State == before.State {
+		m.StateSince = before.StateSince
+	}
+}

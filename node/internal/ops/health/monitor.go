@@ -1,0 +1,195 @@
+package health
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"net/http"
+	"slices"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/certificates"
+	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/service"
+	"signalbox.internal/odb"
+)
+
+const (
+	cacheFor     = time.Second             // how long callers share a result
+	timeout      = 1500 * time.Millisecond // of the requests to nodes and the ODB
+	maxFindings  = 200                     // in a summary
+	maxDetailLen = 500                     // in bytes
+)
+
+// Config names the sources of observations. Its functions are first called by Run or a check.
+type Config struct {
+	Cluster string // its name
+	Node    string // the name of this node
+	Dir     string // the data directory
+	Demo    bool   // the node runs the demo, which needs no backup
+
+	Snapshot   func() *odb.Snapshot
+	Nodes      *peer.Nodes
+	Store      Store
+	ODB        func() api.Part                     // as this node sees it, without I/O
+	Group      func(context.Context) *api.ODBGroup // nil unless the nodes replicate the ODB
+	Redis      func() *api.Part
+	Now        func() time.Time // the node's clock
+	Parts      func() []any     // of the node; those with a Problems method are read
+	Recorder   *stats.Recorder
+	Services   *service.Registry
+	Outgoings  *outgoing.Manager
+	Consumers  *consumer.Manager
+	Messages   *messagelog.Log
+	Traffic    *certificates.Manager
+	Control    func() *tls.Certificate
+	Authority  func() *x509.Certificate
+	LastBackup func(context.Context) (*api.LastBackup, error) // nil if there was none
+
+}
+
+// Monitor evaluates the health of the cluster on demand. It is safe for concurrent use.
+type Monitor struct {
+	cfg   Config
+	rates rates
+	wake  chan struct{} // holds a token when an evaluation is pending
+	ended chan struct{}
+
+	// Only the evaluating goroutine uses these.
+	peers  peerCache
+	ledger ledger
+
+	mu      sync.Mutex
+	last    *result
+	pending chan struct{} // closed when the requested evaluation has finished; nil if there is none
+}
+
+// result is one evaluation. It never changes.
+type result struct {
+	health   api.ClusterHealth
+	memory   memory
+	revision int64
+	at       time.Time
+}
+
+// New returns a monitor. It evaluates nothing until it runs.
+func New(cfg Config) *Monitor {
+	return &Monitor{cfg: cfg, wake: make(chan struct{}, 1), ended: make(chan struct{})}
+}
+
+// Handle serves this node's report to the other nodes.
+func (m *Monitor) Handle(mux *http.ServeMux) {
+	mux.HandleFunc("POST "+reportPath, peer.Take(m.ownReport))
+}
+
+// Run performs the requested evaluations and samples the call counters until ctx is canceled.
+func (m *Monitor) Run(ctx context.Context) error {
+	defer close(m.ended)
+	tick := time.NewTicker(bucketLength)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+			m.sample(enabledRules(m.cfg.Snapshot()), m.cfg.Outgoings.Health())
+		case <-m.wake:
+			r := m.evaluate(ctx)
+			m.mu.Lock()
+			if ctx.Err() == nil { // otherwise the nodes only seem to be unreachable
+				m.last = r
+			}
+			close(m.pending)
+			m.pending = nil
+			m.mu.Unlock()
+		}
+	}
+}
+
+// Check returns all findings, one per rule and object. Concurrent callers share one evaluation,
+// and must not modify the result. If ctx ends first or the node stops, Check returns the previous
+// findings with every condition unchecked.
+func (m *Monitor) Check(ctx context.Context) api.ClusterHealth { return m.check(ctx, cacheFor) }
+
+func (m *Monitor) check(ctx context.Context, maxAge time.Duration) api.ClusterHealth {
+	ctx, cancel := context.WithTimeout(ctx, 2*timeout+cacheFor) // an evaluation in progress may be of an earlier revision
+	defer cancel()
+	start, snap := time.Now(), m.cfg.Snapshot()
+	if snap == nil {
+		return unchecked(nil)
+	}
+	for {
+		last, done := m.request(start.Add(-maxAge), snap.Revision())
+		if done == nil {
+			return last.health
+		}
+		select {
+		case <-done:
+			continue
+		case <-ctx.Done():
+		case <-m.ended:
+		}
+		return unchecked(last)
+	}
+}
+
+// unchecked returns the findings of an outdated result, which may be nil.
+func unchecked(last *result) api.ClusterHealth {
+	h := api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
+	if last != nil {
+		h = last.health
+	}
+	h.Unchecked = nil
+	for _, r := range builtIn() {
+		h.Unchecked = append(h.Unchecked, r.Condition)
+	}
+	return h
+}
+
+// request returns the last result. If that predates a time or a revision, it also requests an
+// evaluation and returns a channel that is closed when it has finished.
+func (m *Monitor) request(after time.Time, revision int64) (*result, <-chan struct{}) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.last != nil && m.last.at.After(after) && m.last.revision >= revision {
+		return m.last, nil
+	}
+	if m.pending == nil {
+		m.pending = make(chan struct{})
+		m.wake <- struct{}{}
+	}
+	return m.last, m.pending
+}
+
+func (m *Monitor) latest() *result {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.last
+}
+
+// Summary is [Monitor.Check] for display: if several rules report the same condition of an object,
+// it has only the most severe finding, and it omits the findings beyond a size limit.
+func (m *Monitor) Summary(ctx context.Context) api.ClusterHealth { return summarize(m.Check(ctx)) }
+
+func summarize(h api.ClusterHealth) api.ClusterHealth {
+	seen := map[[3]string]bool{}
+	h.Findings = slices.DeleteFunc(slices.Clone(h.Findings), func(f api.Finding) bool {
+		key := [3]string{f.Condition, f.Kind, f.Name}
+		repeated := seen[key]
+		seen[key] = true
+		return repeated
+	})
+	if len(h.Findings) > maxFindings {
+		h.Findings, h.Omitted = h.Findings[:maxFindings], len(h.Findings)-maxFindings
+	}
+	return h
+}
+
+// Rules returns the effective rules of the configuration that this node runs.
+func (m *Monitor) Rules() []api.AlertRule { return Rules(m.cfg.Snapshot()) }

@@ -1,0 +1,90 @@
+package health
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// The kinds of objects that are not definitions.
+const (
+	kindNode    = "node"
+	kindCluster = "cluster"
+)
+
+func (e *evaluation) observeNodes() {
+	for _, n := range e.nodes {
+		switch {
+		case n.State != cluster.Up:
+			e.add(nodeDown(n))
+		case n.Rotation == odb.Maintenance:
+			e.add(observe(api.ConditionNodeDrained, kindNode, n.Name, fmt.Sprintf("Node %s is in maintenance.", n.Name)))
+		case n.Rotation == odb.Draining:
+			e.add(observe(api.ConditionNodeDrained, kindNode, n.Name, fmt.Sprintf("Node %s is drained and accepts no new work.", n.Name)))
+		}
+		if !n.reported {
+			e.skipNode(n)
+		} else if n.Disk.Size > 0 {
+			used := percent(n.Disk.Size-n.Disk.Free, n.Disk.Size)
+			o := observe(api.ConditionDisk, kindNode, n.Name, fmt.Sprintf("The disk of node %s is %.0f%% full.", n.Name, math.Floor(used)))
+			o.Value, o.Detail = used, fmt.Sprintf("%.1f GiB free", float64(n.Disk.Free)/(1<<30))
+			e.add(o)
+		}
+	}
+}
+
+// nodeDown describes a node that is not up. Stopping a node that is out of rotation is planned work.
+func nodeDown(n nodeReport) observation {
+	state := "is down"
+	if n.State != cluster.Down {
+		state = "is not responding"
+	}
+	o := observe(api.ConditionNodeDown, kindNode, n.Name, fmt.Sprintf("Node %s %s.", n.Name, state))
+	o.Since, o.Detail = n.Since, n.Why
+	if n.Rotation == odb.Maintenance || n.Rotation == odb.Draining {
+		o.minor, o.NoAlert = true, true
+	}
+	return o
+}
+
+// skipNode notes what a node without a report might have contributed. A node that is down must
+// not delay the recovery of conditions that it had no part in.
+func (e *evaluation) skipNode(n nodeReport) {
+	if n.previous != nil && n.State != cluster.Up {
+		e.skip(n.previous.conditions()...)
+		return
+	}
+	e.skip(api.ConditionDisk, api.ConditionCertificate, api.ConditionInactive)
+	if n.State != cluster.Down {
+		e.skip(api.ConditionConnectionDown, api.ConditionErrorRate, api.ConditionChannelDown, api.ConditionBacklog)
+	}
+}
+
+// onNodes returns " on node a" or " on nodes a, b", or nothing if all reporting nodes are named.
+func (e *evaluation) onNodes(names []string) string {
+	switch {
+	case len(names) >= e.reporting():
+		return ""
+	case len(names) == 1:
+		return " on node " + names[0]
+	}
+	return " on nodes " + strings.Join(names, ", ")
+}
+
+func (e *evaluation) reporting() (count int) {
+	for _, n := range e.nodes {
+		if n.reported {
+			count++
+		}
+	}
+	return count
+}
+
+// percent is rounded to two decimals.
+func percent(part, whole int64) float64 {
+	return math.Round(1e4*float64(part)/float64(whole)) / 100
+}

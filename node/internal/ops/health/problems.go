@@ -1,0 +1,138 @@
+package health
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/certificates"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/jobs"
+	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/mesh"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/odb"
+)
+
+// problem is a problem of a node's part, assigned to a condition and an object.
+type problem struct {
+	Condition string `json:"condition"`
+	odb.Problem
+}
+
+// ownProblems returns the problems of this node that no other observation covers.
+func (m *Monitor) ownProblems(snap *odb.Snapshot) (all []problem) {
+	var missing []odb.Problem
+	for _, part := range m.cfg.Parts() {
+		source, ok := part.(interface{ Problems() []odb.Problem })
+		if !ok {
+			continue
+		}
+		for _, p := range source.Problems() {
+			if p.Kind == "outgoing" && strings.Contains(p.Reason, "but code uses it") {
+				missing = append(missing, p)
+			} else if classified, ok := m.classify(part, p); ok {
+				all = append(all, classified)
+			}
+		}
+	}
+	return append(all, m.affectedServices(snap, missing)...)
+}
+
+func (m *Monitor) classify(part any, p odb.Problem) (problem, bool) {
+	condition := api.ConditionInactive
+	switch part.(type) {
+	case *consumer.Manager, *deadletter.Store, *jobs.Schedule:
+		return problem{}, false // see observeChannels, observeUnresolved and observeJobs
+	case *certificates.Manager:
+		if strings.HasSuffix(p.Reason, "renew it at its source") {
+			return problem{}, false // see observeCertificates
+		}
+	case *kv.Store:
+		condition, p.Kind, p.Name = api.ConditionRedis, kindCluster, m.cfg.Cluster
+	case *datadir.Folder:
+		condition = api.ConditionDisk
+	case *mesh.Mesh: // it names the node that it has a problem with
+		return problem{condition, odb.Problem{Kind: kindNode, Name: p.Name, Reason: p.Reason}}, true
+	case *topics.Manager:
+		if condition = api.ConditionBacklog; strings.HasPrefix(p.Reason, "cannot ") {
+			condition = api.ConditionChannelDown
+		}
+	}
+	if _, defined := odb.KindNamed(p.Kind); p.Kind != kindCluster && (!defined || p.Name == "") {
+		p.Kind, p.Name = kindNode, m.cfg.Node
+	}
+	return problem{condition, p}, true
+}
+
+// affectedServices turns the problems of missing connections into problems of the services that use them.
+func (m *Monitor) affectedServices(snap *odb.Snapshot, missing []odb.Problem) (all []problem) {
+	if len(missing) == 0 {
+		return nil
+	}
+	reasons := map[string]string{}
+	for _, p := range missing {
+		reasons[p.Name] = p.Reason
+	}
+	for _, s := range m.cfg.Services.List() {
+		uses, _ := m.cfg.Services.Uses(s.Name)
+		for _, u := range outgoing.Resolve(snap, s.Spec, uses) {
+			// A connection of the wrong type affects only the uses that its problem names.
+			if !s.Settings.Disabled && strings.Contains(reasons[u.Name], "(conn."+u.Kind) {
+				reason := fmt.Sprintf("%s (conn.%s)", u.Name, u.Kind)
+				all = append(all, problem{api.ConditionConnectionMissing, odb.Problem{Kind: "service", Name: s.Name, Reason: reason}})
+			}
+		}
+	}
+	return all
+}
+
+// observeProblems reports each object once, with the distinct reasons of all nodes.
+func (e *evaluation) observeProblems() {
+	type merged struct{ nodes, reasons []string }
+	all := map[problem]merged{}
+	for _, n := range e.nodes {
+		for _, p := range n.Problems {
+			reason := p.Reason
+			p.Reason = ""
+			all[p] = merged{appendNew(all[p].nodes, n.Name), appendNew(all[p].reasons, reason)}
+		}
+	}
+	for p, m := range all {
+		if e.odbDown && (p.Condition == api.ConditionRedis || p.Condition == api.ConditionChannelDown) {
+			e.skip(p.Condition)
+			continue
+		}
+		o := observe(p.Condition, p.Kind, p.Name, "")
+		o.always, o.Detail = true, strings.Join(m.reasons, "; ")
+		switch p.Condition {
+		case api.ConditionConnectionMissing:
+			o.Message, o.Detail = fmt.Sprintf("Service %s uses a connection that is not defined or has another type: %s.", p.Name, strings.Join(m.reasons, ", ")), ""
+		case api.ConditionRedis:
+			o.Message, o.minor = fmt.Sprintf("Redis has a problem%s.", e.onNodes(m.nodes)), true
+		case api.ConditionDisk:
+			o.Message, o.Value = fmt.Sprintf("Node %s cannot write to its data directory.", p.Name), 100
+		case api.ConditionBacklog:
+			o.Message, o.Value = fmt.Sprintf("The backlog of channel %s needs attention.", p.Name), e.backlogOf(p.Name)
+		case api.ConditionChannelDown:
+			o.Message = fmt.Sprintf("Channel %s cannot use its queue.", p.Name)
+		default:
+			o.Message = fmt.Sprintf("The definition %s/%s is not fully active%s.", p.Kind, p.Name, e.onNodes(m.nodes))
+			if p.Kind == kindNode {
+				o.Message = fmt.Sprintf("Node %s has a problem.", p.Name)
+			}
+		}
+		e.add(o)
+	}
+}
+
+func appendNew(list []string, item string) []string {
+	if slices.Contains(list, item) {
+		return list
+	}
+	return append(list, item)
+}

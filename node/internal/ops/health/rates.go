@@ -1,0 +1,129 @@
+package health
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"signalbox.internal/node/internal/telemetry/stats"
+)
+
+const (
+	rateWindow   = 5 * time.Minute
+	bucketLength = 15 * time.Second
+	// An object has recovered when its consecutive successes are this many times the mean distance
+	// between its failures. By chance, that happens less than once in 20,000 times.
+	recoveryFactor = 10
+)
+
+// calls counts the calls of a service or channel within the window.
+type calls struct {
+	Total  int64  `json:"total"`
+	Failed int64  `json:"failed,omitempty"`
+	Error  string `json:"error,omitempty"` // the newest
+}
+
+type bucket struct {
+	start         time.Time
+	total, failed int64
+}
+
+// window is the recent calls of one object on this node.
+type window struct {
+	buckets       []bucket // oldest first; only those with calls
+	total, failed int64    // the counters at the last sample
+	streak        int64    // calls since the last sample with a failure
+	lastError     string
+}
+
+// advance adds the calls since the last sample, given the counters' current values.
+func (w *window) advance(now time.Time, total, failed int64) {
+	total, failed, w.total, w.failed = total-w.total, failed-w.failed, total, failed
+	w.buckets = slices.DeleteFunc(w.buckets, func(b bucket) bool { return now.Sub(b.start) > rateWindow })
+	if total == 0 && failed == 0 {
+		return
+	}
+	if len(w.buckets) == 0 || now.Sub(w.buckets[len(w.buckets)-1].start) >= bucketLength {
+		w.buckets = append(w.buckets, bucket{start: now})
+	}
+	last := &w.buckets[len(w.buckets)-1]
+	last.total, last.failed = last.total+total, last.failed+failed
+	if w.streak += total; failed > 0 {
+		w.streak = 0
+	}
+	if sum := w.sum(); sum.Failed > 0 && w.streak*sum.Failed >= recoveryFactor*max(sum.Total-w.streak, sum.Failed) {
+		w.buckets = append(w.buckets[:0], bucket{start: now, total: w.streak})
+	}
+}
+
+func (w *window) sum() (c calls) {
+	for _, b := range w.buckets {
+		c.Total, c.Failed = c.Total+b.total, c.Failed+b.failed
+	}
+	// A failure is counted before its cause is known, so a sample can fall between the two.
+	if c.Total, c.Failed = max(c.Total, 0), max(min(c.Failed, c.Total), 0); c.Failed > 0 {
+		c.Error = w.lastError
+	}
+	return c
+}
+
+// rates holds the windows of this node. The zero value is ready for use.
+type rates struct {
+	mu      sync.Mutex
+	windows map[stats.Key]*window
+	sampled time.Time
+
+	notes notes
+}
+
+// sample advances all windows. down reports whether a finding covers a connection's failures since a time.
+func (r *rates) sample(recorder *stats.Recorder, now time.Time, down func(connection string, since time.Time) bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.windows == nil {
+		r.windows = map[stats.Key]*window{}
+	}
+	noted := r.notes.take()
+	recorder.EachTotal(func(k stats.Key, total, failed int64) {
+		w, n := r.windows[k], noted[k]
+		if w == nil {
+			w = &window{}
+			r.windows[k] = w
+		}
+		if k.Scope == stats.Channel {
+			failed = w.failed + n.own
+		}
+		omitted := n.inJobs
+		for connection, count := range n.byConnection {
+			// A service that was failing before the outage remains its own incident.
+			if down(connection, r.sampled) && w.sum().Failed < minFailures {
+				omitted += count
+			}
+		}
+		w.total, w.failed = w.total+omitted, w.failed+omitted
+		if n.lastError != "" {
+			w.lastError = n.lastError
+		}
+		w.advance(now, total, failed)
+	})
+	r.sampled = now
+}
+
+// report returns the objects with failures and the watched ones, by KIND/NAME.
+func (r *rates) report(watch []string) map[string]calls {
+	watched := make(map[string]bool, len(watch))
+	for _, key := range watch {
+		watched[key] = true
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	all := map[string]calls{}
+	for k, w := range r.windows {
+		if c := w.sum(); c.Total > 0 {
+			if key := string(k.Scope) + "/" + k.Name; c.Failed > 0 || watched[key] {
+				all[key] = c
+			}
+		}
+	}
+	return all
+}

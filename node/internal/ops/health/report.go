@@ -1,0 +1,104 @@
+package health
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/odb/sqldb/volume"
+)
+
+const reportPath = "/health"
+
+// reportRequest asks a node for its report.
+type reportRequest struct {
+	Watch     []string      `json:"watch,omitempty"` // objects whose calls are needed even without failures, as KIND/NAME
+	MemoryAge time.Duration `json:"memory_age"`      // of the requesting node
+}
+
+// report is what one node contributes. It omits healthy objects, so its size follows the number
+// of problems rather than the size of the configuration.
+type report struct {
+	ODB          *api.Part              `json:"odb,omitempty"`   // unless it is up
+	Redis        *api.Part              `json:"redis,omitempty"` // unless it is up
+	Disk         disk                   `json:"disk"`
+	Connections  []outgoing.Health      `json:"connections,omitempty"` // those that are down
+	Channels     []consumer.Observation `json:"channels,omitempty"`    // except those that are up and idle
+	Calls        map[string]calls       `json:"calls,omitempty"`       // by KIND/NAME
+	Problems     []problem              `json:"problems,omitempty"`
+	Certificates []certificate          `json:"certificates,omitempty"` // those that a rule reports
+	Memory       *memory                `json:"memory,omitempty"`       // if it is newer than that of the requesting node
+}
+
+// disk is the file system of the data directory, in bytes. Its size is 0 if unknown.
+type disk struct {
+	Free int64 `json:"free"`
+	Size int64 `json:"size"`
+}
+
+// ownReport reads only memory and the statistics of one file system.
+func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) {
+	snap, connections := m.cfg.Snapshot(), m.cfg.Outgoings.Health()
+	if snap == nil {
+		return report{}, errors.New("the node has no configuration yet")
+	}
+	rules := enabledRules(snap)
+	m.sample(rules, connections)
+	r := report{Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
+	if part := m.cfg.ODB(); part.State != "up" {
+		r.ODB = &part
+	}
+	if part := m.cfg.Redis(); part.State != "up" {
+		r.Redis = part
+	}
+	if v, err := volume.Of(m.cfg.Dir); err == nil {
+		r.Disk = disk{Free: v.Free, Size: v.Size}
+	}
+	for _, c := range connections {
+		if c.Enabled && c.State == outgoing.Down {
+			r.Connections = append(r.Connections, c)
+		}
+	}
+	for _, c := range m.cfg.Consumers.Observe() {
+		if !isIdle(c) {
+			r.Channels = append(r.Channels, c)
+		}
+	}
+	if own := m.latest().recall(); own.Age < q.MemoryAge {
+		r.Memory = &own
+	}
+	return r, nil
+}
+
+func isIdle(c consumer.Observation) bool {
+	hasBacklog := c.Backlog != nil && c.Backlog.Messages > 0
+	return c.State == api.ChannelUp && c.InFlight+c.Waiting+c.Dead+len(c.Stuck) == 0 && c.SilentSince.IsZero() && !hasBacklog
+}
+
+// conditions returns those to which the report may have contributed a finding.
+func (r report) conditions() []string {
+	var all []string
+	add := func(contributed bool, conditions ...string) {
+		if contributed {
+			all = append(all, conditions...)
+		}
+	}
+	add(true, api.ConditionDisk)
+	add(len(r.Connections) > 0, api.ConditionConnectionDown)
+	add(len(r.Certificates) > 0, api.ConditionCertificate)
+	for _, c := range r.Calls {
+		add(c.Failed > 0, api.ConditionErrorRate)
+	}
+	for _, c := range r.Channels {
+		add(c.Failure != "", api.ConditionChannelDown)
+		add(c.Backlog != nil, api.ConditionBacklog)
+		add(!c.SilentSince.IsZero(), api.ConditionChannelSilent)
+	}
+	for _, p := range r.Problems {
+		add(true, p.Condition)
+	}
+	return all
+}

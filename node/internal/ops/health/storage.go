@@ -1,0 +1,105 @@
+package health
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+)
+
+const day = 24 * time.Hour
+
+// worstPart merges the nodes' reports of the ODB or Redis. It returns nil if that is up on all.
+func (e *evaluation) worstPart(of func(report) *api.Part) (part *api.Part, nodes []string) {
+	for _, n := range e.nodes {
+		if p := of(n.report); p != nil {
+			if nodes = append(nodes, n.Name); part == nil || p.Since.Before(part.Since) {
+				part = p
+			}
+		}
+	}
+	return part, nodes
+}
+
+func (e *evaluation) observeODB() {
+	o := observe(api.ConditionODB, kindCluster, e.cluster, "")
+	part, nodes := e.worstPart(func(r report) *api.Part { return r.ODB })
+	switch {
+	case e.group != nil && !e.group.Majority:
+		o.Message, o.Detail = "The ODB has no quorum.", "start the missing replicas; see signalbox odb status"
+	case part != nil:
+		state := cmp.Or(map[string]string{"behind": "older than the running configuration", "read-only": "read-only"}[part.State], "unavailable")
+		o.Message, o.Detail, o.Since = fmt.Sprintf("The ODB is %s%s.", state, e.onNodes(nodes)), part.Error, part.Since
+	default:
+		e.observeReplicas()
+		return
+	}
+	e.add(o)
+	e.odbDown = e.holds(o.Condition, o.Kind, o.Name)
+}
+
+// observeReplicas reports an impaired replica, unless its node is already reported as down.
+func (e *evaluation) observeReplicas() {
+	if e.group == nil {
+		return
+	}
+	i := slices.IndexFunc(e.group.Members, func(m api.ODBMember) bool {
+		return m.Stopped != "" || m.Witness && !m.Answers
+	})
+	if i < 0 {
+		return
+	}
+	m := e.group.Members[i]
+	o := observe(api.ConditionODB, kindCluster, e.cluster, fmt.Sprintf("The ODB replica on %s has stopped.", m.Name))
+	if !m.Answers {
+		o.Message = fmt.Sprintf("The ODB witness %s is not responding.", m.Name)
+	}
+	if o.Detail, o.minor = m.Error, true; e.group.Spare == 0 {
+		o.Message += " One more failure would lose quorum."
+	}
+	e.add(o)
+}
+
+func (e *evaluation) observeRedis() {
+	part, nodes := e.worstPart(func(r report) *api.Part { return r.Redis })
+	if part == nil {
+		return
+	}
+	if e.odbDown && part.Kind == "embedded" { // it needs a lease
+		e.skip(api.ConditionRedis)
+		return
+	}
+	o := observe(api.ConditionRedis, kindCluster, e.cluster, fmt.Sprintf("Redis is unavailable%s.", e.onNodes(nodes)))
+	o.Since, o.Detail = part.Since, part.Error
+	e.add(o)
+}
+
+func (e *evaluation) observeBackup() {
+	if !e.ledger.backupKnown {
+		e.skip(api.ConditionBackupAge)
+	} else if !e.ledger.backupDue.IsZero() {
+		e.add(backupAge(e.cluster, e.ledger.backupDue, e.ledger.backedUp, e.now))
+	}
+}
+
+// backupAge measures from the last backup, or from the creation of a cluster that has none.
+func backupAge(cluster string, from time.Time, backedUp bool, now time.Time) observation {
+	days := float64(now.Sub(from)) / float64(day)
+	o := observe(api.ConditionBackupAge, kindCluster, cluster, "The cluster has never been backed up.")
+	if backedUp {
+		o.Message = fmt.Sprintf("The last backup is %s old.", plural(int64(days), "day"))
+	}
+	o.Value = math.Floor(days*1e6) / 1e6
+	o.crossed = func(threshold float64) time.Time { return from.Add(time.Duration(threshold * float64(day))) }
+	return o
+}
+
+func plural(n int64, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

@@ -1,0 +1,59 @@
+package health
+
+import (
+	"fmt"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// observeUnresolved counts the failed messages that await a resend or discard, by service.
+func (e *evaluation) observeUnresolved() {
+	counts, oldest := map[[2]string]int{}, map[[2]string]time.Time{}
+	for _, c := range e.unresolved {
+		key := [2]string{"service", c.Service}
+		if c.Service == "" && c.Channel != "" {
+			key = [2]string{"channel", c.Channel}
+		} else if c.Service == "" {
+			key = [2]string{kindCluster, e.cluster}
+		}
+		counts[key], oldest[key] = counts[key]+c.Messages, earliest(oldest[key], c.Oldest)
+	}
+	details := e.countRetained(counts)
+	for key, n := range counts {
+		subject := map[string]string{"service": "Service", "channel": "Channel", kindCluster: "Cluster"}[key[0]]
+		o := observe(api.ConditionUnresolved, key[0], key[1], fmt.Sprintf("%s %s has %s.", subject, key[1], plural(int64(n), "unresolved message")))
+		o.Value, o.Detail = float64(n), details[key]
+		o.crossed = func(threshold float64) time.Time {
+			if threshold > 1 {
+				return time.Time{}
+			}
+			return oldest[key]
+		}
+		e.add(o)
+	}
+}
+
+// countRetained adds the failed messages that sources retain but the message log does not have,
+// such as files whose records have expired. It returns their newest errors.
+func (e *evaluation) countRetained(counts map[[2]string]int) map[[2]string]string {
+	retained, details := map[[2]string]int{}, map[[2]string]string{}
+	for name, all := range e.channelReports() {
+		spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name)
+		if !ok {
+			continue
+		}
+		key, dead := [2]string{"service", spec.Service}, 0
+		for _, c := range all { // nodes usually share the source
+			dead, details[key] = max(dead, c.Dead), max(details[key], c.DeadError)
+		}
+		if dead -= counts[[2]string{"channel", name}]; dead > 0 {
+			retained[key] += dead
+		}
+	}
+	for key, n := range retained {
+		counts[key] = max(counts[key], n)
+	}
+	return details
+}

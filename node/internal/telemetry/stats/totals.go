@@ -1,0 +1,13 @@
+package stats
+
+// EachTotal visits every service and channel with the number of its calls since the start, and
+// of those that failed through no fault of the caller. It reads no histograms.
+func (r *Recorder) EachTotal(visit func(k Key, calls, failed int64)) {
+	for k, s := range r.series.all() {
+		if k.Scope == Service || k.Scope == Channel {
+			// End counts an error before its refusal, so this order can only overstate failures briefly.
+			c := Counts{Count: s.count.Load(), Refused: s.refused.Load(), Errors: s.errors.Load()}
+			visit(k, c.Count, c.Failed(k.Scope))
+		}
+	}
+}
