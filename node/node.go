@@ -24,6 +24,7 @@ import (
 	"signalbox.internal/node/internal/ops/clusterview"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
+	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/keysync"
 	"signalbox.internal/node/internal/ops/rolling"
@@ -162,6 +163,7 @@ type Node struct {
 	stopping     atomic.Bool   // Run ends, or another program tries to take over
 	restarts     chan struct{} // holds one when the node is to restart
 	cluster      *clusterview.Cluster
+	health       *health.Monitor
 	secretSync   *keysync.Secrets
 	gossipSync   *keysync.Gossip
 	replacement  *keysync.Replacement

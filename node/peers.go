@@ -67,7 +67,7 @@ func (n *Node) openCluster(context.Context) error {
 		Idle: func() bool { return n.balancer.InFlight() == 0 },
 	})
 	n.cluster = clusterview.New(clusterview.Config{
-		Name: n.cfg.Cluster, Self: clusterview.Self{
+		Name: n.cfg.Cluster, Dir: n.cfg.Dir, Memory: n.opts.Memory.Total, Self: clusterview.Self{
 			ID: n.identity.ID(), Name: n.cfg.Name, Version: n.opts.Version, Started: n.started, Supervised: n.opts.Supervised,
 			Traffic: n.reach.TrafficURL(), Control: n.reach.ControlURL(), ProxyProtocol: n.cfg.ProxyProtocol,
 		},
@@ -109,6 +109,7 @@ func (n *Node) openCluster(context.Context) error {
 func (n *Node) peerRoutes() http.Handler {
 	mux := http.NewServeMux()
 	n.cluster.Handle(mux)
+	n.health.Handle(mux)
 	n.group.Handle(mux)
 	n.place.Handle(mux)
 	n.mesh.Handle(mux)
