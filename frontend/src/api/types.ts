@@ -928,8 +928,10 @@ export interface Connection {
   /** up, down or unknown */
   state: string;
   since: string;
-  /** the last error, while the connection is down */
+  /** the last error; it remains after the connection recovers */
   error?: string;
+  /** when the last error occurred */
+  error_at?: string;
   /** in cluster-wide results, names of the nodes on which the connection is down */
   down_on?: string[];
 }
@@ -1361,6 +1363,11 @@ export interface AlertRule {
   built_in?: boolean;
   /** an alert definition has this name; it replaces a built-in rule of the same name */
   defined?: boolean;
+}
+
+/** AlertRules lists the effective rules: the built-in ones first, then the others by name. */
+export interface AlertRules {
+  items: AlertRule[];
 }
 
 /** Started says that a call runs and under which id its outcome will be. */
