@@ -33,6 +33,7 @@ func rules() []rule {
 		{post, "/backup", reads, false},
 		{post, "/backup/inspect", reads, false},
 		{post, "/definitions/outgoing/*/ping", reads, false},
+		{post, "/connections/test", reads, false},
 
 		{post, "/definitions/*", changesIt, false},
 		{put, "/definitions/*/*", changesIt, false},

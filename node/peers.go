@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/channelview"
 	"signalbox.internal/node/internal/ops/clusterview"
 	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/joining"
@@ -121,11 +122,16 @@ func (n *Node) peerRoutes() http.Handler {
 	n.diagnosis.Handle(mux)
 	n.state.Handle(mux)
 	n.topics.Handle(mux)
+	n.channelView().Handle(mux)
 	n.secretSync.Handle(mux)
 	n.gossipSync.Handle(mux)
 	n.replacement.Handle(mux)
 	distribute.Handle(mux, n.deployer, n.code)
 	return mux
+}
+
+func (n *Node) channelView() channelview.View {
+	return channelview.View{Nodes: n.peers, HTTP: n.channels, Consumers: n.intake}
 }
 
 // condition tells how this node is now.

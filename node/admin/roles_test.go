@@ -112,10 +112,10 @@ func TestRoleTable(t *testing.T) {
 	want := map[odb.Role][]string{
 		"": {"claim", "commitToJoin", "health", "join", "joinAsWitness", "signIn"},
 		odb.Operator: {
-			"abortRestart", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "failedRequests", "invoke", "listFailureGroups", "listKeyValues", "listMessages", "logs", "messageContent", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
+			"abortRestart", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "failedRequests", "invoke", "listChannelFiles", "listFailureGroups", "listKeyValues", "listMessages", "logs", "messageContent", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
 			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "runningRequests", "setRotation", "setWeight", "showInvocation", "showKeyValue", "trace",
 		},
-		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testPackage", "tryPackage"},
+		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage"},
 		odb.Admin: {
 			"acceptODB", "auditChain", "auditRevisions", "backup", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
 			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listJoinRequests",
