@@ -62,7 +62,7 @@ type ChannelSpec struct {
 	SOAP SOAPServer `json:"soap" title:"SOAP" help:"Settings of a channel with body=soap." when:"transport=http" show:"body=soap"`
 
 	XML         XMLRules        `json:"xml" title:"XML" help:"How XML requests and responses map to objects." advanced:"true"`
-	CSV         CSVRules        `json:"csv" title:"CSV" help:"Format of incoming CSV data." advanced:"true" show:"body=auto,csv,xlsx,fixed"`
+	CSV         CSVRules        `json:"csv" title:"CSV" help:"Format of incoming CSV data." advanced:"true"`
 	CORS        CORSRules       `json:"cors" title:"CORS" help:"Which other origins may call the channel from a browser." when:"transport=http" advanced:"true"`
 	RateLimit   RateLimit       `json:"rate_limit" title:"Rate limit" help:"Requests over the limit are rejected with 429. Counted per node." when:"transport=http" advanced:"true"`
 	Balancing   BalancingRules  `json:"balancing" title:"Balancing" help:"Which node handles a request, and its priority in the queue." when:"transport=http" advanced:"true"`

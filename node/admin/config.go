@@ -44,6 +44,9 @@ type Config struct {
 	Consumers func(ctx context.Context) api.Consumers
 	// Flow returns the graph of message flows. It may be nil.
 	Flow func(ctx context.Context) api.Flow
+	// Channels and Tester serve the pages of channels and connections.
+	Channels Channels
+	Tester   ConnectionTester
 
 	// LastAccess is accounts and tokens as they were last read; they count while the
 	// ODB is away. nil, as a function or as what it returns: nobody but the node's

@@ -19,12 +19,16 @@ type Step string
 
 // The steps, in their order.
 const (
+	StepSettings   Step = "settings" // only in connection tests
 	StepDNS        Step = "DNS"
 	StepTCP        Step = "TCP"
 	StepTLS        Step = "TLS"
 	StepLogin      Step = "login"
 	StepPermission Step = "permission"
 )
+
+// ErrNoOAuth is the error of [Host.Token] for a connection that does not use OAuth 2.
+var ErrNoOAuth = errors.New("security must name a definition of type oauth2")
 
 // StepError names the step at which a connection failed. Err must contain no credential.
 type StepError struct {

@@ -2,6 +2,7 @@ package file
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -12,6 +13,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
@@ -138,17 +140,7 @@ func (p *picker) Failures(ctx context.Context, most int) ([]connector.Failure, e
 // records yields the records of the channel's files in a listing of the failed folder,
 // newest first. It skips records that cannot be read.
 func (p *picker) records(ctx context.Context, listing []Info) iter.Seq[record] {
-	named := make(map[string]Info, len(listing))
-	for _, f := range listing {
-		named[f.Name] = f
-	}
-	var files []Info
-	for _, f := range listing {
-		if r, ok := named[reasonName(f.Name)]; ok {
-			files = append(files, Info{Name: f.Name, Modified: r.Modified})
-		}
-	}
-	slices.SortStableFunc(files, func(x, y Info) int { return y.Modified.Compare(x.Modified) })
+	files := withRecords(listing)
 	return func(yield func(record) bool) {
 		for _, f := range files {
 			if r, err := p.readRecord(ctx, f.Name); err == nil && !yield(r) {
@@ -156,4 +148,20 @@ func (p *picker) records(ctx context.Context, listing []Info) iter.Seq[record] {
 			}
 		}
 	}
+}
+
+// withRecords returns the files of a listing that have an error record, the newest record first.
+func withRecords(listing []Info) (files []Info) {
+	written := make(map[string]time.Time, len(listing))
+	for _, f := range listing {
+		written[f.Name] = f.Modified
+	}
+	failed := map[string]time.Time{}
+	for _, f := range listing {
+		if at, ok := written[reasonName(f.Name)]; ok {
+			files, failed[f.Name] = append(files, f), at
+		}
+	}
+	slices.SortFunc(files, func(x, y Info) int { return cmp.Or(failed[y.Name].Compare(failed[x.Name]), byName(x, y)) })
+	return files
 }

@@ -5,7 +5,10 @@
 package folder
 
 import (
+	"context"
+	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"strings"
 
@@ -32,13 +35,37 @@ func (Connector) Operations() map[string]connector.Operation { return file.Opera
 
 // Open implements [connector.Connector].
 func (c Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link, error) {
-	wanted := filepath.FromSlash(spec.Folder.Root)
-	if !filepath.IsAbs(wanted) {
-		l := &link{name: h.Name(), node: c.Node, root: c.Own, below: filepath.Clean(wanted), own: true}
+	l, err := c.resolve(spec, h)
+	if err != nil {
+		return nil, err
+	}
+	if !filepath.IsAbs(filepath.FromSlash(spec.Folder.Root)) {
 		if folder, err := l.open(); err == nil { // people find it at once; else its use says why not
 			_ = folder.Close()
 		}
-		return l, nil
+	}
+	return l, nil
+}
+
+// Test implements [connector.Tester]. It does not create the folder.
+func (c Connector) Test(ctx context.Context, spec *odb.OutgoingSpec, h connector.Host) (note string, err error) {
+	l, err := c.resolve(spec, h)
+	if err != nil {
+		return "", connector.AtStep(connector.StepSettings, err)
+	}
+	creates := l.own
+	l.own = false
+	if err = l.Ping(ctx); creates && errors.Is(err, fs.ErrNotExist) {
+		return "The folder does not exist yet. It is created when you save the connection.", nil
+	}
+	return "", err
+}
+
+// resolve finds the allowed root of a folder, without accessing the disk.
+func (c Connector) resolve(spec *odb.OutgoingSpec, h connector.Host) (*link, error) {
+	wanted := filepath.FromSlash(spec.Folder.Root)
+	if !filepath.IsAbs(wanted) {
+		return &link{name: h.Name(), node: c.Node, root: c.Own, below: filepath.Clean(wanted), own: true}, nil
 	}
 	best := &link{}
 	for _, root := range append([]string{c.Own}, c.Roots...) {

@@ -227,15 +227,21 @@ func (h *link) answeredDown(status int) error {
 
 // Ping sends the definition's health request; any answer below 500 is a sign of life.
 func (h *link) Ping(ctx context.Context) error {
+	_, err := h.ping(ctx, h.send)
+	return err
+}
+
+// ping returns the status of the response to the health request.
+func (h *link) ping(ctx context.Context, send func(context.Context, plan) attempt) (status int, err error) {
 	u, err := h.base.fixed().build(h.spec.PingPath, nil, nil)
 	if err != nil {
-		return h.fail(http.StatusInternalServerError, service.CodeArguments, err.Error(), nil)
+		return 0, h.fail(http.StatusInternalServerError, service.CodeArguments, err.Error(), nil)
 	}
 	p := plan{method: h.spec.PingMethod, url: u, header: h.header, host: h.host, safe: true}
-	a := h.send(ctx, p)
+	a := send(ctx, p)
 	a.number = 1
 	if a.stale { // closed while it was idle, perhaps: that says nothing of the far side
-		a = h.send(ctx, p)
+		a = send(ctx, p)
 		a.number = 2
 	}
 	switch {
@@ -244,11 +250,11 @@ func (h *link) Ping(ctx context.Context) error {
 		if seen, ok := errors.AsType[*connector.Seen](err); ok && stepOf(a.err) != "" {
 			seen.Err.Message = fmt.Sprintf("%s: %s failed: %s", h.name, stepOf(a.err), strings.TrimPrefix(seen.Err.Message, h.name+": "))
 		}
-		return err
+		return 0, err
 	case a.answer.Status >= http.StatusInternalServerError && !h.rejectsPing(a.answer.Status):
-		return h.answeredDown(a.answer.Status)
+		return 0, h.answeredDown(a.answer.Status)
 	}
-	return nil
+	return a.answer.Status, nil
 }
 
 // Breaker tells the state of the circuit breaker: "closed", "open" or "half_open".

@@ -22,11 +22,16 @@ func (h *link) sendAuthorized(ctx context.Context, p plan) attempt {
 		return a
 	}
 	next, err := h.token(ctx, rejected)
-	if err != nil || next == rejected || a.answer.redirected {
+	if errors.Is(err, connector.ErrNoOAuth) || next == rejected || a.answer.redirected {
 		return a
 	}
 	if a.answer.Blob != nil {
 		p.spool.Release(*a.answer.Blob)
+	}
+	if err != nil {
+		failure := h.credentialFailure(err)
+		failure.Message += "; the server had rejected the previous access token with status 401"
+		return attempt{err: failure}
 	}
 	return h.send(ctx, p)
 }

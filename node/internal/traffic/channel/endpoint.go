@@ -42,6 +42,7 @@ type endpoint struct {
 	paramNames []string // of params
 
 	toldLarge atomic.Int64 // when the log last told of a body that is too large, in Unix seconds
+	lastCall  atomic.Int64 // of the last request or WebSocket message, in Unix seconds
 }
 
 // param is a path parameter: its name and the place of its segment.
@@ -61,6 +62,9 @@ func newEndpoint(d odb.Named[*odb.ChannelSpec], prev *endpoint) (*endpoint, erro
 	e := &endpoint{
 		id: d.ID, name: d.Name, raw: d.Spec, definition: d, spec: d.S, pattern: pattern, method: d.S.Method,
 		maxBody: int64(d.S.MaxBody), timeout: d.S.Timeout.Std(), cors: newCORS(d.S),
+	}
+	if prev != nil {
+		e.lastCall.Store(prev.lastCall.Load())
 	}
 	for i, s := range pattern.Segments {
 		if s.Param != "" {
@@ -143,4 +147,11 @@ func newCORS(s *odb.ChannelSpec) *cors.Cors {
 		AllowCredentials: s.CORS.Credentials,
 		MaxAge:           int(s.CORS.MaxAge.Std() / time.Second),
 	})
+}
+
+// noteCall writes at most once per second, so that requests do not contend for the cache line.
+func (e *endpoint) noteCall(now time.Time) {
+	if at := now.Unix(); e.lastCall.Load() != at {
+		e.lastCall.Store(at)
+	}
 }

@@ -66,6 +66,7 @@ func (m *Manager) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	x := &exchange{m: m, e: e, w: w, r: r, start: now, admitted: now}
 	x.call.Blobs = service.NewBlobs(m.spool)
 	x.noted = m.begin(&x.trace, w, r, now)
+	e.noteCall(now)
 	if m.observer != nil {
 		m.observer.ChannelStart(e.name)
 	}

@@ -181,3 +181,14 @@ func (m *Manager) Refused() map[string]int64 {
 	}
 	return out
 }
+
+// LastRequests returns the time of each channel's last request on this node, by name.
+func (m *Manager) LastRequests() map[string]time.Time {
+	out := map[string]time.Time{}
+	for _, e := range m.routes.Load().byID {
+		if at := e.lastCall.Load(); at != 0 {
+			out[e.name] = time.Unix(at, 0).UTC()
+		}
+	}
+	return out
+}

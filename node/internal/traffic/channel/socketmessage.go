@@ -64,6 +64,7 @@ func (s *socket) call(ctx context.Context, w *reply, r *http.Request) (code stri
 		x.call.User = &x.user
 	}
 	x.noted = m.begin(&x.trace, w, r, now)
+	s.e.noteCall(now)
 	if m.observer != nil {
 		m.observer.ChannelStart(s.e.name)
 	}

@@ -42,6 +42,8 @@ type feed struct {
 	dying   sync.Map   // IDs of the messages that are being settled as dead
 	listing sync.Mutex // keeps an older list of dead messages from replacing a newer one
 
+	fileListing chan struct{} // admits one listing of files at a time
+
 	progress progress
 	arrivals arrivals
 	sleeping atomic.Int64 // messages that occupy a worker between two attempts
@@ -69,8 +71,8 @@ func newFeed(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256.Size]byt
 	return &feed{
 		m: m, channel: d, version: version, limits: limits, rules: rules, log: m.log.With("channel", d.Name), counters: m.metrics.of(d.Name),
 		stopped: stopped, stop: stop, ended: make(chan struct{}), buried: make(chan struct{}, 1), measure: make(chan struct{}, 1),
-		arrivals: arrivals{due: make(chan struct{}, 1)},
-		waiting:  map[*process]string{}, state: api.ChannelDown, reason: connecting, since: time.Now(),
+		arrivals: arrivals{due: make(chan struct{}, 1)}, fileListing: make(chan struct{}, 1),
+		waiting: map[*process]string{}, state: api.ChannelDown, reason: connecting, since: time.Now(),
 	}
 }
 

@@ -153,10 +153,9 @@ func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx cont
 	return l.deliver(ctx, d, c, run)
 }
 
-func (l *loan) deliver(ctx context.Context, d *connector.Delivery, c *service.Call, run func(context.Context, error) ([]byte, error)) error {
-	f := l.feed
+// bind returns a context that is also canceled when calls in flight must stop.
+func (l *loan) bind(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
 	go func() {
 		select {
 		case <-l.stop:
@@ -164,6 +163,13 @@ func (l *loan) deliver(ctx context.Context, d *connector.Delivery, c *service.Ca
 		case <-ctx.Done():
 		}
 	}()
+	return ctx, cancel
+}
+
+func (l *loan) deliver(ctx context.Context, d *connector.Delivery, c *service.Call, run func(context.Context, error) ([]byte, error)) error {
+	f := l.feed
+	ctx, cancel := l.bind(ctx)
+	defer cancel()
 	f.m.calls.Add(1)
 	defer f.m.calls.Add(-1)
 	c.Service, c.Message.Meta = cmp.Or(c.Service, f.channel.S.Service), d.Meta

@@ -53,7 +53,7 @@ func (h *host) usesTokens() bool {
 
 func (h *host) Token(ctx context.Context, rejected string) (string, error) {
 	if !h.usesTokens() {
-		return "", connector.AtStep(connector.StepLogin, fmt.Errorf("security must name a definition of type oauth2, but it is %q", h.spec.Security))
+		return "", connector.AtStep(connector.StepLogin, fmt.Errorf("%w, but it is %q", connector.ErrNoOAuth, h.spec.Security))
 	}
 	token, err := h.m.cfg.Tokens.Token(ctx, h.spec.Security, rejected)
 	return token, connector.AtStep(connector.StepLogin, err)

@@ -1,8 +1,11 @@
 package outgoing
 
 import (
+	"cmp"
+	"net"
 	"net/url"
 	"strconv"
+	"strings"
 
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -21,4 +24,13 @@ func peerOf(spec *odb.OutgoingSpec) *trace.Peer {
 		}
 	}
 	return p
+}
+
+// Target names the remote system of a definition for the audit log. It contains no credentials.
+func Target(spec *odb.OutgoingSpec) string {
+	p := peerOf(spec)
+	if p.Port != 0 {
+		return net.JoinHostPort(p.Host, strconv.Itoa(p.Port))
+	}
+	return cmp.Or(p.Host, p.Database, strings.Join(spec.Kafka.Brokers, ","), spec.Folder.Root)
 }

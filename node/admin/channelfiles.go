@@ -1,0 +1,61 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// Channels reports on the channels of all nodes; channelview.View implements it.
+type Channels interface {
+	Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles
+	LastMessages(ctx context.Context) api.LastMessages
+}
+
+func (a *API) channelFileRoutes() []route {
+	return []route{
+		{
+			method: http.MethodGet, path: "/channels/{name}/files", role: odb.Operator, id: "listChannelFiles", answer: api.ChannelFiles{}, handle: a.channelFiles,
+			summary: "List the waiting, processing and failed files of a file channel, on all nodes.",
+			query: []param{
+				{"q", "string", "case-insensitive substring of the file name", false},
+				{"limit", "integer", "maximum number of files in each list; default 100, at most 1000", false},
+			},
+		},
+		{
+			method: http.MethodGet, path: "/channels/last-messages", role: odb.Viewer, id: "lastMessages", answer: api.LastMessages{}, handle: a.lastMessages,
+			summary: "Get the time of each channel's most recent message since its nodes started.",
+		},
+	}
+}
+
+func (a *API) channelFiles(c *call) (any, error) {
+	limit, err := c.limit()
+	if err != nil {
+		return nil, err
+	}
+	snap, err := a.readable(c)
+	if err != nil {
+		return nil, err
+	}
+	name := odb.CleanName(c.param("name"))
+	switch spec, ok := odb.Find[*odb.ChannelSpec](snap, "channel", name); {
+	case !ok:
+		return nil, odb.Errorf(odb.NotFound, "list files", "channel/"+name, "the channel does not exist; signalbox list channel shows all channels")
+	case spec.Transport != "file":
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "only file channels have files; the transport of %s is %s", name, spec.Transport)
+	case !spec.Enabled:
+		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "channel %s is disabled; enable it to list its files", name)
+	}
+	return a.cfg.Channels.Files(c.Context(), connector.FileQuery{Channel: name, Search: c.URL.Query().Get("q"), Limit: limit}), nil
+}
+
+func (a *API) lastMessages(c *call) (any, error) {
+	if a.cfg.Channels == nil {
+		return api.LastMessages{}, nil
+	}
+	return a.cfg.Channels.LastMessages(c.Context()), nil
+}

@@ -1,0 +1,57 @@
+package client
+
+import (
+	"context"
+	"net/url"
+	"strconv"
+
+	"signalbox.internal/node/api"
+)
+
+// These constants are documented in package [api].
+const (
+	FileWaiting     = api.FileWaiting
+	FileNeedsMarker = api.FileNeedsMarker
+	FileProcessing  = api.FileProcessing
+	FileFailed      = api.FileFailed
+)
+
+// ChannelFile is an alias for [api.ChannelFile].
+type ChannelFile = api.ChannelFile
+
+// FileList is an alias for [api.FileList].
+type FileList = api.FileList
+
+// ChannelFiles is an alias for [api.ChannelFiles].
+type ChannelFiles = api.ChannelFiles
+
+// LastMessages is an alias for [api.LastMessages].
+type LastMessages = api.LastMessages
+
+// TestConnection is an alias for [api.TestConnection].
+type TestConnection = api.TestConnection
+
+// ConnectionTest is an alias for [api.ConnectionTest].
+type ConnectionTest = api.ConnectionTest
+
+// ChannelFiles lists the unfinished files of a file channel whose names contain search. A limit
+// of 0 means 100 files per list.
+func (c *Client) ChannelFiles(ctx context.Context, channel, search string, limit int) (ChannelFiles, error) {
+	var files ChannelFiles
+	err := c.get(ctx, path("channels", channel, "files"), url.Values{"q": {search}, "limit": {strconv.Itoa(limit)}}, &files)
+	return files, err
+}
+
+// LastMessages returns when each channel last received a message.
+func (c *Client) LastMessages(ctx context.Context) (LastMessages, error) {
+	var last LastMessages
+	err := c.get(ctx, path("channels", "last-messages"), nil, &last)
+	return last, err
+}
+
+// TestConnection opens and pings an outgoing connection without saving it.
+func (c *Client) TestConnection(ctx context.Context, in TestConnection) (ConnectionTest, error) {
+	var result ConnectionTest
+	err := c.post(ctx, path("connections", "test"), in, &result)
+	return result, err
+}

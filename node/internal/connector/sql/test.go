@@ -1,0 +1,57 @@
+package sql
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net/url"
+	"os"
+	"path/filepath"
+
+	"github.com/ncruces/go-sqlite3"
+
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// Test implements [connector.Tester]. It neither runs init statements nor creates a SQLite file.
+func (c Connector) Test(ctx context.Context, spec *odb.OutgoingSpec, h connector.Host) (note string, err error) {
+	if len(spec.Init) > 0 {
+		note = "The init statements were not run."
+	}
+	plain := *spec
+	plain.Init = nil
+	l, err := open(&plain, h, c.Files)
+	if err != nil {
+		return "", connector.AtStep(connector.StepSettings, err)
+	}
+	defer func() { err = errors.Join(err, l.Close()) }()
+	if spec.Driver != "sqlite" {
+		return note, l.Ping(ctx)
+	}
+	err = checkSQLiteFile(filepath.Join(c.Files, spec.Database))
+	if errors.Is(err, fs.ErrNotExist) {
+		return "The database file does not exist yet. It is created on first use.", nil
+	}
+	if err != nil {
+		return "", fmt.Errorf("open %s: %w", spec.Database, err)
+	}
+	return note, nil
+}
+
+// checkSQLiteFile reads the header of a database. As an immutable file, it needs no lock or journal.
+func checkSQLiteFile(name string) error {
+	path, err := filepath.Abs(name)
+	if err != nil {
+		return err
+	}
+	if _, err := os.Stat(path); err != nil {
+		return err
+	}
+	db, err := sqlite3.OpenFlags("file:"+(&url.URL{Path: filepath.ToSlash(path)}).EscapedPath()+"?immutable=1", sqlite3.OPEN_READONLY|sqlite3.OPEN_URI)
+	if err != nil {
+		return err
+	}
+	return errors.Join(db.Exec("PRAGMA schema_version"), db.Close())
+}
