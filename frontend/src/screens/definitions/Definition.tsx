@@ -1,13 +1,13 @@
 // The screen of one definition.
 import { Button, Tabs, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
-import { useMemo, useState } from 'react'
+import { lazy, Suspense, useMemo, useState } from 'react'
 import { useOwnList } from '../../api/clusters'
 import { admin, definitionPath, useDefinition, useReferences } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import type { Cluster, Definition, Kind, Ping, Written } from '../../api/types'
-import { PartnerNow } from '../../shared/connections/Partners'
 import { type Field, fieldsOf, type Schema } from '../../shared/form/model'
+import { TestNotifier } from '../../shared/health/TestNotifier'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt } from '../../shared/router/behind'
 import { appLink } from '../../shared/router/link'
@@ -15,26 +15,32 @@ import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { kindName, kindTitle } from '../../shared/ui/kinds'
 import { most, Rest } from '../../shared/ui/Rest'
-import { Blank, Failed, Shown } from '../../shared/ui/states'
+import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { countedKind } from './aids'
 import { remove } from './Bulk'
-import { errandOf, forgetDraft, readDraft } from './draft'
+import { errandOf, forgetDraft, presetOf, readDraft } from './draft'
 import { Editor } from './Editor'
 import { FromCode } from './FromCode'
 import { DefinitionHistory } from './History'
 import { CodeUses, StopsOf } from './Stops'
 import { offerUndo } from './undo'
 
-const tabs = ['form', 'yaml', 'history', 'references'] as const
+const Overview = lazy(() => import('./Overview'))
 
-export function DefinitionScreen({ cluster, kind, name, tab }: { cluster: Cluster; kind: Kind; name: string; tab: string }) {
+const commonTabs = ['form', 'yaml', 'history', 'references'] as const
+
+export function DefinitionScreen({ cluster, kind, name, tab: wanted }: { cluster: Cluster; kind: Kind; name: string; tab: string }) {
   const definition = useDefinition(cluster.id, kind.name, name)
   const fields = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
   const here = ['c', cluster.id, 'd', kind.name, name]
-  const edits = !['history', 'references'].includes(tab)
+  const overview = kind.name === 'channel' || kind.name === 'outgoing' ? kind.name : undefined
+  const tabs = overview ? ['overview' as const, ...commonTabs] : commonTabs
+  const tab = tabs.find((one) => one === wanted) ?? tabs[0]
+  const edits = tab === 'form' || tab === 'yaml'
   return (
     <div className="page">
       <Shown of={definition}>
@@ -44,8 +50,9 @@ export function DefinitionScreen({ cluster, kind, name, tab }: { cluster: Cluste
             : (
               <>
                 <Head cluster={cluster} kind={kind} definition={one} />
-                <Tabs value={tabs.includes(tab as 'form') ? tab : 'form'} keepMounted={false} onChange={(next) => replace(href(here, { tab: next === 'form' ? undefined : (next ?? undefined) }))}>
-                  <Tabs.List mb="md">{tabs.map((id) => <Tabs.Tab key={id} value={id}>{t(`tab.${id}`)}</Tabs.Tab>)}</Tabs.List>
+                <Tabs value={tab} keepMounted={false} onChange={(next) => replace(href(here, { tab: next === tabs[0] ? undefined : (next ?? undefined) }))}>
+                  <Tabs.List mb="md">{tabs.map((id) => <Tabs.Tab key={id} value={id}>{t(id === 'overview' ? 'objects.overview' : `tab.${id}`)}</Tabs.Tab>)}</Tabs.List>
+                  {overview && <Tabs.Panel value="overview"><Suspense fallback={<Loading />}><Overview cluster={cluster} kind={overview} definition={one} /></Suspense></Tabs.Panel>}
                   {edits && <div role="tabpanel"><Editor key={one.id} cluster={cluster} kind={kind} fields={fields} stored={one} view={tab === 'yaml' ? 'yaml' : 'form'} /></div>}
                   <Tabs.Panel value="history"><DefinitionHistory cluster={cluster} kind={kind} fields={fields} definition={one} /></Tabs.Panel>
                   <Tabs.Panel value="references"><WhereUsed cluster={cluster} definition={one} /></Tabs.Panel>
@@ -65,7 +72,7 @@ function Gone({ cluster, kind, name }: { cluster: Cluster; kind: Kind; name: str
       {draft && <p>{t('conflict.gone')}</p>}
       <div className="row" style={{ justifyContent: 'center' }}>
         {draft && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', kind.name], { draft: name })}>{t('conflict.again')}</Button>}
-        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', kind.name])}>{t('definition.all', { kind: kind.title })}</Button>
+        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', kind.name])}>{t('definition.all', { kind: kindTitle(kind) })}</Button>
       </div>
     </Blank>
   )
@@ -98,7 +105,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
     <>
       <div className="head">
         <div className="grow">
-          <div className="small"><a href={href(['c', cluster.id, 'd', kind.name])}>{kind.title}</a></div>
+          <div className="small"><a href={href(['c', cluster.id, 'd', kind.name])}>{kindTitle(kind)}</a></div>
           <h1>{definition.name}</h1>
           <div className="quiet small">{t('definition.version', { version: definition.version, revision: definition.revision })} · <Ago at={definition.updated} /></div>
         </div>
@@ -107,6 +114,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
           <CopyCommand cluster={cluster} words={['get', ...at, '-o', 'yaml']} />
           {scope && sees(cluster, 'operator') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
           {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
+          {kind.name === 'notifier' && <TestNotifier cluster={cluster} name={definition.name} />}
           {others && <Button variant="default" component="a" href={toOther}>{t('drift.copyThis')}</Button>}
           {writes && (
             <>
@@ -117,7 +125,6 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
           )}
         </div>
       </div>
-      {kind.pings && <PartnerNow cluster={cluster} name={definition.name} />}
       {ping.isError && <Failed error={ping.error} />}
       {ping.data && (
         <div className={'box ' + (ping.data.ok ? '' : 'bad')} role="status">
@@ -204,7 +211,7 @@ function WhereUsed({ cluster, definition }: { cluster: Cluster; definition: Defi
 
 export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster; kind: Kind; query: Record<string, string>; view: 'form' | 'yaml' }) {
   const fields: Field[] = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
-  const { from = '', draft = '', tab: _, ...rest } = query
+  const { from = '', draft = '', preset = '', tab: _, ...rest } = query
   const source = useDefinition(cluster.id, kind.name, from, from !== '')
   const kept = useMemo(() => (draft === '' ? null : readDraft(cluster.id, kind.name, draft)), [cluster.id, kind.name, draft])
   const parts = { cluster, kind, fields, view, errand: useMemo(() => errandOf(cluster.id, rest), [cluster.id, rest.for, rest.name, rest.at]) }
@@ -212,7 +219,7 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
   return (
     <div className="page">
       <div className="head">
-        <h1 className="grow">{t('definition.new', { kind: kind.title })}</h1>
+        <h1 className="grow">{t('definition.new', { kind: kindName(kind) })}</h1>
         <div className="actions">{may(cluster, 'developer') && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}</div>
       </div>
       {!may(cluster, 'developer')
@@ -223,7 +230,7 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
             ? <Editor {...parts} start={{ name: draft, spec: kept.spec }} />
             : kind.fixed && view === 'form'
               ? <FromCode cluster={cluster} />
-              : <Editor {...parts} />}
+              : <Editor key={preset} {...parts} start={presetOf(preset)} />}
     </div>
   )
 }

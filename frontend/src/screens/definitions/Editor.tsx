@@ -1,5 +1,6 @@
 // One definition as form or as text: one draft, faults at their places, review, conflict.
 import { Button, TextInput } from '@mantine/core'
+import { Search } from 'lucide-react'
 import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, useState } from 'react'
 import { setAt } from '../../api/pointer'
 import { may } from '../../api/role'
@@ -13,6 +14,8 @@ import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 import { aids } from './aids'
 import { Conflict } from './Conflict'
+import { TestResult, useConnectionTest } from './ConnectionTest'
+import './definitions.css'
 import type { Errand } from './draft'
 import { useNames } from './names'
 import { Review } from './Review'
@@ -34,6 +37,7 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
   const editing = useEdit(subject)
   const { edit, setEdit, spec, dirty, behind } = editing
   const { box, faults, step, setStep, showFaults, write, review, discard, theirs, merge } = useSaving(subject, editing, errand)
+  const test = useConnectionTest({ cluster, fields, name: edit.name.trim(), spec, onFaults: showFaults })
   const writes = may(cluster, 'developer')
   const close = () => setStep(undefined)
   useActions(writes && dirty ? [{ title: t('save.review'), run: review }, { title: t('action.discard'), run: discard }] : [])
@@ -52,8 +56,10 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
       {edit.broken && view === 'form' && <div className="box warn small" role="status">{t('yaml.broken')}</div>}
       <Draft {...subject} view={view} edit={edit} setEdit={setEdit} spec={spec} faults={faults} at={placed.at} writes={writes} onFaults={setTyping} onSave={() => { if (writes && dirty) review() }}>
         {writes && (
-          <div className="foot">
+          <div className="foot wrap">
+            {kind.pings && <TestResult test={test} />}
             <Button disabled={!dirty || edit.broken === true} onClick={review}>{t('save.review')}</Button>
+            {kind.pings && <Button variant="default" loading={test.isPending} disabled={edit.broken === true} onClick={test.run}>{t('objects.test')}</Button>}
             {(dirty || !stored) && <Button variant="default" onClick={discard}>{stored ? t('action.discard') : t('action.cancel')}</Button>}
             {dirty && stored && <span className="quiet small">{t('save.unsaved')}</span>}
           </div>
@@ -88,19 +94,26 @@ interface DraftProps extends Subject {
 function Draft({ cluster, kind, fields, stored, view, edit, setEdit, spec, faults, at, writes, onFaults, onSave, children }: DraftProps) {
   const names = useNames(cluster)
   const { Beside, offers } = (view === 'form' && aids[kind.name]) || {}
+  const [search, setSearch] = useState('')
+  const searchable = view === 'form' && fields.some((field) => field.advanced)
   const parts: FormContext = {
-    spec, stored: edit.base, faults: at, readOnly: !writes, names, offers,
+    search: searchable ? search.trim().toLowerCase() : '', spec, stored: edit.base, faults: at, readOnly: !writes, names, offers,
     link: (other, name) => href(['c', cluster.id, 'd', other, name]),
     ...(writes && { make: (other: string, pointer: string) => href(['c', cluster.id, 'new', other], { for: kind.name, name: stored?.name ?? '', at: pointer }) }),
     change: (path, value) => setEdit(({ broken: _, ...now }) => ({ ...now, spec: setAt(now.spec, path, value) ?? {} })),
   }
   return (
     <FormParts value={parts}>
-      <div className={view === 'form' ? 'form' + (Beside ? ' aided' : '') : 'form wide'}>
-        {!stored && (
-          <div className="field">
-            <label className="label" htmlFor="name">{t('column.name')}</label>
-            <TextInput id="name" value={edit.name} autoFocus error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => setEdit({ ...edit, name: event.currentTarget.value })} />
+      <div className={view === 'form' ? 'form definition-form' + (Beside ? ' aided' : '') : 'form wide'}>
+        {(!stored || searchable) && (
+          <div className="definition-top">
+            {!stored && (
+              <div className="field">
+                <label className="label" htmlFor="name">{t('column.name')}</label>
+                <TextInput id="name" value={edit.name} autoFocus error={faults.find((fault) => fault.pointer === nameFault)?.message} onChange={(event) => setEdit({ ...edit, name: event.currentTarget.value })} />
+              </div>
+            )}
+            {searchable && <TextInput className="push" type="search" w={200} aria-label={t('form.search')} placeholder={t('form.search')} leftSection={<Search size={14} aria-hidden />} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />}
           </div>
         )}
         {Beside && <Suspense fallback={null}><Beside cluster={cluster} name={stored?.name} onFaults={onFaults} /></Suspense>}

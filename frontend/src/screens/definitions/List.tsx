@@ -1,7 +1,7 @@
 // All definitions of one kind.
 import { Button, Menu } from '@mantine/core'
 import { useMemo, useState } from 'react'
-import { useConnections, useDefinitions, useLastMinute } from '../../api/queries'
+import { useDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { type Field, fieldsOf, type Schema } from '../../shared/form/model'
@@ -10,13 +10,14 @@ import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { saveText } from '../../shared/ui/file'
+import { kindName, kindTitle } from '../../shared/ui/kinds'
 import { Blank, Shown } from '../../shared/ui/states'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
-import { countedKind } from './aids'
 import { Bulk, type BulkAct } from './Bulk'
-import { columnsOf, searchText, withFigures, withState } from './columns'
+import { searchText } from './columns'
 import { draftsOf } from './draft'
+import { useColumns } from './useColumns'
 
 const id = (row: Definition) => row.name
 
@@ -24,25 +25,19 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
   const definitions = useDefinitions(cluster.id, kind.name)
   const [bulk, setBulk] = useState<{ rows: Definition[]; what: BulkAct; clear: () => void }>()
   const fields = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
-  const connections = useConnections(cluster.id, kind.pings === true).data
-  const scope = countedKind(kind.name)
-  const figures = useLastMinute(cluster.id, scope).data
-  const columns = useMemo(() => {
-    const own = kind.pings ? withState(columnsOf(fields), connections) : columnsOf(fields)
-    return scope ? withFigures(own, cluster, scope, figures) : own
-  }, [kind.pings, fields, connections, cluster, scope, figures])
+  const columns = useColumns(cluster, kind, fields)
   const writes = may(cluster, 'developer')
   const make = href(['c', cluster.id, 'new', kind.name])
-  const add = writes && <Button component="a" href={make} data-new>{t('definition.new', { kind: kind.title })}</Button>
+  const add = writes && <Button component="a" href={make} data-new>{t('definition.new', { kind: kindName(kind) })}</Button>
   useActions([
-    ...(writes ? [{ title: t('definition.new', { kind: kind.title }), run: () => go(make) }] : []),
-    { title: t('list.export', { kind: kind.title }), run: () => saveAll(kind, definitions.data ?? []), words: ['export', kind.name] },
+    ...(writes ? [{ title: t('definition.new', { kind: kindName(kind) }), run: () => go(make) }] : []),
+    { title: t('list.export', { kind: kindTitle(kind) }), run: () => saveAll(kind, definitions.data ?? []), words: ['export', kind.name] },
   ])
   return (
     <div className="page full">
       <div className="head">
         <div className="grow">
-          <h1>{kind.title}</h1>
+          <h1>{kindTitle(kind)}</h1>
           <div className="quiet">{kind.help}</div>
         </div>
         <div className="actions"><CopyCommand cluster={cluster} words={['list', kind.name]} />{add}</div>
@@ -51,9 +46,9 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
       <Shown of={definitions}>
         {(rows) => (
           <DataTable
-            name={kind.name} label={kind.title} rows={rows} columns={columns} id={id} text={searchText}
+            name={kind.name} label={kindTitle(kind)} rows={rows} columns={columns} id={id} text={searchText}
             open={(row) => href(['c', cluster.id, 'd', kind.name, row.name])}
-            empty={<Blank title={t('definition.empty', { kind: kind.title })}><p className="quiet">{kind.help}</p>{add}</Blank>}
+            empty={<Blank title={t('definition.empty', { kind: kindTitle(kind) })}><p className="quiet">{kind.help}</p>{add}</Blank>}
             selected={(picked, clear) => <Acts kind={kind} fields={fields} writes={writes} picked={picked} onAct={(what) => setBulk({ rows: picked, what, clear })} />}
           />
         )}
@@ -93,7 +88,7 @@ function Drafts({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   return (
     <div className="box warn small row wrap" role="status">
       <span>{t('draft.open', { n: drafts.length })}</span>
-      {drafts.map((name) => <a key={name} href={name === '' ? href(['c', cluster.id, 'new', kind.name]) : href(['c', cluster.id, 'd', kind.name, name])}>{name || t('definition.new', { kind: kind.title })}</a>)}
+      {drafts.map((name) => <a key={name} href={name === '' ? href(['c', cluster.id, 'new', kind.name]) : href(['c', cluster.id, 'd', kind.name, name], { tab: 'form' })}>{name || t('definition.new', { kind: kindName(kind) })}</a>)}
     </div>
   )
 }

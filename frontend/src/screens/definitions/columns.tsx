@@ -1,6 +1,5 @@
 // The columns of a list of definitions, from the kind's fields.
-import type { Cluster, Connection, Definition, RangeFigures } from '../../api/types'
-import { PartnerState } from '../../shared/connections/Partners'
+import type { Cluster, Definition, RangeFigures } from '../../api/types'
 import { applies, type Field } from '../../shared/form/model'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { FailedCount } from '../../shared/ui/FailedCount'
@@ -22,27 +21,14 @@ export function columnsOf(fields: Field[]): ShownColumn<Definition>[] {
   ]
 }
 
-/** The columns with the state of each far side after the name. */
-export function withState([name, ...rest]: ShownColumn<Definition>[], connections: readonly Connection[] = []): ShownColumn<Definition>[] {
-  const byName = new Map(connections.map((one) => [one.name, one]))
-  const state: ShownColumn<Definition> = {
-    id: '.state', title: t('column.state'), standard: true, width: 100, options: ['up', 'down', 'unknown'],
-    value: (row) => byName.get(row.name)?.state, show: (row) => <PartnerState connection={byName.get(row.name)} />,
-  }
-  return name ? [name, state, ...rest] : [state]
-}
-
-/** The columns with what became of the calls of the last minute after the name and the state; the same ones while that is not known. */
-export function withFigures(columns: ShownColumn<Definition>[], cluster: Cluster, kind: Counted, figures: readonly RangeFigures[] | undefined): ShownColumn<Definition>[] {
-  if (!figures) return columns
+/** The request rate and the failures of the last minute. */
+export function figureColumns(cluster: Cluster, kind: Counted, figures: readonly RangeFigures[] = []): ShownColumn<Definition>[] {
   const byName = new Map(figures.map((one) => [one.name, one]))
   const of = (row: Definition) => byName.get(row.name)
-  const own: ShownColumn<Definition>[] = [
-    { id: '.rate', title: t('figure.rate'), standard: true, align: 'right', width: 66, value: (row) => of(row)?.per_second ?? 0, show: (row) => number(of(row)?.per_second ?? 0, 1) },
-    { id: '.failed', title: t('figure.failed'), standard: true, align: 'right', width: 68, value: (row) => of(row)?.failed ?? 0, show: (row) => <FailedCount cluster={cluster} n={of(row)?.failed ?? 0} of={{ [kind]: row.name }} /> },
+  return [
+    { id: '.rate', title: t('figure.rate'), standard: true, align: 'right', width: 56, value: (row) => of(row)?.per_second ?? 0, show: (row) => number(of(row)?.per_second ?? 0, 1) },
+    { id: '.failed', title: t('figure.failed'), standard: true, align: 'right', width: 56, value: (row) => of(row)?.failed ?? 0, show: (row) => <FailedCount cluster={cluster} n={of(row)?.failed ?? 0} of={{ [kind]: row.name }} /> },
   ]
-  const at = columns.findIndex((column) => column.id === '.state') + 1 || 1
-  return [...columns.slice(0, at), ...own, ...columns.slice(at)]
 }
 
 function columnOf(field: Field, all: Field[], standard: boolean): ShownColumn<Definition> {

@@ -1,5 +1,6 @@
 // Unsaved edits. They outlive a crash, a sign-out and an update, but never with a secret in them.
 import * as z from 'zod/mini'
+import { readJSON } from '../../api/json'
 import { getAt, isObject, parsePointer, setAt } from '../../api/pointer'
 import type { Field } from '../../shared/form/model'
 import { withoutSecrets } from '../../shared/form/secrets'
@@ -47,6 +48,16 @@ export function draftsOf(cluster: string, kind: string): string[] {
   return names.sort()
 }
 
+/** The start of a new definition from the JSON {name, spec} in a URL; undefined if it is malformed. */
+export function presetOf(text: string): { name: string; spec: unknown } | undefined {
+  try {
+    const preset = readJSON(text)
+    return isObject(preset) && isObject(preset.spec) ? { name: typeof preset.name === 'string' ? preset.name : '', spec: preset.spec } : undefined
+  } catch {
+    return undefined
+  }
+}
+
 /** A form that waits until something new is made, to refer to it. */
 export interface Errand {
   back: string
@@ -58,7 +69,7 @@ export function errandOf(cluster: string, query: Record<string, string>): Errand
   const { for: kind, name = '', at } = query
   if (!kind || !at) return undefined
   return {
-    back: name === '' ? href(['c', cluster, 'new', kind]) : href(['c', cluster, 'd', kind, name]),
+    back: name === '' ? href(['c', cluster, 'new', kind]) : href(['c', cluster, 'd', kind, name], { tab: 'form' }),
     choose: (made) => {
       const draft = readDraft(cluster, kind, name) ?? { spec: {}, base: {}, version: 0 }
       const path = parsePointer(at).map((part, i, all) => (Array.isArray(getAt(draft.spec, all.slice(0, i))) ? Number(part) : part))

@@ -34,6 +34,7 @@ export function useSaving({ cluster, kind, fields, stored }: Subject, { edit, se
   })
   const review = () => {
     const unread = box.current?.querySelector<HTMLElement>('[data-unread]')
+    for (let fold = unread?.closest('details'); fold; fold = fold.parentElement?.closest('details')) fold.open = true
     if (unread) return unread.focus() // its fault stands below it
     const found = check(fields, spec, t)
     if (edit.name.trim() === '') found.unshift({ pointer: nameFault, message: t('check.required') })

@@ -4,6 +4,7 @@ import { t } from '../../text'
 import { href } from '../router/router'
 import { StateMark } from '../ui/State'
 import { For } from '../ui/time'
+import { LastError } from './Partners'
 
 export function ConnectionCards({ cluster, list }: { cluster: Cluster; list: readonly Connection[] }) {
   return (
@@ -13,7 +14,7 @@ export function ConnectionCards({ cluster, list }: { cluster: Cluster; list: rea
           <div className="row"><strong className="grow cut">{one.name}</strong>{one.enabled ? <StateMark state={one.state} /> : <span className="quiet">{t('overview.disabled')}</span>}</div>
           <div className="quiet small">{one.type} · <For at={one.since} /></div>
           {one.down_on && <div className="small">{t('partner.downOn', { nodes: one.down_on.join(', ') })}</div>}
-          {one.error && <div className="small" style={{ color: 'var(--sb-down)' }}>{one.error}</div>}
+          {one.error && (one.state === 'up' ? <div className="quiet small"><LastError connection={one} /></div> : <div className="small bad-text">{one.error}</div>)}
         </a>
       ))}
     </div>

@@ -1,39 +1,107 @@
 // The fields of a form, made from the model alone.
-import type { ReactNode } from 'react'
+import { SegmentedControl } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
 import { shown, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
 import { useForm } from './context'
+import { Fold } from './Fold'
+import './form.css'
+import { Help } from './Help'
 import { Input } from './Input'
+import { bySize, isAdvanced, isWide, matching, type Placed, visibleFields } from './layout'
 import { ListInput, MapInput } from './Lists'
-import { applies, type Field } from './model'
+import type { Field } from './model'
 import { SecretInput } from './Secret'
 
 export function Fields({ fields, at }: { fields: Field[]; at: Path }) {
-  const { spec } = useForm()
-  const object = getAt(spec, at)
-  return fields.filter((field) => applies(field, fields, object)).map((field) => <One key={field.name} field={field} at={[...at, field.name]} />)
+  const form = useForm()
+  const all = visibleFields(form, { fields, at })
+  const search = at.length === 0 && form.search
+  const found = search ? matching(form, all, search) : all
+  if (search && found.length === 0) return <p className="quiet" role="status">{t('form.noMatch')}</p>
+  return <Section all={found} folds={all.some((one) => !isAdvanced(one))} />
 }
 
-function One({ field, at }: { field: Field; at: Path }) {
+/** With `folds`, the advanced fields share one fold and each advanced group has its own. */
+function Section({ all, folds }: { all: readonly Placed[]; folds: boolean }) {
+  const sorted = all.some(isAdvanced) ? bySize(all) : all
+  const folded = folds ? sorted.filter(isAdvanced) : []
+  const single = folded.filter((one) => !one.inner)
+  return (
+    <div className="fields">
+      {sorted.filter((one) => !folded.includes(one)).map((one) => {
+        const choice = all.filter((other) => other.field.oneOf !== undefined && other.field.oneOf === one.field.oneOf)
+        if (choice.length > 1) return choice[0] === one && <OneOf key={one.field.name} title={one.field.oneOf ?? ''} options={choice} />
+        return one.inner
+          ? <fieldset key={one.field.name} className="group" data-pointer={pointerOf(one.at)}><legend>{one.field.title}</legend><Group {...one} /></fieldset>
+          : <One key={one.field.name} {...one} />
+      })}
+      {folded.length > 0 && (
+        <div className="fields-folds">
+          {single.length > 0 && <Fold title={t('form.advanced')} holds={single}><Section all={single} folds={false} /></Fold>}
+          {folded.filter((one) => one.inner).map((one) => (
+            <Fold key={one.field.name} title={one.field.title} holds={[one]}><div role="group" aria-label={one.field.title} data-pointer={pointerOf(one.at)}><Group {...one} /></div></Fold>
+          ))}
+        </div>
+      )}
+    </div>
+  )
+}
+
+function Group(group: Placed) {
+  const { field, at, inner = [] } = group
+  return (
+    <>
+      {field.help && <p className="fields-about quiet small">{field.help}</p>}
+      <Unused {...group} />
+      <Faults at={at} />
+      <Section all={inner} folds={!isAdvanced(group)} />
+    </>
+  )
+}
+
+/** One choice among fields that exclude each other. Switching back restores the previous value. */
+function OneOf({ title, options }: { title: string; options: readonly Placed[] }) {
+  const { spec, readOnly, change } = useForm()
+  const [picked, setPicked] = useState(options[0]?.field.name)
+  const [previous, setPrevious] = useState<Record<string, unknown>>({})
+  const set = options.filter((one) => getAt(spec, one.at) !== undefined)
+  const current = set[0]?.field.name ?? picked ?? ''
+  if (current !== picked) setPicked(current)
+  const pick = (name: string) => {
+    setPrevious({ ...previous, ...Object.fromEntries(options.filter((one) => one.field.name === current || set.includes(one)).map((one) => [one.field.name, getAt(spec, one.at)])) })
+    setPicked(name)
+    for (const one of options) change(one.at, one.field.name === name ? getAt(spec, one.at) ?? previous[name] : undefined)
+  }
+  return (
+    <div className="field fields-choice" data-wide>
+      <SegmentedControl aria-label={title} size="xs" readOnly={readOnly} value={current} onChange={pick} data={options.map(({ field }) => ({ value: field.name, label: field.title }))} />
+      {options.map((one) => (one.field.name === current || set.includes(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} />))}
+    </div>
+  )
+}
+
+function Unused({ at, unusedWith }: Placed) {
+  const { spec, readOnly, change } = useForm()
+  if (!unusedWith || getAt(spec, at) === undefined) return null
+  return (
+    <div className="warn-text small">
+      {t('form.unused', unusedWith)} {!readOnly && <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.clear')}</button>}
+    </div>
+  )
+}
+
+function One(placed: Placed) {
+  const { field, at } = placed
   const { spec, stored, readOnly, change } = useForm()
   const value = getAt(spec, at)
   const changed = !same(value, getAt(stored, at))
-  if (field.type === 'object' && field.fields) {
-    return (
-      <fieldset className="group" data-pointer={pointerOf(at)}>
-        <legend>{field.title}</legend>
-        {field.help && <div className="help quiet small">{field.help}</div>}
-        <Faults at={at} />
-        <Fields fields={field.fields} at={at} />
-      </fieldset>
-    )
-  }
   const id = 'f' + pointerOf(at)
   const composed = field.type === 'list' || field.type === 'map'
   return (
-    <div className="field" data-pointer={pointerOf(at)} data-changed={changed || undefined} role={composed ? 'group' : undefined} aria-labelledby={composed ? id + '-label' : undefined}>
+    <div className="field" data-pointer={pointerOf(at)} data-wide={isWide(field) || undefined} data-changed={changed || undefined} role={composed ? 'group' : undefined} aria-labelledby={composed ? id + '-label' : undefined}>
       <div className="label">
         <label id={id + '-label'} htmlFor={composed ? undefined : id}>
           {field.title}
@@ -45,9 +113,10 @@ function One({ field, at }: { field: Field; at: Path }) {
           <button type="button" className="link" onClick={() => change(at, undefined)}>{t('form.default', { value: brief(field.default) })}</button>
         )}
       </div>
-      {field.help && <div className="help" id={id + '-help'}>{field.help}</div>}
       <Value field={field} at={at} id={id} />
       <Faults at={at} />
+      <Unused {...placed} />
+      {field.help && <Help id={id + '-help'} text={field.help} />}
     </div>
   )
 }

@@ -7,6 +7,8 @@ export interface FormContext {
   stored: unknown
   faults: ReadonlyMap<string, string[]>
   readOnly: boolean
+  /** Lower-case text that limits the form to the matching fields. */
+  search?: string
   change: (path: Path, value: unknown) => void
   /** Names of the definitions that a reference may name; undefined while they are read. */
   names: (kind: string) => string[] | undefined

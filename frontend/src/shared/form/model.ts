@@ -1,6 +1,6 @@
 // From a JSON Schema to the model of a form. It understands what the server writes for its
-// kinds (x-order, x-ref, x-when, x-secret, x-type, x-multiline, x-required) and plain
-// schemas such as the inputs of services.
+// kinds (x-order, x-ref, x-when, x-secret, x-type, x-multiline, x-required, x-advanced,
+// x-show, x-one-of) and plain schemas such as the inputs of services.
 import { isObject } from '../../api/pointer'
 
 export type Schema = Record<string, unknown>
@@ -20,6 +20,11 @@ export interface Field {
   required: boolean
   multiline: boolean
   when?: { field: string; in: string[]; or?: string }
+  advanced?: boolean
+  /** Unlike `when`, this only hides an empty field; a value is neither dropped nor invalid. */
+  show?: { field: string; in: string[]; not: boolean }
+  /** Title of the choice among the fields that share it. */
+  oneOf?: string
   min?: number
   max?: number
   pattern?: RegExp
@@ -58,6 +63,9 @@ function fieldOf(name: string, schema: Schema, required = false): Field {
   put('options', Array.isArray(schema.enum) ? schema.enum.map(String) : undefined)
   put('ref', text(schema['x-ref']))
   put('when', whenOf(schema))
+  put('advanced', schema['x-advanced'] === true || undefined)
+  put('show', showOf(schema['x-show']))
+  put('oneOf', text(schema['x-one-of']))
   put('min', typeof schema.minimum === 'number' && type !== 'size' ? schema.minimum : undefined)
   put('max', typeof schema.maximum === 'number' ? schema.maximum : undefined)
   put('pattern', patternOf(schema.pattern))
@@ -92,6 +100,10 @@ function whenOf(schema: Schema): Field['when'] {
   return { field: when.field, in: when.in.map(String), ...(typeof when.or === 'string' && { or: when.or }) }
 }
 
+function showOf(show: unknown): Field['show'] {
+  return isObject(show) && Array.isArray(show.in) ? { field: String(show.field), in: show.in.map(String), not: show.not === true } : undefined
+}
+
 function exampleOf(schema: Schema): string | undefined {
   const first: unknown = Array.isArray(schema.examples) ? schema.examples[0] : undefined
   const one: unknown = Array.isArray(first) ? first[0] : first
@@ -118,7 +130,7 @@ function words(name: string): string {
 }
 
 /** Whether a field applies, given the object that it is in. */
-export function applies(field: Field, siblings: Field[], object: unknown): boolean {
+export function applies(field: Field, siblings: readonly Field[], object: unknown): boolean {
   if (!field.when) return true
   const { field: name, in: values, or } = field.when
   if (or !== undefined && isObject(object) && object[or] === true) return true

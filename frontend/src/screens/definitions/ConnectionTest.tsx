@@ -1,0 +1,51 @@
+// Tests the draft of a connection without saving it.
+import { useMutation } from '@tanstack/react-query'
+import { problemOf } from '../../api/http'
+import { admin } from '../../api/queries'
+import type { Cluster, ConnectionTest } from '../../api/types'
+import { check, type Fault } from '../../shared/form/check'
+import type { Field } from '../../shared/form/model'
+import { Failed } from '../../shared/ui/states'
+import { same } from '../../shared/values/diff'
+import { number, t } from '../../text'
+import { specFaults } from './save'
+
+interface Draft {
+  cluster: Cluster
+  fields: Field[]
+  name: string
+  spec: unknown
+  onFaults: (faults: Fault[]) => void
+}
+
+/** The outcome disappears when the draft changes, because it no longer describes it. */
+export function useConnectionTest({ cluster, fields, name, spec, onFaults }: Draft) {
+  const test = useMutation({
+    gcTime: 0, // the spec can hold secrets
+    mutationFn: (tested: unknown) => admin<ConnectionTest>(cluster.id, 'connections/test', { method: 'POST', body: { name, spec: tested } }),
+    onError: (error) => onFaults(specFaults(problemOf(error), false)),
+  })
+  const run = () => {
+    const faults = check(fields, spec, t)
+    onFaults(faults)
+    if (faults.length === 0) test.mutate(spec)
+  }
+  const current = same(test.variables, spec)
+  return { run, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
+}
+
+export function TestResult({ test: { result, error } }: { test: ReturnType<typeof useConnectionTest> }) {
+  const problem = error && problemOf(error)
+  if (problem && !problem.errors?.length) {
+    return <div className="definition-test">{problem.status === 404 ? <div className="box warn" role="status">{t('objects.test.older')}</div> : <Failed error={error} />}</div>
+  }
+  if (!result) return null
+  const { ok, node, step = '', took_ms: ms } = result
+  return (
+    <div className="definition-test">
+      <div className={ok ? 'box good' : 'box bad'} role="status">
+        <strong>{t(ok ? 'objects.test.ok' : 'objects.test.failed', { node, step, ms: number(ms, 1) })}</strong> {result.error ?? result.note}
+      </div>
+    </div>
+  )
+}

@@ -1,0 +1,75 @@
+// The columns of a list. Channels and connections show their operational state by default.
+import { useQuery } from '@tanstack/react-query'
+import { useMemo } from 'react'
+import { severityOf } from '../../api/findings'
+import { getAt } from '../../api/pointer'
+import { admin, useLastMinute } from '../../api/queries'
+import type { Cluster, Definition, Finding, Kind, LastMessages } from '../../api/types'
+import type { Field } from '../../shared/form/model'
+import { ObjectHealth } from '../../shared/health/HealthMark'
+import { useFindingsOf } from '../../shared/health/useHealth'
+import type { ShownColumn } from '../../shared/list/DataTable'
+import { Ago } from '../../shared/ui/time'
+import { t } from '../../text'
+import { countedKind } from './aids'
+import { columnsOf, figureColumns } from './columns'
+import { securityOf, sourceOf, targetOf } from './summary'
+
+type Column = ShownColumn<Definition>
+
+export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Column[] {
+  const scope = countedKind(kind.name)
+  const figures = useLastMinute(cluster.id, scope).data
+  const findings = useFindingsOf(cluster, kind.name)
+  const last = useQuery({
+    queryKey: ['c', cluster.id, 'last-messages'], enabled: scope === 'channel', refetchInterval: 10_000, retry: false,
+    queryFn: ({ signal }) => admin<LastMessages>(cluster.id, 'channels/last-messages', { signal }),
+  }).data?.channels
+  return useMemo(() => {
+    const [name, ...rest] = columnsOf(fields)
+    if (!name || !scope) return columnsOf(fields)
+    const traffic = figureColumns(cluster, scope, figures)
+    if (scope === 'service') return [name, ...traffic, ...rest]
+    const promoted = (id: string, size: Partial<Column>) => rest.filter((one) => one.id === id).map((one) => ({ ...one, ...size, standard: true }))
+    const own = scope === 'channel'
+      ? [text('.source', t('objects.column.source'), sourceOf, 120), ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
+      : [...promoted('type', { width: 90 }), text('.target', t('objects.column.target'), targetOf, 240), ...traffic]
+    const optional = rest.filter((one) => !own.some(({ id }) => id === one.id)).map((one) => ({ ...one, standard: false }))
+    return [{ ...name, least: 130 }, healthColumn(findings), ...own, ...optional]
+  }, [cluster, scope, fields, figures, findings, last])
+}
+
+function text(id: string, title: string, of: (spec: unknown) => string, least: number): Column {
+  return { id, title, least, standard: true, value: (row) => of(row.spec) }
+}
+
+function healthColumn(findings: ReadonlyMap<string, Finding[]>): Column {
+  const disabled = (row: Definition) => getAt(row.spec, ['enabled']) === false
+  const labels = { critical: t('health.state.critical'), warning: t('health.state.warning'), ok: t('health.state.ok') }
+  return {
+    id: '.state', title: t('objects.column.health'), standard: true, width: 96, options: [...Object.values(labels), t('objects.disabled')],
+    value: (row) => (disabled(row) ? t('objects.disabled') : labels[severityOf(findings.get(row.name) ?? [])]),
+    show: (row) => (disabled(row) ? <span className="quiet">{t('objects.disabled')}</span> : <ObjectHealth findings={findings.get(row.name)} />),
+  }
+}
+
+function securityColumn(): Column {
+  const value = (row: Definition) => {
+    const names = securityOf(row.spec)
+    return names && (names.join(', ') || t('objects.public'))
+  }
+  return { id: '.security', title: t('objects.column.security'), standard: true, least: 84, value, show: (row) => (securityOf(row.spec)?.length === 0 ? <PublicBadge /> : value(row)) }
+}
+
+export function PublicBadge() {
+  return <span className="badge" data-tone="warning" title={t('objects.public.help')}>{t('objects.public')}</span>
+}
+
+/** `last` is undefined for a cluster of an earlier release. */
+function lastColumn(last: Record<string, string> | undefined): Column {
+  const times = new Map(Object.entries(last ?? {}))
+  return {
+    id: '.last', title: t('objects.column.last'), standard: true, width: 96, value: (row) => times.get(row.name),
+    show: (row) => (times.has(row.name) ? <Ago at={times.get(row.name)} /> : <span className="quiet" title={t(last ? 'objects.noMessage' : 'state.older')}>–</span>),
+  }
+}

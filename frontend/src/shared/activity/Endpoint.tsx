@@ -1,0 +1,68 @@
+import { Button, Select } from '@mantine/core'
+import { useQueries, useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import { admin, definitionPath, useDefinition } from '../../api/queries'
+import type { Cluster, Definition, Service } from '../../api/types'
+import { t } from '../../text'
+import { copyText } from '../ui/copy'
+import { Panel } from '../ui/Panel'
+import { Loading } from '../ui/states'
+import './activity.css'
+import { useTrafficURLs } from './address'
+import { type ChannelSpec, curlOf, type SecuritySpec } from './curl'
+
+/** The URL of an HTTP channel and a curl command that calls it. It renders nothing for other channels. */
+export function Endpoint({ cluster, name }: { cluster: Cluster; name: string }) {
+  const channel = useDefinition(cluster.id, 'channel', name).data?.spec as ChannelSpec | undefined
+  const bases = useTrafficURLs(cluster)
+  const [chosen, setChosen] = useState<string | null>(null)
+  if (!channel || (channel.transport ?? 'http') !== 'http') return null
+  const base = bases?.find((one) => one === chosen) ?? bases?.[0]
+  const select = bases && bases.length > 1 && <Select w={260} aria-label={t('objects.address')} allowDeselect={false} data={bases} value={base ?? null} onChange={setChosen} />
+  return (
+    <Panel title={t('objects.endpoint')} className="endpoint" actions={select}>
+      {base === undefined ? <Loading /> : <Request cluster={cluster} channel={channel} base={base} />}
+    </Panel>
+  )
+}
+
+function Request({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSpec; base: string }) {
+  const socket = channel.upgrade === 'websocket'
+  const url = (socket ? base.replace(/^http/, 'ws') : base) + (channel.path ?? '')
+  return (
+    <>
+      <div className="endpoint-url">
+        <span className="badge" data-tone="accent">{socket ? 'WebSocket' : channel.method ?? 'GET'}</span>
+        <code>{url}</code>
+        <Button variant="default" onClick={() => void copyText(url)}>{t('objects.copyUrl')}</Button>
+      </div>
+      {!socket && <Curl cluster={cluster} channel={channel} base={base} />}
+    </>
+  )
+}
+
+function Curl({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSpec; base: string }) {
+  const service = useQuery({
+    queryKey: ['c', cluster.id, 'endpoint-service', channel.service], retry: false,
+    queryFn: ({ signal }) => admin<Service>(cluster.id, `services/${encodeURIComponent(channel.service ?? '')}`, { signal }),
+  })
+  const credentials = useQueries({
+    queries: (channel.security ?? []).slice(0, 5).map((name) => ({
+      queryKey: ['c', cluster.id, 'endpoint-security', name],
+      queryFn: async ({ signal }: { signal: AbortSignal }) => (await admin<Definition>(cluster.id, definitionPath('security', name), { signal })).spec as SecuritySpec,
+    })),
+  })
+  if (service.isPending || credentials.some((one) => one.isPending)) return <Loading />
+  const security = (credentials.find((one) => one.data && one.data.enabled !== false) ?? credentials[0])?.data
+  const command = curlOf(base, channel, service.data?.input, security)
+  const placeholders = [...new Set(command.match(/\b(USER|PASSWORD|API_KEY|TOKEN|CERT_FILE|KEY_FILE|FILE)\b/g))]
+  return (
+    <>
+      <div className="command">
+        <pre tabIndex={0} aria-label={t('objects.curl')}>{command}</pre>
+        <Button variant="default" onClick={() => void copyText(command)}>{t('objects.copyCurl')}</Button>
+      </div>
+      {placeholders.length > 0 && <p className="quiet small">{t('objects.placeholders', { names: placeholders.join(', ') })}</p>}
+    </>
+  )
+}

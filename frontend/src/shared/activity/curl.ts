@@ -1,0 +1,104 @@
+// The curl command that calls an HTTP channel.
+import { shown, writeJSON } from '../../api/json'
+import { isObject } from '../../api/pointer'
+import { quote } from '../ui/command'
+import { exampleOf, file } from './example'
+
+/** The stored spec of a channel; an absent field has its default. */
+export interface ChannelSpec {
+  transport?: string
+  enabled?: boolean
+  method?: string
+  path?: string
+  service?: string
+  connection?: string
+  security?: string[]
+  body?: string
+  params?: string
+  multipart?: boolean
+  upgrade?: string
+}
+
+export interface SecuritySpec {
+  type?: string
+  enabled?: boolean
+  username?: string
+  header?: string
+  prefix?: string
+}
+
+type Option = readonly [flag: string, value: string]
+
+const text = (value: unknown): string => (typeof value === 'object' ? writeJSON(value) : shown(value))
+/** A list becomes one pair per item. */
+const pairsOf = (value: unknown): [string, unknown][] => Object.entries(isObject(value) ? value : {}).flatMap(([name, one]) => [one].flat().map((item): [string, unknown] => [name, item]))
+const encoded = (value: unknown): string => pairsOf(value).map(([name, one]) => `${encodeURIComponent(name)}=${encodeURIComponent(text(one))}`).join('&')
+
+/** `input` is the JSON Schema of the service's input. Credentials and files appear as placeholders in capitals. */
+export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec): string {
+  const { method: declared = 'GET', body = 'auto' } = channel
+  const example = exampleOf(input)
+  const merges = channel.params !== 'separate' && ['auto', 'json', 'xml', 'form', 'none'].includes(body) && isObject(example)
+  const { path, rest } = fillPath(channel.path ?? '/', example, merges)
+  const method = declared === 'ANY' ? (body === 'none' ? 'GET' : 'POST') : declared
+  const bodiless = body === 'none' || (['GET', 'DELETE'].includes(method) && (example === undefined || (merges && !pairsOf(rest).some(([, one]) => isObject(one)))))
+  const query = bodiless && merges ? encoded(rest) : ''
+  const first = ['curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
+  return [first, ...credentials(security), ...(bodiless ? [] : content(channel, rest))].map((words) => words.map(quote).join(' ')).join(' \\\n  ')
+}
+
+/** Fills the path parameters. `rest` is the part of the input that they do not provide. */
+function fillPath(pattern: string, example: unknown, merges: boolean): { path: string; rest: unknown } {
+  const values = new Map(Object.entries(isObject(example) ? example : {}))
+  const segments = pattern.split('/').map((segment) => {
+    const name = /^\{(\w+)(?:\.\.\.)?\}$/.exec(segment)?.[1]
+    if (name === undefined) return encodeURI(segment).replace(/%25([\dA-Fa-f]{2})/g, '%$1')
+    const value = values.get(name) ?? 1
+    values.delete(name)
+    return encodeURIComponent(text(value))
+  })
+  return { path: segments.join('/'), rest: merges ? Object.fromEntries(values) : example }
+}
+
+function credentials(security: SecuritySpec | undefined): Option[] {
+  switch (security && (security.type ?? 'basic')) {
+    case 'basic': return [['-u', `${security?.username ?? 'USER'}:PASSWORD`]]
+    case 'apikey': return [['-H', `${security?.header ?? 'X-API-Key'}: ${`${security?.prefix?.trim() ?? ''} API_KEY`.trim()}`]]
+    case 'jwt': return [['-H', 'Authorization: Bearer TOKEN']]
+    case 'certificate': return [['--cert', 'CERT_FILE'], ['--key', 'KEY_FILE']]
+    default: return []
+  }
+}
+
+const fileTypes: Readonly<Record<string, string>> = {
+  soap: 'text/xml', xlsx: 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet', binary: 'application/octet-stream', blob: 'application/octet-stream',
+}
+
+function content({ body = 'auto', multipart }: ChannelSpec, value: unknown): Option[] {
+  const raw = (type: string, data: string): Option[] => [['-H', `Content-Type: ${type}`], ['--data-raw', data]]
+  const fileType = fileTypes[body]
+  if (fileType) return [['-H', `Content-Type: ${fileType}`], ['--data-binary', '@' + file]]
+  if (multipart && pairsOf(value).some(([, one]) => one === file)) {
+    return pairsOf(value).map(([name, one]) => (one === file ? ['-F', `${name}=@${file}`] : ['--form-string', `${name}=${text(one)}`]))
+  }
+  const rows: unknown[] = [value ?? {}].flat()
+  switch (body) {
+    case 'form': return raw('application/x-www-form-urlencoded', encoded(value))
+    case 'xml': return raw('application/xml', xmlOf(pairsOf(value).length === 1 ? value : { request: value }))
+    case 'csv': return raw('text/csv', csvOf(rows))
+    case 'jsonl': return raw('application/x-ndjson', rows.map((row) => writeJSON(row)).join('\n'))
+    case 'text': case 'lines': return raw('text/plain', rows.map((row) => (isObject(row) ? 'text' : text(row))).join('\n'))
+    default: return raw('application/json', writeJSON(value ?? {}))
+  }
+}
+
+function xmlOf(value: unknown): string {
+  if (!isObject(value)) return text(value ?? '').replaceAll('&', '&amp;').replaceAll('<', '&lt;')
+  return pairsOf(value).map(([name, one]) => `<${name}>${xmlOf(one)}</${name}>`).join('')
+}
+
+function csvOf(rows: readonly unknown[]): string {
+  const records = rows.map((row) => (isObject(row) && Object.keys(row).length > 0 ? row : { name: 'text' }))
+  const line = (cells: unknown[]) => cells.map(text).map((cell) => (/[",\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')
+  return [line(Object.keys(records[0] ?? {})), ...records.map((row) => line(Object.values(row)))].join('\n')
+}

@@ -1,0 +1,74 @@
+// Decides which fields a form shows, in which order, and which it folds.
+import { getAt, isObject, type Path, pointerOf } from '../../api/pointer'
+import { same } from '../values/diff'
+import type { FormContext } from './context'
+import { applies, type Field } from './model'
+
+/** The fields of an object and its place in the spec. */
+export interface Level {
+  fields: readonly Field[]
+  at: Path
+}
+
+export interface Placed {
+  field: Field
+  at: Path
+  /** The visible fields of a group. */
+  inner?: Placed[]
+  /** The choice that makes the field irrelevant. It is shown anyway, because it has a value or an error. */
+  unusedWith?: Record<'title' | 'value', string>
+}
+
+type Form = Pick<FormContext, 'spec' | 'stored' | 'faults'>
+
+const isEmpty = (value: unknown): boolean => value === undefined || (isObject(value) && Object.values(value).every(isEmpty))
+
+export function hasFault({ faults }: Pick<Form, 'faults'>, at: Path): boolean {
+  const pointer = pointerOf(at)
+  return [...faults.keys()].some((one) => one === pointer || one.startsWith(pointer + '/'))
+}
+
+export function isCustomized(spec: unknown, { field, at, inner }: Placed): boolean {
+  const value = getAt(spec, at)
+  return inner ? inner.some((one) => isCustomized(spec, one)) : !isEmpty(value) && !same(value, field.default)
+}
+
+export const isAdvanced = ({ field, inner }: Placed): boolean => field.advanced === true || (inner !== undefined && inner.length > 0 && inner.every(isAdvanced))
+
+/** The visible fields of an object. `outer` has the enclosing objects, the nearest first. */
+export function visibleFields(form: Form, level: Level, outer: readonly Level[] = []): Placed[] {
+  const scope = [level, ...outer]
+  return level.fields.flatMap((field) => {
+    const at = [...level.at, field.name]
+    if (!applies(field, level.fields, getAt(form.spec, level.at))) return []
+    const unusedWith = excludedBy(field, scope, form.spec)
+    if (unusedWith && isEmpty(getAt(form.spec, at)) && isEmpty(getAt(form.stored, at)) && !hasFault(form, at)) return []
+    return [{ field, at, ...(unusedWith && { unusedWith }), ...(field.fields && { inner: visibleFields(form, { fields: field.fields, at }, scope) }) }]
+  })
+}
+
+function excludedBy({ show }: Field, scope: readonly Level[], spec: unknown): Placed['unusedWith'] {
+  const level = show && scope.find(({ fields }) => fields.some((one) => one.name === show.field))
+  const chooser = level?.fields.find((one) => one.name === show?.field)
+  if (!show || !level || !chooser || !applies(chooser, level.fields, getAt(spec, level.at))) return undefined
+  const value = String(getAt(spec, [...level.at, chooser.name]) ?? chooser.default)
+  return show.in.includes(value) === show.not ? { title: chooser.title, value } : undefined
+}
+
+/** The fields whose title or name contains the search text, and those with an error. */
+export function matching(form: Form, all: readonly Placed[], search: string): Placed[] {
+  return all.flatMap((one) => {
+    if (`${one.field.title}\n${one.field.name}\n${one.field.oneOf ?? ''}`.toLowerCase().includes(search)) return [one]
+    const inner = one.inner && matching(form, one.inner, search)
+    return inner?.length || hasFault(form, one.at) ? [{ ...one, ...(inner && { inner }) }] : []
+  })
+}
+
+/** Whether a field needs the full width of the form. */
+export const isWide = (field: Field): boolean => field.multiline || field.type === 'any' || field.type === 'map' || field.item?.type === 'object'
+
+/** Single values first, then lists, wide fields and groups, so that the columns have no gaps. */
+export function bySize(all: readonly Placed[]): Placed[] {
+  const rank = ({ field, inner }: Placed) => (inner ? 3 : isWide(field) ? 2 : field.type === 'list' ? 1 : 0)
+  return [...all].sort((a, b) => rank(a) - rank(b))
+}
