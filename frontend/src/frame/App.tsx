@@ -69,7 +69,7 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
 /** A screen of a cluster: what has an address of its own below one, or a place. */
 function Inside({ route, cluster }: { route: Route; cluster: Cluster }): ReactNode {
   const [, , section = '', first, ...rest] = route.path
-  if (section === 'd') return <OfKind cluster={cluster} kind={first ?? ''}>{(kind) => (rest[0] === undefined ? <DefinitionList key={kind.name} cluster={cluster} kind={kind} /> : <DefinitionScreen key={route.path.join('/')} cluster={cluster} kind={kind} name={rest[0]} tab={route.query.tab ?? 'form'} />)}</OfKind>
+  if (section === 'd') return <OfKind cluster={cluster} kind={first ?? ''}>{(kind) => (rest[0] === undefined ? <DefinitionList key={kind.name} cluster={cluster} kind={kind} /> : <DefinitionScreen key={route.path.join('/')} cluster={cluster} kind={kind} name={rest[0]} tab={route.query.tab ?? ''} />)}</OfKind>
   if (section === 'new') return <OfKind cluster={cluster} kind={first ?? ''}>{(kind) => <NewDefinition key={kind.name + (route.query.from ?? '') + (route.query.draft ?? '') + (route.query.at ?? '')} cluster={cluster} kind={kind} query={route.query} view={route.query.tab === 'yaml' ? 'yaml' : 'form'} />}</OfKind>
   if (section === 'package') return <PackageScreen key={first ?? ''} cluster={cluster} route={route} />
   if (section === 'services' && first !== undefined) return <ServiceScreen key={first} cluster={cluster} name={first} />
