@@ -1,17 +1,19 @@
 // All clusters in one dense screen, worst first, also when none can be reached.
 import { Button } from '@mantine/core'
-import { useMutation } from '@tanstack/react-query'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import { exportPath } from '../../api/clusters'
 import { saveFile } from '../../api/files'
-import type { Cluster } from '../../api/types'
+import type { Cluster, FiguresRange } from '../../api/types'
 import { DataTable } from '../../shared/list/DataTable'
 import { href } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { Blank } from '../../shared/ui/states'
 import { t } from '../../text'
+import './home.css'
 import { type ChipName, chips } from './homeChips'
 import { columnsOfHome } from './homeColumns'
+import { lastHourKey } from './HomeTraffic'
 import { worstFirst } from './worst'
 
 const id = (row: Cluster) => row.id
@@ -22,7 +24,8 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
   const counted = useMemo(() => chips(clusters), [clusters])
   const active = counted.find((one) => one.name === only && one.rows.length > 0)
   const sorted = useMemo(() => worstFirst(active?.rows ?? clusters), [active, clusters])
-  const columns = useMemo(columnsOfHome, [])
+  const queries = useQueryClient()
+  const columns = useMemo(() => columnsOfHome((row) => queries.getQueryData<FiguresRange>(lastHourKey(row))), [queries])
   const add = <Button component="a" href={href(['add'])} data-new>{t('add.title')}</Button>
   return (
     <div className="page full">
@@ -31,7 +34,7 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
           <h1>{t('home.title')}</h1>
           {clusters.length > 0 && (
             <div className="row wrap">
-              <span className="quiet">{t('home.all', { n: clusters.length })} · {t('home.worst')}</span>
+              <span className="quiet">{t('home.all', { n: clusters.length })} · {t('home.worst')} · {t('home.period')}</span>
               <span className="chips" role="group" aria-label={t('home.summary')}>
                 {counted.filter((one) => one.rows.length > 0).map((one) => (
                   <button key={one.name} type="button" className="chip" data-state={one.state} aria-pressed={active?.name === one.name} onClick={() => setOnly(active?.name === one.name ? undefined : one.name)}>{t(one.text, { n: one.n })}</button>
@@ -43,7 +46,7 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
         <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && add}</div>
       </div>
       <DataTable
-        name="home" label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
+        name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
         selected={(rows) => <Export rows={rows} />}
         empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
       />

@@ -19,22 +19,22 @@ const status = (problems: number, level: boolean): NonNullable<Cluster['status']
 it('counts what is wrong, with the clusters behind it', () => {
   const all = [cluster('a', { status: status(2, true) }), cluster('b', { state: 'down', status: status(3, false) }), cluster('c', { state: 'unknown', signed_in_as: '' })]
   const found = Object.fromEntries(chips(all).map((one) => [one.name, [one.n, one.rows.map((row) => row.id).join()]]))
-  expect(found).toEqual({ down: [1, 'b'], unknown: [1, 'c'], problems: [5, 'a,b'], partners: [0, ''], degraded: [1, 'a'], level: [1, 'b'], signedOut: [1, 'c'], up: [0, ''] })
+  expect(found).toEqual({ down: [1, 'b'], unknown: [1, 'c'], critical: [1, 'a'], warning: [0, ''], problems: [5, 'a,b'], partners: [0, ''], level: [1, 'b'], signedOut: [1, 'c'], ok: [0, ''] })
 })
 
 it('counts partners that are down as problems, and names them', () => {
   const read = status(1, true)
   const off = cluster('a', { status: { ...read, status: { ...read.status, connections_down: [{ name: 'erp', type: 'http', enabled: true, state: 'down', since: at, error: 'refused', down_on: ['n1'] }] } } })
   expect(chips([off, cluster('b', { status: read })]).find((one) => one.name === 'partners')).toMatchObject({ n: 1, rows: [off] })
-  expect(columnsOfHome().find((column) => column.id === 'problems')?.value(off)).toBe(2)
+  expect(columnsOfHome(() => undefined).find((column) => column.id === 'findings')?.value(off)).toBe(4)
   expect(severity(off)).toBeGreaterThan(severity(cluster('b', { status: read })))
 })
 
 it('has a column for each figure, and none for what was never read', () => {
-  const columns = new Map(columnsOfHome().map((column) => [column.id, column.value]))
+  const columns = new Map(columnsOfHome(() => undefined).map((column) => [column.id, column.value]))
   const read = cluster('a', { status: status(2, true) })
-  const values = (row: Cluster) => ['nodes', 'problems', 'rate', 'errors', 'p99', 'revision', 'change', 'backup'].map((id) => columns.get(id)?.(row))
-  expect(values(read)).toEqual([2, 2, 10, 0.1, 12.5, 7, at, undefined])
+  const values = (row: Cluster) => ['nodes', 'findings', 'rate', 'errors', 'p99', 'revision', 'change', 'backup'].map((id) => columns.get(id)?.(row))
+  expect(values(read)).toEqual([2, 3, 10, 0.1, 12.5, 7, at, undefined])
   expect(values(cluster('b'))).toEqual(Array(8).fill(undefined))
 })
 

@@ -1,9 +1,9 @@
 // What is wrong over all clusters, each with the clusters behind it.
-import { healthOf } from '../../api/health'
 import type { Cluster } from '../../api/types'
 import type { Key } from '../../text'
+import { stateOf } from './health'
 
-export type ChipName = 'down' | 'unknown' | 'problems' | 'partners' | 'degraded' | 'level' | 'signedOut' | 'up'
+export type ChipName = 'down' | 'critical' | 'unknown' | 'warning' | 'problems' | 'partners' | 'level' | 'signedOut' | 'ok'
 
 interface Chip {
   name: ChipName
@@ -21,15 +21,15 @@ export function chips(clusters: readonly Cluster[]): Chip[] {
   }
   const problems = (one: Cluster) => one.status?.status.problems ?? 0
   const partners = (one: Cluster) => one.status?.status.connections_down?.length ?? 0
-  const health = (one: Cluster) => healthOf(one.state, one.status?.status)
   return [
     chip('down', 'home.downN', 'down', (one) => one.state === 'down'),
+    chip('critical', 'home.criticalN', 'down', (one) => stateOf(one) === 'critical'),
     chip('unknown', 'home.unknownN', 'unknown', (one) => one.state === 'unknown'),
+    chip('warning', 'home.warningN', 'unknown', (one) => stateOf(one) === 'warning'),
     chip('problems', 'home.problemsN', 'down', (one) => problems(one) > 0, problems),
     chip('partners', 'home.partnersN', 'down', (one) => partners(one) > 0, partners),
-    chip('degraded', 'home.degradedN', 'unknown', (one) => health(one) === 'degraded'),
     chip('level', 'home.notLevelN', 'unknown', (one) => one.status?.status.level === false),
     chip('signedOut', 'home.signedOutN', '', (one) => !one.signed_in_as),
-    chip('up', 'home.upN', 'up', (one) => health(one) === 'up'),
+    chip('ok', 'home.healthyN', 'up', (one) => stateOf(one) === 'ok'),
   ]
 }

@@ -1,17 +1,19 @@
 // The columns of home. Every figure leads to what is behind it; what is old says so.
 import type { ReactNode } from 'react'
-import { healthOf } from '../../api/health'
 import { sees } from '../../api/role'
-import type { Cluster, Status } from '../../api/types'
+import type { Cluster, FiguresRange, Status } from '../../api/types'
+import { FindingList } from '../../shared/health/FindingList'
+import { ClusterHealthMark } from '../../shared/health/HealthMark'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { failedAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
-import { ClusterState, StateMark } from '../../shared/ui/State'
+import { StateMark } from '../../shared/ui/State'
 import { Ago, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
+import { currentHealth, findingCount, stateOf } from './health'
+import { Trend, worstOf, WorstService } from './HomeTraffic'
 
 const known = (row: Cluster): Status | undefined => row.status?.status
-const healthIn = (row: Cluster) => healthOf(row.state, known(row))
 const recent = (row: Cluster) => known(row)?.requests?.recent
 
 /** A figure that leads to the rows behind it; of a cluster that is away it is shown as old. */
@@ -21,29 +23,35 @@ function figure(row: Cluster, section: string, value: ReactNode, bad = false, to
   return <a className={'plainly' + (old ? ' old-figure' : '')} tabIndex={-1} style={bad ? { color: 'var(--sb-down)' } : undefined} href={to}>{value}</a>
 }
 
-/** What is not in force, and the partners that are down. */
-const problems = (row: Cluster) => { const status = known(row); return status && status.problems + (status.connections_down?.length ?? 0) }
 const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `${one.name}: ${one.error ?? t('state.down')}`).join('\n')
 
 const digits = (value: number) => (value >= 100 || Number.isInteger(value) ? 0 : 1)
 const shown = (value: number | undefined) => (value === undefined ? undefined : number(value, digits(value)))
 
-export function columnsOfHome(): ShownColumn<Cluster>[] {
+const states = { down: 'state.down', critical: 'health.state.critical', unknown: 'state.unknown', warning: 'health.state.warning', up: 'state.up', ok: 'health.state.ok' } as const
+const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => state === stateOf(row))?.[1] ?? 'health.state.warning')
+
+/** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */
+export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined): ShownColumn<Cluster>[] {
   return [
-    { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, least: 116, show: (row) => <Name row={row} /> },
-    { id: 'state', title: t('column.state'), standard: true, value: healthIn, options: ['up', 'degraded', 'down', 'unknown'], width: 136, show: (row) => <ClusterState cluster={row} status={known(row)} /> },
+    { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 150, show: (row) => <Name row={row} /> },
+    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 104, show: (row) => <State row={row} /> },
+    { id: 'findings', title: t('overview.attention'), standard: true, least: 200, value: findingCount, show: (row) => <Findings row={row} /> },
+    { id: 'requests', title: t('chart.requests'), standard: true, width: 96, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
+    { id: 'failures', title: t('chart.failures'), standard: true, width: 96, value: (row) => lastHour(row)?.all.failed, show: (row) => <Trend cluster={row} of="failures" /> },
+    { id: 'latency', title: t('figures.p99'), standard: true, width: 96, value: (row) => lastHour(row)?.all.p99_ms, show: (row) => <Trend cluster={row} of="latency" /> },
+    { id: 'worst', title: t('home.worstService'), standard: true, width: 124, value: (row) => worstOf(lastHour(row))?.name, show: (row) => <WorstService cluster={row} /> },
     { id: 'since', title: t('column.since'), value: (row) => row.since, width: 84, show: (row) => <For at={row.since} /> },
     { id: 'seen', title: t('column.seen'), value: (row) => row.seen, width: 82, show: (row) => <Ago at={row.seen} /> },
-    { id: 'nodes', title: t('column.nodes'), standard: true, width: 58, value: (row) => known(row)?.nodes.up, show: (row) => <NodeCounts row={row} /> },
-    { id: 'problems', title: t('column.problems'), standard: true, align: 'right', width: 80, value: problems, show: (row) => <span title={downNames(row)}>{figure(row, '', problems(row), (problems(row) ?? 0) > 0)}</span> },
+    { id: 'nodes', title: t('column.nodes'), width: 58, value: (row) => known(row)?.nodes.up, show: (row) => <NodeCounts row={row} /> },
     { id: 'partners', title: t('column.partners'), width: 76, value: (row) => known(row)?.connections_down?.length ?? (known(row) && 0), show: (row) => <Partners row={row} /> },
-    { id: 'rate', title: t('column.rate'), standard: true, align: 'right', width: 56, value: (row) => recent(row)?.per_second, show: (row) => figure(row, 'services', shown(recent(row)?.per_second)) },
-    { id: 'errors', title: t('column.errorRate'), standard: true, align: 'right', width: 73, value: (row) => recent(row)?.errors_per_second, show: (row) => figure(row, 'services', shown(recent(row)?.errors_per_second), (recent(row)?.errors ?? 0) > 0, sees(row, 'operator') ? failedAt(row.id) : undefined) },
-    { id: 'p99', title: t('column.p99'), standard: true, align: 'right', width: 62, value: (row) => recent(row)?.p99_ms, show: (row) => figure(row, 'services', recent(row) && recent(row)?.count !== 0 ? shown(recent(row)?.p99_ms) : undefined) },
-    { id: 'revision', title: t('column.revision'), standard: true, align: 'right', width: 104, value: (row) => known(row)?.revision, show: (row) => <Revision row={row} /> },
+    { id: 'rate', title: t('column.rate'), align: 'right', width: 56, value: (row) => recent(row)?.per_second, show: (row) => figure(row, 'services', shown(recent(row)?.per_second)) },
+    { id: 'errors', title: t('column.errorRate'), align: 'right', width: 73, value: (row) => recent(row)?.errors_per_second, show: (row) => figure(row, 'services', shown(recent(row)?.errors_per_second), (recent(row)?.errors ?? 0) > 0, sees(row, 'operator') ? failedAt(row.id) : undefined) },
+    { id: 'p99', title: t('column.p99'), align: 'right', width: 62, value: (row) => recent(row)?.p99_ms, show: (row) => figure(row, 'services', recent(row) && recent(row)?.count !== 0 ? shown(recent(row)?.p99_ms) : undefined) },
+    { id: 'revision', title: t('column.revision'), align: 'right', width: 104, value: (row) => known(row)?.revision, show: (row) => <Revision row={row} /> },
     { id: 'level', title: t('column.level'), width: 84, value: (row) => level(row), options: [t('home.level'), t('home.notLevel')], show: (row) => figure(row, 'nodes', level(row), known(row)?.level === false) },
-    { id: 'change', title: t('column.updated'), standard: true, width: 86, value: (row) => known(row)?.last_change?.at, show: (row) => (known(row) ? figure(row, 'history', <Ago at={known(row)?.last_change?.at} />) : '') },
-    { id: 'backup', title: t('column.backup'), standard: true, width: 95, value: (row) => known(row)?.last_backup?.at, show: (row) => (known(row) ? <Ago at={known(row)?.last_backup?.at} /> : '') },
+    { id: 'change', title: t('column.updated'), width: 86, value: (row) => known(row)?.last_change?.at, show: (row) => (known(row) ? figure(row, 'history', <Ago at={known(row)?.last_change?.at} />) : '') },
+    { id: 'backup', title: t('column.backup'), width: 95, value: (row) => known(row)?.last_backup?.at, show: (row) => (known(row) ? <Ago at={known(row)?.last_backup?.at} /> : '') },
     { id: 'environment', title: t('column.environment'), value: (row) => row.environment, width: 110 },
     { id: 'tag', title: t('column.tag'), value: (row) => row.tag, width: 100 },
     { id: 'account', title: t('column.account'), value: (row) => row.signed_in_as, width: 110, show: (row) => row.signed_in_as || <a className="plainly quiet" tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signedOut')}</a> },
@@ -62,10 +70,32 @@ function Name({ row }: { row: Cluster }) {
     <>
       <span className="dot" style={{ background: row.colour || 'var(--sb-accent)', display: 'inline-block', marginRight: 7 }} />
       {row.name}
-      {row.protected && <span className="tag" style={{ marginLeft: 6, color: 'var(--sb-down)' }}>{t('add.protected')}</span>}
-      {row.environment && <span className="tag" style={{ marginLeft: 6 }}>{row.environment}</span>}
+      <span className="home-second">
+        {row.protected && <span className="tag" style={{ color: 'var(--sb-down)' }}>{t('add.protected')}</span>}
+        {row.environment && <span className="tag">{row.environment}</span>}
+      </span>
     </>
   )
+}
+
+function State({ row }: { row: Cluster }) {
+  const counts = currentHealth(row) && known(row)?.nodes
+  return (
+    <>
+      <ClusterHealthMark cluster={row} status={known(row)} />
+      <span className="home-second">{counts ? t('home.nodesUp', { up: counts.up, n: counts.up + counts.down + counts.unknown }) : <For at={row.since} />}</span>
+    </>
+  )
+}
+
+/** The most severe findings, or why there are none to show. */
+function Findings({ row }: { row: Cluster }) {
+  const health = currentHealth(row)
+  if (row.state !== 'up') return <span className="quiet" title={row.why}>{row.why}</span>
+  if (!row.signed_in_as) return <a tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
+  if (!health) return ''
+  if (health.findings.length === 0) return <span className="quiet">{t('overview.clear')}</span>
+  return <FindingList compact cluster={row} findings={health.findings} omitted={health.omitted} limit={findingCount(row) === 3 ? 3 : 2} />
 }
 
 /** The revision, and whether all nodes are at it. */

@@ -10,7 +10,17 @@ const known = (down: number) => ({ at, age_seconds: 0, nodes: [], status: { clus
 
 it('puts the worst cluster first', () => {
   const list = [cluster('well'), cluster('anew', { status: known(0) }), cluster('lame', { status: known(1) }), cluster('unknown', { state: 'unknown' }), cluster('down', { state: 'down' }), cluster('prod', { state: 'down', protected: true })]
-  expect(worstFirst(list).map((one) => one.name)).toEqual(['prod', 'down', 'unknown', 'lame', 'anew', 'well'])
+  expect(worstFirst(list).map((one) => one.name)).toEqual(['prod', 'down', 'lame', 'unknown', 'anew', 'well'])
+})
+
+it('ranks by the health that the server reports', () => {
+  const finding = { rule: 'r', condition: 'job_failed', kind: 'job', name: 'j', since: at, message: '' }
+  const reporting = (name: string, state: string, n: number) => {
+    const { status, ...rest } = known(0)
+    return cluster(name, { status: { ...rest, status: { ...status, health: { state, findings: Array.from({ length: n }, () => ({ ...finding, severity: state })) } } } })
+  }
+  const list = [reporting('a', 'ok', 0), reporting('b', 'warning', 1), reporting('c', 'warning', 200), reporting('d', 'critical', 1)]
+  expect(worstFirst(list).map((one) => one.name)).toEqual(['d', 'c', 'b', 'a'])
 })
 
 it('shows what a role may do, and writes nothing in read-only mode', () => {

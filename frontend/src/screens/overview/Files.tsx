@@ -1,20 +1,20 @@
 // The files that channels are processing in batches.
 import type { FileProgress } from '../../api/types'
+import { Panel } from '../../shared/ui/Panel'
 import { most, Rest } from '../../shared/ui/Rest'
 import { number, t } from '../../text'
 
 function Bar({ file }: { file: FileProgress }) {
   if (file.read === 0) return <span className="quiet">{t('overview.files.starting')}</span>
   const percent = Math.floor((100 * file.read) / file.size)
-  return <span className="row"><progress className="grow" max={100} value={percent} aria-label={file.file} /> {t('overview.files.percent', { n: percent })}</span>
+  return <span className="row"><progress className="grow" max={100} value={percent} aria-label={file.file} /> {t('chart.percent', { n: percent })}</span>
 }
 
 export function Files({ files }: { files: readonly FileProgress[] }) {
   if (files.length === 0) return null
   return (
-    <>
-      <h2>{t('overview.files')}</h2>
-      <table className="diff">
+    <Panel title={t('overview.files')}>
+      <table className="plain">
         <thead>
           <tr>
             <th style={{ width: '25%' }}>{t('overview.files.file')}</th><th>{t('overview.files.channel')}</th><th>{t('column.node')}</th>
@@ -31,6 +31,6 @@ export function Files({ files }: { files: readonly FileProgress[] }) {
         </tbody>
       </table>
       <Rest all={files.length} />
-    </>
+    </Panel>
   )
 }

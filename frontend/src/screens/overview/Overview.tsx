@@ -1,71 +1,58 @@
-// One cluster at a glance: state, its problems, the far sides.
-import { useConnections, useProblems } from '../../api/queries'
+// One cluster at a glance: what needs attention, its traffic, and its worst services.
 import { useOverview } from '../../api/status'
-import type { Cluster } from '../../api/types'
-import { ConnectionCards } from '../../shared/connections/Connections'
-import { FloatingAt, Keepers } from '../../shared/nodes/Keepers'
-import { ProblemName } from '../../shared/nodes/ProblemName'
+import type { Cluster, Status } from '../../api/types'
+import { useFigures } from '../../shared/chart/queries'
+import { usePageRange } from '../../shared/chart/range'
+import { RangePicker } from '../../shared/chart/RangePicker'
+import { TrafficCharts } from '../../shared/chart/TrafficCharts'
 import { href } from '../../shared/router/router'
-import { most, Rest } from '../../shared/ui/Rest'
-import { ClusterState, StateMark } from '../../shared/ui/State'
-import { Shown } from '../../shared/ui/states'
-import { Ago } from '../../shared/ui/time'
-import { number, t } from '../../text'
-import { Figures } from './Figures'
+import { Loading } from '../../shared/ui/states'
+import { t } from '../../text'
+import { Attention } from './Attention'
+import { Details } from './Details'
 import { Files } from './Files'
+import './overview.css'
+import { WorstServices } from './WorstServices'
 
 export function ClusterHome({ cluster }: { cluster: Cluster }) {
-  const problems = useProblems(cluster.id)
-  const connections = useConnections(cluster.id)
   const known = useOverview(cluster)
-  const status = known?.status
-  const away = cluster.state !== 'up'
+  const reachable = cluster.state === 'up'
   return (
     <div className="page">
-      <div className="head"><h1>{cluster.name}</h1></div>
-      {status && known && <Figures cluster={cluster} status={status} />}
-      {status && known
-        ? (
-          <dl className="facts">
-            <dt>{t('column.state')}</dt><dd><ClusterState cluster={cluster} status={status} /></dd>
-            <dt>{t('overview.read')}</dt><dd><Ago at={known.at} /></dd>
-            <dt>{t('column.nodes')}</dt><dd><a href={href(['c', cluster.id, 'nodes'])}>{t('overview.nodes', { up: status.nodes.up, down: status.nodes.down, unknown: status.nodes.unknown })}</a></dd>
-            <dt>{t('column.revision')}</dt><dd><a href={href(['c', cluster.id, 'history'])}>{number(status.revision)}</a> · {status.level ? t('home.level') : t('home.notLevel')}</dd>
-            <dt>{t('column.odb')}</dt><dd><StateMark state={status.odb.state} /> {status.odb.kind} <span className="quiet">{status.odb.where}</span> {status.odb.error}</dd>
-            {status.odb_group && <><dt>{t('keep.title')}</dt><dd><Keepers cluster={cluster} status={status} /></dd></>}
-            {status.floating && <><dt>{t('floating.title')}</dt><dd><FloatingAt floating={status.floating} /></dd></>}
-            {status.leader && <><dt>{t('overview.leader')}</dt><dd>{status.leader}{status.last_tick && <span className="quiet">, {t('overview.term', { n: status.term ?? 0 })} <Ago at={status.last_tick} /></span>}</dd></>}
-            <dt>{t('column.release')}</dt><dd>{status.version}</dd>
-            <dt>{t('column.address')}</dt><dd>{cluster.url ?? cluster.urls.join(', ')} {cluster.addresses.length > 1 && <a href={href(['c', cluster.id, 'settings'])}>{t('address.title')} ({cluster.addresses.length})</a>}</dd>
-            <dt>{t('add.fingerprint')}</dt><dd className="mono">{cluster.fingerprint}</dd>
-          </dl>
-        )
-        : <p className="quiet">{t('overview.nothing')}</p>}
-      {away && <p className="quiet">{t('overview.away')}</p>}
-      {!away && <Files files={status?.files ?? []} />}
-      {!(away && !problems.data) && <>
-      <h2>{t('overview.problems')}</h2>
-      <Shown of={problems}>
-        {(list) =>
-          list.length === 0
-            ? <p className="quiet">{t('overview.noProblems')}</p>
-            : (
-              <><table className="diff">
-                <thead><tr><th style={{ width: '15%' }}>{t('column.node')}</th><th style={{ width: '30%' }}>{t('column.name')}</th><th>{t('overview.why')}</th></tr></thead>
-                <tbody>{list.slice(0, most).map((one) => <tr key={one.node + one.kind + one.name}><td>{one.node}</td><td><ProblemName cluster={cluster} of={one} /></td><td className="old">{one.reason}</td></tr>)}</tbody>
-              </table><Rest all={list.length} /></>
-            )}
-      </Shown>
-      </>}
-      {!(away && !connections.data) && <>
-      <h2>{t('overview.connections')}</h2>
-      <Shown of={connections}>
-        {(list) =>
-          list.length === 0
-            ? <p className="quiet">{t('overview.noConnections')}</p>
-            : <ConnectionCards cluster={cluster} list={list} />}
-      </Shown>
-      </>}
+      <div className="head">
+        <div className="grow"><h1>{cluster.name}</h1>{known && <Summary cluster={cluster} status={known.status} />}</div>
+      </div>
+      {known && <Attention cluster={cluster} status={known.status} at={known.at} />}
+      {!known && (reachable ? <Loading /> : <p className="quiet">{t('overview.nothing')}</p>)}
+      {reachable && <Files files={known?.status.files ?? []} />}
+      {reachable ? <Traffic cluster={cluster} /> : <p className="quiet">{t('overview.away')}</p>}
+      {known && <Details cluster={cluster} status={known.status} at={known.at} />}
     </div>
+  )
+}
+
+function Summary({ cluster, status }: { cluster: Cluster; status: Status }) {
+  return (
+    <div className="quiet">
+      <a href={href(['c', cluster.id, 'nodes'])}>{t('column.nodes')}: {t('overview.nodes', { ...status.nodes })}</a>
+      {!status.level && <> · {t('home.notLevel')}</>}
+      {status.problems === 0 && <> · {t('overview.noProblems')}</>}
+    </div>
+  )
+}
+
+/** It counts service calls, which include the work of jobs, files and queues as well as HTTP requests. */
+function Traffic({ cluster }: { cluster: Cluster }) {
+  const [range, onRange] = usePageRange()
+  const services = useFigures(cluster.id, { scope: 'service', range }).data?.items
+  return (
+    <>
+      <div className="overview-traffic">
+        <div className="grow"><h2>{t('overview.traffic')}</h2><span className="small quiet">{t('overview.traffic.help')}</span></div>
+        <RangePicker range={range} onRange={onRange} />
+      </div>
+      <TrafficCharts cluster={cluster} scope="service" range={range} onRange={onRange} height={150} />
+      {services && <WorstServices cluster={cluster} services={services} range={range} />}
+    </>
   )
 }

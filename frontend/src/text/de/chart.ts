@@ -21,6 +21,7 @@ export const chart = {
   'chart.per.hour': '{n}/h',
   'chart.per.minute': '{n}/min',
   'chart.per.second': '{n}/s',
+  'chart.percent': '{n} %',
   'chart.pointer.open': 'Klicken für Details',
   'chart.pointer.zoom': 'Ziehen zum Zoomen',
   'chart.rejected': 'Abgelehnt',

@@ -20,6 +20,7 @@ export const chart = {
   'chart.per.hour': '{n}/h',
   'chart.per.minute': '{n}/min',
   'chart.per.second': '{n}/s',
+  'chart.percent': '{n}%',
   'chart.pointer.open': 'Click for details',
   'chart.pointer.zoom': 'Drag to zoom',
   'chart.rejected': 'Rejected',

@@ -1,0 +1,38 @@
+import { CircleCheck } from 'lucide-react'
+import { clusterHealth } from '../../api/findings'
+import type { Cluster, Status } from '../../api/types'
+import { FindingList } from '../../shared/health/FindingList'
+import { HealthMark } from '../../shared/health/HealthMark'
+import { Panel } from '../../shared/ui/Panel'
+import { Ago } from '../../shared/ui/time'
+import { t } from '../../text'
+
+/** The findings and warnings of a cluster, or an all-clear. The status was read at the given time. */
+export function Attention({ cluster, status, at }: { cluster: Cluster; status: Status; at: string }) {
+  const { findings, omitted = 0, unchecked = [], state } = clusterHealth(status)
+  const warnings = status.warnings ?? []
+  const count = findings.length + omitted + warnings.length
+  const stale = cluster.state !== 'up'
+  const notes = (
+    <>
+      {stale && <p className="overview-note">{t('overview.lastKnown')}: <Ago at={at} /></p>}
+      {unchecked.length > 0 && <p className="overview-note">{t('overview.unchecked', { conditions: unchecked.join(', ') })}</p>}
+      {!status.health && <p className="overview-note">{t('overview.earlierRelease')}</p>}
+    </>
+  )
+  if (count === 0) {
+    return (
+      <section className="panel overview-clear" data-stale={stale || undefined}>
+        <CircleCheck size={16} aria-hidden />
+        <div><h2>{t(stale ? 'overview.clear.stale' : 'overview.clear')}</h2>{notes}</div>
+      </section>
+    )
+  }
+  return (
+    <Panel title={t('overview.attention')} actions={<span className="badge" data-tone={state === 'critical' ? 'critical' : 'warning'}>{t('health.count', { n: count })}</span>}>
+      {findings.length > 0 && <FindingList cluster={cluster} findings={findings} omitted={omitted} limit={5} />}
+      {warnings.map((warning) => <div key={warning} className="overview-warning"><HealthMark state="warning" iconOnly /><span>{warning}</span></div>)}
+      {notes}
+    </Panel>
+  )
+}

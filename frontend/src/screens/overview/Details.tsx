@@ -1,0 +1,35 @@
+// Facts about a cluster that are rarely needed, in a fold.
+import type { Cluster, Status } from '../../api/types'
+import { FloatingAt, Keepers } from '../../shared/nodes/Keepers'
+import { href } from '../../shared/router/router'
+import { StateMark } from '../../shared/ui/State'
+import { Ago } from '../../shared/ui/time'
+import { bytes, number, t } from '../../text'
+
+export function Details({ cluster, status, at }: { cluster: Cluster; status: Status; at: string }) {
+  const { last_change: change, last_backup: backup, odb } = status
+  const absent = (text: string) => <span className="quiet">{odb.state === 'up' ? text : t('figures.away')}</span>
+  return (
+    <details className="fold">
+      <summary>{t('overview.details')}</summary>
+      <dl className="facts">
+        <dt>{t('overview.read')}</dt><dd><Ago at={at} /></dd>
+        <dt>{t('column.revision')}</dt><dd><a href={href(['c', cluster.id, 'history'])}>{number(status.revision)}</a> · {status.level ? t('home.level') : t('home.notLevel')}</dd>
+        <dt>{t('figures.change')}</dt>
+        <dd>{change ? <><Ago at={change.at} /> <span className="quiet" title={change.reason}>{t('figures.change.by', { name: change.by, revision: change.revision })}</span></> : absent(t('figures.change.none'))}</dd>
+        <dt>{t('figures.backup')}</dt>
+        <dd>
+          {!backup && absent(t('figures.backup.never'))}
+          {backup && <><Ago at={backup.at} /> <span className="quiet">{t(backup.by ? 'figures.backup.by' : 'figures.backup.stopped', { name: backup.by ?? '', revision: backup.revision })}{backup.bytes ? ', ' + bytes(backup.bytes) : ''}</span></>}
+        </dd>
+        <dt>{t('column.odb')}</dt><dd><StateMark state={odb.state} /> {odb.kind} <span className="quiet">{odb.where}</span> {odb.error}</dd>
+        {status.odb_group && <><dt>{t('keep.title')}</dt><dd><Keepers cluster={cluster} status={status} /></dd></>}
+        {status.floating && <><dt>{t('floating.title')}</dt><dd><FloatingAt floating={status.floating} /></dd></>}
+        {status.leader && <><dt>{t('overview.leader')}</dt><dd>{status.leader}{status.last_tick && <span className="quiet">, {t('overview.term', { n: status.term ?? 0 })} <Ago at={status.last_tick} /></span>}</dd></>}
+        <dt>{t('column.release')}</dt><dd>{status.version}</dd>
+        <dt>{t('column.address')}</dt><dd>{cluster.url ?? cluster.urls.join(', ')} {cluster.addresses.length > 1 && <a href={href(['c', cluster.id, 'settings'])}>{t('address.title')} ({cluster.addresses.length})</a>}</dd>
+        <dt>{t('add.fingerprint')}</dt><dd className="mono">{cluster.fingerprint}</dd>
+      </dl>
+    </details>
+  )
+}
