@@ -5,6 +5,8 @@ import { useFigures } from '../../shared/chart/queries'
 import { usePageRange } from '../../shared/chart/range'
 import { RangePicker } from '../../shared/chart/RangePicker'
 import { TrafficCharts } from '../../shared/chart/TrafficCharts'
+import { DemoTraffic } from '../../shared/demo/DemoTraffic'
+import { FirstStep } from '../../shared/demo/FirstStep'
 import { href } from '../../shared/router/router'
 import { Loading } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -24,7 +26,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
       </div>
       {known && <Attention cluster={cluster} status={known.status} at={known.at} />}
       {!known && (reachable ? <Loading /> : <p className="quiet">{t('overview.nothing')}</p>)}
-      {reachable && <Files files={known?.status.files ?? []} />}
+      {reachable && <><FirstStep cluster={cluster} /><Files files={known?.status.files ?? []} /><DemoTraffic cluster={cluster} /></>}
       {reachable ? <Traffic cluster={cluster} /> : <p className="quiet">{t('overview.away')}</p>}
       {known && <Details cluster={cluster} status={known.status} at={known.at} />}
     </div>

@@ -3,7 +3,6 @@
 import { useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import UPlot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
-import { useLanguage } from '../../text'
 import { tickText } from './format'
 import { inset, isolated, type Series, stacked } from './model'
 
@@ -16,8 +15,7 @@ interface Props {
 
 export default function Plot(props: Props) {
   const theme = useSyncExternalStore(watchTheme, themeNow)
-  const language = useLanguage()
-  return <Canvas key={theme + language} {...props} />
+  return <Canvas key={theme} {...props} />
 }
 
 function Canvas({ kind, edges, series, format }: Props) {
