@@ -97,7 +97,7 @@ async function pointer({ page, step, look, at, button, heading, until }) {
   })
   await step('a marker names the deployment and opens its changes', async () => {
     await chart(page, 'Failures').getByRole('link', { name: /admin deployed e2e\.\S+ \S+ \S+ and 497 more/ }).click({ position: { x: 8, y: 8 } })
-    await heading('Compare')
+    await heading('Compare revisions')
     await page.getByText('e2e.all').first().waitFor()
   })
 }
