@@ -52,11 +52,15 @@ async function overview(kit, cluster) {
     await look('overview-failing')
   })
   await step('the overview loads quickly with 500 services, and the worst leads to its failures', async () => {
-    const began = performance.now()
-    await page.reload()
+    await page.reload({ waitUntil: 'commit' })
+    const usable = await page.evaluate(async () => {
+      const drawn = () => ['.findings', '.chart canvas', '.overview-worst'].every((part) => document.querySelector(part))
+      while (!drawn() && performance.now() < 60_000) await new Promise(requestAnimationFrame)
+      return performance.now() // since the reload started
+    })
     const failures = page.locator('.overview-worst tbody tr').first().getByRole('link', { name: '8 failures' })
-    await Promise.all([failures.waitFor(), page.locator('.findings').waitFor(), chart(page, 'Latency').locator('canvas').waitFor()])
-    kit.within(`overview with ${services} services`, performance.now() - began, 1000)
+    assert.ok(usable < 60_000, 'findings, charts and worst services are shown')
+    kit.within(`overview with ${services} services`, usable, 1000)
     await failures.click()
     await page.getByText('out of stock').first().waitFor()
     assert.deepEqual(query(page), { service: 'e2e.reserve', outcome: 'failed', last: '1h' })

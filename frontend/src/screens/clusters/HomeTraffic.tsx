@@ -38,7 +38,7 @@ export function Trend({ cluster, of }: { cluster: Cluster; of: 'requests' | 'fai
   const { text, values, color } = ({
     requests: { text: number(all.count), values: traffic.requests, color: '--sb-series-1' },
     failures: { text: number(all.failed), values: traffic.failed, color: failing ? '--sb-down' : '--sb-control' },
-    latency: { text: all.count > 0 ? latencyText(all.p99_ms) : none, values: traffic.p99, color: '--sb-series-2' },
+    latency: { text: all.count > 0 ? latencyText(all.p99_ms) : none, values: traffic.p99, color: '--sb-series-4' },
   } as const)[of]
   return (
     <a className="home-trend" data-bad={failing || undefined} tabIndex={-1} href={failing && sees(cluster, 'operator') ? failedAt(cluster.id) : href(['c', cluster.id, 'statistics'])}>

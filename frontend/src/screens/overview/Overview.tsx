@@ -35,7 +35,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
 
 function Summary({ cluster, status }: { cluster: Cluster; status: Status }) {
   return (
-    <div className="quiet">
+    <div className="quiet overview-summary">
       <a href={href(['c', cluster.id, 'nodes'])}>{t('column.nodes')}: {t('overview.nodes', { ...status.nodes })}</a>
       {!status.level && <> · {t('home.notLevel')}</>}
       {status.problems === 0 && <> · {t('overview.noProblems')}</>}

@@ -51,7 +51,7 @@ function optionsOf({ kind, edges, series, format }: Props, style: CSSStyleDeclar
     scales: { x: { range: [edges[0] ?? 0, edges.at(-1) ?? 1] }, y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.1 : 1] } },
     axes: [
       { ...axis, size: inset.bottom, space: 64, grid: { show: false }, values: (_plot, ticks, _axis, _space, step) => ticks.map((at) => tickText(at, step)) },
-      { ...axis, size: inset.left, space: 28, grid: { stroke: token('--sb-line'), width: 1 }, values: (_plot, ticks) => ticks.map(format), ...(kind === 'bars' && { incrs: wholeSteps }) },
+      { ...axis, size: inset.left, space: 22, grid: { stroke: token('--sb-line'), width: 1 }, values: (_plot, ticks) => ticks.map(format), ...((kind === 'bars' || !series.some((one) => one.values.some(Boolean))) && { incrs: wholeSteps }) },
     ],
     series: [{}, ...series.map((one, i) => look(token(one.color), i === 0))],
   }

@@ -1,5 +1,5 @@
 // A chart of values over time, with legend, tooltip, markers and zoom.
-import { lazy, type ReactNode, Suspense, useId, useMemo, useState } from 'react'
+import { lazy, type ReactNode, Suspense, useId, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import { t } from '../../text'
 import './chart.css'
 import { periodText } from './format'
@@ -104,13 +104,18 @@ function hintOf({ onZoom, onZoomOut, linkOf, markers = [] }: TimeChartProps, key
   const hints = keyboard
     ? [t('chart.key.move'), onZoom && t('chart.key.zoom'), onZoomOut && t('chart.key.zoomOut'), linkOf && t('chart.key.open'), markers.length > 0 && t('chart.key.marker')]
     : [onZoom && t('chart.pointer.zoom'), linkOf && t('chart.pointer.open')]
-  return hints.filter(Boolean).join(' · ')
+  return hints.filter(Boolean).join(keyboard ? '\n' : ' · ')
 }
 
-/** It follows the cursor below the time axis, where it covers no data. The position is a percentage of the plot's width. */
+/** It follows the cursor below the plot, or above it at the bottom of the window, so that it covers no data. The position is a percentage of the plot's width. */
 function Tooltip({ readout, position, hint }: { readout: Readout; position: number; hint: string }) {
+  const box = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => {
+    box.current?.toggleAttribute('data-above', false)
+    box.current?.toggleAttribute('data-above', box.current.getBoundingClientRect().bottom > innerHeight)
+  })
   return (
-    <div className="chart-tooltip" style={{ left: `${position}%`, transform: `translateX(-${position}%)` }} aria-hidden>
+    <div ref={box} className="chart-tooltip" style={{ left: `${position}%`, transform: `translateX(-${position}%)` }} aria-hidden>
       <strong>{readout.period}</strong>
       {readout.rows.map((row) => <div key={row.label} className="chart-value"><Swatch color={row.color} />{row.label}<b>{row.value}</b></div>)}
       {readout.notes.length > 0 && <div className="chart-notes">{readout.notes.join('\n')}</div>}

@@ -58,8 +58,8 @@ function seriesOf(data: FiguresRange, unfinished: boolean) {
   const unit = rateUnit(Math.max(0, ...traffic.requests))
   const inUnit = (rates: number[]) => rates.map((rate) => rate * unit.factor)
   const requests: Series[] = [{ label: t('chart.requests'), color: '--sb-series-1', values: inUnit(traffic.requests) }]
-  if (data.all.refused > 0) requests.push({ label: t('chart.rejected'), color: '--sb-unknown', values: inUnit(traffic.rejected) })
+  if (data.all.refused > 0) requests.push({ label: t('chart.rejected'), color: '--sb-series-2', values: inUnit(traffic.rejected) })
   const failures: Series[] = [{ label: t('chart.failed'), color: '--sb-down', values: traffic.failed }]
-  const latency: Series[] = [{ label: t('chart.median'), color: '--sb-series-1', values: traffic.median }, { label: 'p99', color: '--sb-series-2', values: traffic.p99 }]
+  const latency: Series[] = [{ label: t('chart.median'), color: '--sb-series-1', values: traffic.median }, { label: 'p99', color: '--sb-series-4', values: traffic.p99 }]
   return { edges: traffic.edges, unit, requests, failures, latency }
 }

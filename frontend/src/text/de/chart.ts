@@ -10,7 +10,7 @@ export const chart = {
   'chart.key.marker': 'Umschalt+Eingabe: Änderung öffnen',
   'chart.key.move': 'Pfeiltasten: bewegen',
   'chart.key.open': 'Eingabe: Details anzeigen',
-  'chart.key.zoom': 'Umschalt+Pfeile: auswählen · +: vergrößern',
+  'chart.key.zoom': 'Umschalt+Pfeile, dann +: vergrößern',
   'chart.key.zoomOut': '−: verkleinern',
   'chart.latency': 'Latenz',
   'chart.median': 'Median',

@@ -9,7 +9,7 @@ export const chart = {
   'chart.key.marker': 'Shift+Enter: open change',
   'chart.key.move': 'Arrow keys: move',
   'chart.key.open': 'Enter: show details',
-  'chart.key.zoom': 'Shift+arrows: select · +: zoom in',
+  'chart.key.zoom': 'Shift+arrows, then +: zoom in',
   'chart.key.zoomOut': '−: zoom out',
   'chart.latency': 'Latency',
   'chart.median': 'Median',
