@@ -27,9 +27,9 @@ export default async function start(kit, looked) {
     await page.getByText('All definitions are active').waitFor()
     await look('overview')
   })
-  await step('home shows the cluster as up', async () => {
+  await step('home shows the health of the cluster', async () => {
     await kit.home()
-    await page.getByRole('row', { name: /Test bench.*up/ }).waitFor()
+    await page.getByRole('row', { name: /Test bench.*(Healthy|Warning)/ }).waitFor()
     assert.deepEqual(await kit.cut(), [], 'no head is cut')
     await look('home')
   })
