@@ -7,6 +7,7 @@ import { getAt } from '../../api/pointer'
 import { useDefinition } from '../../api/queries'
 import type { Cluster, Job, Run } from '../../api/types'
 import { NextCalls } from '../../shared/jobs/NextCalls'
+import { TimeField } from '../../shared/jobs/TimeField'
 import { instantOf, wallTime } from '../../shared/jobs/zones'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -107,7 +108,7 @@ function Pausing({ cluster, name, onClose }: { cluster: Cluster; name: string | 
       <p>{t(name === undefined ? 'jobs.pauseAll.help' : 'jobs.pause.help')}</p>
       <div className="row wrap bottom">
         <Select label={t('jobs.pause.until')} w={250} allowDeselect={false} data={choices.map(([value = '', label = '']) => ({ value, label }))} value={how} onChange={(next) => setHow(next ?? 'open')} />
-        {how === 'at' && <TextInput type="datetime-local" aria-label={t('jobs.pause.at')} value={at} onChange={(event) => setAt(event.currentTarget.value)} />}
+        {how === 'at' && <TimeField aria-label={t('jobs.pause.at')} value={at} onChange={setAt} />}
       </div>
       <TextInput mt="sm" label={t('save.reason')} value={why} data-autofocus onChange={(event) => setWhy(event.currentTarget.value)} />
       {act.isError && <Failed error={act.error} />}
@@ -147,8 +148,8 @@ function Backfilling({ cluster, job, onClose }: Of) {
     >
       <p>{t('jobs.backfill.help')}</p>
       <div className="row wrap bottom">
-        <TextInput type="datetime-local" label={t('jobs.from', { zone: job.zone })} value={from} max={to} data-autofocus onChange={(event) => setFrom(event.currentTarget.value)} />
-        <TextInput type="datetime-local" label={t('filter.to')} value={to} min={from} onChange={(event) => setTo(event.currentTarget.value)} />
+        <TimeField w={230} label={t('jobs.from', { zone: job.zone })} value={from} data-autofocus onChange={setFrom} />
+        <TimeField label={t('filter.to')} value={to} onChange={setTo} />
       </div>
       {!whole && <p className="bad-text" role="status">{t('jobs.backfill.span')}</p>}
       {plan.isError && <Failed error={plan.error} />}

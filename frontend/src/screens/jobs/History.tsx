@@ -10,6 +10,7 @@ import { t, took } from '../../text'
 import type { Ask } from './Acts'
 import { chartOf } from './chart'
 import { useRuns } from './queries'
+import { Reason } from './Reason'
 import { RunBox } from './RunBox'
 import { originText, RunMark, runText, signs } from './words'
 
@@ -40,7 +41,7 @@ export function History({ cluster, job, chosen, ask }: Props) {
           : (
             <>
               <Chart runs={items} chosen={chosen} open={(id) => replace(to(id))} />
-              <List runs={items.slice(0, length)} chosen={chosen} to={to} />
+              <List cluster={cluster} runs={items.slice(0, length)} chosen={chosen} to={to} />
               {(more || items.length > length) && page < pages.length - 1 && <p><Button variant="default" loading={runs.isPlaceholderData} onClick={() => setPage(page + 1)}>{t('list.more')}</Button></p>}
             </>
           ))}
@@ -73,7 +74,7 @@ const titleOf = (run: Run) => [
   `${moment(run.planned)}: ${runText(run.state)}`, run.started && t('jobs.began', { took: took(run.delay_ms ?? 0) }), run.finished && run.started && `${t('jobs.took')} ${took(run.took_ms ?? 0)}`, run.reason,
 ].filter(Boolean).join('\n')
 
-function List({ runs, chosen, to }: { runs: readonly Run[]; chosen: string; to: (id: string) => string }) {
+function List({ cluster, runs, chosen, to }: { cluster: Cluster; runs: readonly Run[]; chosen: string; to: (id: string) => string }) {
   return (
     <div className="run-list" role="region" aria-labelledby="history" tabIndex={0}>
       <table className="plain">
@@ -92,7 +93,7 @@ function List({ runs, chosen, to }: { runs: readonly Run[]; chosen: string; to: 
               <td className="right">{run.started && run.finished ? took(run.took_ms ?? 0) : '–'}</td>
               <td className="whole">{run.node || '–'}{(run.attempt ?? 0) > 1 && <span className="quiet small"> {t('jobs.attempts', { n: run.attempt ?? 0 })}</span>}</td>
               <td className="whole">{originText(run)}</td>
-              <td className="why-cell" title={run.reason}>{run.reason}</td>
+              <td className="why-cell" title={run.reason}><Reason cluster={cluster} run={run} /></td>
             </tr>
           ))}
         </tbody>

@@ -1,7 +1,10 @@
 // One job: when it is called next, why it was not, and what became of its runs.
 import { Button } from '@mantine/core'
 import { may } from '../../api/role'
-import type { Cluster, Job } from '../../api/types'
+import type { Cluster, Finding, Job } from '../../api/types'
+import { FindingList } from '../../shared/health/FindingList'
+import { ObjectHealth } from '../../shared/health/HealthMark'
+import { useFindingsOf } from '../../shared/health/useHealth'
 import { NextCalls } from '../../shared/jobs/NextCalls'
 import { useNext } from '../../shared/jobs/queries'
 import { useActions } from '../../shared/router/actions'
@@ -19,6 +22,7 @@ import { JobMark } from './words'
 export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: string; query: Record<string, string> }) {
   const job = useJob(cluster, name)
   const schedule = useSchedule(cluster).data
+  const findings = useFindingsOf(cluster, 'job').get(name)
   const { ask, dialog } = useJobActs(cluster)
   return (
     <div className="page">
@@ -26,7 +30,8 @@ export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: st
       <Shown of={job}>
         {(one) => (
           <>
-            <Head cluster={cluster} job={one} ask={ask} />
+            <Head cluster={cluster} job={one} findings={findings} ask={ask} />
+            {findings && <FindingList cluster={cluster} findings={findings} />}
             {schedule && <Banner cluster={cluster} schedule={schedule} />}
             {one.pause && one.pause.since !== schedule?.pause?.since && <Paused cluster={cluster} name={name} pause={one.pause} />}
             <div className="job-halves">
@@ -41,7 +46,7 @@ export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: st
   )
 }
 
-function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
+function Head({ cluster, job, findings, ask }: { cluster: Cluster; job: Job; findings: Finding[] | undefined; ask: Ask }) {
   const acts = may(cluster, 'operator')
   const pauses = acts && !job.pause && job.state !== 'disabled' && job.state !== 'over'
   const name = job.job
@@ -55,6 +60,7 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
         <div className="small"><a href={href(['c', cluster.id, 'jobs'])}>{t('place.jobs')}</a></div>
         <h1>{name}</h1>
         <div className="row wrap">
+          <ObjectHealth findings={findings} />
           <JobMark job={job} />
           <span className="quiet">{t('jobs.calls.service')} <a href={href(['c', cluster.id, 'services', job.service])}>{job.service}</a></span>
           <code>{job.when}</code><span className="quiet">{job.zone}</span>
@@ -64,7 +70,7 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
       </div>
       <div className="actions">
         <CopyCommand cluster={cluster} words={() => [['next', name], ['runs', name]]} />
-        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job', name])}>{t(may(cluster, 'developer') ? 'jobs.edit' : 'jobs.definition')}</Button>
+        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job', name], { tab: 'form' })}>{t(may(cluster, 'developer') ? 'jobs.edit' : 'jobs.definition')}</Button>
         {acts && <Button variant="default" onClick={() => ask({ act: 'backfill', job })}>{t('jobs.backfill')}</Button>}
         {pauses && <Button variant="default" onClick={() => ask({ act: 'pause', name })}>{t('jobs.pause')}</Button>}
         {acts && <Button onClick={() => ask({ act: 'run', job })}>{t('jobs.runNow')}</Button>}

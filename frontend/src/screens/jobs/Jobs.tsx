@@ -69,6 +69,7 @@ function Head({ cluster, schedule, any, ask }: { cluster: Cluster; schedule: Sch
       <div className="grow"><h1>{t('place.jobs')}</h1><div className="quiet">{t('jobs.help')}</div></div>
       <div className="actions">
         <CopyCommand cluster={cluster} words={['jobs']} />
+        {any && <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'job'])}>{t('jobs.definitions')}</Button>}
         {pauses && <Button variant="default" onClick={() => ask({ act: 'pause' })}>{t('jobs.pauseAll')}</Button>}
         {writes && any && <Button component="a" href={make} data-new>{t('jobs.new')}</Button>}
       </div>

@@ -1,6 +1,10 @@
 // All jobs, and the last runs of all, as lists to search and to filter.
 import { useMemo } from 'react'
-import type { Cluster, Job, Run } from '../../api/types'
+import { severityOf } from '../../api/findings'
+import { may } from '../../api/role'
+import type { Cluster, Finding, Job, Run } from '../../api/types'
+import { ObjectHealth } from '../../shared/health/HealthMark'
+import { useFindingsOf } from '../../shared/health/useHealth'
 import { moment } from '../../shared/jobs/when'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { href } from '../../shared/router/router'
@@ -11,8 +15,9 @@ import { t, took } from '../../text'
 import { useRuns } from './queries'
 import { JobMark, jobText, originText, RunMark, runText } from './words'
 
-const jobColumns = (): ShownColumn<Job>[] => [
-  { id: 'name', title: t('column.name'), standard: true, least: 170, value: (row) => row.job },
+const jobColumns = (cluster: Cluster, findings: ReadonlyMap<string, Finding[]>): ShownColumn<Job>[] => [
+  { id: 'name', title: t('column.name'), standard: true, least: 150, value: (row) => row.job },
+  { id: 'health', title: t('jobs.health'), standard: true, width: 110, value: (row) => t(`health.state.${severityOf(findings.get(row.job) ?? [])}`), show: (row) => <ObjectHealth findings={findings.get(row.job)} /> },
   { id: 'state', title: t('column.state'), standard: true, width: 94, value: (row) => jobText(row.state), options: ['waiting', 'running', 'paused', 'disabled', 'over'].map(jobText), show: (row) => <JobMark job={row} /> },
   { id: 'next', title: t('jobs.nextCall'), standard: true, width: 88, value: (row) => row.next, show: (row) => (row.next ? <In at={row.next} /> : '–') },
   { id: 'last', title: t('jobs.last'), standard: true, width: 150, value: (row) => row.last?.planned, show: (row) => (row.last ? <span title={row.last.reason}><RunMark state={row.last.state} /> <span className="quiet"><Ago at={row.last.planned} /></span></span> : '–') },
@@ -21,10 +26,12 @@ const jobColumns = (): ShownColumn<Job>[] => [
   { id: 'zone', title: t('jobs.zone'), width: 130, value: (row) => row.zone },
   { id: 'service', title: t('jobs.service'), least: 120, value: (row) => row.service },
   { id: 'text', title: t('column.doc'), least: 180, value: (row) => row.description },
+  { id: 'definition', title: t('jobs.definition'), standard: true, width: 90, value: () => '', show: (row) => <a href={href(['c', cluster.id, 'd', 'job', row.job], { tab: 'form' })}>{t(may(cluster, 'developer') ? 'jobs.edit' : 'jobs.view')}</a> },
 ]
 
 export function JobList({ cluster, jobs }: { cluster: Cluster; jobs: readonly Job[] }) {
-  const columns = useMemo(() => jobColumns(), [])
+  const findings = useFindingsOf(cluster, 'job')
+  const columns = useMemo(() => jobColumns(cluster, findings), [cluster, findings])
   return (
     <div className="filling">
       <DataTable

@@ -16,7 +16,8 @@ export function Load({ cluster }: { cluster: Cluster }) {
       <Shown of={load}>
         {(loads) => {
           const map = mapOf(loads, load.dataUpdatedAt)
-          return map.most === 0 ? <p className="quiet">{t('jobs.load.none')}</p> : <div className="load"><HeatMap map={map} /><Busiest cluster={cluster} cells={map.busiest} /></div>
+          if (map.most === 0) return <p className="quiet">{map.baseline === 0 ? t('jobs.load.none') : t('jobs.load.even', { n: map.baseline })}</p>
+          return <div className="load"><HeatMap map={map} /><Busiest cluster={cluster} cells={map.busiest} /></div>
         }}
       </Shown>
     </section>
@@ -45,7 +46,7 @@ function HeatMap({ map }: { map: LoadMap }) {
           }),
         ])}
       </div>
-      <p className="small quiet">{cell ? <><strong>{spanOf(cell)}</strong> {t('jobs.calls', { n: cell.calls })} {cell.jobs.join(', ')}</> : t('jobs.load.help')}</p>
+      <p className="small quiet">{cell ? <><strong>{spanOf(cell)}</strong> {t('jobs.calls', { n: cell.calls })} {cell.jobs.join(', ')}</> : <>{map.baseline > 0 && t('jobs.load.baseline', { n: map.baseline })} {t('jobs.load.help')}</>}</p>
     </div>
   )
 }

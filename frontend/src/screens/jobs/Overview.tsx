@@ -8,6 +8,7 @@ import { number, t, took } from '../../text'
 import { Load } from './Load'
 import { Own } from './Own'
 import { useLastDay } from './queries'
+import { Reason } from './Reason'
 import { Timeline } from './Timeline'
 import { type Found, lengthOf, type Trouble, troublesOf } from './troubles'
 import { RunMark, runText } from './words'
@@ -58,7 +59,7 @@ function Troubles({ cluster, found, now }: { cluster: Cluster; found: Found[]; n
               <td className="whole"><TroubleMark run={run} trouble={trouble} />{more > 0 && <span className="quiet small"> {t('jobs.more', { n: more })}</span>}</td>
               <td><a href={href(['c', cluster.id, 'jobs', run.job], { run: run.id })}>{run.job}</a></td>
               <td className="whole"><Ago at={run.planned} /></td>
-              <td>{whyOf(run, trouble, now)}</td>
+              <td>{run.reason && trouble !== 'long' && trouble !== 'late' ? <Reason cluster={cluster} run={run} /> : whyOf(run, trouble, now)}</td>
             </tr>
           ))}
         </tbody>
@@ -76,5 +77,5 @@ function TroubleMark({ run, trouble }: { run: Run; trouble: Trouble }) {
 function whyOf(run: Run, trouble: Trouble, now: number): string {
   if (trouble === 'long') return t(run.state === 'started' ? 'jobs.long.runs' : 'jobs.long', { took: took(lengthOf(run, now)) })
   if (trouble === 'late') return t('jobs.began', { took: took(run.delay_ms ?? 0) })
-  return run.reason || runText(run.state)
+  return runText(run.state)
 }

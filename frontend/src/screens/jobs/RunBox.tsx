@@ -11,6 +11,7 @@ import { Ago, At } from '../../shared/ui/time'
 import { number, t, took } from '../../text'
 import type { Ask } from './Acts'
 import { useRun } from './queries'
+import { Reason } from './Reason'
 import { isOpen, originText, RunMark } from './words'
 
 export function RunBox({ cluster, id, ask, close }: { cluster: Cluster; id: string; ask: Ask; close: string }) {
@@ -24,7 +25,7 @@ export function RunBox({ cluster, id, ask, close }: { cluster: Cluster; id: stri
         {(one) => (
           <>
             <div className="row wrap">
-              <strong className="grow"><RunMark state={one.state} /> {one.reason && <span className="reason-text">{one.reason}</span>}</strong>
+              <strong className="grow"><RunMark state={one.state} /> {one.reason && <span className="reason-text"><Reason cluster={cluster} run={one} /></span>}</strong>
               {isOpen(one) && may(cluster, 'operator') && <Button variant="light" color="red" onClick={() => ask({ act: 'cancel', run: one })}>{t('jobs.cancel')}</Button>}
               <Button variant="default" onClick={() => replace(close)}>{t('action.close')}</Button>
             </div>

@@ -1,7 +1,8 @@
 // "Why did it not run on Sunday at 2:30?", answered from the ledger.
-import { Button, TextInput } from '@mantine/core'
+import { Button } from '@mantine/core'
 import { useState } from 'react'
 import type { Cluster, Job } from '../../api/types'
+import { TimeField } from '../../shared/jobs/TimeField'
 import { wallTime } from '../../shared/jobs/zones'
 import { href, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -16,8 +17,8 @@ export function Why({ cluster, job, at }: { cluster: Cluster; job: Job; at: stri
     <section className="box" aria-labelledby="why">
       <h2 id="why">{t('jobs.why')}</h2>
       <form className="row wrap bottom" onSubmit={(event) => { event.preventDefault(); replace(href(['c', cluster.id, 'jobs', job.job], { why: typed })) }}>
-        <TextInput type="datetime-local" label={t('jobs.why.at', { zone: job.zone })} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} />
-        <Button type="submit" variant="default">{t('jobs.why.ask')}</Button>
+        <TimeField w={230} label={t('jobs.why.at', { zone: job.zone })} value={typed} onChange={setTyped} />
+        <Button type="submit" variant="default" disabled={typed === ''}>{t('jobs.why.ask')}</Button>
         {at && <CopyCommand cluster={cluster} words={['job', 'why', job.job, at.replace('T', ' ')]} />}
       </form>
       {at === '' ? <p className="quiet small">{t('jobs.why.help')}</p> : (

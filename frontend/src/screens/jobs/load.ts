@@ -13,7 +13,9 @@ export interface LoadMap {
   days: number[]
   /** By day, then by hour; undefined where clocks leave the hour out. */
   cells: (Cell | undefined)[][]
-  /** The fewest calls of an hour that has some, and the most. */
+  /** Runs in the median hour. Only hours above it are coloured, so that a frequent job does not fill the map. */
+  baseline: number
+  /** The fewest runs in an hour above the baseline, and the most; 0 if no hour is above it. */
   least: number
   most: number
   busiest: Cell[]
@@ -36,9 +38,11 @@ export function mapOf(loads: readonly HourLoad[], now: number, count = 30): Load
     cell.calls += load.calls
     cell.jobs = [...new Set([...cell.jobs, ...load.jobs])]
   }
-  const busy = cells.flat().filter((cell) => cell !== undefined && cell.calls > 0) as Cell[]
+  const hours = cells.flat().filter((cell) => cell !== undefined)
+  const baseline = hours.map((cell) => cell.calls).sort((a, b) => a - b)[Math.floor(hours.length / 2)] ?? 0
+  const busy = hours.filter((cell) => cell.calls > baseline)
   busy.sort((a, b) => b.calls - a.calls || a.at - b.at)
-  return { days, cells, least: busy.at(-1)?.calls ?? 0, most: busy[0]?.calls ?? 0, busiest: busy.slice(0, 5) }
+  return { days, cells, baseline, least: busy.at(-1)?.calls ?? 0, most: busy[0]?.calls ?? 0, busiest: busy.slice(0, 5) }
 }
 
 function emptyCell(start: number, hour: number): Cell | undefined {
@@ -47,8 +51,8 @@ function emptyCell(start: number, hour: number): Cell | undefined {
   return at.getHours() === hour ? { at: at.getTime(), calls: 0, jobs: [] } : undefined
 }
 
-/** How strongly an hour is coloured: 0 without calls, 1 for the emptiest of the others, 5 for the busiest; 2 for all when none stands out. */
+/** How strongly an hour is coloured: 0 up to the baseline, 1 for the emptiest of the others, 5 for the busiest; 2 for all when none stands out. */
 export function levelOf(calls: number, { least, most }: Pick<LoadMap, 'least' | 'most'>): number {
-  if (calls === 0) return 0
+  if (calls < least) return 0
   return most < 1.5 * least ? 2 : 1 + Math.round((4 * (calls - least)) / (most - least || 1))
 }

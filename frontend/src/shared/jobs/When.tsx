@@ -1,17 +1,17 @@
 // Beside the form of a job: common rules as a choice, and the next calls while a rule is typed.
-import { NumberInput, Select, TextInput } from '@mantine/core'
-import { useEffect, useState } from 'react'
+import { useEffect } from 'react'
 import { isObject } from '../../api/pointer'
 import type { Cluster, JobPreview } from '../../api/types'
-import { t, timeAs } from '../../text'
+import { t } from '../../text'
 import type { Fault } from '../form/check'
 import { useForm } from '../form/context'
 import { href } from '../router/router'
 import { Failed, Shown } from '../ui/states'
 import { useSettled } from '../ui/useSettled'
+import { CommonSchedule } from './CommonSchedule'
 import { NextCalls } from './NextCalls'
 import { useNext, usePreview } from './queries'
-import { type Choice, choiceOf, plainChoice, type Rule, ruleOf, ways } from './rules'
+import type { Rule } from './rules'
 import { ownZone } from './zones'
 
 /** The fields on which the times of calls depend. */
@@ -39,7 +39,7 @@ export default function When({ cluster, name, onFaults }: Props) {
         <h2 className="grow">{t('jobs.when')}</h2>
         {name !== undefined && <a className="small" href={href(['c', cluster.id, 'jobs', name])}>{t('jobs.runsOf')}</a>}
       </div>
-      {!readOnly && <Common spec={has} onRule={set} />}
+      {!readOnly && <CommonSchedule spec={has} onRule={set} />}
       {!readOnly && zone === undefined && ownZone() !== 'UTC' && (
         <p className="small quiet">{t('jobs.zone.utc')} <button type="button" className="link" onClick={() => change(['zone'], ownZone())}>{t('jobs.zone.own', { zone: ownZone() })}</button></p>
       )}
@@ -54,35 +54,6 @@ function Stored({ cluster, name, zone }: { cluster: Cluster; name: string; zone:
   const next = useNext(cluster.id, name, 6)
   return <Shown of={next}>{(calls) => (calls.length === 0 ? <p className="quiet">{t('jobs.next.none')}</p> : <NextCalls calls={calls} zone={zone} />)}</Shown>
 }
-
-function Common({ spec, onRule }: { spec: Record<string, unknown>; onRule: (rule: Rule) => void }) {
-  const now = choiceOf(spec)
-  const put = (next: Partial<Choice>) => {
-    const rule = ruleOf({ ...(now ?? plainChoice), ...next })
-    if (rule) onRule(rule)
-  }
-  const counted = now?.way === 'minutes' || now?.way === 'hours'
-  return (
-    <div className="row wrap bottom">
-      <Select
-        aria-label={t('jobs.common')} placeholder={t('jobs.common')} w={180} allowDeselect={false} data={ways.map((way) => ({ value: way, label: t(`jobs.way.${way}`) }))}
-        value={now?.way ?? null} onChange={(way) => { if (way) put({ way }) }}
-      />
-      {now?.way === 'week' && <Select aria-label={t('jobs.weekday')} w={120} allowDeselect={false} data={weekdays()} value={String(now.day)} onChange={(day) => put({ day: Number(day) })} />}
-      {now && !counted && <TextInput type="time" aria-label={t('jobs.time')} w={125} value={now.time} onChange={(event) => put({ time: event.currentTarget.value })} />}
-      {counted && <Count n={now.n} onCount={(n) => put({ n })} />}
-    </div>
-  )
-}
-
-/** A number that may be empty while it is typed. */
-function Count({ n, onCount }: { n: number; onCount: (n: number) => void }) {
-  const [empty, setEmpty] = useState(false)
-  return <NumberInput aria-label={t('jobs.count')} w={80} min={1} max={9999} allowDecimal={false} value={empty ? '' : n} onChange={(next) => { setEmpty(next === ''); if (Number(next) > 0) onCount(Number(next)) }} />
-}
-
-/** Sunday, the 3rd of January 2027, and the six days after it. */
-const weekdays = () => [1, 2, 3, 4, 5, 6, 0].map((day) => ({ value: String(day), label: timeAs(Date.UTC(2027, 0, 3 + day, 12), { weekday: 'long', timeZone: 'UTC' }) }))
 
 function Preview({ cluster, spec, zone, onFaults }: { cluster: Cluster; spec: Record<string, unknown>; zone: string; onFaults: (faults: Fault[]) => void }) {
   const asked = useSettled(JSON.stringify(askedOf(spec)), 250)
