@@ -7,13 +7,13 @@ import { getAt } from '../../api/pointer'
 import { useDefinition } from '../../api/queries'
 import type { Cluster, Job, Run } from '../../api/types'
 import { NextCalls } from '../../shared/jobs/NextCalls'
-import { TimeField } from '../../shared/jobs/TimeField'
 import { instantOf, wallTime } from '../../shared/jobs/zones'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { notify } from '../../shared/ui/notice'
 import { Failed } from '../../shared/ui/states'
+import { TimeInput } from '../../shared/ui/TimeInput'
 import { useSettled } from '../../shared/ui/useSettled'
 import { t } from '../../text'
 import { backfill, cancelRun, pause, runJob } from './queries'
@@ -108,7 +108,7 @@ function Pausing({ cluster, name, onClose }: { cluster: Cluster; name: string | 
       <p>{t(name === undefined ? 'jobs.pauseAll.help' : 'jobs.pause.help')}</p>
       <div className="row wrap bottom">
         <Select label={t('jobs.pause.until')} w={250} allowDeselect={false} data={choices.map(([value = '', label = '']) => ({ value, label }))} value={how} onChange={(next) => setHow(next ?? 'open')} />
-        {how === 'at' && <TimeField aria-label={t('jobs.pause.at')} value={at} onChange={setAt} />}
+        {how === 'at' && <TimeInput withDate aria-label={t('jobs.pause.at')} value={at} onChange={setAt} />}
       </div>
       <TextInput mt="sm" label={t('save.reason')} value={why} data-autofocus onChange={(event) => setWhy(event.currentTarget.value)} />
       {act.isError && <Failed error={act.error} />}
@@ -148,8 +148,8 @@ function Backfilling({ cluster, job, onClose }: Of) {
     >
       <p>{t('jobs.backfill.help')}</p>
       <div className="row wrap bottom">
-        <TimeField w={230} label={t('jobs.from', { zone: job.zone })} value={from} data-autofocus onChange={setFrom} />
-        <TimeField label={t('filter.to')} value={to} onChange={setTo} />
+        <TimeInput withDate w={230} label={t('jobs.from', { zone: job.zone })} value={from} data-autofocus onChange={setFrom} />
+        <TimeInput withDate label={t('filter.to')} value={to} onChange={setTo} />
       </div>
       {!whole && <p className="bad-text" role="status">{t('jobs.backfill.span')}</p>}
       {plan.isError && <Failed error={plan.error} />}

@@ -2,11 +2,11 @@
 import { Button } from '@mantine/core'
 import { useState } from 'react'
 import type { Cluster, Job } from '../../api/types'
-import { TimeField } from '../../shared/jobs/TimeField'
 import { wallTime } from '../../shared/jobs/zones'
 import { href, replace } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Shown } from '../../shared/ui/states'
+import { TimeInput } from '../../shared/ui/TimeInput'
 import { t } from '../../text'
 import { useWhy } from './queries'
 
@@ -17,7 +17,7 @@ export function Why({ cluster, job, at }: { cluster: Cluster; job: Job; at: stri
     <section className="box" aria-labelledby="why">
       <h2 id="why">{t('jobs.why')}</h2>
       <form className="row wrap bottom" onSubmit={(event) => { event.preventDefault(); replace(href(['c', cluster.id, 'jobs', job.job], { why: typed })) }}>
-        <TimeField w={230} label={t('jobs.why.at', { zone: job.zone })} value={typed} onChange={setTyped} />
+        <TimeInput withDate w={230} label={t('jobs.why.at', { zone: job.zone })} value={typed} onChange={setTyped} />
         <Button type="submit" variant="default" disabled={typed === ''}>{t('jobs.why.ask')}</Button>
         {at && <CopyCommand cluster={cluster} words={['job', 'why', job.job, at.replace('T', ' ')]} />}
       </form>

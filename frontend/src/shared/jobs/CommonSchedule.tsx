@@ -1,8 +1,8 @@
 import { NumberInput, Select } from '@mantine/core'
 import { useState } from 'react'
 import { t, timeAs } from '../../text'
+import { TimeInput } from '../ui/TimeInput'
 import { type Choice, choiceOf, plainChoice, type Rule, ruleOf, ways } from './rules'
-import { TimeField } from './TimeField'
 
 /** Chooses one of the common schedules. */
 export function CommonSchedule({ spec, onRule }: { spec: Record<string, unknown>; onRule: (rule: Rule) => void }) {
@@ -19,7 +19,7 @@ export function CommonSchedule({ spec, onRule }: { spec: Record<string, unknown>
         value={now?.way ?? null} onChange={(way) => { if (way) put({ way }) }}
       />
       {now?.way === 'week' && <Select aria-label={t('jobs.weekday')} w={120} allowDeselect={false} data={weekdays()} value={String(now.day)} onChange={(day) => put({ day: Number(day) })} />}
-      {now && !counted && <TimeField timeOnly aria-label={t('jobs.time')} value={now.time} onChange={(time) => put({ time })} />}
+      {now && !counted && <TimeInput aria-label={t('jobs.time')} value={now.time} onChange={(time) => put({ time })} />}
       {counted && <Count n={now.n} onCount={(n) => put({ n })} />}
     </div>
   )

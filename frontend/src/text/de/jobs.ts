@@ -34,8 +34,6 @@ export const jobs = {
   'jobs.failures': 'In Folge gescheitert',
   'jobs.finished': 'Fertig',
   'jobs.first': 'Den ersten Job anlegen',
-  'jobs.format.dateTime': 'JJJJ-MM-TT HH:MM',
-  'jobs.format.time': 'HH:MM',
   'jobs.from': 'Von (Zeitzone {zone})',
   'jobs.health': 'Status',
   'jobs.help': 'Wann Dienste nach der Uhr aufgerufen werden und was daraus wurde.',

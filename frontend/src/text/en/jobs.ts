@@ -33,8 +33,6 @@ export const jobs = {
   'jobs.failures': 'Consecutive failures',
   'jobs.finished': 'Finished',
   'jobs.first': 'Create your first job',
-  'jobs.format.dateTime': 'YYYY-MM-DD HH:MM',
-  'jobs.format.time': 'HH:MM',
   'jobs.from': 'From (time zone {zone})',
   'jobs.health': 'Health',
   'jobs.help': 'Scheduled service calls and their results.',
