@@ -38,6 +38,7 @@ type Message struct {
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
 	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`
 	Resolved   bool             `json:"resolved,omitempty" jsonschema:"the message failed and later succeeded or was discarded"`
+	Cause      string           `json:"cause,omitempty" jsonschema:"ID of the failure group of an unresolved message"`
 	Resolution *Resolution      `json:"resolution,omitempty"`
 	Attempts   int              `json:"attempts,omitempty" jsonschema:"number of stored attempts, including resends"`
 	History    []MessageAttempt `json:"history,omitempty" jsonschema:"attempts, oldest first, if there are several; a long history omits the oldest"`

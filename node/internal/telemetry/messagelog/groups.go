@@ -35,9 +35,9 @@ func (all groups) add(g api.FailureGroup) {
 
 // groupOf returns a group of one message.
 func groupOf(m api.Message) api.FailureGroup {
-	m.State, m.Phases = api.MessageFailed, nil
+	m.State, m.Cause, m.Phases = api.MessageFailed, causeOfMessage(m).String(), nil
 	return api.FailureGroup{
-		Cause: causeOfMessage(m).String(), Pattern: patternOf(m.Error), Count: 1, First: m.At, Last: m.At, Sample: m, SourceService: m.Service, SourceVersion: m.Version,
+		Cause: m.Cause, Pattern: patternOf(m.Error), Count: 1, First: m.At, Last: m.At, Sample: m, SourceService: m.Service, SourceVersion: m.Version,
 	}
 }
 

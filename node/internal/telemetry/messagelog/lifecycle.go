@@ -191,6 +191,11 @@ func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter questi
 		all[rows[i].Identity].describe(&rows[i])
 	}
 	l.checkRuns(ctx, rows)
+	for i, m := range rows {
+		if m.State == api.MessageFailed {
+			rows[i].Cause = causeOfMessage(m).String()
+		}
+	}
 	return all
 }
 
@@ -218,7 +223,7 @@ func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 			if !isListed(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if q.Cause != "" && causeOfMessage(m).String() != q.Cause { // nodes of earlier releases ignore this filter
+			if q.Cause != "" && m.Cause != q.Cause { // nodes of earlier releases ignore this filter
 				continue
 			}
 			if q.omitRefusedCalls && m.Outcome == outcomes[refused] && m.State == api.MessageRefused {
