@@ -1846,6 +1846,8 @@ export interface Message {
   state?: string;
   /** the message failed and later succeeded or was discarded */
   resolved?: boolean;
+  /** ID of the failure group of an unresolved message */
+  cause?: string;
   resolution?: Resolution;
   /** number of stored attempts, including resends */
   attempts?: number;
