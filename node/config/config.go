@@ -75,6 +75,8 @@ type Config struct {
 
 	DeployFolder bool          // watch DIR/deploy and deploy what changes there
 	DeployEvery  time.Duration // how often DIR/deploy is looked at
+
+	AlertInterval time.Duration // between evaluations of alerts
 }
 
 // Origin tells the value of one setting and where it came from.

@@ -123,7 +123,7 @@ func TestDefaults(t *testing.T) {
 		DrainTimeout: 30 * time.Second, MaxHeader: 64 << 10, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 11 * time.Minute, BodyTimeout: 30 * time.Second, AnswerTimeout: time.Minute,
 		ServiceTimeout: 30 * time.Second, ServiceMemory: 32 << 20, SpoolSize: 10 << 30,
 		PythonMemory: 512 << 20, PythonThreads: 32, PythonEnv: "TZ,LD_LIBRARY_PATH",
-		DataFolder: filepath.Join(dir, "data"), DeployFolder: true, DeployEvery: time.Second,
+		DataFolder: filepath.Join(dir, "data"), DeployFolder: true, DeployEvery: time.Second, AlertInterval: 2 * time.Second,
 	}
 	if cfg != want {
 		t.Errorf("Load() of an empty folder =\n%+v, want\n%+v", cfg, want)

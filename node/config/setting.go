@@ -246,6 +246,11 @@ func limits() []setting {
 			help:  "How often the deploy folder is checked for changes.",
 			field: func(c *Config) value { return durationValue{&c.DeployEvery, 50 * time.Millisecond, time.Hour} },
 		},
+		{
+			key: "alert_interval", def: "2s", shared: true,
+			help:  "How often alerts are evaluated. An alert resolves when its condition has been absent for two intervals.",
+			field: func(c *Config) value { return durationValue{&c.AlertInterval, 50 * time.Millisecond, 5 * time.Second} },
+		},
 	}
 }
 
