@@ -1,0 +1,185 @@
+package alerts
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"signalbox.internal/odb"
+)
+
+const (
+	// A failed notification is retried after one interval, doubling up to maxBackoff. Its notifier
+	// also pauses, but only up to maxPause, so that one rejected notification cannot block others.
+	maxBackoff = 5 * time.Minute
+	maxPause   = 30 * time.Second
+	// batchTime bounds how long a new alert waits behind a backlog.
+	batchTime = 10 * time.Second
+)
+
+type notifier = odb.Named[*odb.NotifierSpec]
+
+// lane is the retry state of one notifier, which receives one notification at a time.
+type lane struct {
+	version int64 // of the definition; a change retries immediately
+	busy    bool
+	pause   backoff
+	retries map[string]backoff // by incident
+}
+
+type backoff struct {
+	failures int
+	until    time.Time
+}
+
+func (b backoff) next(now time.Time, first, limit time.Duration) backoff {
+	return backoff{b.failures + 1, now.Add(grow(first, 2, b.failures, limit))}
+}
+
+// plan records which notifiers are owed the open incidents, and reports whether it added any.
+func (s *state) plan(notifiers []notifier, now time.Time) (changed bool) {
+	for _, in := range s.Incidents {
+		if !in.open() {
+			continue
+		}
+		for _, n := range notifiers {
+			if !n.S.Enabled || in.Deliveries[n.ID] != nil || !receives(n.S, in.key) {
+				continue
+			}
+			if !s.mutedUntil(in, now).IsZero() {
+				break
+			}
+			in.deliveryTo(n.ID, n.Name)
+			changed = true
+		}
+	}
+	return changed
+}
+
+// due returns the status of the notification that a notifier should receive next; "" if none.
+func (s *state) due(in *incident, n notifier, now time.Time) string {
+	if in == nil || in.Deliveries[n.ID] == nil || !in.open() && now.Sub(in.Resolved) > giveUpAfter {
+		return ""
+	}
+	switch d := in.Deliveries[n.ID]; {
+	case d.Firing.Sent.IsZero():
+		if receives(n.S, in.key) && s.mutedUntil(in, earliest(now, in.Resolved)).IsZero() {
+			return StatusFiring
+		}
+	case !in.open() && d.Recovery.Sent.IsZero():
+		return StatusResolved
+	}
+	return ""
+}
+
+// dispatch starts a sender for each idle notifier that has notifications due.
+func (m *Manager) dispatch(ctx context.Context, notifiers []notifier) {
+	defer m.lock()()
+	now, defined := m.now(), map[string]bool{}
+	for _, n := range notifiers {
+		defined[n.ID] = true
+		l := m.lanes[n.ID]
+		if l == nil || !l.busy && l.version != n.Version {
+			l = &lane{version: n.Version}
+			m.lanes[n.ID] = l
+		}
+		if !m.role.sending || !n.S.Enabled || l.busy || l.pause.until.After(now) {
+			continue
+		}
+		if batch := m.batch(n, l, now); len(batch) > 0 {
+			l.busy = true
+			m.senders.Go(func() { m.sendBatch(ctx, n, l, batch) })
+		}
+	}
+	for id, l := range m.lanes {
+		if !defined[id] && !l.busy {
+			delete(m.lanes, id)
+		}
+	}
+}
+
+// batch returns the incidents to send now: those that failed least first, then the most severe.
+// An incident waits for earlier ones with its key, so that their recovery does not arrive last.
+func (m *Manager) batch(n notifier, l *lane, now time.Time) (batch []*incident) {
+	retries := map[string]backoff{}
+	for id, in := range m.state.Incidents {
+		if m.state.due(in, n, now) == "" {
+			continue
+		}
+		if retries[id] = l.retries[id]; !retries[id].until.After(now) {
+			batch = append(batch, in)
+		}
+	}
+	l.retries = retries
+	oldest := map[key]*incident{}
+	for id := range retries {
+		if in := m.state.Incidents[id]; oldest[in.key] == nil || in.Fired.Before(oldest[in.key].Fired) {
+			oldest[in.key] = in
+		}
+	}
+	batch = slices.DeleteFunc(batch, func(in *incident) bool { return oldest[in.key] != in })
+	slices.SortFunc(batch, func(a, b *incident) int {
+		return cmp.Or(cmp.Compare(retries[a.ID].failures, retries[b.ID].failures), cmp.Compare(a.Severity, b.Severity), a.Fired.Compare(b.Fired))
+	})
+	return batch
+}
+
+// sendBatch stops at the first failure.
+func (m *Manager) sendBatch(ctx context.Context, n notifier, l *lane, batch []*incident) {
+	start := m.now()
+	for _, in := range batch {
+		unlock := m.lock()
+		now, in := m.now(), m.state.Incidents[in.ID] // a merge may have pruned it
+		status, proceed := m.state.due(in, n, now), m.role.sending && now.Sub(start) < batchTime
+		var notification Notification
+		if status != "" {
+			notification = m.notification(in, status)
+		}
+		unlock()
+		if !proceed || status != "" && !m.deliver(ctx, n, l, notification) {
+			break
+		}
+	}
+	defer m.lock()()
+	l.busy = false
+	signal(m.wake)
+}
+
+// deliver makes one attempt, records its outcome and reports whether it succeeded.
+func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, notification Notification) bool {
+	err := m.send(ctx, n, notification)
+	if err != nil && ctx.Err() != nil {
+		return false
+	}
+	defer m.lock()()
+	now, id := m.now(), notification.Incident
+	result := new(outcome)
+	if in := m.state.Incidents[id]; in != nil {
+		d := in.deliveryTo(n.ID, n.Name)
+		if result = &d.Firing; notification.Status == StatusResolved {
+			result = &d.Recovery
+		}
+	}
+	if err == nil {
+		m.notifications.WithLabelValues(n.Name, "sent").Inc()
+		result.Sent, l.pause, m.packed = now, backoff{}, nil
+		delete(l.retries, id)
+		return true
+	}
+	m.notifications.WithLabelValues(n.Name, "failed").Inc()
+	if l.pause.failures == 0 {
+		m.log.WarnContext(ctx, "cannot deliver notification; retrying", "notifier", n.Name, "incident", id, "error", err)
+	}
+	l.pause, l.retries[id] = l.pause.next(now, m.cfg.Interval, maxPause), l.retries[id].next(now, m.cfg.Interval, maxBackoff)
+	if text := truncate(err.Error()); text != result.Error {
+		result.Failed, result.Error, result.ErrorAt, m.packed = earliest(result.Failed, now), text, now, nil
+	}
+	return false
+}
+
+func (m *Manager) send(ctx context.Context, n notifier, notification Notification) error {
+	ctx, cancel := context.WithTimeout(ctx, n.S.Timeout.Std())
+	defer cancel()
+	return m.cfg.Sender.Send(ctx, n, notification)
+}

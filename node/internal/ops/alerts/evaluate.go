@@ -1,0 +1,114 @@
+package alerts
+
+import (
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+const (
+	// An incident resolves when its finding has been absent for two intervals. Each earlier
+	// incident with the same key in the last flapWindow multiplies that by flapFactor, up to maxHold.
+	flapWindow = time.Hour
+	flapFactor = 4
+	maxHold    = 15 * time.Minute
+
+	// settleTime is how long a restarted node may need to observe a condition again.
+	settleTime = time.Minute
+)
+
+// evaluator opens and resolves incidents. Its memory only delays recoveries, so it is not stored.
+type evaluator struct {
+	interval  time.Duration
+	disturbed time.Time            // when a node last started or stopped
+	seen      map[string]time.Time // by incident: when its finding last held
+	absent    map[string]time.Time // by incident: since when its finding is known not to hold
+}
+
+// disturb notes that a node started or stopped, and may have lost what it had observed.
+func (e *evaluator) disturb(now time.Time) { e.disturbed, e.absent = now, nil }
+
+// observe applies one health check to the state and returns the incidents that fired or resolved.
+func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (changed []*incident) {
+	holds := map[key]bool{}
+	for _, f := range h.Findings {
+		if k := keyOf(f); !f.NoAlert {
+			// A warning does not resolve by becoming critical.
+			holds[k], holds[key{k.Rule, k.Object, api.HealthWarning}] = true, true
+		}
+	}
+	earlier := map[key]int{}
+	for _, in := range s.Incidents {
+		if !in.open() && now.Sub(in.Resolved) < flapWindow {
+			earlier[in.key]++
+		}
+	}
+	open, seen, absent := map[key]bool{}, map[string]time.Time{}, map[string]time.Time{}
+	for id, in := range s.Incidents {
+		if !in.open() {
+			continue
+		}
+		seen[id] = e.seen[id]
+		switch {
+		case holds[in.key]:
+			seen[id] = now
+		case h.Omitted > 0 || slices.Contains(h.Unchecked, in.Condition) || e.settling(in, now):
+		default:
+			absent[id] = earliest(e.absent[id], now)
+			if now.Sub(absent[id]) >= e.hold(earlier[in.key]) {
+				in.Resolved = latest(now, in.Fired)
+				changed = append(changed, in)
+				continue
+			}
+		}
+		open[in.key] = true
+	}
+	e.seen, e.absent = seen, absent
+	return append(changed, fire(s, h.Findings, open, now)...)
+}
+
+// fire opens an incident for each finding that has held long enough and has none.
+func fire(s *state, findings []api.Finding, open map[key]bool, now time.Time) (fired []*incident) {
+	for _, f := range findings {
+		k := keyOf(f)
+		if f.NoAlert || open[k] || len(open) >= maxOpen || max(0, now.Sub(f.Since).Seconds()) < f.ForSeconds {
+			continue
+		}
+		in := &incident{
+			ID: odb.NewID(), key: k, Condition: f.Condition, Message: truncate(f.Message), Detail: truncate(f.Detail), Value: f.Value,
+			Since: stamp(f.Since), Fired: s.created(now),
+		}
+		s.Incidents[in.ID], open[k] = in, true
+		fired = append(fired, in)
+	}
+	return fired
+}
+
+// created returns the creation time of a new entry. It is after the horizon even if the clock
+// was set back, because other nodes would otherwise take the entry for a pruned one.
+func (s *state) created(now time.Time) time.Time { return latest(now, s.Horizon.Add(time.Millisecond)) }
+
+// settling reports whether the absence of a finding may be due to a restart. Health checks are
+// cached, so one in the first interval confirms nothing. The state of nodes and of the ODB is
+// known immediately.
+func (e *evaluator) settling(in *incident, now time.Time) bool {
+	confirmed := !in.Fired.Before(e.disturbed) || e.seen[in.ID].Sub(e.disturbed) >= e.interval
+	return !confirmed && now.Sub(e.disturbed) < settleTime && in.Condition != api.ConditionNodeDown && in.Condition != api.ConditionODB
+}
+
+func (e *evaluator) hold(earlier int) time.Duration {
+	return grow(2*e.interval, flapFactor, earlier, maxHold)
+}
+
+// grow multiplies d by factor n times, up to limit.
+func grow(d time.Duration, factor int64, n int, limit time.Duration) time.Duration {
+	for ; n > 0 && d < limit; n-- {
+		d = time.Duration(int64(d) * factor)
+	}
+	return min(d, limit)
+}
+
+// stamp returns a time in the form in which it is stored.
+func stamp(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }

@@ -1,0 +1,37 @@
+package alerts
+
+import (
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/odb"
+)
+
+// receives reports whether an incident passes a notifier's filters.
+func receives(spec *odb.NotifierSpec, k key) bool {
+	return (spec.Severity != api.HealthCritical || k.Severity == api.HealthCritical) && selects(spec.Rules, spec.Objects, k)
+}
+
+// selects reports whether an incident matches rule and object patterns. Empty patterns match
+// everything, and an object pattern without a kind matches objects of every kind.
+func selects(rules, objects []string, k key) bool {
+	if !slices.Contains(rules, "") && !health.Matches(rules, k.Rule) {
+		return false
+	}
+	var qualified []string
+	for _, pattern := range objects {
+		name, excluded := strings.CutPrefix(pattern, "!")
+		switch {
+		case pattern == "":
+		case strings.Contains(name, "/"):
+			qualified = append(qualified, pattern)
+		case excluded:
+			qualified = append(qualified, "!*/"+name)
+		default:
+			qualified = append(qualified, "*/"+name)
+		}
+	}
+	return health.Matches(qualified, k.Object)
+}

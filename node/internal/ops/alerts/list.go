@@ -1,0 +1,86 @@
+package alerts
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// staleAfter is how long no node may evaluate, beyond one interval, before the list says so.
+const staleAfter = 30 * time.Second
+
+// List returns the open incidents and the active mutes. It does not need the ODB. Messages and
+// values are current while the finding holds.
+func (m *Manager) List(ctx context.Context) api.Alerts {
+	list := m.list(m.cfg.ODBDown())
+	if len(list.Items) == 0 {
+		return list
+	}
+	current := map[key]api.Finding{}
+	for _, f := range m.cfg.Health(ctx).Findings {
+		current[keyOf(f)] = f
+	}
+	for i := range list.Items {
+		a := &list.Items[i]
+		if f, ok := current[key{a.Rule, a.Object, a.Severity}]; ok {
+			a.Message, a.Detail, a.Value = f.Message, f.Detail, f.Value
+		}
+	}
+	return list
+}
+
+func (m *Manager) list(odbDown bool) api.Alerts {
+	notifiers := odb.Each[*odb.NotifierSpec](m.cfg.Snapshot())
+	defer m.lock()()
+	now, list := m.now(), api.Alerts{Items: []api.Alert{}, Mutes: m.state.activeMutes(m.now())}
+	for _, in := range m.state.Incidents {
+		if in.open() {
+			list.Items = append(list.Items, m.state.alert(in, notifiers, now))
+		}
+	}
+	slices.SortFunc(list.Items, func(a, b api.Alert) int {
+		return cmp.Or(cmp.Compare(a.Severity, b.Severity), b.Since.Compare(a.Since), cmp.Compare(a.Object, b.Object), cmp.Compare(a.ID, b.ID))
+	})
+	switch {
+	case now.Sub(m.evaluated) > staleAfter+m.cfg.Interval:
+		list.Warning = fmt.Sprintf("no node is known to have evaluated alerts since %s; check the connections between the nodes", m.evaluated.Format(time.RFC3339))
+	case odbDown:
+		list.Warning = "the ODB is unavailable, so some conditions cannot be checked; notifications are still sent"
+	case len(list.Items) >= maxOpen:
+		list.Warning = fmt.Sprintf("the limit of %d open alerts is reached; further alerts fire when others resolve", maxOpen)
+	}
+	return list
+}
+
+func (s *state) alert(in *incident, notifiers []notifier, now time.Time) api.Alert {
+	a := api.Alert{
+		ID: in.ID, Rule: in.Rule, Object: in.Object, Severity: in.Severity, Since: in.Since, Message: in.Message, Condition: in.Condition,
+		Detail: in.Detail, Value: in.Value, AcknowledgedBy: in.Acknowledged.By, AcknowledgedAt: in.Acknowledged.At, MutedUntil: s.mutedUntil(in, now),
+	}
+	for _, n := range notifiers {
+		switch d := in.Deliveries[n.ID]; {
+		case d == nil:
+		case !d.Firing.Sent.IsZero():
+			a.Notifications = append(a.Notifications, api.AlertNotification{Notifier: n.Name, SentAt: d.Firing.Sent})
+		case n.S.Enabled && receives(n.S, in.key):
+			a.Notifications = append(a.Notifications, api.AlertNotification{Notifier: n.Name, Error: d.Firing.Error})
+		}
+	}
+	return a
+}
+
+func (s *state) activeMutes(now time.Time) []api.AlertMute {
+	active := []api.AlertMute{}
+	for _, m := range s.Mutes {
+		if m.end().After(now) {
+			active = append(active, m.AlertMute)
+		}
+	}
+	slices.SortFunc(active, func(a, b api.AlertMute) int { return cmp.Or(a.Until.Compare(b.Until), cmp.Compare(a.ID, b.ID)) })
+	return active
+}

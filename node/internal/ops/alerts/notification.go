@@ -1,0 +1,120 @@
+package alerts
+
+import (
+	"fmt"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+)
+
+// The values of [Notification.Status].
+const (
+	StatusFiring   = "firing"
+	StatusResolved = "resolved"
+	StatusTest     = "test"
+)
+
+// Notification is the body of a JSON webhook and the input of a notifier service.
+type Notification struct {
+	Status     string    `json:"status"`
+	Incident   string    `json:"incident"`
+	Cluster    string    `json:"cluster"`
+	Rule       string    `json:"rule"`
+	Condition  string    `json:"condition"`
+	Object     string    `json:"object"`
+	Severity   string    `json:"severity"`
+	Message    string    `json:"message"`
+	Detail     string    `json:"detail,omitempty"`
+	Value      float64   `json:"value,omitempty"`
+	Since      time.Time `json:"since"`
+	ResolvedAt time.Time `json:"resolved_at,omitzero"`
+}
+
+func (m *Manager) notification(in *incident, status string) Notification {
+	n := Notification{
+		Status: status, Incident: in.ID, Cluster: m.cfg.Cluster, Rule: in.Rule, Condition: in.Condition, Object: in.Object,
+		Severity: in.Severity, Message: in.Message, Detail: in.Detail, Value: in.Value, Since: in.Since,
+	}
+	if status == StatusResolved {
+		n.ResolvedAt = in.Resolved
+	}
+	return n
+}
+
+// id is the same for every attempt to deliver the notification.
+func (n Notification) id() string { return n.Incident + "." + n.Status }
+
+// title is one line.
+func (n Notification) title() string {
+	label := n.Status
+	if label == StatusFiring {
+		label = n.Severity
+	}
+	return oneLine(fmt.Sprintf("[%s] %s: %s", strings.ToUpper(label), n.Cluster, n.Message))
+}
+
+// facts returns the lines that follow the title.
+func (n Notification) facts() (lines []string) {
+	add := func(name, value string) {
+		if value != "" {
+			lines = append(lines, name+": "+oneLine(value))
+		}
+	}
+	const layout = "2006-01-02 15:04:05 MST"
+	add("Error", n.Detail)
+	add("Object", n.Object)
+	add("Rule", n.Rule)
+	add("Severity", n.Severity)
+	add("Since", n.Since.Format(layout))
+	if !n.ResolvedAt.IsZero() {
+		add("Resolved", fmt.Sprintf("%s (after %s)", n.ResolvedAt.Format(layout), n.ResolvedAt.Sub(n.Since).Round(time.Second)))
+	}
+	add("Incident", n.Incident)
+	return lines
+}
+
+func (n Notification) text() string { return n.title() + "\n\n" + strings.Join(n.facts(), "\n") + "\n" }
+
+// slack returns a message for an incoming webhook. Slack interprets &, < and > even with
+// formatting disabled, for example as the mention <!channel>.
+func (n Notification) slack() any {
+	escaped := strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(n.text())
+	return map[string]any{"text": escaped, "mrkdwn": false, "unfurl_links": false, "unfurl_media": false}
+}
+
+// teams returns an Adaptive Card for a workflow. It uses only text runs, because text blocks and
+// fact sets are rendered as Markdown, which cannot be escaped reliably.
+func (n Notification) teams() any {
+	type object = map[string]any
+	color := map[string]string{"critical": "attention", "warning": "warning"}[n.Severity]
+	if n.Status != StatusFiring {
+		color = "good"
+	}
+	body := []object{{"type": "RichTextBlock", "inlines": []object{{"type": "TextRun", "text": n.title(), "weight": "bolder", "color": color}}}}
+	for _, line := range n.facts() {
+		body = append(body, object{"type": "RichTextBlock", "spacing": "small", "inlines": []object{{"type": "TextRun", "text": line}}})
+	}
+	return object{"type": "message", "attachments": []object{{
+		"contentType": "application/vnd.microsoft.card.adaptive",
+		"content":     object{"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": body},
+	}}}
+}
+
+// oneLine replaces line breaks and other control characters, so that text from an error cannot
+// pose as another field.
+func oneLine(text string) string {
+	return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsControl(r) }), " ")
+}
+
+// truncate returns valid UTF-8 of at most maxText bytes.
+func truncate(text string) string {
+	if len(text) > maxText {
+		end := maxText - len("…")
+		for end > 0 && !utf8.RuneStart(text[end]) {
+			end--
+		}
+		text = text[:end] + "…"
+	}
+	return strings.ToValidUTF8(text, "?")
+}

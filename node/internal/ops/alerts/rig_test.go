@@ -1,0 +1,282 @@
+package alerts
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb"
+)
+
+// world is a cluster on a simulated clock, network and ODB.
+type world struct {
+	t   *testing.T
+	ids []string
+
+	mu       sync.Mutex
+	nodes    map[string]*simNode
+	dirs     map[string]string
+	health   api.ClusterHealth
+	snapshot *odb.Snapshot
+	isolated map[string]bool // from the other nodes
+	noODB    map[string]bool
+	old      map[string]bool // runs a release without alerts
+	readOnly bool
+	marks    map[string]string
+	lease    odb.Lease
+	writes   int
+	receive  func(ctx context.Context, notifier string, n Notification) error
+	sent     []sentNotification
+}
+
+type sentNotification struct {
+	Notification
+	node, notifier string
+}
+
+type simNode struct {
+	*Manager
+	mux  *http.ServeMux
+	kill context.CancelFunc
+}
+
+// simulate runs a test on nodes with the given IDs and the notifier "hook".
+func simulate(t *testing.T, ids string, test func(w *world)) {
+	t.Helper()
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		w := &world{
+			t: t, ids: strings.Fields(ids), nodes: map[string]*simNode{}, dirs: map[string]string{},
+			isolated: map[string]bool{}, noODB: map[string]bool{}, old: map[string]bool{}, marks: map[string]string{},
+		}
+		w.define(map[string]string{"hook": ""})
+		for _, id := range w.ids {
+			w.start(id)
+		}
+		w.pass(10 * time.Second)
+		test(w)
+		for _, id := range w.ids {
+			w.crash(id)
+		}
+	})
+}
+
+func (w *world) set(change func()) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	change()
+}
+
+func (w *world) pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+// define replaces the notifiers. The values are further fields of their specs.
+func (w *world) define(notifiers map[string]string) {
+	var all []odb.Definition
+	for name, fields := range notifiers {
+		spec := `{"type": "service", "service": "page"` + fields + `}`
+		all = append(all, odb.Definition{ID: "id-" + name, Kind: "notifier", Name: name, Version: int64(len(spec)), Spec: []byte(spec)})
+	}
+	snapshot, err := odb.NewSnapshot(1, all)
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	w.set(func() { w.snapshot = snapshot })
+}
+
+func down(name string) api.Finding {
+	return api.Finding{
+		Rule: "connection-down", Condition: api.ConditionConnectionDown, Severity: api.HealthCritical,
+		Kind: "outgoing", Name: name, Since: time.Now(), Message: "Connection " + name + " is down.",
+	}
+}
+
+func (w *world) find(findings ...api.Finding) {
+	w.set(func() { w.health = api.ClusterHealth{Findings: findings} })
+}
+
+func (w *world) start(id string) {
+	if w.dirs[id] == "" {
+		w.dirs[id] = w.t.TempDir()
+		if err := datadir.Make(w.dirs[id]); err != nil {
+			w.t.Fatal(err)
+		}
+	}
+	ready, dir, env := make(chan struct{}), w.dirs[id], environment{w, id}
+	close(ready)
+	ctx, kill := context.WithCancel(w.t.Context())
+	n := &simNode{mux: http.NewServeMux(), kill: kill, Manager: New(Config{
+		ID: id, Cluster: "acme", Sender: env, Nodes: env, ODB: env, Dir: dir, Ready: ready, Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Health:   func(context.Context) (h api.ClusterHealth) { w.set(func() { h = w.health }); return h },
+		Snapshot: func() (s *odb.Snapshot) { w.set(func() { s = w.snapshot }); return s },
+		ODBDown:  func() (down bool) { w.set(func() { down = w.noODB[id] }); return down },
+		Keep: func(name string, content []byte) {
+			if w.node(id) != nil {
+				_ = os.WriteFile(filepath.Join(dir, name), content, 0o600)
+			}
+		},
+	})}
+	n.Handle(n.mux)
+	w.set(func() { w.nodes[id] = n })
+	go func() { _ = n.Run(ctx) }()
+}
+
+func (w *world) node(id string) (n *simNode) {
+	w.set(func() { n = w.nodes[id] })
+	return n
+}
+
+// crash stops a node without letting it write or send anything more.
+func (w *world) crash(id string) {
+	if n := w.node(id); n != nil {
+		w.set(func() { delete(w.nodes, id) })
+		n.kill()
+		<-n.stopped
+	}
+}
+
+func (w *world) stop(id string) {
+	w.node(id).Leave(w.t.Context())
+	w.crash(id)
+}
+
+// expect compares the notifications since the last call, each as "NOTIFIER STATUS NAME".
+func (w *world) expect(want ...string) []sentNotification {
+	w.t.Helper()
+	var sent []sentNotification
+	w.set(func() { sent, w.sent = w.sent, nil })
+	var got []string
+	for _, n := range sent {
+		got = append(got, fmt.Sprintf("%s %s %s", n.notifier, n.Status, strings.TrimPrefix(n.Object, "outgoing/")))
+	}
+	if !slices.Equal(slices.Sorted(slices.Values(got)), slices.Sorted(slices.Values(want))) {
+		w.t.Fatalf("notifications = %q, want %q", got, want)
+	}
+	return sent
+}
+
+func (w *world) takeWrites() (n int) {
+	w.set(func() { n, w.writes = w.writes, 0 })
+	return n
+}
+
+// environment is the world as one node reaches it.
+type environment struct {
+	*world
+	id string
+}
+
+func (e environment) Send(ctx context.Context, to notifier, n Notification) error {
+	var receive func(context.Context, string, Notification) error
+	if e.set(func() { receive = e.receive }); receive != nil {
+		if err := receive(ctx, to.Name, n); err != nil {
+			return err
+		}
+	}
+	e.set(func() { e.sent = append(e.sent, sentNotification{n, e.id, to.Name}) })
+	return nil
+}
+
+func (e environment) Views() (all []member.View) {
+	for _, id := range e.ids {
+		all = append(all, member.View{Member: odb.Member{ID: id}, Local: id == e.id})
+	}
+	return all
+}
+
+func (e environment) Ask(ctx context.Context, v member.View, path string, in, out any) error {
+	var cut, old bool
+	e.set(func() { cut, old = e.isolated[e.id] || e.isolated[v.ID], e.old[v.ID] })
+	other := e.node(v.ID)
+	switch {
+	case old:
+		return errors.Join(&peer.Refusal{Status: http.StatusNotFound})
+	case other == nil || e.node(e.id) == nil:
+		return errors.New("connection refused")
+	case cut:
+		<-ctx.Done()
+		return ctx.Err()
+	}
+	body, _ := json.Marshal(in)
+	response := httptest.NewRecorder()
+	other.mux.ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodPost, path, bytes.NewReader(body)))
+	return json.Unmarshal(response.Body.Bytes(), out)
+}
+
+// access runs an ODB operation.
+func (e environment) access(write bool, do func() error) error {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.noODB[e.id] || e.nodes[e.id] == nil || write && e.readOnly {
+		return odb.Errorf(odb.Unavailable, "access", "", "the ODB is unavailable")
+	}
+	if write {
+		e.writes++
+	}
+	return do()
+}
+
+func (e environment) Mark(_ context.Context, name string) (m odb.Mark, err error) {
+	err = e.access(false, func() error {
+		if m.Value = e.marks[name]; m.Value == "" {
+			return odb.Errorf(odb.NotFound, "read mark", name, "not set")
+		}
+		return nil
+	})
+	return m, err
+}
+
+func (e environment) SetMark(_ context.Context, name, value string) error {
+	return e.access(true, func() error { e.marks[name] = value; return nil })
+}
+
+func (e environment) ReadLease(context.Context, string) (l odb.Lease, err error) {
+	err = e.access(false, func() error { l = e.lease; l.Left = max(0, time.Until(l.Expires)); return nil })
+	return l, err
+}
+
+func (e environment) TakeLease(_ context.Context, _, holder string, ttl time.Duration) (l odb.Lease, err error) {
+	err = e.access(true, func() error {
+		if time.Now().Before(e.lease.Expires) {
+			return odb.Errorf(odb.Conflict, "take lease", "", "held")
+		}
+		e.lease = odb.Lease{Holder: holder, Term: e.lease.Term + 1, Expires: time.Now().Add(ttl)}
+		l = e.lease
+		return nil
+	})
+	return l, err
+}
+
+func (e environment) RenewLease(_ context.Context, l odb.Lease, ttl time.Duration) (odb.Lease, error) {
+	return l, e.access(true, func() error {
+		if e.lease.Term != l.Term {
+			return odb.Errorf(odb.Conflict, "renew lease", "", "lost")
+		}
+		e.lease.Expires = time.Now().Add(ttl)
+		return nil
+	})
+}
+
+func (e environment) ReleaseLease(ctx context.Context, l odb.Lease) error {
+	_, err := e.RenewLease(ctx, l, 0)
+	return err
+}

@@ -1,0 +1,212 @@
+package alerts
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+)
+
+// Limits of the state.
+const (
+	maxOpen        = 1000 // open incidents
+	maxResolved    = 500  // resolved incidents, unless they have undelivered notifications
+	maxUndelivered = 2000 // resolved incidents in total
+	maxMutes       = 100  // active mutes; as many expired ones are retained
+	maxText        = 500  // bytes of a message, error or reason
+	retention      = 30 * 24 * time.Hour
+	giveUpAfter    = 24 * time.Hour // from the recovery until its notifications are abandoned
+)
+
+// state is everything that the cluster knows about alerts. Every node has a copy, and copies
+// converge through [state.merge]. Its JSON form is stored and exchanged between releases.
+type state struct {
+	Incidents map[string]*incident `json:"incidents"`
+	Mutes     map[string]*mute     `json:"mutes"`
+	// Horizon is the latest creation time of a pruned entry. It keeps an outdated copy from
+	// reintroducing that entry.
+	Horizon time.Time `json:"horizon,omitzero"`
+}
+
+func newState() *state {
+	return &state{Incidents: map[string]*incident{}, Mutes: map[string]*mute{}}
+}
+
+// key identifies what an incident is about.
+type key struct {
+	Rule     string `json:"rule"`
+	Object   string `json:"object"`
+	Severity string `json:"severity"`
+}
+
+func keyOf(f api.Finding) key { return key{f.Rule, f.Kind + "/" + f.Name, f.Severity} }
+
+// incident is one period in which a finding held. The fields up to Fired never change.
+type incident struct {
+	ID string `json:"id"`
+	key
+	Condition string    `json:"condition"`
+	Message   string    `json:"message"`
+	Detail    string    `json:"detail,omitempty"`
+	Value     float64   `json:"value,omitempty"`
+	Since     time.Time `json:"since"`
+	Fired     time.Time `json:"fired"`
+
+	Resolved     time.Time            `json:"resolved,omitzero"`
+	Acknowledged action               `json:"acknowledged,omitzero"`
+	Deliveries   map[string]*delivery `json:"deliveries,omitempty"` // by the notifier's definition ID
+}
+
+func (in *incident) open() bool { return in.Resolved.IsZero() }
+
+// action records who did something, and when.
+type action struct {
+	At time.Time `json:"at"`
+	By string    `json:"by"`
+}
+
+// delivery exists once a notifier is owed the notifications of an incident.
+type delivery struct {
+	Notifier string  `json:"notifier"`
+	Firing   outcome `json:"firing,omitzero"`
+	Recovery outcome `json:"recovery,omitzero"`
+}
+
+// outcome summarizes the attempts to deliver one notification.
+type outcome struct {
+	Sent    time.Time `json:"sent,omitzero"`
+	Failed  time.Time `json:"failed,omitzero"` // the first failure
+	Error   string    `json:"error,omitempty"` // of the latest failure
+	ErrorAt time.Time `json:"error_at,omitzero"`
+}
+
+// mute is an [api.AlertMute] with its history.
+type mute struct {
+	api.AlertMute
+	Created time.Time `json:"created"`
+	Removed action    `json:"removed,omitzero"`
+}
+
+func (m *mute) end() time.Time { return earliest(m.Until, m.Removed.At) }
+
+// mutedUntil returns when the mutes that cover an incident at a given time end; zero if none does.
+func (s *state) mutedUntil(in *incident, at time.Time) (until time.Time) {
+	for _, m := range s.Mutes {
+		if end := m.end(); end.After(at) && end.After(until) && (in.open() || !m.Created.After(at)) && selects([]string{m.Rule}, []string{m.Object}, in.key) {
+			until = end
+		}
+	}
+	return until
+}
+
+// merge adds what another copy knows, and takes ownership of its entries. The result does not
+// depend on the order of merges, and merging a copy again changes nothing.
+func (s *state) merge(other *state) {
+	maps.DeleteFunc(s.Incidents, func(id string, in *incident) bool {
+		return other.Incidents[id] == nil && !in.Fired.After(other.Horizon)
+	})
+	maps.DeleteFunc(s.Mutes, func(id string, m *mute) bool { return other.Mutes[id] == nil && !m.Created.After(other.Horizon) })
+	for id, theirs := range other.Incidents {
+		if ours := s.Incidents[id]; ours != nil {
+			ours.merge(theirs)
+		} else if theirs.Fired.After(s.Horizon) {
+			s.Incidents[id] = theirs
+		}
+	}
+	for id, theirs := range other.Mutes {
+		if ours := s.Mutes[id]; ours != nil {
+			ours.Removed.merge(theirs.Removed)
+		} else if theirs.Created.After(s.Horizon) {
+			s.Mutes[id] = theirs
+		}
+	}
+	s.Horizon = latest(s.Horizon, other.Horizon)
+}
+
+func (in *incident) merge(other *incident) {
+	in.Resolved = earliest(in.Resolved, other.Resolved)
+	in.Acknowledged.merge(other.Acknowledged)
+	for id, theirs := range other.Deliveries {
+		ours := in.deliveryTo(id, theirs.Notifier)
+		ours.Notifier = max(ours.Notifier, theirs.Notifier)
+		ours.Firing.merge(theirs.Firing)
+		ours.Recovery.merge(theirs.Recovery)
+	}
+}
+
+// deliveryTo returns the delivery to a notifier, and creates it if necessary.
+func (in *incident) deliveryTo(id, name string) *delivery {
+	if in.Deliveries == nil {
+		in.Deliveries = map[string]*delivery{}
+	}
+	if in.Deliveries[id] == nil {
+		in.Deliveries[id] = &delivery{Notifier: name}
+	}
+	return in.Deliveries[id]
+}
+
+// merge keeps the earlier action.
+func (a *action) merge(other action) {
+	if !other.At.IsZero() && (a.At.IsZero() || other.At.Before(a.At) || other.At.Equal(a.At) && other.By < a.By) {
+		*a = other
+	}
+}
+
+func (o *outcome) merge(other outcome) {
+	o.Sent, o.Failed = earliest(o.Sent, other.Sent), earliest(o.Failed, other.Failed)
+	if other.ErrorAt.After(o.ErrorAt) || other.ErrorAt.Equal(o.ErrorAt) && other.Error > o.Error {
+		o.Error, o.ErrorAt = other.Error, other.ErrorAt
+	}
+}
+
+// prune enforces the retention limits and reports whether it removed anything.
+func (s *state) prune(now time.Time) (changed bool) {
+	var resolved []*incident
+	for _, in := range s.Incidents {
+		if !in.open() {
+			resolved = append(resolved, in)
+		}
+	}
+	slices.SortFunc(resolved, func(a, b *incident) int { return b.Resolved.Compare(a.Resolved) })
+	for i, in := range resolved {
+		if now.Sub(in.Resolved) > retention || i >= maxUndelivered || i >= maxResolved && !in.undelivered(now) {
+			delete(s.Incidents, in.ID)
+			s.Horizon, changed = latest(s.Horizon, in.Fired), true
+		}
+	}
+	expired := slices.DeleteFunc(slices.Collect(maps.Values(s.Mutes)), func(m *mute) bool { return m.end().After(now) })
+	slices.SortFunc(expired, func(a, b *mute) int { return b.end().Compare(a.end()) })
+	for i, m := range expired {
+		if now.Sub(m.end()) > retention || i >= maxMutes {
+			delete(s.Mutes, m.ID)
+			s.Horizon, changed = latest(s.Horizon, m.Created), true
+		}
+	}
+	return changed
+}
+
+// undelivered reports whether a resolved incident may still have notifications to send.
+func (in *incident) undelivered(now time.Time) bool {
+	for _, d := range in.Deliveries {
+		if d.Recovery.Sent.IsZero() {
+			return now.Sub(in.Resolved) <= giveUpAfter
+		}
+	}
+	return false
+}
+
+// earliest treats the zero time as absent.
+func earliest(a, b time.Time) time.Time {
+	if a.IsZero() || !b.IsZero() && b.Before(a) {
+		return b
+	}
+	return a
+}
+
+func latest(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

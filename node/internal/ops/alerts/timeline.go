@@ -1,0 +1,78 @@
+package alerts
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+)
+
+// Events returns at most limit events that precede the event after, newest first. incident, if
+// set, restricts them to one incident. It does not need the ODB.
+func (m *Manager) Events(incident, after string, limit int) api.AlertEvents {
+	t := timeline{before: after, events: []api.AlertEvent{}}
+	unlock := m.lock()
+	for id, in := range m.state.Incidents {
+		if incident == "" || incident == id {
+			t.addIncident(in)
+		}
+	}
+	for _, mute := range m.state.Mutes {
+		if incident == "" {
+			t.addMute(mute)
+		}
+	}
+	unlock()
+	slices.SortFunc(t.events, func(a, b api.AlertEvent) int { return cmp.Compare(b.ID, a.ID) })
+	if len(t.events) > limit {
+		return api.AlertEvents{Items: t.events[:limit], Next: t.events[limit-1].ID}
+	}
+	return api.AlertEvents{Items: t.events}
+}
+
+// timeline derives events from the state, so they need no storage and are equal on all nodes.
+type timeline struct {
+	before string
+	events []api.AlertEvent
+}
+
+// add skips an event that has not happened. IDs sort by time, then by source and step.
+func (t *timeline) add(e api.AlertEvent, kind string, at time.Time, step string) {
+	if at.IsZero() {
+		return
+	}
+	e.ID, e.Type, e.At = fmt.Sprintf("%014d-%s-%s", at.UnixMilli(), e.ID, step), kind, at
+	if t.before == "" || e.ID < t.before {
+		t.events = append(t.events, e)
+	}
+}
+
+func (t *timeline) addIncident(in *incident) {
+	e := api.AlertEvent{ID: in.ID, Incident: in.ID, Rule: in.Rule, Object: in.Object, Condition: in.Condition, Severity: in.Severity, Message: in.Message}
+	t.add(e, api.AlertFired, in.Fired, "1")
+	t.add(e, api.AlertResolved, in.Resolved, "4")
+	for id, d := range in.Deliveries {
+		notice := e
+		notice.Notifier = d.Notifier
+		t.addOutcome(notice, d.Firing, "2"+id)
+		notice.Message = "Resolved: " + in.Message
+		t.addOutcome(notice, d.Recovery, "5"+id)
+	}
+	e.By = in.Acknowledged.By
+	t.add(e, api.AlertAcknowledged, in.Acknowledged.At, "3")
+}
+
+func (t *timeline) addOutcome(e api.AlertEvent, o outcome, step string) {
+	t.add(e, api.AlertNotified, o.Sent, step+"2")
+	e.Message = o.Error
+	t.add(e, api.AlertNotifyFailed, o.Failed, step+"1")
+}
+
+func (t *timeline) addMute(m *mute) {
+	e := api.AlertEvent{ID: m.ID, Rule: m.Rule, Object: m.Object, Message: m.Reason, By: m.By}
+	t.add(e, api.AlertMuted, m.Created, "1")
+	e.By = m.Removed.By
+	t.add(e, api.AlertUnmuted, m.Removed.At, "2")
+}
