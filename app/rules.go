@@ -68,6 +68,9 @@ func rules() []rule {
 		{post, "/dictionaries/*/import", changesIt, true},
 		{post, "/messages/resend", changesIt, true},
 		{post, "/messages/discard", changesIt, false},
+		{post, "/alerts/*/ack", changesIt, false},
+		{post, "/alert-mutes", changesIt, false},
+		{post, "/notifiers/*/test", changesIt, false},
 
 		{post, "/apply", destructive, false}, // with prune it deletes
 		{post, "/subscriptions/*/purge", destructive, false},

@@ -81,6 +81,7 @@ type Config struct {
 	ODB          ODBTools
 	KeyValues    KeyValues
 	Topics       Topics
+	Alerts       Alerts
 	Dictionaries Dictionaries
 	// Stats are the live figures of this node, or of all nodes.
 	Stats func(ctx context.Context, all bool) api.Stats

@@ -1,0 +1,106 @@
+package admin
+
+import (
+	"context"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// Alerts are the cluster's incidents and their notifications. No method needs the ODB.
+type Alerts interface {
+	List(ctx context.Context) api.Alerts
+	Events(incident, after string, limit int) api.AlertEvents
+	Acknowledge(ctx context.Context, id, by string) (api.Alert, error)
+	Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error)
+	Unmute(ctx context.Context, id, by string) error
+	Test(ctx context.Context, notifier string) (api.NotifierTest, error)
+}
+
+func (a *API) alertRoutes() []route {
+	get, post := http.MethodGet, http.MethodPost
+	return []route{
+		{
+			method: get, path: "/alerts", role: odb.Viewer, id: "listAlerts", answer: api.Alerts{}, handle: a.listAlerts,
+			summary: "List the open alerts and the active mutes. Also works while the ODB is unavailable.",
+		},
+		{
+			method: post, path: "/alerts/{id}/ack", role: odb.Operator, id: "acknowledgeAlert", answer: api.Alert{}, handle: a.acknowledgeAlert,
+			summary: "Record that the caller is handling an open alert. Notifications are not affected.",
+		},
+		{
+			method: post, path: "/alert-mutes", role: odb.Operator, id: "muteAlerts", status: http.StatusCreated, body: api.MuteRequest{}, answer: api.AlertMute{}, handle: a.muteAlerts,
+			summary: "Suppress the notifications of matching alerts for a time. Alerts that are still open afterwards are notified then.",
+		},
+		{
+			method: http.MethodDelete, path: "/alert-mutes/{id}", role: odb.Operator, id: "unmuteAlerts", handle: a.unmuteAlerts,
+			summary: "Remove a mute before it expires.",
+		},
+		{
+			method: get, path: "/alert-events", role: odb.Viewer, id: "listAlertEvents", answer: api.AlertEvents{}, handle: a.listAlertEvents,
+			summary: "List the timeline of alerts, notifications and mutes, newest first.",
+			query: []param{
+				{"incident", "string", "only the events of this incident", false},
+				{"after", "string", "value of next from the previous page", false},
+				{"limit", "integer", "maximum number of results; default 100, at most 1000", false},
+			},
+		},
+		{
+			method: post, path: "/notifiers/{name}/test", role: odb.Operator, id: "testNotifier", answer: api.NotifierTest{}, handle: a.testNotifier,
+			summary: "Send a test notification from this node. A failed delivery is reported in the response, with status 200.",
+		},
+	}
+}
+
+func (a *API) listAlerts(c *call) (any, error) { return a.cfg.Alerts.List(c.Context()), nil }
+
+func (a *API) acknowledgeAlert(c *call) (any, error) {
+	alert, err := a.cfg.Alerts.Acknowledge(c.Context(), c.param("id"), c.who.account)
+	if err != nil {
+		return nil, err
+	}
+	a.audit(c, "alert acknowledged", "incident", alert.ID, "rule", alert.Rule, "object", alert.Object)
+	return alert, nil
+}
+
+func (a *API) muteAlerts(c *call) (any, error) {
+	request, err := decode[api.MuteRequest](c)
+	if err != nil {
+		return nil, err
+	}
+	mute, err := a.cfg.Alerts.Mute(c.Context(), request, c.who.account)
+	if err != nil {
+		return nil, err
+	}
+	a.audit(c, "alerts muted", "mute", mute.ID, "rule", mute.Rule, "object", mute.Object, "for", request.For, "reason", mute.Reason)
+	return mute, nil
+}
+
+func (a *API) unmuteAlerts(c *call) (any, error) {
+	if err := a.cfg.Alerts.Unmute(c.Context(), c.param("id"), c.who.account); err != nil {
+		return nil, err
+	}
+	a.audit(c, "mute removed", "mute", c.param("id"))
+	return nil, nil
+}
+
+func (a *API) listAlertEvents(c *call) (any, error) {
+	limit, err := c.limit()
+	if err != nil {
+		return nil, err
+	}
+	query := c.URL.Query()
+	return a.cfg.Alerts.Events(query.Get("incident"), query.Get("after"), limit), nil
+}
+
+func (a *API) testNotifier(c *call) (any, error) {
+	name := odb.CleanName(c.param("name"))
+	c.about("notifier", name)
+	result, err := a.cfg.Alerts.Test(c.Context(), name)
+	if err != nil {
+		return nil, err
+	}
+	a.audit(c, "notifier tested", "delivered", result.OK)
+	return result, nil
+}
