@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/console"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/ops/clusterview"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
@@ -164,6 +165,7 @@ type Node struct {
 	restarts     chan struct{} // holds one when the node is to restart
 	cluster      *clusterview.Cluster
 	health       *health.Monitor
+	alerts       *alerts.Manager
 	secretSync   *keysync.Secrets
 	gossipSync   *keysync.Gossip
 	replacement  *keysync.Replacement

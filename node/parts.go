@@ -67,7 +67,7 @@ func (n *Node) parts() []any {
 		// What follows the configuration: what is referred to before what refers to it.
 		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
 		// What runs, counts and remembers.
-		n.engine, n.python, n.audit, n.health, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
+		n.engine, n.python, n.audit, n.health, n.alerts, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
 		stats.Spool{Of: n.spool},
 		resources.HeapTuner{Memory: n.opts.Memory, OwnLimit: n.opts.OwnHeap, Busy: func() bool { return n.balancer.InFlight() > 0 }},
 	}
@@ -230,6 +230,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		}
 	}
 	n.events, n.health = admin.NewEvents(n.clock.Now), n.newMonitor()
+	n.alerts = n.newAlerts()
 	n.rec, err = reconcile.New(reconcile.Config{
 		ODB: n.store, Managers: partsOf[reconcile.Manager](n.parts()), Log: n.log,
 		Prepare: n.beforeFirstRead, OnAdvance: n.publish, OnRead: n.cache.InForce,

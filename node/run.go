@@ -123,6 +123,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	calls, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
 	defer cancel()
 	n.admin.Drain(calls)
+	n.alerts.Leave(calls)
 	n.intake.Leave(calls)
 	n.channels.CloseSockets(calls)
 	n.schedule.Leave(context.Background(), time.Second)
@@ -187,6 +188,7 @@ func (n *Node) drain() {
 	var runs, calls sync.WaitGroup
 	calls.Go(func() { n.admin.Drain(ctx) })
 	calls.Go(func() { n.intake.Leave(ctx) })
+	calls.Go(func() { n.alerts.Leave(ctx) })
 	calls.Go(func() { n.channels.CloseSockets(ctx) })
 	runs.Go(func() { n.schedule.Leave(ctx, n.cfg.DrainTimeout) })
 	n.mesh.Leave(context.Background())

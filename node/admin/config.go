@@ -280,6 +280,7 @@ func (cfg *Config) check() error {
 	need("Keys", cfg.Keys != nil)
 	need("Cluster", cfg.Cluster != nil)
 	need("Topics", cfg.Topics != nil)
+	need("Alerts", cfg.Alerts != nil)
 	need("Joins", cfg.Joins != nil)
 	need("Restarts", cfg.Restarts != nil)
 	need("Replacement", cfg.Replacement != nil)

@@ -127,6 +127,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	dictionaryCalls(t, c)
 	messageCalls(t, c)
 	topicCalls(t, c)
+	alertCalls(t, c)
 	must2(c.ChannelsOpenAPI(ctx, client.ChannelsOpenAPIQuery{}))(t)
 
 	must2(c.Certificates(ctx))(t)
