@@ -1,16 +1,20 @@
 // Every screen on a cluster that has nothing, and on one with 5,000 definitions and 200
 // services; and how long what a person waits for takes.
 import assert from 'node:assert/strict'
+import { eachSection } from './navigation.mjs'
 
 export default async function full(kit) {
   const { page, step, look, at, api, home, heading } = kit
 
-  /** Opens every place of the navigation and holds each to a heading and no fault. */
+  /** Opens both levels of the navigation and the screens without an entry. Each must have a heading and no error. */
   async function everyPlace(name) {
     await at('')
-    await page.locator('.nav a').nth(6).waitFor()
-    const places = await page.locator('.nav a').evaluateAll((links) => links.map((link) => link.getAttribute('href')))
-    assert.ok(places.length >= 10, `${places.length} places`)
+    const places = new Set()
+    await eachSection(page, async (section) => {
+      for (const link of await section.getByRole('link').all()) places.add(await link.getAttribute('href'))
+    })
+    assert.ok(places.size >= 30, `${places.size} places`)
+    for (const path of ['d/service', 'd/job', 'd/balancer', 'guide', 'sign-in', 'settings']) places.add(`#/c/${kit.id}/${path}`)
     for (const to of places) {
       await page.evaluate((hash) => { location.hash = hash }, to)
       await page.waitForFunction((hash) => location.hash === hash, to)

@@ -41,11 +41,12 @@ export default async function nodeui(kit) {
     })
     await step('its overview has the figures of the whole cluster, and nothing that a list of clusters has', async () => {
       for (let i = 0; i < 5; i++) await fetch(up.traffic + '/demo/convert?from=USD&to=PLN&amount=10')
-      await page.getByText(/^5 in the last minute/).waitFor()
+      await page.getByRole('figure', { name: 'Requests' }).getByText(/^[1-9]\d* total$/).waitFor()
+      await page.getByText('Cluster details').click()
       await page.getByText('none yet').waitFor()
       await page.getByText(/install the demo|by .*, revision \d+/).first().waitFor()
       await look('node-overview')
-      assert.equal(await page.getByRole('link', { name: 'Connection settings' }).count(), 0)
+      assert.equal(await page.getByRole('link', { name: 'Cluster settings' }).count(), 0)
       await button('Menu').click()
       assert.equal(await page.getByRole('menuitem', { name: 'Add a cluster' }).count(), 0)
       await page.keyboard.press('Escape')
@@ -53,6 +54,21 @@ export default async function nodeui(kit) {
       await heading((await one()).name)
       await go('#/add')
       await page.getByText('Not found').waitFor()
+    })
+    await step('the node serves the bundled fonts', async () => {
+      const loaded = await page.evaluate(() => Promise.all(['Inter Variable', 'JetBrains Mono Variable'].map(async (family) => (await document.fonts.load(`1em "${family}"`, 'aŁ')).length)))
+      assert.deepEqual(loaded, [2, 2], 'Latin and Latin Extended')
+    })
+    await step('signing in to another cluster on the same host keeps this session', async () => {
+      const other = await browser.newPage()
+      await other.goto(new URL(kit.up.browser).origin + '/')
+      const listed = async () => (await ask('clusters', {}, other)).body.items[0]
+      const base = `clusters/${(await listed()).id}`
+      assert.equal((await ask(`${base}/sign-in`, { method: 'POST', body: JSON.stringify({ account: 'admin', password }) }, other)).status, 200)
+      assert.deepEqual([(await one()).signed_in_as, (await listed()).signed_in_as], ['admin', 'admin'])
+      await ask(`${base}/sign-out`, { method: 'POST', body: '{}' }, other)
+      assert.deepEqual([(await one()).signed_in_as, (await listed()).signed_in_as], ['admin', undefined])
+      await other.close()
     })
     await step('a definition is made and changed by whoever signed in, from a browser', async () => {
       await go(`#/c/${id}/new/outgoing`)
@@ -68,13 +84,13 @@ export default async function nodeui(kit) {
     })
     await step('a partner that is down is told in the header, in the list and on its own page', async () => {
       await page.locator('.bar').getByText('node.partner is down').waitFor()
-      await page.locator('.main .box.bad').getByText('seen from').waitFor()
+      await page.locator('.activity-state').getByText('seen from').waitFor()
       await look('node-partner-down')
       await go(`#/c/${id}/d/outgoing`)
-      await page.getByRole('row', { name: /node\.partner.*down/ }).waitFor()
+      await page.getByRole('row', { name: /node\.partner.*Down/ }).waitFor()
       await look('node-partners')
       await go(`#/c/${id}`)
-      await page.locator('.card', { hasText: 'node.partner' }).getByText('down', { exact: true }).waitFor()
+      await page.locator('main .findings').getByText('node.partner').first().waitFor()
     })
     await step('a refused call is no failure of its service', async () => {
       for (let i = 0; i < 3; i++) assert.equal(Math.floor((await fetch(up.traffic + '/demo/convert?from=USD&to=PLN&amount=many')).status / 100), 4)
@@ -173,7 +189,8 @@ export default async function nodeui(kit) {
       }
     })
     await step('a session that ended asks for the password, and the draft is still there', async () => {
-      await go(`#/c/${id}/d/outgoing/node.partner`)
+      await go(`#/c/${id}/d/outgoing/node.partner?tab=form`)
+      await page.locator('summary', { hasText: 'Advanced' }).first().click()
       await page.locator('[id="f/timeout"]').fill('7s')
       // Somebody changes the password elsewhere: that ends the other sessions of the account.
       const elsewhere = await kit.browser.newContext({ ignoreHTTPSErrors: true })

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { password } from './kit.mjs'
+import { eachSection } from './navigation.mjs'
 
 export default async function security(kit) {
   const { page, step, look, at, api, button, heading } = kit
@@ -135,7 +136,10 @@ export default async function security(kit) {
     await page.getByText('requires the role admin; you have viewer').first().waitFor()
     await page.getByText('Please grant the account security.ann the role operator').waitFor()
     await look('security-access-viewer')
-    for (const name of ['Audit log', 'Accounts', 'Backup', 'Plan and apply']) assert.equal(await page.getByRole('navigation').getByRole('link', { name, exact: true }).count(), 0, name)
+    await eachSection(page, async (section) => {
+      for (const name of ['Audit log', 'Accounts', 'Backup', 'Plan and apply']) assert.equal(await section.getByRole('link', { name, exact: true }).count(), 0, name)
+    })
+    assert.equal(await page.getByRole('link', { name: 'New integration' }).count(), 0)
     await at('/odb')
     await heading('Database')
     assert.equal(await button('Check now').count(), 0)

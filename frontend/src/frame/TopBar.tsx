@@ -50,20 +50,18 @@ function ClusterName({ cluster }: { cluster: Cluster }) {
   )
 }
 
-const choice = (chosen: boolean) => ({ role: 'menuitemradio', 'aria-checked': chosen, rightSection: chosen && <Check size={14} aria-hidden /> })
-
 /** A node's own console (fixed) has no cluster list, and so none of the entries that manage one. */
 function AppMenu({ fixed, onHelp }: { fixed: boolean; onHelp: () => void }) {
   const [look, setLook] = useLook()
   const language = useLanguage()
   return (
-    <Menu position="bottom-end" width={220} withinPortal={false}>
+    <Menu position="bottom-end" width={220} withinPortal={false} checkIcon={<Check size={14} aria-hidden />}>
       <Menu.Target><button type="button" className="bar-button" aria-label={t('shell.menu')} title={t('shell.menu')}><MenuIcon size={16} aria-hidden /></button></Menu.Target>
       <Menu.Dropdown>
         <Menu.Label>{t('shell.look')}</Menu.Label>
-        {looks.map((one) => <Menu.Item key={one} {...choice(look === one)} onClick={() => setLook(one)}>{t(`look.${one}`)}</Menu.Item>)}
+        {looks.map((one) => <Menu.RadioItem key={one} value={one} checked={look === one} closeMenuOnClick onChange={() => setLook(one)}>{t(`look.${one}`)}</Menu.RadioItem>)}
         <Menu.Label>{t('shell.language')}</Menu.Label>
-        {(Object.keys(languages) as Language[]).map((one) => <Menu.Item key={one} lang={one} {...choice(language === one)} onClick={() => setLanguage(one)}>{languages[one]['language.name'] as string}</Menu.Item>)}
+        {(Object.keys(languages) as Language[]).map((one) => <Menu.RadioItem key={one} value={one} lang={one} checked={language === one} closeMenuOnClick onChange={() => setLanguage(one)}>{languages[one]['language.name'] as string}</Menu.RadioItem>)}
         <Menu.Divider />
         <Menu.Item onClick={onHelp} rightSection={<kbd>?</kbd>}>{t('keys.title')}</Menu.Item>
         {!fixed && (

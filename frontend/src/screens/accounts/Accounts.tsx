@@ -17,17 +17,27 @@ import { Tabs } from '../../shared/ui/Tabs'
 import { Ago } from '../../shared/ui/time'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
-import { Tokens } from './Tokens'
+import { NewToken, Tokens } from './Tokens'
 
 const id = (row: Account) => row.name
 const text = (row: Account) => row.name + ' ' + row.role
-type Asked = { what: 'new' } | { what: 'edit' | 'delete'; account: Account }
+type Asked = { what: 'edit' | 'delete'; account: Account }
 
 export default function Accounts({ cluster, route }: { cluster: Cluster; route: Route }) {
   const tab = route.query.tab === 'tokens' ? 'tokens' : 'accounts'
+  const [creating, setCreating] = useState<typeof tab>()
+  const close = () => setCreating(undefined)
   return (
     <div className="page full">
-      <div className="head"><div className="grow"><h1>{t('place.accounts')}</h1><div className="quiet">{tab === 'tokens' ? t('tokens.help') : t('accounts.help')}</div></div></div>
+      <div className="head">
+        <div className="grow"><h1>{t('place.accounts')}</h1><div className="quiet">{tab === 'tokens' ? t('tokens.help') : t('accounts.help')}</div></div>
+        <div className="actions">
+          <CopyCommand cluster={cluster} words={tab === 'tokens' ? ['access', 'list'] : ['accounts']} />
+          {may(cluster, 'admin') && <Button data-new onClick={() => setCreating(tab)}>{t(tab === 'tokens' ? 'tokens.new' : 'account.new')}</Button>}
+        </div>
+      </div>
+      {creating === 'accounts' && <Edit cluster={cluster} account={undefined} onClose={close} />}
+      {creating === 'tokens' && <NewToken cluster={cluster} onClose={close} />}
       <Tabs label={t('place.accounts')} now={tab} tabs={[['accounts', t('place.accounts')], ['tokens', t('tokens.title')]]} onTab={(next) => replace(href(['c', cluster.id, 'accounts'], { tab: next === 'tokens' ? next : undefined }))} />
       {tab === 'tokens' ? <Tokens cluster={cluster} /> : <List cluster={cluster} />}
     </div>
@@ -39,7 +49,6 @@ function List({ cluster }: { cluster: Cluster }) {
   const [asked, setAsked] = useState<Asked>()
   const writes = may(cluster, 'admin')
   const columns = useMemo(() => columnsOfAccounts(writes ? setAsked : undefined), [writes])
-  const add = writes && <Button data-new onClick={() => setAsked({ what: 'new' })}>{t('account.new')}</Button>
   const close = () => setAsked(undefined)
   return (
     <>
@@ -47,12 +56,11 @@ function List({ cluster }: { cluster: Cluster }) {
         {(rows) => (
           <>
             {rows.some(locked) && <div className="box warn" role="status">{t('accounts.locked', { names: rows.filter(locked).map((row) => row.name).join(', ') })}</div>}
-            <div className="tools">{add}<CopyCommand cluster={cluster} words={['accounts']} /></div>
             <DataTable name="accounts" label={t('place.accounts')} rows={rows} columns={columns} id={id} text={text} empty={<Blank title={t('accounts.empty')} />} />
           </>
         )}
       </Shown>
-      {asked && asked.what !== 'delete' && <Edit cluster={cluster} account={asked.what === 'edit' ? asked.account : undefined} onClose={close} />}
+      {asked?.what === 'edit' && <Edit cluster={cluster} account={asked.account} onClose={close} />}
       {asked?.what === 'delete' && <Remove cluster={cluster} account={asked.account} onClose={close} />}
     </>
   )
@@ -72,7 +80,7 @@ function columnsOfAccounts(ask: ((asked: Asked) => void) | undefined): ShownColu
     show: (row) => (
       <span className="row">
         <Button size="compact-xs" variant="default" aria-label={t('account.editOne', { name: row.name })} onClick={() => ask({ what: 'edit', account: row })}>{t('account.edit')}</Button>
-        <Button size="compact-xs" variant="light" color="red" aria-label={t('account.deleteOne', { name: row.name })} onClick={() => ask({ what: 'delete', account: row })}>{t('action.delete')}</Button>
+        <Button size="compact-xs" variant="default" c="var(--sb-down)" aria-label={t('account.deleteOne', { name: row.name })} onClick={() => ask({ what: 'delete', account: row })}>{t('action.delete')}</Button>
       </span>
     ),
   }]

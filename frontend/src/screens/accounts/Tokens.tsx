@@ -27,19 +27,15 @@ type Life = keyof typeof lives | 'never'
 export function Tokens({ cluster }: { cluster: Cluster }) {
   const tokens = useTokens(cluster.id)
   const me = useMe(cluster.id)
-  const [making, setMaking] = useState(false)
   const [revoking, setRevoking] = useState<Token>()
   const writes = may(cluster, 'admin')
   const own = me.data?.token
   const columns = useMemo(() => columnsOfTokens(writes ? setRevoking : undefined, own), [writes, own])
-  const add = writes && <Button data-new onClick={() => setMaking(true)}>{t('tokens.new')}</Button>
   return (
     <>
-      <div className="tools">{add}<CopyCommand cluster={cluster} words={['access', 'list']} /></div>
       <Shown of={tokens}>
         {(rows) => <DataTable name="tokens" label={t('tokens.title')} rows={rows} columns={columns} id={id} text={text} empty={<Blank icon={KeyRound} title={t('tokens.empty')} />} />}
       </Shown>
-      {making && <Make cluster={cluster} onClose={() => setMaking(false)} />}
       {revoking && <Revoke cluster={cluster} token={revoking} own={revoking.id === own} onClose={() => setRevoking(undefined)} />}
     </>
   )
@@ -57,10 +53,10 @@ function columnsOfTokens(revoke: ((token: Token) => void) | undefined, own: stri
     { id: 'id', title: t('tokens.id'), width: 230, value: (row) => row.id, show: (row) => <code>{row.id}</code> },
   ]
   if (!revoke) return columns
-  return [...columns, { id: '.act', title: t('node.act'), standard: true, width: 110, value: () => undefined, show: (row) => <Button size="compact-xs" variant="light" color="red" aria-label={t('tokens.revokeOne', { name: row.note || row.account })} onClick={() => revoke(row)}>{t('tokens.revoke')}</Button> }]
+  return [...columns, { id: '.act', title: t('node.act'), standard: true, width: 110, value: () => undefined, show: (row) => <Button size="compact-xs" variant="default" c="var(--sb-down)" aria-label={t('tokens.revokeOne', { name: row.note || row.account })} onClick={() => revoke(row)}>{t('tokens.revoke')}</Button> }]
 }
 
-function Make({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
+export function NewToken({ cluster, onClose }: { cluster: Cluster; onClose: () => void }) {
   const queries = useQueryClient()
   const accounts = useAccounts(cluster.id)
   const [value, setValue] = useState({ account: cluster.signed_in_as ?? '', role: '', note: '', life: '2160h' as Life })

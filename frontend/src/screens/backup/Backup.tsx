@@ -11,6 +11,7 @@ import type { Cluster, InspectedBackup } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { fileName, pickFiles } from '../../shared/ui/file'
 import { notify } from '../../shared/ui/notice'
+import { Panel } from '../../shared/ui/Panel'
 import { Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { bytes, number, t } from '../../text'
@@ -28,8 +29,10 @@ export default function Backup({ cluster }: { cluster: Cluster }) {
           ? <div className="box"><strong>{t('backup.last')}</strong> <Ago at={last.at} /> · <At at={last.at} /> · {t('history.revision', { n: last.revision })} · {last.by || t('backup.stopped')}</div>
           : <div className="box warn">{odb.state === 'up' ? <strong>{t('backup.none')}</strong> : <>{t('backup.last')}: {t('figures.away')}</>}</div>}
       </Shown>
-      <Make cluster={cluster} />
-      <Inspect cluster={cluster} />
+      <div className="panels">
+        <Make cluster={cluster} />
+        <Inspect cluster={cluster} />
+      </div>
       <Restore />
     </div>
   )
@@ -67,10 +70,9 @@ function Make({ cluster }: { cluster: Cluster }) {
     }
   }
   return (
-    <>
-      <h2>{t('backup.make')}</h2>
+    <Panel title={t('backup.make')}>
       <form className="form" style={{ maxWidth: 460 }} onSubmit={(event) => { event.preventDefault(); if (usable && value.again === value.passphrase && phase === undefined) void make() }}>
-        <div className="box warn" style={{ margin: 0 }}>{t('backup.warn')}</div>
+        <div className="quiet">{t('backup.warn')}</div>
         <PasswordInput label={t('backup.passphrase')} autoComplete="new-password" value={value.passphrase} error={fault} description={t('backup.passphrase.help')} onChange={(event) => setValue({ ...value, passphrase: event.currentTarget.value })} />
         {value.passphrase && <div className="small" role="status" style={{ color: usable ? 'var(--sb-up)' : 'var(--sb-down)' }}>{t(`passphrase.${good}`)}</div>}
         <PasswordInput label={t('backup.again')} autoComplete="new-password" value={value.again} error={value.again && value.again !== value.passphrase ? t('passphrase.differ') : undefined} onChange={(event) => setValue({ ...value, again: event.currentTarget.value })} />
@@ -83,7 +85,7 @@ function Make({ cluster }: { cluster: Cluster }) {
         {failure !== undefined && !fault && <Failed error={failure} />}
         {made && <div className={made.summary?.missing ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{t('backup.written', { where: made.where })}</strong>{made.summary && <Summary of={made.summary} />}</div>}
       </form>
-    </>
+    </Panel>
   )
 }
 
@@ -114,7 +116,7 @@ function Summary({ of }: { of: InspectedBackup }) {
         <dt>{t('backup.size')}</dt><dd>{bytes(of.bytes)}</dd>
         {of.missing && <><dt>{t('backup.lost')}</dt><dd>{of.missing.flatMap((code) => code.services).join(', ')}</dd></>}
       </dl>
-      <details><summary>{t('backup.parts', { n: of.parts.length })}</summary>
+      <details className="fold"><summary>{t('backup.parts', { n: of.parts.length })}</summary>
         <table className="plain"><tbody>{of.parts.map((part) => <tr key={part.name}><td>{part.name}</td><td className="right">{bytes(part.bytes)}</td><td><code>{part.sha256}</code></td></tr>)}</tbody></table>
       </details>
     </>
@@ -153,8 +155,7 @@ function Inspect({ cluster }: { cluster: Cluster }) {
     }
   }
   return (
-    <>
-      <h2>{t('backup.inspect')}</h2>
+    <Panel title={t('backup.inspect')}>
       <p className="quiet">{t('backup.inspect.help')}</p>
       <form className="form" style={{ maxWidth: 460 }} onSubmit={(event) => { event.preventDefault(); void look() }}>
         <div className="row"><Button variant="default" onClick={pick}>{t('backup.pick')}</Button>{file && <span className="cut">{file.name} <span className="quiet">{bytes(file.size)}</span></span>}</div>
@@ -164,7 +165,7 @@ function Inspect({ cluster }: { cluster: Cluster }) {
         {failure !== undefined && <Failed error={failure} />}
         {found && <div className={found.missing ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{found.missing ? t('backup.lacks') : t('backup.whole')}</strong> {found.ca === cluster.fingerprint.replace(/^sha256:/, '') ? t('backup.same') : t('backup.other')}<Summary of={found} /></div>}
       </form>
-    </>
+    </Panel>
   )
 }
 
@@ -176,13 +177,12 @@ function Restore() {
     ['restore.run', ['run', '--dir', '/var/lib/signalbox']],
   ]
   return (
-    <>
-      <h2>{t('restore.title')}</h2>
+    <Panel title={t('restore.title')}>
       <p>{t('restore.help')}</p>
       <div className="box warn" style={{ maxWidth: 760 }}>{t('restore.warn')}</div>
       <ol style={{ maxWidth: 760, paddingLeft: 20 }}>
         {steps.map(([text, words]) => <li key={text} style={{ marginBottom: 8 }}>{t(text)}<CopyCommand open words={words} /></li>)}
       </ol>
-    </>
+    </Panel>
   )
 }

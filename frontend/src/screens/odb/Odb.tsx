@@ -87,7 +87,7 @@ function Findings({ of }: { of: CheckReport }) {
         </tbody>
       </table>
       {of.tables && (
-        <details style={{ marginTop: 12 }}><summary>{t('odb.tables', { n: of.tables.length })}</summary>
+        <details className="fold"><summary>{t('odb.tables', { n: of.tables.length })}</summary>
           <table className="plain"><tbody>{of.tables.map((one) => <tr key={one.table}><td><code>{one.table}</code></td><td className="right">{number(one.rows)}</td></tr>)}</tbody></table>
         </details>
       )}

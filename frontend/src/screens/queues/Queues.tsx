@@ -4,6 +4,7 @@ import { admin } from '../../api/queries'
 import type { Cluster, Consumers, List, Subscription } from '../../api/types'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Missing } from '../../shared/ui/Missing'
+import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { ConsumerTable } from './ConsumerTable'
@@ -20,19 +21,21 @@ export default function Queues({ cluster }: { cluster: Cluster }) {
       <div className="head">
         <div className="grow"><h1>{t('place.queues')}</h1><div className="quiet">{t('queues.help')}</div></div>
       </div>
-      <div className="row"><h2 className="grow">{t('queues.consumers')}</h2><CopyCommand cluster={cluster} words={['consumers']} /></div>
-      <Shown of={consumers} isNew>
-        {({ channels, coverage }) => (
-          <>
-            <Missing coverage={coverage} />
-            {channels.length === 0 ? <p className="quiet">{t('queues.consumers.none')}</p> : <ConsumerTable cluster={cluster} list={channels} />}
-          </>
-        )}
-      </Shown>
-      <div className="row"><h2 className="grow">{t('queues.topics')}</h2><CopyCommand cluster={cluster} words={['topics']} /></div>
-      <Shown of={subscriptions} isNew>
-        {({ items }) => (items.length === 0 ? <p className="quiet">{t('queues.topics.none')}</p> : <SubscriptionTable cluster={cluster} list={items} />)}
-      </Shown>
+      <Panel title={t('queues.consumers')} actions={<CopyCommand cluster={cluster} words={['consumers']} />}>
+        <Shown of={consumers} isNew>
+          {({ channels, coverage }) => (
+            <>
+              <Missing coverage={coverage} />
+              {channels.length === 0 ? <p className="quiet">{t('queues.consumers.none')}</p> : <ConsumerTable cluster={cluster} list={channels} />}
+            </>
+          )}
+        </Shown>
+      </Panel>
+      <Panel title={t('queues.topics')} actions={<CopyCommand cluster={cluster} words={['topics']} />}>
+        <Shown of={subscriptions} isNew>
+          {({ items }) => (items.length === 0 ? <p className="quiet">{t('queues.topics.none')}</p> : <SubscriptionTable cluster={cluster} list={items} />)}
+        </Shown>
+      </Panel>
     </div>
   )
 }

@@ -1,7 +1,7 @@
 // A list of any rows: search, filters, order, choice of columns (remembered), selection,
 // keyboard, and only the rows in sight in the page.
 import { Button, Menu, TextInput } from '@mantine/core'
-import { Check, Columns3, Download, ListFilter, Search } from 'lucide-react'
+import { Columns3, Download, ListFilter, Search } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import * as z from 'zod/mini'
 import { t } from '../../text'
@@ -88,12 +88,10 @@ export function DataTable<Row>(props: TableProps<Row>) {
 
 function ColumnMenu({ columns, shown, onToggle }: { columns: { id: string; title: string }[]; shown: string[]; onToggle: (id: string) => void }) {
   return (
-    <Menu closeOnItemClick={false} position="bottom-end">
+    <Menu position="bottom-end">
       <Menu.Target><Button variant="subtle" color="gray" px="sm" leftSection={<Columns3 size={14} aria-hidden />}>{t('list.columns')}</Button></Menu.Target>
       <Menu.Dropdown mah="60vh" style={{ overflowY: 'auto' }}>
-        {columns.map(({ id, title }) => (
-          <Menu.Item key={id} role="menuitemcheckbox" aria-checked={shown.includes(id)} leftSection={<Check size={14} opacity={shown.includes(id) ? 1 : 0} aria-hidden />} onClick={() => onToggle(id)}>{title}</Menu.Item>
-        ))}
+        {columns.map(({ id, title }) => <Menu.CheckboxItem key={id} checked={shown.includes(id)} onChange={() => onToggle(id)}>{title}</Menu.CheckboxItem>)}
       </Menu.Dropdown>
     </Menu>
   )

@@ -13,7 +13,7 @@ export const balancer = {
   'balancer.ejected.help': 'Wie oft er wegen Fehlern oder langsamer Antworten eine Weile nichts bekam',
   'balancer.ended': 'endete nach {took} mit {status}',
   'balancer.errors': 'Knotenfehler',
-  'balancer.errors.help': 'Knotenfehler sind Anfragen, die ein Knoten nicht vollständig beantwortet hat. Fehlerantworten von Diensten zählen nicht dazu.',
+  'balancer.errors.help': 'Knotenfehler sind fehlende oder unvollständige Antworten, keine Fehler von Diensten.',
   'balancer.errors.services': 'Dienstfehler anzeigen',
   'balancer.failed': 'Gescheitert',
   'balancer.failed.none': 'Zuletzt ging nichts schief',

@@ -3,13 +3,13 @@ import type { Text } from '../text'
 
 export const exporting = {
   'export.all': 'Alles',
-  'export.empty': 'Nichts ist definiert',
+  'export.empty': 'Keine Definitionen',
   'export.fold': 'Einklappen',
   'export.help': 'Definitionen als Dateien: in fester Reihenfolge, ohne Vorgaben, Geheimnisse als Verweise. Der Plan eines Exports zeigt keine Änderung.',
   'export.save': 'Als Datei speichern',
   'export.saved': 'Gespeichert: {where}',
   'export.single': 'Auswählen…',
   'export.size': { one: '{n} Zeile', other: '{n} Zeilen' },
-  'export.what': 'Was',
+  'export.what': 'Inhalt',
   'place.export': 'Export',
 } satisfies Record<keyof typeof en, Text>

@@ -12,7 +12,7 @@ export const balancer = {
   'balancer.ejected.help': 'How often the node was temporarily ejected for failed or slow responses',
   'balancer.ended': 'finished in {took} with {status}',
   'balancer.errors': 'Node errors',
-  'balancer.errors.help': 'Node errors are requests for which a node returned no complete response. Error responses from services are not counted.',
+  'balancer.errors.help': 'Node errors count missing or incomplete responses, not errors that services return.',
   'balancer.errors.services': 'Show service errors',
   'balancer.failed': 'Failed or slow',
   'balancer.failed.none': 'No recent failed or slow requests',

@@ -50,8 +50,6 @@ export const frame = {
   'shell.definitions': 'Definitions',
   'shell.down': 'Unreachable',
   'shell.expiresSoon': 'Your session expires soon.',
-  'shell.failing': '{share}% of requests failing',
-  'shell.failing.help': '{failed} of {n} requests failed in the last minute.',
   'shell.find': 'Search',
   'shell.language': 'Language',
   'shell.lastKnown': 'Showing the last known state.',
