@@ -1,6 +1,12 @@
 // Every kind of definition by its schema alone: forms, lists, what is safe about them, keys and palette.
 import assert from 'node:assert/strict'
 
+/** Opens a fold of the form, unless it is open. */
+export async function unfold(page, title) {
+  const summary = page.locator('.fields-fold > summary', { hasText: title }).first()
+  if (!await summary.evaluate((one) => one.parentElement.open)) await summary.click()
+}
+
 export default async function definitions(kit) {
   const { page, step, look, at, api, button, field, heading } = kit
   await step('every kind has its list and its empty form', async () => {
@@ -8,7 +14,7 @@ export default async function definitions(kit) {
     assert.ok(kinds.length >= 5)
     for (const kind of kinds) {
       await at(`/d/${kind.name}`)
-      await heading(kind.title)
+      await page.locator('.head').getByText(kind.help, { exact: true }).waitFor()
       if (kind.name === 'service') continue // it begins with its code: see nodeui
       await at(`/new/${kind.name}`)
       await page.getByText('Review and save').waitFor()
@@ -21,6 +27,7 @@ export default async function definitions(kit) {
     await at('/new/outgoing')
     await page.getByLabel('Name', { exact: true }).first().fill('e2e.partner')
     await field('/url').fill('nope')
+    await unfold(page, 'Circuit breaker')
     await field('/breaker/failures').fill('7')
     await button('Review and save').click()
     await page.getByText('The server found 1 validation error').waitFor()
@@ -37,6 +44,8 @@ export default async function definitions(kit) {
     await heading('e2e.partner')
     const { body } = await api('definitions/outgoing/e2e.partner')
     assert.deepEqual(body.spec, { url: 'http://127.0.0.1:9/x', breaker: { failures: 7 } })
+    await page.getByRole('tab', { name: 'Form' }).click()
+    await unfold(page, 'Advanced')
     await look('form')
   })
   await step('an unsaved edit survives a reload', async () => {

@@ -84,7 +84,7 @@ export default async function kinds(kit) {
     await page.getByText('4 of 13').waitFor()
     await page.getByLabel('Select all').click()
     await look('list-filter')
-    await button('Bulk actions ▾').click()
+    await button('Actions ▾').click()
     await page.getByRole('menuitem', { name: 'Disable' }).click()
     await page.getByText('This changes 4 of 4').waitFor()
     await page.getByRole('dialog').getByRole('button', { name: 'Show CLI command' }).click()
@@ -119,7 +119,7 @@ export default async function kinds(kit) {
   await step('a field of many is set, and the view is saved as CSV', async () => {
     await page.getByLabel('Filter Mode').selectOption('')
     await page.getByLabel('Select all').click()
-    await button('Bulk actions ▾').click()
+    await button('Actions ▾').click()
     await page.getByRole('menuitem', { name: 'Set a field…' }).click()
     const dialog = page.getByRole('dialog')
     await dialog.getByRole('combobox', { name: 'Field' }).or(dialog.getByLabel('Field')).first().click()

@@ -2,6 +2,7 @@
 // commands, links, keys.
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { unfold } from './definitions.mjs'
 
 export default async function safety(kit) {
   const { page, up, node, step, look, at, api, app, button, field, heading } = kit
@@ -13,6 +14,10 @@ export default async function safety(kit) {
   const notice = (text) => page.locator('.notices .box', { hasText: text })
   const make = (name, spec = { url: 'http://127.0.0.1:9/a' }) => api('definitions/outgoing', { method: 'POST', body: { name, spec } })
   const spec = async (name) => (await api(`definitions/outgoing/${name}`)).body.spec
+  const edit = async () => {
+    await at('/d/outgoing/s.undo?tab=form')
+    await unfold(page, 'Advanced')
+  }
   const reviewAndSave = async () => {
     await button('Review and save').click()
     await page.getByText('Ready to save').waitFor()
@@ -21,7 +26,7 @@ export default async function safety(kit) {
 
   await step('a save is taken back by one click, a delete too', async () => {
     await make('s.undo')
-    await at('/d/outgoing/s.undo')
+    await edit()
     await field('/timeout').fill('9s')
     await reviewAndSave()
     await notice('Saved as revision').getByRole('button', { name: 'Undo' }).click()
@@ -30,14 +35,14 @@ export default async function safety(kit) {
     await page.waitForFunction(() => document.querySelector('[id="f/timeout"]').value === '')
     await button('Delete').click()
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
-    await heading('Outgoing')
+    await heading('Connections')
     await page.locator('h1').click()
     await page.keyboard.press('Control+z')
     await heading('s.undo')
     assert.deepEqual(await spec('s.undo'), { url: 'http://127.0.0.1:9/a' })
   })
   await step('an undo never takes away what somebody else changed since', async () => {
-    await at('/d/outgoing/s.undo')
+    await edit()
     await field('/timeout').fill('8s')
     await reviewAndSave()
     await notice('Saved as revision').last().waitFor()
@@ -48,7 +53,7 @@ export default async function safety(kit) {
     assert.deepEqual(await spec('s.undo'), { url: 'http://127.0.0.1:9/a', timeout: '8s', retries: 7 })
   })
   await step('while one edits, it is told at once who changed it', async () => {
-    await at('/d/outgoing/s.undo')
+    await edit()
     await field('/timeout').fill('3s')
     const now = (await api('definitions/outgoing/s.undo')).body
     await api('definitions/outgoing/s.undo', { method: 'PUT', headers: { 'If-Match': `"${now.version}"` }, body: { spec: { ...now.spec, retries: 1 }, reason: 'as agreed' } })
@@ -61,8 +66,9 @@ export default async function safety(kit) {
     assert.deepEqual(await spec('s.undo'), { url: 'http://127.0.0.1:9/a', timeout: '3s', retries: 1 })
   })
   await step('the command of a change, copied, does the same in a shell', async () => {
-    await at('/d/outgoing/s.undo')
+    await edit()
     await field('/description').fill("it's $HOME `x` \"y\"\nline two")
+    await unfold(page, 'Circuit breaker')
     await field('/breaker/failures').fill('4')
     await button('Review and save').click()
     await page.getByText('Ready to save').waitFor()
@@ -79,7 +85,7 @@ export default async function safety(kit) {
     assert.deepEqual(await spec('s.undo'), { url: 'http://127.0.0.1:9/a', timeout: '3s', retries: 1, breaker: { failures: 4 }, description: "it's $HOME `x` \"y\"\nline two" })
   })
   await step('a draft outlives a sign-out, and the delete by somebody else', async () => {
-    await at('/d/outgoing/s.undo')
+    await edit()
     await field('/timeout').fill('5s')
     const out = await app(`clusters/${kit.id}/sign-out`, { method: 'POST', body: {} })
     assert.equal(out.status, 200)
@@ -128,7 +134,7 @@ export default async function safety(kit) {
     await page.getByRole('option', { name: 'signalbox.echo' }).click()
     await page.locator('[data-pointer="/security"]').getByRole('button', { name: 'Add' }).click()
     await page.getByRole('link', { name: 'Create new: security' }).click()
-    await heading('New: Security')
+    await heading('New: Credential')
     await page.getByLabel('Name', { exact: true }).first().fill('s.key')
     await field('/type').click()
     await page.getByRole('option', { name: 'apikey' }).click()
@@ -167,7 +173,7 @@ export default async function safety(kit) {
     await page.keyboard.press('Enter')
     await page.getByRole('dialog').getByText('Deletion takes effect on all nodes immediately').waitFor()
     await page.getByRole('dialog').getByRole('button', { name: 'Delete' }).click()
-    await heading('Channel')
+    await heading('Channels')
     assert.equal((await api('definitions/channel/s.channel')).status, 404)
   })
 }

@@ -114,6 +114,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
           <CopyCommand cluster={cluster} words={['get', ...at, '-o', 'yaml']} />
           {scope && sees(cluster, 'operator') && <Button variant="default" component="a" href={messagesAt(cluster.id, { [scope]: definition.name })}>{t('messages.button')}</Button>}
           {pings && <Button variant="default" loading={ping.isPending} onClick={() => ping.mutate()}>{t('ping.now')}</Button>}
+          {kind.name === 'job' && <Button variant="default" component="a" href={href(['c', cluster.id, 'jobs', definition.name])}>{t('objects.openJob')}</Button>}
           {kind.name === 'notifier' && <TestNotifier cluster={cluster} name={definition.name} />}
           {others && <Button variant="default" component="a" href={toOther}>{t('drift.copyThis')}</Button>}
           {writes && (

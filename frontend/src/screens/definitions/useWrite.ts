@@ -23,6 +23,7 @@ interface Write {
 export function useWrite({ cluster, kind, stored, errand, edit, spec, onDone, onRefused }: Write) {
   const queries = useQueryClient()
   const list = href(['c', cluster.id, 'd', kind.name])
+  const pageOf = (name: string) => href(kind.name === 'job' ? ['c', cluster.id, 'jobs', name] : ['c', cluster.id, 'd', kind.name, name])
   const tell = (written: Written) => {
     const trouble = written.problems?.find((one) => one.name === written.name)
     if (trouble) notify(t('save.notInForce', { why: trouble.reason }), true)
@@ -31,7 +32,7 @@ export function useWrite({ cluster, kind, stored, errand, edit, spec, onDone, on
     const done: Done = stored
       ? { op: 'update', kind: kind.name, name: written.name, version: written.version, before: edit.base }
       : { op: 'create', kind: kind.name, name: written.name, version: written.version }
-    offerUndo(queries, cluster, t('save.done', { revision: written.revision }), [done], () => { if (!stored && location.hash.endsWith(`/${kind.name}/${encodeURIComponent(written.name)}`)) go(list) })
+    offerUndo(queries, cluster, t('save.done', { revision: written.revision }), [done], () => { if (!stored && location.hash.split('?')[0] === pageOf(written.name)) go(list) })
   }
   return useMutation({
     mutationFn: (reason: string) => save(cluster, { kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason }),
@@ -42,7 +43,7 @@ export function useWrite({ cluster, kind, stored, errand, edit, spec, onDone, on
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       tell(written)
       if (errand && !stored) finish(errand, written.name)
-      else if (!stored) go(href(['c', cluster.id, 'd', kind.name, written.name]))
+      else if (!stored) go(pageOf(written.name))
     },
     onError: onRefused,
   })

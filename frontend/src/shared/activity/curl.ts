@@ -27,15 +27,21 @@ export interface SecuritySpec {
   prefix?: string
 }
 
-type Option = readonly [flag: string, value: string]
+/** A flag and its value, which can end with a shell variable that the user sets. */
+type Option = readonly [flag: string, value: string, variable?: string]
+
+function line([flag, value, variable]: Option): string {
+  if (variable === undefined) return `${flag} ${quote(value)}`
+  return `${flag} ` + (/^[\w :=@.-]*$/.test(value) ? `"${value}$${variable}"` : `${quote(value)}"$${variable}"`)
+}
 
 const text = (value: unknown): string => (typeof value === 'object' ? writeJSON(value) : shown(value))
 /** A list becomes one pair per item. */
 const pairsOf = (value: unknown): [string, unknown][] => Object.entries(isObject(value) ? value : {}).flatMap(([name, one]) => [one].flat().map((item): [string, unknown] => [name, item]))
 const encoded = (value: unknown): string => pairsOf(value).map(([name, one]) => `${encodeURIComponent(name)}=${encodeURIComponent(text(one))}`).join('&')
 
-/** `input` is the JSON Schema of the service's input. Credentials and files appear as placeholders in capitals. */
-export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec): string {
+/** `input` is the JSON Schema of the service's input. `variables` stand for credentials and files. */
+export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec): { command: string; variables: string[] } {
   const { method: declared = 'GET', body = 'auto' } = channel
   const example = exampleOf(input)
   const merges = channel.params !== 'separate' && ['auto', 'json', 'xml', 'form', 'none'].includes(body) && isObject(example)
@@ -44,7 +50,8 @@ export function curlOf(base: string, channel: ChannelSpec, input: unknown, secur
   const bodiless = body === 'none' || (['GET', 'DELETE'].includes(method) && (example === undefined || (merges && !pairsOf(rest).some(([, one]) => isObject(one)))))
   const query = bodiless && merges ? encoded(rest) : ''
   const first = ['curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
-  return [first, ...credentials(security), ...(bodiless ? [] : content(channel, rest))].map((words) => words.map(quote).join(' ')).join(' \\\n  ')
+  const options = [...credentials(security), ...(bodiless ? [] : content(channel, rest))]
+  return { command: [first.map(quote).join(' '), ...options.map(line)].join(' \\\n  '), variables: [...new Set(options.flatMap(([, , variable]) => variable ?? []))] }
 }
 
 /** Fills the path parameters. `rest` is the part of the input that they do not provide. */
@@ -62,10 +69,10 @@ function fillPath(pattern: string, example: unknown, merges: boolean): { path: s
 
 function credentials(security: SecuritySpec | undefined): Option[] {
   switch (security && (security.type ?? 'basic')) {
-    case 'basic': return [['-u', `${security?.username ?? 'USER'}:PASSWORD`]]
-    case 'apikey': return [['-H', `${security?.header ?? 'X-API-Key'}: ${`${security?.prefix?.trim() ?? ''} API_KEY`.trim()}`]]
-    case 'jwt': return [['-H', 'Authorization: Bearer TOKEN']]
-    case 'certificate': return [['--cert', 'CERT_FILE'], ['--key', 'KEY_FILE']]
+    case 'basic': return [['-u', `${security?.username ?? ''}:`, 'PASSWORD']]
+    case 'apikey': return [['-H', `${security?.header ?? 'X-API-Key'}: ${`${security?.prefix?.trim() ?? ''} `.trimStart()}`, 'API_KEY']]
+    case 'jwt': return [['-H', 'Authorization: Bearer ', 'TOKEN']]
+    case 'certificate': return [['--cert', '', 'CERT_FILE'], ['--key', '', 'KEY_FILE']]
     default: return []
   }
 }
@@ -77,9 +84,9 @@ const fileTypes: Readonly<Record<string, string>> = {
 function content({ body = 'auto', multipart }: ChannelSpec, value: unknown): Option[] {
   const raw = (type: string, data: string): Option[] => [['-H', `Content-Type: ${type}`], ['--data-raw', data]]
   const fileType = fileTypes[body]
-  if (fileType) return [['-H', `Content-Type: ${fileType}`], ['--data-binary', '@' + file]]
+  if (fileType) return [['-H', `Content-Type: ${fileType}`], ['--data-binary', '@', 'FILE']]
   if (multipart && pairsOf(value).some(([, one]) => one === file)) {
-    return pairsOf(value).map(([name, one]) => (one === file ? ['-F', `${name}=@${file}`] : ['--form-string', `${name}=${text(one)}`]))
+    return pairsOf(value).map(([name, one]) => (one === file ? ['-F', `${name}=@`, 'FILE'] : ['--form-string', `${name}=${text(one)}`]))
   }
   const rows: unknown[] = [value ?? {}].flat()
   switch (body) {
@@ -99,6 +106,6 @@ function xmlOf(value: unknown): string {
 
 function csvOf(rows: readonly unknown[]): string {
   const records = rows.map((row) => (isObject(row) && Object.keys(row).length > 0 ? row : { name: 'text' }))
-  const line = (cells: unknown[]) => cells.map(text).map((cell) => (/[",\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')
-  return [line(Object.keys(records[0] ?? {})), ...records.map((row) => line(Object.values(row)))].join('\n')
+  const record = (cells: unknown[]) => cells.map(text).map((cell) => (/[",\r\n]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell)).join(',')
+  return [record(Object.keys(records[0] ?? {})), ...records.map((row) => record(Object.values(row)))].join('\n')
 }

@@ -55,3 +55,25 @@ it('a text with offers takes others as well', async () => {
   await type('/zone', 'Mars/Olympus')
   expect(held.spec).toEqual({ zone: 'Mars/Olympus' })
 })
+
+it('a choice among fields sets only one of them, and restores a value when it is chosen again', async () => {
+  const option = { 'type': 'string', 'x-one-of': 'Schedule' }
+  const { held, box, input, type } = await form({ cron: option, interval: option }, { interval: '5m' })
+  const choose = (name: string) => act(async () => box.querySelector<HTMLElement>(`input[value="${name}"]`)?.click())
+  expect(input('/cron')).toBeNull()
+  await choose('cron')
+  await type('/cron', '@daily')
+  expect(held.spec).toEqual({ cron: '@daily' })
+  await choose('interval')
+  expect(held.spec).toEqual({ interval: '5m' })
+  await type('/interval', '')
+  expect(input('/interval')).not.toBeNull()
+})
+
+it('a choice that no longer applies hides no field', async () => {
+  const properties = { type: { type: 'string' }, driver: { 'type': 'string', 'x-when': { field: 'type', in: ['sql'] } }, host: { 'type': 'string', 'x-show': { field: 'driver', in: ['sqlite'], not: true } } }
+  const { input, type } = await form(properties, { type: 'sql', driver: 'sqlite' })
+  expect(input('/host')).toBeNull()
+  await type('/type', 'amqp')
+  expect(input('/host')).not.toBeNull()
+})
