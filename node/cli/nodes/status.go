@@ -20,12 +20,16 @@ func newStatus(a *app) *cobra.Command {
 of the database, the scheduler leader, channel traffic on all nodes in the last
 minute, and the most recent change and backup.
 
+The health is ok, warning or critical, followed by the findings of the alert
+rules. It does not affect the exit code.
+
 It also lists the progress of files that are processed in batches, every remote
 system (partner) that is down, and every definition that a node could not apply,
 with the reason.`,
 		Example: `  signalbox status
   signalbox status --dir /var/lib/signalbox
-  signalbox status -o json | jq .level`,
+  signalbox status -o json | jq .level
+  signalbox status -o json | jq .health.state`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			s, err := c.Status(ctx)
@@ -79,6 +83,7 @@ func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProble
 	for _, w := range s.Warnings {
 		o.Facts([2]string{"warning ", w})
 	}
+	healthTable(o, s.Health)
 	if len(problems) == 0 {
 		return
 	}

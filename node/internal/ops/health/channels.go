@@ -57,15 +57,11 @@ func (e *evaluation) observeChannels() {
 			continue
 		}
 		o, down := e.channelDown(name, all)
-		switch {
-		case !down:
-			e.observeSilence(name, spec, all)
-		case e.explains(spec, o):
-			e.skip(api.ConditionChannelDown, api.ConditionChannelSilent)
-		default:
+		if down {
+			o.explained = e.explains(spec, o)
 			e.add(o)
-			e.skip(api.ConditionChannelSilent)
 		}
+		e.observeSilence(name, spec, all, down && !o.minor)
 		if backlog := e.backlogOf(name); backlog > 0 {
 			o := observe(api.ConditionBacklog, "channel", name, fmt.Sprintf("Channel %s has a backlog of %s.", name, plural(int64(backlog), "message")))
 			o.Value = backlog
@@ -121,7 +117,7 @@ func (e *evaluation) explains(spec *odb.ChannelSpec, o observation) bool {
 }
 
 // observeSilence also checks the arrivals on each node, because nodes share them with a delay.
-func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []consumer.Observation) {
+func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []consumer.Observation, down bool) {
 	var since, lastMessage time.Time
 	for _, c := range all {
 		since, lastMessage = latest(since, c.SilentSince), latest(lastMessage, c.LastMessage)
@@ -131,7 +127,7 @@ func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []co
 	}
 	o := observe(api.ConditionChannelSilent, "channel", name, fmt.Sprintf("Channel %s has received no message since %s, but expects one every %s.",
 		name, since.UTC().Format(time.RFC3339), spec.ExpectEvery))
-	o.Since = since.Add(spec.ExpectEvery.Std())
+	o.Since, o.explained = since.Add(spec.ExpectEvery.Std()), down
 	e.add(o)
 }
 

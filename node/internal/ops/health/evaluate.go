@@ -21,6 +21,7 @@ type evaluation struct {
 	snap    *odb.Snapshot
 	rules   ruleSet
 	now     time.Time
+	before  memory
 
 	hasService func(name string) bool // including compiled ones, which have no definition
 
@@ -58,9 +59,9 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	if len(coverage.Missing) > 0 {
 		e.skip(api.ConditionUnresolved)
 	}
-	e.now = m.cfg.Now()
+	e.now, e.before = m.cfg.Now(), newestMemory(previous, e.nodes)
 	e.run()
-	health, remembered := e.conclude(newestMemory(previous, e.nodes))
+	health, remembered := e.conclude()
 	return &result{health: health, memory: remembered, revision: snap.Revision(), at: time.Now()}
 }
 
@@ -88,8 +89,12 @@ func (e *evaluation) add(o observation) {
 		o.Detail = strings.ToValidUTF8(o.Detail[:maxDetailLen], "") + "…"
 	}
 	for _, r := range e.rules[o.Condition] {
-		if o.violates(r) {
-			e.findings = append(e.findings, o.under(r))
+		if !o.violates(r) {
+			continue
+		}
+		// An effect remains if it predates its cause, because omitting it would announce a recovery.
+		if f := o.under(r); !o.explained || e.before.isEstablished(f, e.now) {
+			e.findings = append(e.findings, f)
 			e.held[[3]string{o.Condition, o.Kind, o.Name}] = true
 		}
 	}
@@ -109,8 +114,8 @@ func (e *evaluation) skip(conditions ...string) {
 }
 
 // conclude dates and sorts the findings, and returns what the next evaluation needs to remember.
-func (e *evaluation) conclude(before memory) (api.ClusterHealth, memory) {
-	after := before.date(e.findings, e.unchecked, e.now)
+func (e *evaluation) conclude() (api.ClusterHealth, memory) {
+	after := e.before.date(e.findings, e.unchecked, e.now)
 	rank := map[string]int{}
 	for i, r := range builtIn() {
 		rank[r.Condition] = i
@@ -121,7 +126,7 @@ func (e *evaluation) conclude(before memory) (api.ClusterHealth, memory) {
 			cmp.Compare(rank[a.Condition], rank[b.Condition]), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Rule, b.Rule),
 		)
 	})
-	after.enter(before, e.findings, e.now)
+	after.enter(e.before, e.findings, e.now)
 	return api.ClusterHealth{
 		State: after.State, Since: after.StateSince, Findings: append([]api.Finding{}, e.findings...), Unchecked: slices.Sorted(maps.Keys(e.unchecked)),
 	}, after

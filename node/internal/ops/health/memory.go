@@ -47,6 +47,12 @@ func newestMemory(own *result, nodes []nodeReport) memory {
 	return newest
 }
 
+// isEstablished reports whether a finding has held long enough to have fired an alert.
+func (m memory) isEstablished(f api.Finding, now time.Time) bool {
+	since, known := m.Since[memoryKey(f)]
+	return known && now.Sub(since).Seconds() >= max(f.ForSeconds, startGrace.Seconds())
+}
+
 // date sets the start of each finding: the remembered one, else that of its source, else now.
 // The returned memory also retains the findings that could not be checked.
 func (m memory) date(findings []api.Finding, unchecked map[string]bool, now time.Time) memory {

@@ -26,7 +26,7 @@ type problem struct {
 
 // ownProblems returns the problems of this node that no other observation covers.
 func (m *Monitor) ownProblems(snap *odb.Snapshot) (all []problem) {
-	var missing []odb.Problem
+	missing := false
 	for _, part := range m.cfg.Parts() {
 		source, ok := part.(interface{ Problems() []odb.Problem })
 		if !ok {
@@ -34,13 +34,16 @@ func (m *Monitor) ownProblems(snap *odb.Snapshot) (all []problem) {
 		}
 		for _, p := range source.Problems() {
 			if p.Kind == "outgoing" && strings.Contains(p.Reason, "but code uses it") {
-				missing = append(missing, p)
+				missing = true
 			} else if classified, ok := m.classify(part, p); ok {
 				all = append(all, classified)
 			}
 		}
 	}
-	return append(all, m.affectedServices(snap, missing)...)
+	if missing {
+		all = append(all, m.missingConnections(snap)...)
+	}
+	return all
 }
 
 func (m *Monitor) classify(part any, p odb.Problem) (problem, bool) {
@@ -69,21 +72,12 @@ func (m *Monitor) classify(part any, p odb.Problem) (problem, bool) {
 	return problem{condition, p}, true
 }
 
-// affectedServices turns the problems of missing connections into problems of the services that use them.
-func (m *Monitor) affectedServices(snap *odb.Snapshot, missing []odb.Problem) (all []problem) {
-	if len(missing) == 0 {
-		return nil
-	}
-	reasons := map[string]string{}
-	for _, p := range missing {
-		reasons[p.Name] = p.Reason
-	}
+// missingConnections reports the services whose code names a connection that they cannot use.
+func (m *Monitor) missingConnections(snap *odb.Snapshot) (all []problem) {
 	for _, s := range m.cfg.Services.List() {
 		uses, _ := m.cfg.Services.Uses(s.Name)
 		for _, u := range outgoing.Resolve(snap, s.Spec, uses) {
-			// A connection of the wrong type affects only the uses that its problem names.
-			if !s.Settings.Disabled && strings.Contains(reasons[u.Name], "(conn."+u.Kind) {
-				reason := fmt.Sprintf("%s (conn.%s)", u.Name, u.Kind)
+			if reason := m.cfg.Outgoings.CheckUse(snap, u); reason != "" && !s.Settings.Disabled {
 				all = append(all, problem{api.ConditionConnectionMissing, odb.Problem{Kind: "service", Name: s.Name, Reason: reason}})
 			}
 		}
@@ -103,15 +97,12 @@ func (e *evaluation) observeProblems() {
 		}
 	}
 	for p, m := range all {
-		if e.odbDown && (p.Condition == api.ConditionRedis || p.Condition == api.ConditionChannelDown) {
-			e.skip(p.Condition)
-			continue
-		}
 		o := observe(p.Condition, p.Kind, p.Name, "")
 		o.always, o.Detail = true, strings.Join(m.reasons, "; ")
+		o.explained = e.odbDown && (p.Condition == api.ConditionRedis || p.Condition == api.ConditionChannelDown)
 		switch p.Condition {
 		case api.ConditionConnectionMissing:
-			o.Message, o.Detail = fmt.Sprintf("Service %s uses a connection that is not defined or has another type: %s.", p.Name, strings.Join(m.reasons, ", ")), ""
+			o.Message = fmt.Sprintf("Service %s cannot use a connection that its code names.", p.Name)
 		case api.ConditionRedis:
 			o.Message, o.minor = fmt.Sprintf("Redis has a problem%s.", e.onNodes(m.nodes)), true
 		case api.ConditionDisk:

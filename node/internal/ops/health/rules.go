@@ -86,8 +86,9 @@ func (s ruleSet) reports(o observation) bool {
 type observation struct {
 	api.Finding // without the fields that a rule sets; Since is zero if the source has no time
 
-	always bool // it holds regardless of the threshold
-	minor  bool // it is at most a warning
+	always    bool // it holds regardless of the threshold
+	minor     bool // it is at most a warning
+	explained bool // another finding is its cause
 	// crossed returns when the value reached a threshold. It replaces Since for values that follow the clock.
 	crossed func(threshold float64) time.Time
 }

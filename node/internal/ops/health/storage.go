@@ -68,12 +68,9 @@ func (e *evaluation) observeRedis() {
 	if part == nil {
 		return
 	}
-	if e.odbDown && part.Kind == "embedded" { // it needs a lease
-		e.skip(api.ConditionRedis)
-		return
-	}
 	o := observe(api.ConditionRedis, kindCluster, e.cluster, fmt.Sprintf("Redis is unavailable%s.", e.onNodes(nodes)))
 	o.Since, o.Detail = part.Since, part.Error
+	o.explained = e.odbDown && part.Kind == "embedded" // it needs a lease
 	e.add(o)
 }
 

@@ -1,0 +1,52 @@
+package nodes
+
+import (
+	"strings"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/cli/screen"
+)
+
+// healthTable prints the state and the findings. A node of an earlier release reports none.
+func healthTable(o *screen.Screen, h *client.ClusterHealth) {
+	if h == nil {
+		return
+	}
+	text := h.State
+	if !h.Since.IsZero() {
+		text += " since " + screen.LocalTime(h.Since)
+	}
+	if len(h.Unchecked) > 0 {
+		text += "; not fully checked: " + strings.Join(h.Unchecked, ", ")
+	}
+	o.Columns([][]screen.Cell{{screen.Styled(screen.Dim, "health  "), screen.Styled(healthStyle(h.State), text)}})
+	if len(h.Findings) == 0 {
+		return
+	}
+	var rows [][]screen.Cell
+	for _, f := range h.Findings {
+		rows = append(rows, screen.Row(screen.Styled(healthStyle(f.Severity), f.Severity), f.Rule, screen.LocalTime(f.Since), findingText(f)))
+	}
+	o.Line("")
+	o.Table([]string{"SEVERITY", "RULE", "SINCE", "FINDING"}, rows)
+	if h.Omitted > 0 {
+		o.Line("and %d more", h.Omitted)
+	}
+}
+
+func findingText(f client.Finding) string {
+	if f.Detail == "" {
+		return f.Message
+	}
+	return strings.TrimSuffix(f.Message, ".") + ": " + f.Detail
+}
+
+func healthStyle(state string) screen.Style {
+	switch state {
+	case client.HealthOK:
+		return screen.Green
+	case client.HealthCritical:
+		return screen.Red
+	}
+	return screen.Yellow
+}

@@ -1,0 +1,81 @@
+package health_test
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/nodetest"
+)
+
+func fileChannel(more string) string {
+	return `
+- {kind: outgoing, name: inbox, spec: {type: folder, folder: {root: inbox}}}
+- {kind: channel, name: files, spec: {transport: file, connection: inbox, service: work, attempts: 1, file: {pattern: "*.json", settle: 0s, every: 20ms}` + more + "}}\n"
+}
+
+func TestFailedFile(t *testing.T) {
+	for name, settings := range map[string]string{
+		"in the message log":        "",
+		"only in the failed folder": "- {kind: monitoring, name: default, spec: {messages: {keep: none}}}\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			n := start(t, nodetest.Options{})
+			n.Deploy("work", services)
+			n.Apply(fileChannel("") + settings)
+			writeFile(t, filepath.Join(n.Dir, datadir.Files, "inbox", "order.json"), `{"fail":true}`)
+			if f := expect(t, n, client.HealthWarning, "unresolved service/work").Findings[0]; f.Value != 1 {
+				t.Errorf("one file counts as %+v", f)
+			}
+		})
+	}
+}
+
+func TestSilentChannel(t *testing.T) {
+	n := start(t, nodetest.Options{})
+	n.Deploy("work", services)
+	n.Apply(fileChannel(", expect_every: 1s"))
+	expect(t, n, client.HealthWarning, "channel-silent channel/files")
+	n.Apply(fileChannel(", expect_every: 1h"))
+	expect(t, n, client.HealthOK)
+}
+
+func TestChannelDown(t *testing.T) {
+	n := start(t, nodetest.Options{})
+	n.Deploy("work", services)
+	blocker := filepath.Join(n.Dir, datadir.Files, "inbox", "orders")
+	writeFile(t, blocker, "a file where the channel expects its folder")
+	n.Apply(strings.Replace(fileChannel(""), "file: {", "file: {folder: orders, ", 1))
+	if f := expect(t, n, client.HealthCritical, "channel-down channel/files").Findings[0]; f.Detail == "" {
+		t.Errorf("the finding has no cause: %+v", f)
+	}
+	if err := os.Remove(blocker); err != nil {
+		t.Fatal(err)
+	}
+	writeFile(t, filepath.Join(blocker, "order.json"), `{}`)
+	expect(t, n, client.HealthOK)
+}
+
+func TestBacklogAndDeadLetters(t *testing.T) {
+	n := start(t, nodetest.Options{})
+	n.Deploy("work", services+`export const fill = service({ name: "fill", handle(ctx) { for (let i = 0; i < 4; i++) ctx.publish("orders", { fail: true }); return {}; } });`)
+	subscription := func(more string) string {
+		return "- {kind: channel, name: orders, spec: {transport: topic, topic: {name: orders}, service: work, attempts: 1" + more + "}}\n"
+	}
+	n.Apply(subscription(", enabled: false") + `
+- {kind: channel, name: fill, spec: {path: /fill, method: POST, service: fill}}
+- {kind: alert, name: backlog, spec: {condition: backlog, threshold: 4}}`)
+	post(t, n, 1, "/fill", `{}`, http.StatusOK)
+	expectValue(t, n, "backlog", 4)
+	expect(t, n, client.HealthWarning, "backlog channel/orders")
+
+	n.Apply(subscription(""))
+	expectValue(t, n, "unresolved", 4)
+	expect(t, n, client.HealthWarning, "unresolved service/work")
+	discardAll(t, n)
+	expect(t, n, client.HealthOK)
+}
