@@ -46,11 +46,16 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.getByText('The cluster is fully connected: 3 nodes').waitFor()
     await page.locator('.way-label', { hasText: 'ms' }).nth(2).waitFor()
     for (const name of names) await page.locator(`.node-card[data-node="${name}"][data-state="up"]`).waitFor()
+    for (const name of names) {
+      assert.match(await card(name).innerText(), /CPU\s+\d+ %\s+Memory\s+[\d.]+ \w+\s+Disk\s+\d+ %\s+Requests\/s\s+[\d.]+/)
+      assert.deepEqual(await card(name).evaluate((one) => [one, ...one.children].filter((row) => row.scrollWidth > row.clientWidth).map((row) => row.textContent)), [])
+    }
+    await card(names[0]).getByText('server, balancer, scheduler').waitFor()
     await look('nodes-picture')
   })
   await step('the nodes keep the ODB: what they promise, and how each one is', async () => {
     await page.getByRole('link', { name: '3 nodes store the configuration. The cluster tolerates one more failure.' }).click()
-    await heading('ODB')
+    await heading('Database')
     await page.getByRole('row', { name: / voter leader / }).waitFor()
     assert.equal(await page.getByRole('row', { name: / voter in sync now/ }).count(), 2)
     await look('nodes-odb')
@@ -78,11 +83,14 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await progress.getByText('1 request still in flight').waitFor()
     await page.getByRole('tab', { name: 'Topology' }).click()
     await page.locator(`.node-card[data-node="${first}"][data-rotation="draining"]`).waitFor()
+    await card(first).getByText('draining', { exact: true }).waitFor()
     await look('nodes-draining')
     await page.reload()
     await progress.getByText('1 request still in flight').waitFor()
     await slow.end()
     await progress.getByText('No requests in flight').waitFor()
+    await card(first).getByText('drained', { exact: true }).waitFor()
+    await page.locator(`.node-card[data-node="${first}"][data-health="warning"]`).waitFor()
     await progress.getByRole('button', { name: /Bring online/ }).click()
     await progress.waitFor({ state: 'detached' })
     await until(async () => (await nodeOf(first)).ready, 'it takes requests')
@@ -103,6 +111,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.getByText('Certificate expires').waitFor()
     await page.getByRole('heading', { name: 'Links' }).waitFor()
     await page.getByRole('cell', { name: second }).waitFor()
+    await page.locator('.figure', { hasText: 'Disk' }).getByText(/ free$/).waitFor()
     await look('node')
   })
   await step('a node that hangs is unknown, with since when; killed, it is started again and returns', async () => {
@@ -132,6 +141,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       await page.getByRole('row', { name: new RegExp(`${second}.*unknown for`) }).waitFor()
       await at(`/nodes/node/${second}`)
       await page.getByText('Node status is unavailable').waitFor()
+      await page.locator('.findings [data-condition="node_down"]').waitFor()
       await look('node-unknown')
     } finally {
       process.kill(voter.pid, 'SIGCONT')

@@ -1,8 +1,8 @@
 package health_test
 
 import (
+	"encoding/json"
 	"net/http"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -46,17 +46,14 @@ func TestSilentChannel(t *testing.T) {
 
 func TestChannelDown(t *testing.T) {
 	n := start(t, nodetest.Options{})
-	n.Deploy("work", services)
-	blocker := filepath.Join(n.Dir, datadir.Files, "inbox", "orders")
-	writeFile(t, blocker, "a file where the channel expects its folder")
-	n.Apply(strings.Replace(fileChannel(""), "file: {", "file: {folder: orders, ", 1))
-	if f := expect(t, n, client.HealthCritical, "channel-down channel/files").Findings[0]; f.Detail == "" {
-		t.Errorf("the finding has no cause: %+v", f)
+	n.Deploy("work", services+`export const create = service({ name: "create", handle(ctx) { ctx.conn.sql("db").exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)"); } });`)
+	n.Apply(`
+- {kind: outgoing, name: db, spec: {type: sql, driver: sqlite, database: shop.db}}
+- {kind: channel, name: rows, spec: {transport: sql, connection: db, service: work, sql: {table: orders, cursor: [id]}}}`)
+	if f := expect(t, n, client.HealthCritical, "channel-down channel/rows").Findings[0]; !strings.Contains(f.Detail, "orders") {
+		t.Errorf("the finding does not name the missing table: %+v", f)
 	}
-	if err := os.Remove(blocker); err != nil {
-		t.Fatal(err)
-	}
-	writeFile(t, filepath.Join(blocker, "order.json"), `{}`)
+	must[client.Answer](t)(n.API.Invoke(t.Context(), "create", json.RawMessage(`{}`), ""))
 	expect(t, n, client.HealthOK)
 }
 

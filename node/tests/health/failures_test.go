@@ -48,7 +48,7 @@ func TestFailingService(t *testing.T) {
 func TestChannelFailuresWithoutAFailedService(t *testing.T) {
 	n := start(t, nodetest.Options{})
 	n.Deploy("work", `import { service } from "@signalbox/sdk";
-export const work = service({ name: "work", handle(ctx) { ctx.response.status = 503; return {}; } });`)
+export const work = service({ name: "work", handle(ctx) { ctx.respond({ status: 503 }); return {}; } });`)
 	n.Apply(workChannel + "---\nkind: alert\nname: unresolved\nspec: {condition: unresolved, enabled: false}\n")
 	post(t, n, 5, "/work", `{}`, http.StatusServiceUnavailable)
 	expect(t, n, client.HealthCritical, "error-rate channel/work")

@@ -1,9 +1,12 @@
 // One node on one card of the picture.
-import type { Node } from '../../api/types'
-import { rotationText } from '../../shared/nodes/rotation'
+import { severityOf } from '../../api/findings'
+import type { Finding, Node } from '../../api/types'
+import { ObjectHealth } from '../../shared/health/HealthMark'
+import { rotationOf } from '../../shared/nodes/rotation'
 import { StateMark } from '../../shared/ui/State'
 import { Ago, For } from '../../shared/ui/time'
 import { type Key, number, t } from '../../text'
+import { Gauges } from './Resources'
 import { rolesText } from './words'
 
 export interface Card {
@@ -17,47 +20,63 @@ export interface Card {
   odd: boolean
   /** Of a rolling restart that goes on; empty: it has no part in one. */
   step: string
+  findings: readonly Finding[]
 }
 
+/** The card has its own words for these. */
+const shown: readonly string[] = ['node_down', 'node_drained']
+
 /** A card; seen from far it has few words, large ones. */
-export function NodeCard({ card: { node, to, lag, known, odd, step }, far }: { card: Card; far: boolean }) {
-  if (far) {
-    const notes = [
-      step !== '' ? t(`step.${step}` as Key) : node.rotation !== 'online' && rotationText(node.rotation),
-      known && lag > 0 && t('node.behind', { n: lag }), node.problems > 0 && t('node.faults', { n: node.problems }), odd && `${node.version} ≠`, node.leader && t('overview.leader'),
-    ].filter(Boolean)
-    return (
-      <a className="node-card far" href={to} data-node={node.name} data-state={node.state} data-rotation={node.rotation} data-stale={!known || undefined}>
-        <strong className="cut">{node.name}</strong>
-        <span className="row cut"><StateMark state={node.state} /> <span className="quiet cut"><For at={node.since} /></span></span>
-        <b className="behind cut">{notes.join(' · ')}</b>
-      </a>
-    )
-  }
+export function NodeCard({ card, far }: { card: Card; far: boolean }) {
+  const { node, to, known, findings } = card
   return (
-    <a className="node-card" href={to} data-node={node.name} data-state={node.state} data-rotation={node.rotation} data-stale={!known || undefined}>
+    <a className={far ? 'node-card far' : 'node-card'} href={to} data-node={node.name} data-state={node.state} data-health={severityOf(findings)} data-rotation={node.rotation} data-stale={!known || undefined}>
+      {far ? <Summary card={card} /> : <Details card={card} />}
+    </a>
+  )
+}
+
+function Summary({ card: { node, lag, known, odd, step } }: { card: Card }) {
+  const notes = [
+    step !== '' ? t(`step.${step}` as Key) : node.rotation !== 'online' && rotationOf(node),
+    known && lag > 0 && t('node.behind', { n: lag }), node.problems > 0 && t('node.faults', { n: node.problems }), odd && `${node.version} ≠`, node.leader && t('overview.leader'),
+  ].filter(Boolean)
+  return (
+    <>
+      <strong className="cut">{node.name}</strong>
+      <span className="row cut"><StateMark state={node.state} /> <span className="quiet cut"><For at={node.since} /></span></span>
+      {node.resources && <span className="quiet cut">{t('node.load', { cpu: number(node.resources.cpu_percent), rate: number(node.resources.requests_per_second) })}</span>}
+      <b className="behind cut">{notes.join(' · ')}</b>
+    </>
+  )
+}
+
+function Details({ card: { node, lag, known, odd, step, findings } }: { card: Card }) {
+  const others = findings.filter((one) => !shown.includes(one.condition))
+  return (
+    <>
       <span className="row">
         <strong className="grow cut">{node.name}</strong>
+        {node.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}
         {node.leader && <span className="tag mark">{t('overview.leader')}</span>}
       </span>
       <span className="row cut">
         <StateMark state={node.state} /> <span className="quiet grow cut"><For at={node.since} /></span>
-        {node.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}
+        {others.length > 0 && <ObjectHealth findings={others} />}
+        <b className={'rotation ' + node.rotation}>{rotationOf(node)}</b>
       </span>
+      {node.resources && <Gauges resources={node.resources} />}
       <span className="cut">
-        <b className={'rotation ' + node.rotation}>{rotationText(node.rotation)}</b>
-        {step !== '' && <> · <b>{t(`step.${step}` as Key)}</b></>}
-        {' · '}{t('node.running', { n: node.in_flight })}
-      </span>
-      <span className="cut">
+        {step !== '' && <><b>{t(`step.${step}` as Key)}</b> · </>}
         {known
-          ? lag > 0 ? <b className="behind">{t('node.behind', { n: lag })}</b> : <span>{t('node.at', { revision: number(node.revision) })}</span>
+          ? <>{t('node.running', { n: node.in_flight })} · {lag > 0 ? <b className="behind">{t('node.behind', { n: lag })}</b> : t('node.at', { revision: number(node.revision) })}</>
           : <span className="quiet">{t('node.heard')} <Ago at={node.heard} /></span>}
         {node.problems > 0 && <b className="faults"> · {t('node.faults', { n: node.problems })}</b>}
       </span>
-      <span className="quiet small cut">
-        <span className={odd ? 'odd' : undefined} title={odd ? t('node.odd') : undefined}>{node.version || '?'}{odd && ' ≠'}</span> · {rolesText(node.roles)}
+      <span className="row quiet">
+        <span className="grow node-roles">{rolesText(node.roles)}</span>
+        <span className={odd ? 'odd cut' : 'cut'} title={odd ? t('node.odd') : node.version}>{node.version || '?'}{odd && ' ≠'}</span>
       </span>
-    </a>
+    </>
   )
 }

@@ -6,22 +6,26 @@ import { problemOf } from '../../api/http'
 import { sees } from '../../api/role'
 import type { Cluster, Figures, Node, NodeDetail, Topology } from '../../api/types'
 import { ConnectionCards } from '../../shared/connections/Connections'
+import { FindingList } from '../../shared/health/FindingList'
+import { useFindingsOf } from '../../shared/health/useHealth'
 import { actsOf, actText, Drains, useActs } from '../../shared/nodes/Acts'
 import { answers, nodePath } from '../../shared/nodes/node'
 import { ProblemName } from '../../shared/nodes/ProblemName'
-import { rotationText } from '../../shared/nodes/rotation'
+import { rotationOf } from '../../shared/nodes/rotation'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt } from '../../shared/router/behind'
 import { go, href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { FailedCount } from '../../shared/ui/FailedCount'
+import { Panel } from '../../shared/ui/Panel'
 import { most, Rest } from '../../shared/ui/Rest'
 import { StateMark } from '../../shared/ui/State'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { Ago, At, For } from '../../shared/ui/time'
-import { number, t } from '../../text'
+import { bytes, number, t } from '../../text'
 import { lag, usualVersion, waysOf } from './facts'
 import { useNodeDetail, useTopology } from './queries'
+import { ResourceTiles } from './Resources'
 import { rolesText } from './words'
 
 export default function NodePage({ cluster, name }: { cluster: Cluster; name: string }) {
@@ -29,6 +33,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
   const topology = useTopology(cluster.id)
   const nodes = topology.data?.nodes ?? []
   const node = detail.data?.node
+  const findings = useFindingsOf(cluster, 'node').get(name)
   const back = href(['c', cluster.id, 'nodes'])
   const { ask, dialog } = useActs(cluster, nodes, (act) => act === 'remove' && go(back))
   const acts = node ? actsOf(cluster, node) : []
@@ -54,6 +59,8 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
           <>
             <Drains cluster={cluster} nodes={[data.node]} ask={ask} />
             {data.error && <div className="box warn" role="status"><strong>{t('node.mute')}</strong> {data.error}. {t('node.old')}</div>}
+            {findings && <Panel title={t('node.findings')}><FindingList cluster={cluster} findings={findings} /></Panel>}
+            {data.node.resources && <ResourceTiles resources={data.node.resources} />}
             <div className="halves">
               <Facts detail={data} nodes={nodes} revision={cluster.status?.status.revision ?? 0} />
               {topology.data && <Links cluster={cluster} topology={topology.data} name={name} />}
@@ -83,7 +90,7 @@ function Facts({ detail, nodes, revision }: { detail: NodeDetail; nodes: readonl
       <dl className="facts">
         {fact(t('column.state'), <><StateMark state={node.state} /> <For at={node.since} />{node.why && <div className="small">{node.why}</div>}</>)}
         {!node.local && fact(t('node.heard'), <Ago at={node.heard} />)}
-        {fact(t('node.rotation'), <><span className={'rotation ' + node.rotation}>{rotationText(node.rotation)}</span> · {node.ready ? t('node.ready') : t('node.notReady')}</>)}
+        {fact(t('node.rotation'), <><span className={'rotation ' + node.rotation}>{rotationOf(node)}</span> · {node.ready ? t('node.ready') : t('node.notReady')}</>)}
         {fact(t('node.weight'), number(node.weight))}
         {fact(t('figure.inFlight'), number(node.in_flight))}
         {fact(t('column.revision'), behind > 0 ? <>{number(node.revision)} · <b className="behind">{t('node.behind', { n: behind })}</b></> : number(node.revision))}
@@ -96,7 +103,7 @@ function Facts({ detail, nodes, revision }: { detail: NodeDetail; nodes: readonl
         {fact(t('node.gossip'), <span className="mono">{node.gossip}</span>)}
         {fact(t('node.seenBy'), node.seen_by?.length ? node.seen_by.join(', ') : '–')}
         {fact(t('node.joined'), <Ago at={node.joined} />)}
-        {known && fact(t('node.memory'), <>{t('node.mebibytes', { n: Math.round(detail.memory_bytes / 1048576) })} · {t('node.goroutines', { n: detail.goroutines })} · {detail.go_version}</>)}
+        {known && fact(t('node.memory'), <>{!node.resources && `${bytes(detail.memory_bytes)} · `}{t('node.goroutines', { n: detail.goroutines })} · {detail.go_version}</>)}
         {fact(t('node.supervised'), !known ? '–' : node.supervised ? t('node.supervised.yes') : t('node.supervised.no'))}
         {fact(t('node.id'), <span className="mono">{node.id}</span>)}
       </dl>

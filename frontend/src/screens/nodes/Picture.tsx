@@ -6,7 +6,8 @@ import './picture.css'
 import { Button } from '@mantine/core'
 import { BaseEdge, EdgeLabelRenderer, getStraightPath, Handle, Position, ReactFlow, ReactFlowProvider, useReactFlow, useStore, type Edge, type EdgeProps, type Node as FlowNode, type NodeProps } from '@xyflow/react'
 import { memo, useEffect, useMemo, useState } from 'react'
-import type { Cluster, Node, RollingRestart, Topology } from '../../api/types'
+import type { Cluster, Finding, Node, RollingRestart, Topology } from '../../api/types'
+import { useFindingsOf } from '../../shared/health/useHealth'
 import { answers, nodePath } from '../../shared/nodes/node'
 import { href } from '../../shared/router/router'
 import { number, t } from '../../text'
@@ -44,8 +45,9 @@ function Flow({ cluster, topology, restart, revision }: Props) {
   const shape = JSON.stringify(parts)
   // A place depends on who is there, not on how they are.
   const layout = useMemo(() => layoutOf(parts), [shape])
+  const findings = useFindingsOf(cluster, 'node')
   const ways = useMemo(() => waysOf(topology), [topology])
-  const nodes = useMemo(() => flowNodes(cluster, topology, layout, restart, revision), [cluster, topology, layout, restart, revision])
+  const nodes = useMemo(() => flowNodes({ cluster, topology, restart, revision }, layout, findings), [cluster, topology, layout, restart, revision, findings])
   const edges = useMemo(() => flowEdges(ways, layout, hand), [ways, layout, hand])
   const hidden = ways.length - edges.length
   return (
@@ -68,7 +70,7 @@ function Flow({ cluster, topology, restart, revision }: Props) {
   )
 }
 
-const fit = { padding: 0.12, maxZoom: 1.15 }
+const fit = { padding: 0.1, maxZoom: 1.25 }
 const plain = { hideAttribution: true }
 
 /** Nearer, farther, all of it; all of it by itself when nodes come and go, or the place for the picture changes. */
@@ -89,7 +91,7 @@ function Tools({ shape }: { shape: string }) {
   )
 }
 
-function flowNodes(cluster: Cluster, topology: Topology, layout: ReturnType<typeof layoutOf>, restart: RollingRestart | undefined, revision: number): (CardNode | PartNode)[] {
+function flowNodes({ cluster, topology, restart, revision }: Props, layout: ReturnType<typeof layoutOf>, findings: ReadonlyMap<string, Finding[]>): (CardNode | PartNode)[] {
   const usual = usualVersion(topology.nodes)
   const frames = layout.boxes.map((box): PartNode => ({
     id: box.id, type: 'part', position: { x: box.x, y: box.y }, width: box.width, height: box.height, data: { box, whole: topology.parts.length },
@@ -98,7 +100,7 @@ function flowNodes(cluster: Cluster, topology: Topology, layout: ReturnType<type
   const cards = topology.nodes.flatMap((node): CardNode[] => {
     const place = layout.places.get(node.name)
     if (!place) return []
-    const data: Card = { node, to: href(nodePath(cluster.id, node.name)), lag: lag(node, topology.nodes, revision), known: answers(node), odd: node.version !== usual, step: stepOf(restart, node) }
+    const data: Card = { node, to: href(nodePath(cluster.id, node.name)), lag: lag(node, topology.nodes, revision), known: answers(node), odd: node.version !== usual, step: stepOf(restart, node), findings: findings.get(node.name) ?? [] }
     return [{ id: node.name, type: 'card', position: place, ...card, data: { card: data } }]
   })
   return [...frames, ...cards]

@@ -1,17 +1,20 @@
 // The nodes as a list: the same as the picture, and more of each.
 import { Button } from '@mantine/core'
 import { useMemo } from 'react'
-import type { Cluster, Node, Topology } from '../../api/types'
+import type { Cluster, Finding, Node, Topology } from '../../api/types'
+import { ObjectHealth } from '../../shared/health/HealthMark'
+import { useFindingsOf } from '../../shared/health/useHealth'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { type Act, Acts, actsOf, actText, type Wanted } from '../../shared/nodes/Acts'
 import { answers, nodePath } from '../../shared/nodes/node'
-import { rotations, rotationText } from '../../shared/nodes/rotation'
+import { rotationOf, rotations } from '../../shared/nodes/rotation'
 import { href } from '../../shared/router/router'
 import { StateMark } from '../../shared/ui/State'
 import { Blank } from '../../shared/ui/states'
 import { Ago, At, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { lag, usualVersion } from './facts'
+import { gaugeName, gaugesOf } from './gauges'
 import { rolesText } from './words'
 
 interface Props {
@@ -25,7 +28,8 @@ const id = (row: Node) => row.name
 const text = (row: Node) => [row.name, row.id, row.control, row.traffic, row.version, row.why, ...(row.roles ?? [])].join(' ')
 
 export function Table({ cluster, topology, revision, ask }: Props) {
-  const columns = useMemo(() => columnsOf(cluster, topology, revision, ask), [cluster, topology, revision, ask])
+  const findings = useFindingsOf(cluster, 'node')
+  const columns = useMemo(() => columnsOf({ cluster, topology, revision, ask }, findings), [cluster, topology, revision, ask, findings])
   const bulk = topology.nodes.some((node) => actsOf(cluster, node).length > 0)
   return (
     <DataTable
@@ -48,19 +52,28 @@ function Bulk({ cluster, rows, ask }: { cluster: Cluster; rows: Node[]; ask: (wa
   )
 }
 
-function columnsOf(cluster: Cluster, { nodes }: Topology, revision: number, ask: (wanted: Wanted) => void): ShownColumn<Node>[] {
+function gaugeColumns(): ShownColumn<Node>[] {
+  return (['cpu', 'memory', 'disk', 'requests'] as const).map((gauge) => {
+    const of = ({ resources }: Node) => resources && gaugesOf(resources).find((one) => one.id === gauge)
+    return { id: gauge, title: gaugeName(gauge), standard: true, align: 'right', width: gauge === 'cpu' || gauge === 'disk' ? 72 : 100, value: (row) => of(row)?.amount, show: (row) => of(row)?.value ?? '–' }
+  })
+}
+
+function columnsOf({ cluster, topology: { nodes }, revision, ask }: Props, findings: ReadonlyMap<string, Finding[]>): ShownColumn<Node>[] {
   const usual = usualVersion(nodes)
   const behind = (row: Node) => lag(row, nodes, revision)
   const columns: ShownColumn<Node>[] = [
     { id: 'name', title: t('column.node'), standard: true, value: (row) => row.name, least: 230, show: (row) => <>{row.name} {row.leader && <span className="tag">{t('overview.leader')}</span>} {row.local && <span className="tag" title={t('node.local.help')}>{t('node.local')}</span>}</> },
     { id: 'state', title: t('column.state'), standard: true, value: (row) => row.state, options: ['up', 'down', 'unknown'], width: 92, show: (row) => <StateMark state={row.state} /> },
     { id: 'since', title: t('column.since'), standard: true, value: (row) => row.since, width: 88, show: (row) => <For at={row.since} /> },
-    { id: 'heard', title: t('node.heard'), standard: true, value: (row) => row.heard, width: 86, show: (row) => (row.local ? '' : <Ago at={row.heard} />) },
-    { id: 'rotation', title: t('node.rotation'), standard: true, value: (row) => row.rotation, options: [...rotations], width: 102, show: (row) => <span className={'rotation ' + row.rotation}>{rotationText(row.rotation)}</span> },
+    { id: 'heard', title: t('node.heard'), value: (row) => row.heard, width: 86, show: (row) => (row.local ? '' : <Ago at={row.heard} />) },
+    { id: 'rotation', title: t('node.rotation'), standard: true, value: (row) => row.rotation, options: [...rotations], width: 102, show: (row) => <span className={'rotation ' + row.rotation}>{rotationOf(row)}</span> },
+    { id: 'health', title: t('node.health'), standard: true, value: (row) => findings.get(row.name)?.[0]?.severity, width: 130, show: (row) => <ObjectHealth findings={findings.get(row.name)} /> },
+    ...gaugeColumns(),
     { id: 'weight', title: t('node.weight'), align: 'right', width: 84, value: (row) => row.weight },
     { id: 'inflight', title: t('figure.inFlight'), standard: true, align: 'right', width: 84, value: (row) => row.in_flight },
     { id: 'revision', title: t('column.revision'), standard: true, align: 'right', width: 140, value: (row) => row.revision, show: (row) => (!answers(row) ? <span className="quiet">{row.revision || '?'}</span> : behind(row) > 0 ? <b className="behind" title={t('node.at', { revision: number(row.revision) })}>{t('node.behind', { n: behind(row) })}</b> : number(row.revision)) },
-    { id: 'problems', title: t('column.problems'), standard: true, align: 'right', width: 82, value: (row) => row.problems, show: (row) => (row.problems > 0 ? <a className="faults" href={href(nodePath(cluster.id, row.name))}>{row.problems}</a> : 0) },
+    { id: 'problems', title: t('column.problems'), align: 'right', width: 82, value: (row) => row.problems, show: (row) => (row.problems > 0 ? <a className="faults" href={href(nodePath(cluster.id, row.name))}>{row.problems}</a> : 0) },
     { id: 'version', title: t('column.release'), standard: true, value: (row) => row.version, width: 92, show: (row) => (row.version !== usual ? <b className="odd" title={t('node.odd')}>{row.version} ≠</b> : row.version) },
     { id: 'why', title: t('overview.why'), value: (row) => row.why, least: 180 },
     { id: 'roles', title: t('node.roles'), value: (row) => rolesText(row.roles), width: 140 },

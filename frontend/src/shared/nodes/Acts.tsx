@@ -15,7 +15,7 @@ import { notify } from '../ui/notice'
 import { Failed } from '../ui/states'
 import { type Key, t } from '../../text'
 import { answers } from './node'
-import { noneLeft, type Rotation, rotationText, rotationVerb } from './rotation'
+import { noneLeft, type Rotation, rotationOf, rotationText, rotationVerb } from './rotation'
 import { Weight } from './Weight'
 
 /** What is done after a question; a weight has a form of its own. */
@@ -177,7 +177,7 @@ function Drain({ cluster, node, ask }: { cluster: Cluster; node: Node; ask: (wan
   return (
     <div className="box row wrap drain" style={{ paddingBlock: 6 }}>
       <strong>{node.name}</strong>
-      <span className={'rotation ' + node.rotation}>{rotationText(node.rotation)}</span>
+      <span className={'rotation ' + node.rotation}>{rotationOf(node)}</span>
       {!drained && <span className="bar-track" aria-hidden><span style={{ width: `${Math.round(100 * (1 - node.in_flight / most))}%` }} /></span>}
       <span className="grow" role="status">{!answers(node) ? t('drains.mute') : drained ? t('drains.done') : t('drains.runs', { n: node.in_flight })}</span>
       {may(cluster, 'operator') && <CopyCommand cluster={cluster} words={['nodes', 'online', node.name]} />}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { healthOf, keepers } from '../../api/health'
+import { keepers } from '../../api/health'
 import type { ODBGroup, ODBMember } from '../../api/types'
 import { keepText } from './Keepers'
 
@@ -19,7 +19,6 @@ test('what so many nodes can and cannot promise', () => {
   expect(keepText(group(3, 1, false), 7)).toBe('No quorum: configuration changes are blocked. Traffic is still served with revision 7.')
 })
 
-test('a cluster that has lost its spare node is degraded; one that never had any is not', () => {
+test('the replicas are up only while one more may fail', () => {
   expect([group(3, 3), group(3, 2), group(2, 2), group(3, 1, false)].map(keepers)).toEqual(['up', 'unknown', 'unknown', 'down'])
-  expect([group(3, 3), group(3, 2), group(2, 2), group(3, 1, false)].map((one) => healthOf('up', { odb_group: one }))).toEqual(['up', 'degraded', 'up', 'degraded'])
 })

@@ -1,11 +1,17 @@
 // Whether nodes are given requests: the words for it, and what follows from it.
 import type { Node } from '../../api/types'
 import { t } from '../../text'
+import { answers } from './node'
 
 export type Rotation = 'online' | 'draining' | 'maintenance'
 export const rotations: Rotation[] = ['online', 'draining', 'maintenance']
 
 export const rotationText = (rotation: string) => (rotations.includes(rotation as Rotation) ? t(`rotation.${rotation as Rotation}`) : rotation)
+
+/** A draining node is drained once it is idle. Earlier releases do not report that. */
+export const isDrained = (node: Node): boolean => node.rotation === 'draining' && (node.drained ?? (answers(node) && node.in_flight === 0))
+
+export const rotationOf = (node: Node): string => (isDrained(node) ? t('rotation.drained') : rotationText(node.rotation))
 
 /** Whether clients would get no answer were these nodes taken out of rotation. */
 export function noneLeft(nodes: readonly Node[], without: readonly string[]): boolean {

@@ -37,21 +37,19 @@ func (e *evaluation) observeConnections() {
 	}
 }
 
-// channelReports groups the observations of the enabled channels by name.
-func (e *evaluation) channelReports() map[string][]consumer.Observation {
-	if e.channels == nil {
-		e.channels = map[string][]consumer.Observation{}
-		for _, n := range e.nodes {
-			for _, c := range n.Channels {
-				e.channels[c.Channel] = append(e.channels[c.Channel], c)
-			}
+// byChannel groups the nodes' observations of the enabled channels by name.
+func byChannel(nodes []nodeReport) map[string][]consumer.Observation {
+	all := map[string][]consumer.Observation{}
+	for _, n := range nodes {
+		for _, c := range n.Channels {
+			all[c.Channel] = append(all[c.Channel], c)
 		}
 	}
-	return e.channels
+	return all
 }
 
 func (e *evaluation) observeChannels() {
-	for name, all := range e.channelReports() {
+	for name, all := range e.channels {
 		spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name)
 		if !ok {
 			continue
@@ -62,11 +60,6 @@ func (e *evaluation) observeChannels() {
 			e.add(o)
 		}
 		e.observeSilence(name, spec, all, down && !o.minor)
-		if backlog := e.backlogOf(name); backlog > 0 {
-			o := observe(api.ConditionBacklog, "channel", name, fmt.Sprintf("Channel %s has a backlog of %s.", name, plural(int64(backlog), "message")))
-			o.Value = backlog
-			e.add(o)
-		}
 	}
 }
 
@@ -129,15 +122,4 @@ func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []co
 		name, since.UTC().Format(time.RFC3339), spec.ExpectEvery))
 	o.Since, o.explained = since.Add(spec.ExpectEvery.Std()), down
 	e.add(o)
-}
-
-// backlogOf returns the newest measurement of a channel's backlog.
-func (e *evaluation) backlogOf(name string) float64 {
-	var newest api.ChannelBacklog
-	for _, c := range e.channelReports()[name] {
-		if c.Backlog != nil && c.Backlog.Measured.After(newest.Measured) {
-			newest = *c.Backlog
-		}
-	}
-	return float64(newest.Messages)
 }

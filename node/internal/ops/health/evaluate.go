@@ -30,7 +30,8 @@ type evaluation struct {
 	group      *api.ODBGroup
 	unresolved []messagelog.Count
 
-	channels        map[string][]consumer.Observation // see channelReports
+	channels        map[string][]consumer.Observation // by name
+	waiting         map[string]int64                  // the backlogs, by channel
 	odbDown         bool                              // a finding says that the ODB cannot be used
 	connectionsDown []string                          // the names of those with a finding
 
@@ -67,12 +68,14 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 
 // run observes causes before their effects, so that an effect can be omitted.
 func (e *evaluation) run() {
+	e.channels, e.waiting = byChannel(e.nodes), e.backlogs()
 	e.observeNodes()
 	e.observeODB()
 	e.observeRedis()
 	e.observeProblems()
 	e.observeConnections()
 	e.observeChannels()
+	e.observeBacklogs()
 	e.observeErrorRates()
 	e.observeJobs()
 	e.observeUnresolved()

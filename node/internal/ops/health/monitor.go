@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -46,6 +47,7 @@ type Config struct {
 	Services   *service.Registry
 	Outgoings  *outgoing.Manager
 	Consumers  *consumer.Manager
+	Topics     *topics.Manager
 	Messages   *messagelog.Log
 	Traffic    *certificates.Manager
 	Control    func() *tls.Certificate

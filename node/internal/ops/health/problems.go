@@ -108,7 +108,7 @@ func (e *evaluation) observeProblems() {
 		case api.ConditionDisk:
 			o.Message, o.Value = fmt.Sprintf("Node %s cannot write to its data directory.", p.Name), 100
 		case api.ConditionBacklog:
-			o.Message, o.Value = fmt.Sprintf("The backlog of channel %s needs attention.", p.Name), e.backlogOf(p.Name)
+			o.Message, o.Value = fmt.Sprintf("The backlog of channel %s needs attention.", p.Name), float64(e.waiting[p.Name])
 		case api.ConditionChannelDown:
 			o.Message = fmt.Sprintf("Channel %s cannot use its queue.", p.Name)
 		default:

@@ -27,6 +27,7 @@ type report struct {
 	Disk         disk                   `json:"disk"`
 	Connections  []outgoing.Health      `json:"connections,omitempty"` // those that are down
 	Channels     []consumer.Observation `json:"channels,omitempty"`    // except those that are up and idle
+	Queues       map[string]int64       `json:"queues,omitempty"`      // messages by channel, unless there are none
 	Calls        map[string]calls       `json:"calls,omitempty"`       // by KIND/NAME
 	Problems     []problem              `json:"problems,omitempty"`
 	Certificates []certificate          `json:"certificates,omitempty"` // those that a rule reports
@@ -47,7 +48,7 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 	}
 	rules := enabledRules(snap)
 	m.sample(rules, connections)
-	r := report{Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
+	r := report{Queues: m.cfg.Topics.Depths(), Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
 	if part := m.cfg.ODB(); part.State != "up" {
 		r.ODB = &part
 	}

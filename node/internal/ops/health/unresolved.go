@@ -39,7 +39,7 @@ func (e *evaluation) observeUnresolved() {
 // such as files whose records have expired. It returns their newest errors.
 func (e *evaluation) countRetained(counts map[[2]string]int) map[[2]string]string {
 	retained, details := map[[2]string]int{}, map[[2]string]string{}
-	for name, all := range e.channelReports() {
+	for name, all := range e.channels {
 		spec, ok := odb.Find[*odb.ChannelSpec](e.snap, "channel", name)
 		if !ok {
 			continue
