@@ -49,7 +49,7 @@ func TestChannelDown(t *testing.T) {
 	n.Deploy("work", services+`export const create = service({ name: "create", handle(ctx) { ctx.conn.sql("db").exec("CREATE TABLE orders(id INTEGER PRIMARY KEY)"); } });`)
 	n.Apply(`
 - {kind: outgoing, name: db, spec: {type: sql, driver: sqlite, database: shop.db}}
-- {kind: channel, name: rows, spec: {transport: sql, connection: db, service: work, sql: {table: orders, cursor: [id]}}}`)
+- {kind: channel, name: rows, spec: {transport: sql, connection: db, service: work, sql: {table: orders, mode: position}}}`)
 	if f := expect(t, n, client.HealthCritical, "channel-down channel/rows").Findings[0]; !strings.Contains(f.Detail, "orders") {
 		t.Errorf("the finding does not name the missing table: %+v", f)
 	}

@@ -40,10 +40,14 @@ type evaluation struct {
 	unchecked map[string]bool
 }
 
+func newEvaluation(cluster string, snap *odb.Snapshot) *evaluation {
+	return &evaluation{cluster: cluster, snap: snap, rules: enabledRules(snap), held: map[[3]string]bool{}, unchecked: map[string]bool{}}
+}
+
 // evaluate collects the facts concurrently, within [timeout], and applies the rules.
 func (m *Monitor) evaluate(ctx context.Context) *result {
 	snap := m.cfg.Snapshot()
-	e := &evaluation{cluster: m.cfg.Cluster, snap: snap, rules: enabledRules(snap), held: map[[3]string]bool{}, unchecked: map[string]bool{}}
+	e := newEvaluation(m.cfg.Cluster, snap)
 	e.hasService = func(name string) bool { _, ok := m.cfg.Services.Get(name); return ok }
 	previous := m.latest()
 	ctx, cancel := context.WithTimeout(ctx, timeout)

@@ -1,0 +1,103 @@
+package health
+
+import (
+	"context"
+	"net/http"
+	"slices"
+	"syscall"
+	"testing"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/odb"
+)
+
+// history runs evaluations of given replies at given times, as a monitor would.
+type history struct {
+	t     *testing.T
+	now   time.Time
+	peers peerCache
+	last  memory
+	group *api.ODBGroup
+}
+
+func reply(name string, r report, err error) peer.Reply[report] {
+	return peer.Reply[report]{Node: member.View{Member: odb.Member{ID: name, Name: name, Rotation: odb.Online}, State: cluster.Up}, Answer: r, Err: err}
+}
+
+// expect evaluates after a delay. Each wanted finding is "RULE NAME".
+func (h *history) expect(delay time.Duration, replies []peer.Reply[report], want ...string) api.ClusterHealth {
+	h.t.Helper()
+	snap, err := odb.NewSnapshot(1, []odb.Definition{{Kind: "channel", Name: "files", Spec: []byte(`{"transport":"file","connection":"sftp","service":"load"}`)}})
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	h.now = h.now.Add(delay)
+	e := newEvaluation("prod", snap)
+	e.now, e.before, e.group, e.nodes, e.ledger = h.now, h.last, h.group, h.peers.resolve(replies, h.now), ledgerFacts{jobsKnown: true, backupKnown: true}
+	e.run()
+	var health api.ClusterHealth
+	health, h.last = e.conclude()
+	var got []string
+	for _, f := range health.Findings {
+		got = append(got, f.Rule+" "+f.Name)
+	}
+	if !slices.Equal(got, want) {
+		h.t.Fatalf("got %q, want %q", got, want)
+	}
+	return health
+}
+
+var sftpDown = []outgoing.Health{{Name: "sftp"}}
+
+func TestNodeThatHangs(t *testing.T) {
+	t.Parallel()
+	h := history{t: t, now: time.Now()}
+	a := reply("a", report{}, nil)
+	healthy, hangs := []peer.Reply[report]{a, reply("b", report{Connections: sftpDown}, nil)}, []peer.Reply[report]{a, reply("b", report{}, context.DeadlineExceeded)}
+	since := h.expect(0, healthy, "connection-down sftp").Findings[0].Since
+	h.expect(time.Second, hangs, "connection-down sftp")
+	if got := h.expect(silenceGrace, hangs, "node-down b").Unchecked; !slices.Equal(got, []string{"connection_down", "disk"}) {
+		t.Errorf("unchecked are %v, want only what b contributed to", got)
+	}
+	if got := h.expect(time.Second, healthy, "connection-down sftp").Findings[0].Since; !got.Equal(since) {
+		t.Errorf("the finding started at %v, and now at %v", since, got)
+	}
+	h.expect(time.Second, []peer.Reply[report]{a, reply("b", report{}, syscall.ECONNREFUSED)}, "node-down b")
+}
+
+func TestNodeOfAnEarlierRelease(t *testing.T) {
+	t.Parallel()
+	h := history{t: t, now: time.Now()}
+	standby := consumer.Observation{ChannelStatus: api.ChannelStatus{Channel: "files", State: api.ChannelStandby}}
+	replies := []peer.Reply[report]{reply("new", report{Channels: []consumer.Observation{standby}}, nil), reply("old", report{}, &peer.Refusal{Status: http.StatusNotFound})}
+	h.expect(0, replies)
+	if got := h.expect(time.Minute, replies).Unchecked; !slices.Contains(got, api.ConditionErrorRate) {
+		t.Errorf("unchecked are %v, want the error rate among them", got)
+	}
+}
+
+func TestEffectIsOmittedUnlessItPredatesItsCause(t *testing.T) {
+	t.Parallel()
+	failed := []consumer.Observation{{ChannelStatus: api.ChannelStatus{Channel: "files", State: api.ChannelDown}, Failure: "no such folder"}}
+	alone, both := []peer.Reply[report]{reply("a", report{Channels: failed}, nil)}, []peer.Reply[report]{reply("a", report{Channels: failed, Connections: sftpDown}, nil)}
+	h := history{t: t, now: time.Now()}
+	h.expect(0, alone, "channel-down files")
+	h.expect(time.Second, both, "connection-down sftp")
+	h.expect(2*time.Minute, both, "connection-down sftp")
+	h.expect(time.Second, alone, "channel-down files")
+	h.expect(2*time.Minute, both, "connection-down sftp", "channel-down files")
+}
+
+func TestMissingWitnessIsAWarning(t *testing.T) {
+	t.Parallel()
+	h := history{t: t, now: time.Now(), group: &api.ODBGroup{Majority: true, Members: []api.ODBMember{{Name: "a", Answers: true}, {Name: "w", Witness: true}}}}
+	if got := h.expect(0, []peer.Reply[report]{reply("a", report{}, nil)}, "odb prod"); got.State != api.HealthWarning {
+		t.Errorf("got %+v, want a warning", got)
+	}
+}
