@@ -3,12 +3,13 @@
 import { Button } from '@mantine/core'
 import { useVirtualizer } from '@tanstack/react-virtual'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
-import { Cid } from '../../shared/ui/Cid'
-import { t, timeAs } from '../../text'
-import { fieldsOf, type Line } from './log'
+import { t } from '../../text'
+import type { Line } from './log'
 import type { LogFilter } from './queries'
+import { Row } from './Row'
 
 interface Props {
+  cluster: string
   lines: readonly Line[]
   follow: boolean
   /** Adds the lines before these; undefined when there are none. */
@@ -17,17 +18,20 @@ interface Props {
   only: (change: LogFilter) => void
 }
 
-const lineHeight = 21
+const lineHeight = 22
 
-export function Lines({ lines, follow, older, only }: Props) {
+export function Lines({ cluster, lines, follow, older, only }: Props) {
   const scroll = useRef<HTMLDivElement>(null)
   const atEnd = useRef(true)
   const [loading, setLoading] = useState(false)
+  const [open, setOpen] = useState<ReadonlySet<number>>(new Set())
+  const toggle = (id: number) => setOpen(new Set(open.has(id) ? [...open].filter((one) => one !== id) : [...open, id]))
   const rows = useVirtualizer({ count: lines.length, getScrollElement: () => scroll.current, estimateSize: () => lineHeight, overscan: 20, getItemKey: (i) => lines[i]?.id ?? i })
   const last = lines.at(-1)?.id
   const first = lines[0]?.id
   const before = useRef(first)
-  useEffect(() => { if (follow && atEnd.current) rows.scrollToIndex(lines.length - 1, { align: 'end' }) }, [follow, last, rows, lines.length])
+  const reading = open.size > 0 // new lines must not push an expanded entry out of view
+  useEffect(() => { if (follow && atEnd.current && !reading) rows.scrollToIndex(lines.length - 1, { align: 'end' }) }, [follow, reading, last, rows, lines.length])
   // What was in sight stays there when older lines come above it.
   useLayoutEffect(() => {
     const added = (before.current ?? 0) - (first ?? 0)
@@ -52,25 +56,14 @@ export function Lines({ lines, follow, older, only }: Props) {
         <div style={{ height: rows.getTotalSize(), position: 'relative' }}>
           {rows.getVirtualItems().map((item) => {
             const line = lines[item.index]
-            return line && <One key={item.key} line={line} index={item.index} top={item.start} measure={rows.measureElement} only={only} />
+            return line && (
+              <div key={item.key} className="log-line" data-index={item.index} data-level={line.level} data-open={open.has(line.id) || undefined} ref={rows.measureElement} style={{ transform: `translateY(${item.start}px)` }}>
+                <Row cluster={cluster} line={line} open={open.has(line.id)} toggle={() => toggle(line.id)} only={only} />
+              </div>
+            )
           })}
         </div>
       </div>
     </>
-  )
-}
-
-const clock = { month: 'short', day: 'numeric', hour: '2-digit', minute: '2-digit', second: '2-digit', fractionalSecondDigits: 3, hourCycle: 'h23' } as const
-
-function One({ line, index, top, measure, only }: { line: Line; index: number; top: number; measure: (element: HTMLElement | null) => void; only: (change: LogFilter) => void }) {
-  const { component, node } = line
-  const fields = fieldsOf(line)
-  return (
-    <div className="log-line" data-index={index} data-level={line.level} ref={measure} style={{ transform: `translateY(${top}px)` }}>
-      <time dateTime={line.at} title={line.at}>{timeAs(line.at, clock)}</time> <b className="log-level">{line.level}</b>{' '}
-      <button type="button" tabIndex={-1} onClick={() => only({ node })}>{node}</button>{' '}
-      {component && <button type="button" tabIndex={-1} onClick={() => only({ component })}>{component}</button>}{' '}
-      <span className="log-message">{line.message}</span> {fields && <span className="quiet">{fields}</span>} {line.cid && <Cid cid={line.cid} />}
-    </div>
   )
 }

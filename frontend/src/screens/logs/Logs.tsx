@@ -1,14 +1,15 @@
 // The logs of all nodes as one, by time: followed or paused, filtered, copied and saved.
 import { Button, Select, TextInput } from '@mantine/core'
 import { useState } from 'react'
-import { useNodes } from '../../api/queries'
+import { useNodes, useServices } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
+import type { Period } from '../../shared/chart/model'
 import { NameField } from '../../shared/list/NameField'
 import { RangeField } from '../../shared/list/RangeField'
 import { useActions } from '../../shared/router/actions'
 import { logsAt } from '../../shared/router/behind'
-import { replace, type Route } from '../../shared/router/router'
+import { go, replace, type Route } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { saveText } from '../../shared/ui/file'
@@ -18,11 +19,12 @@ import { Blank, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Levels } from './Levels'
 import { Lines } from './Lines'
-import { textOf } from './log'
+import { mostLines, textOf } from './log'
 import './logs.css'
 import { type LogFilter, useLog } from './queries'
+import { Volume } from './Volume'
 
-const fields = ['node', 'cid', 'level', 'component', 'q', 'last', 'from', 'to'] as const
+const fields = ['node', 'cid', 'level', 'component', 'service', 'q', 'last', 'from', 'to'] as const
 const levels = ['debug', 'info', 'warn', 'error'] as const
 
 export default function LogsScreen({ cluster, route: { query } }: { cluster: Cluster; route: Route }) {
@@ -35,13 +37,14 @@ export default function LogsScreen({ cluster, route: { query } }: { cluster: Clu
   const text = () => lines.map(textOf).join('\n') + '\n'
   const turn = () => setFollow(!follow)
   const put = (next: LogFilter) => replace(logsAt(cluster.id, { ...next }))
+  const zoom = ([from, to]: Period) => go(logsAt(cluster.id, { ...filter, last: undefined, from: new Date(from).toISOString(), to: new Date(to).toISOString() }))
   useActions([{ title: t(follow ? 'logs.pause' : 'logs.follow'), run: turn }, ...(may(cluster, 'developer') ? [{ title: t('logs.levels'), run: () => setLeveling(true) }] : [])])
   return (
     <div className="page full">
       <div className="head">
         <div className="grow"><h1>{t('place.logs')}</h1><div className="quiet">{t('logs.help')}</div></div>
         <div className="actions">
-          <CopyCommand cluster={cluster} words={['logs', follow && !filter.to && '--follow', ...(['node', 'cid', 'level', 'component'] as const).flatMap((name) => (filter[name] ? ['--' + name, filter[name]] : []))]} />
+          <CopyCommand cluster={cluster} words={['logs', follow && !filter.to && '--follow', ...(['node', 'cid', 'level', 'component', 'service'] as const).flatMap((name) => (filter[name] ? ['--' + name, filter[name]] : []))]} />
           {may(cluster, 'developer') && <Button variant="default" onClick={() => setLeveling(true)}>{t('logs.levels')}</Button>}
           <Button variant="default" disabled={lines.length === 0} onClick={() => void copyText(text())}>{t('action.copy')}</Button>
           <Button variant="default" disabled={lines.length === 0} onClick={() => saveText(`${cluster.name}.log`, text())}>{t('action.save')}</Button>
@@ -54,9 +57,10 @@ export default function LogsScreen({ cluster, route: { query } }: { cluster: Clu
           <div className="filling">
             <Missing coverage={log?.coverage} />
             {lost && <div className="box warn small" role="status">{t('logs.lost')}</div>}
+            {lines.length > 0 && <Volume lines={lines} partial={log?.older !== undefined || lines.length >= mostLines} onZoom={zoom} />}
             {lines.length === 0
               ? <Blank title={t('logs.none')}><p className="quiet">{t('logs.none.help')}</p></Blank>
-              : <Lines lines={lines} follow={follow} older={log?.older === undefined ? undefined : () => older().catch(notifyFailure)} only={(change) => put({ ...filter, ...change })} />}
+              : <Lines key={JSON.stringify(filter)} cluster={cluster.id} lines={lines} follow={follow} older={log?.older === undefined ? undefined : () => older().catch(notifyFailure)} only={(change) => put({ ...filter, ...change })} />}
           </div>
         )}
       </Shown>
@@ -67,13 +71,15 @@ export default function LogsScreen({ cluster, route: { query } }: { cluster: Clu
 
 function Filters({ cluster, filter, components, put }: { cluster: Cluster; filter: LogFilter; components: readonly string[]; put: (next: LogFilter) => void }) {
   const nodes = useNodes(cluster.id).data?.map((one) => one.name)
-  const one = (name: 'node' | 'cid' | 'component' | 'q') => ({ value: filter[name], onChange: (value: string | undefined) => put({ ...filter, [name]: value }) })
+  const services = useServices(cluster.id).data?.map((one) => one.name)
+  const one = (name: 'node' | 'cid' | 'component' | 'service' | 'q') => ({ value: filter[name], onChange: (value: string | undefined) => put({ ...filter, [name]: value }) })
   return (
     <div className="tools bottom" role="search">
       <RangeField open range={filter} onChange={(range) => put({ ...filter, last: undefined, from: undefined, to: undefined, ...range })} />
       <Select label={t('logs.level')} w={112} allowDeselect={false} value={filter.level ?? ''} data={[{ value: '', label: t('list.any') }, ...levels.map((level) => ({ value: level, label: t('logs.from', { level }) }))]} onChange={(level) => put({ ...filter, level: level ?? '' })} />
-      <NameField label={t('logs.component')} w={130} names={components} {...one('component')} />
-      <NameField label={t('column.node')} w={104} names={nodes} {...one('node')} />
+      <NameField label={t('logs.service')} w={130} names={services} {...one('service')} />
+      <NameField label={t('logs.component')} w={100} names={components} {...one('component')} />
+      <NameField label={t('column.node')} w={88} names={nodes} {...one('node')} />
       <Text key={'cid' + filter.cid} label={t('error.cid')} {...one('cid')} />
       <Text key={'q' + filter.q} label={t('logs.text')} search {...one('q')} />
       {Object.values(filter).some(Boolean) && <Button variant="subtle" onClick={() => put({})}>{t('list.reset')}</Button>}
@@ -84,5 +90,5 @@ function Filters({ cluster, filter, components, put }: { cluster: Cluster; filte
 function Text({ label, value = '', search = false, onChange }: { label: string; value: string | undefined; search?: boolean; onChange: (value: string | undefined) => void }) {
   const [typed, setTyped] = useState(value)
   const take = () => { if (typed.trim() !== value) onChange(typed.trim() || undefined) }
-  return <TextInput type="search" className="grow" miw={120} maw={260} label={label} {...(search && { 'data-search': true })} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} onBlur={take} onKeyDown={(event) => { if (event.key === 'Enter') take() }} />
+  return <TextInput type="search" className="grow" miw={88} w={88} maw={260} label={label} {...(search && { 'data-search': true })} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} onBlur={take} onKeyDown={(event) => { if (event.key === 'Enter') take() }} />
 }

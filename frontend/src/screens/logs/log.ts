@@ -1,4 +1,5 @@
 // The lines of all nodes as one log that grows at its end, and back in time when asked.
+import { shown, writeJSON } from '../../api/json'
 import type { Coverage, LogLine, LogLines } from '../../api/types'
 
 /** More lines are not kept in the page; the oldest go first. */
@@ -33,7 +34,7 @@ export const further = (log: Log, { items, older }: LogLines): Log => ({ ...log,
 /** What else a line says, as name=value. */
 export function fieldsOf({ fields }: Pick<LogLine, 'fields'>): string {
   if (typeof fields !== 'object' || fields === null) return ''
-  return Object.entries(fields).map(([name, value]) => `${name}=${quoted(typeof value === 'string' ? value : (JSON.stringify(value) ?? ''))}`).join(' ')
+  return Object.entries(fields).filter(([, value]) => value !== null).map(([name, value]) => `${name}=${quoted(typeof value === 'string' ? shown(value) : writeJSON(value))}`).join(' ')
 }
 
 const quoted = (text: string) => (text === '' || /[\s"]/.test(text) ? JSON.stringify(text) : text)

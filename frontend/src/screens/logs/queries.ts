@@ -5,6 +5,7 @@ import { shown } from '../../api/live'
 import { admin, definitionPath, queryOf, useDefinitions } from '../../api/queries'
 import type { Cluster, LogLines, Written } from '../../api/types'
 import { instantsOf, type Range } from '../../shared/list/range'
+import { entryOf } from './entry'
 import { further, grown, type Log, logOf } from './log'
 
 export interface LogFilter extends Range {
@@ -12,11 +13,15 @@ export interface LogFilter extends Range {
   cid?: string
   level?: string
   component?: string
+  service?: string
   q?: string
 }
 
-const read = (cluster: Cluster, { last, from, to, ...filter }: LogFilter, more: Record<string, string | number>, signal?: AbortSignal) =>
-  admin<LogLines>(cluster.id, 'logs' + queryOf({ ...filter, ...instantsOf({ last, from, to }), ...more }), signal && { signal })
+async function read(cluster: Cluster, { last, from, to, ...filter }: LogFilter, more: Record<string, string | number>, signal?: AbortSignal): Promise<LogLines> {
+  // Earlier releases ignore the service filter: a text search narrows their response, and the rest is filtered here.
+  const page = await admin<LogLines>(cluster.id, 'logs' + queryOf({ q: filter.service, ...filter, ...instantsOf({ last, from, to }), ...more }), signal && { signal })
+  return filter.service ? { ...page, items: page.items.filter((line) => entryOf(line).service === filter.service) } : page
+}
 
 /** Reads what comes after a cursor until the signal ends it. Nothing is asked while the page is hidden: what came meanwhile comes with the next answer. */
 export async function tail(next: (after: string, signal: AbortSignal) => Promise<LogLines>, after: string, signal: AbortSignal, tell: (came: LogLines | undefined) => void, wait = 2_000): Promise<void> {

@@ -1,0 +1,42 @@
+// A log line as the screen presents it.
+import { shown, writeJSON } from '../../api/json'
+import type { LogLine } from '../../api/types'
+
+export interface Entry {
+  message: string
+  service: string | undefined
+  /** The hash of the service's code. */
+  version: string | undefined
+  stack: string | undefined
+  /** All fields that have a value, as text. */
+  fields: [name: string, value: string][]
+}
+
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value)
+const textOf = (value: unknown) => (typeof value === 'string' && value !== '' ? value : undefined)
+
+/** A service's own message and fields, which the node nests in a line "service log", move to the top. */
+export function entryOf(line: Pick<LogLine, 'message' | 'fields'>, indent?: number): Entry {
+  const all = isObject(line.fields) ? line.fields : {}
+  const { message, fields: own, ...rest } = all
+  const fromService = line.message === 'service log' && typeof message === 'string'
+  const pairs = fromService ? [...Object.entries(isObject(own) ? own : {}), ...Object.entries(rest)] : Object.entries(all)
+  return {
+    message: fromService ? message : line.message, service: textOf(all.service), version: textOf(all.version), stack: textOf(all.stack),
+    fields: pairs.filter(([, value]) => value !== null && value !== '').map(([name, value]) => [name, typeof value === 'object' ? writeJSON(value, indent) : shown(value)]),
+  }
+}
+
+/** Shortens SHA-256 hashes to the 12 digits that the console shows elsewhere. */
+export const shortened = (text: string): string => text.replace(/\b([0-9a-f]{12})[0-9a-f]{52}\b/g, '$1')
+
+/** The fields for the collapsed line: the error first, and none that the line shows separately. */
+export function summaryOf({ fields, service, stack }: Entry): string {
+  const rest = fields.filter(([name, value]) => !(name === 'service' && value === service) && !(name === 'stack' && value === stack))
+  const cause = (error: string) => error.replace(/^internal: the service failed: /, '')
+  const parts = [...rest.filter(([name]) => name === 'error').map(([, value]) => cause(value)), ...rest.filter(([name]) => name !== 'error').map(([name, value]) => `${name}=${value}`)]
+  return shortened(parts.join('  ').slice(0, 500))
+}
+
+/** The place in a package's source that a stack frame names, such as src/orders.ts:12:5. */
+export const placeIn = (frame: string): string | undefined => /^\s*at (?:.* \()?([^\s(/@<][^(:]*\.(?:[cm]?[jt]s|py):\d+(?::\d+)?)\)?\s*$/.exec(frame.slice(0, 500))?.[1]
