@@ -1,5 +1,5 @@
 // A service fails as an operator meets it: from the red figure to the message, its cause and the
-// line of source; mended, sent again, and seen as done. Then logs, statistics and shared state.
+// line of source; mended, sent again, and seen as done. Then logs and shared state.
 import assert from 'node:assert/strict'
 
 const code = (line) => `import { service } from '@signalbox/sdk'
@@ -19,7 +19,6 @@ export default async function monitoring(kit) {
   await mended(kit, cid)
   await resolved(kit, cid)
   await logs(kit, cid)
-  await statistics(kit)
   await state(kit)
 }
 
@@ -47,8 +46,9 @@ async function fails(kit) {
     assert.equal((await api('definitions/channel', { method: 'POST', body: { name: 'e2e.reserve', spec: { path: '/e2e/reserve', method: 'POST', service: 'e2e.reserve' } } })).status, 201)
     await kit.until(async () => (ids = await calls(kit, 8)).length === 8 && (await api('messages?search=no%20shelf')).body.items?.length > 0, 'a failed message')
     await at('')
-    await page.locator('.bar .state[data-state="degraded"]').waitFor()
-    await page.locator('.bar .failing').click()
+    await page.locator('.bar .health:is([data-state="warning"], [data-state="critical"])').click()
+    await page.locator('a[href*="view=groups"][href*="e2e.reserve"]').first().click()
+    await page.locator('.failure-group .failure-count').click()
     await heading('Messages')
     await page.locator('.tr.body', { hasText: 'no shelf for S-' }).first().waitFor()
     assert.equal(await page.locator('.tr.body .outcome[data-outcome="done"]').count(), 0, 'only failed ones')
@@ -66,7 +66,8 @@ async function fails(kit) {
     await look('trace')
     await page.locator('.box.bad').getByRole('link', { name: `stock.ts:${line}` }).click()
     await heading('e2e.reserve')
-    await page.locator('.cm-activeLine', { hasText: 'no shelf for' }).waitFor()
+    await page.locator('.cm-marker-failed', { hasText: 'no shelf for' }).waitFor()
+    await page.locator('.cm-marker-error', { hasText: 'no shelf for S-7' }).waitFor()
     await page.goBack()
   })
   return ids.at(-1)
@@ -86,8 +87,9 @@ async function mended(kit, cid) {
     await page.getByLabel('Input', { exact: true }).getByText('S-7').waitFor()
     await button('Resend…').click()
     await dialog.getByText('1 message will be sent').waitFor()
+    await dialog.getByRole('row', { name: /POST \/e2e\/reserve.*no shelf for S-7/ }).waitFor()
     await look('resend')
-    await dialog.getByRole('button', { name: 'Send', exact: true }).click()
+    await dialog.getByRole('button', { name: 'Resend', exact: true }).click()
     await dialog.getByText('1 of 1 message done').waitFor()
     await dialog.locator('.resent a').click()
     await page.locator('.message-facts .outcome[data-outcome="done"]').waitFor()
@@ -95,7 +97,7 @@ async function mended(kit, cid) {
   })
 }
 
-async function resolved({ page, step, look, at, button }, cid) {
+async function resolved({ page, step, look, at, button, api }, cid) {
   const dialog = page.getByRole('dialog')
   const row = (state) => page.locator('.tr.body', { has: page.locator(`.life-cycle[data-state="${state}"]`) })
   await step('a resolved message links its resend, and warns before a repeat', async () => {
@@ -104,7 +106,7 @@ async function resolved({ page, step, look, at, button }, cid) {
     await look('trace-resolved')
     await button('Resend…').click()
     await dialog.getByText('1 message has already succeeded').waitFor()
-    assert.ok(await dialog.getByRole('button', { name: 'Send', exact: true }).isDisabled())
+    assert.ok(await dialog.getByRole('button', { name: 'Resend', exact: true }).isDisabled())
     await look('resend-repeat')
     await dialog.getByRole('button', { name: 'Cancel' }).click()
   })
@@ -121,6 +123,8 @@ async function resolved({ page, step, look, at, button }, cid) {
     await row('discarded').waitFor({ state: 'detached' })
     await row('failed').first().waitFor()
     assert.equal(await row('resent').count(), 0)
+    assert.equal((await api('messages/discard', { method: 'POST', body: { query: { service: 'e2e.reserve', limit: 1000 } } })).status, 200)
+    await page.getByText('No matching messages').waitFor()
   })
 }
 
@@ -143,19 +147,6 @@ async function logs(kit, cid) {
     const [one] = (await api('definitions/monitoring')).body.items
     assert.deepEqual(one.spec.logs.levels, { mesh: 'debug' })
     assert.equal((await api(`definitions/monitoring/${one.name}`, { method: 'DELETE', headers: { 'If-Match': `"${one.version}"` } })).status, 200)
-  })
-}
-
-async function statistics({ page, step, look, at, heading }) {
-  await step('the statistics count what failed, and lead to it', async () => {
-    await at('/statistics')
-    await heading('Statistics')
-    const row = page.locator('.tr.body', { hasText: 'e2e.reserve' })
-    await row.waitFor()
-    await look('statistics')
-    await row.locator('.bad-text').click()
-    await heading('Messages')
-    await page.locator('.tr.body', { hasText: 'no shelf for S-' }).first().waitFor()
   })
 }
 

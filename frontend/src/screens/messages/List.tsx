@@ -15,10 +15,11 @@ import { number, t, timeAs, took } from '../../text'
 import { Discard } from './Discard'
 import { filterOf, isOpen, optionsOf, wantedOf } from '../../shared/messages/filter'
 import { Filters } from './Filters'
-import { LifeCycleMark, needsAction, stateOf } from '../../shared/messages/LifeCycle'
+import { Head } from './Head'
+import { needsAction, stateOf, StatusMark } from '../../shared/messages/LifeCycle'
 import { useMessages } from './queries'
-import { SendAgain } from './SendAgain'
-import { OutcomeMark, titleOf } from '../../shared/messages/words'
+import { ResendDialog } from './Resend'
+import { errorText, OutcomeMark, titleOf } from '../../shared/messages/words'
 
 /** A resend, or with discard the ids of messages to discard. */
 interface Action { ids?: string[]; query?: MessageQuery; discard?: string[]; done?: () => void }
@@ -47,20 +48,17 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
   useActions([{ title: t(live ? 'messages.pause' : 'messages.resume'), run: turn }, ...(sends && rows.length > 0 ? [{ title: t('messages.sendAll'), run: all }] : [])])
   return (
     <div className="page full">
-      <div className="head">
-        <div className="grow"><h1>{t('place.messages')}</h1><div className="quiet">{t('messages.help')}</div></div>
-        <div className="actions">
-          <CopyCommand cluster={cluster} words={() => [['messages', ...optionsOf(wantedOf(filter))]]} />
-          {isOpen(filter) && <Button variant="default" aria-pressed={!live} onClick={turn}>{t(live ? 'messages.pause' : 'messages.resume')}</Button>}
-        </div>
-      </div>
+      <Head cluster={cluster} view="list" service={filter.service}>
+        <CopyCommand cluster={cluster} words={() => [['messages', ...optionsOf(wantedOf(filter))]]} />
+        {isOpen(filter) && <Button variant="default" aria-pressed={!live} onClick={turn}>{t(live ? 'messages.pause' : 'messages.resume')}</Button>}
+      </Head>
       <Filters cluster={cluster} filter={filter} put={(next) => replace(messagesAt(cluster.id, next))} />
       <Shown of={list} isNew>
         {({ pages }) => (
           <div className="filling">
             <Missing coverage={pages[0]?.coverage} />
             <DataTable
-              name="messages" label={t('place.messages')} rows={rows} columns={columns} id={(row) => row.identity ?? row.id} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
+              name="messages" rowHeight={40} label={t('place.messages')} rows={rows} columns={columns} id={(row) => row.identity ?? row.id} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
               found={t(hasNextPage ? 'messages.newest' : 'messages.all', { n: rows.length })}
               empty={<Blank title={t(filtered ? 'messages.nothing' : 'messages.empty')}><p className="quiet">{t(filtered ? 'messages.nothing.help' : 'messages.empty.help')}</p>{filtered && <Button variant="default" onClick={() => replace(messagesAt(cluster.id))}>{t('list.reset')}</Button>}</Blank>}
               {...(sends && { selected })}
@@ -94,7 +92,7 @@ function ActionDialog({ cluster, action: { discard, done, ...resend }, onClose }
     onClose()
     done?.()
   }
-  return discard ? <Discard cluster={cluster} ids={discard} onClose={close} /> : <SendAgain cluster={cluster} {...resend} onClose={close} />
+  return discard ? <Discard cluster={cluster} ids={discard} onClose={close} /> : <ResendDialog cluster={cluster} {...resend} onClose={close} />
 }
 
 /** To the second, with the day where it is another one. */
@@ -106,13 +104,13 @@ function clock(at: string): string {
 function columnsOf(): ShownColumn<Message>[] {
   const plain = (id: string, title: string, width: number, value: (row: Message) => string | number | undefined, standard = false): ShownColumn<Message> => ({ id, title, width, value, standard })
   return [
-    { id: 'at', title: t('messages.at'), standard: true, width: 112, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
-    { id: 'outcome', title: t('messages.outcome'), standard: true, width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} /> },
-    { id: 'state', title: t('messages.state'), standard: true, width: 176, value: stateOf, show: (row) => <><LifeCycleMark message={row} />{(row.attempts ?? 0) > 1 && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
-    { id: 'what', title: t('messages.what'), standard: true, least: 110, value: titleOf, show: (row) => <span title={titleOf(row)}>{titleOf(row)}</span> },
+    { id: 'at', title: t('messages.at'), standard: true, width: 80, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
+    { id: 'outcome', title: t('messages.outcome'), width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} /> },
+    { id: 'state', title: t('messages.status'), standard: true, width: 140, value: stateOf, show: (row) => <><StatusMark message={row} />{(row.attempts ?? 0) > 1 && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
+    { id: 'what', title: t('messages.what'), standard: true, width: 190, value: titleOf, show: (row) => <span className="message-title" title={titleOf(row)}>{titleOf(row)}<span className="quiet">{row.service}</span></span> },
     plain('service', t('messages.service'), 150, (row) => row.service),
     { id: 'took', title: t('messages.took'), standard: true, align: 'right', width: 72, value: (row) => row.took_ms, show: (row) => (row.slow ? <b className="warn-text" title={t('messages.slow')}>{took(row.took_ms)}</b> : took(row.took_ms)) },
-    { id: 'error', title: t('messages.error'), standard: true, least: 130, value: (row) => row.error, show: (row) => <span className={row.outcome === 'failed' && !row.resolved ? 'bad-text' : 'quiet'} title={row.error}>{row.error}</span> },
+    { id: 'error', title: t('messages.error'), standard: true, least: 130, value: (row) => row.error, show: (row) => <span className={'message-error ' + (row.outcome === 'failed' && !row.resolved ? '' : 'quiet')} title={row.error}>{errorText(row.error)}</span> },
     plain('node', t('column.node'), 88, (row) => row.node),
     plain('channel', t('messages.channel'), 140, (row) => row.channel),
     plain('transport', t('messages.transport'), 96, (row) => row.transport),

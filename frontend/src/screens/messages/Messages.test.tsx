@@ -65,7 +65,7 @@ it('tells the cause with its line of source, and reads content only when asked',
   const { box, asked, until } = await open('/cid-0001', { 'trace/cid-0001': trace })
   await until('<b>no</b> shelf')
   const link = box.querySelector<HTMLAnchorElement>('.box.bad a.mono')
-  expect(parseHash(link?.getAttribute('href') ?? '')).toEqual({ path: ['c', 'bench', 'services', 'stock.reserve'], query: { tab: 'source', file: 'stock.ts', line: '7', hash: 'beef' } })
+  expect(parseHash(link?.getAttribute('href') ?? '')).toEqual({ path: ['c', 'bench', 'services', 'stock.reserve'], query: { tab: 'source', file: 'stock.ts', line: '7', hash: 'beef', cid: 'cid-0001' } })
   expect(asked.some((path) => path.includes('content'))).toBe(false)
 })
 
@@ -88,9 +88,9 @@ it('links the resend of a resolved message, and repeats it only after a confirma
   expect(button('Discard…')).toBeUndefined()
   await act(async () => button('Resend…')?.click())
   await until('1 message has already succeeded or been discarded')
-  expect(button('Send')?.disabled).toBe(true)
+  expect(button('Resend')?.disabled).toBe(true)
   await act(async () => document.querySelector<HTMLInputElement>('.box.warn input')?.click())
-  expect(button('Send')?.disabled).toBe(false)
+  expect(button('Resend')?.disabled).toBe(false)
 })
 
 it('reports why a discard was skipped', async () => {

@@ -1,10 +1,14 @@
 // All that is known of a correlation id: the messages under it, what was done for them and on
 // which node, why it went wrong, and what went in and came out.
 import { Button } from '@mantine/core'
+import { Wrench } from 'lucide-react'
 import { type ReactNode, useState } from 'react'
+import { useServices } from '../../api/queries'
 import { may, sees } from '../../api/role'
 import type { Cluster, Message, Trace } from '../../api/types'
-import { logsAt, sourceAt, traceAt } from '../../shared/router/behind'
+import { failedSourceAt, fixAt } from '../../shared/messages/fix'
+import { useTrace } from '../../shared/messages/queries'
+import { logsAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -15,11 +19,10 @@ import { number, t, took } from '../../text'
 import { Content } from './Content'
 import { Discard } from './Discard'
 import { Attempts, LifeCycleMark, needsAction, Resolved } from '../../shared/messages/LifeCycle'
-import { useTrace } from './queries'
-import { SendAgain } from './SendAgain'
+import { ResendDialog } from './Resend'
 import { Timeline } from './Timeline'
 import { causeOf } from './timeline'
-import { kindText, OutcomeMark, titleOf } from '../../shared/messages/words'
+import { errorText, kindText, OutcomeMark, titleOf } from '../../shared/messages/words'
 
 export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: string; chosen: string | undefined }) {
   const trace = useTrace(cluster, cid)
@@ -43,7 +46,7 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
         </div>
       </div>
       <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
-      {sending && <SendAgain cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
+      {sending && <ResendDialog cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
       {discarding && <Discard cluster={cluster} ids={[discarding]} onClose={() => setDiscarding(undefined)} />}
     </div>
   )
@@ -82,14 +85,17 @@ function Known({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
 
 /** Why it went wrong, and the line of source where it did. */
 function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; message: Message }) {
+  const services = useServices(cluster.id).data
   if (!message.error) return null
   const cause = causeOf(trace.spans, message.id)
   const at = cause?.place && cause.kind === 'service' ? { place: cause.place, service: cause.name, version: cause.version } : { place: message.place, service: message.service, version: message.version }
+  const fix = message.cause && fixAt(cluster, services?.find((one) => one.name === at.service), at.place, message.cause)
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
-      {message.code && <code>{message.code}</code>} <strong className="fault">{message.error}</strong>
+      {message.code && <code>{message.code}</code>} <strong className="message-fault">{errorText(message.error)}</strong>
       {cause?.error && cause.error !== message.error && <p style={{ margin: '4px 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {cause.error}</p>}
-      {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={sourceAt(cluster.id, at.service, at.place, at.version)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
+      {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
+      {fix && <Button component="a" href={fix} variant="default" mt="xs" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
     </div>
   )
 }

@@ -1,7 +1,7 @@
 // What is read of messages, and how they are sent again.
 import { type InfiniteData, keepPreviousData, useInfiniteQuery, useQuery, useQueryClient } from '@tanstack/react-query'
 import { admin } from '../../api/queries'
-import type { Cluster, Definition, DiscardedMessages, List, MessageContent, Messages, Resend, ResentMessages, Trace } from '../../api/types'
+import type { Cluster, Definition, Discard, DiscardedMessages, List, MessageContent, Messages } from '../../api/types'
 import type { MessageFilter } from '../../shared/router/behind'
 import { isOpen, searchOf, wantedOf } from '../../shared/messages/filter'
 
@@ -27,13 +27,6 @@ export function useMessages(cluster: Cluster, filter: MessageFilter, live: boole
   return { list, restart }
 }
 
-/** All that is known of a correlation id. What just began is looked at again soon. */
-export const useTrace = (cluster: Cluster, cid: string) =>
-  useQuery({
-    queryKey: ['c', cluster.id, 'trace', cid], queryFn: ({ signal }) => admin<Trace>(cluster.id, `trace/${enc(cid)}`, { signal }),
-    refetchInterval: ({ state }) => (state.data && state.data.messages.length === 0 ? 2_000 : 60_000),
-  })
-
 /** What went into a message and came out of it. Each look is in the audit log, so it is read only when somebody asks. */
 export const useContent = (cluster: Cluster, id: string, wanted: boolean) =>
   useQuery({
@@ -48,6 +41,4 @@ export function useReadRole(cluster: Cluster): string {
   return spec?.messages?.read_role ?? 'operator'
 }
 
-export const resend = (cluster: Cluster, body: Resend, signal?: AbortSignal) => admin<ResentMessages>(cluster.id, 'messages/resend', { method: 'POST', body, ...(signal && { signal }) })
-
-export const discard = (cluster: Cluster, ids: string[]) => admin<DiscardedMessages>(cluster.id, 'messages/discard', { method: 'POST', body: { ids } })
+export const discard = (cluster: Cluster, body: Discard) => admin<DiscardedMessages>(cluster.id, 'messages/discard', { method: 'POST', body })

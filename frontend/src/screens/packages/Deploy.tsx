@@ -11,6 +11,7 @@ import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading } from '../../shared/ui/states'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
 import { t } from '../../text'
+import { ResendButton } from './FixBar'
 import { type Check, deploy, useNodesDeployed } from './queries'
 
 interface Props {
@@ -19,13 +20,15 @@ interface Props {
   base: string
   files: Files
   check: Check
+  /** The unresolved messages that this deployment is meant to fix. */
+  resend: { count: number; start: () => void } | undefined
   onDone: (done: Deployed) => void
   onRefused: (messages: BuildMessage[]) => void
   onOvertaken: () => void
   onClose: () => void
 }
 
-export function Deploy({ cluster, name, base, files, check, onDone, onRefused, onOvertaken, onClose }: Props) {
+export function Deploy({ cluster, name, base, files, check, resend, onDone, onRefused, onOvertaken, onClose }: Props) {
   const [reason, setReason] = useState('')
   const [force, setForce] = useState(false)
   const act = useMutation({
@@ -45,7 +48,7 @@ export function Deploy({ cluster, name, base, files, check, onDone, onRefused, o
   const ready = check.fresh && check.checked?.ok === true && typed.right && !act.isPending
   return (
     <Dialog onClose={onClose} title={t('deploy.title', { name })} size="lg">
-      {act.data ? <Result cluster={cluster} done={act.data} onClose={onClose} /> : (
+      {act.data ? <Result cluster={cluster} done={act.data} resend={resend} onClose={onClose} /> : (
         <form onSubmit={(event) => { event.preventDefault(); if (ready) act.mutate() }}>
           <Preview check={check} />
           {gone.length > 0 && <div className="box bad">{t('deploy.deletes', { services: gone.map((one) => one.service).join(', ') })}</div>}
@@ -79,12 +82,13 @@ function Preview({ check }: { check: Check }) {
       <ul className="marks">
         {checked.changes.map((one) => <li key={one.service} data-op={one.op}><span className="tag">{t(`op.${one.op as 'create'}`)}</span> {one.service}</li>)}
       </ul>
+      {checked.warnings.length > 0 && <div className="box warn small">{checked.warnings.slice(0, 5).map((one, i) => <div key={i}>{one.file && <code>{one.file}:{one.line}</code>} {one.text}</div>)}</div>}
     </>
   )
 }
 
 /** One line a node, until each runs the code or cannot. */
-function Result({ cluster, done, onClose }: { cluster: Cluster; done: Deployed; onClose: () => void }) {
+function Result({ cluster, done, resend, onClose }: Pick<Props, 'cluster' | 'resend' | 'onClose'> & { done: Deployed }) {
   const nodes = useNodesDeployed(cluster.id, done)
   const list = nodes.data ?? done.nodes.map((one) => ({ name: one.name, state: one.ok ? 'runs' as const : 'failed' as const, why: one.error ?? '' }))
   const bad = list.filter((one) => one.state === 'failed').length
@@ -98,7 +102,11 @@ function Result({ cluster, done, onClose }: { cluster: Cluster; done: Deployed; 
         ))}
       </ul>
       <p className="quiet small">{t('deploy.undo')}</p>
-      <div className="row end"><Button onClick={onClose} data-autofocus>{t('action.close')}</Button></div>
+      {resend && <p>{t('fix.resend.help', { n: resend.count })}</p>}
+      <div className="row end">
+        <Button variant={resend ? 'default' : 'filled'} onClick={onClose} data-autofocus>{t('action.close')}</Button>
+        {resend && <ResendButton count={resend.count} disabled={waits || nodes.isPending} onClick={resend.start} />}
+      </div>
     </>
   )
 }

@@ -5,6 +5,7 @@ import { type ReactNode, useMemo, useState } from 'react'
 import type { BuildMessage, Cluster, Deployed } from '../../api/types'
 import { CodeEditor } from '../../shared/code/CodeEditor'
 import type { CodeEditorProps } from '../../shared/code/types'
+import { ResendProgress } from '../../shared/messages/ResendProgress'
 import { Dependencies } from '../../shared/packages/Dependencies'
 import type { Edit } from '../../shared/packages/drafts'
 import { changedFiles, dependencyFile, type Files, firstFile, type InForce, isText, languageOf, textOf } from '../../shared/packages/files'
@@ -12,12 +13,15 @@ import { href } from '../../shared/router/router'
 import { Blank } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
+import type { Place } from './BuildMessages'
 import { useServiceCompletions } from './complete/useCompletions'
 import { Deploy } from './Deploy'
 import { FileSide } from './FileSide'
+import { FixBar } from './FixBar'
 import { Overtaken } from './Overtaken'
-import { Panel, type Place } from './Panel'
+import { Panel } from './Panel'
 import { type Check, useLastChange } from './queries'
+import { type Fix, useFix } from './useFix'
 import { usePackageEdit } from './usePackageEdit'
 import { usePackageFaults } from './usePackageFaults'
 import { useTaking } from './useTaking'
@@ -29,15 +33,16 @@ interface Props {
   now: InForce | undefined
   /** Where the edit begins. */
   start: Edit
-  place: { file?: string | undefined; line?: string | undefined }
+  /** The position to open, and the failure group to fix. */
+  place: { file?: string | undefined; line?: string | undefined; cause?: string | undefined }
   discard: () => void
 }
 
 export function PackageEditor({ cluster, name, now, start, place, discard }: Props) {
   const { edit, setEdit, kept, forget } = usePackageEdit(cluster.id, name, start)
   const { files } = edit
-  const [path, setPath] = useState(() => firstFile(files, place.file))
-  const [at, setAt] = useState(() => (place.line ? { line: Number(place.line) || 1, column: 1 } : undefined))
+  const fix = useFix(cluster, name, now, files, place.cause)
+  const { path, setPath, at, setAt, goTo } = usePosition(files, place, fix.marker)
   const [step, setStep] = useState<Step>()
   const [refused, setRefused] = useState<BuildMessage[]>([])
   const changed = useMemo(() => new Set(changedFiles(edit.opened, files).map((one) => one.path)), [edit.opened, files])
@@ -49,10 +54,6 @@ export function PackageEditor({ cluster, name, now, start, place, discard }: Pro
     setPath(shown)
   }
   const take = useTaking(cluster.id, name, (more) => change({ ...files, ...more }, firstFile(more, undefined)))
-  const goTo = (to: Place) => {
-    if (files[to.file]) setPath(to.file)
-    setAt({ line: to.line || 1, column: to.column || 1 })
-  }
   const refuse = (found: BuildMessage[]) => {
     setRefused(found)
     const located = found.find((one) => one.file)
@@ -67,20 +68,37 @@ export function PackageEditor({ cluster, name, now, start, place, discard }: Pro
       </Head>
       {!kept && <div className="box warn" role="alert">{t('package.noRoom')}</div>}
       {behind && <Behind cluster={cluster} service={now.services[0]} onShow={() => setStep('conflict')} />}
+      <FixBar cluster={cluster} fix={fix} deployed={now?.hash} edited={changed.size > 0} />
       <div className="package">
         <FileSide files={files} chosen={path} faulty={faulty} changed={changed} onChoose={(next) => { setPath(next); setAt(undefined) }} onChange={change} onPicked={take} />
         <div className="main-part">
-          <FileEditor cluster={cluster} name={name} files={files} path={path} at={at} diagnostics={diagnostics} onSave={review} onChange={(text) => change({ ...files, [path]: { text } }, path)} />
-          <Panel cluster={cluster} name={name} files={files} check={check} messages={messages} warnings={warnings} onGo={goTo} />
+          <FileEditor cluster={cluster} name={name} files={files} path={path} at={at} diagnostics={diagnostics} marker={fix.marker?.file === path ? fix.marker : undefined} onSave={review} onChange={(text) => change({ ...files, [path]: { text } }, path)} />
+          <Panel cluster={cluster} name={name} files={files} check={check} messages={messages} warnings={warnings} fix={fix} onGo={goTo} />
         </div>
       </div>
       <Steps
-        cluster={cluster} name={name} now={now} edit={edit} check={check} step={step} onStep={setStep} onRefused={refuse}
+        cluster={cluster} name={name} now={now} edit={edit} check={check} fix={fix} step={step} onStep={setStep} onRefused={refuse}
         onDeployed={(next) => { setRefused([]); setEdit(next) }}
         onMerged={(next) => { setEdit(next); setPath((old) => (next.files[old] ? old : firstFile(next.files, undefined))) }}
       />
     </>
   )
+}
+
+/** The open file and the position to scroll to, which follows a new marker. */
+function usePosition(files: Files, place: Props['place'], marker: Fix['marker']) {
+  const [path, setPath] = useState(() => firstFile(files, place.file))
+  const [at, setAt] = useState(() => (place.line ? { line: Number(place.line) || 1, column: 1 } : undefined))
+  const goTo = (to: Place) => {
+    if (files[to.file]) setPath(to.file)
+    setAt({ line: to.line || 1, column: to.column || 1 })
+  }
+  const [followed, setFollowed] = useState(marker)
+  if (marker !== followed) {
+    setFollowed(marker)
+    if (marker && files[marker.file]) goTo({ ...marker, column: 1 })
+  }
+  return { path, setPath, at, setAt, goTo }
 }
 
 function Head({ cluster, name, edit: { base, from, restored }, changed, children }: { cluster: Cluster; name: string; edit: Edit; changed: number; children: ReactNode }) {
@@ -111,7 +129,7 @@ function Behind({ cluster, service, onShow }: { cluster: Cluster; service: strin
   )
 }
 
-interface FileProps extends Pick<CodeEditorProps, 'at' | 'diagnostics' | 'onSave' | 'onChange'> {
+interface FileProps extends Pick<CodeEditorProps, 'at' | 'diagnostics' | 'marker' | 'onSave' | 'onChange'> {
   cluster: Cluster
   name: string
   files: Files
@@ -133,6 +151,7 @@ type Step = 'deploy' | 'conflict' | undefined
 interface StepsProps extends Pick<Props, 'cluster' | 'name' | 'now'> {
   edit: Edit
   check: Check
+  fix: Fix
   step: Step
   onStep: (step: Step) => void
   onRefused: (found: BuildMessage[]) => void
@@ -141,7 +160,7 @@ interface StepsProps extends Pick<Props, 'cluster' | 'name' | 'now'> {
   onMerged: (next: Edit) => void
 }
 
-function Steps({ cluster, name, now, edit, check, step, onStep, onRefused, onDeployed, onMerged }: StepsProps) {
+function Steps({ cluster, name, now, edit, check, fix, step, onStep, onRefused, onDeployed, onMerged }: StepsProps) {
   const queries = useQueryClient()
   const { files } = edit
   const close = () => onStep(undefined)
@@ -152,10 +171,12 @@ function Steps({ cluster, name, now, edit, check, step, onStep, onRefused, onDep
     queries.setQueryData(['source', cluster.id, hash], { package: name, hash, files })
     void anew()
   }
+  if (fix.resending.sent) return <ResendProgress cluster={cluster} of={fix.resending} onClose={fix.resending.reset} />
   if (step === 'deploy') {
     return (
       <Deploy
         cluster={cluster} name={name} base={edit.base} files={files} check={check} onClose={close} onDone={deployed}
+        resend={fix.group && { count: fix.group.count, start: () => { close(); void fix.resend() } }}
         onOvertaken={() => { onStep('conflict'); void anew() }} onRefused={(found) => { onRefused(found); close() }}
       />
     )

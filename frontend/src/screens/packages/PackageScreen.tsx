@@ -29,7 +29,7 @@ export default function PackageScreen({ cluster, route }: { cluster: Cluster; ro
       <Shown of={services}>
         {(list) => name === undefined
           ? <NewPackage cluster={cluster} services={list} />
-          : <Opening key={`${name} ${route.query.hash ?? ''}`} cluster={cluster} name={name} services={list} query={route.query} />}
+          : <Opening key={`${name} ${route.query.hash ?? ''} ${route.query.cause ?? ''}`} cluster={cluster} name={name} services={list} query={route.query} />}
       </Shown>
     </div>
   )

@@ -1,18 +1,17 @@
 // Below the editor: what is wrong with the package, and its tests.
 import { Button, Tabs } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
+import { useState } from 'react'
 import type { BuildMessage, Cluster, TestReport, TestResult } from '../../api/types'
 import { type Files, isPython, isTest, paths } from '../../shared/packages/files'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
 import { number, t } from '../../text'
+import { BuildMessages, type Place } from './BuildMessages'
+import { useLanguageServer } from './language'
 import { type Check, testPackage } from './queries'
-
-export interface Place {
-  file: string
-  line: number
-  column: number
-}
+import { TrialResult } from './TrialResult'
+import type { Fix } from './useFix'
 
 interface Props {
   cluster: Cluster
@@ -21,28 +20,31 @@ interface Props {
   check: Check
   messages: BuildMessage[]
   warnings: BuildMessage[]
+  fix: Fix
   onGo: (place: Place) => void
 }
 
-export function Panel({ cluster, name, files, check, messages, warnings, onGo }: Props) {
+export function Panel({ cluster, name, files, check, messages, warnings, fix, onGo }: Props) {
+  const tried = fix.trial.submittedAt
+  const [chosen, setChosen] = useState<{ tab: string | null; tried: number }>({ tab: 'problems', tried })
+  const tab = tried > chosen.tried ? 'trial' : chosen.tab // each new trial opens its tab
   const run = useMutation({ mutationFn: async (filter?: string) => ({ report: await testPackage(cluster.id, name, files, filter), of: files }) })
   const report = run.data?.report
   const hasTests = paths(files).some(isTest)
   return (
-    <Tabs defaultValue="problems" className="panel" keepMounted={false}>
+    <Tabs value={tab} onChange={(next) => setChosen({ tab: next, tried })} className="panel" keepMounted={false}>
       <Tabs.List>
-        <Tabs.Tab value="problems">{t('code.problems')}{messages.length > 0 && <span className="tag bad">{messages.length}</span>}</Tabs.Tab>
+        <Tabs.Tab value="problems">{t('code.problems')}{messages.length > 0 && <span className="tag bad">{messages.length}</span>}{warnings.length > 0 && <span className="tag">{t('check.warnings', { n: warnings.length })}</span>}</Tabs.Tab>
+        {fix.cause && <Tabs.Tab value="trial">{t('trial.title')}</Tabs.Tab>}
         <Tabs.Tab value="tests">{t('tests.title')}{report && <span className={report.ok ? 'tag' : 'tag bad'}>{report.passed}/{report.passed + report.failed}</span>}</Tabs.Tab>
         <Tabs.Tab value="services">{t('place.services')}{check.checked && <span className="tag">{check.checked.services.length}</span>}</Tabs.Tab>
       </Tabs.List>
       <Tabs.Panel value="problems" tabIndex={0}>
-        <div role="status" className="small quiet">
-          {check.error !== undefined ? '' : !check.fresh ? t('check.running') : messages.length === 0 ? t('check.good') : t('check.bad', { n: messages.length })}
-        </div>
-        {check.error !== undefined && <Failed error={check.error} />}
-        <Messages list={messages} severity="error" onGo={onGo} />
-        <Messages list={warnings} severity="warning" onGo={onGo} />
+        <CheckStatus check={check} errors={messages.length} python={isPython(files)} />
+        <BuildMessages list={messages} severity="error" onGo={onGo} />
+        <BuildMessages list={warnings} severity="warning" onGo={onGo} />
       </Tabs.Panel>
+      <Tabs.Panel value="trial" tabIndex={0}><TrialResult name={name} files={files} trial={fix.trial} onGo={onGo} /></Tabs.Panel>
       <Tabs.Panel value="tests" tabIndex={0}>
         <div className="row wrap">
           <Button variant="default" disabled={!hasTests} loading={run.isPending} onClick={() => run.mutate(undefined)}>{t('tests.run')}</Button>
@@ -64,13 +66,13 @@ export function Panel({ cluster, name, files, check, messages, warnings, onGo }:
   )
 }
 
-function Messages({ list, severity, onGo }: { list: BuildMessage[]; severity: 'error' | 'warning'; onGo: (place: Place) => void }) {
+function CheckStatus({ check, errors, python }: { check: Check; errors: number; python: boolean }) {
+  const unchecked = useLanguageServer().data?.available === false || python
+  if (check.error !== undefined) return <Failed error={check.error} />
   return (
-    <ul className="marks" data-severity={severity}>
-      {list.map((one, i) => (
-        <li key={i}>{one.file && <button type="button" className="link" onClick={() => onGo(one)}>{one.file}{one.line > 0 && `:${one.line}:${one.column}`}</button>} <span>{one.text}</span></li>
-      ))}
-    </ul>
+    <div role="status" className="small quiet">
+      {!check.fresh ? t('check.running') : errors > 0 ? t('check.bad', { n: errors }) : <>{t('check.good')} {unchecked && t('check.noTypes')}</>}
+    </div>
   )
 }
 
@@ -81,7 +83,7 @@ function Report({ report, onGo, onRun }: { report: TestReport; onGo: (place: Pla
         <span className="state" data-state={report.ok ? 'up' : 'down'}>{t('tests.done', { passed: report.passed, failed: report.failed, skipped: report.skipped, ms: number(report.duration_ms) })}</span>
       </p>
       {report.cut && <p className="warn-text small">{report.cut}</p>}
-      <Messages list={report.messages} severity="error" onGo={onGo} />
+      <BuildMessages list={report.messages} severity="error" onGo={onGo} />
       <ul className="marks tests">
         {report.tests.map((one) => (
           <li key={`${one.file}: ${one.name}`} data-ok={one.ok}>

@@ -2,7 +2,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query'
 import { admin } from '../../api/queries'
 import { confirmed } from '../../api/role'
-import type { CheckedPackage, Cluster, Deployed, DeployRequest, List, Node, Revision, TestReport } from '../../api/types'
+import type { CheckedPackage, Cluster, Deployed, DeployRequest, List, Node, Revision, TestReport, Trial, TrialRequest } from '../../api/types'
 import type { Files } from '../../shared/packages/files'
 import { useSettled } from '../../shared/ui/useSettled'
 
@@ -39,6 +39,8 @@ export function useCheck(cluster: string, name: string, files: Files, wanted: bo
 
 export const testPackage = (cluster: string, name: string, files: Files, filter?: string) =>
   admin<TestReport>(cluster, 'services/test', { method: 'POST', body: { package: { name, files }, ...(filter && { filter }) } })
+
+export const tryPackage = (cluster: string, request: TrialRequest) => admin<Trial>(cluster, 'services/try', { method: 'POST', body: request })
 
 export const deploy = (cluster: Cluster, request: DeployRequest) =>
   admin<Deployed>(cluster.id, 'deploy', { method: 'POST', body: request, headers: confirmed(cluster) })

@@ -2,7 +2,7 @@
 import type { Caller, Calls, Cluster, Service, ServiceCall } from '../../api/types'
 import { href } from '../../shared/router/router'
 import { Shown } from '../../shared/ui/states'
-import { type Key, t } from '../../text'
+import { t, texts } from '../../text'
 import { useCalls } from './queries'
 
 export function CallsOf({ cluster, service }: { cluster: Cluster; service: Service }) {
@@ -36,7 +36,7 @@ function Incoming({ cluster, calls: { used, callers } }: { cluster: Cluster; cal
 }
 
 function Outgoing({ cluster, service, calls: { known, calls } }: { cluster: Cluster; service: Service; calls: Calls }) {
-  const to = (one: ServiceCall) => href(one.kind === 'service' ? ['c', cluster.id, 'services', one.name] : ['c', cluster.id, 'd', one.kind === 'cache' || one.kind === 'dictionary' ? one.kind : 'outgoing', one.name])
+  const to = (one: ServiceCall) => one.kind === 'topic' ? href(['c', cluster.id, 'flow'], { focus: `topic/${one.name}` }) : href(one.kind === 'service' ? ['c', cluster.id, 'services', one.name] : ['c', cluster.id, 'd', one.kind === 'cache' || one.kind === 'dictionary' ? one.kind : 'outgoing', one.name])
   return (
     <section aria-labelledby="calls-out">
       <h2 id="calls-out">{t('calls.out')}</h2>
@@ -46,7 +46,7 @@ function Outgoing({ cluster, service, calls: { known, calls } }: { cluster: Clus
           const one = places[0] as ServiceCall
           return (
             <li key={key}>
-              <span className="tag">{t(`calls.kind.${one.kind}` as Key)}</span>
+              <span className="tag">{texts('calls.kind.')[`calls.kind.${one.kind}`] ?? one.kind}</span>
               {one.name ? <a href={to(one)}>{one.name}</a> : <em className="quiet">{t('calls.computed')}</em>}
               <Places cluster={cluster} service={service.name} places={places} />
             </li>

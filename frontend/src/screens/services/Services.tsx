@@ -5,7 +5,10 @@ import { failedOf } from '../../api/failed'
 import { handOver, useDropped } from '../../api/files'
 import { useServices, useStats } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, Figures, Service } from '../../api/types'
+import type { Cluster, Figures, Finding, Service } from '../../api/types'
+import { conditionLabel } from '../../shared/health/describe'
+import { HealthMark, ObjectHealth } from '../../shared/health/HealthMark'
+import { useFindingsOf, useHealth } from '../../shared/health/useHealth'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { listDrafts } from '../../shared/packages/drafts'
 import { go, href } from '../../shared/router/router'
@@ -16,7 +19,8 @@ import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { useChannelsByService } from './queries'
 
-type Row = Service & { live?: Figures | undefined; channels: string[] }
+/** `findings` is undefined until the cluster's health is known. */
+type Row = Service & { live?: Figures | undefined; channels: string[]; findings: readonly Finding[] | undefined }
 
 const id = (row: Row) => row.name
 const text = (row: Row) => [row.name, row.doc, row.package, row.engine, row.hash, ...row.channels].join(' ')
@@ -25,11 +29,13 @@ export default function Services({ cluster }: { cluster: Cluster }) {
   const services = useServices(cluster.id)
   const stats = useStats(cluster.id)
   const channels = useChannelsByService(cluster.id)
+  const findings = useFindingsOf(cluster, 'service')
+  const known = useHealth(cluster) !== undefined
   const writes = may(cluster, 'developer')
   const rows = useMemo<Row[]>(() => {
     const live = new Map(stats.data?.services?.map((one) => [one.service, one]))
-    return (services.data ?? []).map((one) => ({ ...one, live: live.get(one.name) ?? one.figures, channels: channels.get(one.name) ?? [] }))
-  }, [services.data, stats.data, channels])
+    return (services.data ?? []).map((one) => ({ ...one, live: live.get(one.name) ?? one.figures, channels: channels.get(one.name) ?? [], findings: known ? findings.get(one.name) ?? [] : undefined }))
+  }, [services.data, stats.data, channels, findings, known])
   const packages = [...new Set(rows.map((row) => row.package))].filter(Boolean).sort().join('\n')
   const columns = useMemo(() => columnsOfServices(cluster, packages === '' ? [] : packages.split('\n')), [cluster, packages])
   useDropped('package', (opened) => {
@@ -42,12 +48,11 @@ export default function Services({ cluster }: { cluster: Cluster }) {
     <div className="page full">
       <div className="head">
         <div className="grow"><h1>{t('place.services')}</h1><div className="quiet">{t('services.help')}</div></div>
-        {writes && (
-          <div className="actions">
-            <CopyCommand words={['new', 'orders']} />
-            <Button component="a" data-new href={href(['c', cluster.id, 'package'])}>{t('package.new')}</Button>
-          </div>
-        )}
+        <div className="actions">
+          {writes && <CopyCommand words={['new', 'orders']} />}
+          <Button variant="default" component="a" href={href(['c', cluster.id, 'd', 'service'])}>{t('services.definitions')}</Button>
+          {writes && <Button component="a" data-new href={href(['c', cluster.id, 'package'])}>{t('package.new')}</Button>}
+        </div>
       </div>
       {missing.length > 0 && <div className="box warn small" role="status">{t('services.missing', { nodes: missing.join(', ') })}</div>}
       {writes && <Drafts cluster={cluster} />}
@@ -74,29 +79,22 @@ function Drafts({ cluster }: { cluster: Cluster }) {
   )
 }
 
-/** Calls per second over the time that the figures cover. */
-export function rate(figures: Figures | undefined): number | undefined {
-  if (!figures) return undefined
-  const seconds = (Date.parse(figures.to) - Date.parse(figures.from)) / 1000
-  return seconds > 0 ? figures.count / seconds : 0
-}
-
 function columnsOfServices(cluster: Cluster, packages: string[]): ShownColumn<Row>[] {
   const figure = (key: string, title: string, value: (row: Row) => number | undefined, digits = 0, standard = true): ShownColumn<Row> => ({
     id: key, title, standard, align: 'right', width: 76, value, show: (row) => { const n = value(row); return n === undefined ? '' : number(n, digits) },
   })
   return [
     { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 170 },
-    { id: 'state', title: t('column.state'), standard: true, width: 106, value: stateOf, options: [t('service.running'), t('service.disabled'), t('service.broken')], show: (row) => <ServiceState service={row} /> },
+    { id: 'state', title: t('service.health'), standard: true, width: 136, value: stateOf, show: (row) => <Health row={row} /> },
     figure('rate', t('figure.rate'), (row) => row.live?.recent.per_second, 2),
-    figure('refused', t('figure.refused'), (row) => row.live?.recent.refused),
+    figure('refused', t('figure.refused'), (row) => row.live?.recent.refused, 0, false),
     { ...figure('errors', t('figure.failed'), failed), show: (row) => { const n = failed(row); return n === undefined ? '' : <FailedCount cluster={cluster} n={n} of={{ service: row.name }} /> } },
-    figure('p50', 'p50 ms', (row) => row.live?.recent.p50_ms, 1),
+    figure('p50', 'p50 ms', (row) => row.live?.recent.p50_ms, 1, false),
     figure('p99', 'p99 ms', (row) => row.live?.recent.p99_ms, 1),
     figure('count', t('figure.count'), (row) => row.live?.count, 0, false),
     figure('inflight', t('figure.inFlight'), (row) => row.live?.in_flight ?? row.in_flight, 0, false),
     { id: 'package', title: t('column.package'), standard: true, value: (row) => row.package, width: 110, ...(packages.length > 1 && packages.length <= 100 ? { options: packages } : {}) },
-    { id: 'version', title: t('service.hash'), standard: true, value: (row) => row.hash ?? '', width: 92, show: (row) => row.hash && <code title={row.hash}>{row.hash.slice(0, 8)}</code> },
+    { id: 'version', title: t('service.hash'), value: (row) => row.hash ?? '', width: 92, show: (row) => row.hash && <code title={row.hash}>{row.hash.slice(0, 8)}</code> },
     { id: 'channels', title: t('column.channels'), standard: true, value: (row) => row.channels.join(', '), least: 110, show: (row) => <span title={row.channels.join('\n')}>{row.channels.join(', ')}</span> },
     { id: 'engine', title: t('column.engine'), value: (row) => row.engine, width: 110 },
     { id: 'doc', title: t('column.doc'), value: (row) => row.doc },
@@ -105,9 +103,13 @@ function columnsOfServices(cluster: Cluster, packages: string[]): ShownColumn<Ro
 
 const failed = (row: Row) => row.live && failedOf(row.live.recent)
 
-const stateOf = (row: Service) => (!row.enabled ? t('service.disabled') : row.running ? t('service.running') : t('service.broken'))
+function Health({ row }: { row: Row }) {
+  if (!row.enabled) return <span className="quiet">{t('service.disabled')}</span>
+  if (!row.running) return <HealthMark state="critical" label={t('service.broken')} {...(row.problem && { title: row.problem })} />
+  return row.findings && <ObjectHealth findings={row.findings} />
+}
 
-export function ServiceState({ service }: { service: Service }) {
-  if (!service.enabled) return <span className="quiet">{t('service.disabled')}</span>
-  return <span className="state" data-state={service.running ? 'up' : 'down'} title={service.problem}>{stateOf(service)}</span>
+function stateOf(row: Row): string {
+  if (!row.enabled || !row.running) return t(row.enabled ? 'service.broken' : 'service.disabled')
+  return row.findings?.[0] ? conditionLabel(row.findings[0].condition) : t('health.state.ok')
 }

@@ -4,16 +4,27 @@ import { useState } from 'react'
 import { useVersions } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Service } from '../../api/types'
+import { errorText } from '../../shared/messages/words'
 import { useSource } from '../../shared/packages/queries'
 import { Viewer } from '../../shared/packages/Viewer'
 import { href } from '../../shared/router/router'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 
-export function Source({ cluster, service, place }: { cluster: Cluster; service: Service; place: { file?: string | undefined; line?: string | undefined; hash?: string | undefined } }) {
+interface Props {
+  cluster: Cluster
+  service: Service
+  /** A line in one version, by default the active one. */
+  place: { file?: string | undefined; line?: string | undefined; hash?: string | undefined }
+  /** The error at that line. */
+  error: string | undefined
+}
+
+export function Source({ cluster, service, place, error }: Props) {
   const [hash, setHash] = useState(place.hash ?? service.hash)
   const versions = useVersions(cluster.id, service.name)
   const source = useSource(cluster.id, [service.name], hash)
+  const position = { file: place.file, line: hash === (place.hash ?? service.hash) ? place.line : undefined }
   if (!service.hash) return <Blank title={t('service.noVersions')}><p className="quiet">{t('service.noVersions.help')}</p></Blank>
   return (
     <>
@@ -25,9 +36,9 @@ export function Source({ cluster, service, place }: { cluster: Cluster; service:
           }))}
         />
         <span className="grow quiet small">{t('source.help', { name: service.package })}</span>
-        {may(cluster, 'developer') && hash !== service.hash && <Button component="a" href={href(['c', cluster.id, 'package', service.package], { hash })}>{t('source.editThis')}</Button>}
+        {may(cluster, 'developer') && hash !== service.hash && <Button component="a" href={href(['c', cluster.id, 'package', service.package], { hash, ...position })}>{t('source.editThis')}</Button>}
       </div>
-      <Shown of={source}>{({ files }) => <Viewer files={files} place={place} />}</Shown>
+      <Shown of={source}>{({ files }) => <Viewer files={files} place={position} error={errorText(error)} />}</Shown>
     </>
   )
 }

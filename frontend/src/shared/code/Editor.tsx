@@ -7,6 +7,7 @@ import { useEffect, useId, useRef } from 'react'
 import { t } from '../../text'
 import { asking, basics, isReadOnly, writing } from './extensions'
 import { languageOf } from './languages'
+import { showMarker } from './marker'
 import { phrases } from './phrases'
 import { offsetOf } from './place'
 import type { CodeEditorProps, Diagnostic, Language } from './types'
@@ -89,6 +90,10 @@ function useGiven(props: CodeEditorProps, { view, shown, parts }: ReturnType<typ
     const editor = view.current
     if (editor) editor.dispatch(setDiagnostics(editor.state, marks(editor.state, props.diagnostics ?? [])))
   }, [props.diagnostics, name])
+
+  useEffect(() => {
+    if (view.current) showMarker(view.current, props.marker)
+  }, [props.marker, name])
 
   useEffect(() => {
     const editor = view.current

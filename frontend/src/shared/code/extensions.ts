@@ -7,6 +7,7 @@ import { highlightSelectionMatches, search, searchKeymap } from '@codemirror/sea
 import { EditorState, type Extension, Prec } from '@codemirror/state'
 import { drawSelection, EditorView, highlightActiveLine, highlightActiveLineGutter, hoverTooltip, keymap, lineNumbers } from '@codemirror/view'
 import { look } from './look'
+import { markerField } from './marker'
 import type { CodeEditorProps } from './types'
 
 export const basics: Extension = [
@@ -14,7 +15,7 @@ export const basics: Extension = [
   closeBrackets(), autocompletion({ icons: false }), highlightSelectionMatches(), search({ top: true }), indentUnit.of('  '), EditorState.tabSize.of(2),
   // Tab indents; Escape and then Tab leaves, which the view knows by itself.
   keymap.of([...closeBracketsKeymap, ...defaultKeymap, ...searchKeymap, ...historyKeymap, ...foldKeymap, ...completionKeymap, ...lintKeymap, indentWithTab]),
-  look,
+  look, markerField,
 ]
 
 export const isReadOnly = ({ readOnly, onChange }: CodeEditorProps) => readOnly === true || onChange === undefined

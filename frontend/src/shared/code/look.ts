@@ -37,7 +37,7 @@ const view = EditorView.theme({
   '.cm-textfield': { backgroundColor: 'var(--sb-bg)', color: 'var(--sb-text)', border: '1px solid var(--sb-line)', borderRadius: '4px', fontSize: 'var(--sb-small)' },
   '.cm-button': { background: 'var(--sb-bg)', color: 'var(--sb-text)', border: '1px solid var(--sb-line)', borderRadius: '4px', fontSize: 'var(--sb-small)' },
   '.cm-panel.cm-search label': { fontSize: 'var(--sb-small)' },
-  '.cm-panel.cm-search [name=close], .cm-panel.cm-panel-lint [name=close]': { color: 'var(--sb-text)', fontSize: '16px' },
+  '.cm-panel.cm-search [name=close], .cm-panel.cm-panel-lint [name=close]': { color: 'var(--sb-text)', fontSize: 'var(--sb-title)' },
   '.cm-tooltip': { backgroundColor: 'var(--sb-raised)', color: 'var(--sb-text)', border: '1px solid var(--sb-line)', borderRadius: '4px', maxWidth: '70ch', zIndex: '300' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul': { fontFamily: 'var(--sb-mono)', fontSize: 'var(--sb-small)' },
   '.cm-tooltip.cm-tooltip-autocomplete > ul > li': { padding: '2px 6px' },
@@ -57,6 +57,13 @@ const view = EditorView.theme({
   '.cm-lint-marker-error': { content: '""', backgroundColor: 'var(--sb-down)', borderRadius: '1px' },
   '.cm-lint-marker-warning': { content: '""', backgroundColor: 'var(--sb-unknown)' },
   '.cm-lint-marker-info': { content: '""', backgroundColor: 'var(--sb-focus)' },
+  '.cm-line.cm-marker': { backgroundColor: 'var(--sb-code-line)', boxShadow: 'inset 3px 0 var(--sb-accent)' },
+  '.cm-line.cm-marker-failed, &.cm-focused .cm-line.cm-marker-failed': { backgroundColor: 'color-mix(in srgb, var(--sb-down) 12%, transparent)', boxShadow: 'inset 3px 0 var(--sb-down)' },
+  // Containment stops a long error from widening the document.
+  '.cm-marker-error': {
+    contain: 'inline-size', padding: 'var(--sb-1) var(--sb-3)', backgroundColor: 'var(--sb-bad)', boxShadow: 'inset 3px 0 var(--sb-down)', color: 'var(--sb-down)',
+    fontFamily: 'var(--sb-font)', fontSize: 'var(--sb-small)', fontWeight: '500', whiteSpace: 'pre-wrap', overflowWrap: 'anywhere',
+  },
   '.cm-lintPoint::after': { borderBottomColor: 'var(--sb-down)' },
 })
 

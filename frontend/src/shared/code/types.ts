@@ -12,6 +12,12 @@ export interface Diagnostic {
   severity: 'error' | 'warning' | 'info'
 }
 
+/** A highlighted line, counted from 1. An error is shown below it. */
+export interface Marker {
+  line: number
+  error?: string | undefined
+}
+
 export interface Completion {
   label: string
   /** What it is: decides the sign before it. */
@@ -51,6 +57,8 @@ export interface CodeEditorProps {
   language: Language
   readOnly?: boolean
   diagnostics?: Diagnostic[]
+  /** Applied when another object is given. */
+  marker?: Marker | undefined
   completions?: CompletionSource
   hover?: HoverSource
   /** Ctrl-S and Ctrl-Enter. */

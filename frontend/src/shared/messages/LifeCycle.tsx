@@ -3,7 +3,7 @@ import type { Cluster, Message } from '../../api/types'
 import { traceAt } from '../router/behind'
 import { At } from '../ui/time'
 import { type Key, t } from '../../text'
-import { OutcomeMark } from './words'
+import { errorText, OutcomeMark } from './words'
 
 const states: Readonly<Record<string, { sign: string; text: Key }>> = {
   failed: { sign: '!', text: 'messages.unresolved' },
@@ -52,7 +52,7 @@ export function Attempts({ cluster, message }: { cluster: Cluster; message: Mess
             {history.map((one) => (
               <tr key={one.id} aria-current={one.id === message.id || undefined}>
                 <td><a href={traceAt(cluster.id, one.cid, { message: one.id })}>{t(one.resend ? 'trace.resend' : 'trace.delivery')}</a></td>
-                <td><OutcomeMark outcome={one.outcome} /></td><td><At at={one.at} /></td><td>{one.node}</td><td className="quiet">{one.error}</td>
+                <td><OutcomeMark outcome={one.outcome} /></td><td><At at={one.at} /></td><td>{one.node}</td><td className="quiet">{errorText(one.error)}</td>
               </tr>
             ))}
           </tbody>

@@ -5,6 +5,8 @@ import type { Resend, Resent, ResentMessages } from '../../api/types'
 export interface Sent {
   items: Resent[]
   running: boolean
+  /** It ended before all messages were sent. */
+  stopped?: boolean
   error?: unknown
 }
 
@@ -30,7 +32,7 @@ export async function sendAll(send: Send, of: Resend, tell: (sent: Sent) => void
       body = waits ? body : answer.next && of.query ? { ...of, query: { ...of.query, after: answer.next } } : undefined
       if (body) now({ running: true })
     }
-    return now({ running: false })
+    return now({ running: false, ...(body && { stopped: true }) })
   } catch (error) {
     return now({ running: false, error })
   }

@@ -4,7 +4,9 @@ import type { Text } from '../text'
 export const packages = {
   'check.bad': { one: '{n} Fehler: Das Paket kann nicht ausgerollt werden.', other: '{n} Fehler: Das Paket kann nicht ausgerollt werden.' },
   'check.good': 'Es wird auf dem Cluster übersetzt und geladen.',
+  'check.noTypes': 'Typen werden nicht geprüft; falsch geschriebene Methoden oder Felder fallen erst zur Laufzeit auf.',
   'check.running': 'Wird geprüft …',
+  'check.warnings': { one: '{n} Warnung', other: '{n} Warnungen' },
   'code.all': 'alle',
   'code.case': 'Groß/klein',
   'code.completions': 'Vorschläge',

@@ -3,7 +3,9 @@ import type { Text } from '../text'
 export const packages = {
   'check.bad': { one: '{n} error: the package cannot be deployed.', other: '{n} errors: the package cannot be deployed.' },
   'check.good': 'The package compiles and loads on the cluster.',
+  'check.noTypes': 'Types are not checked, so a misspelled method or field fails only at run time.',
   'check.running': 'Checking…',
+  'check.warnings': { one: '{n} warning', other: '{n} warnings' },
   'code.all': 'all',
   'code.case': 'match case',
   'code.completions': 'Completions',

@@ -6,7 +6,7 @@ import { completeService, helpAt, type Names } from './source'
 const sdk = readSdk(sdkFiles)
 const names: Names = {
   services: [{ name: 'fx.rate', doc: 'A rate.' }, { name: 'orders.create' }],
-  outgoings: [{ name: 'partner', type: 'http' }, { name: 'prices', type: 'sql' }], settings: ['currency'], files: ['src/place.ts'],
+  outgoings: [{ name: 'inbox', type: 'sftp' }, { name: 'events', type: 'kafka' }, { name: 'partner', type: 'http' }, { name: 'prices', type: 'sql' }], settings: ['currency'], files: ['src/place.ts'],
 }
 const head = 'import { service, t, decimal } from "@signalbox/sdk";\n'
 const body = (line: string) => `${head}export const a = service({ name: "a", input: t.object({ id: t.string(), count: t.int() }), handle(ctx, input) {\n  const answer = ctx.conn.http("partner").get("/x");\n  ${line}\n} });\n`
@@ -36,7 +36,7 @@ describe('completion', () => {
   it.each([
     ['members of the context', body('ctx.|'), ['conn', 'invoke', 'log', 'settings']],
     ['a part of a word', body('ctx.inv|'), ['invoke']],
-    ['connections', body('ctx.conn.|'), ['http', 'sql']],
+    ['connections', body('ctx.conn.|'), ['http', 'sql', 'file', 'mail', 'soap', 'amqp', 'mqtt', 'kafka', 'ldap', 'redis', 'websocket']],
     ['the log', body('ctx.log.|'), ['info', 'error']],
     ['what a call answers', body('ctx.conn.http("partner").|'), ['get', 'post', 'request']],
     ['a variable', body('answer.|'), ['status', 'json', 'ok']],
@@ -46,6 +46,8 @@ describe('completion', () => {
     ['names of services in parallel', body('ctx.parallel([{ service: "f|" }])'), ['fx.rate', 'orders.create']],
     ['names of HTTP connections', body('ctx.conn.http("|")'), ['partner']],
     ['names of SQL connections', body("ctx.conn.sql('p|')"), ['prices']],
+    ['names of file connections', body('ctx.conn.file("|")'), ['inbox']],
+    ['names of brokers', body('ctx.conn.kafka("|")'), ['events']],
     ['schemas', `${head}const s = t.|`, ['string', 'object']],
     ['options of schemas', `${head}const s = t.string({ | })`, ['pattern', 'minLength']],
     ['keys of a service', `${head}export const b = service({ name: "b", | })`, ['doc', 'input', 'output', 'timeout', 'handle']],

@@ -89,6 +89,9 @@ function memberAt(top: SyntaxNode, from: number, text: string): SyntaxNode | nul
   return dot.prevSibling
 }
 
+/** The connection types of each `ctx.conn` method that is not named after its only type. */
+const connectionTypes = new Map([['file', ['folder', 'sftp', 'ftp', 's3']], ['mail', ['smtp']], ['soap', ['http']]])
+
 /** Names in quotes: services, connections, modules. */
 function inText(at: At, node: SyntaxNode, offset: number): CompletionList | null {
   const from = node.from + 1
@@ -98,8 +101,8 @@ function inText(at: At, node: SyntaxNode, offset: number): CompletionList | null
   if (place?.name === 'Property' && slice(at, place.firstChild) === 'service') return list(from, services(at))
   const callee = place?.name === 'ArgList' ? slice(at, place.parent?.firstChild) : ''
   if (/\.invoke$/.test(callee)) return list(from, services(at))
-  const kind = /\.conn\s*\.\s*(http|sql)$/.exec(callee)?.[1]
-  if (kind) return list(from, at.names.outgoings.filter((one) => one.type === kind).map((one) => ({ label: one.name, type: 'constant', detail: one.type })))
+  const kind = /\.conn\s*\.\s*(\w+)$/.exec(callee)?.[1]
+  if (kind) return list(from, at.names.outgoings.filter((one) => (connectionTypes.get(kind) ?? [kind]).includes(one.type)).map((one) => ({ label: one.name, type: 'constant', detail: one.type })))
   return null
 }
 

@@ -1,0 +1,101 @@
+// Unresolved messages grouped by cause, each group with the actions that resolve it.
+import { Button } from '@mantine/core'
+import { CircleCheck, Wrench } from 'lucide-react'
+import { useMemo, useState } from 'react'
+import { useServices } from '../../api/queries'
+import { may } from '../../api/role'
+import type { Cluster, FailureGroup, FailureGroups, Service } from '../../api/types'
+import { NameField } from '../../shared/list/NameField'
+import { failedSourceAt, fixAt } from '../../shared/messages/fix'
+import { groupsAt, useFailureGroups } from '../../shared/messages/queries'
+import { errorText } from '../../shared/messages/words'
+import { messagesAt, traceAt } from '../../shared/router/behind'
+import { href, replace } from '../../shared/router/router'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Missing } from '../../shared/ui/Missing'
+import { Blank, Shown } from '../../shared/ui/states'
+import { Ago } from '../../shared/ui/time'
+import { number, t } from '../../text'
+import { Discard } from './Discard'
+import { Head } from './Head'
+import { ResendDialog } from './Resend'
+
+interface Action { kind: 'resend' | 'discard'; group: FailureGroup }
+
+export function Groups({ cluster, service }: { cluster: Cluster; service: string | undefined }) {
+  const groups = useFailureGroups(cluster, service ? { service } : {})
+  const services = useServices(cluster.id).data
+  const byName = useMemo(() => new Map(services?.map((one) => [one.name, one])), [services])
+  const [action, setAction] = useState<Action>()
+  const selection = action && { cluster, query: { cause: action.group.cause }, total: action.group.count, onClose: () => setAction(undefined) }
+  return (
+    <div className="page">
+      <Head cluster={cluster} view="groups" service={service}><CopyCommand cluster={cluster} words={['messages', '--groups', service && '--service', service]} /></Head>
+      <div className="tools bottom" role="search">
+        <NameField label={t('messages.service')} w={240} names={services?.map((one) => one.name)} value={service} onChange={(next) => replace(groupsAt(cluster.id, next))} />
+        {service && <Button variant="subtle" onClick={() => replace(groupsAt(cluster.id))}>{t('list.reset')}</Button>}
+        {!!groups.data?.total && <span className="push quiet" role="status">{t('failures.total', { n: groups.data.total })}</span>}
+      </div>
+      <Shown of={groups} isNew>
+        {(found) => (
+          <>
+            <Missing coverage={found.coverage} />
+            {found.partial && <div className="box warn small" role="status">{t('failures.partial')}</div>}
+            {found.items.length === 0 ? <Empty found={found} service={service} /> : (
+              <ul className="failure-groups" aria-label={t('failures.view')}>
+                {found.items.map((one) => <Group key={one.cause} cluster={cluster} group={one} source={byName.get(one.source_service ?? '')} start={(kind) => setAction({ kind, group: one })} />)}
+              </ul>
+            )}
+            <Omitted found={found} />
+          </>
+        )}
+      </Shown>
+      {selection && (action.kind === 'resend' ? <ResendDialog {...selection} /> : <Discard {...selection} />)}
+    </div>
+  )
+}
+
+function Empty({ found, service }: { found: FailureGroups; service: string | undefined }) {
+  if (found.partial || found.coverage.missing.length > 0) return <Blank title={t('failures.noneFound')} />
+  return <Blank icon={CircleCheck} title={t('failures.none')}><p className="quiet">{service ? t('failures.none.service', { name: service }) : t('failures.none.help')}</p></Blank>
+}
+
+function Omitted({ found }: { found: FailureGroups }) {
+  const n = found.items.reduce((rest, one) => rest - one.count, found.total)
+  return n > 0 && <p className="quiet small">{t('failures.omitted', { n })}</p>
+}
+
+interface GroupProps {
+  cluster: Cluster
+  group: FailureGroup
+  /** The service that contains the failing line. */
+  source: Service | undefined
+  start: (kind: Action['kind']) => void
+}
+
+function Group({ cluster, group, source, start }: GroupProps) {
+  const { cause, count, sample } = group
+  const fix = fixAt(cluster, source, sample.place, cause)
+  return (
+    <li className="failure-group">
+      <a className="failure-count" href={messagesAt(cluster.id, { cause })} aria-label={t('failures.show', { n: count })}><strong>{number(count)}</strong>{t('failures.unit', { n: count })}</a>
+      <div className="failure-cause">
+        <a className="failure-error" href={traceAt(cluster.id, sample.cid, { message: sample.id })} title={sample.error}>{errorText(sample.error) || t('failures.status', { status: String(sample.status) })}</a>
+        <div className="failure-facts">
+          {sample.service ? <a href={href(['c', cluster.id, 'services', sample.service])}>{sample.service}</a> : sample.channel && <a href={href(['c', cluster.id, 'd', 'channel', sample.channel])}>{sample.channel}</a>}
+          {sample.place && (source?.hash ? <a className="mono" href={failedSourceAt(cluster.id, source.name, sample.place, group.source_version, sample.cid)}>{sample.place}</a> : <code>{sample.place}</code>)}
+          {sample.code && <code>{sample.code}</code>}
+          {count > 1 && <span>{t('failures.first')} <Ago at={group.first} /></span>}
+          <span>{count > 1 && t('failures.last')} <Ago at={group.last} /></span>
+        </div>
+      </div>
+      {may(cluster, 'operator') && (
+        <div className="row">
+          <Button variant="subtle" color="gray" onClick={() => start('discard')}>{t('messages.discard')}</Button>
+          <Button variant="default" onClick={() => start('resend')}>{t('messages.send')}</Button>
+          {fix && <Button component="a" href={fix} leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
+        </div>
+      )}
+    </li>
+  )
+}

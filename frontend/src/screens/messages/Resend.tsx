@@ -1,0 +1,68 @@
+// Confirms a resend by listing its messages, and then shows its progress.
+import { Checkbox, SegmentedControl } from '@mantine/core'
+import { useQuery } from '@tanstack/react-query'
+import { useState } from 'react'
+import type { Cluster, MessageQuery, Resend } from '../../api/types'
+import { optionsOf } from '../../shared/messages/filter'
+import { resend } from '../../shared/messages/queries'
+import { ResendProgress, ResentItems } from '../../shared/messages/ResendProgress'
+import { countsOf, newKey } from '../../shared/messages/sendAll'
+import { useResend } from '../../shared/messages/useResend'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Missing } from '../../shared/ui/Missing'
+import { Shown } from '../../shared/ui/states'
+import { t } from '../../text'
+
+interface Props {
+  cluster: Cluster
+  /** Either these, or all that the query selects. */
+  ids?: string[]
+  query?: MessageQuery
+  /** How many messages the query selects, if that is known. */
+  total?: number
+  onClose: () => void
+}
+
+export function ResendDialog({ cluster, ids, query, total, onClose }: Props) {
+  const [version, setVersion] = useState('now')
+  const [repeat, setRepeat] = useState(false)
+  const resending = useResend(cluster)
+  const [key] = useState(newKey)
+  const of: Resend = { ...(ids ? { ids } : { query: query ?? {} }), key, version }
+  const plan = useQuery({ queryKey: ['resend', cluster.id, of], gcTime: 0, staleTime: Infinity, retry: false, queryFn: ({ signal }) => resend(cluster, { ...of, dry_run: true }, signal) })
+  const repeats = plan.data?.items.filter((one) => one.resolved && one.outcome === 'waiting') ?? []
+  const omitted = repeat ? [] : repeats.map((one) => one.id)
+  const chosen = ids?.filter((id) => !omitted.includes(id))
+  if (resending.sent) return <ResendProgress cluster={cluster} of={resending} onClose={onClose} />
+  const counts = countsOf(plan.data?.items ?? [])
+  const able = counts.waiting - omitted.length
+  const before = counts.all - counts.waiting - counts.skipped
+  const blocked = !ids && omitted.length > 0 // a query cannot omit single messages
+  const expected = plan.data?.next ? total : able
+  const start = () => void resending.start({ ...of, ...(chosen && { ids: chosen }) }, expected)
+  return (
+    <Confirm
+      title={t('resend.title')} action={t('resend.go')} calm size="xl" ready={!blocked && (able > 0 || !!plan.data?.next)} onConfirm={start} onClose={onClose}
+      aside={<CopyCommand cluster={cluster} words={['messages', 'resend', ...(chosen ?? optionsOf(query ?? {})), version === 'then' && '--then', ...(total && total > 100 ? ['--most', String(total)] : [])]} />}
+    >
+      <p>{t('resend.help')}</p>
+      <SegmentedControl aria-label={t('resend.version')} value={version} onChange={setVersion} data={[{ value: 'now', label: t('resend.now') }, { value: 'then', label: t('resend.then') }]} mb="sm" />
+      <Shown of={plan} isNew>
+        {({ items, coverage }) => (
+          <>
+            <Missing coverage={coverage} />
+            {repeats.length > 0 && (
+              <div className="box warn" role="alert">
+                <strong>{t('resend.repeats', { n: repeats.length })}</strong> {t('resend.repeats.help')}
+                <Checkbox mt="xs" label={t('resend.anyway')} checked={repeat} onChange={(event) => setRepeat(event.currentTarget.checked)} />
+              </div>
+            )}
+            <p><strong>{t(expected === undefined ? 'resend.first' : 'resend.count', { n: expected ?? able })}</strong> {before > 0 && t('resend.before', { n: before })} {counts.skipped > 0 && t('resend.skipped', { n: counts.skipped })}</p>
+            <ResentItems cluster={cluster} items={items} planned />
+          </>
+        )}
+      </Shown>
+    </Confirm>
+  )
+}

@@ -1,0 +1,56 @@
+import { Button, Progress } from '@mantine/core'
+import type { Cluster, Resent } from '../../api/types'
+import { t, time } from '../../text'
+import { traceAt } from '../router/behind'
+import { Dialog } from '../ui/Dialog'
+import { most, Rest } from '../ui/Rest'
+import { Failed } from '../ui/states'
+import { countsOf } from './sendAll'
+import type { Resending } from './useResend'
+import { errorText, OutcomeMark, titleOf } from './words'
+
+/** The progress and then the results of a resend; nothing before it starts. */
+export function ResendProgress({ cluster, of: { sent, total, stop }, onClose }: { cluster: Cluster; of: Resending; onClose: () => void }) {
+  if (!sent) return null
+  const { done, failed, refused, skipped, all, waiting } = countsOf(sent.items)
+  const finished = all - waiting
+  const running = total ? t('resend.progress', { done: finished, n: Math.max(total, finished) }) : t('resend.running')
+  const rest = [failed > 0 && t('resend.failed', { n: failed }), refused > 0 && t('resend.refused', { n: refused }), skipped > 0 && t('resend.skipped', { n: skipped }), waiting > 0 && t('resend.waiting', { n: waiting })]
+  return (
+    <Dialog onClose={onClose} title={t('resend.title')} size="xl">
+      {sent.running && <Progress value={total ? Math.min(100, 100 * finished / total) : 100} striped={!total} aria-label={t('resend.running')} mb="sm" />}
+      <p role="status"><strong>{sent.running ? running : t('resend.done', { done, n: all })}</strong> {rest.filter(Boolean).join(' ')}</p>
+      {sent.error !== undefined && <Failed error={sent.error} />}
+      <ResentItems cluster={cluster} items={[...sent.items.filter((one) => one.outcome !== 'done'), ...sent.items.filter((one) => one.outcome === 'done')]} />
+      <div className="row end">
+        {sent.running && <Button variant="default" onClick={stop}>{t('resend.stop')}</Button>}
+        <Button onClick={onClose}>{t('action.close')}</Button>
+      </div>
+    </Dialog>
+  )
+}
+
+/** The messages of a resend. With `planned`, they are the result of a dry run. */
+export function ResentItems({ cluster, items, planned = false }: { cluster: Cluster; items: readonly Resent[]; planned?: boolean }) {
+  if (items.length === 0) return null
+  return (
+    <div className="resent" tabIndex={0} role="group" aria-label={t('place.messages')}>
+      <table className="plain">
+        <tbody>
+          {items.slice(0, most).map(({ message, ...one }) => (
+            <tr key={one.id} data-outcome={one.outcome}>
+              {planned && <td>{message ? <>{titleOf(message)}<div className="quiet small">{time(message.at)}</div></> : <code>{one.was}</code>}</td>}
+              <td className="resent-service">{one.service ?? '–'}</td>
+              <td>
+                {planned && one.outcome === 'waiting' ? <span className="quiet">{errorText(message?.error)}</span> : <><OutcomeMark outcome={one.outcome} status={one.status} /> {errorText(one.error)}</>}
+                {one.warning && <div className="warn-text">{one.warning}</div>}
+              </td>
+              {!planned && <td>{one.cid && <a className="mono" href={traceAt(cluster.id, one.cid)}>{one.cid}</a>}</td>}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      <Rest all={items.length} />
+    </div>
+  )
+}
