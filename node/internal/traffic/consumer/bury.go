@@ -68,6 +68,9 @@ func traced(why connector.Failure, e *trace.Exchange) connector.Failure {
 		return why
 	}
 	why.Version, why.Place = e.Version, e.Fault.Place
+	if e.Fault.Code == why.Code && e.Fault.Message != "" {
+		why.Error = e.Fault.Message // includes the cause, which operators may see but senders may not
+	}
 	spans, _ := e.Spans()
 	for _, span := range spans {
 		if span.Kind == trace.Outgoing && !slices.Contains(why.Outgoing, span.Name) {
