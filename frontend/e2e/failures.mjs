@@ -83,7 +83,7 @@ export default async function failures(kit) {
     await page.locator('.cm-marker-error', { hasText: 'still wrong for POST c11' }).waitFor()
     await page.locator('.trial').getByRole('button', { name: 'refund.ts:8' }).waitFor()
     await look('fix-failed')
-    await button('Discard').click()
+    await button('Discard changes').click()
     await page.locator('.cm-marker-error', { hasText: 'no rule for order' }).waitFor()
   })
   await step('a group is discarded as a whole', async () => {
@@ -94,6 +94,8 @@ export default async function failures(kit) {
     await group('is missing').waitFor({ state: 'detached' })
   })
   await step('at most 8 clicks lead from home through the fix to an empty list', async () => {
+    await kit.home()
+    await page.locator(`a[href*="${kit.id}"][href*="view=groups"][href*="${service}"]`).click()
     const clicks = 1 + await fixFailure(kit, { error: 'no rule for order', text: code(fixed), live: true })
     assert.ok(clicks <= 8, `${clicks} clicks`)
     await look('failure-groups-empty')

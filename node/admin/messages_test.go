@@ -9,6 +9,22 @@ import (
 	"signalbox.internal/odb"
 )
 
+func TestTrialRequiresAccessToContentAndAdminForPython(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	developer, admin := r.as(t, odb.Developer), r.as(t, odb.Admin)
+	of := func(file string) client.TrialRequest {
+		return client.TrialRequest{Package: client.NewPackage("p", map[string][]byte{file: []byte("\n")}), Message: "known", Live: true}
+	}
+	must2(developer.TryPackage(t.Context(), of("a.ts")))(t)
+	must2(admin.TryPackage(t.Context(), of("a.py")))(t)
+	_, err := developer.TryPackage(t.Context(), of("a.py"))
+	problemOf(t, err, http.StatusForbidden)
+	create(t, admin, "monitoring", "main", `{"messages":{"read_role":"admin"}}`)
+	_, err = developer.TryPackage(t.Context(), of("a.ts"))
+	problemOf(t, err, http.StatusForbidden)
+}
+
 // Who may read content is for the monitoring definition to say; each message that somebody
 // looks into is in the audit log.
 func TestContentOfMessages(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"strings"
 	"time"
 
 	"signalbox.internal/node/service"
@@ -53,6 +54,8 @@ func (l *Log) Replay(ctx context.Context, id string, run func(ctx context.Contex
 	}
 	if spec, ok := l.cfg.Sender.channel(r); ok && spec.File.Batch > 0 {
 		warning = "the service gets only the batch that failed, without the file's metadata and batch position"
+	} else if ok && spec.Transport == "file" && spec.Body == "none" {
+		warning = "the channel passes no content, and the file is now in the failed folder, so the service cannot read it at its original path"
 	}
 	run(ctx, c, l.cfg.Sender.fill(c, r, stored.Input))
 	return warning, nil
@@ -77,7 +80,7 @@ func (l *Log) ownCall(ctx context.Context, o order) (storedCall, error) {
 	}
 	_, lost := l.contextOf(r)
 	if err := cmp.Or(whyNot(r, input), lost); err != nil {
-		return storedCall{Missing: err.Error()}, nil //nolint:nilerr // the reason is the response
+		return storedCall{Missing: strings.TrimSuffix(err.Error(), "; only its sender can resend it")}, nil //nolint:nilerr // the reason is the response
 	}
 	s := r.summary
 	s.Spans = nil

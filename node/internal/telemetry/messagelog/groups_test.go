@@ -1,0 +1,191 @@
+package messagelog
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+	"unicode/utf8"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
+)
+
+func TestPatternOf(t *testing.T) {
+	for text, want := range map[string]string{
+		"no order 4711 for -12.50 EUR":                    "no order * for -* EUR",
+		`customer "A \"B\" C" or 'x' isn't in ` + "`crm`": `customer "*" or '*' isn't in ` + "`*`",
+		"dial tcp 10.0.0.7:5432: connection refused":      "dial tcp *: connection refused",
+		"id abcdef-4f2a-beef at 2030-01-02T03:04:05Z.":    "id * at *.",
+		"GET /orders/17/items for ada@example.com":        "GET /orders/*/items for *",
+		`unclosed " quote 1`:                              `unclosed " quote *`,
+	} {
+		if got := patternOf(text); got != want {
+			t.Errorf("patternOf(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
+
+func FuzzPatternOf(f *testing.F) {
+	f.Add(`a "b\" 1 'c ä-1 \`)
+	f.Fuzz(func(t *testing.T, text string) {
+		if got := patternOf(text); strings.ContainsAny(got, "0123456789") || !utf8.ValidString(got) {
+			t.Errorf("patternOf(%q) = %q", text, got)
+		}
+	})
+}
+
+func failWith(text string) func(*trace.Exchange) {
+	return func(e *trace.Exchange) { fail(e); e.Fault.Message = text }
+}
+
+// expectGroups compares the groups, each as "count pattern", and checks that the counts and the
+// lists agree with them.
+func (r *rig) expectGroups(t *testing.T, want ...string) []api.FailureGroup {
+	t.Helper()
+	found, err := r.Groups(t.Context(), api.FailureGroupQuery{})
+	var got []string
+	for _, g := range found.Items {
+		got = append(got, fmt.Sprint(g.Count, " ", g.Pattern))
+		if rows := r.list(t, api.MessageQuery{Cause: g.Cause}); len(rows) != g.Count || rows[0].ID != g.Sample.ID || !rows[g.Count-1].At.Equal(g.First) {
+			t.Errorf("the group %+v lists %+v", g, rows)
+		}
+	}
+	if err != nil || !slices.Equal(got, want) || len(r.list(t, onlyUnresolved)) != found.Total {
+		t.Fatalf("groups %q with %d messages, %v; want %q", got, found.Total, err, want)
+	}
+	counts, coverage := r.Unresolved(t.Context())
+	sum := 0
+	for _, c := range counts {
+		sum += c.Messages
+	}
+	if sum != found.Total && len(coverage.Missing) == 0 {
+		t.Errorf("Unresolved counts %d messages, want %d", sum, found.Total)
+	}
+	return found.Items
+}
+
+func TestGroupsSelectTheirMessages(t *testing.T) {
+	t.Parallel()
+	nodes, snap, dir := peertest.New(t, "one", "two"), snapshotOf(t, `{"slow":"1h"}`), t.TempDir()
+	one, two := newRig(t, nodes[0], dir, snap), newRig(t, nodes[1], t.TempDir(), snap)
+	inThePast(one, two)
+	for i, r := range []*rig{one, one, two} {
+		r.record(t, fmt.Sprint("order", i), failWith(fmt.Sprint("no order ", i)))
+	}
+	one.record(t, "stock", failWith(`no stock of "pen"`))
+	one.record(t, "stock2", failWith(`no stock of "ink"`))
+	one.record(t, "well")
+	one.record(t, "rejected", fail, func(e *trace.Exchange) { e.Fault.Status = http.StatusBadRequest })
+	found := two.expectGroups(t, "3 no order *", `2 no stock of "*"`)
+	if counts, _ := two.Unresolved(t.Context()); len(counts) != 1 || counts[0].Service != "orders" || !counts[0].Oldest.Equal(found[0].First) {
+		t.Errorf("counts: %+v", counts)
+	}
+	orders := api.MessageQuery{Cause: found[0].Cause}
+
+	one.fails = service.Errorf(500, "internal", "still broken")
+	two.resend(t, api.Resend{Query: &orders, Key: "1"})
+	two.expectGroups(t, `2 no stock of "*"`, "2 no order *")
+
+	one.stop()
+	nodes[0].Mux = http.NewServeMux()
+	restarted := newRig(t, nodes[0], dir, snap)
+	restarted.expectGroups(t, `2 no stock of "*"`, "2 no order *")
+	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, "ann"); err != nil || len(got.Items) != 2 {
+		t.Fatalf("discard: %+v, %v", got, err)
+	}
+	restarted.expectGroups(t, "2 no order *")
+	restarted.clock.add(8 * 24 * time.Hour)
+	restarted.expectGroups(t)
+
+	if _, err := two.List(t.Context(), api.MessageQuery{Cause: "orders"}, true); odb.KindOf(err) != odb.Invalid {
+		t.Errorf("an invalid cause: %v", err)
+	}
+}
+
+func TestGroupsFollowAttemptsAcrossNodes(t *testing.T) {
+	t.Parallel()
+	nodes, snap := peertest.New(t, "one", "two"), snapshotOf(t, `{"slow":"1h"}`)
+	one, two := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
+	inThePast(one, two)
+	one.record(t, "first", failWith("locked"), fileAttempt(1, true))
+	two.expectGroups(t)
+	one.record(t, "last", failWith("locked"), fileAttempt(2, false))
+	two.expectGroups(t, "1 locked")
+	two.record(t, "moved back", failWith("malformed"), fileAttempt(1, false))
+	one.clock.add(2 * time.Hour)
+	two.expectGroups(t, "1 malformed")
+	one.record(t, "fixed", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
+	two.clock.add(maxRecheck)
+	two.expectGroups(t)
+}
+
+func TestGroupsOmitJobsWithAttemptsLeft(t *testing.T) {
+	t.Parallel()
+	r, runs := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"slow":"1h"}`)), &ledger{state: odb.RunPlanned}
+	r.cfg.Runs = runs
+	r.record(t, "cid", failWith("late"), func(e *trace.Exchange) {
+		e.Transport, e.Channel, e.Method, e.Source, e.Attempt, e.Call = scheduled, "", "", "nightly", 1, &service.Call{Job: &service.Job{Run: "run-1"}}
+	})
+	r.expectGroups(t)
+	runs.set(odb.RunFailed)
+	r.clock.add(maxRecheck)
+	r.expectGroups(t, "1 late")
+}
+
+func TestGroupsIncludeNodesOfEarlierReleases(t *testing.T) {
+	t.Parallel()
+	nodes, snap := peertest.New(t, "old", "new"), snapshotOf(t, `{"slow":"1h"}`)
+	old, current := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
+	nodes[0].Mux = http.NewServeMux()
+	nodes[0].Mux.Handle("POST /messages/history", peer.Take(old.ownHistories))
+	nodes[0].Mux.Handle("POST /messages", peer.Take(func(ctx context.Context, q question) (page, error) {
+		q.Cause = ""
+		return old.ownPage(ctx, q)
+	}))
+	old.record(t, "a", failWith("no order 1"))
+	old.record(t, "b", failWith("no stock"))
+	current.record(t, "c", failWith("no order 2"))
+	current.expectGroups(t, "2 no order *", "1 no stock")
+}
+
+func TestGroupsOfManyMessages(t *testing.T) {
+	n := 1000
+	if testkit.In(testkit.Bench) {
+		n = 100_000
+	}
+	nodes, snap, dir := peertest.New(t, "one"), snapshotOf(t, roomy), t.TempDir()
+	r := newRig(t, nodes[0], dir, snap)
+	for i := range n {
+		r.pass(fmt.Sprint("cid", i), failWith(fmt.Sprintf("no %c for order %d", 'a'+i%20, i)))
+		if r.clock.add(time.Microsecond); i%1000 == 999 {
+			r.settled(t)
+		}
+	}
+	r.stop()
+	nodes[0].Mux = http.NewServeMux()
+	r = newRig(t, nodes[0], dir, snap)
+	measure := func(what string, limit time.Duration, complete func() bool) {
+		start := time.Now()
+		testkit.Eventually(t, what, complete)
+		testkit.Within(t, what, time.Since(start), limit)
+	}
+	groups := func() bool {
+		found, err := r.Groups(t.Context(), api.FailureGroupQuery{})
+		return err == nil && !found.Partial && found.Total == n && len(found.Items) == 20
+	}
+	measure("indexing after a restart", 5*time.Second, groups)
+	measure("grouping", 200*time.Millisecond, groups)
+	measure("counting", 100*time.Millisecond, func() bool {
+		counts, _ := r.Unresolved(t.Context())
+		return len(counts) == 1 && counts[0].Messages == n
+	})
+}
