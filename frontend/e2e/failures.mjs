@@ -52,12 +52,25 @@ export async function fixFailure({ page, look, button }, { error, text, live = f
   return page.evaluate(() => window.clicks)
 }
 
+// A separate cluster, because home shows only the first findings and other areas leave some behind.
 export default async function failures(kit) {
+  const up = await kit.cluster({ nodes: 2 })
+  const id = await kit.add(up, 'Refunds')
+  try {
+    await kit.on(id, () => steps(kit, up))
+  } finally {
+    await kit.home()
+    await kit.app(`clusters/${id}`, { method: 'DELETE' })
+    await up.stop()
+  }
+}
+
+async function steps(kit, up) {
   const { page, step, look, at, api, button } = kit
   const group = (text) => page.locator('.failure-group', { hasText: text })
   const dialog = page.getByRole('dialog')
   await step('failures on all nodes are grouped by cause', async () => {
-    await fail(kit)
+    await fail(kit, up)
     await at(`/messages?view=groups&service=${service}`)
     await group('no rule for order').getByRole('link', { name: 'Show 12 messages' }).waitFor()
     assert.equal(await page.locator('.failure-group').count(), 2)
@@ -101,13 +114,11 @@ export default async function failures(kit) {
     await look('failure-groups-empty')
     const { items } = (await api(`messages?service=${service}&outcome=failed`)).body
     assert.deepEqual(items.map((one) => one.resolution?.how).sort(), [...Array(2).fill('discarded'), ...Array(12).fill('resent')])
-    const { body } = await api(`definitions/channel/${service}`)
-    assert.equal((await api(`definitions/channel/${service}`, { method: 'DELETE', headers: { 'If-Match': `"${body.version}"` } })).status, 200)
   })
 }
 
 /** Causes 12 failures of one kind and 2 of another, spread over the nodes. */
-async function fail({ api, up, until }) {
+async function fail({ api, until }, up) {
   const deployed = await api('deploy', { method: 'POST', body: { packages: [{ name: 'e2e-refunds', files: { 'refund.ts': { text: code(broken) } } }] } })
   assert.equal(deployed.status, 200, JSON.stringify(deployed.body))
   assert.equal((await api('definitions/channel', { method: 'POST', body: { name: service, spec: { path: '/e2e/refund', method: 'POST', service } } })).status, 201)
