@@ -168,6 +168,7 @@ export default async function clusters(kit) {
     await go(page, `#/c/${main}/d/channel`)
     await page.getByRole('link', { name: 'demo.orders.create' }).click()
     await heading('demo.orders.create')
+    await page.getByRole('tab', { name: 'Form' }).click()
     await kit.field('/path').fill('/orders-edited')
     await page.getByText('Not saved yet').or(page.getByText('unsaved', { exact: false })).first().waitFor()
     // Somebody revokes the token elsewhere.

@@ -1,5 +1,5 @@
 // One cluster at a glance: what needs attention, its traffic, and its worst services.
-import { useOverview } from '../../api/status'
+import { useOverview, useStatus } from '../../api/status'
 import type { Cluster, Status } from '../../api/types'
 import { useFigures } from '../../shared/chart/queries'
 import { usePageRange } from '../../shared/chart/range'
@@ -8,7 +8,7 @@ import { TrafficCharts } from '../../shared/chart/TrafficCharts'
 import { DemoTraffic } from '../../shared/demo/DemoTraffic'
 import { FirstStep } from '../../shared/demo/FirstStep'
 import { href } from '../../shared/router/router'
-import { Loading } from '../../shared/ui/states'
+import { Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Attention } from './Attention'
 import { Details } from './Details'
@@ -19,13 +19,14 @@ import { WorstServices } from './WorstServices'
 export function ClusterHome({ cluster }: { cluster: Cluster }) {
   const known = useOverview(cluster)
   const reachable = cluster.state === 'up'
+  const pending = useStatus(cluster.id, false) // observes the request of useOverview
   return (
     <div className="page">
       <div className="head">
         <div className="grow"><h1>{cluster.name}</h1>{known && <Summary cluster={cluster} status={known.status} />}</div>
       </div>
       {known && <Attention cluster={cluster} status={known.status} at={known.at} />}
-      {!known && (reachable ? <Loading /> : <p className="quiet">{t('overview.nothing')}</p>)}
+      {!known && (reachable ? <Shown of={pending}>{() => null}</Shown> : <p className="quiet">{t('overview.nothing')}</p>)}
       {reachable && <><FirstStep cluster={cluster} /><Files files={known?.status.files ?? []} /><DemoTraffic cluster={cluster} /></>}
       {reachable ? <Traffic cluster={cluster} /> : <p className="quiet">{t('overview.away')}</p>}
       {known && <Details cluster={cluster} status={known.status} at={known.at} />}

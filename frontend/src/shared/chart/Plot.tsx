@@ -1,4 +1,4 @@
-// Draws axes, grid and series with uPlot. TimeChart loads this file lazily and handles all input:
+// Draws axes, grid and series with uPlot. usePlot loads this file lazily. TimeChart handles all input:
 // uPlot's own cursor supports neither the keyboard nor the CSS zoom of the desktop window.
 import { useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import UPlot from 'uplot'
@@ -13,7 +13,7 @@ interface Props {
   format: (value: number) => string
 }
 
-export default function Plot(props: Props) {
+export function Plot(props: Props) {
   const theme = useSyncExternalStore(watchTheme, themeNow)
   return <Canvas key={theme} {...props} />
 }

@@ -1,12 +1,11 @@
 // A chart of values over time, with legend, tooltip, markers and zoom.
-import { lazy, type ReactNode, Suspense, useId, useLayoutEffect, useMemo, useRef, useState } from 'react'
+import { type ReactNode, useId, useLayoutEffect, useMemo, useRef, useState } from 'react'
 import { t } from '../../text'
 import './chart.css'
 import { periodText } from './format'
 import { inset, intervalAt, type Marker, paddedEdges, periodOf, type Series } from './model'
 import { type ChartActions, useCursor } from './useCursor'
-
-const Plot = lazy(() => import('./Plot'))
+import { usePlot } from './usePlot'
 
 export interface TimeChartProps extends ChartActions {
   title: string
@@ -33,6 +32,7 @@ const noMarkers: readonly Marker[] = []
 
 export function TimeChart(props: TimeChartProps) {
   const { title, summary, kind = 'lines', edges, series, format, markers = noMarkers, unfinished, empty, height = 168 } = props
+  const Plot = usePlot()
   const help = useId()
   const [hidden, setHidden] = useState<readonly string[]>([])
   const visible = useMemo(() => series.filter((one) => !hidden.includes(one.label)), [series, hidden])
@@ -51,7 +51,7 @@ export function TimeChart(props: TimeChartProps) {
     <figure className="chart" aria-label={title}>
       <figcaption><strong>{title}</strong><span className="chart-summary">{summary}</span></figcaption>
       <div className="chart-body" style={{ height }}>
-        {last >= 0 && <Suspense><Plot kind={kind} edges={drawn} series={visible} format={format} /></Suspense>}
+        {last >= 0 && Plot && <Plot kind={kind} edges={drawn} series={visible} format={format} />}
         <div className="chart-area" style={inset}>
           {empty && <span className="chart-empty"><span>{empty}</span></span>}
           {unfinished && last >= 0 && <span className="chart-unfinished" style={band(last)} />}

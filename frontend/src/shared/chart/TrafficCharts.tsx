@@ -12,6 +12,7 @@ import { type FiguresQuery, isLive, useFigures, useRevisions } from './queries'
 import { rangeOf, zoomedOut } from './range'
 import { TimeChart } from './TimeChart'
 import { markersOf, trafficOf } from './traffic'
+import { usePlot } from './usePlot'
 
 interface Props extends FiguresQuery {
   cluster: Cluster
@@ -22,6 +23,7 @@ interface Props extends FiguresQuery {
 
 export function TrafficCharts(props: Props) {
   const figures = useFigures(props.cluster.id, props)
+  usePlot() // loads in parallel with the data
   return <div className="chart-traffic"><Shown of={figures} isNew>{(data) => <Charts {...props} data={data} />}</Shown></div>
 }
 

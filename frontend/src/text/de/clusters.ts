@@ -108,5 +108,5 @@ export const clusters = {
   'settings.removeTitle': '{name} aus der Liste nehmen',
   'settings.removed': '{name} ist aus der Liste.',
   'settings.saved': 'Auf diesem Rechner gespeichert.',
-  'settings.title': 'Verbindungseinstellungen',
+  'settings.title': 'Cluster-Einstellungen',
 } satisfies Record<keyof typeof en, Text>

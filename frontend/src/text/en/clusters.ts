@@ -107,5 +107,5 @@ export const clusters = {
   'settings.removeTitle': 'Remove {name} from the list',
   'settings.removed': '{name} removed from the list.',
   'settings.saved': 'Saved on this machine.',
-  'settings.title': 'Connection settings',
+  'settings.title': 'Cluster settings',
 } satisfies Record<string, Text>
