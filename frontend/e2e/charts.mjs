@@ -49,6 +49,7 @@ async function overview(kit, cluster) {
     await chart(page, 'Requests').getByText(`${services - 1 + 8} total`).waitFor()
     await chart(page, 'Failures').getByText('8 (1.58%)').waitFor()
     await page.getByRole('heading', { name: 'Needs attention', exact: true }).waitFor()
+    await page.getByRole('link', { name: 'Review and fix: e2e.reserve has 8 unresolved messages' }).waitFor()
     await look('overview-failing')
   })
   await step('the overview loads quickly with 500 services, and the worst leads to its failures', async () => {
@@ -79,6 +80,12 @@ async function pointer({ page, step, look, at, button, heading, until }) {
     assert.equal((to - from + 60) % 60, 1, 'an hour has one-minute steps')
     assert.equal(await page.locator('.chart-cursor').count(), 3)
     await chart(page, 'Latency').getByRole('button', { name: 'Median no data' }).waitFor()
+    const legend = chart(page, 'Requests').getByRole('button', { name: /^Requests/ })
+    await legend.click()
+    await moveTo(0.995)
+    await page.locator('.chart-tooltip').waitFor()
+    assert.equal(await page.locator('.chart-value').count(), 0, 'the legend hides a series')
+    await legend.click()
     await moveTo(0.995)
     await page.locator('.chart-tooltip').getByText('(in progress)').waitFor()
     await look('chart-tooltip')
@@ -106,7 +113,7 @@ async function pointer({ page, step, look, at, button, heading, until }) {
   })
 }
 
-async function keyboard({ page, step, at, until }) {
+async function keyboard({ page, step, at, heading, until }) {
   const readout = chart(page, 'Failures').locator('[aria-live]')
   const press = async (...keys) => { for (const key of keys) await page.keyboard.press(key) }
   await step('the keyboard selects a period, zooms to it and zooms out', async () => {
@@ -124,11 +131,19 @@ async function keyboard({ page, step, at, until }) {
   await step('the arrow keys find the failures, and Enter opens their messages', async () => {
     await at('')
     await chart(page, 'Failures').getByText('8 (1.58%)').waitFor()
-    await press('End')
+    await plot(page, 'Failures').press('End')
     await until(async () => /Failed [1-8]/.test(await readout.textContent()) || press('ArrowLeft'), 'an interval with failures')
     await press('Enter')
     await page.getByText('out of stock').first().waitFor()
     assert.deepEqual([query(page).outcome, minutes(query(page))], ['failed', 1])
+  })
+  await step('the readout names a deployment, and Shift+Enter opens it', async () => {
+    await at('')
+    await plot(page, 'Failures').focus()
+    await page.locator('.chart-marker').first().waitFor()
+    await until(async () => /admin deployed/.test(await readout.textContent()) || press('ArrowLeft'), 'an interval with a deployment')
+    await press('Shift+Enter')
+    await heading('Compare revisions')
   })
 }
 

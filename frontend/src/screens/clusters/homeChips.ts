@@ -1,7 +1,7 @@
 // What is wrong over all clusters, each with the clusters behind it.
 import type { Cluster } from '../../api/types'
 import type { Key } from '../../text'
-import { stateOf } from './health'
+import { findingCount, stateOf } from './health'
 
 export type ChipName = 'down' | 'critical' | 'unknown' | 'warning' | 'problems' | 'partners' | 'level' | 'signedOut' | 'ok'
 
@@ -19,14 +19,14 @@ export function chips(clusters: readonly Cluster[]): Chip[] {
     const rows = clusters.filter(is)
     return { name, text, state, rows, n: count ? rows.reduce((sum, one) => sum + count(one), 0) : rows.length }
   }
-  const problems = (one: Cluster) => one.status?.status.problems ?? 0
+  const problems = (one: Cluster) => findingCount(one) ?? 0
   const partners = (one: Cluster) => one.status?.status.connections_down?.length ?? 0
   return [
     chip('down', 'home.downN', 'down', (one) => one.state === 'down'),
     chip('critical', 'home.criticalN', 'down', (one) => stateOf(one) === 'critical'),
     chip('unknown', 'home.unknownN', 'unknown', (one) => one.state === 'unknown'),
     chip('warning', 'home.warningN', 'unknown', (one) => stateOf(one) === 'warning'),
-    chip('problems', 'home.problemsN', 'down', (one) => problems(one) > 0, problems),
+    chip('problems', 'health.count', 'down', (one) => problems(one) > 0, problems),
     chip('partners', 'home.partnersN', 'down', (one) => partners(one) > 0, partners),
     chip('level', 'home.notLevelN', 'unknown', (one) => one.status?.status.level === false),
     chip('signedOut', 'home.signedOutN', '', (one) => !one.signed_in_as),

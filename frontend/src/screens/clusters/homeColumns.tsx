@@ -91,7 +91,7 @@ function State({ row }: { row: Cluster }) {
 /** The most severe findings, or why there are none to show. */
 function Findings({ row }: { row: Cluster }) {
   const health = currentHealth(row)
-  if (row.state !== 'up') return <span className="quiet" title={row.why}>{row.why}</span>
+  if (row.state !== 'up') return <span className="home-reason" title={row.why}>{row.why}</span>
   if (!row.signed_in_as) return <a tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
   if (!health) return ''
   if (health.findings.length === 0) return <span className="quiet">{t('overview.clear')}</span>

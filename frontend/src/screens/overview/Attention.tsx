@@ -16,7 +16,7 @@ export function Attention({ cluster, status, at }: { cluster: Cluster; status: S
   const notes = (
     <>
       {stale && <p className="overview-note">{t('overview.lastKnown')}: <Ago at={at} /></p>}
-      {unchecked.length > 0 && <p className="overview-note">{t('overview.unchecked', { conditions: unchecked.join(', ') })}</p>}
+      {unchecked.length > 0 && <p className="overview-note" title={unchecked.join(', ')}>{t('overview.unchecked')}</p>}
       {!status.health && <p className="overview-note">{t('overview.earlierRelease')}</p>}
     </>
   )

@@ -37,7 +37,7 @@ export default function StatisticsScreen({ cluster, route: { query } }: { cluste
       </div>
       <div className="tools bottom">
         <RangePicker range={range} onRange={onRange} />
-        <Select label={t('statistics.compare')} w={190} allowDeselect={false} value={compare} data={compares.map((one) => ({ value: one, label: t(`statistics.compare.${one}`) }))} onChange={(next) => put({ compare: next ?? undefined })} />
+        <Select label={t('statistics.compare')} w={210} allowDeselect={false} value={compare} data={compares.map((one) => ({ value: one, label: t(`statistics.compare.${one}`) }))} onChange={(next) => put({ compare: next ?? undefined })} />
         {query.name && <button type="button" className="chip" aria-pressed onClick={() => put({ name: undefined })}>{query.name} ✕</button>}
       </div>
       <Tabs label={t('statistics.scope')} now={scope} tabs={scopes.map((one) => [one, t(`statistics.scope.${one}`)])} onTab={(next) => put({ scope: next, name: undefined })} />

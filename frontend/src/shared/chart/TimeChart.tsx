@@ -32,7 +32,7 @@ const noMarkers: readonly Marker[] = []
 
 export function TimeChart(props: TimeChartProps) {
   const { title, summary, kind = 'lines', edges, series, format, markers = noMarkers, unfinished, empty, height = 168 } = props
-  const Plot = usePlot()
+  const plot = usePlot()
   const help = useId()
   const [hidden, setHidden] = useState<readonly string[]>([])
   const visible = useMemo(() => series.filter((one) => !hidden.includes(one.label)), [series, hidden])
@@ -51,7 +51,7 @@ export function TimeChart(props: TimeChartProps) {
     <figure className="chart" aria-label={title}>
       <figcaption><strong>{title}</strong><span className="chart-summary">{summary}</span></figcaption>
       <div className="chart-body" style={{ height }}>
-        {last >= 0 && Plot && <Plot kind={kind} edges={drawn} series={visible} format={format} />}
+        {last >= 0 && plot && <plot.Plot kind={kind} edges={drawn} series={visible} format={format} />}
         <div className="chart-area" style={inset}>
           {empty && <span className="chart-empty"><span>{empty}</span></span>}
           {unfinished && last >= 0 && <span className="chart-unfinished" style={band(last)} />}

@@ -74,7 +74,6 @@ export const clusters = {
   'home.partnersDown': '{n} down',
   'home.partnersN': { one: '{n} connection down', other: '{n} connections down' },
   'home.period': 'Traffic of the last hour',
-  'home.problemsN': { one: '{n} inactive definition', other: '{n} inactive definitions' },
   'home.signIn': 'Sign in to see health and traffic',
   'home.signedOut': 'not signed in',
   'home.signedOutN': '{n} not signed in',

@@ -34,7 +34,7 @@ export const overview = {
   'overview.term': 'term {n}, last checked for jobs',
   'overview.traffic': 'Traffic',
   'overview.traffic.help': 'All service calls, including those from jobs, files and queues',
-  'overview.unchecked': 'Some checks are incomplete: {conditions}',
+  'overview.unchecked': 'Some conditions could not be checked, so there may be further problems.',
   'overview.why': 'Reason',
   'overview.worst': 'Worst services',
   'overview.worst.all': 'All statistics',
