@@ -4,6 +4,7 @@ import type { Period } from './model'
 const clock = { hour: '2-digit', minute: '2-digit', hourCycle: 'h23' } as const
 const date = { day: 'numeric', month: 'short' } as const
 
+const isSameDay = (a: number, b: number) => new Date(a).toDateString() === new Date(b).toDateString()
 const isMidnight = (at: number) => new Date(at).setHours(0, 0, 0, 0) === at
 
 /** A label of the time axis; step is the distance between ticks. */
@@ -13,10 +14,12 @@ export function tickText(at: number, step: number): string {
   return timeAs(at, step < 60_000 ? { ...clock, second: '2-digit' } : clock)
 }
 
+/** The time of day, with the date unless it is today. */
+export const momentText = (at: number): string => timeAs(at, isSameDay(at, Date.now()) ? clock : { ...date, ...clock })
+
 export function periodText([from, to]: Period): string {
   const time = to - from < 60_000 ? { ...clock, second: '2-digit' as const } : clock
-  const sameDay = new Date(from).toDateString() === new Date(to).toDateString()
-  return `${timeAs(from, { ...date, ...time })} – ${timeAs(to, sameDay ? time : { ...date, ...time })}`
+  return `${timeAs(from, { ...date, ...time })} – ${timeAs(to, isSameDay(from, to) ? time : { ...date, ...time })}`
 }
 
 /** A number with about three significant digits. */

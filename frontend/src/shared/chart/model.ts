@@ -8,7 +8,7 @@ export interface Series {
   values: readonly (number | null)[]
 }
 
-/** Events in one interval, such as deployments. */
+/** Events at about the same time, such as deployments. */
 export interface Marker {
   at: number
   /** One line per event. */

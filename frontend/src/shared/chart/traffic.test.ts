@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { FiguresPoint, Revision } from '../../api/types'
-import { rateUnit } from './format'
+import { momentText, rateUnit } from './format'
 import { markersOf, trafficOf } from './traffic'
 
 const at = (seconds: number) => new Date(seconds * 1000).toISOString()
@@ -26,11 +26,12 @@ it('has gaps in the latency where there were no requests', () => {
   expect(trafficOf({ to: at(120) }, true).edges).toEqual([])
 })
 
-it('has one marker per interval, which names deployments first and links to the diff', () => {
-  const revisions = [revision(9, 120, 'job', 'late'), revision(8, 70, 'channel', 'in'), revision(7, 60, 'service', 'a', 'b', 'c', 'd', 'e'), revision(6, 59, 'job', 'nightly')]
-  expect(markersOf('id', [0, 60_000, 120_000], revisions)).toEqual([
-    { at: 60_000, major: true, lines: ['admin deployed a, b, c and 2 more', 'admin changed in'], href: '#/c/id/history/compare?from=6&to=8' },
-    { at: 59_000, major: false, lines: ['admin changed nightly'], href: '#/c/id/history/compare?from=5&to=6' },
+it('merges close revisions into the marker of the deployment, and links to their diff', () => {
+  const hour = Array.from({ length: 61 }, (_, i) => i * 60_000)
+  const revisions = [revision(9, 3600, 'job', 'late'), revision(8, 670, 'channel', 'in'), revision(7, 600, 'service', 'a', 'b', 'c', 'd', 'e'), revision(6, 59, 'job', 'nightly')]
+  expect(markersOf('id', hour, revisions)).toEqual([
+    { at: 600_000, major: true, lines: [`${momentText(600_000)}: admin deployed a, b, c and 2 more`, `${momentText(670_000)}: admin changed in`], href: '#/c/id/history/compare?from=6&to=8' },
+    { at: 59_000, major: false, lines: [`${momentText(59_000)}: admin changed nightly`], href: '#/c/id/history/compare?from=5&to=6' },
   ])
 })
 

@@ -2,6 +2,7 @@
 import type { FiguresRange, Revision } from '../../api/types'
 import { t } from '../../text'
 import { href } from '../router/router'
+import { momentText } from './format'
 import { intervalAt, type Marker } from './model'
 
 export interface Traffic {
@@ -42,22 +43,29 @@ function describe(revision: Revision): string {
   const deployed = isDeployment(revision)
   const names = [...new Set(revision.changes.filter((change) => !deployed || change.kind === 'service').map((change) => change.name))]
   const what = names.slice(0, listed).join(', ') + (names.length > listed ? ' ' + t('chart.more', { n: names.length - listed }) : '')
-  return t(deployed ? 'chart.deployed' : 'chart.changed', { what, by: revision.actor })
+  return `${momentText(Date.parse(revision.at))}: ${t(deployed ? 'chart.deployed' : 'chart.changed', { what, by: revision.actor })}`
 }
 
-/** One marker for each interval with revisions, which links to their combined diff. Deployments are listed first. */
+/** Markers are at least this share of the time axis apart, so that none covers another. */
+const spacing = 1 / 24
+
+/** Revisions that are close together share the marker of the newest deployment, which links to their combined diff. */
 export function markersOf(cluster: string, edges: readonly number[], revisions: readonly Revision[]): Marker[] {
-  const groups = new Map<number, Revision[]>()
-  for (const revision of revisions) {
-    const index = intervalAt(edges, Date.parse(revision.at))
-    if (index >= 0 && !groups.get(index)?.push(revision)) groups.set(index, [revision])
+  const near = ((edges.at(-1) ?? 0) - (edges[0] ?? 0)) * spacing
+  const groups: { at: number; index: number; members: Revision[] }[] = []
+  for (const revision of [...revisions].sort((a, b) => Number(isDeployment(b)) - Number(isDeployment(a)) || b.revision - a.revision)) {
+    const at = Date.parse(revision.at)
+    const index = intervalAt(edges, at)
+    if (index < 0) continue
+    const group = groups.find((one) => one.index === index || Math.abs(one.at - at) < near)
+    if (group) group.members.push(revision)
+    else groups.push({ at, index, members: [revision] })
   }
-  return [...groups.values()].map((group) => {
-    const numbers = group.map((one) => one.revision)
-    const first = group.sort((a, b) => Number(isDeployment(b)) - Number(isDeployment(a)) || b.revision - a.revision).slice(0, listed)
+  return groups.map(({ at, members }) => {
+    const numbers = members.map((one) => one.revision)
     return {
-      at: Date.parse(first[0]?.at ?? ''), major: first.some(isDeployment),
-      lines: [...first.map(describe), ...(group.length > listed ? [t('chart.more', { n: group.length - listed })] : [])],
+      at, major: members.some(isDeployment),
+      lines: [...members.slice(0, listed).map(describe), ...(members.length > listed ? [t('chart.more', { n: members.length - listed })] : [])],
       href: href(['c', cluster, 'history', 'compare'], { from: String(Math.min(...numbers) - 1), to: String(Math.max(...numbers)) }),
     }
   })
