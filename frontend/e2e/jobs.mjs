@@ -73,7 +73,10 @@ async function run(kit) {
     await dialog.getByLabel('Payload').fill('{"day": 31}')
     await dialog.getByRole('button', { name: 'Run now' }).click()
     await page.locator('.run-box[data-run="failed"]').getByText(/no room for day 31/).waitFor()
+    await page.locator('.findings [data-condition="job_failed"]').waitFor()
     await look('job')
+    await page.locator('.run-box').getByRole('link', { name: /^nightly\.ts:2/ }).click()
+    await page.locator('.cm-content').getByText('no room for day').waitFor()
     await at('/jobs')
     await page.locator('[data-trouble="failed"]').getByText(/no room for day 31/).waitFor()
   })
@@ -82,13 +85,13 @@ async function run(kit) {
 async function pause({ page, step, look, button }) {
   const dialog = page.getByRole('dialog')
   await step('a pause says who made it, and why it did not run is answered', async () => {
-    await page.locator('[data-trouble="failed"]').getByRole('link', { name: 'nightly' }).click()
+    await page.locator('[data-trouble="failed"]').getByRole('link', { name: 'nightly', exact: true }).click()
     await button('Pause').click()
     await dialog.getByLabel('Reason').fill('the disk is full')
     await dialog.getByRole('button', { name: 'Pause' }).click()
     await page.getByText('This job has been paused').waitFor()
     await page.getByText(/by admin.*the disk is full/).waitFor()
-    await page.getByLabel('When (time zone Europe/Warsaw)').fill('2026-01-02T02:30')
+    await page.getByLabel('When (time zone Europe/Warsaw)').fill('2026-01-02 02:30')
     await button('Explain').click()
     await page.locator('.answer-why strong').waitFor()
     await look('job-paused')
@@ -124,6 +127,10 @@ async function lists(kit) {
       await page.getByRole('tab', { name: tab }).click()
       await page.locator('.tr.body').getByRole('link', { name: 'nightly' }).first().waitFor()
       assert.deepEqual(await kit.cut(), [], 'no head is cut')
+      if (tab !== 'All jobs') continue
+      await kit.row('nightly').locator('.health-mark:not([data-state="ok"])').waitFor()
+      assert.match(await kit.row('nightly').getByRole('link', { name: 'Edit' }).getAttribute('href'), /\/d\/job\/nightly/)
+      await look('jobs-list')
     }
     await look('jobs-runs')
     const { version } = (await api('definitions/job/nightly')).body
