@@ -73,7 +73,7 @@ async function run(kit) {
     await dialog.getByLabel('Payload').fill('{"day": 31}')
     await dialog.getByRole('button', { name: 'Run now' }).click()
     await page.locator('.run-box[data-run="failed"]').getByText(/no room for day 31/).waitFor()
-    await page.locator('.findings [data-condition="job_failed"]').waitFor()
+    await page.locator('.page .head .health-mark', { hasText: 'Failed' }).waitFor()
     await look('job')
     await page.locator('.run-box').getByRole('link', { name: /^nightly\.ts:2/ }).click()
     await page.locator('.cm-content').getByText('no room for day').waitFor()

@@ -1,8 +1,7 @@
 // One job: when it is called next, why it was not, and what became of its runs.
 import { Button } from '@mantine/core'
 import { may } from '../../api/role'
-import type { Cluster, Finding, Job } from '../../api/types'
-import { FindingList } from '../../shared/health/FindingList'
+import type { Cluster, Job } from '../../api/types'
 import { ObjectHealth } from '../../shared/health/HealthMark'
 import { useFindingsOf } from '../../shared/health/useHealth'
 import { NextCalls } from '../../shared/jobs/NextCalls'
@@ -22,7 +21,6 @@ import { JobMark } from './words'
 export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: string; query: Record<string, string> }) {
   const job = useJob(cluster, name)
   const schedule = useSchedule(cluster).data
-  const findings = useFindingsOf(cluster, 'job').get(name)
   const { ask, dialog } = useJobActs(cluster)
   return (
     <div className="page">
@@ -30,8 +28,7 @@ export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: st
       <Shown of={job}>
         {(one) => (
           <>
-            <Head cluster={cluster} job={one} findings={findings} ask={ask} />
-            {findings && <FindingList cluster={cluster} findings={findings} />}
+            <Head cluster={cluster} job={one} ask={ask} />
             {schedule && <Banner cluster={cluster} schedule={schedule} />}
             {one.pause && one.pause.since !== schedule?.pause?.since && <Paused cluster={cluster} name={name} pause={one.pause} />}
             <div className="job-halves">
@@ -46,10 +43,11 @@ export function JobScreen({ cluster, name, query }: { cluster: Cluster; name: st
   )
 }
 
-function Head({ cluster, job, findings, ask }: { cluster: Cluster; job: Job; findings: Finding[] | undefined; ask: Ask }) {
+function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
   const acts = may(cluster, 'operator')
   const pauses = acts && !job.pause && job.state !== 'disabled' && job.state !== 'over'
   const name = job.job
+  const findings = useFindingsOf(cluster, 'job').get(name)
   useActions([
     ...(acts ? [{ title: t('jobs.runNow'), run: () => ask({ act: 'run', job }), words: ['job', 'run', name] }, { title: t('jobs.backfill'), run: () => ask({ act: 'backfill', job }) }] : []),
     ...(pauses ? [{ title: t('jobs.pause'), run: () => ask({ act: 'pause', name }), words: ['job', 'pause', name] }] : []),
@@ -64,7 +62,7 @@ function Head({ cluster, job, findings, ask }: { cluster: Cluster; job: Job; fin
           <JobMark job={job} />
           <span className="quiet">{t('jobs.calls.service')} <a href={href(['c', cluster.id, 'services', job.service])}>{job.service}</a></span>
           <code>{job.when}</code><span className="quiet">{job.zone}</span>
-          {job.failures > 0 && <span className="bad-text">{t('jobs.failed.row', { n: job.failures })}</span>}
+          {job.failures > (findings ? 1 : 0) && <span className="bad-text">{t('jobs.failed.row', { n: job.failures })}</span>}
         </div>
         {job.description && <p className="quiet" style={{ margin: '4px 0 0' }}>{job.description}</p>}
       </div>

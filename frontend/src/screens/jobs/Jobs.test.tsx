@@ -28,7 +28,7 @@ async function open(answers: Record<string, unknown>, { path = [], query = {}, r
     const to = input.replace(/^.*\/v1\//, '')
     asked.push({ path: to, body: typeof init?.body === 'string' ? JSON.parse(init.body) : undefined })
     const known = Object.keys(answers).find((start) => to.split('?')[0] === start)
-    return Promise.resolve(Response.json(known ? answers[known] : { items: [] }))
+    return Promise.resolve(Response.json(known ? answers[known] : { items: [], health: { state: 'ok', findings: [] } }))
   })
   ends.push(() => vi.unstubAllGlobals())
   const box = document.createElement('div')

@@ -1,0 +1,39 @@
+import { expect, it } from 'vitest'
+import type { Definition, Service } from '../../api/types'
+import { type Choices, initialChoices, planOf, privateNetwork } from './plan'
+import { validate } from './validate'
+
+const existing = {
+  services: [{ name: 'shop.store', package: 'other' }, { name: 'x.y', package: 'deployed' }] as Service[],
+  definitions: [
+    { kind: 'outgoing', name: 'drop', spec: { type: 'folder', folder: { root: './in/' } } },
+    { kind: 'security', name: 'keyed.key', spec: {} },
+    { kind: 'channel', name: 'api', spec: { method: 'POST', path: '/api/{id}' } },
+  ] as Definition[],
+}
+
+it.each<[Partial<Choices>, string[]]>([
+  [{}, []],
+  [{ name: 'deployed' }, ['name']],
+  [{ name: 'shop' }, ['name']],
+  [{ name: 'keyed' }, ['name']],
+  [{ name: 'keyed', access: 'public' }, []],
+  [{ name: 'a"b' }, ['name']],
+  [{ path: '/api/{other}' }, ['path']],
+  [{ access: 'credential' }, ['credential']],
+  [{ table: 'x; drop' }, ['table']],
+  [{ table: 'x; drop', service: 'x.y' }, []],
+  [{ source: 'schedule', payload: '{' }, ['payload']],
+  [{ target: 'http', url: 'ftp://host' }, ['url']],
+  [{ source: 'file', inbox: 'drop', target: 'file', outboxFolder: 'in' }, ['outboxFolder']],
+  [{ source: 'file', inbox: 'drop', target: 'file', connection: 'drop' }, ['connection']],
+  [{ source: 'file', inbox: 'drop', target: 'file' }, []],
+])('%j has errors at %j', (change, fields) => {
+  const choices = { ...initialChoices('orders', 'UTC'), ...change }
+  expect(Object.keys(validate(choices, planOf(choices, 'key', undefined), existing))).toEqual(fields)
+})
+
+it('suggests an allowed network only for loopback and private addresses', () => {
+  const urls = ['http://10.1.2.3:8080/a', 'http://[::1]/', 'https://api.example.com', 'http://172.32.0.1', 'http://10.0.0.1.example.com']
+  expect(urls.map(privateNetwork)).toEqual(['10.1.2.3', '::1', '', '', ''])
+})

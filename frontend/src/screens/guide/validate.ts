@@ -1,0 +1,77 @@
+// Finds what would make the creation fail or misbehave, before anything is written.
+import { readJSON } from '../../api/json'
+import { getAt } from '../../api/pointer'
+import type { Definition, Service } from '../../api/types'
+import { type Key, t } from '../../text'
+import { type Choices, defaults, type Plan } from './plan'
+
+/** What the cluster already has. */
+export interface Existing {
+  services: readonly Service[]
+  definitions: readonly Definition[]
+}
+
+export type Errors = Partial<Record<keyof Choices, string>>
+
+/** The value of JSON text; empty text has none. */
+export function parseInput(text: string): { value?: unknown; error?: string } {
+  try {
+    return text.trim() === '' ? {} : { value: readJSON(text) }
+  } catch {
+    return { error: t('guide.error.json') }
+  }
+}
+
+/** The first name in the plan that is already in use. */
+export function nameInUse(plan: Plan, { services, definitions }: Existing): string | undefined {
+  const { code } = plan
+  if (code && services.some((one) => one.package === code.name)) return code.name
+  if (code && services.some((one) => one.name === plan.service)) return plan.service
+  return [...plan.prerequisites, plan.trigger].find(({ kind, name }) => definitions.some((one) => one.kind === kind && one.name === name))?.name
+}
+
+const shape = (path: unknown) => String(path).replace(/\{[^}]*\}/g, '{}')
+
+function sourceErrors(c: Choices, { definitions }: Existing): Errors {
+  const { path, inboxFolder, topic } = defaults(c)
+  if (c.source === 'topic') return only('topic', topic.trim() === '', 'guide.error.required')
+  if (c.source === 'file') return only('inboxFolder', c.inbox === '' && inboxFolder.trim() === '', 'guide.error.required')
+  if (c.source === 'schedule') return only('payload', parseInput(c.payload).error !== undefined, 'guide.error.json')
+  const rival = definitions.find(({ kind, spec }) =>
+    kind === 'channel' && getAt(spec, ['enabled']) !== false && (getAt(spec, ['method']) ?? 'GET') === c.method && shape(getAt(spec, ['path'])) === shape(path.trim()))
+  return {
+    ...(rival && { path: t('guide.error.pathInUse', { name: rival.name }) }),
+    ...only('path', !/^\/[^\s?#]*$/.test(path.trim()), 'guide.error.path'),
+    ...only('credential', c.access === 'credential' && c.credential === '', 'guide.error.required'),
+  }
+}
+
+/** Identifies the directory of a folder connection, so that two connections to it compare equal. */
+function directory(connection: string, root: string, { definitions }: Existing): string {
+  const spec = definitions.find((one) => one.kind === 'outgoing' && one.name === connection)?.spec
+  if (spec !== undefined && getAt(spec, ['type']) !== 'folder') return `connection ${connection}`
+  const path = spec === undefined ? root.trim() : (getAt(spec, ['folder', 'root']) as string | undefined) ?? '.'
+  return path.split('/').filter((part, i) => part !== '.' && (part !== '' || i === 0)).join('/')
+}
+
+function targetErrors(c: Choices, existing: Existing): Errors {
+  const { table, inboxFolder, outboxFolder } = defaults(c)
+  const isNew = c.connection === ''
+  if (c.target === 'sql') return only('table', !/^[A-Za-z_]\w{0,29}$/.test(table), 'guide.error.table')
+  if (c.target === 'http') return isNew ? only('url', !/^https?:\/\/[^\s/{}][^\s{}]*$/i.test(c.url.trim()), 'guide.error.url') : only('apiPath', !/^(\/[^\s?#{}]*)?$/.test(c.apiPath.trim()), 'guide.error.apiPath')
+  if (c.target === 'respond') return {}
+  const loops = c.source === 'file' && directory(c.inbox, inboxFolder, existing) === directory(c.connection, outboxFolder, existing)
+  return { ...only(isNew ? 'outboxFolder' : 'connection', loops, 'guide.error.loop'), ...only('outboxFolder', isNew && outboxFolder.trim() === '', 'guide.error.required') }
+}
+
+const only = (field: keyof Choices, fails: boolean, text: Key): Errors => (fails ? { [field]: t(text) } : {})
+
+export function validate(c: Choices, plan: Plan, existing: Existing): Errors {
+  const used = nameInUse(plan, existing)
+  return {
+    ...(used !== undefined && { name: t('guide.error.nameInUse', { name: used }) }),
+    ...only('name', !/^[A-Za-z][\w.-]{0,59}$/.test(c.name), 'guide.error.name'),
+    ...sourceErrors(c, existing),
+    ...(c.service === undefined && targetErrors(c, existing)),
+  }
+}
