@@ -1,8 +1,10 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"net/http"
+	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
@@ -50,7 +52,35 @@ func (a *API) channelFiles(c *call) (any, error) {
 	case !spec.Enabled:
 		return nil, refuse(http.StatusBadRequest, api.CodeNotApplicable, "channel %s is disabled; enable it to list its files", name)
 	}
-	return a.cfg.Channels.Files(c.Context(), connector.FileQuery{Channel: name, Search: c.URL.Query().Get("q"), Limit: limit}), nil
+	files := a.cfg.Channels.Files(c.Context(), connector.FileQuery{Channel: name, Search: c.URL.Query().Get("q"), Limit: limit})
+	a.addCauses(c.Context(), name, files.Failed.Items)
+	return files, nil
+}
+
+// addCauses replaces the errors of failed files with those of their messages. A file's own record
+// omits the internals of the service, because the sender can read it.
+func (a *API) addCauses(ctx context.Context, channel string, failed []api.ChannelFile) {
+	const maxLookups = 10 // for files that are older than the newest unresolved messages
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	causes := map[string]string{}
+	load := func(q api.MessageQuery) {
+		found, _ := a.cfg.Messages.List(ctx, q, false) // without it, the record's error remains
+		for _, m := range found.Items {
+			causes[m.CID] = m.Error
+		}
+	}
+	if len(failed) > maxLookups {
+		load(api.MessageQuery{Channel: channel, Unresolved: true, Limit: min(2*len(failed), 1000)})
+	}
+	lookups := 0
+	for i, f := range failed {
+		if _, known := causes[f.CID]; !known && f.CID != "" && lookups < maxLookups {
+			lookups++
+			load(api.MessageQuery{Channel: channel, CID: f.CID, Limit: 1})
+		}
+		failed[i].Error = cmp.Or(causes[f.CID], f.Error)
+	}
 }
 
 func (a *API) lastMessages(c *call) (any, error) {

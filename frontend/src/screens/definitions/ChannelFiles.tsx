@@ -5,6 +5,7 @@ import { useState } from 'react'
 import { admin, queryOf } from '../../api/queries'
 import { may } from '../../api/role'
 import type { ChannelFile, Cluster, DiscardedMessages, ChannelFiles as Files, ResentMessages } from '../../api/types'
+import { newKey } from '../../shared/messages/sendAll'
 import { errorText } from '../../shared/messages/words'
 import { traceAt } from '../../shared/router/behind'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -83,7 +84,7 @@ function Actions({ cluster, name, cid }: { cluster: Cluster; name: string; cid: 
   const queries = useQueryClient()
   const [asking, setAsking] = useState(false)
   const act = useMutation({
-    mutationFn: (action: 'resend' | 'discard') => admin<ResentMessages | DiscardedMessages>(cluster.id, `messages/${action}`, { method: 'POST', body: { ids: [cid] } }),
+    mutationFn: (action: 'resend' | 'discard') => admin<ResentMessages | DiscardedMessages>(cluster.id, `messages/${action}`, { method: 'POST', body: { ids: [cid], ...(action === 'resend' && { key: newKey(), skip_resolved: true }) } }),
     onSuccess: ({ items: [result] }) => {
       const success = Object.entries(successes).find(([outcome]) => outcome === result?.outcome)?.[1]
       notify(t(success ?? 'objects.files.notDone', { name, error: errorText(result?.error ?? result?.outcome ?? '') }), !success)

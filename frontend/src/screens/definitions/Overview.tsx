@@ -8,7 +8,6 @@ import { Activity } from '../../shared/activity/Activity'
 import type { ChannelSpec } from '../../shared/activity/curl'
 import { Endpoint } from '../../shared/activity/Endpoint'
 import { href } from '../../shared/router/router'
-import { Panel } from '../../shared/ui/Panel'
 import { t } from '../../text'
 import { ChannelFiles } from './ChannelFiles'
 import { securityOf, sourceOf, targetOf } from './summary'
@@ -25,10 +24,8 @@ export default function Overview({ kind, ...props }: Props & { kind: 'channel' |
   const listsFiles = getAt(spec, ['transport']) === 'file' && getAt(spec, ['enabled']) !== false && sees(cluster, 'operator')
   return (
     <Activity cluster={cluster} kind={kind} name={name}>
-      <Panel title={t('objects.details')} className="definition-details">
-        {typeof description === 'string' && <p className="quiet">{description}</p>}
-        <dl className="facts">{kind === 'channel' ? <ChannelFacts {...props} /> : <ConnectionFacts {...props} />}</dl>
-      </Panel>
+      {typeof description === 'string' && <p className="quiet">{description}</p>}
+      <dl className="definition-facts">{kind === 'channel' ? <ChannelFacts {...props} /> : <ConnectionFacts {...props} />}</dl>
       {kind === 'channel' && <Endpoint cluster={cluster} name={name} />}
       {listsFiles && <ChannelFiles cluster={cluster} channel={name} />}
     </Activity>
@@ -46,10 +43,10 @@ function ChannelFacts({ cluster, definition: { spec } }: Props) {
   const security = securityOf(spec)
   return (
     <>
-      {!security && <><dt>{t('objects.column.source')}</dt><dd>{sourceOf(spec)}</dd></>}
-      {connection && <><dt>{t('objects.connection')}</dt><dd><Links cluster={cluster} to={[{ kind: 'outgoing', name: connection }]} /></dd></>}
-      <dt>{t('objects.column.service')}</dt><dd><Links cluster={cluster} to={[{ kind: 'service', name: service }]} /></dd>
-      {security && <><dt>{t('objects.column.security')}</dt><dd>{security.length === 0 ? <PublicBadge /> : <Links cluster={cluster} to={security.map((name) => ({ kind: 'security', name }))} />}</dd></>}
+      {!security && <div><dt>{t('objects.column.source')}</dt><dd>{sourceOf(spec)}</dd></div>}
+      {connection && <div><dt>{t('objects.connection')}</dt><dd><Links cluster={cluster} to={[{ kind: 'outgoing', name: connection }]} /></dd></div>}
+      <div><dt>{t('objects.column.service')}</dt><dd><Links cluster={cluster} to={[{ kind: 'service', name: service }]} /></dd></div>
+      {security && <div><dt>{t('objects.column.security')}</dt><dd>{security.length === 0 ? <PublicBadge /> : <Links cluster={cluster} to={security.map((name) => ({ kind: 'security', name }))} />}</dd></div>}
     </>
   )
 }
@@ -61,15 +58,15 @@ function ConnectionFacts({ cluster, definition: { kind, name, spec } }: Props) {
   const users = [...new Map(references.map((one) => [`${one.kind}/${one.name}`, one])).values()]
   return (
     <>
-      <dt>{t('objects.column.target')}</dt><dd><code>{targetOf(spec)}</code></dd>
+      <div><dt>{t('objects.column.target')}</dt><dd><code>{targetOf(spec)}</code></dd></div>
       {users.length > 0 && (
-        <>
+        <div>
           <dt>{t('objects.usedBy')}</dt>
           <dd>
             <Links cluster={cluster} to={users.slice(0, maxUsers)} />
             {users.length > maxUsers && <> <a href={href(['c', cluster.id, 'd', kind, name], { tab: 'references' })}>{t('bulk.more', { n: users.length - maxUsers })}</a></>}
           </dd>
-        </>
+        </div>
       )}
     </>
   )

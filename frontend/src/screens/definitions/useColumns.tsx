@@ -4,10 +4,10 @@ import { useMemo } from 'react'
 import { severityOf } from '../../api/findings'
 import { getAt } from '../../api/pointer'
 import { admin, useLastMinute } from '../../api/queries'
-import type { Cluster, Definition, Finding, Kind, LastMessages } from '../../api/types'
+import type { Cluster, Definition, Kind, LastMessages } from '../../api/types'
+import { type FindingsOf, useObjectFindings } from '../../shared/activity/findings'
 import type { Field } from '../../shared/form/model'
 import { ObjectHealth } from '../../shared/health/HealthMark'
-import { useFindingsOf } from '../../shared/health/useHealth'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -17,10 +17,13 @@ import { securityOf, sourceOf, targetOf } from './summary'
 
 type Column = ShownColumn<Definition>
 
+/** In a narrower window, the source of a channel would truncate its name. */
+const wideWindow = 1280
+
 export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Column[] {
   const scope = countedKind(kind.name)
   const figures = useLastMinute(cluster.id, scope).data
-  const findings = useFindingsOf(cluster, kind.name)
+  const findings = useObjectFindings(cluster, kind.name)
   const last = useQuery({
     queryKey: ['c', cluster.id, 'last-messages'], enabled: scope === 'channel', refetchInterval: 10_000, retry: false,
     queryFn: ({ signal }) => admin<LastMessages>(cluster.id, 'channels/last-messages', { signal }),
@@ -32,10 +35,10 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
     if (scope === 'service') return [name, ...traffic, ...rest]
     const promoted = (id: string, size: Partial<Column>) => rest.filter((one) => one.id === id).map((one) => ({ ...one, ...size, standard: true }))
     const own = scope === 'channel'
-      ? [text('.source', t('objects.column.source'), sourceOf, 120), ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
+      ? [{ ...text('.source', t('objects.column.source'), sourceOf, 180), standard: innerWidth >= wideWindow }, ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
       : [...promoted('type', { width: 90 }), text('.target', t('objects.column.target'), targetOf, 240), ...traffic]
     const optional = rest.filter((one) => !own.some(({ id }) => id === one.id)).map((one) => ({ ...one, standard: false }))
-    return [{ ...name, least: 130 }, healthColumn(findings), ...own, ...optional]
+    return [{ ...name, least: 180 }, healthColumn(findings), ...own, ...optional]
   }, [cluster, scope, fields, figures, findings, last])
 }
 
@@ -43,13 +46,13 @@ function text(id: string, title: string, of: (spec: unknown) => string, least: n
   return { id, title, least, standard: true, value: (row) => of(row.spec) }
 }
 
-function healthColumn(findings: ReadonlyMap<string, Finding[]>): Column {
+function healthColumn(findings: FindingsOf): Column {
   const disabled = (row: Definition) => getAt(row.spec, ['enabled']) === false
   const labels = { critical: t('health.state.critical'), warning: t('health.state.warning'), ok: t('health.state.ok') }
   return {
     id: '.state', title: t('objects.column.health'), standard: true, width: 96, options: [...Object.values(labels), t('objects.disabled')],
-    value: (row) => (disabled(row) ? t('objects.disabled') : labels[severityOf(findings.get(row.name) ?? [])]),
-    show: (row) => (disabled(row) ? <span className="quiet">{t('objects.disabled')}</span> : <ObjectHealth findings={findings.get(row.name)} />),
+    value: (row) => (disabled(row) ? t('objects.disabled') : labels[severityOf(findings(row.name, row.spec))]),
+    show: (row) => (disabled(row) ? <span className="quiet">{t('objects.disabled')}</span> : <ObjectHealth findings={findings(row.name, row.spec)} />),
   }
 }
 

@@ -10,11 +10,12 @@ import { TrafficCharts } from '../chart/TrafficCharts'
 import { ConnectionState } from '../connections/Partners'
 import { FindingList } from '../health/FindingList'
 import { ObjectHealth } from '../health/HealthMark'
-import { useFindingsOf, useHealth } from '../health/useHealth'
+import { useHealth } from '../health/useHealth'
 import { RecentMessages } from '../messages/RecentMessages'
 import { href } from '../router/router'
 import { Panel } from '../ui/Panel'
 import './activity.css'
+import { useObjectFindings } from './findings'
 
 interface Props {
   cluster: Cluster
@@ -27,9 +28,9 @@ interface Props {
 /** The health, traffic and recent messages of one object. A job shows the traffic of its service. */
 export function Activity({ cluster, kind, name, children }: Props) {
   const [range, onRange] = usePageRange()
-  const findings = useFindingsOf(cluster, kind).get(name)
   const known = useHealth(cluster) !== undefined
   const spec = useDefinition(cluster.id, kind, name).data?.spec as { enabled?: boolean; service?: string } | undefined
+  const findings = useObjectFindings(cluster, kind)(name, spec)
   const scope = kind === 'job' ? 'service' : kind
   const subject = kind === 'job' ? spec?.service : name
   return (
@@ -42,7 +43,7 @@ export function Activity({ cluster, kind, name, children }: Props) {
         <Button className="push" variant="default" component="a" href={href(['c', cluster.id, 'flow'], { focus: `${kind}/${name}` })} leftSection={<Workflow size={14} aria-hidden />}>{t('objects.flow')}</Button>
         <RangePicker range={range} onRange={onRange} />
       </div>
-      {findings && <Panel title={t('objects.attention')}><FindingList cluster={cluster} findings={findings} /></Panel>}
+      {findings.length > 0 && <Panel title={t('objects.attention')}><FindingList cluster={cluster} findings={findings} /></Panel>}
       {children}
       {subject !== undefined && (
         <>

@@ -24,6 +24,10 @@ it('quotes the text before a credential', () => {
   expect(curl({}, undefined, { username: '$(id)' })).toBe('curl http://h/o -u \'$(id):\'"$PASSWORD"')
 })
 
+it.each(['^[A-Z]{3}$', '^-?(0|[1-9]\\d{0,23})(\\.\\d+)?$', '^(?:ORD|INV)-\\d{4}\\.[^a-z][x-z]+$'])('builds an example that matches %s', (pattern) => {
+  expect(exampleOf({ type: 'string', pattern })).toMatch(new RegExp(pattern))
+})
+
 it('bounds the example of a recursive schema', () => {
   const recursive = object(Object.fromEntries(Array.from({ length: 50 }, (_, i) => [`p${i}`, { $ref: '#' }])))
   expect(JSON.stringify(exampleOf(recursive)).length).toBeLessThan(10_000)

@@ -1,5 +1,6 @@
-// An example value for a JSON Schema. Patterns are not evaluated.
+// An example value for a JSON Schema.
 import { getAt, isObject, parsePointer } from '../../api/pointer'
+import { sampleOf } from './pattern'
 
 type Schema = Record<string, unknown>
 
@@ -9,7 +10,7 @@ const maxDepth = 8
 
 const formats: Readonly<Record<string, string>> = {
   'date': '2026-01-31', 'date-time': '2026-01-31T12:00:00Z', 'time': '12:00:00Z', 'email': 'user@example.com', 'hostname': 'example.com',
-  'ipv4': '192.0.2.1', 'ipv6': '2001:db8::1', 'uri': 'https://example.com', 'uuid': '00000000-0000-4000-8000-000000000000', 'decimal': '1.00',
+  'ipv4': '192.0.2.1', 'ipv6': '2001:db8::1', 'uri': 'https://example.com', 'uuid': '00000000-0000-4000-8000-000000000000', 'decimal': '1', 'int64': '1',
 }
 
 /** Stands for a blob, which a request sends as a file. */
@@ -53,6 +54,9 @@ function objectOf(schema: Schema, of: (inner: unknown) => unknown): unknown {
 function stringOf(schema: Schema): string {
   const format = String(schema.format)
   if (Object.hasOwn(formats, format)) return formats[format] ?? ''
+  const mentioned = /such as ([\w.:@-]{1,40})$/.exec(String(schema.description))?.[1]
+  if (mentioned !== undefined) return mentioned
+  if (typeof schema.pattern === 'string') return sampleOf(schema.pattern)
   return 'text'.padEnd(Math.min(numeric(schema.minLength) ?? 0, 200), 'x').slice(0, numeric(schema.maxLength))
 }
 

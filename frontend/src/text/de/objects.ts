@@ -14,7 +14,6 @@ export const objects = {
   'objects.copyCurl': 'curl kopieren',
   'objects.copyUrl': 'URL kopieren',
   'objects.curl': 'curl-Befehl',
-  'objects.details': 'Details',
   'objects.disabled': 'Deaktiviert',
   'objects.endpoint': 'Endpunkt',
   'objects.files': 'Dateien',

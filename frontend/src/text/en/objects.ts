@@ -13,7 +13,6 @@ export const objects = {
   'objects.copyCurl': 'Copy curl',
   'objects.copyUrl': 'Copy URL',
   'objects.curl': 'curl command',
-  'objects.details': 'Details',
   'objects.disabled': 'Disabled',
   'objects.endpoint': 'Endpoint',
   'objects.files': 'Files',

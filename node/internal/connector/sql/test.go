@@ -2,9 +2,11 @@ package sql
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
+	"net"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -28,7 +30,7 @@ func (c Connector) Test(ctx context.Context, spec *odb.OutgoingSpec, h connector
 	}
 	defer func() { err = errors.Join(err, l.Close()) }()
 	if spec.Driver != "sqlite" {
-		return note, l.Ping(ctx)
+		return note, l.probe(ctx)
 	}
 	err = checkSQLiteFile(filepath.Join(c.Files, spec.Database))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -38,6 +40,27 @@ func (c Connector) Test(ctx context.Context, spec *odb.OutgoingSpec, h connector
 		return "", fmt.Errorf("open %s: %w", spec.Database, err)
 	}
 	return note, nil
+}
+
+// probe pings the server. Its error names the step that failed, if that is known.
+func (s *link) probe(ctx context.Context) error {
+	err := s.db.PingContext(ctx)
+	if err == nil {
+		return nil
+	}
+	e, _ := s.failure(ctx, err)
+	_, dns := errors.AsType[*net.DNSError](err)
+	_, certificate := errors.AsType[*tls.CertificateVerificationError](err)
+	op, _ := errors.AsType[*net.OpError](err)
+	switch {
+	case dns:
+		return connector.AtStep(connector.StepDNS, e)
+	case certificate:
+		return connector.AtStep(connector.StepTLS, e)
+	case op != nil && op.Op == "dial":
+		return connector.AtStep(connector.StepTCP, e)
+	}
+	return e
 }
 
 // checkSQLiteFile reads the header of a database. As an immutable file, it needs no lock or journal.
