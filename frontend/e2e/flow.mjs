@@ -164,7 +164,7 @@ async function large(kit, post) {
     await page.getByText(/Showing the failing and busiest flows/).waitFor()
     await card(page, 'many.s321').waitFor()
     assert.ok(await page.locator('.flow-card').count() < 150, 'only visible cards are rendered')
-    await look('flow-large')
+    if (kit.shots) await look('flow-large')
     await page.getByRole('searchbox', { name: 'Search names and paths' }).fill('/many/499')
     await card(page, 'many.s499').waitFor()
     await at('/flow')

@@ -35,11 +35,13 @@ export const trafficText = (edge: Edge): string =>
 
 export const pageOf = (cluster: string, { kind, name }: Element): string => (kind === 'topic' ? href(['c', cluster, 'queues']) : objectAt(cluster, kind, name))
 
+const isNested = (service: Element) => service.incoming.some((edge) => edge.source.kind === 'service')
+
 /** Selects the messages that passed through an element. The message log records a publication like a call of a connection. */
 export function messagesOf(element: Element): MessageFilter {
   const [first, second] = element.outgoing
   if (element.kind === 'channel') return { channel: element.name }
-  if (element.kind === 'service') return { invoked: element.name }
+  if (element.kind === 'service') return isNested(element) ? { invoked: element.name } : { service: element.name }
   if (element.kind === 'job') return { transport: 'scheduler', service: first?.target.name }
   // A source connection, or a topic to which no service publishes: the messages of its channels.
   if (first && element.incoming.length === 0) return second ? { transport: first.target.type } : { channel: first.target.name }
@@ -49,7 +51,7 @@ export function messagesOf(element: Element): MessageFilter {
 export function messagesOn({ source, target }: Edge): MessageFilter {
   if (target.kind === 'channel') return messagesOf(target)
   if (source.kind !== 'service') return messagesOf(source)
-  if (target.kind !== 'service') return { invoked: source.name, outgoing: target.name }
+  if (target.kind !== 'service') return { ...messagesOf(source), outgoing: target.name }
   // Messages can be filtered by their first service and one other.
-  return { invoked: target.name, service: source.incoming.some((edge) => edge.source.kind === 'service') ? undefined : source.name }
+  return { invoked: target.name, service: isNested(source) ? undefined : source.name }
 }

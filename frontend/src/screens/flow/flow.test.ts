@@ -52,6 +52,15 @@ it('repeats a widely shared connection, and no cards overlap', () => {
   expect(cards.filter((a) => cards.some((b) => overlap(a, b)))).toEqual([])
 })
 
+it('lays out a densely connected component without overlaps', () => {
+  const mesh = graph(Array.from({ length: 45 }, (_, i): Path => [`service/s${(i + 1) % 45} service/s${i} service/s${(7 * i + 2) % 45}`]))
+  const { cards, routes } = layoutOf(partOf(mesh, { limit: 150 }))
+  expect(cards).toHaveLength(45)
+  expect(routes.length).toBeGreaterThan(80)
+  expect(cards.filter((a) => cards.some((b) => overlap(a, b)))).toEqual([])
+  expect(routes.map(pathOf).filter((path) => /NaN|Infinity/.test(path))).toEqual([])
+})
+
 it('runs from left to right when a connection is both source and target, and draws cycles', () => {
   const { routes } = layoutOf(partOf(graph([['outgoing/ftp channel/in service/s outgoing/ftp']]), { limit: 150 }))
   expect(routes.map((route) => route.from.x < route.to.x)).toEqual([true, true, true])
@@ -63,7 +72,7 @@ it('runs from left to right when a connection is both source and target, and dra
 it('leads from every element and edge to its messages', () => {
   const { elements, edges } = graph([['outgoing/in channel/c service/a service/b topic/t'], ['job/j service/a']])
   expect(Object.fromEntries([...elements].map(([id, one]) => [id, messagesOf(one)]))).toEqual({
-    'source/in': { channel: 'c' }, 'channel/c': { channel: 'c' }, 'service/a': { invoked: 'a' }, 'service/b': { invoked: 'b' }, 'topic/t': { outgoing: 't' }, 'job/j': { transport: 'scheduler', service: 'a' },
+    'source/in': { channel: 'c' }, 'channel/c': { channel: 'c' }, 'service/a': { service: 'a' }, 'service/b': { invoked: 'b' }, 'topic/t': { outgoing: 't' }, 'job/j': { transport: 'scheduler', service: 'a' },
   })
   expect([...edges.values()].map(messagesOn)).toEqual([{ channel: 'c' }, { channel: 'c' }, { service: 'a', invoked: 'b' }, { invoked: 'b', outgoing: 't' }, { transport: 'scheduler', service: 'a' }])
 })

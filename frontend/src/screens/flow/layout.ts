@@ -9,6 +9,8 @@ export const iconSize = 32
 export const cardHeight = 50
 /** A source or target with more edges than this is repeated beside each neighbor. */
 const mostShared = 12
+/** The time that dagre needs grows steeply with edges that skip columns. In a component with more edges, it gets only a spanning forest. */
+const mostRouted = 80
 const stripWidth = 900
 
 export interface Card extends Point {
@@ -112,10 +114,12 @@ function arrange(component: Component): void {
   // The order of insertion depends only on names, so that the same graph always looks the same.
   const routes = component.routes.filter((route) => route.from !== route.to).sort((a, b) => (a.edge < b.edge ? -1 : 1))
   if (routes.length > 0) {
-    const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ rankdir: 'LR', nodesep: 18, edgesep: 6, ranksep: 4 })
+    const graph = new Graph<GraphLabel, NodeLabel, EdgeLabel>().setGraph({ rankdir: 'LR', nodesep: 22, edgesep: 14, ranksep: 4 })
     const nodes = new Map([...new Set(routes.flatMap((route) => [route.from, route.to]))].map((card, i) => [card, String(i)]))
     const key = (card: Card) => nodes.get(card) ?? ''
-    for (const { from, to } of routes) graph.setEdge(key(from), key(to), { width: 12, height: 18, labelpos: 'c' })
+    const routed = routes.length > mostRouted ? forestOf(routes) : routes
+    // The weight keeps services that call each other close together.
+    for (const { from, to } of routed) graph.setEdge(key(from), key(to), { width: 12, height: 18, labelpos: 'c', weight: isService(from) && isService(to) ? 3 : 1 })
     for (const [card, id] of nodes) {
       // Labels need space between the icons, and many edges need more to fan out.
       const fan = Math.max(graph.inEdges(id)?.length ?? 0, graph.outEdges(id)?.length ?? 0)
@@ -128,13 +132,40 @@ function arrange(component: Component): void {
       const { x = 0, y = 0 } = graph.node(id)
       Object.assign(card, { x: x - left - card.width / 2, y: y - cardHeight / 2 })
     }
-    for (const route of routes) {
+    for (const route of routed) {
       const { points = [], x = 0, y = 0 } = graph.edge(key(route.from), key(route.to))
       route.points = points.slice(1, -1).map((point) => ({ x: point.x - left, y: point.y - raise }))
       route.label = { x: x - left, y: y - raise }
     }
   }
-  for (const route of component.routes) if (route.from === route.to) route.label = { x: sideOf(route.from, 0).x, y: route.from.y - 12 }
+  for (const route of component.routes.filter((one) => one.points.length === 0)) {
+    const [from, to] = [sideOf(route.from, 0), sideOf(route.to, 0)]
+    route.label = { x: (from.x + to.x) / 2, y: route.from === route.to ? route.from.y - 12 : (from.y + to.y) / 2 }
+  }
+}
+
+const isService = (card: Card) => card.element.startsWith('service/')
+
+/** One incoming route for each card that has any, breadth first from the cards that have none. */
+function forestOf(routes: readonly Route[]): Route[] {
+  const outgoing = new Map(routes.map((route): [Card, Route[]] => [route.from, []]))
+  for (const route of routes) outgoing.get(route.from)?.push(route)
+  const targets = new Set(routes.map((route) => route.to))
+  const seen = new Set<Card>()
+  const forest: Route[] = []
+  const grow = (queue: Card[]) => {
+    for (const root of queue) seen.add(root)
+    for (const card of queue) {
+      for (const route of outgoing.get(card)?.filter(({ to }) => !seen.has(to)) ?? []) {
+        seen.add(route.to)
+        queue.push(route.to)
+        forest.push(route)
+      }
+    }
+  }
+  grow([...outgoing.keys()].filter((card) => !targets.has(card)))
+  for (const card of outgoing.keys()) if (!seen.has(card)) grow([card]) // a cycle without an entry
+  return forest
 }
 
 /** The SVG path of a route: a smooth curve that leaves and enters the icons horizontally. */

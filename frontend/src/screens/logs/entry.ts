@@ -1,5 +1,6 @@
 // A log line as the screen presents it.
 import { shown, writeJSON } from '../../api/json'
+import { isObject } from '../../api/pointer'
 import type { LogLine } from '../../api/types'
 
 export interface Entry {
@@ -12,7 +13,6 @@ export interface Entry {
   fields: [name: string, value: string][]
 }
 
-const isObject = (value: unknown): value is Record<string, unknown> => typeof value === 'object' && value !== null && !Array.isArray(value)
 const textOf = (value: unknown) => (typeof value === 'string' && value !== '' ? value : undefined)
 
 /** A service's own message and fields, which the node nests in a line "service log", move to the top. */

@@ -1,6 +1,7 @@
 // What is read of the logs, and the levels at which the nodes write them.
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
+import { problemOf } from '../../api/http'
 import { shown } from '../../api/live'
 import { admin, definitionPath, queryOf, useDefinitions } from '../../api/queries'
 import type { Cluster, LogLines, Written } from '../../api/types'
@@ -17,10 +18,17 @@ export interface LogFilter extends Range {
   q?: string
 }
 
-async function read(cluster: Cluster, { last, from, to, ...filter }: LogFilter, more: Record<string, string | number>, signal?: AbortSignal): Promise<LogLines> {
-  // Earlier releases ignore the service filter: a text search narrows their response, and the rest is filtered here.
-  const page = await admin<LogLines>(cluster.id, 'logs' + queryOf({ q: filter.service, ...filter, ...instantsOf({ last, from, to }), ...more }), signal && { signal })
-  return filter.service ? { ...page, items: page.items.filter((line) => entryOf(line).service === filter.service) } : page
+export async function read(cluster: Pick<Cluster, 'id'>, { last, from, to, service, ...filter }: LogFilter, more: Record<string, string | number>, signal?: AbortSignal): Promise<LogLines> {
+  const get = (by: Record<string, string | undefined>) =>
+    admin<LogLines>(cluster.id, 'logs' + queryOf({ ...by, ...filter, ...instantsOf({ last, from, to }), ...more }), signal && { signal })
+  try {
+    return await get({ service })
+  } catch (error) {
+    if (!service || problemOf(error).status !== 400) throw error
+    // Earlier releases reject the service filter: a text search narrows their response, and the rest is filtered here.
+    const page = await get({ q: service })
+    return { ...page, items: page.items.filter((line) => entryOf(line).service === service) }
+  }
 }
 
 /** Reads what comes after a cursor until the signal ends it. Nothing is asked while the page is hidden: what came meanwhile comes with the next answer. */
