@@ -58,6 +58,7 @@ async function demo(kit) {
     for (const name of ['demo.orders.queue', 'orders.queue', 'demo.orders', 'demo.orders.queued', 'orders.create', 'demo.db']) xs.push(await left(name))
     assert.deepEqual(xs, xs.toSorted((a, b) => a - b))
     await look('flow-demo')
+    assert.ok(await page.locator('.flow-line').count() > 15, 'the edges remain after React Flow has measured the cards')
   })
 }
 
@@ -165,6 +166,9 @@ async function large(kit, post) {
     await card(page, 'many.s321').waitFor()
     assert.ok(await page.locator('.flow-card').count() < 150, 'only visible cards are rendered')
     if (kit.shots) await look('flow-large')
+    const canvas = page.getByRole('region', { name: /^Flow map/ })
+    for (let i = 0; i < 3; i++) await canvas.press('ArrowDown')
+    await card(page, 'many.s321').waitFor({ state: 'detached' })
     await page.getByRole('searchbox', { name: 'Search names and paths' }).fill('/many/499')
     await card(page, 'many.s499').waitFor()
     await at('/flow')

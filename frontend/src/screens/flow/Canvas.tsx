@@ -27,7 +27,7 @@ const mostRendered = 60
 const nodeTypes = { card: CardShape }
 const edgeTypes = { line: LineShape }
 
-/** Given handles spare React Flow from rendering every card once to measure it. */
+/** React Flow draws only edges whose handles it knows. These spare it from rendering every card once to measure them. */
 const handlesOf = ({ width }: Card): NonNullable<CardNode['handles']> =>
   [{ type: 'target', position: Position.Left, x: 0, y: 0 }, { type: 'source', position: Position.Right, x: width, y: 0 }]
 

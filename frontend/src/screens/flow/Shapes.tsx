@@ -1,5 +1,5 @@
 // How React Flow draws an element and an edge.
-import { BaseEdge, type Edge as FlowEdge, EdgeLabelRenderer, type EdgeProps, type Node, type NodeProps } from '@xyflow/react'
+import { BaseEdge, type Edge as FlowEdge, EdgeLabelRenderer, type EdgeProps, Handle, type Node, type NodeProps, Position } from '@xyflow/react'
 import { Layers, X } from 'lucide-react'
 import { createElement } from 'react'
 import { severityOf } from '../../api/findings'
@@ -28,6 +28,8 @@ export function CardShape({ data: { element, repeated, marked, chosen, onFocus }
     >
       <span className="flow-icon"><ElementIcon element={element} />{severity && <HealthMark state={severity} iconOnly />}</span>
       <span className="flow-name cut">{element.name}</span>
+      <Handle type="target" position={Position.Left} isConnectable={false} />
+      <Handle type="source" position={Position.Right} isConnectable={false} />
     </button>
   )
 }

@@ -3,6 +3,7 @@
 import { Button } from '@mantine/core'
 import { useVirtualizer } from '@tanstack/react-virtual'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
+import { flushSync } from 'react-dom'
 import { t } from '../../text'
 import type { Line } from './log'
 import type { LogFilter } from './queries'
@@ -25,7 +26,10 @@ export function Lines({ cluster, lines, follow, older, only }: Props) {
   const atEnd = useRef(true)
   const [loading, setLoading] = useState(false)
   const [open, setOpen] = useState<ReadonlySet<number>>(new Set())
-  const toggle = (id: number) => setOpen(new Set(open.has(id) ? [...open].filter((one) => one !== id) : [...open, id]))
+  const toggle = (id: number, index: number) => {
+    flushSync(() => setOpen(new Set(open.has(id) ? [...open].filter((one) => one !== id) : [...open, id])))
+    scroll.current?.querySelector(`[data-index="${index}"]`)?.scrollIntoView({ block: 'nearest' })
+  }
   const rows = useVirtualizer({ count: lines.length, getScrollElement: () => scroll.current, estimateSize: () => lineHeight, overscan: 20, getItemKey: (i) => lines[i]?.id ?? i })
   const last = lines.at(-1)?.id
   const first = lines[0]?.id
@@ -58,7 +62,7 @@ export function Lines({ cluster, lines, follow, older, only }: Props) {
             const line = lines[item.index]
             return line && (
               <div key={item.key} className="log-line" data-index={item.index} data-level={line.level} data-open={open.has(line.id) || undefined} ref={rows.measureElement} style={{ transform: `translateY(${item.start}px)` }}>
-                <Row cluster={cluster} line={line} open={open.has(line.id)} toggle={() => toggle(line.id)} only={only} />
+                <Row cluster={cluster} line={line} open={open.has(line.id)} toggle={() => toggle(line.id, item.index)} only={only} />
               </div>
             )
           })}

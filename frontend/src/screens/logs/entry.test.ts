@@ -10,7 +10,7 @@ it('shows the message and fields of a service as those of the line', () => {
 })
 
 it('starts the summary with the error, shortens hashes and omits the stack', () => {
-  const entry = entryOf({ message: 'service call failed', fields: { service: 's', code: 'internal', error: 'internal: the service failed: no shelf', stack: '    at handle (main.ts:3:9)\n', version: 'ab'.repeat(32), empty: '' } })
+  const entry = entryOf({ message: 'service call failed', fields: { service: 's', code: 'internal', error: 'internal: the service failed (no shelf)', stack: '    at handle (main.ts:3:9)\n', version: 'ab'.repeat(32), empty: '' } })
   expect(summaryOf(entry)).toBe('no shelf  code=internal  version=abababababab')
   expect(entry.version).toHaveLength(64)
 })
