@@ -34,7 +34,7 @@ function Controls({ cluster }: { cluster: Cluster }) {
           ? <span className="quiet" role="timer">{t('demo.running', { time: `${Math.floor(left / 60)}:${String(left % 60).padStart(2, '0')}` })}</span>
           : <span className="quiet">{t('demo.help', { minutes })}</span>}
       </p>
-      <CopyCommand cluster={cluster} words={['jobs', 'run', trafficJob, ...(running ? ['-d', '{"seconds":0}'] : [])]} />
+      <CopyCommand cluster={cluster} words={['job', 'run', trafficJob, ...(running ? ['-d', '{"seconds":0}'] : [])]} />
       <Button variant="default" leftSection={<Icon size={14} aria-hidden />} loading={change.isPending} onClick={() => change.mutate(running ? 0 : minutes * 60)}>
         {t(running ? 'demo.stop' : 'demo.start')}
       </Button>

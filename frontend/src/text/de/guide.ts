@@ -50,7 +50,7 @@ export const guide = {
   'guide.inbox.help': 'Alle JSON-, XML- und CSV-Dateien im Ordner, auch vorhandene, werden verarbeitet und in den Unterordner done verschoben.',
   'guide.inboxFolder': 'Überwachter Ordner',
   'guide.key': 'API-Schlüssel',
-  'guide.key.help': 'Aufrufer müssen diesen Schlüssel im Header X-API-Key senden. Sichern Sie ihn jetzt, denn er wird nicht erneut angezeigt.',
+  'guide.key.help': 'Aufrufer benötigen diesen Schlüssel. Sichern Sie ihn jetzt, denn er wird nicht erneut angezeigt. Führen Sie diese Zeile vor dem curl-Befehl aus.',
   'guide.language': 'Sprache',
   'guide.method': 'Methode',
   'guide.missing': 'Der Dienst {service} existiert nicht',

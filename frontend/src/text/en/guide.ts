@@ -49,7 +49,7 @@ export const guide = {
   'guide.inbox.help': 'All JSON, XML and CSV files in the folder, including existing ones, are processed and moved to its done subfolder.',
   'guide.inboxFolder': 'Watched folder',
   'guide.key': 'API key',
-  'guide.key.help': 'Callers must send this key in the X-API-Key header. Store it now, because it is not shown again.',
+  'guide.key.help': 'Callers need this key. Store it now, because it is not shown again. Run this line before the curl command.',
   'guide.language': 'Language',
   'guide.method': 'Method',
   'guide.missing': 'The service {service} does not exist',

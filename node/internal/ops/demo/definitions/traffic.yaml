@@ -1,4 +1,4 @@
-# Demo traffic. "signalbox jobs run demo.traffic" starts it.
+# Demo traffic. "signalbox job run demo.traffic" starts it.
 
 kind: outgoing
 name: demo.generator

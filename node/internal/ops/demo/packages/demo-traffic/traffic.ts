@@ -11,7 +11,7 @@ export const traffic = service({
   output: t.object({ until: t.string() }),
 
   handle(ctx, input) {
-    if (!ctx.job) throw new ServiceError("demo.job_required", "run the job instead: signalbox jobs run demo.traffic", 409);
+    if (!ctx.job) throw new ServiceError("demo.job_required", "run the job instead: signalbox job run demo.traffic", 409);
     const response = ctx.conn.http("demo.generator").post("/v1/traffic", { json: input });
     if (!response.ok) throw new ServiceError("demo.generator_failed", `the traffic generator did not start: ${response.text}`, 502);
     return response.json as { until: string };
