@@ -89,6 +89,9 @@ func (s *schemas) collect(t reflect.Type, strict bool) {
 // nameOf names a schema: Definition, or DefinitionList for api.List of it.
 // The answer to a refusal is not an odb.Problem and has a name of its own.
 func nameOf(t reflect.Type) string {
+	if t == reflect.TypeFor[api.Finding]() {
+		return "HealthFinding" // Finding is the released name of odb.Finding
+	}
 	if t == reflect.TypeFor[api.Problem]() {
 		return "ProblemDocument"
 	}
