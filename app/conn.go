@@ -52,6 +52,9 @@ type conn struct {
 	// keepSaved writes what is saved of the cluster into the list.
 	keepSaved func(entry) error
 
+	announce  func(Incidents) // nil without a window
+	incidents incidentTracker
+
 	reports *reports // of panics, which it keeps from ending the app
 
 	slots  chan struct{}
@@ -105,6 +108,9 @@ func (a *App) newConn(e entry) (*conn, error) {
 		looked: a.looked.now, reports: a.reports,
 		slots: make(chan struct{}, maxCalls), wake: make(chan struct{}, 1), done: make(chan struct{}),
 		saved: e.SaveCluster, way: way, state: api.StateUnknown, since: a.cfg.Now(),
+	}
+	if a.cfg.Shell != nil {
+		c.announce = a.cfg.Shell.Announce
 	}
 	if err := c.recall(); err != nil {
 		c.log.Warn("cannot read cached cluster state; reloading it from the cluster", "error", err)

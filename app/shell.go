@@ -35,6 +35,8 @@ type Shell interface {
 	SetPage(p ShellPage) error
 	// Alert tells the user that clusters went down or came back.
 	Alert(a Alert)
+	// Announce notifies the user of a cluster's new and resolved alerts.
+	Announce(i Incidents)
 	// Resized tells that the page has another size.
 	Resized()
 	// Loaded tells that the page runs.

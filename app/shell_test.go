@@ -30,6 +30,7 @@ type person struct {
 	page   app.ShellPage
 	seen   []string
 	alerts []app.Alert
+	news   []app.Incidents
 }
 
 func (p *person) Info() api.ShellInfo { return api.ShellInfo{Dialogs: true, Drop: true} }
@@ -52,6 +53,12 @@ func (p *person) Alert(a app.Alert) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.alerts = append(p.alerts, a)
+}
+
+func (p *person) Announce(i app.Incidents) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.news = append(p.news, i)
 }
 
 func (p *person) see(what string) error {

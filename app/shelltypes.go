@@ -94,7 +94,7 @@ const (
 
 // WindowSettings is what the user sets of the window.
 type WindowSettings struct {
-	Notifications bool      `json:"notifications" jsonschema:"notify when a cluster goes down or recovers"`
+	Notifications bool      `json:"notifications" jsonschema:"notify when a cluster goes down, an alert fires, or either recovers"`
 	GPU           GPUPolicy `json:"gpu" jsonschema:"takes effect after a restart"`
 }
 

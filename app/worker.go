@@ -164,6 +164,7 @@ func (c *conn) ask(ctx context.Context, way *failover, token string) (*client.St
 	if err != nil {
 		return nil, nil, err
 	}
+	c.checkAlerts(ctx, cl, status.Health)
 	return &status, nodes, nil
 }
 
@@ -213,6 +214,7 @@ func sameNodes(a, b []client.Node) bool {
 	for i := range a {
 		x, y := a[i], b[i]
 		x.Heard, y.Heard, x.InFlight, y.InFlight = time.Time{}, time.Time{}, 0, 0
+		x.Resources, y.Resources = nil, nil
 		if !reflect.DeepEqual(x, y) {
 			return false
 		}

@@ -2,7 +2,6 @@ package desktop
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	goruntime "runtime"
 	"strings"
@@ -149,41 +148,4 @@ func (w *window) Loaded() {
 		w.loaded = true
 		w.log.Info("page loaded", "after_ms", time.Since(w.begun).Milliseconds())
 	}
-}
-
-// Alert shows a notification, unless the user wants none.
-func (w *window) Alert(a app.Alert) {
-	w.mu.Lock()
-	ctx, wanted, s := w.ctx, w.notify && w.set.Notifications, w.set
-	w.mu.Unlock()
-	if ctx == nil || !wanted {
-		return
-	}
-	for _, one := range []struct {
-		one, many string
-		clusters  []api.Cluster
-	}{{"window.down", "window.downMany", a.Down}, {"window.back1", "window.backMany", a.Back}} {
-		if len(one.clusters) == 0 {
-			continue
-		}
-		title, body := s.message(one.one, one.many, one.clusters)
-		err := runtime.SendNotification(ctx, runtime.NotificationOptions{
-			ID: fmt.Sprintf("health-%d", time.Now().UnixNano()), Title: title, Body: body,
-			Data: map[string]any{"cluster": one.clusters[0].ID},
-		})
-		if err != nil {
-			w.log.Warn("cannot show notification", "error", err)
-		}
-	}
-}
-
-// clicked goes to the cluster whose notification was clicked.
-func (w *window) clicked(r runtime.NotificationResult) {
-	if r.Error != nil {
-		return
-	}
-	if id, ok := r.Response.UserInfo["cluster"].(string); ok {
-		w.app.ShowCluster(id)
-	}
-	w.front()
 }

@@ -38,6 +38,11 @@ func english() map[string]string {
 		"window.downMany": "{n} clusters are not responding",
 		"window.back1":    "{name} has recovered",
 		"window.backMany": "{n} clusters have recovered",
+
+		"window.fired":        "Alert on {name}",
+		"window.firedMany":    "{n} alerts on {name}",
+		"window.resolved":     "Alert resolved on {name}",
+		"window.resolvedMany": "{n} alerts resolved on {name}",
 	}
 }
 

@@ -1,0 +1,26 @@
+package desktop
+
+import (
+	"slices"
+	"testing"
+
+	"signalbox.internal/app"
+	"signalbox.internal/node/admin/client"
+)
+
+func TestIncidentNotifications(t *testing.T) {
+	t.Parallel()
+	s := settings{Texts: map[string]string{"window.resolved": "Alarm auf {name} behoben"}}
+	got := s.incidentNotifications(app.Incidents{
+		ClusterID: "c1", ClusterName: "Plant {n}",
+		Fired:    []client.Alert{{Message: "erp is down"}, {Message: "<b>crm</b> is down"}},
+		Resolved: []client.Alert{{Message: "job nightly failed"}},
+	})
+	want := []notification{
+		{"c1", "2 alerts on Plant {n}", plain("erp is down\n<b>crm</b> is down")},
+		{"c1", "Alarm auf Plant {n} behoben", "job nightly failed"},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
