@@ -1,5 +1,6 @@
 // The health model of a cluster, also for clusters whose release does not compute one.
-import { failedShare, fewer, noticeable } from './health'
+import { failedOf } from './failed'
+import { fewer } from './health'
 import type { ClusterHealth, Finding, Status } from './types'
 
 export type Severity = 'ok' | 'warning' | 'critical'
@@ -17,10 +18,14 @@ export function clusterHealth(status: Status): ClusterHealth {
   return { state: severityOf(findings), findings }
 }
 
+/** The share of the last minute's requests whose failure is a finding. Client errors never count. */
+const noticeable = 0.01
+
 function derivedFindings(status: Status): Finding[] {
   const finding = (condition: string, severity: Severity, more: Partial<Finding> = {}): Finding =>
     ({ rule: condition, condition, severity, kind: 'cluster', name: status.cluster, since: '', message: '', ...more })
-  const share = failedShare(status)
+  const recent = status.requests?.recent
+  const share = recent && recent.count > 0 ? failedOf(recent) / recent.count : 0
   const unavailable = status.odb.state === 'down' || status.odb_group?.majority === false
   return [
     ...(status.connections_down ?? []).map((one) => finding('connection_down', 'critical', { kind: 'outgoing', name: one.name, since: one.since, detail: one.error ?? '' })),

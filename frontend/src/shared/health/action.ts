@@ -21,11 +21,14 @@ export function objectAt(cluster: string, kind: string, name: string): string {
   return href(definitionKinds.includes(kind) ? ['c', cluster, 'd', kind, name] : ['c', cluster, 'nodes'])
 }
 
+const hasUnresolved = (cluster: Cluster, kind: string, name: string): boolean =>
+  cluster.status?.status.health?.findings.some((one) => one.condition === 'unresolved' && one.kind === kind && one.name === name) ?? false
+
 /** The action of a finding, among those that the account's role allows. */
 export function actionOf(cluster: Cluster, { condition, kind, name }: Subject): Action {
   const page = (...path: string[]) => href(['c', cluster.id, ...path])
   const filter = kind === 'cluster' ? {} : { [kind]: name }
-  if (condition === 'unresolved' && sees(cluster, 'operator')) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', ...filter }) }
+  if ((condition === 'unresolved' || (condition === 'error_rate' && hasUnresolved(cluster, kind, name))) && sees(cluster, 'operator')) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', ...filter }) }
   if (condition === 'error_rate' && sees(cluster, 'operator')) return { label: t('health.action.failures'), to: failedAt(cluster.id, filter) }
   if (condition === 'backup_age' && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'backlog') return { label: t('health.action.queues'), to: page('queues') }

@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest'
+import type { Cluster } from '../../api/types'
+import { actionOf } from './action'
+import { titleOf } from './describe'
+
+const unresolved = { condition: 'unresolved', kind: 'service', name: 'a/b' }
+const cluster = (role: string) => ({ id: 'x', signed_in_as: 'ada', role, status: { status: { health: { findings: [unresolved] } } } }) as Cluster
+
+it.each([
+  ['operator', 'unresolved', 'service', 'a/b', 'messages?view=groups&service=a%2Fb'],
+  ['viewer', 'unresolved', 'service', 'a/b', 'services/a%2Fb'],
+  ['operator', 'error_rate', 'service', 'a/b', 'messages?view=groups&service=a%2Fb'],
+  ['operator', 'error_rate', 'channel', 'in', 'messages?outcome=failed&last=1h&channel=in'],
+  ['viewer', 'node_down', 'node', 'n1', 'nodes/node/n1'],
+  ['admin', 'backup_age', 'cluster', 'plant', 'backup'],
+  ['operator', 'backup_age', 'cluster', 'plant', 'odb'],
+  ['viewer', 'inactive', 'clock', 'n1', 'nodes'],
+  ['viewer', 'from_a_later_release', 'outgoing', 'erp', 'd/outgoing/erp'],
+])('leads the %s from %s of %s %s to %s', (role, condition, kind, name, path) => {
+  expect(actionOf(cluster(role), { condition, kind, name, message: '' }).to).toBe(`#/c/x/${path}`)
+})
+
+it.each([
+  ['certificate', -0.5, 'Certificate of web has expired'],
+  ['certificate', 0.5, 'Certificate of web expires within a day'],
+  ['certificate', 1.9, 'Certificate of web expires in 1 day'],
+  ['error_rate', 0.2, 'web: 1% of calls fail'],
+  ['from_a_later_release', 1, 'the message of the server'],
+])('describes %s with the value %d', (condition, value, title) => {
+  expect(titleOf({ condition, kind: 'certificate', name: 'web', value, message: 'the message of the server' })).toBe(title)
+})
