@@ -27,6 +27,7 @@ func sectionOf(sections []section, key string) string {
 // routeSections groups routes by their OpenAPI tag, which is the first segment of the path.
 var routeSections = []section{
 	{"Status", "health status problems connections events openapi"},
+	{"Alerts", "alerts alert-mutes alert-events alert-rules notifiers"},
 	{"Sessions and accounts", "session me claim claim-code accounts access-tokens"},
 	{"Definitions", "kinds definitions plan apply export channels"},
 	{"Configuration history", "history diff state rollback"},
@@ -35,7 +36,7 @@ var routeSections = []section{
 	{"Shared state", "kv dictionaries"},
 	{"Messages and traces", "messages trace"},
 	{"Consumers and topics", "consumers subscriptions topics"},
-	{"Statistics, logs and diagnostics", "metrics stats figures figures.csv logs support"},
+	{"Statistics, logs and diagnostics", "metrics stats figures figures.csv flow logs support"},
 	{"Nodes", "nodes topology balancer restart upgrade"},
 	{"Joining a cluster", "join join-tokens join-requests"},
 	{"Keys, certificates and the audit log", "secrets keys gossip-keys certificates audit"},
