@@ -3312,7 +3312,7 @@ export interface ShellEvent {
 
 /** WindowSettings is what the user sets of the window. */
 export interface WindowSettings {
-  /** notify when a cluster goes down or recovers */
+  /** notify when a cluster goes down, an alert fires, or either recovers */
   notifications: boolean;
   /** takes effect after a restart */
   gpu: GPUPolicy;
