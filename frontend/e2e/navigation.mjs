@@ -19,11 +19,19 @@ const sections = (page) => page.locator('.nav > ul > li > a')
 export async function eachSection(page, visit) {
   await page.locator('.nav[data-complete]').waitFor()
   for (const link of await sections(page).all()) {
-    await link.click()
+    await link.dispatchEvent('click') // does not wait for the previous screen to finish rendering
     const section = link.locator('..')
     await section.and(page.locator('[data-open]')).waitFor()
     await visit(section)
   }
+}
+
+async function assertFits(page) {
+  const overflow = await page.locator('.nav').evaluate((nav) => ({
+    hiddenHeight: nav.scrollHeight - nav.clientHeight,
+    cutTitles: [...nav.querySelectorAll('.cut')].filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent),
+  }))
+  assert.deepEqual(overflow, { hiddenHeight: 0, cutTitles: [] })
 }
 
 export default async function navigation(kit) {
@@ -38,20 +46,15 @@ async function layout(kit) {
     await kit.button(menu).click()
     await page.getByRole('menuitemradio', { name }).click()
   }
-  const everythingFits = () => eachSection(page, async () => {
-    assert.equal(await page.locator('.nav').evaluate((nav) => nav.scrollHeight - nav.clientHeight), 0, 'the sidebar does not scroll')
-    assert.deepEqual(await page.locator('.nav .cut').evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent)), [], 'no title is cut')
-  })
 
   await step('twelve sections with icons fit the smallest window, in German too', async () => {
-    await at('')
-    await everythingFits()
+    await at('/export')
+    await page.locator('.nav [data-open]').getByRole('link', { name: 'Beacon' }).waitFor() // a kind that the console does not know
     assert.equal(await sections(page).count(), 12)
     assert.equal(await sections(page).locator('svg').count(), 12)
-    await page.locator('.nav [data-open]').getByRole('link', { name: 'Beacon' }).waitFor() // a kind that the console does not know
     await chooseLanguage('Menu', 'Deutsch')
     await page.locator('.nav').getByRole('link', { name: 'Verbindungen' }).waitFor()
-    await everythingFits()
+    await eachSection(page, () => assertFits(page))
     await chooseLanguage('Menü', 'English')
   })
 }
@@ -69,6 +72,7 @@ async function destinations(kit) {
       }
       await current(title)
       await page.locator('main h1').waitFor()
+      await assertFits(page)
     }
     await page.keyboard.type('gc')
     await heading('Channels')
@@ -78,7 +82,7 @@ async function destinations(kit) {
   await step('the top bar leads to the account and the cluster settings', async () => {
     await page.getByRole('banner').getByRole('link', { name: 'admin', exact: true }).click()
     await kit.button('Sign out').waitFor()
-    await page.getByRole('banner').getByRole('link', { name: 'Cluster settings' }).click()
+    await page.getByRole('banner').getByRole('link', { name: / settings$/ }).click()
     await page.waitForURL(/\/settings$/)
     await page.locator('.nav').getByRole('link', { name: 'New integration' }).click()
     await page.waitForURL(/\/guide$/)

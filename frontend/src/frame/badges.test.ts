@@ -13,7 +13,7 @@ function badged(one: Finding, visible: string[], seconds = 0): string[] {
 it.each([
   ['connection_down', 'outgoing', 'd/outgoing'], ['error_rate', 'service', 'services'], ['error_rate', 'channel', 'd/channel'], ['unresolved', 'service', 'messages'],
   ['backlog', 'channel', 'queues'], ['job_failed', 'job', 'jobs'], ['disk', 'node', 'nodes'], ['certificate', 'node', 'keys'], ['certificate', 'certificate', 'd/certificate'],
-  ['odb', 'cluster', 'odb'], ['backup_age', 'cluster', 'backup'], ['inactive', 'balancer', 'balancer'],
+  ['odb', 'cluster', 'odb'], ['backup_age', 'cluster', 'backup'], ['inactive', 'balancer', 'balancer'], ['redis', 'cluster', 'nodes'],
 ])('%s on a %s counts for %s', (condition, kind, entry) => {
   expect(badged(finding(condition, kind), all)).toEqual([entry])
 })

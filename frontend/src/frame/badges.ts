@@ -2,12 +2,11 @@
 import type { Finding } from '../api/types'
 import { entryOf } from './sections'
 
-const byCondition = new Map([['unresolved', 'messages'], ['backlog', 'queues'], ['odb', 'odb'], ['backup_age', 'backup'], ['redis', 'd/redis']])
+const byCondition = new Map([['unresolved', 'messages'], ['backlog', 'queues'], ['odb', 'odb'], ['backup_age', 'backup']])
 
-/** Candidate entries, the most specific first. */
+/** Candidate entries, the most specific first. Whatever is not a definition belongs to the nodes. */
 function candidates({ condition, kind }: Finding): (string | undefined)[] {
-  const ofKind = kind === 'node' || kind === 'cluster' ? 'nodes' : entryOf(`d/${kind}`)
-  return [condition === 'certificate' && kind === 'node' ? 'keys' : byCondition.get(condition), ofKind]
+  return [condition === 'certificate' && kind === 'node' ? 'keys' : byCondition.get(condition), entryOf(`d/${kind}`), 'nodes']
 }
 
 const fires = (finding: Finding, now: number) => !finding.no_alert && (!finding.for_seconds || now - Date.parse(finding.since) >= 1000 * finding.for_seconds)

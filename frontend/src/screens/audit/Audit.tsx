@@ -67,8 +67,8 @@ function Log({ cluster, route }: { cluster: string; route: Route }) {
 /** The subject links to its revision, which lists all changed objects. */
 function Subject({ cluster, row }: { cluster: string; row: AuditEntry }) {
   const more = furtherChanges(row)
-  const name = <span className="cut" title={row.subject}>{row.subject}</span>
-  if (!row.revision) return name
+  if (!row.revision) return <span title={row.subject}>{row.subject}</span>
+  const name = <span className="cut" title={row.subject}>{row.subject || t('history.revision', { n: row.revision })}</span>
   return <a className="row" tabIndex={-1} href={href(['c', cluster, 'history', 'compare'], { from: String(row.revision - 1), to: String(row.revision) })}>{name}{more > 0 && <span className="badge">{t('audit.more', { n: more })}</span>}</a>
 }
 

@@ -1,0 +1,25 @@
+import { readdirSync, readFileSync } from 'node:fs'
+import { afterEach, expect, it } from 'vitest'
+import { bytes, setLanguage, time, timeAs } from './index'
+
+afterEach(() => {
+  setLanguage('en')
+  localStorage.removeItem('signalbox.language')
+})
+
+it.each(['en', 'de'] as const)('%s uses the 24-hour clock', (language) => {
+  setLanguage(language)
+  expect(time(new Date(2026, 0, 2, 15, 4, 5))).toMatch(/ 15:04:05$/)
+  expect(timeAs(new Date(2026, 0, 2, 0, 4).getTime(), { hour: '2-digit', minute: '2-digit' })).toBe('00:04')
+})
+
+// Native time inputs and locale methods follow the browser's locale, which may use AM and PM.
+it('no screen formats a time by the browser locale', () => {
+  const files = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((name) => /(?<!\.test)\.tsx?$/.test(name) && !['text/index.ts', 'shared/jobs/zones.ts'].includes(name))
+  const local = /new Intl\.DateTimeFormat|\.toLocale(Time|Date)?String\(|hour12|type="(time|datetime-local)"/
+  expect(files.filter((name) => local.test(readFileSync(`src/${name}`, 'utf8')))).toEqual([])
+})
+
+it('sizes use the largest fitting unit', () => {
+  expect([0, 1023, 1536, 40_000, 20 * 2 ** 20, 2 ** 50].map(bytes)).toEqual(['0 B', '1,023 B', '1.5 KiB', '39 KiB', '20 MiB', '1,024 TiB'])
+})
