@@ -7,8 +7,8 @@ import { titleOf } from '../../shared/health/describe'
 import { HealthMark } from '../../shared/health/HealthMark'
 import { number, t } from '../../text'
 import { iconOf, kindText, rateText, stateText, trafficText } from './describe'
+import { pathOf, type Route } from './geometry'
 import type { Edge, Element } from './graph'
-import { pathOf, type Route } from './layout'
 
 export type CardNode = Node<{ element: Element; repeated: boolean; marked: boolean; chosen: boolean; onFocus: () => void }, 'card'>
 export type LineEdge = FlowEdge<{ edge: Edge; route: Route; emphasis: 'chosen' | 'dimmed' | undefined }, 'line'>

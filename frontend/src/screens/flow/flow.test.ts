@@ -2,8 +2,9 @@ import { expect, it } from 'vitest'
 import type { Finding, FlowEdge, FlowNode } from '../../api/types'
 import { messagesOf, messagesOn } from './describe'
 import { type Filter, partOf } from './filter'
+import { type Card, cardHeight, pathOf } from './geometry'
 import { graphOf } from './graph'
-import { type Card, cardHeight, layoutOf, pathOf } from './layout'
+import { layoutOf } from './layout'
 
 type Path = [ids: string, traffic?: Partial<FlowEdge>]
 

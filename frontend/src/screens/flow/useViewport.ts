@@ -1,7 +1,8 @@
 // The viewport moves only for a new layout, a resized window, or on the user's request.
 import { useReactFlow, useStore, useStoreApi } from '@xyflow/react'
 import { type KeyboardEvent, useEffectEvent, useLayoutEffect } from 'react'
-import { type Card, cardHeight, type Layout } from './layout'
+import { type Card, cardHeight } from './geometry'
+import type { Layout } from './layout'
 
 /** Below this zoom, names are too small to read, so a new layout starts with only a part in view. */
 const readableZoom = 0.72
