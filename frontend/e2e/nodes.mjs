@@ -50,7 +50,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       assert.match(await card(name).innerText(), /CPU\s+\d+ %\s+Memory\s+[\d.]+ \w+\s+Disk\s+\d+ %\s+Requests\/s\s+[\d.]+/)
       assert.deepEqual(await card(name).evaluate((one) => [one, ...one.children].filter((row) => row.scrollWidth > row.clientWidth).map((row) => row.textContent)), [])
     }
-    await card(names[0]).getByText('server, balancer, scheduler').waitFor()
+    await card(names[0]).getByText('balancer, scheduler, server').waitFor()
     await look('nodes-picture')
   })
   await step('the nodes keep the ODB: what they promise, and how each one is', async () => {

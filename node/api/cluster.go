@@ -166,8 +166,8 @@ type NodeResources struct {
 	CPUs              int     `json:"cpus" jsonschema:"number of cores available to the process"`
 	MemoryBytes       int64   `json:"memory_bytes" jsonschema:"memory used by the process"`
 	MemoryLimitBytes  int64   `json:"memory_limit_bytes,omitempty" jsonschema:"memory of the host or container; absent if unknown"`
-	DiskUsedBytes     int64   `json:"disk_used_bytes,omitempty" jsonschema:"used space on the file system of the data directory, including reserved space"`
-	DiskTotalBytes    int64   `json:"disk_total_bytes,omitempty" jsonschema:"size of that file system; absent if unknown"`
+	DiskUsedBytes     int64   `json:"disk_used_bytes,omitempty" jsonschema:"used space on the file system of the data directory"`
+	DiskTotalBytes    int64   `json:"disk_total_bytes,omitempty" jsonschema:"used and available space on that file system; absent if unknown"`
 	RequestsPerSecond float64 `json:"requests_per_second" jsonschema:"channel traffic on this node in the last minute"`
 }
 

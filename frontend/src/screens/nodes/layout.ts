@@ -48,8 +48,8 @@ function circle(n: number): Place[] {
   if (n <= 1) return [{ x: 0, y: 0 }]
   if (n === 2) return [{ x: 0, y: 0 }, { x: card.width + 130, y: 0 }]
   for (let factor = 1; ; factor += 0.1) {
-    const rx = factor * (card.width * 0.75 + 22 * n)
-    const ry = factor * (card.height * 0.72 + 10 * n)
+    const rx = factor * (card.width * 0.55 + 22 * n)
+    const ry = factor * (card.height * 0.82 + 10 * n)
     const places = Array.from({ length: n }, (_, i) => {
       const angle = -Math.PI / 2 + (2 * Math.PI * i) / n
       return { x: rx * Math.cos(angle), y: ry * Math.sin(angle) }

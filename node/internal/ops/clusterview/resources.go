@@ -11,8 +11,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/internal/telemetry/stats"
-	"signalbox.internal/odb/sqldb/volume"
 )
 
 // usageEvery is the shortest period over which CPU usage is averaged.
@@ -44,9 +44,8 @@ func (c *Cluster) resources() *api.NodeResources {
 	if elapsed := now.Sub(u.at).Seconds(); elapsed > 0 {
 		r.CPUPercent = min(100, math.Round(1000*(cpuSeconds-u.cpuSeconds)/elapsed/float64(r.CPUs))/10)
 	}
-	if v, err := volume.Of(c.cfg.Dir); err == nil && v.Size > 0 {
-		r.DiskUsedBytes, r.DiskTotalBytes = v.Size-v.Free, v.Size
-	}
+	disk := diskspace.Of(c.cfg.Dir)
+	r.DiskUsedBytes, r.DiskTotalBytes = disk.Used, disk.Total()
 	u.at, u.cpuSeconds, u.last = now, cpuSeconds, r
 	return r
 }

@@ -28,8 +28,8 @@ func (e *evaluation) observeNodes() {
 		}
 		if !n.reported {
 			e.skipNode(n)
-		} else if n.Disk.Size > 0 {
-			used := percent(n.Disk.Size-n.Disk.Free, n.Disk.Size)
+		} else if n.Disk.Total() > 0 {
+			used := percent(n.Disk.Used, n.Disk.Total())
 			o := observe(api.ConditionDisk, kindNode, n.Name, fmt.Sprintf("The disk of node %s is %.0f%% full.", n.Name, math.Floor(used)))
 			o.Value, o.Detail = used, fmt.Sprintf("%.1f GiB free", float64(n.Disk.Free)/(1<<30))
 			e.add(o)

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/outgoing"
-	"signalbox.internal/odb/sqldb/volume"
 )
 
 const reportPath = "/health"
@@ -24,7 +24,7 @@ type reportRequest struct {
 type report struct {
 	ODB          *api.Part              `json:"odb,omitempty"`   // unless it is up
 	Redis        *api.Part              `json:"redis,omitempty"` // unless it is up
-	Disk         disk                   `json:"disk"`
+	Disk         diskspace.Usage        `json:"disk"`
 	Connections  []outgoing.Health      `json:"connections,omitempty"` // those that are down
 	Channels     []consumer.Observation `json:"channels,omitempty"`    // except those that are up and idle
 	Queues       map[string]int64       `json:"queues,omitempty"`      // messages by channel, unless there are none
@@ -32,12 +32,6 @@ type report struct {
 	Problems     []problem              `json:"problems,omitempty"`
 	Certificates []certificate          `json:"certificates,omitempty"` // those that a rule reports
 	Memory       *memory                `json:"memory,omitempty"`       // if it is newer than that of the requesting node
-}
-
-// disk is the file system of the data directory, in bytes. Its size is 0 if unknown.
-type disk struct {
-	Free int64 `json:"free"`
-	Size int64 `json:"size"`
 }
 
 // ownReport reads only memory and the statistics of one file system.
@@ -48,15 +42,12 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 	}
 	rules := enabledRules(snap)
 	m.sample(rules, connections)
-	r := report{Queues: m.cfg.Topics.Depths(), Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
+	r := report{Disk: diskspace.Of(m.cfg.Dir), Queues: m.cfg.Topics.Depths(), Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
 	if part := m.cfg.ODB(); part.State != "up" {
 		r.ODB = &part
 	}
 	if part := m.cfg.Redis(); part.State != "up" {
 		r.Redis = part
-	}
-	if v, err := volume.Of(m.cfg.Dir); err == nil {
-		r.Disk = disk{Free: v.Free, Size: v.Size}
 	}
 	for _, c := range connections {
 		if c.Enabled && c.State == outgoing.Down {
