@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/screen"
 )
 
@@ -20,12 +21,14 @@ func healthTable(o *screen.Screen, h *client.ClusterHealth) {
 		text += "; not fully checked: " + strings.Join(h.Unchecked, ", ")
 	}
 	o.Columns([][]screen.Cell{{screen.Styled(screen.Dim, "health  "), screen.Styled(healthStyle(h.State), text)}})
-	if len(h.Findings) == 0 {
-		return
-	}
 	var rows [][]screen.Cell
 	for _, f := range h.Findings {
-		rows = append(rows, screen.Row(screen.Styled(healthStyle(f.Severity), f.Severity), f.Rule, screen.LocalTime(f.Since), findingText(f)))
+		if f.Condition != api.ConditionInactive { // the table of problems has those, by node
+			rows = append(rows, screen.Row(screen.Styled(healthStyle(f.Severity), f.Severity), f.Rule, screen.LocalTime(f.Since), findingText(f)))
+		}
+	}
+	if len(rows) == 0 {
+		return
 	}
 	o.Line("")
 	o.Table([]string{"SEVERITY", "RULE", "SINCE", "FINDING"}, rows)

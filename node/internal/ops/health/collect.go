@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 )
@@ -19,8 +18,6 @@ const (
 	silenceGrace = 5 * time.Second
 	// suspectTimeout replaces [timeout] for a node that gossip has lost.
 	suspectTimeout = 500 * time.Millisecond
-	// groupEvery is how often a complete replica group is checked, which costs a request per member.
-	groupEvery = 15 * time.Second
 )
 
 // nodeReport is a member with its report, which is empty unless reported is set.
@@ -36,9 +33,6 @@ type peerCache struct {
 	reports map[string]report    // the last one, by node ID
 	silent  map[string]time.Time // the first of the consecutive failed requests, by node ID
 	watch   []string             // the objects that had failures
-
-	group   *api.ODBGroup
-	groupAt time.Time
 }
 
 // collect asks each node once. Only when an object starts to fail does it ask a second time, for
@@ -116,17 +110,3 @@ func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeR
 	p.reports, p.silent = reports, silent
 	return nodes
 }
-
-// odbGroup returns the replica group, or nil if there is none or it cannot be read in time.
-func (p *peerCache) odbGroup(ctx context.Context, cfg *Config) *api.ODBGroup {
-	complete := p.group == nil || p.group.Majority && !slices.ContainsFunc(p.group.Members, isImpaired)
-	if complete && time.Since(p.groupAt) < groupEvery && cfg.ODB().State == "up" {
-		return p.group
-	}
-	if group := cfg.Group(ctx); ctx.Err() == nil {
-		p.group, p.groupAt = group, time.Now()
-	}
-	return p.group
-}
-
-func isImpaired(m api.ODBMember) bool { return !m.Answers || m.Stopped != "" }

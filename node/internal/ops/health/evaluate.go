@@ -55,7 +55,7 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	var asked sync.WaitGroup
 	var coverage api.Coverage
 	asked.Go(func() { e.ledger = m.ledger.read(ctx, &m.cfg, snap, e.rules) })
-	asked.Go(func() { e.group = m.peers.odbGroup(ctx, &m.cfg) })
+	asked.Go(func() { e.group = m.group.get(ctx, m.cfg.ODB().State == "up") })
 	if len(e.rules[api.ConditionUnresolved]) > 0 {
 		asked.Go(func() { e.unresolved, coverage = m.cfg.Messages.Unresolved(ctx) })
 	}

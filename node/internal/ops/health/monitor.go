@@ -60,6 +60,7 @@ type Config struct {
 type Monitor struct {
 	cfg   Config
 	rates rates
+	group groupWatcher
 	wake  chan struct{} // holds a token when an evaluation is pending
 	ended chan struct{}
 
@@ -82,7 +83,9 @@ type result struct {
 
 // New returns a monitor. It evaluates nothing until it runs.
 func New(cfg Config) *Monitor {
-	return &Monitor{cfg: cfg, wake: make(chan struct{}, 1), ended: make(chan struct{})}
+	return &Monitor{
+		cfg: cfg, group: groupWatcher{read: cfg.Group, requests: make(chan chan struct{})}, wake: make(chan struct{}, 1), ended: make(chan struct{}),
+	}
 }
 
 // Handle serves this node's report to the other nodes.
@@ -92,7 +95,10 @@ func (m *Monitor) Handle(mux *http.ServeMux) {
 
 // Run performs the requested evaluations and samples the call counters until ctx is canceled.
 func (m *Monitor) Run(ctx context.Context) error {
+	var watching sync.WaitGroup
+	defer watching.Wait()
 	defer close(m.ended)
+	watching.Go(func() { m.group.run(ctx) })
 	tick := time.NewTicker(bucketLength)
 	defer tick.Stop()
 	for {

@@ -28,14 +28,14 @@ func (e *evaluation) observeODB() {
 	o := observe(api.ConditionODB, kindCluster, e.cluster, "")
 	part, nodes := e.worstPart(func(r report) *api.Part { return r.ODB })
 	switch {
-	case e.group != nil && !e.group.Majority:
-		o.Message, o.Detail = "The ODB has no quorum.", "start the missing replicas; see signalbox odb status"
-	case part != nil:
-		state := cmp.Or(map[string]string{"behind": "older than the running configuration", "read-only": "read-only"}[part.State], "unavailable")
-		o.Message, o.Detail, o.Since = fmt.Sprintf("The ODB is %s%s.", state, e.onNodes(nodes)), part.Error, part.Since
-	default:
+	case part == nil:
 		e.observeReplicas()
 		return
+	case e.group != nil && !e.group.Majority:
+		o.Message, o.Detail, o.Since = "The ODB has no quorum.", "start the missing replicas; see signalbox odb status", part.Since
+	default:
+		state := cmp.Or(map[string]string{"behind": "older than the running configuration", "read-only": "read-only"}[part.State], "unavailable")
+		o.Message, o.Detail, o.Since = fmt.Sprintf("The ODB is %s%s.", state, e.onNodes(nodes)), part.Error, part.Since
 	}
 	e.add(o)
 	e.odbDown = e.holds(o.Condition, o.Kind, o.Name)
