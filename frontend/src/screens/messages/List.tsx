@@ -60,10 +60,10 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
             <DataTable
               name="messages" rowHeight={40} label={t('place.messages')} rows={rows} columns={columns} id={(row) => row.identity ?? row.id} text={() => ''} open={(row) => traceAt(cluster.id, row.cid, { message: row.id })}
               found={t(hasNextPage ? 'messages.newest' : 'messages.all', { n: rows.length })}
-              empty={<Blank title={t(filtered ? 'messages.nothing' : 'messages.empty')}><p className="quiet">{t(filtered ? 'messages.nothing.help' : 'messages.empty.help')}</p>{filtered && <Button variant="default" onClick={() => replace(messagesAt(cluster.id))}>{t('list.reset')}</Button>}</Blank>}
+              empty={<Empty cluster={cluster} filtered={filtered} more={hasNextPage} />}
               {...(sends && { selected })}
             />
-            {rows.length > 0 && (hasNextPage || sends) && (
+            {(hasNextPage || (sends && rows.length > 0)) && (
               <div className="row wrap below">
                 {hasNextPage && <Button variant="default" loading={isFetchingNextPage} onClick={older}>{t('messages.older')}</Button>}
                 {sends && <Button variant="subtle" color="gray" onClick={all}>{t('messages.sendAll')}</Button>}
@@ -75,6 +75,13 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
       {action && <ActionDialog cluster={cluster} action={action} onClose={() => { setAction(undefined); if (!live) void list.refetch() }} />}
     </div>
   )
+}
+
+/** With `more`, the search ran out of time before it reached the oldest messages. */
+function Empty({ cluster, filtered, more }: { cluster: Cluster; filtered: boolean; more: boolean }) {
+  if (more) return <Blank title={t('messages.nothingYet')}><p className="quiet">{t('messages.nothingYet.help')}</p></Blank>
+  if (!filtered) return <Blank title={t('messages.empty')}><p className="quiet">{t('messages.empty.help')}</p></Blank>
+  return <Blank title={t('messages.nothing')}><p className="quiet">{t('messages.nothing.help')}</p><Button variant="default" onClick={() => replace(messagesAt(cluster.id))}>{t('list.reset')}</Button></Blank>
 }
 
 function Selected({ picked, start }: { picked: Message[]; start: (action: Action) => void }) {

@@ -1,20 +1,20 @@
 // What was done for a message, along one line of time.
 import type { Cluster, Span } from '../../api/types'
-import { sourceAt } from '../../shared/router/behind'
+import { failedSourceAt } from '../../shared/messages/fix'
 import { href } from '../../shared/router/router'
 import { most, Rest } from '../../shared/ui/Rest'
 import { t, took } from '../../text'
 import { type Row, timelineOf } from './timeline'
-import { kindText } from '../../shared/messages/words'
+import { errorText, kindText } from '../../shared/messages/words'
 
-export function Timeline({ cluster, spans, missing }: { cluster: Cluster; spans: readonly Span[]; missing: number }) {
+export function Timeline({ cluster, cid, spans, missing }: { cluster: Cluster; cid: string; spans: readonly Span[]; missing: number }) {
   const { rows, took: whole } = timelineOf(spans)
   const several = new Set(spans.map((span) => span.node)).size > 1
   return (
     <section aria-labelledby="spans">
       <h2 id="spans">{t('trace.spans')} <span className="quiet small">{took(whole)}</span></h2>
       <ol className="spans">
-        {rows.slice(0, most).map((row) => <Line key={row.span.node + row.span.id} cluster={cluster} row={row} several={several} />)}
+        {rows.slice(0, most).map((row) => <Line key={row.span.node + row.span.id} cluster={cluster} cid={cid} row={row} several={several} />)}
       </ol>
       <Rest all={rows.length} />
       {missing > 0 && <p className="quiet small">{t('trace.missing', { n: missing })}</p>}
@@ -22,7 +22,7 @@ export function Timeline({ cluster, spans, missing }: { cluster: Cluster; spans:
   )
 }
 
-function Line({ cluster, row: { span, depth, left, width, after }, several }: { cluster: Cluster; row: Row; several: boolean }) {
+function Line({ cluster, cid, row: { span, depth, left, width, after }, several }: { cluster: Cluster; cid: string; row: Row; several: boolean }) {
   const to = addressOf(cluster, span)
   const name = span.name || kindText(span.kind)
   return (
@@ -35,7 +35,7 @@ function Line({ cluster, row: { span, depth, left, width, after }, several }: { 
       <span className="right small">{took(span.took_ms)}</span>
       {span.error && (
         <span className="span-error small">
-          {span.error} {span.place && span.kind === 'service' && <a href={sourceAt(cluster.id, span.name, span.place, span.version)}>{span.place}</a>}
+          {errorText(span.error)} {span.place && span.kind === 'service' && <a href={failedSourceAt(cluster.id, span.name, span.place, span.version, cid)}>{span.place}</a>}
         </span>
       )}
     </li>

@@ -65,7 +65,7 @@ function Known({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
       {distinct.length > 1 && <Others cluster={cluster} messages={distinct} chosen={message} />}
       {message && <Facts key={message.id} cluster={cluster} message={message} />}
       {message && <Attempts cluster={cluster} message={message} />}
-      {spans.length > 0 && <Timeline cluster={cluster} spans={spans} missing={trace.missing ?? 0} />}
+      {spans.length > 0 && <Timeline cluster={cluster} cid={trace.cid} spans={spans} missing={trace.missing ?? 0} />}
       {message && <Content key={'content ' + message.id} cluster={cluster} message={message} />}
       {requests.length > 0 && (
         <section>
@@ -93,9 +93,9 @@ function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
       {message.code && <code>{message.code}</code>} <strong className="message-fault">{errorText(message.error)}</strong>
-      {cause?.error && cause.error !== message.error && <p style={{ margin: '4px 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {cause.error}</p>}
+      {cause?.error && cause.error !== message.error && <p style={{ margin: '4px 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
       {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
-      {fix && <Button component="a" href={fix} variant="default" mt="xs" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
+      {fix && <Button component="a" href={fix} variant="default" mt="xs" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
     </div>
   )
 }

@@ -39,17 +39,19 @@ export function useFix(cluster: Cluster, name: string, now: InForce | undefined,
   return { cause, groups, group, trial, resending, resend, marker: result ? tried : failed }
 }
 
-/** The failing line in the files as they were opened, which can differ from the version that failed. */
+/** The failing line in the files as they were opened, which can differ from the version that failed. A deployment clears it. */
 function useFailedLine(cluster: Cluster, now: InForce | undefined, files: Files, group: FailureGroup | undefined): FileMarker | undefined {
   const [opened] = useState(files)
+  const [deployed] = useState(now?.hash)
   const [first, setFirst] = useState(group) // newer samples must not move the marker
   if (group && !first) setFirst(group)
   const source = useSource(cluster.id, now?.services, first?.source_version).data
-  return useMemo(() => {
+  const marker = useMemo(() => {
     const { file, line } = lineOf(first?.sample.place)
     const found = source && file ? locate(textOf(source.files[file]), textOf(opened[file]), Number(line)) : undefined
     return file && found ? { file, line: found, error: errorText(first?.sample.error) } : undefined
   }, [first, source, opened])
+  return now?.hash === deployed ? marker : undefined
 }
 
 function markerOf(trial: Trial, name: string): FileMarker | undefined {

@@ -26,7 +26,7 @@ export function useResend(cluster: Cluster): Resending {
     const own = { stopped: false, shown: true }
     run.current = own
     setTotal(expected)
-    const limit = Math.min(Math.max(Math.ceil((expected ?? 0) / 20), 10), 100) // about 20 steps of progress
+    const limit = Math.min(Math.max(Math.ceil((expected ?? Infinity) / 20), 10), 100) // about 20 steps of progress
     const paged = request.query ? { ...request, query: { ...request.query, limit } } : request
     const result = await sendAll((body) => resend(cluster, body), paged, (next) => { if (own.shown) setSent(next) }, () => own.stopped)
     void queries.invalidateQueries({ queryKey: ['c', cluster.id] })

@@ -28,6 +28,8 @@ export const messages = {
   'messages.newest': 'die neuesten {n}',
   'messages.nothing': 'Keine passenden Nachrichten',
   'messages.nothing.help': 'Keine gespeicherte Nachricht passt zu den Filtern. Fehlgeschlagene und langsame Nachrichten werden am längsten aufbewahrt.',
+  'messages.nothingYet': 'Keine Treffer unter den neuesten Nachrichten',
+  'messages.nothingYet.help': 'Ältere Nachrichten wurden noch nicht durchsucht.',
   'messages.older': 'Ältere anzeigen',
   'messages.out': 'Bytes aus',
   'messages.outcome': 'Ergebnis',

@@ -27,6 +27,8 @@ export const messages = {
   'messages.newest': 'latest {n}',
   'messages.nothing': 'No matching messages',
   'messages.nothing.help': 'No stored message matches the filters. Failed and slow messages are retained longest.',
+  'messages.nothingYet': 'No recent messages match',
+  'messages.nothingYet.help': 'Older messages have not been searched yet.',
   'messages.older': 'Show older',
   'messages.out': 'Bytes out',
   'messages.outcome': 'Outcome',
