@@ -10,6 +10,7 @@ import type { Cluster, Service } from '../../api/types'
 import { forgetDraft, justMade, readDraft, wasJustMade, writeDraft } from '../../shared/packages/drafts'
 import { type Draft, type Files, inForce, isPython, nameIn, withDraft } from '../../shared/packages/files'
 import { fetchSource, useSource } from '../../shared/packages/queries'
+import { chosenFiles, greeting, TemplatePicker } from '../../shared/packages/TemplatePicker'
 import { Viewer } from '../../shared/packages/Viewer'
 import { go, href, type Route } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -81,6 +82,7 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
   const [name, setName] = useState('')
   const [fault, setFault] = useState('')
   const [language, setLanguage] = useState<PackageLanguage>('typescript')
+  const [choice, setChoice] = useState(greeting)
   const denied = language === 'python' && !may(cluster, 'admin')
   const begin = (wanted: string, files: Files) => {
     const now = inForce(services, wanted)
@@ -113,7 +115,8 @@ function NewPackage({ cluster, services }: { cluster: Cluster; services: Service
   return (
     <div className="form">
       <div className="head"><div className="grow"><div className="small"><a href={href(['c', cluster.id, 'services'])}>{t('place.services')}</a></div><h1>{t('package.new')}</h1><div className="quiet">{t('package.newHelp')}</div></div></div>
-      <form className="row" style={{ alignItems: 'flex-end' }} onSubmit={(event) => { event.preventDefault(); if (name.trim() !== '') inForce(services, name.trim()) ? setFault(t('package.taken', { name: name.trim() })) : begin(name.trim(), template(name.trim(), language)) }}>
+      <TemplatePicker cluster={cluster.id} value={choice} onChange={setChoice} />
+      <form className="row" style={{ alignItems: 'flex-end' }} onSubmit={(event) => { event.preventDefault(); if (name.trim() !== '') inForce(services, name.trim()) ? setFault(t('package.taken', { name: name.trim() })) : begin(name.trim(), chosenFiles(choice, name.trim(), language) ?? template(name.trim(), language)) }}>
         <TextInput className="grow" label={t('package.name')} data-autofocus value={name} maxLength={150} onChange={(event) => { setName(event.currentTarget.value); setFault('') }} />
         <SegmentedControl aria-label={t('package.language')} value={language} onChange={(next) => setLanguage(next === 'python' ? next : 'typescript')} data={languages} />
         <Button type="submit" disabled={name.trim() === '' || denied}>{t('package.fromTemplate')}</Button>
