@@ -108,7 +108,7 @@ async function steps(kit, up) {
   })
   await step('at most 8 clicks lead from home through the fix to an empty list', async () => {
     await kit.home()
-    await page.locator(`a[href*="${kit.id}"][href*="view=groups"][href*="${service}"]`).click()
+    await page.locator(`a[href*="${kit.id}"][href*="view=groups"][href*="${service}"]`).first().click()
     const clicks = 1 + await fixFailure(kit, { error: 'no rule for order', text: code(fixed), live: true })
     assert.ok(clicks <= 8, `${clicks} clicks`)
     await look('failure-groups-empty')

@@ -42,6 +42,7 @@ func (a *API) messageRoutes() []route {
 				{"channel", "string", "filter by channel", false},
 				{"transport", "string", "filter by transport, such as http, file, scheduler or admin", false},
 				{"service", "string", "filter by service", false},
+				{"invoked", "string", "only messages that ran this service, directly or through another service", false},
 				{"outgoing", "string", "only messages that called this connection", false},
 				{"outcome", "array", "done, failed, refused or slow; repeat to match any of several", false},
 				{"unresolved", "boolean", "only failed messages that have not been resent or discarded", false},
@@ -83,7 +84,7 @@ func (c *call) messageQuery() (q api.MessageQuery, err error) {
 	v := c.URL.Query()
 	q = api.MessageQuery{
 		CID: v.Get("cid"), Node: v.Get("node"), Channel: v.Get("channel"), Transport: v.Get("transport"), Service: v.Get("service"), Outgoing: v.Get("outgoing"),
-		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Cause: v.Get("cause"),
+		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Invoked: v.Get("invoked"), Cause: v.Get("cause"),
 	}
 	if q.From, err = c.queryTime("from"); err != nil {
 		return q, err

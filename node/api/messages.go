@@ -68,7 +68,8 @@ type MessageQuery struct {
 
 	Unresolved bool `json:"unresolved,omitempty" jsonschema:"only failed messages that have not been resent or discarded"`
 
-	Cause string `json:"cause,omitempty" jsonschema:"only the messages of this failure group; implies unresolved"`
+	Invoked string `json:"invoked,omitempty" jsonschema:"only messages that ran this service, directly or through another service"`
+	Cause   string `json:"cause,omitempty" jsonschema:"only the messages of this failure group; implies unresolved"`
 }
 
 // Messages are those of all nodes that answered, the newest first.

@@ -25,6 +25,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.CID, "cid", "", "filter by correlation ID")
 	flags.StringVar(&f.Service, "service", "", "filter by service")
+	flags.StringVar(&f.Invoked, "invoked", "", "filter by a service that ran, directly or through another service")
 	flags.StringVar(&f.Outgoing, "outgoing", "", "filter by outgoing connection called")
 	flags.StringVar(&f.Channel, "channel", "", "filter by channel")
 	flags.StringVar(&f.Node, "node", "", "filter by node")
@@ -36,7 +37,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.since, "since", "", "select only messages newer than this time or duration")
 	flags.StringVar(&f.until, "until", "", "select only messages older than this time or duration")
 	flags.StringVar(&f.Search, "search", "", "filter by text in the error, path or content, or by FIELD=VALUE in the content")
-	for name, kind := range map[string]string{"service": "service", "channel": "channel", "outgoing": "outgoing"} {
+	for name, kind := range map[string]string{"service": "service", "invoked": "service", "channel": "channel", "outgoing": "outgoing"} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.DefinitionNames(c, kind), command.NoFiles
 		})

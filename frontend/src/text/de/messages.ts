@@ -24,6 +24,7 @@ export const messages = {
   'messages.find': 'Suchen',
   'messages.help': 'Nachrichten aus Kanälen, Jobs und manuellen Aufrufen auf allen Knoten.',
   'messages.in': 'Bytes ein',
+  'messages.invoked': 'Ausgeführter Dienst',
   'messages.job': 'Job {name}',
   'messages.newest': 'die neuesten {n}',
   'messages.nothing': 'Keine passenden Nachrichten',

@@ -23,6 +23,7 @@ export const messages = {
   'messages.find': 'Find',
   'messages.help': 'Messages from channels, jobs and manual calls on all nodes.',
   'messages.in': 'Bytes in',
+  'messages.invoked': 'Ran service',
   'messages.job': 'Job {name}',
   'messages.newest': 'latest {n}',
   'messages.nothing': 'No matching messages',

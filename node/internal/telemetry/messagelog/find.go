@@ -205,13 +205,14 @@ type matcher struct {
 	field   string // with text: its whole value, in content
 	content bool
 	calls   string // a connection; empty: any or none
+	invoked string // a service; empty: any or none
 	cause   string // a failure group; empty: any or none
 	open    func(sealed, cid, side string) []byte
 }
 
 // newMatcher reads what is searched for.
 func (l *Log) newMatcher(q question) *matcher {
-	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, cause: q.Cause, open: l.unseal}
+	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, invoked: q.Invoked, cause: q.Cause, open: l.unseal}
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
@@ -275,11 +276,7 @@ func (m *matcher) mayHave(doc []byte) bool {
 
 // matches decides.
 func (m *matcher) matches(r *record, s *sqlite3.Stmt) bool {
-	called := func(e event) bool { return e.Kind == string(trace.Outgoing) && e.Name == m.calls }
-	if m.calls != "" && !slices.ContainsFunc(r.summary.Spans, called) {
-		return false
-	}
-	if m.cause != "" && r.cause().String() != m.cause {
+	if !m.matchesCalls(r) {
 		return false
 	}
 	if m.text == "" && m.field == "" {
@@ -301,6 +298,14 @@ func (m *matcher) matches(r *record, s *sqlite3.Stmt) bool {
 		}
 	}
 	return false
+}
+
+// matchesCalls applies the filters on what a message called and why it failed.
+func (m *matcher) matchesCalls(r *record) bool {
+	has := func(kind trace.Kind, name string) bool {
+		return name == "" || slices.ContainsFunc(r.summary.Spans, func(e event) bool { return e.Kind == string(kind) && e.Name == name })
+	}
+	return has(trace.Outgoing, m.calls) && (r.summary.Service == m.invoked || has(trace.Service, m.invoked)) && (m.cause == "" || r.cause().String() == m.cause)
 }
 
 // isIn reports whether content has what is looked for.

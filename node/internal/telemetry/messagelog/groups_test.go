@@ -141,20 +141,24 @@ func TestGroupsOmitJobsWithAttemptsLeft(t *testing.T) {
 	r.expectGroups(t, "1 late")
 }
 
-func TestGroupsIncludeNodesOfEarlierReleases(t *testing.T) {
+func TestGroupsAndFiltersIncludeNodesOfEarlierReleases(t *testing.T) {
 	t.Parallel()
 	nodes, snap := peertest.New(t, "old", "new"), snapshotOf(t, `{"slow":"1h"}`)
 	old, current := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
 	nodes[0].Mux = http.NewServeMux()
 	nodes[0].Mux.Handle("POST /messages/history", peer.Take(old.ownHistories))
 	nodes[0].Mux.Handle("POST /messages", peer.Take(func(ctx context.Context, q question) (page, error) {
-		q.Cause = ""
+		q.Cause, q.Invoked = "", ""
 		return old.ownPage(ctx, q)
 	}))
 	old.record(t, "a", failWith("no order 1"))
-	old.record(t, "b", failWith("no stock"))
+	nested := func(e *trace.Exchange) { e.End(e.BeginService(0, time.Now(), "stock", "abc"), trace.Fault{}) }
+	old.record(t, "b", failWith("no stock"), nested)
 	current.record(t, "c", failWith("no order 2"))
 	current.expectGroups(t, "2 no order *", "1 no stock")
+	current.clock.add(time.Hour)
+	current.record(t, "d", nested)
+	current.expect(t, api.MessageQuery{Invoked: "stock"}, "d done done 1", "b failed failed 1")
 }
 
 func TestGroupsOfManyMessages(t *testing.T) {

@@ -84,10 +84,7 @@ func (l *Log) letterPage(ctx context.Context, q question) (rows []api.Message, l
 func (l *Log) letterMatches(ctx context.Context, q question, d deadletter.Letter) bool {
 	r, m := recordOfLetter(d), l.newMatcher(q)
 	q.From, q.To = r.id, r.id+1
-	if !q.admits(r) || m.calls != "" && !slices.Contains(d.Outgoing, m.calls) || !l.isNode(q.Node, d.Node) {
-		return false
-	}
-	if m.cause != "" && r.cause().String() != m.cause {
+	if !q.admits(r) || !m.matchesCalls(r) || !l.isNode(q.Node, d.Node) {
 		return false
 	}
 	if m.field == "" && strings.Contains(strings.ToLower(d.Error), m.text) {

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 )
 
@@ -199,6 +200,12 @@ func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter questi
 	return all
 }
 
+// confirms repeats the filters that nodes of earlier releases ignore.
+func (q *question) confirms(m api.Message) bool {
+	ran := func(p api.Phase) bool { return p.Kind == string(trace.Service) && p.Name == q.Invoked }
+	return (q.Cause == "" || m.Cause == q.Cause) && (q.Invoked == "" || m.Service == q.Invoked || slices.ContainsFunc(m.Phases, ran))
+}
+
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [longestLook] has passed.
 func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
@@ -223,10 +230,7 @@ func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 			if !isListed(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if q.Cause != "" && m.Cause != q.Cause { // nodes of earlier releases ignore this filter
-				continue
-			}
-			if q.omitRefusedCalls && m.Outcome == outcomes[refused] && m.State == api.MessageRefused {
+			if !q.confirms(m) || q.omitRefusedCalls && m.Outcome == outcomes[refused] && m.State == api.MessageRefused {
 				continue
 			}
 			if len(out.Items) == want {
