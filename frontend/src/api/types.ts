@@ -871,9 +871,9 @@ export interface NodeResources {
   memory_bytes: number;
   /** memory of the host or container; absent if unknown */
   memory_limit_bytes?: number;
-  /** used space on the file system of the data directory, including reserved space */
+  /** used space on the file system of the data directory */
   disk_used_bytes?: number;
-  /** size of that file system; absent if unknown */
+  /** used and available space on that file system; absent if unknown */
   disk_total_bytes?: number;
   /** channel traffic on this node in the last minute */
   requests_per_second: number;
@@ -1887,6 +1887,8 @@ export interface MessageQuery {
   after?: string;
   /** only failed messages that have not been resent or discarded */
   unresolved?: boolean;
+  /** only messages that ran this service, directly or through another service */
+  invoked?: string;
   /** only the messages of this failure group; implies unresolved */
   cause?: string;
 }
