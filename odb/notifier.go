@@ -21,23 +21,23 @@ type NotifierSpec struct {
 
 	Connection string   `json:"connection" title:"Connection" help:"The outgoing connection of type smtp that sends the mail." ref:"outgoing" when:"type=mail" required:"true"`
 	To         []string `json:"to" title:"Recipients" help:"Mail addresses, optionally with names." when:"type=mail" required:"true" example:"ops@example.com"`
-	From       string   `json:"from" title:"Sender" help:"Sender address. Defaults to smtp.from of the connection." when:"type=mail" example:"Signalbox <signalbox@example.com>"`
+	From       string   `json:"from" title:"Sender" help:"Sender address. Defaults to smtp.from of the connection." when:"type=mail" example:"Signalbox <signalbox@example.com>" advanced:"true"`
 
 	URL     Secret            `json:"url" title:"URL" help:"The http or https URL that receives the POST requests. It is treated as a secret, because webhook URLs usually contain a token." when:"type=webhook" required:"true"`
 	Format  string            `json:"format" title:"Format" help:"json: the notification as a JSON object; slack: a message for a Slack incoming webhook; teams: an Adaptive Card for a Microsoft Teams workflow." enum:"json,slack,teams" default:"json" when:"type=webhook"`
-	Headers map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=webhook" credentials:"true"`
+	Headers map[string]string `json:"headers" title:"Headers" help:"Headers sent with every request. Credentials are encrypted at rest. They are recognized by name (such as Authorization or X-Api-Key), by value, or by the prefix secret: on the value." when:"type=webhook" credentials:"true" advanced:"true"`
 	Allow   []string          `json:"allow" title:"Allowed networks" help:"Private, loopback, link-local and cloud metadata addresses are blocked unless they are in one of these networks." when:"type=webhook" example:"10.20.0.0/16"`
-	TLS     TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=webhook"`
-	Proxy   ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=webhook"`
+	TLS     TLSRules          `json:"tls" title:"TLS" help:"Server verification and client certificate settings." when:"type=webhook" advanced:"true"`
+	Proxy   ProxyRules        `json:"proxy" title:"Proxy" help:"HTTP proxy through which requests are sent." when:"type=webhook" advanced:"true"`
 
 	Service string `json:"service" title:"Service" help:"The service that receives the notification as its input." ref:"service" when:"type=service" required:"true"`
 
 	Severity string   `json:"severity" title:"Minimum severity" help:"warning: all alerts; critical: only critical alerts." enum:"warning,critical" default:"warning"`
-	Rules    []string `json:"rules" title:"Rules" help:"Only alerts of these rules; * matches any text. If empty, all rules." example:"connection*"`
-	Objects  []string `json:"objects" title:"Objects" help:"Only alerts about these objects, as KIND/NAME or NAME; * matches any text. If empty, all objects." example:"service/orders.*"`
+	Rules    []string `json:"rules" title:"Rules" help:"Only alerts of these rules; * matches any text and a leading ! excludes. If empty, all rules." example:"connection*" advanced:"true"`
+	Objects  []string `json:"objects" title:"Objects" help:"Only alerts about these objects, as KIND/NAME or NAME; * matches any text and a leading ! excludes. If empty, all objects." example:"service/orders.*" advanced:"true"`
 
-	Timeout     Duration `json:"timeout" title:"Timeout" help:"Time limit for one delivery attempt. Failed deliveries are retried." default:"10s"`
-	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true"`
+	Timeout     Duration `json:"timeout" title:"Timeout" help:"Time limit for one delivery attempt. Failed deliveries are retried." default:"10s" advanced:"true"`
+	Description string   `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
 }
 
 // maxNotifierList limits the recipients and filters of a notifier.

@@ -1,7 +1,10 @@
 package admin
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
+	"fmt"
 	"net/http"
 
 	"signalbox.internal/node/api"
@@ -103,4 +106,23 @@ func (a *API) testNotifier(c *call) (any, error) {
 	}
 	a.audit(c, "notifier tested", "delivered", result.OK)
 	return result, nil
+}
+
+// notifierWarnings reports a mail notifier that cannot send with its connection.
+func notifierWarnings(name string, spec json.RawMessage, connection connectionSpec) []string {
+	var notifier struct{ Connection, From string }
+	var outgoing struct {
+		Type string
+		SMTP struct{ From string }
+	}
+	if json.Unmarshal(spec, &notifier) != nil || notifier.Connection == "" || json.Unmarshal(connection(notifier.Connection), &outgoing) != nil {
+		return nil
+	}
+	switch {
+	case outgoing.Type != "smtp":
+		return []string{fmt.Sprintf("notifier %s: the connection %s has type %s, so no mail can be sent; use a connection of type smtp", name, notifier.Connection, cmp.Or(outgoing.Type, "http"))}
+	case notifier.From == "" && outgoing.SMTP.From == "":
+		return []string{fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set its from field, or smtp.from of the connection %s", name, notifier.Connection)}
+	}
+	return nil
 }

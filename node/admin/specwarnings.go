@@ -21,6 +21,8 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, connection c
 		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, connection), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
+	case "notifier":
+		return notifierWarnings(name, spec, connection)
 	}
 	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
 	if kind != "job" || json.Unmarshal(spec, &fields) != nil {

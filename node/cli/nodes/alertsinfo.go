@@ -86,7 +86,7 @@ func showAlertRules(o *screen.Screen, rules []api.AlertRule) {
 	for _, r := range rules {
 		threshold := "-"
 		if r.Unit != "" {
-			threshold = fmt.Sprintf("%g %s", r.Threshold, r.Unit)
+			threshold = fmt.Sprintf("%g %s", r.Threshold, screen.Pick(r.Threshold == 1, strings.TrimSuffix(r.Unit, "s"), r.Unit))
 		}
 		state := screen.Pick(r.Disabled, "disabled", screen.Pick(r.NoAlert, "shown only", "alerts"))
 		source := screen.Pick(r.Defined, screen.Pick(r.BuiltIn, "customized", "defined"), "built-in")

@@ -245,3 +245,26 @@ func TestRandomRestartsAndOutages(t *testing.T) {
 		w.expect(resolved...)
 	})
 }
+
+func TestStartingNodeWaitsForNodesThatMayKnowMore(t *testing.T) {
+	simulate(t, "a b", func(w *world) {
+		w.stop("a")
+		w.setODB(false, "b")
+		w.find(down("erp"))
+		w.pass(minute)
+		w.expect("hook firing erp")
+		w.set(func() { w.isolated["a"] = true })
+		w.start("a")
+		w.pass(20 * second)
+		w.set(func() { w.isolated["a"] = false })
+		w.pass(minute)
+		w.expect()
+
+		w.stop("a")
+		w.stop("b")
+		w.find(down("erp"), down("crm"))
+		w.start("a")
+		w.pass(minute)
+		w.expect("hook firing crm")
+	})
+}

@@ -37,6 +37,11 @@ func (b backoff) next(now time.Time, first, limit time.Duration) backoff {
 	return backoff{b.failures + 1, now.Add(grow(first, 2, b.failures, limit))}
 }
 
+// waiting is false after the clock was set far back.
+func (b backoff) waiting(now time.Time) bool {
+	return b.until.After(now) && b.until.Sub(now) <= maxBackoff
+}
+
 // plan records which notifiers are owed the open incidents, and reports whether it added any.
 func (s *state) plan(notifiers []notifier, now time.Time) (changed bool) {
 	for _, in := range s.Incidents {
@@ -84,7 +89,7 @@ func (m *Manager) dispatch(ctx context.Context, notifiers []notifier) {
 			l = &lane{version: n.Version}
 			m.lanes[n.ID] = l
 		}
-		if !m.role.sending || !n.S.Enabled || l.busy || l.pause.until.After(now) {
+		if !m.role.sending || !n.S.Enabled || l.busy || l.pause.waiting(now) {
 			continue
 		}
 		if batch := m.batch(n, l, now); len(batch) > 0 {
@@ -107,7 +112,7 @@ func (m *Manager) batch(n notifier, l *lane, now time.Time) (batch []*incident) 
 		if m.state.due(in, n, now) == "" {
 			continue
 		}
-		if retries[id] = l.retries[id]; !retries[id].until.After(now) {
+		if retries[id] = l.retries[id]; !retries[id].waiting(now) {
 			batch = append(batch, in)
 		}
 	}

@@ -13,6 +13,8 @@ import (
 const (
 	leaseName = "alerts"
 	leaseTTL  = 15 * time.Second
+	// startGrace is how long a starting node tries to reach all others before it may coordinate.
+	startGrace = 30 * time.Second
 )
 
 // role is a node's part in choosing the coordinator.
@@ -63,6 +65,7 @@ func (m *Manager) elect(ctx context.Context) bool {
 	if !self.Active { // usually one request to the coordinator suffices
 		coordinators, _ := m.survey(ctx, false, func(last report, _ bool) bool { return last.Active })
 		if slices.ContainsFunc(coordinators, func(r report) bool { return r.Active && better(r) }) {
+			clear(m.uncontacted) // the coordinator knows what they know
 			return false
 		}
 	}
@@ -70,7 +73,7 @@ func (m *Manager) elect(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return false
 	}
-	if slices.ContainsFunc(others, better) || !m.exclusive(ctx, complete) {
+	if m.awaitsFirstContact(others) || slices.ContainsFunc(others, better) || !m.exclusive(ctx, complete) {
 		m.stepDown(ctx)
 		if !complete && !slices.ContainsFunc(others, isActive) {
 			m.followThroughODB(ctx)
@@ -83,6 +86,15 @@ func (m *Manager) elect(ctx context.Context) bool {
 	m.noteMembers(others, !self.Active)
 	m.setRole(func(r *role) { r.sending = r.Candidate })
 	return true
+}
+
+// awaitsFirstContact reports whether this node has just started and has not reached some node yet.
+// That node may have notified without the ODB, and be the only one that knows.
+func (m *Manager) awaitsFirstContact(reached []report) bool {
+	for _, r := range reached {
+		delete(m.uncontacted, r.ID)
+	}
+	return len(m.uncontacted) > 0 && m.now().Sub(m.started).Abs() < startGrace
 }
 
 // followThroughODB follows a coordinator that this node cannot reach.

@@ -20,7 +20,7 @@ import (
 
 const (
 	defaultInterval = 2 * time.Second
-	storeTimeout    = 10 * time.Second
+	handoverTimeout = 5 * time.Second
 	// loadAttempts is how often a failed read of an available ODB postpones the evaluation.
 	loadAttempts = 3
 )
@@ -78,6 +78,8 @@ type Manager struct {
 	// Only Run uses these.
 	evaluator    evaluator
 	store        store
+	started      time.Time
+	uncontacted  map[string]bool // by ID: the members at the start that have not responded yet
 	lease        odb.Lease
 	renewed      time.Time
 	members      string // the processes that responded to the last survey
@@ -123,8 +125,8 @@ func (m *Manager) Run(ctx context.Context) error {
 	case <-ctx.Done():
 	case <-m.leaving:
 	}
-	m.setRole(func(r *role) { r.Candidate, r.sending = false, false })
 	stop()
+	m.setRole(func(r *role) { r.Candidate, r.sending = false, false })
 	loop.Wait()
 	idle := make(chan struct{})
 	go func() { m.senders.Wait(); close(idle) }()
@@ -134,7 +136,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		abort()
 		<-idle
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), storeTimeout/2)
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), handoverTimeout)
 	defer cancel()
 	m.stepDown(last)
 	m.keepLocalCopy()
@@ -165,6 +167,12 @@ func (m *Manager) loop(ctx, sending context.Context) {
 	case <-ctx.Done():
 		return
 	case <-m.cfg.Ready:
+	}
+	m.started, m.uncontacted = m.now(), map[string]bool{}
+	for _, v := range m.cfg.Nodes.Views() {
+		if !v.Local {
+			m.uncontacted[v.ID] = true
+		}
 	}
 	m.setRole(func(r *role) { r.Candidate = ctx.Err() == nil })
 	tick := time.NewTicker(m.cfg.Interval)
@@ -227,9 +235,7 @@ func (m *Manager) load(ctx context.Context) bool {
 	if m.cfg.ODBDown() {
 		return false
 	}
-	reading, cancel := context.WithTimeout(ctx, storeTimeout)
-	defer cancel()
-	stored, err := m.store.load(reading)
+	stored, err := m.store.load(ctx)
 	switch {
 	case errors.Is(err, errDamaged):
 		m.log.WarnContext(ctx, "ignoring the alert state in the ODB; using the nodes' copies", "error", err)
@@ -250,9 +256,7 @@ func (m *Manager) publish(ctx context.Context, toODB bool) {
 	if !toODB {
 		return
 	}
-	writing, cancel := context.WithTimeout(ctx, storeTimeout)
-	defer cancel()
-	err := m.store.save(writing, m.pack())
+	err := m.store.save(ctx, m.pack())
 	if err != nil && !m.storeFailing && ctx.Err() == nil {
 		m.log.WarnContext(ctx, "cannot store the alert state in the ODB; retrying", "error", err)
 	}

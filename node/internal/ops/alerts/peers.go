@@ -91,7 +91,7 @@ func (m *Manager) exchange(ctx context.Context, v member.View, push bool) (their
 	switch {
 	case err == nil:
 		return theirs, true
-	case asking.Err() != nil && known && m.now().Sub(last.received) < silenceGrace:
+	case asking.Err() != nil && known && m.now().Sub(last.received).Abs() < silenceGrace:
 		return last, true
 	}
 	defer m.lock()()

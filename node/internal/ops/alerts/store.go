@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 
 	"signalbox.internal/odb"
 )
@@ -20,6 +21,8 @@ const (
 	headMark   = "alerts"
 	partLength = 4000     // the limit of a mark
 	maxDecoded = 64 << 20 // bytes of JSON
+	// markTimeout keeps an ODB that has stopped responding from delaying notifications.
+	markTimeout = 3 * time.Second
 )
 
 // errDamaged is the error of a stored state that cannot be decoded.
@@ -79,10 +82,22 @@ type store struct {
 	head  head // as last read or written
 }
 
+func (s *store) get(ctx context.Context, name string) (odb.Mark, error) {
+	ctx, cancel := context.WithTimeout(ctx, markTimeout)
+	defer cancel()
+	return s.marks.Mark(ctx, name)
+}
+
+func (s *store) set(ctx context.Context, name, value string) error {
+	ctx, cancel := context.WithTimeout(ctx, markTimeout)
+	defer cancel()
+	return s.marks.SetMark(ctx, name, value)
+}
+
 // load returns the stored state, or nil if it has not changed since the last load or save. After
 // [errDamaged], the next save replaces it.
 func (s *store) load(ctx context.Context) (*state, error) {
-	mark, err := s.marks.Mark(ctx, headMark)
+	mark, err := s.get(ctx, headMark)
 	if odb.KindOf(err) == odb.NotFound {
 		s.head = head{}
 		return nil, nil
@@ -99,7 +114,7 @@ func (s *store) load(ctx context.Context) (*state, error) {
 	}
 	var text []byte
 	for i := range h.Parts {
-		if mark, err = s.marks.Mark(ctx, h.part(i)); odb.KindOf(err) == odb.NotFound {
+		if mark, err = s.get(ctx, h.part(i)); odb.KindOf(err) == odb.NotFound {
 			break
 		} else if err != nil {
 			return nil, err
@@ -122,13 +137,13 @@ func (s *store) save(ctx context.Context, p packed) error {
 	}
 	next := head{Set: 1 - s.head.Set, Digest: p.digest}
 	for part := range slices.Chunk(base64.StdEncoding.AppendEncode(nil, p.data), partLength) {
-		if err := s.marks.SetMark(ctx, next.part(next.Parts), string(part)); err != nil {
+		if err := s.set(ctx, next.part(next.Parts), string(part)); err != nil {
 			return err
 		}
 		next.Parts++
 	}
 	text, _ := json.Marshal(next) //nolint:errcheck // numbers and a string
-	if err := s.marks.SetMark(ctx, headMark, string(text)); err != nil {
+	if err := s.set(ctx, headMark, string(text)); err != nil {
 		return err
 	}
 	s.head = next
