@@ -1,10 +1,10 @@
-// The guided integration on an empty cluster: a few paths in the browser, then every combination through the API.
+// The guided integration on an empty cluster, in the browser and for every combination through the API; and the demo's traffic.
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { promisify } from 'node:util'
 import { runnerImport } from 'vite'
@@ -12,6 +12,11 @@ import { until } from './kit.mjs'
 import { hasPython } from './rig.mjs'
 
 export default async function guide(kit) {
+  await firstIntegration(kit)
+  await demo(kit)
+}
+
+async function firstIntegration(kit) {
   const up = await kit.cluster({ demo: false })
   const received = []
   const server = createServer((request, response) => void text(request).then((body) => {
@@ -27,6 +32,7 @@ export default async function guide(kit) {
       await restToSQL(env)
       await collisions(env)
       await otherSources(env)
+      await editorTemplate(env)
       await combinations(env)
     })
   } finally {
@@ -36,6 +42,38 @@ export default async function guide(kit) {
     await kit.app(`clusters/${id}`, { method: 'DELETE' })
     await up.stop()
   }
+}
+
+/** Uses a node of its own, because the traffic leaves failures behind. That node has no Python. */
+async function demo(kit) {
+  const { page, step, look, at, api, button } = kit
+  const program = join(kit.rig.dir, 'without-python')
+  writeFileSync(program, `#!/bin/sh\nexec '${resolve(kit.node)}' "$@" --python=\n`, { mode: 0o755 })
+  const up = await kit.cluster({ program })
+  const id = await kit.add(up, 'Demo')
+  await page.reload()
+  await kit.on(id, async () => {
+    await step('demo traffic starts from the overview and continues on another page', async () => {
+      await at('')
+      await button('Start traffic').click()
+      await page.getByRole('timer').getByText(/Stops automatically in [0-5]:\d\d/).waitFor()
+      await look('demo-traffic')
+      await at('/guide')
+      await until(async () => (await ok(api('messages?unresolved=true&service=demo.returns.create'))).items.length > 0, 'a return fails')
+    })
+    await step('the guide says why Python is unavailable', async () => {
+      await page.getByText('Not available on this cluster').waitFor()
+      assert.ok(await page.getByRole('radio', { name: 'Python' }).isDisabled())
+    })
+    await step('demo traffic stops from the overview', async () => {
+      await at('')
+      await button('Stop traffic').click()
+      await button('Start traffic').waitFor()
+    })
+  })
+  await kit.home()
+  await kit.app(`clusters/${id}`, { method: 'DELETE' })
+  await up.stop()
 }
 
 const choose = (page, name) => page.getByRole('radio', { name, exact: true }).check()
@@ -61,6 +99,7 @@ async function restToSQL(env) {
   await step('an empty cluster leads to the guide, whose defaults create a protected endpoint', async () => {
     await at('')
     await page.locator('.demo-first').waitFor()
+    assert.equal(await button('Start traffic').count(), 0, 'only the demo has traffic')
     await look('overview-empty')
     await page.locator('.demo-first').getByRole('link', { name: 'New integration' }).click()
     await page.locator('.guide-preview').getByText('orders.sqlite').waitFor()
@@ -77,7 +116,7 @@ async function restToSQL(env) {
   await step('the displayed key and curl command store a row, and a call without the key is rejected', async () => {
     const key = await page.getByLabel('API key', { exact: true }).textContent()
     const curl = await page.locator('.endpoint pre').textContent()
-    assert.match(await shell(curl.replace('API_KEY', key)), /"stored"/)
+    assert.match(await shell(`${key}\n${curl}`), /"stored"/)
     assert.equal((await fetch(up.traffic + '/orders', { method: 'POST', body: '{}' })).status, 401)
     await ok(api('deploy', { method: 'POST', body: { packages: [{ name: 'e2e', files: { 'rows.ts': { text: reader } } }] } }))
     assert.equal((await payloads(env, 'orders.db', 'orders')).length, 2)
@@ -134,6 +173,18 @@ async function otherSources({ page, step, at, api, button, heading, up, received
     await page.locator('.guide-response').getByText('stored').waitFor()
     assert.equal((await ok(api('status'))).revision, revision + 1)
     assert.deepEqual(JSON.parse((await until(() => received.find((one) => one.url === '/prices'), 'the file is forwarded')).body), { message: 'Hello' })
+  })
+}
+
+async function editorTemplate({ page, step, at, button }) {
+  await step('a new package in the editor starts from the SQL template', async () => {
+    await at('/package')
+    await page.getByRole('combobox', { name: 'Template' }).click()
+    await page.getByRole('option', { name: 'Insert into a SQL table' }).click()
+    await fill(page, 'Package name', 'Audit trail')
+    await button('Start from the template').click()
+    await page.locator('.cm-content').getByText('"orders.db"').waitFor()
+    await page.getByText(/compiles and loads/).waitFor()
   })
 }
 

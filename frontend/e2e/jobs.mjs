@@ -40,6 +40,7 @@ async function make(kit) {
     await field('/cron').fill('30 2 * * *')
     await page.locator('[data-pointer="/cron"] .fault').waitFor({ state: 'detached' })
     await field('/payload').fill('{"day": 7}')
+    assert.equal(await field('/interval').count(), 0, 'only the chosen kind of schedule is shown')
     await look('job-form')
   })
   await step('it is saved, and is among what comes next', async () => {
@@ -47,6 +48,7 @@ async function make(kit) {
     await page.getByText('Ready to save').waitFor()
     await button('Save').click()
     await heading('nightly')
+    await button('Run now').waitFor()
     assert.deepEqual((await api('definitions/job/nightly')).body.spec, { service: 'e2e.nightly', cron: '30 2 * * *', zone: 'Europe/Warsaw', payload: { day: 7 } })
     await at('/jobs')
     await page.locator('.timeline').getByRole('link', { name: 'nightly' }).waitFor()
@@ -77,6 +79,8 @@ async function run(kit) {
     await look('job')
     await page.locator('.run-box').getByRole('link', { name: /^nightly\.ts:2/ }).click()
     await page.locator('.cm-content').getByText('no room for day').waitFor()
+    await at('/jobs?tab=list')
+    await kit.row('nightly').locator('.health-mark', { hasText: 'Failed' }).waitFor()
     await at('/jobs')
     await page.locator('[data-trouble="failed"]').getByText(/no room for day 31/).waitFor()
   })
@@ -128,11 +132,10 @@ async function lists(kit) {
       await page.locator('.tr.body').getByRole('link', { name: 'nightly' }).first().waitFor()
       assert.deepEqual(await kit.cut(), [], 'no head is cut')
       if (tab !== 'All jobs') continue
-      await kit.row('nightly').locator('.health-mark:not([data-state="ok"])').waitFor()
       assert.match(await kit.row('nightly').getByRole('link', { name: 'Edit' }).getAttribute('href'), /\/d\/job\/nightly/)
-      await look('jobs-list')
     }
     await look('jobs-runs')
+    assert.equal((await api('messages/discard', { method: 'POST', body: { query: { service: 'e2e.nightly' } } })).status, 200)
     const { version } = (await api('definitions/job/nightly')).body
     assert.equal((await api('definitions/job/nightly', { method: 'DELETE', headers: { 'If-Match': `"${version}"` } })).status, 200)
   })

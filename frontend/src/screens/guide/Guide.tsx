@@ -80,6 +80,7 @@ function Setup({ id, cluster, existing, initial, onCreated }: SetupProps) {
       await queries.invalidateQueries({ queryKey: ['c', cluster.id, 'guide'] })
       if (outcome.ok) {
         unfinished.delete(id)
+        await queries.resetQueries({ queryKey: ['c', cluster.id, 'services'] }) // the editor opens whichever version is cached
         onCreated({ choices, plan, apiKey, problems: outcome.problems })
       }
       return outcome

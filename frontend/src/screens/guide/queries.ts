@@ -9,7 +9,7 @@ import type { Existing } from './validate'
 
 export const useExisting = (cluster: string) =>
   useQuery({
-    queryKey: ['c', cluster, 'guide'],
+    queryKey: ['c', cluster, 'guide'], gcTime: 0,
     queryFn: async ({ signal }): Promise<Existing> => {
       const [services, ...lists] = await Promise.all([
         admin<List<Service>>(cluster, 'services', { signal }),
