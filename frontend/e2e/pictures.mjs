@@ -48,12 +48,24 @@ try {
   }
   const at = (to) => page.evaluate((hash) => { location.hash = hash }, to)
   const button = (name) => page.getByRole('button', { name, exact: true })
-  await page.waitForTimeout(20_000) // the figures of home are of the last minute, and read every ten seconds
+  await api(`clusters/${main}/v1/jobs/demo.traffic/run`, 'POST', { payload: { seconds: 900, outage: false } })
+  await page.waitForTimeout(240_000) // the charts need several minutes of data
 
+  await api(`clusters/${main}/v1/jobs/demo.traffic/run`, 'POST', { payload: { seconds: 300 } })
+  await at(`#/c/${main}/alerts`)
+  await page.locator('.alert-row', { hasText: 'is down' }).waitFor({ timeout: 120_000 })
+  await shot('alerts')
   await at('#/')
   await shot('home')
-  await at(`#/c/${main}`)
+  await at(`#/c/${main}?last=5m`)
   await shot('overview')
+  await at(`#/c/${main}/flow`)
+  await shot('flow')
+  await at(`#/c/${main}/messages?view=groups`)
+  await page.locator('.failure-group').getByRole('link', { name: 'Fix' }).first().click()
+  await page.locator('.cm-marker-error').waitFor()
+  await shot('fix')
+  await api(`clusters/${main}/v1/jobs/demo.traffic/run`, 'POST', { payload: { seconds: 0 } })
   await at(`#/c/${main}/d/channel`)
   await shot('list')
   await at(`#/c/${main}/nodes`)
@@ -69,7 +81,7 @@ try {
   await shot('balancer')
   await api(`clusters/${main}/v1/nodes/${orders.nodes[2].name}/rotation`, 'PUT', { rotation: 'online' })
 
-  await at(`#/c/${main}/d/outgoing/carrier`)
+  await at(`#/c/${main}/d/outgoing/carrier?tab=form`)
   await page.locator('[id="f/timeout"]').fill('7s')
   const { version } = await api(`clusters/${main}/v1/definitions/outgoing/carrier`)
   await page.evaluate(([to, match, body]) => fetch(to, { method: 'PUT', headers: { 'Content-Type': 'application/json', 'If-Match': `"${match}"` }, body }), [
