@@ -12,7 +12,7 @@ export default async function screens(kit) {
     })
   }
   await step('a service is called by its form', async () => {
-    await at('/services/signalbox.echo')
+    await at('/services/signalbox.echo?tab=invoke')
     await heading('signalbox.echo')
     await page.getByRole('textbox', { name: 'Input' }).fill('{"hello":"world"}')
     await button('Invoke').click()
