@@ -51,4 +51,4 @@ export const isolated = (values: ArrayLike<number | null | undefined>): number[]
   Array.from(values).flatMap((value, i) => (typeof value === 'number' && typeof values[i - 1] !== 'number' && typeof values[i + 1] !== 'number' ? [i] : []))
 
 /** The space around the plot area in pixels, shared by the canvas and the elements above it. */
-export const inset = { top: 16, right: 8, bottom: 24, left: 60 } as const
+export const inset = { top: 16, right: 22, bottom: 24, left: 60 } as const
