@@ -56,7 +56,7 @@ function ElementDetails({ cluster, subject: element, minutes, onChoose }: Props<
         {creatable && <Button component="a" href={href(['c', cluster.id, 'new', kind === 'topic' ? 'channel' : kind], { preset: JSON.stringify(preset) })}>{t(kind === 'topic' ? 'flow.subscribe' : 'flow.create')}</Button>}
         {!element.undefined && <Button component="a" variant="default" href={pageOf(cluster.id, element)}>{t('flow.open')}</Button>}
         <Messages cluster={cluster} filter={messagesOf(element)} />
-        <Button component="a" variant="default" href={href(['c', cluster.id, 'flow'], { focus: `${kind}/${name}` })}>{t('flow.focus')}</Button>
+        <Button component="a" variant="default" href={href(['c', cluster.id, 'flow'], { focus: `${kind}/${name}` })} onClick={() => onChoose('')}>{t('flow.focus')}</Button>
       </div>
       <Neighbors title={t('flow.upstream')} edges={element.incoming} end="source" onChoose={onChoose} />
       <Neighbors title={t('flow.downstream')} edges={element.outgoing} end="target" onChoose={onChoose} />
