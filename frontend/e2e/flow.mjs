@@ -51,7 +51,6 @@ export default async function flow(kit) {
 async function demo(kit) {
   const { page, step, look, at } = kit
   await step('the demo is drawn from left to right', async () => {
-    if (kit.shots) await demoTraffic(kit)
     await at('/flow')
     const left = async (name) => (await card(page, name).locator('.flow-icon').boundingBox()).x
     const xs = []
@@ -60,14 +59,6 @@ async function demo(kit) {
     await look('flow-demo')
     assert.ok(await page.locator('.flow-line').count() > 15, 'the edges remain after React Flow has measured the cards')
   })
-}
-
-/** Fills the picture of the demo. */
-async function demoTraffic({ api, until }) {
-  const run = (seconds) => api('jobs/demo.traffic/run', { method: 'POST', body: { payload: { seconds } } })
-  await run(60)
-  await until(async () => (await api('flow')).body.edges.filter((one) => one.failed).length > 1)
-  await run(0)
 }
 
 async function live(kit, post) {
