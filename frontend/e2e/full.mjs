@@ -87,6 +87,10 @@ export default async function full(kit) {
     const paint = await kit.until(() => page.evaluate(() => performance.getEntriesByName('first-contentful-paint')[0]?.startTime), 'the first paint')
     kit.within('first paint', paint, 2000)
   })
+  const pending = new Set()
+  const sent = (request) => { if (!request.url().includes('/events')) pending.add(request) }
+  const ended = (request) => pending.delete(request)
+  page.on('request', sent).on('requestfinished', ended).on('requestfailed', ended)
   await step('4K, twice as large, and a small window show the same', async () => {
     await at('/d/outgoing')
     await page.getByText(/\d total/).waitFor()
@@ -106,12 +110,16 @@ export default async function full(kit) {
     assert.equal(moving, 0)
     await at('/d/channel')
     await page.getByText(/20\d total/).waitFor()
-    const changes = await page.evaluate(async () => {
-      // What the screen itself still draws comes first.
-      await new Promise((done) => setTimeout(done, 1500))
+    await page.evaluate(() => {
       Object.defineProperty(document, 'hidden', { value: true, configurable: true })
       Object.defineProperty(document, 'visibilityState', { value: 'hidden', configurable: true })
       document.dispatchEvent(new Event('visibilitychange'))
+    })
+    // Responses to requests sent while the page was visible are still rendered.
+    await kit.until(() => pending.size === 0, 'the pending responses')
+    page.off('request', sent).off('requestfinished', ended).off('requestfailed', ended)
+    const changes = await page.evaluate(async () => {
+      await new Promise((done) => setTimeout(done, 1500))
       const seen = []
       const watch = new MutationObserver((list) => { for (const one of list) seen.push(`${one.type} ${one.target.parentElement?.outerHTML.slice(0, 120)}`) })
       watch.observe(document.body, { subtree: true, childList: true, characterData: true, attributes: true })

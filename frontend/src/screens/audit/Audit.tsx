@@ -76,7 +76,7 @@ function columnsOfAudit(cluster: string): ShownColumn<AuditEntry>[] {
   return [
     { id: 'seq', title: '#', align: 'right', width: 60, value: (row) => row.seq },
     { id: 'at', title: t('audit.at'), standard: true, width: 150, value: (row) => row.at, show: (row) => <At at={row.at} /> },
-    { id: 'actor', title: t('audit.actor'), standard: true, least: 80, value: (row) => row.actor, show: (row) => (row.actor ? <span title={row.actor}>{row.actor}</span> : <span className="quiet">{t('audit.stranger')}</span>) },
+    { id: 'actor', title: t('audit.actor'), standard: true, width: 80, value: (row) => row.actor, show: (row) => (row.actor ? <span title={row.actor}>{row.actor}</span> : <span className="quiet">{t('audit.stranger')}</span>) },
     { id: 'addr', title: t('column.address'), standard: true, width: 80, value: (row) => row.addr },
     { id: 'action', title: t('audit.action'), standard: true, width: 110, value: (row) => actionLabel(row.action), show: (row) => <span title={row.action}>{actionLabel(row.action)}</span> },
     { id: 'subject', title: t('audit.subject'), standard: true, least: 130, value: (row) => row.subject, show: (row) => <Subject cluster={cluster} row={row} /> },
