@@ -41,6 +41,7 @@ function Opening({ cluster, name, services, query }: { cluster: Cluster; name: s
   const [draft, setDraft] = useState<Draft>(() => readDraft(cluster.id, name))
   const now = inForce(services, name)
   const [first, setFirst] = useState(now?.hash ?? '')
+  if (!draft && first === '' && now) setFirst(now.hash) // the cached list did not have the package yet
   const [round, setRound] = useState(0)
   const [fresh] = useState(() => wasJustMade(name))
   const restored = fresh ? undefined : draft?.at
