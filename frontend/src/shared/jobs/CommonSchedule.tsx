@@ -19,7 +19,7 @@ export function CommonSchedule({ spec, onRule }: { spec: Record<string, unknown>
         value={now?.way ?? null} onChange={(way) => { if (way) put({ way }) }}
       />
       {now?.way === 'week' && <Select aria-label={t('jobs.weekday')} w={120} allowDeselect={false} data={weekdays()} value={String(now.day)} onChange={(day) => put({ day: Number(day) })} />}
-      {now && !counted && <TimeInput aria-label={t('jobs.time')} value={now.time} onChange={(time) => put({ time })} />}
+      {now && !counted && <TimeInput w={80} aria-label={t('jobs.time')} value={now.time} onChange={(time) => put({ time })} />}
       {counted && <Count n={now.n} onCount={(n) => put({ n })} />}
     </div>
   )
