@@ -23,7 +23,7 @@ func TestCostWith500Services(t *testing.T) {
 	code.WriteString(`import { service } from "@signalbox/sdk";`)
 	for i := range count {
 		fmt.Fprintf(&code, `export const s%[1]d = service({ name: "s%[1]d", handle(ctx, input: any) { if (input.fail) throw new Error("boom"); return {}; } });`+"\n", i)
-		fmt.Fprintf(&definitions, "- {kind: channel, name: c%[1]d, spec: {path: /s%[1]d, method: POST, service: s%[1]d}}\n- {kind: job, name: j%[1]d, spec: {service: s%[1]d, cron: '0 3 1 1 *'}}\n", i)
+		fmt.Fprintf(&definitions, "---\n{kind: channel, name: c%[1]d, spec: {path: /s%[1]d, method: POST, service: s%[1]d}}\n---\n{kind: job, name: j%[1]d, spec: {service: s%[1]d, cron: '0 3 1 1 *'}}\n", i)
 	}
 	first.Deploy("many", code.String())
 	first.Apply(definitions.String())

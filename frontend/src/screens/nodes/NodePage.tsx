@@ -120,7 +120,7 @@ function Links({ cluster, topology, name }: { cluster: Cluster; topology: Topolo
       {ways.length === 0
         ? <p className="quiet">{t('node.noLinks')}</p>
         : (
-          <table className="diff">
+          <table className="plain node-table">
             <thead><tr><th>{t('node.to')}</th><th>{t('link.column.rtt')}</th><th>{t('link.column.loss')}</th><th>{t('link.column.skew')}</th><th>{t('link.column.note')}</th></tr></thead>
             <tbody>
               {ways.map((way) => {
@@ -129,7 +129,7 @@ function Links({ cluster, topology, name }: { cluster: Cluster; topology: Topolo
                   <tr key={way.id}>
                     <td><a href={href(nodePath(cluster.id, other))}>{other}</a></td>
                     <td>{way.rtt === undefined ? '–' : ms(way.rtt)}</td>
-                    <td className={way.loss > 0 ? 'old' : undefined}>{number(way.loss * 100)} %</td>
+                    <td className={way.loss > 0 ? 'faults' : undefined}>{number(way.loss * 100)} %</td>
                     <td>{way.rtt === undefined ? '–' : ms(way.skew)}</td>
                     <td>{[(way.rtt === undefined || way.stale) && t('link.none'), way.tcpOnly && t('link.tcpOnly'), way.oneWay && t('link.oneWay')].filter(Boolean).join(', ')}</td>
                   </tr>
@@ -177,9 +177,9 @@ function Live({ cluster, node, scope, title, rows, to, name }: { cluster: Cluste
   return (
     <section>
       <h2>{title}</h2>
-      <table className="diff">
+      <table className="plain node-table">
         <thead><tr><th style={{ width: '34%' }}>{t('column.name')}</th><th>{t('figure.count')}</th><th>{t('figure.refused')}</th><th>{t('figure.failed')}</th><th>{t('figure.inFlight')}</th><th>p50 ms</th><th>p99 ms</th><th>max ms</th></tr></thead>
-        <tbody>{used.map((one) => <tr key={name(one)}><td><a href={to(one)}>{name(one)}</a></td><td>{number(one.count)}</td><td>{number(one.refused)}</td><td className={failedOf(one) > 0 ? 'old' : undefined}><FailedCount cluster={cluster} n={failedOf(one)} of={{ node, [scope]: name(one) }} /></td><td>{number(one.in_flight)}</td><td>{ms(one.p50_ms)}</td><td>{ms(one.p99_ms)}</td><td>{ms(one.max_ms)}</td></tr>)}</tbody>
+        <tbody>{used.map((one) => <tr key={name(one)}><td><a href={to(one)}>{name(one)}</a></td><td>{number(one.count)}</td><td>{number(one.refused)}</td><td className={failedOf(one) > 0 ? 'faults' : undefined}><FailedCount cluster={cluster} n={failedOf(one)} of={{ node, [scope]: name(one) }} /></td><td>{number(one.in_flight)}</td><td>{ms(one.p50_ms)}</td><td>{ms(one.p99_ms)}</td><td>{ms(one.max_ms)}</td></tr>)}</tbody>
       </table>
     </section>
   )

@@ -39,8 +39,9 @@ func (c *Cluster) resources() *api.NodeResources {
 		return u.last
 	}
 	r := &api.NodeResources{CPUs: runtime.GOMAXPROCS(0), MemoryLimitBytes: c.cfg.Memory, RequestsPerSecond: c.cfg.Recorder.Recent(stats.Channel).PerSecond}
-	now, cpuSeconds := time.Now(), 0.0
-	cpuSeconds, r.MemoryBytes = u.read()
+	now := time.Now()
+	cpuSeconds, memory := u.read()
+	r.MemoryBytes = memory
 	if elapsed := now.Sub(u.at).Seconds(); elapsed > 0 {
 		r.CPUPercent = min(100, math.Round(1000*(cpuSeconds-u.cpuSeconds)/elapsed/float64(r.CPUs))/10)
 	}

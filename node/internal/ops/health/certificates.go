@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb/keypair"
 )
@@ -38,8 +39,9 @@ func (m *Monitor) ownCertificates(rules ruleSet) (expiring []certificate) {
 			add(kindNode, m.cfg.Node, s.Leaf, title+" on node "+m.cfg.Node, "renew it in "+s.From)
 		}
 	}
-	if control := m.cfg.Control(); control != nil {
-		add(kindNode, m.cfg.Node, control.Leaf, "The control port certificate of node "+m.cfg.Node, "the node renews it automatically; check its log")
+	// The node's own certificate is short-lived, so it counts only when its renewal is a day overdue.
+	if control := m.cfg.Control(); control != nil && control.Leaf.NotAfter.Sub(now) < cluster.RenewBefore()-day {
+		add(kindNode, m.cfg.Node, control.Leaf, "The control port certificate of node "+m.cfg.Node, "the automatic renewal has failed; check the node's log")
 	}
 	add(kindCluster, m.cfg.Cluster, m.cfg.Authority(), "The cluster's CA certificate", "replace the cluster's keys")
 	return expiring

@@ -34,7 +34,7 @@ func (e *evaluation) observeJobs() {
 		if run, ok := waiting[j.ID]; ok {
 			e.add(e.jobLate(j.Name, run.Planned, "the run is waiting for an earlier run, its group or a node"))
 		} else if due, ok := e.unscheduled(j); ok {
-			e.add(e.jobLate(j.Name, due, "no node is scheduling jobs; see signalbox schedule"))
+			e.add(e.jobLate(j.Name, due, "no node is scheduling jobs; see signalbox jobs"))
 		}
 	}
 }

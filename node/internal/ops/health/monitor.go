@@ -49,11 +49,10 @@ type Config struct {
 	Consumers  *consumer.Manager
 	Topics     *topics.Manager
 	Messages   *messagelog.Log
-	Traffic    *certificates.Manager
+	Traffic    interface{ InUse() []certificates.Served }
 	Control    func() *tls.Certificate
 	Authority  func() *x509.Certificate
 	LastBackup func(context.Context) (*api.LastBackup, error) // nil if there was none
-
 }
 
 // Monitor evaluates the health of the cluster on demand. It is safe for concurrent use.

@@ -32,7 +32,7 @@ func (e *evaluation) observeODB() {
 		e.observeReplicas()
 		return
 	case e.group != nil && !e.group.Majority:
-		o.Message, o.Detail, o.Since = "The ODB has no quorum.", "start the missing replicas; see signalbox odb status", part.Since
+		o.Message, o.Detail, o.Since = "The ODB has no quorum.", "start the missing replicas; see signalbox odb group", part.Since
 	default:
 		state := cmp.Or(map[string]string{"behind": "older than the running configuration", "read-only": "read-only"}[part.State], "unavailable")
 		o.Message, o.Detail, o.Since = fmt.Sprintf("The ODB is %s%s.", state, e.onNodes(nodes)), part.Error, part.Since
