@@ -42,6 +42,8 @@ export function Review(props: Props) {
   const secrets = new Set(secretPaths(fields, wanted.spec).map(pointerOf))
   const plan = useQuery({ queryKey: ['plan', cluster.id, wanted], queryFn: () => dryRun(cluster, wanted), retry: false, gcTime: 0, staleTime: Infinity })
   const refused = plan.isError ? problemOf(plan.error) : undefined
+  // The server's diff is what will be stored. It also has other users' changes if the draft is outdated.
+  const reviewed = plan.data && (stored?.version ?? 0) === wanted.version ? plan.data.changes.flatMap((one) => one.diff) : changes
   const faults = refused ? specFaults(refused, true) : []
   return (
     <Dialog onClose={onClose} title={title} size="xl">
@@ -51,7 +53,7 @@ export function Review(props: Props) {
           if (!refused && !busy) onSave(reason || because)
         }}
       >
-        <DiffTable changes={changes} secrets={secrets} />
+        <DiffTable changes={reviewed} secrets={secrets} />
         <div style={{ marginTop: 12 }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}
           {plan.isSuccess && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}

@@ -49,7 +49,7 @@ export const objects = {
   'objects.public.help': 'Der Kanal verlangt keine Zugangsdaten.',
   'objects.reachable': 'Erreichbar',
   'objects.test': 'Verbindung testen',
-  'objects.test.failed': 'Der Test auf {node} ist beim Schritt „{step}“ fehlgeschlagen.',
+  'objects.test.failed': 'Der Test auf {node} ist beim Schritt „{step}“ fehlgeschlagen:',
   'objects.test.ok': 'Der Test auf {node} war nach {ms} ms erfolgreich.',
   'objects.test.older': 'Dieser Cluster läuft mit einer älteren Version, die nur gespeicherte Verbindungen testen kann. Speichern Sie die Verbindung und pingen Sie sie dann an.',
   'objects.unchecked': 'Noch nicht geprüft',

@@ -48,7 +48,7 @@ export const objects = {
   'objects.public.help': 'The channel requires no credentials.',
   'objects.reachable': 'Reachable',
   'objects.test': 'Test connection',
-  'objects.test.failed': 'The test failed on {node} at the step “{step}”.',
+  'objects.test.failed': 'The test failed on {node} at the step “{step}”:',
   'objects.test.ok': 'The test succeeded on {node} in {ms} ms.',
   'objects.test.older': 'This cluster runs an earlier release, which can test only saved connections. Save the connection, then ping it.',
   'objects.unchecked': 'Not checked yet',

@@ -1,0 +1,39 @@
+package admin_test
+
+import (
+	"context"
+	"encoding/json"
+	"testing"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
+)
+
+// echoObjects returns its arguments in its results.
+type echoObjects struct{}
+
+func (echoObjects) Files(_ context.Context, q connector.FileQuery) client.ChannelFiles {
+	return client.ChannelFiles{Waiting: client.FileList{Items: []client.ChannelFile{{Name: q.Channel + "/" + q.Search}}, Total: q.Limit}}
+}
+
+func (echoObjects) LastMessages(context.Context) client.LastMessages { return client.LastMessages{} }
+
+func (echoObjects) Test(_ context.Context, name string, spec *odb.OutgoingSpec) client.ConnectionTest {
+	return client.ConnectionTest{Note: name + " " + spec.Type}
+}
+
+// objectCalls calls the routes behind the pages of channels and connections.
+func objectCalls(t *testing.T, c *client.Client) {
+	t.Helper()
+	const folder = `{"type":"folder"}`
+	create(t, c, "outgoing", "inbox", folder)
+	create(t, c, "channel", "files", `{"transport":"file","connection":"inbox","service":"demo.echo"}`)
+	if got := must2(c.ChannelFiles(t.Context(), "files", "a b", 7))(t).Waiting; got.Total != 7 || got.Items[0].Name != "files/a b" {
+		t.Errorf("the waiting files are %+v", got)
+	}
+	must2(c.LastMessages(t.Context()))(t)
+	if got := must2(c.TestConnection(t.Context(), client.TestConnection{Name: "new", Spec: json.RawMessage(folder)}))(t); got.Note != "new folder" {
+		t.Errorf("the test is %+v", got)
+	}
+}
