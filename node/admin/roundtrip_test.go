@@ -129,6 +129,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	topicCalls(t, c)
 	alertCalls(t, c)
 	must2(c.ChannelsOpenAPI(ctx, client.ChannelsOpenAPIQuery{}))(t)
+	objectCalls(t, c)
 
 	must2(c.Certificates(ctx))(t)
 	must2(c.SignIn(ctx, client.SignIn{Account: "admin", Password: "long enough", Token: true}))(t)
