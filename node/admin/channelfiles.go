@@ -84,8 +84,5 @@ func (a *API) addCauses(ctx context.Context, channel string, failed []api.Channe
 }
 
 func (a *API) lastMessages(c *call) (any, error) {
-	if a.cfg.Channels == nil {
-		return api.LastMessages{}, nil
-	}
 	return a.cfg.Channels.LastMessages(c.Context()), nil
 }

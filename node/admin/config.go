@@ -292,6 +292,8 @@ func (cfg *Config) check() error {
 	need("Services", cfg.Services != nil)
 	need("Deployer", cfg.Deployer != nil)
 	need("Outgoings", cfg.Outgoings != nil)
+	need("Channels", cfg.Channels != nil)
+	need("Tester", cfg.Tester != nil)
 	need("Audit", cfg.Audit != nil)
 	need("Backups", cfg.Backups != nil)
 	need("Logs", cfg.Logs != nil)
