@@ -15,7 +15,7 @@ func (echoAlerts) List(context.Context) api.Alerts {
 	return api.Alerts{Items: []api.Alert{}, Mutes: []api.AlertMute{}}
 }
 
-func (echoAlerts) Events(incident, after string, _ int) api.AlertEvents {
+func (echoAlerts) Events(_ context.Context, incident, after string, _ int) api.AlertEvents {
 	return api.AlertEvents{Items: []api.AlertEvent{{Incident: incident}}, Next: after}
 }
 

@@ -14,7 +14,7 @@ import (
 // Alerts are the cluster's incidents and their notifications. No method needs the ODB.
 type Alerts interface {
 	List(ctx context.Context) api.Alerts
-	Events(incident, after string, limit int) api.AlertEvents
+	Events(ctx context.Context, incident, after string, limit int) api.AlertEvents
 	Acknowledge(ctx context.Context, id, by string) (api.Alert, error)
 	Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error)
 	Unmute(ctx context.Context, id, by string) error
@@ -94,7 +94,7 @@ func (a *API) listAlertEvents(c *call) (any, error) {
 		return nil, err
 	}
 	query := c.URL.Query()
-	return a.cfg.Alerts.Events(query.Get("incident"), query.Get("after"), limit), nil
+	return a.cfg.Alerts.Events(c.Context(), query.Get("incident"), query.Get("after"), limit), nil
 }
 
 func (a *API) testNotifier(c *call) (any, error) {

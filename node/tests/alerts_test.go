@@ -9,6 +9,8 @@ import (
 	"maps"
 	"net/http"
 	"net/mail"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -19,6 +21,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/internal/ops/alerts"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -68,7 +71,19 @@ func alertingCluster(t *testing.T, settings map[string]string) []*nodetest.Node 
 	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token, frequent), nodetest.Join(t, "third", token, frequent)}
 	awaitMembers(t, nodes...)
+	awaitStoredAddresses(t, nodes)
 	return nodes
+}
+
+// awaitStoredAddresses waits until each node could find the others after a restart, which changes its ports.
+func awaitStoredAddresses(t *testing.T, nodes []*nodetest.Node) {
+	t.Helper()
+	for _, n := range nodes {
+		testkit.Eventually(t, n.Name+" has stored all addresses", func() bool {
+			text, _ := os.ReadFile(filepath.Join(n.Dir, datadir.Members))
+			return !slices.ContainsFunc(nodes, func(other *nodetest.Node) bool { return !bytes.Contains(text, []byte(other.ControlAddress())) })
+		})
+	}
 }
 
 // define creates the notifier hook and the partners' connections, whose failures alert immediately.
@@ -144,6 +159,7 @@ func TestAlertsNotifyOnceOnThreeNodes(t *testing.T) {
 		}
 		nodes[i] = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
 		awaitMembers(t, nodes...)
+		awaitStoredAddresses(t, nodes)
 	}
 	for _, n := range nodes {
 		awaitAlert(t, n, "outgoing/erp", func(a client.Alert) bool { return a.ID == alert.ID && a.AcknowledgedBy == "local" })

@@ -2,6 +2,7 @@ package alerts
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -15,43 +16,23 @@ const (
 	maxPattern  = 256 // bytes
 )
 
-// change edits the state on any node, with or without the ODB. It returns when the reachable
-// nodes have the change; the coordinator then stores it in the ODB.
-func (m *Manager) change(ctx context.Context, edit func(s *state, now time.Time) error) error {
-	m.survey(ctx, false, func(last report, _ bool) bool { return last.Active })
-	unlock := m.lock()
-	err := edit(m.state, m.now())
-	m.packed = nil
-	unlock()
-	if err != nil {
-		return err
-	}
-	m.keepLocalCopy()
-	m.survey(ctx, true, nil)
-	signal(m.wake)
-	return nil
-}
-
 // Acknowledge records that an account is handling an open incident. The first one counts. The
 // error is NotFound for an unknown incident and Conflict for a resolved one.
-func (m *Manager) Acknowledge(ctx context.Context, id, by string) (alert api.Alert, err error) {
-	const op = "acknowledge alert"
-	notifiers := odb.Each[*odb.NotifierSpec](m.cfg.Snapshot())
-	err = m.change(ctx, func(s *state, now time.Time) error {
-		switch in := s.Incidents[id]; {
-		case in == nil:
-			return odb.Errorf(odb.NotFound, op, id, "no incident has this ID; list the open alerts with signalbox alerts")
-		case !in.open():
-			return odb.Errorf(odb.Conflict, op, id, "the incident is already resolved")
-		default:
-			if in.Acknowledged.At.IsZero() {
-				in.Acknowledged = action{latest(now, in.Fired), by}
-			}
-			alert = s.alert(in, notifiers, now)
-			return nil
-		}
-	})
-	return alert, err
+func (m *Manager) Acknowledge(ctx context.Context, id, by string) (api.Alert, error) {
+	out := m.submit(ctx, request{Acknowledge: id, By: by})
+	return out.Alert, out.err("acknowledge alert", id)
+}
+
+func (s *state) acknowledge(id string, a action, notifiers []notifier) response {
+	in := s.Incidents[id]
+	switch {
+	case in == nil:
+		return response{Failure: "no incident has this ID; list the open alerts with signalbox alerts"}
+	case !in.open():
+		return response{Failure: "the incident is already resolved", Conflict: true}
+	}
+	in.Acknowledged.merge(a)
+	return response{Alert: s.alert(in, notifiers, a.At)}
 }
 
 // Mute suppresses the notifications of matching alerts. The error is Invalid for a bad request.
@@ -61,16 +42,17 @@ func (m *Manager) Mute(ctx context.Context, r api.MuteRequest, by string) (api.A
 	if err := faults.Err(op, ""); err != nil {
 		return api.AlertMute{}, err
 	}
-	created := api.AlertMute{ID: odb.NewID(), Rule: odb.CleanName(r.Rule), Object: odb.CleanName(r.Object), By: by, Reason: oneLine(r.Reason)}
-	err := m.change(ctx, func(s *state, now time.Time) error {
-		if len(s.activeMutes(now)) >= maxMutes {
-			return odb.Errorf(odb.Conflict, op, "", "%d mutes are already active; remove some, or use * to match several objects with one", maxMutes)
-		}
-		created.Until = stamp(now.Add(length))
-		s.Mutes[created.ID] = &mute{AlertMute: created, Created: s.created(now)}
-		return nil
-	})
-	return created, err
+	now := m.now()
+	created := api.AlertMute{ID: odb.NewID(), Rule: odb.CleanName(r.Rule), Object: odb.CleanName(r.Object), Until: stamp(now.Add(length)), By: by, Reason: oneLine(r.Reason)}
+	return created, m.submit(ctx, request{Mute: &mute{AlertMute: created, Created: now}}).err(op, "")
+}
+
+func (s *state) mute(m *mute, now time.Time) response {
+	if len(s.activeMutes(now)) >= maxMutes {
+		return response{Failure: fmt.Sprintf("%d mutes are already active; remove some, or use * to match several objects with one", maxMutes), Conflict: true}
+	}
+	s.Mutes[m.ID] = m
+	return response{}
 }
 
 func checkMute(r api.MuteRequest) (length time.Duration, faults odb.Faults) {
@@ -96,14 +78,16 @@ func checkMute(r api.MuteRequest) (length time.Duration, faults odb.Faults) {
 
 // Unmute ends a mute early. The error is NotFound unless the mute is active.
 func (m *Manager) Unmute(ctx context.Context, id, by string) error {
-	return m.change(ctx, func(s *state, now time.Time) error {
-		found := s.Mutes[id]
-		if found == nil || !found.end().After(now) {
-			return odb.Errorf(odb.NotFound, "remove mute", id, "no active mute has this ID; list the mutes with signalbox alerts")
-		}
-		found.Removed = action{now, by}
-		return nil
-	})
+	return m.submit(ctx, request{Unmute: id, By: by}).err("remove mute", id)
+}
+
+func (s *state) unmute(id string, a action) response {
+	found := s.Mutes[id]
+	if found == nil || !found.end().After(a.At) {
+		return response{Failure: "no active mute has this ID; list the mutes with signalbox alerts"}
+	}
+	found.Removed = a
+	return response{}
 }
 
 // Test sends a test notification from this node, regardless of filters and mutes. A failed

@@ -2,7 +2,6 @@ package alerts
 
 import (
 	"context"
-	"maps"
 	"testing"
 	"time"
 
@@ -110,7 +109,7 @@ func TestLowestReachableNodeNotifiesWithoutTheODB(t *testing.T) {
 		w.start("c")
 		w.pass(minute)
 		w.expect()
-		if got, want := eventTypes(w.node("c").Events(sent.Incident, "", 10)), "fired notified acknowledged"; got != want {
+		if got, want := eventTypes(w.node("c").Events(w.t.Context(), sent.Incident, "", 10)), "fired notified acknowledged"; got != want {
 			t.Errorf("timeline = %s, want %s", got, want)
 		}
 	})
@@ -145,7 +144,7 @@ func TestReadOnlyODBAndOldPeersDoNotSilenceAlerts(t *testing.T) {
 		w.expect("hook firing erp")
 		w.set(func() { w.readOnly = false })
 		w.pass(10 * second)
-		if w.marks[headMark] == "" {
+		if w.storedHead() == "" {
 			t.Error("the state was not stored when the ODB accepted writes again")
 		}
 	})
@@ -156,21 +155,21 @@ func TestOutdatedCopiesRepeatNothing(t *testing.T) {
 		w.find(down("erp"))
 		w.pass(10 * second)
 		w.stop("b")
-		backup := maps.Clone(w.marks)
 		w.find()
 		w.pass(2 * minute)
 		w.expect("hook firing erp", "hook resolved erp")
 
-		// The incident expires. Then a node and an ODB return in which it is still open.
+		// The incident expires. Then a node returns in whose cache it is still open.
 		w.stop("a")
 		w.pass(retention)
 		w.start("a")
-		w.pass(10 * second)
-		w.set(func() { w.marks = backup })
+		w.pass(minute)
 		w.start("b")
+		w.pass(10 * second)
+		w.stop("a")
 		w.pass(2 * minute)
 		w.expect()
-		if got := w.node("b").Events("", "", 10).Items; len(got) != 0 {
+		if got := w.node("b").Events(w.t.Context(), "", "", 10).Items; len(got) != 0 {
 			t.Errorf("timeline = %+v, want nothing after the retention", got)
 		}
 	})
@@ -181,7 +180,7 @@ func TestDamagedStateIsReplaced(t *testing.T) {
 		w.find(down("erp"))
 		w.pass(10 * second)
 		w.stop("a")
-		w.marks["alerts_0_0"], w.marks["alerts_1_0"] = "damaged", "damaged"
+		w.set(func() { w.marks["alerts_0_0"], w.marks["alerts_1_0"] = "damaged", "damaged" })
 		w.start("a")
 		w.pass(10 * second)
 		w.stop("a")
@@ -266,5 +265,16 @@ func TestStartingNodeWaitsForNodesThatMayKnowMore(t *testing.T) {
 		w.start("a")
 		w.pass(minute)
 		w.expect("hook firing crm")
+	})
+}
+
+func TestPartitionedNodesDoNotResolveEachOthersIncidents(t *testing.T) {
+	simulate(t, "a b", func(w *world) {
+		w.set(func() { w.isolated["a"], w.reportsIsolation = true, true })
+		w.pass(10 * minute)
+		var got []sentNotification
+		if w.set(func() { got = w.sent }); len(got) != 1 {
+			t.Errorf("notifications = %+v, want one about the other node", got)
+		}
 	})
 }

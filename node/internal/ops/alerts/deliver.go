@@ -82,17 +82,11 @@ func (s *state) due(in *incident, n notifier, now time.Time) string {
 func (m *Manager) dispatch(ctx context.Context, notifiers []notifier) {
 	defer m.lock()()
 	now, defined := m.now(), map[string]bool{}
+	m.sending = m.ready
 	for _, n := range notifiers {
 		defined[n.ID] = true
-		l := m.lanes[n.ID]
-		if l == nil || !l.busy && l.version != n.Version {
-			l = &lane{version: n.Version}
-			m.lanes[n.ID] = l
-		}
-		if !m.role.sending || !n.S.Enabled || l.busy || l.pause.waiting(now) {
-			continue
-		}
-		if batch := m.batch(n, l, now); len(batch) > 0 {
+		if batch := m.batch(n, now); len(batch) > 0 && m.sending {
+			l := m.lanes[n.ID]
 			l.busy = true
 			m.senders.Go(func() { m.sendBatch(ctx, n, l, batch) })
 		}
@@ -104,9 +98,27 @@ func (m *Manager) dispatch(ctx context.Context, notifiers []notifier) {
 	}
 }
 
+// busy reports whether a delivery is running. The caller holds the lock.
+func (m *Manager) busy() bool {
+	for _, l := range m.lanes {
+		if l.busy {
+			return true
+		}
+	}
+	return false
+}
+
 // batch returns the incidents to send now: those that failed least first, then the most severe.
 // An incident waits for earlier ones with its key, so that their recovery does not arrive last.
-func (m *Manager) batch(n notifier, l *lane, now time.Time) (batch []*incident) {
+func (m *Manager) batch(n notifier, now time.Time) (batch []*incident) {
+	l := m.lanes[n.ID]
+	if l == nil || !l.busy && l.version != n.Version {
+		l = &lane{version: n.Version}
+		m.lanes[n.ID] = l
+	}
+	if !n.S.Enabled || l.busy || l.pause.waiting(now) {
+		return nil
+	}
 	retries := map[string]backoff{}
 	for id, in := range m.state.Incidents {
 		if m.state.due(in, n, now) == "" {
@@ -135,8 +147,8 @@ func (m *Manager) sendBatch(ctx context.Context, n notifier, l *lane, batch []*i
 	start := m.now()
 	for _, in := range batch {
 		unlock := m.lock()
-		now, in := m.now(), m.state.Incidents[in.ID] // a merge may have pruned it
-		status, proceed := m.state.due(in, n, now), m.role.sending && now.Sub(start) < batchTime
+		now, in := m.now(), m.state.Incidents[in.ID] // a load may have replaced it
+		status, proceed := m.state.due(in, n, now), m.sending && now.Sub(start) < batchTime
 		var notification Notification
 		if status != "" {
 			notification = m.notification(in, status)
@@ -168,7 +180,8 @@ func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, notification
 	}
 	if err == nil {
 		m.notifications.WithLabelValues(n.Name, "sent").Inc()
-		result.Sent, l.pause, m.packed = now, backoff{}, nil
+		result.Sent, l.pause = now, backoff{}
+		m.changed()
 		delete(l.retries, id)
 		return true
 	}
@@ -178,7 +191,8 @@ func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, notification
 	}
 	l.pause, l.retries[id] = l.pause.next(now, m.cfg.Interval, maxPause), l.retries[id].next(now, m.cfg.Interval, maxBackoff)
 	if text := truncate(err.Error()); text != result.Error {
-		result.Failed, result.Error, result.ErrorAt, m.packed = earliest(result.Failed, now), text, now, nil
+		result.Failed, result.Error, result.ErrorAt = earliest(result.Failed, now), text, now
+		m.changed()
 	}
 	return false
 }

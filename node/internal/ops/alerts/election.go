@@ -2,212 +2,171 @@ package alerts
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"slices"
-	"strings"
+	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/odb"
 )
 
 const (
-	leaseName = "alerts"
-	leaseTTL  = 15 * time.Second
+	statusPath   = "/alerts/status"
+	handoverPath = "/alerts/handover"
+	maxHandover  = 8 << 20 // bytes
+
+	// silenceGrace is how long a node whose responses time out keeps its last known status.
+	silenceGrace = 10 * time.Second
 	// startGrace is how long a starting node tries to reach all others before it may coordinate.
 	startGrace = 30 * time.Second
 )
 
-// role is a node's part in choosing the coordinator.
-type role struct {
-	Candidate bool `json:"candidate,omitempty"` // it has started and is not stopping
-	HasODB    bool `json:"has_odb,omitempty"`
-	Active    bool `json:"active,omitempty"` // it is the coordinator, or is claiming or handing over that role
-	Leased    bool `json:"leased,omitempty"`
+var errNotReady = errors.New("the node is starting or stopping")
 
-	sending bool // deliveries may start
+// status is what other nodes need in order to find the coordinator.
+type status struct {
+	Ready  bool `json:"ready"` // the node has started and is not stopping
+	HasODB bool `json:"has_odb"`
+	Active bool `json:"active"` // it is the coordinator, or has state to hand over
+
+	node member.View
+	at   time.Time
 }
 
-func (m *Manager) currentRole() role {
-	hasODB := !m.cfg.ODBDown()
-	defer m.lock()()
-	r := m.role
-	r.HasODB = hasODB
-	return r
-}
-
-func (m *Manager) setRole(change func(*role)) {
-	defer m.lock()()
-	change(&m.role)
-}
-
-// outranks reports whether r should be the coordinator rather than other. With the ODB, the
-// current coordinator stays; without it, the lowest ID wins.
-func (r report) outranks(other report) bool {
-	switch {
-	case !r.Candidate:
-		return false
-	case r.HasODB != other.HasODB:
-		return r.HasODB
-	case r.HasODB && r.Leased != other.Leased:
-		return r.Leased
-	case r.HasODB && r.Active != other.Active:
-		return r.Active
+// outranks reports whether s should be the coordinator rather than other.
+func (s status) outranks(other status) bool {
+	if s.Ready != other.Ready {
+		return s.Ready
+	} else if s.HasODB != other.HasODB {
+		return s.HasODB
 	}
-	return r.ID < other.ID
+	return s.node.ID < other.node.ID
 }
 
-func isActive(r report) bool { return r.Active }
+// Handle registers the routes that other nodes call.
+func (m *Manager) Handle(mux *http.ServeMux) {
+	mux.Handle("GET "+statusPath, peer.Tell(func(context.Context) status { return m.status() }))
+	mux.Handle("POST "+handoverPath, peer.TakeUpTo(maxHandover, m.acceptHandover))
+	mux.Handle("POST "+requestPath, peer.Take(m.acceptRequest))
+}
 
-// elect synchronizes with other nodes and reports whether this node is the coordinator.
-func (m *Manager) elect(ctx context.Context) bool {
-	self := report{role: m.currentRole(), ID: m.cfg.ID}
-	better := func(r report) bool { return r.outranks(self) }
-	if !self.Active { // usually one request to the coordinator suffices
-		coordinators, _ := m.survey(ctx, false, func(last report, _ bool) bool { return last.Active })
-		if slices.ContainsFunc(coordinators, func(r report) bool { return r.Active && better(r) }) {
-			clear(m.uncontacted) // the coordinator knows what they know
-			return false
+func (m *Manager) status() status {
+	s := status{HasODB: !m.cfg.ODBDown()}
+	defer m.lock()()
+	s.node.ID, s.Ready, s.Active = m.cfg.ID, m.ready, m.leading || m.unsaved
+	return s
+}
+
+// probe returns the status of the other reachable nodes, or only of those with a lower ID.
+func (m *Manager) probe(ctx context.Context, lowerOnly bool) (all []status) {
+	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
+	defer cancel()
+	var mu sync.Mutex
+	var asked sync.WaitGroup
+	for _, v := range m.cfg.Nodes.Views() {
+		if v.Local || lowerOnly && v.ID > m.cfg.ID {
+			continue
+		}
+		asked.Go(func() {
+			s := status{node: v, at: m.now()}
+			err := m.cfg.Nodes.Ask(ctx, v, statusPath, nil, &s)
+			refusal, _ := errors.AsType[*peer.Refusal](err)
+			mu.Lock()
+			defer mu.Unlock()
+			switch last, known := m.statuses[v.ID]; {
+			case err == nil, refusal != nil && refusal.Status == http.StatusNotFound: // a release without alerts is never ready
+				m.statuses[v.ID], all = s, append(all, s)
+			case ctx.Err() != nil && known && m.now().Sub(last.at).Abs() < silenceGrace:
+				all = append(all, last)
+			}
+		})
+	}
+	asked.Wait()
+	return all
+}
+
+// best returns the ready node among others that outranks self and all the rest; nil if there is none.
+func best(self status, others []status) (found *member.View) {
+	for _, s := range others {
+		if s.Ready && s.outranks(self) {
+			self, found = s, &s.node
 		}
 	}
-	others, complete := m.survey(ctx, false, nil)
+	return found
+}
+
+// elect reports whether this node is the coordinator. If another one is, it hands over.
+func (m *Manager) elect(ctx context.Context) bool {
+	self := m.status()
+	others := m.probe(ctx, self.HasODB)
+	coordinator := best(self, others)
+	if coordinator == nil && !m.leading && self.HasODB {
+		others = m.probe(ctx, false) // to find a predecessor
+	}
 	if ctx.Err() != nil {
 		return false
 	}
-	if m.awaitsFirstContact(others) || slices.ContainsFunc(others, better) || !m.exclusive(ctx, complete) {
-		m.stepDown(ctx)
-		if !complete && !slices.ContainsFunc(others, isActive) {
-			m.followThroughODB(ctx)
-		}
+	m.update(func() { m.coordinator = coordinator })
+	switch {
+	case coordinator != nil:
+		m.yield(ctx, coordinator)
+		return false
+	case m.leading:
+		return true
+	case slices.ContainsFunc(others, func(s status) bool { return s.Active }) || m.awaitsFirstContact():
 		return false
 	}
-	if !self.Active && !m.claim(ctx, others) {
-		return false
-	}
-	m.noteMembers(others, !self.Active)
-	m.setRole(func(r *role) { r.sending = r.Candidate })
-	return true
-}
-
-// awaitsFirstContact reports whether this node has just started and has not reached some node yet.
-// That node may have notified without the ODB, and be the only one that knows.
-func (m *Manager) awaitsFirstContact(reached []report) bool {
-	for _, r := range reached {
-		delete(m.uncontacted, r.ID)
-	}
-	return len(m.uncontacted) > 0 && m.now().Sub(m.started).Abs() < startGrace
-}
-
-// followThroughODB follows a coordinator that this node cannot reach.
-func (m *Manager) followThroughODB(ctx context.Context) {
-	if !m.load(ctx) {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
-	defer cancel()
-	if l, err := m.cfg.ODB.ReadLease(ctx, leaseName); err == nil && l.Left > 0 {
-		defer m.lock()()
-		m.evaluated = m.now()
-	}
-}
-
-// claim makes this node active unless another one is. It announces the claim before it checks, so
-// of two nodes that claim at once, at least one sees the other.
-func (m *Manager) claim(ctx context.Context, others []report) bool {
-	if slices.ContainsFunc(others, isActive) {
-		return false
-	}
-	m.setRole(func(r *role) { r.Active = true })
-	others, _ = m.survey(ctx, false, func(_ report, known bool) bool { return known })
-	if ctx.Err() != nil || slices.ContainsFunc(others, isActive) {
-		m.setRole(func(r *role) { r.Active = false })
-		return false
-	}
+	m.update(func() { m.leading = true })
+	m.evaluator.disturb(m.now())
 	m.log.DebugContext(ctx, "this node now evaluates alerts")
 	return true
 }
 
-// stepDown starts no further deliveries, and gives up the role once the running ones are recorded.
-func (m *Manager) stepDown(ctx context.Context) {
-	unlock := m.lock()
-	m.role.sending = false
-	active, busy := m.role.Active, false
-	for _, l := range m.lanes {
-		busy = busy || l.busy
-	}
-	unlock()
-	if busy {
+// awaitsFirstContact reports whether this node has just started and has not reached some member
+// yet. That member may have notified without the ODB, and be the only one that knows.
+func (m *Manager) awaitsFirstContact() bool {
+	return m.now().Sub(m.started).Abs() < startGrace && slices.ContainsFunc(m.initial, func(v member.View) bool {
+		_, reached := m.statuses[v.ID]
+		return !v.Local && !reached
+	})
+}
+
+// yield starts no further deliveries. Once the running ones are recorded, it stores the state and
+// passes it to the successor, which may be unable to read the ODB. successor may be nil.
+func (m *Manager) yield(ctx context.Context, successor *member.View) {
+	var busy, unsaved bool
+	m.update(func() { m.sending, busy, unsaved = false, m.busy(), m.unsaved })
+	if busy || !m.leading && !unsaved {
 		return
 	}
-	if active {
-		m.publish(ctx, m.pack().digest != m.store.head.Digest && m.load(ctx))
+	if m.leading && unsaved && !m.cfg.ODBDown() && m.holdLease(ctx) && m.lease.Term != 0 && m.load(ctx) {
+		m.save(ctx)
 	}
 	m.releaseLease(ctx)
-	m.setRole(func(r *role) { r.Active = false })
-}
-
-// exclusive reports whether no unreachable node with access to the ODB is the coordinator. The
-// lease is needed only while a node is unreachable, so a healthy cluster does not write.
-func (m *Manager) exclusive(ctx context.Context, allReachable bool) bool {
-	if allReachable || m.cfg.ODBDown() {
-		m.releaseLease(ctx)
-		return true
-	}
-	now := m.now()
-	if m.lease.Term != 0 && now.Sub(m.renewed).Abs() < leaseTTL/3 {
-		return true
-	}
-	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
+	p := m.pack()
+	asking, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
-	held, err := m.acquireLease(ctx)
-	switch {
-	case err == nil:
-		m.lease, m.renewed = held, now
-	case odb.KindOf(err) == odb.Conflict:
-		m.lease = odb.Lease{}
-	}
-	m.setRole(func(r *role) { r.Leased = m.lease.Term != 0 })
-	return odb.KindOf(err) != odb.Conflict // an ODB that accepts no writes must not silence alerts
+	passed := p.digest == "" || successor != nil && m.cfg.Nodes.Ask(asking, *successor, handoverPath, p.data, nil) == nil
+	m.update(func() { m.leading, m.unsaved = false, !passed || m.packed != p })
 }
 
-// acquireLease renews or takes the lease. The error is a Conflict if another node holds it.
-func (m *Manager) acquireLease(ctx context.Context) (odb.Lease, error) {
-	holder := m.cfg.ID + " " + m.instance
-	current, err := m.cfg.ODB.ReadLease(ctx, leaseName)
-	switch {
-	case err != nil:
-		return current, err
-	case current.Left == 0:
-		return m.cfg.ODB.TakeLease(ctx, leaseName, holder, leaseTTL)
-	case strings.HasPrefix(current.Holder, m.cfg.ID+" "): // also that of this node's previous process
-		return m.cfg.ODB.RenewLease(ctx, current, leaseTTL)
+func (m *Manager) acceptHandover(_ context.Context, data []byte) (accepted bool, err error) {
+	theirs, err := unpack(data)
+	if err != nil {
+		return false, err
 	}
-	return current, odb.Errorf(odb.Conflict, "take lease", leaseName, "%s holds it", current.Holder)
-}
-
-func (m *Manager) releaseLease(ctx context.Context) {
-	if m.lease.Term == 0 {
-		return
-	}
-	ctx, cancel := context.WithTimeout(ctx, peer.Patience/2)
-	defer cancel()
-	if err := m.cfg.ODB.ReleaseLease(ctx, m.lease); err != nil {
-		m.log.DebugContext(ctx, "cannot release the alert lease; it will expire", "error", err)
-	}
-	m.lease = odb.Lease{}
-	m.setRole(func(r *role) { r.Leased = false })
-}
-
-// noteMembers tells the evaluator when this node has taken over, or another has started or stopped.
-func (m *Manager) noteMembers(others []report, tookOver bool) {
-	var running []string
-	for _, r := range others {
-		if r.Candidate {
-			running = append(running, r.Instance)
+	m.update(func() {
+		if accepted = m.ready; accepted {
+			m.state.merge(theirs)
+			m.changed()
 		}
+	})
+	if !accepted {
+		return false, errNotReady
 	}
-	slices.Sort(running)
-	if members := strings.Join(running, " "); tookOver || members != m.members {
-		m.members = members
-		m.evaluator.disturb(m.now())
-	}
+	m.keepLocalCopy()
+	signal(m.wake)
+	return true, nil
 }

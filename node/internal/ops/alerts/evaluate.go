@@ -19,7 +19,7 @@ const (
 	settleTime = time.Minute
 )
 
-// evaluator opens and resolves incidents. Its memory only delays recoveries, so it is not stored.
+// evaluator decides when incidents open and resolve. Its memory only delays recoveries, so it is not stored.
 type evaluator struct {
 	interval  time.Duration
 	disturbed time.Time            // when a node last started or stopped
@@ -30,8 +30,8 @@ type evaluator struct {
 // disturb notes that a node started or stopped, and may have lost what it had observed.
 func (e *evaluator) disturb(now time.Time) { e.disturbed, e.absent = now, nil }
 
-// observe applies one health check to the state and returns the incidents that fired or resolved.
-func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (changed []*incident) {
+// observe returns the incidents to resolve and the findings to fire. It does not change the state.
+func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resolved []*incident, firing []api.Finding) {
 	holds := map[key]bool{}
 	for _, f := range h.Findings {
 		if k := keyOf(f); !f.NoAlert {
@@ -58,37 +58,30 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (chang
 		default:
 			absent[id] = earliest(e.absent[id], now)
 			if now.Sub(absent[id]) >= e.hold(earlier[in.key]) {
-				in.Resolved = latest(now, in.Fired)
-				changed = append(changed, in)
+				resolved = append(resolved, in)
 				continue
 			}
 		}
 		open[in.key] = true
 	}
 	e.seen, e.absent = seen, absent
-	return append(changed, fire(s, h.Findings, open, now)...)
-}
-
-// fire opens an incident for each finding that has held long enough and has none.
-func fire(s *state, findings []api.Finding, open map[key]bool, now time.Time) (fired []*incident) {
-	for _, f := range findings {
-		k := keyOf(f)
-		if f.NoAlert || open[k] || len(open) >= maxOpen || max(0, now.Sub(f.Since).Seconds()) < f.ForSeconds {
-			continue
+	for _, f := range h.Findings {
+		if k := keyOf(f); !f.NoAlert && !open[k] && len(open) < maxOpen && max(0, now.Sub(f.Since).Seconds()) >= f.ForSeconds {
+			open[k], firing = true, append(firing, f)
 		}
-		in := &incident{
-			ID: odb.NewID(), key: k, Condition: f.Condition, Message: truncate(f.Message), Detail: truncate(f.Detail), Value: f.Value,
-			Since: stamp(f.Since), Fired: s.created(now),
-		}
-		s.Incidents[in.ID], open[k] = in, true
-		fired = append(fired, in)
 	}
-	return fired
+	return resolved, firing
 }
 
-// created returns the creation time of a new entry. It is after the horizon even if the clock
-// was set back, because other nodes would otherwise take the entry for a pruned one.
-func (s *state) created(now time.Time) time.Time { return latest(now, s.Horizon.Add(time.Millisecond)) }
+// fire opens an incident.
+func (s *state) fire(f api.Finding, now time.Time) *incident {
+	in := &incident{
+		ID: odb.NewID(), key: keyOf(f), Condition: f.Condition, Message: truncate(f.Message), Detail: truncate(f.Detail), Value: f.Value,
+		Since: stamp(f.Since), Fired: now,
+	}
+	s.Incidents[in.ID] = in
+	return in
+}
 
 // settling reports whether the absence of a finding may be due to a restart. Health checks are
 // cached, so one in the first interval confirms nothing. The state of nodes and of the ODB is

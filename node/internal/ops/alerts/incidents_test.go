@@ -42,7 +42,7 @@ func TestFiresAfterItsDurationAndRecoversOnce(t *testing.T) {
 		if resolved.Incident != fired.Incident || resolved.ResolvedAt.IsZero() || !fired.ResolvedAt.IsZero() {
 			t.Errorf("firing = %+v, recovery = %+v; want the same incident, with a time only in the recovery", fired, resolved)
 		}
-		if got, want := eventTypes(w.node("a").Events(fired.Incident, "", 10)), "fired notified resolved notified"; got != want {
+		if got, want := eventTypes(w.node("a").Events(w.t.Context(), fired.Incident, "", 10)), "fired notified resolved notified"; got != want {
 			t.Errorf("timeline = %s, want %s", got, want)
 		}
 	})
@@ -143,10 +143,10 @@ func TestFailedDeliveriesAreRetriedInOrder(t *testing.T) {
 		if n := alert.Notifications[0]; n.Error != "status 503" || !n.SentAt.IsZero() {
 			t.Errorf("delivery = %+v, want the error", n)
 		}
-		w.takeWrites()
+		stored := w.storedHead()
 		w.pass(20 * minute)
-		if writes := w.takeWrites(); attempts < 8 || attempts > 12 || writes > 0 {
-			t.Errorf("%d attempts and %d writes in 20 minutes, want about 10 and none", attempts, writes)
+		if now := w.storedHead(); attempts < 8 || attempts > 12 || now != stored {
+			t.Errorf("%d attempts in 20 minutes changed the stored state from %s to %s, want about 10 and no change", attempts, stored, now)
 		}
 		w.find()
 		w.pass(minute)
@@ -158,7 +158,7 @@ func TestFailedDeliveriesAreRetriedInOrder(t *testing.T) {
 		if sent[0].id() != alert.ID+".firing" || sent[1].id() != alert.ID+".resolved" {
 			t.Errorf("sent %+v, want the first incident's firing and recovery before the second incident", sent)
 		}
-		if got, want := eventTypes(w.node("a").Events(alert.ID, "", 10)), "fired notify_failed resolved notified notified"; got != want {
+		if got, want := eventTypes(w.node("a").Events(w.t.Context(), alert.ID, "", 10)), "fired notify_failed resolved notified notified"; got != want {
 			t.Errorf("timeline = %s, want %s", got, want)
 		}
 	})
@@ -266,7 +266,7 @@ func TestStormIsBounded(t *testing.T) {
 			}
 		}
 		seen := map[string]bool{}
-		for page := w.node("b").Events("", "", 700); ; page = w.node("b").Events("", page.Next, 700) {
+		for page := w.node("b").Events(w.t.Context(), "", "", 700); ; page = w.node("b").Events(w.t.Context(), "", page.Next, 700) {
 			for _, e := range page.Items {
 				seen[e.ID] = true
 			}

@@ -8,16 +8,12 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/odb"
 )
-
-// staleAfter is how long no node may evaluate, beyond one interval, before the list says so.
-const staleAfter = 30 * time.Second
 
 // List returns the open incidents and the active mutes. It does not need the ODB. Messages and
 // values are current while the finding holds.
 func (m *Manager) List(ctx context.Context) api.Alerts {
-	list := m.list(m.cfg.ODBDown())
+	list := m.submit(ctx, request{}).List
 	if len(list.Items) == 0 {
 		return list
 	}
@@ -34,21 +30,17 @@ func (m *Manager) List(ctx context.Context) api.Alerts {
 	return list
 }
 
-func (m *Manager) list(odbDown bool) api.Alerts {
-	notifiers := odb.Each[*odb.NotifierSpec](m.cfg.Snapshot())
-	defer m.lock()()
-	now, list := m.now(), api.Alerts{Items: []api.Alert{}, Mutes: m.state.activeMutes(m.now())}
-	for _, in := range m.state.Incidents {
+func (s *state) list(notifiers []notifier, odbDown bool, now time.Time) api.Alerts {
+	list := api.Alerts{Items: []api.Alert{}, Mutes: s.activeMutes(now)}
+	for _, in := range s.Incidents {
 		if in.open() {
-			list.Items = append(list.Items, m.state.alert(in, notifiers, now))
+			list.Items = append(list.Items, s.alert(in, notifiers, now))
 		}
 	}
 	slices.SortFunc(list.Items, func(a, b api.Alert) int {
 		return cmp.Or(cmp.Compare(a.Severity, b.Severity), b.Since.Compare(a.Since), cmp.Compare(a.Object, b.Object), cmp.Compare(a.ID, b.ID))
 	})
 	switch {
-	case now.Sub(m.evaluated) > staleAfter+m.cfg.Interval:
-		list.Warning = fmt.Sprintf("no node is known to have evaluated alerts since %s; check the connections between the nodes", m.evaluated.Format(time.RFC3339))
 	case odbDown:
 		list.Warning = "the ODB is unavailable, so some conditions cannot be checked; notifications are still sent"
 	case len(list.Items) >= maxOpen:

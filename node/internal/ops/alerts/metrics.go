@@ -7,7 +7,7 @@ import (
 )
 
 func firingDesc() *prometheus.Desc {
-	return prometheus.NewDesc("signalbox_alerts_firing", "Open alerts in the cluster, including muted ones. Every node reports the same number.", []string{"severity"}, nil)
+	return prometheus.NewDesc("signalbox_alerts_firing", "Open alerts in the cluster, including muted ones. Every node reports the whole cluster.", []string{"severity"}, nil)
 }
 
 func newNotificationCounter() *prometheus.CounterVec {

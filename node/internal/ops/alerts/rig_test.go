@@ -18,6 +18,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
@@ -30,20 +31,21 @@ type world struct {
 	t   *testing.T
 	ids []string
 
-	mu       sync.Mutex
-	nodes    map[string]*simNode
-	dirs     map[string]string
-	health   api.ClusterHealth
-	snapshot *odb.Snapshot
-	isolated map[string]bool // from the other nodes
-	noODB    map[string]bool
-	old      map[string]bool // runs a release without alerts
-	readOnly bool
-	marks    map[string]string
-	lease    odb.Lease
-	writes   int
-	receive  func(ctx context.Context, notifier string, n Notification) error
-	sent     []sentNotification
+	mu               sync.Mutex
+	nodes            map[string]*simNode
+	dirs             map[string]string
+	health           api.ClusterHealth
+	snapshot         *odb.Snapshot
+	isolated         map[string]bool // from the other nodes
+	noODB            map[string]bool
+	old              map[string]bool // runs a release without alerts
+	readOnly         bool
+	reportsIsolation bool // each node finds the others down
+	marks            map[string]string
+	lease            odb.Lease
+	writes           int
+	receive          func(ctx context.Context, notifier string, n Notification) error
+	sent             []sentNotification
 }
 
 type sentNotification struct {
@@ -53,8 +55,9 @@ type sentNotification struct {
 
 type simNode struct {
 	*Manager
-	mux  *http.ServeMux
-	kill context.CancelFunc
+	instance string
+	mux      *http.ServeMux
+	kill     context.CancelFunc
 }
 
 // simulate runs a test on nodes with the given IDs and the notifier "hook".
@@ -124,9 +127,9 @@ func (w *world) start(id string) {
 	ready, dir, env := make(chan struct{}), w.dirs[id], environment{w, id}
 	close(ready)
 	ctx, kill := context.WithCancel(w.t.Context())
-	n := &simNode{mux: http.NewServeMux(), kill: kill, Manager: New(Config{
+	n := &simNode{instance: odb.NewID(), mux: http.NewServeMux(), kill: kill, Manager: New(Config{
 		ID: id, Cluster: "acme", Sender: env, Nodes: env, ODB: env, Dir: dir, Ready: ready, Now: time.Now, Log: slog.New(slog.DiscardHandler),
-		Health:   func(context.Context) (h api.ClusterHealth) { w.set(func() { h = w.health }); return h },
+		Health:   env.check,
 		Snapshot: func() (s *odb.Snapshot) { w.set(func() { s = w.snapshot }); return s },
 		ODBDown:  func() (down bool) { w.set(func() { down = w.noODB[id] }); return down },
 		Keep: func(name string, content []byte) {
@@ -174,6 +177,11 @@ func (w *world) expect(want ...string) []sentNotification {
 	return sent
 }
 
+func (w *world) storedHead() (text string) {
+	w.set(func() { text = w.marks[headMark] })
+	return text
+}
+
 func (w *world) takeWrites() (n int) {
 	w.set(func() { n, w.writes = w.writes, 0 })
 	return n
@@ -183,6 +191,15 @@ func (w *world) takeWrites() (n int) {
 type environment struct {
 	*world
 	id string
+}
+
+func (e environment) check(context.Context) (h api.ClusterHealth) {
+	e.set(func() {
+		if h = e.health; e.reportsIsolation {
+			h.Findings = []api.Finding{{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "not " + e.id}}
+		}
+	})
+	return h
 }
 
 func (e environment) Send(ctx context.Context, to notifier, n Notification) error {
@@ -198,7 +215,11 @@ func (e environment) Send(ctx context.Context, to notifier, n Notification) erro
 
 func (e environment) Views() (all []member.View) {
 	for _, id := range e.ids {
-		all = append(all, member.View{Member: odb.Member{ID: id}, Local: id == e.id})
+		v := member.View{Member: odb.Member{ID: id, Name: id}, Local: id == e.id}
+		if n := e.node(id); n != nil {
+			v.State, v.Instance = cluster.Up, n.instance
+		}
+		all = append(all, v)
 	}
 	return all
 }
@@ -218,7 +239,16 @@ func (e environment) Ask(ctx context.Context, v member.View, path string, in, ou
 	}
 	body, _ := json.Marshal(in)
 	response := httptest.NewRecorder()
-	other.mux.ServeHTTP(response, httptest.NewRequestWithContext(ctx, http.MethodPost, path, bytes.NewReader(body)))
+	method := http.MethodPost
+	if in == nil {
+		method = http.MethodGet
+	}
+	other.mux.ServeHTTP(response, httptest.NewRequestWithContext(ctx, method, path, bytes.NewReader(body)))
+	if response.Code != http.StatusOK {
+		return &peer.Refusal{Status: response.Code}
+	} else if out == nil {
+		return nil
+	}
 	return json.Unmarshal(response.Body.Bytes(), out)
 }
 

@@ -19,14 +19,10 @@ const (
 	giveUpAfter    = 24 * time.Hour // from the recovery until its notifications are abandoned
 )
 
-// state is everything that the cluster knows about alerts. Every node has a copy, and copies
-// converge through [state.merge]. Its JSON form is stored and exchanged between releases.
+// state is everything that the cluster knows about alerts. Its JSON form is stored in the ODB.
 type state struct {
 	Incidents map[string]*incident `json:"incidents"`
 	Mutes     map[string]*mute     `json:"mutes"`
-	// Horizon is the latest creation time of a pruned entry. It keeps an outdated copy from
-	// reintroducing that entry.
-	Horizon time.Time `json:"horizon,omitzero"`
 }
 
 func newState() *state {
@@ -100,28 +96,23 @@ func (s *state) mutedUntil(in *incident, at time.Time) (until time.Time) {
 	return until
 }
 
-// merge adds what another copy knows, and takes ownership of its entries. The result does not
-// depend on the order of merges, and merging a copy again changes nothing.
+// merge adds the changes that were made to another copy without the ODB, and takes ownership of
+// its entries. Merging a copy again changes nothing.
 func (s *state) merge(other *state) {
-	maps.DeleteFunc(s.Incidents, func(id string, in *incident) bool {
-		return other.Incidents[id] == nil && !in.Fired.After(other.Horizon)
-	})
-	maps.DeleteFunc(s.Mutes, func(id string, m *mute) bool { return other.Mutes[id] == nil && !m.Created.After(other.Horizon) })
 	for id, theirs := range other.Incidents {
 		if ours := s.Incidents[id]; ours != nil {
 			ours.merge(theirs)
-		} else if theirs.Fired.After(s.Horizon) {
+		} else {
 			s.Incidents[id] = theirs
 		}
 	}
 	for id, theirs := range other.Mutes {
 		if ours := s.Mutes[id]; ours != nil {
 			ours.Removed.merge(theirs.Removed)
-		} else if theirs.Created.After(s.Horizon) {
+		} else {
 			s.Mutes[id] = theirs
 		}
 	}
-	s.Horizon = latest(s.Horizon, other.Horizon)
 }
 
 func (in *incident) merge(other *incident) {
@@ -172,7 +163,7 @@ func (s *state) prune(now time.Time) (changed bool) {
 	for i, in := range resolved {
 		if now.Sub(in.Resolved) > retention || i >= maxUndelivered || i >= maxResolved && !in.undelivered(now) {
 			delete(s.Incidents, in.ID)
-			s.Horizon, changed = latest(s.Horizon, in.Fired), true
+			changed = true
 		}
 	}
 	expired := slices.DeleteFunc(slices.Collect(maps.Values(s.Mutes)), func(m *mute) bool { return m.end().After(now) })
@@ -180,7 +171,7 @@ func (s *state) prune(now time.Time) (changed bool) {
 	for i, m := range expired {
 		if now.Sub(m.end()) > retention || i >= maxMutes {
 			delete(s.Mutes, m.ID)
-			s.Horizon, changed = latest(s.Horizon, m.Created), true
+			changed = true
 		}
 	}
 	return changed

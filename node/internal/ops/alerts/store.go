@@ -35,7 +35,7 @@ type packed struct {
 }
 
 func (s *state) pack() packed {
-	if len(s.Incidents)+len(s.Mutes) == 0 && s.Horizon.IsZero() {
+	if len(s.Incidents)+len(s.Mutes) == 0 {
 		return packed{}
 	}
 	text, _ := json.Marshal(s) //nolint:errcheck // it holds only finite numbers and valid times
@@ -131,7 +131,7 @@ func (s *store) load(ctx context.Context) (*state, error) {
 }
 
 // save writes a state unless it is already stored. Call load first.
-func (s *store) save(ctx context.Context, p packed) error {
+func (s *store) save(ctx context.Context, p *packed) error {
 	if p.digest == s.head.Digest {
 		return nil
 	}

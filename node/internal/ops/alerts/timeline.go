@@ -2,6 +2,7 @@ package alerts
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -11,20 +12,28 @@ import (
 
 // Events returns at most limit events that precede the event after, newest first. incident, if
 // set, restricts them to one incident. It does not need the ODB.
-func (m *Manager) Events(incident, after string, limit int) api.AlertEvents {
-	t := timeline{before: after, events: []api.AlertEvent{}}
-	unlock := m.lock()
-	for id, in := range m.state.Incidents {
-		if incident == "" || incident == id {
+func (m *Manager) Events(ctx context.Context, incident, after string, limit int) api.AlertEvents {
+	return m.submit(ctx, request{Events: &eventQuery{incident, after, limit}}).Events
+}
+
+type eventQuery struct {
+	Incident string `json:"incident"`
+	After    string `json:"after"`
+	Limit    int    `json:"limit"`
+}
+
+func (s *state) events(q eventQuery) api.AlertEvents {
+	t, limit := timeline{before: q.After, events: []api.AlertEvent{}}, max(q.Limit, 1)
+	for id, in := range s.Incidents {
+		if q.Incident == "" || q.Incident == id {
 			t.addIncident(in)
 		}
 	}
-	for _, mute := range m.state.Mutes {
-		if incident == "" {
+	for _, mute := range s.Mutes {
+		if q.Incident == "" {
 			t.addMute(mute)
 		}
 	}
-	unlock()
 	slices.SortFunc(t.events, func(a, b api.AlertEvent) int { return cmp.Compare(b.ID, a.ID) })
 	if len(t.events) > limit {
 		return api.AlertEvents{Items: t.events[:limit], Next: t.events[limit-1].ID}
@@ -32,7 +41,7 @@ func (m *Manager) Events(incident, after string, limit int) api.AlertEvents {
 	return api.AlertEvents{Items: t.events}
 }
 
-// timeline derives events from the state, so they need no storage and are equal on all nodes.
+// timeline derives events from the state, so they need no storage.
 type timeline struct {
 	before string
 	events []api.AlertEvent

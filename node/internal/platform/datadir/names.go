@@ -40,7 +40,7 @@ const (
 	AuditSpool = Data + "/audit.spool"  // entries of the audit log that wait for the ODB
 	Clock      = Data + "/clock.json"   // the newest time that the node has seen
 	RedisLog   = Data + "/redis.log"    // the data of the embedded Redis
-	Alerts     = Data + "/alerts.gz"    // the node's copy of incidents and mutes
+	Alerts     = Data + "/alerts.state" // the node's copy of incidents and mutes
 	Info       = Run + "/node.json"     // how to reach the node that runs
 	LastGood   = "snapshot.sealed"      // the last configuration that was in force, sealed
 	Restore    = "restore.unfinished"   // while a restore goes on, and after one that was killed

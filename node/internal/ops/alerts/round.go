@@ -1,0 +1,106 @@
+package alerts
+
+import (
+	"context"
+	"fmt"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// loadAttempts is how often a failed read of an available ODB postpones the evaluation.
+const loadAttempts = 3
+
+// round evaluates once. Deliveries outlive it and end with sending.
+func (m *Manager) round(ctx, sending context.Context) {
+	defer m.keepLocalCopy()
+	leading := m.elect(ctx)
+	loaded := m.load(ctx)
+	if !leading {
+		return
+	}
+	if !loaded && !m.cfg.ODBDown() && m.loadFailures < loadAttempts {
+		m.loadFailures++ // the ODB may know of notifications that this node does not
+		return
+	}
+	m.noteMembers()
+	health, notifiers := m.cfg.Health(ctx), odb.Each[*odb.NotifierSpec](m.cfg.Snapshot())
+	if ctx.Err() != nil {
+		return
+	}
+	if loaded {
+		if !m.hasWork(health, notifiers) {
+			m.releaseLease(ctx)
+			return
+		}
+		// The previous holder may have written since the load.
+		if !m.holdLease(ctx) || !m.load(ctx) {
+			m.update(func() { m.sending = false })
+			return
+		}
+	}
+	m.evaluate(health, notifiers)
+	// Incidents are stored first, so that a notification repeated after a crash has the same ID.
+	if m.keepLocalCopy(); loaded && m.lease.Term != 0 {
+		m.save(ctx)
+	}
+	m.dispatch(sending, notifiers)
+}
+
+// hasWork reports whether the coordinator needs the lease: to write, to send, or because a node is
+// down. That node may only be partitioned, and must not resolve the incident about itself.
+func (m *Manager) hasWork(health api.ClusterHealth, notifiers []notifier) bool {
+	digest := m.pack().digest
+	defer m.lock()()
+	now := m.now()
+	resolved, firing := m.evaluator.observe(m.state, health, now)
+	m.maintain(notifiers)
+	work := len(resolved)+len(firing) > 0 || m.unsaved || digest != m.store.head.Digest || m.busy()
+	for _, n := range notifiers {
+		work = work || len(m.batch(n, now)) > 0
+	}
+	for _, in := range m.state.Incidents {
+		work = work || in.open() && in.Condition == api.ConditionNodeDown
+	}
+	return work
+}
+
+func (m *Manager) evaluate(health api.ClusterHealth, notifiers []notifier) {
+	defer m.lock()()
+	now := m.now()
+	note := func(event string, in *incident) {
+		m.changed()
+		m.log.Info("alert changed", "event", event, "incident", in.ID, "rule", in.Rule, "object", in.Object, "severity", in.Severity)
+	}
+	resolved, firing := m.evaluator.observe(m.state, health, now)
+	for _, in := range resolved {
+		in.Resolved = latest(now, in.Fired)
+		note(api.AlertResolved, in)
+	}
+	for _, f := range firing {
+		note(api.AlertFired, m.state.fire(f, now))
+	}
+	m.maintain(notifiers)
+}
+
+// maintain plans deliveries and applies the retention. The caller holds the lock.
+func (m *Manager) maintain(notifiers []notifier) {
+	if planned, pruned := m.state.plan(notifiers, m.now()), m.state.prune(m.now()); planned || pruned {
+		m.changed()
+	}
+}
+
+// noteMembers tells the evaluator when another node has started or stopped.
+func (m *Manager) noteMembers() {
+	var running []string
+	for _, v := range m.cfg.Nodes.Views() {
+		if v.State == cluster.Up {
+			running = append(running, v.ID, v.Instance)
+		}
+	}
+	if members := fmt.Sprint(running); members != m.members {
+		m.members = members
+		m.evaluator.disturb(m.now())
+	}
+}
