@@ -184,6 +184,7 @@ func clusterCalls(t *testing.T, c *client.Client, r *rig) {
 		t.Errorf("after its weight was set, the node has %d", n.Weight)
 	}
 	must2(c.Balancer(ctx))(t)
+	must2(c.AlertRules(ctx))(t)
 	must2(c.Consumers(ctx))(t)
 	must2(c.Flow(ctx))(t)
 	must2(c.Running(ctx, ""))(t)
