@@ -141,7 +141,8 @@ func (m *Manager) yield(ctx context.Context, successor *member.View) {
 	if busy || !m.leading && !unsaved {
 		return
 	}
-	if m.leading && unsaved && !m.cfg.ODBDown() && m.holdLease(ctx) && m.lease.Term != 0 && m.load(ctx) {
+	mayWrite := m.leading && unsaved && !m.cfg.ODBDown() && m.holdLease(ctx)
+	if mayWrite && m.lease.Term != 0 && m.load(ctx) {
 		m.save(ctx)
 	}
 	m.releaseLease(ctx)

@@ -88,7 +88,7 @@ func (w *world) set(change func()) {
 }
 
 func (w *world) pass(d time.Duration) {
-	time.Sleep(d)
+	<-time.After(d) // on the simulated clock
 	synctest.Wait()
 }
 

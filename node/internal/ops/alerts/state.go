@@ -89,8 +89,9 @@ func (m *mute) end() time.Time { return earliest(m.Until, m.Removed.At) }
 // mutedUntil returns when the mutes that cover an incident at a given time end; zero if none does.
 func (s *state) mutedUntil(in *incident, at time.Time) (until time.Time) {
 	for _, m := range s.Mutes {
-		if end := m.end(); end.After(at) && end.After(until) && (in.open() || !m.Created.After(at)) && selects([]string{m.Rule}, []string{m.Object}, in.key) {
-			until = end
+		active := m.end().After(at) && (in.open() || !m.Created.After(at))
+		if active && selects([]string{m.Rule}, []string{m.Object}, in.key) {
+			until = latest(until, m.end())
 		}
 	}
 	return until
@@ -120,7 +121,6 @@ func (in *incident) merge(other *incident) {
 	in.Acknowledged.merge(other.Acknowledged)
 	for id, theirs := range other.Deliveries {
 		ours := in.deliveryTo(id, theirs.Notifier)
-		ours.Notifier = max(ours.Notifier, theirs.Notifier)
 		ours.Firing.merge(theirs.Firing)
 		ours.Recovery.merge(theirs.Recovery)
 	}
@@ -139,14 +139,14 @@ func (in *incident) deliveryTo(id, name string) *delivery {
 
 // merge keeps the earlier action.
 func (a *action) merge(other action) {
-	if !other.At.IsZero() && (a.At.IsZero() || other.At.Before(a.At) || other.At.Equal(a.At) && other.By < a.By) {
+	if !earliest(a.At, other.At).Equal(a.At) {
 		*a = other
 	}
 }
 
 func (o *outcome) merge(other outcome) {
 	o.Sent, o.Failed = earliest(o.Sent, other.Sent), earliest(o.Failed, other.Failed)
-	if other.ErrorAt.After(o.ErrorAt) || other.ErrorAt.Equal(o.ErrorAt) && other.Error > o.Error {
+	if other.ErrorAt.After(o.ErrorAt) {
 		o.Error, o.ErrorAt = other.Error, other.ErrorAt
 	}
 }
