@@ -112,8 +112,8 @@ func TestRoleTable(t *testing.T) {
 	want := map[odb.Role][]string{
 		"": {"claim", "commitToJoin", "health", "join", "joinAsWitness", "signIn"},
 		odb.Operator: {
-			"abortRestart", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "failedRequests", "invoke", "listChannelFiles", "listFailureGroups", "listKeyValues", "listMessages", "logs", "messageContent", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
-			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "runningRequests", "setRotation", "setWeight", "showInvocation", "showKeyValue", "trace",
+			"abortRestart", "acknowledgeAlert", "backfill", "beginRestart", "cancelRun", "deleteKeyValue", "discardMessages", "failedRequests", "invoke", "listChannelFiles", "listFailureGroups", "listKeyValues", "listMessages", "logs", "messageContent", "muteAlerts", "pauseJob", "pauseSchedule", "ping", "publish", "putKeyValue",
+			"resendMessages", "restartNode", "resumeJob", "resumeSchedule", "runJob", "runningRequests", "setRotation", "setWeight", "showInvocation", "showKeyValue", "testNotifier", "trace", "unmuteAlerts",
 		},
 		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage"},
 		odb.Admin: {
