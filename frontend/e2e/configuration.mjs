@@ -16,7 +16,7 @@ export default async function configuration(kit) {
     await heading('History')
     await page.locator('.entry', { hasText: 'open the post office' }).waitFor()
     await page.getByLabel('Search', { exact: true }).fill('open the BANK')
-    await button('Apply').click()
+    await page.keyboard.press('Enter')
     await page.locator('.entry', { hasText: 'open the bank' }).waitFor()
     assert.equal(await page.locator('.entry').count(), 1)
     await page.locator('.entry > summary').click()

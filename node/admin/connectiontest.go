@@ -42,7 +42,7 @@ func (a *API) testConnection(c *call) (any, error) {
 	current, _ := odb.Find[odb.Spec](snap, kind, name)
 	sealed, err := a.canonical(kind, name, in.Spec, current)
 	if err != nil {
-		return nil, faultsAt(err, "/spec")
+		return nil, specFaults(err)
 	}
 	decoded, err := odb.Decode(kind, sealed)
 	if err != nil {

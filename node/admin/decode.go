@@ -182,13 +182,13 @@ func escape(key string) string {
 	return strings.ReplaceAll(strings.ReplaceAll(key, "~", "~0"), "/", "~1")
 }
 
-// faultsAt moves the faults of an invalid spec to its place in the body.
-func faultsAt(err error, prefix string) error {
+// specFaults moves the faults of an invalid spec to its place in the body.
+func specFaults(err error) error {
 	e, ok := errors.AsType[*odb.Error](err)
 	if !ok || e.Kind != odb.Invalid || len(e.Faults) == 0 {
 		return err
 	}
 	moved := *e
-	moved.Faults = e.Faults.In(prefix)
+	moved.Faults = e.Faults.In("/spec")
 	return &moved
 }

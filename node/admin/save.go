@@ -76,14 +76,14 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	current, _ := odb.Find[odb.Spec](snap, t.kind, t.name)
 	after, err := a.canonical(t.kind, t.name, spec, current)
 	if err != nil {
-		return nil, faultsAt(err, "/spec")
+		return nil, specFaults(err)
 	}
 	if exists && bytes.Equal(def.Spec, after) {
 		c.w.Header().Set("ETag", etag(def.Version))
 		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec, connectionsIn(snap))}, nil
 	}
 	if err := checkWSDL(t.kind, t.name, after); err != nil {
-		return nil, faultsAt(err, "/spec")
+		return nil, specFaults(err)
 	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
@@ -188,7 +188,7 @@ func (a *API) written(c *call, reason string, change odb.Change) (any, error) {
 	case change.Op == odb.Rename:
 		name = change.NewName
 	case err != nil:
-		err = faultsAt(err, "/spec")
+		err = specFaults(err)
 	}
 	if err != nil {
 		return nil, err

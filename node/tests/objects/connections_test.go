@@ -61,7 +61,7 @@ func TestConnectionTestNamesTheFailingStep(t *testing.T) {
 	nodetest.Eventually(t, func() error {
 		audit, err := n.API.Audit(t.Context(), client.AuditQuery{Action: "testConnection"})
 		if text := fmt.Sprint(audit); err != nil || !strings.Contains(text, "outgoing/partner") || !strings.Contains(text, host+":"+port) || strings.Contains(text+log.String(), "hunter2") {
-			return fmt.Errorf("audit log: %s, %v; want the connection and its target, without secrets", text, err)
+			return fmt.Errorf("audit log: %s, %w; want the connection and its target, without secrets", text, err)
 		}
 		return nil
 	})

@@ -65,7 +65,7 @@ func awaitFiles(t *testing.T, n *nodetest.Node, want ...string) (files client.Ch
 		}
 		slices.Sort(got)
 		if total := files.Failed.Total + files.Processing.Total + files.Waiting.Total; err != nil || len(files.Errors) > 0 || total != len(want) || !slices.Equal(got, want) {
-			return fmt.Errorf("got %q of %d, %v, %v; want %q", got, total, files.Errors, err, want)
+			return fmt.Errorf("got %q of %d, %v, %w; want %q", got, total, files.Errors, err, want)
 		}
 		return nil
 	})
