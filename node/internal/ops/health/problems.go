@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -59,8 +60,8 @@ func (m *Monitor) classify(part any, p odb.Problem) (problem, bool) {
 		condition, p.Kind, p.Name = api.ConditionRedis, kindCluster, m.cfg.Cluster
 	case *datadir.Folder:
 		condition = api.ConditionDisk
-	case *mesh.Mesh: // it names the node that it has a problem with
-		return problem{condition, odb.Problem{Kind: kindNode, Name: p.Name, Reason: p.Reason}}, true
+	case *mesh.Mesh: // it names the node that it has a problem with, if any
+		return problem{condition, odb.Problem{Kind: kindNode, Name: cmp.Or(p.Name, m.cfg.Node), Reason: p.Reason}}, true
 	case *topics.Manager:
 		if condition = api.ConditionBacklog; strings.HasPrefix(p.Reason, "cannot ") {
 			condition = api.ConditionChannelDown
