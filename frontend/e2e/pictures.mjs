@@ -49,7 +49,7 @@ try {
   const at = (to) => page.evaluate((hash) => { location.hash = hash }, to)
   const button = (name) => page.getByRole('button', { name, exact: true })
   await api(`clusters/${main}/v1/jobs/demo.traffic/run`, 'POST', { payload: { seconds: 900, outage: false } })
-  await page.waitForTimeout(240_000) // the charts need several minutes of data
+  await page.waitForTimeout(480_000) // the charts need several minutes of data
 
   await api(`clusters/${main}/v1/jobs/demo.traffic/run`, 'POST', { payload: { seconds: 300 } })
   await at(`#/c/${main}/alerts`)
@@ -57,7 +57,7 @@ try {
   await shot('alerts')
   await at('#/')
   await shot('home')
-  await at(`#/c/${main}?last=5m`)
+  await at(`#/c/${main}?last=15m`)
   await shot('overview')
   await at(`#/c/${main}/flow`)
   await shot('flow')
