@@ -1,6 +1,7 @@
 // The cursor and selection of time charts, moved by pointer or keyboard and shared by all charts of a page.
 import { type KeyboardEvent, type PointerEvent, useEffect, useId, useSyncExternalStore } from 'react'
 import { go } from '../router/router'
+import { pointerFraction } from '../ui/zoom'
 import { intervalAt, type Marker, type Period, periodOf } from './model'
 
 /** Instants, not indexes, so that the cursor stays in place when new data shifts the intervals. */
@@ -49,18 +50,17 @@ export function useCursor(edges: readonly number[], drawn: readonly number[], ma
   const move = (by: Cursor['by'], to: number, from = -1) => share({ owner, by, at: edges[clamp(to)] ?? 0, anchor: edges[from] })
   const open = (period: Period) => { if (linkOf) go(linkOf(period)) }
 
-  const under = (event: PointerEvent) => {
-    const { left, width } = event.currentTarget.getBoundingClientRect()
+  const under = (event: PointerEvent<HTMLElement>) => {
     const [from, to] = periodOf(drawn, 0, last)
-    return intervalAt(drawn, Math.min(Math.max(from + ((event.clientX - left) / width) * (to - from), from), to - 1))
+    return intervalAt(drawn, Math.min(Math.max(from + pointerFraction(event.currentTarget, event.clientX) * (to - from), from), to - 1))
   }
   const dragged = () => (shared?.owner === owner && shared.by === 'pointer' ? indexOf(shared.anchor) : -1)
-  const onPointerDown = (event: PointerEvent) => {
+  const onPointerDown = (event: PointerEvent<HTMLElement>) => {
     if (event.button !== 0) return
     event.currentTarget.setPointerCapture(event.pointerId)
     move('pointer', under(event), under(event))
   }
-  const onPointerUp = (event: PointerEvent) => {
+  const onPointerUp = (event: PointerEvent<HTMLElement>) => {
     const [from, to] = [dragged(), under(event)]
     if (from < 0) return
     move('pointer', to)
@@ -90,7 +90,7 @@ export function useCursor(edges: readonly number[], drawn: readonly number[], ma
 
   const handlers = {
     onPointerDown, onPointerUp, onKeyDown,
-    onPointerMove: (event: PointerEvent) => move('pointer', under(event), dragged()),
+    onPointerMove: (event: PointerEvent<HTMLElement>) => move('pointer', under(event), dragged()),
     onPointerLeave: () => { if (shared?.by === 'pointer') release(owner) },
     onFocus: () => { if (shared?.owner !== owner) move('keyboard', index < 0 ? last : index) },
     onBlur: () => release(owner),

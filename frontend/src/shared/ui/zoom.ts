@@ -24,3 +24,14 @@ export function step(by: 1 | -1): number {
 export function apply(): void {
   document.documentElement.style.setProperty('zoom', size() === 100 ? '' : String(size() / 100))
 }
+
+/**
+ * The pointer's position in an element, from 0 (left edge) to 1 (right edge). Under CSS zoom,
+ * Chromium reports zoomed rectangles and WebKit unzoomed ones, while both zoom pointer positions.
+ */
+export function pointerFraction(element: HTMLElement, clientX: number): number {
+  const { left, width } = element.getBoundingClientRect()
+  const zoom = Number(document.documentElement.style.getPropertyValue('zoom')) || 1
+  const unzoomed = Math.abs(width - element.offsetWidth) <= 1
+  return ((unzoomed ? clientX / zoom : clientX) - left) / width
+}
