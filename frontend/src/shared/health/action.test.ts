@@ -11,6 +11,7 @@ it.each([
   ['viewer', 'unresolved', 'service', 'a/b', 'services/a%2Fb'],
   ['operator', 'error_rate', 'service', 'a/b', 'messages?view=groups&service=a%2Fb'],
   ['operator', 'error_rate', 'channel', 'in', 'messages?outcome=failed&last=1h&channel=in'],
+  ['operator', 'unresolved', 'channel', 'in', 'messages?unresolved=true&channel=in'],
   ['viewer', 'node_down', 'node', 'n1', 'nodes/node/n1'],
   ['admin', 'backup_age', 'cluster', 'plant', 'backup'],
   ['operator', 'backup_age', 'cluster', 'plant', 'odb'],

@@ -2,7 +2,7 @@
 import { sees } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { t } from '../../text'
-import { failedAt } from '../router/behind'
+import { failedAt, messagesAt } from '../router/behind'
 import { href } from '../router/router'
 import type { Subject } from './describe'
 
@@ -21,15 +21,25 @@ export function objectAt(cluster: string, kind: string, name: string): string {
   return href(definitionKinds.includes(kind) ? ['c', cluster, 'd', kind, name] : ['c', cluster, 'nodes'])
 }
 
-const hasUnresolved = (cluster: Cluster, kind: string, name: string): boolean =>
-  cluster.status?.status.health?.findings.some((one) => one.condition === 'unresolved' && one.kind === kind && one.name === name) ?? false
+const hasUnresolved = (cluster: Cluster, service: string): boolean =>
+  cluster.status?.status.health?.findings.some((one) => one.condition === 'unresolved' && one.kind === 'service' && one.name === service) ?? false
+
+/** The action of a finding about failed messages. */
+function failuresAction(cluster: Cluster, { condition, kind, name }: Subject): Action | undefined {
+  const filter = kind === 'cluster' ? {} : { [kind]: name }
+  const fixable = kind === 'service' && (condition === 'unresolved' || (condition === 'error_rate' && hasUnresolved(cluster, name)))
+  if (fixable) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', service: name }) }
+  if (condition === 'unresolved') return { label: t('health.action.failures'), to: messagesAt(cluster.id, { unresolved: 'true', ...filter }) }
+  if (condition === 'error_rate') return { label: t('health.action.failures'), to: failedAt(cluster.id, filter) }
+  return undefined
+}
 
 /** The action of a finding, among those that the account's role allows. */
-export function actionOf(cluster: Cluster, { condition, kind, name }: Subject): Action {
+export function actionOf(cluster: Cluster, subject: Subject): Action {
+  const { condition, kind, name } = subject
   const page = (...path: string[]) => href(['c', cluster.id, ...path])
-  const filter = kind === 'cluster' ? {} : { [kind]: name }
-  if ((condition === 'unresolved' || (condition === 'error_rate' && hasUnresolved(cluster, kind, name))) && sees(cluster, 'operator')) return { label: t('health.action.fix'), to: href(['c', cluster.id, 'messages'], { view: 'groups', ...filter }) }
-  if (condition === 'error_rate' && sees(cluster, 'operator')) return { label: t('health.action.failures'), to: failedAt(cluster.id, filter) }
+  const failures = sees(cluster, 'operator') && failuresAction(cluster, subject)
+  if (failures) return failures
   if (condition === 'backup_age' && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'backlog') return { label: t('health.action.queues'), to: page('queues') }
   if (condition === 'odb' || condition === 'backup_age') return { label: t('health.action.database'), to: page('odb') }
