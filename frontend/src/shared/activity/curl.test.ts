@@ -14,6 +14,10 @@ it.each<[ChannelSpec, unknown, string]>([
   [{ method: 'POST', path: '/o/{id}', params: 'separate' }, object({ id: { type: 'integer' } }), 'curl -X POST http://h/o/1 -H \'Content-Type: application/json\' --data-raw \'{"id":1}\''],
   [{}, object({ a: object({}) }), 'curl -X GET http://h/o -H \'Content-Type: application/json\' --data-raw \'{"a":{}}\''],
   [{ method: 'ANY', body: 'xml' }, object({ a: object({ b: { const: '<' } }) }), 'curl -X POST http://h/o -H \'Content-Type: application/xml\' --data-raw \'<a><b>&lt;</b></a>\''],
+  [
+    { method: 'POST', body: 'xml' }, object({ 'g:a': object({ '@id': { const: '"' }, '#text': { const: 'x' } }) }),
+    'curl -X POST http://h/o -H \'Content-Type: application/xml\' --data-raw \'<g:a id="&quot;" xmlns:g="urn:example:g">x</g:a>\'',
+  ],
   [{ method: 'PUT', body: 'csv' }, { type: 'array', items: object({ a: { const: 'x,y' } }) }, 'curl -X PUT http://h/o -H \'Content-Type: text/csv\' --data-raw \'a\n"x,y"\''],
   [{ method: 'POST', body: 'blob' }, undefined, 'curl -X POST http://h/o -H \'Content-Type: application/octet-stream\' --data-binary "@$FILE"'],
   [{ method: 'POST', multipart: true }, object({ a: { const: '@x' }, b: object({ $blob: {} }) }), 'curl -X POST http://h/o --form-string a=@x -F "b=@$FILE"'],

@@ -99,9 +99,22 @@ function content({ body = 'auto', multipart }: ChannelSpec, value: unknown): Opt
   }
 }
 
+const escapedXML = (value: unknown): string => text(value ?? '').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
+
+/** The inverse of a channel's XML decoding: `@name` is an attribute and `#text` the text. */
 function xmlOf(value: unknown): string {
-  if (!isObject(value)) return text(value ?? '').replaceAll('&', '&amp;').replaceAll('<', '&lt;')
-  return pairsOf(value).map(([name, one]) => `<${name}>${xmlOf(one)}</${name}>`).join('')
+  if (!isObject(value)) return escapedXML(value)
+  return pairsOf(value).filter(([name]) => !name.startsWith('@')).map(([name, one]) => (name === '#text' ? escapedXML(one) : elementOf(name, one))).join('')
+}
+
+/** A schema has no namespace names, so a prefix gets a placeholder. */
+function elementOf(name: string, value: unknown): string {
+  const attributes = new Map(pairsOf(value).filter(([key]) => key.startsWith('@')).map(([key, one]) => [key.slice(1), one]))
+  for (const used of [name, ...attributes.keys()]) {
+    const prefix = /^(?!xml(?:ns)?:)([^:]+):/.exec(used)?.[1]
+    if (prefix !== undefined && !attributes.has(`xmlns:${prefix}`)) attributes.set(`xmlns:${prefix}`, `urn:example:${prefix}`)
+  }
+  return `<${name}${[...attributes].map(([key, one]) => ` ${key}="${escapedXML(one)}"`).join('')}>${xmlOf(value)}</${name}>`
 }
 
 function csvOf(rows: readonly unknown[]): string {
