@@ -133,7 +133,7 @@ export default async function safety(kit) {
     await field('/service').fill('echo')
     await page.getByRole('option', { name: 'signalbox.echo' }).click()
     await page.locator('[data-pointer="/security"]').getByRole('button', { name: 'Add' }).click()
-    await page.getByRole('link', { name: 'Create new: security' }).click()
+    await page.getByRole('link', { name: 'Create new: Credential' }).click()
     await heading('New: Credential')
     await page.getByLabel('Name', { exact: true }).first().fill('s.key')
     await field('/type').click()

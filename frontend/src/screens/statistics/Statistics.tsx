@@ -84,7 +84,7 @@ function Totals({ data: { all }, behind }: { data: FiguresRange; behind: (more?:
   return (
     <div className="figures">
       <Figure name={t('figure.count')} to={behind()} more={was(before && `${number(before.count)}${changeText(growth(all.count, before.count))}`)}>{number(all.count)}</Figure>
-      <Figure name={t('figure.failed')} to={behind({ outcome: 'failed' })} bad={all.failed > 0} more={was(before && `${number(before.failed)} (${number(share(before) ?? 0, 2)} %)`)}>{number(all.failed)} <span className="small">({number(share(all) ?? 0, 2)} %)</span></Figure>
+      <Figure name={t('figure.failed')} to={behind({ outcome: 'failed' })} bad={all.failed > 0} more={was(before && `${number(before.failed)} (${number(share(before) ?? 0, 2)}%)`)}>{number(all.failed)} <span className="small">({number(share(all) ?? 0, 2)}%)</span></Figure>
       <Figure name={t('figure.refused')} to={behind({ outcome: 'refused' })} more={was(before && number(before.refused))}>{number(all.refused)}</Figure>
       <Figure name={t('statistics.half')} to={behind({ outcome: 'slow' })} more={was(before && took(before.p50_ms) + changeText(growth(all.p50_ms, before.p50_ms)))}>{took(all.p50_ms)}</Figure>
       <Figure name={t('statistics.p99')} to={behind({ outcome: 'slow' })} more={was(before && took(before.p99_ms) + changeText(growth(all.p99_ms, before.p99_ms)))}>{took(all.p99_ms)}</Figure>

@@ -4,6 +4,7 @@ import { useMemo, useState } from 'react'
 import { readJSON, readNumber, shown as textOf, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
+import { kindName } from '../ui/kinds'
 import { same } from '../values/diff'
 import { useForm } from './context'
 import type { Field } from './model'
@@ -122,7 +123,7 @@ function Reference(props: InputProps) {
       />
       {link && shown !== '' && known?.includes(shown) && <a className="small" href={link(kind, shown)}>{t('form.open')}</a>}
       {shown !== '' && known && !known.includes(shown) && <span className="small" style={{ color: 'var(--sb-unknown)' }}>{t('form.noSuch')}</span>}
-      {make && !readOnly && (shown === '' || (known && !known.includes(shown))) && <a className="small" href={make(kind, pointerOf(at))} aria-label={t('form.makeNew', { kind })}>{t('form.new')}</a>}
+      {make && !readOnly && (shown === '' || (known && !known.includes(shown))) && <a className="small" href={make(kind, pointerOf(at))} aria-label={t('form.makeNew', { kind: kindName(kind) })}>{t('form.new')}</a>}
     </div>
   )
 }

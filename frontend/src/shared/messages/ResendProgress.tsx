@@ -17,7 +17,7 @@ export function ResendProgress({ cluster, of: { sent, total, stop }, onClose }: 
   const running = total ? t('resend.progress', { done: finished, n: Math.max(total, finished) }) : t('resend.running')
   const rest = [failed > 0 && t('resend.failed', { n: failed }), refused > 0 && t('resend.refused', { n: refused }), skipped > 0 && t('resend.skipped', { n: skipped }), waiting > 0 && t('resend.waiting', { n: waiting })]
   return (
-    <Dialog onClose={onClose} title={t('resend.title')} size="xl">
+    <Dialog onClose={onClose} title={t('resend.title')} size="xl" closeOnClickOutside={false}>
       {sent.running && <Progress value={total ? Math.min(100, 100 * finished / total) : 100} striped={!total} aria-label={t('resend.running')} mb="sm" />}
       <p role="status"><strong>{sent.running ? running : t('resend.done', { done, n: all })}</strong> {rest.filter(Boolean).join(' ')}</p>
       {sent.error !== undefined && <Failed error={sent.error} />}
