@@ -28,7 +28,7 @@ func (a *app) groups(ctx context.Context, c *client.Client, q client.MessageQuer
 		if len(rows) == 0 {
 			o.Line("no unresolved messages")
 		} else {
-			o.Table([]string{"CAUSE", "MESSAGES", "SERVICE", "FIRST", "LAST", "LATEST ERROR"}, rows)
+			o.Table([]string{"CAUSE", "MESSAGES", "SERVICE", "FIRST", "LAST", "ERROR"}, rows)
 		}
 		if rest > 0 {
 			o.Line("%s in smaller groups; narrow the list with --service", screen.Plural(rest, "more message"))

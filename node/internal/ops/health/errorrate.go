@@ -38,6 +38,7 @@ func (n *notes) add(k stats.Key, message string, change func(*note)) {
 		n.all = map[stats.Key]note{}
 	}
 	one := n.all[k]
+	message = strings.TrimPrefix(message, "the service failed: ")
 	one.lastError = strings.Clone(message[:min(len(message), maxDetailLen+1)])
 	change(&one)
 	n.all[k] = one
