@@ -11,6 +11,7 @@ export const abilities = [
   { id: 'password', role: 'viewer' },
   { id: 'messages', role: 'operator' },
   { id: 'resend', role: 'operator' },
+  { id: 'alerts', role: 'operator' },
   { id: 'invoke', role: 'operator' },
   { id: 'ping', role: 'operator' },
   { id: 'rotation', role: 'operator' },

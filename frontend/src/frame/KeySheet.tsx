@@ -45,7 +45,7 @@ export function KeySheet({ onClose }: { onClose: () => void }) {
 function Shortcuts({ list }: { list: Shortcut[] }) {
   return (
     <div className="keys">
-      {list.map(([keys, what]) => <Fragment key={keys.join(' ')}><span>{keys.map((key) => <kbd key={key}>{key}</kbd>)}</span><span>{what}</span></Fragment>)}
+      {list.map(([keys, what]) => <Fragment key={keys.join(' ')}><span>{keys.map((key) => <kbd key={key}>{key === 'Ctrl' ? t('keys.ctrl') : key}</kbd>)}</span><span>{what}</span></Fragment>)}
     </div>
   )
 }

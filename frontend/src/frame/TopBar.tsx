@@ -25,7 +25,7 @@ export function TopBar({ clusters, cluster, onOpen }: { clusters: Cluster[]; clu
       {cluster?.read_only && <span className="tag">{t('shell.readOnly')}</span>}
       <div className="bar-end">
         <button type="button" className="bar-button bar-search" aria-haspopup="dialog" onClick={() => onOpen('palette')}>
-          <Search size={14} aria-hidden /><span className="bar-label grow">{t('shell.find')}</span><kbd>Ctrl K</kbd>
+          <Search size={14} aria-hidden /><span className="bar-label grow">{t('shell.find')}</span><kbd>{t('keys.ctrl')} K</kbd>
         </button>
         {cluster?.signed_in_as && (
           <a className="bar-button bar-account" href={href(['c', cluster.id, 'sign-in'])} title={t('shell.account', { name: cluster.signed_in_as, role: cluster.role ?? '' })}>

@@ -26,6 +26,7 @@ export const access = {
   'access.yes': 'ja',
   'access.you': 'Sie',
   'can.accounts': 'Konten und Tokens führen',
+  'can.alerts': 'Alarme bestätigen und stummschalten',
   'can.apply': 'Dateien planen und anwenden',
   'can.audit': 'Das Prüfprotokoll lesen und prüfen',
   'can.backup': 'Sicherungen machen und prüfen',

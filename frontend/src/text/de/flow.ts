@@ -6,7 +6,7 @@ export const flow = {
   'flow.backlogCount': '{n} wartend',
   'flow.builtIn': 'Ungenutzte integrierte Dienste',
   'flow.calls': 'Aufrufe in {minutes} min',
-  'flow.canvas': 'Flussdiagramm. Pfeiltasten verschieben, Plus und Minus zoomen, Tab wechselt zwischen den Elementen.',
+  'flow.canvas': 'Datenfluss. Pfeiltasten verschieben, Plus und Minus zoomen, Tab wechselt zwischen den Elementen.',
   'flow.create': 'Verbindung anlegen',
   'flow.details': 'Details',
   'flow.disabled': 'Deaktiviert',
@@ -57,5 +57,5 @@ export const flow = {
   'flow.upstream': 'Vorgelagert',
   'flow.zoomIn': 'Vergrößern',
   'flow.zoomOut': 'Verkleinern',
-  'place.flow': 'Flussdiagramm',
+  'place.flow': 'Datenfluss',
 } satisfies Record<keyof typeof en, Text>

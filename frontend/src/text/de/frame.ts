@@ -15,6 +15,7 @@ export const frame = {
   'keyring.unlock.help': 'Er hält Ihre Anmeldungen und wartet auf sein Kennwort. Sie bleiben überall angemeldet.',
   'keys.close': 'Schließen',
   'keys.command': 'CLI-Befehl kopieren (in der Palette)',
+  'keys.ctrl': 'Strg',
   'keys.filter': 'Nach Spalten filtern',
   'keys.new': 'Neu',
   'keys.nth': 'Zu Cluster 1–9 wechseln',

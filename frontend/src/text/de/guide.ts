@@ -43,7 +43,7 @@ export const guide = {
   'guide.failed': '{kind} {name} konnte nicht angelegt werden.',
   'guide.failed.clean': 'Alle vorherigen Schritte wurden rückgängig gemacht. Korrigieren Sie das Formular und versuchen Sie es erneut.',
   'guide.failed.left': 'Folgendes ließ sich nicht entfernen. Löschen Sie es vor einem neuen Versuch oder wählen Sie einen anderen Namen:',
-  'guide.flow': 'Im Flussdiagramm zeigen',
+  'guide.flow': 'Im Datenfluss zeigen',
   'guide.folder.help': 'Ein relativer Ordner wird im Datenverzeichnis jedes Knotens unter files angelegt.',
   'guide.help': 'Wählen Sie, woher Nachrichten kommen und wohin sie gehen. Code und Einstellungen können Sie danach ändern.',
   'guide.inactive': '{name} wurde angelegt, erfordert aber Aufmerksamkeit',

@@ -123,7 +123,7 @@ export const jobs = {
   'jobs.state.running': 'läuft',
   'jobs.state.waiting': 'wartet',
   'jobs.tab.list': 'Alle Jobs',
-  'jobs.tab.overview': 'Überblick',
+  'jobs.tab.overview': 'Übersicht',
   'jobs.tab.runs': 'Läufe',
   'jobs.time': 'Uhrzeit',
   'jobs.timeline': 'Was als Nächstes kommt',

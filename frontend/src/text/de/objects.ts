@@ -38,7 +38,7 @@ export const objects = {
   'objects.files.state.needs_marker': 'Markerdatei fehlt',
   'objects.files.state.processing': 'In Verarbeitung',
   'objects.files.state.waiting': 'Wartend',
-  'objects.flow': 'Im Flussdiagramm zeigen',
+  'objects.flow': 'Im Datenfluss zeigen',
   'objects.jobTraffic': 'Die Diagramme zeigen alle Aufrufe des Dienstes {service}.',
   'objects.lastError': 'Letzter Fehler',
   'objects.noMessage': 'Keine Nachricht seit dem Start der Knoten',

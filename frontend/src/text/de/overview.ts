@@ -41,5 +41,5 @@ export const overview = {
   'overview.worst.all': 'Alle Statistiken',
   'overview.worst.failures': { one: '{n} Fehler', other: '{n} Fehler' },
   'overview.worst.rate': 'Fehlerquote',
-  'place.overview': 'Überblick',
+  'place.overview': 'Übersicht',
 } satisfies Record<keyof typeof en, Text>

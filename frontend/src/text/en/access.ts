@@ -25,6 +25,7 @@ export const access = {
   'access.yes': 'yes',
   'access.you': 'You',
   'can.accounts': 'Manage accounts and tokens',
+  'can.alerts': 'Acknowledge and mute alerts',
   'can.apply': 'Plan and apply files',
   'can.audit': 'Read and verify the audit log',
   'can.backup': 'Create and inspect backups',

@@ -14,6 +14,7 @@ export const frame = {
   'keyring.unlock.help': 'The keyring holds your credentials and is waiting for its password. You remain signed in to all clusters.',
   'keys.close': 'Close',
   'keys.command': 'Copy the CLI command (in the palette)',
+  'keys.ctrl': 'Ctrl',
   'keys.filter': 'Filter by column',
   'keys.new': 'New',
   'keys.nth': 'Switch to cluster 1–9',
