@@ -53,7 +53,7 @@ kind: job
 name: nightly
 spec: {service: shop.save, cron: "0 3 1 1 *", payload: {n: 4}}`)
 	n.Do(http.MethodPost, "/orders/main?tenant=a", `{"n":1}`, "Content-Type", "application/json", "X-Region", "north")
-	inbox := filepath.Join(n.Info.Dir, "files", "inbox")
+	inbox := filepath.Join(n.Dir, "files", "inbox")
 	if err := os.MkdirAll(inbox, 0o700); err != nil {
 		t.Fatal(err)
 	}
