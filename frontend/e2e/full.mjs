@@ -74,6 +74,11 @@ export default async function full(kit) {
     await page.getByText(/4,70\d selected/).waitFor()
     await page.getByLabel('Select all').click()
   })
+  await step('with more findings than the status lists, no object is called healthy', async () => {
+    await kit.until(async () => (await api('status')).body.health.omitted > 0, 'omitted findings')
+    await at('/d/channel')
+    await kit.row(/many\.c0 Unknown/).waitFor()
+  })
   await step('the palette finds one of thousands', async () => {
     await page.keyboard.press('Control+k')
     await page.keyboard.type('many.c199')
@@ -109,7 +114,7 @@ export default async function full(kit) {
     const moving = await page.evaluate(() => document.getAnimations().filter((one) => one.playState === 'running').length)
     assert.equal(moving, 0)
     await at('/d/channel')
-    await page.getByText(/20\d total/).waitFor()
+    await page.getByText(/2\d\d total/).waitFor()
     await page.evaluate(() => {
       Object.defineProperty(document, 'hidden', { value: true, configurable: true })
       Object.defineProperty(document, 'visibilityState', { value: 'hidden', configurable: true })

@@ -11,6 +11,7 @@ import { Home } from '../screens/clusters/Home'
 import { DefinitionScreen, NewDefinition } from '../screens/definitions/Definition'
 import { DefinitionList } from '../screens/definitions/List'
 import { SignIn } from '../screens/signin/SignIn'
+import { HealthScope } from '../shared/health/HealthScope'
 import { resolveLink } from '../shared/router/link'
 import { href, replace, type Route, useRoute } from '../shared/router/router'
 import { Blank, Loading, Shown } from '../shared/ui/states'
@@ -63,7 +64,7 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
   if (!cluster) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
   if (section === 'settings') return <EditCluster key={cluster.id} cluster={cluster} />
   if (!cluster.signed_in_as || section === 'sign-in') return <SignIn key={cluster.id} cluster={cluster} code={route.query.code ?? ''} />
-  return <Inside key={cluster.id} route={route} cluster={cluster} />
+  return <HealthScope key={cluster.id} cluster={cluster}><Inside route={route} cluster={cluster} /></HealthScope>
 }
 
 /** A screen of a cluster: what has an address of its own below one, or a place. */

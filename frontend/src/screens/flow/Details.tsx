@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'react'
 import { may, sees } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { FindingList } from '../../shared/health/FindingList'
-import { HealthMark } from '../../shared/health/HealthMark'
+import { ObjectHealth } from '../../shared/health/HealthMark'
 import { failedAt, type MessageFilter, messagesAt, sourceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { Ago } from '../../shared/ui/time'
@@ -50,7 +50,7 @@ function ElementDetails({ cluster, subject: element, minutes, onChoose }: Props<
   return (
     <>
       {state && <p>{element.undefined ? <HealthMark state="warning" label={state} /> : <span className="badge">{state}</span>}</p>}
-      {findings.length > 0 ? <FindingList cluster={cluster} findings={findings} compact /> : !state && !element.failed && <p><HealthMark state="ok" /></p>}
+      {findings.length > 0 ? <FindingList cluster={cluster} findings={findings} compact /> : !state && !element.failed && <p><ObjectHealth findings={findings} /></p>}
       <Traffic cluster={cluster} of={element} filter={messagesOf(element)} minutes={minutes} />
       <div className="flow-links">
         {creatable && <Button component="a" href={href(['c', cluster.id, 'new', kind === 'topic' ? 'channel' : kind], { preset: JSON.stringify(preset) })}>{t(kind === 'topic' ? 'flow.subscribe' : 'flow.create')}</Button>}

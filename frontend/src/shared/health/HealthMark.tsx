@@ -1,9 +1,11 @@
 import { CircleCheck, OctagonAlert, TriangleAlert } from 'lucide-react'
+import { use } from 'react'
 import { clusterHealth, severityOf } from '../../api/findings'
 import type { Cluster, Finding, Status } from '../../api/types'
 import { t } from '../../text'
 import { StateMark } from '../ui/State'
 import { conditionLabel, titleOf } from './describe'
+import { FindingsComplete } from './HealthScope'
 import './health.css'
 
 const icons = { ok: CircleCheck, warning: TriangleAlert, critical: OctagonAlert }
@@ -23,8 +25,9 @@ export function HealthMark({ state, label, title, iconOnly = false }: { state: s
 
 /** The health of one object, for a table cell or a heading: its most severe finding, or "Healthy". */
 export function ObjectHealth({ findings }: { findings: readonly Finding[] | undefined }) {
+  const complete = use(FindingsComplete)
   const first = findings?.[0]
-  if (!first) return <HealthMark state="ok" />
+  if (!first) return complete ? <HealthMark state="ok" /> : <span className="quiet" title={t('health.unknown.help')}>{t('health.unknown')}</span>
   return <HealthMark state={severityOf(findings)} label={conditionLabel(first.condition)} title={findings.map(titleOf).join('\n')} />
 }
 

@@ -63,4 +63,6 @@ export const health = {
   'health.title.problems': { one: '{n} Definition konnte nicht aktiviert werden', other: '{n} Definitionen konnten nicht aktiviert werden' },
   'health.title.redis': 'Redis ist nicht verfügbar',
   'health.title.unresolved': { one: '{name} hat {n} ungelöste Nachricht', other: '{name} hat {n} ungelöste Nachrichten' },
+  'health.unknown': 'Unbekannt',
+  'health.unknown.help': 'Die Liste der Probleme ist nicht geladen oder zu lang, um alle Objekte zu enthalten.',
 } satisfies Record<keyof typeof en, Text>

@@ -62,4 +62,6 @@ export const health = {
   'health.title.problems': { one: '{n} definition could not be activated', other: '{n} definitions could not be activated' },
   'health.title.redis': 'Redis is unavailable',
   'health.title.unresolved': { one: '{name} has {n} unresolved message', other: '{name} has {n} unresolved messages' },
+  'health.unknown': 'Unknown',
+  'health.unknown.help': 'The list of problems has not loaded, or is too long to include every object.',
 } satisfies Record<string, Text>
