@@ -71,6 +71,21 @@ func TestNodeThatHangs(t *testing.T) {
 	h.expect(time.Second, []peer.Reply[report]{a, reply("b", report{}, syscall.ECONNREFUSED)}, "node-down b")
 }
 
+func TestNodeThatStaysDownDoesNotPreventRecovery(t *testing.T) {
+	t.Parallel()
+	h := history{t: t, now: time.Now()}
+	a := reply("a", report{}, nil)
+	h.expect(0, []peer.Reply[report]{a, reply("b", report{Connections: sftpDown}, nil)}, "connection-down sftp")
+	down := []peer.Reply[report]{a, reply("b", report{}, syscall.ECONNREFUSED)}
+	down[1].Node.State, down[1].Node.Since = cluster.Down, h.now
+	if got := h.expect(time.Second, down, "node-down b").Unchecked; !slices.Contains(got, api.ConditionConnectionDown) {
+		t.Errorf("unchecked are %v, want connections among them", got)
+	}
+	if got := h.expect(returnGrace+time.Second, down, "node-down b").Unchecked; !slices.Equal(got, []string{"disk"}) {
+		t.Errorf("unchecked are %v, want only the disk", got)
+	}
+}
+
 func TestNodeOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	h := history{t: t, now: time.Now()}

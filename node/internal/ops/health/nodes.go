@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"strings"
+	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
@@ -15,6 +16,9 @@ const (
 	kindNode    = "node"
 	kindCluster = "cluster"
 )
+
+// returnGrace is how long the last observations of a node that is down can hold alerts open.
+const returnGrace = time.Minute
 
 func (e *evaluation) observeNodes() {
 	for _, n := range e.nodes {
@@ -52,8 +56,13 @@ func nodeDown(n nodeReport) observation {
 }
 
 // skipNode notes what a node without a report might have contributed. A node that is down must
-// not delay the recovery of conditions that it had no part in.
+// not delay the recovery of conditions that it had no part in, and delays that of connections and
+// channels only for [returnGrace], because the other nodes observe them too.
 func (e *evaluation) skipNode(n nodeReport) {
+	if n.State != cluster.Up && e.now.Sub(n.Since) > returnGrace {
+		e.skip(api.ConditionDisk)
+		return
+	}
 	if n.previous != nil && n.State != cluster.Up {
 		e.skip(n.previous.conditions()...)
 		return
