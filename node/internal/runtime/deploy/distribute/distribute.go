@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"net/http"
 	"syscall"
 	"time"
@@ -76,6 +77,9 @@ func (p *Peers) prepareOn(ctx context.Context, v member.View, want []packageRef)
 	}
 	if cause := context.Cause(ctx); err != nil && cause != nil {
 		return cause
+	}
+	if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" && dial.Timeout() {
+		return errNoAnswer
 	}
 	return err
 }
