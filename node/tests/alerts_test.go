@@ -100,12 +100,13 @@ func (a *alerting) define(n *nodetest.Node, partners ...string) {
 }
 
 // await waits until exactly the wanted notifications, each "STATUS OBJECT", have arrived in total.
+// It ignores those about the ODB, which a slow host can lose briefly at any time.
 func (a *alerting) await(want ...string) (received []alerts.Notification) {
 	a.t.Helper()
 	testkit.Eventually(a.t, fmt.Sprintf("the webhook has received %q", want), func() bool {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		received = slices.Clone(a.received)
+		received = slices.DeleteFunc(slices.Clone(a.received), aboutODB)
 		return len(received) >= len(want)
 	})
 	var got []string
@@ -116,6 +117,27 @@ func (a *alerting) await(want ...string) (received []alerts.Notification) {
 		a.t.Fatalf("the webhook received %q, want %q", got, want)
 	}
 	return received
+}
+
+func aboutODB(n alerts.Notification) bool { return n.Condition == "odb" }
+
+// awaitODBRecovery waits for the recovery of an incident, and checks that notifications about an
+// unavailable ODB alternate between firing and its recovery, so that none was repeated.
+func (a *alerting) awaitODBRecovery(incident string) {
+	a.t.Helper()
+	var all []alerts.Notification
+	testkit.Eventually(a.t, "the webhook has received the ODB's recovery", func() bool {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		all = slices.DeleteFunc(slices.Clone(a.received), func(n alerts.Notification) bool { return !aboutODB(n) || n.Severity != client.HealthCritical })
+		return slices.ContainsFunc(all, func(n alerts.Notification) bool { return n.Incident == incident && n.Status == alerts.StatusResolved })
+	})
+	for i, n := range all {
+		recovery := i%2 == 1
+		if recovery != (n.Status == alerts.StatusResolved) || n.Incident != all[i-i%2].Incident {
+			a.t.Fatalf("notification %d about the ODB is out of order: %+v", i+1, all)
+		}
+	}
 }
 
 // awaitAlert waits until a node lists an alert about an object that satisfies a condition.
@@ -212,23 +234,21 @@ func TestAlertsWithoutQuorum(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	want := []string{"firing outgoing/erp", "firing cluster/acme"}
-	a.await(want...)
 	odbState(t, last, "down")
 	a.down.Store("crm", true)
-	want = append(want, "firing outgoing/crm")
-	a.await(want...)
+	a.await("firing outgoing/erp", "firing outgoing/crm")
+	outage := awaitAlert(t, last, "cluster/acme", func(a client.Alert) bool { return a.Condition == "odb" && a.Severity == client.HealthCritical && notified(a) })
 	if _, err := last.API.AcknowledgeAlert(t.Context(), awaitAlert(t, last, "outgoing/crm", notified).ID); err != nil {
 		t.Errorf("acknowledge without the ODB: %v", err)
 	}
 	for i, n := range nodes[:2] {
 		nodes[i] = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
 	}
-	want = append(want, "resolved cluster/acme")
-	a.await(want...)
+	a.awaitODBRecovery(outage.ID)
 	awaitAlert(t, nodes[0], "outgoing/crm", func(a client.Alert) bool { return a.AcknowledgedBy == "local" })
 	a.down.Store("billing", true)
-	a.await(append(want, "firing outgoing/billing")...)
+	a.await("firing outgoing/erp", "firing outgoing/crm", "firing outgoing/billing")
+	a.awaitODBRecovery(outage.ID)
 }
 
 // A restored cluster knows the incidents and mutes of its backup.
