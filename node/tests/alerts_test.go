@@ -221,6 +221,7 @@ func checkAlertMails(t *testing.T, mails []mailtest.Received, incident string) {
 // The last node of a replicated ODB notifies about the lost quorum and about a partner. Nothing is
 // repeated when the others return.
 func TestAlertsWithoutQuorum(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos) // the quorum must be stable at first and at the end, which needs an idle host
 	a := newAlerting(t)
 	nodes := alertingCluster(t, map[string]string{"odb": "replicated", "cluster": "acme"})
 	whole(t, nodes[2])
