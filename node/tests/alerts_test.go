@@ -238,7 +238,9 @@ func TestAlertsWithoutQuorum(t *testing.T) {
 	odbState(t, last, "down")
 	a.down.Store("crm", true)
 	a.await("firing outgoing/erp", "firing outgoing/crm")
-	outage := awaitAlert(t, last, "cluster/acme", func(a client.Alert) bool { return a.Condition == "odb" && a.Severity == client.HealthCritical && notified(a) })
+	outage := awaitAlert(t, last, "cluster/acme", func(a client.Alert) bool {
+		return a.Condition == "odb" && a.Severity == client.HealthCritical && notified(a)
+	})
 	if _, err := last.API.AcknowledgeAlert(t.Context(), awaitAlert(t, last, "outgoing/crm", notified).ID); err != nil {
 		t.Errorf("acknowledge without the ODB: %v", err)
 	}
