@@ -51,6 +51,9 @@ func openDatabase(t *testing.T, kind string) *sourceDB {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = d.db.Close() })
+	if err := d.db.PingContext(t.Context()); err != nil { // switches a SQLite file to WAL, which concurrent connections cannot do
+		t.Fatal(err)
+	}
 	return d
 }
 

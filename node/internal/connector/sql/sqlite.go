@@ -69,7 +69,7 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 				_ = f.Close()
 			}
 		}
-		conn, err := inner.Connect(ctx)
+		conn, err := connectSQLite(ctx, inner)
 		if err != nil {
 			return nil, err
 		}
@@ -81,6 +81,23 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 		raw.Raw().Limit(sqlite3.LIMIT_ATTACHED, 0)
 		return newSQLiteSession(raw), nil
 	}, d, nil
+}
+
+// connectSQLite retries for ten seconds while the file is locked. Connections that switch
+// a new file to WAL at the same time fail at once, whatever their busy timeout.
+func connectSQLite(ctx context.Context, c driver.Connector) (driver.Conn, error) {
+	deadline := time.Now().Add(10 * time.Second)
+	for {
+		conn, err := c.Connect(ctx)
+		if !errors.Is(err, sqlite3.BUSY) || time.Now().After(deadline) {
+			return conn, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(10 * time.Millisecond):
+		}
+	}
 }
 
 func sqliteDialect() dialect {

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/ncruces/go-sqlite3"
 	"go.uber.org/goleak"
 
 	"signalbox.internal/build/testkit"
@@ -320,4 +321,29 @@ func TestSQLiteFilesArePrivate(t *testing.T) {
 			t.Errorf("%s has mode %v, %v", filepath.Base(file), info.Mode(), err)
 		}
 	}
+}
+
+// Switching a file to WAL fails at once if it is locked, whatever the busy timeout.
+func TestSQLiteConnectWaitsForANewFile(t *testing.T) {
+	t.Parallel()
+	b := boxIn(t, t.TempDir())
+	other, err := sqlite3.Open(filepath.Join(b.dir, "test.sqlite"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = other.Close() }()
+	if err := other.Exec("CREATE TABLE t (c); BEGIN IMMEDIATE"); err != nil {
+		t.Fatal(err)
+	}
+	b.Put(connectortest.Specs{"db": `{"type":"sql","driver":"sqlite","database":"test.sqlite"}`})
+	const query = `{"connection":"db","sql":"select 1 as c"}`
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	if _, e := b.Do(ctx, "sql.one", query); e == nil || e.Code != service.CodeTimeout {
+		t.Fatalf("got %v, want a timeout from waiting for the lock", e)
+	}
+	if err := other.Exec("ROLLBACK"); err != nil {
+		t.Fatal(err)
+	}
+	b.Must("sql.one", query)
 }
