@@ -222,7 +222,7 @@ async function combinations(env) {
     })))
     const inputOf = ({ name }) => ({ name, text: `"'\\ \${x} ż` })
     const plans = all.map((choices) => planOf(choices, 'e2e-api-key', inputOf(choices)))
-    const definitions = [...plans.flatMap((plan) => [...plan.prerequisites, plan.trigger]), { kind: 'monitoring', name: 'main', spec: { messages: { content: 'all' } } }]
+    const definitions = [...plans.flatMap((plan) => [...plan.prerequisites, plan.trigger]), { kind: 'monitoring', name: 'main', spec: { messages: { keep: 'all', content: 'all' } } }]
     await ok(api('deploy', { method: 'POST', body: { packages: plans.map((plan) => plan.code) } }))
     await ok(api('apply', { method: 'POST', body: { documents: definitions.map((one) => ({ name: 'guide.json', text: JSON.stringify(one) })) } }))
     for (const choices of all) await send(env, choices, inputOf(choices))
