@@ -34,8 +34,8 @@ func TestDemoTour(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{Demo: true})
 
 	before := n.Do(http.MethodGet, "/demo/convert?from=USD&to=PLN&amount=10", "")
-	if before.Status < 400 {
-		t.Errorf("a conversion without rates: %d %s", before.Status, before.Body)
+	if before.Status != 200 || !strings.Contains(before.Body, "2025-11-19") {
+		t.Errorf("a conversion with the initial rates: %d %s", before.Status, before.Body)
 	}
 	if a := n.Do(http.MethodPost, "/demo/rates", sample(t, "ecb-rates.xml"), "Content-Type", asXML); a.Status != 200 {
 		t.Fatalf("rates: %d %s", a.Status, a.Body)

@@ -227,12 +227,8 @@ func TestRatesFlow(t *testing.T) {
 	b := newBox(t)
 	const dollars = "/demo/convert?from=USD&to=PLN&amount=10"
 
-	none := b.get(dollars)
-	b.want(none, 409, "rates.none", nil)
-	if !strings.Contains(none.text, "node/internal/ops/demo/samples/ecb-rates.xml") {
-		t.Errorf("the answer %s does not say what to do", none.text)
-	}
-	for range 2 { // the second time replaces the first
+	b.want(b.get(dollars), 200, "", map[string]any{"result": "36.87", "date": "2025-11-19"}) // the sample data
+	for range 2 {                                                                            // the second time replaces the first
 		b.want(b.post("/demo/rates", "ecb-rates.xml"), 200, "", map[string]any{"date": "2025-11-20", "stored": 30.0})
 	}
 	b.want(b.get(dollars), 200, "", map[string]any{
@@ -256,7 +252,7 @@ func TestBadRates(t *testing.T) {
 func TestOrdersFlow(t *testing.T) {
 	t.Parallel()
 	b := newBox(t)
-	b.want(b.post("/demo/orders", "order.xml"), 409, "rates.none", nil)
+	b.want(b.get("/demo/orders/SAMPLE-1"), 200, "", map[string]any{"total": "25.00"})
 	b.want(b.post("/demo/rates", "ecb-rates.xml"), 200, "", nil)
 
 	first := b.post("/demo/orders", "order.xml")
@@ -276,7 +272,7 @@ func TestOrdersFlow(t *testing.T) {
 	shipment["status"] = "booked"
 	b.want(b.get("/demo/orders/PO-1001"), 200, "", map[string]any{"id": "PO-1001", "lines": first.body["lines"], "shipment": shipment})
 	b.want(b.get("/demo/orders/PO-9"), 404, "orders.not_found", nil)
-	for query, want := range map[string]int{"": 2, "?limit=1": 1, "?limit=100": 2} {
+	for query, want := range map[string]int{"": 3, "?limit=1": 1, "?limit=100": 3} {
 		if list, _ := b.get("/demo/orders" + query).body["orders"].([]any); len(list) != want {
 			t.Errorf("the list %q has %d orders, want %d", query, len(list), want)
 		}

@@ -48,6 +48,17 @@ spec:
       orders    INTEGER NOT NULL,
       total_eur TEXT NOT NULL
     )
+  # Sample data, so that every channel can be called first.
+  - |
+    INSERT INTO rate (day, currency, rate)
+    SELECT * FROM (VALUES ('2025-11-19', 'USD', '1.15'), ('2025-11-19', 'GBP', '0.88'), ('2025-11-19', 'PLN', '4.24'))
+    WHERE NOT EXISTS (SELECT 1 FROM rate)
+  - |
+    INSERT OR IGNORE INTO orders (id, ordered_on, buyer, currency, total, total_eur, rate_day, shipment_id, eta, fingerprint, created_at)
+    VALUES ('SAMPLE-1', '2025-11-19', 'Example Ltd', 'EUR', '25.00', '25.00', '2025-11-19', 'sample', '2025-11-24', 'sample', '2025-11-19T12:00:00Z')
+  - |
+    INSERT OR IGNORE INTO order_line (order_id, line, sku, name, quantity, price, total)
+    VALUES ('SAMPLE-1', 1, 'DIM-1', 'Dimmer', '2', '12.50', '25.00')
 ---
 kind: outgoing
 name: demo.partner

@@ -1,5 +1,5 @@
 import { service, t } from "@signalbox/sdk";
-import { readOrder } from "./read";
+import { OrderBody, readOrder } from "./read";
 
 /**
  * Accepts an order even while the partner is unavailable. The subscription demo.orders.queued
@@ -8,6 +8,7 @@ import { readOrder } from "./read";
 export const queue = service({
   name: "orders.queue",
   doc: "Validates an order (UBL 2.1 or JSON) and queues it for orders.create.",
+  input: OrderBody,
   output: t.object({ id: t.string(), href: t.string() }),
 
   handle(ctx, body) {

@@ -1,6 +1,6 @@
 import { date, service, ServiceError, t } from "@signalbox/sdk";
 import { book, statusOf } from "./partner";
-import { readOrder } from "./read";
+import { OrderBody, readOrder } from "./read";
 import { fingerprint, find, insert, linesOf, newest, type Row, view } from "./table";
 
 declare module "@signalbox/sdk" {
@@ -28,6 +28,7 @@ const OrderView = t.object({
 export const create = service({
   name: "orders.create",
   doc: "Accepts an order (UBL 2.1 or JSON), prices it in euros, books its shipment and stores it.",
+  input: OrderBody,
   output: OrderView,
   timeout: "20s",
 
@@ -62,7 +63,7 @@ export const create = service({
 export const get = service({
   name: "orders.get",
   doc: "Returns an order and its shipment status from the partner.",
-  input: t.object({ id: t.string() }),
+  input: t.object({ id: t.string({ doc: "Order number, such as SAMPLE-1" }) }),
   output: OrderView,
 
   handle(ctx, { id }) {
