@@ -39,7 +39,8 @@ func (a *API) messageRoutes() []route {
 			query: []param{
 				{"cid", "string", "filter by correlation ID", false},
 				{"node", "string", "filter by node", false},
-				{"channel", "string", "filter by channel", false},
+				{"channel", "string", "filter by channel; separate several with commas", false},
+				{"job", "string", "filter by job", false},
 				{"transport", "string", "filter by transport, such as http, file, scheduler or admin", false},
 				{"service", "string", "filter by service", false},
 				{"invoked", "string", "only messages that ran this service, directly or through another service", false},
@@ -84,7 +85,7 @@ func (c *call) messageQuery() (q api.MessageQuery, err error) {
 	v := c.URL.Query()
 	q = api.MessageQuery{
 		CID: v.Get("cid"), Node: v.Get("node"), Channel: v.Get("channel"), Transport: v.Get("transport"), Service: v.Get("service"), Outgoing: v.Get("outgoing"),
-		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Invoked: v.Get("invoked"), Cause: v.Get("cause"),
+		Outcome: v["outcome"], Search: v.Get("search"), After: v.Get("after"), Invoked: v.Get("invoked"), Job: v.Get("job"), Cause: v.Get("cause"),
 	}
 	if q.From, err = c.queryTime("from"); err != nil {
 		return q, err

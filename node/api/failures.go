@@ -10,7 +10,7 @@ type FailureGroup struct {
 	Count   int       `json:"count" jsonschema:"number of unresolved messages"`
 	First   time.Time `json:"first"`
 	Last    time.Time `json:"last"`
-	Sample  Message   `json:"sample" jsonschema:"the newest message, which has the group's service, code and source line"`
+	Sample  Message   `json:"sample" jsonschema:"the newest attempt, which has the group's service, code and source line"`
 
 	SourceService string `json:"source_service,omitempty" jsonschema:"the service that contains the source line: the sample's service, or one that it called"`
 	SourceVersion string `json:"source_version,omitempty" jsonschema:"hash of that service's package when the sample failed"`

@@ -38,7 +38,7 @@ type Message struct {
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
 	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`
 	Resolved   bool             `json:"resolved,omitempty" jsonschema:"the message failed and later succeeded or was discarded"`
-	Cause      string           `json:"cause,omitempty" jsonschema:"ID of the failure group of an unresolved message"`
+	Cause      string           `json:"cause,omitempty" jsonschema:"ID of the failure group of an unresolved message, determined by its last attempt"`
 	Resolution *Resolution      `json:"resolution,omitempty"`
 	Attempts   int              `json:"attempts,omitempty" jsonschema:"number of stored attempts, including resends"`
 	History    []MessageAttempt `json:"history,omitempty" jsonschema:"attempts, oldest first, if there are several; a long history omits the oldest"`
@@ -55,7 +55,7 @@ type Phase struct {
 type MessageQuery struct {
 	CID       string    `json:"cid,omitempty"`
 	Node      string    `json:"node,omitempty"`
-	Channel   string    `json:"channel,omitempty"`
+	Channel   string    `json:"channel,omitempty" jsonschema:"a name, or several separated by commas"`
 	Transport string    `json:"transport,omitempty"`
 	Service   string    `json:"service,omitempty"`
 	Outgoing  string    `json:"outgoing,omitempty" jsonschema:"only messages that called this connection"`
@@ -69,6 +69,7 @@ type MessageQuery struct {
 	Unresolved bool `json:"unresolved,omitempty" jsonschema:"only failed messages that have not been resent or discarded"`
 
 	Invoked string `json:"invoked,omitempty" jsonschema:"only messages that ran this service, directly or through another service"`
+	Job     string `json:"job,omitempty" jsonschema:"only the messages of this job's runs"`
 	Cause   string `json:"cause,omitempty" jsonschema:"only the messages of this failure group; implies unresolved"`
 }
 

@@ -27,7 +27,8 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.Service, "service", "", "filter by service")
 	flags.StringVar(&f.Invoked, "invoked", "", "filter by a service that ran, directly or through another service")
 	flags.StringVar(&f.Outgoing, "outgoing", "", "filter by outgoing connection called")
-	flags.StringVar(&f.Channel, "channel", "", "filter by channel")
+	flags.StringVar(&f.Channel, "channel", "", "filter by channel; separate several with commas")
+	flags.StringVar(&f.Job, "job", "", "filter by job")
 	flags.StringVar(&f.Node, "node", "", "filter by node")
 	flags.StringSliceVar(&f.Outcome, "outcome", nil, "filter by outcome: done, failed, refused or slow")
 	flags.BoolVar(&f.failed, "failed", false, "shorthand for --outcome failed")
@@ -37,7 +38,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 	flags.StringVar(&f.since, "since", "", "select only messages newer than this time or duration")
 	flags.StringVar(&f.until, "until", "", "select only messages older than this time or duration")
 	flags.StringVar(&f.Search, "search", "", "filter by text in the error, path or content, or by FIELD=VALUE in the content")
-	for name, kind := range map[string]string{"service": "service", "invoked": "service", "channel": "channel", "outgoing": "outgoing"} {
+	for name, kind := range map[string]string{"service": "service", "invoked": "service", "channel": "channel", "job": "job", "outgoing": "outgoing"} {
 		_ = cmd.RegisterFlagCompletionFunc(name, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return a.DefinitionNames(c, kind), command.NoFiles
 		})

@@ -20,7 +20,7 @@ export const failures = {
   'fix.failedVersion': 'Diese Version ansehen',
   'fix.latest': 'zuletzt:',
   'fix.noInput': 'Die Eingabe dieser Nachricht wurde nicht gespeichert und kann daher nicht getestet werden. Die Monitoring-Definition legt fest, welche Eingaben gespeichert werden.',
-  'fix.none': 'Zu diesem Fehler gibt es keine ungelösten Nachrichten.',
+  'fix.none': 'Zu dieser Ursache gibt es keine ungelösten Nachrichten. Scheitert das erneute Senden mit einem anderen Fehler, wechselt die Nachricht die Gruppe.',
   'fix.open': 'Beheben',
   'fix.replaced': 'Der Fehler trat in Version {hash} auf; inzwischen ist eine andere Version ausgerollt.',
   'fix.resend': { one: '{n} Nachricht erneut senden', other: '{n} Nachrichten erneut senden' },

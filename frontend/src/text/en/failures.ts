@@ -19,7 +19,7 @@ export const failures = {
   'fix.failedVersion': 'View that version',
   'fix.latest': 'latest:',
   'fix.noInput': 'The input of this message was not stored, so it cannot be tried. The monitoring definition controls which inputs are stored.',
-  'fix.none': 'This failure has no unresolved messages.',
+  'fix.none': 'No unresolved messages have this cause. A resend that fails with a different error moves its message to another group.',
   'fix.open': 'Fix',
   'fix.replaced': 'It failed in version {hash}; another version is deployed now.',
   'fix.resend': { one: 'Resend {n} message', other: 'Resend {n} messages' },

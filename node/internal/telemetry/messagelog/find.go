@@ -25,6 +25,9 @@ type question struct {
 	From    int64 `json:"from_id"`    // ids in [From, To)
 	To      int64 `json:"to_id"`
 
+	// Channels replaces a Channel with several names, which a node of an earlier release would not find.
+	Channels []string `json:"channels,omitempty"`
+
 	omitRefusedCalls bool // omit refused messages whose caller received the error
 }
 
@@ -207,12 +210,13 @@ type matcher struct {
 	calls   string // a connection; empty: any or none
 	invoked string // a service; empty: any or none
 	cause   string // a failure group; empty: any or none
+	from    originFilter
 	open    func(sealed, cid, side string) []byte
 }
 
 // newMatcher reads what is searched for.
 func (l *Log) newMatcher(q question) *matcher {
-	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, invoked: q.Invoked, cause: q.Cause, open: l.unseal}
+	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, invoked: q.Invoked, cause: q.Cause, from: originFilter{q.Job, q.Channels}, open: l.unseal}
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
@@ -300,8 +304,21 @@ func (m *matcher) matches(r *record, s *sqlite3.Stmt) bool {
 	return false
 }
 
-// matchesCalls applies the filters on what a message called and why it failed.
+// originFilter selects the messages of a job or of several channels; zero fields do not restrict.
+type originFilter struct {
+	job      string
+	channels []string
+}
+
+func (f originFilter) admits(transport, channel, source string) bool {
+	return (f.job == "" || transport == scheduled && source == f.job) && (len(f.channels) == 0 || channel != "" && slices.Contains(f.channels, channel))
+}
+
+// matchesCalls applies the filters on where a message came from, what it called and why it failed.
 func (m *matcher) matchesCalls(r *record) bool {
+	if !m.from.admits(r.summary.Transport, r.summary.Channel, r.summary.Source) {
+		return false
+	}
 	has := func(kind trace.Kind, name string) bool {
 		return name == "" || slices.ContainsFunc(r.summary.Spans, func(e event) bool { return e.Kind == string(kind) && e.Name == name })
 	}

@@ -97,9 +97,9 @@ func (l *Log) ownGroups(ctx context.Context, q api.FailureGroupQuery) (out api.F
 	}
 	byCause := map[cause]tally{}
 	l.open.each(func(f *failure) {
-		if (q.Service == "" || f.origin.Value().service == q.Service) && (q.Cause == "" || f.cause.String() == q.Cause) {
-			t := byCause[f.cause]
-			byCause[f.cause] = tally{t.count + 1, min(cmp.Or(t.first, f.id), f.id), max(t.last, f.id)}
+		if (q.Service == "" || f.origin.Value().service == q.Service) && (q.Cause == "" || f.last.cause.String() == q.Cause) {
+			t, id := byCause[f.last.cause], f.last.id
+			byCause[f.last.cause] = tally{t.count + 1, min(cmp.Or(t.first, id), id), max(t.last, id)}
 			out.Total++
 		}
 	})

@@ -93,16 +93,25 @@ func TestGroupsSelectTheirMessages(t *testing.T) {
 
 	one.fails = service.Errorf(500, "internal", "still broken")
 	two.resend(t, api.Resend{Query: &orders, Key: "1"})
-	two.expectGroups(t, `2 no stock of "*"`, "2 no order *")
+	broken := two.expectGroups(t, "2 still broken", `2 no stock of "*"`)[0]
+	two.expect(t, orders)
+	two.clock.add(2 * time.Hour) // a query selects only earlier attempts
+	one.fails = service.Errorf(400, "invalid_input", "now rejected")
+	two.resend(t, api.Resend{Query: &api.MessageQuery{Cause: broken.Cause}, Key: "2"})
+	two.expectGroups(t, "2 now rejected", `2 no stock of "*"`)
 
 	one.stop()
 	nodes[0].Mux = http.NewServeMux()
 	restarted := newRig(t, nodes[0], dir, snap)
-	restarted.expectGroups(t, `2 no stock of "*"`, "2 no order *")
+	restarted.expectGroups(t, "2 now rejected", `2 no stock of "*"`)
 	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, "ann"); err != nil || len(got.Items) != 2 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
-	restarted.expectGroups(t, "2 no order *")
+	rejected := restarted.expectGroups(t, "2 now rejected")[0]
+	if got, err := restarted.Discard(t.Context(), api.Discard{IDs: []string{rejected.Sample.ID}}, "ann"); err != nil || len(got.Items) != 1 {
+		t.Fatalf("discard: %+v, %v", got, err)
+	}
+	restarted.expectGroups(t, "1 now rejected")
 	restarted.clock.add(8 * 24 * time.Hour)
 	restarted.expectGroups(t)
 
@@ -123,6 +132,9 @@ func TestGroupsFollowAttemptsAcrossNodes(t *testing.T) {
 	two.record(t, "moved back", failWith("malformed"), fileAttempt(1, false))
 	one.clock.add(2 * time.Hour)
 	two.expectGroups(t, "1 malformed")
+	one.record(t, "resent", failWith("too large"), fileAttempt(1, false), func(e *trace.Exchange) { e.Resent = "moved back" })
+	two.clock.add(maxRecheck)
+	two.expectGroups(t, "1 too large")
 	one.record(t, "fixed", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
 	two.clock.add(maxRecheck)
 	two.expectGroups(t)
@@ -148,7 +160,7 @@ func TestGroupsAndFiltersIncludeNodesOfEarlierReleases(t *testing.T) {
 	nodes[0].Mux = http.NewServeMux()
 	nodes[0].Mux.Handle("POST /messages/history", peer.Take(old.ownHistories))
 	nodes[0].Mux.Handle("POST /messages", peer.Take(func(ctx context.Context, q question) (page, error) {
-		q.Cause, q.Invoked = "", ""
+		q.Cause, q.Invoked, q.Job, q.Channels = "", "", "", nil
 		return old.ownPage(ctx, q)
 	}))
 	old.record(t, "a", failWith("no order 1"))
@@ -159,6 +171,17 @@ func TestGroupsAndFiltersIncludeNodesOfEarlierReleases(t *testing.T) {
 	current.clock.add(time.Hour)
 	current.record(t, "d", nested)
 	current.expect(t, api.MessageQuery{Invoked: "stock"}, "d done done 1", "b failed failed 1")
+
+	old.clock.add(2 * time.Hour)
+	current.clock.add(2 * time.Hour)
+	for i, r := range []*rig{old, current} {
+		for _, name := range []string{"x", "y", "z"} {
+			r.record(t, fmt.Sprint("channel ", name, i), func(e *trace.Exchange) { e.Channel = name })
+			r.record(t, fmt.Sprint("job ", name, i), func(e *trace.Exchange) { e.Transport, e.Channel, e.Source = scheduled, "", name })
+		}
+	}
+	current.expect(t, api.MessageQuery{Job: "y"}, "job y1 done done 1", "job y0 done done 1")
+	current.expect(t, api.MessageQuery{Channel: "x,z,"}, "channel z1 done done 1", "channel x1 done done 1", "channel z0 done done 1", "channel x0 done done 1")
 }
 
 func TestGroupsOfManyMessages(t *testing.T) {

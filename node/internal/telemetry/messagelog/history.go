@@ -45,6 +45,7 @@ type attempt struct {
 	api.MessageAttempt
 	Retrying   bool            `json:"retrying,omitempty"`
 	Letter     string          `json:"letter,omitempty"` // key of the dead letter that it led to
+	Cause      string          `json:"cause,omitempty"`  // empty if it succeeded
 	Matches    bool            `json:"matches,omitempty"`
 	Resolution *api.Resolution `json:"resolution,omitempty"` // by its marks
 }
@@ -67,6 +68,9 @@ func attemptOf(m api.Message) attempt {
 	a := attempt{Letter: m.DeadLetter, Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
 	}}
+	if m.Outcome != outcomes[done] {
+		a.Cause = causeOfMessage(m).String()
+	}
 	if len(a.Error) > longestAttemptError {
 		a.Error = strings.ToValidUTF8(a.Error[:longestAttemptError], "") + "…"
 	}
@@ -76,7 +80,7 @@ func attemptOf(m api.Message) attempt {
 // ownHistories returns this node's attempts, by identity.
 func (l *Log) ownHistories(ctx context.Context, q historyQuery) (map[string]history, error) {
 	l.catchUp(ctx)
-	q.Filter.After, q.Filter.Cause = "", "" // a message has the cause of its row, not of earlier attempts
+	q.Filter.After = ""
 	l.between(&q.Filter)
 	var ids []int64
 	found, alike := map[string]history{}, map[[2]string]int{}

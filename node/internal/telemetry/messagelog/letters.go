@@ -135,6 +135,10 @@ func isListed(m api.Message, h *history, coverage api.Coverage) bool {
 	if isLetterID(m.ID) {
 		return true
 	}
-	superseded := m.State == api.MessageFailed && h.Attempts[h.subject()].Letter != ""
-	return h.row() == m.ID && (!superseded || slices.Contains(coverage.Missing, odbName))
+	return h.row() == m.ID && (!hasLetter(m, h) || slices.Contains(coverage.Missing, odbName))
+}
+
+// hasLetter reports whether an unresolved message has become a dead letter.
+func hasLetter(m api.Message, h *history) bool {
+	return m.State == api.MessageFailed && h.Attempts[h.subject()].Letter != ""
 }

@@ -134,6 +134,10 @@ func (h *history) resolution() (discard *api.Resolution) {
 	return discard
 }
 
+// last returns the newest attempt. It determines the failure group of an unresolved message, so a
+// resend that fails differently moves the message to another group.
+func (h *history) last() attempt { return h.Attempts[len(h.Attempts)-1] }
+
 // describe sets the life cycle fields of a row.
 func (h *history) describe(m *api.Message) {
 	m.Attempts = h.Count
@@ -193,8 +197,12 @@ func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter questi
 	}
 	l.checkRuns(ctx, rows)
 	for i, m := range rows {
-		if m.State == api.MessageFailed {
+		switch {
+		case m.State != api.MessageFailed:
+		case isLetterID(m.ID): // a resend updates the letter itself
 			rows[i].Cause = causeOfMessage(m).String()
+		default:
+			rows[i].Cause = all[m.Identity].last().Cause
 		}
 	}
 	return all
@@ -203,7 +211,8 @@ func (l *Log) describeAll(ctx context.Context, rows []api.Message, filter questi
 // confirms repeats the filters that nodes of earlier releases ignore.
 func (q *question) confirms(m api.Message) bool {
 	ran := func(p api.Phase) bool { return p.Kind == string(trace.Service) && p.Name == q.Invoked }
-	return (q.Cause == "" || m.Cause == q.Cause) && (q.Invoked == "" || m.Service == q.Invoked || slices.ContainsFunc(m.Phases, ran))
+	return originFilter{q.Job, q.Channels}.admits(m.Transport, m.Channel, m.Source) && (q.Cause == "" || m.Cause == q.Cause) &&
+		(q.Invoked == "" || m.Service == q.Invoked || slices.ContainsFunc(m.Phases, ran))
 }
 
 // messages returns a page with one row per message. It reads pages of attempts until the page is
@@ -211,6 +220,9 @@ func (q *question) confirms(m api.Message) bool {
 func (l *Log) messages(ctx context.Context, q question) (api.Messages, error) {
 	if err := checkCause(q.Cause); err != nil {
 		return api.Messages{}, err
+	}
+	if strings.Contains(q.Channel, ",") {
+		q.Channel, q.Channels = "", strings.Split(q.Channel, ",")
 	}
 	q.Unresolved = q.Unresolved || q.Cause != ""
 	if q.Unresolved && len(q.Outcome) == 0 {

@@ -26,13 +26,19 @@ type openIndex struct {
 // failure is the last unsuccessful delivery of a message on this node.
 type failure struct {
 	id      int64
-	cause   cause
+	last    lastAttempt
 	origin  unique.Handle[origin]
 	linked  *link // nil if it is the only attempt, so that its marks alone determine its state
-	resend  bool  // it represents the message only if the original has expired
+	resend  bool  // the original is on another node or has expired
 	pending bool  // not counted: it is linked and unchecked, or its job run has attempts left
 	due     int64 // when its state is next checked, as an id
 	changes int   // detects a change during a check
+}
+
+// lastAttempt is the delivery, or a later resend of it that failed too. It determines the group.
+type lastAttempt struct {
+	id    int64
+	cause cause
 }
 
 type origin struct{ transport, channel, service string }
@@ -63,9 +69,13 @@ func (x *openIndex) observe(r *record, tag string) {
 	}
 	identity := cmp.Or(shared, idOf(r.id, tag))
 	needsAction := (r.outcome == failed || r.outcome == refused && !hasCaller(s.Transport)) && !s.Retrying && s.Letter == ""
+	var last lastAttempt
+	if needsAction || r.outcome != done && s.Resent != "" {
+		last = lastAttempt{r.id, r.cause()}
+	}
 	var next *failure
 	if needsAction {
-		next = &failure{id: r.id, cause: r.cause(), origin: unique.Make(origin{s.Transport, s.Channel, s.Service}), resend: s.Resent != "", pending: shared != ""}
+		next = &failure{id: r.id, origin: unique.Make(origin{s.Transport, s.Channel, s.Service}), resend: s.Resent != "", pending: shared != ""}
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -76,8 +86,11 @@ func (x *openIndex) observe(r *record, tag string) {
 	case f == nil:
 		f, x.byIdentity[identity] = next, next
 	case next != nil && !next.resend && (f.resend || next.id > f.id):
-		next.linked = f.linked
+		next.linked, next.last = f.linked, f.last
 		f, x.byIdentity[identity] = next, next
+	}
+	if last.id > f.last.id {
+		f.last = last
 	}
 	if f.linked == nil && shared != "" {
 		f.linked = &link{r.cid, s.Source}
@@ -240,11 +253,10 @@ func (l *Log) checkAttempts(ctx context.Context, all []check, now int64) {
 			ID: idOf(c.id, l.tag), Identity: c.identity, CID: c.linked.cid, Source: c.linked.source, Transport: o.transport, Channel: o.channel, Outcome: outcomes[failed],
 		}
 	}
-	filter := question{MessageQuery: api.MessageQuery{Unresolved: true, Outcome: []string{outcomes[failed], outcomes[refused]}}}
-	histories := l.describeAll(ctx, rows, filter, &api.Coverage{})
+	histories := l.describeAll(ctx, rows, question{}, &api.Coverage{})
 	for i, m := range rows {
-		if !isListed(m, histories[m.Identity], api.Coverage{}) {
-			m.State = "" // a later attempt or a dead letter represents the message
+		if h := histories[m.Identity]; h.last().ID != idOf(all[i].last.id, l.tag) || hasLetter(m, h) {
+			m.State = "" // an attempt on another node or a dead letter represents the message
 		}
 		l.open.settle(all[i], m.State, now)
 	}
