@@ -3,6 +3,7 @@ package messages
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
@@ -23,7 +24,7 @@ func (a *app) groups(ctx context.Context, c *client.Client, q client.MessageQuer
 		var rows [][]screen.Cell
 		rest := found.Total
 		for _, g := range found.Items {
-			rows, rest = append(rows, screen.Row(g.Cause, g.Count, screen.OrDash(g.Sample.Service), g.First, g.Last, why(g.Sample))), rest-g.Count
+			rows, rest = append(rows, screen.Row(g.Cause, g.Count, screen.OrDash(g.Sample.Service), g.First, g.Last, groupError(g.Sample))), rest-g.Count
 		}
 		if len(rows) == 0 {
 			o.Line("no unresolved messages")
@@ -38,4 +39,9 @@ func (a *app) groups(ctx context.Context, c *client.Client, q client.MessageQuer
 		}
 		lineOfMissing(o, found.Coverage)
 	})
+}
+
+// groupError omits the prefix that every uncaught error has.
+func groupError(sample client.Message) string {
+	return strings.TrimPrefix(why(sample), "the service failed: ")
 }

@@ -132,7 +132,7 @@ func requestsText(r *client.Requests) string {
 	if r == nil {
 		return "unknown"
 	}
-	text := fmt.Sprintf("%.1f/s, %d failed, %d refused, p99 %.1f ms in the last minute", r.Recent.PerSecond, r.Recent.Errors, r.Recent.Refused, r.Recent.P99MS)
+	text := fmt.Sprintf("%.1f/s, %d failed, %d rejected, p99 %.1f ms in the last minute", r.Recent.PerSecond, r.Recent.Errors, r.Recent.Refused, r.Recent.P99MS)
 	if len(r.Coverage.Missing) > 0 {
 		text += fmt.Sprintf(" (%d of %d nodes; no response from %s)", r.Coverage.Nodes, r.Coverage.Of, strings.Join(r.Coverage.Missing, ", "))
 	}
