@@ -1163,7 +1163,7 @@ export interface FailureGroup {
   count: number;
   first: string;
   last: string;
-  /** the newest message, which has the group's service, code and source line */
+  /** the newest attempt, which has the group's service, code and source line */
   sample: Message;
   /** the service that contains the source line: the sample's service, or one that it called */
   source_service?: string;
@@ -1846,7 +1846,7 @@ export interface Message {
   state?: string;
   /** the message failed and later succeeded or was discarded */
   resolved?: boolean;
-  /** ID of the failure group of an unresolved message */
+  /** ID of the failure group of an unresolved message, determined by its last attempt */
   cause?: string;
   resolution?: Resolution;
   /** number of stored attempts, including resends */
@@ -1869,6 +1869,7 @@ export interface Phase {
 export interface MessageQuery {
   cid?: string;
   node?: string;
+  /** a name, or several separated by commas */
   channel?: string;
   transport?: string;
   service?: string;
@@ -1889,6 +1890,8 @@ export interface MessageQuery {
   unresolved?: boolean;
   /** only messages that ran this service, directly or through another service */
   invoked?: string;
+  /** only the messages of this job's runs */
+  job?: string;
   /** only the messages of this failure group; implies unresolved */
   cause?: string;
 }
