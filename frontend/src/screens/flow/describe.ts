@@ -39,12 +39,11 @@ const isNested = (service: Element) => service.incoming.some((edge) => edge.sour
 
 /** Selects the messages that passed through an element. The message log records a publication like a call of a connection. */
 export function messagesOf(element: Element): MessageFilter {
-  const [first, second] = element.outgoing
   if (element.kind === 'channel') return { channel: element.name }
   if (element.kind === 'service') return isNested(element) ? { invoked: element.name } : { service: element.name }
-  if (element.kind === 'job') return { transport: 'scheduler', service: first?.target.name }
+  if (element.kind === 'job') return { job: element.name }
   // A source connection, or a topic to which no service publishes: the messages of its channels.
-  if (first && element.incoming.length === 0) return second ? { transport: first.target.type } : { channel: first.target.name }
+  if (element.outgoing.length > 0 && element.incoming.length === 0) return { channel: element.outgoing.map((edge) => edge.target.name).join(',') }
   return { outgoing: element.name }
 }
 

@@ -73,7 +73,12 @@ it('runs from left to right when a connection is both source and target, and dra
 it('leads from every element and edge to its messages', () => {
   const { elements, edges } = graph([['outgoing/in channel/c service/a service/b topic/t'], ['job/j service/a']])
   expect(Object.fromEntries([...elements].map(([id, one]) => [id, messagesOf(one)]))).toEqual({
-    'source/in': { channel: 'c' }, 'channel/c': { channel: 'c' }, 'service/a': { service: 'a' }, 'service/b': { invoked: 'b' }, 'topic/t': { outgoing: 't' }, 'job/j': { transport: 'scheduler', service: 'a' },
+    'source/in': { channel: 'c' }, 'channel/c': { channel: 'c' }, 'service/a': { service: 'a' }, 'service/b': { invoked: 'b' }, 'topic/t': { outgoing: 't' }, 'job/j': { job: 'j' },
   })
-  expect([...edges.values()].map(messagesOn)).toEqual([{ channel: 'c' }, { channel: 'c' }, { service: 'a', invoked: 'b' }, { invoked: 'b', outgoing: 't' }, { transport: 'scheduler', service: 'a' }])
+  expect([...edges.values()].map(messagesOn)).toEqual([{ channel: 'c' }, { channel: 'c' }, { service: 'a', invoked: 'b' }, { invoked: 'b', outgoing: 't' }, { job: 'j' }])
+})
+
+it('selects the messages of all channels of a source, and of no others', () => {
+  const source = graph([['outgoing/in channel/a'], ['outgoing/in channel/b'], ['outgoing/other channel/c']]).elements.get('source/in')
+  expect(source && messagesOf(source)).toEqual({ channel: 'a,b' })
 })

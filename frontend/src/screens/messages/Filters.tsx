@@ -37,6 +37,7 @@ export function Filters({ cluster, filter, put }: Props) {
           {outcomes.map((one) => <button key={one} type="button" className="chip" aria-pressed={chosen.includes(one)} onClick={() => put(toggled(filter, one))}>{outcomeText(one)}</button>)}
         </span>
         <button type="button" className="chip" aria-pressed={!!filter.unresolved} title={t('messages.unresolved.help')} onClick={() => put({ ...filter, unresolved: filter.unresolved ? undefined : 'true' })}>{t('messages.unresolved')}</button>
+        {filter.job && <button type="button" className="chip" aria-pressed onClick={() => put({ ...filter, job: undefined })}>{t('messages.job', { name: filter.job })} ✕</button>}
         {(['invoked', 'outgoing', 'transport', 'cause'] as const).map((name) => filter[name] && <button key={name} type="button" className="chip" aria-pressed onClick={() => put({ ...filter, [name]: undefined })}>{t(`messages.${name}`)}{name !== 'cause' && `: ${filter[name]}`} ✕</button>)}
         {Object.keys(filter).length > 0 && <Button variant="subtle" size="compact-sm" onClick={() => put({})}>{t('list.reset')}</Button>}
         <Find cluster={cluster} />

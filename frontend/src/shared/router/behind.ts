@@ -3,7 +3,7 @@
 import { href } from './router'
 
 /** What selects messages; the address of their screen has the same words. */
-export const messageFields = ['channel', 'service', 'outgoing', 'outcome', 'unresolved', 'cause', 'invoked', 'node', 'transport', 'search', 'last', 'from', 'to'] as const
+export const messageFields = ['channel', 'job', 'service', 'outgoing', 'outcome', 'unresolved', 'cause', 'invoked', 'node', 'transport', 'search', 'last', 'from', 'to'] as const
 export type MessageField = (typeof messageFields)[number]
 export type MessageFilter = Partial<Record<MessageField, string | undefined>>
 
