@@ -18,7 +18,7 @@ interface Props {
 }
 
 export function Filters({ filter, seen, put }: Props) {
-  const { send, clear, field } = useFilter(names, filter, put)
+  const { send, clear, field, dateField } = useFilter(names, filter, put)
   const known = Object.keys(texts(prefix)).map((key) => key.slice(prefix.length))
   const actions = [...new Set([...known, ...seen, ...(filter.action ? [filter.action] : [])])].map((value) => ({ value, label: actionLabel(value) })).toSorted((a, b) => a.label.localeCompare(b.label))
   const hidden = [filter.actor, filter.subject, filter.from, filter.to].filter(Boolean).length
@@ -33,7 +33,7 @@ export function Filters({ filter, seen, put }: Props) {
         <Popover.Dropdown>
           <form onSubmit={(event) => { event.preventDefault(); send() }}>
             <div className="toolbar">{field('actor', t('audit.actor'), 150)}{field('subject', t('audit.subject'), 150)}</div>
-            <div className="toolbar">{field('from', t('filter.from'), 150, { type: 'date' })}{field('to', t('filter.to'), 150, { type: 'date' })}</div>
+            <div className="toolbar">{dateField('from', t('filter.from'), 150)}{dateField('to', t('filter.to'), 150)}</div>
             <div className="row end"><Button variant="default" onClick={clear}>{t('list.reset')}</Button><Button type="submit">{t('audit.find')}</Button></div>
           </form>
         </Popover.Dropdown>

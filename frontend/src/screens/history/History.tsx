@@ -52,15 +52,15 @@ export default function History({ cluster, route }: { cluster: Cluster; route: R
 
 function FilterForm({ cluster, filter, put }: { cluster: Cluster; filter: HistoryFilter; put: (change: Record<string, string | undefined>) => void }) {
   const kinds = useKinds(cluster.id)
-  const { typed, send, clear, field } = useFilter(names, filter, put)
+  const { typed, send, clear, field, dateField } = useFilter(names, filter, put)
   return (
     <form className="tools bottom" onSubmit={(event) => { event.preventDefault(); send() }}>
       {field('q', t('history.search'), 150, { 'data-search': true })}
       {field('actor', t('audit.actor'), 100)}
       <Select w={118} clearable label={t('column.kind')} data={(kinds.data ?? []).map((kind) => ({ value: kind.name, label: kindName(kind) }))} value={typed.kind ?? null} onChange={(kind) => send(kind ? { kind } : { kind: '', name: '' })} />
       {typed.kind && field('name', t('column.name'), 140)}
-      {field('from', t('filter.from'), 128, { type: 'date' })}
-      {field('to', t('filter.to'), 128, { type: 'date' })}
+      {dateField('from', t('filter.from'), 128)}
+      {dateField('to', t('filter.to'), 128)}
       <Button type="submit" variant="default">{t('audit.find')}</Button>
       {Object.keys(filter).length > 0 && <Button variant="subtle" onClick={clear}>{t('list.reset')}</Button>}
     </form>

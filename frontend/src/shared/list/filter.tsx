@@ -1,6 +1,7 @@
 // The filter of a log: what the address tells of it, and the fields that change it.
 import { TextInput } from '@mantine/core'
 import { useState } from 'react'
+import { TimeInput } from '../ui/TimeInput'
 
 export type Filter<Name extends string> = Partial<Record<Name, string>>
 
@@ -34,12 +35,11 @@ export function useFilter<Name extends string>(names: readonly Name[], filter: F
     put(Object.fromEntries(names.map((name) => [name, next[name]?.trim() || undefined])))
   }
   const send = (change: Filter<Name> = {}) => take({ ...typed, ...change })
-  const field = (name: Name, label: string, w: number, of: { type?: 'date'; 'data-search'?: true } = {}) => (
-    <TextInput {...of} w={w} label={label} value={typed[name] ?? ''} onChange={(event) => {
-      const next = { ...typed, [name]: event.currentTarget.value }
-      if (of.type === 'date') take(next)
-      else setTyped(next)
-    }} />
+  const field = (name: Name, label: string, w: number, of: { 'data-search'?: true } = {}) => (
+    <TextInput {...of} w={w} label={label} value={typed[name] ?? ''} onChange={(event) => setTyped({ ...typed, [name]: event.currentTarget.value })} />
   )
-  return { typed, send, clear: () => take({}), field }
+  const dateField = (name: Name, label: string, w: number) => (
+    <TimeInput dateOnly w={w} label={label} value={typed[name] ?? ''} onChange={(date) => { if (date) take({ ...typed, [name]: date }) }} onCommit={(date) => take({ ...typed, [name]: date })} />
+  )
+  return { typed, send, clear: () => take({}), field, dateField }
 }

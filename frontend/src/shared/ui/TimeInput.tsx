@@ -1,4 +1,4 @@
-// A 24-hour time field. Native time inputs follow the browser's locale and may show AM and PM.
+// ISO date and 24-hour time fields. Native inputs follow the browser's locale and may show AM and PM.
 import { TextInput, type TextInputProps } from '@mantine/core'
 import { useState } from 'react'
 import { t } from '../../text'
@@ -13,8 +13,13 @@ export function parseTime(text: string, withDate: boolean): string {
   return new Date(date).getUTCDate() === Number(date.slice(8)) ? `${date}T${clock}` : ''
 }
 
+/** Returns typed text as YYYY-MM-DD, or '' if it is invalid. */
+export const parseDate = (text: string): string => parseTime(`${text.trim()} 00:00`, true).slice(0, 10)
+
 interface Props extends Omit<TextInputProps, 'value' | 'onChange'> {
   withDate?: boolean
+  /** A date without a time. */
+  dateOnly?: boolean
   /** In the format of parseTime, which is that of the native inputs. */
   value: string
   /** Called on every edit, with '' while the text is invalid. */
@@ -23,13 +28,14 @@ interface Props extends Omit<TextInputProps, 'value' | 'onChange'> {
   onCommit?: (value: string) => void
 }
 
-export function TimeInput({ withDate = false, value, onChange, onCommit, ...rest }: Props) {
+export function TimeInput({ withDate = false, dateOnly = false, value, onChange, onCommit, ...rest }: Props) {
   const [draft, setDraft] = useState<string>()
   const text = draft ?? value.replace('T', ' ')
-  const parsed = parseTime(text, withDate)
+  const parse = (typed: string) => (dateOnly ? parseDate(typed) : parseTime(typed, withDate))
+  const parsed = parse(text)
   const invalid = parsed === '' && text.trim() !== ''
   const [left, setLeft] = useState(false)
-  const format = t(withDate ? 'time.format.dateTime' : 'time.format.time')
+  const format = t(dateOnly ? 'time.format.date' : withDate ? 'time.format.dateTime' : 'time.format.time')
   const commit = () => {
     setLeft(invalid)
     if (invalid) return
@@ -38,7 +44,7 @@ export function TimeInput({ withDate = false, value, onChange, onCommit, ...rest
   }
   const edit = (next: string) => {
     setDraft(next)
-    onChange?.(parseTime(next, withDate))
+    onChange?.(parse(next))
   }
   return (
     <TextInput

@@ -136,6 +136,7 @@ export const common = {
   'time.days': '{n} T',
   'time.for': 'seit {span}',
   'time.format': 'Format: {format}',
+  'time.format.date': 'JJJJ-MM-TT',
   'time.format.dateTime': 'JJJJ-MM-TT HH:MM',
   'time.format.time': 'HH:MM',
   'time.hours': '{n} Std',

@@ -135,6 +135,7 @@ export const common = {
   'time.days': '{n} d',
   'time.for': 'for {span}',
   'time.format': 'Use {format}',
+  'time.format.date': 'YYYY-MM-DD',
   'time.format.dateTime': 'YYYY-MM-DD HH:MM',
   'time.format.time': 'HH:MM',
   'time.hours': '{n} h',
