@@ -13,8 +13,8 @@ import start from './start.mjs'
 
 /** Fixed, so that an area always finds the same state. What fills or stops a cluster comes last. */
 const lanes = [
-  ['screens', 'navigation', 'monitoring', 'failures', 'charts', 'services', 'npm', 'files', 'queues', 'security', 'clusters', 'full'],
-  ['definitions', 'objects', 'guide', 'flow', 'incident', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'nodeui', 'nodes', 'away'],
+  ['screens', 'navigation', 'monitoring', 'incident', 'charts', 'services', 'npm', 'files', 'queues', 'security', 'clusters', 'full'],
+  ['definitions', 'objects', 'guide', 'flow', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'nodeui', 'nodes', 'away'],
 ]
 
 /** Areas that check that no edit is lost. build/tiers recognises the marker (testkit.NoRerunMarker). */
