@@ -30,6 +30,7 @@ export default async function objects(kit) {
   }
   await tools.deploy('throw new Error("unknown article")')
   await endpoint(tools)
+  await demoCommands(tools)
   await files(tools)
   await forms(tools)
   await connection(tools)
@@ -60,6 +61,22 @@ async function endpoint({ page, step, look, at, button, row, create, until }) {
     await row(/o\.orders Healthy o\.order o\.key .* ago/).waitFor()
     await row(/demo\.rates\.convert.*Public/).waitFor()
     await look('channel-list')
+  })
+}
+
+/** The rates are posted last, because no command may depend on another. */
+async function demoCommands({ page, step, at, api }) {
+  await step('the curl command of every demo channel succeeds', async () => {
+    const channels = (await api('definitions/channel')).body.items.filter(({ name, spec }) => name.startsWith('demo.') && spec.path)
+    assert.equal(channels.length, 8)
+    const order = ({ name }) => Number(name === 'demo.rates.store')
+    for (const { name, spec } of channels.sort((a, b) => order(a) - order(b))) {
+      await at(`/d/channel/${name}`)
+      await page.getByText(spec.description).waitFor()
+      const command = await page.getByLabel('curl command').textContent()
+      const stdout = execFileSync('sh', ['-c', `${command} -w ' %{http_code}'`], { env: { ...process.env, PASSWORD: 'demo-password-1' }, encoding: 'utf8', stdio: 'pipe' })
+      assert.match(stdout, / 20\d$/, `${command}\n${stdout}`)
+    }
   })
 }
 

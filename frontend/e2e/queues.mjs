@@ -32,6 +32,9 @@ export default async function queues({ page, step, look, at, api, row }) {
     await succeeds('topics/e2e.orders/publish', { method: 'POST', body: { body: {} } })
     await page.getByText(/the outgoing connection e2e-erp is down/).waitFor()
     await look('queues')
+    await at('/d/channel')
+    await row(/e2e-billing Paused/).waitFor()
+    await at('/queues')
   })
   await step('purging empties the backlog', async () => {
     await subscription().getByRole('button', { name: 'Purge' }).click()

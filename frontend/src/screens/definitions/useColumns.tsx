@@ -1,13 +1,14 @@
 // The columns of a list. Channels and connections show their operational state by default.
 import { useQuery } from '@tanstack/react-query'
-import { useMemo } from 'react'
-import { severityOf } from '../../api/findings'
+import { use, useMemo } from 'react'
 import { getAt } from '../../api/pointer'
 import { admin, useLastMinute } from '../../api/queries'
 import type { Cluster, Definition, Kind, LastMessages } from '../../api/types'
 import { type FindingsOf, useObjectFindings } from '../../shared/activity/findings'
+import { PausedMark, usePaused } from '../../shared/activity/paused'
 import type { Field } from '../../shared/form/model'
-import { ObjectHealth } from '../../shared/health/HealthMark'
+import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
+import { FindingsComplete } from '../../shared/health/HealthScope'
 import type { ShownColumn } from '../../shared/list/DataTable'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -24,6 +25,8 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
   const scope = countedKind(kind.name)
   const figures = useLastMinute(cluster.id, scope).data
   const findings = useObjectFindings(cluster, kind.name)
+  const complete = use(FindingsComplete)
+  const paused = usePaused(cluster, kind.name)
   const last = useQuery({
     queryKey: ['c', cluster.id, 'last-messages'], enabled: scope === 'channel', refetchInterval: 10_000, retry: false,
     queryFn: ({ signal }) => admin<LastMessages>(cluster.id, 'channels/last-messages', { signal }),
@@ -38,22 +41,27 @@ export function useColumns(cluster: Cluster, kind: Kind, fields: Field[]): Colum
       ? [{ ...text('.source', t('objects.column.source'), sourceOf, 180), standard: innerWidth >= wideWindow }, ...promoted('service', { title: t('objects.column.service'), least: 110 }), securityColumn(), ...traffic, lastColumn(last)]
       : [...promoted('type', { width: 90 }), text('.target', t('objects.column.target'), targetOf, 240), ...traffic]
     const optional = rest.filter((one) => !own.some(({ id }) => id === one.id)).map((one) => ({ ...one, standard: false }))
-    return [{ ...name, least: 180 }, healthColumn(findings), ...own, ...optional]
-  }, [cluster, scope, fields, figures, findings, last])
+    return [{ ...name, least: 180 }, healthColumn(findings, complete, paused), ...own, ...optional]
+  }, [cluster, scope, fields, figures, findings, complete, paused, last])
 }
 
 function text(id: string, title: string, of: (spec: unknown) => string, least: number): Column {
   return { id, title, least, standard: true, value: (row) => of(row.spec) }
 }
 
-function healthColumn(findings: FindingsOf): Column {
+function healthColumn(findings: FindingsOf, complete: boolean, paused: ReadonlyMap<string, string>): Column {
   const disabled = (row: Definition) => getAt(row.spec, ['enabled']) === false
-  const labels = { critical: t('health.state.critical'), warning: t('health.state.warning'), ok: t('health.state.ok') }
-  return {
-    id: '.state', title: t('objects.column.health'), standard: true, width: 96, options: [...Object.values(labels), t('objects.disabled')],
-    value: (row) => (disabled(row) ? t('objects.disabled') : labels[severityOf(findings(row.name, row.spec))]),
-    show: (row) => (disabled(row) ? <span className="quiet">{t('objects.disabled')}</span> : <ObjectHealth findings={findings(row.name, row.spec)} />),
+  const value = (row: Definition) => {
+    if (disabled(row)) return t('objects.disabled')
+    return paused.has(row.name) ? t('objects.paused') : healthText(findings(row.name, row.spec), complete)
   }
+  const show = (row: Definition) => {
+    if (disabled(row)) return <span className="quiet">{t('objects.disabled')}</span>
+    const reason = paused.get(row.name)
+    return reason === undefined ? <ObjectHealth findings={findings(row.name, row.spec)} /> : <PausedMark reason={reason} findings={findings(row.name, row.spec)} />
+  }
+  const options = [t('health.state.critical'), t('health.state.warning'), ...(paused.size > 0 ? [t('objects.paused')] : []), healthText([], complete), t('objects.disabled')]
+  return { id: '.state', title: t('objects.column.health'), standard: true, width: 96, options, value, show }
 }
 
 function securityColumn(): Column {

@@ -1,9 +1,9 @@
 // All jobs, and the last runs of all, as lists to search and to filter.
-import { useMemo } from 'react'
-import { severityOf } from '../../api/findings'
+import { use, useMemo } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, Finding, Job, Run } from '../../api/types'
-import { ObjectHealth } from '../../shared/health/HealthMark'
+import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
+import { FindingsComplete } from '../../shared/health/HealthScope'
 import { useFindingsOf } from '../../shared/health/useHealth'
 import { moment } from '../../shared/jobs/when'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
@@ -15,9 +15,9 @@ import { t, took } from '../../text'
 import { useRuns } from './queries'
 import { JobMark, jobText, originText, RunMark, runText } from './words'
 
-const jobColumns = (cluster: Cluster, findings: ReadonlyMap<string, Finding[]>): ShownColumn<Job>[] => [
+const jobColumns = (cluster: Cluster, findings: ReadonlyMap<string, Finding[]>, complete: boolean): ShownColumn<Job>[] => [
   { id: 'name', title: t('column.name'), standard: true, least: 150, value: (row) => row.job },
-  { id: 'health', title: t('jobs.health'), standard: true, width: 110, value: (row) => t(`health.state.${severityOf(findings.get(row.job) ?? [])}`), show: (row) => <ObjectHealth findings={findings.get(row.job)} /> },
+  { id: 'health', title: t('jobs.health'), standard: true, width: 110, value: (row) => healthText(findings.get(row.job), complete), show: (row) => <ObjectHealth findings={findings.get(row.job)} /> },
   { id: 'state', title: t('column.state'), standard: true, width: 94, value: (row) => jobText(row.state), options: ['waiting', 'running', 'paused', 'disabled', 'over'].map(jobText), show: (row) => <JobMark job={row} /> },
   { id: 'next', title: t('jobs.nextCall'), standard: true, width: 88, value: (row) => row.next, show: (row) => (row.next ? <In at={row.next} /> : '–') },
   { id: 'last', title: t('jobs.last'), standard: true, width: 150, value: (row) => row.last?.planned, show: (row) => (row.last ? <span title={row.last.reason}><RunMark state={row.last.state} /> <span className="quiet"><Ago at={row.last.planned} /></span></span> : '–') },
@@ -31,7 +31,8 @@ const jobColumns = (cluster: Cluster, findings: ReadonlyMap<string, Finding[]>):
 
 export function JobList({ cluster, jobs }: { cluster: Cluster; jobs: readonly Job[] }) {
   const findings = useFindingsOf(cluster, 'job')
-  const columns = useMemo(() => jobColumns(cluster, findings), [cluster, findings])
+  const complete = use(FindingsComplete)
+  const columns = useMemo(() => jobColumns(cluster, findings, complete), [cluster, findings, complete])
   return (
     <div className="filling">
       <DataTable

@@ -89,5 +89,5 @@ function columnsOf({ cluster, topology: { nodes }, revision, ask }: Props, findi
   ]
   if (!nodes.some((node) => actsOf(cluster, node).length > 0)) return columns
   const action: ShownColumn<Node> = { id: '.act', title: t('node.act'), standard: true, width: 100, value: () => undefined, show: (row) => <Acts cluster={cluster} node={row} ask={ask} /> }
-  return [...columns.slice(0, 5), action, ...columns.slice(5)]
+  return [...columns.slice(0, 6), action, ...columns.slice(6)]
 }

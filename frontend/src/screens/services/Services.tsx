@@ -1,13 +1,14 @@
 // The services with what runs and how it does, live, over all nodes.
 import { Button } from '@mantine/core'
-import { useMemo, useState } from 'react'
+import { use, useMemo, useState } from 'react'
 import { failedOf } from '../../api/failed'
 import { handOver, useDropped } from '../../api/files'
 import { useServices, useStats } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Figures, Finding, Service } from '../../api/types'
 import { conditionLabel } from '../../shared/health/describe'
-import { HealthMark, ObjectHealth } from '../../shared/health/HealthMark'
+import { HealthMark, healthText, ObjectHealth } from '../../shared/health/HealthMark'
+import { FindingsComplete } from '../../shared/health/HealthScope'
 import { useFindingsOf, useHealth } from '../../shared/health/useHealth'
 import { DataTable, type ShownColumn } from '../../shared/list/DataTable'
 import { listDrafts } from '../../shared/packages/drafts'
@@ -31,13 +32,14 @@ export default function Services({ cluster }: { cluster: Cluster }) {
   const channels = useChannelsByService(cluster.id)
   const findings = useFindingsOf(cluster, 'service')
   const known = useHealth(cluster) !== undefined
+  const complete = use(FindingsComplete)
   const writes = may(cluster, 'developer')
   const rows = useMemo<Row[]>(() => {
     const live = new Map(stats.data?.services?.map((one) => [one.service, one]))
     return (services.data ?? []).map((one) => ({ ...one, live: live.get(one.name) ?? one.figures, channels: channels.get(one.name) ?? [], findings: known ? findings.get(one.name) ?? [] : undefined }))
   }, [services.data, stats.data, channels, findings, known])
   const packages = [...new Set(rows.map((row) => row.package))].filter(Boolean).sort().join('\n')
-  const columns = useMemo(() => columnsOfServices(cluster, packages === '' ? [] : packages.split('\n')), [cluster, packages])
+  const columns = useMemo(() => columnsOfServices(cluster, packages === '' ? [] : packages.split('\n'), complete), [cluster, packages, complete])
   useDropped('package', (opened) => {
     if (!writes) return
     go(href(['c', cluster.id, 'package']))
@@ -79,13 +81,13 @@ function Drafts({ cluster }: { cluster: Cluster }) {
   )
 }
 
-function columnsOfServices(cluster: Cluster, packages: string[]): ShownColumn<Row>[] {
+function columnsOfServices(cluster: Cluster, packages: string[], complete: boolean): ShownColumn<Row>[] {
   const figure = (key: string, title: string, value: (row: Row) => number | undefined, digits = 0, standard = true): ShownColumn<Row> => ({
     id: key, title, standard, align: 'right', width: 76, value, show: (row) => { const n = value(row); return n === undefined ? '' : number(n, digits) },
   })
   return [
     { id: 'name', title: t('column.name'), standard: true, value: (row) => row.name, least: 170 },
-    { id: 'state', title: t('service.health'), standard: true, width: 136, value: stateOf, show: (row) => <Health row={row} /> },
+    { id: 'state', title: t('service.health'), standard: true, width: 136, value: (row) => stateOf(row, complete), show: (row) => <Health row={row} /> },
     figure('rate', t('figure.rate'), (row) => row.live?.recent.per_second, 1),
     figure('refused', t('figure.refused'), (row) => row.live?.recent.refused, 0, false),
     { ...figure('errors', t('figure.failed'), failed), show: (row) => { const n = failed(row); return n === undefined ? '' : <FailedCount cluster={cluster} n={n} of={{ service: row.name }} /> } },
@@ -109,7 +111,7 @@ function Health({ row }: { row: Row }) {
   return row.findings && <ObjectHealth findings={row.findings} />
 }
 
-function stateOf(row: Row): string {
+function stateOf(row: Row, complete: boolean): string {
   if (!row.enabled || !row.running) return t(row.enabled ? 'service.broken' : 'service.disabled')
-  return row.findings?.[0] ? conditionLabel(row.findings[0].condition) : t('health.state.ok')
+  return row.findings?.[0] ? conditionLabel(row.findings[0].condition) : healthText([], complete)
 }

@@ -16,6 +16,7 @@ import { href } from '../router/router'
 import { Panel } from '../ui/Panel'
 import './activity.css'
 import { useObjectFindings } from './findings'
+import { PausedMark, usePaused } from './paused'
 
 interface Props {
   cluster: Cluster
@@ -31,13 +32,15 @@ export function Activity({ cluster, kind, name, children }: Props) {
   const known = useHealth(cluster) !== undefined
   const spec = useDefinition(cluster.id, kind, name).data?.spec as { enabled?: boolean; service?: string } | undefined
   const findings = useObjectFindings(cluster, kind)(name, spec)
+  const paused = usePaused(cluster, kind).get(name)
+  const health = paused === undefined ? <ObjectHealth findings={findings} /> : <PausedMark reason={paused} findings={findings} />
   const scope = kind === 'job' ? 'service' : kind
   const subject = kind === 'job' ? spec?.service : name
   return (
     <div className="activity">
       <div className="toolbar">
         <div className="activity-state" role="status">
-          {spec?.enabled === false ? <span className="badge">{t('objects.disabled')}</span> : known && <ObjectHealth findings={findings} />}
+          {spec?.enabled === false ? <span className="badge">{t('objects.disabled')}</span> : known && health}
           {kind === 'outgoing' && <ConnectionState cluster={cluster} name={name} />}
         </div>
         <Button className="push" variant="default" component="a" href={href(['c', cluster.id, 'flow'], { focus: `${kind}/${name}` })} leftSection={<Workflow size={14} aria-hidden />}>{t('objects.flow')}</Button>
@@ -49,7 +52,8 @@ export function Activity({ cluster, kind, name, children }: Props) {
         <>
           {kind === 'job' && <p className="quiet small">{t('objects.jobTraffic', { service: subject })}</p>}
           <TrafficCharts cluster={cluster} scope={scope} name={subject} range={range} onRange={onRange} height={140} />
-          <RecentMessages cluster={cluster} filter={{ [scope]: subject, ...(kind === 'job' && { transport: 'scheduler' }) }} />
+          {/* A cluster of an earlier release ignores the filter job. */}
+          <RecentMessages cluster={cluster} filter={{ [scope]: subject, ...(kind === 'job' && { job: name, transport: 'scheduler' }) }} />
         </>
       )}
     </div>

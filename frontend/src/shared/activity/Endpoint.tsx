@@ -54,13 +54,14 @@ function Curl({ cluster, channel, base }: { cluster: Cluster; channel: ChannelSp
   })
   if (service.isPending || credentials.some((one) => one.isPending)) return <Loading />
   const security = (credentials.find((one) => one.data && one.data.enabled !== false) ?? credentials[0])?.data
-  const { command, variables } = curlOf(base, channel, service.data?.input, security)
+  const { command, variables, incomplete } = curlOf(base, channel, service.data?.input, security)
   return (
     <>
       <div className="command">
         <pre tabIndex={0} aria-label={t('objects.curl')}>{command}</pre>
         <Button variant="default" onClick={() => void copyText(command)}>{t('objects.copyCurl')}</Button>
       </div>
+      {incomplete && <p className="quiet small">{t('objects.incomplete')}</p>}
       {variables.length > 0 && <p className="quiet small">{t('objects.placeholders', { names: variables.join(', ') })}</p>}
     </>
   )

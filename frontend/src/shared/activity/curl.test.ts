@@ -18,10 +18,19 @@ it.each<[ChannelSpec, unknown, string]>([
     { method: 'POST', body: 'xml' }, object({ 'g:a': object({ '@id': { const: '"' }, '#text': { const: 'x' } }) }),
     'curl -X POST http://h/o -H \'Content-Type: application/xml\' --data-raw \'<g:a id="&quot;" xmlns:g="urn:example:g">x</g:a>\'',
   ],
+  [
+    { method: 'POST', body: 'xml', xml: { namespaces: { g: 'urn:g', _: 'urn:d' } } }, object({ 'g:a': object({ 'g:b': { const: 'x' } }) }),
+    'curl -X POST http://h/o -H \'Content-Type: application/xml\' --data-raw \'<g:a xmlns:g="urn:g" xmlns="urn:d"><g:b>x</g:b></g:a>\'',
+  ],
   [{ method: 'PUT', body: 'csv' }, { type: 'array', items: object({ a: { const: 'x,y' } }) }, 'curl -X PUT http://h/o -H \'Content-Type: text/csv\' --data-raw \'a\n"x,y"\''],
   [{ method: 'POST', body: 'blob' }, undefined, 'curl -X POST http://h/o -H \'Content-Type: application/octet-stream\' --data-binary "@$FILE"'],
   [{ method: 'POST', multipart: true }, object({ a: { const: '@x' }, b: object({ $blob: {} }) }), 'curl -X POST http://h/o --form-string a=@x -F "b=@$FILE"'],
 ])('builds the request for %j', (channel, input, want) => expect(curl(channel, input)).toBe(want))
+
+it('marks a body as incomplete if the service has no input schema', () => {
+  const incomplete = (channel: ChannelSpec, input?: unknown) => curlOf('http://h', channel, input).incomplete
+  expect([incomplete({ method: 'POST' }), incomplete({ method: 'POST' }, order), incomplete({}), incomplete({ method: 'POST', body: 'blob' })]).toEqual([true, false, false, false])
+})
 
 it('quotes the text before a credential', () => {
   expect(curl({}, undefined, { type: 'apikey' })).toBe('curl http://h/o -H "X-API-Key: $API_KEY"')

@@ -17,6 +17,7 @@ export interface ChannelSpec {
   params?: string
   multipart?: boolean
   upgrade?: string
+  xml?: { namespaces?: Record<string, string> }
 }
 
 export interface SecuritySpec {
@@ -40,8 +41,16 @@ const text = (value: unknown): string => (typeof value === 'object' ? writeJSON(
 const pairsOf = (value: unknown): [string, unknown][] => Object.entries(isObject(value) ? value : {}).flatMap(([name, one]) => [one].flat().map((item): [string, unknown] => [name, item]))
 const encoded = (value: unknown): string => pairsOf(value).map(([name, one]) => `${encodeURIComponent(name)}=${encodeURIComponent(text(one))}`).join('&')
 
-/** `input` is the JSON Schema of the service's input. `variables` stand for credentials and files. */
-export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec): { command: string; variables: string[] } {
+interface Curl {
+  command: string
+  /** Shell variables that stand for credentials and files. */
+  variables: string[]
+  /** The body is a placeholder, because the service does not describe its input. */
+  incomplete: boolean
+}
+
+/** `input` is the JSON Schema of the service's input. */
+export function curlOf(base: string, channel: ChannelSpec, input: unknown, security?: SecuritySpec): Curl {
   const { method: declared = 'GET', body = 'auto' } = channel
   const example = exampleOf(input)
   const merges = channel.params !== 'separate' && ['auto', 'json', 'xml', 'form', 'none'].includes(body) && isObject(example)
@@ -51,7 +60,11 @@ export function curlOf(base: string, channel: ChannelSpec, input: unknown, secur
   const query = bodiless && merges ? encoded(rest) : ''
   const first = ['curl', ...(method === 'GET' && bodiless ? [] : ['-X', method]), base + path + (query && '?' + query)]
   const options = [...credentials(security), ...(bodiless ? [] : content(channel, rest))]
-  return { command: [first.map(quote).join(' '), ...options.map(line)].join(' \\\n  '), variables: [...new Set(options.flatMap(([, , variable]) => variable ?? []))] }
+  return {
+    command: [first.map(quote).join(' '), ...options.map(line)].join(' \\\n  '),
+    variables: [...new Set(options.flatMap(([, , variable]) => variable ?? []))],
+    incomplete: example === undefined && options.some(([flag]) => flag === '--data-raw'),
+  }
 }
 
 /** Fills the path parameters. `rest` is the part of the input that they do not provide. */
@@ -81,7 +94,7 @@ const fileTypes: Readonly<Record<string, string>> = {
   soap: 'text/xml', xlsx: 'application/vnd.openxmlformats-officedocument.spreadsheetml.sheet', binary: 'application/octet-stream', blob: 'application/octet-stream',
 }
 
-function content({ body = 'auto', multipart }: ChannelSpec, value: unknown): Option[] {
+function content({ body = 'auto', multipart, xml }: ChannelSpec, value: unknown): Option[] {
   const raw = (type: string, data: string): Option[] => [['-H', `Content-Type: ${type}`], ['--data-raw', data]]
   const fileType = fileTypes[body]
   if (fileType) return [['-H', `Content-Type: ${fileType}`], ['--data-binary', '@', 'FILE']]
@@ -91,7 +104,7 @@ function content({ body = 'auto', multipart }: ChannelSpec, value: unknown): Opt
   const rows: unknown[] = [value ?? {}].flat()
   switch (body) {
     case 'form': return raw('application/x-www-form-urlencoded', encoded(value))
-    case 'xml': return raw('application/xml', xmlOf(pairsOf(value).length === 1 ? value : { request: value }))
+    case 'xml': return raw('application/xml', xmlOf(withNamespaces(pairsOf(value).length === 1 ? value : { request: value }, xml?.namespaces)))
     case 'csv': return raw('text/csv', csvOf(rows))
     case 'jsonl': return raw('application/x-ndjson', rows.map((row) => writeJSON(row)).join('\n'))
     case 'text': case 'lines': return raw('text/plain', rows.map((row) => (isObject(row) ? 'text' : text(row))).join('\n'))
@@ -101,20 +114,26 @@ function content({ body = 'auto', multipart }: ChannelSpec, value: unknown): Opt
 
 const escapedXML = (value: unknown): string => text(value ?? '').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('"', '&quot;')
 
-/** The inverse of a channel's XML decoding: `@name` is an attribute and `#text` the text. */
-function xmlOf(value: unknown): string {
-  if (!isObject(value)) return escapedXML(value)
-  return pairsOf(value).filter(([name]) => !name.startsWith('@')).map(([name, one]) => (name === '#text' ? escapedXML(one) : elementOf(name, one))).join('')
+/** Declares the namespaces of a channel on the root element. The prefix _ is the default namespace. */
+function withNamespaces(document: unknown, namespaces: Record<string, string> = {}): unknown {
+  const declared = Object.fromEntries(Object.entries(namespaces).map(([prefix, name]) => [prefix === '_' ? '@xmlns' : `@xmlns:${prefix}`, name]))
+  return Object.fromEntries(pairsOf(document).map(([name, root]) => [name, { ...declared, ...(isObject(root) ? root : { '#text': root }) }]))
 }
 
-/** A schema has no namespace names, so a prefix gets a placeholder. */
-function elementOf(name: string, value: unknown): string {
+/** The inverse of a channel's XML decoding: `@name` is an attribute and `#text` the text. */
+function xmlOf(value: unknown, inScope: readonly string[] = []): string {
+  if (!isObject(value)) return escapedXML(value)
+  return pairsOf(value).filter(([name]) => !name.startsWith('@')).map(([name, one]) => (name === '#text' ? escapedXML(one) : elementOf(name, one, inScope))).join('')
+}
+
+/** A prefix that is not declared gets a placeholder. `inScope` has the attribute names of the ancestors. */
+function elementOf(name: string, value: unknown, inScope: readonly string[]): string {
   const attributes = new Map(pairsOf(value).filter(([key]) => key.startsWith('@')).map(([key, one]) => [key.slice(1), one]))
   for (const used of [name, ...attributes.keys()]) {
     const prefix = /^(?!xml(?:ns)?:)([^:]+):/.exec(used)?.[1]
-    if (prefix !== undefined && !attributes.has(`xmlns:${prefix}`)) attributes.set(`xmlns:${prefix}`, `urn:example:${prefix}`)
+    if (prefix !== undefined && ![...inScope, ...attributes.keys()].includes(`xmlns:${prefix}`)) attributes.set(`xmlns:${prefix}`, `urn:example:${prefix}`)
   }
-  return `<${name}${[...attributes].map(([key, one]) => ` ${key}="${escapedXML(one)}"`).join('')}>${xmlOf(value)}</${name}>`
+  return `<${name}${[...attributes].map(([key, one]) => ` ${key}="${escapedXML(one)}"`).join('')}>${xmlOf(value, [...inScope, ...attributes.keys()])}</${name}>`
 }
 
 function csvOf(rows: readonly unknown[]): string {

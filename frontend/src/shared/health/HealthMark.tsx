@@ -31,6 +31,11 @@ export function ObjectHealth({ findings }: { findings: readonly Finding[] | unde
   return <HealthMark state={severityOf(findings)} label={conditionLabel(first.condition)} title={findings.map(titleOf).join('\n')} />
 }
 
+/** The sort and export value of a cell that shows ObjectHealth. `complete` is the value of FindingsComplete. */
+export function healthText(findings: readonly Finding[] | undefined, complete: boolean): string {
+  return findings?.length || complete ? t(`health.state.${severityOf(findings ?? [])}`) : t('health.unknown')
+}
+
 /** The health of a cluster. Until it has responded to a signed-in user, only its reachability is known. */
 export function ClusterHealthMark({ cluster, status }: { cluster: Cluster; status: Status | undefined }) {
   if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateMark state={cluster.state} />
