@@ -70,7 +70,7 @@ export function Drop({ clusters, cluster, byWindow, given, onTaken }: Props) {
       {asked && (
         <Dialog onClose={() => setAsked(undefined)} title={t('drop.choose')}>
           <p className="quiet">{asked.kind === 'package' ? t('drop.package', { name: asked.opened.root || (asked.opened.files[0]?.name ?? '') }) : t('drop.definitions', { n: asked.opened.files.length })}</p>
-          <div style={{ display: 'grid', gap: 4 }}>
+          <div style={{ display: 'grid', gap: 'var(--sb-1)' }}>
             {targets.map((one, i) => (
               <button key={one.id} type="button" className="card row drop-target" data-autofocus={i === 0 || undefined} onClick={() => send(one, asked)}>
                 <span className="dot" style={{ background: one.colour || 'var(--sb-accent)' }} /><span className="grow cut" style={{ textAlign: 'left' }}>{one.name}</span>

@@ -109,7 +109,7 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
   const fault = (pointer: string) => faultAt(act.error, pointer)
   return (
     <Dialog onClose={onClose} title={account ? t('account.editOne', { name: account.name }) : t('account.new')}>
-      <form style={{ display: 'grid', gap: 12 }} onSubmit={(event) => { event.preventDefault(); act.mutate('save') }}>
+      <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate('save') }}>
         {!account && <TextInput data-autofocus required label={t('column.account')} autoComplete="off" value={value.name} error={fault('/name')} onChange={(event) => setValue({ ...value, name: event.currentTarget.value })} />}
         <Select label={t('account.role')} description={t(`role.${value.role}`)} data={[...roles]} allowDeselect={false} value={value.role} error={fault('/role')} onChange={(role) => setValue({ ...value, role: (role ?? 'viewer') as Role })} />
         <PasswordInput label={t('signIn.password')} description={account ? t('account.password.keep') : t('account.password.empty')} autoComplete="new-password" value={value.password} error={fault('/password')} onChange={(event) => setValue({ ...value, password: event.currentTarget.value })} />

@@ -76,13 +76,13 @@ export function NewToken({ cluster, onClose }: { cluster: Cluster; onClose: () =
       <Dialog onClose={onClose} closeOnClickOutside={false} closeOnEscape={false} size="lg" title={t('tokens.made', { name: made.account })}>
         <div className="box warn" role="alert">{t('tokens.once')}</div>
         <pre className="yaml" tabIndex={0} aria-label={t('tokens.title')} style={{ whiteSpace: 'pre-wrap', overflowWrap: 'anywhere' }}>{made.token}</pre>
-        <div className="row end" style={{ marginTop: 12 }}><Button onClick={() => void copyText(made.token)}>{t('action.copy')}</Button><Button variant="default" onClick={onClose}>{t('tokens.kept')}</Button></div>
+        <div className="row end" style={{ marginTop: 'var(--sb-3)' }}><Button onClick={() => void copyText(made.token)}>{t('action.copy')}</Button><Button variant="default" onClick={onClose}>{t('tokens.kept')}</Button></div>
       </Dialog>
     )
   }
   return (
     <Dialog onClose={onClose} title={t('tokens.new')}>
-      <form style={{ display: 'grid', gap: 12 }} onSubmit={(event) => { event.preventDefault(); act.mutate() }}>
+      <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate() }}>
         <Select label={t('column.account')} searchable data={(accounts.data ?? []).map((one) => one.name)} value={value.account || null} error={fault('/account')} onChange={(name) => setValue({ ...value, account: name ?? '', role: '' })} />
         <Select label={t('account.role')} description={t('tokens.role.help')} clearable placeholder={account?.role ?? ''} data={allowed} value={value.role || null} error={fault('/role')} onChange={(role) => setValue({ ...value, role: role ?? '' })} />
         <TextInput label={t('tokens.note')} description={t('tokens.note.help')} maxLength={200} value={value.note} error={fault('/note')} onChange={(event) => setValue({ ...value, note: event.currentTarget.value })} />

@@ -106,7 +106,7 @@ function Planned({ cluster, held, setHeld, prune, setPrune, open, setOpen }: Pla
         })}
       </ul>
       {shown && (
-        <div style={{ marginBottom: 12 }}>
+        <div style={{ marginBottom: 'var(--sb-3)' }}>
           <CodeEditor
             label={shown.path} document={shown.path} language={shown.path.toLowerCase().endsWith('.json') ? 'json' : 'yaml'} value={shown.text} maxHeight="40vh" minHeight="140px"
             onChange={(text) => setHeld(held.map((one) => (one.path === shown.path ? { ...one, text } : one)))}
@@ -117,7 +117,7 @@ function Planned({ cluster, held, setHeld, prune, setPrune, open, setOpen }: Pla
         </div>
       )}
       <Switch label={t('apply.prune')} description={t('apply.prune.help')} checked={prune} onChange={(event) => setPrune(event.currentTarget.checked)} />
-      <div style={{ marginTop: 12 }}>
+      <div style={{ marginTop: 'var(--sb-3)' }}>
         {plan.isFetching && !plan.data && <Loading />}
         {plan.isError && faulty && <Faults found={found} onOpen={setOpen} />}
         {plan.isError && !faulty && <Failed error={plan.error} retry={() => void plan.refetch()} />}

@@ -49,10 +49,10 @@ export function Verify({ cluster }: { cluster: Cluster }) {
     }
   }
   return (
-    <div style={{ overflow: 'auto', paddingBottom: 24 }} tabIndex={-1}>
+    <div style={{ overflow: 'auto', paddingBottom: 'var(--sb-5)' }} tabIndex={-1}>
       <p>{t('verify.help')}</p>
       <Textarea maw={720} minRows={2} label={t('verify.receipts')} description={t('verify.receipts.help', { n: saved.length })} value={typed} error={given === undefined ? t('verify.receipts.bad') : undefined} onChange={(event) => setTyped(event.currentTarget.value)} />
-      <div className="tools" style={{ marginTop: 12 }}>
+      <div className="tools" style={{ marginTop: 'var(--sb-3)' }}>
         {progress === undefined ? <Button disabled={given === undefined} onClick={() => void run()}>{t('verify.go')}</Button> : <Button variant="default" onClick={() => running.current?.abort()}>{t('verify.stop')}</Button>}
         <CopyCommand cluster={cluster} words={['audit', 'verify', ...(given ?? []).flatMap((one) => ['--expect', receiptText(one)])]} />
         {progress !== undefined && <span role="status">{progress || t('state.loading')}</span>}
@@ -64,7 +64,7 @@ export function Verify({ cluster }: { cluster: Cluster }) {
           <h2>{t('verify.saved')}</h2>
           <p className="quiet small">{t('verify.saved.help')}</p>
           {saved.map((one) => (
-            <div key={one.at} className="row" style={{ marginBottom: 4 }}>
+            <div key={one.at} className="row" style={{ marginBottom: 'var(--sb-1)' }}>
               <At at={one.at} /> <code className="grow cut">{one.text}</code>
               <Button variant="subtle" onClick={() => setSaved(saved.filter((other) => other !== one))}>{t('verify.forget')}</Button>
             </div>

@@ -106,7 +106,7 @@ async function write(cluster: Cluster, name: string, passphrase: string, tell: (
 function Summary({ of }: { of: InspectedBackup }) {
   return (
     <>
-      <dl className="facts" style={{ marginTop: 8 }}>
+      <dl className="facts" style={{ marginTop: 'var(--sb-2)' }}>
         <dt>{t('column.cluster')}</dt><dd>{of.cluster}</dd>
         <dt>{t('column.revision')}</dt><dd>{number(of.revision)}</dd>
         <dt>{t('backup.madeAt')}</dt><dd><At at={of.made_at} />{of.by ? ` · ${of.by}` : ` · ${t('backup.stopped')}`}</dd>
@@ -180,8 +180,8 @@ function Restore() {
     <Panel title={t('restore.title')}>
       <p>{t('restore.help')}</p>
       <div className="box warn" style={{ maxWidth: 760 }}>{t('restore.warn')}</div>
-      <ol style={{ maxWidth: 760, paddingLeft: 20 }}>
-        {steps.map(([text, words]) => <li key={text} style={{ marginBottom: 8 }}>{t(text)}<CopyCommand open words={words} /></li>)}
+      <ol style={{ maxWidth: 760, paddingLeft: 'var(--sb-5)' }}>
+        {steps.map(([text, words]) => <li key={text} style={{ marginBottom: 'var(--sb-2)' }}>{t(text)}<CopyCommand open words={words} /></li>)}
       </ol>
     </Panel>
   )

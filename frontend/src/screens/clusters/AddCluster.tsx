@@ -85,16 +85,16 @@ function ByLink({ link, announced, onBack }: ByLinkProps) {
           onChange={(event) => { setText(event.currentTarget.value); parse.reset(); setWanted(undefined) }}
         />}
         {!wanted && (
-          <div className="row" style={{ marginTop: 12 }}>
+          <div className="row" style={{ marginTop: 'var(--sb-3)' }}>
             <Button type="submit" loading={parse.isPending} disabled={text.trim() === ''} autoFocus={announced}>{t('add.look')}</Button>
             {onBack && <Button variant="default" onClick={onBack}>{t('found.back')}</Button>}
           </div>
         )}
       </form>
-      {parse.isError && <div style={{ marginTop: 12 }}><Failed error={parse.error} /></div>}
-      {parsed?.exists && <div className="box warn" style={{ marginTop: 12 }}>{t('add.exists')} <a href={href(['c', parsed.exists])}>{t('form.open')}</a></div>}
+      {parse.isError && <div style={{ marginTop: 'var(--sb-3)' }}><Failed error={parse.error} /></div>}
+      {parsed?.exists && <div className="box warn" style={{ marginTop: 'var(--sb-3)' }}>{t('add.exists')} <a href={href(['c', parsed.exists])}>{t('form.open')}</a></div>}
       {wanted && parsed && (
-        <form style={{ display: 'grid', gap: 12, marginTop: 16 }} onSubmit={(event) => { event.preventDefault(); add.mutate(wanted) }}>
+        <form style={{ display: 'grid', gap: 'var(--sb-3)', marginTop: 'var(--sb-4)' }} onSubmit={(event) => { event.preventDefault(); add.mutate(wanted) }}>
           <Certainty shown={parsed.shown} fingerprint={wanted.fingerprint} announced={announced} />
           {!sure && <Checkbox label={t('add.trust')} checked={trusted} onChange={(event) => setTrusted(event.currentTarget.checked)} />}
           <ClusterFields value={wanted} onChange={setWanted} fault={(pointer) => faults.find((one) => one.pointer.startsWith(pointer))?.message} />
@@ -117,7 +117,7 @@ function Certainty({ shown, fingerprint, announced }: { shown: Shown | undefined
     <div className={'box ' + (good ? '' : 'warn')}>
       <strong>{title}</strong>
       {shown?.why && <p>{shown.why}</p>}
-      <dl className="facts" style={{ margin: '8px 0 0' }}>
+      <dl className="facts" style={{ margin: 'var(--sb-2) 0 0' }}>
         <dt>{t('add.fingerprint')}</dt><dd className="mono">{fingerprint}</dd>
         {shown?.fingerprint && shown.fingerprint !== fingerprint && <><dt>{t('add.shown')}</dt><dd className="mono">{shown.fingerprint}</dd></>}
       </dl>

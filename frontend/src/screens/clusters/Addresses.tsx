@@ -18,7 +18,7 @@ export function Addresses({ cluster }: { cluster: Cluster }) {
       {look.isError && <Failed error={look.error} />}
       <ul className="plain">
         {cluster.addresses.map((one) => (
-          <li key={one.url} className="box" style={{ padding: '6px 12px', marginBottom: 6 }}>
+          <li key={one.url} className="box" style={{ padding: 'var(--sb-2) var(--sb-3)', marginBottom: 'var(--sb-2)' }}>
             <div className="row wrap">
               <StateMark state={one.state} />
               <code className="grow">{one.url}</code>

@@ -30,7 +30,7 @@ export function ChangedAuthority({ cluster, stored }: { cluster: Cluster; stored
         <dt>{t('foreign.now')}</dt><dd className="mono">{now}</dd>
       </dl>
       <Checkbox label={t('add.trust')} checked={compared} onChange={(event) => setCompared(event.currentTarget.checked)} />
-      <div className="row" style={{ marginTop: 8 }}><Button color="red" disabled={!compared} loading={trust.isPending} onClick={() => trust.mutate(now)}>{t('foreign.trust')}</Button></div>
+      <div className="row" style={{ marginTop: 'var(--sb-2)' }}><Button color="red" disabled={!compared} loading={trust.isPending} onClick={() => trust.mutate(now)}>{t('foreign.trust')}</Button></div>
       {trust.isError && <Failed error={trust.error} />}
     </section>
   )

@@ -58,7 +58,7 @@ export function EditCluster({ cluster }: { cluster: Cluster }) {
         <div className="actions"><Button variant="light" color="red" onClick={() => { act.reset(); setRemoving(true) }}>{t('settings.remove')}</Button></div>
       </div>
       <ChangedAuthority cluster={cluster} stored={stored} />
-      <form style={{ display: 'grid', gap: 12 }} onSubmit={(event) => { event.preventDefault(); act.mutate(value) }}>
+      <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate(value) }}>
         <ClusterFields value={value} onChange={setValue} fault={(pointer) => faults.find((one) => one.pointer.startsWith(pointer))?.message} />
         <div><div className="quiet small">{t('add.fingerprint')}</div><code>{fingerprint}</code></div>
         {act.isError && !removing && <Failed error={act.error} />}

@@ -17,7 +17,7 @@ export function MoreAddresses({ cluster, busy, onAdd }: { cluster: Cluster; busy
       <p className="quiet small">{full ? t('address.more.full', { n: mostAddresses }) : t('address.more.help')}</p>
       <ul className="plain">
         {more.map((one) => (
-          <li key={one.url} className="box row wrap" style={{ padding: '6px 12px', marginBottom: 6 }}>
+          <li key={one.url} className="box row wrap" style={{ padding: 'var(--sb-2) var(--sb-3)', marginBottom: 'var(--sb-2)' }}>
             <code className="grow">{one.url}</code>
             <span className="quiet small">{one.node}</span>
             {!full && <Button variant="default" disabled={busy} aria-label={t('address.add.of', { url: one.url })} onClick={() => onAdd(one.url)}>{t('address.add')}</Button>}

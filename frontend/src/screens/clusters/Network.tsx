@@ -11,7 +11,7 @@ export default function Network({ onChoose }: { onChoose: (cluster: SaveCluster)
   const found = useQuery({ queryKey: ['discover'], queryFn: ({ signal }) => discover(signal), retry: false, staleTime: 10_000, refetchOnWindowFocus: false })
   return (
     <div>
-      <div className="row" style={{ marginBottom: 12 }} role="status">
+      <div className="row" style={{ marginBottom: 'var(--sb-3)' }} role="status">
         {found.isFetching ? <><Loader size="xs" type="dots" /><span className="quiet">{t('found.look')}</span></> : <Button variant="default" onClick={() => void found.refetch()}>{t('found.again')}</Button>}
       </div>
       {found.isError && <Failed error={found.error} />}
@@ -28,7 +28,7 @@ function Found({ one, onChoose }: { one: FoundCluster; onChoose: () => void }) {
         <strong className="grow cut">{one.cluster.name}</strong>
         {one.exists ? <a href={href(['c', one.exists])}>{t('add.exists')}</a> : <Button onClick={onChoose}>{t('found.take')}</Button>}
       </div>
-      <dl className="facts" style={{ margin: '6px 0 0' }}>
+      <dl className="facts" style={{ margin: 'var(--sb-2) 0 0' }}>
         <dt>{t('add.fingerprint')}</dt><dd className="mono">{one.cluster.fingerprint}</dd>
         <dt>{t('address.title')}</dt><dd className="mono">{one.cluster.urls.join(' ')}</dd>
         <dt>{t('column.nodes')}</dt><dd>{t('found.nodes', { n: one.nodes.length, names: one.nodes.join(', ') })}, {t('found.from')} {one.from.join(', ')}</dd>

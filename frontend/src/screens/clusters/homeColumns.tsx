@@ -68,7 +68,7 @@ const level = (row: Cluster) => (known(row) === undefined ? undefined : known(ro
 function Name({ row }: { row: Cluster }) {
   return (
     <>
-      <span className="dot" style={{ background: row.colour || 'var(--sb-accent)', display: 'inline-block', marginRight: 7 }} />
+      <span className="dot" style={{ background: row.colour || 'var(--sb-accent)', display: 'inline-block', marginRight: 'var(--sb-2)' }} />
       {row.name}
       <span className="home-second">
         {row.protected && <span className="tag" style={{ color: 'var(--sb-down)' }}>{t('add.protected')}</span>}

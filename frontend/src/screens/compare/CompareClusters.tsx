@@ -112,7 +112,7 @@ function Compared({ a, b, left, right, only, to }: BothProps & { left: State; ri
   const detail = rows.find((row) => row.key === only)
   return (
     <>
-      <div className="row wrap" style={{ marginBottom: 8 }}>
+      <div className="row wrap" style={{ marginBottom: 'var(--sb-2)' }}>
         <span className="quiet">{t('drift.revisions', { a: names.a, ra: left.revision, b: names.b, rb: right.revision })}</span>
         <span className="chips" role="group" aria-label={t('home.summary')}>
           {kinds.filter((one) => count(one) > 0).map((one) => (

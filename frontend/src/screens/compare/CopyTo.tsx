@@ -52,7 +52,7 @@ export function CopyTo({ rows: first, all, from, to, onClose }: Props) {
     <Dialog onClose={onClose} size="xl" title={t('drift.copy.title', { n: rows.length, from: from.name, to: to.name })}>
       {deployed && <CodeDone deployed={deployed} />}
       {applied ? <Done applied={applied} copied={settled} to={to} onClose={onClose} /> : <>
-      {to.protected && <div className="band" style={{ marginBottom: 8 }}>{t('shell.protected', { name: to.name })}</div>}
+      {to.protected && <div className="band" style={{ marginBottom: 'var(--sb-2)' }}>{t('shell.protected', { name: to.name })}</div>}
       <Replacements by={by} known={known} onChange={setBy} />
       {secrets.length > 0 && <Secrets secrets={secrets} choices={choices} to={to} onChange={setChoices} />}
       {needs.missing.length > 0 && (
@@ -86,7 +86,7 @@ function Replacements({ by, known, onChange }: { by: Replacement[]; known: strin
       <p className="quiet small">{t('drift.replace.help')}</p>
       <datalist id="telling">{known.map((one) => <option key={one} value={one} />)}</datalist>
       {by.map((one, i) => (
-        <div key={i} className="row" style={{ marginBottom: 6 }}>
+        <div key={i} className="row" style={{ marginBottom: 'var(--sb-2)' }}>
           <TextInput className="grow" aria-label={t('drift.find')} placeholder={t('drift.find')} list="telling" value={one.find} onChange={(event) => set(i, { find: event.currentTarget.value })} />
           <span aria-hidden>→</span>
           <TextInput className="grow" aria-label={t('drift.put')} placeholder={t('drift.put')} value={one.put} onChange={(event) => set(i, { put: event.currentTarget.value })} />
@@ -115,7 +115,7 @@ function Secrets({ secrets, choices, to, onChange }: SecretsProps) {
         const choice = choices.get(place.id) ?? firstChoice(place)
         const options = [...(place.kept ? [{ value: 'keep', label: t('drift.secret.keep', { name: to.name }) }] : []), { value: 'ref', label: t('drift.secret.ref') }, { value: 'new', label: t('drift.secret.new') }]
         return (
-          <div key={place.id} className="row wrap" style={{ marginBottom: 6 }}>
+          <div key={place.id} className="row wrap" style={{ marginBottom: 'var(--sb-2)' }}>
             <code className="grow">{place.key} {place.pointer}</code>
             <Select w={200} aria-label={t('drift.secret', { place: `${place.key} ${place.pointer}` })} allowDeselect={false} data={options} value={choice.as} onChange={(as) => set(place.id, { as: (as ?? 'ref') as SecretChoice['as'], text: '' })} />
             {choice.as === 'ref' && <TextInput w={200} aria-label={t('drift.secret.ref')} placeholder="env:NAME" value={choice.text} onChange={(event) => set(place.id, { ...choice, text: event.currentTarget.value })} />}
@@ -184,7 +184,7 @@ function Planned({ copied, line, complete, code, from, to, onDeployed, onDone, o
   })
   const ready = complete && plan.data !== undefined && !plan.isError && !plan.isFetching && plan.data.changes.length > 0 && packages !== undefined && packages.every((one) => one.ok) && name.right
   return (
-    <section aria-labelledby="dry" style={{ marginTop: 16 }}>
+    <section aria-labelledby="dry" style={{ marginTop: 'var(--sb-4)' }}>
       <h2 id="dry">{t('drift.dry', { name: to.name })}</h2>
       {plan.isFetching && !plan.data && <Loading />}
       {plan.isError && <Refused error={plan.error} copied={copied} retry={() => void plan.refetch()} />}
@@ -195,7 +195,7 @@ function Planned({ copied, line, complete, code, from, to, onDeployed, onDone, o
       {act.isError && (isConflict(act.error) ? <div className="box warn" role="status">{t('drift.moved', { name: to.name })}</div> : <Refused error={act.error} copied={copied} />)}
       <TypedName of={name} mt="sm" />
       <TextInput mt="sm" label={t('save.reason')} value={reason} maxLength={500} placeholder={t('drift.reason', { name: from.name })} onChange={(event) => setReason(event.currentTarget.value)} />
-      <div className="row end" style={{ marginTop: 12 }}>
+      <div className="row end" style={{ marginTop: 'var(--sb-3)' }}>
         <CopyCommand cluster={to} words={['apply', '-f', '-', reason && '--reason', reason]} input={asYAML(line)} />
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
         <Button disabled={!ready} loading={act.isPending} onClick={() => { if (plan.data) act.mutate(plan.data) }}>{t('drift.copy', { n: copied.length, name: to.name })}</Button>
@@ -233,7 +233,7 @@ function Done({ applied, copied, to, onClose }: { applied: Applied; copied: Copi
           })}
         </tbody>
       </table>
-      <div className="row end" style={{ marginTop: 12 }}><Button onClick={onClose}>{t('action.close')}</Button></div>
+      <div className="row end" style={{ marginTop: 'var(--sb-3)' }}><Button onClick={onClose}>{t('action.close')}</Button></div>
     </section>
   )
 }

@@ -94,7 +94,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
     <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={differ.length === 0} aside={command} onConfirm={() => start(differ, run)} onClose={onClose}>
       {!given.field && (
         <FormParts value={{ spec: { [name]: value }, stored: {}, faults: new Map(), readOnly: false, names, change: (path, next) => setValue(getAt(setAt({ [name]: value }, path, next), [name])) }}>
-          <div className="form" style={{ paddingBottom: 8 }}>
+          <div className="form" style={{ paddingBottom: 'var(--sb-2)' }}>
             <Select label={t('diff.place')} data={choices.map((one) => ({ value: one.name, label: one.title }))} value={name} allowDeselect={false} searchable onChange={(next) => { setName(next ?? ''); setValue(undefined) }} />
             {field && (
               <div className="field" role="group" aria-label={field.title}>
@@ -109,7 +109,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
       <p role="status">{t('bulk.differ', { n: differ.length, all: rows.length })}</p>
       {stops && <StopsOf cluster={cluster} definitions={differ} />}
       {!stops && differ.length > 0 && (
-        <div style={{ maxHeight: 200, overflow: 'auto', marginBottom: 8 }} tabIndex={0} role="region" aria-label={t('diff.place')}>
+        <div style={{ maxHeight: 200, overflow: 'auto', marginBottom: 'var(--sb-2)' }} tabIndex={0} role="region" aria-label={t('diff.place')}>
           <table className="diff"><tbody>
             {differ.slice(0, 200).map((row) => <tr key={row.name}><td style={{ width: '40%' }}>{row.name}</td><td className="old">{show(isObject(row.spec) ? row.spec[name] : undefined)}</td><td className="new">{show(value)}</td></tr>)}
           </tbody></table>
@@ -132,7 +132,7 @@ function Results({ progress, all, onStop, onClose }: { progress: Progress; all: 
     <Dialog onClose={running ? onStop : onClose} title={title} size="lg" closeOnClickOutside={false}>
       {running && <Bar value={(outcomes.length / Math.max(all, 1)) * 100} mb="sm" aria-label={title} transitionDuration={0} />}
       <div style={{ maxHeight: '50vh', overflow: 'auto' }} tabIndex={0} role="region" aria-label={title}><table className="diff"><tbody>{shown}</tbody></table></div>
-      <div className="row end" style={{ marginTop: 16 }}>
+      <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
         {running ? <Button variant="default" onClick={onStop}>{t('bulk.stop')}</Button> : <Button onClick={onClose} data-autofocus>{t('action.close')}</Button>}
       </div>
     </Dialog>

@@ -35,14 +35,14 @@ export function Conflict({ cluster, base, mine, theirs, onMerged, onClose }: Pro
             <code className="grow">{conflict.pointer.slice(1) || '/'}</code>
             <TakeSide place={conflict.pointer} mine={choices.get(conflict.pointer) === true} onMine={(mine) => setChoices(new Map(choices).set(conflict.pointer, mine))} />
           </div>
-          <pre style={{ margin: '8px 0 0', whiteSpace: 'pre-wrap' }}>
+          <pre style={{ margin: 'var(--sb-2) 0 0', whiteSpace: 'pre-wrap' }}>
             {t('conflict.base')}: {show(conflict.base)}{'\n'}
             {t('conflict.now')}: {show(conflict.theirs)}{'\n'}
             {t('conflict.draft')}: {show(conflict.mine)}
           </pre>
         </div>
       ))}
-      <div className="row end" style={{ marginTop: 16 }}>
+      <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
         <Button onClick={() => onMerged(decide(result, choices))}>{t('conflict.go')}</Button>
       </div>

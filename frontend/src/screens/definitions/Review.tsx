@@ -54,7 +54,7 @@ export function Review(props: Props) {
         }}
       >
         <DiffTable changes={reviewed} secrets={secrets} />
-        <div style={{ marginTop: 12 }} role="status">
+        <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}
           {plan.isSuccess && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
         </div>
@@ -71,7 +71,7 @@ export function Review(props: Props) {
         )}
         {failure !== undefined && failure !== null && <Failed error={failure} />}
         <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} placeholder={because} value={reason} data-autofocus onChange={(event) => setReason(event.currentTarget.value)} />
-        <div className="row end" style={{ marginTop: 16 }}>
+        <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
           <span className="grow"><CopyCommand cluster={cluster} words={setWords(wanted.kind, wanted.name, wanted.spec, changes, secrets, reason || because)} /></span>
           <Button variant="default" onClick={onClose}>{t('save.back')}</Button>
           <Button type="submit" loading={busy} disabled={plan.isPending || refused !== undefined || (changes.length === 0 && wanted.version > 0)}>{t('action.save')}</Button>

@@ -58,7 +58,7 @@ export default function Yaml({ kind, name, stored, spec, fields, readOnly, fault
         hover={async ({ text: now, offset }) => helpAt(now, offset, fields)}
       />
       {diagnostics.length > 0 && (
-        <ul className="small" style={{ margin: '8px 0 0', paddingLeft: 18 }} aria-label={t('yaml.faults')}>
+        <ul className="small" style={{ margin: 'var(--sb-2) 0 0', paddingLeft: 'var(--sb-4)' }} aria-label={t('yaml.faults')}>
           {diagnostics.slice(0, 20).map((one) => <li key={`${one.line}:${one.column} ${one.message}`} style={{ color: one.severity === 'error' ? 'var(--sb-down)' : 'var(--sb-unknown)' }}>{t('yaml.line', { n: one.line })} {one.message}</li>)}
         </ul>
       )}

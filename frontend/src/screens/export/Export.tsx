@@ -80,14 +80,14 @@ function Names({ cluster, kind, chosen, onChoose }: { cluster: Cluster; kind: Ki
   const [search, setSearch] = useState('')
   const whole = chosen.kinds.includes(kind.name)
   return (
-    <div style={{ padding: '4px 0 8px 24px' }}>
+    <div style={{ padding: 'var(--sb-1) 0 var(--sb-2) var(--sb-5)' }}>
       <Shown of={list}>
         {(rows) => {
           const found = rows.filter((row) => row.name.toLowerCase().includes(search.toLowerCase()))
           return (
-            <div style={{ display: 'grid', gap: 4 }}>
+            <div style={{ display: 'grid', gap: 'var(--sb-1)' }}>
               {rows.length > 10 && <TextInput placeholder={t('list.search')} aria-label={t('list.search')} value={search} onChange={(event) => setSearch(event.currentTarget.value)} />}
-              <div style={{ display: 'grid', gap: 4, maxHeight: 240, overflow: 'auto' }}>
+              <div style={{ display: 'grid', gap: 'var(--sb-1)', maxHeight: 240, overflow: 'auto' }}>
                 {found.slice(0, most).map((row) => <Checkbox key={row.id} label={row.name} disabled={whole} checked={whole || chosen.names.includes(`${kind.name}/${row.name}`)} onChange={() => onChoose(toggleName(chosen, `${kind.name}/${row.name}`))} />)}
                 {found.length > most && <span className="quiet small">{t('list.some', { n: most, all: found.length })}</span>}
               </div>

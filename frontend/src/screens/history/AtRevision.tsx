@@ -49,7 +49,7 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
       {shown && (
         <Dialog onClose={() => setShown(undefined)} size="xl" title={t('state.one', { name: `${shown.kind}/${shown.name}`, n: revision })}>
           <pre className="yaml" tabIndex={0} aria-label="YAML">{toYAML(shown.kind, shown.name, unsealed(shown.spec))}</pre>
-          <div className="row" style={{ marginTop: 12 }}>
+          <div className="row" style={{ marginTop: 'var(--sb-3)' }}>
             <span className="grow quiet small">{t('history.version', { n: shown.version })}, <Ago at={shown.updated} /></span>
             <Button variant="default" onClick={() => void copyText(toYAML(shown.kind, shown.name, shown.spec))}>{t('action.copy')}</Button>
             <Button component="a" variant="default" href={href(['c', cluster.id, 'd', shown.kind, shown.name])}>{t('history.open', { name: shown.name })}</Button>

@@ -37,7 +37,7 @@ export default function Compare({ cluster, route }: { cluster: Cluster; route: R
       <Shown of={diff}>
         {(found) => (
           <>
-            <div className="row wrap" style={{ marginBottom: 8 }}>
+            <div className="row wrap" style={{ marginBottom: 'var(--sb-2)' }}>
               <About cluster={cluster} revision={found.from} /> <span aria-hidden>→</span> <About cluster={cluster} revision={found.to} />
               {may(cluster, 'developer') && found.changes.length > 0 && to === undefined && found.from > 0 && <Button variant="default" onClick={() => setBack(true)}>{t('history.all', { n: found.from })}</Button>}
             </div>

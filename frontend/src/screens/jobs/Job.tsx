@@ -64,7 +64,7 @@ function Head({ cluster, job, ask }: { cluster: Cluster; job: Job; ask: Ask }) {
           <code>{job.when}</code><span className="quiet">{job.zone}</span>
           {job.failures > (findings ? 1 : 0) && <span className="bad-text">{t('jobs.failed.row', { n: job.failures })}</span>}
         </div>
-        {job.description && <p className="quiet" style={{ margin: '4px 0 0' }}>{job.description}</p>}
+        {job.description && <p className="quiet" style={{ margin: 'var(--sb-1) 0 0' }}>{job.description}</p>}
       </div>
       <div className="actions">
         <CopyCommand cluster={cluster} words={() => [['next', name], ['runs', name]]} />

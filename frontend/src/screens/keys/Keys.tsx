@@ -43,7 +43,7 @@ function End({ of, renews }: { of: Certificate; renews?: string | undefined }) {
 function Certificates({ cluster }: { cluster: Cluster }) {
   const all = useCertificates(cluster.id)
   return (
-    <div style={{ overflow: 'auto', paddingBottom: 24 }} tabIndex={-1}>
+    <div style={{ overflow: 'auto', paddingBottom: 'var(--sb-5)' }} tabIndex={-1}>
       <Shown of={all}>
         {({ authority, nodes }) => (
           <>
@@ -67,7 +67,7 @@ function Certificates({ cluster }: { cluster: Cluster }) {
                 ])}
               </tbody>
             </table>
-            <p style={{ marginTop: 12 }} className="quiet small">{t('keys.plain')}</p>
+            <p style={{ marginTop: 'var(--sb-3)' }} className="quiet small">{t('keys.plain')}</p>
             <CopyCommand cluster={cluster} words={['certificates']} />
           </>
         )}
@@ -89,7 +89,7 @@ function Gossip({ cluster }: { cluster: Cluster }) {
     },
   })
   return (
-    <div style={{ overflow: 'auto', paddingBottom: 24 }} tabIndex={-1}>
+    <div style={{ overflow: 'auto', paddingBottom: 'var(--sb-5)' }} tabIndex={-1}>
       <p>{t('gossip.help')}</p>
       <div className="tools">{may(cluster, 'admin') && <Button onClick={() => { act.reset(); setAsked(true) }}>{t('gossip.go')}</Button>}<CopyCommand cluster={cluster} words={['gossip-keys', may(cluster, 'admin') && 'rotate']} /></div>
       {act.data && !act.data.complete && <div className="box warn" role="alert">{t('gossip.half', { key: act.data.key })}</div>}
@@ -146,7 +146,7 @@ function Sealing({ cluster }: { cluster: Cluster }) {
 
 function SealKeys({ of }: { of: Secrets }) {
   return (
-    <table className="plain" aria-label={t('keys.secrets')} style={{ marginBottom: 12 }}>
+    <table className="plain" aria-label={t('keys.secrets')} style={{ marginBottom: 'var(--sb-3)' }}>
       <thead><tr><th>{t('sealing.key')}</th><th>{t('column.state')}</th><th className="right">{t('sealing.seals')}</th></tr></thead>
       <tbody>{of.keys.map((key) => <tr key={key.id}><td><code>{key.id}</code></td><td>{key.missing ? <span className="bad">{t('sealing.missing')}</span> : key.primary ? t('sealing.primary') : t('sealing.old')}</td><td className="right">{number(key.secrets)}</td></tr>)}</tbody>
     </table>

@@ -93,7 +93,7 @@ function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
       {message.code && <code>{message.code}</code>} <strong className="message-fault">{errorText(message.error)}</strong>
-      {cause?.error && cause.error !== message.error && <p style={{ margin: '4px 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
+      {cause?.error && cause.error !== message.error && <p style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
       {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
       {fix && <Button component="a" href={fix} variant="default" mt="xs" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
     </div>

@@ -61,7 +61,7 @@ function Inside({ cluster }: { cluster: Cluster }) {
           <h2>{t('join.without')}</h2>
           <p>{t('join.without.help')}</p>
           <CopyCommand open words={['join', '--discover', '--dir', folder]} />
-          {waiting.length === 0 && <p className="quiet" role="status" style={{ marginTop: 8 }}>{t('join.nobody')}</p>}
+          {waiting.length === 0 && <p className="quiet" role="status" style={{ marginTop: 'var(--sb-2)' }}>{t('join.nobody')}</p>}
         </section>
       </div>
       {came.length > 0 && (
@@ -145,7 +145,7 @@ function Made({ token, onClose }: { token: NewJoinToken; onClose: () => void }) 
       <p>{t('join.once')}</p>
       <p><strong>{t('join.type')}</strong></p>
       <CopyCommand open words={['join', token.token, '--dir', folder]} />
-      <p style={{ marginTop: 12 }}>{t('join.good', { n: token.uses })} <At at={token.expires} />. {token.approve && t('join.then')}</p>
+      <p style={{ marginTop: 'var(--sb-3)' }}>{t('join.good', { n: token.uses })} <At at={token.expires} />. {token.approve && t('join.then')}</p>
       <p className="quiet">{t('join.watch')}</p>
       <div className="row end"><Button variant="default" onClick={onClose}>{t('action.close')}</Button></div>
     </Dialog>
@@ -176,7 +176,7 @@ function Tokens({ cluster, tokens }: { cluster: Cluster; tokens: ReturnType<type
   })
   const state = (token: JoinToken) => (Date.parse(token.expires) < Date.now() ? t('join.over') : token.left === 0 ? t('join.used') : t('join.open'))
   return (
-    <section style={{ paddingBottom: 16 }}>
+    <section style={{ paddingBottom: 'var(--sb-4)' }}>
       <h2>{t('join.tokens')}</h2>
       <Shown of={tokens}>
         {(list) => (list.length === 0

@@ -190,7 +190,7 @@ function LocalHelp({ nodes, name }: { nodes: readonly Node[]; name: string }) {
   const other = nodes.find((one) => one.name !== name && one.state === 'up' && one.control !== '')
   if (!other) return null
   return (
-    <section style={{ paddingBottom: 16 }}>
+    <section style={{ paddingBottom: 'var(--sb-4)' }}>
       <h2>{t('node.do.remove')}</h2>
       <p className="quiet">{t('node.localRemove', { name, other: other.name })}</p>
       <CopyCommand open cluster={{ url: other.control }} words={['nodes', 'remove', name]} />

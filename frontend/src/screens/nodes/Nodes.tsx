@@ -58,7 +58,7 @@ function Overview({ cluster, tab }: { cluster: Cluster; tab: string }) {
         {(data) => (
           <>
             <Whole topology={data} />
-            <p className="small row wrap" style={{ margin: '0 0 8px' }}><Keepers cluster={cluster} status={status} /><FloatingAt floating={status?.floating} /></p>
+            <p className="small row wrap" style={{ margin: '0 0 var(--sb-2)' }}><Keepers cluster={cluster} status={status} /><FloatingAt floating={status?.floating} /></p>
             <Drains cluster={cluster} nodes={data.nodes.filter((node) => !under || !restart.data?.nodes.some((step) => step.id === node.id && step.begun && !step.ended))} ask={ask} />
             <Tabs value={tab} onChange={(next) => replace(href(['c', cluster.id, 'nodes'], { tab: next === 'table' ? 'table' : undefined }))} keepMounted={false} className="filling">
               <Tabs.List mb="xs">
@@ -84,13 +84,13 @@ function Whole({ topology }: { topology: Topology }) {
   if (verdict === 'alone') return null
   if (verdict !== 'split') {
     return (
-      <p className="small" role="status" style={{ margin: '0 0 8px' }}>
+      <p className="small" role="status" style={{ margin: '0 0 var(--sb-2)' }}>
         <span className="state" data-state={verdict === 'whole' ? 'up' : 'unknown'}>{verdict === 'whole' ? t('nodes.whole', { n: topology.parts[0]?.length ?? 0 }) : t('nodes.asking')}</span>
       </p>
     )
   }
   return (
-    <div className={'box ' + (halves ? 'bad' : 'warn')} role="alert" style={{ paddingBlock: 6 }}>
+    <div className={'box ' + (halves ? 'bad' : 'warn')} role="alert" style={{ paddingBlock: 'var(--sb-2)' }}>
       {halves && <div><strong>{t('nodes.split')}</strong> {topology.parts.map((part) => part.join(', ')).join(' | ')}</div>}
       {lost && <div><strong>{lost.names.join(', ')}</strong>: {t('nodes.lost', { n: lost.names.length })}</div>}
     </div>
@@ -100,8 +100,8 @@ function Whole({ topology }: { topology: Topology }) {
 function Problems({ cluster, problems }: { cluster: Cluster; problems: NodeProblem[] }) {
   const all = sameProblems(problems)
   return (
-    <section style={{ paddingBottom: 16 }}>
-      <h2 style={{ marginTop: 8 }}>{t('nodes.problems')}</h2>
+    <section style={{ paddingBottom: 'var(--sb-4)' }}>
+      <h2 style={{ marginTop: 'var(--sb-2)' }}>{t('nodes.problems')}</h2>
       <table className="diff">
         <thead><tr><th style={{ width: '26%' }}>{t('column.name')}</th><th>{t('overview.why')}</th><th style={{ width: '24%' }}>{t('column.nodes')}</th></tr></thead>
         <tbody>

@@ -71,7 +71,7 @@ function Begin({ cluster }: { cluster: Cluster }) {
   return (
     <>
       <h2>{t('restart.who')}</h2>
-      <div className="row wrap" style={{ gap: 16, marginBottom: 12 }}>
+      <div className="row wrap" style={{ gap: 'var(--sb-4)', marginBottom: 'var(--sb-3)' }}>
         {all.map((name) => (
           <Checkbox key={name} label={name} checked={!left.includes(name)} onChange={(event) => setLeft(event.currentTarget.checked ? left.filter((one) => one !== name) : [...left, name])} />
         ))}
@@ -129,8 +129,8 @@ function Progress({ cluster, now, read }: { cluster: Cluster; now: RollingRestar
           {now.state === 'running' && may(cluster, 'operator') && <Button variant="default" loading={abort.isPending} onClick={() => abort.mutate()}>{t('restart.abort')}</Button>}
           {going && <CopyCommand cluster={cluster} words={['restart', now.state === 'running' && may(cluster, 'operator') ? '--abort' : '--status']} />}
         </div>
-        {now.error && <p style={{ margin: '6px 0 0' }}>{now.error}</p>}
-        <div className="small quiet" style={{ marginTop: 6 }}>
+        {now.error && <p style={{ margin: 'var(--sb-2) 0 0' }}>{now.error}</p>}
+        <div className="small quiet" style={{ marginTop: 'var(--sb-2)' }}>
           {t('restart.by', { name: now.by ?? '' })} <At at={now.begun} />
           {now.aborted_by && <> · {t('restart.abortedBy', { name: now.aborted_by })}</>}
           {going ? <> · {t('restart.driver', { name: now.driver ?? '' })} · {t('overview.read')} <Ago at={new Date(read).toISOString()} /></> : <> · {t('restart.took', { span: span(took) })}</>}

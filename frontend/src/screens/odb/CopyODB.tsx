@@ -84,7 +84,7 @@ function Copied({ done }: { done: CopiedODB }) {
   return (
     <div className="box good" role="status" style={{ margin: 0 }}>
       <strong>{t('odb.copied', { to: done.to })}</strong>
-      <dl className="facts" style={{ marginTop: 8 }}>
+      <dl className="facts" style={{ marginTop: 'var(--sb-2)' }}>
         <dt>{t('column.revision')}</dt><dd>{number(done.revision)}</dd>
         <dt>{t('odb.rows')}</dt><dd>{t('odb.rows.in', { n: done.tables.length, rows: number(done.rows) })}</dd>
         <dt>{t('odb.frozen')}</dt><dd>{number(done.frozen_ms)} ms</dd>

@@ -53,10 +53,10 @@ export function Deploy({ cluster, name, base, files, check, resend, onDone, onRe
           <Preview check={check} />
           {gone.length > 0 && <div className="box bad">{t('deploy.deletes', { services: gone.map((one) => one.service).join(', ') })}</div>}
           <TextInput label={t('deploy.reason')} data-autofocus maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
-          {act.isError && <div style={{ marginTop: 12 }}><Failed error={act.error} /></div>}
+          {act.isError && <div style={{ marginTop: 'var(--sb-3)' }}><Failed error={act.error} /></div>}
           {act.isError && problemOf(act.error).status === 409 && <Checkbox mt="sm" label={t('deploy.force')} checked={force} onChange={(event) => setForce(event.currentTarget.checked)} />}
           <TypedName of={typed} mt="md" />
-          <div className="row" style={{ marginTop: 16 }}>
+          <div className="row" style={{ marginTop: 'var(--sb-4)' }}>
             <CopyCommand cluster={cluster} words={['deploy', name, '--wait', reason && '--reason', reason, force && '--force']} />
             <span className="grow" />
             <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>

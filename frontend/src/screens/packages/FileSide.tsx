@@ -54,7 +54,7 @@ function NamePath({ files, first, title, onName, onClose }: { files: Files; firs
     <Dialog onClose={onClose} title={title}>
       <form onSubmit={(event) => { event.preventDefault(); if (ready) onName(path.trim()) }}>
         <TextInput label={t('files.path')} description={t('files.pathHelp', { settings: settingsFile })} data-autofocus value={path} error={fault && t(fault)} onChange={(event) => setPath(event.currentTarget.value)} />
-        <div className="row end" style={{ marginTop: 16 }}>
+        <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
           <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
           <Button type="submit" disabled={!ready}>{t('files.ok')}</Button>
         </div>

@@ -68,7 +68,7 @@ function Choose({ base, theirs, mine, opened, from, onMerged, onClose }: Omit<Pr
           <TakeSide place={path} mine={takesMine.has(path)} onMine={(on) => setTakesMine((before) => { const next = new Set(before); on ? next.add(path) : next.delete(path); return next })} />
         </div>
       ))}
-      <div className="row end" style={{ marginTop: 16 }}>
+      <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
         <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
         <Button variant="default" onClick={() => onMerged(theirs, theirs)}>{t('overtaken.theirs')}</Button>
         <Button onClick={go}>{t('conflict.go')}</Button>

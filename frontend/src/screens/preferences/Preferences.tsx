@@ -34,7 +34,7 @@ function Page() {
   return (
     <section aria-labelledby="page">
       <h2 id="page">{t('prefs.page')}</h2>
-      <div style={{ display: 'grid', gap: 12, justifyItems: 'start' }}>
+      <div style={{ display: 'grid', gap: 'var(--sb-3)', justifyItems: 'start' }}>
         <Select label={t('prefs.language')} w={240} allowDeselect={false} value={language} data={(Object.keys(languages) as Language[]).map((one) => ({ value: one, label: String(languages[one]['language.name']) }))} onChange={(next) => { if (next) setLanguage(next as Language) }} />
         <div>
           <div id="look" style={{ marginBottom: 2 }}>{t('prefs.look')}</div>
@@ -58,7 +58,7 @@ function Lock() {
   return (
     <Shown of={settings}>
       {(now) => (
-        <div style={{ marginTop: 16 }}>
+        <div style={{ marginTop: 'var(--sb-4)' }}>
           <NumberInput
             label={t('prefs.lock')} description={t('prefs.lock.help')} w={360} min={0} max={1440} allowDecimal={false} allowNegative={false} defaultValue={now.idle_lock_minutes}
             onBlur={(event) => {
@@ -91,7 +91,7 @@ function WindowPart({ can }: { can: ShellInfo }) {
       <Size />
       <Shown of={settings}>
         {(now) => (
-          <div style={{ display: 'grid', gap: 12, justifyItems: 'start', marginTop: 12 }}>
+          <div style={{ display: 'grid', gap: 'var(--sb-3)', justifyItems: 'start', marginTop: 'var(--sb-3)' }}>
             {can.notifications && <Switch label={t('prefs.notifications')} checked={now.notifications} onChange={(event) => save.mutate({ ...now, notifications: event.currentTarget.checked })} />}
             {can.gpu && <Select label={t('prefs.gpu')} description={t('prefs.gpu.help')} w={360} allowDeselect={false} value={now.gpu} data={policies.map((one) => ({ value: one, label: t(`prefs.gpu.${one}`) }))} onChange={(next) => { if (next) save.mutate({ ...now, gpu: next as WindowSettings['gpu'] }) }} />}
             {save.isError && <Failed error={save.error} />}

@@ -41,13 +41,13 @@ function Known({ now }: { now: Vault }) {
   return (
     <>
       <dl className="facts">
-        <dt>{t('vault.kept')}</dt><dd>{now.kind && t(`vault.${now.kind}`)}{now.locked && <span className="tag" style={{ marginLeft: 8 }}>{t('vault.locked')}</span>}</dd>
+        <dt>{t('vault.kept')}</dt><dd>{now.kind && t(`vault.${now.kind}`)}{now.locked && <span className="tag" style={{ marginLeft: 'var(--sb-2)' }}>{t('vault.locked')}</span>}</dd>
       </dl>
       <p className="quiet">{now.protects}</p>
       {now.problem && <div className="box warn">{now.problem}</div>}
       {!now.keyring && <p className="quiet">{t('vault.noKeyring')}</p>}
       {!now.locked && <Move now={now} onMoved={told} />}
-      <div className="row wrap" style={{ marginTop: 12 }}>
+      <div className="row wrap" style={{ marginTop: 'var(--sb-3)' }}>
         {now.kind === 'passphrase' && !now.locked && <Button variant="default" loading={lock.isPending} onClick={() => lock.mutate()}>{t('vault.lock')}</Button>}
         <Button variant="light" color="red" onClick={() => setForgetting(true)}>{t('vault.forget')}</Button>
       </div>
@@ -85,7 +85,7 @@ function Move({ now, onMoved }: { now: Vault; onMoved: (next: Vault) => void }) 
   const offered = kinds.filter((one) => one !== 'keyring' || now.keyring)
   return (
     <form
-      style={{ display: 'grid', gap: 10, justifyItems: 'start' }}
+      style={{ display: 'grid', gap: 'var(--sb-3)', justifyItems: 'start' }}
       onSubmit={(event) => {
         event.preventDefault()
         if (!ready || move.isPending) return

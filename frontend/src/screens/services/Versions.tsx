@@ -84,7 +84,7 @@ function RollBack({ cluster, service, to, now, onClose }: { cluster: Cluster; se
       {made.length > 0 && <div className="box warn">{t('versions.made', { services: made.join(', ') })}</div>}
       {service.hash && <Difference cluster={cluster.id} service={service.name} from={service.hash} to={to.hash} />}
       <TextInput mt="md" label={t('deploy.reason')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />
-      <div style={{ marginTop: 8 }}><CopyCommand cluster={cluster} words={['rollback-service', service.name, to.hash.slice(0, 12), reason && '--reason', reason]} /></div>
+      <div style={{ marginTop: 'var(--sb-2)' }}><CopyCommand cluster={cluster} words={['rollback-service', service.name, to.hash.slice(0, 12), reason && '--reason', reason]} /></div>
       {act.isError && <Failed error={act.error} />}
     </Confirm>
   )

@@ -102,7 +102,7 @@ function Form({ action, busy, held = false, onSubmit, children }: { action: stri
     if (!busy && !held) onSubmit()
   }
   return (
-    <form onSubmit={submit} style={{ display: 'grid', gap: 12 }}>
+    <form onSubmit={submit} style={{ display: 'grid', gap: 'var(--sb-3)' }}>
       {children}
       <div><Button type="submit" loading={busy} disabled={held}>{action}</Button></div>
     </form>

@@ -78,7 +78,7 @@ function Translate({ cluster, tables }: { cluster: Cluster; tables: Readonly<Rec
         <Select w={130} label={t('filter.to')} allowDeselect={false} data={systems} value={to} onChange={(next) => setPair({ from, to: next ?? undefined })} />
         <TextInput w={150} label={t('dictionary.code')} value={code} onChange={(event) => { setCode(event.currentTarget.value); act.reset() }} />
         <Button type="submit" variant="default" disabled={code === ''} loading={act.isPending}>{t('dictionary.translate')}</Button>
-        <output className="translated" style={{ paddingBottom: 6 }}>{act.data ? <code>{act.data.code}</code> : none && <span className="warn-text">{t('dictionary.noCode')}</span>}</output>
+        <output className="translated" style={{ paddingBottom: 'var(--sb-2)' }}>{act.data ? <code>{act.data.code}</code> : none && <span className="warn-text">{t('dictionary.noCode')}</span>}</output>
       </form>
       {act.isError && !none && <Failed error={act.error} />}
     </section>

@@ -55,7 +55,7 @@ function Entries({ cluster, prefix }: { cluster: Cluster; prefix: string }) {
               found={t(entries.hasNextPage ? 'state.first' : 'state.count', { n: rows.length })} {...(writes && { selected })}
               empty={<Blank icon={Braces} title={t(prefix ? 'list.nothing' : 'state.none')}><p className="quiet">{t('state.none.help')}</p>{prefix ? <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'state']))}>{t('list.reset')}</Button> : add}</Blank>}
             />
-            {entries.hasNextPage && <div style={{ padding: '8px 0' }}><Button variant="default" loading={entries.isFetchingNextPage} onClick={() => void entries.fetchNextPage()}>{t('list.more')}</Button></div>}
+            {entries.hasNextPage && <div style={{ padding: 'var(--sb-2) 0' }}><Button variant="default" loading={entries.isFetchingNextPage} onClick={() => void entries.fetchNextPage()}>{t('list.more')}</Button></div>}
           </div>
         )}
       </Shown>

@@ -52,7 +52,7 @@ export function RollBack({ cluster, revision, onClose }: { cluster: Cluster; rev
       {changes.length > 0 && <div style={{ maxHeight: '38vh', overflow: 'auto' }} tabIndex={0} role="region" aria-label={t('changes.title')}><Changes key={plan.dataUpdatedAt} cluster={cluster} changes={changes} /></div>}
       {act.isError && <Failed error={act.error} />}
       <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />
-      <div className="row" style={{ marginTop: 8 }}><span className="grow quiet small">{t('rollback.help')}</span><CopyCommand cluster={cluster} words={['rollback', String(revision), reason && '--reason', reason]} /></div>
+      <div className="row" style={{ marginTop: 'var(--sb-2)' }}><span className="grow quiet small">{t('rollback.help')}</span><CopyCommand cluster={cluster} words={['rollback', String(revision), reason && '--reason', reason]} /></div>
     </Confirm>
   )
 }

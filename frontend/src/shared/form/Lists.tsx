@@ -34,9 +34,9 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
               : <Value field={item} at={[...at, i]} id={`f${pointerOf([...at, i])}`} />}
             {!readOnly && (
               <>
-                <Button variant="subtle" px={6} disabled={i === 0} aria-label={t('form.up', { n: i + 1 })} onClick={() => move(i, i - 1)}>↑</Button>
-                <Button variant="subtle" px={6} disabled={i === items.length - 1} aria-label={t('form.down', { n: i + 1 })} onClick={() => move(i, i + 1)}>↓</Button>
-                <Button variant="subtle" px={6} color="red" aria-label={t('form.remove', { n: i + 1 })} onClick={() => put(items.filter((_, j) => j !== i))}>✕</Button>
+                <Button variant="subtle" px="sm" disabled={i === 0} aria-label={t('form.up', { n: i + 1 })} onClick={() => move(i, i - 1)}>↑</Button>
+                <Button variant="subtle" px="sm" disabled={i === items.length - 1} aria-label={t('form.down', { n: i + 1 })} onClick={() => move(i, i + 1)}>↓</Button>
+                <Button variant="subtle" px="sm" color="red" aria-label={t('form.remove', { n: i + 1 })} onClick={() => put(items.filter((_, j) => j !== i))}>✕</Button>
               </>
             )}
           </div>
@@ -72,12 +72,12 @@ export function MapInput({ field, at }: { field: Field; at: Path }) {
       {Object.entries(map).map(([key, text]) => (
         <div key={key}>
           <div className="item">
-            <code className="cut" style={{ width: 180, paddingTop: 6 }} title={key}>{key}</code>
+            <code className="cut" style={{ width: 180, paddingTop: 'var(--sb-2)' }} title={key}>{key}</code>
             <TextInput
               className="grow" value={String(text)} readOnly={readOnly} aria-label={t('form.entry', { name: field.title, key })}
               onChange={(event) => change(at, { ...map, [key]: event.currentTarget.value })}
             />
-            {!readOnly && <Button variant="subtle" px={6} color="red" aria-label={t('form.removeKey', { key })} onClick={() => change([...at, key], undefined)}>✕</Button>}
+            {!readOnly && <Button variant="subtle" px="sm" color="red" aria-label={t('form.removeKey', { key })} onClick={() => change([...at, key], undefined)}>✕</Button>}
           </div>
           <Faults at={[...at, key]} />
         </div>

@@ -175,7 +175,7 @@ function Drain({ cluster, node, ask }: { cluster: Cluster; node: Node; ask: (wan
   if (node.in_flight > most) setMost(node.in_flight)
   const drained = node.in_flight === 0
   return (
-    <div className="box row wrap drain" style={{ paddingBlock: 6 }}>
+    <div className="box row wrap drain" style={{ paddingBlock: 'var(--sb-2)' }}>
       <strong>{node.name}</strong>
       <span className={'rotation ' + node.rotation}>{rotationOf(node)}</span>
       {!drained && <span className="bar-track" aria-hidden><span style={{ width: `${Math.round(100 * (1 - node.in_flight / most))}%` }} /></span>}

@@ -36,7 +36,7 @@ export function Confirm({ cluster, title, action, busy = false, ready: able = tr
       >
         {children}
         <TypedName of={name} mt="md" data-autofocus />
-        <div className="row end" style={{ marginTop: 16 }}>
+        <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
           <span className="grow">{aside}</span>
           <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>
           <Button {...(!calm && { color: 'red' })} type="submit" disabled={!ready} loading={busy}>{action}</Button>

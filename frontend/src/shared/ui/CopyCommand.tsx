@@ -41,7 +41,7 @@ function Opened({ of }: { of: Omit<CopyCommandProps, 'open'> }) {
       </Popover.Target>
       <Popover.Dropdown {...holdsEscape} aria-label={t('command.show')}>
         <Line of={of} own={holdsEscape} />
-        {(cluster?.url ?? cluster?.urls?.[0]) !== undefined && <p className="quiet small" style={{ margin: '8px 0 0' }}>{t('command.help')}</p>}
+        {(cluster?.url ?? cluster?.urls?.[0]) !== undefined && <p className="quiet small" style={{ margin: 'var(--sb-2) 0 0' }}>{t('command.help')}</p>}
       </Popover.Dropdown>
     </Popover>
   )

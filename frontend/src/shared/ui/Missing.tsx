@@ -5,5 +5,5 @@ import { t } from '../../text'
 export function Missing({ coverage }: { coverage: Coverage | undefined }) {
   const missing = coverage?.missing ?? []
   if (missing.length === 0) return null
-  return <div className="box warn small" role="status" style={{ paddingBlock: 6 }}>{t('state.missing', { n: missing.length, names: missing.join(', ') })}</div>
+  return <div className="box warn small" role="status" style={{ paddingBlock: 'var(--sb-2)' }}>{t('state.missing', { n: missing.length, names: missing.join(', ') })}</div>
 }
