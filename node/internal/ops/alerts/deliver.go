@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -69,7 +70,7 @@ func (s *state) due(in *incident, n notifier, now time.Time) string {
 	}
 	switch d := in.Deliveries[n.ID]; {
 	case d.Firing.Sent.IsZero():
-		if receives(n.S, in.key) && s.mutedUntil(in, earliest(now, in.Resolved)).IsZero() {
+		if receives(n.S, in.key) && s.mutedUntil(in, instant.Earliest(now, in.Resolved)).IsZero() {
 			return StatusFiring
 		}
 	case !in.open() && d.Recovery.Sent.IsZero():
@@ -191,7 +192,7 @@ func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, notification
 	}
 	l.pause, l.retries[id] = l.pause.next(now, m.cfg.Interval, maxPause), l.retries[id].next(now, m.cfg.Interval, maxBackoff)
 	if text := truncate(err.Error()); text != result.Error {
-		result.Failed, result.Error, result.ErrorAt = earliest(result.Failed, now), text, now
+		result.Failed, result.Error, result.ErrorAt = instant.Earliest(result.Failed, now), text, now
 		m.changed()
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -56,7 +57,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 			seen[id] = now
 		case h.Omitted > 0 || slices.Contains(h.Unchecked, in.Condition) || e.settling(in, now):
 		default:
-			absent[id] = earliest(e.absent[id], now)
+			absent[id] = instant.Earliest(e.absent[id], now)
 			if now.Sub(absent[id]) >= e.hold(earlier[in.key]) {
 				resolved = append(resolved, in)
 				continue

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -75,7 +76,7 @@ func (m *Manager) evaluate(health api.ClusterHealth, notifiers []notifier) {
 	}
 	resolved, firing := m.evaluator.observe(m.state, health, now)
 	for _, in := range resolved {
-		in.Resolved = latest(now, in.Fired)
+		in.Resolved = instant.Latest(now, in.Fired)
 		note(api.AlertResolved, in)
 	}
 	for _, f := range firing {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 )
 
 // Limits of the state.
@@ -84,14 +85,14 @@ type mute struct {
 	Removed action    `json:"removed,omitzero"`
 }
 
-func (m *mute) end() time.Time { return earliest(m.Until, m.Removed.At) }
+func (m *mute) end() time.Time { return instant.Earliest(m.Until, m.Removed.At) }
 
 // mutedUntil returns when the mutes that cover an incident at a given time end; zero if none does.
 func (s *state) mutedUntil(in *incident, at time.Time) (until time.Time) {
 	for _, m := range s.Mutes {
 		active := m.end().After(at) && (in.open() || !m.Created.After(at))
 		if active && selects([]string{m.Rule}, []string{m.Object}, in.key) {
-			until = latest(until, m.end())
+			until = instant.Latest(until, m.end())
 		}
 	}
 	return until
@@ -117,7 +118,7 @@ func (s *state) merge(other *state) {
 }
 
 func (in *incident) merge(other *incident) {
-	in.Resolved = earliest(in.Resolved, other.Resolved)
+	in.Resolved = instant.Earliest(in.Resolved, other.Resolved)
 	in.Acknowledged.merge(other.Acknowledged)
 	for id, theirs := range other.Deliveries {
 		ours := in.deliveryTo(id, theirs.Notifier)
@@ -139,13 +140,13 @@ func (in *incident) deliveryTo(id, name string) *delivery {
 
 // merge keeps the earlier action.
 func (a *action) merge(other action) {
-	if !earliest(a.At, other.At).Equal(a.At) {
+	if !instant.Earliest(a.At, other.At).Equal(a.At) {
 		*a = other
 	}
 }
 
 func (o *outcome) merge(other outcome) {
-	o.Sent, o.Failed = earliest(o.Sent, other.Sent), earliest(o.Failed, other.Failed)
+	o.Sent, o.Failed = instant.Earliest(o.Sent, other.Sent), instant.Earliest(o.Failed, other.Failed)
 	if other.ErrorAt.After(o.ErrorAt) {
 		o.Error, o.ErrorAt = other.Error, other.ErrorAt
 	}
@@ -185,19 +186,4 @@ func (in *incident) undelivered(now time.Time) bool {
 		}
 	}
 	return false
-}
-
-// earliest treats the zero time as absent.
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
 }

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb/keypair"
 )
 
@@ -55,7 +56,7 @@ func (c certificate) observe(now time.Time) observation {
 	o := observe(api.ConditionCertificate, c.Kind, c.Name, fmt.Sprintf("%s %s on %s.", c.Title, verb, c.Until.UTC().Format("2006-01-02 15:04 UTC")))
 	o.Value, o.Detail = math.Floor(100*float64(c.Until.Sub(now))/float64(day))/100, c.Hint
 	o.crossed = func(days float64) time.Time {
-		return latest(c.From, c.Until.Add(-time.Duration(min(days, 36500)*float64(day))))
+		return instant.Latest(c.From, c.Until.Add(-time.Duration(min(days, 36500)*float64(day))))
 	}
 	return o
 }

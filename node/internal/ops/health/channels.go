@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/odb"
 )
@@ -71,7 +72,7 @@ func (e *evaluation) channelDown(name string, all []consumer.Observation) (obser
 	for _, c := range all {
 		statuses = append(statuses, c.ChannelStatus)
 		if c.Failure != "" {
-			failedOn, reasons, o.Since = append(failedOn, c.Node), appendNew(reasons, c.Failure), earliest(o.Since, c.Since)
+			failedOn, reasons, o.Since = append(failedOn, c.Node), appendNew(reasons, c.Failure), instant.Earliest(o.Since, c.Since)
 		}
 		for _, stuck := range c.Stuck {
 			reasons = appendNew(reasons, stuck)
@@ -113,7 +114,7 @@ func (e *evaluation) explains(spec *odb.ChannelSpec, o observation) bool {
 func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []consumer.Observation, down bool) {
 	var since, lastMessage time.Time
 	for _, c := range all {
-		since, lastMessage = latest(since, c.SilentSince), latest(lastMessage, c.LastMessage)
+		since, lastMessage = instant.Latest(since, c.SilentSince), instant.Latest(lastMessage, c.LastMessage)
 	}
 	if since.IsZero() || e.now.Sub(lastMessage) < spec.ExpectEvery.Std() {
 		return

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/internal/platform/instant"
 )
 
 const (
@@ -97,7 +98,7 @@ func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeR
 		case errors.Is(r.Err, syscall.ECONNREFUSED):
 			n.State, n.Since, n.Why = cluster.Down, now, "nothing is listening at its address"
 		default:
-			since := earliest(p.silent[n.ID], now)
+			since := instant.Earliest(p.silent[n.ID], now)
 			silent[n.ID] = since
 			if now.Sub(since) < silenceGrace {
 				n.report, n.reported = last, known

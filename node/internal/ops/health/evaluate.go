@@ -138,18 +138,3 @@ func (e *evaluation) conclude() (api.ClusterHealth, memory) {
 		State: after.State, Since: after.StateSince, Findings: append([]api.Finding{}, e.findings...), Unchecked: slices.Sorted(maps.Keys(e.unchecked)),
 	}, after
 }
-
-// earliest returns the earlier of two times, ignoring a zero one.
-func earliest(a, b time.Time) time.Time {
-	if a.IsZero() || !b.IsZero() && b.Before(a) {
-		return b
-	}
-	return a
-}
-
-func latest(a, b time.Time) time.Time {
-	if b.After(a) {
-		return b
-	}
-	return a
-}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -59,7 +60,7 @@ func (e *evaluation) observeFailure(j *outlook.Job) {
 // unscheduled returns the first time at which a job was due without the scheduler recording a run.
 func (e *evaluation) unscheduled(j *outlook.Job) (time.Time, bool) {
 	states := e.ledger.states
-	from := latest(latest(e.ledger.scheduled, j.Updated), latest(states[j.ID].Since, states[odb.AllJobs].Since))
+	from := instant.Latest(instant.Latest(e.ledger.scheduled, j.Updated), instant.Latest(states[j.ID].Since, states[odb.AllJobs].Since))
 	next := j.Next(states, from, from, 1)
 	if len(next) == 0 || !next[0].At.Before(e.now) {
 		return time.Time{}, false

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -119,7 +120,7 @@ func (l *ledger) readBackup(ctx context.Context, cfg *Config) error {
 		l.backupDue = last.At
 	} else if !cfg.Demo {
 		for _, v := range cfg.Nodes.Views() {
-			l.backupDue = earliest(l.backupDue, v.Joined)
+			l.backupDue = instant.Earliest(l.backupDue, v.Joined)
 		}
 	}
 	return nil

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 )
 
 // memoryLifetime is the longest gap between two evaluations across which a finding counts as
@@ -66,7 +67,7 @@ func (m memory) date(findings []api.Finding, unchecked map[string]bool, now time
 		key := memoryKey(f)
 		since, known := m.Since[key]
 		if !known {
-			since = earliest(f.Since, now).UTC().Truncate(time.Millisecond)
+			since = instant.Earliest(f.Since, now).UTC().Truncate(time.Millisecond)
 		}
 		findings[i].Since, next.Since[key] = since, since
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +19,7 @@ func (e *evaluation) observeUnresolved() {
 		} else if c.Service == "" {
 			key = [2]string{kindCluster, e.cluster}
 		}
-		counts[key], oldest[key] = counts[key]+c.Messages, earliest(oldest[key], c.Oldest)
+		counts[key], oldest[key] = counts[key]+c.Messages, instant.Earliest(oldest[key], c.Oldest)
 	}
 	details := e.countRetained(counts)
 	for key, n := range counts {

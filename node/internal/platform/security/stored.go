@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"time"
 
+	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
 
@@ -70,7 +71,7 @@ func (s Stored) runsAnother(ctx context.Context) (string, error) {
 	}
 	var newest time.Time // by the database's clock
 	for _, m := range all {
-		newest = latest(newest, m.Seen)
+		newest = instant.Latest(newest, m.Seen)
 	}
 	for _, m := range all {
 		runs := m.Removed.IsZero() && newest.Sub(m.Seen) < reportedLately
@@ -79,13 +80,6 @@ func (s Stored) runsAnother(ctx context.Context) (string, error) {
 		}
 	}
 	return "", nil
-}
-
-func latest(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
 }
 
 // firstInClear returns the first revision after one in whose log a credential is in
