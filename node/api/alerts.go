@@ -24,6 +24,7 @@ type Alert struct {
 	Condition string    `json:"condition"`
 	Detail    string    `json:"detail,omitempty" jsonschema:"the underlying error, if any"`
 	Value     float64   `json:"value,omitempty" jsonschema:"the measured value, in the unit of the rule's threshold"`
+	Unchecked string    `json:"unchecked,omitempty" jsonschema:"why the condition cannot be checked; the alert stays open until it can"`
 
 	AcknowledgedBy string    `json:"acknowledged_by,omitempty"`
 	AcknowledgedAt time.Time `json:"acknowledged_at,omitzero"`

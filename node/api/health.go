@@ -37,6 +37,15 @@ type ClusterHealth struct {
 	Findings  []Finding `json:"findings" jsonschema:"conditions that need attention, the most severe first"`
 	Omitted   int       `json:"omitted,omitempty" jsonschema:"number of further findings that exceed the size limit"`
 	Unchecked []string  `json:"unchecked,omitempty" jsonschema:"conditions that could not be fully evaluated, for example because the ODB or a node is unavailable"`
+
+	Gaps []HealthGap `json:"gaps,omitempty" jsonschema:"why the conditions in unchecked could not be fully evaluated"`
+}
+
+// HealthGap is one reason why conditions could not be fully evaluated.
+type HealthGap struct {
+	Conditions []string `json:"conditions"`
+	Object     string   `json:"object,omitempty" jsonschema:"KIND/NAME of the only affected object; absent if any object may be affected"`
+	Reason     string   `json:"reason"`
 }
 
 // Finding is an alert rule whose condition currently holds for one object.

@@ -16,6 +16,9 @@ const (
 // ClusterHealth is an alias for [api.ClusterHealth].
 type ClusterHealth = api.ClusterHealth
 
+// HealthGap is an alias for [api.HealthGap].
+type HealthGap = api.HealthGap
+
 // Finding is an alias for [api.Finding].
 type Finding = api.Finding
 

@@ -48,6 +48,11 @@ func showAlerts(o *screen.Screen, list client.Alerts) {
 	} else {
 		o.Table([]string{"INCIDENT", "SEVERITY", "RULE", "OBJECT", "SINCE", "STATE", "MESSAGE"}, rows)
 	}
+	for _, alert := range list.Items {
+		if alert.Unchecked != "" {
+			o.Line("%s", screen.Clean(fmt.Sprintf("%s on %s stays open until it can be checked again: %s", alert.Rule, alert.Object, alert.Unchecked)))
+		}
+	}
 	for _, m := range list.Mutes {
 		o.Line("%s", describeMute(m))
 	}

@@ -6,10 +6,12 @@ import (
 	"net/http"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/odb"
 )
@@ -69,6 +71,9 @@ func TestClusterIncident(t *testing.T) {
 	h = expect(t, first, client.HealthCritical, slices.Insert(slices.Clone(incident), 1, "node-down node/third")...)
 	if f := h.Findings[1]; !f.NoAlert || f.Severity != client.HealthWarning || slices.Contains(h.Unchecked, "error_rate") || !slices.Contains(h.Unchecked, "unresolved") {
 		t.Errorf("after stopping the drained node: %+v, unchecked %v", f, h.Unchecked)
+	}
+	if why := health.WhyUnchecked(h.Gaps, "unresolved", "service/work"); !strings.Contains(why, "node third is ") {
+		t.Errorf("unresolved messages are unchecked because %q, want the stopped node", why)
 	}
 
 	stop(t, second)

@@ -23,6 +23,7 @@ export function AlertRow({ cluster, alert, onMute }: { cluster: Cluster; alert: 
       <div className="grow">
         <a className="findings-title" href={actionOf(cluster, subject).to}>{titleOf(subject)}</a>
         {cause && <div className="small quiet cut" title={cause}>{cause}</div>}
+        {alert.unchecked && <div className="small alert-error">{t('alerts.unchecked', { reason: alert.unchecked })}</div>}
         <div className="row wrap small quiet">
           <For at={alert.since} />
           <a className="mono" href={href(['c', cluster.id, 'timeline'], { incident: alert.id })} title={t('alerts.incident')}>{alert.id}</a>

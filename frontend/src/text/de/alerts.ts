@@ -69,6 +69,7 @@ export const alerts = {
   'alerts.type.slack': 'Slack',
   'alerts.type.teams': 'Teams',
   'alerts.type.webhook': 'Webhook',
+  'alerts.unchecked': 'Bleibt offen, bis wieder geprüft werden kann: {reason}',
   'alerts.unmute': 'Aufheben',
   'alerts.when.backlog': { one: 'Ein Kanal hat eine wartende Nachricht', other: 'Ein Kanal hat mindestens {n} wartende Nachrichten' },
   'alerts.when.backup_age': { one: 'Seit {n} Tag keine Sicherung', other: 'Seit {n} Tagen keine Sicherung' },

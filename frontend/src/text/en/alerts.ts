@@ -68,6 +68,7 @@ export const alerts = {
   'alerts.type.slack': 'Slack',
   'alerts.type.teams': 'Teams',
   'alerts.type.webhook': 'Webhook',
+  'alerts.unchecked': 'Stays open until it can be checked again: {reason}',
   'alerts.unmute': 'Unmute',
   'alerts.when.backlog': { one: 'A channel has a waiting message', other: 'A channel has at least {n} waiting messages' },
   'alerts.when.backup_age': { one: 'No backup for {n} day', other: 'No backup for {n} days' },

@@ -1,10 +1,10 @@
 package alerts
 
 import (
-	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 )
@@ -55,7 +55,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 		switch {
 		case holds[in.key]:
 			seen[id] = now
-		case h.Omitted > 0 || slices.Contains(h.Unchecked, in.Condition) || e.settling(in, now):
+		case h.Omitted > 0 || health.WhyUnchecked(h.Gaps, in.Condition, in.Object) != "" || e.settling(in, now):
 		default:
 			absent[id] = instant.Earliest(e.absent[id], now)
 			if now.Sub(absent[id]) >= e.hold(earlier[in.key]) {

@@ -76,10 +76,17 @@ func TestUncheckedConditionsDoNotResolve(t *testing.T) {
 	simulate(t, "a", func(w *world) {
 		w.find(down("erp"))
 		w.pass(10 * second)
-		w.set(func() { w.health = api.ClusterHealth{Unchecked: []string{api.ConditionConnectionDown}} })
+		gap := api.HealthGap{Conditions: []string{api.ConditionConnectionDown}, Reason: "node b is down"}
+		w.set(func() { w.health = api.ClusterHealth{Gaps: []api.HealthGap{gap}} })
 		w.pass(10 * minute)
 		w.expect("hook firing erp")
-		w.set(func() { w.health.Unchecked = []string{api.ConditionDisk} })
+		if got := w.node("a").List(w.t.Context()).Items; len(got) != 1 || got[0].Unchecked != gap.Reason {
+			t.Errorf("alerts = %+v, want one with the reason %q", got, gap.Reason)
+		}
+		gap.Object = "outgoing/crm"
+		w.set(func() {
+			w.health.Gaps = []api.HealthGap{gap, {Conditions: []string{api.ConditionDisk}, Reason: gap.Reason}}
+		})
 		w.pass(10 * second)
 		w.expect("hook resolved erp")
 	})

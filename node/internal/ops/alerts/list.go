@@ -8,23 +8,26 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/health"
 )
 
 // List returns the open incidents and the active mutes. It does not need the ODB. Messages and
-// values are current while the finding holds.
+// values are current while the finding holds; otherwise an alert says why it cannot be checked.
 func (m *Manager) List(ctx context.Context) api.Alerts {
 	list := m.submit(ctx, request{}).List
 	if len(list.Items) == 0 {
 		return list
 	}
-	current := map[key]api.Finding{}
-	for _, f := range m.cfg.Health(ctx).Findings {
+	h, current := m.cfg.Health(ctx), map[key]api.Finding{}
+	for _, f := range h.Findings {
 		current[keyOf(f)] = f
 	}
 	for i := range list.Items {
 		a := &list.Items[i]
 		if f, ok := current[key{a.Rule, a.Object, a.Severity}]; ok {
 			a.Message, a.Detail, a.Value = f.Message, f.Detail, f.Value
+		} else {
+			a.Unchecked = health.WhyUnchecked(h.Gaps, a.Condition, a.Object)
 		}
 	}
 	return list

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"net/http"
 	"slices"
 	"syscall"
 	"time"
@@ -26,6 +27,7 @@ type nodeReport struct {
 	member.View // corrected by the outcome of the request
 	report
 	reported bool
+	outdated bool    // it runs a release without reports
 	previous *report // the last report of a node that has none now; nil if there never was one
 }
 
@@ -86,14 +88,14 @@ func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeR
 		if known {
 			n.previous, reports[n.ID] = &last, last
 		}
-		_, responded := errors.AsType[*peer.Refusal](r.Err) // an earlier release lacks the route
+		refusal, responded := errors.AsType[*peer.Refusal](r.Err)
 		switch {
 		case r.Err == nil:
 			n.State, n.report, n.reported = cluster.Up, r.Answer, true
 			r.Answer.Memory = nil
 			reports[n.ID] = r.Answer
 		case responded:
-			n.State = cluster.Up
+			n.State, n.outdated = cluster.Up, refusal.Status == http.StatusNotFound
 		case n.State != cluster.Up:
 		case errors.Is(r.Err, syscall.ECONNREFUSED):
 			n.State, n.Since, n.Why = cluster.Down, now, "nothing is listening at its address"

@@ -3,7 +3,6 @@ package health
 import (
 	"cmp"
 	"context"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -29,19 +28,20 @@ type evaluation struct {
 	ledger     ledgerFacts
 	group      *api.ODBGroup
 	unresolved []messagelog.Count
+	counted    api.Coverage // of unresolved
 
 	channels        map[string][]consumer.Observation // by name
 	waiting         map[string]int64                  // the backlogs, by channel
 	odbDown         bool                              // a finding says that the ODB cannot be used
 	connectionsDown []string                          // the names of those with a finding
 
-	findings  []api.Finding
-	held      map[[3]string]bool // condition, kind and name of the findings
-	unchecked map[string]bool
+	findings []api.Finding
+	held     map[[3]string]bool // condition, kind and name of the findings
+	gaps     []api.HealthGap
 }
 
 func newEvaluation(cluster string, snap *odb.Snapshot) *evaluation {
-	return &evaluation{cluster: cluster, snap: snap, rules: enabledRules(snap), held: map[[3]string]bool{}, unchecked: map[string]bool{}}
+	return &evaluation{cluster: cluster, snap: snap, rules: enabledRules(snap), held: map[[3]string]bool{}}
 }
 
 // evaluate collects the facts concurrently, within [timeout], and applies the rules.
@@ -53,17 +53,13 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var asked sync.WaitGroup
-	var coverage api.Coverage
 	asked.Go(func() { e.ledger = m.ledger.read(ctx, &m.cfg, snap, e.rules) })
 	asked.Go(func() { e.group = m.group.get(ctx, m.cfg.ODB().State == "up") })
 	if len(e.rules[api.ConditionUnresolved]) > 0 {
-		asked.Go(func() { e.unresolved, coverage = m.cfg.Messages.Unresolved(ctx) })
+		asked.Go(func() { e.unresolved, e.counted = m.cfg.Messages.Unresolved(ctx) })
 	}
 	e.nodes = m.collect(ctx, previous)
 	asked.Wait()
-	if len(coverage.Missing) > 0 {
-		e.skip(api.ConditionUnresolved)
-	}
 	e.now, e.before = m.cfg.Now(), newestMemory(previous, e.nodes)
 	e.run()
 	health, remembered := e.conclude()
@@ -111,18 +107,9 @@ func (e *evaluation) holds(condition, kind, name string) bool {
 	return e.held[[3]string{condition, kind, name}]
 }
 
-// skip notes conditions that cannot be fully evaluated.
-func (e *evaluation) skip(conditions ...string) {
-	for _, c := range conditions {
-		if len(e.rules[c]) > 0 {
-			e.unchecked[c] = true
-		}
-	}
-}
-
 // conclude dates and sorts the findings, and returns what the next evaluation needs to remember.
 func (e *evaluation) conclude() (api.ClusterHealth, memory) {
-	after := e.before.date(e.findings, e.unchecked, e.now)
+	after := e.before.date(e.findings, e.gaps, e.now)
 	rank := map[string]int{}
 	for i, r := range builtIn() {
 		rank[r.Condition] = i
@@ -135,6 +122,6 @@ func (e *evaluation) conclude() (api.ClusterHealth, memory) {
 	})
 	after.enter(e.before, e.findings, e.now)
 	return api.ClusterHealth{
-		State: after.State, Since: after.StateSince, Findings: append([]api.Finding{}, e.findings...), Unchecked: slices.Sorted(maps.Keys(e.unchecked)),
+		State: after.State, Since: after.StateSince, Findings: append([]api.Finding{}, e.findings...), Unchecked: uncheckedConditions(e.gaps), Gaps: e.gaps,
 	}, after
 }

@@ -81,8 +81,14 @@ func TestNodeThatStaysDownDoesNotPreventRecovery(t *testing.T) {
 	if got := h.expect(time.Second, down, "node-down b").Unchecked; !slices.Contains(got, api.ConditionConnectionDown) {
 		t.Errorf("unchecked are %v, want connections among them", got)
 	}
-	if got := h.expect(returnGrace+time.Second, down, "node-down b").Unchecked; !slices.Equal(got, []string{"disk"}) {
-		t.Errorf("unchecked are %v, want only the disk", got)
+	got := h.expect(returnGrace+time.Second, down, "node-down b")
+	if !slices.Equal(got.Unchecked, []string{"disk"}) {
+		t.Errorf("unchecked are %v, want only the disk", got.Unchecked)
+	}
+	for object, want := range map[string]string{"node/a": "", "node/b": "node b is down"} {
+		if why := WhyUnchecked(got.Gaps, api.ConditionDisk, object); why != want {
+			t.Errorf("the disk of %s is unchecked because %q, want %q", object, why, want)
+		}
 	}
 }
 
@@ -92,8 +98,8 @@ func TestNodeOfAnEarlierRelease(t *testing.T) {
 	standby := consumer.Observation{ChannelStatus: api.ChannelStatus{Channel: "files", State: api.ChannelStandby}}
 	replies := []peer.Reply[report]{reply("new", report{Channels: []consumer.Observation{standby}}, nil), reply("old", report{}, &peer.Refusal{Status: http.StatusNotFound})}
 	h.expect(0, replies)
-	if got := h.expect(time.Minute, replies).Unchecked; !slices.Contains(got, api.ConditionErrorRate) {
-		t.Errorf("unchecked are %v, want the error rate among them", got)
+	if got, want := WhyUnchecked(h.expect(time.Minute, replies).Gaps, api.ConditionErrorRate, "service/load"), "node old runs an earlier release"; got != want {
+		t.Errorf("the error rate is unchecked because %q, want %q", got, want)
 	}
 }
 

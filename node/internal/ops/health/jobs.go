@@ -12,7 +12,7 @@ import (
 
 func (e *evaluation) observeJobs() {
 	if !e.ledger.jobsKnown {
-		e.skip(api.ConditionJobFailed, api.ConditionJobLate)
+		e.skip(odbUnreadable, api.ConditionJobFailed, api.ConditionJobLate)
 		return
 	}
 	if e.ledger.jobs == nil {

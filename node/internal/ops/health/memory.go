@@ -56,10 +56,11 @@ func (m memory) isEstablished(f api.Finding, now time.Time) bool {
 
 // date sets the start of each finding: the remembered one, else that of its source, else now.
 // The returned memory also retains the findings that could not be checked.
-func (m memory) date(findings []api.Finding, unchecked map[string]bool, now time.Time) memory {
+func (m memory) date(findings []api.Finding, gaps []api.HealthGap, now time.Time) memory {
 	next := memory{Since: make(map[string]time.Time, len(findings))}
 	for key, since := range m.Since {
-		if condition, _, _ := strings.Cut(key, "/"); unchecked[condition] {
+		condition, rest, _ := strings.Cut(key, "/")
+		if _, object, _ := strings.Cut(rest, "/"); WhyUnchecked(gaps, condition, object) != "" {
 			next.Since[key] = since
 		}
 	}

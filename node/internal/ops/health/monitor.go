@@ -152,10 +152,11 @@ func unchecked(last *result) api.ClusterHealth {
 	if last != nil {
 		h = last.health
 	}
-	h.Unchecked = nil
+	gap := api.HealthGap{Reason: "the health check did not finish in time"}
 	for _, r := range builtIn() {
-		h.Unchecked = append(h.Unchecked, r.Condition)
+		gap.Conditions = append(gap.Conditions, r.Condition)
 	}
+	h.Unchecked, h.Gaps = gap.Conditions, []api.HealthGap{gap}
 	return h
 }
 

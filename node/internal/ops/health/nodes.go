@@ -59,17 +59,16 @@ func nodeDown(n nodeReport) observation {
 // not delay the recovery of conditions that it had no part in, and delays that of connections and
 // channels only for [returnGrace], because the other nodes observe them too.
 func (e *evaluation) skipNode(n nodeReport) {
-	if n.State != cluster.Up && e.now.Sub(n.Since) > returnGrace {
-		e.skip(api.ConditionDisk)
-		return
-	}
-	if n.previous != nil && n.State != cluster.Up {
-		e.skip(n.previous.conditions()...)
-		return
-	}
-	e.skip(api.ConditionDisk, api.ConditionCertificate, api.ConditionInactive)
-	if n.State != cluster.Down {
-		e.skip(api.ConditionConnectionDown, api.ConditionErrorRate, api.ConditionChannelDown, api.ConditionBacklog)
+	reason := n.whyNoReport()
+	e.skipObject(kindNode+"/"+n.Name, reason, api.ConditionDisk)
+	switch {
+	case n.State != cluster.Up && e.now.Sub(n.Since) > returnGrace:
+	case n.State != cluster.Up && n.previous != nil:
+		e.skip(reason, n.previous.conditions()...)
+	case n.State == cluster.Down:
+		e.skip(reason, api.ConditionCertificate, api.ConditionInactive)
+	default:
+		e.skip(reason, api.ConditionCertificate, api.ConditionInactive, api.ConditionConnectionDown, api.ConditionErrorRate, api.ConditionChannelDown, api.ConditionBacklog)
 	}
 }
 

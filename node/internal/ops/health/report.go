@@ -70,7 +70,8 @@ func isIdle(c consumer.Observation) bool {
 	return c.State == api.ChannelUp && c.InFlight+c.Waiting+c.Dead+len(c.Stuck) == 0 && c.SilentSince.IsZero() && !hasBacklog
 }
 
-// conditions returns those to which the report may have contributed a finding.
+// conditions returns those to which the report may have contributed a finding, except the
+// disk, which concerns only its own node.
 func (r report) conditions() []string {
 	var all []string
 	add := func(contributed bool, conditions ...string) {
@@ -78,7 +79,6 @@ func (r report) conditions() []string {
 			all = append(all, conditions...)
 		}
 	}
-	add(true, api.ConditionDisk)
 	add(len(r.Connections) > 0, api.ConditionConnectionDown)
 	add(len(r.Certificates) > 0, api.ConditionCertificate)
 	for _, c := range r.Calls {
@@ -90,7 +90,7 @@ func (r report) conditions() []string {
 		add(!c.SilentSince.IsZero(), api.ConditionChannelSilent)
 	}
 	for _, p := range r.Problems {
-		add(true, p.Condition)
+		add(p.Condition != api.ConditionDisk, p.Condition)
 	}
 	return all
 }

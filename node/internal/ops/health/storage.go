@@ -76,7 +76,7 @@ func (e *evaluation) observeRedis() {
 
 func (e *evaluation) observeBackup() {
 	if !e.ledger.backupKnown {
-		e.skip(api.ConditionBackupAge)
+		e.skip(odbUnreadable, api.ConditionBackupAge)
 	} else if !e.ledger.backupDue.IsZero() {
 		e.add(backupAge(e.cluster, e.ledger.backupDue, e.ledger.backedUp, e.now))
 	}

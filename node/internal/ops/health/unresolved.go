@@ -2,6 +2,7 @@ package health
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -11,6 +12,9 @@ import (
 
 // observeUnresolved counts the failed messages that await a resend or discard, by service.
 func (e *evaluation) observeUnresolved() {
+	for _, name := range e.counted.Missing {
+		e.skip(e.whyUncounted(name), api.ConditionUnresolved)
+	}
 	counts, oldest := map[[2]string]int{}, map[[2]string]time.Time{}
 	for _, c := range e.unresolved {
 		key := [2]string{"service", c.Service}
@@ -34,6 +38,17 @@ func (e *evaluation) observeUnresolved() {
 		}
 		e.add(o)
 	}
+}
+
+// whyUncounted describes a node, or the ODB, whose unresolved messages are unknown.
+func (e *evaluation) whyUncounted(name string) string {
+	switch i := slices.IndexFunc(e.nodes, func(n nodeReport) bool { return n.Name == name }); {
+	case i < 0:
+		return odbUnreadable
+	case !e.nodes[i].reported:
+		return e.nodes[i].whyNoReport()
+	}
+	return "node " + name + " has not finished counting its unresolved messages"
 }
 
 // countRetained adds the failed messages that sources retain but the message log does not have,
