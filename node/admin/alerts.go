@@ -5,9 +5,12 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"slices"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/odb"
 )
 
@@ -108,14 +111,14 @@ func (a *API) testNotifier(c *call) (any, error) {
 	return result, nil
 }
 
-// notifierWarnings reports a mail notifier that cannot send with its connection.
-func notifierWarnings(name string, spec json.RawMessage, connection connectionSpec) []string {
+// mailNotifierWarnings reports a mail notifier that cannot send with its connection.
+func mailNotifierWarnings(name string, spec json.RawMessage, after configuration) []string {
 	var notifier struct{ Connection, From string }
 	var outgoing struct {
 		Type string
 		SMTP struct{ From string }
 	}
-	if json.Unmarshal(spec, &notifier) != nil || notifier.Connection == "" || json.Unmarshal(connection(notifier.Connection), &outgoing) != nil {
+	if json.Unmarshal(spec, &notifier) != nil || notifier.Connection == "" || json.Unmarshal(after.connection(notifier.Connection), &outgoing) != nil {
 		return nil
 	}
 	switch {
@@ -125,4 +128,20 @@ func notifierWarnings(name string, spec json.RawMessage, connection connectionSp
 		return []string{fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set its from field, or smtp.from of the connection %s", name, notifier.Connection)}
 	}
 	return nil
+}
+
+// ruleFilterWarnings reports the entries of a notifier's rule filter that match no rule. That is
+// not an error, because the rule may be defined later.
+func ruleFilterWarnings(name string, spec json.RawMessage, after configuration) (all []string) {
+	var notifier struct{ Rules []string }
+	if json.Unmarshal(spec, &notifier) != nil {
+		return nil
+	}
+	added := slices.Collect(maps.Keys(after.given["alert"]))
+	for _, pattern := range notifier.Rules {
+		if err := health.CheckRulePattern(pattern, after.snap, added...); err != nil {
+			all = append(all, fmt.Sprintf("notifier %s: the filter %v", name, err))
+		}
+	}
+	return all
 }

@@ -117,9 +117,9 @@ func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (p
 	if err != nil {
 		return nil, nil, err
 	}
-	connections := connectionsIn(snap, docs...)
+	after := configurationOf(snap, docs...)
 	for _, doc := range docs {
-		warnings = append(warnings, a.specWarnings(doc.Kind, doc.Name, doc.Spec, connections)...)
+		warnings = append(warnings, a.specWarnings(doc.Kind, doc.Name, doc.Spec, after)...)
 	}
 	return planned, warnings, nil
 }

@@ -193,7 +193,7 @@ func (a *API) rollback(c *call) (any, error) {
 		}
 		warnings := a.lostSecrets(target, planned)
 		for _, p := range planned {
-			warnings = append(warnings, a.specWarnings(p.Kind, p.Name, p.Spec, connectionsIn(target))...)
+			warnings = append(warnings, a.specWarnings(p.Kind, p.Name, p.Spec, configurationOf(target))...)
 		}
 		return api.Applied{Revision: now.Revision(), Changes: changesOf(planned), DryRun: true, Running: a.runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:

@@ -80,7 +80,7 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	}
 	if exists && bytes.Equal(def.Spec, after) {
 		c.w.Header().Set("ETag", etag(def.Version))
-		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec, connectionsIn(snap))}, nil
+		return api.Written{Definition: def, Running: a.runs(def.Revision), Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(snap))}, nil
 	}
 	if err := checkWSDL(t.kind, t.name, after); err != nil {
 		return nil, specFaults(err)
@@ -205,7 +205,7 @@ func (a *API) written(c *call, reason string, change odb.Change) (any, error) {
 		c.status = http.StatusCreated
 		c.w.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
-	return api.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec, connectionsIn(a.cfg.Snapshot()))}, nil
+	return api.Written{Definition: def, Changed: true, Running: running, Problems: a.problemsOf(def), Warnings: a.specWarnings(def.Kind, def.Name, def.Spec, configurationOf(a.cfg.Snapshot()))}, nil
 }
 
 // apply applies changes and answers with what became of them.
@@ -218,7 +218,7 @@ func (a *API) apply(c *call, reason string, changes []odb.Change) (any, error) {
 	var touched []odb.Definition
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, changeOf(e))
-		out.Warnings = append(out.Warnings, a.specWarnings(e.Kind, e.Name, e.After, connectionsIn(a.cfg.Snapshot()))...)
+		out.Warnings = append(out.Warnings, a.specWarnings(e.Kind, e.Name, e.After, configurationOf(a.cfg.Snapshot()))...)
 		touched = append(touched, odb.Definition{Kind: e.Kind, Name: e.Name})
 	}
 	out.Problems = a.problemsOf(touched...)

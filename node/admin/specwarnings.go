@@ -14,15 +14,14 @@ import (
 )
 
 // specWarnings returns the warnings about a definition that is valid but probably a mistake.
-// connection returns the spec that an outgoing connection has after the same change.
-func (a *API) specWarnings(kind, name string, spec json.RawMessage, connection connectionSpec) []string {
+func (a *API) specWarnings(kind, name string, spec json.RawMessage, after configuration) []string {
 	switch kind {
 	case "channel":
-		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, connection), wsdlWarnings(kind, name, spec))
+		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, after), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
 	case "notifier":
-		return notifierWarnings(name, spec, connection)
+		return slices.Concat(mailNotifierWarnings(name, spec, after), ruleFilterWarnings(name, spec, after))
 	}
 	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
 	if kind != "job" || json.Unmarshal(spec, &fields) != nil {
@@ -46,32 +45,38 @@ func channelWarnings(name string, spec json.RawMessage) []string {
 	return nil
 }
 
-// connectionSpec returns the spec of an outgoing connection, or nil.
-type connectionSpec func(name string) json.RawMessage
+// configuration is a snapshot with the documents that are about to be applied to it.
+type configuration struct {
+	snap  *odb.Snapshot                         // may be nil
+	given map[string]map[string]json.RawMessage // the documents' specs by kind and name
+}
 
-// connectionsIn looks for connections in docs, and then in snap.
-func connectionsIn(snap *odb.Snapshot, docs ...odb.Document) connectionSpec {
-	given := map[string]json.RawMessage{}
+func configurationOf(snap *odb.Snapshot, docs ...odb.Document) configuration {
+	c := configuration{snap, map[string]map[string]json.RawMessage{}}
 	for _, doc := range docs {
-		if doc.Kind == "outgoing" {
-			given[doc.Name] = doc.Spec
+		if c.given[doc.Kind] == nil {
+			c.given[doc.Kind] = map[string]json.RawMessage{}
 		}
+		c.given[doc.Kind][doc.Name] = doc.Spec
 	}
-	return func(name string) json.RawMessage {
-		if spec, ok := given[name]; ok || snap == nil {
-			return spec
-		}
-		def, _ := snap.Get("outgoing", name)
-		return def.Spec
+	return c
+}
+
+// connection returns the spec of an outgoing connection, or nil.
+func (c configuration) connection(name string) json.RawMessage {
+	if spec, ok := c.given["outgoing"][name]; ok || c.snap == nil {
+		return spec
 	}
+	def, _ := c.snap.Get("outgoing", name)
+	return def.Spec
 }
 
 // connectionWarnings reports a channel whose connection cannot feed it. That is not an error,
 // because earlier releases accepted such file channels.
-func connectionWarnings(name string, spec json.RawMessage, connection connectionSpec) []string {
+func connectionWarnings(name string, spec json.RawMessage, after configuration) []string {
 	var channel struct{ Transport, Connection string }
 	var outgoing struct{ Type string }
-	if json.Unmarshal(spec, &channel) != nil || channel.Connection == "" || json.Unmarshal(connection(channel.Connection), &outgoing) != nil {
+	if json.Unmarshal(spec, &channel) != nil || channel.Connection == "" || json.Unmarshal(after.connection(channel.Connection), &outgoing) != nil {
 		return nil
 	}
 	has, needs := cmp.Or(outgoing.Type, "http"), []string{channel.Transport}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 )
@@ -38,7 +39,7 @@ func (s *state) acknowledge(id string, a action, notifiers []notifier) response 
 // Mute suppresses the notifications of matching alerts. The error is Invalid for a bad request.
 func (m *Manager) Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error) {
 	const op = "mute alerts"
-	length, faults := checkMute(r)
+	length, faults := checkMute(r, m.cfg.Snapshot())
 	if err := faults.Err(op, ""); err != nil {
 		return api.AlertMute{}, err
 	}
@@ -55,7 +56,7 @@ func (s *state) mute(m *mute, now time.Time) response {
 	return response{}
 }
 
-func checkMute(r api.MuteRequest) (length time.Duration, faults odb.Faults) {
+func checkMute(r api.MuteRequest, snap *odb.Snapshot) (length time.Duration, faults odb.Faults) {
 	length, err := timetable.ParseDuration(r.For)
 	switch {
 	case strings.TrimSpace(r.For) == "":
@@ -73,6 +74,11 @@ func checkMute(r api.MuteRequest) (length time.Duration, faults odb.Faults) {
 	limit("/rule", r.Rule, maxPattern)
 	limit("/object", r.Object, maxPattern)
 	limit("/reason", r.Reason, maxText)
+	if rule := odb.CleanName(r.Rule); rule != "" && len(r.Rule) <= maxPattern {
+		if err := health.CheckRulePattern(rule, snap); err != nil {
+			faults.Add("/rule", "%v", err)
+		}
+	}
 	return length, faults
 }
 

@@ -238,7 +238,7 @@ func TestMutes(t *testing.T) {
 func TestInvalidMutes(t *testing.T) {
 	simulate(t, "a", func(w *world) {
 		long := strings.Repeat("x", 501)
-		for _, r := range []api.MuteRequest{{}, {For: "0s"}, {For: "-1h"}, {For: "366d"}, {For: "soon"}, {For: "1h", Rule: long}, {For: "1h", Object: long}, {For: "1h", Reason: long}} {
+		for _, r := range []api.MuteRequest{{}, {For: "0s"}, {For: "-1h"}, {For: "366d"}, {For: "soon"}, {For: "1h", Rule: long}, {For: "1h", Rule: "connection_down"}, {For: "1h", Object: long}, {For: "1h", Reason: long}} {
 			if _, err := w.node("a").Mute(w.t.Context(), r, "ann"); odb.KindOf(err) != odb.Invalid {
 				t.Errorf("Mute(%.40v) = %v, want Invalid", r, err)
 			}

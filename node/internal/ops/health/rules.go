@@ -2,6 +2,7 @@ package health
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -62,6 +63,24 @@ func Rules(snap *odb.Snapshot) []api.AlertRule {
 		}
 	}
 	return all
+}
+
+// CheckRulePattern returns an error that lists the rules if a pattern, with or without a leading !,
+// matches none of them. added names further rules that are about to be defined.
+func CheckRulePattern(pattern string, snap *odb.Snapshot, added ...string) error {
+	const listed = 30
+	var names []string
+	for _, r := range Rules(snap) {
+		names = append(names, r.Name)
+	}
+	names = slices.Compact(slices.Sorted(slices.Values(append(names, added...))))
+	if slices.ContainsFunc(names, func(name string) bool { return matchOne(strings.TrimPrefix(pattern, "!"), name) }) {
+		return nil
+	}
+	if len(names) > listed {
+		names = append(names[:listed], "… (see signalbox alerts rules)")
+	}
+	return fmt.Errorf("%.100q matches no alert rule; the rules are %s", pattern, strings.Join(names, ", "))
 }
 
 // ruleSet holds the enabled rules by condition.
