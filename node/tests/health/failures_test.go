@@ -96,6 +96,11 @@ func TestFailedJob(t *testing.T) {
 	if f := expect(t, n, client.HealthWarning, "job-failed job/nightly", "unresolved service/report").Findings[0]; !strings.Contains(f.Detail, "no data") {
 		t.Errorf("the finding is %+v", f)
 	}
+
+	// Resuming resets the count, but is not a recovery.
+	must[client.Job](t)(n.API.PauseJob(t.Context(), "nightly", client.PauseJobs{}))
+	must[client.Job](t)(n.API.ResumeJob(t.Context(), "nightly"))
+	expectValue(t, n, "job-failed", 1)
 	must[client.Run](t)(n.API.RunJob(t.Context(), "nightly", nil))
 	expect(t, n, client.HealthWarning, "unresolved service/report")
 }

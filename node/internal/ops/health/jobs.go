@@ -41,8 +41,8 @@ func (e *evaluation) observeJobs() {
 }
 
 func (e *evaluation) observeFailure(j *outlook.Job) {
-	state := e.ledger.states[j.ID]
-	if state.Failures == 0 {
+	state, last := e.ledger.states[j.ID], e.ledger.failed[j.ID]
+	if state.Failures == 0 && last.finished.IsZero() {
 		return
 	}
 	o := observe(api.ConditionJobFailed, "job", j.Name, fmt.Sprintf("The last run of job %s failed.", j.Name))
@@ -52,8 +52,7 @@ func (e *evaluation) observeFailure(j *outlook.Job) {
 	case state.Failures > 1:
 		o.Message = fmt.Sprintf("The last %d runs of job %s failed.", state.Failures, j.Name)
 	}
-	last := e.ledger.failed[j.ID]
-	o.Value, o.Since, o.Detail = float64(state.Failures), last.finished, last.reason
+	o.Value, o.Since, o.Detail = float64(max(state.Failures, 1)), last.finished, last.reason
 	e.add(o)
 }
 

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	maxRunLookups = 20          // failed jobs whose last error is read in one evaluation
+	maxRunLookups = 20          // jobs whose last run is read in one evaluation
 	maxWaiting    = 1000        // waiting runs that are read
 	backupEvery   = time.Minute // how often a backup that no rule reports is read again
 )
@@ -39,9 +39,17 @@ type ledgerFacts struct {
 
 // failedRun is the last of a job's consecutive failures.
 type failedRun struct {
-	failures int
-	finished time.Time
+	finished time.Time // zero if there is none
 	reason   string
+
+	state odb.JobState // when it was looked up
+	read  time.Time
+}
+
+// outdated reports whether the run must be looked up again. Resuming a job resets its count of
+// failures, so the count does not show whether a run has succeeded since.
+func (r failedRun) outdated(s odb.JobState) bool {
+	return r.state.Failures != s.Failures || !r.state.Since.Equal(s.Since) || s.Failures == 0 && !r.finished.IsZero()
 }
 
 // ledger reads the ODB, and retains what rarely changes.
@@ -87,27 +95,35 @@ func (l *ledger) readJobs(ctx context.Context, store Store, snap *odb.Snapshot) 
 	return nil
 }
 
-// readFailures looks up the last error of the jobs that have failed since it was last read.
-// A job that it does not reach is still reported, with its previous error or without one.
+// readFailures looks up the last run of the jobs that are failing or were resumed. A job that it
+// does not reach retains its previous result.
 func (l *ledger) readFailures(ctx context.Context, store Store, states []odb.JobState) {
-	states = slices.DeleteFunc(states, func(s odb.JobState) bool { return s.Failures == 0 })
-	slices.SortFunc(states, func(a, b odb.JobState) int { return l.failed[a.Job].finished.Compare(l.failed[b.Job].finished) })
+	states = slices.DeleteFunc(states, func(s odb.JobState) bool { return s.Failures == 0 && s.Since.IsZero() || s.Job == odb.AllJobs })
+	slices.SortFunc(states, func(a, b odb.JobState) int { return l.failed[a.Job].read.Compare(l.failed[b.Job].read) })
 	failed, lookups := map[string]failedRun{}, 0
 	for _, s := range states {
-		last := l.failed[s.Job]
-		if last.failures != s.Failures && lookups < maxRunLookups {
-			lookups++
-			runs, err := store.ListRuns(ctx, odb.RunQuery{Job: s.Job, States: []odb.RunState{odb.RunFailed, odb.RunTimedOut}, Limit: 1})
-			if err == nil {
-				last = failedRun{failures: s.Failures}
-			}
-			if len(runs) > 0 {
-				last.finished, last.reason = runs[0].Finished, runs[0].Reason
-			}
+		if failed[s.Job] = l.failed[s.Job]; lookups == maxRunLookups || !failed[s.Job].outdated(s) {
+			continue
 		}
-		failed[s.Job] = last
+		lookups++
+		if last, err := lastFailure(ctx, store, s); err == nil {
+			failed[s.Job] = last
+		}
 	}
 	l.failed = failed
+}
+
+func lastFailure(ctx context.Context, store Store, s odb.JobState) (failedRun, error) {
+	q := odb.RunQuery{Job: s.Job, States: []odb.RunState{odb.RunFailed, odb.RunTimedOut}, Limit: 1}
+	if s.Failures == 0 {
+		q.States = append(q.States, odb.RunDone)
+	}
+	last := failedRun{state: s, read: time.Now()}
+	runs, err := store.ListRuns(ctx, q)
+	if len(runs) > 0 && runs[0].State != odb.RunDone {
+		last.finished, last.reason = runs[0].Finished, runs[0].Reason
+	}
+	return last, err
 }
 
 func (l *ledger) readBackup(ctx context.Context, cfg *Config) error {
