@@ -86,15 +86,22 @@ func awaitStoredAddresses(t *testing.T, nodes []*nodetest.Node) {
 	}
 }
 
+// immediateRule makes connection failures alert without a delay.
+const immediateRule = "- {kind: alert, name: connection-down, spec: {condition: connection_down, severity: critical}}\n"
+
+func (a *alerting) notifier() string {
+	return fmt.Sprintf("- {kind: notifier, name: hook, spec: {type: webhook, url: '%s/%s', allow: [127.0.0.0/8], rules: [connection-down, odb]}}\n", a.hook, webhookToken)
+}
+
+func (a *alerting) connection(partner string) string {
+	return fmt.Sprintf("- {kind: outgoing, name: %s, spec: {url: '%s/%[1]s', allow: [127.0.0.0/8], ping_every: 100ms}}\n", partner, a.partner)
+}
+
 // define creates the notifier hook and the partners' connections, whose failures alert immediately.
 func (a *alerting) define(n *nodetest.Node, partners ...string) {
-	text := fmt.Sprintf(`
-{kind: alert, name: connection-down, spec: {condition: connection_down, severity: critical}}
----
-{kind: notifier, name: hook, spec: {type: webhook, url: "%s/%s", allow: [127.0.0.0/8], rules: [connection-down, odb]}}
-`, a.hook, webhookToken)
+	text := immediateRule + a.notifier()
 	for _, name := range partners {
-		text += fmt.Sprintf("---\n{kind: outgoing, name: %s, spec: {url: \"%s/%[1]s\", allow: [127.0.0.0/8], ping_every: 100ms}}\n", name, a.partner)
+		text += a.connection(name)
 	}
 	n.Apply(text)
 }
@@ -141,16 +148,21 @@ func (a *alerting) awaitODBRecovery(incident string) {
 }
 
 // awaitAlert waits until a node lists an alert about an object that satisfies a condition.
-func awaitAlert(t *testing.T, n *nodetest.Node, object string, holds func(client.Alert) bool) (found client.Alert) {
+func awaitAlert(t *testing.T, n *nodetest.Node, object string, holds func(client.Alert) bool) client.Alert {
+	t.Helper()
+	return awaitAlertOf(t, n.API, object, holds)
+}
+
+func awaitAlertOf(t *testing.T, c *client.Client, object string, holds func(client.Alert) bool) (found client.Alert) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		list, err := n.API.Alerts(t.Context())
+		list, err := c.Alerts(t.Context())
 		for _, found = range list.Items {
 			if found.Object == object && holds(found) {
 				return nil
 			}
 		}
-		return errors.Join(err, fmt.Errorf("%s lists %+v", n.Name, list))
+		return errors.Join(err, fmt.Errorf("the node lists %+v", list))
 	})
 	return found
 }

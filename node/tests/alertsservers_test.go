@@ -1,0 +1,111 @@
+package tests_test
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+func TestAlertsOnPostgres(t *testing.T) {
+	testAlertsOnServer(newAlerting(t), "postgres", testservers.Postgres(t))
+}
+
+func TestAlertsOnMySQL(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	for name, start := range map[string]func(testing.TB) *testservers.Server{"mariadb": testservers.MariaDB, "mysql": testservers.MySQL} {
+		t.Run(name, func(t *testing.T) { testAlertsOnServer(newAlerting(t), "mysql", start(t)) })
+	}
+}
+
+// testAlertsOnServer stops the database server during an incident. The node with the lowest ID
+// reports the outage once, and the incident is acknowledged without the ODB and resolves with it.
+func testAlertsOnServer(a *alerting, scheme string, server *testservers.Server) {
+	t := a.t
+	nodes := alertingCluster(t, map[string]string{"odb": dsnOf(scheme, server), "cluster": "acme"})
+	lowest := lowestID(t, nodes)
+	other := nodes[(slices.Index(nodes, lowest)+1)%len(nodes)]
+	other.Apply(`{kind: alert, name: odb, spec: {condition: odb, severity: critical}}`)
+	a.define(other, "erp")
+	a.down.Store("erp", true)
+	alert := awaitAlert(t, other, "outgoing/erp", notified)
+
+	// A node that has not noticed the outage yet takes precedence, so the webhook rejects
+	// notifications until all have noticed it.
+	a.hookStatus.Store(http.StatusServiceUnavailable)
+	server.Kill()
+	for _, n := range nodes {
+		odbState(t, n, "down")
+	}
+	failed, sent := hookAttempts(t, lowest, "failed"), hookAttempts(t, lowest, "sent")
+	testkit.Eventually(t, "the node with the lowest ID tries to notify", func() bool { return hookAttempts(t, lowest, "failed") > failed })
+	a.hookStatus.Store(0)
+	outage := awaitAlert(t, other, "cluster/acme", func(a client.Alert) bool { return a.Condition == "odb" && notified(a) })
+	if got := hookAttempts(t, lowest, "sent") - sent; got != 1 {
+		t.Errorf("the node with the lowest ID sent %d notifications during the outage, want 1", got)
+	}
+	if _, err := other.API.AcknowledgeAlert(t.Context(), alert.ID); err != nil {
+		t.Errorf("acknowledge without the ODB: %v", err)
+	}
+
+	server.Start()
+	a.awaitODBRecovery(outage.ID)
+	a.down.Delete("erp")
+	if got := a.await("firing outgoing/erp", "resolved outgoing/erp"); got[0].Incident != alert.ID || got[1].Incident != alert.ID {
+		t.Errorf("notifications = %+v, want the incident %s", got, alert.ID)
+	}
+
+	// A new node can learn the timeline only from the ODB.
+	token := other.JoinToken(client.CreateJoinToken{}).Token
+	late := nodetest.Join(t, "late", token, map[string]string{"alert_interval": "100ms"})
+	awaitTimeline(t, late, alert.ID, "fired notified acknowledged resolved notified")
+	awaitTimeline(t, late, outage.ID, "fired notify_failed notified resolved notified")
+	a.awaitODBRecovery(outage.ID)
+}
+
+func lowestID(t *testing.T, nodes []*nodetest.Node) *nodetest.Node {
+	t.Helper()
+	members, err := nodes[0].API.Nodes(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	name := slices.MinFunc(members, func(a, b client.Node) int { return strings.Compare(a.ID, b.ID) }).Name
+	return nodes[slices.IndexFunc(nodes, func(n *nodetest.Node) bool { return n.Name == name })]
+}
+
+// hookAttempts returns how many of a node's deliveries to the notifier hook had an outcome.
+func hookAttempts(t *testing.T, n *nodetest.Node, outcome string) int {
+	t.Helper()
+	status, _, body := control(t, n, n.Token, http.MethodGet, "/metrics", "")
+	if status != http.StatusOK {
+		t.Fatalf("GET /metrics = %d %s", status, body)
+	}
+	_, rest, _ := strings.Cut(body, fmt.Sprintf("signalbox_alert_notifications_total{notifier=\"hook\",outcome=%q} ", outcome))
+	value, _, _ := strings.Cut(rest, "\n")
+	count, _ := strconv.Atoi(value) // the metric is absent before the first attempt
+	return count
+}
+
+// awaitTimeline waits until an incident has the wanted types of events, oldest first.
+func awaitTimeline(t *testing.T, n *nodetest.Node, incident, want string) {
+	t.Helper()
+	testkit.Succeeds(t, func() error {
+		events, err := n.API.AlertEvents(t.Context(), incident, "", 100)
+		var types []string
+		for _, e := range slices.Backward(events.Items) {
+			types = append(types, e.Type)
+		}
+		if got := strings.Join(types, " "); err == nil && got != want {
+			err = fmt.Errorf("the timeline is %q, want %q", got, want)
+		}
+		return err
+	})
+}
