@@ -22,15 +22,12 @@ func (r *Roster) saveCache(all []odb.Member) {
 		r.log.Warn("cannot save node list", "error", err)
 		return
 	}
-	r.mu.Lock()
-	same := bytes.Equal(text, r.saved)
-	r.mu.Unlock()
-	if same || r.cfg.Cache == "" {
+	r.saving.Lock()
+	defer r.saving.Unlock()
+	if bytes.Equal(text, r.saved) || r.cfg.Cache == "" {
 		return
 	}
 	err = cluster.WritePrivate(r.cfg.Cache, text)
-	r.mu.Lock()
-	defer r.mu.Unlock()
 	if err != nil && !r.unsaved {
 		r.log.Warn("cannot save node list; retrying", "error", err)
 	}

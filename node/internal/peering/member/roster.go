@@ -78,8 +78,10 @@ type Roster struct {
 	asked   time.Time             // when the newest reading that has ended began
 	probes  map[string]probe
 	started time.Time
-	saved   []byte // the list as it is on disk; nil: it is not, or not known
-	unsaved bool   // the last write went wrong, and the log says so
+
+	saving  sync.Mutex // held while the cache is written, so that saved matches the file
+	saved   []byte     // the list as it is on disk; nil: it is not, or not known
+	unsaved bool       // the last write went wrong, and the log says so
 }
 
 // probe is the last word of a node that was asked directly.
