@@ -23,12 +23,13 @@ func (m *Manager) holdLease(ctx context.Context) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
+	m.released = false
 	l, err := m.cfg.ODB.ReadLease(ctx, leaseName)
 	switch {
 	case err != nil:
 	case l.Left == 0:
 		l, err = m.cfg.ODB.TakeLease(ctx, leaseName, m.cfg.ID+" "+odb.NewID(), leaseTTL)
-	case strings.HasPrefix(l.Holder, m.cfg.ID+" "): // also that of this node's previous process
+	case m.owns(l):
 		l, err = m.cfg.ODB.RenewLease(ctx, l, leaseTTL)
 	default:
 		err = odb.Errorf(odb.Conflict, "take lease", leaseName, "%s holds it", l.Holder)
@@ -40,14 +41,24 @@ func (m *Manager) holdLease(ctx context.Context) bool {
 	return odb.KindOf(err) != odb.Conflict
 }
 
+// owns is also true for a lease of this node's previous process.
+func (m *Manager) owns(l odb.Lease) bool { return strings.HasPrefix(l.Holder, m.cfg.ID+" ") }
+
+// releaseLease gives up the lease, even one that was granted after its request had timed out. If
+// that fails, the next call tries again: a replicated ODB restarts an unreleased lease at each
+// election, which would block the coordinator for as long as the ODB is unstable.
 func (m *Manager) releaseLease(ctx context.Context) {
-	if m.lease.Term == 0 {
+	if m.released {
 		return
 	}
+	m.lease = odb.Lease{}
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience/2)
 	defer cancel()
-	if err := m.cfg.ODB.ReleaseLease(ctx, m.lease); err != nil {
-		m.log.DebugContext(ctx, "cannot release the alert lease; it will expire", "error", err)
+	l, err := m.cfg.ODB.ReadLease(ctx, leaseName)
+	if err == nil && l.Left > 0 && m.owns(l) {
+		err = m.cfg.ODB.ReleaseLease(ctx, l)
 	}
-	m.lease = odb.Lease{}
+	if m.released = err == nil; !m.released {
+		m.log.DebugContext(ctx, "cannot release the alert lease; retrying", "error", err)
+	}
 }

@@ -73,6 +73,7 @@ type Manager struct {
 	store        store
 	lease        odb.Lease
 	renewed      time.Time
+	released     bool // this node is known not to hold the lease
 	started      time.Time
 	initial      []member.View     // the members at the start
 	statuses     map[string]status // the last response of each node

@@ -28,8 +28,9 @@ import (
 
 // world is a cluster on a simulated clock, network and ODB.
 type world struct {
-	t   *testing.T
-	ids []string
+	t     *testing.T
+	ids   []string
+	calls sync.WaitGroup // delayed requests
 
 	mu               sync.Mutex
 	nodes            map[string]*simNode
@@ -40,7 +41,9 @@ type world struct {
 	noODB            map[string]bool
 	old              map[string]bool // runs a release without alerts
 	readOnly         bool
-	reportsIsolation bool // each node finds the others down
+	reportsIsolation bool                 // each node finds the others down
+	reportsODB       bool                 // an ODB that some node lacks is a finding
+	latency          func() time.Duration // of each direction of a request to a node or the ODB; nil for none
 	marks            map[string]string
 	lease            odb.Lease
 	writes           int
@@ -78,6 +81,7 @@ func simulate(t *testing.T, ids string, test func(w *world)) {
 		for _, id := range w.ids {
 			w.crash(id)
 		}
+		w.calls.Wait()
 	})
 }
 
@@ -198,6 +202,9 @@ func (e environment) check(context.Context) (h api.ClusterHealth) {
 		if h = e.health; e.reportsIsolation {
 			h.Findings = []api.Finding{{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "not " + e.id}}
 		}
+		if e.reportsODB && slices.ContainsFunc(e.ids, func(id string) bool { return e.noODB[id] }) {
+			h.Findings = []api.Finding{{Rule: "odb", Condition: api.ConditionODB, Severity: api.HealthCritical, Kind: "cluster", Name: "acme"}}
+		}
 	})
 	return h
 }
@@ -224,6 +231,34 @@ func (e environment) Views() (all []member.View) {
 	return all
 }
 
+// call runs a request with the world's latency. One that times out may still take effect.
+func (e environment) call(ctx context.Context, do func() error) error {
+	var there, back time.Duration
+	e.set(func() {
+		if e.latency != nil {
+			there, back = e.latency(), e.latency()
+		}
+	})
+	if there+back == 0 {
+		return do()
+	}
+	done := make(chan error, 1)
+	e.calls.Go(func() {
+		if <-time.After(there); ctx.Err() != nil && there%2 == 0 {
+			return
+		}
+		err := do()
+		<-time.After(back)
+		done <- err
+	})
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
 func (e environment) Ask(ctx context.Context, v member.View, path string, in, out any) error {
 	var cut, old bool
 	e.set(func() { cut, old = e.isolated[e.id] || e.isolated[v.ID], e.old[v.ID] })
@@ -243,7 +278,10 @@ func (e environment) Ask(ctx context.Context, v member.View, path string, in, ou
 	if in == nil {
 		method = http.MethodGet
 	}
-	other.mux.ServeHTTP(response, httptest.NewRequestWithContext(ctx, method, path, bytes.NewReader(body)))
+	request := httptest.NewRequestWithContext(ctx, method, path, bytes.NewReader(body))
+	if err := e.call(ctx, func() error { other.mux.ServeHTTP(response, request); return nil }); err != nil {
+		return err
+	}
 	if response.Code != http.StatusOK {
 		return &peer.Refusal{Status: response.Code}
 	} else if out == nil {
@@ -253,60 +291,74 @@ func (e environment) Ask(ctx context.Context, v member.View, path string, in, ou
 }
 
 // access runs an ODB operation.
-func (e environment) access(write bool, do func() error) error {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	if e.noODB[e.id] || e.nodes[e.id] == nil || write && e.readOnly {
-		return odb.Errorf(odb.Unavailable, "access", "", "the ODB is unavailable")
-	}
-	if write {
-		e.writes++
-	}
-	return do()
-}
-
-func (e environment) Mark(_ context.Context, name string) (m odb.Mark, err error) {
-	err = e.access(false, func() error {
-		if m.Value = e.marks[name]; m.Value == "" {
-			return odb.Errorf(odb.NotFound, "read mark", name, "not set")
+func access[T any](ctx context.Context, e environment, write bool, do func() (T, error)) (none T, err error) {
+	var result T
+	err = e.call(ctx, func() (err error) {
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		if e.noODB[e.id] || e.nodes[e.id] == nil || write && e.readOnly {
+			return odb.Errorf(odb.Unavailable, "access", "", "the ODB is unavailable")
 		}
-		return nil
+		if write {
+			e.writes++
+		}
+		result, err = do()
+		return err
 	})
-	return m, err
+	if err != nil {
+		return none, err
+	}
+	return result, nil
 }
 
-func (e environment) SetMark(_ context.Context, name, value string) error {
-	return e.access(true, func() error { e.marks[name] = value; return nil })
+func (e environment) Mark(ctx context.Context, name string) (odb.Mark, error) {
+	return access(ctx, e, false, func() (m odb.Mark, err error) {
+		if m.Value = e.marks[name]; m.Value == "" {
+			err = odb.Errorf(odb.NotFound, "read mark", name, "not set")
+		}
+		return m, err
+	})
 }
 
-func (e environment) ReadLease(context.Context, string) (l odb.Lease, err error) {
-	err = e.access(false, func() error { l = e.lease; l.Left = max(0, time.Until(l.Expires)); return nil })
-	return l, err
+func (e environment) SetMark(ctx context.Context, name, value string) error {
+	_, err := access(ctx, e, true, func() (string, error) { e.marks[name] = value; return value, nil })
+	return err
 }
 
-func (e environment) TakeLease(_ context.Context, _, holder string, ttl time.Duration) (l odb.Lease, err error) {
-	err = e.access(true, func() error {
+func (e environment) ReadLease(ctx context.Context, _ string) (odb.Lease, error) {
+	return access(ctx, e, false, func() (odb.Lease, error) {
+		l := e.lease
+		l.Left = max(0, time.Until(l.Expires))
+		return l, nil
+	})
+}
+
+func (e environment) TakeLease(ctx context.Context, _, holder string, ttl time.Duration) (odb.Lease, error) {
+	return access(ctx, e, true, func() (odb.Lease, error) {
 		if time.Now().Before(e.lease.Expires) {
-			return odb.Errorf(odb.Conflict, "take lease", "", "held")
+			return odb.Lease{}, odb.Errorf(odb.Conflict, "take lease", "", "held")
 		}
 		e.lease = odb.Lease{Holder: holder, Term: e.lease.Term + 1, Expires: time.Now().Add(ttl)}
-		l = e.lease
-		return nil
+		return e.lease, nil
 	})
-	return l, err
 }
 
-func (e environment) RenewLease(_ context.Context, l odb.Lease, ttl time.Duration) (odb.Lease, error) {
-	return l, e.access(true, func() error {
+func (e environment) RenewLease(ctx context.Context, l odb.Lease, ttl time.Duration) (odb.Lease, error) {
+	return access(ctx, e, true, func() (odb.Lease, error) {
 		if e.lease.Term != l.Term {
-			return odb.Errorf(odb.Conflict, "renew lease", "", "lost")
+			return l, odb.Errorf(odb.Conflict, "renew lease", "", "lost")
 		}
 		e.lease.Expires = time.Now().Add(ttl)
-		return nil
+		return l, nil
 	})
 }
 
 func (e environment) ReleaseLease(ctx context.Context, l odb.Lease) error {
-	_, err := e.RenewLease(ctx, l, 0)
+	_, err := access(ctx, e, true, func() (odb.Lease, error) {
+		if e.lease.Term == l.Term && time.Now().Before(e.lease.Expires) {
+			e.lease.Expires = time.Time{}
+		}
+		return l, nil
+	})
 	return err
 }

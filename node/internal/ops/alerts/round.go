@@ -19,6 +19,9 @@ func (m *Manager) round(ctx, sending context.Context) {
 	leading := m.elect(ctx)
 	loaded := m.load(ctx)
 	if !leading {
+		if loaded && !m.leading { // otherwise its deliveries are still running
+			m.releaseLease(ctx)
+		}
 		return
 	}
 	if !loaded && !m.cfg.ODBDown() && m.loadFailures < loadAttempts {
