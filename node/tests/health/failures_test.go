@@ -93,7 +93,7 @@ func TestFailedJob(t *testing.T) {
 		must[client.Run](t)(n.API.RunJob(t.Context(), "nightly", json.RawMessage(`{"fail":true}`)))
 	}
 	expectValue(t, n, "job-failed", 6)
-	if f := expect(t, n, client.HealthWarning, "job-failed job/nightly", "unresolved service/report").Findings[0]; !strings.Contains(f.Detail, "no data") {
+	if f := expect(t, n, client.HealthWarning, "job-failed job/nightly", "unresolved service/report").Findings[0]; !strings.Contains(f.Detail, "no data") || strings.Contains(f.Detail, "the service failed") {
 		t.Errorf("the finding is %+v", f)
 	}
 
