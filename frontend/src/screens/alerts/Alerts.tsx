@@ -55,7 +55,8 @@ export default function Alerts({ cluster }: { cluster: Cluster }) {
 
 /** Findings can exist without alerts: their rule waits, or never fires. */
 function NoAlerts({ cluster }: { cluster: Cluster }) {
-  const n = useHealth(cluster)?.findings.length ?? 0
+  const health = useHealth(cluster)
+  const n = (health?.findings.length ?? 0) + (health?.omitted ?? 0)
   return (
     <Blank icon={CircleCheck} title={t('alerts.none')}>
       {n > 0 && <p className="quiet"><a href={href(['c', cluster.id])}>{t('alerts.pending', { n })}</a></p>}

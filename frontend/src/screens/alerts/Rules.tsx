@@ -49,22 +49,24 @@ function customizeAt(cluster: string, { name, condition, severity, threshold, fo
 }
 
 function RuleRow({ cluster, rule }: { cluster: Cluster; rule: AlertRule }) {
-  const { name } = rule
+  const { name, threshold = 0 } = rule
+  const definition = ['c', cluster.id, 'd', 'alert', name]
+  const action = t(rule.defined ? 'alerts.rules.edit' : 'alerts.rules.customize')
   const condition = conditions.find((one) => one === rule.condition)
   return (
     <tr>
       <td>
-        {rule.defined ? <a href={href(['c', cluster.id, 'd', 'alert', name])}>{name}</a> : name}{' '}
-        {rule.defined && rule.built_in && <span className="badge" data-tone="accent">{t('alerts.rules.customized')}</span>}
+        {rule.defined ? <a href={href(definition)}>{name}</a> : name}{' '}
+        {rule.defined && rule.built_in && <span className="badge" data-tone="accent">{t('form.customized')}</span>}
       </td>
       <td>
-        {condition ? t(`alerts.when.${condition}`, { n: rule.threshold ?? 0 }) : rule.condition}
+        {condition ? t(`alerts.when.${condition}`, { n: threshold, span: span(threshold) }) : rule.condition}
         {rule.objects && <div className="small quiet">{rule.objects.join(', ')}</div>}
       </td>
       <td><HealthMark state={rule.severity} /></td>
       <td>{firesText(rule)}</td>
       <td className="right">
-        {!rule.defined && may(cluster, 'developer') && <a href={customizeAt(cluster.id, rule)} aria-label={`${t('alerts.rules.customize')}: ${name}`}>{t('alerts.rules.customize')}</a>}
+        {may(cluster, 'developer') && <a href={rule.defined ? href(definition, { tab: 'form' }) : customizeAt(cluster.id, rule)} aria-label={`${action}: ${name}`}>{action}</a>}
       </td>
     </tr>
   )
