@@ -12,6 +12,7 @@ export default async function charts(kit) {
   const id = await kit.add(cluster, 'Warehouse')
   try {
     await kit.on(id, async () => {
+      await kit.ignoreDisk()
       await overview(kit, cluster)
       await pointer(kit)
       await keyboard(kit)

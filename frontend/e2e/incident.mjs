@@ -22,6 +22,7 @@ export default async function incident(kit) {
   const [up, partner, inbox] = await Promise.all([kit.cluster({ nodes: 2, demo: false }), partnerAPI(), mailbox()])
   const id = await kit.add(up, 'Plant')
   await kit.on(id, async () => {
+    await kit.ignoreDisk()
     await configure(kit, partner, inbox)
     await outage(kit, partner, inbox)
     await failure(kit, up)
@@ -64,7 +65,8 @@ async function configure({ page, step, look, at, api, heading, button, field, ro
     await until(async () => (await api('definitions/alert/connection-down')).status === 200, 'the rule is saved')
     await at('/alert-rules')
     await heading('Alert rules')
-    await row(/connection-down customized.*Critical.*After 1 s/).waitFor()
+    await row(/connection-down Customized.*Critical.*After 1 s/).getByRole('link', { name: 'Edit' }).waitFor()
+    await row(/job-late.*at least 5 min/).waitFor()
     await look('alert-rules')
   })
 }
@@ -91,6 +93,13 @@ async function outage(kit, partner, { mails }) {
     await look('overview-incident')
     await at('/d/outgoing')
     await kit.row(/erp/).locator('.health-mark[data-state="critical"]').waitFor()
+  })
+  await step('an alert that cannot be checked says why it stays open', async () => {
+    const list = '**/v1/alerts'
+    await page.route(list, (route) => route.fulfill({ json: { items: [{ ...alert, unchecked: 'node east is down' }], mutes: [] } }))
+    await at('/alerts')
+    await page.getByText('Stays open until it can be checked again: node east is down').waitFor()
+    await page.unroute(list)
   })
   await step('the alert is acknowledged, muted and unmuted', async () => {
     await at('/alerts')

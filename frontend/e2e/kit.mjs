@@ -16,6 +16,7 @@
 //   cluster({nodes, demo, odb, program}), add(up, name)
 //                     one more cluster of real nodes for what would hurt the shared one; add saves
 //                     and claims it and answers with its id; on(id, act) has at and api mean it
+//   ignoreDisk()      disables the disk rule, for a cluster that must be healthy however full the host's disk is
 //   page, context, browser, rig, shots
 import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync } from 'node:fs'
@@ -63,6 +64,10 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, sa
       return range.getBoundingClientRect().width > one.getBoundingClientRect().width - parseFloat(paddingLeft) - parseFloat(paddingRight) + 0.01
     }).map((one) => one.textContent)),
     add: (one, name) => add(kit, one, name),
+    async ignoreDisk() {
+      const created = await kit.api('definitions/alert', { method: 'POST', body: { name: 'disk', spec: { condition: 'disk', enabled: false } } })
+      assert.equal(created.status, 201, JSON.stringify(created.body))
+    },
     async on(id, act) {
       const before = kit.id
       kit.id = id
