@@ -1,7 +1,9 @@
 package tests_test
 
 import (
+	"errors"
 	"fmt"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -46,7 +48,8 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 	}
 	a.down.Store("erp", true)
 	testkit.Succeeds(t, func() error { return apply(a.connection("erp")) })
-	f.Upgrade(builder.Binary(t))
+	binary := builder.Binary(t)
+	f.Upgrade(binary)
 	upgrade(first)
 
 	const old = "node box2 runs an earlier release; node box3 runs an earlier release"
@@ -75,6 +78,13 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 	alert := awaitAlertOf(t, first.API, "outgoing/erp", func(a client.Alert) bool { return a.Unchecked == "" })
 	a.down.Delete("erp")
 	awaitAlertOf(t, first.API, "outgoing/erp", func(a client.Alert) bool { return a.ID == alert.ID && a.Unchecked == old })
+	testkit.Succeeds(t, func() error {
+		out, err := exec.CommandContext(t.Context(), binary, "alerts", "--dir", first.Dir).CombinedOutput()
+		if want := "connection-down on outgoing/erp stays open until it can be checked again: " + old; !strings.Contains(string(out), want) {
+			return errors.Join(err, fmt.Errorf("signalbox alerts printed %q, want %q", out, want))
+		}
+		return nil
+	})
 	a.down.Store("erp", true)
 	if _, err := first.API.AcknowledgeAlert(t.Context(), alert.ID); err != nil {
 		t.Fatal(err)
