@@ -96,6 +96,8 @@ export interface Alert {
   detail?: string;
   /** the measured value, in the unit of the rule's threshold */
   value?: number;
+  /** why the condition cannot be checked; the alert stays open until it can */
+  unchecked?: string;
   acknowledged_by?: string;
   acknowledged_at?: string;
   /** absent unless a mute matches the alert */
@@ -1315,6 +1317,16 @@ export interface ClusterHealth {
   omitted?: number;
   /** conditions that could not be fully evaluated, for example because the ODB or a node is unavailable */
   unchecked?: string[];
+  /** why the conditions in unchecked could not be fully evaluated */
+  gaps?: HealthGap[];
+}
+
+/** HealthGap is one reason why conditions could not be fully evaluated. */
+export interface HealthGap {
+  conditions: string[];
+  /** KIND/NAME of the only affected object; absent if any object may be affected */
+  object?: string;
+  reason: string;
 }
 
 /** Finding is an alert rule whose condition currently holds for one object. */
