@@ -4,7 +4,7 @@ import { useEffect, useRef, useState, useSyncExternalStore } from 'react'
 import UPlot from 'uplot'
 import 'uplot/dist/uPlot.min.css'
 import { tickText } from './format'
-import { inset, isolated, type Series, stacked } from './model'
+import { inset, isolated, type Series, stacked, tickSpacing, valueSteps } from './model'
 
 interface Props {
   kind: 'lines' | 'bars'
@@ -38,7 +38,7 @@ function Canvas({ kind, edges, series, format }: Props) {
   return <div ref={host} className="chart-canvas" aria-hidden />
 }
 
-const wholeSteps = Array.from({ length: 12 }, (_, power) => [1, 2, 5].map((n) => n * 10 ** power)).flat()
+const wholeSteps = valueSteps.filter(Number.isInteger)
 
 function optionsOf({ kind, edges, series, format }: Props, style: CSSStyleDeclaration): Omit<UPlot.Options, 'width' | 'height'> {
   const token = (name: string) => style.getPropertyValue(name).trim()
@@ -48,10 +48,10 @@ function optionsOf({ kind, edges, series, format }: Props, style: CSSStyleDeclar
     : { stroke: color, width: 1.5, ...(first && { fill: (plot) => translucent(plot.ctx, color) }), points: { show: false, size: 5, fill: color, filter: (plot, i) => isolated(plot.data[i] ?? []) } })
   return {
     ms: 1, legend: { show: false }, cursor: { show: false }, padding: [inset.top, inset.right, 0, 0],
-    scales: { x: { range: [edges[0] ?? 0, edges.at(-1) ?? 1] }, y: { range: (_plot, _min, max) => [0, max > 0 ? max * 1.1 : 1] } },
+    scales: { x: { range: [edges[0] ?? 0, edges.at(-1) ?? 1] }, y: { range: (_plot, _min, max) => [0, max > 0 ? Math.max(max * 1.1, 0.01) : 1] } },
     axes: [
-      { ...axis, size: inset.bottom, space: 64, grid: { show: false }, values: (_plot, ticks, _axis, _space, step) => ticks.map((at) => tickText(at, step)) },
-      { ...axis, size: inset.left, space: 22, grid: { stroke: token('--sb-line'), width: 1 }, values: (_plot, ticks) => ticks.map(format), ...((kind === 'bars' || !series.some((one) => one.values.some(Boolean))) && { incrs: wholeSteps }) },
+      { ...axis, size: inset.bottom, space: (_plot, _axis, from, to, width) => tickSpacing(width, to - from), grid: { show: false }, values: (_plot, ticks, _axis, _space, step) => ticks.map((at) => tickText(at, step)) },
+      { ...axis, size: inset.left, space: 22, grid: { stroke: token('--sb-line'), width: 1 }, values: (_plot, ticks) => ticks.map(format), incrs: kind === 'bars' || !series.some((one) => one.values.some(Boolean)) ? wholeSteps : valueSteps },
     ],
     series: [{}, ...series.map((one, i) => look(token(one.color), i === 0))],
   }

@@ -50,6 +50,7 @@ function Charts({ cluster, scope, name, range, onRange, height, data }: Props & 
         />
         <TimeChart {...common} title={t('chart.latency')} series={latency} format={latencyText} linkOf={messages()} empty={idle} summary={!idle && `p99 ${latencyText(all.p99_ms)}`} />
       </div>
+      <div className="chart-key"><span data-major>{t('chart.marker.deployment')}</span><span>{t('chart.marker.other')}</span></div>
       {data.warning && <p className="chart-warning" role="status">{t('chart.warning', { warning: data.warning })}</p>}
     </>
   )

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest'
-import { isolated, paddedEdges, stacked } from './model'
+import { amount, latencyText } from './format'
+import { isolated, paddedEdges, stacked, tickSpacing, valueSteps } from './model'
 import { rangeOf, zoomedOut } from './range'
 
 it('draws partial first and last intervals at full width', () => {
@@ -14,6 +15,16 @@ it('stacks bars', () => {
 
 it('finds the values that no line reaches', () => {
   expect(isolated([0, null, 1, 2, null, 3, null])).toEqual([0, 5])
+})
+
+it.each([amount, latencyText])('labels the ticks of the value axis exactly', (format) => {
+  const ticks = valueSteps.filter((step) => step < 100).flatMap((step) => [1, 2, 3, 4, 5, 6].map((n) => n * step))
+  for (const tick of ticks) expect(parseFloat(format(tick))).toBeCloseTo(tick, 6)
+})
+
+it('spaces the ticks of the time axis by at least a second and the width of a label', () => {
+  expect(tickSpacing(800, 4000)).toBe(200)
+  expect(tickSpacing(800, 3_600_000)).toBe(64)
 })
 
 const now = Date.parse('2026-01-01T12:00:00Z')

@@ -51,4 +51,10 @@ export const isolated = (values: ArrayLike<number | null | undefined>): number[]
   Array.from(values).flatMap((value, i) => (typeof value === 'number' && typeof values[i - 1] !== 'number' && typeof values[i + 1] !== 'number' ? [i] : []))
 
 /** The space around the plot area in pixels, shared by the canvas and the elements above it. */
-export const inset = { top: 16, right: 22, bottom: 24, left: 60 } as const
+export const inset = { top: 16, right: 28, bottom: 24, left: 64 } as const
+
+/** The distances between ticks of the value axis. Labels have two decimals at most, and would round multiples of 0.25. */
+export const valueSteps = [0.01, 0.02, 0.05, 0.1, 0.2, 0.5, ...Array.from({ length: 12 }, (_, power) => [1, 2, 5].map((n) => n * 10 ** power)).flat()]
+
+/** The minimum distance between ticks of the time axis in pixels. Labels have whole seconds, so closer ticks would repeat them. */
+export const tickSpacing = (width: number, duration: number): number => Math.max(64, Math.floor((1000 * width) / duration))

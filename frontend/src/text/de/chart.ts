@@ -13,6 +13,8 @@ export const chart = {
   'chart.key.zoom': 'Umschalt+Pfeile, dann +: vergrößern',
   'chart.key.zoomOut': '−: verkleinern',
   'chart.latency': 'Latenz',
+  'chart.marker.deployment': 'Deployment',
+  'chart.marker.other': 'Konfigurationsänderung',
   'chart.median': 'Median',
   'chart.more': 'und {n} weitere',
   'chart.noData': 'keine Daten',

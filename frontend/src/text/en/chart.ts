@@ -12,6 +12,8 @@ export const chart = {
   'chart.key.zoom': 'Shift+arrows, then +: zoom in',
   'chart.key.zoomOut': '−: zoom out',
   'chart.latency': 'Latency',
+  'chart.marker.deployment': 'Deployment',
+  'chart.marker.other': 'Configuration change',
   'chart.median': 'Median',
   'chart.more': 'and {n} more',
   'chart.noData': 'no data',
