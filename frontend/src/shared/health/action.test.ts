@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Cluster } from '../../api/types'
 import { actionOf } from './action'
-import { titleOf } from './describe'
+import { causeOf, titleOf } from './describe'
 
 const unresolved = { condition: 'unresolved', kind: 'service', name: 'a/b' }
 const cluster = (role: string) => ({ id: 'x', signed_in_as: 'ada', role, status: { status: { health: { findings: [unresolved] } } } }) as Cluster
@@ -29,4 +29,12 @@ it.each([
   ['from_a_later_release', 1, 'the message of the server'],
 ])('describes %s with the value %d', (condition, value, title) => {
   expect(titleOf({ condition, kind: 'certificate', name: 'web', value, message: 'the message of the server' })).toBe(title)
+})
+
+it.each([
+  ['connection_down', 'erp: connection refused', 'connection refused'],
+  ['connection_missing', 'the connection "db" does not exist', 'the connection "db" does not exist'],
+  ['job_late', 'no leader', 'The message. · no leader'],
+])('the cause of %s does not repeat the title', (condition, detail, cause) => {
+  expect(causeOf({ condition, kind: 'outgoing', name: 'erp', message: 'The message.', detail })).toBe(cause)
 })

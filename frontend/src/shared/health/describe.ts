@@ -25,8 +25,10 @@ export function titleOf({ condition, name, message, value = 0 }: Subject): strin
 }
 
 /** The conditions whose title omits facts that the server's message has. */
-const summarized: readonly string[] = ['connection_missing', 'odb', 'redis', 'job_late', 'channel_silent', 'backup_age']
+const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age']
 
-/** The cause, as the server reports it. */
-export const causeOf = ({ condition, message, detail }: Subject): string =>
-  [summarized.includes(condition) ? message : '', detail ?? ''].filter(Boolean).join(' · ')
+/** The cause, as the server reports it, without a leading name that the title already has. */
+export function causeOf({ condition, name, message, detail = '' }: Subject): string {
+  const cause = isCondition(condition) && detail.startsWith(`${name}: `) ? detail.slice(name.length + 2) : detail
+  return [summarized.includes(condition) ? message : '', cause].filter(Boolean).join(' · ')
+}
