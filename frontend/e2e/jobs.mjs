@@ -24,7 +24,7 @@ async function make(kit) {
     await deploy(kit, 'return { counted: input.day }')
     await at('/jobs')
     await page.getByRole('link', { name: /^(New job|Create your first job)$/ }).click()
-    await heading('New: Job')
+    await heading('New job')
   })
   await step('the next calls are there while the rule is typed, and its faults at their fields', async () => {
     await page.getByLabel('Name', { exact: true }).first().fill('nightly')
@@ -82,7 +82,7 @@ async function run(kit) {
     await at('/jobs?tab=list')
     await kit.row('nightly').locator('.health-mark', { hasText: 'Failed' }).waitFor()
     await at('/jobs')
-    await page.locator('[data-trouble="failed"]').getByText(/no room for day 31/).waitFor()
+    await page.locator('[data-trouble="failed"]').getByText(/^no room for day 31/).waitFor()
   })
 }
 

@@ -13,7 +13,7 @@ import { appLink, openLink } from '../shared/router/link'
 import { go, href } from '../shared/router/router'
 import { commandLine } from '../shared/ui/command'
 import { copyText } from '../shared/ui/copy'
-import { kindName, kindTitle } from '../shared/ui/kinds'
+import { kindName, kindTitle, newKindText } from '../shared/ui/kinds'
 import { useStored } from '../shared/ui/store'
 import { optionalText, t, useLanguage } from '../text'
 import { addressOf, places } from './places'
@@ -144,7 +144,7 @@ async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[
   const lists = await Promise.all(kinds.map((kind) => allDefinitions(cluster.id, kind.name, signal)))
   return kinds.flatMap((kind, i) => [
     { title: listTitle(kind), hint: cluster.name, to: href(['c', cluster.id, 'd', kind.name]), synonyms: optionalText(`synonyms.kind.${kind.name}`) },
-    ...(may(cluster, 'developer') ? [{ title: t('definition.new', { kind: kindName(kind) }), hint: cluster.name, to: href(['c', cluster.id, 'new', kind.name]) }] : []),
+    ...(may(cluster, 'developer') ? [{ title: newKindText(kind), hint: cluster.name, to: href(['c', cluster.id, 'new', kind.name]) }] : []),
     ...(lists[i] ?? []).map((one) => ({ title: one.name, hint: `${kindName(kind)} · ${cluster.name}`, to: href(['c', cluster.id, 'd', kind.name, one.name]) })),
   ])
 }

@@ -32,13 +32,15 @@ export function setLanguage(next: Language): void {
   for (const listener of listeners) listener()
 }
 
+export const currentLanguage = (): Language => language
+
 export function useLanguage(): Language {
   return useSyncExternalStore(
     (changed) => {
       listeners.add(changed)
       return () => listeners.delete(changed)
     },
-    () => language,
+    currentLanguage,
   )
 }
 

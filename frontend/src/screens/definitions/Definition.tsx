@@ -15,7 +15,7 @@ import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
-import { kindName, kindTitle } from '../../shared/ui/kinds'
+import { kindTitle, newKindText } from '../../shared/ui/kinds'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -220,7 +220,7 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
   return (
     <div className="page">
       <div className="head">
-        <h1 className="grow">{t('definition.new', { kind: kindName(kind) })}</h1>
+        <h1 className="grow">{newKindText(kind)}</h1>
         <div className="actions">{may(cluster, 'developer') && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}</div>
       </div>
       {!may(cluster, 'developer')

@@ -10,7 +10,7 @@ import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { saveText } from '../../shared/ui/file'
-import { kindName, kindTitle } from '../../shared/ui/kinds'
+import { emptyKindText, kindTitle, newKindText } from '../../shared/ui/kinds'
 import { Blank, Shown } from '../../shared/ui/states'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
@@ -28,9 +28,9 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
   const columns = useColumns(cluster, kind, fields)
   const writes = may(cluster, 'developer')
   const make = href(['c', cluster.id, 'new', kind.name])
-  const add = writes && <Button component="a" href={make} data-new>{t('definition.new', { kind: kindName(kind) })}</Button>
+  const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>
   useActions([
-    ...(writes ? [{ title: t('definition.new', { kind: kindName(kind) }), run: () => go(make) }] : []),
+    ...(writes ? [{ title: newKindText(kind), run: () => go(make) }] : []),
     { title: t('list.export', { kind: kindTitle(kind) }), run: () => saveAll(kind, definitions.data ?? []), words: ['export', kind.name] },
   ])
   return (
@@ -48,7 +48,7 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
           <DataTable
             name={kind.name} label={kindTitle(kind)} rows={rows} columns={columns} id={id} text={searchText}
             open={(row) => href(['c', cluster.id, 'd', kind.name, row.name])}
-            empty={<Blank title={t('definition.empty', { kind: kindTitle(kind) })}><p className="quiet">{kind.help}</p>{add}</Blank>}
+            empty={<Blank title={emptyKindText(kind)}>{add}</Blank>}
             selected={(picked, clear) => <Acts kind={kind} fields={fields} writes={writes} picked={picked} onAct={(what) => setBulk({ rows: picked, what, clear })} />}
           />
         )}
@@ -88,7 +88,7 @@ function Drafts({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   return (
     <div className="box warn small row wrap" role="status">
       <span>{t('draft.open', { n: drafts.length })}</span>
-      {drafts.map((name) => <a key={name} href={name === '' ? href(['c', cluster.id, 'new', kind.name]) : href(['c', cluster.id, 'd', kind.name, name], { tab: 'form' })}>{name || t('definition.new', { kind: kindName(kind) })}</a>)}
+      {drafts.map((name) => <a key={name} href={name === '' ? href(['c', cluster.id, 'new', kind.name]) : href(['c', cluster.id, 'd', kind.name, name], { tab: 'form' })}>{name || newKindText(kind)}</a>)}
     </div>
   )
 }

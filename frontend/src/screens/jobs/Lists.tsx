@@ -13,6 +13,7 @@ import { Blank, Shown } from '../../shared/ui/states'
 import { Ago, In } from '../../shared/ui/time'
 import { t, took } from '../../text'
 import { useRuns } from './queries'
+import { reasonText } from './Reason'
 import { JobMark, jobText, originText, RunMark, runText } from './words'
 
 const jobColumns = (cluster: Cluster, findings: ReadonlyMap<string, Finding[]>, complete: boolean): ShownColumn<Job>[] => [
@@ -51,7 +52,7 @@ const runColumns = (): ShownColumn<Run>[] => [
   { id: 'planned', title: t('jobs.planned'), standard: true, width: 160, value: (row) => row.planned, show: (row) => <time dateTime={row.planned}>{moment(row.planned)}</time> },
   { id: 'delay', title: t('jobs.delay'), standard: true, align: 'right', width: 84, value: (row) => row.delay_ms, show: (row) => (row.started ? <span className={row.late ? 'warn-text' : undefined}>{took(row.delay_ms ?? 0)}</span> : '–') },
   { id: 'took', title: t('jobs.took'), standard: true, align: 'right', width: 84, value: (row) => row.took_ms, show: (row) => (row.finished && row.started ? took(row.took_ms ?? 0) : '–') },
-  { id: 'reason', title: t('jobs.reason'), standard: true, least: 180, value: (row) => row.reason, show: (row) => <span title={row.reason}>{row.reason}</span> },
+  { id: 'reason', title: t('jobs.reason'), standard: true, least: 180, value: (row) => row.reason, show: (row) => <span title={row.reason}>{reasonText(row)}</span> },
   { id: 'node', title: t('column.node'), standard: true, width: 100, value: (row) => row.node },
   { id: 'origin', title: t('jobs.origin'), width: 130, value: originText },
   { id: 'attempt', title: t('jobs.attempt'), align: 'right', width: 90, value: (row) => row.attempt },

@@ -118,7 +118,7 @@ function Reference(props: InputProps) {
     <div className="row grow">
       <Autocomplete
         {...common(props, faults.has(pointerOf(at)))} data={known ?? []} limit={100} size="xs" value={shown} readOnly={readOnly} className="grow" style={{ maxWidth: 420 }}
-        placeholder={field.default === undefined ? t('form.pick', { kind }) : String(field.default)}
+        placeholder={field.default === undefined ? t('form.pick') : String(field.default)}
         onChange={(next) => change(at, next === '' ? undefined : next)}
       />
       {link && shown !== '' && known?.includes(shown) && <a className="small" href={link(kind, shown)}>{t('form.open')}</a>}

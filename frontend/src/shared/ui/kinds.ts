@@ -1,5 +1,5 @@
 // Translated names of definition kinds. A kind that this release does not know keeps the server's title.
-import { optionalText } from '../../text'
+import { currentLanguage, optionalText, t } from '../../text'
 
 type Named = string | { name: string; title: string }
 
@@ -12,3 +12,15 @@ export const kindTitle = (kind: Named): string => translate(kind, (name) => opti
 
 /** The singular: "Connection". */
 export const kindName = (kind: Named): string => translate(kind, (name) => optionalText(`kinds.one.${name}`))
+
+/** English lowercases a noun inside a sentence. Product names and the server's titles stay as they are. */
+function inSentence(kind: Named, title: string): string {
+  const name = typeof kind === 'string' ? kind : kind.name
+  return currentLanguage() === 'en' && name !== 'redis' && optionalText(`kinds.one.${name}`) ? title.toLowerCase() : title
+}
+
+/** "New connection" */
+export const newKindText = (kind: Named): string => t('definition.new', { kind: inSentence(kind, kindName(kind)) })
+
+/** "No connections yet" */
+export const emptyKindText = (kind: Named): string => t('definition.empty', { kind: inSentence(kind, kindTitle(kind)) })
