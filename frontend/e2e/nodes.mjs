@@ -47,7 +47,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.locator('.way-label', { hasText: 'ms' }).nth(2).waitFor()
     for (const name of names) await page.locator(`.node-card[data-node="${name}"][data-state="up"]`).waitFor()
     for (const name of names) {
-      assert.match(await card(name).innerText(), /CPU\s+\d+ %\s+Memory\s+[\d.]+ \w+\s+Disk\s+\d+ %\s+Requests\/s\s+[\d.]+/)
+      assert.match(await card(name).innerText(), /CPU\s+\d+%\s+Memory\s+[\d.]+ \w+\s+Disk\s+\d+%\s+Requests\/s\s+[\d.]+/)
       assert.deepEqual(await card(name).evaluate((one) => [one, ...one.children].filter((row) => row.scrollWidth > row.clientWidth).map((row) => row.textContent)), [])
     }
     await card(names[0]).getByText('balancer, scheduler, server').waitFor()
@@ -123,6 +123,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
       await page.locator(`.node-card[data-node="${second}"][data-state="unknown"]`).waitFor()
       await page.getByText('not responding and did not announce a shutdown').waitFor()
       assert.match(await card(second).innerText(), /unknown\s+for \d+ s/)
+      assert.doesNotMatch(await card(second).innerText(), /online/)
       await look('nodes-unknown')
       await at('/odb')
       await page.getByText(`Unavailable: ${second}. If any of`).waitFor()

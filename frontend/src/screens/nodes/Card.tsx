@@ -63,7 +63,7 @@ function Details({ card: { node, lag, known, odd, step, findings } }: { card: Ca
       <span className="row cut">
         <StateMark state={node.state} /> <span className="quiet grow cut"><For at={node.since} /></span>
         {others.length > 0 && <ObjectHealth findings={others} />}
-        <b className={'rotation ' + node.rotation}>{rotationOf(node)}</b>
+        {(node.state === 'up' || node.rotation !== 'online') && <b className={'rotation ' + node.rotation}>{rotationOf(node)}</b>}
       </span>
       {node.resources && <Gauges resources={node.resources} />}
       <span className="cut">

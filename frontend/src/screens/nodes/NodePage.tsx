@@ -129,7 +129,7 @@ function Links({ cluster, topology, name }: { cluster: Cluster; topology: Topolo
                   <tr key={way.id}>
                     <td><a href={href(nodePath(cluster.id, other))}>{other}</a></td>
                     <td>{way.rtt === undefined ? '–' : ms(way.rtt)}</td>
-                    <td className={way.loss > 0 ? 'faults' : undefined}>{number(way.loss * 100)} %</td>
+                    <td className={way.loss > 0 ? 'faults' : undefined}>{t('chart.percent', { n: way.loss * 100 })}</td>
                     <td>{way.rtt === undefined ? '–' : ms(way.skew)}</td>
                     <td>{[(way.rtt === undefined || way.stale) && t('link.none'), way.tcpOnly && t('link.tcpOnly'), way.oneWay && t('link.oneWay')].filter(Boolean).join(', ')}</td>
                   </tr>

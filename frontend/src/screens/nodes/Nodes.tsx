@@ -61,7 +61,7 @@ function Overview({ cluster, tab }: { cluster: Cluster; tab: string }) {
             <p className="small row wrap" style={{ margin: '0 0 var(--sb-2)' }}><Keepers cluster={cluster} status={status} /><FloatingAt floating={status?.floating} /></p>
             <Drains cluster={cluster} nodes={data.nodes.filter((node) => !under || !restart.data?.nodes.some((step) => step.id === node.id && step.begun && !step.ended))} ask={ask} />
             <Tabs value={tab} onChange={(next) => replace(href(['c', cluster.id, 'nodes'], { tab: next === 'table' ? 'table' : undefined }))} keepMounted={false} className="filling">
-              <Tabs.List mb="xs">
+              <Tabs.List mb="md">
                 <Tabs.Tab value="picture">{t('nodes.picture')}</Tabs.Tab>
                 <Tabs.Tab value="table">{t('nodes.table')}</Tabs.Tab>
               </Tabs.List>

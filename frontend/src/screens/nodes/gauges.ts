@@ -12,7 +12,7 @@ export interface Gauge {
   used?: number
 }
 
-const percent = (value: number) => `${number(value)} %`
+const percent = (value: number) => t('chart.percent', { n: value })
 
 export const gaugeName = (id: Gauge['id']): string => t(`node.gauge.${id}`)
 

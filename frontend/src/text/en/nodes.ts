@@ -145,7 +145,7 @@ export const nodes = {
   'node.lastMinute': 'in the last minute',
   'node.leads': '{name} is the leader. Another node will take over.',
   'node.links': 'Links',
-  'node.load': 'CPU {cpu} % · {rate}/s',
+  'node.load': 'CPU {cpu}% · {rate}/s',
   'node.local': 'connected',
   'node.local.help': 'The node this page is connected to',
   'node.localRemove': 'This page is connected to {name}, and a node cannot remove itself. Send the command to {other}:',
