@@ -8,7 +8,7 @@ import { HealthMark } from '../shared/health/HealthMark'
 import { keepText } from '../shared/nodes/Keepers'
 import { href } from '../shared/router/router'
 import { StateMark } from '../shared/ui/State'
-import { t } from '../text'
+import { number, t } from '../text'
 
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
@@ -21,7 +21,7 @@ export function Health({ cluster }: { cluster: Cluster }) {
       <a className="health" data-state={state} href={href(['c', cluster.id])} title={findings.slice(0, 10).map(titleOf).join('\n')}>
         <HealthMark state={state} />
         {first && <span className="cut">{titleOf(first)}</span>}
-        {others > 0 && <span className="badge">+{others}</span>}
+        {others > 0 && <span className="badge">+{number(others)}</span>}
       </a>
       <Majority cluster={cluster} status={status} />
     </>

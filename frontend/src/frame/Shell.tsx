@@ -68,13 +68,14 @@ export function Shell({ clusters, cluster, route, children }: Props) {
 /** Says that what is shown is old, since when and why. Never in the way. */
 function Connection({ cluster }: { cluster: Cluster }) {
   if (cluster.foreign_authority) return <div className="strip" data-state="down" role="alert"><strong>{t('foreign.title')}.</strong> {t('foreign.strip')} <a href={href(['c', cluster.id, 'settings'])}>{t('settings.title')}</a></div>
-  if (cluster.sign_in_ended) return <div className="strip" role="status">{t('shell.signInEnded', { why: cluster.sign_in_ended })} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>
+  if (cluster.sign_in_ended) return <div className="strip" role="status">{t('shell.signInEnded', { why: cluster.sign_in_ended })} · <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>
   if (cluster.expires_soon) return <div className="strip" role="status">{t('shell.expiresSoon')} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>
   if (cluster.state === 'up') return <span hidden />
   return (
     <div className="strip" data-state={cluster.state} role="status">
       <strong>{cluster.state === 'down' ? t('shell.down') : t('shell.unknown')}</strong>{' '}
-      <For at={cluster.since} />, {t('shell.seen')} <Ago at={cluster.seen} />. {t('shell.lastKnown')} <ClusterAgain cluster={cluster} /> {cluster.why && <span className="quiet">{cluster.why}</span>}
+      <For at={cluster.since} />, {t('shell.seen')} <Ago at={cluster.seen} />. {t('shell.lastKnown')} <ClusterAgain cluster={cluster} />
+      {cluster.why && <div className="quiet small">{cluster.why}</div>}
     </div>
   )
 }

@@ -28,7 +28,7 @@ export default function About() {
       </Shown>
       <h2>{t('about.notice')}</h2>
       <pre className="yaml" tabIndex={0} aria-label={t('about.notice')}>{notice}</pre>
-      <details><summary>{t('about.licence')}</summary><pre className="yaml" tabIndex={0} aria-label={t('about.licence')}>{licence}</pre></details>
+      <details className="fold"><summary>{t('about.licence')}</summary><pre className="yaml" tabIndex={0} aria-label={t('about.licence')}>{licence}</pre></details>
     </div>
   )
 }

@@ -47,7 +47,7 @@ function columnsOfTokens(revoke: ((token: Token) => void) | undefined, own: stri
   const columns: ShownColumn<Token>[] = [
     { id: 'account', title: t('column.account'), standard: true, width: 140, value: (row) => row.account },
     { id: 'role', title: t('account.role'), standard: true, width: 110, value: (row) => row.role, options: [...roles] },
-    { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <>{row.note}{row.id === own && <span className="tag">{t('tokens.own')}</span>}</> },
+    { id: 'note', title: t('tokens.note'), standard: true, value: (row) => row.note, show: (row) => <>{row.note} {row.id === own && <span className="tag">{t('tokens.own')}</span>}</> },
     { id: 'expires', title: t('tokens.ends'), standard: true, width: 180, value: (row) => row.expires ?? '9999', show: (row) => (row.expires ? <span style={over(row) ? { color: 'var(--sb-down)' } : {}}>{over(row) ? t('tokens.over') : <At at={row.expires} />}</span> : t('access.never')) },
     { id: 'created', title: t('account.created'), standard: true, width: 110, value: (row) => row.created, show: (row) => <Ago at={row.created} /> },
     { id: 'id', title: t('tokens.id'), width: 230, value: (row) => row.id, show: (row) => <code>{row.id}</code> },

@@ -23,8 +23,8 @@ export default function BalancerScreen({ cluster, route }: { cluster: Cluster; r
       <div className="head">
         <div className="grow"><h1>{t('place.balancer')}</h1><div className="quiet">{t('balancer.help')}</div></div>
         <div className="actions">
-          <Button component="a" variant="default" href={href(['c', cluster.id, 'd', 'balancer'])}>{t('balancer.settings')}</Button>
           <CopyCommand cluster={cluster} words={['lb', 'show']} />
+          <Button component="a" variant="default" href={href(['c', cluster.id, 'd', 'balancer'])}>{t('balancer.settings')}</Button>
         </div>
       </div>
       {dialog}

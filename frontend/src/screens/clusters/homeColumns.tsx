@@ -35,7 +35,7 @@ const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => s
 export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined): ShownColumn<Cluster>[] {
   return [
     { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 150, show: (row) => <Name row={row} /> },
-    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 104, show: (row) => <State row={row} /> },
+    { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 120, show: (row) => <State row={row} /> },
     { id: 'findings', title: t('overview.attention'), standard: true, least: 200, value: findingCount, show: (row) => <Findings row={row} /> },
     { id: 'requests', title: t('chart.requests'), standard: true, width: 96, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
     { id: 'failures', title: t('chart.failures'), standard: true, width: 96, value: (row) => lastHour(row)?.all.failed, show: (row) => <Trend cluster={row} of="failures" /> },

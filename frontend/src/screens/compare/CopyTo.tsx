@@ -93,7 +93,7 @@ function Replacements({ by, known, onChange }: { by: Replacement[]; known: strin
           <button type="button" className="link" aria-label={t('drift.less')} onClick={() => onChange(by.length === 1 ? [{ find: '', put: '' }] : by.filter((_, j) => j !== i))}>✕</button>
         </div>
       ))}
-      <Button variant="default" onClick={() => onChange([...by, { find: '', put: '' }])}>{t('drift.more')}</Button>
+      <Button variant="default" mb="md" onClick={() => onChange([...by, { find: '', put: '' }])}>{t('drift.more')}</Button>
     </section>
   )
 }

@@ -118,7 +118,7 @@ export function Inside({ cluster, revision }: { cluster: Cluster; revision: numb
     <Shown of={one}>
       {(found) => !found ? <p>{t('error.title.missing')}</p> : (
         <>
-          <p className="quiet small"><At at={found.at} /> {found.addr}</p>
+          <p className="quiet small"><At at={found.at} />{found.addr && ` · ${found.addr}`}</p>
           {found.changes.slice(0, 100).map((change) => (
             <details className="entry change" key={change.kind + change.name} data-op={change.op} open={found.changes.length === 1}>
               <summary><span className="op">{t(`op.${change.op}`)}</span><span className="grow cut"><span className="quiet">{change.kind}/</span><strong>{change.name}</strong>{change.old_name && <span className="quiet"> ← {change.old_name}</span>}</span><span className="quiet small">{t('history.version', { n: change.version })}</span></summary>

@@ -4,7 +4,7 @@ import type { Cluster } from '../../api/types'
 import { dayOf, hourOf } from '../../shared/jobs/when'
 import { href } from '../../shared/router/router'
 import { Shown } from '../../shared/ui/states'
-import { number, t, timeAs } from '../../text'
+import { t, timeAs } from '../../text'
 import { type Cell, levelOf, type LoadMap, mapOf } from './load'
 import { useLoad } from './queries'
 
@@ -58,7 +58,7 @@ function Busiest({ cluster, cells }: { cluster: Cluster; cells: readonly Cell[] 
       <ol className="plain">
         {cells.map((cell) => (
           <li key={cell.at}>
-            <strong>{number(cell.calls)}</strong> {spanOf(cell)}
+            {spanOf(cell)} · <strong>{t('jobs.calls', { n: cell.calls })}</strong>
             <div className="small quiet cut">{cell.jobs.slice(0, 3).map((job, i) => <span key={job}>{i > 0 && ', '}<a href={href(['c', cluster.id, 'jobs', job])}>{job}</a></span>)}{cell.jobs.length > 3 && ' …'}</div>
           </li>
         ))}

@@ -37,7 +37,7 @@ const left = (cert: Certificate) => Date.parse(cert.until) - Date.now()
 function End({ of, renews }: { of: Certificate; renews?: string | undefined }) {
   const rest = left(of)
   const bad = renews === undefined ? rest < 30 * day : Date.parse(renews) + day < Date.now()
-  return <span style={bad ? { color: 'var(--sb-down)', fontWeight: 600 } : {}}><At at={of.until} /> {rest < 0 ? t('keys.over') : t('keys.in', { span: span(rest / 1000) })}</span>
+  return <span style={bad ? { color: 'var(--sb-down)', fontWeight: 600 } : {}}><At at={of.until} /> · {rest < 0 ? t('keys.over') : t('keys.in', { span: span(rest / 1000) })}</span>
 }
 
 function Certificates({ cluster }: { cluster: Cluster }) {
@@ -154,13 +154,14 @@ function SealKeys({ of }: { of: Secrets }) {
 }
 
 const placeId = (row: SecretPlace) => `${row.kind}/${row.name}${row.pointer}`
-const placeText = (row: SecretPlace) => `${placeId(row)} ${row.scheme} ${row.ref ?? ''} ${row.key ?? ''}`
+const schemeText = (scheme: string) => (scheme === 'sealed' ? t('sealing.encrypted') : scheme)
+const placeText = (row: SecretPlace) => `${placeId(row)} ${schemeText(row.scheme)} ${row.ref ?? ''} ${row.key ?? ''}`
 
 function Places({ cluster, of }: { cluster: Cluster; of: Secrets }) {
   const columns = useMemo((): ShownColumn<SecretPlace>[] => [
     { id: 'name', title: t('column.name'), standard: true, value: (row) => `${row.kind}/${row.name}` },
     { id: 'pointer', title: t('diff.place'), standard: true, width: 160, value: (row) => row.pointer },
-    { id: 'scheme', title: t('sealing.scheme'), standard: true, width: 110, options: ['sealed', 'env', 'file', 'cred'], value: (row) => row.scheme },
+    { id: 'scheme', title: t('sealing.scheme'), standard: true, width: 110, options: ['sealed', 'env', 'file', 'cred'].map(schemeText), value: (row) => schemeText(row.scheme) },
     { id: 'ref', title: t('sealing.ref'), standard: true, value: (row) => row.ref ?? row.key, show: (row) => <code>{row.ref ?? row.key}</code> },
   ], [])
   return <DataTable name="secrets" label={t('keys.secrets')} rows={of.secrets} columns={columns} id={placeId} text={placeText} open={(row) => href(['c', cluster.id, 'd', row.kind, row.name])} empty={<Blank title={t('sealing.none')} />} />
@@ -216,13 +217,12 @@ function Forget({ cluster, onClose }: { cluster: Cluster; onClose: () => void })
     },
   })
   return (
-    <Confirm cluster={cluster} title={t('sealing.forget')} action={t('sealing.forget')} busy={act.isPending || !dry.isSuccess || dry.data.keys.length === 0} onConfirm={() => act.mutate()} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('sealing.forget')} action={t('sealing.forget')} busy={act.isPending || !dry.isSuccess || dry.data.keys.length === 0} aside={<CopyCommand cluster={cluster} words={['secrets', 'rotate', '--forget-old']} />} onConfirm={() => act.mutate()} onClose={onClose}>
       <p>{t('sealing.forget.help')}</p>
       {dry.isPending && <Loading />}
       {dry.isError && <Failed error={dry.error} retry={() => dry.mutate()} />}
       {dry.data?.keys.map((key) => <div key={key.id} className={'box ' + (key.first ? 'warn' : '')}><code>{key.id}</code> {key.first ? t('sealing.needed', { first: key.first, last: key.last ?? key.first }) : t('sealing.unneeded')}</div>)}
       {act.isError && <Failed error={act.error} />}
-      <CopyCommand cluster={cluster} words={['secrets', 'rotate', '--forget-old']} />
     </Confirm>
   )
 }

@@ -90,5 +90,5 @@ function Filters({ cluster, filter, components, put }: { cluster: Cluster; filte
 function Text({ label, value = '', search = false, onChange }: { label: string; value: string | undefined; search?: boolean; onChange: (value: string | undefined) => void }) {
   const [typed, setTyped] = useState(value)
   const take = () => { if (typed.trim() !== value) onChange(typed.trim() || undefined) }
-  return <TextInput type="search" className="grow" miw={88} w={88} maw={260} label={label} {...(search && { 'data-search': true })} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} onBlur={take} onKeyDown={(event) => { if (event.key === 'Enter') take() }} />
+  return <TextInput type="search" className="grow" miw={88} w={88} label={label} {...(search && { 'data-search': true })} value={typed} onChange={(event) => setTyped(event.currentTarget.value)} onBlur={take} onKeyDown={(event) => { if (event.key === 'Enter') take() }} />
 }

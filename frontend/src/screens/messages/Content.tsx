@@ -24,7 +24,7 @@ export function Content({ cluster, message }: { cluster: Cluster; message: Messa
         : !sees(cluster, role as Role)
           ? <p className="quiet">{t('role.needs', { role })}</p>
           : !asked
-            ? <p><Button variant="default" onClick={() => setAsked(true)}>{t('trace.content.show')}</Button> <span className="quiet small">{t('trace.content.audit')}</span></p>
+            ? <p className="row"><Button variant="default" onClick={() => setAsked(true)}>{t('trace.content.show')}</Button> <span className="quiet small">{t('trace.content.audit')}</span></p>
             : <Shown of={content}>{(stored) => <Parts of={stored} />}</Shown>}
     </section>
   )

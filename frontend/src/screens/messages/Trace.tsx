@@ -92,10 +92,10 @@ function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
   const fix = message.cause && fixAt(cluster, services?.find((one) => one.name === at.service), at.place, message.cause)
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
-      {message.code && <code>{message.code}</code>} <strong className="message-fault">{errorText(message.error)}</strong>
+      <strong className="message-fault">{errorText(message.error)}</strong> {message.code && <code className="tag">{message.code}</code>}
       {cause?.error && cause.error !== message.error && <p style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: {errorText(cause.error)}</p>}
       {at.place && at.service && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
-      {fix && <Button component="a" href={fix} variant="default" mt="xs" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button>}
+      {fix && <div><Button component="a" href={fix} variant="default" mt="sm" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button></div>}
     </div>
   )
 }

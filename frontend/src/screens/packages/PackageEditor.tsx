@@ -110,7 +110,7 @@ function Head({ cluster, name, edit: { base, from, restored }, changed, children
         <h1>{name}</h1>
         <div className="quiet small">
           {base === '' ? t('package.isNew') : <>{t('package.began', { hash: from.slice(0, 12) })}{old && <> {t('package.older')}</>}</>}
-          {changed > 0 && <> · {t('package.changed', { n: changed })}</>}
+          {base !== '' && changed > 0 && <> · {t('package.changed', { n: changed })}</>}
           {restored && changed > 0 && <> · {t('package.restored')} <Ago at={restored} /></>}
         </div>
       </div>

@@ -1,5 +1,5 @@
 // The app's own settings on this machine.
-import { Button, NumberInput, SegmentedControl, Select, Switch } from '@mantine/core'
+import { Button, Input, NumberInput, SegmentedControl, Select, Switch } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { exportPath, useOwnList, useSettings, useWindowSettings } from '../../api/clusters'
 import { saveFile } from '../../api/files'
@@ -37,8 +37,8 @@ function Page() {
       <div style={{ display: 'grid', gap: 'var(--sb-3)', justifyItems: 'start' }}>
         <Select label={t('prefs.language')} w={240} allowDeselect={false} value={language} data={(Object.keys(languages) as Language[]).map((one) => ({ value: one, label: String(languages[one]['language.name']) }))} onChange={(next) => { if (next) setLanguage(next as Language) }} />
         <div>
-          <div id="look" style={{ marginBottom: 2 }}>{t('prefs.look')}</div>
-          <SegmentedControl aria-labelledby="look" size="xs" value={look} data={looks.map((one) => ({ value: one, label: t(`look.${one}`) }))} onChange={(next) => setLook(next as Look)} transitionDuration={0} />
+          <Input.Label id="look" labelElement="div" size="xs" display="block">{t('prefs.look')}</Input.Label>
+          <SegmentedControl aria-labelledby="look" value={look} data={looks.map((one) => ({ value: one, label: t(`look.${one}`) }))} onChange={(next) => setLook(next as Look)} />
         </div>
       </div>
     </section>

@@ -47,7 +47,7 @@ export function CallInput({ of: { fields, input, setInput, view, text, setText, 
   const fault = 'fault' in typed ? typed.fault : undefined
   return (
     <>
-      {fields.length > 0 && <SegmentedControl size="xs" aria-label={t('invoke.view')} value={view} style={{ justifySelf: 'start' }} data={[{ value: 'form', label: t('invoke.form') }, { value: 'json', label: 'JSON' }]} onChange={(next) => { if (show(next as 'form' | 'json')) onShown() }} />}
+      {fields.length > 0 && <SegmentedControl aria-label={t('invoke.view')} value={view} style={{ justifySelf: 'start' }} data={[{ value: 'form', label: t('invoke.form') }, { value: 'json', label: 'JSON' }]} onChange={(next) => { if (show(next as 'form' | 'json')) onShown() }} />}
       {view === 'form'
         ? (
           <FormParts value={{ spec: input, stored: input, faults: placed.at, readOnly: false, names: () => undefined, change: (path, value) => setInput((now: unknown) => setAt(now, path, value) ?? {}) }}>

@@ -30,7 +30,7 @@ export function Source({ cluster, service, place, error }: Props) {
     <>
       <div className="tools">
         <Select
-          aria-label={t('service.hash')} w={330} value={hash ?? null} allowDeselect={false} onChange={(next) => setHash(next ?? service.hash)}
+          aria-label={t('service.hash')} w={420} value={hash ?? null} allowDeselect={false} onChange={(next) => setHash(next ?? service.hash)}
           data={(versions.data ?? [{ hash: service.hash, uploaded: '', by: '' }]).map((one) => ({
             value: one.hash, label: [one.hash.slice(0, 12), one.hash === service.hash ? t('service.current') : '', one.uploaded && time(one.uploaded), one.by].filter(Boolean).join(' · '),
           }))}

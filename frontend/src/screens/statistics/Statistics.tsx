@@ -79,12 +79,12 @@ function Figures({ cluster, scope, name, range, onRange, compare, data, pick }: 
 /** What is told of all together, and how it was in the time that it is compared with. */
 function Totals({ data: { all }, behind }: { data: FiguresRange; behind: (more?: MessageFilter) => string | undefined }) {
   const before = all.before?.count ? all.before : undefined // an empty period has no latency to compare with
-  const share = (of: { count: number; failed: number } | undefined) => (of && of.count > 0 ? (100 * of.failed) / of.count : undefined)
+  const share = ({ count, failed }: { count: number; failed: number }) => t('chart.percent', { n: number(count > 0 ? (100 * failed) / count : 0, 2) })
   const was = (text: string | undefined) => (text === undefined ? t('statistics.before.none') : t('statistics.before', { text }))
   return (
     <div className="figures">
       <Figure name={t('figure.count')} to={behind()} more={was(before && `${number(before.count)}${changeText(growth(all.count, before.count))}`)}>{number(all.count)}</Figure>
-      <Figure name={t('figure.failed')} to={behind({ outcome: 'failed' })} bad={all.failed > 0} more={was(before && `${number(before.failed)} (${number(share(before) ?? 0, 2)}%)`)}>{number(all.failed)} <span className="small">({number(share(all) ?? 0, 2)}%)</span></Figure>
+      <Figure name={t('figure.failed')} to={behind({ outcome: 'failed' })} bad={all.failed > 0} more={was(before && `${number(before.failed)} (${share(before)})`)}>{number(all.failed)} <span className="small">({share(all)})</span></Figure>
       <Figure name={t('figure.refused')} to={behind({ outcome: 'refused' })} more={was(before && number(before.refused))}>{number(all.refused)}</Figure>
       <Figure name={t('statistics.half')} to={behind({ outcome: 'slow' })} more={was(before && took(before.p50_ms) + changeText(growth(all.p50_ms, before.p50_ms)))}>{took(all.p50_ms)}</Figure>
       <Figure name={t('statistics.p99')} to={behind({ outcome: 'slow' })} more={was(before && took(before.p99_ms) + changeText(growth(all.p99_ms, before.p99_ms)))}>{took(all.p99_ms)}</Figure>

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
-import { Play, Square } from 'lucide-react'
+import { CircleStop, Play } from 'lucide-react'
 import { useServices } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
@@ -25,7 +25,7 @@ function Controls({ cluster }: { cluster: Cluster }) {
   const change = useMutation({ mutationFn: (seconds: number) => setTraffic(cluster.id, seconds), onError: notifyFailure, onSuccess: () => end.refetch() })
   if (end.data === undefined) return null
   const running = left > 0
-  const Icon = running ? Square : Play
+  const Icon = running ? CircleStop : Play
   return (
     <section className="demo-traffic" aria-label={t('demo.traffic')}>
       <p className="grow">

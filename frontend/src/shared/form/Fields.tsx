@@ -77,7 +77,7 @@ function OneOf({ title, options }: { title: string; options: readonly Placed[] }
   }
   return (
     <div className="field fields-choice" data-wide>
-      <SegmentedControl aria-label={title} size="xs" readOnly={readOnly} value={current} onChange={pick} data={options.map(({ field }) => ({ value: field.name, label: field.title }))} />
+      <SegmentedControl aria-label={title} readOnly={readOnly} value={current} onChange={pick} data={options.map(({ field }) => ({ value: field.name, label: field.title }))} />
       {options.map((one) => (one.field.name === current || set.includes(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} />))}
     </div>
   )

@@ -69,7 +69,7 @@ export const clusters = {
   'home.lastHour': '{what} in der letzten Stunde',
   'home.level': 'synchron',
   'home.nodesOf': '{n} von {of}',
-  'home.nodesUp': { one: '{up} von {n} Knoten', other: '{up} von {n} Knoten' },
+  'home.nodesUp': { one: '{up}/{n} Knoten aktiv', other: '{up}/{n} Knoten aktiv' },
   'home.notLevel': 'nicht synchron',
   'home.notLevelN': '{n} nicht synchron',
   'home.partnersDown': '{n} ausgefallen',

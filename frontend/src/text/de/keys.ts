@@ -36,6 +36,7 @@ export const keys = {
   'sealing.begun': 'Ein Schlüsselwechsel wurde begonnen und nicht beendet. Nehmen Sie ihn wieder auf.',
   'sealing.confirm': 'Ein neuer Schlüssel entsteht, und jedes versiegelte Geheimnis der Konfiguration wird damit neu versiegelt, in einigen Revisionen. Alte Schlüssel bleiben für frühere Revisionen, bis sie vergessen werden.',
   'sealing.done': { one: '{n} Definition ist mit dem neuen Schlüssel versiegelt.', other: '{n} Definitionen sind mit dem neuen Schlüssel versiegelt.' },
+  'sealing.encrypted': 'verschlüsselt',
   'sealing.failed': { one: '{n} ließ sich nicht neu versiegeln und ist wie zuvor:', other: '{n} ließen sich nicht neu versiegeln und sind wie zuvor:' },
   'sealing.forget': 'Alte Schlüssel vergessen',
   'sealing.forget.help': 'Was nur ein alter Schlüssel öffnet, kann nie wieder gelesen werden. Nach einer Rückkehr zu so einer Revision müssen die Geheimnisse neu angegeben werden.',
@@ -50,7 +51,7 @@ export const keys = {
   'sealing.progress': { one: '{done} von {n} Definition', other: '{done} von {n} Definitionen' },
   'sealing.ref': 'Verweis oder Schlüssel',
   'sealing.resume': 'Wechsel wieder aufnehmen',
-  'sealing.scheme': 'Aufbewahrt',
+  'sealing.scheme': 'Speicherung',
   'sealing.seals': 'Geheimnisse',
   'sealing.unneeded': 'nichts braucht ihn',
 } satisfies Record<keyof typeof en, Text>

@@ -3,7 +3,7 @@ import type { Text } from '../text'
 
 export const packages = {
   'check.bad': { one: '{n} Fehler: Das Paket kann nicht ausgerollt werden.', other: '{n} Fehler: Das Paket kann nicht ausgerollt werden.' },
-  'check.good': 'Es wird auf dem Cluster übersetzt und geladen.',
+  'check.good': 'Das Paket lässt sich auf dem Cluster kompilieren und laden.',
   'check.noTypes': 'Typen werden nicht geprüft; falsch geschriebene Methoden oder Felder fallen erst zur Laufzeit auf.',
   'check.running': 'Wird geprüft …',
   'check.warnings': { one: '{n} Warnung', other: '{n} Warnungen' },
@@ -76,7 +76,7 @@ export const packages = {
   'package.fromTemplate': 'Mit der Vorlage beginnen',
   'package.gone': 'Es gibt kein Paket {name}',
   'package.hasDraft': 'Es gibt nicht ausgerollte Änderungen an {name}. Rollen Sie diese zuerst aus, oder verwerfen Sie sie.',
-  'package.isNew': 'Neu: Nichts davon ist in Kraft',
+  'package.isNew': 'Neues Paket, noch nicht ausgerollt',
   'package.language': 'Sprache',
   'package.lost': 'Version {hash}, aus der diese Bearbeitung begann, ist nicht mehr lesbar.',
   'package.name': 'Name des Pakets',

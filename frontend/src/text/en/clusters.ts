@@ -68,7 +68,7 @@ export const clusters = {
   'home.lastHour': '{what} in the last hour',
   'home.level': 'in sync',
   'home.nodesOf': '{n} of {of}',
-  'home.nodesUp': { one: '{up} of {n} node', other: '{up} of {n} nodes' },
+  'home.nodesUp': { one: '{up}/{n} node up', other: '{up}/{n} nodes up' },
   'home.notLevel': 'out of sync',
   'home.notLevelN': '{n} out of sync',
   'home.partnersDown': '{n} down',

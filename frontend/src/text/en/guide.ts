@@ -1,7 +1,7 @@
 import type { Text } from '../text'
 
 export const guide = {
-  'demo.help': 'Sends requests to the demo for {minutes} minutes, with a bug to fix and a short partner outage.',
+  'demo.help': 'Sends requests for {minutes} minutes, with a bug to fix and a short partner outage.',
   'demo.running': 'Running. Stops automatically in {time}.',
   'demo.start': 'Start traffic',
   'demo.stop': 'Stop traffic',

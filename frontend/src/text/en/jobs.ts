@@ -47,7 +47,7 @@ export const jobs = {
   'jobs.load.baseline': { one: 'A typical hour has {n} run; only busier hours are highlighted.', other: 'A typical hour has {n} runs; only busier hours are highlighted.' },
   'jobs.load.busiest': 'Busiest hours',
   'jobs.load.even': { one: 'A typical hour has {n} run, and no hour has more.', other: 'A typical hour has {n} runs, and no hour has more.' },
-  'jobs.load.help': 'Darker cells have more runs. Hover over an hour to see its jobs.',
+  'jobs.load.help': 'A stronger color means more runs. Hover over an hour to see its jobs.',
   'jobs.load.map': 'Runs per hour over the next {n} days, peaking at {most}. The busiest hours are listed next to the chart.',
   'jobs.load.none': 'No runs are scheduled in the next 30 days.',
   'jobs.long': 'took {took}, much longer than usual',

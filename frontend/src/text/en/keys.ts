@@ -35,6 +35,7 @@ export const keys = {
   'sealing.begun': 'A key rotation was started but not completed. Resume it to finish.',
   'sealing.confirm': 'Generates a new key and re-encrypts every secret stored in the configuration, which may take several revisions. Old keys are retained for earlier revisions until you delete them.',
   'sealing.done': { one: '{n} definition was re-encrypted with the new key.', other: '{n} definitions were re-encrypted with the new key.' },
+  'sealing.encrypted': 'encrypted',
   'sealing.failed': { one: '{n} could not be re-encrypted and is unchanged:', other: '{n} could not be re-encrypted and are unchanged:' },
   'sealing.forget': 'Delete old keys',
   'sealing.forget.help': 'Secrets encrypted with an old key become permanently unreadable. If you roll back to a revision that uses one, you must enter its secrets again.',
