@@ -30,7 +30,29 @@ it.each(['a { font-size: 14px }', 'a { font: 600 1.2em var(--sb-font) }', 'style
   expect(adHocSizes(source)).toHaveLength(1)
 })
 
+const styled = [...sheets, ...files.filter((path) => /(?<!\.test)\.tsx?$/.test(path))]
+const violations = (find: (source: string) => string[]) => styled.flatMap((path) => find(readFileSync(path, 'utf8')).map((one) => `${path}: ${one}`))
+
 it('font sizes come from the type scale', () => {
-  const checked = [...sheets, ...files.filter((path) => /(?<!\.test)\.tsx?$/.test(path))]
-  expect(checked.flatMap((path) => adHocSizes(readFileSync(path, 'utf8')).map((size) => `${path}: ${size}`))).toEqual([])
+  expect(violations(adHocSizes)).toEqual([])
+})
+
+/** Margins, paddings and gaps that are not a token. Up to 3px is an optical adjustment below the scale. */
+function adHocSpacing(source: string): string[] {
+  const property = /\b(?:margin|padding|gap|(?:row|column)-?gap)[a-z-]*: [^;,}\n]+/gi
+  const withUnit = source.match(property)?.filter((one) => /(?:[4-9]|\d\d)px|\dr?em/.test(one)) ?? []
+  const inStyle = source.match(/\bstyles?=\{\{[^]*?\}\}/g)?.flatMap((style) => style.match(property) ?? []) ?? []
+  const props = source.match(/\s(?:[mp][trblxyse]?|gap)=\{[^}]*\}/g) ?? []
+  return [...withUnit, ...[...inStyle, ...props].filter((one) => /(?:: |=\{)-?(?:[4-9]|\d\d+)\s*\}?$/.test(one))]
+}
+
+it.each([
+  ['a { padding: 2px 6px }', 1], ['a { margin-left: -12px; row-gap: 0.5em }', 2], ['style={{ marginTop: 12, gap: 8 }}', 2], ['<Button px={6}>', 1],
+  ['a { padding: 3px var(--sb-4); margin: 0 auto }', 0], ['style={{ margin: 0, width: 12 }}', 0], ['<Button px="sm">', 0],
+])('%s has %i ad-hoc spacings', (source, n) => {
+  expect(adHocSpacing(source)).toHaveLength(n)
+})
+
+it('margins, paddings and gaps come from the spacing scale', () => {
+  expect(violations(adHocSpacing)).toEqual([])
 })

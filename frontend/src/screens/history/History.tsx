@@ -59,8 +59,8 @@ function FilterForm({ cluster, filter, put }: { cluster: Cluster; filter: Histor
       {field('actor', t('audit.actor'), 100)}
       <Select w={118} clearable label={t('column.kind')} data={(kinds.data ?? []).map((kind) => ({ value: kind.name, label: kindName(kind) }))} value={typed.kind ?? null} onChange={(kind) => send(kind ? { kind } : { kind: '', name: '' })} />
       {typed.kind && field('name', t('column.name'), 140)}
-      {dateField('from', t('filter.from'), 128)}
-      {dateField('to', t('filter.to'), 128)}
+      {dateField('from', t('filter.from'), 108)}
+      {dateField('to', t('filter.to'), 108)}
       <Button type="submit" variant="default">{t('audit.find')}</Button>
       {Object.keys(filter).length > 0 && <Button variant="subtle" onClick={clear}>{t('list.reset')}</Button>}
     </form>
