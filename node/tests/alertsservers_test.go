@@ -1,8 +1,11 @@
 package tests_test
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
+	"os"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,6 +14,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -63,12 +67,20 @@ func testAlertsOnServer(a *alerting, scheme string, server *testservers.Server) 
 		t.Errorf("notifications = %+v, want the incident %s", got, alert.ID)
 	}
 
-	// A new node can learn the timeline only from the ODB.
-	token := other.JoinToken(client.CreateJoinToken{}).Token
-	late := nodetest.Join(t, "late", token, map[string]string{"alert_interval": "100ms"})
-	awaitTimeline(t, late, alert.ID, "fired notified acknowledged resolved notified")
-	awaitTimeline(t, late, outage.ID, "fired notify_failed notified resolved notified")
+	const ordinary, ofOutage = "fired notified acknowledged resolved notified", "fired notify_failed notified resolved notified"
+	awaitTimeline(t, other, alert.ID, ordinary)
 	a.awaitODBRecovery(outage.ID)
+
+	// Without its own copy and without peers, a node can learn the timelines only from the ODB.
+	followers := slices.DeleteFunc(nodes, func(n *nodetest.Node) bool { return n == lowest })
+	for _, n := range append(followers, lowest) {
+		if err := errors.Join(n.Stop(), os.RemoveAll(filepath.Join(n.Dir, datadir.Alerts))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	alone := nodetest.Start(t, nodetest.Options{Dir: other.Dir})
+	awaitTimeline(t, alone, alert.ID, ordinary)
+	awaitTimeline(t, alone, outage.ID, ofOutage)
 }
 
 func lowestID(t *testing.T, nodes []*nodetest.Node) *nodetest.Node {
