@@ -31,11 +31,17 @@ type nodeReport struct {
 	previous *report // the last report of a node that has none now; nil if there never was one
 }
 
+type datedReport struct {
+	report
+	at time.Time
+}
+
 // peerCache is what earlier evaluations learned about the nodes.
 type peerCache struct {
-	reports map[string]report    // the last one, by node ID
-	silent  map[string]time.Time // the first of the consecutive failed requests, by node ID
-	watch   []string             // the objects that had failures
+	at      time.Time              // of the last evaluation
+	reports map[string]datedReport // the last one, by node ID
+	silent  map[string]time.Time   // the first of the consecutive failed requests, by node ID
+	watch   []string               // the objects that had failures
 }
 
 // collect asks each node once. Only when an object starts to fail does it ask a second time, for
@@ -78,22 +84,26 @@ func (m *Monitor) ask(ctx context.Context, q reportRequest) []peer.Reply[report]
 	})
 }
 
-// resolve decides the state of each node from gossip and the outcome of its request.
+// resolve decides the state of each node from gossip and the outcome of its request. Evaluations
+// run on demand, so the cache can be of any age.
 func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeReport {
-	reports, silent := map[string]report{}, map[string]time.Time{}
+	if now.Sub(p.at) > memoryLifetime {
+		p.silent = nil
+	}
+	reports, silent := map[string]datedReport{}, map[string]time.Time{}
 	nodes := make([]nodeReport, len(replies))
 	for i, r := range replies {
 		n := nodeReport{View: r.Node}
 		last, known := p.reports[n.ID]
 		if known {
-			n.previous, reports[n.ID] = &last, last
+			n.previous, reports[n.ID] = &last.report, last
 		}
 		refusal, responded := errors.AsType[*peer.Refusal](r.Err)
 		switch {
 		case r.Err == nil:
 			n.State, n.report, n.reported = cluster.Up, r.Answer, true
 			r.Answer.Memory = nil
-			reports[n.ID] = r.Answer
+			reports[n.ID] = datedReport{r.Answer, now}
 		case responded:
 			n.State, n.outdated = cluster.Up, refusal.Status == http.StatusNotFound
 		case n.State != cluster.Up:
@@ -102,14 +112,14 @@ func (p *peerCache) resolve(replies []peer.Reply[report], now time.Time) []nodeR
 		default:
 			since := instant.Earliest(p.silent[n.ID], now)
 			silent[n.ID] = since
-			if now.Sub(since) < silenceGrace {
-				n.report, n.reported = last, known
-			} else {
+			if now.Sub(since) >= silenceGrace {
 				n.State, n.Since, n.Why = cluster.Unknown, since, "it does not respond on its control port: "+r.Err.Error()
+			} else if known && now.Sub(last.at) < silenceGrace {
+				n.report, n.reported = last.report, true
 			}
 		}
 		nodes[i] = n
 	}
-	p.reports, p.silent = reports, silent
+	p.at, p.reports, p.silent = now, reports, silent
 	return nodes
 }

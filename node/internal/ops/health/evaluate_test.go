@@ -71,6 +71,17 @@ func TestNodeThatHangs(t *testing.T) {
 	h.expect(time.Second, []peer.Reply[report]{a, reply("b", report{}, syscall.ECONNREFUSED)}, "node-down b")
 }
 
+// Either finding would be old enough to fire an alert immediately.
+func TestOneMissedRequestRevivesNothingOutdated(t *testing.T) {
+	t.Parallel()
+	h := history{t: t, now: time.Now()}
+	a := reply("a", report{}, nil)
+	hangs := []peer.Reply[report]{a, reply("b", report{}, context.DeadlineExceeded)}
+	h.expect(0, []peer.Reply[report]{a, reply("b", report{Connections: sftpDown}, nil)}, "connection-down sftp")
+	h.expect(time.Hour, hangs)
+	h.expect(time.Hour, hangs)
+}
+
 func TestNodeThatStaysDownDoesNotPreventRecovery(t *testing.T) {
 	t.Parallel()
 	h := history{t: t, now: time.Now()}
