@@ -61,15 +61,18 @@ func newAlerting(t *testing.T) *alerting {
 	return a
 }
 
-// alertingCluster starts three nodes that evaluate alerts frequently.
-func alertingCluster(t *testing.T, settings map[string]string) []*nodetest.Node {
+// alertingCluster starts a node and joins others to it. All evaluate alerts frequently.
+func alertingCluster(t *testing.T, settings map[string]string, others ...string) []*nodetest.Node {
 	t.Helper()
 	frequent := map[string]string{"alert_interval": "100ms"}
 	maps.Copy(settings, frequent)
 	settings["network"] = "bench"
 	first := nodetest.Start(t, nodetest.Options{Settings: settings})
-	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
-	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token, frequent), nodetest.Join(t, "third", token, frequent)}
+	token := first.JoinToken(client.CreateJoinToken{Uses: len(others)}).Token
+	nodes := []*nodetest.Node{first}
+	for _, name := range others {
+		nodes = append(nodes, nodetest.Join(t, name, token, frequent))
+	}
 	awaitMembers(t, nodes...)
 	awaitStoredAddresses(t, nodes)
 	return nodes
@@ -176,7 +179,7 @@ func notified(a client.Alert) bool {
 func TestAlertsNotifyOnceOnThreeNodes(t *testing.T) {
 	a := newAlerting(t)
 	smtp := mailtest.NewSMTP(t, mailtest.SMTPOptions{})
-	nodes := alertingCluster(t, map[string]string{})
+	nodes := alertingCluster(t, map[string]string{}, "second", "third")
 	a.define(nodes[0], "erp", "crm")
 	nodes[0].Apply(fmt.Sprintf(`
 {kind: outgoing, name: relay, spec: {type: smtp, host: 127.0.0.1, port: %d, tls: {mode: none}, allow: [127.0.0.0/8], smtp: {from: signalbox@example.com}}}
@@ -235,7 +238,7 @@ func checkAlertMails(t *testing.T, mails []mailtest.Received, incident string) {
 func TestAlertsWithoutQuorum(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos) // the quorum must be stable at first and at the end, which needs an idle host
 	a := newAlerting(t)
-	nodes := alertingCluster(t, map[string]string{"odb": "replicated", "cluster": "acme"})
+	nodes := alertingCluster(t, map[string]string{"odb": "replicated", "cluster": "acme"}, "second", "third")
 	whole(t, nodes[2])
 	a.define(nodes[0], "erp", "crm", "billing")
 	a.down.Store("erp", true)

@@ -34,16 +34,16 @@ func TestAlertsOnMySQL(t *testing.T) {
 // reports the outage once, and the incident is acknowledged without the ODB and resolves with it.
 func testAlertsOnServer(a *alerting, scheme string, server *testservers.Server) {
 	t := a.t
-	nodes := alertingCluster(t, map[string]string{"odb": dsnOf(scheme, server), "cluster": "acme"})
+	nodes := alertingCluster(t, map[string]string{"odb": dsnOf(scheme, server), "cluster": "acme"}, "second")
 	lowest := lowestID(t, nodes)
-	other := nodes[(slices.Index(nodes, lowest)+1)%len(nodes)]
+	other := nodes[1-slices.Index(nodes, lowest)]
 	other.Apply(`{kind: alert, name: odb, spec: {condition: odb, severity: critical}}`)
 	a.define(other, "erp")
 	a.down.Store("erp", true)
 	alert := awaitAlert(t, other, "outgoing/erp", notified)
 
 	// A node that has not noticed the outage yet takes precedence, so the webhook rejects
-	// notifications until all have noticed it.
+	// notifications until both have noticed it.
 	a.hookStatus.Store(http.StatusServiceUnavailable)
 	server.Kill()
 	for _, n := range nodes {
@@ -72,8 +72,7 @@ func testAlertsOnServer(a *alerting, scheme string, server *testservers.Server) 
 	a.awaitODBRecovery(outage.ID)
 
 	// Without its own copy and without peers, a node can learn the timelines only from the ODB.
-	followers := slices.DeleteFunc(nodes, func(n *nodetest.Node) bool { return n == lowest })
-	for _, n := range append(followers, lowest) {
+	for _, n := range []*nodetest.Node{other, lowest} {
 		if err := errors.Join(n.Stop(), os.RemoveAll(filepath.Join(n.Dir, datadir.Alerts))); err != nil {
 			t.Fatal(err)
 		}
