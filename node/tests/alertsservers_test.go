@@ -18,16 +18,12 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-func TestAlertsOnPostgres(t *testing.T) {
-	testAlertsOnServer(newAlerting(t), "postgres", testservers.Postgres(t))
-}
-
-func TestAlertsOnMySQL(t *testing.T) {
+func TestAlertsOnDatabaseServers(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	for name, start := range map[string]func(testing.TB) *testservers.Server{"mariadb": testservers.MariaDB, "mysql": testservers.MySQL} {
-		t.Run(name, func(t *testing.T) { testAlertsOnServer(newAlerting(t), "mysql", start(t)) })
-	}
+	t.Run("postgres", func(t *testing.T) { testAlertsOnServer(newAlerting(t), "postgres", testservers.Postgres(t)) })
+	t.Run("mariadb", func(t *testing.T) { testAlertsOnServer(newAlerting(t), "mysql", testservers.MariaDB(t)) })
+	t.Run("mysql", func(t *testing.T) { testAlertsOnServer(newAlerting(t), "mysql", testservers.MySQL(t)) })
 }
 
 // testAlertsOnServer stops the database server during an incident. The node with the lowest ID
