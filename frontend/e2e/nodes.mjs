@@ -101,6 +101,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await page.locator('.tools').getByRole('button', { name: 'Maintenance' }).click()
     const dialog = page.getByRole('dialog')
     await dialog.getByText('No other node is ready and online').waitFor()
+    assert.equal(await dialog.getByText('Another node will take over').count(), 0)
     await look('nodes-last')
     await dialog.getByRole('button', { name: 'Cancel' }).click()
     await dialog.waitFor({ state: 'detached' })

@@ -15,7 +15,7 @@ import { go, href, replace } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
-import { kindTitle, newKindText } from '../../shared/ui/kinds'
+import { kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
 import { most, Rest } from '../../shared/ui/Rest'
 import { Blank, Failed, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
@@ -72,7 +72,7 @@ function Gone({ cluster, kind, name }: { cluster: Cluster; kind: Kind; name: str
       {draft && <p>{t('conflict.gone')}</p>}
       <div className="row" style={{ justifyContent: 'center' }}>
         {draft && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', kind.name], { draft: name })}>{t('conflict.again')}</Button>}
-        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', kind.name])}>{t('definition.all', { kind: kindTitle(kind) })}</Button>
+        <Button variant="default" component="a" href={href(['c', cluster.id, 'd', kind.name])}>{t('definition.all', { kind: kindPlural(kind) })}</Button>
       </div>
     </Blank>
   )

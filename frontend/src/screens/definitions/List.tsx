@@ -10,7 +10,7 @@ import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { saveText } from '../../shared/ui/file'
-import { emptyKindText, kindTitle, newKindText } from '../../shared/ui/kinds'
+import { kindPlural, kindTitle, newKindText } from '../../shared/ui/kinds'
 import { Blank, Shown } from '../../shared/ui/states'
 import { toYAML } from '../../shared/values/yaml'
 import { t } from '../../text'
@@ -31,7 +31,7 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
   const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>
   useActions([
     ...(writes ? [{ title: newKindText(kind), run: () => go(make) }] : []),
-    { title: t('list.export', { kind: kindTitle(kind) }), run: () => saveAll(kind, definitions.data ?? []), words: ['export', kind.name] },
+    { title: t('list.export', { kind: kindPlural(kind) }), run: () => saveAll(kind, definitions.data ?? []), words: ['export', kind.name] },
   ])
   return (
     <div className="page full">
@@ -48,7 +48,7 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
           <DataTable
             name={kind.name} label={kindTitle(kind)} rows={rows} columns={columns} id={id} text={searchText}
             open={(row) => href(['c', cluster.id, 'd', kind.name, row.name])}
-            empty={<Blank title={emptyKindText(kind)}>{add}</Blank>}
+            empty={<Blank title={t('definition.empty', { kind: kindPlural(kind) })}>{add}</Blank>}
             selected={(picked, clear) => <Acts kind={kind} fields={fields} writes={writes} picked={picked} onAct={(what) => setBulk({ rows: picked, what, clear })} />}
           />
         )}

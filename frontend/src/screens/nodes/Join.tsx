@@ -182,14 +182,14 @@ function Tokens({ cluster, tokens }: { cluster: Cluster; tokens: ReturnType<type
         {(list) => (list.length === 0
           ? <p className="quiet">{t('join.noTokens')}</p>
           : (
-            <table className="diff">
-              <thead><tr><th style={{ width: '24%' }}>{t('join.id')}</th><th>{t('column.state')}</th><th>{t('join.left')}</th><th>{t('join.by')}</th><th>{t('join.expires')}</th><th>{t('join.note')}</th><th style={{ width: 96 }}><span className="sr">{t('node.act')}</span></th></tr></thead>
+            <table className="plain">
+              <thead><tr><th>{t('join.id')}</th><th>{t('column.state')}</th><th>{t('join.left')}</th><th>{t('join.by')}</th><th>{t('join.expires')}</th><th>{t('join.note')}</th><th><span className="sr">{t('node.act')}</span></th></tr></thead>
               <tbody>
                 {list.map((token) => (
                   <tr key={token.id}>
                     <td className="mono">{token.id}</td><td>{state(token)}{token.approve && <> · {t('join.needsWord')}</>}</td>
                     <td>{t('join.leftOf', { left: number(token.left), uses: number(token.uses) })}</td><td>{token.by}</td><td><At at={token.expires} /></td><td>{token.note}</td>
-                    <td>{may(cluster, 'admin') && <Button variant="default" size="compact-xs" aria-label={t('join.revokeOne', { id: token.id })} onClick={() => { revoke.reset(); setWanted(token) }}>{t('join.revoke')}</Button>}</td>
+                    <td className="right">{may(cluster, 'admin') && <Button variant="default" size="compact-xs" aria-label={t('join.revokeOne', { id: token.id })} onClick={() => { revoke.reset(); setWanted(token) }}>{t('join.revoke')}</Button>}</td>
                   </tr>
                 ))}
               </tbody>

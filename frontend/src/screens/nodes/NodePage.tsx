@@ -49,7 +49,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
         {node && (
           <div className="actions">
             {sees(cluster, 'operator') && <Button variant="default" component="a" href={messagesAt(cluster.id, { node: name })}>{t('messages.button')}</Button>}
-            {acts.map((act) => <Button key={act} variant={act === 'remove' ? 'outline' : 'default'} {...(act === 'remove' && { color: 'red' })} onClick={() => ask({ act, nodes: [node] })}>{actText(act)}</Button>)}
+            {acts.map((act) => <Button key={act} variant={act === 'remove' ? 'light' : 'default'} {...(act === 'remove' && { color: 'red' })} onClick={() => ask({ act, nodes: [node] })}>{actText(act)}</Button>)}
           </div>
         )}
       </div>

@@ -131,7 +131,7 @@ function Progress({ cluster, now, read }: { cluster: Cluster; now: RollingRestar
         </div>
         {now.error && <p style={{ margin: 'var(--sb-2) 0 0' }}>{now.error}</p>}
         <div className="small quiet" style={{ marginTop: 'var(--sb-2)' }}>
-          {t('restart.by', { name: now.by ?? '' })} <At at={now.begun} />
+          {t('restart.by', { name: now.by ?? '' })} · <At at={now.begun} />
           {now.aborted_by && <> · {t('restart.abortedBy', { name: now.aborted_by })}</>}
           {going ? <> · {t('restart.driver', { name: now.driver ?? '' })} · {t('overview.read')} <Ago at={new Date(read).toISOString()} /></> : <> · {t('restart.took', { span: span(took) })}</>}
         </div>

@@ -78,13 +78,12 @@ function RollBack({ cluster, service, to, now, onClose }: { cluster: Cluster; se
   const gone = (now?.services ?? []).filter((name) => !to.services.includes(name))
   const made = to.services.filter((name) => !(now?.services ?? []).includes(name))
   return (
-    <Confirm cluster={cluster} title={t('service.backTitle', { hash: to.hash.slice(0, 12) })} action={t('service.back')} size="xl" busy={act.isPending} onConfirm={() => act.mutate()} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('service.backTitle', { hash: to.hash.slice(0, 12) })} action={t('service.back')} size="xl" busy={act.isPending} aside={<CopyCommand cluster={cluster} words={['rollback-service', service.name, to.hash.slice(0, 12), reason && '--reason', reason]} />} onConfirm={() => act.mutate()} onClose={onClose}>
       <p>{t('service.backHelp', { services: to.services.join(', ') })}</p>
       {gone.length > 0 && <div className="box bad">{t('versions.gone', { services: gone.join(', ') })}</div>}
       {made.length > 0 && <div className="box warn">{t('versions.made', { services: made.join(', ') })}</div>}
       {service.hash && <Difference cluster={cluster.id} service={service.name} from={service.hash} to={to.hash} />}
       <TextInput mt="md" label={t('deploy.reason')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />
-      <div style={{ marginTop: 'var(--sb-2)' }}><CopyCommand cluster={cluster} words={['rollback-service', service.name, to.hash.slice(0, 12), reason && '--reason', reason]} /></div>
       {act.isError && <Failed error={act.error} />}
     </Confirm>
   )

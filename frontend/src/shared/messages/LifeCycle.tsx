@@ -34,7 +34,7 @@ export function Resolved({ cluster, message: { resolution, cid } }: { cluster: C
   const how = states[resolution.how]
   return (
     <div className={'box resolution ' + (resolution.how === 'discarded' ? '' : 'good')} role="status">
-      <strong>{how ? t(how.text) : resolution.how}</strong> {resolution.by && t('messages.by', { name: resolution.by })} {resolution.at && <At at={resolution.at} />}
+      <strong>{how ? t(how.text) : resolution.how}</strong> {resolution.by && t('messages.by', { name: resolution.by })} {resolution.at && <>· <At at={resolution.at} /></>}
       {resolution.cid && resolution.cid !== cid && <div><a href={traceAt(cluster.id, resolution.cid)}>{t(resolution.how === 'resent' ? 'trace.toResend' : 'trace.toAttempt')}</a></div>}
     </div>
   )

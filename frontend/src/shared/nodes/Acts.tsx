@@ -153,7 +153,7 @@ function Ask({ cluster, wanted: { act, nodes: asked }, all, busy, results, child
             {act === 'remove' && <p>{t('node.removes')}</p>}
             {act === 'remove' && running > 0 && <div className="box bad" role="alert">{t('node.cut', { n: running })}</div>}
             {act === 'remove' && nodes.some((node) => node.rotation === 'online' && node.ready) && <div className="box warn">{t('node.drainFirst')}</div>}
-            {leader && stops && <div className="box warn">{t('node.leads', { name: leader.name })}</div>}
+            {leader && stops && !last && !alone && <div className="box warn">{t('node.leads', { name: leader.name })}</div>}
             {(last || alone) && <div className="box bad" role="alert">{t('node.last')}</div>}
             {names.map((name) => <CopyCommand key={name} open cluster={cluster} words={wordsOf(act, name)} />)}
           </>

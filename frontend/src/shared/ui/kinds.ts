@@ -22,5 +22,5 @@ function inSentence(kind: Named, title: string): string {
 /** "New connection" */
 export const newKindText = (kind: Named): string => t('definition.new', { kind: inSentence(kind, kindName(kind)) })
 
-/** "No connections yet" */
-export const emptyKindText = (kind: Named): string => t('definition.empty', { kind: inSentence(kind, kindTitle(kind)) })
+/** The plural inside a sentence: "No connections yet". */
+export const kindPlural = (kind: Named): string => inSentence(kind, kindTitle(kind))
