@@ -34,7 +34,7 @@ const stateText = (row: Cluster) => t(Object.entries(states).find(([state]) => s
 /** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */
 export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined): ShownColumn<Cluster>[] {
   return [
-    { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 150, show: (row) => <Name row={row} /> },
+    { id: 'name', title: t('column.cluster'), standard: true, value: (row) => row.name, width: 164, show: (row) => <Name row={row} /> },
     { id: 'state', title: t('column.state'), standard: true, value: stateText, options: Object.values(states).map((key) => t(key)), width: 120, show: (row) => <State row={row} /> },
     { id: 'findings', title: t('overview.attention'), standard: true, least: 200, value: findingCount, show: (row) => <Findings row={row} /> },
     { id: 'requests', title: t('chart.requests'), standard: true, width: 96, value: (row) => lastHour(row)?.all.count, show: (row) => <Trend cluster={row} of="requests" /> },
