@@ -98,8 +98,16 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 			return a.ID == alert.ID && a.AcknowledgedBy != "" && a.Unchecked == "" && notified(a)
 		})
 	}
+
+	// After a restart, an incident that has not been observed again stays open for a minute. The
+	// delay of this second alert spans the evaluations that observe the first.
+	a.down.Store("crm", true)
+	testkit.Succeeds(t, func() error {
+		return apply(a.connection("crm") + "- {kind: alert, name: connection-down, spec: {condition: connection_down, severity: critical, for: 10s}}")
+	})
+	a.await("firing outgoing/erp", "firing outgoing/crm")
 	a.down.Delete("erp")
-	if got := a.await("firing outgoing/erp", "resolved outgoing/erp"); got[0].Incident != alert.ID || got[1].Incident != alert.ID {
+	if got := a.await("firing outgoing/erp", "firing outgoing/crm", "resolved outgoing/erp"); got[0].Incident != alert.ID || got[2].Incident != alert.ID {
 		t.Errorf("notifications = %+v, want the incident %s", got, alert.ID)
 	}
 }
