@@ -65,7 +65,7 @@ export const work = service({ name: "work", handle(ctx) { ctx.conn.http("partner
 	}
 
 	address := testkit.Address(t)
-	n.Apply(fmt.Sprintf("kind: outgoing\nname: partner\nspec: {type: http, url: 'http://%s', allow: [127.0.0.1/32], ping_every: 1s}\n", address))
+	n.Apply(fmt.Sprintf("kind: outgoing\nname: partner\nspec: {type: http, url: 'http://%s', allow: [127.0.0.1/32], ping_every: 1s, breaker: {open_for: 1s}}\n", address))
 	first := expect(t, n, client.HealthCritical, "connection-down outgoing/partner").Findings[0]
 	for range 8 {
 		n.Do(http.MethodPost, "/work", `{}`)
@@ -82,6 +82,34 @@ export const work = service({ name: "work", handle(ctx) { ctx.conn.http("partner
 	expect(t, n, client.HealthWarning, "unresolved service/work")
 	if c := must[[]client.Connection](t)(n.API.Connections(t.Context()))[0]; c.State != "up" || c.ErrorAt.IsZero() || c.ErrorAt.After(c.Since) {
 		t.Errorf("the recovered connection is %+v", c)
+	}
+}
+
+// A successful health check does not end the incident while the circuit breaker rejects calls.
+func TestOpenCircuitBreaker(t *testing.T) {
+	partner := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/orders" {
+			w.WriteHeader(http.StatusServiceUnavailable)
+		}
+	}))
+	t.Cleanup(partner.Close)
+	n := start(t, nodetest.Options{})
+	n.Apply(fmt.Sprintf("kind: outgoing\nname: partner\nspec: {type: http, url: '%s', allow: [127.0.0.1/32], ping_every: 1s, breaker: {failures: 1, open_for: 1h}}\n", partner.URL))
+	n.Deploy("work", `import { service } from "@signalbox/sdk";
+export const work = service({ name: "work", handle(ctx) { ctx.conn.http("partner").post("/orders"); return {}; } });`)
+	n.Apply(workChannel)
+	n.Do(http.MethodPost, "/work", `{}`)
+	testkit.Eventually(t, "a health check succeeds", func() bool {
+		c := must[[]client.Connection](t)(n.API.Connections(t.Context()))[0]
+		return c.State == "up" && !c.ErrorAt.IsZero()
+	})
+	for range 8 {
+		n.Do(http.MethodPost, "/work", `{}`)
+	}
+	expectValue(t, n, "unresolved", 8)
+	f := expect(t, n, client.HealthCritical, "connection-down outgoing/partner", "unresolved service/work").Findings[0]
+	if !strings.Contains(f.Detail, "circuit breaker is open") {
+		t.Errorf("the finding is %+v", f)
 	}
 }
 

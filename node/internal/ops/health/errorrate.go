@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"strings"
 	"sync"
-	"time"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/stats"
@@ -92,14 +91,8 @@ func (m *Monitor) Take(e *trace.Exchange) {
 
 // sample advances the windows, omitting the failures that a connection's finding covers.
 func (m *Monitor) sample(rules ruleSet, connections []outgoing.Health) {
-	byName := make(map[string]outgoing.Health, len(connections))
-	for _, c := range connections {
-		byName[c.Name] = c
-	}
-	m.rates.sample(m.cfg.Recorder, m.cfg.Now(), func(name string, since time.Time) bool {
-		c := byName[name]
-		recovered := c.LastError != "" && c.Since.After(since) && c.Since.After(c.LastErrorAt)
-		return (c.State == outgoing.Down || recovered) && rules.reports(observe(api.ConditionConnectionDown, "outgoing", name, ""))
+	m.rates.sample(m.cfg.Recorder, m.cfg.Now(), connections, func(name string) bool {
+		return rules.reports(observe(api.ConditionConnectionDown, "outgoing", name, ""))
 	})
 }
 

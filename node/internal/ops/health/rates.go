@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/internal/traffic/outgoing"
 )
 
 const (
@@ -72,18 +73,35 @@ type rates struct {
 	mu      sync.Mutex
 	windows map[stats.Key]*window
 	sampled time.Time
+	down    map[string]bool // the connections that rejected calls at that time
 
 	notes notes
 }
 
-// sample advances all windows. down reports whether a finding covers a connection's failures since a time.
-func (r *rates) sample(recorder *stats.Recorder, now time.Time, down func(connection string, since time.Time) bool) {
+// outages returns the connections that rejected calls at any time since the last sample.
+func (r *rates) outages(connections []outgoing.Health) map[string]bool {
+	all, down := map[string]bool{}, map[string]bool{}
+	for _, c := range connections {
+		if rejectsCalls(c) {
+			down[c.Name] = true
+		}
+		recovered := c.LastError != "" && c.Since.After(r.sampled) && c.Since.After(c.LastErrorAt)
+		if down[c.Name] || r.down[c.Name] || recovered {
+			all[c.Name] = true
+		}
+	}
+	r.down = down
+	return all
+}
+
+// sample advances all windows. watched reports whether a rule reports the outages of a connection.
+func (r *rates) sample(recorder *stats.Recorder, now time.Time, connections []outgoing.Health, watched func(connection string) bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.windows == nil {
 		r.windows = map[stats.Key]*window{}
 	}
-	noted := r.notes.take()
+	noted, outages := r.notes.take(), r.outages(connections)
 	recorder.EachTotal(func(k stats.Key, total, failed int64) {
 		w, n := r.windows[k], noted[k]
 		if w == nil {
@@ -96,7 +114,7 @@ func (r *rates) sample(recorder *stats.Recorder, now time.Time, down func(connec
 		omitted := n.inJobs
 		for connection, count := range n.byConnection {
 			// A service that was failing before the outage remains its own incident.
-			if down(connection, r.sampled) && w.sum().Failed < minFailures {
+			if outages[connection] && watched(connection) && w.sum().Failed < minFailures {
 				omitted += count
 			}
 		}

@@ -50,9 +50,13 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 		r.Redis = part
 	}
 	for _, c := range connections {
-		if c.Enabled && c.State == outgoing.Down {
-			r.Connections = append(r.Connections, c)
+		if !c.Enabled || !rejectsCalls(c) {
+			continue
 		}
+		if c.State != outgoing.Down { // Since is that of a successful health check
+			c.Since, c.LastError = time.Time{}, "the circuit breaker is open; the last error was: "+c.LastError
+		}
+		r.Connections = append(r.Connections, c)
 	}
 	for _, c := range m.cfg.Consumers.Observe() {
 		if !isIdle(c) {
@@ -64,6 +68,9 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 	}
 	return r, nil
 }
+
+// rejectsCalls includes an open circuit breaker, which outlasts the first successful health check.
+func rejectsCalls(c outgoing.Health) bool { return c.State == outgoing.Down || c.Breaker == "open" }
 
 func isIdle(c consumer.Observation) bool {
 	hasBacklog := c.Backlog != nil && c.Backlog.Messages > 0
