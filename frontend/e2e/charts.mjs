@@ -42,6 +42,15 @@ async function overview(kit, cluster) {
     assert.equal(await page.getByText(/^sha256:/).isVisible(), false, 'the fingerprint is folded away')
     await look('overview-empty')
   })
+  await step('a warning of the status is a notice, and does not count as a problem', async () => {
+    assert.equal((await api('definitions/job', { method: 'POST', body: { name: 'e2e.never', spec: { service: 'signalbox.echo', at: '2999-01-01 00:00' } } })).status, 201)
+    assert.equal((await api('schedule/pause', { method: 'POST', body: {} })).status, 200)
+    await page.locator('.overview-notice').getByText('all jobs are paused').waitFor()
+    assert.ok(await page.getByRole('heading', { name: 'Nothing needs attention' }).isVisible())
+    await look('overview-notice')
+    assert.equal((await api('schedule/resume', { method: 'POST' })).status, 200)
+    await page.locator('.overview-notice').waitFor({ state: 'detached' })
+  })
   await step('new traffic and failures appear without a reload, also those not from HTTP', async () => {
     assert.equal((await api('deploy', { method: 'POST', body: { packages: [{ name: 'e2e-warehouse', files: { 'main.ts': { text: code } } }] } })).status, 200)
     assert.equal((await api('definitions/channel', { method: 'POST', body: { name: 'e2e.reserve', spec: { path: '/reserve', method: 'POST', service: 'e2e.reserve' } } })).status, 201)

@@ -2,16 +2,14 @@ import { CircleCheck } from 'lucide-react'
 import { clusterHealth } from '../../api/findings'
 import type { Cluster, Status } from '../../api/types'
 import { FindingList } from '../../shared/health/FindingList'
-import { HealthMark } from '../../shared/health/HealthMark'
 import { Panel } from '../../shared/ui/Panel'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 
-/** The findings and warnings of a cluster, or an all-clear. The status was read at the given time. */
+/** The findings of a cluster, or an all-clear. The status was read at the given time. */
 export function Attention({ cluster, status, at }: { cluster: Cluster; status: Status; at: string }) {
   const { findings, omitted = 0, unchecked = [], state } = clusterHealth(status)
-  const warnings = status.warnings ?? []
-  const count = findings.length + omitted + warnings.length
+  const count = findings.length + omitted
   const stale = cluster.state !== 'up'
   const notes = (
     <>
@@ -30,8 +28,7 @@ export function Attention({ cluster, status, at }: { cluster: Cluster; status: S
   }
   return (
     <Panel title={t('overview.attention')} actions={<span className="badge" data-tone={state === 'critical' ? 'critical' : 'warning'}>{t('health.count', { n: count })}</span>}>
-      {findings.length > 0 && <FindingList cluster={cluster} findings={findings} omitted={omitted} limit={5} />}
-      {warnings.map((warning) => <div key={warning} className="overview-warning"><HealthMark state="warning" iconOnly /><span>{warning}</span></div>)}
+      <FindingList cluster={cluster} findings={findings} omitted={omitted} limit={5} />
       {notes}
     </Panel>
   )

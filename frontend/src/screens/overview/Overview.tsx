@@ -13,6 +13,7 @@ import { t } from '../../text'
 import { Attention } from './Attention'
 import { Details } from './Details'
 import { Files } from './Files'
+import { Notices } from './Notices'
 import './overview.css'
 import { WorstServices } from './WorstServices'
 
@@ -26,6 +27,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
         <div className="grow"><h1>{cluster.name}</h1>{known && <Summary cluster={cluster} status={known.status} />}</div>
       </div>
       {known && <Attention cluster={cluster} status={known.status} at={known.at} />}
+      {known && <Notices status={known.status} />}
       {!known && (reachable ? <Shown of={pending}>{() => null}</Shown> : <p className="quiet">{t('overview.nothing')}</p>)}
       {reachable && <><FirstStep cluster={cluster} /><Files files={known?.status.files ?? []} /><DemoTraffic cluster={cluster} /></>}
       {reachable ? <Traffic cluster={cluster} /> : <p className="quiet">{t('overview.away')}</p>}

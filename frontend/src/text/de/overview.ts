@@ -31,6 +31,7 @@ export const overview = {
   'overview.noProblems': 'Alle Definitionen sind aktiv',
   'overview.nodes': '{up} erreichbar, {down} ausgefallen, {unknown} unbekannt',
   'overview.nothing': 'Von diesem Cluster liegen noch keine Daten vor.',
+  'overview.notices': 'Hinweise',
   'overview.read': 'Aktualisiert',
   'overview.term': 'Term {n}, letzte Prüfung auf fällige Jobs',
   'overview.traffic': 'Datenverkehr',

@@ -30,6 +30,7 @@ export const overview = {
   'overview.noProblems': 'All definitions are active',
   'overview.nodes': '{up} up, {down} down, {unknown} unknown',
   'overview.nothing': 'No data has been received from this cluster yet.',
+  'overview.notices': 'Notices',
   'overview.read': 'Updated',
   'overview.term': 'term {n}, last checked for jobs',
   'overview.traffic': 'Traffic',
