@@ -77,7 +77,7 @@ lint: go $(GOLANGCI) ## Check formatting, lint rules for Go, TypeScript and Pyth
 test: test-binary ## Run the unit tier: all packages on SQLite and embedded Redis, and the UI's unit tests (no root, 5 minutes)
 	@$(TIER) unit
 
-test-integration: test-binary test-servers ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (25 minutes)
+test-integration: test-binary test-servers ## Run the integration tier: race detector, real servers, namespaces, Chromium, the desktop window (25 to 30 minutes)
 	@go test -c -vet=off -o "$(TEST_DIR)/commands/signalbox" ./node/cli
 	@PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_COMMANDS="$(TEST_DIR)/commands" $(WITH_DESKTOP) $(TIER) integration
 

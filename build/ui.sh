@@ -8,7 +8,7 @@
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
 #       slash in it; areas are the files of frontend/e2e (all without one). The short form
 #       looks at each screen in one look, light or dark, in place of both
-#   build/ui.sh pictures    retakes the screenshots in docs/images
+#   build/ui.sh pictures    retakes the screenshots in docs/images (12 minutes)
 #
 # The versions are those of frontend/package-lock.json, no others.
 set -eu
