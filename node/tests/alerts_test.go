@@ -82,11 +82,19 @@ func alertingCluster(t *testing.T, settings map[string]string, others ...string)
 func awaitStoredAddresses(t *testing.T, nodes []*nodetest.Node) {
 	t.Helper()
 	for _, n := range nodes {
-		testkit.Eventually(t, n.Name+" has stored all addresses", func() bool {
-			text, _ := os.ReadFile(filepath.Join(n.Dir, datadir.Members))
-			return !slices.ContainsFunc(nodes, func(other *nodetest.Node) bool { return !bytes.Contains(text, []byte(other.ControlAddress())) })
-		})
+		for _, other := range nodes {
+			awaitStoredAddress(t, n.Dir, other.ControlAddress())
+		}
 	}
+}
+
+// awaitStoredAddress waits until the node list in a data directory has a control address.
+func awaitStoredAddress(t *testing.T, dir, address string) {
+	t.Helper()
+	testkit.Eventually(t, dir+" has stored "+address, func() bool {
+		text, _ := os.ReadFile(filepath.Join(dir, datadir.Members))
+		return bytes.Contains(text, []byte(address))
+	})
 }
 
 // immediateRule makes connection failures alert without a delay.

@@ -41,6 +41,9 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 			}
 			return err
 		})
+		for _, other := range f.Boxes { // the restart changes its ports, so only it can reconnect
+			awaitStoredAddress(t, b.Dir, strings.TrimPrefix(other.Control, "https://"))
+		}
 		if err := b.Stop(); err != nil {
 			t.Fatal(err)
 		}
