@@ -15,10 +15,13 @@ import (
 )
 
 const (
-	newConnGrace     = time.Second            // a new connection does not count as idle for this long
-	fullPollInterval = 100 * time.Millisecond // while the limit is reached
-	warnInterval     = time.Minute
-	closeBatch       = 16 // idle connections to close when file descriptors run out
+	// newConnGrace is how long a new connection is exempt from being closed as idle.
+	newConnGrace = time.Second
+	// limitPollInterval is how often the listener checks for a free slot while the connection limit is reached.
+	limitPollInterval = 100 * time.Millisecond
+	// warnInterval is the minimum time between two warnings about the connection limit.
+	warnInterval = time.Minute
+	closeBatch   = 16 // idle connections to close when file descriptors run out
 )
 
 // ConnectionsConfig configures [NewConnections].
@@ -105,7 +108,7 @@ func (l *limitListener) Accept() (net.Conn, error) {
 		select {
 		case <-l.done:
 			return nil, net.ErrClosed
-		case <-time.After(fullPollInterval):
+		case <-time.After(limitPollInterval):
 		}
 	}
 	conn, err := l.Listener.Accept()

@@ -49,7 +49,7 @@ func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request) refusal {
 	}
 	if rec, ok := w.(*recorder); ok {
 		b.recordBackend(rec, b.local, start)
-		rec.notifyTrip(b)
+		rec.notifyTraceHook(b)
 	}
 	defer b.finishLocal(start)
 	b.local.handler.ServeHTTP(w, r)

@@ -151,7 +151,7 @@ func (b *Balancer) forward(d *dispatch, be *Backend) attemptOutcome {
 	rec, recording := d.w.(*recorder)
 	if recording {
 		b.recordBackend(rec, be, d.chosenAt)
-		rec.notifyTrip(b)
+		rec.notifyTraceHook(b)
 	}
 	d.body.rewind()
 	b.budget.deposit()
@@ -247,7 +247,7 @@ func (b *Balancer) handleRefusal(d *dispatch, be *Backend) attemptOutcome {
 		be.setReportedState(b.clock(), Down)
 	default:
 		d.busy = be
-		be.full.Store(b.clock() + int64(busyBackoff))
+		be.full.Store(b.clock() + int64(overloadBackoff))
 	}
 	if !d.bodyConsumed {
 		return notProcessed
@@ -279,5 +279,5 @@ func (d *dispatch) hopFields() []upstream.Field {
 	return fields
 }
 
-// busyBackoff is how long a node that was at capacity is used only as a last resort.
-const busyBackoff = 50 * time.Millisecond
+// overloadBackoff is how long a node that was at capacity is used only as a last resort.
+const overloadBackoff = 50 * time.Millisecond

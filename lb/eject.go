@@ -102,7 +102,7 @@ func (b *Balancer) updatePanicMode() {
 // because too few nodes are healthy.
 const panicModeWarning = "more than half of the cluster's nodes are unhealthy; nodes ejected for errors are receiving requests again"
 
-// Warning is a problem with other nodes that needs an operator's attention.
+// Warning describes a problem with other nodes that needs an operator's attention.
 type Warning struct {
 	Node string // node name; empty if it concerns the whole cluster
 	Text string

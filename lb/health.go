@@ -20,7 +20,7 @@ const (
 	maxEjection          = time.Minute
 )
 
-// health is the health state of a remote node. Methods that change it also call updateStanding to
+// health is the health state of a remote node. Methods that change it also call updateEligibility to
 // recompute whether the node receives requests.
 type health struct {
 	mu            sync.Mutex
@@ -55,10 +55,9 @@ type Check struct {
 	Error string // empty if it passed
 }
 
-// updateStanding recomputes the backend's standing (its state and which requests it may receive)
-// from its health state, and begins a slow start if the node has recovered. The caller holds
-// health.mu.
-func (b *Backend) updateStanding(now int64) {
+// updateEligibility recomputes the backend's state and which requests it may receive from its health
+// checks, and begins a slow start if the node has recovered. The caller holds health.mu.
+func (b *Backend) updateEligibility(now int64) {
 	h := &b.health
 	next := standing{state: Up, use: regular}
 	switch {
@@ -93,7 +92,7 @@ func (b *Backend) setMemberState(now int64, s State, why string) {
 		b.health.goneSince = now
 	}
 	b.health.memberState, b.health.memberReason = s, why
-	b.updateStanding(now)
+	b.updateEligibility(now)
 }
 
 // isUpInMembership reports whether membership lists the node as up.
@@ -122,7 +121,7 @@ func (b *Backend) recordPassedCheck(now int64, took time.Duration, s Status) (re
 		h.down, recovered = false, true
 	}
 	b.told.Store(s.InFlight)
-	b.updateStanding(now)
+	b.updateEligibility(now)
 	return recovered
 }
 
@@ -137,7 +136,7 @@ func (b *Backend) recordFailedCheck(now int64, took time.Duration, err error) (w
 	if !h.down && h.failures >= fallThreshold {
 		h.down, h.downSince, wentDown = true, now, true
 	}
-	b.updateStanding(now)
+	b.updateEligibility(now)
 	return wentDown
 }
 
@@ -154,7 +153,7 @@ func (b *Backend) recordRequestFailure(start, now int64, err error) (eject bool)
 	}
 	h.suspectReason = "a request failed: " + err.Error()
 	b.troubled.Store(true)
-	b.updateStanding(now)
+	b.updateEligibility(now)
 	select {
 	case b.wake <- struct{}{}:
 	default:
@@ -167,7 +166,7 @@ func (b *Backend) setReportedState(now int64, s State) {
 	b.health.mu.Lock()
 	defer b.health.mu.Unlock()
 	b.health.reportedState = s
-	b.updateStanding(now)
+	b.updateEligibility(now)
 }
 
 // eject takes the node out of rotation, with exponential backoff, and returns for how long.
@@ -180,7 +179,7 @@ func (b *Backend) eject(now int64, why string) time.Duration {
 	h.errors = 0
 	b.troubled.Store(true)
 	b.figures.ejections.Add(1)
-	b.updateStanding(now)
+	b.updateEligibility(now)
 	return duration
 }
 
@@ -195,7 +194,7 @@ func (b *Backend) recordRequestSuccess(now int64) {
 		h.ejection = ejection{}
 	}
 	b.troubled.Store(h.ejection.reason != "")
-	b.updateStanding(now)
+	b.updateEligibility(now)
 }
 
 // downFor returns how long the node has been down according to health checks or membership, or 0

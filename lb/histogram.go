@@ -9,9 +9,12 @@ import (
 // Latencies are counted in microseconds, in eight buckets per doubling, so a quantile is at most
 // an eighth too high. The last bucket holds everything above about a minute.
 const (
+	// bucketsPerDoubling is the histogram's resolution: the number of buckets between a latency and twice that
+	// latency.
 	bucketsPerDoubling = 8
-	doublings          = 24
-	numBuckets         = bucketsPerDoubling * doublings
+	// histogramDoublings is the histogram's range: it covers latencies up to 2^24 times the smallest one.
+	histogramDoublings = 24
+	numBuckets         = bucketsPerDoubling * histogramDoublings
 	histogramWindow    = 30 * time.Second // quantiles cover the last one to two windows
 )
 

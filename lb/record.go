@@ -44,9 +44,11 @@ type Failure struct {
 
 // Values of Record.End for requests that were not rejected.
 const (
-	EndDone     = "done"     // the client received a response
-	endCanceled = "canceled" // same as the code of refusedGone
-	endCut      = "cut"
+	EndDone = "done" // the client received a response
+	// endCanceled means that the client disconnected before the response. It equals the code of refusedGone.
+	endCanceled = "canceled"
+	// endTruncated means that the response was aborted after it had started.
+	endTruncated = "cut"
 )
 
 // Trip is a tracing hook that observes each attempt to deliver one forwarded request. Its methods
@@ -122,7 +124,7 @@ func (rec *recorder) finish(completed bool) {
 	case rec.r.Context().Err() != nil:
 		record.End = endCanceled
 	case !completed:
-		record.End = endCut
+		record.End = endTruncated
 	default:
 		rec.recordStatus(http.StatusOK) // the handler may have written nothing
 		record.End = EndDone
@@ -163,9 +165,9 @@ func (b *Balancer) recordBackend(rec *recorder, be *Backend, now int64) {
 // response writer has this method while a listener is set.
 func (rec *recorder) Queued() time.Duration { return rec.record.Queue }
 
-// notifyTrip reports a new attempt to the request's tracing hook ([Trip]), which it creates at the
+// notifyTraceHook reports a new attempt to the request's tracing hook ([Trip]), which it creates at the
 // first attempt on a remote node.
-func (rec *recorder) notifyTrip(b *Balancer) {
+func (rec *recorder) notifyTraceHook(b *Balancer) {
 	if !rec.record.Local && rec.trip == nil && b.trip != nil {
 		rec.trip = b.trip(rec.r, &rec.record)
 	}

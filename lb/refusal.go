@@ -50,7 +50,7 @@ var refusalKinds = [refusals]struct {
 
 // Meaning says what the end of a [Record] means; empty for a request that was answered.
 func Meaning(end string) string {
-	if end == endCut {
+	if end == endTruncated {
 		return "the response was interrupted after it had started"
 	}
 	for _, k := range refusalKinds {

@@ -7,9 +7,9 @@ import (
 	"signalbox.internal/scheduler/crew"
 )
 
-// handleAnswer processes got, the response of node n's worker to request a. incarnation identifies
+// handleResponse processes got, the response of node n's worker to request a. incarnation identifies
 // the worker process that the request was meant for.
-func (l *leader) handleAnswer(n *node, a crew.Ask, incarnation string, got crew.Answer) {
+func (l *leader) handleResponse(n *node, a crew.Ask, incarnation string, got crew.Answer) {
 	if got.Term > l.lease.Term {
 		l.log.InfoContext(l.ctx, "another node is already the scheduler leader", "term", got.Term)
 		l.stepDown()
@@ -40,7 +40,7 @@ func (l *leader) handleAnswer(n *node, a crew.Ask, incarnation string, got crew.
 		switch {
 		case r.askSeq > a.Number: // ordered after this ask was sent
 		case holds[crew.Attempt{Run: r.ID, Attempt: r.Attempt}]:
-			l.markStarted(r)
+			l.recordRunStarted(r)
 		default:
 			l.handleMissingRun(n, r)
 		}
@@ -105,9 +105,9 @@ func (l *leader) handleMissingRun(n *node, r *run) {
 	l.handleLost(r, "node "+n.name+" stopped before the run finished", nil)
 }
 
-// markStarted records in the ledger that r has started. The write is skipped for a run that was
+// recordRunStarted records in the ledger that r has started. The write is skipped for a run that was
 // claimed less than half a pollInterval ago, so that short runs do not need it.
-func (l *leader) markStarted(r *run) {
+func (l *leader) recordRunStarted(r *run) {
 	if r.State != odb.RunClaimed || l.held.Now().Sub(r.Claimed) < pollInterval/2 {
 		return
 	}

@@ -24,7 +24,7 @@ func (l *leader) claim(r *run) bool {
 		r.Attempt++
 	}
 	r.reuseAttempt = false
-	r.askSeq = notSent
+	r.askSeq = orderNotSent
 	now := l.held.Now()
 	r.State, r.Reason, r.Node, r.Claimed, r.CID = odb.RunClaimed, "", l.cfg.Node, now, odb.NewIDAt(now) // lookups rely on the CID's time; see odb.RunsWithCID
 	r.Service, r.Started, r.Finished = r.job.spec.Service, time.Time{}, time.Time{}

@@ -11,7 +11,7 @@ import (
 const (
 	// longPollWait is how long a worker may wait for a report before it responds without one.
 	longPollWait = 2 * time.Second
-	// responseTimeout is how long a worker has to respond, in addition to the ask's Wait.
+	// responseTimeout is how long a worker has to respond, in addition to the request's long-poll time.
 	responseTimeout = 3 * time.Second
 	// nodeLostTimeout is how long a node may be unresponsive before its runs count as lost.
 	nodeLostTimeout = 10 * time.Second
@@ -64,11 +64,11 @@ func (l *leader) contactNodes() {
 			continue
 		}
 		if (!n.responded || !n.silentSince.IsZero()) && !n.ordering {
-			l.sendAsk(n, &n.ordering, crew.Ask{}, nil)
+			l.sendRequest(n, &n.ordering, crew.Ask{}, nil)
 			continue
 		}
 		if !n.polling && !n.ordering && len(n.runs)+n.held+len(n.toConfirm) > 0 {
-			l.sendAsk(n, &n.polling, crew.Ask{Wait: longPollWait}, nil)
+			l.sendRequest(n, &n.polling, crew.Ask{Wait: longPollWait}, nil)
 		}
 		if !n.ordering && len(n.orders)+len(n.cancel) > 0 {
 			l.sendOrders(n)
@@ -90,12 +90,12 @@ func (l *leader) sendOrders(n *node) {
 		}
 	}
 	n.orders = nil
-	l.sendAsk(n, &n.ordering, a, runs)
+	l.sendRequest(n, &n.ordering, a, runs)
 }
 
-// sendAsk sends request a to node n in the background and posts the response to the event loop.
+// sendRequest sends request a to node n in the background and posts the response to the event loop.
 // runs are the runs that the request orders. *busy is true while the request is in flight.
-func (l *leader) sendAsk(n *node, busy *bool, a crew.Ask, runs []*run) {
+func (l *leader) sendRequest(n *node, busy *bool, a crew.Ask, runs []*run) {
 	l.askSeq++
 	a.Term, a.Number, a.Heard, a.Cancel, a.Written = l.lease.Term, l.askSeq, n.lastReport, n.cancel, n.toConfirm
 	n.cancel, n.toConfirm, *busy = nil, nil, true
@@ -114,17 +114,17 @@ func (l *leader) sendAsk(n *node, busy *bool, a crew.Ask, runs []*run) {
 					n.silentSince = sentAt
 					l.log.DebugContext(l.ctx, "node is not responding to the scheduler", "node", n.name, "error", err)
 				}
-				l.handleAskFailure(n, a)
+				l.handleRequestFailure(n, a)
 				return
 			}
-			l.handleAnswer(n, a, incarnation, answer)
+			l.handleResponse(n, a, incarnation, answer)
 		})
 	})
 }
 
-// handleAskFailure requeues the cancellations and confirmations of request a, which failed. The
+// handleRequestFailure requeues the cancellations and confirmations of request a, which failed. The
 // node's next response shows which orders arrived.
-func (l *leader) handleAskFailure(n *node, a crew.Ask) {
+func (l *leader) handleRequestFailure(n *node, a crew.Ask) {
 	n.cancel, n.toConfirm = append(a.Cancel, n.cancel...), append(a.Written, n.toConfirm...)
 	n.backoffUntil = time.Now().Add(nodeBackoff)
 }

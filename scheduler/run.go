@@ -15,8 +15,9 @@ const (
 	maxQueuedPerJob = 10_000
 	// maxCatchUpRuns limits concurrent catch-up runs.
 	maxCatchUpRuns = 100
-	// notSent is the value of run.askSeq until the order to start the run is sent.
-	notSent = math.MaxInt64
+	// orderNotSent is the request sequence number (run.askSeq) of a run whose start has not been sent to its
+	// node yet.
+	orderNotSent = math.MaxInt64
 )
 
 // run is the leader's state for one unfinished job run: its ledger row and the in-memory

@@ -134,8 +134,8 @@ func (s *Scheduler) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return problems
 }
 
-// Nudge makes the scheduler check for job changes and user requests immediately. It has no effect
-// unless this node is the leader.
+// Nudge wakes the scheduler, so that it checks for job changes and user requests immediately. It has no
+// effect unless this node is the leader.
 func (s *Scheduler) Nudge() {
 	select {
 	case s.nudge <- struct{}{}:
@@ -153,5 +153,5 @@ func (s *Scheduler) wantsLease(free time.Duration) bool {
 		return false
 	}
 	skew, known := s.clockSkew()
-	return !known || skew.Abs() <= maxClockSkew || free >= skewedAcquireDelay
+	return !known || skew.Abs() <= maxClockSkew || free >= skewedLeaseDelay
 }

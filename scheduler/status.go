@@ -8,8 +8,8 @@ import (
 const (
 	// maxClockSkew is how far the leader's clock may differ from the ODB's.
 	maxClockSkew = 30 * time.Second
-	// skewedAcquireDelay is how long a node with a skewed clock leaves the lease to other nodes.
-	skewedAcquireDelay = 3 * time.Second
+	// skewedLeaseDelay is how long a node with a skewed clock leaves the lease to other nodes.
+	skewedLeaseDelay = 3 * time.Second
 )
 
 // Status is this node's view of the cluster's scheduler. LastTick through Delays are set only on

@@ -10,7 +10,8 @@ import (
 const (
 	// maxBufferedRows is the number of unwritten rows at which the leader stops processing firings.
 	maxBufferedRows = 5000
-	retryDelay      = 100 * time.Millisecond
+	// writeRetryDelay is the delay before a failed ledger write is retried.
+	writeRetryDelay = 100 * time.Millisecond
 	// idleProgressInterval is how often progress is written while nothing is due.
 	idleProgressInterval = 24 * time.Hour
 )
@@ -165,5 +166,5 @@ func (l *leader) inLedger(id string) bool {
 	}
 }
 
-// waitRetry sleeps for retryDelay or until the term ends.
-func (l *leader) waitRetry() { backoff.Sleep(l.ctx, retryDelay) }
+// waitRetry sleeps for writeRetryDelay or until the term ends.
+func (l *leader) waitRetry() { backoff.Sleep(l.ctx, writeRetryDelay) }

@@ -89,7 +89,7 @@ func (b *body) readResult(n int) (int, error) {
 func (b *body) readRaw(p []byte) (int, error) {
 	c := b.x.c
 	if c.in.r == c.in.w {
-		if len(p) >= inputSize && !c.in.hasPeek { // bypass the buffer
+		if len(p) >= inputBufferSize && !c.in.hasPeek { // bypass the buffer
 			n := 0
 			err := b.timedRead(func() (err error) { n, err = c.net.Read(p); return err })
 			return n, bodyReadError(n, err)

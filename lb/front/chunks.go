@@ -7,8 +7,9 @@ import (
 )
 
 const (
-	maxChunkLine  = 256      // including extensions, which are ignored
-	maxExtensions = 16 << 10 // bytes per body
+	maxChunkLine = 256 // including extensions, which are ignored
+	// maxExtensionBytes limits the chunk extensions of one body.
+	maxExtensionBytes = 16 << 10
 )
 
 // chunkState tracks the progress of decoding a chunked request body.
@@ -31,7 +32,7 @@ func (b *body) nextChunk() error {
 		return errOr(err, errChunk)
 	}
 	size, extension, reqErr := parseChunkSizeLine(line)
-	if b.chunks.extensionBytes += len(extension); reqErr != nil || b.chunks.extensionBytes > maxExtensions {
+	if b.chunks.extensionBytes += len(extension); reqErr != nil || b.chunks.extensionBytes > maxExtensionBytes {
 		return errChunk
 	}
 	b.remaining = size

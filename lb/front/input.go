@@ -10,12 +10,12 @@ import (
 	"time"
 )
 
-// inputSize is the initial size of the input buffer. The buffer grows only for large request
+// inputBufferSize is the initial size of the input buffer. The buffer grows only for large request
 // headers.
-const inputSize = 4 << 10
+const inputBufferSize = 4 << 10
 
 // inputPool holds input buffers for reuse.
-var inputPool = sync.Pool{New: func() any { return new([inputSize]byte) }}
+var inputPool = sync.Pool{New: func() any { return new([inputBufferSize]byte) }}
 
 // input buffers the bytes received from a client.
 type input struct {
@@ -33,8 +33,8 @@ func (in *input) release() {
 	if in.r < in.w || in.buf == nil {
 		return
 	}
-	if len(in.buf) == inputSize {
-		inputPool.Put((*[inputSize]byte)(in.buf))
+	if len(in.buf) == inputBufferSize {
+		inputPool.Put((*[inputBufferSize]byte)(in.buf))
 	}
 	in.buf, in.r, in.w = nil, 0, 0
 }
@@ -54,7 +54,7 @@ func (in *input) takeBuffered() []byte {
 func (in *input) ensureSpace() {
 	switch {
 	case in.buf == nil:
-		in.buf = inputPool.Get().(*[inputSize]byte)[:]
+		in.buf = inputPool.Get().(*[inputBufferSize]byte)[:]
 	case in.r == in.w:
 		in.r, in.w = 0, 0
 	case in.w < len(in.buf):
@@ -64,8 +64,8 @@ func (in *input) ensureSpace() {
 	default:
 		grown := make([]byte, 2*len(in.buf))
 		copy(grown, in.buf)
-		if len(in.buf) == inputSize {
-			inputPool.Put((*[inputSize]byte)(in.buf))
+		if len(in.buf) == inputBufferSize {
+			inputPool.Put((*[inputBufferSize]byte)(in.buf))
 		}
 		in.buf = grown
 	}

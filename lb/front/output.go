@@ -7,21 +7,25 @@ import (
 )
 
 const (
-	stageSize       = 2048     // a body up to this size gets an automatic Content-Length
-	outputSize      = 4 << 10  // output is buffered up to this size unless it is flushed
-	maxWriteSize    = 64 << 10 // a client must read this much within Limits.AnswerIdle
-	largeOutputSize = 32 << 10 // a response up to this size is sent in one write
-	maxIntLen       = 20       // characters of a formatted int64
+	// stagingBufferSize is the size up to which a body is buffered and gets an automatic Content-Length.
+	stagingBufferSize = 2048
+	// outputBufferSize is how much output is buffered unless the handler flushes it.
+	outputBufferSize = 4 << 10
+	// maxWriteSize is the most that one write sends. A client must read this much within Limits.AnswerIdle.
+	maxWriteSize = 64 << 10
+	// largeBufferSize is the size up to which a response is sent in one write.
+	largeBufferSize = 32 << 10
+	maxIntLen       = 20 // characters of a formatted int64
 )
 
 // output buffers the response of a connection. It is retained between consecutive requests.
 type output struct {
-	stage    [stageSize]byte // the start of the body, or of its next chunk
+	stage    [stagingBufferSize]byte // the start of the body, or of its next chunk
 	staged   int
 	buf      []byte // backed by small or large
 	n        int    // bytes used in buf
-	small    [outputSize]byte
-	large    *[largeOutputSize]byte // nil unless needed
+	small    [outputBufferSize]byte
+	large    *[largeBufferSize]byte // nil unless needed
 	fields   []field                // the response header, sorted
 	err      error                  // sticky write error
 	headTime time.Time              // when the head was written; saves a clock read in the next send, which clears it
@@ -33,7 +37,7 @@ var (
 		o.buf = o.small[:]
 		return o
 	}}
-	largeOutputPool = sync.Pool{New: func() any { return new([largeOutputSize]byte) }}
+	largeOutputPool = sync.Pool{New: func() any { return new([largeBufferSize]byte) }}
 )
 
 // output returns the output buffer, acquiring one if necessary.
@@ -59,7 +63,7 @@ func (c *conn) releaseOutput() {
 // additional system call and TLS record.
 func (o *output) grow() {
 	if o.large == nil {
-		o.large = largeOutputPool.Get().(*[largeOutputSize]byte)
+		o.large = largeOutputPool.Get().(*[largeBufferSize]byte)
 		copy(o.large[:], o.buf[:o.n])
 		o.buf = o.large[:]
 	}
@@ -77,7 +81,7 @@ func (o *output) shrink() {
 // write appends p to the output buffer, and sends data to the client if p does not fit.
 func (c *conn) write(p []byte) {
 	o := c.out
-	if o.n > 0 && len(p) > len(o.buf)-o.n && o.n+len(p) <= largeOutputSize {
+	if o.n > 0 && len(p) > len(o.buf)-o.n && o.n+len(p) <= largeBufferSize {
 		o.grow()
 	}
 	for len(p) > len(o.buf)-o.n && o.err == nil {

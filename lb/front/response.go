@@ -96,7 +96,7 @@ func (x *exchange) Write(p []byte) (int, error) {
 		default:
 			o.staged += copy(o.stage[o.staged:], rest)
 			rest = rest[free:]
-			x.flushStage()
+			x.flushStagingBuffer()
 		}
 	}
 	return x.writeResult(len(p))
@@ -112,7 +112,7 @@ func (x *exchange) WriteString(s string) (int, error) {
 		fits := copy(o.stage[o.staged:], s)
 		o.staged += fits
 		s = s[fits:]
-		x.flushStage()
+		x.flushStagingBuffer()
 	}
 	o.staged += copy(o.stage[o.staged:], s)
 	return x.writeResult(n)
@@ -150,9 +150,9 @@ func (x *exchange) writeResult(n int) (int, error) {
 	return n, nil
 }
 
-// flushStage moves the body bytes in the staging buffer, which collects small writes, to the output
+// flushStagingBuffer moves the body bytes in the staging buffer, which collects small writes, to the output
 // buffer.
-func (x *exchange) flushStage() {
+func (x *exchange) flushStagingBuffer() {
 	if o := x.c.out; o.staged > 0 {
 		n := o.staged
 		o.staged = 0
@@ -187,7 +187,7 @@ func (x *exchange) FlushError() error {
 	if err := x.prepareWrite(0); err != nil {
 		return err
 	}
-	x.flushStage()
+	x.flushStagingBuffer()
 	if !x.headWritten {
 		x.writeHead(nil)
 	}
@@ -206,7 +206,7 @@ func (x *exchange) finish() bool {
 	if x.status == 0 {
 		x.WriteHeader(http.StatusOK)
 	}
-	x.flushStage()
+	x.flushStagingBuffer()
 	if !x.headWritten {
 		x.writeHead(nil)
 	}
@@ -237,7 +237,7 @@ func (x *exchange) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 	c.releaseOutput()
 	c.readDeadline, c.writeDeadline = noTime, noTime
 	err := c.net.SetDeadline(noTime)
-	r := bufio.NewReaderSize(newPrefixConn(c.net, buffered), max(inputSize, len(buffered)))
+	r := bufio.NewReaderSize(newPrefixConn(c.net, buffered), max(inputBufferSize, len(buffered)))
 	if len(buffered) > 0 {
 		_, _ = r.Peek(len(buffered)) // reads from memory
 	}

@@ -210,6 +210,7 @@ func (x *exchange) writeFields(omit omitMask) {
 	}
 }
 
+// newlineToSpace replaces CR and LF in header values, which would otherwise end the header line.
 var newlineToSpace = strings.NewReplacer("\n", " ", "\r", " ")
 
 // writeField writes one header line for each value of f, replacing newlines with spaces.

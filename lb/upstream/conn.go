@@ -11,8 +11,10 @@ import (
 )
 
 const (
-	maxHeaderBytes  = 256 << 10   // of a response
-	releaseBufAfter = time.Second // an exchange releases its buffer after one to two of these without data
+	maxHeaderBytes = 256 << 10 // of a response
+	// releaseBufAfter is the read interval after which an idle exchange returns its buffer to the pool. That
+	// happens after one to two intervals without data.
+	releaseBufAfter = time.Second
 )
 
 // expiredDeadline is a deadline in the past, which makes reads fail instead of blocking.

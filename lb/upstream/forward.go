@@ -14,10 +14,12 @@ import (
 )
 
 const (
-	maxInlineBody     = 24 << 10               // a body up to this size is sent together with its header
-	continueTimeout   = time.Second            // wait for "100 Continue" before a larger body is sent anyway
-	lingerTimeout     = 500 * time.Millisecond // how long a client may keep sending after the complete response
-	maxInlineBodyWait = time.Second            // a connection is assumed to stay open this long without a request
+	maxInlineBody   = 24 << 10               // a body up to this size is sent together with its header
+	continueTimeout = time.Second            // wait for "100 Continue" before a larger body is sent anyway
+	lingerTimeout   = 500 * time.Millisecond // how long a client may keep sending after the complete response
+	// maxInlineBodyWait is how long reading a small request body may take before the pooled server connection
+	// is assumed to have closed.
+	maxInlineBodyWait = time.Second
 )
 
 // Options controls how one request is forwarded.

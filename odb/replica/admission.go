@@ -18,11 +18,11 @@ import (
 var _ odb.DiskGuard = (*Store)(nil)
 
 const (
-	// writeCopies is how many copies of a new message are on a disk at once: in the Raft log, in
+	// diskCopiesPerMessage is how many copies of a new message are on a disk at once: in the Raft log, in
 	// the state database, and in the write-ahead log of each.
-	writeCopies = 4
-	// snapshotCopies is the number of additional copies of the state on a member that installs a snapshot.
-	snapshotCopies = 2
+	diskCopiesPerMessage = 4
+	// diskCopiesPerSnapshot is the number of additional copies of the state on a member that installs a snapshot.
+	diskCopiesPerSnapshot = 2
 )
 
 // memberSpace is what a member reports about its disk, in bytes.
@@ -61,7 +61,7 @@ func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 		return nil // the write reports why the replica has stopped
 	}
 	defer inst.release()
-	a, cost := &s.diskAdmission, writeCopies*bytes
+	a, cost := &s.diskAdmission, diskCopiesPerMessage*bytes
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	age := time.Since(a.space.at)
@@ -112,20 +112,20 @@ func (s *Store) measureGroupSpace(ctx context.Context, inst *instance) groupSpac
 		})
 	}
 	work.Wait()
-	space := limitingSpace(members, reports)
+	space := smallestUsableSpace(members, reports)
 	space.at = started
 	return space
 }
 
-// limitingSpace returns the available disk space of the member that has the least. A member that
+// smallestUsableSpace returns the available disk space of the member that has the least. A member that
 // would lack space even without a message backlog is ignored unless a quorum needs that member, so
 // that one full disk does not stop the publishers of the whole cluster.
-func limitingSpace(members []raft.Server, reports []*memberSpace) groupSpace {
+func smallestUsableSpace(members []raft.Server, reports []*memberSpace) groupSpace {
 	usable := groupSpace{available: math.MaxInt64, members: max(1, int64(len(members)))}
 	all, voters, fullVoters := usable, 0, 0
 	for i, x := range members {
 		r := reports[i]
-		full := r != nil && r.Available+(1+snapshotCopies)*r.Backlog < 0
+		full := r != nil && r.Available+(1+diskCopiesPerSnapshot)*r.Backlog < 0
 		if x.Suffrage == raft.Voter {
 			if voters++; full {
 				fullVoters++
@@ -157,7 +157,7 @@ func (s *Store) localSpace(ctx context.Context, inst *instance) *memberSpace {
 	disk := lowdisk.Of(s.cfg.Folder)
 	available := disk.Free + unused - disk.Reserve
 	if len(raftServers(inst)) > 1 {
-		available -= snapshotCopies * backlog
+		available -= diskCopiesPerSnapshot * backlog
 	}
 	// The log cannot use the state's free pages.
 	return &memberSpace{Available: min(available, disk.Free-disk.Reserve/2), Backlog: backlog}

@@ -21,7 +21,7 @@ func TestGroupSpaceLimit(t *testing.T) {
 		"another program has filled two disks": {[]*memberSpace{ample, full, full}, -100},
 		"members do not report":                {[]*memberSpace{nil, ample, nil}, 1000},
 	} {
-		if got := limitingSpace(members, tc.reports); got.available != tc.want {
+		if got := smallestUsableSpace(members, tc.reports); got.available != tc.want {
 			t.Errorf("%s: %d bytes are available, want %d", name, got.available, tc.want)
 		}
 	}

@@ -66,19 +66,20 @@ func (a *Adoption) ODB() *sqldb.DB { return a.db }
 // Settle completes the adoption: it creates the replica's folder from the staging database's
 // current content and syncs the folder to disk.
 func (a *Adoption) Settle(ctx context.Context) error {
-	err := a.settle(ctx)
+	err := a.writeReplicaFolder(ctx)
 	if err != nil {
 		err = odb.Errorf(odb.Unavailable, "create replica group from ODB", a.cfg.Folder, "%w", errors.Join(err, a.Drop()))
 	}
 	return err
 }
 
-// initialIndex is the log index and the term of an adopted group's first snapshot.
-const initialIndex = 1
+// initialSnapshotIndex is the log index and the term of an adopted group's first snapshot.
+const initialSnapshotIndex = 1
 
-// settle implements [Adoption.Settle], without the cleanup after an error.
-func (a *Adoption) settle(ctx context.Context) error {
-	if err := a.content.Adopt(ctx, initialIndex); err != nil {
+// writeReplicaFolder creates the replica's folder, log and snapshot for [Adoption.Settle], which cleans up
+// after an error.
+func (a *Adoption) writeReplicaFolder(ctx context.Context) error {
+	if err := a.content.Adopt(ctx, initialSnapshotIndex); err != nil {
 		return err
 	}
 	if err := os.Mkdir(a.cfg.Folder, 0o700); err != nil {
@@ -102,14 +103,14 @@ func (a *Adoption) settle(ctx context.Context) error {
 	return nil
 }
 
-// createLog creates an empty log that continues after initialIndex.
+// createLog creates an empty log that continues after initialSnapshotIndex.
 func (a *Adoption) createLog() error {
 	stop := newStopper(func() {})
 	ls, err := openLogStore(filepath.Join(a.cfg.Folder, logFile), stop)
 	if err != nil {
 		return err
 	}
-	_ = ls.SetUint64([]byte("CurrentTerm"), initialIndex) // raft's key; the stopper records any error
+	_ = ls.SetUint64([]byte("CurrentTerm"), initialSnapshotIndex) // raft's key; the stopper records any error
 	return errors.Join(stop.stopped(), ls.close())
 }
 
@@ -122,7 +123,7 @@ func (a *Adoption) writeSnapshot(ctx context.Context) error {
 	}
 	_, encoder := raft.NewInmemTransport("") // only encodes addresses
 	alone := raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(a.cfg.ID), Address: raft.ServerAddress(a.address)}}}
-	sink, err := to.Create(1, initialIndex, initialIndex, alone, initialIndex, encoder)
+	sink, err := to.Create(1, initialSnapshotIndex, initialSnapshotIndex, alone, initialSnapshotIndex, encoder)
 	if err != nil {
 		return err
 	}

@@ -17,21 +17,21 @@ import (
 // older releases can still apply the commands that they know.
 const newestFormat = 3
 
-// format2Operations holds the commands that need at least command format 2, by name.
-var format2Operations = durableOperations()
+// messageCommandSet holds the commands for stored messages, by name. They need at least command format 2.
+var messageCommandSet = messageCommands()
 
 // formatOf returns the format version that introduced the named command.
 func formatOf(name string) int {
 	switch {
 	case name == moveMessagesCommand:
 		return 3
-	case format2Operations[name] != nil:
+	case messageCommandSet[name] != nil:
 		return 2
 	}
 	return 1
 }
 
-// command is a log entry: an operation with all its inputs.
+// command is one entry of the Raft log: the name of an ODB operation with all its inputs.
 type command struct {
 	Format int
 	ID     string // of the request; generated IDs derive from it
@@ -40,7 +40,7 @@ type command struct {
 	Args   []byte
 }
 
-// outcome is the encoded result of an operation, or its error.
+// outcome is the encoded result of a replicated command, or its error.
 type outcome struct {
 	Result []byte
 	Fault  *fault // nil on success
@@ -55,7 +55,7 @@ func (o outcome) bytes() []byte {
 	return encode(o)
 }
 
-// fault is the wire form of an [odb.Error].
+// fault is the serialized form of an [odb.Error], as replicas send it to each other.
 type fault struct {
 	Kind    odb.ErrorKind
 	Op, Key string
@@ -66,8 +66,8 @@ type fault struct {
 	Frozen *odb.Frozen
 }
 
-// newFault converts an error to its wire form. It returns nil for a nil error.
-func newFault(err error) *fault {
+// encodeError converts an error to its wire form. It returns nil for a nil error.
+func encodeError(err error) *fault {
 	if err == nil {
 		return nil
 	}
@@ -131,15 +131,15 @@ func opWithResult[A, R any](do func(ctx context.Context, db *sqldb.DB, args A) (
 	return func(ctx context.Context, db *sqldb.DB, data []byte) outcome {
 		var args A
 		if err := decode(data, &args); err != nil {
-			return outcome{Fault: newFault(err)}
+			return outcome{Fault: encodeError(err)}
 		}
 		result, err := do(ctx, db, args)
-		return outcome{Result: encode(&result), Fault: newFault(err)}
+		return outcome{Result: encode(&result), Fault: encodeError(err)}
 	}
 }
 
-// done is the result of an operation that only succeeds or fails. It has a field because gob
-// requires one; only the deletion of a dead letter sets the field, if the dead letter existed.
+// done is the empty result of a command that only succeeds or fails. It has a field because gob requires
+// one; only the deletion of a dead letter sets the field, if the dead letter existed.
 type done struct{ Done bool }
 
 // opWithoutResult adapts a function without a result to an operation.

@@ -38,7 +38,7 @@ func requireSameRows(t testing.TB, all []*testNode) {
 	t.Helper()
 	var first []sqldb.TableSum
 	for _, b := range all {
-		sums, err := read(t.Context(), b.Store, "sum up", "", func(db *sqldb.DB) ([]sqldb.TableSum, error) { return db.Checksums(t.Context()) })
+		sums, err := linearizableRead(t.Context(), b.Store, "sum up", "", func(db *sqldb.DB) ([]sqldb.TableSum, error) { return db.Checksums(t.Context()) })
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -80,15 +80,15 @@ func (ls *logStore) check(snapshotIndex uint64) error {
 	return err
 }
 
-// maxCheckedSize is the size, in bytes, up to which the state database is checked for corruption at
+// maxIntegrityCheckSize is the size, in bytes, up to which the state database is checked for corruption at
 // every start. Damage in a larger database is found when the damaged part is read.
-const maxCheckedSize = 32 << 20
+const maxIntegrityCheckSize = 32 << 20
 
 // check verifies the integrity of the state database. Unless thorough is set, it skips a database
-// larger than maxCheckedSize.
+// larger than maxIntegrityCheckSize.
 func (f *fsm) check(ctx context.Context, thorough bool) error {
 	size, err := f.db.Size(ctx)
-	if err != nil || size > maxCheckedSize && !thorough {
+	if err != nil || size > maxIntegrityCheckSize && !thorough {
 		return err
 	}
 	problem, err := f.db.Integrity(ctx, thorough)
@@ -137,7 +137,7 @@ func (s *Store) classifyOpenError(inst *instance, err error) error {
 // and raft stays stopped, until a quorum of the other members has demoted it to a non-voter.
 func (s *Store) replaceDamaged(ctx context.Context, d *damagedError) error {
 	rollback := &rollbackError{}
-	p, err := s.giveUpVote(ctx, rollback)
+	p, err := s.awaitDemotion(ctx, rollback)
 	if err != nil {
 		s.log.DebugContext(ctx, "damaged replica is waiting for a leader", "error", err)
 		return d

@@ -43,9 +43,9 @@ type (
 	}
 )
 
-// durableOperations returns the commands for queues, dead letters, cursors and stored payloads, by
-// name. Command formats 2 and 3 introduced them.
-func durableOperations() map[string]operation {
+// messageCommands returns the replicated commands for message queues, dead letters, cursors and stored
+// payloads, by name. Command formats 2 and 3 introduced them.
+func messageCommands() map[string]operation {
 	counted := func(n int, err error) (affected, error) { return affected{n}, err }
 	return map[string]operation{
 		"publish messages": opWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
@@ -84,13 +84,13 @@ func durableOperations() map[string]operation {
 	}
 }
 
-// maxDurableWrites is how many commands of [odb.Durable] a member may have in flight. It limits how
-// many of these large log entries a lease or a configuration change has to wait for.
-const maxDurableWrites = 2
+// maxMessageCommands is how many commands for stored messages ([odb.Durable]) a member may have in flight.
+// It limits how many of these large log entries a lease or a configuration change has to wait for.
+const maxMessageCommands = 2
 
-// submitDurable is [submit] for a command of [odb.Durable]. It first waits until fewer than
-// maxDurableWrites such commands are in flight.
-func submitDurable[R any](ctx context.Context, s *Store, name, key string, args any) (none R, err error) {
+// submitMessageCommand is [submit] for a command for stored messages ([odb.Durable]). It first waits until
+// fewer than maxMessageCommands such commands are in flight.
+func submitMessageCommand[R any](ctx context.Context, s *Store, name, key string, args any) (none R, err error) {
 	select {
 	case s.durableSlots <- struct{}{}:
 		defer func() { <-s.durableSlots }()
@@ -100,9 +100,9 @@ func submitDurable[R any](ctx context.Context, s *Store, name, key string, args 
 	}
 }
 
-// execDurable is [submitDurable] for a command without a result.
-func (s *Store) execDurable(ctx context.Context, name, key string, args any) error {
-	_, err := submitDurable[done](ctx, s, name, key, args)
+// execMessageCommand is [submitMessageCommand] for a command without a result.
+func (s *Store) execMessageCommand(ctx context.Context, name, key string, args any) error {
+	_, err := submitMessageCommand[done](ctx, s, name, key, args)
 	return err
 }
 
@@ -111,13 +111,13 @@ func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]
 	if err := sqldb.CheckPublications(publications); err != nil || len(publications) == 0 {
 		return nil, err
 	}
-	out, err := submitDurable[list[odb.Enqueued]](ctx, s, "publish messages", "", list[odb.Publication]{publications})
+	out, err := submitMessageCommand[list[odb.Enqueued]](ctx, s, "publish messages", "", list[odb.Publication]{publications})
 	return out.All, err
 }
 
 // ReadQueue implements [odb.Queues].
 func (s *Store) ReadQueue(ctx context.Context, q odb.QueueQuery) ([]odb.Queued, error) {
-	return read(ctx, s, "read queue", q.Queue, func(db *sqldb.DB) ([]odb.Queued, error) { return db.ReadQueue(ctx, q) })
+	return linearizableRead(ctx, s, "read queue", q.Queue, func(db *sqldb.DB) ([]odb.Queued, error) { return db.ReadQueue(ctx, q) })
 }
 
 // SettleQueued implements [odb.Queues].
@@ -125,29 +125,29 @@ func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) 
 	if len(settlements) == 0 {
 		return nil
 	}
-	return s.execDurable(ctx, "settle messages", "", list[odb.Settlement]{settlements})
+	return s.execMessageCommand(ctx, "settle messages", "", list[odb.Settlement]{settlements})
 }
 
 // ReleaseDelayed implements [odb.Queues].
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
-	out, err := submitDurable[affected](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
+	out, err := submitMessageCommand[affected](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
 	return out.N, err
 }
 
 // QueueStates implements [odb.Queues].
 func (s *Store) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
-	return read(ctx, s, "read queue states", "", func(db *sqldb.DB) ([]odb.QueueState, error) { return db.QueueStates(ctx) })
+	return linearizableRead(ctx, s, "read queue states", "", func(db *sqldb.DB) ([]odb.QueueState, error) { return db.QueueStates(ctx) })
 }
 
 // PurgeQueue implements [odb.Queues].
 func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, error) {
-	out, err := submitDurable[affected](ctx, s, "purge queue", queue, queueStep{queue, limit})
+	out, err := submitMessageCommand[affected](ctx, s, "purge queue", queue, queueStep{queue, limit})
 	return out.N, err
 }
 
 // MoveQueue implements [odb.QueueMover].
 func (s *Store) MoveQueue(ctx context.Context, from, to string, limit int) (int, error) {
-	out, err := submitDurable[affected](ctx, s, moveMessagesCommand, from, queueMove{from, to, limit})
+	out, err := submitMessageCommand[affected](ctx, s, moveMessagesCommand, from, queueMove{from, to, limit})
 	return out.N, err
 }
 
@@ -156,33 +156,33 @@ func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit 
 	if err := sqldb.CheckDeadLetter(letter); err != nil {
 		return err
 	}
-	return s.execDurable(ctx, "store dead letter", letter.ID, deadLetter{letter, limit})
+	return s.execMessageCommand(ctx, "store dead letter", letter.ID, deadLetter{letter, limit})
 }
 
 // DeadLetter implements [odb.DeadLetters].
 func (s *Store) DeadLetter(ctx context.Context, id string) (odb.DeadLetter, error) {
-	return read(ctx, s, "read dead letter", id, func(db *sqldb.DB) (odb.DeadLetter, error) { return db.DeadLetter(ctx, id) })
+	return linearizableRead(ctx, s, "read dead letter", id, func(db *sqldb.DB) (odb.DeadLetter, error) { return db.DeadLetter(ctx, id) })
 }
 
 // ListDeadLetters implements [odb.DeadLetters].
 func (s *Store) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) ([]odb.DeadLetter, error) {
-	return read(ctx, s, "list dead letters", q.Channel, func(db *sqldb.DB) ([]odb.DeadLetter, error) { return db.ListDeadLetters(ctx, q) })
+	return linearizableRead(ctx, s, "list dead letters", q.Channel, func(db *sqldb.DB) ([]odb.DeadLetter, error) { return db.ListDeadLetters(ctx, q) })
 }
 
 // DeleteDeadLetter implements [odb.DeadLetters].
 func (s *Store) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
-	out, err := submitDurable[done](ctx, s, "delete dead letter", id, text{id})
+	out, err := submitMessageCommand[done](ctx, s, "delete dead letter", id, text{id})
 	return out.Done, err
 }
 
 // CountDeadLetters implements [odb.DeadLetters].
 func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) {
-	return read(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
+	return linearizableRead(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
 }
 
 // ReadCursor implements [odb.Cursors].
 func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
-	return read(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
+	return linearizableRead(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
 }
 
 // WriteCursor implements [odb.Cursors]. Every change of a lease's holder is in the log, so each
@@ -191,22 +191,22 @@ func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, e
 	if err := sqldb.CheckCursor(name, entries); err != nil {
 		return err
 	}
-	return s.execDurable(ctx, "write cursor", name, cursorWrite{name, fence, entries})
+	return s.execMessageCommand(ctx, "write cursor", name, cursorWrite{name, fence, entries})
 }
 
 // CursorNames implements [odb.Cursors].
 func (s *Store) CursorNames(ctx context.Context) ([]string, error) {
-	return read(ctx, s, "list cursors", "", func(db *sqldb.DB) ([]string, error) { return db.CursorNames(ctx) })
+	return linearizableRead(ctx, s, "list cursors", "", func(db *sqldb.DB) ([]string, error) { return db.CursorNames(ctx) })
 }
 
 // DeleteCursor implements [odb.Cursors].
 func (s *Store) DeleteCursor(ctx context.Context, name string) error {
-	return s.execDurable(ctx, "delete cursor", name, text{name})
+	return s.execMessageCommand(ctx, "delete cursor", name, text{name})
 }
 
 // ReadPayloads implements [odb.Payloads].
 func (s *Store) ReadPayloads(ctx context.Context, after odb.PayloadRef) ([]odb.Payload, error) {
-	return read(ctx, s, "read stored messages", "", func(db *sqldb.DB) ([]odb.Payload, error) { return db.ReadPayloads(ctx, after) })
+	return linearizableRead(ctx, s, "read stored messages", "", func(db *sqldb.DB) ([]odb.Payload, error) { return db.ReadPayloads(ctx, after) })
 }
 
 // ReplacePayloads implements [odb.Payloads].
@@ -214,15 +214,15 @@ func (s *Store) ReplacePayloads(ctx context.Context, replacements []odb.PayloadR
 	if len(replacements) == 0 {
 		return nil
 	}
-	return s.execDurable(ctx, "replace payloads", "", list[odb.PayloadReplacement]{replacements})
+	return s.execMessageCommand(ctx, "replace payloads", "", list[odb.PayloadReplacement]{replacements})
 }
 
 // PruneDurable implements [odb.Durable].
 func (s *Store) PruneDurable(ctx context.Context) (int, error) {
-	n, err := read(ctx, s, "find expired message data", "", func(db *sqldb.DB) (int, error) { return db.Prunable(ctx) })
+	n, err := linearizableRead(ctx, s, "find expired message data", "", func(db *sqldb.DB) (int, error) { return db.Prunable(ctx) })
 	if err != nil || n == 0 {
 		return 0, err
 	}
-	out, err := submitDurable[affected](ctx, s, "prune durable", "", text{})
+	out, err := submitMessageCommand[affected](ctx, s, "prune durable", "", text{})
 	return out.N, err
 }

@@ -43,7 +43,7 @@ type instance struct {
 	inUse         sync.RWMutex  // read-locked from acquire to release
 
 	eraMu sync.Mutex
-	era   era
+	epoch epoch
 }
 
 // logFile is the name of the log in a replica's folder.
@@ -107,11 +107,11 @@ func (s *Store) openInstance(ctx context.Context) (inst *instance, err error) {
 		return inst, err
 	}
 	s.suspect.Store(false)
-	mark, err := inst.logStore.Get([]byte(eraKey))
+	mark, err := inst.logStore.Get([]byte(epochKey))
 	if err != nil {
 		return inst, err
 	}
-	inst.era = decodeEra(mark)
+	inst.epoch = decodeEpoch(mark)
 	inst.transport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: addressProvider{s.cfg.Address, s.cfg.ID, stream.Addr().String()}, Logger: inst.config.Logger, Stream: stream, MaxPool: 2, Timeout: 10 * time.Second,
 		MaxRPCsInFlight: 1, // raft's pipeline can deadlock after a failed response, which blocks replication and shutdown
@@ -129,7 +129,7 @@ func (s *Store) openLog(inst *instance) (newest raft.SnapshotMeta, err error) {
 		return newest, err
 	}
 	inst.logStore.writeHook, inst.peers.logStore = s.cfg.writeHook, inst.logStore
-	if err = errors.Join(s.countOpening(inst.logStore), s.resetForNewEra(inst.logStore)); err != nil {
+	if err = errors.Join(s.incrementStartCount(inst.logStore), s.resetForNewEpoch(inst.logStore)); err != nil {
 		return newest, err
 	}
 	kept, err := raft.NewFileSnapshotStoreWithLogger(s.cfg.Folder, 1, inst.config.Logger)
@@ -188,13 +188,13 @@ func (inst *instance) restoreIfBehind(snapshot raft.SnapshotMeta) error {
 	return errors.Join(inst.fsm.Restore(r), r.Close(), inst.stopper.stopped())
 }
 
-// countOpening increments and stores the count of how often the replica was opened, once per
-// process; see [openings].
-func (s *Store) countOpening(ls *logStore) error {
+// incrementStartCount increments and stores the count of the replica's starts, once per process; see
+// [openings].
+func (s *Store) incrementStartCount(ls *logStore) error {
 	if s.openings.Count > 0 {
 		return nil
 	}
-	data, err := ls.Get([]byte(openingsKey))
+	data, err := ls.Get([]byte(startCountKey))
 	if err == nil && len(data) > 0 {
 		err = decode(data, &s.openings)
 	}
@@ -202,7 +202,7 @@ func (s *Store) countOpening(ls *logStore) error {
 		return fmt.Errorf("read the replica's start count: %w", err)
 	}
 	s.openings = s.openings.next(0)
-	return ls.Set([]byte(openingsKey), encode(s.openings))
+	return ls.Set([]byte(startCountKey), encode(s.openings))
 }
 
 // startRaft starts raft, unless a peer reports that this disk was restored from an old image. It

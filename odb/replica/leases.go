@@ -27,9 +27,9 @@ type heldLease struct {
 	expires   time.Time     // on the leader's monotonic clock; zero if released
 }
 
-// leaseGap is the minimum time between the expiry of a lease and its next acquisition. Wall clocks
+// minLeaseInterval is the minimum time between the expiry of a lease and its next acquisition. Wall clocks
 // are read in microseconds, so without a gap two holders could appear to overlap.
-const leaseGap = time.Millisecond
+const minLeaseInterval = time.Millisecond
 
 // leaseCall holds the arguments of lease requests.
 type leaseCall struct {
@@ -174,7 +174,7 @@ func (s *Store) serveLease(ctx context.Context, inst *instance, r request) (outc
 }
 
 // rejected returns the outcome of a request that was rejected with err.
-func rejected(err error) outcome { return outcome{Fault: newFault(err)} }
+func rejected(err error) outcome { return outcome{Fault: encodeError(err)} }
 
 // serveTakeLease grants a lease on the leader, unless the lease is still held. h is the lease's
 // current record, or nil.
@@ -182,13 +182,13 @@ func (s *Store) serveTakeLease(ctx context.Context, inst *instance, r request, c
 	now, name := s.clock.monotonic(), c.Lease.Name
 	next := odb.Lease{Name: name, Holder: c.Lease.Holder, Term: 1}
 	if h != nil {
-		if !h.expires.IsZero() && now.Before(h.expires.Add(leaseGap)) {
+		if !h.expires.IsZero() && now.Before(h.expires.Add(minLeaseInterval)) {
 			present := h.toLease(s.clock, name)
 			out := outcome{Result: encode(present)}
 			if r.Again && h.Holder == next.Holder { // an earlier attempt acquired it
 				return out, nil
 			}
-			out.Fault = newFault(odb.Errorf(odb.Conflict, r.Name, name, "%s holds it for another %s", h.Holder, present.Left.Round(time.Millisecond)))
+			out.Fault = encodeError(odb.Errorf(odb.Conflict, r.Name, name, "%s holds it for another %s", h.Holder, present.Left.Round(time.Millisecond)))
 			return out, nil
 		}
 		next.Term = h.Term + 1
@@ -212,7 +212,7 @@ func (s *Store) serveRenewLease(ctx context.Context, inst *instance, r request, 
 	if now := s.clock.monotonic(); !h.matches(c.Lease, now) {
 		return outcome{
 			Result: encode(h.toLease(s.clock, name)),
-			Fault:  newFault(odb.Errorf(odb.Conflict, r.Name, name, "the lease for term %d was lost", c.Lease.Term)),
+			Fault:  encodeError(odb.Errorf(odb.Conflict, r.Name, name, "the lease for term %d was lost", c.Lease.Term)),
 		}, nil
 	}
 	if c.TTL != h.ttl { // a new leader uses the TTL in the log

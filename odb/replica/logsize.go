@@ -21,9 +21,9 @@ const (
 	// minLinkRate is the slowest supported link speed, in bytes per second. A large request gets
 	// the extra time that it needs at this speed.
 	minLinkRate = 16 << 10
-	// logGrowth is how much the log grows before a snapshot is taken. It also bounds what raft
+	// snapshotAfterBytes is how much the log grows before a snapshot is taken. It also bounds what raft
 	// reads into memory after a restart.
-	logGrowth = 32 << 20
+	snapshotAfterBytes = 32 << 20
 )
 
 // limitBatch returns the leading entries that fit into maxAppendBytes, and always includes the

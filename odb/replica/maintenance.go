@@ -76,10 +76,14 @@ func (s *Store) campaignIfSoleVoter(ctx context.Context, inst *instance) {
 
 // Maintenance intervals, in multiples of [Config.Pace].
 const (
-	retryPaces   = 5   // restart a stopped replica
-	shrinkPaces  = 5   // shrink the state's file if much of it is free
-	cleanupPaces = 60  // sync package archives
-	flushPaces   = 300 // flush the state to disk
+	// restartDelayPaces is how long a stopped replica waits before it restarts.
+	restartDelayPaces = 5
+	// shrinkIntervalPaces is how often the state file is shrunk if much of it is free.
+	shrinkIntervalPaces = 5
+	// archiveSyncPaces is how often package archives are synchronized with the other members.
+	archiveSyncPaces = 60
+	// flushIntervalPaces is how often the state database is flushed to disk.
+	flushIntervalPaces = 300
 )
 
 // maintain runs periodic maintenance until ctx is done. It restarts the replica after a local
@@ -95,7 +99,7 @@ func (s *Store) maintain(ctx context.Context) {
 		}
 		inst, err := s.acquire()
 		if err != nil {
-			if n%retryPaces == 0 {
+			if n%restartDelayPaces == 0 {
 				s.retryAfterStop(ctx, err)
 			}
 			continue
@@ -106,15 +110,15 @@ func (s *Store) maintain(ctx context.Context) {
 		}
 		err = errors.Join(inst.resumeVoting(s.cfg.ElectionTimeout), s.reconcileVoters(ctx, inst), inst.compactLog(ctx, s.cfg.logGrowth))
 		s.refreshSpace(ctx, inst)
-		if n%shrinkPaces == 0 || disk.Low() {
+		if n%shrinkIntervalPaces == 0 || disk.Low() {
 			err = errors.Join(err, inst.shrinkUnlessDraining(ctx))
 		}
-		if n%cleanupPaces == 0 {
+		if n%archiveSyncPaces == 0 {
 			inst.snapshots.dropCopy(copyRetentionPaces * s.cfg.Pace)
 			err = errors.Join(err, s.syncArchives(ctx, inst))
 		}
 		// A state that cannot be saved stops the replica, which frees space when it reopens.
-		if n%flushPaces == 0 || n%shrinkPaces == 0 && disk.Free < disk.Reserve/8 {
+		if n%flushIntervalPaces == 0 || n%shrinkIntervalPaces == 0 && disk.Free < disk.Reserve/8 {
 			err = errors.Join(err, inst.fsm.flush(ctx))
 		}
 		inst.release()
@@ -161,7 +165,7 @@ func (s *Store) retryAfterStop(ctx context.Context, why error) {
 	}
 	if o, ok := errors.AsType[*supersededError](why); ok {
 		s.reopenMu.Lock()
-		s.nextEra = o.newer
+		s.nextEpoch = o.newer
 		s.reopenMu.Unlock()
 	}
 	if err := s.restart(ctx, why); err != nil {

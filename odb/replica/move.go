@@ -13,7 +13,7 @@ import (
 
 var _ sqldb.Source = (*Store)(nil)
 
-// moving holds the arguments of one step of moving the ODB to another store.
+// moving holds the arguments of [Store.Move], which runs one step of migrating the ODB to another database.
 type moving struct {
 	Step sqldb.MoveStep
 	Move sqldb.Move
@@ -23,16 +23,16 @@ type moving struct {
 func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (string, error) {
 	const op = "move"
 	if step == sqldb.MoveLook {
-		return read(ctx, s, op, "", func(db *sqldb.DB) (string, error) { return db.Move(ctx, step, m) })
+		return linearizableRead(ctx, s, op, "", func(db *sqldb.DB) (string, error) { return db.Move(ctx, step, m) })
 	}
 	id, err := submit[text](ctx, s, op, "", moving{step, m})
 	return id.Text, err
 }
 
-// Marked implements [sqldb.Source]. It returns an error whose cause is [odb.Moved] or [odb.Frozen]
-// if the ODB is marked as moved or frozen, and nil if the ODB accepts writes.
+// Marked implements [sqldb.Source]. It checks whether the ODB accepts writes: the error's cause is
+// [odb.Frozen] during a migration to another database, and [odb.Moved] after it.
 func (s *Store) Marked(ctx context.Context) error {
-	_, err := read(ctx, s, "inspect ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
+	_, err := linearizableRead(ctx, s, "inspect ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
 	return err
 }
 
@@ -100,7 +100,7 @@ func (s *Store) withStateCopy(ctx context.Context, op string, do func(db *sqldb.
 
 // saveStateCopy writes the current state to a file and fetches any missing archives.
 func (s *Store) saveStateCopy(ctx context.Context, path string) error {
-	if _, err := read(ctx, s, "read ODB", "", func(*sqldb.DB) (done, error) { return done{}, nil }); err != nil {
+	if _, err := linearizableRead(ctx, s, "read ODB", "", func(*sqldb.DB) (done, error) { return done{}, nil }); err != nil {
 		return err
 	}
 	inst, err := s.acquire()

@@ -103,7 +103,7 @@ func operations() map[string]operation {
 			return text{id}, err
 		}),
 	}
-	for _, more := range []map[string]operation{accountOperations(), memberOperations(), runOperations(), onceOperations(), durableOperations()} {
+	for _, more := range []map[string]operation{accountOperations(), memberOperations(), runOperations(), onceOperations(), messageCommands()} {
 		maps.Copy(all, more)
 	}
 	return all

@@ -206,7 +206,7 @@ func (s *Store) downloadArchive(hash string) error {
 // Package returns a package with its archive.
 func (s *Store) Package(ctx context.Context, hash string) (odb.Package, error) {
 	const op = "read package"
-	p, err := read(ctx, s, op, hash, func(db *sqldb.DB) (odb.Package, error) { return db.Package(ctx, hash) })
+	p, err := linearizableRead(ctx, s, op, hash, func(db *sqldb.DB) (odb.Package, error) { return db.Package(ctx, hash) })
 	if err != nil {
 		return p, err
 	}

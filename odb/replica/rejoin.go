@@ -37,7 +37,7 @@ func (s *Store) probePeers(ctx context.Context, inst *instance) error {
 	s.peers = all
 	s.mu.Unlock()
 	inst.openings = s.openings
-	inst.stream.setHandshake(inst.eraHeader, inst.acceptEra, func(c net.Conn) error { return s.handshake(inst, c) })
+	inst.stream.setHandshake(inst.epochHeader, inst.acceptEpoch, func(c net.Conn) error { return s.handshake(inst, c) })
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Pace)
 	defer cancel()
 	var work sync.WaitGroup
@@ -97,17 +97,16 @@ func (inst *instance) storedServers() (all []raft.Server, err error) {
 // the other members first demotes this replica to a non-voter; the replica can then be treated like
 // a follower that has been offline for a long time.
 func (s *Store) rejoinAfterRollback(ctx context.Context, rollback *rollbackError) error {
-	p, err := s.giveUpVote(ctx, rollback)
+	p, err := s.awaitDemotion(ctx, rollback)
 	if err != nil {
 		return fmt.Errorf("%w (%w)", rollback, err)
 	}
 	return s.rejoin(ctx, rollback, p)
 }
 
-// openingsPerPosition is an upper bound on how often a replica can restart between two log entries.
-// Multiplying a log position by it gives a count of [openings] higher than any that a peer has
-// seen.
-const openingsPerPosition = 1 << 20
+// maxStartsPerLogIndex is an upper bound on how often a replica can restart between two log entries. A log
+// index times this value exceeds any start count ([openings]) that a peer has seen.
+const maxStartsPerLogIndex = 1 << 20
 
 // rejoin restarts a replica that was demoted to a non-voter at log position p. The replica does not
 // vote until it has the log up to p.
@@ -119,10 +118,10 @@ func (s *Store) rejoin(ctx context.Context, rollback *rollbackError, p point) er
 		}
 		// A member that was not asked may know of later openings than f.count. It would reject this
 		// replica at their first contact, which is usually an election that needs its vote.
-		s.openings = s.openings.reset(max(rollback.count, p.Position*openingsPerPosition))
+		s.openings = s.openings.reset(max(rollback.count, p.Position*maxStartsPerLogIndex))
 		return inst.logStore.write("write log file", func() error {
 			for name, value := range map[string][]byte{
-				openingsKey:    encode(s.openings),
+				startCountKey:  encode(s.openings),
 				termKey:        binary.BigEndian.AppendUint64(nil, max(term, p.Term)),
 				noVoteUntilKey: binary.BigEndian.AppendUint64(nil, p.Position),
 			} {

@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// giveUpVote asks the leader to demote this replica to a non-voter. If no known member is the
+// awaitDemotion asks the leader to demote this replica to a non-voter. If no known member is the
 // leader, for example because the log that listed the members is lost, it waits for the leader to
 // connect and asks again.
-func (s *Store) giveUpVote(ctx context.Context, rollback *rollbackError) (point, error) {
+func (s *Store) awaitDemotion(ctx context.Context, rollback *rollbackError) (point, error) {
 	p, err := s.requestDemotion(ctx, rollback.peerAddress)
 	if err == nil {
 		return p, nil
@@ -42,15 +42,15 @@ func (s *Store) awaitPeerConnection(ctx context.Context) (caller rollbackError, 
 	callers := make(chan rollbackError, 1)
 	stream := s.mux.newRaftLayer()
 	defer stream.closeAll()
-	anyEra := func(r io.Reader) bool {
-		_, err := io.CopyN(io.Discard, r, eraSize)
+	anyEpoch := func(r io.Reader) bool {
+		_, err := io.CopyN(io.Discard, r, epochSize)
 		return err == nil
 	}
-	stream.setHandshake(nil, anyEra, func(conn net.Conn) error {
+	stream.setHandshake(nil, anyEpoch, func(conn net.Conn) error {
 		var peer introduction
 		var theirs verdict
 		// Without openings the caller records nothing and responds with the count that it knows.
-		if exchange(conn, introduction{ID: s.cfg.ID}, &peer) == nil && exchange(conn, verdict{}, &theirs) == nil && peer.Address != "" {
+		if exchangeMessages(conn, introduction{ID: s.cfg.ID}, &peer) == nil && exchangeMessages(conn, verdict{}, &theirs) == nil && peer.Address != "" {
 			select {
 			case callers <- rollbackError{peerID: peer.ID, peerAddress: peer.Address, count: theirs.Count}:
 			default:

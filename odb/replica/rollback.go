@@ -13,20 +13,21 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// openings counts how often a replica was opened. Each opening has a unique random ID, its mark,
-// which lets peers distinguish a disk from an older image of that disk.
+// openings is a replica's start counter. Each start has a unique random ID (in Marks), which lets peers
+// distinguish a disk from an older image of that disk.
 type openings struct {
 	Count uint64
 	Marks []uint64 // of the latest openings, newest first
 }
 
 const (
-	openingsKey = "openings" // in the log store
-	// maxOpeningMarks is how many of the latest openings retain their random ID.
-	maxOpeningMarks = 64
+	// startCountKey is the log store's key for the replica's start counter.
+	startCountKey = "openings"
+	// maxStartIDs is how many of the latest starts retain their random ID.
+	maxStartIDs = 64
 )
 
-// next returns o with one more opening, whose number is higher than both o.Count and after.
+// next returns o with one more start, whose number is higher than both o.Count and after.
 func (o openings) next(after uint64) openings {
 	var mark [8]byte
 	_, _ = rand.Read(mark[:]) // it never fails
@@ -34,18 +35,18 @@ func (o openings) next(after uint64) openings {
 		o = openings{Count: after}
 	}
 	marks := append([]uint64{binary.BigEndian.Uint64(mark[:])}, o.Marks...)
-	return openings{Count: o.Count + 1, Marks: marks[:min(len(marks), maxOpeningMarks)]}
+	return openings{Count: o.Count + 1, Marks: marks[:min(len(marks), maxStartIDs)]}
 }
 
-// reset is like [openings.next], but discards the marks of all earlier openings.
+// reset is like [openings.next], but discards the random IDs of all earlier starts.
 func (o openings) reset(after uint64) openings {
 	o = o.next(after)
 	o.Marks = o.Marks[:1]
 	return o
 }
 
-// mark returns the random ID of opening number n, and whether that ID is still retained.
-func (o openings) mark(n uint64) (uint64, bool) {
+// startID returns the random ID of start number n, and whether that ID is still retained.
+func (o openings) startID(n uint64) (uint64, bool) {
 	if n > o.Count || o.Count-n >= uint64(len(o.Marks)) {
 		return 0, false
 	}
@@ -128,7 +129,7 @@ func (h *peerHistory) checkRollback(peer introduction) verdict {
 	if peer.Openings.Count < k.Count {
 		return verdict{Old: true, Count: k.Count}
 	}
-	mark, kept := peer.Openings.mark(k.Count)
+	mark, kept := peer.Openings.startID(k.Count)
 	if k.Count > 0 && kept && mark != k.Mark {
 		return verdict{Old: true, Count: max(k.Count, peer.Openings.Count)}
 	}
@@ -138,7 +139,7 @@ func (h *peerHistory) checkRollback(peer introduction) verdict {
 	if behind := peer.Term < k.Term || peer.Last < h.minLastIndex(k); k.Count > 0 && kept && behind {
 		return verdict{Old: true, Count: peer.Openings.Count}
 	}
-	mark, _ = peer.Openings.mark(peer.Openings.Count)
+	mark, _ = peer.Openings.startID(peer.Openings.Count)
 	k = known{Count: peer.Openings.Count, Mark: mark, Term: peer.Term, Last: peer.Last}
 	h.byID[peer.ID] = k
 	_ = h.logStore.Set(peerKey(peer.ID), encode(k)) // never fails; see logStore.Set
@@ -214,7 +215,7 @@ func (s *Store) handshake(inst *instance, conn net.Conn) error {
 		return err
 	}
 	var peer introduction
-	if err := exchange(conn, introduction{ID: s.cfg.ID, Address: inst.peers.address(s.cfg.ID), Openings: inst.openings, Term: term, Last: last}, &peer); err != nil {
+	if err := exchangeMessages(conn, introduction{ID: s.cfg.ID, Address: inst.peers.address(s.cfg.ID), Openings: inst.openings, Term: term, Last: last}, &peer); err != nil {
 		return err
 	}
 	if leader, _ := inst.leader.current(); leader == peer.ID { // the leader has just restarted or is reconnecting
@@ -222,7 +223,7 @@ func (s *Store) handshake(inst *instance, conn net.Conn) error {
 	}
 	mine := inst.peers.checkRollback(peer)
 	var theirs verdict
-	if err := exchange(conn, mine, &theirs); err != nil {
+	if err := exchangeMessages(conn, mine, &theirs); err != nil {
 		return err
 	}
 	if theirs.Old {
@@ -236,9 +237,9 @@ func (s *Store) handshake(inst *instance, conn net.Conn) error {
 	return inst.stopper.stopped()
 }
 
-// exchange sends mine and decodes the peer's message into theirs. Both ends of a connection call
+// exchangeMessages sends mine on a connection and decodes the peer's message into theirs. Both ends call
 // it.
-func exchange(conn net.Conn, mine, theirs any) error {
+func exchangeMessages(conn net.Conn, mine, theirs any) error {
 	data := encode(mine)
 	if _, err := conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(data))), data...)); err != nil { // the messages are small
 		return err

@@ -200,9 +200,9 @@ func (s *Store) Standing(ctx context.Context) Standing {
 	return s.mergeStatus(self, accounts)
 }
 
-// mostAuthoritative returns the status report to trust most: the leader's, or else that of a member
+// bestStatusReport returns the status report to trust most: the leader's, or else that of a member
 // that has a leader, or else the report with the highest term. self wins a tie.
-func mostAuthoritative(self account, accounts map[string]account) account {
+func bestStatusReport(self account, accounts map[string]account) account {
 	best := self
 	for _, a := range accounts {
 		better := cmp.Or(compareBool(a.Leads, best.Leads), compareBool(a.Leader != "", best.Leader != ""), cmp.Compare(a.Term, best.Term))
@@ -213,9 +213,9 @@ func mostAuthoritative(self account, accounts map[string]account) account {
 	return best
 }
 
-// aheadOf reports whether a's log is more up to date than other's, by raft's rule: last term, then
+// hasNewerLog reports whether a's log is more up to date than other's, by raft's rule: last term, then
 // last index.
-func (a account) aheadOf(other account) bool {
+func (a account) hasNewerLog(other account) bool {
 	return cmp.Or(cmp.Compare(a.Of, other.Of), cmp.Compare(a.Last, other.Last)) > 0
 }
 
@@ -233,14 +233,14 @@ func compareBool(a, b bool) int {
 // mergeStatus combines the members' status reports into the group's status. For membership and
 // reachability it prefers the leader's report.
 func (s *Store) mergeStatus(self account, accounts map[string]account) Standing {
-	now, by := s.cfg.Clock(), mostAuthoritative(self, accounts)
+	now, by := s.cfg.Clock(), bestStatusReport(self, accounts)
 	g := Standing{Leader: by.Leader, Majority: by.Leader != "", Term: by.Term, Since: now.Add(-by.For)}
 	newest, fullest := by.Last, account{}
 	for _, a := range accounts {
 		if !by.Leads {
 			newest = max(newest, a.Last)
 		}
-		if a.aheadOf(fullest) {
+		if a.hasNewerLog(fullest) {
 			fullest = a
 		}
 	}
@@ -253,7 +253,7 @@ func (s *Store) mergeStatus(self account, accounts map[string]account) Standing 
 		c := Condition{Member: m, Answers: answered || heardByLeader}
 		if answered {
 			c.Stopped, c.Error, c.Behind = a.Stopped, a.Error, newest-min(newest, a.Last)
-			c.Newest, c.Fullest = a.At, !fullest.aheadOf(a)
+			c.Newest, c.Fullest = a.At, !fullest.hasNewerLog(a)
 		}
 		c.Heard = s.contacts.lastContact(m.ID, c.Answers, silent, silence, now)
 		if m.Voter {

@@ -51,7 +51,7 @@ type Config struct {
 	maxCopySize int64
 	leaderWait  time.Duration
 
-	logGrowth int64 // overrides the constant logGrowth
+	logGrowth int64 // overrides the constant snapshotAfterBytes
 }
 
 // Store is one replica of a Raft-replicated ODB. It implements [odb.Store] and is safe for
@@ -71,14 +71,14 @@ type Store struct {
 	openings   openings    // of this process
 	suspect    atomic.Bool // an error suggested damage, so the next opening checks thoroughly
 
-	durableSlots  chan struct{} // see maxDurableWrites
+	durableSlots  chan struct{} // see maxMessageCommands
 	diskAdmission diskAdmission
 
 	stop func() // cancels work
 	work sync.WaitGroup
 
-	reopenMu sync.Mutex // serializes restarts
-	nextEra  era        // the later era that the next instance must reset to; zero if none
+	reopenMu  sync.Mutex // serializes restarts
+	nextEpoch epoch      // the later epoch that the next instance must reset to; zero if none
 
 	mu         sync.RWMutex
 	inst       *instance // nil while stopped
@@ -97,7 +97,7 @@ func (c *Config) setDefaults() {
 	c.Pace, c.format = cmp.Or(c.Pace, time.Second), cmp.Or(c.format, newestFormat)
 	c.ElectionTimeout = cmp.Or(c.ElectionTimeout, c.Pace)
 	c.leaderWait, c.maxCopySize = cmp.Or(c.leaderWait, leaderWaitPaces*c.Pace), cmp.Or(c.maxCopySize, defaultMaxCopySize)
-	c.logGrowth = cmp.Or(c.logGrowth, logGrowth)
+	c.logGrowth = cmp.Or(c.logGrowth, snapshotAfterBytes)
 	if c.Clock == nil {
 		c.Clock = time.Now
 	}
@@ -124,7 +124,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.setDefaults()
 	s := &Store{
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "replica"), operations: operations(),
-		clock: &clock{wall: cfg.Clock}, mux: newConnMux(cfg.Listener, cfg.Dial), durableSlots: make(chan struct{}, maxDurableWrites),
+		clock: &clock{wall: cfg.Clock}, mux: newConnMux(cfg.Listener, cfg.Dial), durableSlots: make(chan struct{}, maxMessageCommands),
 	}
 	s.packages = archiveDir{folder: cfg.Folder}
 	s.transfers.incoming = transfer.NewFolder(s.packages.dir(), odb.MaxArchive)
@@ -271,8 +271,8 @@ func (s *Store) withRetry(ctx context.Context, try func(ctx context.Context, ins
 	}
 }
 
-// read runs a linearizable read: do sees every earlier write.
-func read[R any](ctx context.Context, s *Store, op, key string, do func(db *sqldb.DB) (R, error)) (R, error) {
+// linearizableRead runs do on the local replica once it has applied every write committed before the call.
+func linearizableRead[R any](ctx context.Context, s *Store, op, key string, do func(db *sqldb.DB) (R, error)) (R, error) {
 	var result R
 	if err := ctx.Err(); err != nil {
 		return result, odb.Errorf(odb.Unavailable, op, key, "%w", err)
@@ -307,7 +307,7 @@ func read[R any](ctx context.Context, s *Store, op, key string, do func(db *sqld
 
 // Info describes the database.
 func (s *Store) Info(ctx context.Context) (odb.StoreInfo, error) {
-	info, err := read(ctx, s, "read ODB version", "", func(db *sqldb.DB) (odb.StoreInfo, error) { return db.Info(ctx) })
+	info, err := linearizableRead(ctx, s, "read ODB version", "", func(db *sqldb.DB) (odb.StoreInfo, error) { return db.Info(ctx) })
 	info.Kind, info.Where = "replicated", s.cfg.Folder
 	return info, err
 }

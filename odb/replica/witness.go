@@ -16,7 +16,7 @@ type Witness struct {
 	At   string // the host:port on which it listens
 }
 
-// witnessPrefix starts the address of a witness.
+// witnessPrefix is the prefix of a witness's raft address, which distinguishes it from a node's address.
 const witnessPrefix = "witness-"
 
 // Address returns the witness's raft address. It encodes all fields, because a witness is not in

@@ -128,7 +128,7 @@ func (s *Store) Unlock(ctx context.Context, account string) error {
 	return s.exec(ctx, "unlock", account, text{account})
 }
 
-// TakeLease acquires a free or expired lease for ttl and starts a new term.
+// TakeLease acquires a free or expired lease for ttl and increments its term, the fencing token.
 func (s *Store) TakeLease(ctx context.Context, name, holder string, ttl time.Duration) (odb.Lease, error) {
 	return s.submitLease(ctx, "take lease", odb.Lease{Name: name, Holder: holder}, ttl)
 }
@@ -262,7 +262,7 @@ func (s *Store) AskRuns(ctx context.Context, runs []odb.Run) ([]odb.Run, error) 
 	return all.All, err
 }
 
-// PauseJob pauses or resumes one job or all jobs.
+// PauseJob pauses or resumes one scheduled job or all jobs.
 func (s *Store) PauseJob(ctx context.Context, state odb.JobState) error {
 	return s.exec(ctx, "pause job", state.Job, state)
 }

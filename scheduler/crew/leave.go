@@ -22,8 +22,8 @@ func (w *Worker) Run(ctx context.Context) error {
 	return nil
 }
 
-// InHand returns the number of attempts that the worker is still responsible for: those that are
-// running, and those whose report no leader has confirmed yet.
+// InHand returns the number of unfinished run attempts on this worker: those that are running, and those
+// whose report no leader has confirmed yet.
 func (w *Worker) InHand() int {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -10,14 +10,14 @@ import (
 )
 
 const (
-	// defaultMaxAttempts is the default for Config.Most.
+	// defaultMaxAttempts is how many run attempts a worker executes at once if [Config.Most] is zero.
 	defaultMaxAttempts = 4000
-	// maxReportsPerAnswer bounds the size of an answer, since reports include output.
-	maxReportsPerAnswer = 500
+	// maxReportsPerResponse bounds the size of a worker's response, since reports include output.
+	maxReportsPerResponse = 500
 	// cancelGrace is how long a canceled call may continue before it is abandoned.
 	cancelGrace = 5 * time.Second
-	// drainingWait caps Ask.Wait while the worker is draining.
-	drainingWait = 100 * time.Millisecond
+	// drainingPollWait caps how long a draining worker holds the leader's long poll ([Ask.Wait]).
+	drainingPollWait = 100 * time.Millisecond
 )
 
 // Outcome is the result of a service call.
@@ -104,7 +104,7 @@ func (w *Worker) Ask(ctx context.Context, a Ask) Answer {
 	if len(a.Orders) == 0 && a.Wait > 0 {
 		w.waitForReport(ctx, a)
 	}
-	return w.buildAnswer(a.Heard, rejected)
+	return w.buildResponse(a.Heard, rejected)
 }
 
 // waitForReport waits up to a.Wait for a report whose sequence number is above a.Heard, the last
@@ -112,7 +112,7 @@ func (w *Worker) Ask(ctx context.Context, a Ask) Answer {
 func (w *Worker) waitForReport(ctx context.Context, a Ask) {
 	draining := w.draining
 	if draining {
-		a.Wait = min(a.Wait, drainingWait)
+		a.Wait = min(a.Wait, drainingPollWait)
 	}
 	w.waitUntil(ctx, a.Wait, func() bool { return w.hasReportAfter(a.Heard) || w.term > a.Term || w.draining != draining })
 }
@@ -145,17 +145,17 @@ func (w *Worker) broadcast() {
 	w.changed = make(chan struct{})
 }
 
-// buildAnswer returns the response to a leader's request: all running or unconfirmed attempts, the
+// buildResponse returns the response to a leader's request: all running or unconfirmed attempts, the
 // rejected orders, and the reports whose sequence number is greater than after. The caller holds
 // mu.
-func (w *Worker) buildAnswer(after int64, rejected []Report) Answer {
+func (w *Worker) buildResponse(after int64, rejected []Report) Answer {
 	a := Answer{Term: w.term, Since: w.incarnation, Holds: make([]Attempt, 0, len(w.running)+len(w.reports)), Ended: rejected, Last: after}
 	for _, t := range w.running {
 		a.Holds = append(a.Holds, t.Attempt)
 	}
 	for _, r := range w.reports {
 		a.Holds = append(a.Holds, r.Attempt)
-		if r.number > after && len(a.Ended) < maxReportsPerAnswer+len(rejected) {
+		if r.number > after && len(a.Ended) < maxReportsPerResponse+len(rejected) {
 			a.Ended, a.Last = append(a.Ended, r.Report), r.number
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/odb/timetable"
 )
 
-// Outlook predicts when the jobs of one configuration will run. It is immutable and safe for
+// Outlook is the forecast of when the jobs of one configuration will run. It is immutable and safe for
 // concurrent use.
 type Outlook struct {
 	jobs   []*Job

@@ -11,9 +11,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// claimMargin is the initial duration of a [Claim], and the extra time that [Claim.Extend] adds to
-// the channel's timeout.
-const claimMargin = 30 * time.Second
+// claimTTLMargin is how long the lock on a dead letter lasts initially, and how long it outlasts the
+// service call after [Claim.Extend].
+const claimTTLMargin = 30 * time.Second
 
 // ErrClaimed reports that another request holds the [Claim] on a dead letter.
 var ErrClaimed = errors.New("another request is resending or discarding it; check its state when that has finished")
@@ -31,7 +31,7 @@ type Claim struct {
 // Claim locks a dead letter for a resend or discard. The caller must call Release. The error is
 // NotFound if the dead letter does not exist.
 func (s *Store) Claim(ctx context.Context, key string) (*Claim, error) {
-	lease, err := s.cfg.Leases.TakeLease(ctx, odb.LockPrefix+"dead-letter/"+key, rand.Text(), claimMargin)
+	lease, err := s.cfg.Leases.TakeLease(ctx, odb.LockPrefix+"dead-letter/"+key, rand.Text(), claimTTLMargin)
 	if odb.KindOf(err) == odb.Conflict {
 		return nil, ErrClaimed
 	} else if err != nil {
@@ -51,7 +51,7 @@ func (s *Store) Claim(ctx context.Context, key string) (*Claim, error) {
 
 // Extend renews the claim so that it outlasts a call of duration d.
 func (c *Claim) Extend(ctx context.Context, d time.Duration) error {
-	_, err := c.store.cfg.Leases.RenewLease(ctx, c.lease, d+claimMargin)
+	_, err := c.store.cfg.Leases.RenewLease(ctx, c.lease, d+claimTTLMargin)
 	return err
 }
 

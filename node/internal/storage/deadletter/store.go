@@ -27,8 +27,8 @@ const (
 // partSize is the maximum number of message bytes in one row. A larger message is split into parts.
 const partSize = 4 << 20
 
-// partChannelSuffix is appended to the channel ID in the rows that hold the additional parts of a
-// large message.
+// partChannelSuffix is appended to the channel ID in the extra rows into which a large dead letter is
+// split, so that those rows are not counted or listed as the channel's dead letters.
 const partChannelSuffix = "+"
 
 // partRowTime is the timestamp of the rows that hold the additional parts of a large message. It

@@ -10,13 +10,14 @@ import (
 	"signalbox.internal/odb"
 )
 
-// keyHistoryMark names the ODB metadata entry that lists encryption key IDs: the cluster's current
+// keyHistoryEntry names the ODB metadata entry that lists encryption key IDs: the cluster's current
 // key, then the superseded keys, newest first. A node switches keys only if its own key is listed as
 // superseded. An outdated entry, as during a rotation or after a key replacement, therefore never
 // reverts a newer key.
 const (
-	keyHistoryMark = "superseded_keys"
-	maxKeyHistory  = 400 // IDs
+	keyHistoryEntry = "superseded_keys"
+	// maxKeyHistory is how many key IDs the entry retains.
+	maxKeyHistory = 400
 )
 
 // KeyCheckInterval is how long a node can still encrypt with a key after [Store.Supersede].
@@ -29,7 +30,7 @@ var ErrStaleKey = errors.New("this node missed a key rotation")
 // readKeyHistory returns the IDs of the cluster's current and superseded encryption keys. Both are
 // empty if none were recorded.
 func (s *Store) readKeyHistory(ctx context.Context) (current string, superseded []string, err error) {
-	mark, err := s.cfg.Marks.Mark(ctx, keyHistoryMark)
+	mark, err := s.cfg.Marks.Mark(ctx, keyHistoryEntry)
 	if odb.KindOf(err) == odb.NotFound {
 		return "", nil, nil
 	}
@@ -56,7 +57,7 @@ func (s *Store) Supersede(ctx context.Context, current string, old ...string) er
 			ids = append(ids, id)
 		}
 	}
-	return s.cfg.Marks.SetMark(ctx, keyHistoryMark, strings.Join(ids, " "))
+	return s.cfg.Marks.SetMark(ctx, keyHistoryEntry, strings.Join(ids, " "))
 }
 
 // useCurrentKey switches to the cluster's current encryption key if this node missed a rotation. If

@@ -10,49 +10,49 @@ import (
 	"signalbox.internal/odb"
 )
 
-// firstMarkPrefix followed by a member's ID names the mark (an ODB metadata entry) that lists the
-// member's features. Marks are used because replicas of every release store them identically,
+// firstEntryPrefix followed by a member's ID names the ODB metadata entry that lists the features that the
+// member supports. Metadata entries are used because replicas of every release store them identically,
 // whereas an older replica would drop a new field of [odb.MemberReport].
-const firstMarkPrefix = "features_"
+const firstEntryPrefix = "features_"
 
-// secondMarkPrefix followed by a member's ID names a second mark (ODB metadata entry) for features,
-// because a mark holds only 4,000 characters. Release e3e864d reads only the first mark, so the
-// first mark has the tokens that e3e864d knows and the second mark has the rest. The second
-// mark is valid only while the first ends with continuationSuffix; a member that is downgraded to
-// e3e864d overwrites the suffix.
-const secondMarkPrefix, continuationSuffix = "feature2_", " +"
+// secondEntryPrefix followed by a member's ID names a second ODB metadata entry for features, because an
+// entry holds only 4,000 characters. Release e3e864d reads only the first entry, so that one has the
+// features that e3e864d knows. The second entry is valid only while the first ends with continuationSuffix;
+// a member that is downgraded to e3e864d overwrites the suffix.
+const secondEntryPrefix, continuationSuffix = "feature2_", " +"
 
-// firstMarkTokens lists the feature tokens that belong in the first mark; see [secondMarkPrefix].
+// firstEntryFeatureHashes lists the hashes of the features that belong in a member's first ODB metadata
+// entry; see [secondEntryPrefix].
 //
 //go:embed firstmark.txt
-var firstMarkTokens string
+var firstEntryFeatureHashes string
 
-// markValues encodes feature names as the values of a member's two marks (ODB metadata entries);
-// see [secondMarkPrefix].
-func markValues(names []string) (first, second string) {
+// encodeFeatureEntries encodes feature names as the values of a member's two ODB metadata entries; see
+// [secondEntryPrefix].
+func encodeFeatureEntries(names []string) (first, second string) {
 	var known, newer []string
 	for _, name := range names {
-		if strings.Contains(firstMarkTokens, token(name)) {
+		if strings.Contains(firstEntryFeatureHashes, featureHash(name)) {
 			known = append(known, name)
 		} else {
 			newer = append(newer, name)
 		}
 	}
-	return joinTokens(known) + continuationSuffix, joinTokens(newer)
+	return joinFeatureHashes(known) + continuationSuffix, joinFeatureHashes(newer)
 }
 
-// token returns a six-character hash of a feature name, so that several hundred features fit in one
+// featureHash returns a six-character hash of a feature name, so that several hundred features fit in one
 // ODB metadata entry.
-func token(name string) string {
+func featureHash(name string) string {
 	sum := sha256.Sum256([]byte(name))
 	return base64.RawURLEncoding.EncodeToString(sum[:])[:6]
 }
 
-// joinTokens returns the [token] of each feature name, separated by spaces.
-func joinTokens(names []string) string {
+// joinFeatureHashes returns the [featureHash] of each feature name, separated by spaces.
+func joinFeatureHashes(names []string) string {
 	all := make([]string, len(names))
 	for i, name := range names {
-		all[i] = token(name)
+		all[i] = featureHash(name)
 	}
 	return strings.Join(all, " ")
 }
@@ -60,27 +60,27 @@ func joinTokens(names []string) string {
 // Announce records this binary's features for the node or witness with the given ID. It
 // writes only if the record differs, so it can be called periodically.
 func Announce(ctx context.Context, store odb.Marks, id string) error {
-	first, second := markValues(supportedFeatures())
-	if got, err := announcedTokens(ctx, store, id); err != nil || got == first+" "+second {
+	first, second := encodeFeatureEntries(supportedFeatures())
+	if got, err := announcedFeatureHashes(ctx, store, id); err != nil || got == first+" "+second {
 		return err
 	}
-	if err := store.SetMark(ctx, secondMarkPrefix+id, second); err != nil {
+	if err := store.SetMark(ctx, secondEntryPrefix+id, second); err != nil {
 		return err
 	}
-	return store.SetMark(ctx, firstMarkPrefix+id, first)
+	return store.SetMark(ctx, firstEntryPrefix+id, first)
 }
 
-// announcedTokens returns the space-separated feature tokens that a member has recorded in the ODB,
-// or "" if it never announced any.
-func announcedTokens(ctx context.Context, store odb.Marks, id string) (string, error) {
-	first, err := store.Mark(ctx, firstMarkPrefix+id)
+// announcedFeatureHashes returns the space-separated hashes of the features that a member has recorded in
+// the ODB, or "" if it never announced any.
+func announcedFeatureHashes(ctx context.Context, store odb.Marks, id string) (string, error) {
+	first, err := store.Mark(ctx, firstEntryPrefix+id)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return "", err
 	}
 	if !strings.HasSuffix(first.Value, continuationSuffix) {
 		return first.Value, nil
 	}
-	second, err := store.Mark(ctx, secondMarkPrefix+id)
+	second, err := store.Mark(ctx, secondEntryPrefix+id)
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return "", err
 	}

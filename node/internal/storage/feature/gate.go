@@ -56,7 +56,7 @@ func (g Gate) check(ctx context.Context, used usage) error {
 	for _, name := range used.names() {
 		var lacking []string
 		for _, p := range peers {
-			if p.pendingReason() == "" && !slices.Contains(p.tokens, token(name)) {
+			if p.pendingReason() == "" && !slices.Contains(p.tokens, featureHash(name)) {
 				lacking = append(lacking, p.title)
 			}
 		}
@@ -83,11 +83,11 @@ type peer struct {
 	starting  bool // it runs a release that announces, or has only just joined
 }
 
-// startupTime is how long after joining a node that has announced no features is assumed to be
+// startupGracePeriod is how long after joining a node that has announced no features is assumed to be
 // starting, rather than running an old release.
-const startupTime = 2 * time.Minute
+const startupGracePeriod = 2 * time.Minute
 
-// processStart is when this process started. A node that joined earlier gets no [startupTime] grace
+// processStart is when this process started. A node that joined earlier gets no [startupGracePeriod] grace
 // period, because it may appear silent only because this node has just restarted.
 var processStart = time.Now()
 
@@ -123,7 +123,7 @@ func (g Gate) peers(ctx context.Context) ([]peer, error) {
 		v, _ := g.View(n.ID)
 		p := peer{id: n.ID, title: "node " + n.Name, outdated: v.Instance != "" && !v.Meta.Features}
 		p.unstarted = v.Instance == "" && n.Control == ""
-		p.starting = v.Meta.Features || n.Joined.After(processStart) && time.Since(n.Joined) < startupTime
+		p.starting = v.Meta.Features || n.Joined.After(processStart) && time.Since(n.Joined) < startupGracePeriod
 		all = append(all, p)
 	}
 	for _, w := range witnesses {
@@ -133,7 +133,7 @@ func (g Gate) peers(ctx context.Context) ([]peer, error) {
 		if p.outdated {
 			continue
 		}
-		text, err := announcedTokens(ctx, g.Store, p.id)
+		text, err := announcedFeatureHashes(ctx, g.Store, p.id)
 		if err != nil {
 			return nil, err
 		}

@@ -52,12 +52,12 @@ func TestBaselineIsTheLastReleaseWithoutAnnouncements(t *testing.T) {
 }
 
 func TestTokensAreUniqueAndFitInAMark(t *testing.T) {
-	text := joinTokens(supportedFeatures())
-	first, second := markValues(supportedFeatures())
+	text := joinFeatureHashes(supportedFeatures())
+	first, second := encodeFeatureEntries(supportedFeatures())
 	if len(first) > 4000 || len(second) > 4000 {
 		t.Errorf("the marks need %d and %d characters, but each holds 4000; continue the list in another mark", len(first), len(second))
 	}
-	for released := range strings.FieldsSeq(firstMarkTokens) {
+	for released := range strings.FieldsSeq(firstEntryFeatureHashes) {
 		if !strings.Contains(first, released) {
 			t.Errorf("the first mark lacks the released token %s", released)
 		}
@@ -190,7 +190,7 @@ func TestGate(t *testing.T) {
 	heard = member.View{Instance: "a"} // a release that announces nothing
 	expect("node other")
 	heard = member.View{}
-	must(db.SetMark(ctx, firstMarkPrefix+other, joinTokens(capabilities))) // a release in between
+	must(db.SetMark(ctx, firstEntryPrefix+other, joinFeatureHashes(capabilities))) // a release in between
 	expect("node other")
 	must(Announce(ctx, db, other))
 	expect("") // although it is not running

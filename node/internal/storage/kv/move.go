@@ -21,17 +21,17 @@ end
 return 1`
 
 const (
-	// moveInterval is how often the holder (the primary node) checks for keys that remain in the
-	// embedded Redis.
-	moveInterval = time.Second
+	// keyMigrationInterval is how often the primary node checks for keys that have not been migrated from the
+	// embedded Redis to the external server.
+	keyMigrationInterval = time.Second
 	// batchKeys and batchBytes limit what is moved in one round trip.
 	batchKeys, batchBytes = 100, 1 << 20
 )
 
 // runKeyMover periodically moves all keys from the embedded Redis to an external server, until ctx
-// ends. It moves keys only while this node is the holder (primary) of the embedded Redis.
+// ends. It moves keys only while this node is the primary of the embedded Redis.
 func (s *Store) runKeyMover(ctx context.Context, to *server) {
-	tick := time.NewTicker(moveInterval)
+	tick := time.NewTicker(keyMigrationInterval)
 	defer tick.Stop()
 	for {
 		if found, err := s.moveAll(ctx, to); found > 0 && err == nil {
@@ -49,7 +49,7 @@ func (s *Store) runKeyMover(ctx context.Context, to *server) {
 // moveAll makes one pass over the embedded Redis and moves its keys to an external server. If the
 // server rejects a key, the pass continues and returns the rejection at the end.
 func (s *Store) moveAll(ctx context.Context, to *server) (found int, rejected error) {
-	for after := ""; s.shared.IsHolder(); {
+	for after := ""; s.shared.IsPrimary(); {
 		keys := s.local.Keys("", after, batchKeys)
 		if len(keys) == 0 {
 			break

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/storage/kv/remote"
 )
 
-// Nodes apply a new server's definition at different times. The holder of the embedded Redis
+// Nodes apply a new server's definition at different times. The primary of the embedded Redis
 // decides for all of them: until it has moved every key, they send it their commands, and it
 // moves each key before it forwards a command on it.
 
@@ -44,7 +44,7 @@ func (s *Store) backendFor(ctx context.Context, to *server) (backend, error) {
 // localEmpty reports whether this node's replica of the embedded Redis has no keys.
 func (s *Store) localEmpty() bool { return len(s.local.Keys("", "", 1)) == 0 }
 
-// route handles commands from all nodes while this node is the holder (primary) of the embedded
+// route handles commands from all nodes while this node is the primary of the embedded
 // Redis. It runs them locally, or forwards them if an external server is configured.
 func (s *Store) route(ctx context.Context, commands ...[]string) ([]any, error) {
 	first := commands[0]
@@ -72,13 +72,13 @@ func (s *Store) forward(ctx context.Context, to *server, commands [][]string) ([
 	keys := make([]string, len(commands))
 	for i, c := range commands {
 		if len(c) <= keyIndex(c) {
-			return notRunResult(len(commands), Error("ERR "+c[0]+" requires a key"))
+			return resultsForUnsent(len(commands), Error("ERR "+c[0]+" requires a key"))
 		}
 		keys[i] = c[keyIndex(c)]
 	}
 	slices.Sort(keys)
 	if err := s.moveKeys(ctx, to, slices.Compact(keys)...); err != nil {
-		return notRunResult(len(commands), err)
+		return resultsForUnsent(len(commands), err)
 	}
 	return to.Do(ctx, commands...)
 }
@@ -88,7 +88,7 @@ func (s *Store) forward(ctx context.Context, to *server, commands [][]string) ([
 func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limit string) ([]any, error) {
 	size, err := strconv.Atoi(limit)
 	if err != nil || size < 1 {
-		return notRunResult(1, Error(fmt.Sprintf("ERR the limit is %q; at least 1 is required", limit)))
+		return resultsForUnsent(1, Error(fmt.Sprintf("ERR the limit is %q; at least 1 is required", limit)))
 	}
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -103,7 +103,7 @@ func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limi
 		keys, next, err = to.Keys(ctx, prefix, after, size)
 	}
 	if err != nil {
-		return notRunResult(1, err)
+		return resultsForUnsent(1, err)
 	}
 	page := make([]any, len(keys))
 	for i, key := range keys {
@@ -112,9 +112,9 @@ func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limi
 	return []any{[]any{next, page}}, nil
 }
 
-// notRunResult returns the result for a number of commands that err prevented from running: one
+// resultsForUnsent returns the result for a number of commands that err prevented from running: one
 // error reply per command if err is a Redis [Error], and otherwise [ErrUnavailable].
-func notRunResult(commands int, err error) ([]any, error) {
+func resultsForUnsent(commands int, err error) ([]any, error) {
 	if replyErr, ok := errors.AsType[Error](err); ok && !errors.Is(err, ErrUnavailable) && !errors.Is(err, ErrUnknown) {
 		return slices.Repeat([]any{replyErr}, commands), nil
 	}

@@ -9,12 +9,12 @@ import (
 	"signalbox.internal/odb"
 )
 
-// lostAccountsMark names the ODB metadata entry that lists the accounts that existed in the
+// lostAccountsEntry names the ODB metadata entry that lists the accounts that existed in the
 // cluster's previous ODB but are missing from the current ODB.
-const lostAccountsMark = "lost_accounts"
+const lostAccountsEntry = "lost_accounts"
 
-// claimAdvice tells the operator how to regain access after the accounts were lost.
-const claimAdvice = `run "signalbox claim" on a node's host to create a new first administrator`
+// recoverAccessAdvice tells the operator how to regain access after the accounts were lost.
+const recoverAccessAdvice = `run "signalbox claim" on a node's host to create a new first administrator`
 
 // MetadataStore reads and writes marks: short named metadata entries in the ODB, such as the list
 // of lost accounts.
@@ -40,8 +40,8 @@ func (c *Cache) RecordLostAccounts(ctx context.Context, marks MetadataStore, pre
 	if len(lost) == 0 {
 		return nil
 	}
-	c.log.WarnContext(ctx, "accounts were lost with an earlier ODB; "+claimAdvice, "accounts", lost)
-	if err := marks.SetMark(ctx, lostAccountsMark, abbreviateNames(lost)); err != nil {
+	c.log.WarnContext(ctx, "accounts were lost with an earlier ODB; "+recoverAccessAdvice, "accounts", lost)
+	if err := marks.SetMark(ctx, lostAccountsEntry, abbreviateNames(lost)); err != nil {
 		c.log.WarnContext(ctx, "cannot record lost accounts in the ODB", "error", err)
 	}
 	return lost
@@ -62,8 +62,8 @@ func (c *Cache) Warnings(ctx context.Context, marks MetadataStore) []string {
 	if access == nil || hasPassword(access) {
 		return out
 	}
-	if m, err := marks.Mark(ctx, lostAccountsMark); err == nil {
-		out = append(out, "accounts were lost with an earlier ODB ("+m.Value+"); "+claimAdvice)
+	if m, err := marks.Mark(ctx, lostAccountsEntry); err == nil {
+		out = append(out, "accounts were lost with an earlier ODB ("+m.Value+"); "+recoverAccessAdvice)
 	}
 	return out
 }

@@ -73,9 +73,9 @@ func ReplicaDir(dir, group string) string {
 	return filepath.Join(dir, "replica-"+group)
 }
 
-// pace returns the base duration from which the replica derives its timeouts and intervals; see
+// baseInterval returns the base duration from which the replica derives its timeouts and intervals; see
 // [replica.Config.Pace].
-func pace(p cluster.Profile) time.Duration {
+func baseInterval(p cluster.Profile) time.Duration {
 	if p == cluster.Radio {
 		return 3 * time.Second
 	}
@@ -87,7 +87,7 @@ func electionTimeout(p cluster.Profile) time.Duration {
 	if p == cluster.Patient {
 		return 5 * time.Second
 	}
-	return pace(p)
+	return baseInterval(p)
 }
 
 // Open opens the node's replica of the named group. A new replica waits until the leader adds it,
@@ -97,7 +97,7 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 	s, err := replica.Open(ctx, replica.Config{
 		ID: g.cfg.ID, Folder: ReplicaDir(g.cfg.Dir, name), Listener: q,
 		Dial: func(ctx context.Context, address string) (net.Conn, error) { return g.dial(ctx, name, address) },
-		Pace: pace(g.cfg.Profile), ElectionTimeout: electionTimeout(g.cfg.Profile),
+		Pace: baseInterval(g.cfg.Profile), ElectionTimeout: electionTimeout(g.cfg.Profile),
 		Clock: g.cfg.Clock, AsItIs: g.cfg.NoMigrate, Log: g.cfg.Log,
 	})
 	g.mu.Lock()

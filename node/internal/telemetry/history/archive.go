@@ -79,8 +79,8 @@ type Lost struct {
 	To    time.Time `json:"to,omitzero"`
 }
 
-// maxPendingBytes limits the buffer of minutes that are not yet written to Redis. It is enough for two
-// hours of statistics of 500 busy services, or for days with only a few services.
+// maxPendingBytes limits the buffer of per-minute statistics that are not yet written to Redis. It is
+// enough for two hours of statistics of 500 busy services, or for days with only a few services.
 const maxPendingBytes = 5 << 20
 
 const (

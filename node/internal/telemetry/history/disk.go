@@ -12,7 +12,9 @@ import (
 	"signalbox.internal/odb/atomicfile"
 )
 
-const pendingFileExt = ".minutes"
+// spillFileExt is the extension of the files in which a stopping node saves the per-minute statistics that
+// it could not write to Redis.
+const spillFileExt = ".minutes"
 
 // savePending saves the pending minutes to disk, for the node's next process to write to Redis. It
 // also saves the minutes that were pending when Run returned, even if they were written since: Redis
@@ -29,7 +31,7 @@ func (a *Archive) savePending() {
 		return
 	}
 	text, err := json.Marshal(a.saved)
-	path := filepath.Join(a.cfg.Dir, a.processID+pendingFileExt)
+	path := filepath.Join(a.cfg.Dir, a.processID+spillFileExt)
 	if err == nil {
 		err = atomicfile.MkdirAll(a.cfg.Dir)
 	}
@@ -62,7 +64,7 @@ func (a *Archive) recoverFiles() {
 	defer a.mu.Unlock()
 	for _, file := range list {
 		path := filepath.Join(a.cfg.Dir, file.Name())
-		if !strings.HasSuffix(path, pendingFileExt) || strings.HasPrefix(file.Name(), a.processID) || a.recovered[path] {
+		if !strings.HasSuffix(path, spillFileExt) || strings.HasPrefix(file.Name(), a.processID) || a.recovered[path] {
 			continue
 		}
 		a.recovered[path] = true

@@ -19,9 +19,14 @@ import (
 // month; and an index hash that lists those rollups. A rollup exists only once it is in the index,
 // so a partial write has no effect.
 const (
-	indexKey   = "stats:index"
-	zoneField  = "zone:"  // followed by a start time; the value is the zone's name
-	sinceField = "since:" // followed by a level; data before the value was deleted
+	// indexKey is the Redis key of the hash that lists all rollups.
+	indexKey = "stats:index"
+	// zoneFieldPrefix starts the index fields that record a change of time zone. The start time follows, and
+	// the value is the zone's name.
+	zoneFieldPrefix = "zone:"
+	// sinceFieldPrefix starts the index fields that record up to when data was deleted. The resolution level
+	// follows, and the value is the time.
+	sinceFieldPrefix = "since:"
 )
 
 // minutesKey returns the Redis key of the hash that holds the minutes of the UTC hour with the given
@@ -108,14 +113,14 @@ func (a *Archive) readIndex(ctx context.Context) (*index, error) {
 	}
 	x := &index{}
 	for field, value := range fields {
-		if at, ok := strings.CutPrefix(field, zoneField); ok {
+		if at, ok := strings.CutPrefix(field, zoneFieldPrefix); ok {
 			from, err := strconv.ParseInt(at, 10, 64)
 			if err == nil {
 				x.zones = append(x.zones, zonePeriod{from, value})
 			}
 			continue
 		}
-		if l, ok := strings.CutPrefix(field, sinceField); ok {
+		if l, ok := strings.CutPrefix(field, sinceFieldPrefix); ok {
 			n, err := strconv.Atoi(l)
 			if since, bad := strconv.ParseInt(value, 10, 64); err == nil && bad == nil && n >= 0 && n <= int(months) {
 				x.since[n] = since
@@ -201,7 +206,8 @@ func hashFields(reply any) map[string]string {
 	return out
 }
 
-// minutesTTL is the Redis expiry of minutes. The job normally deletes them sooner.
+// minutesTTL is the Redis expiry of per-minute statistics. The aggregation job normally deletes them
+// sooner.
 const minutesTTL = 3 * 24 * time.Hour
 
 func (a *Archive) writeMinute(ctx context.Context, m Minute) error {

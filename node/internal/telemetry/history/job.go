@@ -17,15 +17,15 @@ import (
 	"signalbox.internal/scheduler"
 )
 
-// graceSeconds is the delay between the end of an hour, day or month and its aggregation, so that the
+// aggregationDelaySeconds is the delay between the end of an hour, day or month and its aggregation, so that the
 // first aggregation includes slightly delayed minutes.
-const graceSeconds = 2 * 60
+const aggregationDelaySeconds = 2 * 60
 
 // Job returns the built-in job that aggregates minutes and deletes old data.
 func (a *Archive) Job() scheduler.Own {
 	return scheduler.Own{
 		Name: "statistics", Does: "Aggregates per-minute statistics into hours, days and months, and deletes old data.",
-		Rule: timetable.Rule{Interval: "1h", Shift: (graceSeconds + 60) * time.Second}, Do: a.Aggregate,
+		Rule: timetable.Rule{Interval: "1h", Shift: (aggregationDelaySeconds + 60) * time.Second}, Do: a.Aggregate,
 	}
 }
 
@@ -82,7 +82,7 @@ func (agg *aggregator) summary() string {
 	return "aggregated " + strings.Join(done, ", ")
 }
 
-// listMinutes returns the IDs of the stored minutes by UTC hour.
+// listMinutes returns the IDs of the stored per-minute statistics, grouped by UTC hour.
 func (agg *aggregator) listMinutes(ctx context.Context) (map[int64][]string, error) {
 	var commands []kv.Command
 	last := agg.now - mod(agg.now, 3600)
@@ -125,7 +125,7 @@ func (agg *aggregator) recordZoneChange(ctx context.Context) error {
 		}
 		next.from = agg.spanAt(hours, agg.now).from
 	}
-	_, err := agg.a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(zoneField, next.from), zone}})
+	_, err := agg.a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(zoneFieldPrefix, next.from), zone}})
 	agg.x.zones = append(agg.x.zones, next)
 	return err
 }
@@ -146,12 +146,12 @@ func (agg *aggregator) spanAt(l level, at int64) span {
 	return spanAt(l, at, loc).intersect(bounds)
 }
 
-// aggregateHours rolls minutes up into hours.
+// aggregateHours rolls per-minute statistics up into hourly totals.
 func (agg *aggregator) aggregateHours(ctx context.Context, found map[int64][]string) error {
 	byHour := map[span][]string{}
 	for _, ids := range found {
 		for _, id := range ids {
-			if s := agg.spanAt(hours, minuteStart(id)); s.to+graceSeconds <= agg.now {
+			if s := agg.spanAt(hours, minuteStart(id)); s.to+aggregationDelaySeconds <= agg.now {
 				byHour[s] = append(byHour[s], id)
 			}
 		}
@@ -177,7 +177,7 @@ func (agg *aggregator) aggregateHours(ctx context.Context, found map[int64][]str
 	return nil
 }
 
-// readMinutes returns the sum of the given minutes and their stored size.
+// readMinutes returns the sum of the given per-minute statistics and their stored size.
 func (a *Archive) readMinutes(ctx context.Context, ids []string) (stats.Sums, int64, error) {
 	byHour := map[int64][]any{}
 	for _, id := range ids {
@@ -210,7 +210,7 @@ func (a *Archive) readMinutes(ctx context.Context, ids []string) (stats.Sums, in
 func (agg *aggregator) aggregateLevel(ctx context.Context, l level) error {
 	bySpan := map[span][]rollup{}
 	for _, p := range agg.x.rollups[l-1] {
-		if s := agg.spanAt(l, p.from); s.to+graceSeconds <= agg.now {
+		if s := agg.spanAt(l, p.from); s.to+aggregationDelaySeconds <= agg.now {
 			bySpan[s] = append(bySpan[s], p)
 		}
 	}

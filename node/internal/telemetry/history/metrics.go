@@ -3,14 +3,14 @@ package history
 import "github.com/prometheus/client_golang/prometheus"
 
 var (
-	waitingDesc = prometheus.NewDesc("signalbox_figures_waiting", "Per-minute values buffered in memory until Redis accepts them.", nil, nil)
-	lostDesc    = prometheus.NewDesc("signalbox_figures_lost_calls_total", "Service calls missing from the statistics because Redis was unavailable for too long.", nil, nil)
+	pendingMinutesDesc = prometheus.NewDesc("signalbox_figures_waiting", "Per-minute values buffered in memory until Redis accepts them.", nil, nil)
+	lostCallsDesc      = prometheus.NewDesc("signalbox_figures_lost_calls_total", "Service calls missing from the statistics because Redis was unavailable for too long.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (a *Archive) Describe(to chan<- *prometheus.Desc) {
-	to <- waitingDesc
-	to <- lostDesc
+	to <- pendingMinutesDesc
+	to <- lostCallsDesc
 }
 
 // Collect implements prometheus.Collector.
@@ -18,6 +18,6 @@ func (a *Archive) Collect(to chan<- prometheus.Metric) {
 	a.mu.Lock()
 	waiting, lost := len(a.pending), a.lost.Calls
 	a.mu.Unlock()
-	to <- prometheus.MustNewConstMetric(waitingDesc, prometheus.GaugeValue, float64(waiting))
-	to <- prometheus.MustNewConstMetric(lostDesc, prometheus.CounterValue, float64(lost))
+	to <- prometheus.MustNewConstMetric(pendingMinutesDesc, prometheus.GaugeValue, float64(waiting))
+	to <- prometheus.MustNewConstMetric(lostCallsDesc, prometheus.CounterValue, float64(lost))
 }

@@ -8,18 +8,21 @@ import (
 	"signalbox.internal/node/internal/storage/kv"
 )
 
-// retention is the maximum age of each level's data in seconds, and quotaTenths is each level's share
+// retention is the maximum age of each level's data in seconds, and quotaTenthsByLevel is each level's share
 // of Config.Quota in tenths. A level that exceeds its share loses its oldest data early.
 var (
-	retention   = [months + 1]int64{26 * 3600, 35 * 86400, 400 * 86400, 3660 * 86400}
-	quotaTenths = [months + 1]int64{2, 3, 3, 2}
+	// maxAgeByLevel is how long the statistics of each resolution are retained, in seconds.
+	maxAgeByLevel = [months + 1]int64{26 * 3600, 35 * 86400, 400 * 86400, 3660 * 86400}
+	// quotaTenthsByLevel is each resolution's share of Config.Quota, in tenths. A resolution that exceeds its
+	// share loses its oldest data early.
+	quotaTenthsByLevel = [months + 1]int64{2, 3, 3, 2}
 )
 
 // prune deletes data that is too old or over quota and is included in a coarser rollup.
 func (agg *aggregator) prune(ctx context.Context, found map[int64][]string) error {
 	var commands []kv.Command
 	for l := minutes; l <= months; l++ {
-		until := max(agg.now-retention[l], agg.quotaCutoff(l))
+		until := max(agg.now-maxAgeByLevel[l], agg.quotaCutoff(l))
 		if l == minutes {
 			until -= mod(until, 3600)
 			for hour := range found {
@@ -42,7 +45,7 @@ func (agg *aggregator) prune(ctx context.Context, found map[int64][]string) erro
 			continue
 		}
 		if until > agg.x.since[l] { // mark first, so that readers do not look for deleted data
-			mark := kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceField, int(l)), until}}
+			mark := kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l)), until}}
 			commands = append([]kv.Command{mark}, commands...)
 		}
 		if _, err := agg.a.do(ctx, commands...); err != nil {
@@ -56,7 +59,7 @@ func (agg *aggregator) prune(ctx context.Context, found map[int64][]string) erro
 // quotaCutoff returns the Unix time before which a level's data must be deleted for the rest to fit
 // its quota, or 0 if all of the data fits.
 func (agg *aggregator) quotaCutoff(l level) int64 {
-	quota := agg.a.cfg.Quota() * quotaTenths[l] / 10
+	quota := agg.a.cfg.Quota() * quotaTenthsByLevel[l] / 10
 	if quota == 0 {
 		return 0
 	}

@@ -68,7 +68,7 @@ func (a *Archive) read(ctx context.Context, x *index, q Query, s span, points in
 	p := x.plan(months, s)
 	out := Range{Sums: stats.Sums{}}
 	if p.from < s.from || p.to > s.to {
-		out.Notes = append(out.Notes, "data this old is stored only in whole "+coarsestEdgeLevel(p, s)+", so the range is wider than requested")
+		out.Notes = append(out.Notes, "data this old is stored only in whole "+coarsestOverhangLevel(p, s)+", so the range is wider than requested")
 	}
 	if first := x.oldest(); first > p.from && first < p.to { // minutes that are not aggregated yet are newer
 		p.from = first
@@ -96,9 +96,9 @@ func (a *Archive) read(ctx context.Context, x *index, q Query, s span, points in
 	return out, nil
 }
 
-// coarsestEdgeLevel returns "hours", "days" or "months": the coarsest level among the plan's rollups
+// coarsestOverhangLevel returns "hours", "days" or "months": the coarsest level among the plan's rollups
 // that extend beyond the requested span.
-func coarsestEdgeLevel(p readPlan, asked span) string {
+func coarsestOverhangLevel(p readPlan, asked span) string {
 	maxLevel := hours
 	for _, ru := range p.rollups {
 		if ru.intersect(asked) != ru.span {
@@ -108,7 +108,8 @@ func coarsestEdgeLevel(p readPlan, asked span) string {
 	return map[level]string{hours: "hours", days: "days", months: "months"}[maxLevel]
 }
 
-// rangeFromUnwritten builds a result from the nodes' unwritten minutes alone.
+// rangeFromUnwritten builds a result from only the per-minute statistics that the nodes have not written to
+// Redis yet.
 func rangeFromUnwritten(q Query, s span) Range {
 	out := Range{From: q.To, To: q.To, Sums: stats.Sums{}}
 	for _, m := range q.Unwritten {

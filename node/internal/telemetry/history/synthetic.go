@@ -26,7 +26,7 @@ func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, services in
 	for i, sums := range samples {
 		minute[i] = a.packMinute(now, sums, 1)
 	}
-	for at := r.now - retention[minutes]; at < r.now; at += 60 {
+	for at := r.now - maxAgeByLevel[minutes]; at < r.now; at += 60 {
 		m := minute[rng.IntN(len(minute))]
 		m.At, m.ID = at, fmt.Sprintf("%d.made-up.1", at)
 		if err := a.writeMinute(ctx, m); err != nil {
@@ -40,7 +40,7 @@ func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, services in
 		for i, sums := range rollups {
 			packed[i], totals[i] = sums.Pack(), sums.Totals()
 		}
-		for at := max(start, r.now-retention[l]); ; {
+		for at := max(start, r.now-maxAgeByLevel[l]); ; {
 			s := spanAt(l, at, time.UTC)
 			if at = s.to; s.to > r.now {
 				break
@@ -50,8 +50,8 @@ func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, services in
 				return err
 			}
 		}
-		r.x.since[l-1] = r.now - retention[l-1]
-		if _, err := a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceField, int(l-1)), r.x.since[l-1]}}); err != nil {
+		r.x.since[l-1] = r.now - maxAgeByLevel[l-1]
+		if _, err := a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l-1)), r.x.since[l-1]}}); err != nil {
 			return err
 		}
 	}

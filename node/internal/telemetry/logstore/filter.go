@@ -43,9 +43,9 @@ func isVerbatimInJSON(text string) bool {
 	})
 }
 
-// open returns a chunk's text, which is valid until the next call. The text is empty if no line can
+// chunkText returns a chunk's text, which is valid until the next call. The text is empty if no line can
 // match or the segment has been deleted.
-func (flt *filter) open(p chunk) []byte {
+func (flt *filter) chunkText(p chunk) []byte {
 	text := p.text
 	if p.file != nil {
 		flt.fileBuf.Reset()

@@ -40,13 +40,13 @@ func (s *Store) search(q searchRequest) searchResult {
 		return true
 	}
 	if q.Onward {
-		scanForward(q.candidateChunks(chunks), f.open, yield)
+		scanForward(q.candidateChunks(chunks), f.chunkText, yield)
 		if out.More {
 			out.Last = out.Lines[len(out.Lines)-1].Seq
 		}
 		return out
 	}
-	scanBackward(q.candidateChunks(chunks), f.open, yield)
+	scanBackward(q.candidateChunks(chunks), f.chunkText, yield)
 	slices.Reverse(out.Lines)
 	return out
 }

@@ -11,47 +11,47 @@ import (
 	"signalbox.internal/odb"
 )
 
-// cause is a hash that identifies a group of failures with the same service, code location and error
+// failureGroupID is a hash that identifies a group of failures with the same service, code location and error
 // pattern. Nodes compare causes, so the derivation must not change.
-type cause [6]byte
+type failureGroupID [6]byte
 
-func (c cause) String() string { return hex.EncodeToString(c[:]) }
+func (c failureGroupID) String() string { return hex.EncodeToString(c[:]) }
 
 // maxErrorPatternBytes is how much of an error determines its cause, in bytes after normalization.
 const maxErrorPatternBytes = 300
 
-// causeOf hashes the properties that the failures of a group share. place is the error's code location
+// hashFailure hashes the properties that the failures of a group share. place is the error's code location
 // and text is its message. The channel counts only if there is no service.
-func causeOf(service, channel, code, place, text string) cause {
+func hashFailure(service, channel, code, place, text string) failureGroupID {
 	if service != "" {
 		channel = ""
 	}
-	sum := sha256.Sum256([]byte(strings.Join([]string{service, channel, code, place, patternOf(text)}, "\x00")))
-	return cause(sum[:len(cause{})])
+	sum := sha256.Sum256([]byte(strings.Join([]string{service, channel, code, place, errorPattern(text)}, "\x00")))
+	return failureGroupID(sum[:len(failureGroupID{})])
 }
 
-// cause returns the ID of the record's failure group.
-func (r *record) cause() cause {
+// groupID returns the ID of the record's failure group.
+func (r *record) groupID() failureGroupID {
 	s := &r.summary
-	return causeOf(s.Service, s.Channel, s.Code, s.Place, s.Error)
+	return hashFailure(s.Service, s.Channel, s.Code, s.Place, s.Error)
 }
 
-// causeOfMessage returns the ID of a message's failure group.
-func causeOfMessage(m api.Message) cause {
-	return causeOf(m.Service, m.Channel, m.Code, m.Place, m.Error)
+// groupIDOfMessage returns the ID of a message's failure group.
+func groupIDOfMessage(m api.Message) failureGroupID {
+	return hashFailure(m.Service, m.Channel, m.Code, m.Place, m.Error)
 }
 
-// checkCause validates the cause filter of a query, which must be empty or the ID of a failure group.
-func checkCause(text string) error {
-	if text != "" && (len(text) != 2*len(cause{}) || strings.Trim(text, "0123456789abcdef") != "") {
+// checkGroupID validates the cause filter of a query, which must be empty or the ID of a failure group.
+func checkGroupID(text string) error {
+	if text != "" && (len(text) != 2*len(failureGroupID{}) || strings.Trim(text, "0123456789abcdef") != "") {
 		return odb.Errorf(odb.Invalid, "list messages", "", "cause is %.50q; expected the ID of a failure group, as listed by signalbox messages --groups", text)
 	}
 	return nil
 }
 
-// patternOf replaces the variable parts of an error with "*": quoted values, e-mail addresses and
+// errorPattern replaces the variable parts of an error with "*": quoted values, e-mail addresses and
 // words with a digit, which covers numbers, IDs, times and network addresses.
-func patternOf(text string) string {
+func errorPattern(text string) string {
 	var out strings.Builder
 	unclosed := "" // quotes that have no closing one, so that the rest is searched only once
 	for text != "" && out.Len() < maxErrorPatternBytes {

@@ -13,7 +13,7 @@ import (
 // Discard resolves failed messages without processing them, on behalf of the account named by. It also
 // removes them from the failed messages that their sources retain.
 func (l *Log) Discard(ctx context.Context, in api.Discard, by string) (api.DiscardedMessages, error) {
-	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: l.coverage()}
+	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: l.nodeCoverage()}
 	switch {
 	case in.Query != nil && len(in.IDs) > 0:
 		return out, odb.Errorf(odb.Invalid, "discard messages", "", "ids and query cannot be combined")
@@ -89,7 +89,7 @@ func (l *Log) localDiscard(ctx context.Context, o actionRequest) (api.Discarded,
 
 // discardLocked removes a failed message from its source and then records the discard. In this order,
 // repeating the request completes an interrupted discard. The caller holds the lock on t.
-func (l *Log) discardLocked(ctx context.Context, t *target, by string) (warning string, err error) {
+func (l *Log) discardLocked(ctx context.Context, t *actionTarget, by string) (warning string, err error) {
 	wasDead := false
 	if l.hasSource(t) && t.message.State != api.MessageDone {
 		wasDead, err = l.discardFromSource(ctx, t)

@@ -40,7 +40,7 @@ type failure struct {
 // resend that also failed. Its cause determines the message's failure group.
 type lastAttempt struct {
 	id    int64
-	cause cause
+	cause failureGroupID
 }
 
 // origin is the transport, channel and service through which a failed message arrived.
@@ -50,15 +50,17 @@ type origin struct{ transport, channel, service string }
 type attemptLink struct{ cid, source string }
 
 const (
-	// Another node can resolve a linked failure, so it is checked again at intervals that grow with
-	// its age.
-	minRecheck = 2 * time.Second
-	maxRecheck = 30 * time.Second
+	// minRecheckInterval is the shortest time between two checks of whether a failure was resolved on another
+	// node. The interval grows with the failure's age.
+	minRecheckInterval = 2 * time.Second
+	// maxRecheckInterval caps the time between two such checks.
+	maxRecheckInterval = 30 * time.Second
 
-	// maxRefreshTime bounds the work of one request on the index. The next request continues it.
+	// maxRefreshTime limits how long one request spends updating the failure index. The next request continues
+	// the update.
 	maxRefreshTime = time.Second
-	// maxRecheckTime is the part of maxRefreshTime in which failures are checked again
-	// without a known change.
+	// maxRecheckTime is the part of maxRefreshTime that may be spent on routine checks of whether failures were
+	// resolved.
 	maxRecheckTime = 50 * time.Millisecond
 
 	failureBatchSize = 5000
@@ -67,7 +69,7 @@ const (
 // observe updates the index with a stored attempt. Attempts may be observed twice and in any order.
 func (idx *failureIndex) observe(r *record, tag string) {
 	s := &r.summary
-	shared := s.sharedIdentity()
+	shared := s.messageKey()
 	if !r.important || r.forwarded || shared == "" && s.Resent != "" {
 		return
 	}
@@ -75,7 +77,7 @@ func (idx *failureIndex) observe(r *record, tag string) {
 	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !hasCaller(s.Transport)) && !s.Retrying && s.Letter == ""
 	var last lastAttempt
 	if needsAction || r.outcome != outcomeDone && s.Resent != "" {
-		last = lastAttempt{r.id, r.cause()}
+		last = lastAttempt{r.id, r.groupID()}
 	}
 	var next *failure
 	if needsAction {
@@ -122,32 +124,33 @@ func (idx *failureIndex) each(visit func(f *failure)) {
 	}
 }
 
-// failureCheck is a copy of an indexed failure, used to determine its state without holding the lock.
-type failureCheck struct {
+// failureSnapshot is a copy of an entry of the failure index. It lets the log check whether the failure was
+// resolved without holding the index's lock.
+type failureSnapshot struct {
 	failure
 	identity string
 }
 
-// dueChecks returns the failures whose state is due to be checked, changed failures first. It also
+// failuresDueForCheck returns the failures whose state is due to be checked, changed failures first. It also
 // drops the failures that are no longer stored or whose ID is below from. now is the current time as a
 // message ID.
-func (idx *failureIndex) dueChecks(s *store, from, now int64) (all []failureCheck) {
+func (idx *failureIndex) failuresDueForCheck(s *store, from, now int64) (all []failureSnapshot) {
 	idx.mu.Lock()
-	oldest := max(from, s.oldestImportantID()) // under the lock, so that it covers every observed failure
+	oldest := max(from, s.oldestFailedOrSlowID()) // under the lock, so that it covers every observed failure
 	maps.DeleteFunc(idx.byIdentity, func(identity string, f *failure) bool {
 		if f.id >= oldest && f.due <= now {
-			all = append(all, failureCheck{*f, identity})
+			all = append(all, failureSnapshot{*f, identity})
 		}
 		return f.id < oldest
 	})
 	idx.mu.Unlock()
-	slices.SortFunc(all, func(a, b failureCheck) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(b.id, a.id)) })
+	slices.SortFunc(all, func(a, b failureSnapshot) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(b.id, a.id)) })
 	return all
 }
 
 // setState applies the result of a check: it removes a resolved failure and schedules the next check
 // of any other. It does nothing if the failure has changed since c was copied.
-func (idx *failureIndex) setState(c failureCheck, state string, now int64) {
+func (idx *failureIndex) setState(c failureSnapshot, state string, now int64) {
 	idx.mu.Lock()
 	defer idx.mu.Unlock()
 	f := idx.byIdentity[c.identity]
@@ -158,7 +161,7 @@ func (idx *failureIndex) setState(c failureCheck, state string, now int64) {
 	case f.linked == nil:
 		f.due = math.MaxInt64
 	default:
-		wait := min(max((now-f.id)/4, minRecheck.Microseconds()*idsPerMicrosecond), maxRecheck.Microseconds()*idsPerMicrosecond)
+		wait := min(max((now-f.id)/4, minRecheckInterval.Microseconds()*idsPerMicrosecond), maxRecheckInterval.Microseconds()*idsPerMicrosecond)
 		f.pending, f.due = state == api.MessageRetrying, now+wait
 	}
 }
@@ -180,7 +183,7 @@ func (l *Log) refreshFailures(ctx context.Context) (partial bool, err error) {
 	var retained listQuery
 	l.setIDRange(&retained)
 	now, spent := firstIDAt(l.cfg.Now()), time.Duration(0)
-	for part := range slices.Chunk(l.failures.dueChecks(l.store, retained.From, now), failureBatchSize) {
+	for part := range slices.Chunk(l.failures.failuresDueForCheck(l.store, retained.From, now), failureBatchSize) {
 		linked, err := l.checkActionResults(part, now)
 		if err != nil {
 			return false, err
@@ -213,9 +216,9 @@ func (l *Log) loadFailures(ctx context.Context, until time.Time) error {
 	return nil
 }
 
-// oldestImportantID returns the lowest message ID that is still stored in the tier of failed and slow
+// oldestFailedOrSlowID returns the lowest message ID that is still stored in the tier of failed and slow
 // messages, or math.MaxInt64 if the tier is empty.
-func (s *store) oldestImportantID() int64 {
+func (s *store) oldestFailedOrSlowID() int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	oldest := int64(math.MaxInt64)
@@ -229,7 +232,7 @@ func (s *store) oldestImportantID() int64 {
 
 // checkActionResults updates the indexed failures whose state follows from their stored resends and
 // discards. It returns the remaining failures, whose state depends on other attempts.
-func (l *Log) checkActionResults(all []failureCheck, now int64) (linked []failureCheck, err error) {
+func (l *Log) checkActionResults(all []failureSnapshot, now int64) (linked []failureSnapshot, err error) {
 	ids := make([]int64, len(all))
 	for i, c := range all {
 		ids[i] = c.id
@@ -253,7 +256,7 @@ func (l *Log) checkActionResults(all []failureCheck, now int64) (linked []failur
 
 // checkAttempts updates the state of indexed failures from their attempts on all nodes, by the same
 // rules as the message list.
-func (l *Log) checkAttempts(ctx context.Context, all []failureCheck, now int64) {
+func (l *Log) checkAttempts(ctx context.Context, all []failureSnapshot, now int64) {
 	ctx, cancel := context.WithTimeout(ctx, maxRefreshTime)
 	defer cancel()
 	rows := make([]api.Message, len(all))

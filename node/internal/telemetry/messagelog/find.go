@@ -193,7 +193,7 @@ func (s *scan) read(m *matcher) (*record, error) {
 // record decodes the current row.
 func (s *scan) record() (*record, error) {
 	kind := s.stmt.ColumnInt64(2)
-	r := &record{id: s.next, cid: s.stmt.ColumnText(1), outcome: int(kind & kindOutcome), slow: kind&kindSlow != 0, forwarded: kind&kindForwarded != 0}
+	r := &record{id: s.next, cid: s.stmt.ColumnText(1), outcome: int(kind & kindOutcomeMask), slow: kind&kindSlowFlag != 0, forwarded: kind&kindForwardedFlag != 0}
 	r.at, r.important = time.UnixMicro(r.id/idsPerMicrosecond), s.tier == tierImportant
 	if err := json.Unmarshal(s.stmt.ColumnRawText(6), &r.summary); err != nil {
 		return nil, err
@@ -323,7 +323,7 @@ func (m *matcher) matchesCalls(r *record) bool {
 	has := func(kind trace.Kind, name string) bool {
 		return name == "" || slices.ContainsFunc(r.summary.Spans, func(e storedSpan) bool { return e.Kind == string(kind) && e.Name == name })
 	}
-	return has(trace.Outgoing, m.calls) && (r.summary.Service == m.invoked || has(trace.Service, m.invoked)) && (m.cause == "" || r.cause().String() == m.cause)
+	return has(trace.Outgoing, m.calls) && (r.summary.Service == m.invoked || has(trace.Service, m.invoked)) && (m.cause == "" || r.groupID().String() == m.cause)
 }
 
 // matchesContent reports whether content contains the search text or field.

@@ -100,7 +100,7 @@ func (l *Log) localTrace(ctx context.Context, filter api.MessageQuery) (traceRes
 		out.Spans = append(out.Spans, r.spans(l.cfg.Node, l.tag)...)
 		out.Missing += r.summary.Missing
 	}
-	for _, r := range l.rejections.withCID(filter.CID) {
+	for _, r := range l.rejections.findByCorrelationID(filter.CID) {
 		add(r)
 	}
 	_, _, err := l.store.list(ctx, q, &matcher{}, add)

@@ -36,15 +36,15 @@ func (groups groupsByCause) add(g api.FailureGroup) {
 
 // groupOf returns a failure group that contains only m.
 func groupOf(m api.Message) api.FailureGroup {
-	m.State, m.Cause, m.Phases = api.MessageFailed, causeOfMessage(m).String(), nil
+	m.State, m.Cause, m.Phases = api.MessageFailed, groupIDOfMessage(m).String(), nil
 	return api.FailureGroup{
-		Cause: m.Cause, Pattern: patternOf(m.Error), Count: 1, First: m.At, Last: m.At, Sample: m, SourceService: m.Service, SourceVersion: m.Version,
+		Cause: m.Cause, Pattern: errorPattern(m.Error), Count: 1, First: m.At, Last: m.At, Sample: m, SourceService: m.Service, SourceVersion: m.Version,
 	}
 }
 
 // Groups returns the cluster's unresolved messages grouped by cause.
 func (l *Log) Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error) {
-	if err := checkCause(q.Cause); err != nil {
+	if err := checkGroupID(q.Cause); err != nil {
 		return api.FailureGroups{}, err
 	}
 	asking, cancel := context.WithTimeout(ctx, peerTimeout)
@@ -69,7 +69,7 @@ func (l *Log) Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureG
 	}
 	if l.cfg.DeadLetters != nil {
 		if part, err := l.deadLetterGroups(ctx, q); err == nil || l.cfg.DeadLetters.HasLetters() {
-			merge(odbName, part, err)
+			merge(odbDisplayName, part, err)
 		}
 	}
 	out.Items = append(out.Items, all.largest()...)
@@ -97,7 +97,7 @@ func (l *Log) localGroups(ctx context.Context, q api.FailureGroupQuery) (out api
 		count       int
 		first, last int64
 	}
-	byCause := map[cause]tally{}
+	byCause := map[failureGroupID]tally{}
 	l.failures.each(func(f *failure) {
 		if (q.Service == "" || f.origin.Value().service == q.Service) && (q.Cause == "" || f.last.cause.String() == q.Cause) {
 			t, id := byCause[f.last.cause], f.last.id
@@ -111,7 +111,7 @@ func (l *Log) localGroups(ctx context.Context, q api.FailureGroupQuery) (out api
 		samples = append(samples, t.last)
 	}
 	err = l.store.eachFailure(ctx, samples, func(r *record) {
-		g, t := groupOf(r.toAPI(l.cfg.Node, l.tag)), byCause[r.cause()]
+		g, t := groupOf(r.toAPI(l.cfg.Node, l.tag)), byCause[r.groupID()]
 		g.Count, g.First = t.count, timeOfID(t.first)
 		if origin := r.summary.errorOrigin(trace.Root); origin != nil {
 			g.SourceService, g.SourceVersion = origin.Name, origin.Version

@@ -28,7 +28,7 @@ func TestPatternOf(t *testing.T) {
 		"GET /orders/17/items for ada@example.com":        "GET /orders/*/items for *",
 		`unclosed " quote 1`:                              `unclosed " quote *`,
 	} {
-		if got := patternOf(text); got != want {
+		if got := errorPattern(text); got != want {
 			t.Errorf("patternOf(%q) = %q, want %q", text, got, want)
 		}
 	}
@@ -37,7 +37,7 @@ func TestPatternOf(t *testing.T) {
 func FuzzPatternOf(f *testing.F) {
 	f.Add(`a "b\" 1 'c ä-1 \`)
 	f.Fuzz(func(t *testing.T, text string) {
-		if got := patternOf(text); strings.ContainsAny(got, "0123456789") || !utf8.ValidString(got) {
+		if got := errorPattern(text); strings.ContainsAny(got, "0123456789") || !utf8.ValidString(got) {
 			t.Errorf("patternOf(%q) = %q", text, got)
 		}
 	})
@@ -133,10 +133,10 @@ func TestGroupsFollowAttemptsAcrossNodes(t *testing.T) {
 	one.clock.add(2 * time.Hour)
 	two.expectGroups(t, "1 malformed")
 	one.record(t, "resent", failWith("too large"), fileAttempt(1, false), func(e *trace.Exchange) { e.Resent = "moved back" })
-	two.clock.add(maxRecheck)
+	two.clock.add(maxRecheckInterval)
 	two.expectGroups(t, "1 too large")
 	one.record(t, "fixed", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
-	two.clock.add(maxRecheck)
+	two.clock.add(maxRecheckInterval)
 	two.expectGroups(t)
 }
 
@@ -149,7 +149,7 @@ func TestGroupsOmitJobsWithAttemptsLeft(t *testing.T) {
 	})
 	r.expectGroups(t)
 	runs.set(odb.RunFailed)
-	r.clock.add(maxRecheck)
+	r.clock.add(maxRecheckInterval)
 	r.expectGroups(t, "1 late")
 }
 

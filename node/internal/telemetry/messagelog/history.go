@@ -11,13 +11,13 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
-// runPrefix starts the identity of a message that a job run produced; the run's ID follows. An
-// identity is the key that all attempts at one message share.
-const runPrefix = "run:"
+// jobRunKeyPrefix is followed by a job run's ID to form the key that links all attempts of that run in the
+// message log.
+const jobRunKeyPrefix = "run:"
 
-// sourceIdentity returns the key that all deliveries of a message share, if a channel consumed the
-// message from a connection. source is the message's ID there. The key is empty for other messages.
-func sourceIdentity(channel, source string) string {
+// sourceMessageKey returns the key that links all deliveries of a message that a channel consumed from a
+// connection. source is the message's ID there. The key is empty for other messages.
+func sourceMessageKey(channel, source string) string {
 	if channel == "" || source == "" {
 		return ""
 	}
@@ -25,13 +25,13 @@ func sourceIdentity(channel, source string) string {
 	return "source:" + hex.EncodeToString(sum[:12])
 }
 
-// sharedIdentity returns the key that links a record to the other attempts at the same message. It is
-// empty for the first attempt at a request, whose identity is its own message ID.
-func (s *summary) sharedIdentity() string {
+// messageKey returns the key (the "identity") that links a record to the other attempts to process the same
+// message. It is empty for the first attempt of a request, whose key is its own message ID.
+func (s *summary) messageKey() string {
 	if s.Identity != "" {
 		return s.Identity
 	}
-	return sourceIdentity(s.Channel, s.Source)
+	return sourceMessageKey(s.Channel, s.Source)
 }
 
 // historyQuery asks a node for its stored attempts to process the messages with the given identities.
@@ -59,10 +59,10 @@ type history struct {
 }
 
 const (
-	// maxSimilarAttempts limits the size of a history: a message that waits for a disabled service has
-	// an attempt every few seconds. Of the attempts with the same [attempt.similarityKey], only the
-	// newest are returned.
-	maxSimilarAttempts = 10
+	// maxRepeatedAttempts limits how many equivalent attempts (see [attempt.similarityKey]) a message's history
+	// lists; the newest are returned. A message that waits for a disabled service has an attempt every few
+	// seconds.
+	maxRepeatedAttempts = 10
 	// maxAttemptError is where an attempt's error is truncated, in bytes.
 	maxAttemptError = 200
 )
@@ -72,7 +72,7 @@ func attemptOf(m api.Message) attempt {
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
 	}}
 	if m.Outcome != outcomes[outcomeDone] {
-		a.Cause = causeOfMessage(m).String()
+		a.Cause = groupIDOfMessage(m).String()
 	}
 	a.Error = textlimit.Bytes(a.Error, maxAttemptError)
 	return a
@@ -94,7 +94,7 @@ func (l *Log) localHistories(ctx context.Context, q historyQuery) (map[string]hi
 		a.Matches = matches
 		h.Count++
 		kind := [2]string{m.Identity, a.similarityKey()}
-		if alike[kind]++; alike[kind] <= maxSimilarAttempts {
+		if alike[kind]++; alike[kind] <= maxRepeatedAttempts {
 			h.Attempts, ids = append(h.Attempts, a), append(ids, r.id)
 		}
 		found[m.Identity] = h

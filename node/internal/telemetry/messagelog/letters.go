@@ -16,9 +16,9 @@ import (
 // A dead letter in the ODB is listed instead of the attempts that led to it, because attempts can
 // expire or be lost with their node. A dead letter's ID ends in its key instead of a node's tag.
 
-// odbName is the name that a result's coverage lists among the missing nodes when dead letters cannot
-// be read from the ODB.
-const odbName = "the ODB"
+// odbDisplayName is how the ODB appears in a result's list of unavailable nodes when dead letters cannot be
+// read.
+const odbDisplayName = "the ODB"
 
 // deadLetterKey extracts the key from the message ID of a dead letter. It reports false for any other
 // ID.
@@ -133,17 +133,17 @@ func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageCon
 	return redactedDeadLetter(d, message, rule.redact), nil
 }
 
-// representsMessage reports whether m is the one attempt that the message list shows for its message.
+// isListedAttempt reports whether m is the one attempt that the message list shows for its message.
 // A dead letter is shown instead of the attempts that led to it, unless the message is resolved or
 // dead letters cannot be read.
-func representsMessage(m api.Message, h *history, coverage api.Coverage) bool {
+func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
 	if isDeadLetterID(m.ID) {
 		return true
 	}
-	return h.representativeID() == m.ID && (!hasDeadLetter(m, h) || slices.Contains(coverage.Missing, odbName))
+	return h.listedAttemptID() == m.ID && (!hasDeadLetter(m, h) || slices.Contains(coverage.Missing, odbDisplayName))
 }
 
 // hasDeadLetter reports whether an unresolved message has become a dead letter.
 func hasDeadLetter(m api.Message, h *history) bool {
-	return m.State == api.MessageFailed && h.Attempts[h.subjectIndex()].Letter != ""
+	return m.State == api.MessageFailed && h.Attempts[h.targetIndex()].Letter != ""
 }

@@ -27,7 +27,7 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 		q := historyQuery{Filter: filter}
 		for i := range part {
 			m := &part[i]
-			m.Identity = cmp.Or(m.Identity, sourceIdentity(m.Channel, m.Source), m.ID)
+			m.Identity = cmp.Or(m.Identity, sourceMessageKey(m.Channel, m.Source), m.ID)
 			if all[m.Identity] != nil {
 				continue
 			}
@@ -35,12 +35,12 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 			if m.Outcome != outcomes[outcomeDone] || m.Input || m.Identity != m.ID { // otherwise it has no other attempt
 				q.Identities = append(q.Identities, m.Identity)
 			}
-			if sourceIdentity(m.Channel, m.Source) != "" {
+			if sourceMessageKey(m.Channel, m.Source) != "" {
 				q.CIDs = append(q.CIDs, m.CID)
 			}
 		}
 		if len(q.Identities) > 0 {
-			l.askHistories(ctx, q, all, coverage)
+			l.fetchHistories(ctx, q, all, coverage)
 		}
 	}
 	for _, m := range rows { // of a node with an earlier release, or omitted from a long history
@@ -59,8 +59,8 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 	return all
 }
 
-// askHistories sends q to all nodes and appends the attempts that they return to into.
-func (l *Log) askHistories(ctx context.Context, q historyQuery, into map[string]*history, coverage *api.Coverage) {
+// fetchHistories sends q to all nodes and appends the attempts that they return to into.
+func (l *Log) fetchHistories(ctx context.Context, q historyQuery, into map[string]*history, coverage *api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	local := func(ctx context.Context) (map[string]history, error) { return l.localHistories(ctx, q) }
@@ -87,16 +87,16 @@ func isUnsupportedRoute(err error) bool {
 func addMissing(c *api.Coverage, nodes ...string) {
 	for _, name := range nodes {
 		if !slices.Contains(c.Missing, name) {
-			if c.Missing = append(c.Missing, name); name != odbName {
+			if c.Missing = append(c.Missing, name); name != odbDisplayName {
 				c.Nodes--
 			}
 		}
 	}
 }
 
-// subjectIndex returns the index of the message's subject, which is the attempt that a resend or
-// discard acts on: the source's last unsuccessful delivery, or else the first attempt.
-func (h *history) subjectIndex() int {
+// targetIndex returns the index of the attempt that a resend or discard acts on: the source's last
+// unsuccessful delivery, or else the first attempt.
+func (h *history) targetIndex() int {
 	for i, a := range slices.Backward(h.Attempts) {
 		if !a.Resend && a.Outcome != outcomes[outcomeDone] {
 			return i
@@ -105,9 +105,9 @@ func (h *history) subjectIndex() int {
 	return 0
 }
 
-// representativeID returns the ID of the attempt that represents the message in a list: the last
+// listedAttemptID returns the ID of the attempt that represents the message in a list: the last
 // attempt that matches the filter, preferring the source's deliveries to resends.
-func (h *history) representativeID() (id string) {
+func (h *history) listedAttemptID() (id string) {
 	for _, a := range slices.Backward(h.Attempts) {
 		if a.Matches && !a.Resend {
 			return a.ID
@@ -120,9 +120,9 @@ func (h *history) representativeID() (id string) {
 }
 
 // resolution returns how the message was resolved: by the first successful retry or resend since
-// [history.subjectIndex], or else by a discard. It returns nil if the message is unresolved.
+// [history.targetIndex], or else by a discard. It returns nil if the message is unresolved.
 func (h *history) resolution() (discard *api.Resolution) {
-	for _, a := range h.Attempts[h.subjectIndex():] {
+	for _, a := range h.Attempts[h.targetIndex():] {
 		switch {
 		case a.Outcome == outcomes[outcomeDone] && a.Resend:
 			return &api.Resolution{How: api.ResolvedByResend, At: a.At, CID: a.CID}
@@ -150,7 +150,7 @@ func (h *history) setLifecycle(m *api.Message) {
 			m.History = append(m.History, a.MessageAttempt)
 		}
 	}
-	subject, resolution := h.Attempts[h.subjectIndex()], h.resolution()
+	subject, resolution := h.Attempts[h.targetIndex()], h.resolution()
 	switch {
 	case isDeadLetterID(m.ID):
 		m.State, m.Attempts = api.MessageFailed, max(m.Attempts, m.Attempt)
@@ -177,7 +177,7 @@ func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message) {
 	defer cancel()
 	for i := range rows {
 		m := &rows[i]
-		id, isRun := strings.CutPrefix(m.Identity, runPrefix)
+		id, isRun := strings.CutPrefix(m.Identity, jobRunKeyPrefix)
 		if !isRun || m.State != api.MessageFailed {
 			continue
 		}
@@ -206,7 +206,7 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 		switch {
 		case m.State != api.MessageFailed:
 		case isDeadLetterID(m.ID): // a resend updates the dead letter itself
-			rows[i].Cause = causeOfMessage(m).String()
+			rows[i].Cause = groupIDOfMessage(m).String()
 		default:
 			rows[i].Cause = all[m.Identity].last().Cause
 		}
@@ -224,7 +224,7 @@ func (q *listQuery) matchesMessage(m api.Message) bool {
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [maxScanTime] has passed.
 func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
-	if err := checkCause(q.Cause); err != nil {
+	if err := checkGroupID(q.Cause); err != nil {
 		return api.Messages{}, err
 	}
 	if strings.Contains(q.Channel, ",") {
@@ -245,7 +245,7 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 		out.Next, out.Coverage = part.Next, part.Coverage
 		all := l.setLifecycles(ctx, part.Items, q, &out.Coverage)
 		for _, m := range part.Items {
-			if !representsMessage(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
+			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
 			if !q.matchesMessage(m) || q.omitRefusedCalls && m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused {

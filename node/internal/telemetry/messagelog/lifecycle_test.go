@@ -116,7 +116,7 @@ func TestAttemptsAcrossNodes(t *testing.T) {
 	nodes, snap := peertest.New(t, "one", "two"), snapshotOf(t, `{"slow":"1h","messages":{"keep":"failed"}}`)
 	one, two := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
 	inThePast(one, two)
-	for range maxSimilarAttempts + 2 {
+	for range maxRepeatedAttempts + 2 {
 		one.record(t, "first", fail, fileAttempt(1, true))
 	}
 	two.expect(t, onlyFailed, "first failed retrying 12")

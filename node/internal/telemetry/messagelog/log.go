@@ -107,7 +107,7 @@ func (l *Log) Take(e *trace.Exchange) {
 	if outcome == outcomeDone && isPartialBatch(e) {
 		return
 	}
-	important := isImportant(e, outcome, slow)
+	important := isExemptFromSampling(e, outcome, slow)
 	if !rule.shouldStore(outcome, important, e.At) {
 		if outcome == outcomeRefused && rule.keep != keepNone { // its sender may look up the reason
 			rec := l.toClusterTime(recordOf(e, outcome, slow))

@@ -32,9 +32,9 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST "+sourcePath, peer.Take(l.localSourceAction))
 }
 
-// askAll sends a request to all nodes. It returns the successful replies, and lists the other nodes
-// as missing in the coverage.
-func askAll[In, Out any](ctx context.Context, l *Log, path string, in In, local func(context.Context, In) (Out, error)) ([]peer.Reply[Out], api.Coverage) {
+// queryAllNodes sends a request to all nodes. It returns the successful replies, and a coverage report that
+// names the nodes that did not reply.
+func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, in In, local func(context.Context, In) (Out, error)) ([]peer.Reply[Out], api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	all := peer.AskAll(ctx, l.cfg.Nodes, path, in, func(ctx context.Context) (Out, error) { return local(ctx, in) })
@@ -68,7 +68,7 @@ func (l *Log) mergePages(ctx context.Context, q listQuery) (api.Messages, error)
 			return api.Messages{}, odb.Errorf(odb.Invalid, "list messages", "", "after is %.50q; expected the next value from the previous page", q.After)
 		}
 	}
-	replies, coverage := askAll(ctx, l, "/messages", q, l.localPage)
+	replies, coverage := queryAllNodes(ctx, l, "/messages", q, l.localPage)
 	out := api.Messages{Items: []api.Message{}, Coverage: coverage}
 	order := func(a, b cursor) int {
 		sign := -1
@@ -88,7 +88,7 @@ func (l *Log) mergePages(ctx context.Context, q listQuery) (api.Messages, error)
 		rows, last, err := l.deadLetterPage(ctx, q)
 		if err != nil && l.cfg.DeadLetters.HasLetters() {
 			l.cfg.Log.DebugContext(ctx, "cannot list dead letters", "error", err)
-			addMissing(&out.Coverage, odbName)
+			addMissing(&out.Coverage, odbDisplayName)
 		}
 		if out.Items = append(out.Items, rows...); last != nil && (end == nil || order(*last, *end) < 0) {
 			end = last
@@ -197,7 +197,7 @@ func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error
 	if key, ok := deadLetterKey(id); ok {
 		return l.deadLetterContent(ctx, key)
 	}
-	replies, coverage := askAll(ctx, l, "/messages/content", messageRef{id}, l.localContent)
+	replies, coverage := queryAllNodes(ctx, l, "/messages/content", messageRef{id}, l.localContent)
 	for _, r := range replies {
 		if r.Answer.Found {
 			return r.Answer.Content, nil

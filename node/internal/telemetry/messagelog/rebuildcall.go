@@ -19,7 +19,7 @@ import (
 // transportScheduler is the transport of calls that jobs start.
 const transportScheduler = "scheduler"
 
-const cidHeader = "X-Correlation-Id"
+const correlationIDHeader = "X-Correlation-Id"
 
 // rebuildCall rebuilds the original service call of a stored message, without the input. The call gets
 // the correlation ID cid.
@@ -31,8 +31,8 @@ func rebuildCall(r *record, cx callContext, cid string) *service.Call {
 	}
 	switch {
 	case cx.HTTP != nil:
-		if cx.HTTP.Header.Get(cidHeader) != "" {
-			cx.HTTP.Header.Set(cidHeader, cid)
+		if cx.HTTP.Header.Get(correlationIDHeader) != "" {
+			cx.HTTP.Header.Set(correlationIDHeader, cid)
 		}
 	case s.Method != "":
 		c.HTTP = &service.HTTPInfo{Method: s.Method, Path: s.Path, Header: http.Header{}, Remote: s.Client}

@@ -76,7 +76,7 @@ type summary struct {
 	Missing   int          `json:"n,omitempty"`
 	Spans     []storedSpan `json:"sp,omitempty"`
 
-	Identity    string `json:"id,omitempty"` // of a resend or a job's attempt; see sharedIdentity
+	Identity    string `json:"id,omitempty"` // of a resend or a job's attempt; see messageKey
 	Retrying    bool   `json:"rt,omitempty"` // its source will deliver it again
 	Letter      string `json:"dl,omitempty"` // key of its dead letter
 	Context     string `json:"cx,omitempty"` // the encrypted callContext
@@ -120,7 +120,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, Letter: e.DeadLetter,
 	}
 	if call, ok := e.Call.(*service.Call); ok && call.Job != nil && e.Identity == "" {
-		r.summary.Identity = runPrefix + call.Job.Run
+		r.summary.Identity = jobRunKeyPrefix + call.Job.Run
 	}
 	if e.Caller != [8]byte{} {
 		r.summary.Caller = hex.EncodeToString(e.Caller[:])
@@ -177,7 +177,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.Letter,
 	}
-	m.Identity = cmp.Or(s.sharedIdentity(), m.ID)
+	m.Identity = cmp.Or(s.messageKey(), m.ID)
 	if s.Retrying {
 		m.State = api.MessageRetrying
 	}

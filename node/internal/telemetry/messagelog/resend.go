@@ -86,7 +86,7 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, by string) (api.ResentM
 		}
 	}
 	if in.Query == nil {
-		out.Coverage = l.coverage()
+		out.Coverage = l.nodeCoverage()
 	}
 	return out, nil
 }
@@ -141,8 +141,9 @@ func (l *Log) resendRequests(ctx context.Context, found []api.Message) (requests
 	return requests
 }
 
-// coverage reports which nodes are available.
-func (l *Log) coverage() api.Coverage {
+// nodeCoverage reports which nodes are available, so that a result can name the nodes whose messages it
+// lacks.
+func (l *Log) nodeCoverage() api.Coverage {
 	c := api.Coverage{Missing: []string{}}
 	for _, v := range l.cfg.Nodes.Views() {
 		c.Of++
@@ -283,7 +284,7 @@ func (l *Log) localResend(ctx context.Context, o actionRequest) (resendResponse,
 
 // resendLocked resends t and writes the result to out. If it returns an error, the service was not
 // called. The caller holds the lock on t.
-func (l *Log) resendLocked(ctx context.Context, t *target, o actionRequest, out *api.Resent) error {
+func (l *Log) resendLocked(ctx context.Context, t *actionTarget, o actionRequest, out *api.Resent) error {
 	r, err := l.prepareResend(ctx, t, trace.NewCID())
 	out.Warning = strings.Join(r.warnings, "; ")
 	if err != nil {

@@ -15,7 +15,7 @@ const outcomeProcessing = "processing"
 const batchResendWait = 10 * time.Second
 
 // isBatched reports whether the channel of t processes files in batches.
-func (l *Log) isBatched(t *target) bool {
+func (l *Log) isBatched(t *actionTarget) bool {
 	for _, channel := range odb.Each[*odb.ChannelSpec](l.cfg.Sender.Snapshot()) {
 		if channel.Name == t.summary.Channel {
 			return channel.S.File.Batch > 0
@@ -27,7 +27,7 @@ func (l *Log) isBatched(t *target) bool {
 // resendInBackground runs [Log.resendLocked] in a goroutine, for a file whose processing may outlast
 // the request, and waits up to [batchResendWait] for the result. The resend stops at the latest when
 // its channel stops. unlock is called when the resend has finished.
-func (l *Log) resendInBackground(ctx context.Context, t *target, o actionRequest, out *api.Resent, unlock func()) error {
+func (l *Log) resendInBackground(ctx context.Context, t *actionTarget, o actionRequest, out *api.Resent, unlock func()) error {
 	result, finished := *out, make(chan error, 1)
 	go func() {
 		err := l.resendLocked(context.WithoutCancel(ctx), t, o, &result)

@@ -73,8 +73,8 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, o actionRe
 	if err := c.Extend(ctx, timeout); err != nil {
 		return err
 	}
-	t := &target{record: recordOfDeadLetter(c.Letter), message: messageOfDeadLetter(c.Letter)}
-	r := &resend{target: t, call: rebuildCall(t.record, callContext{}, trace.NewCID()), fromSource: true, deliver: deliver, warnings: warnings}
+	t := &actionTarget{record: recordOfDeadLetter(c.Letter), message: messageOfDeadLetter(c.Letter)}
+	r := &resend{actionTarget: t, call: rebuildCall(t.record, callContext{}, trace.NewCID()), fromSource: true, deliver: deliver, warnings: warnings}
 	if o.Version != versionThen {
 		r.call.Service = "" // the channel's current one
 	}

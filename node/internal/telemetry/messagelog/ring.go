@@ -23,8 +23,8 @@ func (ring *recordRing) add(r *record) {
 	ring.next = (ring.next + 1) % len(ring.records)
 }
 
-// withCID returns the records with a correlation ID, the oldest first.
-func (ring *recordRing) withCID(cid string) []*record {
+// findByCorrelationID returns the records with a correlation ID, the oldest first.
+func (ring *recordRing) findByCorrelationID(cid string) []*record {
 	ring.mu.Lock()
 	defer ring.mu.Unlock()
 	var out []*record

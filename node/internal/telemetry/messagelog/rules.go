@@ -20,10 +20,11 @@ const (
 
 // The values of the settings messages.keep and messages.content.
 const (
-	keepAll           = "all"
-	keepSome          = "some"
-	keepNone          = "none"
-	inheritMonitoring = "monitoring"
+	keepAll  = "all"
+	keepSome = "some"
+	keepNone = "none"
+	// inheritSetting means that a channel uses the value of the cluster's monitoring definition.
+	inheritSetting = "monitoring"
 )
 
 // rules determine which messages are stored, and with what content. They are immutable except for
@@ -55,10 +56,10 @@ func rulesOf(snap *odb.Snapshot) *rules {
 	}
 	for _, ch := range odb.Each[*odb.ChannelSpec](snap) {
 		channelRule, own := general(), ch.S.Messages
-		if own.Keep != inheritMonitoring {
+		if own.Keep != inheritSetting {
 			channelRule.keep = cmp.Or(own.Keep, channelRule.keep)
 		}
-		if own.Content != inheritMonitoring {
+		if own.Content != inheritSetting {
 			channelRule.content = cmp.Or(own.Content, channelRule.content)
 		}
 		channelRule.redact = append(channelRule.redact, lowerAll(own.Redact)...)
@@ -83,9 +84,9 @@ func (r *rules) forChannel(channel string) *rule {
 	return r.fallback
 }
 
-// isImportant reports whether a message is exempt from sampling: it failed, was slow, was rejected
+// isExemptFromSampling reports whether a message is always stored: it failed, was slow, was rejected
 // without a caller to receive the error, or may resolve an earlier failure.
-func isImportant(e *trace.Exchange, outcome int, slow bool) bool {
+func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
 	repeated := e.Resent != "" || e.Attempt > 1 || e.Redelivered
 	return outcome == outcomeFailed || slow || repeated || outcome == outcomeRefused && !hasCaller(e.Transport)
 }

@@ -56,7 +56,7 @@ type Sender struct {
 
 // resend is a message that is ready to be resent.
 type resend struct {
-	*target
+	*actionTarget
 	call       *service.Call
 	fromSource bool         // the input comes from the source's dead message, not from the log
 	consumer   *member.View // the other node that has the source, if any
@@ -66,8 +66,8 @@ type resend struct {
 }
 
 // prepareResend rebuilds the call of a message. The error says why it cannot be resent.
-func (l *Log) prepareResend(ctx context.Context, t *target, cid string) (*resend, error) {
-	r := &resend{target: t}
+func (l *Log) prepareResend(ctx context.Context, t *actionTarget, cid string) (*resend, error) {
+	r := &resend{actionTarget: t}
 	if reason := t.skipReason(); reason != "" {
 		r.warnings = append(r.warnings, reason+"; a resend calls the service again")
 	}

@@ -22,8 +22,9 @@ const (
 
 	sourcePath = "/messages/source"
 
-	// consumerTimeout exceeds the time for which a node waits for its source to open.
-	consumerTimeout = 15 * time.Second
+	// consumerNodeTimeout limits a request to the node that consumes a channel. It exceeds the time for which
+	// that node waits for its source to open.
+	consumerNodeTimeout = 15 * time.Second
 )
 
 // sourceRequest asks the node that consumes a channel to check, discard or resend a failed message
@@ -62,27 +63,27 @@ func (r sourceResult) err() error {
 
 // findFailedInSource reports whether the source of t still retains it as a failed (dead) message.
 // consumer is the node that has the source open, or nil if that is this node.
-func (l *Log) findFailedInSource(ctx context.Context, t *target) (dead bool, consumer *member.View, err error) {
+func (l *Log) findFailedInSource(ctx context.Context, t *actionTarget) (dead bool, consumer *member.View, err error) {
 	dead, err = l.cfg.Sender.Sources().IsDead(ctx, t.summary.Channel, t.summary.Source)
 	if !errors.Is(err, connector.ErrStandby) {
 		return dead, nil, err
 	}
-	return l.askConsumer(ctx, actionCheck, t)
+	return l.callConsumerNode(ctx, actionCheck, t)
 }
 
 // discardFromSource removes a failed message from its source, and reports whether it was there.
-func (l *Log) discardFromSource(ctx context.Context, t *target) (bool, error) {
+func (l *Log) discardFromSource(ctx context.Context, t *actionTarget) (bool, error) {
 	dead, err := l.cfg.Sender.Sources().Discard(ctx, t.summary.Channel, t.summary.Source)
 	if errors.Is(err, connector.ErrStandby) {
-		dead, _, err = l.askConsumer(ctx, actionDiscard, t)
+		dead, _, err = l.callConsumerNode(ctx, actionDiscard, t)
 	}
 	return dead, err
 }
 
-// askConsumer sends an action on t to all other nodes, and returns the response of the node that
+// callConsumerNode sends an action on t to all other nodes, and returns the response of the node that
 // consumes t's channel. dead reports whether the source had the failed message.
-func (l *Log) askConsumer(ctx context.Context, action string, t *target) (dead bool, consumer *member.View, err error) {
-	ctx, cancel := context.WithTimeout(ctx, consumerTimeout)
+func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarget) (dead bool, consumer *member.View, err error) {
+	ctx, cancel := context.WithTimeout(ctx, consumerNodeTimeout)
 	defer cancel()
 	req := sourceRequest{Action: action, Channel: t.summary.Channel, Message: t.summary.Source}
 	standby := func(context.Context) (sourceResult, error) { return sourceResult{Standby: true}, nil }
@@ -138,7 +139,7 @@ func (l *Log) localSourceAction(ctx context.Context, o sourceRequest) (result so
 	case actionResend:
 		failed := &record{cid: o.Was, summary: summary{Transport: o.Transport, Channel: o.Channel, Source: o.Message, Service: o.Service, Version: o.Version}}
 		r := &resend{
-			target: &target{record: failed, message: api.Message{Identity: o.Identity}}, fromSource: true,
+			actionTarget: &actionTarget{record: failed, message: api.Message{Identity: o.Identity}}, fromSource: true,
 			call: &service.Call{CID: o.CID, Service: o.Service, Channel: o.Transport, Message: &service.Message{ID: o.Message, Source: o.Channel, Attempt: 1, Time: o.Time}},
 		}
 		err = l.cfg.Sender.send(context.WithoutCancel(ctx), r, o.Version != "", &result.Resent)

@@ -32,19 +32,19 @@ const pageSize = 4096
 
 // The bit fields of the kind column; the lowest two bits are the outcome.
 const (
-	kindOutcome   = 3
-	kindSlow      = 4
-	kindForwarded = 8
+	kindOutcomeMask   = 3
+	kindSlowFlag      = 4
+	kindForwardedFlag = 8
 )
 
 // kind returns the value of the kind column: the outcome and the slow and forwarded flags.
 func (r *record) kind() int64 {
 	k := int64(r.outcome)
 	if r.slow {
-		k |= kindSlow
+		k |= kindSlowFlag
 	}
 	if r.forwarded {
-		k |= kindForwarded
+		k |= kindForwardedFlag
 	}
 	return k
 }
@@ -194,7 +194,7 @@ func (w *writer) add(all []*sealedRecord) error {
 			if err == nil {
 				err = execStmt(w.summary, r.id, s.encode())
 			}
-			if identity := s.sharedIdentity(); err == nil && identity != "" {
+			if identity := s.messageKey(); err == nil && identity != "" {
 				err = execStmt(w.attempt, identity, r.id)
 			}
 			if err == nil && (r.in != "" || r.out != "") {

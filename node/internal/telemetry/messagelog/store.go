@@ -19,9 +19,13 @@ import (
 
 // Failed and slow messages are stored in a separate tier, so that routine ones cannot evict them.
 const (
-	tierImportant  = "failed"
-	tierRoutine    = "others"
-	segmentSuffix  = ".messages"
+	// tierImportant holds failed and slow messages.
+	tierImportant = "failed"
+	// tierRoutine holds all other messages.
+	tierRoutine = "others"
+	// segmentSuffix is the file extension of a segment.
+	segmentSuffix = ".messages"
+	// quarantineName is the file name to which a corrupt segment is moved.
 	quarantineName = "unreadable" + segmentSuffix + "-aside"
 )
 

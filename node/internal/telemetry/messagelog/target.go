@@ -10,17 +10,17 @@ import (
 	"signalbox.internal/odb"
 )
 
-// target is the attempt that a resend or discard request refers to, loaded from this node's log.
-type target struct {
+// actionTarget is the attempt that a resend or discard request refers to, loaded from this node's log.
+type actionTarget struct {
 	*record
 	input   []byte      // nil: not stored
 	message api.Message // with its life cycle
-	subject string      // id of the attempt to act on; see [history.subjectIndex]
+	subject string      // id of the attempt to act on; see [history.targetIndex]
 }
 
 // loadTarget loads the attempt with the given message ID from this node's log, with its input and the
 // current state of its message.
-func (l *Log) loadTarget(ctx context.Context, id string) (*target, error) {
+func (l *Log) loadTarget(ctx context.Context, id string) (*actionTarget, error) {
 	r, input, _, err := l.get(ctx, id)
 	if err != nil {
 		return nil, err
@@ -33,9 +33,9 @@ func (l *Log) loadTarget(ctx context.Context, id string) (*target, error) {
 	}
 	rows := []api.Message{r.toAPI(l.cfg.Node, l.tag)}
 	h := l.setLifecycles(ctx, rows, listQuery{}, &api.Coverage{})[rows[0].Identity]
-	t := &target{record: r, input: input, message: rows[0], subject: id}
+	t := &actionTarget{record: r, input: input, message: rows[0], subject: id}
 	if t.message.State != api.MessageDone {
-		t.subject = h.Attempts[h.subjectIndex()].ID
+		t.subject = h.Attempts[h.targetIndex()].ID
 	}
 	return t, nil
 }
@@ -48,7 +48,7 @@ var (
 // lockTarget gives the caller exclusive use of t, and reloads the results of its earlier resends and
 // discards. If another request holds the lock, it returns those results with [errBusy], and unlock
 // does nothing.
-func (l *Log) lockTarget(t *target) (all actionResults, unlock func(), err error) {
+func (l *Log) lockTarget(t *actionTarget) (all actionResults, unlock func(), err error) {
 	_, busy := l.busy.LoadOrStore(t.id, nil)
 	unlock = func() {
 		if !busy {
@@ -66,7 +66,7 @@ func (l *Log) lockTarget(t *target) (all actionResults, unlock func(), err error
 }
 
 // skipReason returns why a message needs no resend or discard, or "" if it is unresolved.
-func (t *target) skipReason() string {
+func (t *actionTarget) skipReason() string {
 	r := t.message.Resolution
 	if r == nil {
 		if t.message.State == api.MessageDone {
@@ -89,8 +89,8 @@ func (t *target) skipReason() string {
 
 // hasSource reports whether a channel consumed the message from a connection, which may still retain
 // it. It is false for a message that became a dead letter.
-func (l *Log) hasSource(t *target) bool {
-	return l.cfg.Sender.Sources != nil && t.summary.Letter == "" && sourceIdentity(t.summary.Channel, t.summary.Source) != ""
+func (l *Log) hasSource(t *actionTarget) bool {
+	return l.cfg.Sender.Sources != nil && t.summary.Letter == "" && sourceMessageKey(t.summary.Channel, t.summary.Source) != ""
 }
 
 // runOnOwnerNode runs a request on the node that stores the message o.ID: by calling local on this

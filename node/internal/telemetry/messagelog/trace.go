@@ -11,7 +11,7 @@ import (
 
 // Trace returns the messages and spans that all nodes stored for a correlation ID.
 func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
-	replies, coverage := askAll(ctx, l, "/messages/trace", api.MessageQuery{CID: cid}, l.localTrace)
+	replies, coverage := queryAllNodes(ctx, l, "/messages/trace", api.MessageQuery{CID: cid}, l.localTrace)
 	out := api.Trace{CID: cid, Messages: []api.Message{}, Spans: []api.Span{}, Coverage: coverage}
 	for _, r := range replies {
 		out.Messages = append(out.Messages, r.Answer.Messages...)

@@ -46,7 +46,7 @@ func (counts countsByService) sorted() []Count {
 // It reads indexes in memory and is cheap enough to call every few seconds. The coverage names the
 // nodes whose messages are missing or incomplete.
 func (l *Log) Unresolved(ctx context.Context) ([]Count, api.Coverage) {
-	replies, coverage := askAll(ctx, l, "/messages/unresolved", struct{}{}, l.localCounts)
+	replies, coverage := queryAllNodes(ctx, l, "/messages/unresolved", struct{}{}, l.localCounts)
 	all := countsByService{}
 	for _, r := range replies {
 		for _, c := range r.Answer.Counts {
@@ -57,7 +57,7 @@ func (l *Log) Unresolved(ctx context.Context) ([]Count, api.Coverage) {
 		}
 	}
 	if l.cfg.DeadLetters != nil && l.countDeadLetters(ctx, all) != nil {
-		addMissing(&coverage, odbName)
+		addMissing(&coverage, odbDisplayName)
 	}
 	return all.sorted(), coverage
 }

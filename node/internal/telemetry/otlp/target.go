@@ -88,7 +88,7 @@ type exportResult struct {
 func (t *target) export(ctx context.Context, body []byte) exportResult {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, t.url, bytes.NewReader(body))
 	if err != nil {
-		return exportResult{failure: err.Error(), rejected: allSpans}
+		return exportResult{failure: err.Error(), rejected: allSpansRejected}
 	}
 	r.Header = t.headers.Clone()
 	res, err := t.client.Do(r)
@@ -110,16 +110,16 @@ func (t *target) export(ctx context.Context, body []byte) exportResult {
 	if err != nil {
 		return exportResult{failure: "its response was interrupted: " + err.Error(), retryable: true}
 	}
-	return exportResult{failure: "it rejected them with " + res.Status + t.errorSuffix(contentType, text), rejected: allSpans}
+	return exportResult{failure: "it rejected them with " + res.Status + t.errorSuffix(contentType, text), rejected: allSpansRejected}
 }
 
-// allSpans is the rejected-span count that means "the whole batch". It exceeds the size of any batch.
-const allSpans = maxQueuedSpans
+// allSpansRejected is the rejected-span count that means "the whole batch". It exceeds the size of any batch.
+const allSpansRejected = maxQueuedSpans
 
 // parseSuccess parses a 2xx response, which may report a partial success with rejected spans.
 func parseSuccess(contentType string, text []byte) exportResult {
 	if contentType != "" && !strings.HasPrefix(contentType, "application/") && len(text) > 0 {
-		return exportResult{failure: fmt.Sprintf("the endpoint is not an OTLP collector: it returned %s", contentType), rejected: allSpans}
+		return exportResult{failure: fmt.Sprintf("the endpoint is not an OTLP collector: it returned %s", contentType), rejected: allSpansRejected}
 	}
 	if !strings.HasPrefix(contentType, "application/x-protobuf") {
 		return exportResult{}
@@ -130,7 +130,7 @@ func parseSuccess(contentType string, text []byte) exportResult {
 	if n == 0 {
 		return exportResult{}
 	}
-	return exportResult{failure: fmt.Sprintf("it rejected %d spans: %s", n, reason), rejected: int(min(n, allSpans))}
+	return exportResult{failure: fmt.Sprintf("it rejected %d spans: %s", n, reason), rejected: int(min(n, allSpansRejected))}
 }
 
 // parseRetryAfter parses a Retry-After header, which holds seconds or a date.

@@ -14,16 +14,22 @@ import (
 )
 
 const (
-	maxMemoryWait         = 5 * time.Second // how long a request waits for a reservation
-	slowBodyAfter         = 2 * time.Second // a body that takes longer to arrive counts against the slow budget
-	minSlowBodySize       = 64 << 10        // smaller bodies hold too little memory to matter
-	maxUnreservedSize     = 8 << 10         // bodies this short are read without a reservation
-	maxUnreservedEstimate = 256 << 10       // and decoded without one, if they need at most this much
+	maxMemoryWait = 5 * time.Second // how long a request waits for a reservation
+	// slowBodyThreshold is the transfer time after which a request body counts against the memory budget for
+	// slow uploads.
+	slowBodyThreshold = 2 * time.Second
+	// minSlowBodySize is the size below which a slow body holds too little memory to count against that budget.
+	minSlowBodySize = 64 << 10
+	// maxUnreservedSize is the size up to which a body is read without reserving memory.
+	maxUnreservedSize = 8 << 10
+	// maxUnreservedEstimate is the estimated memory use up to which a body is decoded without reserving memory.
+	maxUnreservedEstimate = 256 << 10
 
-	// Bytes of memory that a request needs per byte of its body: for the body, the service's
-	// input and the response. Bodies that are parsed into trees need more.
+	// plainMemoryFactor is the memory that a request needs per byte of its body: for the body, the service's
+	// input and the response.
 	plainMemoryFactor = 4
-	treeMemoryFactor  = 12
+	// treeMemoryFactor replaces plainMemoryFactor for bodies that are parsed into trees, such as XML.
+	treeMemoryFactor = 12
 )
 
 // bodyMemory is the memory budget that all request bodies in flight share.
@@ -122,7 +128,7 @@ func (x *exchange) releaseMemory() {
 	}
 }
 
-// watchSlowBody aborts the read of a request body that is still arriving after slowBodyAfter, if
+// watchSlowBody aborts the read of a request body that is still arriving after slowBodyThreshold, if
 // the memory budget for slow bodies is exhausted. size is negative if unknown. The caller calls
 // done once the body has been read.
 func (x *exchange) watchSlowBody(size int64) (done func()) {
@@ -133,7 +139,7 @@ func (x *exchange) watchSlowBody(size int64) (done func()) {
 	var mu sync.Mutex
 	var finished bool
 	var held int64
-	timer := time.AfterFunc(slowBodyAfter, func() {
+	timer := time.AfterFunc(slowBodyThreshold, func() {
 		mu.Lock()
 		defer mu.Unlock()
 		if finished {

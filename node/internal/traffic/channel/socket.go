@@ -18,9 +18,9 @@ import (
 )
 
 const (
-	codeUpgrade = "upgrade_required"     // 426: the request is no acceptable WebSocket handshake
-	codeOrigin  = "origin_not_allowed"   // 403
-	codeSockets = "too_many_connections" // 503
+	codeUpgrade            = "upgrade_required"     // 426: the request is no acceptable WebSocket handshake
+	codeOrigin             = "origin_not_allowed"   // 403
+	codeTooManyConnections = "too_many_connections" // 503
 
 	protocolHeader   = "Sec-Websocket-Protocol"
 	connectionHeader = "Signalbox-Connection"

@@ -48,7 +48,7 @@ func (ss *socketSet) add(s *socket) *problem.Doc {
 	case ss.stopped:
 		return &problem.Doc{Status: http.StatusServiceUnavailable, Code: codeNoService, Detail: "the node is stopping; connect again", RetryAfter: time.Second}
 	case len(ss.open[s.e]) >= s.e.spec.Socket.MaxConnections:
-		return &problem.Doc{Status: http.StatusServiceUnavailable, Code: codeSockets, Detail: "the channel has reached its connection limit; try again later", RetryAfter: 5 * time.Second}
+		return &problem.Doc{Status: http.StatusServiceUnavailable, Code: codeTooManyConnections, Detail: "the channel has reached its connection limit; try again later", RetryAfter: 5 * time.Second}
 	case ss.open[s.e] == nil:
 		ss.open[s.e] = map[*socket]struct{}{}
 	}

@@ -16,8 +16,10 @@ import (
 )
 
 const (
-	listInterval  = 10 * time.Second // how often a source's dead and stuck messages are listed
-	maxDeadListed = 100              // the most dead messages that are listed
+	// deadListInterval is how often a source is asked for its permanently failed and stuck messages.
+	deadListInterval = 10 * time.Second
+	// maxDeadListed limits how many permanently failed messages are listed from a source.
+	maxDeadListed = 100
 )
 
 // failure builds the record that describes why a message failed permanently.
@@ -44,8 +46,8 @@ func (cr *channelRunner) reportDead(failure connector.Failure, fault *service.Er
 func (p *processor) storeDeadLetter(ctx context.Context, failure connector.Failure) (stored bool) {
 	defer p.clearWaiting()
 	failure = withTrace(failure, p.lastTrace)
-	failure.Pauses = p.extendStreak()
-	defer func() { p.confirmStreak(failure.Pauses, stored) }()
+	failure.Pauses = p.countDeadLetter()
+	defer func() { p.commitDeadLetterCount(failure.Pauses, stored) }()
 	limit := storeTimeout * time.Duration(1+len(p.delivery.Body)/(4<<20)) // a large body needs one request per part
 	retry := backoff.Policy{First: minRetryWait, Max: storeTimeout}
 	for pause := retry.First; ; pause = retry.Next(pause) {
@@ -86,9 +88,9 @@ func withTrace(failure connector.Failure, e *trace.Exchange) connector.Failure {
 	return failure
 }
 
-// settleReclaimed reports the verdict on a dead message that was reclaimed from its source for a resend. It
-// does so even if ctx is canceled.
-func (cr *channelRunner) settleReclaimed(ctx context.Context, d *connector.Delivery, v connector.Verdict, reply []byte) error {
+// settleResent tells the source the outcome of resending one of its permanently failed messages. It does so
+// even if ctx is canceled.
+func (cr *channelRunner) settleResent(ctx context.Context, d *connector.Delivery, v connector.Verdict, reply []byte) error {
 	err := runWithTimeout(context.WithoutCancel(ctx), cr.log, cr.timeouts.settle, func(ctx context.Context) error { return d.Settle(ctx, v, reply) })
 	if err != nil {
 		return fmt.Errorf("settle the message %s: %w", d.ID, err)
@@ -96,16 +98,16 @@ func (cr *channelRunner) settleReclaimed(ctx context.Context, d *connector.Deliv
 	return nil
 }
 
-// settleDead settles a message as dead again after its resend has failed.
-func (cr *channelRunner) settleDead(ctx context.Context, d *connector.Delivery, cid string, fault *service.Error, attempts int) error {
+// settleResendFailure returns a message to its source as permanently failed after its resend has failed.
+func (cr *channelRunner) settleResendFailure(ctx context.Context, d *connector.Delivery, cid string, fault *service.Error, attempts int) error {
 	defer cr.requestDeadListRefresh()
-	return cr.settleReclaimed(ctx, d, connector.Dead, cr.reportDead(cr.failure(d, cid, fault, attempts), fault))
+	return cr.settleResent(ctx, d, connector.Dead, cr.reportDead(cr.failure(d, cid, fault, attempts), fault))
 }
 
 // pollDeadMessages refreshes the list of a source's dead messages until ctx is canceled. Polling is needed
 // because operators can remove dead messages directly at the source.
 func (cr *channelRunner) pollDeadMessages(ctx context.Context, k connector.Keeper) {
-	for ok := true; ok; ok = backoff.SleepOr(ctx, listInterval, cr.deadListStale) {
+	for ok := true; ok; ok = backoff.SleepOr(ctx, deadListInterval, cr.deadListStale) {
 		cr.refreshDeadList(ctx, k)
 	}
 }

@@ -152,7 +152,7 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	if err != nil || p.delivery.revoked() {
 		return connector.Returned
 	}
-	callCtx, unbind := p.delivery.bind(callCtx)
+	callCtx, unbind := p.delivery.withClaim(callCtx)
 	defer unbind()
 	p.attempt(callCtx)
 	switch {
@@ -160,7 +160,7 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 		p.more = p.sequence.advance()
 		p.endTrace(p.lastTrace, p.repeated, false)
 		p.recordSuccess()
-		p.resetStreak()
+		p.resetDeadLetterCount()
 		return connector.Done
 	case callCtx.Err() != nil: // the call was canceled; the service did not fail
 		p.endTrace(p.lastTrace, p.repeated, true)

@@ -11,8 +11,10 @@ import (
 )
 
 const (
-	arrivalKey   = "last"           // cursor key that stores the time of a channel's last message
-	recheckEvery = 10 * time.Second // how often a channel that exceeds expect_every checks for arrivals on other nodes
+	// lastArrivalKey is the cursor key that stores the time of a channel's last message.
+	lastArrivalKey = "last"
+	// overdueCheckInterval is how often a channel that exceeds expect_every checks for arrivals on other nodes.
+	overdueCheckInterval = 10 * time.Second
 )
 
 // atomicTime is a time that is safe for concurrent use.
@@ -59,7 +61,7 @@ func (cr *channelRunner) hasUnsyncedArrival() bool {
 // channel, whichever is later.
 func (cr *channelRunner) watchArrivals(ctx context.Context) {
 	a, period, started := &cr.arrivals, cr.channel.S.ExpectEvery.Std(), time.Now()
-	retry := min(cr.arrivalResolution(), recheckEvery)
+	retry := min(cr.arrivalResolution(), overdueCheckInterval)
 	for {
 		err := cr.syncLastArrival(context.WithoutCancel(ctx))
 		now, running := cr.m.cfg.Now(), time.Since(started)
@@ -68,7 +70,7 @@ func (cr *channelRunner) watchArrivals(ctx context.Context) {
 			last = now.Add(-running)
 		}
 		// After a restart, the channel gets a moment to fetch what arrived in the meantime.
-		wait := max(last.Add(period+cr.arrivalResolution()).Sub(now), min(period, recheckEvery)-running)
+		wait := max(last.Add(period+cr.arrivalResolution()).Sub(now), min(period, overdueCheckInterval)-running)
 		if wait <= 0 && (err == nil || cr.m.isAlone() && !a.last.get().IsZero()) { // otherwise it cannot know
 			a.overdue.set(last)
 		} else if wait > 0 {
@@ -113,7 +115,7 @@ func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
 	}
 	defer cfg.Leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
 	last := a.last.get()
-	if err = cfg.Cursors.WriteCursor(ctx, name, fence, []odb.CursorEntry{{Key: arrivalKey, Value: []byte(last.Format(time.RFC3339Nano))}}); err == nil {
+	if err = cfg.Cursors.WriteCursor(ctx, name, fence, []odb.CursorEntry{{Key: lastArrivalKey, Value: []byte(last.Format(time.RFC3339Nano))}}); err == nil {
 		a.shared.set(last)
 	}
 	return err

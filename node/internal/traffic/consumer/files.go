@@ -25,7 +25,7 @@ func (m *Manager) Files(ctx context.Context, q connector.FileQuery) (api.Channel
 	if !ok {
 		return api.ChannelFiles{}, errors.ErrUnsupported
 	}
-	ctx, cancel := ref.bind(ctx)
+	ctx, cancel := ref.withDrainCancel(ctx)
 	defer cancel()
 	cr := ref.runner
 	files, err := callWithTimeout(ctx, cr.log, min(cr.timeouts.receive, ListLimit), func(ctx context.Context) (api.ChannelFiles, error) {

@@ -110,9 +110,9 @@ func (cr *channelRunner) standbyReason(holder string) string {
 	return "node " + holder + standbyReasonSuffix
 }
 
-// applySourceStandby changes status from up to standby if the source runs its own election and reports that
+// applyStandbyFromSource changes status from up to standby if the source runs its own election and reports that
 // this node is on standby.
-func (cr *channelRunner) applySourceStandby(status *api.ChannelStatus) {
+func (cr *channelRunner) applyStandbyFromSource(status *api.ChannelStatus) {
 	s := cr.session.Load()
 	if s == nil || status.State != api.ChannelUp {
 		return
@@ -169,7 +169,7 @@ func (m *Manager) Status() []api.ChannelStatus {
 	all := make([]api.ChannelStatus, len(runners))
 	for i, cr := range runners {
 		all[i] = cr.status()
-		cr.applySourceStandby(&all[i])
+		cr.applyStandbyFromSource(&all[i])
 		signal(cr.measure)
 	}
 	return all
@@ -275,9 +275,9 @@ func setReasonIfAllStandby(sum *api.ChannelSummary) {
 	}
 }
 
-// markPausedIfStalled sets the summary's state to paused if a paused node holds waiting messages and no node
-// that is up holds any; such nodes are merely idle. If the summary has no reason, it copies the first reason
-// given by a node that is up.
+// markPausedIfStalled sets the summary's state to paused if only paused nodes hold waiting messages,
+// because the nodes that are up are then merely idle. If the summary has no reason, it copies the first
+// reason given by a node that is up.
 func markPausedIfStalled(sum *api.ChannelSummary) {
 	working := func(s api.ChannelStatus) bool { return s.State == api.ChannelUp && s.InFlight+s.Waiting > 0 }
 	i := slices.IndexFunc(sum.Nodes, func(s api.ChannelStatus) bool { return s.State == api.ChannelPaused && s.Waiting > 0 })

@@ -44,8 +44,9 @@ func (h *heldMessage) revoked() bool {
 	return closed(h.Revoked) || closed(h.Lost) || closed(h.claimExpired)
 }
 
-// bind returns a context that is also canceled when another node may get the message.
-func (h *heldMessage) bind(ctx context.Context) (context.Context, context.CancelFunc) {
+// withClaim returns a context that is also canceled when this node's claim on the message ends, so that
+// another node may receive it.
+func (h *heldMessage) withClaim(ctx context.Context) (context.Context, context.CancelFunc) {
 	if h.Lost == nil && h.claimExpired == nil {
 		return ctx, func() {}
 	}

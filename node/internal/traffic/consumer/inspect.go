@@ -15,7 +15,7 @@ func (cr *channelRunner) inspect(ctx context.Context, source connector.Inspector
 		if err == nil {
 			cr.stuck.Store(&stuck)
 		}
-		if !backoff.Sleep(ctx, listInterval) {
+		if !backoff.Sleep(ctx, deadListInterval) {
 			return
 		}
 	}

@@ -51,7 +51,7 @@ func (m *Manager) Observe() []Observation {
 	all := make([]Observation, len(runners))
 	for i, cr := range runners {
 		o := Observation{ChannelStatus: cr.status(), Stuck: cr.stuckReasons()}
-		cr.applySourceStandby(&o.ChannelStatus)
+		cr.applyStandbyFromSource(&o.ChannelStatus)
 		if cr.overdueReason() != "" {
 			o.SilentSince = cr.arrivals.overdue.get()
 		}

@@ -16,9 +16,12 @@ import (
 )
 
 const (
-	checkEvery  = 5 * time.Second // the longest time between two checks of an outage
-	trialEvery  = time.Minute     // how often one waiting message is retried while the pings still fail
-	pingTimeout = 15 * time.Second
+	// maxOutageCheckInterval is the longest time between two checks of whether an outage has ended.
+	maxOutageCheckInterval = 5 * time.Second
+	// outageRetryInterval is how often one waiting message is retried while the connection's health checks
+	// still fail.
+	outageRetryInterval = time.Minute
+	pingTimeout         = 15 * time.Second
 )
 
 // outageKey names an outgoing connection, or the topics that a channel publishes to.
@@ -104,7 +107,7 @@ func (r *outageRegistry) end(o *outage) {
 // a successful call shows that the outage is over.
 func (o *outage) watchTopics(ctx context.Context) {
 	close(o.confirmed)
-	retry := backoff.Policy{First: minRetryWait, Max: 2 * checkEvery}
+	retry := backoff.Policy{First: minRetryWait, Max: 2 * maxOutageCheckInterval}
 	for wait := retry.First; backoff.Sleep(ctx, wait); wait = retry.Next(wait) {
 		signal(o.trial)
 	}
@@ -114,7 +117,7 @@ func (o *outage) watchTopics(ctx context.Context) {
 func (m *Manager) watchConnection(ctx context.Context, o *outage) {
 	var contact time.Time
 	tried := time.Now()
-	retry := backoff.Policy{First: minRetryWait, Max: checkEvery}
+	retry := backoff.Policy{First: minRetryWait, Max: maxOutageCheckInterval}
 	for wait := retry.First; ; wait = retry.Next(wait) {
 		health, err := callWithTimeout(ctx, m.log, pingTimeout, func(ctx context.Context) (outgoing.Health, error) {
 			return m.cfg.Connections.Check(ctx, o.key.connection)
@@ -131,7 +134,7 @@ func (m *Manager) watchConnection(ctx context.Context, o *outage) {
 			o.falseAlarm = true
 			return
 		}
-		if time.Since(tried) >= trialEvery {
+		if time.Since(tried) >= outageRetryInterval {
 			tried = time.Now()
 			signal(o.trial)
 		}

@@ -14,16 +14,16 @@ import (
 // pauseCheckEvery is how soon a node notices that a channel was paused or resumed elsewhere.
 const pauseCheckEvery = 2 * time.Second
 
-// deadStreak counts consecutive dead letters on this node.
-type deadStreak struct {
+// deadLetterStreak counts consecutive dead letters on this node.
+type deadLetterStreak struct {
 	mu     sync.Mutex
 	length int
 	pause  func() // stops the channel; nil until it has started with pause_after
 }
 
-// extendStreak counts a dead letter before it is stored. It returns the value for [connector.Failure.Pauses]:
+// countDeadLetter counts a dead letter before it is stored. It returns the value for [connector.Failure.Pauses]:
 // pause_after if the streak has reached that limit, otherwise 0.
-func (cr *channelRunner) extendStreak() (pauses int) {
+func (cr *channelRunner) countDeadLetter() (pauses int) {
 	r, limit := &cr.deadStreak, cr.channel.S.PauseAfter
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -33,9 +33,9 @@ func (cr *channelRunner) extendStreak() (pauses int) {
 	return limit
 }
 
-// confirmStreak completes extendStreak, whose result is pauses. If the dead letter was not stored, it undoes
+// commitDeadLetterCount completes countDeadLetter, whose result is pauses. If the dead letter was not stored, it undoes
 // the count; otherwise it pauses the channel if pauses is positive.
-func (cr *channelRunner) confirmStreak(pauses int, stored bool) {
+func (cr *channelRunner) commitDeadLetterCount(pauses int, stored bool) {
 	r := &cr.deadStreak
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -46,9 +46,9 @@ func (cr *channelRunner) confirmStreak(pauses int, stored bool) {
 	}
 }
 
-// resetStreak resets the count of consecutive dead letters after a successful call. A count that has reached
+// resetDeadLetterCount resets the count of consecutive dead letters after a successful call. A count that has reached
 // pause_after is not reset, so that dead letters from calls that are still running also pause the channel.
-func (cr *channelRunner) resetStreak() {
+func (cr *channelRunner) resetDeadLetterCount() {
 	r, limit := &cr.deadStreak, cr.channel.S.PauseAfter
 	if limit == 0 {
 		return

@@ -14,8 +14,8 @@ import (
 // their bodies total this many bytes.
 const prefetchBytes = 16 << 20
 
-// errOrderAtRisk ends a session that could otherwise process a message before an earlier message with the
-// same key.
+// errOrderAtRisk ends a session after a message was returned to its source, because a later message with
+// the same key could otherwise be processed first.
 var errOrderAtRisk = errors.New("a message was returned to the source; reconnecting to preserve the order of its key")
 
 // queue holds the unsettled messages of a session. Messages with the same key form a linked list, called a
@@ -238,9 +238,9 @@ func (q *queue) abandon(hangs func(since int64) bool) (found bool) {
 	return found
 }
 
-// updateWatching records and reports whether the queue holds messages, and so needs periodic sweeps. If the
+// updateSweepNeeded records and reports whether the queue holds messages, and so needs periodic sweeps. If the
 // queue is empty, the next push wakes the loop in serve that runs the sweeps.
-func (q *queue) updateWatching() bool {
+func (q *queue) updateSweepNeeded() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.watching = q.held > 0

@@ -158,8 +158,8 @@ func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx cont
 	return ref.deliver(ctx, d, c, run)
 }
 
-// bind returns a context that is also canceled when calls in flight must stop.
-func (ref *sourceRef) bind(ctx context.Context) (context.Context, context.CancelFunc) {
+// withDrainCancel returns a context that is also canceled when calls in flight must stop.
+func (ref *sourceRef) withDrainCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {
 		select {
@@ -174,7 +174,7 @@ func (ref *sourceRef) bind(ctx context.Context) (context.Context, context.Cancel
 // deliver resends a reclaimed dead message, and settles it according to the result.
 func (ref *sourceRef) deliver(ctx context.Context, d *connector.Delivery, c *service.Call, run func(context.Context, error) ([]byte, error)) error {
 	cr := ref.runner
-	ctx, cancel := ref.bind(ctx)
+	ctx, cancel := ref.withDrainCancel(ctx)
 	defer cancel()
 	cr.m.calls.Add(1)
 	defer cr.m.calls.Add(-1)
@@ -184,13 +184,13 @@ func (ref *sourceRef) deliver(ctx context.Context, d *connector.Delivery, c *ser
 	sequence.close()
 	switch {
 	case err == nil:
-		return cr.settleReclaimed(ctx, d, connector.Done, reply)
+		return cr.settleResent(ctx, d, connector.Done, reply)
 	case errors.Is(err, errNotStarted):
-		return errors.Join(err, cr.settleReclaimed(ctx, d, connector.Returned, nil))
+		return errors.Join(err, cr.settleResent(ctx, d, connector.Returned, nil))
 	case ctx.Err() != nil, errors.Is(err, errInterrupted):
-		return cr.settleReclaimed(ctx, d, connector.Returned, nil)
+		return cr.settleResent(ctx, d, connector.Returned, nil)
 	}
-	return cr.settleDead(ctx, d, c.CID, service.AsError(err), 1)
+	return cr.settleResendFailure(ctx, d, c.CID, service.AsError(err), 1)
 }
 
 var (

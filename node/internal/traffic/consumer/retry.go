@@ -12,9 +12,9 @@ import (
 // reaches a source.
 const retryLater connector.Verdict = -1
 
-// stalledAfter is how long retries may block all other messages before the channel is reported as paused. It
+// retryStallThreshold is how long retries may block all other messages before the channel is reported as paused. It
 // is longer than one message's retries take with the default settings.
-const stalledAfter = time.Minute
+const retryStallThreshold = time.Minute
 
 // retryState describes a service call that has failed and has attempts left.
 type retryState struct {
@@ -96,7 +96,7 @@ func (q *queue) currentStall() (s retryStall) {
 }
 
 // applyRetryStall sets the status reason of a channel that is up but only retrying failed messages, and
-// changes the state to paused after stalledAfter. The reason omits the errors, which can contain data that
+// changes the state to paused after retryStallThreshold. The reason omits the errors, which can contain data that
 // viewers may not see.
 func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall) {
 	if s.retries == 0 || status.State != api.ChannelUp {
@@ -104,7 +104,7 @@ func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall
 	}
 	status.Reason = fmt.Sprintf("messages are waiting for retries (%d), the oldest after status %d; for the errors, run signalbox messages --channel %s --outcome failed",
 		s.retries, s.oldest.status, cr.channel.Name)
-	if s.lasted >= stalledAfter {
+	if s.lasted >= retryStallThreshold {
 		status.State, status.Since = api.ChannelPaused, cr.m.cfg.Now().Add(-s.lasted).UTC()
 	}
 }

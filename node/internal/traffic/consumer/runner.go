@@ -49,7 +49,7 @@ type channelRunner struct {
 
 	progress   progressTracker
 	arrivals   arrivalTracker
-	deadStreak deadStreak
+	deadStreak deadLetterStreak
 	sleeping   atomic.Int64 // messages that occupy a worker between two attempts
 	session    atomic.Pointer[session]
 	backlog    atomic.Pointer[api.ChannelBacklog]

@@ -176,8 +176,8 @@ func (s *session) settle(w *worker, h *heldMessage, v connector.Verdict, reply [
 	return nil
 }
 
-// sweep hands queued messages that were revoked back to the source, and abandons workers whose settlement
-// hangs. It reports whether the session still holds messages.
+// sweep returns the queued messages that the source has revoked, and abandons workers that hang while
+// acknowledging a message. It reports whether the session still holds messages.
 func (s *session) sweep() bool {
 	now, shortenedAt := s.now(), s.shortenedAt.Load()
 	if shortenedAt != 0 && now > shortenedAt+int64(cancelGrace) {
@@ -196,7 +196,7 @@ func (s *session) sweep() bool {
 			s.queue.forget(revoked)
 		})
 	}
-	return s.queue.updateWatching()
+	return s.queue.updateSweepNeeded()
 }
 
 // returnToSource hands unprocessed messages back to the source, in order. After a failure it ends the

@@ -22,7 +22,7 @@ func TestSourceThatElectsAnotherNodeIsOnStandby(t *testing.T) {
 	for holder, want := range map[string]string{"b": "node b consumes", "dead": "node dead holds the channel's lease but is not up", "": "waiting for"} {
 		f.session.Store(&session{source: electing{holder: holder}})
 		status := api.ChannelStatus{State: api.ChannelUp}
-		if f.applySourceStandby(&status); status.State != api.ChannelStandby || !strings.HasPrefix(status.Reason, want) {
+		if f.applyStandbyFromSource(&status); status.State != api.ChannelStandby || !strings.HasPrefix(status.Reason, want) {
 			t.Errorf("holder %q: got %s: %s", holder, status.State, status.Reason)
 		}
 	}

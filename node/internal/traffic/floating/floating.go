@@ -65,7 +65,7 @@ type Floating struct {
 	grantedUntil   time.Time   // all other nodes have promised it the address until then, with or without a lease
 	promised       promise     // made to another node
 	requesting     bool        // it is requesting promises from the other nodes
-	lastResort     bool        // it needs no consent from unresponsive nodes; see lastResortTerms
+	lastResort     bool        // it needs no consent from unresponsive nodes; see lastResortLeaseTerms
 	vacantSince    time.Time   // no possible holder has been known since then
 	rxPackets      uint64      // the interface's count of received packets
 	lastRx         time.Time   // when that count last changed

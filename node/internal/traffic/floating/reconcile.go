@@ -19,18 +19,18 @@ const (
 	hostCheckEvery = time.Second
 	// expiryMargin is how late the kernel may remove an expired address.
 	expiryMargin = 300 * time.Millisecond
-	// lingerTime is how long the address remains after the only node of a cluster exits. It
+	// addressLingerTime is how long the address remains after the only node of a cluster exits. It
 	// covers an upgrade.
-	lingerTime = 30 * time.Second
-	// minExtension is the least gain in lifetime that justifies a renewal.
-	minExtension = 900 * time.Millisecond
+	addressLingerTime = 30 * time.Second
+	// minRenewalGain is how much a renewal must extend the address's lifetime to be worth a netlink call.
+	minRenewalGain = 900 * time.Millisecond
 	// maxAnnounceInterval caps the backoff between announcements.
 	maxAnnounceInterval = time.Minute
 )
 
-// entitledUntil returns the time at which this node's right to hold the address expires, whether
+// holdDeadline returns the time at which this node's right to hold the address expires, whether
 // that right comes from the lease or from the other nodes' promises.
-func (f *Floating) entitledUntil() time.Time {
+func (f *Floating) holdDeadline() time.Time {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.held == nil || f.grantedUntil.After(f.held.Until()) {
@@ -39,11 +39,11 @@ func (f *Floating) entitledUntil() time.Time {
 	return f.held.Until()
 }
 
-// reconcile adds, renews or removes the address according to entitledUntil.
+// reconcile adds, renews or removes the address according to holdDeadline.
 func (f *Floating) reconcile(context.Context) {
 	f.nicMu.Lock()
 	defer f.nicMu.Unlock()
-	until := f.entitledUntil()
+	until := f.holdDeadline()
 	left := min(time.Until(until.Add(-expiryMargin)), f.timing.term-time.Second)
 	switch assigned := f.isAssigned(); {
 	case assigned && left <= 0:
@@ -116,7 +116,7 @@ func (f *Floating) detectConflict(n neighborConn) bool {
 func (f *Floating) renew(lifetime time.Duration, deadline time.Time) {
 	lifetime = max(lifetime.Truncate(time.Second), time.Second)
 	expiresAt := time.Now().Add(lifetime)
-	if expiresAt.Sub(f.expiresAt) < minExtension {
+	if expiresAt.Sub(f.expiresAt) < minRenewalGain {
 		f.announceIfDue()
 		return
 	}
@@ -166,7 +166,7 @@ func (f *Floating) removeLocked() {
 	f.assigned = false
 }
 
-// retainAddressAfterExit leaves the address on the interface for lingerTime when the only node of a
+// retainAddressAfterExit leaves the address on the interface for addressLingerTime when the only node of a
 // cluster stops. No other node can take the address, and clients' connections still have it when
 // this node's next process starts.
 func (f *Floating) retainAddressAfterExit() {
@@ -176,7 +176,7 @@ func (f *Floating) retainAddressAfterExit() {
 	assigned := f.assigned
 	f.held, f.assigned = nil, false
 	f.mu.Unlock()
-	if assigned && f.nic.addAddress(lingerTime) != nil {
+	if assigned && f.nic.addAddress(addressLingerTime) != nil {
 		f.removeLocked()
 	}
 }

@@ -9,10 +9,10 @@ import (
 	"signalbox.internal/odb"
 )
 
-// lastResortTerms is the number of lease terms for which the address must appear unassigned before
+// lastResortLeaseTerms is the number of lease terms for which the address must appear unassigned before
 // a node without the ODB takes it despite unresponsive nodes. A node with the ODB would take the
 // address within one term.
-const lastResortTerms = 2
+const lastResortLeaseTerms = 2
 
 // hasODB reports whether the ODB is available, judging by whether this node has recently read the
 // lease.
@@ -35,11 +35,11 @@ func (f *Floating) holdWithoutLease(ctx context.Context) {
 		f.stepDown() //nolint:contextcheck // peers are notified even if ctx is canceled
 		return
 	case !assigned:
-		vacant, delay := f.vacantFor(), f.requestDelay()
+		vacant, delay := f.unassignedFor(), f.requestDelay()
 		if vacant < delay {
 			return
 		}
-		lastResort = vacant >= lastResortTerms*f.timing.term+delay
+		lastResort = vacant >= lastResortLeaseTerms*f.timing.term+delay
 	}
 	if lastResort && !f.isAddressNeeded(assigned) {
 		if assigned {
@@ -61,9 +61,9 @@ func (f *Floating) holdWithoutLease(ctx context.Context) {
 	}
 }
 
-// vacantFor returns how long the address has appeared unassigned: the time for which this node has
+// unassignedFor returns how long the address has appeared unassigned: the time for which this node has
 // been without the ODB and has known of no holder.
-func (f *Floating) vacantFor() time.Duration {
+func (f *Floating) unassignedFor() time.Duration {
 	known := f.hasODB() || f.keeper.Seen().Left > 0
 	f.mu.Lock()
 	defer f.mu.Unlock()

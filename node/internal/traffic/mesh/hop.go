@@ -20,9 +20,9 @@ import (
 
 const (
 	connectTimeout = 5 * time.Second
-	// plainGreeting is the first thing that a node sends on an unencrypted connection. It
+	// plaintextGreeting is the first thing that a node sends on an unencrypted connection. It
 	// confirms that the client node was authenticated.
-	plainGreeting = "welcome\n"
+	plaintextGreeting = "welcome\n"
 	// extraHeaderBytes is the allowance for the client's certificate and the other details that
 	// the forwarding node adds to the header.
 	extraHeaderBytes = 64 << 10
@@ -73,7 +73,7 @@ func (m *Mesh) serveForwarded(conn *tls.Conn) {
 	protocol := conn.ConnectionState().NegotiatedProtocol
 	if isUnencrypted(protocol) {
 		nc = conn.NetConn()
-		if _, err := io.WriteString(nc, plainGreeting); err != nil {
+		if _, err := io.WriteString(nc, plaintextGreeting); err != nil {
 			_ = nc.Close()
 			return
 		}
@@ -112,19 +112,19 @@ func (m *Mesh) dial(ctx context.Context, to peerAddr) (net.Conn, bool, error) {
 	return conn.NetConn(), isMultiplexed(protocol), nil
 }
 
-// awaitGreeting waits for plainGreeting. Unencrypted data must not be sent before the remote node
+// awaitGreeting waits for plaintextGreeting. Unencrypted data must not be sent before the remote node
 // has verified this node's certificate.
 func awaitGreeting(ctx context.Context, nc net.Conn) error {
 	deadline, ok := ctx.Deadline()
 	if !ok {
 		deadline = time.Now().Add(connectTimeout)
 	}
-	greeting := make([]byte, len(plainGreeting))
+	greeting := make([]byte, len(plaintextGreeting))
 	err := nc.SetReadDeadline(deadline)
 	if err == nil {
 		_, err = io.ReadFull(nc, greeting)
 	}
-	if err == nil && string(greeting) != plainGreeting {
+	if err == nil && string(greeting) != plaintextGreeting {
 		err = errors.New("the remote node rejected this node")
 	}
 	return errors.Join(err, nc.SetReadDeadline(time.Time{}))

@@ -65,7 +65,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	c, err := m.acquireFor(args, op.types)
 	if err != nil {
 		call.NoteUse(group, name, err)
-		noteOutage(call, name, err)
+		recordOutage(call, name, err)
 		return nil, err
 	}
 	defer c.release()
@@ -90,7 +90,7 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	e := service.AsError(err)
 	m.metrics.observe(c, time.Since(start), e, len(raw), result)
 	call.Exchange.End(span, e.Fault())
-	noteOutage(call, name, err)
+	recordOutage(call, name, err)
 	if seen, ok := errors.AsType[*connector.Seen](err); ok {
 		c.see(seen)
 		if seen.Answered {
@@ -100,9 +100,9 @@ func (m *Manager) run(ctx context.Context, op *operation, call *service.Call, ra
 	return nil, e
 }
 
-// noteOutage records an outage of the named connection on call, if err suggests that the remote system is
+// recordOutage records an outage of the named connection on call, if err suggests that the remote system is
 // unavailable.
-func noteOutage(call *service.Call, name string, err error) {
+func recordOutage(call *service.Call, name string, err error) {
 	e := service.AsError(err)
 	seen, _ := errors.AsType[*connector.Seen](err)
 	if seen != nil && seen.Down || e.Code == service.CodeOutDown || e.Code == service.CodeTimeout {

@@ -14,6 +14,7 @@ import (
 )
 
 const (
+	// nearlyFullRatio is the fraction of its limit at which a backlog is reported as nearly full.
 	nearlyFullRatio = 0.8
 	purgeBatchSize  = 1000
 )
@@ -55,7 +56,7 @@ func (r *routingTable) describe(state odb.QueueState) api.Subscription {
 		Bytes: state.Bytes, Oldest: state.Oldest.Seconds(), Published: state.Published,
 	}
 	if !exists || !c.S.Queued() {
-		if !strings.HasPrefix(state.Topic, requestPrefix) {
+		if !strings.HasPrefix(state.Topic, asyncChannelTopicPrefix) {
 			s.Topic = state.Topic
 		}
 		return s

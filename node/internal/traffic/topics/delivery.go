@@ -13,9 +13,9 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// ackLinger is how long an acknowledgement is delayed so that later acknowledgements can share its
+// ackBatchDelay is how long an acknowledgement is delayed so that later acknowledgements can share its
 // transaction.
-const ackLinger = 25 * time.Millisecond
+const ackBatchDelay = 25 * time.Millisecond
 
 // delivery converts a stored message into a delivery for the consumer. A damaged or oversized message gets a
 // Fault.
@@ -86,7 +86,7 @@ func (t *leaseTerm) acknowledge(ctx context.Context) {
 	for {
 		select {
 		case <-t.acked:
-			backoff.Sleep(ctx, ackLinger)
+			backoff.Sleep(ctx, ackBatchDelay)
 		case <-ctx.Done():
 		}
 		last := ctx.Err() != nil
@@ -111,7 +111,7 @@ func (t *leaseTerm) flush(ctx context.Context) error {
 	t.mu.Lock()
 	pending := t.acks // later ones are only appended
 	t.mu.Unlock()
-	for batch := range slices.Chunk(pending, readAhead) {
+	for batch := range slices.Chunk(pending, readAheadMessages) {
 		started := time.Now()
 		written, err := t.write(ctx, batch)
 		if t.recordResult("acknowledge messages", err, started); !written {

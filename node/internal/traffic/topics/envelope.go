@@ -12,9 +12,9 @@ import (
 // A stored message is the byte envelopeVersion, the length of the header in four bytes
 // (big-endian), the header as JSON, and the body.
 const (
-	envelopeVersion = 1
-	envelopePrefix  = 5
-	maxHeader       = 512 << 10
+	envelopeVersion    = 1
+	envelopePrefixSize = 5
+	maxHeader          = 512 << 10
 )
 
 // header is the metadata that is stored as JSON before the body of a message.
@@ -37,17 +37,17 @@ func encode(h *header, body []byte) ([]byte, error) {
 	if len(head) > maxHeader {
 		return nil, tooLargeError("the message's headers and parameters", len(head), maxHeader)
 	}
-	out := append(make([]byte, 0, envelopePrefix+len(head)+len(body)), envelopeVersion)
+	out := append(make([]byte, 0, envelopePrefixSize+len(head)+len(body)), envelopeVersion)
 	out = binary.BigEndian.AppendUint32(out, uint32(len(head))) // at most maxHeader
 	return append(append(out, head...), body...), nil
 }
 
 // decode splits a stored message into its header and body. The body shares memory with stored.
 func decode(stored []byte) (*header, []byte, error) {
-	if len(stored) < envelopePrefix || stored[0] != envelopeVersion {
+	if len(stored) < envelopePrefixSize || stored[0] != envelopeVersion {
 		return nil, nil, errInvalidEnvelope
 	}
-	size, rest := int64(binary.BigEndian.Uint32(stored[1:])), stored[envelopePrefix:]
+	size, rest := int64(binary.BigEndian.Uint32(stored[1:])), stored[envelopePrefixSize:]
 	var h header
 	if size > int64(len(rest)) || json.Unmarshal(rest[:size], &h) != nil || h.ID == "" {
 		return nil, nil, errInvalidEnvelope

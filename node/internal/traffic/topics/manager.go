@@ -76,7 +76,7 @@ type routingTable struct {
 	queued   int // number of channels that have a queue
 }
 
-// publishTarget lists the queues that receive a copy of each message published to a topic.
+// publishTarget lists the subscription queues that receive a copy of each message published to a topic.
 type publishTarget struct {
 	name        string // scope of deduplication
 	queues      []odb.QueueLimit

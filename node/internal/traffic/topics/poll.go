@@ -8,12 +8,15 @@ import (
 )
 
 const (
+	// minPollInterval is the shortest time between two polls of the queues.
 	minPollInterval = 20 * time.Millisecond
 	// orphanPollInterval applies while no channel has a queue, when a poll can only find orphaned backlogs.
 	orphanPollInterval = time.Minute
 
-	rateWindow  = time.Minute
-	sampleEvery = 5 * time.Second
+	// rateWindow is the period over which a queue's message rates are computed.
+	rateWindow = time.Minute
+	// rateSampleInterval is how often a queue's counters are sampled for those rates.
+	rateSampleInterval = 5 * time.Second
 )
 
 // queueStats holds the last polled state of a queue, and recent samples for computing its rates.
@@ -37,7 +40,7 @@ func (q *queueStats) add(s odb.QueueState, now time.Time) {
 		q.samples = nil
 	}
 	q.state = s
-	if n := len(q.samples); n == 0 || now.Sub(q.samples[n-1].at) >= sampleEvery {
+	if n := len(q.samples); n == 0 || now.Sub(q.samples[n-1].at) >= rateSampleInterval {
 		q.samples = append(q.samples, sampleOf(s, now))
 	}
 	for now.Sub(q.samples[0].at) > rateWindow {

@@ -23,8 +23,8 @@ import (
 const (
 	opPublish = "topic.publish"
 	maxDelay  = 366 * 24 * time.Hour
-	// requestPrefix prefixes the internal topic of an asynchronous HTTP channel. Users' topic names cannot contain a slash.
-	requestPrefix = "channel/"
+	// asyncChannelTopicPrefix prefixes the internal topic of an asynchronous HTTP channel. Users' topic names cannot contain a slash.
+	asyncChannelTopicPrefix = "channel/"
 )
 
 // Operations returns the host operation that services invoke as ctx.publish.
@@ -45,14 +45,14 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 		return nil, err
 	}
 	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
-	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, originOf(c, span)) //nolint:contextcheck // Lead only writes headers
+	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, traceOriginOf(c, span)) //nolint:contextcheck // Lead only writes headers
 	c.Exchange.End(span, service.AsError(err).Fault())
 	c.NoteUse(service.UseTopic, odb.CleanName(in.Topic), err)
 	return out, err
 }
 
-// originOf returns the correlation ID and trace headers to store with a message that the call c publishes.
-func originOf(c *service.Call, span int) connector.Origin {
+// traceOriginOf returns the correlation ID and trace headers to store with a message that the call c publishes.
+func traceOriginOf(c *service.Call, span int) connector.Origin {
 	o := connector.Origin{CID: c.CID, Trace: http.Header{}}
 	c.Exchange.Lead(span, o.Trace)
 	return o
@@ -139,14 +139,14 @@ func (m *Manager) awaitLatestConfig(ctx context.Context) error {
 // The idempotency key can be empty; it is scoped to the channel, the caller, the method and the path.
 func (m *Manager) Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error) {
 	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
-	h := &header{Origin: originOf(c, span)} //nolint:contextcheck // Lead only writes headers
+	h := &header{Origin: traceOriginOf(c, span)} //nolint:contextcheck // Lead only writes headers
 	h.HTTP, h.User = c.HTTP, c.User
 	if idempotencyKey != "" {
 		user := cmp.Or(c.User, &service.User{})
 		sum := sha256.Sum256(fmt.Appendf(nil, "%q", []string{channel.ID, user.Security, user.Name, c.HTTP.Method, c.HTTP.Path, idempotencyKey}))
 		h.ID = hex.EncodeToString(sum[:16])
 	}
-	out, err := m.store(ctx, (&publishTarget{name: requestPrefix + channel.ID}).add(channel), h, c.Input, 0)
+	out, err := m.store(ctx, (&publishTarget{name: asyncChannelTopicPrefix + channel.ID}).add(channel), h, c.Input, 0)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	return out, m.metrics.countRejected(err)
 }
@@ -211,6 +211,6 @@ func (m *Manager) wake(queue string) bool {
 	if s == nil {
 		return false
 	}
-	s.wake(hintedStagger)
+	s.wake(hintedLeaseDelay)
 	return s.term.Load() != nil
 }

@@ -15,14 +15,19 @@ import (
 )
 
 const (
-	// Before it requests a free lease, a node waits one stagger for each node that ranks above it.
-	// All nodes get a wake-up hint at about the same time, but poll at different times, which needs a longer stagger.
-	hintedStagger = 25 * time.Millisecond
-	polledStagger = 600 * time.Millisecond
-	maxRank       = 3
+	// hintedLeaseDelay is how long a node waits, per node of higher priority, before it requests a free lease
+	// after a wake-up hint. All nodes get the hint at about the same time.
+	hintedLeaseDelay = 25 * time.Millisecond
+	// polledLeaseDelay replaces hintedLeaseDelay after a poll. It is longer because the nodes poll at different
+	// times.
+	polledLeaseDelay = 600 * time.Millisecond
+	// maxLeaseDelays caps how many of those delays a node waits.
+	maxLeaseDelays = 3
 
+	// retryPause is the delay before a failed ODB operation is retried.
 	retryPause = 250 * time.Millisecond
-	closeWait  = 3 * time.Second
+	// closeWait limits how long Close waits for the remaining acknowledgements.
+	closeWait = 3 * time.Second
 )
 
 // maxShortLeases is the most leases that a node renews at the normal rate, since each renewal is an ODB
@@ -102,7 +107,7 @@ func (s *source) run(ctx context.Context, previous *source) {
 		case <-s.work:
 		}
 		if interrupted := s.compete(ctx); interrupted && backoff.Sleep(ctx, retryPause) {
-			s.wake(hintedStagger)
+			s.wake(hintedLeaseDelay)
 		}
 	}
 }
@@ -123,7 +128,7 @@ func (s *source) remove() {
 func (s *source) compete(ctx context.Context) (interrupted bool) {
 	ctx, stopKeeper := context.WithCancel(ctx)
 	defer stopKeeper()
-	rank := min(s.m.rank(s.channel.ID), maxRank)
+	rank := min(s.m.rank(s.channel.ID), maxLeaseDelays)
 	var started time.Time
 	keeper := lease.New(lease.Config{
 		Store: s.m.cfg.Leases, Name: leaseName(s.channel.ID), Holder: s.m.cfg.Node, TTL: s.m.cfg.LeaseTTL, Succeeds: true,
@@ -131,7 +136,7 @@ func (s *source) compete(ctx context.Context) (interrupted bool) {
 		Log:   slog.New(warnOnlyHandler{s.log.Handler()}),
 		// The first attempt has already been staggered. Later ones take over from another node.
 		Wants: func(free time.Duration) bool {
-			return time.Since(started) < polledStagger/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxRank))*polledStagger/2
+			return time.Since(started) < polledLeaseDelay/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxLeaseDelays))*polledLeaseDelay/2
 		},
 		Work: func(ctx context.Context, held *lease.Held) {
 			defer stopKeeper()
@@ -170,7 +175,7 @@ func (s *source) observe(state odb.QueueState, polled time.Time) {
 	}
 	due := state.Delayed > 0 && state.NextDue <= 0
 	if s.due.Store(due); due || state.Messages > 0 {
-		s.wake(polledStagger)
+		s.wake(polledLeaseDelay)
 	}
 	s.mu.Lock()
 	keeper := s.keeper
@@ -230,7 +235,7 @@ func (s *source) Close() error {
 }
 
 // Prefetch implements [connector.Prefetcher].
-func (s *source) Prefetch() int { return max(readAhead, 2*s.channel.S.MaxInFlight) }
+func (s *source) Prefetch() int { return max(readAheadMessages, 2*s.channel.S.MaxInFlight) }
 
 // Probe implements [connector.Prober] using the result of the manager's periodic poll.
 func (s *source) Probe(context.Context) error { return s.m.health() }

@@ -14,14 +14,15 @@ type diskShortage struct {
 	bytes int64
 }
 
-// maxSpaceCheckBytes caps the free space needed to clear a diskShortage, so that one message that is too
-// large for the disk cannot cause a permanent problem.
-const maxSpaceCheckBytes = 512 << 10
+// maxRecoveryProbeBytes caps the free disk space that is required before the "disk full" problem is
+// cleared. Without it, one rejected message that is too large for the disk would leave the problem in place
+// permanently.
+const maxRecoveryProbeBytes = 512 << 10
 
 func (m *Manager) recordDiskShortage(err error, bytes int) {
 	if low, ok := errors.AsType[*odb.LowDisk](err); ok {
 		const margin = 64 << 10 // so that the problem does not flap at the limit
-		m.lowDisk.Store(&diskShortage{low, min(int64(bytes)+margin, maxSpaceCheckBytes)})
+		m.lowDisk.Store(&diskShortage{low, min(int64(bytes)+margin, maxRecoveryProbeBytes)})
 	}
 }
 

@@ -12,19 +12,20 @@ import (
 )
 
 // Limits of the messages that have been read but not settled. The subscriptions that a node
-// consumes share nodeAheadBytes.
+// consumes share nodeReadAheadBytes.
 const (
-	readAhead      = 1000
-	minAheadBytes  = 256 << 10
-	maxAheadBytes  = 8 << 20
-	nodeAheadBytes = 64 << 20
+	readAheadMessages  = 1000
+	minReadAheadBytes  = 256 << 10
+	maxReadAheadBytes  = 8 << 20
+	nodeReadAheadBytes = 64 << 20
 )
 
 const (
 	// refillPause lets settlements accumulate, so that a nearly full read-ahead window is not refilled
 	// one message at a time.
-	refillPause  = 10 * time.Millisecond
-	releaseBatch = 200
+	refillPause = 10 * time.Millisecond
+	// releaseBatchSize is how many delayed messages that are due move into the queue per transaction.
+	releaseBatchSize = 200
 )
 
 // leaseTerm consumes a queue for as long as this node holds the queue's lease. It starts at the head of the
@@ -93,7 +94,7 @@ func (t *leaseTerm) consume(ctx context.Context) (idle bool) {
 			if found, more = t.read(ctx, q); found {
 				timer.Reset(t.m.cfg.Idle)
 			}
-			if q = t.nextQuery(); more && (q.Limit < readAhead/4 || q.MaxBytes < t.readAheadBytes()/4) {
+			if q = t.nextQuery(); more && (q.Limit < readAheadMessages/4 || q.MaxBytes < t.readAheadBytes()/4) {
 				backoff.Sleep(ctx, refillPause)
 			}
 			continue
@@ -116,7 +117,7 @@ func (t *leaseTerm) consume(ctx context.Context) (idle bool) {
 
 // readAheadBytes returns this subscription's share of the node's memory for prefetched messages.
 func (t *leaseTerm) readAheadBytes() int64 {
-	return min(max(nodeAheadBytes/t.m.leasesHeld.Load(), minAheadBytes), maxAheadBytes)
+	return min(max(nodeReadAheadBytes/t.m.leasesHeld.Load(), minReadAheadBytes), maxReadAheadBytes)
 }
 
 // nextQuery returns the query for the messages that fit into the read-ahead window. Unwritten
@@ -161,7 +162,7 @@ func (t *leaseTerm) releaseDelayed(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
 	started := time.Now()
-	n, err := t.m.cfg.Store.ReleaseDelayed(ctx, t.channel.ID, releaseBatch)
+	n, err := t.m.cfg.Store.ReleaseDelayed(ctx, t.channel.ID, releaseBatchSize)
 	t.recordResult("release delayed messages", err, started)
 	if n > 0 { // the poll shows whether more are due, or when
 		signal(t.m.repoll)

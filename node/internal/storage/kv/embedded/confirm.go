@@ -21,8 +21,8 @@ func (d *Data) RequiredNodes() []string {
 	return slices.Clone(d.required)
 }
 
-// Confirmed reports whether every required node has acknowledged the writes up to the given
-// sequence number.
+// Confirmed reports whether every required node has acknowledged the writes up to the given sequence
+// number.
 func (d *Data) Confirmed(number int64) bool {
 	d.followersMu.Lock()
 	defer d.followersMu.Unlock()

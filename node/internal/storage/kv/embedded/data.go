@@ -120,7 +120,7 @@ func (d *Data) BecomePrimary(term int64) {
 		s := d.shardFor(d.currentShards(), termKey)
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		d.emit(s, d.now(), false, []string{"DEL", termKey})
+		d.appendWrite(s, d.now(), false, []string{"DEL", termKey})
 	}
 }
 
@@ -161,7 +161,7 @@ func (d *Data) Do(command ...string) any {
 	at := d.now()
 	reply, fresh := s.run(at, effect, command...)
 	if effect != Reads && mayHaveChanged(command, reply) {
-		d.emit(s, at, fresh, command)
+		d.appendWrite(s, at, fresh, command)
 	}
 	return reply
 }
@@ -180,7 +180,7 @@ func (d *Data) Eval(script, key string, args ...string) any {
 		reply = s.oom
 	}
 	if len(effects) > 0 {
-		d.emit(s, at, fresh, effects...)
+		d.appendWrite(s, at, fresh, effects...)
 	}
 	return reply
 }

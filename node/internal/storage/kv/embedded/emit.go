@@ -25,10 +25,9 @@ func mayHaveChanged(command []string, reply any) bool {
 	return true
 }
 
-// emit assigns the next sequence number to a write and passes its record to the log file and the
-// followers. fresh means that the key did not exist before. The caller holds the lock of the key's
-// shard.
-func (d *Data) emit(s *shard, at int64, fresh bool, commands ...[]string) {
+// appendWrite assigns the next sequence number to a write and passes its record to the log file and the
+// followers. fresh means that the key did not exist before. The caller holds the lock of the key's shard.
+func (d *Data) appendWrite(s *shard, at int64, fresh bool, commands ...[]string) {
 	d.order.Lock()
 	defer d.order.Unlock()
 	d.lastTerm.Store(d.term.Load())

@@ -25,8 +25,9 @@ const (
 	syncInterval = 800 * time.Millisecond
 	// minRetryDelay and maxRetryDelay bound the backoff after a failed disk write.
 	minRetryDelay, maxRetryDelay = time.Second, 5 * time.Minute
-	// rewriteSlack is how far a log may exceed twice its initial size before it is rewritten.
-	rewriteSlack = 8 << 20
+	// rewriteGrowthMargin is how many bytes a log may grow beyond twice its initial size before it is
+	// compacted.
+	rewriteGrowthMargin = 8 << 20
 	// magic starts each file and identifies its format.
 	magic = "signalbox redis 1\n"
 )
@@ -34,7 +35,8 @@ const (
 var (
 	// anyVersionMagic matches the file header of every format version.
 	anyVersionMagic = regexp.MustCompile(`^signalbox redis \d+\n?$`)
-	errReplaced     = errors.New("the data was replaced by a snapshot from another node")
+	// errReplaced is why the log file is rewritten after a follower has installed a snapshot.
+	errReplaced = errors.New("the data was replaced by a snapshot from another node")
 )
 
 // logFile persists the data as an append-only log, and rewrites the log as a snapshot when it has
@@ -165,7 +167,7 @@ func (l *logFile) persist(ctx context.Context, d *Data) error {
 	if l.shards.Load() != d.currentShards() {
 		l.scheduleRewrite()
 	}
-	if l.needsRewrite || l.f != nil && l.size > 2*l.baseSize+rewriteSlack {
+	if l.needsRewrite || l.f != nil && l.size > 2*l.baseSize+rewriteGrowthMargin {
 		return l.rewrite(ctx, d)
 	}
 	return err

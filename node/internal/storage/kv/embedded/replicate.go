@@ -17,8 +17,8 @@ const (
 	peerTimeout       = 5 * heartbeatInterval // a peer that is silent for this long is disconnected
 )
 
-// unpersisted is the sequence number that a follower acknowledges while its replica is not on disk.
-const unpersisted = -1
+// seqNotPersisted is the sequence number that a follower acknowledges while its replica is not on disk.
+const seqNotPersisted = -1
 
 // follower is the primary's state for one connected replica.
 type follower struct {
@@ -40,7 +40,7 @@ type Replica struct {
 // too far behind or the connection fails. The other node calls [Data.Follow].
 func (d *Data) Replicate(ctx context.Context, replica Replica) error {
 	to, buf := replica.Conn, newFrameBuffer(d.bufferLimit())
-	f := &follower{node: replica.Node, memoryLimit: replica.Memory, buffer: buf, acked: unpersisted}
+	f := &follower{node: replica.Node, memoryLimit: replica.Memory, buffer: buf, acked: seqNotPersisted}
 	shards := d.currentShards()
 	defer func() {
 		for _, s := range shards {
@@ -110,7 +110,7 @@ func (d *Data) readAcks(from net.Conn, f *follower) error {
 		}
 		acked := int64(binary.LittleEndian.Uint64(b[8:]))
 		d.updateFollowers(func(all []*follower) []*follower {
-			if f.acked = acked; acked != unpersisted && slices.Contains(all, f) {
+			if f.acked = acked; acked != seqNotPersisted && slices.Contains(all, f) {
 				d.acknowledged[f.node] = max(acked, d.acknowledged[f.node])
 			}
 			if b[16] == 1 {
@@ -207,7 +207,7 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, onSync func(support bool)) 
 			d.file.waitUntilPersisting(shards, heartbeatInterval) // a slower disk is acknowledged with a later heartbeat
 		}
 		if !d.file.isPersisting(shards) {
-			r.Position = Position{Term: unpersisted, Number: unpersisted}
+			r.Position = Position{Term: seqNotPersisted, Number: seqNotPersisted}
 		}
 		if err := writeAck(conn, r.Position, r.fresh); err != nil {
 			return fmt.Errorf("replicate: %w", err)

@@ -5,9 +5,9 @@ import "strconv"
 // itemOverhead is the memory per item of a list, hash or set, in addition to its bytes.
 const itemOverhead = 48
 
-// sizeSlack is how many bytes a collection's estimated size may exceed twice its last measured size
+// sizeEstimateMargin is how many bytes a collection's estimated size may exceed twice its last measured size
 // before it is measured again.
-const sizeSlack = 4 << 10
+const sizeEstimateMargin = 4 << 10
 
 // lengthCommands maps a value's type to the command that counts its items.
 var lengthCommands = map[string]string{"list": "LLEN", "hash": "HLEN", "set": "SCARD", "zset": "ZCARD"}
@@ -23,7 +23,7 @@ func (s *shard) updateSize(e *entry, command []string) {
 			e.size += int64(len(arg)) + itemOverhead
 		}
 		count, _ := s.dispatch(lengthCommands[s.db.Type(e.key)], e.key).(int64)
-		if e.size > 2*e.measuredSize+sizeSlack || count < e.measuredItems/2 {
+		if e.size > 2*e.measuredSize+sizeEstimateMargin || count < e.measuredItems/2 {
 			e.size = s.measure(e.key)
 			e.measuredSize, e.measuredItems = e.size, count
 		}

@@ -21,32 +21,32 @@ var (
 // rejectionAdvice maps Redis error codes to advice for the operator. Each code means that the
 // command is valid, but the server cannot run it in its current state.
 var rejectionAdvice = map[string]string{
-	"READONLY":    "it is a replica; use the address of the master, or type=sentinel",
-	"MASTERDOWN":  "it is a replica; use the address of the master, or type=sentinel",
-	"NOREPLICAS":  "too few of its replicas are in sync for min-replicas-to-write",
-	"MOVED":       "it is a node of a Redis Cluster; set type=cluster",
-	"ASK":         "it is a node of a Redis Cluster; set type=cluster",
-	"CLUSTERDOWN": "check the Redis Cluster with CLUSTER INFO",
-	"NOAUTH":      "set user and password",
-	"NOPERM":      "grant the user the missing ACL permission",
-	"MISCONF":     "check the server's disk",
-	"LOADING":     "it is starting",
-	"BUSY":        "a script of another client is blocking it",
-	"TRYAGAIN":    "its keys are being resharded",
-	CodeNotHolder: "another node is taking over",
+	"READONLY":     "it is a replica; use the address of the master, or type=sentinel",
+	"MASTERDOWN":   "it is a replica; use the address of the master, or type=sentinel",
+	"NOREPLICAS":   "too few of its replicas are in sync for min-replicas-to-write",
+	"MOVED":        "it is a node of a Redis Cluster; set type=cluster",
+	"ASK":          "it is a node of a Redis Cluster; set type=cluster",
+	"CLUSTERDOWN":  "check the Redis Cluster with CLUSTER INFO",
+	"NOAUTH":       "set user and password",
+	"NOPERM":       "grant the user the missing ACL permission",
+	"MISCONF":      "check the server's disk",
+	"LOADING":      "it is starting",
+	"BUSY":         "a script of another client is blocking it",
+	"TRYAGAIN":     "its keys are being resharded",
+	CodeNotPrimary: "another node is taking over",
 }
 
 // CmdKeys is the internal command that lists the keys of another node's embedded Redis. Its
 // arguments are a prefix, the key to continue after, and a limit.
 const CmdKeys = "SIGNALBOX.KEYS"
 
-// CmdMoved is the internal command that asks the holder (primary) of the embedded Redis whether all
+// CmdMoved is the internal command that asks the primary of the embedded Redis whether all
 // its keys have been moved to an external server.
 const CmdMoved = "SIGNALBOX.MOVED"
 
-// CodeNotHolder is the error code in the reply of a node that is not the holder (primary) of the
+// CodeNotPrimary is the error code in the reply of a node that is not the primary of the
 // embedded Redis.
-const CodeNotHolder = "AWAY"
+const CodeNotPrimary = "AWAY"
 
 // scriptErrorPrefix matches the text that Redis 6.2 prepends to the error of a command that a
 // script ran.

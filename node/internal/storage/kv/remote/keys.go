@@ -24,9 +24,9 @@ const (
 	// maxScanCount is the largest COUNT argument that is sent with SCAN, because the server is
 	// blocked while it scans.
 	maxScanCount = 1000
-	// maxSurplusKeys is how many keys beyond the limit a cursor may carry to the next page. SCAN
+	// maxCarriedKeys is how many keys beyond the limit a cursor may carry to the next page. SCAN
 	// returns whole hash buckets, so even COUNT 1 can yield several keys.
-	maxSurplusKeys = 2
+	maxCarriedKeys = 2
 )
 
 // globEscaper escapes the special characters of Redis patterns.
@@ -51,7 +51,7 @@ func fillPage(ctx context.Context, scan scanner, prefix, after string, limit int
 		if err != nil {
 			return nil, "", err
 		}
-		if remaining := limit - len(keys); len(batch) > remaining+maxSurplusKeys && count > 1 {
+		if remaining := limit - len(keys); len(batch) > remaining+maxCarriedKeys && count > 1 {
 			count = max(1, count*remaining/len(batch))
 			continue
 		}

@@ -205,7 +205,7 @@ func halt(all ...*node) {
 func holder(t testing.TB, all ...*node) (who *node, followers []*node) {
 	t.Helper()
 	testkit.Eventually(t, "one node has the data, and the others are in sync", func() bool {
-		i := slices.IndexFunc(all, func(n *node) bool { return n.IsHolder() })
+		i := slices.IndexFunc(all, func(n *node) bool { return n.IsPrimary() })
 		if i < 0 {
 			return false
 		}

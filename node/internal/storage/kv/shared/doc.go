@@ -1,7 +1,7 @@
-// Package shared replicates the embedded Redis: one node, the holder, serves the data, and every
+// Package shared replicates the embedded Redis: one node, the primary, serves the data, and every
 // other node has a replica.
 //
-// [Shared] elects the holder with a lease in the ODB; a single node needs no lease. The other
-// nodes reach the holder on the control port, over mutual TLS with a dedicated application
+// [Shared] elects the primary with a lease in the ODB; a single node needs no lease. The other
+// nodes reach the primary on the control port, over mutual TLS with a dedicated application
 // protocol that carries RESP.
 package shared

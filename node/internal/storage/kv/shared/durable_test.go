@@ -19,7 +19,7 @@ import (
 func (n *node) awaitProblem(t *testing.T, missing *node) {
 	t.Helper()
 	testkit.Eventually(t, n.Name+" reports that "+missing.Name+" is missing", func() bool {
-		if n.IsHolder() {
+		if n.IsPrimary() {
 			t.Fatalf("%s took over without the latest data", n.Name)
 		}
 		problems := n.Problems()
@@ -88,7 +88,7 @@ func TestIsolatedHolder(t *testing.T) {
 		if _, err := first.Do(t.Context(), []string{"SET", "k", "unconfirmed"}); err == nil {
 			t.Fatal("the partitioned holder confirmed a write")
 		}
-		return !first.IsHolder()
+		return !first.IsPrimary()
 	})
 	others[0].expect(t, "k", "confirmed")
 	first.odb.cut.Store(false)

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// recentSyncWindow is the maximum time since a replica was last in sync for it to count as
-	// having followed the previous holder (primary) to the end.
+	// recentSyncWindow is how recently a replica must have been in sync with the previous primary to count as
+	// having all of its writes.
 	recentSyncWindow = 10 * time.Second
 	// waitForNewer is how long a node waits before it acquires the free lease if another node has a
 	// newer replica. waitForSilent is the corresponding wait if another node does not report its
@@ -34,7 +34,7 @@ type replicaStatus struct {
 }
 
 // election holds the inputs from which a node decides whether to acquire the free lease and become
-// the holder (primary).
+// the primary.
 type election struct {
 	inSyncRecord
 	self     peer.Reply[replicaStatus]
@@ -43,7 +43,7 @@ type election struct {
 	followed bool          // this node followed the last holder until it stopped
 }
 
-// shouldAcquire reports whether this node should acquire the holder's lease, which has been free
+// shouldAcquire reports whether this node should acquire the primary's lease, which has been free
 // for the given duration. It also stores the in-sync record and the missing nodes on which the
 // decision was based.
 func (s *Shared) shouldAcquire(free time.Duration) bool {
@@ -70,7 +70,7 @@ func (s *Shared) shouldAcquire(free time.Duration) bool {
 	return take
 }
 
-// decide reports whether this node should take over as the holder (primary). If no node can take
+// decide reports whether this node should take over as the primary. If no node can take
 // over, missing names the nodes that must come back or be removed from the cluster.
 func (e election) decide() (take bool, missing []string) {
 	if slices.ContainsFunc(e.others, func(r peer.Reply[replicaStatus]) bool { return r.Answer.holds }) {
@@ -176,7 +176,7 @@ func (s *Shared) fetchStatus(ctx context.Context, v member.View) (p replicaStatu
 // number only if the request has inSyncFlag, because earlier versions accept exactly three.
 func (s *Shared) statusReply(command []string) []any {
 	p, flag := s.cfg.Data.Position(), map[bool]int64{true: 1}
-	reply := []any{p.Term, p.Number, flag[s.IsHolder()]}
+	reply := []any{p.Term, p.Number, flag[s.IsPrimary()]}
 	if slices.Contains(command, inSyncFlag) {
 		reply = append(reply, flag[s.live.Load()])
 	}

@@ -103,7 +103,7 @@ func TestRecordIsFenced(t *testing.T) {
 	if err := a.write(ctx, true, nil); err == nil || len(a.followers) != 2 {
 		t.Errorf("the former holder shrank its set to %v: %v", a.followers, err)
 	}
-	for _, later := range []int64{0, 1, 3 * inSyncMarkCount} { // terms in which nothing was recorded
+	for _, later := range []int64{0, 1, 3 * inSyncEntryCount} { // terms in which nothing was recorded
 		if r, err := b.s.readInSyncRecord(ctx, b.term+later); err != nil || strings.Join(r.Members, " ") != "b c" {
 			t.Errorf("%d terms later the record is %v, %v", later, r, err)
 		}

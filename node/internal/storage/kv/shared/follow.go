@@ -33,22 +33,22 @@ func (s *Shared) dial(ctx context.Context, v member.View) (net.Conn, error) {
 	return conn, nil
 }
 
-// holderClient sends commands to the holder (primary) when the holder is another node.
-type holderClient struct {
+// primaryClient sends commands to the primary when that is another node.
+type primaryClient struct {
 	*remote.Single
 	id, name, control string
 	cancel            context.CancelFunc
 }
 
-// replicationConn is the connection on which this node replicates from the holder (primary).
+// replicationConn is the connection on which this node replicates from the primary.
 type replicationConn struct {
 	net.Conn
 	to string // the node's ID
 }
 
-// holder returns the node that is the holder (primary). The bool is false if there is no holder or
-// if this node is the holder.
-func (s *Shared) holder() (member.View, bool) {
+// primaryNode returns the node that is the primary. The bool is false if there is no primary or if this
+// node is the primary.
+func (s *Shared) primaryNode() (member.View, bool) {
 	seen := s.keeper.Seen()
 	name := seen.Holder[:max(0, strings.LastIndexByte(seen.Holder, ' '))]
 	if seen.Left <= 0 && s.hasActivePromise() {
@@ -60,14 +60,14 @@ func (s *Shared) holder() (member.View, bool) {
 	return s.cfg.Nodes.View(name)
 }
 
-// trackHolder keeps s.client connected to the current holder (primary) until ctx ends.
-func (s *Shared) trackHolder(ctx context.Context) error {
+// trackPrimary keeps s.client connected to the current primary until ctx ends.
+func (s *Shared) trackPrimary(ctx context.Context) error {
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
-		v, found := s.holder()
+		v, found := s.primaryNode()
 		if conn := s.upstream.Load(); conn != nil && found && conn.to != v.ID {
 			_ = conn.Close() // the previous holder may be frozen, and the new one waits for this node
 		}
@@ -79,7 +79,7 @@ func (s *Shared) trackHolder(ctx context.Context) error {
 		}
 		if client == nil && found && v.Control != "" {
 			clientCtx, cancel := context.WithCancel(ctx)
-			next := &holderClient{id: v.ID, name: v.Name, control: v.Control, cancel: cancel, Single: remote.NewMember(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
+			next := &primaryClient{id: v.ID, name: v.Name, control: v.Control, cancel: cancel, Single: remote.NewMember(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
 			wg.Go(func() { _ = next.Run(clientCtx) })
 			s.client.Store(next)
 		}
@@ -91,12 +91,12 @@ func (s *Shared) trackHolder(ctx context.Context) error {
 	}
 }
 
-// follow replicates from the current holder (primary) until ctx ends.
+// follow replicates from the current primary until ctx ends.
 func (s *Shared) follow(ctx context.Context) error {
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
 	for {
-		if v, found := s.holder(); found {
+		if v, found := s.primaryNode(); found {
 			err := s.replicateFrom(ctx, v)
 			if err != nil && ctx.Err() == nil {
 				s.log.DebugContext(ctx, "embedded Redis replication interrupted", "holder", v.Name, "error", err)
@@ -117,7 +117,7 @@ func (s *Shared) follow(ctx context.Context) error {
 }
 
 // replicateFrom replicates from node v until the connection fails or ctx ends. It returns
-// immediately if this node is the holder (primary) or is being promoted.
+// immediately if this node is the primary or is being promoted.
 func (s *Shared) replicateFrom(ctx context.Context, v member.View) error {
 	if !s.role.TryLock() { // this node is becoming the holder
 		return nil
@@ -132,12 +132,12 @@ func (s *Shared) replicateFrom(ctx context.Context, v member.View) error {
 	defer s.upstream.Store(nil)
 	stop := context.AfterFunc(ctx, func() { _ = conn.Close() })
 	defer stop()
-	request := appendReply(nil, []any{cmdCopy, strconv.FormatInt(s.cfg.Data.Size().Limit, 10), inSyncFlag}) // a command is an array of strings
+	request := appendReply(nil, []any{cmdReplicate, strconv.FormatInt(s.cfg.Data.Size().Limit, 10), inSyncFlag}) // a command is an array of strings
 	if _, err := conn.Write(request); err != nil {
 		return err
 	}
 	from := bufio.NewReaderSize(conn, 64<<10)
-	if reply, err := from.ReadString('\n'); err != nil || reply != copyAccepted {
+	if reply, err := from.ReadString('\n'); err != nil || reply != replicateAccepted {
 		return errors.Join(fmt.Errorf("unexpected response %q", strings.TrimSpace(reply)), err)
 	}
 	return s.cfg.Data.Follow(conn, from, func(support bool) {

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/odb/lease"
 )
 
-// handoverTimeout is how long a holder (primary) that is stopping waits for its followers to catch
+// handoverTimeout is how long a primary that is stopping waits for its followers to catch
 // up.
 const handoverTimeout = 2 * time.Second
 
@@ -23,10 +23,10 @@ func (s *Shared) serveAsSingleNode(ctx context.Context) {
 	s.lastInSync.Store(time.Now().UnixNano())
 }
 
-// serveAsHolder serves the data as the holder (primary) until ctx ends, and then hands the role
-// over. If the lease is lost because the ODB is unavailable, this node remains the holder as long
-// as all other nodes follow it.
-func (s *Shared) serveAsHolder(ctx context.Context, held *lease.Held) {
+// serveAsPrimary serves the data as the primary until ctx ends, and then hands the role over. If the lease
+// is lost because the ODB is unavailable, this node remains the primary as long as all other nodes follow
+// it.
+func (s *Shared) serveAsPrimary(ctx context.Context, held *lease.Held) {
 	set, err := s.startInSyncSet(ctx, held.Lease().Term)
 	if err != nil {
 		s.log.WarnContext(ctx, "this node releases the lease of the embedded Redis without taking over", "error", err)
@@ -48,7 +48,7 @@ func (s *Shared) serveAsHolder(ctx context.Context, held *lease.Held) {
 	s.stepDown(!lost, set) //nolint:contextcheck // the handover outlives ctx
 }
 
-// promote makes this node the holder (primary), and requires the given followers to acknowledge its
+// promote makes this node the primary, and requires the given followers to acknowledge its
 // writes. held is nil in a single-node cluster.
 func (s *Shared) promote(ctx context.Context, held *lease.Held, followers []string) {
 	s.transition.Lock()
@@ -72,7 +72,7 @@ func (s *Shared) promote(ctx context.Context, held *lease.Held, followers []stri
 	if !s.holds {
 		s.supportsInSync.Clear()
 		s.holds, s.since = true, time.Now()
-		s.holderCtx, s.cancelHolder = context.WithCancel(context.Background())
+		s.primaryCtx, s.cancelHolder = context.WithCancel(context.Background())
 	}
 }
 
@@ -93,7 +93,7 @@ func (s *Shared) awaitSuccessor(ctx context.Context) {
 	s.cfg.Data.WaitForAcks(ctx, running)
 }
 
-// stepDown ends this node's role as the holder (primary) and stops accepting commands. If handOver
+// stepDown ends this node's role as the primary and stops accepting commands. If handOver
 // is true, it waits for the followers to catch up and adds them to set. set is nil if this node has
 // no lease. The caller holds s.transition.
 func (s *Shared) stepDown(handOver bool, set *inSyncSet) {

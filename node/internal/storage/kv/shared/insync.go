@@ -17,9 +17,9 @@ const (
 	// maxFollowers limits the in-sync set, so that its record fits in one mark (an ODB metadata
 	// entry).
 	maxFollowers = 30
-	// inSyncMarkCount is the number of marks that store in-sync records. Terms use them in
-	// rotation.
-	inSyncMarkCount = 32
+	// inSyncEntryCount is the number of ODB metadata entries that store in-sync records. Lease terms use them
+	// in rotation.
+	inSyncEntryCount = 32
 	// odbTimeout limits reading or writing an in-sync record.
 	odbTimeout = 3 * time.Second
 )
@@ -28,27 +28,29 @@ const (
 //
 // The record is stored in a mark (an ODB metadata entry). Marks have no conditional write, so the
 // record is fenced as follows. Each lease term writes its own mark, and the record with the highest
-// term is the valid one. The holder (primary) relies on a change only after it has verified that
+// term is the valid one. The primary relies on a change only after it has verified that
 // the lease is still in its term, and a successor reads the record after it has acquired the lease.
 // A write with an unknown outcome may still be applied later, so no further write follows it in the
 // same term.
 type inSyncRecord struct {
 	Term int64 `json:"term"`
-	// Members are node IDs, the holder's first. None means that acknowledgements are inactive.
+	// Members are node IDs, the primary's first. None means that acknowledgements are inactive.
 	Members []string `json:"members"`
 }
 
-// inSyncMarkName returns the name of the mark (ODB metadata entry) that stores the in-sync record
-// of a lease term.
-func inSyncMarkName(term int64) string { return fmt.Sprintf("redis_in_sync_%d", term%inSyncMarkCount) }
+// inSyncEntryName returns the name of the ODB metadata entry that stores the in-sync record of a lease
+// term.
+func inSyncEntryName(term int64) string {
+	return fmt.Sprintf("redis_in_sync_%d", term%inSyncEntryCount)
+}
 
 // readInSyncRecord returns the newest in-sync record whose term is at most term, or the zero record
 // if there is none.
 func (s *Shared) readInSyncRecord(ctx context.Context, term int64) (newest inSyncRecord, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
-	for t := term; t > max(newest.Term, term-inSyncMarkCount); t-- {
-		mark, err := s.cfg.Leases.Mark(ctx, inSyncMarkName(t))
+	for t := term; t > max(newest.Term, term-inSyncEntryCount); t-- {
+		mark, err := s.cfg.Leases.Mark(ctx, inSyncEntryName(t))
 		if odb.KindOf(err) == odb.NotFound {
 			continue
 		}
@@ -113,7 +115,7 @@ func (set *inSyncSet) write(ctx context.Context, active bool, followers []string
 	}
 	text, err := json.Marshal(r)
 	if err == nil {
-		err = set.s.cfg.Leases.SetMark(ctx, inSyncMarkName(set.term), string(text))
+		err = set.s.cfg.Leases.SetMark(ctx, inSyncEntryName(set.term), string(text))
 	}
 	var current odb.Lease
 	if err == nil {

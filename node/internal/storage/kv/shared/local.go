@@ -12,17 +12,18 @@ import (
 )
 
 const (
-	// asyncPrefix starts the keys of statistics, whose commands do not wait for followers.
-	asyncPrefix = "stats:"
-	// shrinkTimeout is how much longer than maxLag commands wait, so that a lagging follower can be
-	// removed from the in-sync set. maxLag plus shrinkTimeout is shorter than the timeout of a
+	// statsKeyPrefix is the prefix of the keys that hold statistics. Commands on these keys do not wait for
+	// followers.
+	statsKeyPrefix = "stats:"
+	// lagRemovalTimeout is how much longer than maxLag commands wait, so that a lagging follower can be
+	// removed from the in-sync set. maxLag plus lagRemovalTimeout is shorter than the timeout of a
 	// calling node.
-	shrinkTimeout = 800 * time.Millisecond
+	lagRemovalTimeout = 800 * time.Millisecond
 )
 
-var errNotHolder = fmt.Errorf("%w: this node is not the holder", remote.ErrUnavailable)
+var errNotPrimary = fmt.Errorf("%w: this node is not the holder", remote.ErrUnavailable)
 
-// route runs commands that this node receives as the holder (primary), through [Config.Route] if it
+// route runs commands that this node receives as the primary, through [Config.Route] if it
 // is set, and otherwise on the local data.
 func (s *Shared) route(ctx context.Context, commands [][]string) ([]any, error) {
 	if s.cfg.Route != nil {
@@ -32,22 +33,22 @@ func (s *Shared) route(ctx context.Context, commands [][]string) ([]any, error) 
 }
 
 // Local runs commands on this node's data. It returns [remote.ErrUnavailable] if this node is not
-// the holder (primary). It waits until the in-sync followers have everything that the commands
+// the primary. It waits until the in-sync followers have everything that the commands
 // wrote or could have read, so no caller sees a value that a failover would lose. If the followers
 // do not acknowledge in time, the error is [remote.ErrUnknown], or ErrUnavailable for reads.
 func (s *Shared) Local(ctx context.Context, commands ...[]string) ([]any, error) {
-	replies, holderCtx := s.execute(commands)
-	if holderCtx == nil {
-		return nil, errNotHolder
+	replies, primaryCtx := s.execute(commands)
+	if primaryCtx == nil {
+		return nil, errNotPrimary
 	}
 	defer s.pending.Done()
 	number := s.cfg.Data.Position().Number
 	if !slices.ContainsFunc(commands, needsAcknowledgement) || s.cfg.Data.Confirmed(number) {
 		return replies, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.maxLag+shrinkTimeout)
+	ctx, cancel := context.WithTimeout(ctx, s.maxLag+lagRemovalTimeout)
 	defer cancel()
-	defer context.AfterFunc(holderCtx, cancel)() //nolint:contextcheck // either context ends the wait
+	defer context.AfterFunc(primaryCtx, cancel)() //nolint:contextcheck // either context ends the wait
 	if s.cfg.Data.WaitConfirmed(ctx, number) {
 		return replies, nil
 	}
@@ -63,8 +64,8 @@ func unconfirmedError(commands [][]string) error {
 }
 
 // execute runs commands on the local data and increments s.pending, which the caller must
-// decrement. If this node is not the holder (primary), it does neither and returns a nil holderCtx.
-func (s *Shared) execute(commands [][]string) (replies []any, holderCtx context.Context) {
+// decrement. If this node is not the primary, it does neither and returns a nil primaryCtx.
+func (s *Shared) execute(commands [][]string) (replies []any, primaryCtx context.Context) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	// A process that was frozen gets here before it notices that its lease has expired.
@@ -76,7 +77,7 @@ func (s *Shared) execute(commands [][]string) (replies []any, holderCtx context.
 		replies[i] = s.executeOne(c)
 	}
 	s.pending.Add(1)
-	return replies, s.holderCtx
+	return replies, s.primaryCtx
 }
 
 // executeOne runs one command, script or key listing on the local data.
@@ -100,7 +101,7 @@ func needsAcknowledgement(c []string) bool {
 	if c[0] == "EVAL" {
 		key = 3
 	}
-	return len(c) > key && !strings.HasPrefix(c[key], asyncPrefix)
+	return len(c) > key && !strings.HasPrefix(c[key], statsKeyPrefix)
 }
 
 // isWrite reports whether a command may modify data. Every script counts as a write.

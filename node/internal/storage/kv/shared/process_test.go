@@ -92,7 +92,7 @@ func TestKilledHolder(t *testing.T) {
 	t.Cleanup(running.Wait)
 	var holder string
 	testkit.Eventually(t, "another process has the data, and all nodes are in sync", func() bool {
-		if s.IsHolder() {
+		if s.IsPrimary() {
 			s.Leave(t.Context())
 		}
 		var h remote.Health

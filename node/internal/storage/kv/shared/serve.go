@@ -20,9 +20,11 @@ import (
 
 // Messages between nodes, in addition to Redis commands.
 const (
-	cmdPosition  = "SIGNALBOX.POSITION" // requests the replica's position
-	cmdCopy      = "SIGNALBOX.COPY"     // starts replication; its argument is the follower's memory limit
-	copyAccepted = "+COPY\r\n"
+	cmdPosition = "SIGNALBOX.POSITION" // requests the replica's position
+	// cmdReplicate starts replication. Its argument is the follower's memory limit.
+	cmdReplicate = "SIGNALBOX.COPY"
+	// replicateAccepted is the primary's reply to cmdReplicate, after which the snapshot follows.
+	replicateAccepted = "+COPY\r\n"
 	// inSyncFlag is the last argument of both commands from a version that supports the in-sync
 	// set. Earlier versions ignore it.
 	inSyncFlag = "INSYNC"
@@ -31,8 +33,8 @@ const (
 // maxBatch is how many pipelined commands share one wait for acknowledgements.
 const maxBatch = 1000
 
-// notHolderReply is the reply of a node that is not the holder (primary).
-const notHolderReply = embedded.Error(remote.CodeNotHolder + " this node is not serving the data")
+// notPrimaryReply is the error reply of a node that is not the primary.
+const notPrimaryReply = embedded.Error(remote.CodeNotPrimary + " this node is not serving the data")
 
 // recheckInterval is how often a connected node's membership is verified. It is also the timeout
 // for executing a batch and for writing its replies.
@@ -63,7 +65,7 @@ func (s *Shared) serve(conn *tls.Conn) {
 			}
 			checked = time.Now()
 		}
-		if command := batch[0]; command[0] == cmdCopy {
+		if command := batch[0]; command[0] == cmdReplicate {
 			s.serveFollower(embedded.Replica{Node: id, Memory: memoryLimit(command), Conn: conn}, slices.Contains(command, inSyncFlag))
 			return
 		}
@@ -103,7 +105,7 @@ func (s *Shared) handleBatch(batch [][]string) ([]any, error) {
 	switch name := batch[0][0]; {
 	case name == cmdPosition && len(batch) == 1:
 		return []any{s.statusReply(batch[0])}, nil
-	case !s.IsHolder():
+	case !s.IsPrimary():
 	case name == "PING" && len(batch) == 1:
 		return []any{"PONG"}, nil
 	default:
@@ -113,11 +115,11 @@ func (s *Shared) handleBatch(batch [][]string) ([]any, error) {
 			return replies, err
 		}
 	}
-	return slices.Repeat([]any{notHolderReply}, len(batch)), nil
+	return slices.Repeat([]any{notPrimaryReply}, len(batch)), nil
 }
 
-// IsHolder reports whether this node is the holder: the primary that serves the embedded Redis.
-func (s *Shared) IsHolder() bool {
+// IsPrimary reports whether this node is the primary, which serves the embedded Redis.
+func (s *Shared) IsPrimary() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.holds
@@ -126,23 +128,23 @@ func (s *Shared) IsHolder() bool {
 // serveFollower streams the data to a follower until its connection closes.
 func (s *Shared) serveFollower(to embedded.Replica, supportsInSync bool) {
 	s.mu.RLock()
-	holds, holderCtx := s.holds, s.holderCtx
+	holds, primaryCtx := s.holds, s.primaryCtx
 	s.mu.RUnlock()
 	if !holds {
-		_, _ = to.Conn.Write(appendReply(nil, notHolderReply))
+		_, _ = to.Conn.Write(appendReply(nil, notPrimaryReply))
 		return
 	}
 	s.supportsInSync.Store(to.Node, supportsInSync)
-	defer context.AfterFunc(holderCtx, func() { _ = to.Conn.Close() })() // acknowledgements must not outlive this promotion
-	if _, err := to.Conn.Write([]byte(copyAccepted)); err != nil {
+	defer context.AfterFunc(primaryCtx, func() { _ = to.Conn.Close() })() // acknowledgements must not outlive this promotion
+	if _, err := to.Conn.Write([]byte(replicateAccepted)); err != nil {
 		return
 	}
-	if err := s.cfg.Data.Replicate(holderCtx, to); err != nil {
+	if err := s.cfg.Data.Replicate(primaryCtx, to); err != nil {
 		s.log.Debug("embedded Redis follower disconnected", "node", to.Node, "error", err)
 	}
 }
 
-// memoryLimit returns the follower's memory limit from a cmdCopy command; 0 means unlimited.
+// memoryLimit returns the follower's memory limit from a cmdReplicate command; 0 means unlimited.
 func memoryLimit(command []string) int64 {
 	if len(command) < 2 {
 		return 0

@@ -20,10 +20,10 @@ import (
 	"signalbox.internal/odb/lease"
 )
 
-// LeaseName is the name of the ODB lease that elects the holder (primary) of the embedded Redis.
+// LeaseName is the name of the ODB lease that elects the primary of the embedded Redis.
 const LeaseName = "redis"
 
-// pollInterval is how often a node checks which node is the holder (primary), and whether the
+// pollInterval is how often a node checks which node is the primary, and whether the
 // cluster has other nodes.
 const pollInterval = 100 * time.Millisecond
 
@@ -42,12 +42,12 @@ type Config struct {
 	Trust        cluster.PeerConfig
 	MembersKnown <-chan struct{} // closed once the cluster's members are known
 	Log          *slog.Logger    // nil means slog.Default()
-	// Route, if set, receives the commands of all nodes while this node is the holder, instead of
+	// Route, if set, receives the commands of all nodes while this node is the primary, instead of
 	// [Shared.Local]. It is called without any lock.
 	Route func(ctx context.Context, commands ...[]string) ([]any, error)
 }
 
-// Shared is the embedded Redis that a cluster's nodes share. It runs commands on the holder: the
+// Shared is the embedded Redis that a cluster's nodes share. It runs commands on the primary: the
 // node that is currently the primary. It is safe for concurrent use.
 type Shared struct {
 	cfg     Config
@@ -67,7 +67,7 @@ type Shared struct {
 	electedOn      inSyncRecord             // the record that the last election was based on
 	missing        atomic.Pointer[[]string] // the nodes that the last election had to wait for
 
-	holderCtx    context.Context // canceled when this node steps down
+	primaryCtx   context.Context // canceled when this node steps down
 	cancelHolder context.CancelFunc
 
 	transition sync.Mutex // serializes promote and stepDown
@@ -78,7 +78,7 @@ type Shared struct {
 	lastInSync atomic.Int64                    // when this node was last in sync with the holder, in Unix nanoseconds
 	promise    atomic.Pointer[promise]         // the holder that asked for this node's support; nil if none did
 
-	client atomic.Pointer[holderClient]
+	client atomic.Pointer[primaryClient]
 	leave  atomic.Pointer[context.CancelFunc]
 	left   chan struct{} // closed once this node has stepped down and stopped competing for the lease
 }
@@ -88,12 +88,12 @@ func New(cfg Config) *Shared {
 	s := &Shared{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), left: make(chan struct{}), since: time.Now(), maxLag: maxLag}
 	s.keeper = lease.New(lease.Config{
 		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, Log: cfg.Log, Wants: s.shouldAcquire, Succeeds: true, // only this process has the node's data file
-		Work: s.serveAsHolder,
+		Work: s.serveAsPrimary,
 	})
 	return s
 }
 
-// Run serves the data as the holder (primary), or replicates from the holder, until ctx ends.
+// Run serves the data as the primary, or replicates from the primary, until ctx ends.
 func (s *Shared) Run(ctx context.Context) error {
 	select {
 	case <-ctx.Done():
@@ -102,7 +102,7 @@ func (s *Shared) Run(ctx context.Context) error {
 	}
 	defer s.inbound.closeAll()
 	g, ctx := errgroup.WithContext(ctx)
-	g.Go(func() error { return s.trackHolder(ctx) })
+	g.Go(func() error { return s.trackPrimary(ctx) })
 	g.Go(func() error { return s.follow(ctx) })
 	g.Go(func() error { return s.watchLease(ctx) })
 	g.Go(func() error {
@@ -146,7 +146,7 @@ func (*Shared) contextWhile(ctx context.Context, cond func() bool) context.Conte
 	return ctx
 }
 
-// Leave hands the holder (primary) role over to another node and closes the inbound connections. It
+// Leave hands the primary role over to another node and closes the inbound connections. It
 // returns when the handover is complete or ctx ends. In a single-node cluster it does nothing, and
 // the node continues to serve.
 func (s *Shared) Leave(ctx context.Context) {
@@ -163,21 +163,21 @@ func (s *Shared) Leave(ctx context.Context) {
 	s.inbound.closeAll()
 }
 
-// Do runs commands on the holder (primary). Replies and errors are the same as in
+// Do runs commands on the primary. Replies and errors are the same as in
 // [remote.Single.Do].
 func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", remote.ErrUnavailable, err)
 	}
-	if s.IsHolder() {
+	if s.IsPrimary() {
 		return s.route(ctx, commands)
 	}
 	if to := s.client.Load(); to != nil {
 		replies, err := to.Do(ctx, commands...)
-		if slices.ContainsFunc(replies, func(r any) bool { return r == notHolderReply }) { // it ran only part of a long pipeline
+		if slices.ContainsFunc(replies, func(r any) bool { return r == notPrimaryReply }) { // it ran only part of a long pipeline
 			return nil, fmt.Errorf("%w: %s stopped serving during the call", unconfirmedError(commands), to.name)
 		}
 		return replies, err
 	}
-	return nil, s.noHolderError()
+	return nil, s.noPrimaryError()
 }

@@ -121,7 +121,7 @@ func TestODBOutage(t *testing.T) {
 		return err
 	})
 	others[0].stop()
-	testkit.Eventually(t, "the node gives the data up", func() bool { return !first.IsHolder() })
+	testkit.Eventually(t, "the node gives the data up", func() bool { return !first.IsPrimary() })
 	cut(false)
 	holder(t, first, others[1])
 	others[1].expect(t, "k", "1")

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// State returns the name of the holder (primary) and its health as seen from this node.
+// State returns the name of the primary and its health as seen from this node.
 func (s *Shared) State() (node string, h remote.Health) {
 	s.mu.RLock()
 	holds, since := s.holds, s.since
@@ -19,11 +19,11 @@ func (s *Shared) State() (node string, h remote.Health) {
 	if to := s.client.Load(); to != nil {
 		return to.name, to.Health()
 	}
-	return "", remote.Health{Since: since, Err: s.noHolderError()}
+	return "", remote.Health{Since: since, Err: s.noPrimaryError()}
 }
 
-// noHolderError returns the error for calls made while no node is the holder (primary).
-func (s *Shared) noHolderError() error {
+// noPrimaryError returns the error for calls made while no node is the primary.
+func (s *Shared) noPrimaryError() error {
 	if missing := s.awaitedNodes(); missing != "" {
 		return fmt.Errorf("%w: waiting for a node with its latest data: %s", remote.ErrUnavailable, missing)
 	}
@@ -31,17 +31,17 @@ func (s *Shared) noHolderError() error {
 }
 
 // awaitedNodes returns the comma-separated names of the unreachable nodes that block the election
-// of a holder (primary), or "" if no election is blocked.
+// of a primary, or "" if no election is blocked.
 func (s *Shared) awaitedNodes() string {
 	missing := s.missing.Load()
-	if missing == nil || s.keeper.Seen().Left > 0 || s.IsHolder() {
+	if missing == nil || s.keeper.Seen().Left > 0 || s.IsPrimary() {
 		return ""
 	}
 	return strings.Join(*missing, ", ")
 }
 
 // Problems returns a problem, with advice for the operator, if unreachable nodes block the election
-// of a holder (primary).
+// of a primary.
 func (s *Shared) Problems() []odb.Problem {
 	missing := s.awaitedNodes()
 	if missing == "" {

@@ -9,27 +9,27 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 )
 
-// During an ODB outage no node can renew or acquire the lease. The holder continues to serve if
+// During an ODB outage no node can renew or acquire the lease. The primary continues to serve if
 // all other nodes support it: each promises not to acquire the lease while it receives heartbeats.
-// The promise outlasts the time for which the holder serves without a confirmation.
+// The promise outlasts the time for which the primary serves without a confirmation.
 const (
-	// supportThreshold is the remaining lease time at which the holder (primary) asks its followers
+	// promiseRequestThreshold is the remaining lease time at which the primary asks its followers
 	// to promise not to take over. The lease is normally renewed when 3 s remain.
-	supportThreshold = 2400 * time.Millisecond
-	// promiseTrustedFor is how long the holder serves after a follower last confirmed its promise.
-	// promiseHonoredFor is how long that follower waits after the holder's last heartbeat before it
+	promiseRequestThreshold = 2400 * time.Millisecond
+	// promiseTrustedFor is how long the primary serves after a follower last confirmed its promise.
+	// promiseHonoredFor is how long that follower waits after the primary's last heartbeat before it
 	// may acquire the lease.
 	promiseTrustedFor, promiseHonoredFor = 3 * time.Second, 6 * time.Second
 )
 
-// promise records that this node has agreed not to take over from a holder (primary), and when that
-// holder last asked it to.
+// promise records that this node has agreed not to take over from a primary, and when that
+// primary last asked it to.
 type promise struct {
 	holder  member.View
 	renewed time.Time
 }
 
-// hasActivePromise reports whether this node is still bound by its promise to the holder (primary)
+// hasActivePromise reports whether this node is still bound by its promise to the primary
 // not to acquire the lease.
 func (s *Shared) hasActivePromise() bool {
 	p := s.promise.Load()
@@ -65,7 +65,7 @@ func (s *Shared) watchLease(ctx context.Context) error {
 		s.transition.Lock()
 		unleased := s.unleased
 		s.transition.Unlock()
-		s.cfg.Data.RequestSupport(unleased || seen.Mine && seen.Left < supportThreshold)
+		s.cfg.Data.RequestSupport(unleased || seen.Mine && seen.Left < promiseRequestThreshold)
 		if unleased && !s.hasFollowerPromises() {
 			s.stepDownIfUnleased(false) //nolint:contextcheck // stepping down is not cancelable
 		}

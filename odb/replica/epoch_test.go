@@ -87,8 +87,8 @@ func TestAloneAfterPowerCut(t *testing.T) {
 	must(t, all[0].Close())
 	all[0].open(t)
 	must(t, all[0].SetMark(t.Context(), "m", "alone"))
-	if e := all[0].inst.era; e.Number != 1 || e.Mark == 0 {
-		t.Errorf("it is of the era %+v", e)
+	if e := all[0].inst.epoch; e.Number != 1 || e.Mark == 0 {
+		t.Errorf("it is of the epoch %+v", e)
 	}
 	one := newTestNode(t, "new")
 	if _, err := one.Alone(t.Context(), one.address); err == nil {

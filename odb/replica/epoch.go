@@ -15,73 +15,74 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// era identifies one generation of the Raft group. Each recovery by [Store.Alone] starts a new era,
-// which supersedes the earlier eras. Members exchange raft messages only within an era, so lost
-// members that return cannot outvote the recovered group.
-type era struct {
+// epoch identifies one generation of the Raft group. Each forced recovery after a lost quorum
+// ([Store.Alone]) starts a new epoch, which supersedes the earlier ones. Members exchange raft messages
+// only within an epoch, so lost members that return cannot outvote the recovered group.
+type epoch struct {
 	Number uint64 // number of recoveries
 	Mark   uint64 // random, because two replicas may recover concurrently
 }
 
 // Keys in the log store, in addition to raft's own.
 const (
-	eraKey      = "era"
-	recoveryKey = "alone" // holds an address while Alone is unfinished
+	epochKey = "era"
+	// recoveryKey marks an unfinished forced recovery ([Store.Alone]). Its value is the replica's address.
+	recoveryKey = "alone"
 )
 
-// eraSize is the size of an encoded era, in bytes.
-const eraSize = 16
+// epochSize is the size of an encoded epoch, in bytes.
+const epochSize = 16
 
-// bytes encodes the era for the log store and for connection headers.
-func (e era) bytes() []byte {
+// bytes encodes the epoch for the log store and for connection headers.
+func (e epoch) bytes() []byte {
 	return binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, e.Number), e.Mark)
 }
 
-// decodeEra reverses [era.bytes]. It returns the zero era if b has the wrong size.
-func decodeEra(b []byte) era {
-	if len(b) != eraSize {
-		return era{}
+// decodeEpoch reverses [epoch.bytes]. It returns the zero epoch if b has the wrong size.
+func decodeEpoch(b []byte) epoch {
+	if len(b) != epochSize {
+		return epoch{}
 	}
-	return era{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])}
+	return epoch{binary.BigEndian.Uint64(b), binary.BigEndian.Uint64(b[8:])}
 }
 
-// next returns the following era, with a new random mark.
-func (e era) next() era {
+// next returns the following epoch, with a new random ID.
+func (e epoch) next() epoch {
 	var mark [8]byte
 	_, _ = rand.Read(mark[:]) // it never fails
-	return era{e.Number + 1, binary.BigEndian.Uint64(mark[:])}
+	return epoch{e.Number + 1, binary.BigEndian.Uint64(mark[:])}
 }
 
 // supersededError stops a replica whose group was recovered without it and has continued in a later
-// [era].
-type supersededError struct{ newer era }
+// [epoch].
+type supersededError struct{ newer epoch }
 
 func (e *supersededError) Error() string {
 	return "the group continued without this replica, which is resynchronizing from the others"
 }
 
-// eraHeader returns the encoded era, which is the header of an outgoing raft connection.
-func (inst *instance) eraHeader() []byte {
+// epochHeader returns the encoded epoch, which is the header of an outgoing raft connection.
+func (inst *instance) epochHeader() []byte {
 	inst.eraMu.Lock()
 	defer inst.eraMu.Unlock()
-	return inst.era.bytes()
+	return inst.epoch.bytes()
 }
 
-// acceptEra reads a peer's [era] from a raft connection and reports whether to accept the
-// connection. If the peer's era is later, a replica that was never a member adopts that era; any
-// other replica stops, so that it can be reset and rejoin in that era.
-func (inst *instance) acceptEra(conn io.Reader) bool {
-	var b [eraSize]byte
+// acceptEpoch reads a peer's [epoch] from a raft connection and reports whether to accept the
+// connection. If the peer's epoch is later, a replica that was never a member adopts that epoch; any
+// other replica stops, so that it can be reset and rejoin in that epoch.
+func (inst *instance) acceptEpoch(conn io.Reader) bool {
+	var b [epochSize]byte
 	if _, err := io.ReadFull(conn, b[:]); err != nil {
 		return false
 	}
-	theirs := decodeEra(b[:])
+	theirs := decodeEpoch(b[:])
 	inst.eraMu.Lock()
 	defer inst.eraMu.Unlock()
-	if theirs == inst.era {
+	if theirs == inst.epoch {
 		return true
 	}
-	if theirs.Number <= inst.era.Number {
+	if theirs.Number <= inst.epoch.Number {
 		return false
 	}
 	fresh, err := inst.isNew()
@@ -92,8 +93,8 @@ func (inst *instance) acceptEra(conn io.Reader) bool {
 		inst.stopper.stop(&supersededError{theirs})
 		return false
 	}
-	_ = inst.logStore.Set([]byte(eraKey), theirs.bytes()) // a failure stops the replica
-	inst.era = theirs
+	_ = inst.logStore.Set([]byte(epochKey), theirs.bytes()) // a failure stops the replica
+	inst.epoch = theirs
 	return inst.stopper.stopped() == nil
 }
 
@@ -108,14 +109,14 @@ func (inst *instance) isNew() (bool, error) {
 }
 
 // supersededStateFile is the name of the file that preserves a replica's ODB from before the
-// replica was reset for a later [era].
+// replica was reset for a later [epoch].
 const supersededStateFile = "given-up.sqlite"
 
-// resetForNewEra empties a replica that a later [era] has superseded, and otherwise does nothing.
+// resetForNewEpoch empties a replica that a later [epoch] has superseded, and otherwise does nothing.
 // Only the log store may be open. An interrupted reset is repeated, because the peers of the later
-// era keep connecting.
-func (s *Store) resetForNewEra(ls *logStore) error {
-	if s.nextEra == (era{}) {
+// epoch keep connecting.
+func (s *Store) resetForNewEpoch(ls *logStore) error {
+	if s.nextEpoch == (epoch{}) {
 		return nil
 	}
 	name, err := ls.Get([]byte(stateFileKey))
@@ -132,11 +133,11 @@ func (s *Store) resetForNewEra(ls *logStore) error {
 			return err
 		}
 		next := fmt.Sprintf("state-%d.sqlite", time.Now().UnixNano())
-		return errors.Join(ls.put(stateFileKey, []byte(next)), ls.put(eraKey, s.nextEra.bytes()), ls.put(openingsKey, encode(s.openings)), ls.loadBounds())
+		return errors.Join(ls.put(stateFileKey, []byte(next)), ls.put(epochKey, s.nextEpoch.bytes()), ls.put(startCountKey, encode(s.openings)), ls.loadBounds())
 	}); err != nil {
 		return err
 	}
-	s.nextEra = era{}
+	s.nextEpoch = epoch{}
 	kept := filepath.Join(s.cfg.Folder, supersededStateFile)
 	for _, part := range []string{"-wal", ""} {
 		err := os.Remove(kept + part)
@@ -163,11 +164,11 @@ func (inst *instance) finishRecovery() error {
 		return err
 	}
 	err = raft.RecoverCluster(inst.config, recoveryFSM{inst.fsm, last}, raftLog{inst.logStore}, inst.logStore, inst.snapshots, inst.transport, raft.Configuration{Servers: []raft.Server{self}})
-	next := inst.era.next()
+	next := inst.epoch.next()
 	return errors.Join(err, inst.logStore.write("create a single-member group", func() error {
 		if err == nil {
-			err = inst.logStore.put(eraKey, next.bytes())
-			inst.era = next
+			err = inst.logStore.put(epochKey, next.bytes())
+			inst.epoch = next
 		}
 		return errors.Join(err, inst.logStore.run(`DELETE FROM value WHERE name IN (?, ?)`, nil, recoveryKey, noVoteUntilKey))
 	}))
@@ -186,7 +187,7 @@ func (r recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
 	if r.last > r.applied {
 		r.ApplyBatch([]*raft.Log{{Index: r.last, Type: raft.LogConfiguration}})
 	}
-	if err := r.advanceFences(context.Background()); err != nil {
+	if err := r.advanceFencingTokens(context.Background()); err != nil {
 		return nil, err
 	}
 	return r.fsm.Snapshot()
