@@ -74,16 +74,16 @@ func (s *Store) campaignIfSoleVoter(ctx context.Context, inst *instance) {
 	}
 }
 
-// Maintenance intervals, in multiples of [Config.Pace].
+// Maintenance intervals, in ticks ([Config.Pace], 1 s by default).
 const (
-	// restartDelayPaces is how long a stopped replica waits before it restarts.
-	restartDelayPaces = 5
-	// shrinkIntervalPaces is how often the state file is shrunk if much of it is free.
-	shrinkIntervalPaces = 5
-	// archiveSyncPaces is how often package archives are synchronized with the other members.
-	archiveSyncPaces = 60
-	// flushIntervalPaces is how often the state database is flushed to disk.
-	flushIntervalPaces = 300
+	// restartDelayTicks is how long a stopped replica waits before it restarts.
+	restartDelayTicks = 5
+	// shrinkIntervalTicks is how often the state file is shrunk if much of it is free.
+	shrinkIntervalTicks = 5
+	// archiveSyncTicks is how often package archives are synchronized with the other members.
+	archiveSyncTicks = 60
+	// flushIntervalTicks is how often the state database is flushed to disk.
+	flushIntervalTicks = 300
 )
 
 // maintain runs periodic maintenance until ctx is done. It restarts the replica after a local
@@ -99,7 +99,7 @@ func (s *Store) maintain(ctx context.Context) {
 		}
 		inst, err := s.acquire()
 		if err != nil {
-			if n%restartDelayPaces == 0 {
+			if n%restartDelayTicks == 0 {
 				s.retryAfterStop(ctx, err)
 			}
 			continue
@@ -110,15 +110,15 @@ func (s *Store) maintain(ctx context.Context) {
 		}
 		err = errors.Join(inst.resumeVoting(s.cfg.ElectionTimeout), s.reconcileVoters(ctx, inst), inst.compactLog(ctx, s.cfg.logGrowth))
 		s.refreshSpace(ctx, inst)
-		if n%shrinkIntervalPaces == 0 || disk.Low() {
+		if n%shrinkIntervalTicks == 0 || disk.Low() {
 			err = errors.Join(err, inst.shrinkUnlessDraining(ctx))
 		}
-		if n%archiveSyncPaces == 0 {
-			inst.snapshots.dropCopy(copyRetentionPaces * s.cfg.Pace)
+		if n%archiveSyncTicks == 0 {
+			inst.snapshots.dropCopy(copyRetentionTicks * s.cfg.Pace)
 			err = errors.Join(err, s.syncArchives(ctx, inst))
 		}
 		// A state that cannot be saved stops the replica, which frees space when it reopens.
-		if n%flushIntervalPaces == 0 || n%shrinkIntervalPaces == 0 && disk.Free < disk.Reserve/8 {
+		if n%flushIntervalTicks == 0 || n%shrinkIntervalTicks == 0 && disk.Free < disk.Reserve/8 {
 			err = errors.Join(err, inst.fsm.flush(ctx))
 		}
 		inst.release()

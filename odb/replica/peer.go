@@ -182,7 +182,7 @@ func (s *Store) requestArchivePull(ctx context.Context, m raft.Server, hash stri
 		if s.transfers.sentBytes.Load() != before {
 			tries = 0
 		}
-		if tries == leaderWaitPaces {
+		if tries == leaderWaitTicks {
 			return err
 		}
 		if !backoff.Sleep(ctx, s.cfg.Pace/4) {

@@ -146,7 +146,7 @@ func (s *Store) requestDemotion(ctx context.Context, peerAddress string) (p poin
 	}
 	s.mu.RUnlock()
 	slices.Sort(addresses)
-	ctx, cancel := context.WithTimeout(ctx, leaderWaitPaces*s.cfg.Pace)
+	ctx, cancel := context.WithTimeout(ctx, leaderWaitTicks*s.cfg.Pace)
 	defer cancel()
 	err = errNoLeader
 	for _, a := range slices.Compact(addresses) {

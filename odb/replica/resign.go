@@ -24,9 +24,9 @@ func (s *Store) awaitDemotion(ctx context.Context, rollback *rollbackError) (poi
 	return s.requestDemotion(ctx, rollback.peerAddress)
 }
 
-// peerWaitPaces is how long a stopped replica waits for a peer to connect, in multiples of
-// [Config.Pace]. A leader redials an unreachable member twice per Pace.
-const peerWaitPaces = 2
+// peerWaitTicks is how long a stopped replica waits for a peer to connect, in ticks ([Config.Pace],
+// 1 s by default). A leader redials an unreachable member twice per Pace.
+const peerWaitTicks = 2
 
 var errStopped = errors.New("the replica is stopped")
 
@@ -62,7 +62,7 @@ func (s *Store) awaitPeerConnection(ctx context.Context) (caller rollbackError, 
 	case caller = <-callers:
 		return caller, true
 	case <-ctx.Done():
-	case <-time.After(peerWaitPaces * s.cfg.Pace):
+	case <-time.After(peerWaitTicks * s.cfg.Pace):
 	}
 	return caller, false
 }

@@ -38,7 +38,7 @@ type Config struct {
 	// ElectionTimeout is how soon an unresponsive leader is replaced; 0 means Pace.
 	ElectionTimeout time.Duration
 
-	Pace  time.Duration    // the unit of timeouts and intervals; 0 means 1 s
+	Pace  time.Duration    // one tick, the unit of timeouts and intervals; 0 means 1 s
 	Clock func() time.Time // nil means time.Now
 	Log   *slog.Logger     // nil means slog.Default()
 
@@ -96,7 +96,7 @@ var errClosed = errors.New("the replica is closed")
 func (c *Config) setDefaults() {
 	c.Pace, c.format = cmp.Or(c.Pace, time.Second), cmp.Or(c.format, newestFormat)
 	c.ElectionTimeout = cmp.Or(c.ElectionTimeout, c.Pace)
-	c.leaderWait, c.maxCopySize = cmp.Or(c.leaderWait, leaderWaitPaces*c.Pace), cmp.Or(c.maxCopySize, defaultMaxCopySize)
+	c.leaderWait, c.maxCopySize = cmp.Or(c.leaderWait, leaderWaitTicks*c.Pace), cmp.Or(c.maxCopySize, defaultMaxCopySize)
 	c.logGrowth = cmp.Or(c.logGrowth, snapshotAfterBytes)
 	if c.Clock == nil {
 		c.Clock = time.Now
@@ -235,9 +235,9 @@ func (s *Store) isClosed() bool {
 // release ends a use of the instance that [Store.acquire] started.
 func (inst *instance) release() { inst.inUse.RUnlock() }
 
-// leaderWaitPaces is how long a call waits for a leader, in multiples of [Config.Pace]. Time that a
+// leaderWaitTicks is how long a call waits for a leader, in ticks ([Config.Pace], 1 s by default). Time that a
 // leader spends on the call does not count.
-const leaderWaitPaces = 5
+const leaderWaitTicks = 5
 
 // withRetry calls try until it succeeds, fails permanently or has waited too long for a leader. An
 // attempt is canceled when the leader changes.

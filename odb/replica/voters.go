@@ -46,9 +46,9 @@ func (t *heartbeatTracker) unreachable() map[string]time.Duration {
 	return all
 }
 
-// lostVoterPaces is how long a voter can be unreachable before a non-voter replaces it, in
-// multiples of [Config.Pace]. It is long enough for a restart.
-const lostVoterPaces = 600
+// lostVoterTicks is how long a voter can be unreachable before a non-voter replaces it, in
+// ticks ([Config.Pace], 1 s by default). It is long enough for a restart.
+const lostVoterTicks = 600
 
 // The ranks of members, in order of preference as voters.
 const (
@@ -67,7 +67,7 @@ func (t *heartbeatTracker) rank(x raft.Server, self raft.ServerID, pace time.Dur
 	switch {
 	case x.ID == self:
 		return rankSelf
-	case silent && (x.Suffrage != raft.Voter || time.Since(since) > lostVoterPaces*pace):
+	case silent && (x.Suffrage != raft.Voter || time.Since(since) > lostVoterTicks*pace):
 		return rankLost
 	case isWitness(x):
 		return rankWitness

@@ -18,7 +18,7 @@ import (
 // Files lists the unfinished files of a channel on all nodes. A node that cannot list them is named
 // in the result's errors.
 func (v View) Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles {
-	ctx, cancel := context.WithTimeout(ctx, consumer.ListLimit+10*time.Second)
+	ctx, cancel := context.WithTimeout(ctx, consumer.ListTimeout+10*time.Second)
 	defer cancel()
 	own := func(ctx context.Context) (*api.ChannelFiles, error) { return v.ownFiles(ctx, q) }
 	var out api.ChannelFiles

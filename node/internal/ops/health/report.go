@@ -42,7 +42,7 @@ func (m *Monitor) ownReport(_ context.Context, q reportRequest) (report, error) 
 	}
 	rules := enabledRules(snap)
 	m.sample(rules, connections)
-	r := report{Disk: diskspace.Of(m.cfg.Dir), Queues: m.cfg.Topics.Depths(), Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
+	r := report{Disk: diskspace.Of(m.cfg.Dir), Queues: m.cfg.Topics.QueueDepths(), Calls: m.rates.report(q.Watch), Problems: m.ownProblems(snap), Certificates: m.ownCertificates(rules)}
 	if part := m.cfg.ODB(); part.State != "up" {
 		r.ODB = &part
 	}

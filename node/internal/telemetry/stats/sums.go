@@ -53,7 +53,7 @@ func (s Sums) Total(scope Scope) (total Counts) {
 	return total
 }
 
-// Totals returns each scope's total under the empty name.
+// Totals returns a Sums with one entry per scope, which holds the scope's total and has no name.
 func (s Sums) Totals() Sums {
 	out := Sums{}
 	for scope := range scopePrefixes {
@@ -87,7 +87,7 @@ func (s Sums) Pack() []byte {
 	return w.out
 }
 
-// AddPacked adds the output of Pack to s. If the key only is not zero, AddPacked adds just the entries
+// AddPacked adds the output of Pack to s. If the filter key (only) is set, AddPacked adds just the entries
 // of that scope or name. If the data is corrupt or of a later version, AddPacked returns an error and
 // may have added part of the data.
 func (s Sums) AddPacked(packed []byte, only Key) error {

@@ -10,8 +10,8 @@ import (
 	"signalbox.internal/node/internal/connector"
 )
 
-// ListLimit is the longest time that a source may take to list its files.
-const ListLimit = 20 * time.Second
+// ListTimeout is the longest time that a source may take to list its files.
+const ListTimeout = 20 * time.Second
 
 // Files lists the unfinished files of a channel as this node sees them. The error is
 // [connector.ErrStandby] if only other nodes consume the channel.
@@ -28,7 +28,7 @@ func (m *Manager) Files(ctx context.Context, q connector.FileQuery) (api.Channel
 	ctx, cancel := ref.withDrainCancel(ctx)
 	defer cancel()
 	cr := ref.runner
-	files, err := callWithTimeout(ctx, cr.log, min(cr.timeouts.receive, ListLimit), func(ctx context.Context) (api.ChannelFiles, error) {
+	files, err := callWithTimeout(ctx, cr.log, min(cr.timeouts.receive, ListTimeout), func(ctx context.Context) (api.ChannelFiles, error) {
 		select {
 		case cr.fileListing <- struct{}{}:
 			defer func() { <-cr.fileListing }()

@@ -1,7 +1,7 @@
 package topics
 
-// Depths returns the number of due messages by channel, as of the last poll. It omits empty queues.
-func (m *Manager) Depths() map[string]int64 {
+// QueueDepths returns the number of due messages by channel, as of the last poll. It omits empty queues.
+func (m *Manager) QueueDepths() map[string]int64 {
 	routes, depths := m.routes.Load(), map[string]int64{}
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -37,7 +37,7 @@ func (d *Data) appendWrite(s *shard, at int64, fresh bool, commands ...[]string)
 
 // heartbeat appends to b a record that has only the current position, after all writes up to that
 // position. If requestSupport is set, the record asks the follower not to take over; see
-// [Data.RequestSupport].
+// [Data.RequestPromises].
 func (d *Data) heartbeat(b *frameBuffer, requestSupport bool) {
 	d.order.Lock()
 	defer d.order.Unlock()

@@ -30,7 +30,7 @@ type record struct {
 
 // Sizes of a frame, in bytes. A frame is a record preceded by its length and checksum. A record
 // without commands is a heartbeat: it marks the snapshot as complete, and its fresh flag asks the
-// follower not to take over (see [Data.RequestSupport]).
+// follower not to take over (see [Data.RequestPromises]).
 const (
 	frameHeaderSize = 8
 	maxFrameSize    = 1 << 30

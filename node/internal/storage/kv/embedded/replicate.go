@@ -121,9 +121,9 @@ func (d *Data) readAcks(from net.Conn, f *follower) error {
 	}
 }
 
-// RequestSupport sets whether heartbeats ask the followers for support. A follower's support is its
-// promise not to take over from this node. See [Data.Supporters].
-func (d *Data) RequestSupport(on bool) {
+// RequestPromises sets whether heartbeats ask the followers to promise not to take over from this
+// node. See [Data.PromisingFollowers].
+func (d *Data) RequestPromises(on bool) {
 	if d.wantsSupport.Swap(on) == on {
 		return
 	}
@@ -134,9 +134,9 @@ func (d *Data) RequestSupport(on bool) {
 	}
 }
 
-// Supporters returns the set of connected followers that have promised, within the given duration,
+// PromisingFollowers returns the set of connected followers that have promised, within the given duration,
 // not to take over from this node.
-func (d *Data) Supporters(within time.Duration) map[string]bool {
+func (d *Data) PromisingFollowers(within time.Duration) map[string]bool {
 	d.followersMu.Lock()
 	defer d.followersMu.Unlock()
 	nodes := map[string]bool{}

@@ -8,9 +8,9 @@ import (
 	"github.com/gomodule/redigo/redis"
 )
 
-// NewMember returns a client for the embedded Redis of another Signalbox node. dial opens a
+// NewNodeClient returns a client for the embedded Redis of another Signalbox node. dial opens a
 // connection to that node.
-func NewMember(dial func(ctx context.Context) (net.Conn, error)) *Single {
+func NewNodeClient(dial func(ctx context.Context) (net.Conn, error)) *Single {
 	return newSingle(func(ctx context.Context) (redis.Conn, error) {
 		conn, err := dial(ctx)
 		if err != nil {

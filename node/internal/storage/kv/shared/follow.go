@@ -79,7 +79,7 @@ func (s *Shared) trackPrimary(ctx context.Context) error {
 		}
 		if client == nil && found && v.Control != "" {
 			clientCtx, cancel := context.WithCancel(ctx)
-			next := &primaryClient{id: v.ID, name: v.Name, control: v.Control, cancel: cancel, Single: remote.NewMember(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
+			next := &primaryClient{id: v.ID, name: v.Name, control: v.Control, cancel: cancel, Single: remote.NewNodeClient(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
 			wg.Go(func() { _ = next.Run(clientCtx) })
 			s.client.Store(next)
 		}

@@ -40,7 +40,7 @@ func (s *Shared) hasActivePromise() bool {
 // have recently promised not to take over. A promise is required from every node that is not down,
 // and from every member of the in-sync set, because the set cannot shrink without the ODB.
 func (s *Shared) hasFollowerPromises() bool {
-	supporters, required := s.cfg.Data.Supporters(promiseTrustedFor), s.cfg.Data.RequiredNodes()
+	supporters, required := s.cfg.Data.PromisingFollowers(promiseTrustedFor), s.cfg.Data.RequiredNodes()
 	for _, v := range s.cfg.Nodes.Views() {
 		if !v.Local && (v.State != cluster.Down || slices.Contains(required, v.ID)) && !supporters[v.ID] {
 			return false
@@ -65,7 +65,7 @@ func (s *Shared) watchLease(ctx context.Context) error {
 		s.transition.Lock()
 		unleased := s.unleased
 		s.transition.Unlock()
-		s.cfg.Data.RequestSupport(unleased || seen.Mine && seen.Left < promiseRequestThreshold)
+		s.cfg.Data.RequestPromises(unleased || seen.Mine && seen.Left < promiseRequestThreshold)
 		if unleased && !s.hasFollowerPromises() {
 			s.stepDownIfUnleased(false) //nolint:contextcheck // stepping down is not cancelable
 		}

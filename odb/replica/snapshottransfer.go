@@ -106,10 +106,10 @@ func (t *observingTransport) sendSnapshot(id raft.ServerID, to raft.ServerAddres
 }
 
 // The longest wait between snapshot transfers to one member, and how long a copy of the state
-// database is retained for the next transfer, in multiples of [Config.Pace].
+// database is retained for the next transfer, in ticks ([Config.Pace], 1 s by default).
 const (
-	maxBackoffPaces    = 300
-	copyRetentionPaces = 2 * maxBackoffPaces
+	maxBackoffTicks    = 300
+	copyRetentionTicks = 2 * maxBackoffTicks
 )
 
 // snapshotBackoffs delays snapshot transfers to members that respond but fail to install a
@@ -139,7 +139,7 @@ func (b *snapshotBackoffs) recordFailure(id raft.ServerID, pace time.Duration) t
 	if b.byID == nil {
 		b.byID = map[raft.ServerID]retryState{}
 	}
-	wait := backoff.Policy{First: pace, Max: maxBackoffPaces * pace}.Next(b.byID[id].wait)
+	wait := backoff.Policy{First: pace, Max: maxBackoffTicks * pace}.Next(b.byID[id].wait)
 	b.byID[id] = retryState{wait, time.Now().Add(wait)}
 	return wait
 }
