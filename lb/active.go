@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// activeRequests lists the requests in progress while a listener is set with [Balancer.Listen]. It
+// activeRequests tracks the requests in progress while a callback is set with [Balancer.Listen]. It
 // consists of several linked lists (shards) to reduce lock contention.
 type activeRequests [16]struct {
 	mu    sync.Mutex
@@ -51,7 +51,7 @@ func (a *activeRequests) remove(rec *recorder) {
 }
 
 // Running returns the requests in progress, oldest first, with their current backend and elapsed
-// time. Requests are tracked only while a listener is set with [Balancer.Listen].
+// time. Requests are tracked only while a callback is set with [Balancer.Listen].
 func (b *Balancer) Running() []Record {
 	var out []Record
 	for i := range b.running {

@@ -39,7 +39,7 @@ type Connections struct {
 	cfg        ConnectionsConfig
 	conns      sync.Map // net.Conn to *connState
 	count      atomic.Int64
-	closed     atomic.Int64 // idle connections closed to admit new ones
+	idleClosed atomic.Int64 // idle connections closed to admit new ones
 	lastWarned atomic.Int64 // Unix nanoseconds
 }
 
@@ -54,7 +54,7 @@ func NewConnections(cfg ConnectionsConfig) *Connections { return &Connections{cf
 
 // MadeRoom returns the number of idle connections that were closed to free capacity for new
 // connections.
-func (c *Connections) MadeRoom() int64 { return c.closed.Load() }
+func (c *Connections) MadeRoom() int64 { return c.idleClosed.Load() }
 
 // Track records that a connection has changed state. Use it as [http.Server.ConnState].
 func (c *Connections) Track(conn net.Conn, state http.ConnState) {
@@ -154,7 +154,7 @@ func (c *Connections) closeIdle(limit int) {
 	slices.SortFunc(all, func(a, b idleConn) int { return cmp.Compare(a.since, b.since) })
 	for _, ic := range all[:min(limit, len(all))] {
 		c.Track(ic.conn, http.StateClosed)
-		c.closed.Add(1)
+		c.idleClosed.Add(1)
 		_ = ic.conn.Close()
 	}
 }

@@ -27,8 +27,8 @@ func (b *Balancer) deliver(w http.ResponseWriter, r *http.Request, limits *Limit
 
 // queueLocal waits until the concurrency limit admits the request and then serves it on this node.
 // It sends an error response if the request is not admitted.
-func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Limits, p Priority) {
-	why := b.gate.enter(r.Context(), limits, p)
+func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Limits, priority Priority) {
+	why := b.gate.enter(r.Context(), limits, priority)
 	if why == admitted {
 		why = b.serveLocal(w, r)
 	}
@@ -37,8 +37,8 @@ func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Li
 	}
 }
 
-// serveLocal calls the local handler for a request that already holds a concurrency slot, and
-// releases the slot. If this node is no longer up, it returns the reason instead of serving. The
+// serveLocal calls the local handler for a request that already holds a concurrency slot, releases the
+// slot and returns admitted. If this node is no longer up, it returns the reason instead of serving. The
 // request is counted before the state is read, so a drain that starts concurrently waits for it.
 func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request) refusal {
 	start := b.clock()
@@ -56,7 +56,8 @@ func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request) refusal {
 	return admitted
 }
 
-// finishLocal releases the concurrency slot of a locally served request and records its latency.
+// finishLocal releases the concurrency slot of a locally served request and records its latency since
+// start, a time on the balancer's clock.
 func (b *Balancer) finishLocal(start int64) {
 	b.gate.leave(b.limits)
 	b.local.figures.observe(b.clock(), start)

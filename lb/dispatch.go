@@ -11,22 +11,22 @@ import (
 
 // dispatch tracks one request across its attempts on different backends.
 type dispatch struct {
-	w           http.ResponseWriter
-	r           *http.Request
-	limits      *Limits
-	route       Route
-	policy      *Policy
-	tried       []*Backend
-	triedBuf    [2]*Backend       // initial backing array of tried
-	flight      inFlightRequest   // the current attempt
-	fieldsBuf   [3]upstream.Field // backing array for hopFields
-	refusalCode string            // set if the node rejected the current attempt
-	chosenAt    int64             // when the backend was chosen, on the balancer's clock
-	body        *replayBody
-	cookie      string // Set-Cookie value that pins the client to the backend
-	trial       bool   // the attempt tests whether an ejected node has recovered
+	w             http.ResponseWriter
+	r             *http.Request
+	limits        *Limits
+	route         Route
+	policy        *Policy
+	tried         []*Backend
+	triedBuf      [2]*Backend       // initial backing array of tried
+	attempt       inFlightRequest   // the current attempt
+	fieldsBuf     [3]upstream.Field // backing array for hopFields
+	refusalCode   string            // set if the node rejected the current attempt
+	chosenAt      int64             // when the backend was chosen, on the balancer's clock
+	body          *replayBody
+	cookie        string // Set-Cookie value that pins the client to the backend
+	probesEjected bool   // the attempt tests whether an ejected node has recovered
 
-	busy         *Backend // last node that rejected the request for lack of capacity
+	overloaded   *Backend // last node that rejected the request for lack of capacity
 	mayQueue     bool     // the remote node may queue the request
 	bodyConsumed bool     // the body cannot be resent
 	retryPaid    bool     // the next retry has been withdrawn from the budget
@@ -91,9 +91,9 @@ func (b *Balancer) serveLastResort(d *dispatch) {
 		b.queueLocal(d.w, d.r, d.limits, d.route.Priority)
 		return
 	}
-	if d.busy != nil {
+	if d.overloaded != nil {
 		d.mayQueue, d.chosenAt = true, b.clock()
-		if b.forward(d, d.busy) == responded {
+		if b.forward(d, d.overloaded) == responded {
 			return
 		}
 		why = refusedBusy
@@ -125,16 +125,16 @@ func (b *Balancer) isRetryable(d *dispatch) bool {
 }
 
 // canProbeEjected reports whether the request may be sent to an ejected node to test its recovery.
-// overdue is the time since the ejection expired, in nanoseconds. GET and HEAD requests qualify as
+// sinceExpiry is the time since the ejection expired, in nanoseconds. GET and HEAD requests qualify as
 // soon as it has expired, and other methods once baseEjection has passed as well.
-func (d *dispatch) canProbeEjected(overdue int64) bool {
-	return overdue >= 0 && (d.r.Method == http.MethodGet || d.r.Method == http.MethodHead || overdue >= int64(baseEjection))
+func (d *dispatch) canProbeEjected(sinceExpiry int64) bool {
+	return sinceExpiry >= 0 && (d.r.Method == http.MethodGet || d.r.Method == http.MethodHead || sinceExpiry >= int64(baseEjection))
 }
 
 // forward sends the request to the remote node be once, relays the response, and updates the node's
 // statistics and health state.
 func (b *Balancer) forward(d *dispatch, be *Backend) attemptOutcome {
-	fl := &d.flight
+	fl := &d.attempt
 	*fl = inFlightRequest{canFailOver: b.isRetryable(d) && (d.body != nil || d.r.ContentLength == 0)}
 	be.flights.add(fl)
 	defer be.flights.remove(fl)
@@ -169,8 +169,8 @@ func (b *Balancer) forward(d *dispatch, be *Backend) attemptOutcome {
 	}
 	d.bodyConsumed = d.bodyConsumed || (d.body == nil && res.In > 0)
 	now := b.clock()
-	if d.trial {
-		d.trial = false
+	if d.probesEjected {
+		d.probesEjected = false
 		defer be.trial.Store(false)
 	}
 	switch {
@@ -202,7 +202,7 @@ func (d *dispatch) classifyFailure(res upstream.Result) attemptOutcome {
 	}
 	d.failure = refusedBroken
 	if errors.Is(res.Err, errNodeUnresponsive) {
-		d.failure, d.retryPaid = refusedLost, d.flight.retryPaid.Load()
+		d.failure, d.retryPaid = refusedLost, d.attempt.retryPaid.Load()
 	}
 	return maybeProcessed
 }
@@ -216,8 +216,8 @@ func (b *Balancer) finishUpgrade(d *dispatch, be *Backend, start int64) {
 	if be.troubled.Load() {
 		be.recordRequestSuccess(now)
 	}
-	if d.trial {
-		d.trial = false
+	if d.probesEjected {
+		d.probesEjected = false
 		be.trial.Store(false)
 	}
 }
@@ -226,7 +226,7 @@ func (b *Balancer) finishUpgrade(d *dispatch, be *Backend, start int64) {
 // its header h says that the node rejected the request. It also disables failover, records the
 // node's load and adds the sticky cookie, if any.
 func (b *Balancer) acceptResponse(d *dispatch, be *Backend, h http.Header) bool {
-	be.flights.disableFailover(&d.flight)
+	be.flights.disableFailover(&d.attempt)
 	if why := h[hopRefusedHeader]; len(why) > 0 {
 		d.refusalCode = why[0]
 	}
@@ -246,7 +246,7 @@ func (b *Balancer) handleRefusal(d *dispatch, be *Backend) attemptOutcome {
 	case refusalKinds[refusedDown].code:
 		be.setReportedState(b.clock(), Down)
 	default:
-		d.busy = be
+		d.overloaded = be
 		be.full.Store(b.clock() + int64(overloadBackoff))
 	}
 	if !d.bodyConsumed {

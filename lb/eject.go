@@ -28,10 +28,10 @@ func (b *Balancer) reportFailure(w http.ResponseWriter, be *Backend, start int64
 	}
 }
 
-// eject temporarily takes a node out of rotation and logs the reason.
-func (b *Balancer) eject(be *Backend, now int64, why string) {
-	duration := be.eject(now, why)
-	b.log.Warn("node ejected", "node", be.Name(), "for", duration, "why", why)
+// eject temporarily takes a node out of rotation and logs the reason. now is on the balancer's clock.
+func (b *Balancer) eject(be *Backend, now int64, reason string) {
+	duration := be.eject(now, reason)
+	b.log.Warn("node ejected", "node", be.Name(), "for", duration, "why", reason)
 }
 
 // mayEject reports whether be may be ejected without exceeding the limit on ejected nodes: half of

@@ -55,7 +55,7 @@ func (b *Balancer) chooseBackend(d *dispatch) *Backend {
 		case s.use == regular && c.share > 0 && now >= be.full.Load():
 			preferred = append(preferred, c)
 		case s.use == ejected && d.canProbeEjected(now-s.until) && be.trial.CompareAndSwap(false, true):
-			d.trial = true
+			d.probesEjected = true
 			return be
 		case s.use == ejected && b.panics.Load():
 			preferred = append(preferred, c)

@@ -27,13 +27,13 @@ type batchSize struct {
 func (b *batchSize) next() int { return cmp.Or(b.rows, initialBatch) }
 
 // observe adjusts the batch size, given the row count and the duration of the last batch.
-func (b *batchSize) observe(rows int, took time.Duration) {
+func (b *batchSize) observe(rows int, duration time.Duration) {
 	if rows <= minBatch+1 { // a job's counters can exceed the size by one row
-		b.latency = min(took, maxCommitLatency)
+		b.latency = min(duration, maxCommitLatency)
 	}
 	budget := targetBatchTime + b.latency
-	fitting := int(min(maxBatch, int64(rows)*int64(budget)/int64(max(1, took))))
-	if took > budget {
+	fitting := int(min(maxBatch, int64(rows)*int64(budget)/int64(max(1, duration))))
+	if duration > budget {
 		b.rows = max(minBatch, min(b.next(), fitting))
 	} else {
 		b.rows = max(b.next(), fitting)
@@ -48,7 +48,7 @@ func (b *writeBuffer) takeBatch(size int) (rows []*pendingRow, set odb.RunSet) {
 		x := b.rows[0]
 		rows, b.rows = append(rows, x), b.rows[1:]
 		delete(b.byID, x.row.ID)
-		if x.new {
+		if x.isNew {
 			set.New = append(set.New, x.row)
 		} else {
 			set.Changed = append(set.Changed, x.row)

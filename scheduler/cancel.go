@@ -2,11 +2,10 @@ package scheduler
 
 import "context"
 
-// Cancel cancels the queued or running run with the given ID; by names the user who requested the
-// cancellation. The run is not retried and triggers no successor job. Cancel reports false if this
-// node is not the leader or does not know the run, because the run has finished or was requested
-// only a moment ago.
-func (s *Scheduler) Cancel(ctx context.Context, id, by string) bool {
+// Cancel cancels the queued or running run with the given ID on behalf of user. The run is not retried
+// and triggers no successor job. Cancel reports false if this node is not the leader or does not know
+// the run, because the run has finished or was requested only a moment ago.
+func (s *Scheduler) Cancel(ctx context.Context, id, user string) bool {
 	s.mu.Lock()
 	l := s.active
 	s.mu.Unlock()
@@ -18,7 +17,7 @@ func (s *Scheduler) Cancel(ctx context.Context, id, by string) bool {
 		r := l.runs[id]
 		known := r != nil && r.job.builtin == nil
 		if known {
-			l.abort(r, by+" canceled it")
+			l.abort(r, user+" canceled it")
 		}
 		done <- known
 	})

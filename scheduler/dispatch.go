@@ -24,8 +24,8 @@ func (l *leader) claim(r *run) bool {
 		r.Attempt++
 	}
 	r.reuseAttempt = false
-	r.askSeq = orderNotSent
-	now := l.held.Now()
+	r.requestSeq = orderNotSent
+	now := l.leaseHandle.Now()
 	r.State, r.Reason, r.Node, r.Claimed, r.CID = odb.RunClaimed, "", l.cfg.Node, now, odb.NewIDAt(now) // lookups rely on the CID's time; see odb.RunsWithCID
 	r.Service, r.Started, r.Finished = r.job.spec.Service, time.Time{}, time.Time{}
 	if n != nil {
@@ -84,8 +84,8 @@ func (l *leader) pickNode() *node {
 	return best
 }
 
-// order builds the instruction that makes a node's worker execute the current attempt of r.
-func (r *run) order() crew.Order {
+// buildOrder returns the instruction that makes a node's worker execute the current attempt of r.
+func (r *run) buildOrder() crew.Order {
 	payload := r.Payload
 	if payload == nil && r.job.spec.Payload != "" {
 		payload = []byte(r.job.spec.Payload)
@@ -107,7 +107,7 @@ func (l *leader) cancelOnNode(r *run) {
 func (l *leader) runBuiltin(r *run) {
 	builtin, timeout := r.job.builtin, r.job.spec.Timeout.Std()
 	rep := crew.Report{Attempt: crew.Attempt{Run: r.ID, Attempt: r.Attempt}}
-	r.sent = l.held.Now()
+	r.sentAt = l.leaseHandle.Now()
 	l.tasks.Go(func() {
 		ctx, cancel := context.WithTimeout(l.ctx, timeout)
 		defer cancel()

@@ -11,8 +11,8 @@ type job struct {
 	*jobDef      // the latest version
 	deleted      bool
 	versions     []versionSpan // oldest first
-	next         time.Time
-	heapIndex    int // in leader.due; -1 if absent
+	next         time.Time     // its next firing; zero if there is none
+	heapIndex    int           // in leader.due; -1 if absent
 	state        odb.JobState
 	pauseUnsaved bool // the automatic pause is not yet in the ledger
 	running      int  // runs that are assigned or await a retry

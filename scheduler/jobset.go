@@ -11,9 +11,9 @@ import (
 
 // jobSet holds the compiled jobs of one configuration. It is immutable.
 type jobSet struct {
-	snap *odb.Snapshot // nil before the first Apply
-	jobs map[string]*jobDef
-	ids  map[string]string // user job IDs by name
+	snap *odb.Snapshot      // nil before the first Apply
+	jobs map[string]*jobDef // by job ID
+	ids  map[string]string  // user job IDs by name
 }
 
 // jobDef is one version of a job's definition. It is immutable.
@@ -28,9 +28,9 @@ type jobDef struct {
 }
 
 // builtinJobSet returns a jobSet that holds only the built-in jobs.
-func builtinJobSet(own []Own) (*jobSet, error) {
+func builtinJobSet(builtins []Own) (*jobSet, error) {
 	b := &jobSet{jobs: map[string]*jobDef{}, ids: map[string]string{}}
-	for _, o := range own {
+	for _, o := range builtins {
 		table, errs := timetable.New(o.Rule)
 		if len(errs) > 0 {
 			return nil, fmt.Errorf("schedule built-in job %s: %s %s", o.Name, errs[0].Field, errs[0].Text)
@@ -72,21 +72,21 @@ func (js *jobSet) withSnapshot(snap *odb.Snapshot) (*jobSet, []odb.Problem) {
 
 // compileJob builds the jobDef for definition d, reusing the existing timetable if the schedule
 // rule is unchanged. problem is not empty if the rule is invalid.
-func (js *jobSet) compileJob(d odb.Named[*odb.JobSpec], snap *odb.Snapshot) (p *jobDef, problem string) {
-	p = &jobDef{id: d.ID, name: d.Name, version: d.Version, updated: d.Updated, spec: d.S, rule: d.S.Rule(d.ID, snap)}
-	if old := js.jobs[d.ID]; old != nil && old.table != nil && reflect.DeepEqual(old.rule, p.rule) {
-		if old.version == p.version && old.name == p.name {
+func (js *jobSet) compileJob(d odb.Named[*odb.JobSpec], snap *odb.Snapshot) (def *jobDef, problem string) {
+	def = &jobDef{id: d.ID, name: d.Name, version: d.Version, updated: d.Updated, spec: d.S, rule: d.S.Rule(d.ID, snap)}
+	if old := js.jobs[d.ID]; old != nil && old.table != nil && reflect.DeepEqual(old.rule, def.rule) {
+		if old.version == def.version && old.name == def.name {
 			return old, ""
 		}
-		p.rule, p.table = old.rule, old.table
-		return p, ""
+		def.rule, def.table = old.rule, old.table
+		return def, ""
 	}
-	table, errs := timetable.New(p.rule)
+	table, errs := timetable.New(def.rule)
 	if len(errs) > 0 {
-		return p, fmt.Sprintf("the job is not scheduled: %s %s", errs[0].Field, errs[0].Text)
+		return def, fmt.Sprintf("the job is not scheduled: %s %s", errs[0].Field, errs[0].Text)
 	}
-	p.table = table
-	return p, ""
+	def.table = table
+	return def, ""
 }
 
 // tableFor returns the timetable for rule, or nil if rule is invalid. It reuses d's timetable if

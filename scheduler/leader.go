@@ -21,46 +21,46 @@ const (
 // accesses it; other goroutines submit functions through post.
 type leader struct {
 	*Scheduler
-	ctx      context.Context
-	stepDown context.CancelFunc
-	held     *lease.Held
-	lease    odb.Lease
-	inbox    chan func()
-	tasks    sync.WaitGroup // all goroutines of this term
+	ctx         context.Context
+	stepDown    context.CancelFunc
+	leaseHandle *lease.Held // its Now is the ODB's clock
+	lease       odb.Lease
+	inbox       chan func()
+	tasks       sync.WaitGroup // all goroutines of this term
 
-	scheduled   *jobSet
-	revision    int64 // configuration revision of scheduled
-	jobs        map[string]*job
-	due         jobHeap
-	globalState odb.JobState // applies to all user jobs
-	until       time.Time    // all firings up to this time are decided
-	restored    time.Time    // the ODB was restored; outcomes up to this time are unknown
-	lastRequest string       // marker of the last user request that was read
+	scheduled    *jobSet
+	revision     int64 // configuration revision of scheduled
+	jobs         map[string]*job
+	due          jobHeap      // jobs ordered by their next firing
+	globalState  odb.JobState // applies to all user jobs
+	decidedUntil time.Time    // all firings up to this time are decided
+	restoredAt   time.Time    // when the ODB was restored; earlier outcomes are unknown
+	lastRequest  string       // marker of the last user request that was read
 
-	runs           map[string]*run // unfinished runs
-	queue          []*run          // waiting runs, first in, first out
-	queueDirty     bool            // a queued run may be able to start
-	wakeAt         time.Time       // earliest notBefore in the queue
-	groupRunning   map[string]int  // assigned runs per group
-	catchUpRunning int             // assigned catch-up runs
-	spilled        bool            // the ledger has waiting runs that did not fit in queue
-	lastChained    time.Time       // planned time of the last successor run
+	runs            map[string]*run // unfinished runs
+	queue           []*run          // waiting runs, first in, first out
+	queueDirty      bool            // a queued run may be able to start
+	wakeAt          time.Time       // earliest notBefore in the queue
+	groupRunning    map[string]int  // assigned runs per group
+	catchUpRunning  int             // assigned catch-up runs
+	spilled         bool            // the ledger has waiting runs that did not fit in queue
+	lastSuccessorAt time.Time       // planned time of the last successor run
 
-	nodes     map[string]*node
-	askSeq    int64   // number of the last ask, across all nodes
-	assignSeq int64   // number of assignments so far
-	available []*node // nodes that accept runs, cached per step; nil if not computed
+	nodes      map[string]*node
+	requestSeq int64   // number of the last request to a worker, across all nodes
+	assignSeq  int64   // number of assignments so far
+	available  []*node // nodes that accept runs, cached per step; nil if not computed
 
 	buffer  writeBuffer
-	writing bool
+	writing bool // a ledger write is in flight
 	pollDue bool // the next step should poll
 	stats   leaderStats
 }
 
 // runAsLeader schedules jobs until ctx is canceled or this node steps down.
-func (s *Scheduler) runAsLeader(ctx context.Context, held *lease.Held) {
+func (s *Scheduler) runAsLeader(ctx context.Context, leaseHandle *lease.Held) {
 	ctx, end := context.WithCancel(ctx)
-	l := s.takeOver(ctx, held)
+	l := s.takeOver(ctx, leaseHandle)
 	if l == nil {
 		end()
 		return
@@ -112,17 +112,17 @@ func (l *leader) drainInbox() {
 // firings, starts queued runs, flushes the write buffer and contacts the nodes.
 func (l *leader) step() {
 	l.available = nil
-	now := l.held.Now()
+	now := l.leaseHandle.Now()
 	if l.pollDue && !l.writing {
 		l.pollDue = false
 		l.pollChanges()
 	}
-	l.tick(now)
+	l.fireDue(now)
 	l.startQueued(now)
 	l.flush()
 	l.contactNodes()
 	l.mu.Lock()
-	l.stats.tick, l.stats.until = now, l.until
+	l.stats.lastTick, l.stats.decidedUntil = now, l.decidedUntil
 	l.stats.waiting, l.stats.running = len(l.queue), len(l.runs)-len(l.queue)
 	l.mu.Unlock()
 }
@@ -136,7 +136,7 @@ func (l *leader) idleTime() time.Duration {
 	if next.IsZero() || len(l.buffer.rows) >= maxBufferedRows { // the completed write wakes the loop
 		return pollInterval
 	}
-	return min(pollInterval, max(0, next.Sub(l.held.Now())))
+	return min(pollInterval, max(0, next.Sub(l.leaseHandle.Now())))
 }
 
 // post queues f for the loop goroutine. f may never run if the term ends.
@@ -181,7 +181,7 @@ func (l *leader) checkHealth() {
 
 // emit sends an event to OnEvent. r may be nil.
 func (l *leader) emit(kind EventKind, r *run, text string) {
-	e := Event{Kind: kind, At: l.held.Now(), Text: text}
+	e := Event{Kind: kind, At: l.leaseHandle.Now(), Text: text}
 	if r != nil {
 		e.Job, e.Run = r.Name, r.ID
 	}

@@ -21,8 +21,8 @@ type nextFiringFunc func(after time.Time) (time.Time, bool)
 // missedFirings summarizes a job's firings in a past interval. It lists the most recent firings
 // and, if that list is incomplete, also gives the earliest firing.
 type missedFirings struct {
-	first time.Time // zero if last is complete
-	last  []time.Time
+	earliest time.Time // zero if recent is complete
+	recent   []time.Time
 }
 
 // recentFirings returns the latest firings in [first, until], at most limit of them. It searches
@@ -37,23 +37,23 @@ func recentFirings(first, until time.Time, limit int, next nextFiringFunc) misse
 		last, n := lastFirings(from, until, limit, next)
 		switch {
 		case whole && n <= limit:
-			return missedFirings{last: last}
+			return missedFirings{recent: last}
 		case whole || n >= limit:
-			return missedFirings{first: first, last: last}
+			return missedFirings{earliest: first, recent: last}
 		}
 	}
 }
 
 // lastFirings returns the latest firings in (from, until], at most limit of them, and the total
 // number of firings in that interval.
-func lastFirings(from, until time.Time, limit int, next nextFiringFunc) (last []time.Time, n int) {
+func lastFirings(from, until time.Time, limit int, next nextFiringFunc) (last []time.Time, total int) {
 	for at, ok := next(from); ok && !at.After(until); at, ok = next(at) {
-		if n++; len(last) >= 2*limit {
+		if total++; len(last) >= 2*limit {
 			last = append(last[:0], last[len(last)-limit+1:]...)
 		}
 		last = append(last, at)
 	}
-	return last[max(0, len(last)-limit):], n
+	return last[max(0, len(last)-limit):], total
 }
 
 // missedRun records whether one missed firing is run late or skipped.
@@ -65,7 +65,7 @@ type missedRun struct {
 
 // applyMisfirePolicy decides which missed firings to run and which to skip.
 func applyMisfirePolicy(spec *odb.JobSpec, missed missedFirings, now time.Time) []missedRun {
-	if len(missed.last) == 0 {
+	if len(missed.recent) == 0 {
 		return nil
 	}
 	limit := 0
@@ -76,18 +76,18 @@ func applyMisfirePolicy(spec *odb.JobSpec, missed missedFirings, now time.Time) 
 		limit = spec.MaxMissed
 	}
 	oldest := now.Add(-spec.MissedWindow.Std())
-	out := make([]missedRun, 0, len(missed.last)+1)
-	if !missed.first.IsZero() {
-		out = append(out, missedRun{at: missed.first, reason: fmt.Sprintf("no scheduler was available for this run or the following ones up to %s", missed.last[0].Format(time.RFC3339))})
+	out := make([]missedRun, 0, len(missed.recent)+1)
+	if !missed.earliest.IsZero() {
+		out = append(out, missedRun{at: missed.earliest, reason: fmt.Sprintf("no scheduler was available for this run or the following ones up to %s", missed.recent[0].Format(time.RFC3339))})
 	}
-	for i, at := range missed.last {
+	for i, at := range missed.recent {
 		one := missedRun{at: at}
 		switch {
 		case limit == 0:
 			one.reason = "no scheduler was available, and the job skips missed runs"
 		case at.Before(oldest):
 			one.reason = fmt.Sprintf("no scheduler was available, and the run is more than %s overdue", spec.MissedWindow)
-		case i < len(missed.last)-limit:
+		case i < len(missed.recent)-limit:
 			one.reason = "no scheduler was available; a later run catches up instead"
 		default:
 			one.run = true

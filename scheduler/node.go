@@ -26,16 +26,16 @@ type node struct {
 	runs         map[string]*run // assigned runs
 	lastAssigned int64           // leader.assignSeq at its last assignment
 
-	lastReport  int64  // number of the last report received
-	incarnation string // identifies the worker process
-	held        int    // running or unconfirmed attempts in its last response
+	lastReport   int64  // number of the last report received
+	incarnation  string // identifies the worker process
+	heldAttempts int    // running or unconfirmed attempts in its last response
 
-	orders    []*run
-	cancel    []string
-	toConfirm []crew.Attempt        // in the ledger; confirmed with the next ask
+	orders    []*run                // runs whose order to start is not sent yet
+	cancel    []string              // IDs of runs whose cancellation is not sent yet
+	toConfirm []crew.Attempt        // in the ledger; confirmed with the next request
 	received  map[crew.Attempt]bool // reported but not yet confirmed
 
-	ordering, polling bool
+	ordering, polling bool      // whether each of the two requests is in flight
 	responded         bool      // it has responded to this leader
 	silentSince       time.Time // zero while it responds
 	backoffUntil      time.Time // it gets no runs until then
@@ -67,7 +67,7 @@ func (l *leader) contactNodes() {
 			l.sendRequest(n, &n.ordering, crew.Ask{}, nil)
 			continue
 		}
-		if !n.polling && !n.ordering && len(n.runs)+n.held+len(n.toConfirm) > 0 {
+		if !n.polling && !n.ordering && len(n.runs)+n.heldAttempts+len(n.toConfirm) > 0 {
 			l.sendRequest(n, &n.polling, crew.Ask{Wait: longPollWait}, nil)
 		}
 		if !n.ordering && len(n.orders)+len(n.cancel) > 0 {
@@ -86,46 +86,46 @@ func (l *leader) sendOrders(n *node) {
 		case r.abortReason != "":
 			l.skip(r, r.abortReason)
 		default:
-			a.Orders, runs = append(a.Orders, r.order()), append(runs, r)
+			a.Orders, runs = append(a.Orders, r.buildOrder()), append(runs, r)
 		}
 	}
 	n.orders = nil
 	l.sendRequest(n, &n.ordering, a, runs)
 }
 
-// sendRequest sends request a to node n in the background and posts the response to the event loop.
-// runs are the runs that the request orders. *busy is true while the request is in flight.
-func (l *leader) sendRequest(n *node, busy *bool, a crew.Ask, runs []*run) {
-	l.askSeq++
-	a.Term, a.Number, a.Heard, a.Cancel, a.Written = l.lease.Term, l.askSeq, n.lastReport, n.cancel, n.toConfirm
-	n.cancel, n.toConfirm, *busy = nil, nil, true
-	now, sentAt, incarnation := l.held.Now(), time.Now(), n.incarnation
-	for _, r := range runs {
-		r.sent, r.askSeq, r.incarnation = now, a.Number, n.incarnation
+// sendRequest sends req to node n in the background and posts the response to the event loop.
+// orderedRuns are the runs that req starts. *inFlight is true until the request completes.
+func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, orderedRuns []*run) {
+	l.requestSeq++
+	req.Term, req.Number, req.Heard, req.Cancel, req.Written = l.lease.Term, l.requestSeq, n.lastReport, n.cancel, n.toConfirm
+	n.cancel, n.toConfirm, *inFlight = nil, nil, true
+	now, sentAt, incarnation := l.leaseHandle.Now(), time.Now(), n.incarnation
+	for _, r := range orderedRuns {
+		r.sentAt, r.requestSeq, r.incarnation = now, req.Number, n.incarnation
 	}
 	l.tasks.Go(func() {
-		ctx, cancel := context.WithTimeout(l.ctx, a.Wait+responseTimeout)
+		ctx, cancel := context.WithTimeout(l.ctx, req.Wait+responseTimeout)
 		defer cancel()
-		answer, err := l.cfg.Crew.Ask(ctx, n.name, a)
+		answer, err := l.cfg.Crew.Ask(ctx, n.name, req)
 		l.post(func() {
-			*busy = false
+			*inFlight = false
 			if err != nil {
 				if n.silentSince.IsZero() {
 					n.silentSince = sentAt
 					l.log.DebugContext(l.ctx, "node is not responding to the scheduler", "node", n.name, "error", err)
 				}
-				l.handleRequestFailure(n, a)
+				l.handleRequestFailure(n, req)
 				return
 			}
-			l.handleResponse(n, a, incarnation, answer)
+			l.handleResponse(n, req, incarnation, answer)
 		})
 	})
 }
 
-// handleRequestFailure requeues the cancellations and confirmations of request a, which failed. The
+// handleRequestFailure requeues the cancellations and confirmations of the failed request req. The
 // node's next response shows which orders arrived.
-func (l *leader) handleRequestFailure(n *node, a crew.Ask) {
-	n.cancel, n.toConfirm = append(a.Cancel, n.cancel...), append(a.Written, n.toConfirm...)
+func (l *leader) handleRequestFailure(n *node, req crew.Ask) {
+	n.cancel, n.toConfirm = append(req.Cancel, n.cancel...), append(req.Written, n.toConfirm...)
 	n.backoffUntil = time.Now().Add(nodeBackoff)
 }
 

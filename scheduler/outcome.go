@@ -17,19 +17,19 @@ const (
 )
 
 // retryAfter returns the backoff after the given number of failures, or false if no retries remain.
-func retryAfter(spec *odb.JobSpec, failed int) (time.Duration, bool) {
-	if failed > spec.Retries {
+func retryAfter(spec *odb.JobSpec, failures int) (time.Duration, bool) {
+	if failures > spec.Retries {
 		return 0, false
 	}
-	return backoff.Policy{First: spec.Backoff.Std(), Max: maxBackoff}.Delay(failed - 1), true
+	return backoff.Policy{First: spec.Backoff.Std(), Max: maxBackoff}.Delay(failures - 1), true
 }
 
 // handleOutcome processes the report of r's current attempt. onWritten, if not nil, is called once
 // the outcome is in the ledger.
 func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 	l.unassign(r)
-	r.applyReport(rep, l.held.Now())
-	if r.immediate && r.Attempt == 1 {
+	r.applyReport(rep, l.leaseHandle.Now())
+	if r.neverQueued && r.Attempt == 1 {
 		l.mu.Lock()
 		l.stats.delays.add(r.Started.Sub(r.Planned))
 		l.mu.Unlock()
@@ -43,7 +43,7 @@ func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 			r.Reason = "the run was stopped because " + r.abortReason
 			break
 		}
-		if delay, again := retryAfter(r.job.spec, r.Attempt-r.uncounted); again && !r.job.deleted {
+		if delay, again := retryAfter(r.job.spec, r.Attempt-r.uncountedAttempts); again && !r.job.deleted {
 			l.enqueue(r, r.Finished.Add(delay))
 			l.save(r, onWritten)
 			return
@@ -55,7 +55,7 @@ func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 
 // applyReport copies the outcome in rep to r.
 func (r *run) applyReport(rep crew.Report, now time.Time) {
-	start := r.sent
+	start := r.sentAt
 	if start.IsZero() { // ordered by an earlier leader
 		start = r.Claimed
 	}
@@ -105,11 +105,11 @@ func (l *leader) triggerSuccessor(r *run, name string) {
 		return
 	}
 	// Planned times must differ even if two runs finish at the same instant.
-	at := l.held.Now().Truncate(time.Microsecond)
-	if !at.After(l.lastChained) {
-		at = l.lastChained.Add(time.Microsecond)
+	at := l.leaseHandle.Now().Truncate(time.Microsecond)
+	if !at.After(l.lastSuccessorAt) {
+		at = l.lastSuccessorAt.Add(time.Microsecond)
 	}
-	l.lastChained = at
+	l.lastSuccessorAt = at
 	next := newRun(j, at, odb.ByJob)
 	next.After = r.ID
 	paused := pauseReasonAt(l.globalState, at) + pauseReasonAt(j.state, at)
@@ -133,7 +133,7 @@ func (l *leader) countFailure(r *run) {
 	}
 	j.state.Failures = failures
 	if limit := j.spec.PauseAfter; limit > 0 && failures >= limit && !j.state.Paused {
-		j.state.Paused, j.state.Until, j.state.Since, j.state.By = true, time.Time{}, l.held.Now(), ""
+		j.state.Paused, j.state.Until, j.state.Since, j.state.By = true, time.Time{}, l.leaseHandle.Now(), ""
 		j.state.Why, j.pauseUnsaved = fmt.Sprintf("%d consecutive runs failed", failures), true
 		l.emit(EventPaused, r, "the job was paused because "+j.state.Why)
 	}
@@ -142,15 +142,15 @@ func (l *leader) countFailure(r *run) {
 
 // handleLost retries or abandons an attempt whose outcome is unknown.
 func (l *leader) handleLost(r *run, reason string, onWritten func()) {
-	r.lost++
-	r.uncounted++
+	r.lostAttempts++
+	r.uncountedAttempts++
 	l.emit(EventLost, r, reason)
-	if r.job.spec.Lost == "again" && r.lost < maxLostAttempts && !r.job.deleted && r.abortReason == "" {
+	if r.job.spec.Lost == "again" && r.lostAttempts < maxLostAttempts && !r.job.deleted && r.abortReason == "" {
 		r.Reason = reason
 		l.enqueue(r, time.Time{})
 		l.save(r, onWritten)
 		return
 	}
-	r.State, r.Reason, r.Finished = odb.RunUnknown, reason, l.held.Now()
+	r.State, r.Reason, r.Finished = odb.RunUnknown, reason, l.leaseHandle.Now()
 	l.finish(r, onWritten)
 }

@@ -7,11 +7,11 @@ import (
 	"signalbox.internal/scheduler/crew"
 )
 
-// handleResponse processes got, the response of node n's worker to request a. incarnation identifies
-// the worker process that the request was meant for.
-func (l *leader) handleResponse(n *node, a crew.Ask, incarnation string, got crew.Answer) {
-	if got.Term > l.lease.Term {
-		l.log.InfoContext(l.ctx, "another node is already the scheduler leader", "term", got.Term)
+// handleResponse processes the response of node n's worker to req. incarnation identifies the worker
+// process that req was meant for.
+func (l *leader) handleResponse(n *node, req crew.Ask, incarnation string, resp crew.Answer) {
+	if resp.Term > l.lease.Term {
+		l.log.InfoContext(l.ctx, "another node is already the scheduler leader", "term", resp.Term)
 		l.stepDown()
 		return
 	}
@@ -19,53 +19,53 @@ func (l *leader) handleResponse(n *node, a crew.Ask, incarnation string, got cre
 		n.responded, n.silentSince, n.backoffUntil = true, time.Time{}, time.Time{}
 		l.queueDirty = true
 	}
-	if n.incarnation != got.Since { // a new process numbers its reports from the start
-		n.incarnation, n.lastReport = got.Since, 0
+	if n.incarnation != resp.Since { // a new process numbers its reports from the start
+		n.incarnation, n.lastReport = resp.Since, 0
 	}
-	if a.Heard == 0 || incarnation == got.Since { // otherwise the worker omitted reports based on its predecessor's numbers
-		n.lastReport = max(n.lastReport, got.Last)
+	if req.Heard == 0 || incarnation == resp.Since { // otherwise the worker omitted reports based on its predecessor's numbers
+		n.lastReport = max(n.lastReport, resp.Last)
 	}
-	for _, one := range a.Written {
+	for _, one := range req.Written {
 		delete(n.received, one)
 	}
-	holds := make(map[crew.Attempt]bool, len(got.Holds))
-	for _, one := range got.Holds {
+	holds := make(map[crew.Attempt]bool, len(resp.Holds))
+	for _, one := range resp.Holds {
 		holds[one] = true
 	}
-	n.held = len(holds)
-	for _, rep := range got.Ended {
-		l.handleReport(n, a, rep, holds[rep.Attempt])
+	n.heldAttempts = len(holds)
+	for _, rep := range resp.Ended {
+		l.handleReport(n, req, rep, holds[rep.Attempt])
 	}
 	for _, r := range n.runs {
 		switch {
-		case r.askSeq > a.Number: // ordered after this ask was sent
+		case r.requestSeq > req.Number: // ordered after this request was sent
 		case holds[crew.Attempt{Run: r.ID, Attempt: r.Attempt}]:
 			l.recordRunStarted(r)
 		default:
 			l.handleMissingRun(n, r)
 		}
 	}
-	for _, one := range got.Holds {
+	for _, one := range resp.Holds {
 		if r := l.runs[one.Run]; r != nil && r.assigned && r.Node != n.name {
 			n.cancel = append(n.cancel, r.ID) // it was restarted on another node
 		}
 	}
 }
 
-// handleReport processes one attempt report from node n's response to request a. held is true if
+// handleReport processes one attempt report from node n's response to req. needsConfirmation is true if
 // the worker retains the report until the leader confirms it.
-func (l *leader) handleReport(n *node, a crew.Ask, rep crew.Report, held bool) {
+func (l *leader) handleReport(n *node, req crew.Ask, rep crew.Report, needsConfirmation bool) {
 	r := n.runs[rep.Run]
 	current := r != nil && r.Attempt == rep.Attempt.Attempt
 	confirm := func() { n.toConfirm = append(n.toConfirm, rep.Attempt) }
 	switch {
 	case n.received[rep.Attempt]: // already being written
-	case !held && current && r.askSeq == a.Number: // the order was rejected
+	case !needsConfirmation && current && r.requestSeq == req.Number: // the order was rejected
 		r.reuseAttempt = true
 		l.handleRejected(n, r)
-	case !held:
+	case !needsConfirmation:
 	case current && rep.Refused:
-		r.uncounted++
+		r.uncountedAttempts++
 		l.handleRejected(n, r)
 		confirm()
 	case current:
@@ -89,14 +89,14 @@ func (l *leader) handleRejected(n *node, r *run) {
 		return
 	}
 	if !l.claim(r) {
-		l.enqueue(r, l.held.Now().Add(nodeBackoff))
+		l.enqueue(r, l.leaseHandle.Now().Add(nodeBackoff))
 	}
 }
 
 // handleMissingRun handles a run that is assigned to n but absent from n's response. If the order
 // never arrived, the run is reassigned; otherwise it counts as lost.
 func (l *leader) handleMissingRun(n *node, r *run) {
-	if r.askSeq != 0 && r.incarnation == n.incarnation { // the order never arrived and would now be rejected as stale
+	if r.requestSeq != 0 && r.incarnation == n.incarnation { // the order never arrived and would now be rejected as stale
 		r.reuseAttempt = true
 		l.handleRejected(n, r)
 		return
@@ -108,10 +108,10 @@ func (l *leader) handleMissingRun(n *node, r *run) {
 // recordRunStarted records in the ledger that r has started. The write is skipped for a run that was
 // claimed less than half a pollInterval ago, so that short runs do not need it.
 func (l *leader) recordRunStarted(r *run) {
-	if r.State != odb.RunClaimed || l.held.Now().Sub(r.Claimed) < pollInterval/2 {
+	if r.State != odb.RunClaimed || l.leaseHandle.Now().Sub(r.Claimed) < pollInterval/2 {
 		return
 	}
-	r.State, r.Started = odb.RunStarted, r.sent
+	r.State, r.Started = odb.RunStarted, r.sentAt
 	if r.Started.IsZero() {
 		r.Started = r.Claimed
 	}
@@ -135,7 +135,7 @@ func (l *leader) handleLateReport(n *node, rep crew.Report, confirm func()) {
 				return
 			}
 			r := &run{Run: row, stored: true, job: l.jobOf(row)}
-			r.applyReport(rep, l.held.Now())
+			r.applyReport(rep, l.leaseHandle.Now())
 			l.finish(r, confirm)
 		})
 	})

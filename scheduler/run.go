@@ -15,8 +15,7 @@ const (
 	maxQueuedPerJob = 10_000
 	// maxCatchUpRuns limits concurrent catch-up runs.
 	maxCatchUpRuns = 100
-	// orderNotSent is the request sequence number (run.askSeq) of a run whose start has not been sent to its
-	// node yet.
+	// orderNotSent is the value of run.requestSeq until the order to start the run is sent to its node.
 	orderNotSent = math.MaxInt64
 )
 
@@ -24,27 +23,27 @@ const (
 // bookkeeping.
 type run struct {
 	odb.Run
-	job          *job
-	stored       bool      // its row is written or buffered
-	catchUp      bool      // it replaces a missed firing
-	immediate    bool      // it was never queued
-	holdsSlot    bool      // counted in job.running: assigned or awaiting a retry
-	assigned     bool      // it is assigned to a node
-	group        string    // the group it counts against while assigned
-	reuseAttempt bool      // the next claim keeps the attempt number
-	notBefore    time.Time // earliest start while queued
-	lost         int       // attempts with an unknown outcome
-	uncounted    int       // lost or rejected attempts, which use up no retries
-	abortReason  string    // empty unless the run is being aborted
-	sent         time.Time // when the order was sent
-	askSeq       int64     // the ask that carried the order; 0 if an earlier leader sent it
-	incarnation  string    // of the worker that the order was sent to
+	job               *job
+	stored            bool      // its row is written or buffered
+	catchUp           bool      // it replaces a missed firing
+	neverQueued       bool      // only such runs count toward Delays
+	holdsSlot         bool      // counted in job.running: assigned or awaiting a retry
+	assigned          bool      // it is assigned to a node
+	group             string    // the group it counts against while assigned
+	reuseAttempt      bool      // the next claim keeps the attempt number
+	notBefore         time.Time // earliest start while queued
+	lostAttempts      int       // attempts with an unknown outcome
+	uncountedAttempts int       // lost or rejected attempts, which use up no retries
+	abortReason       string    // empty unless the run is being aborted
+	sentAt            time.Time // when the order was sent
+	requestSeq        int64     // number of the order's request; 0 if an earlier leader sent it
+	incarnation       string    // of the worker that the order was sent to
 }
 
-// admit starts, queues or skips a new run.
+// admit starts, queues or skips a new run. mustRun marks a run that the overlap policy may not skip.
 func (l *leader) admit(r *run, mustRun bool) {
 	j := r.job
-	r.immediate = !mustRun
+	r.neverQueued = !mustRun
 	v, reason := decideAdmission(l.admissionFor(j, mustRun))
 	if v == decideStart && l.claim(r) {
 		return
@@ -69,9 +68,9 @@ func (l *leader) admissionFor(j *job, mustRun bool) admissionInput {
 	return admissionInput{overlap: j.spec.Overlap, maxRunning: j.spec.MaxRunning, running: j.running, waiting: j.waiting, groupFull: full, mustRun: mustRun}
 }
 
-// enqueue queues r. If after is not zero, r does not start before then.
-func (l *leader) enqueue(r *run, after time.Time) {
-	r.State, r.notBefore, r.immediate = odb.RunPlanned, after, false
+// enqueue queues r. A zero earliestStart means that r may start as soon as there is capacity.
+func (l *leader) enqueue(r *run, earliestStart time.Time) {
+	r.State, r.notBefore, r.neverQueued = odb.RunPlanned, earliestStart, false
 	if !r.holdsSlot && len(l.queue) >= maxQueued { // pollChanges reloads it when the queue shrinks
 		l.spilled = true
 		l.save(r, nil)
@@ -82,8 +81,8 @@ func (l *leader) enqueue(r *run, after time.Time) {
 	if !r.holdsSlot {
 		r.job.waiting++
 	}
-	if !after.IsZero() && (l.wakeAt.IsZero() || after.Before(l.wakeAt)) {
-		l.wakeAt = after
+	if !earliestStart.IsZero() && (l.wakeAt.IsZero() || earliestStart.Before(l.wakeAt)) {
+		l.wakeAt = earliestStart
 	}
 	l.save(r, nil)
 }

@@ -15,11 +15,12 @@ import (
 // LeaseName is the name of the ODB lease that the leader holds.
 const LeaseName = "scheduler"
 
-// Store provides the lease, the ledger and the configuration history.
+// Store is the part of the ODB that the scheduler uses: the lease, the ledger (the stored record of all
+// runs) and the configuration history.
 type Store interface {
 	odb.Leases
 	odb.Runs
-	// History returns configuration revisions; see [odb.Definitions].
+	// History returns the configuration revisions that match q, with their changes.
 	History(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
 }
 
@@ -29,7 +30,7 @@ type Crew interface {
 	Nodes() []string
 	// Ask sends a request to a node's worker. Nodes that no longer accept runs are still asked
 	// about the runs they hold. Implementations must preserve Number, even if they split the
-	// request: the leader infers from the response to a later ask which orders will never start.
+	// request: the leader infers from the response to a later request which orders will never start.
 	Ask(ctx context.Context, node string, a crew.Ask) (crew.Answer, error)
 }
 
@@ -58,14 +59,15 @@ type Own struct {
 type Config struct {
 	Node  string // name of this node
 	Store Store
-	Crew  Crew
-	Own   []Own
+	Crew  Crew  // transport to the workers
+	Own   []Own // built-in jobs
 	Log   *slog.Logger
 	// Candidate reports whether this node may be the leader now.
 	Candidate func() bool
-	// Alone reports whether this is the cluster's only node. Succeeds means that any earlier
-	// process of this node has definitely exited. See [lease.Config].
-	Alone    func() bool
+	// Alone reports whether this is a single-node cluster, in which the lease lasts longer.
+	Alone func() bool
+	// Succeeds means that any earlier process of this node has definitely exited, so this successor
+	// need not wait for that process's lease to expire.
 	Succeeds bool
 	// OnEvent receives the scheduler's events. It must not block.
 	OnEvent func(Event)
@@ -145,7 +147,7 @@ func (s *Scheduler) Nudge() {
 
 // wantsLease reports whether this node should acquire the leader's lease, given how long the lease
 // has been free.
-func (s *Scheduler) wantsLease(free time.Duration) bool {
+func (s *Scheduler) wantsLease(freeFor time.Duration) bool {
 	s.mu.Lock()
 	ready := s.latest.snap != nil // otherwise it would advance past firings of jobs it has not loaded
 	s.mu.Unlock()
@@ -153,5 +155,5 @@ func (s *Scheduler) wantsLease(free time.Duration) bool {
 		return false
 	}
 	skew, known := s.clockSkew()
-	return !known || skew.Abs() <= maxClockSkew || free >= skewedLeaseDelay
+	return !known || skew.Abs() <= maxClockSkew || freeFor >= skewedLeaseDelay
 }

@@ -35,7 +35,7 @@ func (s *Scheduler) Status() Status {
 	defer s.mu.Unlock()
 	status := Status{Term: seen.Term, Since: seen.Since, Err: seen.Err}
 	if f := s.activeStats; f != nil {
-		status.Leads, status.LastTick, status.Until = true, f.tick, f.until
+		status.Leads, status.LastTick, status.Until = true, f.lastTick, f.decidedUntil
 		status.Waiting, status.Running, status.Delays = f.waiting, f.running, f.delays.percentiles()
 	}
 	if seen.Left > 0 {

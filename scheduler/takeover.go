@@ -11,10 +11,10 @@ import (
 
 // takeOver loads the previous leader's state, retrying on errors. It returns nil if ctx is canceled
 // first.
-func (s *Scheduler) takeOver(ctx context.Context, held *lease.Held) *leader {
+func (s *Scheduler) takeOver(ctx context.Context, leaseHandle *lease.Held) *leader {
 	for ctx.Err() == nil {
 		l := &leader{
-			Scheduler: s, ctx: ctx, held: held, lease: held.Lease(), inbox: make(chan func(), 1000),
+			Scheduler: s, ctx: ctx, leaseHandle: leaseHandle, lease: leaseHandle.Lease(), inbox: make(chan func(), 1000),
 			jobs: map[string]*job{}, runs: map[string]*run{}, groupRunning: map[string]int{}, nodes: map[string]*node{},
 			buffer: writeBuffer{byID: map[string]*pendingRow{}, states: map[string]*job{}},
 		}
@@ -39,11 +39,11 @@ func (l *leader) loadState() error {
 	if known.revision() < p.Revision {
 		return odb.Errorf(odb.Unavailable, "take over schedule", "", "this node is at revision %d, but the schedule has already used revision %d", known.revision(), p.Revision)
 	}
-	l.until, l.revision, l.lastRequest, l.restored, l.buffer.savedUntil = p.Until, p.Revision, p.Asked, p.Restored, p.Until
+	l.decidedUntil, l.revision, l.lastRequest, l.restoredAt, l.buffer.savedUntil = p.Until, p.Revision, p.Asked, p.Restored, p.Until
 	if p.Until.IsZero() { // nothing has ever been scheduled
-		l.until, l.revision, l.buffer.progressDirty = l.held.Now(), known.revision(), true
+		l.decidedUntil, l.revision, l.buffer.progressDirty = l.leaseHandle.Now(), known.revision(), true
 	}
-	if err := l.applyJobSet(known, l.until); err != nil {
+	if err := l.applyJobSet(known, l.decidedUntil); err != nil {
 		return err
 	}
 	if err := l.readStates(); err != nil {
@@ -68,7 +68,7 @@ func (l *leader) latestJobSet() *jobSet {
 // pollChanges loads changed job definitions and new user requests, such as pauses and manual runs.
 func (l *leader) pollChanges() {
 	if next := l.latestJobSet(); next != l.scheduled {
-		if err := l.applyJobSet(next, l.until); err != nil {
+		if err := l.applyJobSet(next, l.decidedUntil); err != nil {
 			l.log.DebugContext(l.ctx, "cannot read job changes yet", "error", err)
 			return
 		}
@@ -102,7 +102,7 @@ func (l *leader) readStates() error {
 		}
 		exhausted := j.repeatLimitReached()
 		if j.state = s; j.repeatLimitReached() != exhausted {
-			j.planNextFiring(l.until)
+			j.planNextFiring(l.decidedUntil)
 			l.reschedule(j)
 		}
 	}
@@ -139,7 +139,7 @@ func (l *leader) readRuns(state odb.RunState) error {
 // adoptRun starts tracking an unfinished run from the ledger.
 func (l *leader) adoptRun(row odb.Run) {
 	r := &run{Run: row, stored: true, job: l.jobOf(row)}
-	r.catchUp = r.Origin == odb.BySchedule && l.held.Now().Sub(r.Planned) > missedThreshold
+	r.catchUp = r.Origin == odb.BySchedule && l.leaseHandle.Now().Sub(r.Planned) > missedThreshold
 	l.runs[r.ID] = r
 	if r.State == odb.RunPlanned {
 		l.adoptQueued(r)
@@ -179,7 +179,7 @@ func (l *leader) jobOf(row odb.Run) *job {
 
 // leaderStats holds the leader's part of Status. It is guarded by Scheduler.mu.
 type leaderStats struct {
-	tick, until      time.Time
-	waiting, running int
-	delays           delayRing
+	lastTick, decidedUntil time.Time
+	waiting, running       int
+	delays                 delayRing
 }

@@ -6,21 +6,21 @@ import (
 	"signalbox.internal/odb"
 )
 
-// tick processes the firings that are due.
-func (l *leader) tick(now time.Time) {
-	if now.Before(l.until.Add(-missedThreshold)) {
+// fireDue processes the firings (scheduled occurrences of jobs) that are due at now.
+func (l *leader) fireDue(now time.Time) {
+	if now.Before(l.decidedUntil.Add(-missedThreshold)) {
 		l.handleClockRewind(now)
 	}
-	if len(l.due) > 0 && !l.stats.tick.IsZero() {
+	if len(l.due) > 0 && !l.stats.lastTick.IsZero() {
 		first := l.due[0].next
-		if late := now.Sub(first); late > lateThreshold && now.Sub(l.stats.tick) > lateThreshold {
+		if late := now.Sub(first); late > lateThreshold && now.Sub(l.stats.lastTick) > lateThreshold {
 			l.emit(EventLate, nil, "the scheduler ran "+late.Round(time.Millisecond).String()+" late: the node or the ODB is slow, or a clock was changed")
 		}
 	}
 	for l.hasDueFiring(now) && len(l.buffer.rows) < maxBufferedRows {
 		l.buffer.progressDirty = true
 		j := l.due[0]
-		if at := j.next; now.Sub(at) > missedThreshold || !at.After(l.restored) {
+		if at := j.next; now.Sub(at) > missedThreshold || !at.After(l.restoredAt) {
 			l.catchUp(j, now)
 		} else {
 			l.fire(j, at, false)
@@ -28,8 +28,8 @@ func (l *leader) tick(now time.Time) {
 		}
 		l.reschedule(j)
 	}
-	if now.After(l.until) && !l.hasDueFiring(now) {
-		l.until = now
+	if now.After(l.decidedUntil) && !l.hasDueFiring(now) {
+		l.decidedUntil = now
 	}
 }
 
@@ -39,8 +39,8 @@ func (l *leader) hasDueFiring(now time.Time) bool { return len(l.due) > 0 && !l.
 // handleClockRewind replans all jobs from now after the database's clock jumped backward. Firings
 // that are already in the ledger are not repeated.
 func (l *leader) handleClockRewind(now time.Time) {
-	l.emit(EventClock, nil, "the ODB's clock was set back by "+l.until.Sub(now).Round(time.Second).String()+"; runs that already started are not repeated")
-	l.until, l.buffer.savedUntil, l.buffer.progressDirty = now, now, true
+	l.emit(EventClock, nil, "the ODB's clock was set back by "+l.decidedUntil.Sub(now).Round(time.Second).String()+"; runs that already started are not repeated")
+	l.decidedUntil, l.buffer.savedUntil, l.buffer.progressDirty = now, now, true
 	for _, j := range l.jobs {
 		if j.deleted {
 			continue
@@ -91,7 +91,7 @@ func (l *leader) skipReason(j *job, at time.Time) string {
 // catchUp processes all missed firings of j.
 func (l *leader) catchUp(j *job, now time.Time) {
 	until := now.Add(-missedThreshold)
-	if !j.next.After(l.restored) {
+	if !j.next.After(l.restoredAt) {
 		l.markUnknownAfterRestore(j)
 	}
 	if j.next.IsZero() || j.next.After(until) {
@@ -113,14 +113,14 @@ func (l *leader) catchUp(j *job, now time.Time) {
 // markUnknownAfterRestore records an unknown outcome for the firings of j that were due between the
 // time of the ODB's backup and the time that backup was restored.
 func (l *leader) markUnknownAfterRestore(j *job) {
-	lost := recentFirings(j.next, l.restored, maxMissedRows, j.nextAfter)
-	if !lost.first.IsZero() {
-		lost.last = append([]time.Time{lost.first}, lost.last...)
+	lost := recentFirings(j.next, l.restoredAt, maxMissedRows, j.nextAfter)
+	if !lost.earliest.IsZero() {
+		lost.recent = append([]time.Time{lost.earliest}, lost.recent...)
 	}
-	for _, at := range lost.last {
+	for _, at := range lost.recent {
 		r := newRun(j, at, odb.BySchedule)
 		r.State, r.Reason = odb.RunUnknown, "the ODB was restored from an earlier backup; it is unknown whether the job ran"
 		l.save(r, func() { l.cfg.OnRun(r.Run) })
 	}
-	j.planNextFiring(l.restored)
+	j.planNextFiring(l.restoredAt)
 }

@@ -89,10 +89,10 @@ func (js *jobSet) versionSpans(latest *jobDef, changes []odb.LogEntry, from time
 	}
 	for i, c := range changes {
 		if i == 0 && c.Before != nil {
-			add(js.oldVersion(latest, c.Before), from)
+			add(js.compileOldVersion(latest, c.Before), from)
 		}
 		if i < len(changes)-1 {
-			add(js.oldVersion(latest, c.After), c.At)
+			add(js.compileOldVersion(latest, c.After), c.At)
 		}
 	}
 	since := from
@@ -103,8 +103,8 @@ func (js *jobSet) versionSpans(latest *jobDef, changes []odb.LogEntry, from time
 	return all
 }
 
-// oldVersion compiles the schedule of an earlier version of a job.
-func (js *jobSet) oldVersion(latest *jobDef, spec []byte) *jobDef {
+// compileOldVersion compiles the schedule of an earlier version of the job latest from its encoded spec.
+func (js *jobSet) compileOldVersion(latest *jobDef, spec []byte) *jobDef {
 	p := &jobDef{id: latest.id, name: latest.name, spec: &odb.JobSpec{}}
 	if s, err := odb.Decode("job", spec); err == nil { // an undecodable version has no firings
 		p.spec = s.(*odb.JobSpec) //nolint:errcheck // decoded as a job

@@ -31,7 +31,7 @@ type writeBuffer struct {
 type pendingRow struct {
 	run       *run
 	row       odb.Run
-	new       bool
+	isNew     bool // the row must be inserted, not updated
 	onWritten []func()
 }
 
@@ -39,7 +39,7 @@ type pendingRow struct {
 func (l *leader) save(r *run, onWritten func()) {
 	x := l.buffer.byID[r.ID]
 	if x == nil {
-		x = &pendingRow{run: r, new: !r.stored}
+		x = &pendingRow{run: r, isNew: !r.stored}
 		r.stored = true
 		l.buffer.byID[r.ID] = x
 		l.buffer.rows = append(l.buffer.rows, x)
@@ -54,14 +54,14 @@ func (l *leader) save(r *run, onWritten func()) {
 // flush starts writing the next batch, unless a write is in flight.
 func (l *leader) flush() {
 	d := &l.buffer
-	due := d.progressDirty || l.until.Sub(d.savedUntil) >= idleProgressInterval
+	due := d.progressDirty || l.decidedUntil.Sub(d.savedUntil) >= idleProgressInterval
 	if l.writing || (len(d.rows) == 0 && len(d.states) == 0 && !due) {
 		return
 	}
 	rows, set := d.takeBatch(d.size.next())
 	if due && len(d.rows) == 0 && len(d.states) == 0 {
-		set.Progress = &odb.Progress{Until: l.until, Revision: l.revision}
-		d.progressDirty, d.savedUntil = false, l.until
+		set.Progress = &odb.Progress{Until: l.decidedUntil, Revision: l.revision}
+		d.progressDirty, d.savedUntil = false, l.decidedUntil
 	}
 	l.writing = true
 	l.tasks.Go(func() {

@@ -15,7 +15,7 @@ const maxDiscard = 256 << 10
 
 // body is a request body, either of fixed length or chunked.
 type body struct {
-	x               *exchange
+	exchange        *exchange
 	expectsContinue bool        // the client waits for "100 Continue"
 	continueDone    atomic.Bool // "100 Continue" has been sent or canceled
 	mu              sync.Mutex
@@ -25,12 +25,12 @@ type body struct {
 	closed          bool
 	err             error         // sticky read error
 	waited          time.Duration // total time spent waiting for the client
-	received        int64
+	received        int64         // body bytes read so far
 }
 
 // reset prepares to read a body of the given length, which may be chunkedLength.
 func (b *body) reset(x *exchange, length int64) {
-	b.x, b.remaining, b.sawEOF = x, length, length == 0
+	b.exchange, b.remaining, b.sawEOF = x, length, length == 0
 	if length == chunkedLength {
 		b.remaining, b.chunks.enabled = 0, true
 	}
@@ -60,7 +60,7 @@ func (b *body) read(p []byte) (int, error) {
 	}
 	if b.chunks.enabled && b.remaining == 0 {
 		if b.err = b.nextChunk(); b.err != nil || b.sawEOF {
-			return b.readResult(0)
+			return b.finishRead(0)
 		}
 	}
 	n, err := b.readRaw(p[:min(int64(len(p)), b.remaining)])
@@ -71,14 +71,14 @@ func (b *body) read(p []byte) (int, error) {
 	} else if b.remaining == 0 && !b.chunks.enabled {
 		b.sawEOF = true
 	}
-	return b.readResult(n)
+	return b.finishRead(n)
 }
 
-// readResult returns n together with io.EOF or the body's read error, if any. At EOF it also
+// finishRead returns n together with io.EOF or the body's read error, if any. At EOF it also
 // notifies the disconnect watcher that the body is complete.
-func (b *body) readResult(n int) (int, error) {
+func (b *body) finishRead(n int) (int, error) {
 	if b.sawEOF {
-		b.x.c.updateWatcher(false, true)
+		b.exchange.c.updateWatcher(false, true)
 		return n, io.EOF
 	}
 	return n, b.err
@@ -87,7 +87,7 @@ func (b *body) readResult(n int) (int, error) {
 // readRaw copies buffered input to p, reading from the connection first if the buffer is empty. It
 // does not interpret chunk framing.
 func (b *body) readRaw(p []byte) (int, error) {
-	c := b.x.c
+	c := b.exchange.c
 	if c.in.r == c.in.w {
 		if len(p) >= inputBufferSize && !c.in.hasPeek { // bypass the buffer
 			n := 0
@@ -118,10 +118,10 @@ func bodyReadError(n int, err error) error {
 // timedRead calls read with a deadline that enforces Limits.BodyIdle and Limits.BodyRate, so that a
 // stalled or very slow client cannot block a handler.
 func (b *body) timedRead(read func() error) error {
-	limits := &b.x.c.srv.Limits
+	limits := &b.exchange.c.srv.Limits
 	start, idle := time.Now(), limits.bodyIdleTimeout()
 	rateAllowance := idle + time.Duration(b.received/int64(limits.minBodyRate()))*time.Second - b.waited
-	b.x.c.armReadDeadline(start.Add(min(idle, rateAllowance)), idle/8)
+	b.exchange.c.armReadDeadline(start.Add(min(idle, rateAllowance)), idle/8)
 	err := read()
 	b.waited += time.Since(start)
 	return err
@@ -132,7 +132,7 @@ func (b *body) sendContinue() {
 	if !b.expectsContinue || b.continueDone.Load() {
 		return
 	}
-	x := b.x
+	x := b.exchange
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if b.continueDone.Load() {
@@ -148,9 +148,9 @@ func (b *body) sendContinue() {
 // respond.
 func (b *body) cancelContinue() {
 	if b.expectsContinue && !b.continueDone.Load() {
-		b.x.mu.Lock()
+		b.exchange.mu.Lock()
 		b.continueDone.Store(true)
-		b.x.mu.Unlock()
+		b.exchange.mu.Unlock()
 	}
 }
 

@@ -70,7 +70,7 @@ func parseChunkSizeLine(line string) (size int64, extension string, reqErr *requ
 
 // readLine reads a line of at most limit bytes and returns it without its CR LF.
 func (b *body) readLine(limit int) (string, error) {
-	c := b.x.c
+	c := b.exchange.c
 	for {
 		buffered := c.in.buffered()
 		end := bytes.IndexByte(buffered, '\n')
@@ -90,7 +90,7 @@ func (b *body) readLine(limit int) (string, error) {
 
 // readTrailers reads the trailers into the request.
 func (b *body) readTrailers() error {
-	x := b.x
+	x := b.exchange
 	limits, text := &x.c.srv.Limits, strings.Builder{}
 	for {
 		line, err := b.readLine(limits.maxHeaderBytes())

@@ -28,24 +28,24 @@ const (
 // memberSpace is what a member reports about its disk, in bytes.
 type memberSpace struct {
 	Available int64 // for new messages; negative if the reserve is in use
-	Backlog   int64
+	Backlog   int64 // size of its undelivered messages
 }
 
 // groupSpace is the disk space available for new messages, from one measurement of all members.
 type groupSpace struct {
-	at        time.Time
-	available int64
-	members   int64
-	limitedBy string // ID of a member
+	measuredAt time.Time
+	available  int64
+	members    int64
+	limitedBy  string // ID of the member with the least space
 }
 
 // diskAdmission is the state of admission control, which rejects new messages when disk space is
 // low. The publishing member decides before it proposes a command. Applying a command never depends
 // on disk space, so the replicas cannot diverge.
 type diskAdmission struct {
-	mu    sync.Mutex
-	space groupSpace
-	spent int64 // admitted since the measurement
+	mu       sync.Mutex
+	space    groupSpace
+	admitted int64 // disk bytes needed by the messages admitted since the measurement
 }
 
 // reserveFile returns the file that reserves disk space, to be released when the disk fills.
@@ -53,8 +53,9 @@ func (s *Store) reserveFile() lowdisk.Ballast {
 	return lowdisk.Ballast(filepath.Join(s.cfg.Folder, "reserve"))
 }
 
-// CheckSpace implements [odb.DiskGuard]. Between two measurements of the group's disk space, each
-// member admits messages only up to its equal share of that space.
+// CheckSpace returns an [odb.LowDisk] error if the group lacks the disk space for this many bytes of new
+// messages. Between two measurements of that space, each member admits messages only up to its equal
+// share. It implements [odb.DiskGuard].
 func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 	inst, err := s.acquire()
 	if err != nil {
@@ -64,15 +65,15 @@ func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 	a, cost := &s.diskAdmission, diskCopiesPerMessage*bytes
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	age := time.Since(a.space.at)
-	shareUsed := a.spent > 0 && a.spent+cost > a.space.available/a.space.members
+	age := time.Since(a.space.measuredAt)
+	shareUsed := a.admitted > 0 && a.admitted+cost > a.space.available/a.space.members
 	if age > 3*s.cfg.Pace || shareUsed || cost > a.space.available && age > s.cfg.Pace/4 {
-		a.space, a.spent = s.measureGroupSpace(ctx, inst), 0
+		a.space, a.admitted = s.measureGroupSpace(ctx, inst), 0
 	}
 	if cost > a.space.available {
 		return &odb.Error{Kind: odb.Conflict, Err: &odb.LowDisk{Where: inst.fsm.memberDisplayName(ctx, a.space.limitedBy)}}
 	}
-	a.spent += cost
+	a.admitted += cost
 	return nil
 }
 
@@ -81,16 +82,16 @@ func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 func (s *Store) refreshSpace(ctx context.Context, inst *instance) {
 	a := &s.diskAdmission
 	a.mu.Lock()
-	spent := a.spent
+	admitted := a.admitted
 	a.mu.Unlock()
-	if spent == 0 {
+	if admitted == 0 {
 		return
 	}
 	space := s.measureGroupSpace(ctx, inst)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	if space.at.After(a.space.at) {
-		a.space, a.spent = space, max(0, a.spent-spent)
+	if space.measuredAt.After(a.space.measuredAt) {
+		a.space, a.admitted = space, max(0, a.admitted-admitted)
 	}
 }
 
@@ -113,7 +114,7 @@ func (s *Store) measureGroupSpace(ctx context.Context, inst *instance) groupSpac
 	}
 	work.Wait()
 	space := smallestUsableSpace(members, reports)
-	space.at = started
+	space.measuredAt = started
 	return space
 }
 

@@ -18,15 +18,15 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// Adoption builds the folder of a replica that starts a single-member group with the content of
-// another ODB. Members that join later receive all of it. The content is unused until
-// [Adoption.Settle] has returned and [Open] opens the folder.
+// Adoption converts another ODB to a replicated one: it builds the folder of the first replica of a new
+// group. Members that join later receive all of the content, which is unused until [Adoption.Settle] has
+// returned and [Open] opens the folder.
 type Adoption struct {
 	cfg     Config
 	address string
-	staging string // a sibling of the replica's folder
-	content *sqldb.Replica
-	db      *sqldb.DB
+	staging string         // temporary folder, a sibling of the replica's folder
+	content *sqldb.Replica // the staging database
+	db      *sqldb.DB      // content together with its package archives
 }
 
 // stagingSuffix is the suffix of the temporary folder in which an [Adoption] builds its database.
@@ -144,7 +144,7 @@ func (a *Adoption) Close() error { return errors.Join(a.content.Close(), os.Remo
 // dir returns the directory that contains the archives.
 func (d archiveDir) dir() string { return filepath.Join(d.folder, "packages") }
 
-// Archive implements [sqldb.Archives].
+// Archive returns the package archive with the given hash. It implements [sqldb.Archives].
 func (d archiveDir) Archive(hash string) ([]byte, error) { return os.ReadFile(d.path(hash)) }
 
 // KeepArchive implements [sqldb.Archives]. It stores a package archive under its hash.

@@ -25,13 +25,13 @@ func (c *clock) now() time.Time {
 func (*clock) monotonic() time.Time { return time.Now() }
 
 // syncTo sets the clock to the leader's time.
-func (c *clock) syncTo(leader time.Time) {
+func (c *clock) syncTo(leaderTime time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.offset = leader.Sub(c.wall())
+	c.offset = leaderTime.Sub(c.wall())
 }
 
-// useLocal switches to the local clock, as the leader does.
+// useLocal resets the offset to zero. The leader calls it, because its own clock is the group's clock.
 func (c *clock) useLocal() {
 	c.mu.Lock()
 	defer c.mu.Unlock()

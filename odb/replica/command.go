@@ -31,12 +31,12 @@ func formatOf(name string) int {
 	return 1
 }
 
-// command is one entry of the Raft log: the name of an ODB operation with all its inputs.
+// command is one entry of the Raft log: a named write to the ODB with all its inputs.
 type command struct {
-	Format int
-	ID     string // of the request; generated IDs derive from it
-	Name   string // a key of operations
-	At     time.Time
+	Format int       // the format version that introduced the command
+	ID     string    // of the request; generated IDs derive from it
+	Name   string    // a key of allCommands
+	At     time.Time // the leader's time when it proposed the command
 	Args   []byte
 }
 
@@ -46,9 +46,9 @@ type outcome struct {
 	Fault  *fault // nil on success
 }
 
-// bytes encodes the outcome with gob. On success it omits the Fault field, and thus gob's
+// encode serializes the outcome with gob. On success it omits the Fault field, and thus gob's
 // description of that field's type, to save space.
-func (o outcome) bytes() []byte {
+func (o outcome) encode() []byte {
 	if o.Fault == nil {
 		return encode(struct{ Result []byte }{o.Result})
 	}
@@ -59,8 +59,8 @@ func (o outcome) bytes() []byte {
 type fault struct {
 	Kind    odb.ErrorKind
 	Op, Key string
-	Faults  odb.Faults
-	Cause   string // empty if Faults is the only cause
+	Faults  odb.Faults // validation errors
+	Cause   string     // empty if Faults is the only cause
 
 	Moved  *odb.Moved // set if the cause has one of these types
 	Frozen *odb.Frozen
@@ -122,12 +122,13 @@ func decode(data []byte, v any) error {
 	return nil
 }
 
-// operation applies a command to a replica's database.
-type operation func(ctx context.Context, db *sqldb.DB, args []byte) outcome
+// commandFunc applies one kind of command to a replica's database, given the command's encoded
+// arguments.
+type commandFunc func(ctx context.Context, db *sqldb.DB, args []byte) outcome
 
-// opWithResult adapts a function to an operation. The argument type A must have only exported
-// fields.
-func opWithResult[A, R any](do func(ctx context.Context, db *sqldb.DB, args A) (R, error)) operation {
+// commandWithResult adapts a typed function to a commandFunc. The argument type A must have only
+// exported fields.
+func commandWithResult[A, R any](do func(ctx context.Context, db *sqldb.DB, args A) (R, error)) commandFunc {
 	return func(ctx context.Context, db *sqldb.DB, data []byte) outcome {
 		var args A
 		if err := decode(data, &args); err != nil {
@@ -142,25 +143,26 @@ func opWithResult[A, R any](do func(ctx context.Context, db *sqldb.DB, args A) (
 // one; only the deletion of a dead letter sets the field, if the dead letter existed.
 type done struct{ Done bool }
 
-// opWithoutResult adapts a function without a result to an operation.
-func opWithoutResult[A any](do func(ctx context.Context, db *sqldb.DB, args A) error) operation {
-	return opWithResult(func(ctx context.Context, db *sqldb.DB, args A) (done, error) { return done{}, do(ctx, db, args) })
+// commandWithoutResult adapts a typed function that returns only an error to a commandFunc.
+func commandWithoutResult[A any](do func(ctx context.Context, db *sqldb.DB, args A) error) commandFunc {
+	return commandWithResult(func(ctx context.Context, db *sqldb.DB, args A) (done, error) { return done{}, do(ctx, db, args) })
 }
 
 // errNewerFormat reports a command that this release does not support.
 var errNewerFormat = errors.New("the log contains a command from a newer version; upgrade this node")
 
-// decodeEntry converts a log entry to the operation that applies it.
-func decodeEntry(known map[string]operation, maxFormat int, position uint64, data []byte) (sqldb.Operation, error) {
+// decodeEntry converts the log entry at index to a database operation that applies its command. It
+// returns errNewerFormat for a command that is not in commands or whose format is above maxFormat.
+func decodeEntry(commands map[string]commandFunc, maxFormat int, index uint64, data []byte) (sqldb.Operation, error) {
 	var c command
 	if err := decode(data, &c); err != nil {
-		return sqldb.Operation{}, fmt.Errorf("entry %d: %w (%w)", position, errNewerFormat, err)
+		return sqldb.Operation{}, fmt.Errorf("entry %d: %w (%w)", index, errNewerFormat, err)
 	}
-	do := known[c.Name]
+	do := commands[c.Name]
 	if do == nil || c.Format > maxFormat {
-		return sqldb.Operation{}, fmt.Errorf("entry %d (%.40q, format %d): %w", position, c.Name, c.Format, errNewerFormat)
+		return sqldb.Operation{}, fmt.Errorf("entry %d (%.40q, format %d): %w", index, c.Name, c.Format, errNewerFormat)
 	}
-	return sqldb.Operation{Position: position, ID: c.ID, At: c.At, Do: func(ctx context.Context, db *sqldb.DB) []byte {
-		return do(ctx, db, c.Args).bytes()
+	return sqldb.Operation{Position: index, ID: c.ID, At: c.At, Do: func(ctx context.Context, db *sqldb.DB) []byte {
+		return do(ctx, db, c.Args).encode()
 	}}, nil
 }

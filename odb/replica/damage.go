@@ -26,14 +26,14 @@ func isCorrupt(err error) bool {
 // damagedError reports that a replica's files are corrupt, so the replica needs a new copy of the
 // ODB from the leader.
 type damagedError struct {
-	cause string
-	alone bool // its log is readable and lists no other member
+	cause      string
+	soleMember bool // its log is readable and lists no other member
 }
 
 // Error implements error.
 func (e *damagedError) Error() string {
 	what := fmt.Sprintf("this node's replica of the ODB is damaged (%s)", e.cause)
-	if e.alone {
+	if e.soleMember {
 		return what + ", and no other node has a replica; restore a backup into an empty data directory"
 	}
 	return what + "; it fetches a new copy as soon as the other nodes have a quorum without it. " +
@@ -102,7 +102,7 @@ func (f *fsm) check(ctx context.Context, thorough bool) error {
 // if those have all the data; the replica then remains a voter, because it has lost no data.
 func (s *Store) openState(ctx context.Context, inst *instance, snapshot raft.SnapshotMeta) error {
 	f := inst.snapshots.fsm
-	err := openFSM(ctx, f, s.suspect.Load())
+	err := openFSM(ctx, f, s.damageSuspected.Load())
 	if complete := snapshot.Index == 0 || snapshot.Size > 0; isCorrupt(err) && complete {
 		if err = s.quarantine(ctx, err, stateFilePattern); err == nil {
 			err = openFSM(ctx, f, false)
@@ -127,7 +127,7 @@ func (s *Store) classifyOpenError(inst *instance, err error) error {
 	d := &damagedError{cause: err.Error()}
 	if inst.snapshots != nil { // the log passed its check
 		all, err := inst.storedServers()
-		d.alone = err == nil && len(all) == 1 && string(all[0].ID) == s.cfg.ID
+		d.soleMember = err == nil && len(all) == 1 && string(all[0].ID) == s.cfg.ID
 	}
 	return d
 }

@@ -45,40 +45,40 @@ type (
 
 // messageCommands returns the replicated commands for message queues, dead letters, cursors and stored
 // payloads, by name. Command formats 2 and 3 introduced them.
-func messageCommands() map[string]operation {
+func messageCommands() map[string]commandFunc {
 	counted := func(n int, err error) (affected, error) { return affected{n}, err }
-	return map[string]operation{
-		"publish messages": opWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
+	return map[string]commandFunc{
+		"publish messages": commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Publication]) (list[odb.Enqueued], error) {
 			all, err := db.Enqueue(ctx, a.All)
 			return list[odb.Enqueued]{all}, err
 		}),
-		"settle messages": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Settlement]) error {
+		"settle messages": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Settlement]) error {
 			return db.SettleQueued(ctx, a.All)
 		}),
-		"release delayed messages": opWithResult(func(ctx context.Context, db *sqldb.DB, a queueStep) (affected, error) {
+		"release delayed messages": commandWithResult(func(ctx context.Context, db *sqldb.DB, a queueStep) (affected, error) {
 			return counted(db.ReleaseDelayed(ctx, a.Queue, a.Limit))
 		}),
-		"purge queue": opWithResult(func(ctx context.Context, db *sqldb.DB, a queueStep) (affected, error) {
+		"purge queue": commandWithResult(func(ctx context.Context, db *sqldb.DB, a queueStep) (affected, error) {
 			return counted(db.PurgeQueue(ctx, a.Queue, a.Limit))
 		}),
-		moveMessagesCommand: opWithResult(func(ctx context.Context, db *sqldb.DB, a queueMove) (affected, error) {
+		moveMessagesCommand: commandWithResult(func(ctx context.Context, db *sqldb.DB, a queueMove) (affected, error) {
 			return counted(db.MoveQueue(ctx, a.From, a.To, a.Limit))
 		}),
-		"store dead letter": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a deadLetter) error {
+		"store dead letter": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a deadLetter) error {
 			return db.PutDeadLetter(ctx, a.Letter, a.Limit)
 		}),
-		"delete dead letter": opWithResult(func(ctx context.Context, db *sqldb.DB, a text) (done, error) {
+		"delete dead letter": commandWithResult(func(ctx context.Context, db *sqldb.DB, a text) (done, error) {
 			found, err := db.DeleteDeadLetter(ctx, a.Text)
 			return done{found}, err
 		}),
-		"write cursor": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a cursorWrite) error {
+		"write cursor": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a cursorWrite) error {
 			return db.WriteCursor(ctx, a.Name, a.Fence, a.Entries)
 		}),
-		"delete cursor": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteCursor(ctx, a.Text) }),
-		"replace payloads": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.PayloadReplacement]) error {
+		"delete cursor": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteCursor(ctx, a.Text) }),
+		"replace payloads": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.PayloadReplacement]) error {
 			return db.ReplacePayloads(ctx, a.All)
 		}),
-		"prune durable": opWithResult(func(ctx context.Context, db *sqldb.DB, _ text) (affected, error) {
+		"prune durable": commandWithResult(func(ctx context.Context, db *sqldb.DB, _ text) (affected, error) {
 			return counted(db.PruneDurable(ctx))
 		}),
 	}
@@ -90,13 +90,13 @@ const maxMessageCommands = 2
 
 // submitMessageCommand is [submit] for a command for stored messages ([odb.Durable]). It first waits until
 // fewer than maxMessageCommands such commands are in flight.
-func submitMessageCommand[R any](ctx context.Context, s *Store, name, key string, args any) (none R, err error) {
+func submitMessageCommand[R any](ctx context.Context, s *Store, name, key string, args any) (zero R, err error) {
 	select {
-	case s.durableSlots <- struct{}{}:
-		defer func() { <-s.durableSlots }()
+	case s.messageSlots <- struct{}{}:
+		defer func() { <-s.messageSlots }()
 		return submit[R](ctx, s, name, key, args)
 	case <-ctx.Done():
-		return none, odb.Errorf(odb.Unavailable, name, key, "%w", ctx.Err())
+		return zero, odb.Errorf(odb.Unavailable, name, key, "%w", ctx.Err())
 	}
 }
 
@@ -106,7 +106,7 @@ func (s *Store) execMessageCommand(ctx context.Context, name, key string, args a
 	return err
 }
 
-// Enqueue implements [odb.Queues].
+// Enqueue appends each publication to all its queues or to none.
 func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]odb.Enqueued, error) {
 	if err := sqldb.CheckPublications(publications); err != nil || len(publications) == 0 {
 		return nil, err
@@ -115,12 +115,12 @@ func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]
 	return out.All, err
 }
 
-// ReadQueue implements [odb.Queues].
+// ReadQueue returns a queue's messages that are not delayed, in order.
 func (s *Store) ReadQueue(ctx context.Context, q odb.QueueQuery) ([]odb.Queued, error) {
 	return linearizableRead(ctx, s, "read queue", q.Queue, func(db *sqldb.DB) ([]odb.Queued, error) { return db.ReadQueue(ctx, q) })
 }
 
-// SettleQueued implements [odb.Queues].
+// SettleQueued removes queued messages or records their delivery attempts.
 func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) error {
 	if len(settlements) == 0 {
 		return nil
@@ -128,30 +128,30 @@ func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) 
 	return s.execMessageCommand(ctx, "settle messages", "", list[odb.Settlement]{settlements})
 }
 
-// ReleaseDelayed implements [odb.Queues].
+// ReleaseDelayed appends up to limit delayed messages that are due to their queue, and returns how many.
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
 	out, err := submitMessageCommand[affected](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
 	return out.N, err
 }
 
-// QueueStates implements [odb.Queues].
+// QueueStates returns the state of every queue.
 func (s *Store) QueueStates(ctx context.Context) ([]odb.QueueState, error) {
 	return linearizableRead(ctx, s, "read queue states", "", func(db *sqldb.DB) ([]odb.QueueState, error) { return db.QueueStates(ctx) })
 }
 
-// PurgeQueue implements [odb.Queues].
+// PurgeQueue deletes up to limit messages of a queue and returns how many.
 func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, error) {
 	out, err := submitMessageCommand[affected](ctx, s, "purge queue", queue, queueStep{queue, limit})
 	return out.N, err
 }
 
-// MoveQueue implements [odb.QueueMover].
+// MoveQueue moves up to limit messages to the end of another queue and returns how many.
 func (s *Store) MoveQueue(ctx context.Context, from, to string, limit int) (int, error) {
 	out, err := submitMessageCommand[affected](ctx, s, moveMessagesCommand, from, queueMove{from, to, limit})
 	return out.N, err
 }
 
-// PutDeadLetter implements [odb.DeadLetters].
+// PutDeadLetter stores or replaces a dead letter, unless a new one would exceed its channel's limit.
 func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) error {
 	if err := sqldb.CheckDeadLetter(letter); err != nil {
 		return err
@@ -159,34 +159,35 @@ func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit 
 	return s.execMessageCommand(ctx, "store dead letter", letter.ID, deadLetter{letter, limit})
 }
 
-// DeadLetter implements [odb.DeadLetters].
+// DeadLetter returns a dead letter with its body.
 func (s *Store) DeadLetter(ctx context.Context, id string) (odb.DeadLetter, error) {
 	return linearizableRead(ctx, s, "read dead letter", id, func(db *sqldb.DB) (odb.DeadLetter, error) { return db.DeadLetter(ctx, id) })
 }
 
-// ListDeadLetters implements [odb.DeadLetters].
+// ListDeadLetters returns the dead letters that match q, without their bodies.
 func (s *Store) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) ([]odb.DeadLetter, error) {
 	return linearizableRead(ctx, s, "list dead letters", q.Channel, func(db *sqldb.DB) ([]odb.DeadLetter, error) { return db.ListDeadLetters(ctx, q) })
 }
 
-// DeleteDeadLetter implements [odb.DeadLetters].
+// DeleteDeadLetter removes a dead letter and reports whether it existed.
 func (s *Store) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
 	out, err := submitMessageCommand[done](ctx, s, "delete dead letter", id, text{id})
 	return out.Done, err
 }
 
-// CountDeadLetters implements [odb.DeadLetters].
+// CountDeadLetters returns the number of dead letters by channel ID.
 func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) {
 	return linearizableRead(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
 }
 
-// ReadCursor implements [odb.Cursors].
+// ReadCursor returns up to limit entries of a cursor (a source's read position), starting behind the key
+// after.
 func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
 	return linearizableRead(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
 }
 
-// WriteCursor implements [odb.Cursors]. Every change of a lease's holder is in the log, so each
-// replica can check locally that the fencing lease is still current.
+// WriteCursor atomically stores entries of a cursor if the lease fence is still current. Every change of
+// a lease's holder is in the log, so each replica can check that locally.
 func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
 	if err := sqldb.CheckCursor(name, entries); err != nil {
 		return err
@@ -194,22 +195,22 @@ func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, e
 	return s.execMessageCommand(ctx, "write cursor", name, cursorWrite{name, fence, entries})
 }
 
-// CursorNames implements [odb.Cursors].
+// CursorNames lists the cursors that have entries.
 func (s *Store) CursorNames(ctx context.Context) ([]string, error) {
 	return linearizableRead(ctx, s, "list cursors", "", func(db *sqldb.DB) ([]string, error) { return db.CursorNames(ctx) })
 }
 
-// DeleteCursor implements [odb.Cursors].
+// DeleteCursor removes all entries of a cursor.
 func (s *Store) DeleteCursor(ctx context.Context, name string) error {
 	return s.execMessageCommand(ctx, "delete cursor", name, text{name})
 }
 
-// ReadPayloads implements [odb.Payloads].
+// ReadPayloads returns the next page of stored payloads after a position, or none at the end.
 func (s *Store) ReadPayloads(ctx context.Context, after odb.PayloadRef) ([]odb.Payload, error) {
 	return linearizableRead(ctx, s, "read stored messages", "", func(db *sqldb.DB) ([]odb.Payload, error) { return db.ReadPayloads(ctx, after) })
 }
 
-// ReplacePayloads implements [odb.Payloads].
+// ReplacePayloads overwrites stored payloads, except those that changed since they were read.
 func (s *Store) ReplacePayloads(ctx context.Context, replacements []odb.PayloadReplacement) error {
 	if len(replacements) == 0 {
 		return nil
@@ -217,7 +218,8 @@ func (s *Store) ReplacePayloads(ctx context.Context, replacements []odb.PayloadR
 	return s.execMessageCommand(ctx, "replace payloads", "", list[odb.PayloadReplacement]{replacements})
 }
 
-// PruneDurable implements [odb.Durable].
+// PruneDurable removes a batch of expired deduplication IDs and of the cursors and empty queues of
+// long-deleted definitions, and returns how many.
 func (s *Store) PruneDurable(ctx context.Context) (int, error) {
 	n, err := linearizableRead(ctx, s, "find expired message data", "", func(db *sqldb.DB) (int, error) { return db.Prunable(ctx) })
 	if err != nil || n == 0 {

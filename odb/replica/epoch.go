@@ -20,7 +20,7 @@ import (
 // only within an epoch, so lost members that return cannot outvote the recovered group.
 type epoch struct {
 	Number uint64 // number of recoveries
-	Mark   uint64 // random, because two replicas may recover concurrently
+	Mark   uint64 // random ID, because two replicas may recover concurrently
 }
 
 // Keys in the log store, in addition to raft's own.
@@ -63,8 +63,8 @@ func (e *supersededError) Error() string {
 
 // epochHeader returns the encoded epoch, which is the header of an outgoing raft connection.
 func (inst *instance) epochHeader() []byte {
-	inst.eraMu.Lock()
-	defer inst.eraMu.Unlock()
+	inst.epochMu.Lock()
+	defer inst.epochMu.Unlock()
 	return inst.epoch.bytes()
 }
 
@@ -76,25 +76,25 @@ func (inst *instance) acceptEpoch(conn io.Reader) bool {
 	if _, err := io.ReadFull(conn, b[:]); err != nil {
 		return false
 	}
-	theirs := decodeEpoch(b[:])
-	inst.eraMu.Lock()
-	defer inst.eraMu.Unlock()
-	if theirs == inst.epoch {
+	peerEpoch := decodeEpoch(b[:])
+	inst.epochMu.Lock()
+	defer inst.epochMu.Unlock()
+	if peerEpoch == inst.epoch {
 		return true
 	}
-	if theirs.Number <= inst.epoch.Number {
+	if peerEpoch.Number <= inst.epoch.Number {
 		return false
 	}
-	fresh, err := inst.isNew()
+	neverJoined, err := inst.isNew()
 	switch {
 	case err != nil:
 		return false
-	case !fresh:
-		inst.stopper.stop(&supersededError{theirs})
+	case !neverJoined:
+		inst.stopper.stop(&supersededError{peerEpoch})
 		return false
 	}
-	_ = inst.logStore.Set([]byte(epochKey), theirs.bytes()) // a failure stops the replica
-	inst.epoch = theirs
+	_ = inst.logStore.Set([]byte(epochKey), peerEpoch.bytes()) // a failure stops the replica
+	inst.epoch = peerEpoch
 	return inst.stopper.stopped() == nil
 }
 
@@ -127,13 +127,13 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 		return err
 	}
 	old := filepath.Join(s.cfg.Folder, stateFile(name))
-	s.openings = s.openings.reset(0) // the history that peers know does not apply to the new copy
+	s.starts = s.starts.reset(0) // the history that peers know does not apply to the new copy
 	if err := ls.write("reset the log", func() error {
 		if err := errors.Join(ls.run(`DELETE FROM entry`, nil), ls.run(`DELETE FROM value WHERE name NOT LIKE 'member %'`, nil)); err != nil {
 			return err
 		}
 		next := fmt.Sprintf("state-%d.sqlite", time.Now().UnixNano())
-		return errors.Join(ls.put(stateFileKey, []byte(next)), ls.put(epochKey, s.nextEpoch.bytes()), ls.put(startCountKey, encode(s.openings)), ls.loadBounds())
+		return errors.Join(ls.put(stateFileKey, []byte(next)), ls.put(epochKey, s.nextEpoch.bytes()), ls.put(startCountKey, encode(s.starts)), ls.loadBounds())
 	}); err != nil {
 		return err
 	}
@@ -179,13 +179,13 @@ func (inst *instance) finishRecovery() error {
 // type of entry, so the last entries would otherwise appear to be missing.
 type recoveryFSM struct {
 	*fsm
-	last uint64
+	lastIndex uint64 // of the log
 }
 
 // Snapshot implements [raft.FSM].
 func (r recoveryFSM) Snapshot() (raft.FSMSnapshot, error) {
-	if r.last > r.applied {
-		r.ApplyBatch([]*raft.Log{{Index: r.last, Type: raft.LogConfiguration}})
+	if r.lastIndex > r.applied {
+		r.ApplyBatch([]*raft.Log{{Index: r.lastIndex, Type: raft.LogConfiguration}})
 	}
 	if err := r.advanceFencingTokens(context.Background()); err != nil {
 		return nil, err

@@ -21,18 +21,18 @@ import (
 
 // fsm is the replica's [raft.BatchingFSM]: it applies commands to the ODB in a SQLite file.
 type fsm struct {
-	folder     string
-	logStore   *logStore
-	stopper    *stopper
-	clock      func() time.Time
-	operations map[string]operation
-	format     int // the newest supported command format
-	log        *slog.Logger
+	folder    string
+	logStore  *logStore
+	stopper   *stopper
+	clock     func() time.Time
+	commands  map[string]commandFunc
+	maxFormat int // the newest supported command format
+	log       *slog.Logger
 
-	keepSchema  func() bool
-	maxCopySize int64      // see defaultMaxCopySize
-	applyMu     sync.Mutex // serializes replays
-	applied     uint64     // the last log index applied to the file
+	keepSchema  func() bool // see Config.AsItIs; may be nil
+	maxCopySize int64       // see defaultMaxCopySize
+	applyMu     sync.Mutex  // serializes replays
+	applied     uint64      // the last log index applied to the file
 
 	dbMu sync.RWMutex // held while db is in use; Restore replaces db
 	db   *sqldb.Replica
@@ -43,12 +43,12 @@ type fsm struct {
 // stateFileKey is the log store's key for the name of the current state file.
 const stateFileKey = "state"
 
-// stateFile returns the name of the state database file, given the value stored under stateFileKey,
-// which is empty by default.
-func stateFile(name []byte) string { return cmp.Or(string(name), "state.sqlite") }
+// stateFile returns the name of the state database file: the name stored under stateFileKey, or the
+// default if that is empty.
+func stateFile(storedName []byte) string { return cmp.Or(string(storedName), "state.sqlite") }
 
-// openFSM opens the state database of f and checks its integrity. After an error nothing is left
-// open.
+// openFSM opens the state database of f and checks its integrity; thorough selects the full check at any
+// size. After an error nothing is left open.
 func openFSM(ctx context.Context, f *fsm, thorough bool) error {
 	name, err := f.logStore.Get([]byte(stateFileKey))
 	if err != nil {
@@ -131,7 +131,7 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 		o := sqldb.Operation{Position: l.Index, ID: fmt.Sprint("entry ", l.Index), Do: func(context.Context, *sqldb.DB) []byte { return nil }}
 		switch l.Type { //nolint:exhaustive // other types do not affect the state
 		case raft.LogCommand:
-			if o, err = decodeEntry(f.operations, f.format, l.Index, l.Data); err != nil {
+			if o, err = decodeEntry(f.commands, f.maxFormat, l.Index, l.Data); err != nil {
 				return nil, err
 			}
 		case raft.LogConfiguration: // advances the position that a snapshot records
@@ -154,8 +154,8 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 	return outcomes, nil
 }
 
-// catchUp applies the log up to the committed point p, waiting for entries that have not arrived.
-// It does not wait for raft, which would report the commit only later.
+// catchUp applies the log up to the read index p, waiting for entries that have not arrived. It does not
+// wait for raft, which would report the commit only later.
 func (f *fsm) catchUp(ctx context.Context, p point) error {
 	for {
 		appended := f.logStore.appendSignal()

@@ -184,23 +184,23 @@ func (s *Store) addressOf(x raft.Server) string {
 	return cmp.Or(s.cfg.Address(string(x.ID)), string(x.Address))
 }
 
-// Alone turns this replica into a single-member group after quorum is permanently lost. Data that
-// only the others had is lost, and uncommitted entries in this replica's log are committed. It
-// returns the folder with a backup of the replica's files, except packages.
+// Alone forces a recovery after quorum is permanently lost: it turns this replica into a single-member
+// group at address. Data that only the others had is lost, and uncommitted entries in this replica's log
+// are committed. It returns the folder with a backup of the replica's files, except packages.
 //
 // The other members, including lost ones, can be added again. They adopt this replica's state and
 // save their own in given-up.sqlite. Until then, two lost members that return together can form a
 // separate group, whose changes will be lost.
-func (s *Store) Alone(ctx context.Context, address string) (saved string, err error) {
+func (s *Store) Alone(ctx context.Context, address string) (backupDir string, err error) {
 	const op = "continue as the only member"
-	saved = s.cfg.Folder + "-saved-" + s.cfg.Clock().UTC().Format("20060102-150405.000")
+	backupDir = s.cfg.Folder + "-saved-" + s.cfg.Clock().UTC().Format("20060102-150405.000")
 	if err := s.reopen(ctx, func(inst *instance) error {
-		fresh, err := inst.isNew()
-		if err == nil && fresh {
+		neverJoined, err := inst.isNew()
+		if err == nil && neverJoined {
 			err = errors.New("this node was never a member of a replica group")
 		}
 		if err == nil {
-			err = backUpFiles(s.cfg.Folder, saved)
+			err = backUpFiles(s.cfg.Folder, backupDir)
 		}
 		if err != nil {
 			return err
@@ -210,11 +210,11 @@ func (s *Store) Alone(ctx context.Context, address string) (saved string, err er
 		return "", odb.Errorf(odb.Unavailable, op, s.cfg.ID, "%w", err)
 	}
 	_, err = s.Revision(ctx)
-	return saved, err
+	return backupDir, err
 }
 
-// Known lists the cluster members that are known locally, in this replica's copy of the ODB. It
-// needs no quorum, so the list may be stale.
+// Known returns the cluster's nodes from this replica's local copy of the ODB. It needs no quorum, so
+// the list may be stale.
 func (s *Store) Known(ctx context.Context) (all []odb.Member, err error) {
 	err = s.withRetry(ctx, func(ctx context.Context, inst *instance) (err error) {
 		inst.fsm.dbMu.RLock()

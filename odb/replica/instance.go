@@ -19,31 +19,31 @@ import (
 // instance is one run of a replica, from open to stop: the raft node, its log and the state
 // database.
 type instance struct {
-	raft          *raft.Raft
-	fsm           *fsm
-	logStore      *logStore
-	stopper       *stopper
-	stream        *streamLayer // raft's connections
-	transport     *raft.NetworkTransport
-	snapshots     *snapshotStore
-	retries       snapshotBackoffs // of snapshot transfers
-	config        *raft.Config
-	leases        leaseTable
-	reports       reportTimes
-	heartbeats    heartbeatTracker
-	leader        leaderWatch
-	leaderContact leaderContact
-	confirmed     leadershipAcks
-	formatCheck   formatCheck
-	sizes         fileSizes
-	peers         peerHistory
-	rpcs          chan raft.RPC // incoming RPCs for raft
-	openings      openings      // sent in handshakes
-	noVoteUntil   atomic.Uint64 // the log index before which it must not vote; 0 if it may
-	inUse         sync.RWMutex  // read-locked from acquire to release
+	raft             *raft.Raft
+	fsm              *fsm
+	logStore         *logStore
+	stopper          *stopper
+	stream           *streamLayer // raft's connections
+	transport        *raft.NetworkTransport
+	snapshots        *snapshotStore
+	snapshotBackoffs snapshotBackoffs
+	config           *raft.Config
+	leases           leaseTable
+	reports          reportTimes
+	heartbeats       heartbeatTracker
+	leader           leaderWatch
+	leaderContact    leaderContact
+	leadershipAcks   leadershipAcks
+	formatCheck      formatCheck
+	sizes            fileSizes
+	peers            peerHistory
+	rpcs             chan raft.RPC // incoming RPCs for raft
+	starts           openings      // the start counter, sent in handshakes
+	noVoteUntil      atomic.Uint64 // no voting before this log index is committed; 0 if it may vote
+	inUse            sync.RWMutex  // read-locked from acquire to release
 
-	eraMu sync.Mutex
-	epoch epoch
+	epochMu sync.Mutex
+	epoch   epoch
 }
 
 // logFile is the name of the log in a replica's folder.
@@ -106,7 +106,7 @@ func (s *Store) openInstance(ctx context.Context) (inst *instance, err error) {
 	if err != nil {
 		return inst, err
 	}
-	s.suspect.Store(false)
+	s.damageSuspected.Store(false)
 	mark, err := inst.logStore.Get([]byte(epochKey))
 	if err != nil {
 		return inst, err
@@ -147,7 +147,7 @@ func (s *Store) openLog(inst *instance) (newest raft.SnapshotMeta, err error) {
 		return newest, err
 	}
 	inst.snapshots = &snapshotStore{FileSnapshotStore: kept, fsm: &fsm{
-		folder: s.cfg.Folder, logStore: inst.logStore, stopper: inst.stopper, clock: s.clock.now, operations: s.operations, format: s.cfg.format,
+		folder: s.cfg.Folder, logStore: inst.logStore, stopper: inst.stopper, clock: s.clock.now, commands: s.commands, maxFormat: s.cfg.format,
 		keepSchema: s.cfg.AsItIs, maxCopySize: s.cfg.maxCopySize, log: s.log,
 	}}
 	return newest, nil
@@ -191,18 +191,18 @@ func (inst *instance) restoreIfBehind(snapshot raft.SnapshotMeta) error {
 // incrementStartCount increments and stores the count of the replica's starts, once per process; see
 // [openings].
 func (s *Store) incrementStartCount(ls *logStore) error {
-	if s.openings.Count > 0 {
+	if s.starts.Count > 0 {
 		return nil
 	}
 	data, err := ls.Get([]byte(startCountKey))
 	if err == nil && len(data) > 0 {
-		err = decode(data, &s.openings)
+		err = decode(data, &s.starts)
 	}
 	if err != nil {
 		return fmt.Errorf("read the replica's start count: %w", err)
 	}
-	s.openings = s.openings.next(0)
-	return ls.Set([]byte(startCountKey), encode(s.openings))
+	s.starts = s.starts.next(0)
+	return ls.Set([]byte(startCountKey), encode(s.starts))
 }
 
 // startRaft starts raft, unless a peer reports that this disk was restored from an old image. It

@@ -158,9 +158,9 @@ func (a *leadershipAcks) record(id raft.ServerID, term uint64, sentAt time.Time)
 	}
 }
 
-// quorumSince reports whether a quorum has acknowledged requests that were sent in term and later
-// than since. The returned channel is closed when the result may have changed.
-func (a *leadershipAcks) quorumSince(since time.Time, term uint64, self raft.ServerID, members []raft.Server) (bool, <-chan struct{}) {
+// quorumSince reports whether a quorum has acknowledged requests that were sent in term and later than
+// since. changed is closed when the result may have changed.
+func (a *leadershipAcks) quorumSince(since time.Time, term uint64, self raft.ServerID, members []raft.Server) (confirmed bool, changed <-chan struct{}) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	voters, yes := 0, 0

@@ -14,8 +14,8 @@ type leaderWatch struct {
 	mu     sync.Mutex
 	ctx    context.Context // canceled when the leader changes
 	cancel context.CancelFunc
-	leader string // empty if there is none
-	since  time.Time
+	leader string    // empty if there is none
+	since  time.Time // when leader last changed
 }
 
 // context returns a context that is canceled when the leader changes.
@@ -37,21 +37,21 @@ func (w *leaderWatch) current() (leader string, since time.Time) {
 
 // setLeader records a new leader, cancels the context of the previous leader and returns the
 // previous leader's ID.
-func (w *leaderWatch) setLeader(leader string) (before string) {
+func (w *leaderWatch) setLeader(leader string) (previous string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	before = w.leader
+	previous = w.leader
 	w.leader, w.since = leader, time.Now()
 	if w.ctx != nil {
 		w.cancel()
 		w.ctx = nil
 	}
-	return before
+	return previous
 }
 
 // observe subscribes to raft's leader changes. After each change it calls onChange with the
 // previous leader's ID.
-func (w *leaderWatch) observe(node *raft.Raft, onChange func(id string)) {
+func (w *leaderWatch) observe(node *raft.Raft, onChange func(previous string)) {
 	w.mu.Lock()
 	w.since = time.Now()
 	w.mu.Unlock()

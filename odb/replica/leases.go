@@ -17,11 +17,11 @@ type leaseTable struct {
 	mu     sync.Mutex
 	term   uint64 // the raft term in which byName was loaded
 	stale  bool   // byName must be reloaded from the state
-	byName map[string]*heldLease
+	byName map[string]*leaseRecord
 }
 
-// heldLease is the leader's in-memory record of one lease, which may have expired or been released.
-type heldLease struct {
+// leaseRecord is the leader's in-memory record of one lease, which may have expired or been released.
+type leaseRecord struct {
 	odb.Lease               // without times
 	ttl       time.Duration // as recorded in the log
 	expires   time.Time     // on the leader's monotonic clock; zero if released
@@ -35,14 +35,14 @@ const minLeaseInterval = time.Millisecond
 type leaseCall struct {
 	Lease odb.Lease
 	TTL   time.Duration
-	Set   odb.RunSet
+	Set   odb.RunSet // only for "write runs"
 
 	received time.Time // on the leader, before it contacted the quorum
 }
 
 // toLease returns the lease with its remaining time and its expiry on the group's clock. For a nil
 // h it returns an unheld lease with the given name.
-func (h *heldLease) toLease(c *clock, name string) odb.Lease {
+func (h *leaseRecord) toLease(c *clock, name string) odb.Lease {
 	if h == nil {
 		return odb.Lease{Name: name}
 	}
@@ -56,20 +56,20 @@ func (h *heldLease) toLease(c *clock, name string) odb.Lease {
 }
 
 // matches reports whether h has the holder and term of l and has not expired.
-func (h *heldLease) matches(l odb.Lease, now time.Time) bool {
+func (h *leaseRecord) matches(l odb.Lease, now time.Time) bool {
 	return h != nil && h.Holder == l.Holder && h.Term == l.Term && now.Before(h.expires)
 }
 
-// loadLeases fills the leader's lease table from the state database, once per raft term or when the
-// table is stale.
-func (s *Store) loadLeases(ctx context.Context, inst *instance, p point) error {
-	if inst.leases.term == p.Term && !inst.leases.stale {
+// loadLeases fills the leader's lease table from the state database as of readIndex, once per raft term
+// or when the table is stale. The caller holds the table's mu.
+func (s *Store) loadLeases(ctx context.Context, inst *instance, readIndex point) error {
+	if inst.leases.term == readIndex.Term && !inst.leases.stale {
 		return nil
 	}
-	if inst.leases.term > p.Term {
+	if inst.leases.term > readIndex.Term {
 		return errNoLeader
 	}
-	if err := inst.fsm.catchUp(ctx, p); err != nil {
+	if err := inst.fsm.catchUp(ctx, readIndex); err != nil {
 		return err
 	}
 	inst.fsm.dbMu.RLock()
@@ -79,22 +79,22 @@ func (s *Store) loadLeases(ctx context.Context, inst *instance, p point) error {
 		return err
 	}
 	from := s.clock.monotonic()
-	if inst.leases.term != p.Term {
-		from = s.previousLeadershipEnd(ctx, inst, p.Term)
+	if inst.leases.term != readIndex.Term {
+		from = s.previousLeadershipEnd(ctx, inst, readIndex.Term)
 	}
-	all := map[string]*heldLease{}
+	all := map[string]*leaseRecord{}
 	for _, k := range kept {
-		h := &heldLease{Lease: k.Lease, ttl: k.Length}
+		h := &leaseRecord{Lease: k.Lease, ttl: k.Length}
 		if k.Length > 0 {
 			h.expires = from.Add(k.Length)
 		}
 		before := inst.leases.byName[k.Lease.Name]
-		if inst.leases.term == p.Term && before != nil && before.Term == h.Term && before.ttl == h.ttl {
+		if inst.leases.term == readIndex.Term && before != nil && before.Term == h.Term && before.ttl == h.ttl {
 			h = before // retain its expiry
 		}
 		all[k.Lease.Name] = h
 	}
-	inst.leases.term, inst.leases.stale, inst.leases.byName = p.Term, false, all
+	inst.leases.term, inst.leases.stale, inst.leases.byName = readIndex.Term, false, all
 	return nil
 }
 
@@ -176,51 +176,51 @@ func (s *Store) serveLease(ctx context.Context, inst *instance, r request) (outc
 // rejected returns the outcome of a request that was rejected with err.
 func rejected(err error) outcome { return outcome{Fault: encodeError(err)} }
 
-// serveTakeLease grants a lease on the leader, unless the lease is still held. h is the lease's
-// current record, or nil.
-func (s *Store) serveTakeLease(ctx context.Context, inst *instance, r request, c leaseCall, h *heldLease) (outcome, error) {
-	now, name := s.clock.monotonic(), c.Lease.Name
-	next := odb.Lease{Name: name, Holder: c.Lease.Holder, Term: 1}
-	if h != nil {
-		if !h.expires.IsZero() && now.Before(h.expires.Add(minLeaseInterval)) {
-			present := h.toLease(s.clock, name)
+// serveTakeLease grants a lease on the leader, unless the lease is still held. record is the lease's
+// entry in the lease table, or nil.
+func (s *Store) serveTakeLease(ctx context.Context, inst *instance, r request, call leaseCall, record *leaseRecord) (outcome, error) {
+	now, name := s.clock.monotonic(), call.Lease.Name
+	next := odb.Lease{Name: name, Holder: call.Lease.Holder, Term: 1}
+	if record != nil {
+		if !record.expires.IsZero() && now.Before(record.expires.Add(minLeaseInterval)) {
+			present := record.toLease(s.clock, name)
 			out := outcome{Result: encode(present)}
-			if r.Again && h.Holder == next.Holder { // an earlier attempt acquired it
+			if r.Again && record.Holder == next.Holder { // an earlier attempt acquired it
 				return out, nil
 			}
-			out.Fault = encodeError(odb.Errorf(odb.Conflict, r.Name, name, "%s holds it for another %s", h.Holder, present.Left.Round(time.Millisecond)))
+			out.Fault = encodeError(odb.Errorf(odb.Conflict, r.Name, name, "%s holds it for another %s", record.Holder, present.Left.Round(time.Millisecond)))
 			return out, nil
 		}
-		next.Term = h.Term + 1
+		next.Term = record.Term + 1
 	} else if last := inst.leases.byName[odb.LockPrefix]; last != nil && strings.HasPrefix(name, odb.LockPrefix) {
 		next.Term = last.Term + 1 // the lock may have existed and been removed
 	}
-	out, err := s.propose(ctx, inst, r.ID, "keep lease", encode(sqldb.KeptLease{Lease: next, Length: c.TTL}))
+	out, err := s.propose(ctx, inst, r.ID, "keep lease", encode(sqldb.KeptLease{Lease: next, Length: call.TTL}))
 	if err != nil || out.Fault != nil {
 		inst.leases.stale = true // the holder is unknown
 		return outcome{Fault: out.Fault}, err
 	}
-	h = &heldLease{Lease: next, ttl: c.TTL, expires: now.Add(c.TTL)}
-	inst.leases.byName[name] = h
-	return outcome{Result: encode(h.toLease(s.clock, name))}, nil
+	record = &leaseRecord{Lease: next, ttl: call.TTL, expires: now.Add(call.TTL)}
+	inst.leases.byName[name] = record
+	return outcome{Result: encode(record.toLease(s.clock, name))}, nil
 }
 
-// serveRenewLease extends a lease on the leader, unless the caller has lost the lease. It writes to
-// the log only if the TTL changes.
-func (s *Store) serveRenewLease(ctx context.Context, inst *instance, r request, c leaseCall, h *heldLease) (outcome, error) {
-	name := c.Lease.Name
-	if now := s.clock.monotonic(); !h.matches(c.Lease, now) {
+// serveRenewLease extends a lease on the leader, unless the caller has lost the lease. record is the
+// lease's entry in the lease table, or nil. It writes to the log only if the TTL changes.
+func (s *Store) serveRenewLease(ctx context.Context, inst *instance, r request, call leaseCall, record *leaseRecord) (outcome, error) {
+	name := call.Lease.Name
+	if now := s.clock.monotonic(); !record.matches(call.Lease, now) {
 		return outcome{
-			Result: encode(h.toLease(s.clock, name)),
-			Fault:  encodeError(odb.Errorf(odb.Conflict, r.Name, name, "the lease for term %d was lost", c.Lease.Term)),
+			Result: encode(record.toLease(s.clock, name)),
+			Fault:  encodeError(odb.Errorf(odb.Conflict, r.Name, name, "the lease for term %d was lost", call.Lease.Term)),
 		}, nil
 	}
-	if c.TTL != h.ttl { // a new leader uses the TTL in the log
-		if out, err := s.propose(ctx, inst, r.ID, "keep lease", encode(sqldb.KeptLease{Lease: h.Lease, Length: c.TTL})); err != nil || out.Fault != nil {
+	if call.TTL != record.ttl { // a new leader uses the TTL in the log
+		if out, err := s.propose(ctx, inst, r.ID, "keep lease", encode(sqldb.KeptLease{Lease: record.Lease, Length: call.TTL})); err != nil || out.Fault != nil {
 			return outcome{Fault: out.Fault}, err
 		}
-		h.ttl = c.TTL
+		record.ttl = call.TTL
 	}
-	h.expires = c.received.Add(c.TTL)
-	return outcome{Result: encode(h.toLease(s.clock, name))}, nil
+	record.expires = call.received.Add(call.TTL)
+	return outcome{Result: encode(record.toLease(s.clock, name))}, nil
 }

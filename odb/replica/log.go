@@ -21,7 +21,7 @@ type logStore struct {
 	mu          sync.Mutex
 	db          *sqlite3.Conn
 	statements  map[string]*sqlite3.Stmt
-	first, last uint64
+	first, last uint64        // indexes of the oldest and newest entry; 0 if the log is empty
 	appended    chan struct{} // closed when entries are appended or a snapshot is installed
 	closed      bool
 }
@@ -81,9 +81,9 @@ func (ls *logStore) close() error {
 	return errors.Join(append(errs, ls.db.Close())...)
 }
 
-// run executes a statement and calls row for each of its rows; mu is held. Arguments are
+// run executes a statement and calls onRow for each of its rows; mu is held. Arguments are
 // int64, string or []byte.
-func (ls *logStore) run(query string, row func(s *sqlite3.Stmt), args ...any) error {
+func (ls *logStore) run(query string, onRow func(s *sqlite3.Stmt), args ...any) error {
 	if ls.closed { // a handshake can outlast the instance
 		return errClosed
 	}
@@ -111,15 +111,15 @@ func (ls *logStore) run(query string, row func(s *sqlite3.Stmt), args ...any) er
 		}
 	}
 	for s.Step() {
-		if row != nil {
-			row(s)
+		if onRow != nil {
+			onRow(s)
 		}
 	}
 	return s.Err()
 }
 
-// write runs work as one transaction. An error stops the replica.
-func (ls *logStore) write(what string, work func() error) error {
+// write runs transaction atomically. An error is prefixed with description and stops the replica.
+func (ls *logStore) write(description string, transaction func() error) error {
 	ls.mu.Lock()
 	defer ls.mu.Unlock()
 	if err := ls.stopper.stopped(); err != nil {
@@ -127,7 +127,7 @@ func (ls *logStore) write(what string, work func() error) error {
 	}
 	err := ls.db.Exec(`BEGIN IMMEDIATE`)
 	if err == nil {
-		if err = work(); err == nil && ls.writeHook != nil {
+		if err = transaction(); err == nil && ls.writeHook != nil {
 			err = ls.writeHook()
 		}
 		if err == nil {
@@ -138,7 +138,7 @@ func (ls *logStore) write(what string, work func() error) error {
 		}
 	}
 	if err != nil {
-		err = fmt.Errorf("%s: %w", what, err)
+		err = fmt.Errorf("%s: %w", description, err)
 		ls.stopper.stop(err)
 	}
 	return err
@@ -260,7 +260,7 @@ func (ls *logStore) Set(name, value []byte) error {
 	return nil
 }
 
-// put is Set within a transaction.
+// put stores a value under a key, inside a transaction that write has started.
 func (ls *logStore) put(name string, value []byte) error {
 	return ls.run(`INSERT OR REPLACE INTO value (name, value) VALUES (?, ?)`, nil, name, append([]byte{}, value...))
 }

@@ -85,21 +85,21 @@ type fileSizes struct {
 	stateSize int64 // at the last attempt to shrink
 }
 
-// compactLog takes a snapshot, which truncates the log, when the log has grown by growth bytes. The
+// compactLog takes a snapshot, which truncates the log, when the log has grown by maxGrowth bytes. The
 // entries retained for lagging members may occupy half the size of the state database, which those
 // members would otherwise have to fetch. Both limits decrease when disk space is low.
-func (inst *instance) compactLog(ctx context.Context, growth int64) error {
+func (inst *instance) compactLog(ctx context.Context, maxGrowth int64) error {
 	const leastGrowth = 512 << 10
 	share := lowdisk.Of(inst.fsm.folder).Free / 4
-	growth = min(growth, max(share, leastGrowth))
+	maxGrowth = min(maxGrowth, max(share, leastGrowth))
 	used, err := inst.logStore.usedBytes()
-	if err != nil || used < growth {
+	if err != nil || used < maxGrowth {
 		inst.sizes.logSize = min(inst.sizes.logSize, used)
 		return err
 	}
 	state, err := inst.fsm.size(ctx)
-	retained := max(growth/4, min(state/2, share))
-	if inst.sizes.logSize = min(inst.sizes.logSize, used); err != nil || used < min(inst.sizes.logSize, retained)+growth {
+	retained := max(maxGrowth/4, min(state/2, share))
+	if inst.sizes.logSize = min(inst.sizes.logSize, used); err != nil || used < min(inst.sizes.logSize, retained)+maxGrowth {
 		return err
 	}
 	config := inst.raft.ReloadableConfig()

@@ -152,23 +152,23 @@ func (s *Store) Writable(context.Context) error {
 
 // retryAfterStop restarts a stopped replica, unless the cause is a command that requires an
 // upgrade.
-func (s *Store) retryAfterStop(ctx context.Context, why error) {
+func (s *Store) retryAfterStop(ctx context.Context, cause error) {
 	s.mu.Lock()
-	logged := s.lastLogged == why.Error()
-	s.lastLogged = why.Error()
+	logged := s.lastLogged == cause.Error()
+	s.lastLogged = cause.Error()
 	s.mu.Unlock()
 	if !logged {
-		s.log.WarnContext(ctx, "ODB replica stopped; continuing without it", "error", why)
+		s.log.WarnContext(ctx, "ODB replica stopped; continuing without it", "error", cause)
 	}
-	if errors.Is(why, errNewerFormat) {
+	if errors.Is(cause, errNewerFormat) {
 		return
 	}
-	if o, ok := errors.AsType[*supersededError](why); ok {
+	if o, ok := errors.AsType[*supersededError](cause); ok {
 		s.reopenMu.Lock()
 		s.nextEpoch = o.newer
 		s.reopenMu.Unlock()
 	}
-	if err := s.restart(ctx, why); err != nil {
+	if err := s.restart(ctx, cause); err != nil {
 		s.mu.Lock()
 		s.stopErr = err
 		s.mu.Unlock()
@@ -179,18 +179,18 @@ func (s *Store) retryAfterStop(ctx context.Context, why error) {
 
 // restart starts a new instance. Depending on why the previous instance stopped, it rejoins after a
 // disk rollback, replaces damaged files or only reopens the replica.
-func (s *Store) restart(ctx context.Context, why error) error {
-	if f, old := errors.AsType[*rollbackError](why); old {
-		return s.rejoinAfterRollback(ctx, f)
+func (s *Store) restart(ctx context.Context, cause error) error {
+	if rollback, rolledBack := errors.AsType[*rollbackError](cause); rolledBack {
+		return s.rejoinAfterRollback(ctx, rollback)
 	}
-	if _, known := errors.AsType[*damagedError](why); !known {
-		if isCorrupt(why) {
-			s.suspect.Store(true)
+	if _, known := errors.AsType[*damagedError](cause); !known {
+		if isCorrupt(cause) {
+			s.damageSuspected.Store(true)
 		}
-		why = s.reopen(ctx, nil)
+		cause = s.reopen(ctx, nil)
 	}
-	if d, is := errors.AsType[*damagedError](why); is && !d.alone {
+	if d, is := errors.AsType[*damagedError](cause); is && !d.soleMember {
 		return s.replaceDamaged(ctx, d)
 	}
-	return why
+	return cause
 }

@@ -19,7 +19,8 @@ type moving struct {
 	Move sqldb.Move
 }
 
-// Move implements [sqldb.Source]. It runs one step of moving the ODB to another store.
+// Move runs one step of migrating the ODB to another database, such as freezing writes. It implements
+// [sqldb.Source].
 func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (string, error) {
 	const op = "move"
 	if step == sqldb.MoveLook {
@@ -29,8 +30,8 @@ func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (st
 	return id.Text, err
 }
 
-// Marked implements [sqldb.Source]. It checks whether the ODB accepts writes: the error's cause is
-// [odb.Frozen] during a migration to another database, and [odb.Moved] after it.
+// Marked returns an error if the ODB is marked as not accepting writes: the cause is [odb.Frozen] during
+// a migration to another database, and [odb.Moved] after it. It implements [sqldb.Source].
 func (s *Store) Marked(ctx context.Context) error {
 	_, err := linearizableRead(ctx, s, "inspect ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
 	return err
@@ -44,7 +45,8 @@ func (f *fsm) checkMoved(ctx context.Context) error {
 	return f.db.Marked(ctx)
 }
 
-// HasMoved reports whether the local state records that the ODB has moved. It contacts no peer.
+// HasMoved reports whether the local state records that the ODB was migrated to another database. It
+// contacts no peer.
 func (s *Store) HasMoved(ctx context.Context) bool {
 	inst, err := s.acquire()
 	if err != nil {
@@ -73,12 +75,12 @@ func (s *Store) Checksums(ctx context.Context) (sums []sqldb.TableSum, err error
 	return sums, err
 }
 
-// withStateCopy calls do on a temporary copy of the current ODB, so that a long read does not block
-// the replica.
-func (s *Store) withStateCopy(ctx context.Context, op string, do func(db *sqldb.DB) error) (err error) {
+// withStateCopy calls do on a temporary copy of the current ODB, so that a long read does not block the
+// replica. opName names the operation in errors.
+func (s *Store) withStateCopy(ctx context.Context, opName string, do func(db *sqldb.DB) error) (err error) {
 	defer func() {
 		if _, typed := errors.AsType[*odb.Error](err); err != nil && !typed {
-			err = odb.Errorf(odb.Unavailable, op, s.cfg.Folder, "%w", err)
+			err = odb.Errorf(odb.Unavailable, opName, s.cfg.Folder, "%w", err)
 		}
 	}()
 	folder, err := os.MkdirTemp(s.cfg.Folder, "read-")

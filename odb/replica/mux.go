@@ -70,10 +70,10 @@ func (c *connMux) accept() {
 // route runs the handshake and passes a connection to the layer of its protocol.
 func (c *connMux) route(conn net.Conn) {
 	_ = conn.SetDeadline(time.Now().Add(handshakeTimeout)) // a broken connection fails on read
-	var kind [1]byte
-	_, err := conn.Read(kind[:])
+	var protocol [1]byte
+	_, err := conn.Read(protocol[:])
 	c.mu.Lock()
-	to := map[byte]*streamLayer{connRaft: c.raft, connRequests: c.requests}[kind[0]]
+	to := map[byte]*streamLayer{connRaft: c.raft, connRequests: c.requests}[protocol[0]]
 	c.mu.Unlock()
 	accepted := err == nil && to != nil && to.readHeader(conn) && to.runHandshake(conn) == nil
 	_ = conn.SetDeadline(time.Time{})
@@ -96,14 +96,14 @@ func (c *connMux) newRaftLayer() *streamLayer {
 	return l
 }
 
-// newLayer returns a stream layer for the protocol that the byte kind selects.
-func (c *connMux) newLayer(kind byte) *streamLayer {
-	return &streamLayer{kind: kind, mux: c, accepted: make(chan net.Conn), closed: make(chan struct{}), conns: map[net.Conn]bool{}}
+// newLayer returns a stream layer for protocol, which is connRaft or connRequests.
+func (c *connMux) newLayer(protocol byte) *streamLayer {
+	return &streamLayer{protocol: protocol, mux: c, accepted: make(chan net.Conn), closed: make(chan struct{}), conns: map[net.Conn]bool{}}
 }
 
 // streamLayer carries one protocol of a connMux. It implements [raft.StreamLayer].
 type streamLayer struct {
-	kind     byte
+	protocol byte
 	mux      *connMux
 	accepted chan net.Conn
 	closed   chan struct{}
@@ -140,7 +140,7 @@ func (l *streamLayer) readHeader(c net.Conn) bool {
 	acceptHeader := l.acceptHeader
 	l.mu.Unlock()
 	if acceptHeader == nil {
-		return l.kind == connRequests
+		return l.protocol == connRequests
 	}
 	return acceptHeader(c)
 }
@@ -151,9 +151,9 @@ func (l *streamLayer) preamble() []byte {
 	header := l.header
 	l.mu.Unlock()
 	if header == nil {
-		return []byte{l.kind}
+		return []byte{l.protocol}
 	}
-	return append([]byte{l.kind}, header()...)
+	return append([]byte{l.protocol}, header()...)
 }
 
 // track registers a connection and reports whether the layer is still open.

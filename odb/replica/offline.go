@@ -13,11 +13,11 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The timing of a replica that is opened offline. The pace is short because no peer is contacted;
+// The timing of a replica that is opened offline. The tick is short because no peer is contacted;
 // the wait for its own election is long because the host may be busy.
 const (
-	offlineBaseInterval = 100 * time.Millisecond
-	offlineLeaderWait   = 10 * time.Second
+	offlineTick       = 100 * time.Millisecond
+	offlineLeaderWait = 10 * time.Second
 )
 
 // OpenStopped opens the replica of a stopped node. The replica contacts no peers, so it can only
@@ -46,7 +46,7 @@ func Found(ctx context.Context, cfg Config) (*Store, error) {
 // openOffline opens a replica that neither dials nor accepts connections.
 func openOffline(ctx context.Context, cfg Config) (*Store, error) {
 	cfg.Listener, cfg.Dial = &idleListener{closed: make(chan struct{})}, func(context.Context, string) (net.Conn, error) { return nil, errOffline }
-	cfg.Pace, cfg.leaderWait, cfg.offline = offlineBaseInterval, offlineLeaderWait, true
+	cfg.Pace, cfg.leaderWait, cfg.offline = offlineTick, offlineLeaderWait, true
 	return Open(ctx, cfg)
 }
 

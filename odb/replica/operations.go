@@ -24,7 +24,7 @@ type (
 	}
 	// replacement holds the arguments of [Store.ReplaceMember].
 	replacement struct {
-		Lost   string
+		Lost   string // ID of the member to replace
 		Member odb.Member
 	}
 	// rotation holds the arguments of [Store.SetRotation].
@@ -56,7 +56,7 @@ type (
 	once struct {
 		Once  odb.Once
 		TTL   time.Duration
-		Again bool
+		Again bool // take over from a holder that was lost
 	}
 	// joinDecision holds the arguments of [Store.DecideJoin].
 	joinDecision struct {
@@ -67,109 +67,109 @@ type (
 	// freeing holds the arguments of [Store.Free], and the held leases that it must retain.
 	freeing struct {
 		Keep    odb.Retention
-		Running int64
+		Running int64             // the lowest revision that any node runs
 		Held    []sqldb.KeptLease // by the leader's clock
 	}
 	// runSet holds the arguments of [Store.WriteRuns].
 	runSet struct {
-		By  sqldb.KeptLease
+		By  sqldb.KeptLease // the scheduler leader's lease, which fences the write
 		Set odb.RunSet
 	}
 	// list wraps a slice argument or result.
 	list[V any] struct{ All []V }
 )
 
-// operations returns all commands by name. A command's meaning and arguments never change; adding a
-// command requires raising [newestFormat].
-func operations() map[string]operation {
-	all := map[string]operation{
-		"apply": opWithResult(func(ctx context.Context, db *sqldb.DB, a odb.ChangeSet) (odb.Revision, error) {
+// allCommands returns all replicated commands by name. A command's meaning and arguments never change;
+// adding a command requires raising [newestFormat].
+func allCommands() map[string]commandFunc {
+	all := map[string]commandFunc{
+		"apply": commandWithResult(func(ctx context.Context, db *sqldb.DB, a odb.ChangeSet) (odb.Revision, error) {
 			return db.Apply(ctx, a)
 		}),
-		"rewrite": opWithResult(applyRewrite),
-		"put packages": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Package]) error {
+		"rewrite": commandWithResult(applyRewrite),
+		"put packages": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Package]) error {
 			return db.PutPackages(ctx, a.All)
 		}),
-		"free": opWithResult(func(ctx context.Context, db *sqldb.DB, a freeing) (odb.Storage, error) {
+		"free": commandWithResult(func(ctx context.Context, db *sqldb.DB, a freeing) (odb.Storage, error) {
 			return db.FreeBut(ctx, a.Keep, a.Running, a.Held)
 		}),
-		"append audit": opWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.AuditEntry]) (list[odb.AuditEntry], error) {
+		"append audit": commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.AuditEntry]) (list[odb.AuditEntry], error) {
 			all, err := db.AppendAudit(ctx, a.All)
 			return list[odb.AuditEntry]{all}, err
 		}),
-		"set mark": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a setMark) error { return db.SetMark(ctx, a.Name, a.Value) }),
-		"move": opWithResult(func(ctx context.Context, db *sqldb.DB, a moving) (text, error) {
+		"set mark": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a setMark) error { return db.SetMark(ctx, a.Name, a.Value) }),
+		"move": commandWithResult(func(ctx context.Context, db *sqldb.DB, a moving) (text, error) {
 			id, err := db.Move(ctx, a.Step, a.Move)
 			return text{id}, err
 		}),
 	}
-	for _, more := range []map[string]operation{accountOperations(), memberOperations(), runOperations(), onceOperations(), messageCommands()} {
+	for _, more := range []map[string]commandFunc{accountCommands(), memberCommands(), runCommands(), onceCommands(), messageCommands()} {
 		maps.Copy(all, more)
 	}
 	return all
 }
 
-// accountOperations returns the commands for accounts, tokens and sign-in lockouts, by name.
-func accountOperations() map[string]operation {
-	return map[string]operation{
-		"create account": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Account) error { return db.CreateAccount(ctx, a) }),
-		"update account": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Account) error { return db.UpdateAccount(ctx, a) }),
-		"delete account": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteAccount(ctx, a.Text) }),
-		"create token":   opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Token) error { return db.CreateToken(ctx, a) }),
-		"delete token":   opWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteToken(ctx, a.Text) }),
-		"claim account": opWithResult(func(ctx context.Context, db *sqldb.DB, a claim) (odb.Account, error) {
+// accountCommands returns the commands for accounts, tokens and sign-in lockouts, by name.
+func accountCommands() map[string]commandFunc {
+	return map[string]commandFunc{
+		"create account": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Account) error { return db.CreateAccount(ctx, a) }),
+		"update account": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Account) error { return db.UpdateAccount(ctx, a) }),
+		"delete account": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteAccount(ctx, a.Text) }),
+		"create token":   commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Token) error { return db.CreateToken(ctx, a) }),
+		"delete token":   commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteToken(ctx, a.Text) }),
+		"claim account": commandWithResult(func(ctx context.Context, db *sqldb.DB, a claim) (odb.Account, error) {
 			return db.ClaimAccount(ctx, a.Name, a.Password)
 		}),
-		"fail sign-in": opWithResult(func(ctx context.Context, db *sqldb.DB, a failure) (odb.Lockout, error) {
+		"fail sign-in": commandWithResult(func(ctx context.Context, db *sqldb.DB, a failure) (odb.Lockout, error) {
 			return db.FailSignIn(ctx, a.Account, a.Rule)
 		}),
-		"unlock": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.Unlock(ctx, a.Text) }),
+		"unlock": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.Unlock(ctx, a.Text) }),
 	}
 }
 
-// memberOperations returns the commands for cluster members, join tokens and join requests, by
+// memberCommands returns the commands for cluster members, join tokens and join requests, by
 // name.
-func memberOperations() map[string]operation {
-	return map[string]operation{
-		"enrol member": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Member) error { return db.EnrolMember(ctx, a) }),
-		"replace member": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a replacement) error {
+func memberCommands() map[string]commandFunc {
+	return map[string]commandFunc{
+		"enrol member": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Member) error { return db.EnrolMember(ctx, a) }),
+		"replace member": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a replacement) error {
 			return db.ReplaceMember(ctx, a.Lost, a.Member)
 		}),
-		"report member": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a report) error { return db.ReportMember(ctx, a.ID, a.Report) }),
-		"set rotation": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a rotation) error {
+		"report member": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a report) error { return db.ReportMember(ctx, a.ID, a.Report) }),
+		"set rotation": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a rotation) error {
 			return db.SetRotation(ctx, a.ID, a.Rotation)
 		}),
-		"set weight":        opWithoutResult(func(ctx context.Context, db *sqldb.DB, a weight) error { return db.SetWeight(ctx, a.ID, a.Weight) }),
-		"remove member":     opWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.RemoveMember(ctx, a.Text) }),
-		"create join token": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.JoinToken) error { return db.CreateJoinToken(ctx, a) }),
-		"use join token": opWithResult(func(ctx context.Context, db *sqldb.DB, a joinUse) (odb.JoinToken, error) {
+		"set weight":        commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a weight) error { return db.SetWeight(ctx, a.ID, a.Weight) }),
+		"remove member":     commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.RemoveMember(ctx, a.Text) }),
+		"create join token": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.JoinToken) error { return db.CreateJoinToken(ctx, a) }),
+		"use join token": commandWithResult(func(ctx context.Context, db *sqldb.DB, a joinUse) (odb.JoinToken, error) {
 			return db.UseJoinToken(ctx, a.ID, a.Hash)
 		}),
-		"delete join token": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteJoinToken(ctx, a.Text) }),
-		"ask to join":       opWithoutResult(func(ctx context.Context, db *sqldb.DB, a joining) error { return db.AskToJoin(ctx, a.Request, a.Wait) }),
-		"decide join": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a joinDecision) error {
+		"delete join token": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a text) error { return db.DeleteJoinToken(ctx, a.Text) }),
+		"ask to join":       commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a joining) error { return db.AskToJoin(ctx, a.Request, a.Wait) }),
+		"decide join": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a joinDecision) error {
 			return db.DecideJoin(ctx, a.ID, a.State, a.By)
 		}),
 	}
 }
 
-// runOperations returns the commands for leases and scheduled job runs, by name.
-func runOperations() map[string]operation {
-	return map[string]operation{
-		"keep lease":    opWithoutResult(func(ctx context.Context, db *sqldb.DB, a sqldb.KeptLease) error { return db.KeepLease(ctx, a) }),
-		"release lease": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Lease) error { return db.DropLease(ctx, a) }),
-		"write runs": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a runSet) error {
+// runCommands returns the commands for leases and scheduled job runs, by name.
+func runCommands() map[string]commandFunc {
+	return map[string]commandFunc{
+		"keep lease":    commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a sqldb.KeptLease) error { return db.KeepLease(ctx, a) }),
+		"release lease": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Lease) error { return db.DropLease(ctx, a) }),
+		"write runs": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a runSet) error {
 			if err := db.KeepLease(ctx, a.By); err != nil {
 				return err
 			}
 			return db.WriteRuns(ctx, a.By.Lease, a.Set)
 		}),
-		"ask runs": opWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Run]) (list[odb.Run], error) {
+		"ask runs": commandWithResult(func(ctx context.Context, db *sqldb.DB, a list[odb.Run]) (list[odb.Run], error) {
 			all, err := db.AskRuns(ctx, a.All)
 			return list[odb.Run]{all}, err
 		}),
-		"pause job": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.JobState) error { return db.PauseJob(ctx, a) }),
-		"give up runs": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Lease) error {
+		"pause job": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.JobState) error { return db.PauseJob(ctx, a) }),
+		"give up runs": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a odb.Lease) error {
 			if err := db.DropLease(ctx, a); err != nil { // the leader found it unheld
 				return err
 			}
@@ -178,15 +178,15 @@ func runOperations() map[string]operation {
 	}
 }
 
-// onceOperations returns the commands that track idempotent operations ([odb.Onces]), by name.
-func onceOperations() map[string]operation {
-	return map[string]operation{
-		"begin once": opWithResult(func(ctx context.Context, db *sqldb.DB, a once) (odb.Once, error) {
+// onceCommands returns the commands that track idempotent operations ([odb.Onces]), by name.
+func onceCommands() map[string]commandFunc {
+	return map[string]commandFunc{
+		"begin once": commandWithResult(func(ctx context.Context, db *sqldb.DB, a once) (odb.Once, error) {
 			return db.BeginOnce(ctx, a.Once.Key, a.Once.Holder, a.TTL, a.Again)
 		}),
-		"renew once": opWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.RenewOnce(ctx, a.Once, a.TTL) }),
-		"end once":   opWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.EndOnce(ctx, a.Once, a.TTL) }),
-		"drop once":  opWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.DropOnce(ctx, a.Once) }),
+		"renew once": commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.RenewOnce(ctx, a.Once, a.TTL) }),
+		"end once":   commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.EndOnce(ctx, a.Once, a.TTL) }),
+		"drop once":  commandWithoutResult(func(ctx context.Context, db *sqldb.DB, a once) error { return db.DropOnce(ctx, a.Once) }),
 	}
 }
 

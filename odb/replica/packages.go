@@ -74,15 +74,16 @@ type transfers struct {
 // belong to a transfer over a link that is down overnight.
 const orphanRetention = 24 * time.Hour
 
-// removeOrphans removes the files that are not in wanted and are older than orphanRetention.
-func (d archiveDir) removeOrphans(wanted map[string]bool) error {
+// removeOrphans removes the files that are older than orphanRetention and whose hash is not in
+// referenced.
+func (d archiveDir) removeOrphans(referenced map[string]bool) error {
 	files, err := os.ReadDir(d.dir())
 	if errors.Is(err, os.ErrNotExist) {
 		return nil
 	}
 	for _, f := range files {
 		info, ierr := f.Info()
-		if ierr == nil && !wanted[transfer.Name(f.Name())] && time.Since(info.ModTime()) > orphanRetention {
+		if ierr == nil && !referenced[transfer.Name(f.Name())] && time.Since(info.ModTime()) > orphanRetention {
 			err = errors.Join(err, os.Remove(d.path(f.Name())))
 		}
 	}
@@ -232,10 +233,10 @@ func (s *Store) syncArchives(ctx context.Context, inst *instance) error {
 	if err != nil {
 		return err
 	}
-	wanted := map[string]bool{}
+	referenced := map[string]bool{}
 	for _, p := range all {
-		wanted[p.Hash] = true
+		referenced[p.Hash] = true
 		err = errors.Join(err, s.ensureArchive(ctx, p.Hash))
 	}
-	return errors.Join(err, s.packages.removeOrphans(wanted))
+	return errors.Join(err, s.packages.removeOrphans(referenced))
 }

@@ -121,10 +121,10 @@ func (s *Store) Load(ctx context.Context) (*odb.Snapshot, error) {
 	return linearizableRead(ctx, s, "load definitions", "", func(db *sqldb.DB) (*odb.Snapshot, error) { return db.Load(ctx) })
 }
 
-// ReadAudit returns up to limit audit log entries whose sequence number is greater than after,
+// ReadAudit returns up to limit audit log entries whose sequence number is greater than afterSeq,
 // oldest first.
-func (s *Store) ReadAudit(ctx context.Context, after int64, limit int) ([]odb.AuditEntry, error) {
-	return linearizableRead(ctx, s, "read the audit log", "", func(db *sqldb.DB) ([]odb.AuditEntry, error) { return db.ReadAudit(ctx, after, limit) })
+func (s *Store) ReadAudit(ctx context.Context, afterSeq int64, limit int) ([]odb.AuditEntry, error) {
+	return linearizableRead(ctx, s, "read the audit log", "", func(db *sqldb.DB) ([]odb.AuditEntry, error) { return db.ReadAudit(ctx, afterSeq, limit) })
 }
 
 // LogStarts returns where the change log and the audit log start.
@@ -136,8 +136,8 @@ func (s *Store) LogStarts(ctx context.Context) (changes, audit odb.LogStart, err
 	return both[0], both[1], err
 }
 
-// Storage reports what is stored and what [Store.Free] would remove. running is the lowest revision
-// that any node runs. The file sizes are those of this replica.
-func (s *Store) Storage(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
-	return linearizableRead(ctx, s, "read storage usage", "", func(db *sqldb.DB) (odb.Storage, error) { return db.Storage(ctx, keep, running) })
+// Storage reports what is stored and what [Store.Free] would remove with the same arguments. The file
+// sizes are those of this replica.
+func (s *Store) Storage(ctx context.Context, retention odb.Retention, oldestActiveRevision int64) (odb.Storage, error) {
+	return linearizableRead(ctx, s, "read storage usage", "", func(db *sqldb.DB) (odb.Storage, error) { return db.Storage(ctx, retention, oldestActiveRevision) })
 }

@@ -27,7 +27,7 @@ const (
 const noElectionTimeout = 10 * 365 * 24 * time.Hour
 
 // probePeers connects to the other members before raft starts, so that they can detect a disk
-// restored from an old image. Peers that do not respond within Pace are skipped.
+// restored from an old image. Peers that do not respond within one tick are skipped.
 func (s *Store) probePeers(ctx context.Context, inst *instance) error {
 	all, err := inst.storedServers()
 	if err != nil {
@@ -36,7 +36,7 @@ func (s *Store) probePeers(ctx context.Context, inst *instance) error {
 	s.mu.Lock()
 	s.peers = all
 	s.mu.Unlock()
-	inst.openings = s.openings
+	inst.starts = s.starts
 	inst.stream.setHandshake(inst.epochHeader, inst.acceptEpoch, func(c net.Conn) error { return s.handshake(inst, c) })
 	ctx, cancel := context.WithTimeout(ctx, s.cfg.Pace)
 	defer cancel()
@@ -108,22 +108,22 @@ func (s *Store) rejoinAfterRollback(ctx context.Context, rollback *rollbackError
 // index times this value exceeds any start count ([openings]) that a peer has seen.
 const maxStartsPerLogIndex = 1 << 20
 
-// rejoin restarts a replica that was demoted to a non-voter at log position p. The replica does not
-// vote until it has the log up to p.
-func (s *Store) rejoin(ctx context.Context, rollback *rollbackError, p point) error {
+// rejoin restarts a replica that was demoted to a non-voter. The replica does not vote until it has the
+// log up to demotedAt.
+func (s *Store) rejoin(ctx context.Context, rollback *rollbackError, demotedAt point) error {
 	return s.reopen(ctx, func(inst *instance) error {
 		term, err := inst.logStore.GetUint64([]byte(termKey))
 		if err != nil {
 			return err
 		}
-		// A member that was not asked may know of later openings than f.count. It would reject this
+		// A member that was not asked may know a higher start count than rollback. It would reject this
 		// replica at their first contact, which is usually an election that needs its vote.
-		s.openings = s.openings.reset(max(rollback.count, p.Position*maxStartsPerLogIndex))
+		s.starts = s.starts.reset(max(rollback.startCount, demotedAt.Position*maxStartsPerLogIndex))
 		return inst.logStore.write("write log file", func() error {
 			for name, value := range map[string][]byte{
-				startCountKey:  encode(s.openings),
-				termKey:        binary.BigEndian.AppendUint64(nil, max(term, p.Term)),
-				noVoteUntilKey: binary.BigEndian.AppendUint64(nil, p.Position),
+				startCountKey:  encode(s.starts),
+				termKey:        binary.BigEndian.AppendUint64(nil, max(term, demotedAt.Term)),
+				noVoteUntilKey: binary.BigEndian.AppendUint64(nil, demotedAt.Position),
 			} {
 				if err := inst.logStore.put(name, value); err != nil {
 					return err
@@ -271,15 +271,15 @@ func (t *observingTransport) Consumer() <-chan raft.RPC { return t.inst.rpcs }
 
 // AppendEntries implements [raft.Transport] and records the member's acknowledgment and progress.
 // Raft also sends heartbeats through this method, so those records stay current.
-func (t *observingTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, q *raft.AppendEntriesRequest, a *raft.AppendEntriesResponse) error {
-	q.Entries = limitBatch(q.Entries) // raft derives the member's progress from the request
-	asked := time.Now()
-	err := t.NetworkTransport.AppendEntries(id, to, q, a)
-	if err == nil && a.Success {
-		t.inst.confirmed.record(id, q.Term, asked)
+func (t *observingTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	req.Entries = limitBatch(req.Entries) // raft derives the member's progress from the request
+	sentAt := time.Now()
+	err := t.NetworkTransport.AppendEntries(id, target, req, resp)
+	if err == nil && resp.Success {
+		t.inst.leadershipAcks.record(id, req.Term, sentAt)
 	}
-	if err == nil && len(q.Entries) == 0 { // otherwise LastLog is from before the entries
-		t.inst.peers.recordProgress(string(id), cmp.Or(a.Term, q.Term), a.LastLog)
+	if err == nil && len(req.Entries) == 0 { // otherwise LastLog is from before the entries
+		t.inst.peers.recordProgress(string(id), cmp.Or(resp.Term, req.Term), resp.LastLog)
 	}
 	return err
 }

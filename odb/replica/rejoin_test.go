@@ -84,7 +84,7 @@ func (b *testNode) knows(other *testNode) bool {
 	defer inst.release()
 	inst.peers.mu.Lock()
 	defer inst.peers.mu.Unlock()
-	return inst.peers.get(other.cfg.ID).Count == other.openings.Count
+	return inst.peers.get(other.cfg.ID).Count == other.starts.Count
 }
 
 // TestRestoreFromImageOfRunningNode uses an image from the latest opening, so only the entries acknowledged
@@ -113,7 +113,7 @@ func TestRestoreFromImageOfRunningNode(t *testing.T) {
 				last, err := b.inst.logStore.LastIndex()
 				return leader == b || err == nil && inst.peers.get(b.cfg.ID).Last == last
 			})
-			count := b.openings.Count
+			count := b.starts.Count
 			b.restore(t, image)
 			testkit.Eventually(t, "it to begin anew", func() bool { return b.SetMark(t.Context(), "m", "3") == nil && b.count() > count+1 })
 			requireSameRows(t, all)
@@ -127,7 +127,7 @@ func (s *Store) count() uint64 {
 		return 0
 	}
 	defer inst.release()
-	return inst.openings.Count
+	return inst.starts.Count
 }
 
 // TestAllRestart restarts all nodes in a different order, and then with one missing. None may be

@@ -13,8 +13,8 @@ import (
 // reportTimes is the leader's in-memory record of when each member last sent its status report. It
 // is needed because an unchanged report is written to the Raft log only once a day.
 type reportTimes struct {
-	mu sync.Mutex
-	at map[string]time.Time
+	mu       sync.Mutex
+	byMember map[string]time.Time
 }
 
 // reportRefreshInterval is how often a member's unchanged report is written to the Raft log.
@@ -52,10 +52,10 @@ func (s *Store) serveMemberReport(ctx context.Context, inst *instance, r request
 	}
 	inst.reports.mu.Lock()
 	defer inst.reports.mu.Unlock()
-	if inst.reports.at == nil {
-		inst.reports.at = map[string]time.Time{}
+	if inst.reports.byMember == nil {
+		inst.reports.byMember = map[string]time.Time{}
 	}
-	inst.reports.at[a.ID] = now
+	inst.reports.byMember[a.ID] = now
 	return outcome{}, nil
 }
 
@@ -68,7 +68,7 @@ func (s *Store) serveListMembers(ctx context.Context, inst *instance, _ request)
 	inst.reports.mu.Lock()
 	defer inst.reports.mu.Unlock()
 	for i, m := range all {
-		if at := inst.reports.at[m.ID]; at.After(m.Seen) {
+		if at := inst.reports.byMember[m.ID]; at.After(m.Seen) {
 			all[i].Seen = time.UnixMicro(at.UnixMicro()).UTC()
 		}
 	}

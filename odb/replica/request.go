@@ -26,7 +26,8 @@ var (
 	errOutcomeUnknown = errors.New("the leader was lost before a quorum confirmed the write; its outcome is unknown")
 )
 
-// point is a read index: a committed log position with its term, and the leader's time.
+// point is a Raft read index: a committed log position with its term, and the leader's time. A replica
+// that has applied the log up to it can serve a linearizable read.
 type point struct {
 	Position, Term uint64
 	Now            time.Time
@@ -42,8 +43,9 @@ func WithID(ctx context.Context, id string) context.Context {
 	return context.WithValue(ctx, writeIDKey{}, id)
 }
 
-// submit sends a request to the leader and returns its result. If no response arrives, the error is
-// Unavailable; if that error's cause is [odb.Away], nothing was applied.
+// submit sends the named request to the leader and returns its result; key identifies the affected item
+// in errors. If no response arrives, the error is Unavailable; if that error's cause is [odb.Away],
+// nothing was applied.
 func submit[R any](ctx context.Context, s *Store, name, key string, args any) (R, error) {
 	var result R
 	if err := ctx.Err(); err != nil {
@@ -147,7 +149,7 @@ func (s *Store) serveAsLeader(ctx context.Context, inst *instance, r request) (o
 
 // serveCommand commits a request as a command and returns its outcome.
 func (s *Store) serveCommand(ctx context.Context, inst *instance, r request) (outcome, error) {
-	if s.operations[r.Name] == nil || formatOf(r.Name) > s.cfg.format {
+	if s.commands[r.Name] == nil || formatOf(r.Name) > s.cfg.format {
 		return rejected(odb.Errorf(odb.Unavailable, r.Name, "", "the leader runs an older version that does not support this operation; upgrade it first")), nil
 	}
 	return s.propose(ctx, inst, r.ID, r.Name, r.Args)
@@ -155,11 +157,11 @@ func (s *Store) serveCommand(ctx context.Context, inst *instance, r request) (ou
 
 // propose appends a command to the Raft log and waits for its outcome. It rejects a command that a
 // responding member's release does not support.
-func (s *Store) propose(ctx context.Context, inst *instance, id, name string, args []byte) (outcome, error) {
+func (s *Store) propose(ctx context.Context, inst *instance, requestID, name string, args []byte) (outcome, error) {
 	if older := s.findOutdatedMember(ctx, inst, formatOf(name)); older != "" {
 		return rejected(odb.Errorf(odb.Unavailable, name, "", "member %s runs an older version that does not support this operation; upgrade it first", older)), nil
 	}
-	f := inst.raft.Apply(encode(command{Format: formatOf(name), ID: id, Name: name, At: s.clock.now(), Args: args}), s.cfg.Pace)
+	f := inst.raft.Apply(encode(command{Format: formatOf(name), ID: requestID, Name: name, At: s.clock.now(), Args: args}), s.cfg.Pace)
 	if err := f.Error(); err != nil {
 		// Raft guarantees that the entry was not appended after these errors.
 		for _, notAppended := range []error{raft.ErrNotLeader, raft.ErrLeadershipTransferInProgress, raft.ErrEnqueueTimeout} {
@@ -232,7 +234,7 @@ func (s *Store) confirmLeadership(ctx context.Context, inst *instance, term uint
 	latest := time.NewTimer(2 * s.cfg.Pace)
 	defer latest.Stop()
 	for {
-		confirmed, more := inst.confirmed.quorumSince(since, term, inst.config.LocalID, raftServers(inst))
+		confirmed, more := inst.leadershipAcks.quorumSince(since, term, inst.config.LocalID, raftServers(inst))
 		if confirmed {
 			return nil
 		}

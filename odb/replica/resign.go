@@ -20,19 +20,19 @@ func (s *Store) awaitDemotion(ctx context.Context, rollback *rollbackError) (poi
 	if !connected {
 		return p, err
 	}
-	rollback.peerID, rollback.peerAddress, rollback.count = caller.peerID, caller.peerAddress, max(rollback.count, caller.count)
+	rollback.peerID, rollback.peerAddress, rollback.startCount = caller.peerID, caller.peerAddress, max(rollback.startCount, caller.startCount)
 	return s.requestDemotion(ctx, rollback.peerAddress)
 }
 
 // peerWaitTicks is how long a stopped replica waits for a peer to connect, in ticks ([Config.Pace],
-// 1 s by default). A leader redials an unreachable member twice per Pace.
+// 1 s by default). A leader redials an unreachable member twice per tick.
 const peerWaitTicks = 2
 
 var errStopped = errors.New("the replica is stopped")
 
-// awaitPeerConnection waits for a member to open a raft connection to this stopped replica. It
-// returns that member's ID and address, and the highest count of this replica's [openings] that the
-// member has seen. The connection is closed before any raft message.
+// awaitPeerConnection waits for a member to open a raft connection to this stopped replica. It returns
+// that member's ID and address, and the highest start count of this replica that the member has seen;
+// the result is not used as an error. The connection is closed before any raft message.
 func (s *Store) awaitPeerConnection(ctx context.Context) (caller rollbackError, connected bool) {
 	s.reopenMu.Lock() // a running instance must not lose its stream layer
 	defer s.reopenMu.Unlock()
@@ -49,10 +49,10 @@ func (s *Store) awaitPeerConnection(ctx context.Context) (caller rollbackError, 
 	stream.setHandshake(nil, anyEpoch, func(conn net.Conn) error {
 		var peer introduction
 		var theirs verdict
-		// Without openings the caller records nothing and responds with the count that it knows.
+		// Given no start count, the caller records nothing and responds with the count that it knows.
 		if exchangeMessages(conn, introduction{ID: s.cfg.ID}, &peer) == nil && exchangeMessages(conn, verdict{}, &theirs) == nil && peer.Address != "" {
 			select {
-			case callers <- rollbackError{peerID: peer.ID, peerAddress: peer.Address, count: theirs.Count}:
+			case callers <- rollbackError{peerID: peer.ID, peerAddress: peer.Address, startCount: theirs.Count}:
 			default:
 			}
 		}

@@ -17,7 +17,7 @@ import (
 // distinguish a disk from an older image of that disk.
 type openings struct {
 	Count uint64
-	Marks []uint64 // of the latest openings, newest first
+	Marks []uint64 // random IDs of the latest starts, newest first
 }
 
 const (
@@ -27,20 +27,20 @@ const (
 	maxStartIDs = 64
 )
 
-// next returns o with one more start, whose number is higher than both o.Count and after.
-func (o openings) next(after uint64) openings {
+// next returns o with one more start, whose number is higher than both o.Count and minCount.
+func (o openings) next(minCount uint64) openings {
 	var mark [8]byte
 	_, _ = rand.Read(mark[:]) // it never fails
-	if after > o.Count {      // peers know of more openings than this disk
-		o = openings{Count: after}
+	if minCount > o.Count {   // peers know of more starts than this disk
+		o = openings{Count: minCount}
 	}
 	marks := append([]uint64{binary.BigEndian.Uint64(mark[:])}, o.Marks...)
 	return openings{Count: o.Count + 1, Marks: marks[:min(len(marks), maxStartIDs)]}
 }
 
 // reset is like [openings.next], but discards the random IDs of all earlier starts.
-func (o openings) reset(after uint64) openings {
-	o = o.next(after)
+func (o openings) reset(minCount uint64) openings {
+	o = o.next(minCount)
 	o.Marks = o.Marks[:1]
 	return o
 }
@@ -56,24 +56,24 @@ func (o openings) startID(n uint64) (uint64, bool) {
 // introduction is the handshake message in which a replica describes itself.
 type introduction struct {
 	ID       string
-	Address  string // in the group's configuration; empty if not yet known
-	Openings openings
-	Term     uint64 // its stored term, which must never decrease
-	Last     uint64 // its last log index
+	Address  string   // in the group's configuration; empty if not yet known
+	Openings openings // its start counter
+	Term     uint64   // its stored term, which must never decrease
+	Last     uint64   // its last log index
 }
 
 // known is the last known start count and log progress of a peer, recorded to detect a rollback of
 // the peer's disk.
 type known struct {
-	Count, Mark uint64 // of the peer's latest known opening
-	Term, Last  uint64 // lower bounds of the peer's progress
+	Count, Mark uint64 // number and random ID of the peer's latest known start
+	Term, Last  uint64 // lower bounds of the peer's term and last log index
 }
 
 // verdict is the handshake message that responds to an [introduction]. Old means that the disk of
 // the replica that introduced itself was restored from an old image.
 type verdict struct {
 	Old   bool
-	Count uint64 // of the sender's latest known opening
+	Count uint64 // if Old: that replica's highest known start count
 }
 
 // peerHistory tracks peers to detect disk rollbacks. Each peer's latest start (see [openings]) is
@@ -148,24 +148,24 @@ func (h *peerHistory) checkRollback(peer introduction) verdict {
 
 // minLastIndex returns the index up to which a peer must still have its log, because no leader can
 // have overwritten those entries.
-func (h *peerHistory) minLastIndex(k known) uint64 {
+func (h *peerHistory) minLastIndex(peer known) uint64 {
 	r := h.raft.Load()
-	if r == nil || k.Last == 0 {
+	if r == nil || peer.Last == 0 {
 		return 0
 	}
 	var l raft.Log
-	if h.logStore.contains(k.Last) && h.logStore.GetLog(k.Last, &l) == nil && l.Term == k.Term {
-		return k.Last
+	if h.logStore.contains(peer.Last) && h.logStore.GetLog(peer.Last, &l) == nil && l.Term == peer.Term {
+		return peer.Last
 	}
-	return min(k.Last, r.CommitIndex())
+	return min(peer.Last, r.CommitIndex())
 }
 
 // recordProgress records a peer's term and last log index.
-func (h *peerHistory) recordProgress(id string, term, last uint64) {
+func (h *peerHistory) recordProgress(id string, term, lastIndex uint64) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	k := h.get(id)
-	k.Term, k.Last = max(k.Term, term), last
+	k.Term, k.Last = max(k.Term, term), lastIndex
 	h.byID[id] = k
 }
 
@@ -188,7 +188,7 @@ func (h *peerHistory) recordLeaderProgress(id string) {
 type rollbackError struct {
 	peerID      string // the peer that detected it
 	peerAddress string
-	count       uint64 // the latest opening that the peer knows
+	startCount  uint64 // this replica's highest start count that the peer has seen
 }
 
 // Error implements error.
@@ -215,32 +215,32 @@ func (s *Store) handshake(inst *instance, conn net.Conn) error {
 		return err
 	}
 	var peer introduction
-	if err := exchangeMessages(conn, introduction{ID: s.cfg.ID, Address: inst.peers.address(s.cfg.ID), Openings: inst.openings, Term: term, Last: last}, &peer); err != nil {
+	if err := exchangeMessages(conn, introduction{ID: s.cfg.ID, Address: inst.peers.address(s.cfg.ID), Openings: inst.starts, Term: term, Last: last}, &peer); err != nil {
 		return err
 	}
 	if leader, _ := inst.leader.current(); leader == peer.ID { // the leader has just restarted or is reconnecting
 		inst.peers.recordLeaderProgress(leader)
 	}
-	mine := inst.peers.checkRollback(peer)
-	var theirs verdict
-	if err := exchangeMessages(conn, mine, &theirs); err != nil {
+	aboutPeer := inst.peers.checkRollback(peer)
+	var aboutSelf verdict
+	if err := exchangeMessages(conn, aboutPeer, &aboutSelf); err != nil {
 		return err
 	}
-	if theirs.Old {
-		err := &rollbackError{peerID: peer.ID, peerAddress: peer.Address, count: theirs.Count}
+	if aboutSelf.Old {
+		err := &rollbackError{peerID: peer.ID, peerAddress: peer.Address, startCount: aboutSelf.Count}
 		inst.stopper.stop(err)
 		return err
 	}
-	if mine.Old {
+	if aboutPeer.Old {
 		return fmt.Errorf("%s: %w", peer.ID, errRolledBack)
 	}
 	return inst.stopper.stopped()
 }
 
-// exchangeMessages sends mine on a connection and decodes the peer's message into theirs. Both ends call
-// it.
-func exchangeMessages(conn net.Conn, mine, theirs any) error {
-	data := encode(mine)
+// exchangeMessages sends outgoing on a connection and decodes the peer's message into incoming. Both
+// ends call it.
+func exchangeMessages(conn net.Conn, outgoing, incoming any) error {
+	data := encode(outgoing)
 	if _, err := conn.Write(append(binary.BigEndian.AppendUint16(nil, uint16(len(data))), data...)); err != nil { // the messages are small
 		return err
 	}
@@ -252,5 +252,5 @@ func exchangeMessages(conn net.Conn, mine, theirs any) error {
 	if _, err := io.ReadFull(conn, data); err != nil {
 		return err
 	}
-	return decode(data, theirs)
+	return decode(data, incoming)
 }

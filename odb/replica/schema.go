@@ -10,19 +10,19 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// Plan returns the schema version of the replica in a folder and the migrations that this release
-// would apply. The replica may be running.
-func Plan(ctx context.Context, folder string) (schema int, steps []string, err error) {
+// Plan returns the schema version of the replica in a folder and the migrations that this release would
+// apply. The replica may be running.
+func Plan(ctx context.Context, folder string) (version int, migrations []string, err error) {
 	files, err := globIn(folder, stateFilePattern+".sqlite")
 	if err != nil || len(files) == 0 {
 		return 0, nil, odb.Errorf(odb.NotFound, "plan migrations", folder, "the directory contains no replica")
 	}
 	newest := slices.MaxFunc(files, func(a, b string) int { return modTime(a).Compare(modTime(b)) })
-	schema, steps, err = sqldb.PlanReplica(ctx, newest)
-	if schema == 0 { // a new replica whose tables are not on disk yet has nothing to migrate
-		steps = nil
+	version, migrations, err = sqldb.PlanReplica(ctx, newest)
+	if version == 0 { // a new replica whose tables are not on disk yet has nothing to migrate
+		migrations = nil
 	}
-	return schema, steps, err
+	return version, migrations, err
 }
 
 // modTime returns a file's modification time, or the zero time on error.

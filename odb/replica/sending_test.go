@@ -175,7 +175,7 @@ func TestCopyDuringWrite(t *testing.T) {
 	defer m.applyMu.Unlock()
 	before := m.applied
 	_, err := m.db.Replay(t.Context(), []sqldb.Operation{{Position: before + 1, ID: odb.NewID(), Do: func(context.Context, *sqldb.DB) []byte {
-		meta, r, err := b.inst.snapshots.newest()
+		meta, r, err := b.inst.snapshots.openNewest()
 		must(t, err)
 		must(t, r.Close())
 		if meta.Index != before || meta.Size == 0 {

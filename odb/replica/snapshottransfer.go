@@ -54,28 +54,28 @@ func (d *deferredSnapshot) Close() error {
 
 // InstallSnapshot implements [raft.Transport]. It prepares a snapshot only after the member has
 // responded to a heartbeat, and backs off when transfers to that member fail.
-func (t *observingTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
+func (t *observingTransport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	inst := t.inst
 	var beat raft.AppendEntriesResponse
-	heartbeat := &raft.AppendEntriesRequest{RPCHeader: q.RPCHeader, Term: q.Term, Leader: q.Leader} //nolint:staticcheck // as in raft's own heartbeats
-	if err := t.AppendEntries(id, to, heartbeat, &beat); err != nil {
-		inst.retries.reset(id)
+	heartbeat := &raft.AppendEntriesRequest{RPCHeader: req.RPCHeader, Term: req.Term, Leader: req.Leader} //nolint:staticcheck // as in raft's own heartbeats
+	if err := t.AppendEntries(id, target, heartbeat, &beat); err != nil {
+		inst.snapshotBackoffs.reset(id)
 		return err
 	}
-	if beat.Term > q.Term {
-		a.Term = beat.Term // raft steps down
+	if beat.Term > req.Term {
+		resp.Term = beat.Term // raft steps down
 		return nil
 	}
-	if !inst.retries.mayRetry(id) {
+	if !inst.snapshotBackoffs.mayRetry(id) {
 		return errBackingOff
 	}
-	err := t.sendSnapshot(id, to, q, a, data)
-	if err == nil && a.Success {
-		inst.retries.reset(id)
+	err := t.sendSnapshot(id, target, req, resp, data)
+	if err == nil && resp.Success {
+		inst.snapshotBackoffs.reset(id)
 		inst.snapshots.dropCopy(0)
 		return nil
 	}
-	wait := inst.retries.recordFailure(id, inst.config.CommitTimeout*2) // one pace
+	wait := inst.snapshotBackoffs.recordFailure(id, inst.config.CommitTimeout*2) // one tick
 	if inst.stopper.stopped() == nil {
 		inst.fsm.log.WarnContext(context.Background(), "cannot send a snapshot of the ODB to a member", "member", id, "retry_in", wait, "error", err)
 	}
@@ -85,12 +85,12 @@ func (t *observingTransport) InstallSnapshot(id raft.ServerID, to raft.ServerAdd
 var errBackingOff = errors.New("the previous snapshot transfer failed; waiting before the next one")
 
 // sendSnapshot sends the newest snapshot, which may be newer than the one that raft opened.
-func (t *observingTransport) sendSnapshot(id raft.ServerID, to raft.ServerAddress, q *raft.InstallSnapshotRequest, a *raft.InstallSnapshotResponse, data io.Reader) error {
+func (t *observingTransport) sendSnapshot(id raft.ServerID, target raft.ServerAddress, req *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	opened, ok := data.(*deferredSnapshot)
 	if !ok {
 		return fmt.Errorf("raft passed a snapshot of type %T", data)
 	}
-	meta, content, err := t.inst.snapshots.newest()
+	meta, content, err := t.inst.snapshots.openNewest()
 	if err != nil {
 		if isCorrupt(err) {
 			t.inst.stopper.stop(err)
@@ -99,10 +99,10 @@ func (t *observingTransport) sendSnapshot(id raft.ServerID, to raft.ServerAddres
 	}
 	defer content.Close() //nolint:errcheck // it was only read
 	*opened.meta = *meta  // raft continues the member's log after this index
-	q.SnapshotVersion, q.Size = meta.Version, meta.Size
-	q.LastLogIndex, q.LastLogTerm = meta.Index, meta.Term
-	q.Configuration, q.ConfigurationIndex = raft.EncodeConfiguration(meta.Configuration), meta.ConfigurationIndex
-	return t.NetworkTransport.InstallSnapshot(id, to, q, a, content)
+	req.SnapshotVersion, req.Size = meta.Version, meta.Size
+	req.LastLogIndex, req.LastLogTerm = meta.Index, meta.Term
+	req.Configuration, req.ConfigurationIndex = raft.EncodeConfiguration(meta.Configuration), meta.ConfigurationIndex
+	return t.NetworkTransport.InstallSnapshot(id, target, req, resp, content)
 }
 
 // The longest wait between snapshot transfers to one member, and how long a copy of the state
@@ -132,14 +132,14 @@ func (b *snapshotBackoffs) mayRetry(id raft.ServerID) bool {
 	return !time.Now().Before(b.byID[id].until)
 }
 
-// recordFailure starts or doubles a member's backoff and returns the new delay.
-func (b *snapshotBackoffs) recordFailure(id raft.ServerID, pace time.Duration) time.Duration {
+// recordFailure starts a member's backoff at one tick, or doubles it, and returns the new delay.
+func (b *snapshotBackoffs) recordFailure(id raft.ServerID, tick time.Duration) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.byID == nil {
 		b.byID = map[raft.ServerID]retryState{}
 	}
-	wait := backoff.Policy{First: pace, Max: maxBackoffTicks * pace}.Next(b.byID[id].wait)
+	wait := backoff.Policy{First: tick, Max: maxBackoffTicks * tick}.Next(b.byID[id].wait)
 	b.byID[id] = retryState{wait, time.Now().Add(wait)}
 	return wait
 }

@@ -21,17 +21,19 @@ type snapshotStore struct {
 	*raft.FileSnapshotStore
 	fsm *fsm
 
-	mu   sync.Mutex        // held while the state is copied
-	path string            // of the copy; empty: there is none
-	meta raft.SnapshotMeta // of the copy
-	used time.Time         // when it was last opened
+	mu         sync.Mutex        // held while the state is copied
+	path       string            // of the copy; empty: there is none
+	meta       raft.SnapshotMeta // of the copy
+	lastOpened time.Time         // of the copy
 }
 
 // Open opens the newest snapshot, the only one that is retained.
-func (s *snapshotStore) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) { return s.newest() }
+func (s *snapshotStore) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	return s.openNewest()
+}
 
-// newest opens the newest snapshot, or a copy of the state that is at least as new.
-func (s *snapshotStore) newest() (*raft.SnapshotMeta, io.ReadCloser, error) {
+// openNewest opens the newest snapshot, or a copy of the state that is at least as new.
+func (s *snapshotStore) openNewest() (*raft.SnapshotMeta, io.ReadCloser, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	all, err := s.List()
@@ -59,7 +61,7 @@ func (s *snapshotStore) newest() (*raft.SnapshotMeta, io.ReadCloser, error) {
 // openCopy opens a copy of the state database that is at least as new as the snapshot meta,
 // creating the copy if needed; mu is held.
 func (s *snapshotStore) openCopy(meta raft.SnapshotMeta) (*os.File, error) {
-	s.used = time.Now()
+	s.lastOpened = time.Now()
 	if s.path != "" && s.meta.Index >= meta.Index {
 		if f, err := os.Open(s.path); err == nil {
 			return f, nil
@@ -76,13 +78,13 @@ func (s *snapshotStore) openCopy(meta raft.SnapshotMeta) (*os.File, error) {
 }
 
 // dropCopy removes the copy of the state database if no transfer uses it and it has not been opened
-// for the duration idle.
-func (s *snapshotStore) dropCopy(idle time.Duration) {
+// for at least minIdle.
+func (s *snapshotStore) dropCopy(minIdle time.Duration) {
 	if !s.mu.TryLock() {
 		return
 	}
 	defer s.mu.Unlock()
-	if s.fsm.copyUsers.Load() == 0 && time.Since(s.used) >= idle {
+	if s.fsm.copyUsers.Load() == 0 && time.Since(s.lastOpened) >= minIdle {
 		s.removeCopy()
 	}
 }

@@ -88,9 +88,9 @@ type account struct {
 // contactCache retains the membership and the last contact times while the replica is stopped or
 // its peers are unreachable.
 type contactCache struct {
-	mu    sync.Mutex
-	at    map[string]time.Time
-	group []Member
+	mu       sync.Mutex
+	byMember map[string]time.Time
+	members  []Member
 }
 
 // lastKnownMembers returns the current membership, or the cached one if the replica has stopped.
@@ -106,9 +106,9 @@ func (s *Store) lastKnownMembers() []Member {
 	s.contacts.mu.Lock()
 	defer s.contacts.mu.Unlock()
 	if len(all) > 0 {
-		s.contacts.group = all
+		s.contacts.members = all
 	}
-	return s.contacts.group
+	return s.contacts.members
 }
 
 // localStatus returns this replica's status. It waits for a quorum until ctx is done.
@@ -179,7 +179,7 @@ func (s *Store) Standing(ctx context.Context) Standing {
 	ctx, cancel := context.WithTimeout(ctx, 2*s.cfg.Pace)
 	defer cancel()
 	self := s.localStatus(ctx)
-	accounts := map[string]account{self.ID: self}
+	reports := map[string]account{self.ID: self}
 	var mu sync.Mutex
 	var work sync.WaitGroup
 	for _, m := range self.Group {
@@ -193,18 +193,18 @@ func (s *Store) Standing(ctx context.Context) Standing {
 			}
 			mu.Lock()
 			defer mu.Unlock()
-			accounts[m.ID] = a
+			reports[m.ID] = a
 		})
 	}
 	work.Wait()
-	return s.mergeStatus(self, accounts)
+	return s.mergeStatus(self, reports)
 }
 
 // bestStatusReport returns the status report to trust most: the leader's, or else that of a member
 // that has a leader, or else the report with the highest term. self wins a tie.
-func bestStatusReport(self account, accounts map[string]account) account {
+func bestStatusReport(self account, reports map[string]account) account {
 	best := self
-	for _, a := range accounts {
+	for _, a := range reports {
 		better := cmp.Or(compareBool(a.Leads, best.Leads), compareBool(a.Leader != "", best.Leader != ""), cmp.Compare(a.Term, best.Term))
 		if better > 0 {
 			best = a
@@ -232,12 +232,12 @@ func compareBool(a, b bool) int {
 
 // mergeStatus combines the members' status reports into the group's status. For membership and
 // reachability it prefers the leader's report.
-func (s *Store) mergeStatus(self account, accounts map[string]account) Standing {
-	now, by := s.cfg.Clock(), bestStatusReport(self, accounts)
-	g := Standing{Leader: by.Leader, Majority: by.Leader != "", Term: by.Term, Since: now.Add(-by.For)}
-	newest, fullest := by.Last, account{}
-	for _, a := range accounts {
-		if !by.Leads {
+func (s *Store) mergeStatus(self account, reports map[string]account) Standing {
+	now, best := s.cfg.Clock(), bestStatusReport(self, reports)
+	g := Standing{Leader: best.Leader, Majority: best.Leader != "", Term: best.Term, Since: now.Add(-best.For)}
+	newest, fullest := best.Last, account{}
+	for _, a := range reports {
+		if !best.Leads {
 			newest = max(newest, a.Last)
 		}
 		if a.hasNewerLog(fullest) {
@@ -245,17 +245,17 @@ func (s *Store) mergeStatus(self account, accounts map[string]account) Standing 
 		}
 	}
 	voters, reachable := 0, 0
-	for _, m := range by.Group {
+	for _, m := range best.Group {
 		m.Leader = m.ID == g.Leader
-		a, answered := accounts[m.ID]
-		silence, silent := by.Silent[m.ID]
-		heardByLeader := by.Leads && by.ID != self.ID && !silent
+		a, answered := reports[m.ID]
+		silence, silent := best.Silent[m.ID]
+		heardByLeader := best.Leads && best.ID != self.ID && !silent
 		c := Condition{Member: m, Answers: answered || heardByLeader}
 		if answered {
 			c.Stopped, c.Error, c.Behind = a.Stopped, a.Error, newest-min(newest, a.Last)
 			c.Newest, c.Fullest = a.At, !fullest.hasNewerLog(a)
 		}
-		c.Heard = s.contacts.lastContact(m.ID, c.Answers, silent, silence, now)
+		c.Heard = s.contacts.updateLastContact(m.ID, c.Answers, silent, silence, now)
 		if m.Voter {
 			voters++
 			if c.Answers && c.Stopped == StopNone {
@@ -271,20 +271,20 @@ func (s *Store) mergeStatus(self account, accounts map[string]account) Standing 
 	return g
 }
 
-// lastContact returns the time of the last contact with a member, or zero if there was none. If the
-// member responds, it records a contact now. unreachable and unreachableFor are the leader's view
-// of the member.
-func (c *contactCache) lastContact(id string, responds, unreachable bool, unreachableFor time.Duration, now time.Time) time.Time {
+// updateLastContact records a contact now if the member responds, and returns the time of the last
+// contact with it, or zero if there was none. unreachable and unreachableFor are the leader's view of
+// the member.
+func (c *contactCache) updateLastContact(id string, responds, unreachable bool, unreachableFor time.Duration, now time.Time) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if responds {
-		if c.at == nil {
-			c.at = map[string]time.Time{}
+		if c.byMember == nil {
+			c.byMember = map[string]time.Time{}
 		}
-		c.at[id] = time.Now()
+		c.byMember[id] = time.Now()
 		return now
 	}
-	at, known := c.at[id]
+	at, known := c.byMember[id]
 	if before := time.Now().Add(-unreachableFor); unreachable && before.After(at) {
 		at, known = before, true
 	}

@@ -21,16 +21,16 @@ func newStopper(disconnect func()) *stopper {
 }
 
 // stop stops the instance. Only the first error is retained.
-func (s *stopper) stop(why error) {
+func (s *stopper) stop(cause error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.err != nil {
 		return
 	}
-	if isCorrupt(why) { // not wrapped: callers would take its kind, Invalid, as a rejection of their data
-		why = fmt.Errorf("%w: %s", errSuspectedDamage, why.Error())
+	if isCorrupt(cause) { // not wrapped: callers would take its kind, Invalid, as a rejection of their data
+		cause = fmt.Errorf("%w: %s", errSuspectedDamage, cause.Error())
 	}
-	s.err = why
+	s.err = cause
 	s.disconnect()
 	close(s.done)
 }

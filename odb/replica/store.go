@@ -58,20 +58,20 @@ type Config struct {
 // concurrent use. A write returns once it is in a quorum's logs, and a read on any member sees all
 // earlier writes. Without a quorum, both fail with Unavailable.
 type Store struct {
-	cfg        Config
-	log        *slog.Logger
-	operations map[string]operation
-	clock      *clock
-	mux        *connMux
-	server     *http.Server
-	client     *http.Client
-	packages   archiveDir
-	transfers  transfers
-	contacts   contactCache
-	openings   openings    // of this process
-	suspect    atomic.Bool // an error suggested damage, so the next opening checks thoroughly
+	cfg             Config
+	log             *slog.Logger
+	commands        map[string]commandFunc
+	clock           *clock
+	mux             *connMux
+	server          *http.Server
+	client          *http.Client
+	packages        archiveDir
+	transfers       transfers
+	contacts        contactCache
+	starts          openings    // the start counter, including this process
+	damageSuspected atomic.Bool // the next instance checks the state database thoroughly
 
-	durableSlots  chan struct{} // see maxMessageCommands
+	messageSlots  chan struct{} // semaphore of size maxMessageCommands
 	diskAdmission diskAdmission
 
 	stop func() // cancels work
@@ -123,8 +123,8 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 	}
 	cfg.setDefaults()
 	s := &Store{
-		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "replica"), operations: operations(),
-		clock: &clock{wall: cfg.Clock}, mux: newConnMux(cfg.Listener, cfg.Dial), durableSlots: make(chan struct{}, maxMessageCommands),
+		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "replica"), commands: allCommands(),
+		clock: &clock{wall: cfg.Clock}, mux: newConnMux(cfg.Listener, cfg.Dial), messageSlots: make(chan struct{}, maxMessageCommands),
 	}
 	s.packages = archiveDir{folder: cfg.Folder}
 	s.transfers.incoming = transfer.NewFolder(s.packages.dir(), odb.MaxArchive)
@@ -144,7 +144,7 @@ func Open(ctx context.Context, cfg Config) (*Store, error) {
 // an instance, unless it is known to be the only member.
 func (s *Store) start(ctx context.Context) error {
 	inst, err := s.openInstance(ctx)
-	if d, is := errors.AsType[*damagedError](err); is && !d.alone && !s.cfg.offline {
+	if d, is := errors.AsType[*damagedError](err); is && !d.soleMember && !s.cfg.offline {
 		s.stopErr = d
 		s.startBackground(ctx, func(work context.Context) { s.retryAfterStop(work, d) })
 		return nil
@@ -197,12 +197,12 @@ func (s *Store) Close() error {
 	return errors.Join(err, s.mux.close())
 }
 
-// stopInstance stops the current instance, if there is one.
-func (s *Store) stopInstance(why error) error {
+// stopInstance stops the current instance, if there is one. Later calls of acquire return cause.
+func (s *Store) stopInstance(cause error) error {
 	s.lastKnownMembers() // caches the membership
 	s.mu.Lock()
 	inst := s.inst
-	s.inst, s.stopErr = nil, why
+	s.inst, s.stopErr = nil, cause
 	s.mu.Unlock()
 	if inst == nil {
 		return nil
@@ -271,11 +271,12 @@ func (s *Store) withRetry(ctx context.Context, try func(ctx context.Context, ins
 	}
 }
 
-// linearizableRead runs do on the local replica once it has applied every write committed before the call.
-func linearizableRead[R any](ctx context.Context, s *Store, op, key string, do func(db *sqldb.DB) (R, error)) (R, error) {
+// linearizableRead runs do on the local replica once it has applied every write committed before the
+// call. opName and key identify the read and its item in errors.
+func linearizableRead[R any](ctx context.Context, s *Store, opName, key string, do func(db *sqldb.DB) (R, error)) (R, error) {
 	var result R
 	if err := ctx.Err(); err != nil {
-		return result, odb.Errorf(odb.Unavailable, op, key, "%w", err)
+		return result, odb.Errorf(odb.Unavailable, opName, key, "%w", err)
 	}
 	err := s.withRetry(ctx, func(waiting context.Context, inst *instance) error {
 		p, err := s.readIndex(waiting, inst)
@@ -297,15 +298,15 @@ func linearizableRead[R any](ctx context.Context, s *Store, op, key string, do f
 		if _, typed := errors.AsType[*odb.Error](err); typed {
 			return err
 		}
-		return odb.Errorf(odb.KindOf(err), op, key, "%w", err)
+		return odb.Errorf(odb.KindOf(err), opName, key, "%w", err)
 	})
 	if away, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
-		return result, odb.Errorf(odb.Unavailable, op, key, "%w", away)
+		return result, odb.Errorf(odb.Unavailable, opName, key, "%w", away)
 	}
 	return result, err
 }
 
-// Info describes the database.
+// Info returns general information about the ODB, such as its kind and location. It needs a quorum.
 func (s *Store) Info(ctx context.Context) (odb.StoreInfo, error) {
 	info, err := linearizableRead(ctx, s, "read ODB version", "", func(db *sqldb.DB) (odb.StoreInfo, error) { return db.Info(ctx) })
 	info.Kind, info.Where = "replicated", s.cfg.Folder

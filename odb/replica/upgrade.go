@@ -20,33 +20,33 @@ type formatCheck struct {
 	members []raft.Server
 }
 
-// findOutdatedMember returns the ID of a member that does not support the needed command format, or
+// findOutdatedMember returns the ID of a member that does not support the given command format, or
 // "". A member that does not respond is ignored; such a member stops at the first unsupported
 // command until it is upgraded.
-func (s *Store) findOutdatedMember(ctx context.Context, inst *instance, needed int) raft.ServerID {
-	if needed == 1 {
+func (s *Store) findOutdatedMember(ctx context.Context, inst *instance, format int) raft.ServerID {
+	if format == 1 {
 		return ""
 	}
 	inst.formatCheck.mu.Lock()
 	defer inst.formatCheck.mu.Unlock()
 	term, others := inst.raft.CurrentTerm(), s.otherServers(inst)
-	if inst.formatCheck.format >= needed && inst.formatCheck.term == term && slices.Equal(inst.formatCheck.members, others) {
+	if inst.formatCheck.format >= format && inst.formatCheck.term == term && slices.Equal(inst.formatCheck.members, others) {
 		return ""
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.cfg.Pace/4)
 	defer cancel()
-	found := make([]int, len(others))
+	supported := make([]int, len(others))
 	var work sync.WaitGroup
 	for i, x := range others {
-		work.Go(func() { found[i] = s.fetchFormat(ctx, s.addressOf(x)) })
+		work.Go(func() { supported[i] = s.fetchFormat(ctx, s.addressOf(x)) })
 	}
 	work.Wait()
 	for i, x := range others {
-		if found[i] > 0 && found[i] < needed {
+		if supported[i] > 0 && supported[i] < format {
 			return x.ID
 		}
 	}
-	inst.formatCheck.format, inst.formatCheck.term, inst.formatCheck.members = needed, term, others
+	inst.formatCheck.format, inst.formatCheck.term, inst.formatCheck.members = format, term, others
 	return ""
 }
 

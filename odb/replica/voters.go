@@ -54,27 +54,27 @@ const lostVoterTicks = 600
 const (
 	rankSelf = iota
 	rankVoter
-	rankFollower
+	rankNonVoter
 	rankWitness // it votes if there are too few nodes
 	rankLost
 )
 
 // rank returns how suitable a member is as a voter, as one of the rank constants; lower is better.
-func (t *heartbeatTracker) rank(x raft.Server, self raft.ServerID, pace time.Duration) int {
+func (t *heartbeatTracker) rank(member raft.Server, self raft.ServerID, tick time.Duration) int {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	since, silent := t.since[x.ID]
+	since, silent := t.since[member.ID]
 	switch {
-	case x.ID == self:
+	case member.ID == self:
 		return rankSelf
-	case silent && (x.Suffrage != raft.Voter || time.Since(since) > lostVoterTicks*pace):
+	case silent && (member.Suffrage != raft.Voter || time.Since(since) > lostVoterTicks*tick):
 		return rankLost
-	case isWitness(x):
+	case isWitness(member):
 		return rankWitness
-	case x.Suffrage == raft.Voter:
+	case member.Suffrage == raft.Voter:
 		return rankVoter
 	}
-	return rankFollower
+	return rankNonVoter
 }
 
 // targetVoters returns the number of voters for a group of the given size.
@@ -125,11 +125,11 @@ func (s *Store) reconcileVoters(ctx context.Context, inst *instance) error {
 	return nil
 }
 
-// promotableMembers returns the non-voters in chosen that are in sync and can be promoted. complete
-// reports whether every non-voter in chosen is ready.
-func (s *Store) promotableMembers(ctx context.Context, inst *instance, chosen []raft.Server) (ready []raft.Server, complete bool) {
+// promotableMembers returns the non-voters among candidates that are in sync and can be promoted.
+// allReady reports whether that is all of those non-voters.
+func (s *Store) promotableMembers(ctx context.Context, inst *instance, candidates []raft.Server) (ready []raft.Server, allReady bool) {
 	missing := 0
-	for _, x := range chosen {
+	for _, x := range candidates {
 		if isVoter(x) {
 			continue
 		}

@@ -21,12 +21,12 @@ func (s *Store) Apply(ctx context.Context, set odb.ChangeSet) (odb.Revision, err
 	return submit[odb.Revision](ctx, s, "apply", "", set)
 }
 
-// Rewrite replaces stored specs in place. It computes the replacements locally and retries if the
-// ODB has changed in the meantime.
-func (s *Store) Rewrite(ctx context.Context, from int64, rewrite odb.SpecRewriter) (odb.Rewritten, error) {
+// Rewrite replaces stored specs in place, in the current definitions and in the history since
+// fromRevision. It computes the replacements locally and retries if the ODB has changed in the meantime.
+func (s *Store) Rewrite(ctx context.Context, fromRevision int64, rewrite odb.SpecRewriter) (odb.Rewritten, error) {
 	const attempts = 10
 	for n := 1; ; n++ {
-		r, err := s.planRewrite(ctx, from, rewrite)
+		r, err := s.planRewrite(ctx, fromRevision, rewrite)
 		if err != nil {
 			return odb.Rewritten{}, err
 		}
@@ -38,9 +38,9 @@ func (s *Store) Rewrite(ctx context.Context, from int64, rewrite odb.SpecRewrite
 }
 
 // planRewrite calls rewrite for each distinct spec in the current definitions and in the history
-// since revision from, and returns the replacements.
-func (s *Store) planRewrite(ctx context.Context, from int64, rewrite odb.SpecRewriter) (rewriting, error) {
-	r := rewriting{From: from}
+// since fromRevision, and returns the replacements.
+func (s *Store) planRewrite(ctx context.Context, fromRevision int64, rewrite odb.SpecRewriter) (rewriting, error) {
+	r := rewriting{From: fromRevision}
 	known := map[place]bool{}
 	see := func(kind, name string, spec json.RawMessage) error {
 		p := place{kind, name, string(spec)}
@@ -64,7 +64,7 @@ func (s *Store) planRewrite(ctx context.Context, from int64, rewrite odb.SpecRew
 			return r, odb.Errorf(odb.KindOf(err), "rewrite specs", d.Key(), "%w", err)
 		}
 	}
-	for after := from - 1; ; {
+	for after := fromRevision - 1; ; {
 		page, err := s.History(ctx, odb.HistoryQuery{After: after, Before: math.MaxInt64, Limit: 200, Oldest: true})
 		if err != nil || len(page) == 0 {
 			return r, err
@@ -139,11 +139,11 @@ func (s *Store) RenewLease(ctx context.Context, l odb.Lease, ttl time.Duration) 
 }
 
 // submitLease validates a request to acquire or renew a lease and sends the request to the leader.
-func (s *Store) submitLease(ctx context.Context, op string, l odb.Lease, ttl time.Duration) (odb.Lease, error) {
-	if err := sqldb.CheckLease(op, l, ttl); err != nil {
+func (s *Store) submitLease(ctx context.Context, requestName string, l odb.Lease, ttl time.Duration) (odb.Lease, error) {
+	if err := sqldb.CheckLease(requestName, l, ttl); err != nil {
 		return odb.Lease{}, err
 	}
-	return submit[odb.Lease](ctx, s, op, l.Name, leaseCall{Lease: l, TTL: ttl})
+	return submit[odb.Lease](ctx, s, requestName, l.Name, leaseCall{Lease: l, TTL: ttl})
 }
 
 // ReleaseLease releases a lease immediately. Releasing a lost lease does nothing.
@@ -173,8 +173,8 @@ func (s *Store) EnrolMember(ctx context.Context, m odb.Member) error {
 }
 
 // ReplaceMember enrolls a node as the replacement for a lost member.
-func (s *Store) ReplaceMember(ctx context.Context, lost string, m odb.Member) error {
-	return s.exec(ctx, "replace member", m.Name, replacement{lost, m})
+func (s *Store) ReplaceMember(ctx context.Context, lostID string, m odb.Member) error {
+	return s.exec(ctx, "replace member", m.Name, replacement{lostID, m})
 }
 
 // ReportMember records a member's status report and when the member was last seen. For an unchanged
@@ -207,8 +207,8 @@ func (s *Store) RemoveMember(ctx context.Context, id string) error {
 }
 
 // CreateJoinToken adds a join token.
-func (s *Store) CreateJoinToken(ctx context.Context, p odb.JoinToken) error {
-	return s.exec(ctx, "create join token", p.ID, p)
+func (s *Store) CreateJoinToken(ctx context.Context, token odb.JoinToken) error {
+	return s.exec(ctx, "create join token", token.ID, token)
 }
 
 // UseJoinToken consumes one use of a join token and returns the token.
@@ -221,36 +221,36 @@ func (s *Store) DeleteJoinToken(ctx context.Context, id string) error {
 	return s.exec(ctx, "delete join token", id, text{id})
 }
 
-// AskToJoin stores a join request that expires after wait.
-func (s *Store) AskToJoin(ctx context.Context, r odb.JoinRequest, wait time.Duration) error {
-	return s.exec(ctx, "ask to join", r.Name, joining{r, wait})
+// AskToJoin stores a join request that expires after ttl.
+func (s *Store) AskToJoin(ctx context.Context, r odb.JoinRequest, ttl time.Duration) error {
+	return s.exec(ctx, "ask to join", r.Name, joining{r, ttl})
 }
 
 // DecideJoin approves or rejects a pending join request.
-func (s *Store) DecideJoin(ctx context.Context, id string, state odb.JoinState, by string) error {
-	return s.exec(ctx, "decide join", id, joinDecision{id, state, by})
+func (s *Store) DecideJoin(ctx context.Context, id string, state odb.JoinState, decidedBy string) error {
+	return s.exec(ctx, "decide join", id, joinDecision{id, state, decidedBy})
 }
 
-// Free removes the data that is older than the retention keep allows. running is the lowest
-// revision that any node runs.
-func (s *Store) Free(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
-	out, err := submit[odb.Storage](ctx, s, "free storage", "", freeing{Keep: keep, Running: running})
+// Free deletes the data that has outlived retention and shrinks the local files. oldestActiveRevision is
+// the lowest configuration revision that any node runs.
+func (s *Store) Free(ctx context.Context, retention odb.Retention, oldestActiveRevision int64) (odb.Storage, error) {
+	out, err := submit[odb.Storage](ctx, s, "free storage", "", freeing{Keep: retention, Running: oldestActiveRevision})
 	if err != nil {
 		return out, err
 	}
-	here, err := s.Storage(ctx, keep, running) // also applies the removal here
+	here, err := s.Storage(ctx, retention, oldestActiveRevision) // also applies the removal here
 	if err == nil {
 		s.shrink(ctx)
-		here, err = s.Storage(ctx, keep, running)
+		here, err = s.Storage(ctx, retention, oldestActiveRevision)
 	}
 	out.Messages, out.FileBytes, out.FreeBytes = here.Messages, here.FileBytes, here.FreeBytes
 	return out, err
 }
 
 // WriteRuns atomically writes the scheduler's changes to job runs and job states, provided that the
-// scheduler's lease, passed as leader, is still held.
-func (s *Store) WriteRuns(ctx context.Context, leader odb.Lease, set odb.RunSet) error {
-	return s.exec(ctx, "write runs", leader.Name, leaseCall{Lease: leader, Set: set})
+// scheduler's lease, passed as fence, is still held.
+func (s *Store) WriteRuns(ctx context.Context, fence odb.Lease, set odb.RunSet) error {
+	return s.exec(ctx, "write runs", fence.Name, leaseCall{Lease: fence, Set: set})
 }
 
 // AskRuns atomically adds manually requested job runs.
@@ -269,14 +269,14 @@ func (s *Store) PauseJob(ctx context.Context, state odb.JobState) error {
 
 // GiveUpRuns marks unfinished job runs as having an unknown outcome, after the ODB was rolled back
 // to an older state. It does nothing while the named scheduler lease is held.
-func (s *Store) GiveUpRuns(ctx context.Context, lease string) error {
-	return s.exec(ctx, "give up runs", lease, leaseCall{Lease: odb.Lease{Name: lease}})
+func (s *Store) GiveUpRuns(ctx context.Context, leaseName string) error {
+	return s.exec(ctx, "give up runs", leaseName, leaseCall{Lease: odb.Lease{Name: leaseName}})
 }
 
-// BeginOnce assigns the idempotent operation key to holder for ttl, unless the operation has
-// completed or is in progress. If again is set, it also takes over from a holder that was lost.
-func (s *Store) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, again bool) (odb.Once, error) {
-	return submit[odb.Once](ctx, s, "begin once", key, once{odb.Once{Key: key, Holder: holder}, ttl, again})
+// BeginOnce assigns the idempotent operation key to holder for ttl, unless the operation has completed
+// or is in progress. If takeOver is set, it also replaces a holder that was lost.
+func (s *Store) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, takeOver bool) (odb.Once, error) {
+	return submit[odb.Once](ctx, s, "begin once", key, once{odb.Once{Key: key, Holder: holder}, ttl, takeOver})
 }
 
 // RenewOnce extends the holder's claim on an idempotent operation.
@@ -284,9 +284,9 @@ func (s *Store) RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) er
 	return s.exec(ctx, "renew once", o.Key, once{Once: o, TTL: ttl})
 }
 
-// EndOnce marks an idempotent operation as completed and retains its result for the duration keep.
-func (s *Store) EndOnce(ctx context.Context, o odb.Once, keep time.Duration) error {
-	return s.exec(ctx, "end once", o.Key, once{Once: o, TTL: keep})
+// EndOnce marks an idempotent operation as completed and stores its result for the given retention.
+func (s *Store) EndOnce(ctx context.Context, o odb.Once, retention time.Duration) error {
+	return s.exec(ctx, "end once", o.Key, once{Once: o, TTL: retention})
 }
 
 // DropOnce releases an idempotent operation that its holder has not completed.

@@ -20,9 +20,9 @@ var (
 	errFull           = errors.New("the node is at its limit of concurrent runs")
 )
 
-// execute calls the task's service and stores the resulting report. ordered is when the order
+// execute calls the task's service and stores the resulting report. receivedAt is when the order
 // arrived.
-func (w *Worker) execute(ctx context.Context, t *task, ordered time.Time) {
+func (w *Worker) execute(ctx context.Context, t *task, receivedAt time.Time) {
 	defer t.cancel(nil)
 	if t.Timeout > 0 {
 		var cancel context.CancelFunc
@@ -35,7 +35,7 @@ func (w *Worker) execute(ctx context.Context, t *task, ordered time.Time) {
 		out.State, out.Reason = canceledOutcome(ctx)
 	}
 	w.storeReport(t, Report{
-		Attempt: t.Attempt, State: out.State, Reason: sanitize(out.Reason), Waited: start.Sub(ordered), Took: time.Since(start),
+		Attempt: t.Attempt, State: out.State, Reason: sanitize(out.Reason), Waited: start.Sub(receivedAt), Took: time.Since(start),
 		Version: out.Version, Size: int64(len(out.Output)), Output: outputTail(out.Output), Refused: out.Refused,
 	})
 }

@@ -47,23 +47,23 @@ type Report struct {
 // be in flight at once.
 type Ask struct {
 	Term int64 `json:"term"` // the leader's term; a worker ignores terms below the highest it has seen
-	// Number increases with each ask to a node within a term. Orders that arrive after a later ask
-	// are rejected, so an attempt that is missing from an answer will never start.
+	// Number increases with each request to a node within a term. Orders that arrive after a later
+	// request are rejected, so an attempt that is missing from a response will never start.
 	Number  int64         `json:"number"`
 	Orders  []Order       `json:"orders,omitempty"`
 	Cancel  []string      `json:"cancel,omitempty"`  // run IDs
 	Written []Attempt     `json:"written,omitempty"` // reports now in the ledger, which the worker discards
-	Heard   int64         `json:"heard,omitempty"`   // Last of the previous answer; reports up to it are not resent
+	Heard   int64         `json:"heard,omitempty"`   // last report number received (Answer.Last)
 	Wait    time.Duration `json:"wait,omitempty"`    // how long to wait for a report; ignored if there are orders
 }
 
 // Answer is a worker's response to an [Ask].
 type Answer struct {
-	Term  int64  `json:"term"`  // highest term seen; if above the leader's, the leader is deposed and the ask was ignored
+	Term  int64  `json:"term"`  // highest term seen; if above the leader's, the request was ignored
 	Since string `json:"since"` // identifies the worker process; changes on restart
 	// Holds lists all running or unconfirmed attempts. An attempt that the ledger assigns to this
 	// node but that is missing here was lost in a restart, or its order never arrived.
 	Holds []Attempt `json:"holds"`
-	Ended []Report  `json:"ended"` // reports after Ask.Heard, and the ask's rejected orders
+	Ended []Report  `json:"ended"` // reports after Ask.Heard, and the request's rejected orders
 	Last  int64     `json:"last"`  // number of the last report in Ended
 }

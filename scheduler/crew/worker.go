@@ -44,13 +44,13 @@ type Config struct {
 // Worker executes the leader's orders while [Worker.Run] is active. It is safe for concurrent use.
 type Worker struct {
 	cfg         Config
-	incarnation string
+	incarnation string // random ID of this worker process
 	calls       sync.WaitGroup
 
 	mu           sync.Mutex
 	runCtx       context.Context // nil before Run
 	term         int64
-	lastAsk      int64 // highest Ask.Number in the term
+	lastRequest  int64 // highest Ask.Number in the term
 	running      map[string]*task
 	payloadBytes int64
 	reports      []numberedReport
@@ -85,9 +85,9 @@ func (w *Worker) Ask(ctx context.Context, a Ask) Answer {
 	if a.Term < w.term {
 		return Answer{Term: w.term, Since: w.incarnation}
 	}
-	stale := a.Term == w.term && a.Number < w.lastAsk
+	stale := a.Term == w.term && a.Number < w.lastRequest
 	if !stale {
-		w.term, w.lastAsk = a.Term, a.Number
+		w.term, w.lastRequest = a.Term, a.Number
 	}
 	w.discardConfirmed(a.Written)
 	for _, run := range a.Cancel {
@@ -97,7 +97,7 @@ func (w *Worker) Ask(ctx context.Context, a Ask) Answer {
 	}
 	var rejected []Report
 	for _, o := range a.Orders {
-		if err := w.start(o, stale); err != nil { //nolint:contextcheck // the call outlives the ask
+		if err := w.start(o, stale); err != nil { //nolint:contextcheck // the call outlives the request
 			rejected = append(rejected, Report{Attempt: o.Attempt, State: odb.RunFailed, Reason: err.Error(), Refused: true})
 		}
 	}
@@ -117,10 +117,9 @@ func (w *Worker) waitForReport(ctx context.Context, a Ask) {
 	w.waitUntil(ctx, a.Wait, func() bool { return w.hasReportAfter(a.Heard) || w.term > a.Term || w.draining != draining })
 }
 
-// hasReportAfter reports whether the worker retains a report whose sequence number is greater than
-// after.
-func (w *Worker) hasReportAfter(after int64) bool {
-	return len(w.reports) > 0 && w.reports[len(w.reports)-1].number > after
+// hasReportAfter reports whether the worker retains a report whose sequence number is greater than seq.
+func (w *Worker) hasReportAfter(seq int64) bool {
+	return len(w.reports) > 0 && w.reports[len(w.reports)-1].number > seq
 }
 
 // waitUntil waits until cond is true or timeout elapses. The caller holds mu, which is released
@@ -146,16 +145,16 @@ func (w *Worker) broadcast() {
 }
 
 // buildResponse returns the response to a leader's request: all running or unconfirmed attempts, the
-// rejected orders, and the reports whose sequence number is greater than after. The caller holds
+// rejected orders, and the reports whose sequence number is greater than lastReceived. The caller holds
 // mu.
-func (w *Worker) buildResponse(after int64, rejected []Report) Answer {
-	a := Answer{Term: w.term, Since: w.incarnation, Holds: make([]Attempt, 0, len(w.running)+len(w.reports)), Ended: rejected, Last: after}
+func (w *Worker) buildResponse(lastReceived int64, rejected []Report) Answer {
+	a := Answer{Term: w.term, Since: w.incarnation, Holds: make([]Attempt, 0, len(w.running)+len(w.reports)), Ended: rejected, Last: lastReceived}
 	for _, t := range w.running {
 		a.Holds = append(a.Holds, t.Attempt)
 	}
 	for _, r := range w.reports {
 		a.Holds = append(a.Holds, r.Attempt)
-		if r.number > after && len(a.Ended) < maxReportsPerResponse+len(rejected) {
+		if r.number > lastReceived && len(a.Ended) < maxReportsPerResponse+len(rejected) {
 			a.Ended, a.Last = append(a.Ended, r.Report), r.number
 		}
 	}
@@ -202,13 +201,14 @@ func (w *Worker) start(o Order, stale bool) error {
 	t := &task{Order: o, cancel: cancel}
 	w.running[o.Run] = t
 	w.payloadBytes += int64(len(o.Payload))
-	ordered := time.Now()
-	w.calls.Go(func() { w.execute(ctx, t, ordered) })
+	receivedAt := time.Now()
+	w.calls.Go(func() { w.execute(ctx, t, receivedAt) })
 	return nil
 }
 
-// checkAdmission returns why an order must be rejected, or nil. The caller holds mu.
-func (w *Worker) checkAdmission(payload int64, stale bool) error {
+// checkAdmission returns why an order must be rejected, or nil. stale means that a later request
+// overtook the order's request. The caller holds mu.
+func (w *Worker) checkAdmission(payloadSize int64, stale bool) error {
 	switch {
 	case stale:
 		return errStale
@@ -216,7 +216,7 @@ func (w *Worker) checkAdmission(payload int64, stale bool) error {
 		return errShuttingDown
 	case len(w.running)+len(w.reports) >= w.cfg.Most:
 		return errFull
-	case payload > 0 && w.payloadBytes > 0 && w.cfg.Payloads > 0 && w.payloadBytes+payload > w.cfg.Payloads:
+	case payloadSize > 0 && w.payloadBytes > 0 && w.cfg.Payloads > 0 && w.payloadBytes+payloadSize > w.cfg.Payloads:
 		return errFull
 	case w.cfg.Takes != nil:
 		return w.cfg.Takes()

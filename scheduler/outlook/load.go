@@ -16,11 +16,11 @@ type Hour struct {
 // maxBusiest is how many of the busiest jobs an [Hour] lists.
 const maxBusiest = 10
 
-// Load returns the number of upcoming job calls per hour for the given number of hours, starting
-// with the current hour. Hours without calls are omitted. Calls are counted, not enumerated, so a
-// job that runs every second costs little more than any other job. Load returns an error if ctx is
+// Load forecasts the workload: the number of upcoming job calls per hour for the given number of hours,
+// starting with the current hour. Hours without calls are omitted. Calls are counted, not enumerated, so
+// a job that runs every second costs little more than any other job. Load returns an error if ctx is
 // canceled.
-func (o *Outlook) Load(ctx context.Context, s States, now time.Time, hours int) ([]Hour, error) {
+func (o *Outlook) Load(ctx context.Context, states States, now time.Time, hours int) ([]Hour, error) {
 	first := now.Truncate(time.Hour)
 	all := make([]Hour, hours)
 	counts := make([][]int, hours) // call counts, parallel to Hour.Most
@@ -31,7 +31,7 @@ func (o *Outlook) Load(ctx context.Context, s States, now time.Time, hours int) 
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		c, ok := j.upcomingCalls(s, now, now)
+		c, ok := j.upcomingCalls(states, now, now)
 		for ok {
 			hour := int(c.at.Sub(first) / time.Hour)
 			if hour >= hours {

@@ -21,14 +21,14 @@ type callIter struct {
 // upcomingCalls returns an iterator at the first call after the given time, which must not be
 // before now. It reports false if no call is scheduled, as when the job is disabled, finished or
 // paused indefinitely.
-func (j *Job) upcomingCalls(s States, now, after time.Time) (callIter, bool) {
-	c := callIter{job: j, at: after, remaining: j.remainingCalls(s)}
+func (j *Job) upcomingCalls(states States, now, after time.Time) (callIter, bool) {
+	c := callIter{job: j, at: after, remaining: j.remainingCalls(states)}
 	if j.table == nil || !j.Spec.Enabled {
 		return c, false
 	}
 	start := now
 	for {
-		p, paused := s.Pause(j.ID, start)
+		p, paused := states.Pause(j.ID, start)
 		if !paused {
 			break
 		}
@@ -62,9 +62,9 @@ func (c *callIter) advance() bool {
 }
 
 // Next returns the first n calls after the given time, which must not be before now.
-func (j *Job) Next(s States, now, after time.Time, n int) []Call {
+func (j *Job) Next(states States, now, after time.Time, n int) []Call {
 	var out []Call
-	for c, ok := j.upcomingCalls(s, now, after); ok && len(out) < n; ok = c.advance() {
+	for c, ok := j.upcomingCalls(states, now, after); ok && len(out) < n; ok = c.advance() {
 		out = append(out, Call{j, c.at})
 	}
 	return out
@@ -92,10 +92,10 @@ func (j *Job) Due(from, to time.Time) []Call {
 
 // Next returns the first n calls of all jobs after the given time, which must not be before now.
 // They are sorted by time, then by job name.
-func (o *Outlook) Next(s States, now, after time.Time, n int) []Call {
+func (o *Outlook) Next(states States, now, after time.Time, n int) []Call {
 	var all callHeap
 	for _, j := range o.jobs {
-		if c, ok := j.upcomingCalls(s, now, after); ok {
+		if c, ok := j.upcomingCalls(states, now, after); ok {
 			all = append(all, c)
 		}
 	}

@@ -75,7 +75,7 @@ func activePeriodText(j *Job) string {
 // nearestFiringsText describes j's last firing before and first firing after the time in question.
 func (e *explainer) nearestFiringsText(j *Job) string {
 	var parts []string
-	if at, ok := j.lastDueBefore(e.Span.From); ok {
+	if at, ok := j.lastFiringBefore(e.Span.From); ok {
 		parts = append(parts, "the previous run was due at "+e.formatTime(at))
 	}
 	if at, ok := j.table.Next(e.Span.To.Add(-1)); ok {
@@ -91,11 +91,11 @@ func (e *explainer) nearestFiringsText(j *Job) string {
 	return "; " + strings.Join(parts, ", ")
 }
 
-// maxLookBack is how far back lastDueBefore searches.
+// maxLookBack is how far back lastFiringBefore searches.
 const maxLookBack = 5 * 366 * 24 * time.Hour
 
-// lastDueBefore returns the last firing before at, or false if there is none within five years.
-func (j *Job) lastDueBefore(at time.Time) (time.Time, bool) {
+// lastFiringBefore returns the last firing before at, or false if there is none within five years.
+func (j *Job) lastFiringBefore(at time.Time) (time.Time, bool) {
 	for span := time.Minute; span < 4*maxLookBack; span *= 4 {
 		var last time.Time
 		for t, ok := j.table.Next(at.Add(-span)); ok && t.Before(at); t, ok = j.table.Next(t) {
@@ -114,7 +114,7 @@ func (j *Job) Lately(since, now time.Time) (Span, bool) {
 	if j.table == nil {
 		return Span{}, false
 	}
-	at, ok := j.lastDueBefore(now)
+	at, ok := j.lastFiringBefore(now)
 	if !ok || at.Before(since) {
 		at, ok = j.table.Next(now)
 	}

@@ -94,8 +94,8 @@ func StatesOf(list []odb.JobState) States {
 
 // Pause returns the pause that applies to a job at the given time, or false if there is none. The
 // job's own pause takes precedence over a pause of all jobs.
-func (s States) Pause(id string, at time.Time) (odb.JobState, bool) {
-	for _, key := range []string{id, odb.AllJobs} {
+func (s States) Pause(jobID string, at time.Time) (odb.JobState, bool) {
+	for _, key := range []string{jobID, odb.AllJobs} {
 		if one := s[key]; one.Paused && (one.Until.IsZero() || at.Before(one.Until)) {
 			return one, true
 		}
@@ -105,21 +105,21 @@ func (s States) Pause(id string, at time.Time) (odb.JobState, bool) {
 
 // Over reports whether the job will never run again: it has reached its repeat limit or has no
 // further firings.
-func (j *Job) Over(s States, now time.Time) bool {
+func (j *Job) Over(states States, now time.Time) bool {
 	if j.table == nil {
 		return false
 	}
 	_, more := j.table.Next(now)
-	return !more || j.remainingCalls(s) == 0
+	return !more || j.remainingCalls(states) == 0
 }
 
 // remainingCalls returns how many calls the repeat limit still allows, or -1 if there is no limit.
-func (j *Job) remainingCalls(s States) int {
+func (j *Job) remainingCalls(states States) int {
 	if j.Spec.Repeats == 0 {
 		return -1
 	}
 	fired := int64(0)
-	if one := s[j.ID]; one.Counted == j.Spec.Trigger() {
+	if one := states[j.ID]; one.Counted == j.Spec.Trigger() {
 		fired = one.Fired
 	}
 	return int(max(0, int64(j.Spec.Repeats)-fired))

@@ -18,7 +18,7 @@ type Version struct {
 
 // Question asks why a job did or did not run at a given time.
 type Question struct {
-	Name     string
+	Name     string // of the job
 	Span     Span
 	Now      time.Time
 	Versions []Version // oldest first; the last is current
@@ -124,8 +124,8 @@ func relevance(r *odb.Run) int {
 	return n
 }
 
-// firstFiringIn returns the job's first firing in s, or the zero time if there is none. Both s and
-// the result are shifted by the job's spread offset, the fixed delay that staggers jobs.
+// firstFiringIn returns the job's first firing in s, or the zero time if there is none. It first shifts
+// s by the job's spread offset, the fixed delay that staggers jobs; the result includes that offset.
 func (j *Job) firstFiringIn(s Span) time.Time {
 	if j.table == nil {
 		return time.Time{}
