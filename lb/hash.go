@@ -12,7 +12,7 @@ const hashLoadFactor = 1.25
 // pickByHash selects the backend for a key by weighted rendezvous hashing with bounded loads. When
 // a backend is removed, only its keys are remapped, and they map to it again when it returns.
 // Overloaded backends are skipped. All nodes compute the same mapping.
-func (b *Balancer) pickByHash(candidates []candidate, key uint64) *Backend {
+func (b *Balancer) pickByHash(candidates []candidate, keyHash uint64) *Backend {
 	load, weight := 1.0, 0.0
 	for _, c := range candidates {
 		load += float64(b.loadOf(c.Backend))
@@ -21,7 +21,7 @@ func (b *Balancer) pickByHash(candidates []candidate, key uint64) *Backend {
 	var best, first *Backend
 	bestScore, firstScore := math.Inf(1), math.Inf(1)
 	for _, c := range candidates {
-		score := rendezvousScore(key, c.place) / c.share
+		score := rendezvousScore(keyHash, c.place) / c.share
 		if score < firstScore {
 			first, firstScore = c.Backend, score
 		}
@@ -37,8 +37,8 @@ func (b *Balancer) pickByHash(candidates []candidate, key uint64) *Backend {
 }
 
 // rendezvousScore returns a backend's score for a key. Scores are positive; the lowest wins.
-func rendezvousScore(key, backendHash uint64) float64 {
-	return -math.Log((float64(mixBits(key^backendHash)>>11) + 1) / (1 << 53))
+func rendezvousScore(keyHash, backendHash uint64) float64 {
+	return -math.Log((float64(mixBits(keyHash^backendHash)>>11) + 1) / (1 << 53))
 }
 
 // hashText returns a hash (FNV-1a) that is stable across nodes and versions.

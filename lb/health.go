@@ -23,29 +23,29 @@ const (
 // health is the health state of a remote node. Methods that change it also call updateEligibility to
 // recompute whether the node receives requests.
 type health struct {
-	mu            sync.Mutex
-	memberState   State // according to cluster membership
-	memberReason  string
-	goneSince     int64 // when memberState became Down, on the balancer's clock
-	reportedState State // according to the node itself
-	passes        int   // consecutive passed checks
-	failures      int
-	down          bool
-	downSince     int64  // on the balancer's clock
-	suspectReason string // why it is a last resort until a check passes
-	errors        int    // consecutive failed requests
-	failedAt      int64  // when errors was last incremented
-	ejection      ejection
-	wasActive     bool // it has had its full share before
-	last          Check
+	mu              sync.Mutex
+	memberState     State // according to cluster membership
+	memberReason    string
+	memberDownSince int64  // when memberState became Down, on the balancer's clock
+	reportedState   State  // according to the node itself
+	passes          int    // consecutive passed checks
+	failures        int    // consecutive failed checks
+	down            bool   // according to health checks
+	downSince       int64  // on the balancer's clock
+	suspectReason   string // why it is only a last resort until a check passes; empty if it is not
+	requestErrors   int    // consecutive failed requests
+	failedAt        int64  // when requestErrors was last incremented
+	ejection        ejection
+	wasInRotation   bool // it has been in rotation before, so a return triggers slow start
+	lastCheck       Check
 }
 
 // ejection records that a node is temporarily out of rotation because it fails requests or serves
 // them slowly, although it passes health checks.
 type ejection struct {
 	reason string // empty if not ejected
-	until  int64
-	count  int // ejections without a success in between
+	until  int64  // when it expires, on the balancer's clock
+	count  int    // ejections without a success in between
 }
 
 // Check is the result of one health check.
@@ -55,8 +55,9 @@ type Check struct {
 	Error string // empty if it passed
 }
 
-// updateEligibility recomputes the backend's state and which requests it may receive from its health
-// checks, and begins a slow start if the node has recovered. The caller holds health.mu.
+// updateEligibility recomputes the backend's state and which requests it may receive from b.health, and
+// enters slow start if the node has recovered. now is on the balancer's clock. The caller holds
+// health.mu.
 func (b *Backend) updateEligibility(now int64) {
 	h := &b.health
 	next := standing{state: Up, use: regular}
@@ -66,7 +67,7 @@ func (b *Backend) updateEligibility(now int64) {
 	case h.down && h.passes > 0:
 		next = standing{state: Down, use: spare, why: "responding again; one more health check must pass"}
 	case h.down:
-		next = standing{state: Down, why: "not responding: " + h.last.Error}
+		next = standing{state: Down, why: "not responding: " + h.lastCheck.Error}
 	case h.reportedState != Up:
 		next = standing{state: h.reportedState, why: "reported by the node itself"}
 	case h.ejection.reason != "":
@@ -78,20 +79,20 @@ func (b *Backend) updateEligibility(now int64) {
 	if next.use != regular {
 		return
 	}
-	if h.wasActive && old.use != regular && (old.state != Up || old.use == ejected) {
+	if h.wasInRotation && old.use != regular && (old.state != Up || old.use == ejected) {
 		b.rising.Store(max(1, now))
 	}
-	h.wasActive = true
+	h.wasInRotation = true
 }
 
 // setMemberState records the node's state according to cluster membership.
-func (b *Backend) setMemberState(now int64, s State, why string) {
+func (b *Backend) setMemberState(now int64, s State, reason string) {
 	b.health.mu.Lock()
 	defer b.health.mu.Unlock()
 	if s == Down && b.health.memberState != Down {
-		b.health.goneSince = now
+		b.health.memberDownSince = now
 	}
-	b.health.memberState, b.health.memberReason = s, why
+	b.health.memberState, b.health.memberReason = s, reason
 	b.updateEligibility(now)
 }
 
@@ -114,7 +115,7 @@ func (b *Backend) recordPassedCheck(now int64, took time.Duration, s Status) (re
 	h := &b.health
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.last = Check{At: b.now(), Took: took}
+	h.lastCheck = Check{At: b.now(), Took: took}
 	h.reportedState, h.suspectReason, h.failures = s.State, "", 0
 	h.passes++
 	if h.down && h.passes >= riseThreshold {
@@ -130,7 +131,7 @@ func (b *Backend) recordFailedCheck(now int64, took time.Duration, err error) (w
 	h := &b.health
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.last = Check{At: b.now(), Took: took, Error: err.Error()}
+	h.lastCheck = Check{At: b.now(), Took: took, Error: err.Error()}
 	h.suspectReason, h.passes = "the last health check failed: "+err.Error(), 0
 	h.failures++
 	if !h.down && h.failures >= fallThreshold {
@@ -140,15 +141,15 @@ func (b *Backend) recordFailedCheck(now int64, took time.Duration, err error) (w
 	return wentDown
 }
 
-// recordRequestFailure records the failure of a request sent at start, and demotes the node to a
-// last resort until a health check passes. It reports whether the node should be ejected. Requests
-// that were in flight together, as when the node crashes, count as one failure.
-func (b *Backend) recordRequestFailure(start, now int64, err error) (eject bool) {
+// recordRequestFailure records a failed request and demotes the node to a last resort until a health
+// check passes. It reports whether the node should be ejected. Requests that were in flight together, as
+// when the node crashes, count as one failure.
+func (b *Backend) recordRequestFailure(sentAt, now int64, err error) (eject bool) {
 	h := &b.health
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if h.errors == 0 || start >= h.failedAt {
-		h.errors++
+	if h.requestErrors == 0 || sentAt >= h.failedAt {
+		h.requestErrors++
 		h.failedAt = now
 	}
 	h.suspectReason = "a request failed: " + err.Error()
@@ -158,7 +159,7 @@ func (b *Backend) recordRequestFailure(start, now int64, err error) (eject bool)
 	case b.wake <- struct{}{}:
 	default:
 	}
-	return h.errors >= maxConsecutiveErrors
+	return h.requestErrors >= maxConsecutiveErrors
 }
 
 // setReportedState records the state that the node gave as its reason to reject a request.
@@ -176,7 +177,7 @@ func (b *Backend) eject(now int64, why string) time.Duration {
 	defer h.mu.Unlock()
 	duration := backoff.Policy{First: baseEjection, Max: maxEjection}.Delay(h.ejection.count)
 	h.ejection = ejection{reason: fmt.Sprintf("ejected for %s: %s", duration, why), until: now + int64(duration), count: h.ejection.count + 1}
-	h.errors = 0
+	h.requestErrors = 0
 	b.troubled.Store(true)
 	b.figures.ejections.Add(1)
 	b.updateEligibility(now)
@@ -189,7 +190,7 @@ func (b *Backend) recordRequestSuccess(now int64) {
 	h := &b.health
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.errors = 0
+	h.requestErrors = 0
 	if h.ejection.reason != "" && now >= h.ejection.until {
 		h.ejection = ejection{}
 	}
@@ -206,7 +207,7 @@ func (b *Backend) downFor(now int64) time.Duration {
 	case b.health.down:
 		return time.Duration(now - b.health.downSince)
 	case b.health.memberState == Down:
-		return time.Duration(now - b.health.goneSince)
+		return time.Duration(now - b.health.memberDownSince)
 	}
 	return 0
 }

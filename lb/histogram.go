@@ -20,26 +20,26 @@ const (
 
 // histogram counts recent request latencies in fixed memory, without locks.
 type histogram struct {
-	period  atomic.Int64 // number of the current window
-	windows [2][numBuckets]atomic.Uint32
+	currentWindow atomic.Int64 // the balancer's clock divided by histogramWindow
+	windows       [2][numBuckets]atomic.Uint32
 }
 
 // add counts a request that finished at now, on the balancer's clock.
 func (h *histogram) add(now int64, took time.Duration) {
-	period := now / int64(histogramWindow)
-	if last := h.period.Load(); period != last && h.period.CompareAndSwap(last, period) {
-		h.clear(period)
-		if period != last+1 { // the previous window is stale too
-			h.clear(period + 1)
+	window := now / int64(histogramWindow)
+	if last := h.currentWindow.Load(); window != last && h.currentWindow.CompareAndSwap(last, window) {
+		h.clear(window)
+		if window != last+1 { // the previous window is stale too
+			h.clear(window + 1)
 		}
 	}
-	h.windows[period&1][bucketOf(took)].Add(1)
+	h.windows[window&1][bucketOf(took)].Add(1)
 }
 
 // clear zeroes the buckets of the time window with the given number.
-func (h *histogram) clear(period int64) {
-	for i := range h.windows[period&1] {
-		h.windows[period&1][i].Store(0)
+func (h *histogram) clear(window int64) {
+	for i := range h.windows[window&1] {
+		h.windows[window&1][i].Store(0)
 	}
 }
 
@@ -62,18 +62,18 @@ func bucketUpperBound(bucket int) time.Duration {
 	return time.Duration((uint64(bucket%bucketsPerDoubling+bucketsPerDoubling+1)<<exp)-1) * time.Microsecond
 }
 
-// quantiles returns upper bounds for the quantiles qs, which must be ascending, and the number of
-// samples.
+// quantiles returns upper bounds for the latency quantiles qs (ascending, from 0 to 1) and the number of
+// samples. now is on the balancer's clock.
 func (h *histogram) quantiles(now int64, qs ...float64) ([]time.Duration, int64) {
 	var counts [numBuckets]int64
 	var total int64
-	last := h.period.Load()
-	for _, period := range []int64{last - 1, last} {
-		if now/int64(histogramWindow)-period > 1 {
+	last := h.currentWindow.Load()
+	for _, window := range []int64{last - 1, last} {
+		if now/int64(histogramWindow)-window > 1 {
 			continue
 		}
 		for bucket := range counts {
-			n := int64(h.windows[period&1][bucket].Load())
+			n := int64(h.windows[window&1][bucket].Load())
 			counts[bucket] += n
 			total += n
 		}

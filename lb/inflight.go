@@ -20,10 +20,10 @@ type inFlightSet struct {
 
 // inFlightRequest is a request in flight to a remote node.
 type inFlightRequest struct {
-	line        upstream.Line
-	canFailOver bool        // it may be retried elsewhere, and its response has not started
-	retryPaid   atomic.Bool // its retry has been withdrawn from the budget
-	index       int         // in inFlightSet.all
+	line        upstream.Line // cancellation handle
+	canFailOver bool          // it may be retried elsewhere, and its response has not started
+	retryPaid   atomic.Bool   // its retry has been withdrawn from the budget
+	index       int           // in inFlightSet.all
 }
 
 func (s *inFlightSet) add(req *inFlightRequest) {

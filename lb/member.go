@@ -43,8 +43,9 @@ func (b *Balancer) serveMember(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// admitForwarded acquires a concurrency slot for a forwarded request. It queues the request only if
-// maxWait is positive, which means that no other node accepted the request.
+// admitForwarded acquires a concurrency slot for a forwarded request, and returns admitted or the reason
+// for rejection. It queues the request only if maxWait is positive, which means that no other node
+// accepted the request.
 func (b *Balancer) admitForwarded(r *http.Request, maxWait time.Duration) refusal {
 	limits := b.limits()
 	if b.gate.enterNow(limits.MaxInFlight) {
@@ -62,8 +63,8 @@ func (b *Balancer) admitForwarded(r *http.Request, maxWait time.Duration) refusa
 
 // rejectForwarded responds to a forwarded request with 503 and a header that marks it as
 // unprocessed, so that the sending node may try another node.
-func rejectForwarded(w http.ResponseWriter, why refusal) {
-	w.Header()[hopRefusedHeader] = []string{refusalKinds[why].code}
+func rejectForwarded(w http.ResponseWriter, reason refusal) {
+	w.Header()[hopRefusedHeader] = []string{refusalKinds[reason].code}
 	w.WriteHeader(http.StatusServiceUnavailable)
 }
 

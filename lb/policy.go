@@ -35,7 +35,7 @@ func (p *Policy) hasAffinity() bool { return p.Method == Hash || p.Method == Sti
 // candidate is an eligible backend with its current effective weight.
 type candidate struct {
 	*Backend
-	share float64
+	share float64 // effective weight: reduced during slow start
 }
 
 // chooseBackend picks a backend that has not yet been tried for the request. It returns nil if no

@@ -54,9 +54,9 @@ const (
 // Trip is a tracing hook that observes each attempt to deliver one forwarded request. Its methods
 // are called on the request's goroutine, and only while a listener is set with [Balancer.Listen].
 type Trip interface {
-	// To is called before each attempt, with the record's Backend set; that may eventually be this
-	// node. It may modify the request header.
-	To(*Record, http.Header)
+	// To is called before each attempt. record.Backend names the attempt's target, which can be this
+	// node after a remote attempt has failed. To may modify requestHeader.
+	To(record *Record, requestHeader http.Header)
 	// End is called when the request has finished.
 	End(*Record)
 }
@@ -75,14 +75,14 @@ func (b *Balancer) Listen(listener func(*Record)) {
 // recorder is a response writer that fills in the Record of a request.
 type recorder struct {
 	http.ResponseWriter
-	r         *http.Request
-	body      countedBody
-	record    Record
-	startedAt int64
-	balancer  *Balancer
-	trip      Trip // nil unless the request was forwarded and is traced
-	started   bool // the response header has been written
-	listed    bool // it is in activeRequests
+	r           *http.Request
+	body        countedBody
+	record      Record
+	startedAt   int64 // on the balancer's clock
+	balancer    *Balancer
+	trip        Trip // tracing hook; nil unless the request was forwarded and is traced
+	wroteHeader bool // the response header has been written
+	listed      bool // it is in activeRequests
 
 	// The shard's lock in activeRequests guards these, record.Backend and record.Local.
 	prev, next *recorder
@@ -142,10 +142,10 @@ func (rec *recorder) recordClient() {
 // recordStatus records the response status and the time to first byte. It ignores repeated calls
 // and 1xx statuses other than 101.
 func (rec *recorder) recordStatus(status int) {
-	if rec.started || status < 200 && status != http.StatusSwitchingProtocols {
+	if rec.wroteHeader || status < 200 && status != http.StatusSwitchingProtocols {
 		return
 	}
-	rec.started = true
+	rec.wroteHeader = true
 	rec.record.Status, rec.record.FirstByte = status, time.Duration(rec.balancer.clock()-rec.startedAt)
 }
 
@@ -222,11 +222,11 @@ func (rec *recorder) Hijack() (net.Conn, *bufio.ReadWriter, error) {
 }
 
 // SetReadDeadline supports http.ResponseController.
-func (rec *recorder) SetReadDeadline(at time.Time) error {
+func (rec *recorder) SetReadDeadline(deadline time.Time) error {
 	if w, ok := rec.ResponseWriter.(interface{ SetReadDeadline(time.Time) error }); ok {
-		return w.SetReadDeadline(at)
+		return w.SetReadDeadline(deadline)
 	}
-	return http.NewResponseController(rec.ResponseWriter).SetReadDeadline(at)
+	return http.NewResponseController(rec.ResponseWriter).SetReadDeadline(deadline)
 }
 
 // Unwrap supports http.ResponseController.

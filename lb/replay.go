@@ -13,9 +13,9 @@ const maxReplayBody = 24 << 10
 // replayBody buffers a small request body so that it can be read again.
 type replayBody struct {
 	io.Closer
-	rest   io.Reader
-	buf    []byte
-	offset int // of the next read in buf
+	source io.Reader // the original body
+	buf    []byte    // everything read from source so far
+	offset int       // of the next read in buf
 }
 
 // makeReplayable wraps r.Body in a replayBody. It returns nil if the body is empty, too large or
@@ -24,7 +24,7 @@ func makeReplayable(r *http.Request) *replayBody {
 	if r.ContentLength <= 0 || r.ContentLength > maxReplayBody {
 		return nil
 	}
-	p := &replayBody{Closer: r.Body, rest: r.Body}
+	p := &replayBody{Closer: r.Body, source: r.Body}
 	r.Body = p
 	return p
 }
@@ -43,7 +43,7 @@ func (r *replayBody) Read(b []byte) (int, error) {
 		r.offset += n
 		return n, nil
 	}
-	n, err := r.rest.Read(b)
+	n, err := r.source.Read(b)
 	r.buf = append(r.buf, b[:n]...)
 	r.offset = len(r.buf)
 	return n, err

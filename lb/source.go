@@ -14,8 +14,8 @@ type sourceLimiter struct {
 
 // sourceKey returns the key under which a client is counted: its IPv4 address or its IPv6 /64
 // prefix.
-func sourceKey(remote string) netip.Addr {
-	a, err := netip.ParseAddrPort(remote)
+func sourceKey(remoteAddr string) netip.Addr {
+	a, err := netip.ParseAddrPort(remoteAddr)
 	if err != nil {
 		return netip.Addr{}
 	}

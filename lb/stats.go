@@ -22,7 +22,7 @@ func (c *backendCounters) observe(now, start int64) {
 	c.latency.add(now, time.Duration(now-start))
 }
 
-// Figures is a snapshot of a backend's state and of its statistics since the balancer was created.
+// Figures holds a backend's statistics since the balancer was created, and a snapshot of its state.
 type Figures struct {
 	ID     string // [Remote].ID, or [Config].ID for this node
 	Name   string
@@ -73,7 +73,7 @@ func (b *Backend) snapshot(now int64) Figures {
 	out.PerSecond = requestRate(n, now)
 	out.P50, out.P95, out.P99 = q[0], q[1], q[2]
 	b.health.mu.Lock()
-	out.Check = b.health.last
+	out.Check = b.health.lastCheck
 	b.health.mu.Unlock()
 	switch {
 	case out.Why != "" || s.use != regular:
@@ -85,11 +85,11 @@ func (b *Backend) snapshot(now int64) Figures {
 	return out
 }
 
-// requestRate returns requests per second, given the number n of requests in the latency histogram
-// at time now.
-func requestRate(n, now int64) float64 {
+// requestRate returns requests per second, given the number of samples in the latency histogram. now is
+// on the balancer's clock.
+func requestRate(sampleCount, now int64) float64 {
 	since := max(0, now/int64(histogramWindow)-1) * int64(histogramWindow)
-	return float64(n) / max(1, time.Duration(now-since).Seconds())
+	return float64(sampleCount) / max(1, time.Duration(now-since).Seconds())
 }
 
 // remoteLoad estimates the number of requests in flight on a remote backend: the count sent by this

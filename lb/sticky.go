@@ -13,21 +13,21 @@ const stickyCookie = "signalbox_node"
 // signCookies computes the cookie values that identify a backend, one HMAC per current key, so
 // that clients cannot forge them.
 func (b *Balancer) signCookies(be *Backend) {
-	var marks []string
+	var values []string
 	for _, key := range b.keys() {
 		mac := hmac.New(sha256.New, key[:])
 		_, _ = mac.Write([]byte("signalbox balancer cookie\x00" + be.id))
-		marks = append(marks, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:18]))
+		values = append(values, base64.RawURLEncoding.EncodeToString(mac.Sum(nil)[:18]))
 	}
-	be.marks.Store(&marks)
+	be.marks.Store(&values)
 }
 
 // pickByCookie returns the candidate that the client's cookie names, or nil.
 func (b *Balancer) pickByCookie(candidates []candidate, r *http.Request) *Backend {
 	for _, c := range r.CookiesNamed(stickyCookie) {
 		for _, be := range candidates {
-			for _, mark := range *be.marks.Load() {
-				if hmac.Equal([]byte(c.Value), []byte(mark)) {
+			for _, value := range *be.marks.Load() {
+				if hmac.Equal([]byte(c.Value), []byte(value)) {
 					return be.Backend
 				}
 			}

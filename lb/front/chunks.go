@@ -14,9 +14,9 @@ const (
 
 // chunkState tracks the progress of decoding a chunked request body.
 type chunkState struct {
-	enabled        bool
+	enabled        bool // the body uses chunked encoding
 	started        bool // the first chunk size line has been read
-	extensionBytes int
+	extensionBytes int  // total so far; see maxExtensionBytes
 }
 
 // nextChunk reads a chunk size line, and the trailers after the last chunk.

@@ -16,7 +16,8 @@ var noTime time.Time
 // still be sending. If the server closed it immediately, the client might never read the response.
 const lingerTimeout = 500 * time.Millisecond
 
-// handshake completes the TLS handshake and reports whether it succeeded.
+// handshake performs the TLS handshake. If it fails, handshake closes the connection and returns false;
+// a client that sent plain HTTP first gets an error response.
 func (c *conn) handshake(nc *tls.Conn, deadline time.Time) bool {
 	_ = nc.SetDeadline(deadline) // on a closed connection the handshake fails
 	err := nc.HandshakeContext(c.ctx)
@@ -35,11 +36,11 @@ func (c *conn) handshake(nc *tls.Conn, deadline time.Time) bool {
 	return true
 }
 
-// lingerClose closes the connection after a response. If sending is true (the client may still be
-// sending), it first half-closes the connection and discards input for up to lingerTimeout, so that
-// the client can read the response.
-func (c *conn) lingerClose(sending bool) {
-	if sending && c.out.err == nil && closeWrite(c.net) == nil {
+// lingerClose closes the connection after a response. If clientMaySend is true, it first half-closes the
+// connection and discards input for up to lingerTimeout, so that a client that is still sending can read
+// the response.
+func (c *conn) lingerClose(clientMaySend bool) {
+	if clientMaySend && c.out.err == nil && closeWrite(c.net) == nil {
 		c.armReadDeadline(time.Now().Add(lingerTimeout), 0)
 		_, _ = io.CopyN(io.Discard, c.net, maxDiscard) // until the client closes too
 	}

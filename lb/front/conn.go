@@ -25,7 +25,7 @@ type conn struct {
 	net           net.Conn
 	stateKey      net.Conn             // identifies the connection to ConnState
 	tls           *tls.ConnectionState // nil without TLS
-	remote        string
+	remote        string               // client address, for Request.RemoteAddr
 	in            input
 	out           *output       // nil while there is no output
 	sawBlankLine  bool          // an empty line preceded the request
@@ -55,7 +55,8 @@ func (c *conn) reportState(state http.ConnState) {
 	}
 }
 
-// run calls serve on this goroutine. A handler panic closes only this connection.
+// run calls the function serve on this goroutine and recovers from a handler panic, which closes only
+// this connection.
 func (c *conn) run(serve func()) {
 	done := false
 	defer func() {
@@ -185,10 +186,10 @@ func (c *conn) idleLimit() time.Duration {
 	return c.srv.headerTimeout()
 }
 
-// readIdle waits for a request by calling read, with a timeout between limit/2 and limit. During
-// shutdown it calls only retryReadOnShutdown, which waits briefly.
-func (c *conn) readIdle(limit time.Duration, read func() error) error {
-	c.armReadDeadline(time.Now().Add(limit/2), limit/2)
+// readIdle waits for a request by calling read, which times out after between maxWait/2 and maxWait.
+// During shutdown it skips read and waits only briefly; see retryReadOnShutdown.
+func (c *conn) readIdle(maxWait time.Duration, read func() error) error {
+	c.armReadDeadline(time.Now().Add(maxWait/2), maxWait/2)
 	err := os.ErrDeadlineExceeded
 	if !c.srv.closing.Load() {
 		err = read()

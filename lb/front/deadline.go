@@ -29,13 +29,13 @@ func (c *conn) armWriteDeadline(deadline time.Time, slack time.Duration) {
 	}
 }
 
-// withinSlack reports whether the deadline current lies between want and want+slack, or both
+// withinSlack reports whether the deadline current lies between earliest and earliest+slack, or both
 // deadlines are zero.
-func withinSlack(current, want time.Time, slack time.Duration) bool {
-	if current.IsZero() || want.IsZero() {
-		return current.IsZero() == want.IsZero()
+func withinSlack(current, earliest time.Time, slack time.Duration) bool {
+	if current.IsZero() || earliest.IsZero() {
+		return current.IsZero() == earliest.IsZero()
 	}
-	return !current.Before(want) && !current.After(want.Add(slack))
+	return !current.Before(earliest) && !current.After(earliest.Add(slack))
 }
 
 // addSlack returns t+slack, or the zero time (no deadline) if t is zero.
@@ -56,7 +56,7 @@ func (x *exchange) SetReadDeadline(deadline time.Time) error {
 		return http.ErrNotSupported
 	}
 	c.handlerReadDeadline, c.readDeadline = true, deadline
-	if c.watcher.reading != nil { // the body is complete, and the background read must not time out
+	if c.watcher.readDone != nil { // the body is complete, and the background read must not time out
 		return nil
 	}
 	return c.net.SetReadDeadline(deadline)

@@ -15,9 +15,9 @@ const disconnectWatchDelay = 200 * time.Millisecond
 // disconnectWatcher detects that the client has disconnected while a handler runs. It is guarded
 // by conn.mu.
 type disconnectWatcher struct {
-	wanted        bool            // the request context has been checked for cancellation
+	ctxObserved   bool            // the handler has called Done, Err or AfterFunc on ctx
 	bodyRead      bool            // the body is complete, so nothing else reads the connection
-	reading       chan struct{}   // closed when the background read returns; nil if there is none
+	readDone      chan struct{}   // closed when the background read returns; nil if there is none
 	ctx           *requestContext // of the current request; nil between requests
 	timer         *time.Timer     // not stopped when a request finishes, since the next one needs it
 	armed         bool            // the timer is running
@@ -121,18 +121,19 @@ func (rc *requestContext) Value(key any) any {
 	return from.Value(key)
 }
 
-// updateWatcher records that the handler wants to detect a client disconnect, or that the request
-// body has been read. Once both are true, it starts the timer for disconnect detection.
-func (c *conn) updateWatcher(wanted, bodyRead bool) {
+// updateWatcher records that the handler observes the cancellation of the request context, or that the
+// request body has been read; a false argument changes nothing. Once both have happened, it starts the
+// timer for disconnect detection.
+func (c *conn) updateWatcher(ctxObserved, bodyRead bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	w := &c.watcher
-	isNew := wanted && !w.wanted || bodyRead && !w.bodyRead
+	isNew := ctxObserved && !w.ctxObserved || bodyRead && !w.bodyRead
 	if w.ctx == nil || w.detached || !isNew { // nil: the request has finished
 		return
 	}
-	w.wanted, w.bodyRead = w.wanted || wanted, w.bodyRead || bodyRead
-	if w.wanted && w.bodyRead && !w.armed {
+	w.ctxObserved, w.bodyRead = w.ctxObserved || ctxObserved, w.bodyRead || bodyRead
+	if w.ctxObserved && w.bodyRead && !w.armed {
 		w.predatesTimer = true
 		c.armWatchTimer()
 	}
@@ -163,7 +164,7 @@ func (c *conn) backgroundRead() {
 	c.mu.Lock()
 	w := &c.watcher
 	w.armed = false
-	shouldRead := w.wanted && w.bodyRead && w.reading == nil
+	shouldRead := w.ctxObserved && w.bodyRead && w.readDone == nil
 	if shouldRead && !w.predatesTimer {
 		w.predatesTimer = true
 		c.armWatchTimer()
@@ -175,8 +176,8 @@ func (c *conn) backgroundRead() {
 		return
 	}
 	c.in.release() // such a request may last for hours
-	reading := make(chan struct{})
-	w.reading = reading
+	readDone := make(chan struct{})
+	w.readDone = readDone
 	c.readDeadline = time.Time{}
 	_ = c.net.SetReadDeadline(c.readDeadline) // the read reports any error
 	c.mu.Unlock()
@@ -188,17 +189,18 @@ func (c *conn) backgroundRead() {
 	if n == 0 && !connected && w.ctx != nil {
 		w.ctx.finish()
 	}
-	w.reading = nil
-	close(reading)
+	w.readDone = nil
+	close(readDone)
 }
 
-// resetWatcher prepares the disconnect watcher for a new request.
+// resetWatcher marks the connection as active and prepares the disconnect watcher for a new request.
+// bodyRead means that there is no body left to read, and detached that a disconnect must not cancel rc.
 func (c *conn) resetWatcher(rc *requestContext, bodyRead, detached bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.idle, c.inGraceRead = false, false
 	w := &c.watcher
-	w.wanted, w.bodyRead, w.detached, w.predatesTimer, w.ctx = false, bodyRead, detached, false, rc
+	w.ctxObserved, w.bodyRead, w.detached, w.predatesTimer, w.ctx = false, bodyRead, detached, false, rc
 }
 
 // stopWatcher stops disconnect detection, waits for its background read to return, and lets the
@@ -207,14 +209,14 @@ func (c *conn) stopWatcher() {
 	c.mu.Lock()
 	c.handlerReadDeadline, c.handlerWriteDeadline = false, false
 	w := &c.watcher
-	w.wanted, w.bodyRead, w.ctx = false, false, nil
-	reading := w.reading
-	if reading != nil {
+	w.ctxObserved, w.bodyRead, w.ctx = false, false, nil
+	readDone := w.readDone
+	if readDone != nil {
 		c.readDeadline = time.Unix(1, 0)
 		_ = c.net.SetReadDeadline(c.readDeadline) // interrupts the read, unless it has already returned
 	}
 	c.mu.Unlock()
-	if reading != nil {
-		<-reading
+	if readDone != nil {
+		<-readDone
 	}
 }

@@ -58,7 +58,7 @@ var (
 	errVersion             = &requestError{http.StatusHTTPVersionNotSupported, "unsupported_version", "the supported versions are HTTP/1.0, HTTP/1.1 and HTTP/2"}
 )
 
-// Refused returns the number of requests rejected before they reached the handler, by code.
+// Refused returns the number of requests rejected before they reached the handler, by error code.
 func (s *Server) Refused() map[string]int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

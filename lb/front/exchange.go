@@ -5,18 +5,18 @@ import (
 	"net/url"
 )
 
-// serveRequest serves one request. text is its head (request line and headers), and err is the
-// error from reading the head. It returns false if the connection was closed or hijacked.
-func (c *conn) serveRequest(text string, err error) bool {
+// serveRequest serves one request. head is its request line and headers, and readErr is the error from
+// reading them. It returns false if the connection was closed or hijacked.
+func (c *conn) serveRequest(head string, readErr error) bool {
 	x := &exchange{c: c, header: http.Header{}}
 	x.ctx.c = c
 	request := new(http.Request).WithContext(&x.ctx)
 	request.Header, request.RemoteAddr, request.TLS = http.Header{}, c.remote, c.tls
 	x.req = request
 	var reqErr *requestError
-	if err == nil {
-		reqErr = x.parse(request, text)
-	} else if reqErr = asRequestError(err); reqErr == nil {
+	if readErr == nil {
+		reqErr = x.parse(request, head)
+	} else if reqErr = asRequestError(readErr); reqErr == nil {
 		c.close() // the client disconnected
 		return false
 	}

@@ -5,13 +5,13 @@ import (
 	"strings"
 )
 
-// parseFields parses CR LF-terminated header lines into h.
-func parseFields(text string, limit int, h http.Header) *requestError {
+// parseFields parses at most maxLines CR LF-terminated header lines into h. More lines are an error.
+func parseFields(text string, maxLines int, h http.Header) *requestError {
 	if text == "" {
 		return nil
 	}
 	lines := strings.Count(text, "\n")
-	if lines > limit {
+	if lines > maxLines {
 		return errHeaderTooLarge
 	}
 	values, maybeAmbiguous := make([]string, 0, lines), false // one allocation for all values

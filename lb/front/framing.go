@@ -11,14 +11,14 @@ const chunkedLength = -1
 
 // bodyLength returns the length of a request body, or chunkedLength. It rejects Content-Length and
 // Transfer-Encoding headers that servers could interpret differently, and normalizes those headers
-// in h as net/http does. minor is the minor HTTP version.
-func bodyLength(minor int, h http.Header) (int64, *requestError) {
+// in h as net/http does. protoMinor is 0 for HTTP/1.0 and 1 for HTTP/1.1.
+func bodyLength(protoMinor int, h http.Header) (int64, *requestError) {
 	codings, hasEncoding := h["Transfer-Encoding"]
 	lengths, hasLength := h["Content-Length"]
 	switch {
 	case hasEncoding && hasLength:
 		return 0, errLengthAndEncoding
-	case hasEncoding && minor == 0:
+	case hasEncoding && protoMinor == 0:
 		return 0, errInvalidEncoding
 	case hasEncoding:
 		delete(h, "Transfer-Encoding")
@@ -44,11 +44,11 @@ func usuallyLacksBody(method string) bool {
 
 // checkTransferEncoding returns an error unless the Transfer-Encoding values are exactly one
 // "chunked".
-func checkTransferEncoding(fields []string) *requestError {
-	if len(fields) == 1 && allInClass(fields[0], classToken) && strings.EqualFold(fields[0], "chunked") { // the token check stops the Kelvin sign from folding to k
+func checkTransferEncoding(values []string) *requestError {
+	if len(values) == 1 && allInClass(values[0], classToken) && strings.EqualFold(values[0], "chunked") { // the token check stops the Kelvin sign from folding to k
 		return nil
 	}
-	codings := strings.Split(strings.ToLower(strings.Join(fields, ",")), ",")
+	codings := strings.Split(strings.ToLower(strings.Join(values, ",")), ",")
 	for i, c := range codings {
 		c = strings.Trim(c, " \t")
 		if !allInClass(c, classToken) || c == "chunked" && i < len(codings)-1 {
@@ -59,14 +59,14 @@ func checkTransferEncoding(fields []string) *requestError {
 }
 
 // parseContentLength parses Content-Length, which must be digits only. Repeated values must be identical.
-func parseContentLength(fields []string) (int64, *requestError) {
-	for _, other := range fields[1:] {
-		if other != fields[0] {
+func parseContentLength(values []string) (int64, *requestError) {
+	for _, other := range values[1:] {
+		if other != values[0] {
 			return 0, errContentLength
 		}
 	}
-	n, err := strconv.ParseInt(fields[0], 10, 64)
-	if err != nil || !allInClass(fields[0], classDigit) {
+	n, err := strconv.ParseInt(values[0], 10, 64)
+	if err != nil || !allInClass(values[0], classDigit) {
 		return 0, errContentLength
 	}
 	return n, nil

@@ -16,11 +16,11 @@ const http2PrefaceStart = "PRI * HTTP/2.0\r\n\r\n"
 // http2Server serves HTTP/2 connections with a net/http server. It also implements the net.Listener
 // from which that server accepts them.
 type http2Server struct {
-	once      sync.Once
+	once      sync.Once // creates srv
 	srv       *http.Server
 	ready     chan net.Conn // handed off, not yet accepted
 	closed    chan struct{}
-	startOnce sync.Once
+	startOnce sync.Once // starts srv.Serve
 	closeOnce sync.Once
 	conns     sync.Map // net.Conn to *conn
 }

@@ -148,11 +148,11 @@ func checkHeadSize(n int, limits *Limits) error {
 
 // headReadError converts a timeout or EOF in the middle of the request headers to a requestError.
 // Other errors are returned unchanged.
-func headReadError(err error, buffered int) error {
+func headReadError(err error, bytesReceived int) error {
 	switch {
-	case buffered > 0 && isTimeout(err):
+	case bytesReceived > 0 && isTimeout(err):
 		return errHeaderTimeout
-	case buffered > 0 && errors.Is(err, io.EOF):
+	case bytesReceived > 0 && errors.Is(err, io.EOF):
 		return errIncomplete
 	}
 	return err
@@ -161,18 +161,18 @@ func headReadError(err error, buffered int) error {
 func isTimeout(err error) bool { return errors.Is(err, os.ErrDeadlineExceeded) }
 
 // checkPartialHead returns an error if the incomplete request head in buffered is already too large
-// or malformed. line is the offset at which its last line starts.
-func checkPartialHead(buffered []byte, line int, limits *Limits) *requestError {
+// or malformed. lastLineStart is an offset in buffered.
+func checkPartialHead(buffered []byte, lastLineStart int, limits *Limits) *requestError {
 	switch {
 	case len(buffered) == 0:
 		return nil
 	case len(buffered) > limits.maxHeaderBytes():
 		return errHeaderTooLarge
-	case line == 0 && len(buffered) > maxTargetLen+64:
+	case lastLineStart == 0 && len(buffered) > maxTargetLen+64:
 		return errTargetTooLong
-	case line == 0 && byteClasses[buffered[0]]&classToken == 0 && buffered[0] != '\r':
+	case lastLineStart == 0 && byteClasses[buffered[0]]&classToken == 0 && buffered[0] != '\r':
 		return errRequestLine
-	case line == 0:
+	case lastLineStart == 0:
 		return nil
 	}
 	first, _, _ := bytes.Cut(buffered, []byte("\r\n"))

@@ -15,7 +15,7 @@ type Limits struct {
 
 	BodyIdle   time.Duration // longest pause in a request body: 30 s
 	BodyRate   int           // minimum average bytes per second of a body, after the first BodyIdle: 100
-	AnswerIdle time.Duration // time for a client to read 64 KiB of a response: 1 min
+	AnswerIdle time.Duration // response write timeout, per 64 KiB: 1 min
 }
 
 // maxTargetLen is the maximum length of a request target, in bytes.

@@ -21,9 +21,9 @@ const (
 // output buffers the response of a connection. It is retained between consecutive requests.
 type output struct {
 	stage    [stagingBufferSize]byte // the start of the body, or of its next chunk
-	staged   int
-	buf      []byte // backed by small or large
-	n        int    // bytes used in buf
+	staged   int                     // bytes used in stage
+	buf      []byte                  // backed by small or large
+	n        int                     // bytes used in buf
 	small    [outputBufferSize]byte
 	large    *[largeBufferSize]byte // nil unless needed
 	fields   []field                // the response header, sorted

@@ -40,18 +40,18 @@ const (
 
 var errProxyHeader = errors.New("the required PROXY protocol header is missing or malformed")
 
-// readProxyHeader reads the PROXY header if the peer is required to send one; RemoteAddr then
-// returns the client's address. The header precedes TLS, so it is read from the underlying
-// connection.
-func readProxyHeader(nc net.Conn, required func(netip.Addr) bool, deadline time.Time) error {
-	switch above := nc.(type) {
+// readProxyHeader reads the PROXY header if requiredFrom returns true for the peer's address;
+// nc.RemoteAddr then returns the client's address. The header precedes TLS, so it is read from the
+// underlying connection.
+func readProxyHeader(nc net.Conn, requiredFrom func(netip.Addr) bool, deadline time.Time) error {
+	switch wrapper := nc.(type) {
 	case *tls.Conn:
-		nc = above.NetConn()
+		nc = wrapper.NetConn()
 	case *optionalTLSConn:
-		nc = above.Conn
+		nc = wrapper.Conn
 	}
 	p, ok := nc.(*proxyConn)
-	if !ok || !required(peerIP(p.Conn)) {
+	if !ok || !requiredFrom(peerIP(p.Conn)) {
 		return nil
 	}
 	_ = p.SetReadDeadline(deadline) // on a closed connection the read fails
@@ -142,20 +142,20 @@ func readProxyV2(r io.Reader) (net.Addr, error) {
 	if _, err := io.ReadFull(r, rest); err != nil {
 		return nil, fmt.Errorf("%w: %w", errProxyHeader, err)
 	}
-	ip := map[byte]int{proxyV2TCP4: 4, proxyV2TCP6: 16}[head[1]]
+	ipLen := map[byte]int{proxyV2TCP4: 4, proxyV2TCP6: 16}[head[1]]
 	switch {
 	case head[0] == proxyV2Local:
 		return nil, nil // there is no client
-	case head[0] != proxyV2Proxy, head[1] != 0 && ip == 0, size < 2*ip+4 && ip > 0:
+	case head[0] != proxyV2Proxy, head[1] != 0 && ipLen == 0, size < 2*ipLen+4 && ipLen > 0:
 		return nil, errProxyHeader
-	case ip == 0: // unspecified address family
+	case ipLen == 0: // unspecified address family
 		return nil, nil // as for UNKNOWN
 	}
-	if !validTLVs(append(append([]byte(proxyV2Signature), head...), rest...), len(proxyV2Signature)+4+2*ip+4) {
+	if !validTLVs(append(append([]byte(proxyV2Signature), head...), rest...), len(proxyV2Signature)+4+2*ipLen+4) {
 		return nil, errProxyHeader
 	}
-	addr, _ := netip.AddrFromSlice(rest[:ip])
-	return net.TCPAddrFromAddrPort(netip.AddrPortFrom(addr.Unmap(), binary.BigEndian.Uint16(rest[2*ip:]))), nil
+	addr, _ := netip.AddrFromSlice(rest[:ipLen])
+	return net.TCPAddrFromAddrPort(netip.AddrPortFrom(addr.Unmap(), binary.BigEndian.Uint16(rest[2*ipLen:]))), nil
 }
 
 const tlvCRC32C = 0x03 // type of the TLV that holds the header's checksum

@@ -7,10 +7,10 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// parse parses text, the request line and headers including the final empty line, and fills in r as
+// parse parses head, the request line and headers including the final empty line, and fills in r as
 // net/http would.
-func (x *exchange) parse(r *http.Request, text string) *requestError {
-	line, fields, _ := strings.Cut(text[:len(text)-2], "\r\n")
+func (x *exchange) parse(r *http.Request, head string) *requestError {
+	line, fields, _ := strings.Cut(head[:len(head)-2], "\r\n")
 	var minor int
 	var reqErr *requestError
 	if r.Method, r.RequestURI, minor, reqErr = parseRequestLine(line); reqErr != nil {

@@ -20,19 +20,19 @@ type exchange struct {
 	ctx    requestContext
 
 	header      http.Header
-	status      int   // 0 until WriteHeader
-	length      int64 // Content-Length, or -1
-	written     int64 // body bytes
-	keepAlive10 bool  // an HTTP/1.0 client asked for keep-alive
-	closing     bool  // close the connection after the response
-	duplex      bool  // the handler may read the body while it writes
-	handlerDone bool
+	status      int         // 0 until WriteHeader
+	length      int64       // Content-Length, or -1
+	written     int64       // body bytes
+	keepAlive10 bool        // an HTTP/1.0 client asked for keep-alive
+	closing     bool        // close the connection after the response
+	duplex      bool        // the handler may read the body while it writes
+	handlerDone bool        // the handler has returned
 	finished    atomic.Bool // the connection may already serve another request
 
 	headWritten bool // the head is buffered or sent
 	chunked     bool
-	hasTrailers bool // trailers were declared
-	trailers    []string
+	hasTrailers bool     // trailers were declared
+	trailers    []string // declared trailer names
 
 	mu sync.Mutex // orders "100 Continue" and the response
 }

@@ -89,11 +89,11 @@ func statusAllowsBody(status int) bool {
 	return status >= 200 && status != http.StatusNoContent && status != http.StatusNotModified
 }
 
-// writeHead writes the status line and header. first is the start of the body, or all of it if the
-// handler has returned.
-func (x *exchange) writeHead(first []byte) {
+// writeHead writes the status line and header. bodyPrefix is the start of the body, or all of it if the
+// handler has returned; it only determines Content-Type and Content-Length and is not written.
+func (x *exchange) writeHead(bodyPrefix []byte) {
 	x.headWritten = true
-	o, isHead, body := x.c.output(), x.method == http.MethodHead, statusAllowsBody(x.status)
+	o, isHead, bodyAllowed := x.c.output(), x.method == http.MethodHead, statusAllowsBody(x.status)
 	for _, f := range o.fields {
 		if f.name == "Trailer" {
 			x.declareResponseTrailers(f.values)
@@ -101,13 +101,13 @@ func (x *exchange) writeHead(first []byte) {
 	}
 	coding := o.headerValue("Transfer-Encoding")
 	unframed := coding == "" && !x.hasTrailers && !o.hasHeader("Content-Length") // the handler chose no framing
-	autoLength := unframed && x.handlerDone && body && (!isHead || len(first) > 0)
+	autoLength := unframed && x.handlerDone && bodyAllowed && (!isHead || len(bodyPrefix) > 0)
 	if autoLength {
-		x.length = int64(len(first))
+		x.length = int64(len(bodyPrefix))
 	}
-	connection := x.decideKeepAlive(o, body, isHead)
-	omit := x.chooseFraming(coding, body && !isHead)
-	if !body {
+	connection := x.decideKeepAlive(o, bodyAllowed, isHead)
+	omit := x.chooseFraming(coding, bodyAllowed && !isHead)
+	if !bodyAllowed {
 		omit |= omitLength | omitTransferEncoding
 		if x.status == http.StatusNotModified {
 			omit |= omitContentType
@@ -130,8 +130,8 @@ func (x *exchange) writeHead(first []byte) {
 		x.c.writeInt(x.length, 10)
 		x.c.writeString("\r\n")
 	}
-	if plain := coding == "" && o.headerValue("Content-Encoding") == ""; plain && body && len(first) > 0 && !o.hasHeader("Content-Type") {
-		x.c.writeString("Content-Type: ", http.DetectContentType(first), "\r\n")
+	if plain := coding == "" && o.headerValue("Content-Encoding") == ""; plain && bodyAllowed && len(bodyPrefix) > 0 && !o.hasHeader("Content-Type") {
+		x.c.writeString("Content-Type: ", http.DetectContentType(bodyPrefix), "\r\n")
 	}
 	if connection != "" {
 		x.c.writeString("Connection: ", connection, "\r\n")
@@ -142,11 +142,12 @@ func (x *exchange) writeHead(first []byte) {
 	x.c.writeString("\r\n")
 }
 
-// decideKeepAlive decides whether the connection stays open after the response. It returns the
-// Connection value that an HTTP/1.0 client needs, if any.
-func (x *exchange) decideKeepAlive(o *output, body, isHead bool) string {
+// decideKeepAlive sets x.closing if the connection cannot stay open after the response. It returns the
+// Connection value that an HTTP/1.0 client needs, if any. bodyAllowed means that the status permits a
+// body.
+func (x *exchange) decideKeepAlive(o *output, bodyAllowed, isHead bool) string {
 	connection := ""
-	if x.keepAlive10 && (isHead || x.length >= 0 || !body) {
+	if x.keepAlive10 && (isHead || x.length >= 0 || !bodyAllowed) {
 		if !o.hasHeader("Connection") {
 			connection = "keep-alive"
 		}
@@ -162,21 +163,21 @@ func (x *exchange) decideKeepAlive(o *output, body, isHead bool) string {
 	return connection
 }
 
-// chooseFraming decides whether the response body is delimited by Content-Length, by chunked
-// encoding or by closing the connection. It returns the header fields to omit because they would
-// contradict that choice.
-func (x *exchange) chooseFraming(coding string, body bool) omitMask {
+// chooseFraming decides whether the response body is delimited by Content-Length, by chunked encoding or
+// by closing the connection. transferEncoding is the handler's value of that header. It returns the
+// header fields to omit because they would contradict the choice.
+func (x *exchange) chooseFraming(transferEncoding string, sendsBody bool) omitMask {
 	switch {
-	case !body:
+	case !sendsBody:
 		return omitTransferEncoding
-	case x.length >= 0 && (coding == "" || coding == "identity"):
+	case x.length >= 0 && (transferEncoding == "" || transferEncoding == "identity"):
 		return omitTransferEncoding
-	case x.minor == 0 || coding == "identity":
+	case x.minor == 0 || transferEncoding == "identity":
 		x.closing = true
 		return omitTransferEncoding
 	}
 	x.chunked = true
-	if coding == "chunked" || coding == "" {
+	if transferEncoding == "chunked" || transferEncoding == "" {
 		return omitLength | omitTransferEncoding
 	}
 	return omitLength

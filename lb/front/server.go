@@ -31,9 +31,9 @@ type Server struct {
 	Refuse func(w http.ResponseWriter, r *http.Request, status int, code, detail string, retryAfter time.Duration)
 	// TLSConfig, if set, makes Serve use TLS.
 	TLSConfig *tls.Config
-	// Secure, if set, overrides TLSConfig for each new connection. A nil conf means plain HTTP.
-	// Unless must is true, the client may use either TLS or plain HTTP.
-	Secure func() (conf *tls.Config, must bool)
+	// Secure, if set, returns the TLS settings for each new connection and overrides TLSConfig. A nil
+	// conf means plain HTTP. Unless tlsRequired is true, the client may use either TLS or plain HTTP.
+	Secure func() (conf *tls.Config, tlsRequired bool)
 	// Proxied reports whether a peer starts its connections with a PROXY protocol header, v1 or
 	// v2. Such peers must send one, and all others must not. If nil, no peer does.
 	Proxied func(netip.Addr) bool
@@ -49,13 +49,13 @@ type Server struct {
 	Log       *slog.Logger // for handler panics and, at debug level, client errors; may be nil
 	Limits
 
-	closing   atomic.Bool
+	closing   atomic.Bool // Shutdown or Close has been called
 	mu        sync.Mutex
 	conns     map[*conn]struct{}
 	listeners map[*net.Listener]struct{} // in use by Serve
 	drained   chan struct{}              // created by Shutdown; closed when nothing is open
-	closed    bool
-	refused   map[string]int64 // rejected requests, by code
+	closed    bool                       // no more connections are accepted
+	refused   map[string]int64           // rejected requests, by code
 	h2        http2Server
 
 	detached map[*http.Request]context.CancelCauseFunc // HTTP/2 requests under FinishUnsafe
@@ -230,13 +230,13 @@ func (s *Server) removeListener(ln *net.Listener) {
 	s.signalIfDrained()
 }
 
-// closeListeners closes the listeners, after a delay if they support deadlines. The caller holds
-// mu.
-func (s *Server) closeListeners(after time.Duration) error {
+// closeListeners closes the listeners. Those that support deadlines continue to accept connections for
+// delay first. The caller holds mu.
+func (s *Server) closeListeners(delay time.Duration) error {
 	var errs []error
 	for ln := range s.listeners {
-		if timed, ok := (*ln).(interface{ SetDeadline(t time.Time) error }); ok && after > 0 {
-			errs = append(errs, timed.SetDeadline(time.Now().Add(after))) // Serve then closes it
+		if timed, ok := (*ln).(interface{ SetDeadline(t time.Time) error }); ok && delay > 0 {
+			errs = append(errs, timed.SetDeadline(time.Now().Add(delay))) // Serve then closes it
 			continue
 		}
 		errs = append(errs, (*ln).Close())

@@ -9,8 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// parseRequestLine parses a request line. minor is the minor HTTP version.
-func parseRequestLine(line string) (method, target string, minor int, reqErr *requestError) {
+// parseRequestLine parses a request line. protoMinor is 0 for HTTP/1.0 and 1 for HTTP/1.1.
+func parseRequestLine(line string) (method, target string, protoMinor int, reqErr *requestError) {
 	method, rest, _ := strings.Cut(line, " ")
 	target, proto, _ := strings.Cut(rest, " ")
 	if !allInClass(method, classToken) || target == "" {
@@ -62,20 +62,19 @@ func hasValidTargetChars(target string) bool {
 	return utf8.ValidString(target)
 }
 
-// requestHost returns the request's host from its URL or from fields, the values of its Host
-// header. It fails if Host is repeated, malformed, missing in HTTP/1.1, or different from the URL's
-// host.
-func requestHost(u *url.URL, fields []string, minor int) (string, *requestError) {
+// requestHost returns the request's host from its URL or its Host header. It fails if Host is repeated,
+// malformed, missing in HTTP/1.1, or different from the URL's host.
+func requestHost(u *url.URL, hostHeaders []string, protoMinor int) (string, *requestError) {
 	switch {
-	case len(fields) > 1 || len(fields) == 0 && minor > 0:
+	case len(hostHeaders) > 1 || len(hostHeaders) == 0 && protoMinor > 0:
 		return "", errHostCount
-	case len(fields) == 1 && fields[0] != "" && !isAuthority(fields[0]):
+	case len(hostHeaders) == 1 && hostHeaders[0] != "" && !isAuthority(hostHeaders[0]):
 		return "", errHost
-	case u.Host == "" && len(fields) == 0:
+	case u.Host == "" && len(hostHeaders) == 0:
 		return "", nil
 	case u.Host == "":
-		return fields[0], nil
-	case len(fields) == 1 && !sameHost(u.Scheme, u.Host, fields[0]):
+		return hostHeaders[0], nil
+	case len(hostHeaders) == 1 && !sameHost(u.Scheme, u.Host, hostHeaders[0]):
 		return "", errHostMismatch
 	}
 	return u.Host, nil

@@ -7,8 +7,8 @@ import (
 )
 
 // declareResponseTrailers records the names in the response's Trailer header.
-func (x *exchange) declareResponseTrailers(lists []string) {
-	for _, list := range lists {
+func (x *exchange) declareResponseTrailers(headerValues []string) {
+	for _, list := range headerValues {
 		x.hasTrailers = true
 		for name := range strings.SplitSeq(list, ",") {
 			name = http.CanonicalHeaderKey(strings.Trim(name, " \t"))

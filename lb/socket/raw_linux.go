@@ -28,7 +28,7 @@ type rawCall struct {
 	data  []byte
 	n     int
 	errno syscall.Errno
-	try   func(fd uintptr) bool
+	try   func(fd uintptr) bool // the method value invoke, allocated once
 }
 
 // wrapRaw returns a connection that uses raw system calls, or nc itself if nc is not a *net.TCPConn

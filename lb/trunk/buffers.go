@@ -19,7 +19,7 @@ const blockSize = 16 << 10
 
 // recvQueue buffers received data until it is read. An empty queue holds no memory.
 type recvQueue struct {
-	size   int
+	size   int // unread bytes
 	blocks []*[blockSize]byte
 	offset int // of the first unread byte in the first block
 	filled int // bytes used in the last block
@@ -39,10 +39,10 @@ func (q *recvQueue) write(b []byte) {
 }
 
 // read moves up to len(p) bytes from the queue to p and returns their number.
-func (q *recvQueue) read(p []byte) (taken int) {
-	for taken < len(p) && q.size > 0 {
-		n := copy(p[taken:], q.blocks[0][q.offset:min(blockSize, q.offset+q.size)])
-		taken += n
+func (q *recvQueue) read(p []byte) (total int) {
+	for total < len(p) && q.size > 0 {
+		n := copy(p[total:], q.blocks[0][q.offset:min(blockSize, q.offset+q.size)])
+		total += n
 		q.offset += n
 		if q.size -= n; q.offset == blockSize {
 			blockPool.Put(q.blocks[0])
@@ -53,7 +53,7 @@ func (q *recvQueue) read(p []byte) (taken int) {
 	if q.size == 0 {
 		q.reset()
 	}
-	return taken
+	return total
 }
 
 // reset discards the data and returns the blocks to the pool.

@@ -11,9 +11,9 @@ import (
 // Dialer opens streams to one peer. The streams share one connection (a [Trunk]), which is dialed
 // on demand and closed when its last stream closes. A Dialer is safe for concurrent use.
 type Dialer struct {
-	// Connect dials the peer. carries reports whether the peer calls [Serve] on the connection.
+	// Connect dials the peer. multiplexed reports whether the peer calls [Serve] on the connection.
 	// Older peers do not, and each Dial then returns a connection of its own. Required.
-	Connect func(context.Context) (nc net.Conn, carries bool, err error)
+	Connect func(context.Context) (nc net.Conn, multiplexed bool, err error)
 
 	mu          sync.Mutex
 	current     *Trunk
@@ -30,17 +30,17 @@ type dialAttempt struct {
 // Dial returns a connection to the peer.
 func (d *Dialer) Dial(ctx context.Context) (net.Conn, error) {
 	for {
-		s, a, first := d.openStreamOrJoinDial()
+		s, attempt, mustDial := d.openStreamOrJoinDial()
 		switch {
 		case s != nil:
 			return s, nil
-		case first:
-			return d.connect(ctx, a)
+		case mustDial:
+			return d.connect(ctx, attempt)
 		}
 		select {
-		case <-a.done:
-			if a.err != nil && !errors.Is(a.err, context.Canceled) { // if only the dialing caller was canceled, try again
-				return nil, a.err
+		case <-attempt.done:
+			if attempt.err != nil && !errors.Is(attempt.err, context.Canceled) { // if only the dialing caller was canceled, try again
+				return nil, attempt.err
 			}
 		case <-ctx.Done():
 			return nil, fmt.Errorf("wait for a connection: %w", ctx.Err())
@@ -48,10 +48,9 @@ func (d *Dialer) Dial(ctx context.Context) (net.Conn, error) {
 	}
 }
 
-// openStreamOrJoinDial opens a stream on the current trunk. If there is no usable trunk, it returns
-// the dial attempt to wait for instead. If first is true, the attempt is new and the caller must
-// perform the dial.
-func (d *Dialer) openStreamOrJoinDial() (s net.Conn, a *dialAttempt, first bool) {
+// openStreamOrJoinDial opens a stream on the current trunk. If there is no usable trunk, it returns the
+// dial attempt to wait for instead. If mustDial is true, the attempt is new and the caller performs it.
+func (d *Dialer) openStreamOrJoinDial() (s net.Conn, attempt *dialAttempt, mustDial bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.current != nil {
@@ -67,16 +66,17 @@ func (d *Dialer) openStreamOrJoinDial() (s net.Conn, a *dialAttempt, first bool)
 	return nil, d.dialing, true
 }
 
-// connect dials the peer and starts a trunk on the connection if the peer supports it.
-func (d *Dialer) connect(ctx context.Context, a *dialAttempt) (net.Conn, error) {
+// connect performs attempt: it dials the peer, starts a trunk and returns its first stream. If the peer
+// does not support trunks, it returns the connection itself.
+func (d *Dialer) connect(ctx context.Context, attempt *dialAttempt) (net.Conn, error) {
 	nc, multiplexed, err := d.Connect(ctx)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.dialing == a {
+	if d.dialing == attempt {
 		d.dialing = nil
 	}
-	a.err = err
-	defer close(a.done)
+	attempt.err = err
+	defer close(attempt.done)
 	if err != nil {
 		return nil, err
 	}

@@ -19,12 +19,12 @@ const (
 )
 
 // appendHeader appends an encoded frame header to b.
-func appendHeader(b []byte, typ frameType, id uint32, size int) []byte {
-	return binary.BigEndian.AppendUint64(b, uint64(id)<<32|uint64(typ)<<24|uint64(size)) // size is at most maxWindow
+func appendHeader(b []byte, typ frameType, streamID uint32, size int) []byte {
+	return binary.BigEndian.AppendUint64(b, uint64(streamID)<<32|uint64(typ)<<24|uint64(size)) // size is at most maxWindow
 }
 
 // parseHeader decodes the frame header at the start of b.
-func parseHeader(b []byte) (typ frameType, id uint32, size int) {
+func parseHeader(b []byte) (typ frameType, streamID uint32, size int) {
 	header := binary.BigEndian.Uint64(b)
 	return frameType(header >> 24), uint32(header >> 32), int(header & (1<<24 - 1))
 }

@@ -63,7 +63,8 @@ func (s *stream) deliver(b []byte) bool {
 	return s.in.size <= s.window
 }
 
-// handleControl applies a control frame from the peer.
+// handleControl applies a control frame from the peer. size is used only by frameCredit: it is the
+// number of additional bytes that this side may send.
 func (s *stream) handleControl(typ frameType, size int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -202,8 +203,8 @@ func (s *stream) Close() error {
 	return nil
 }
 
-// Silent reports, without blocking, whether the stream is open and has no unread data. Connection
-// pools call it to check that an idle stream can be reused.
+// Silent reports, without blocking, whether the stream is idle and reusable: it is open, has no unread
+// data, and its trunk is not presumed dead. Connection pools call it.
 func (s *stream) Silent() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -218,34 +219,34 @@ func (s *stream) LocalAddr() net.Addr { return s.t.nc.LocalAddr() }
 func (s *stream) RemoteAddr() net.Addr { return s.t.nc.RemoteAddr() }
 
 // SetDeadline implements net.Conn.
-func (s *stream) SetDeadline(at time.Time) error {
-	return errors.Join(s.SetReadDeadline(at), s.SetWriteDeadline(at))
+func (s *stream) SetDeadline(expiresAt time.Time) error {
+	return errors.Join(s.SetReadDeadline(expiresAt), s.SetWriteDeadline(expiresAt))
 }
 
 // SetReadDeadline implements net.Conn.
-func (s *stream) SetReadDeadline(at time.Time) error {
-	return s.setDeadline(&s.readDeadline, &s.readable, at)
+func (s *stream) SetReadDeadline(expiresAt time.Time) error {
+	return s.setDeadline(&s.readDeadline, &s.readable, expiresAt)
 }
 
 // SetWriteDeadline implements net.Conn.
-func (s *stream) SetWriteDeadline(at time.Time) error {
-	return s.setDeadline(&s.writeDeadline, &s.writable, at)
+func (s *stream) SetWriteDeadline(expiresAt time.Time) error {
+	return s.setDeadline(&s.writeDeadline, &s.writable, expiresAt)
 }
 
-// setDeadline sets the read or write deadline d. It wakes the goroutines that wait on wake, both
+// setDeadline sets the read or write deadline d. It wakes the goroutines that wait on cond, both
 // now and when the deadline passes.
-func (s *stream) setDeadline(d *deadline, wake *sync.Cond, at time.Time) error {
+func (s *stream) setDeadline(d *deadline, cond *sync.Cond, expiresAt time.Time) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
 		return net.ErrClosed
 	}
-	d.set(at, func() {
+	d.set(expiresAt, func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		d.updateExpired()
-		wake.Broadcast()
+		cond.Broadcast()
 	})
-	wake.Broadcast()
+	cond.Broadcast()
 	return nil
 }

@@ -22,9 +22,9 @@ type Trunk struct {
 	nc           net.Conn
 	accept       func(net.Conn) // nil on the side that opens streams
 	handlers     sync.WaitGroup // running calls of accept
-	epoch        time.Time
-	lastReceived atomic.Int64 // nanoseconds since epoch
-	stale        atomic.Bool  // presumed dead, so it gets no new streams
+	epoch        time.Time      // when the trunk was created
+	lastReceived atomic.Int64   // nanoseconds since epoch
+	stale        atomic.Bool    // presumed dead, so it gets no new streams
 
 	mu      sync.Mutex
 	pending sync.Cond // on mu: out has data, or the trunk is closing
@@ -113,24 +113,25 @@ func (t *Trunk) remove(id uint32) {
 	}
 }
 
-// enqueue adds a frame to the send buffer. It fails if the trunk is closed.
-func (t *Trunk) enqueue(typ frameType, id uint32, size int, data []byte) error {
+// enqueue adds a frame to the send buffer. size is the length of data, or the credit of a frameCredit.
+// It fails if the trunk is closed.
+func (t *Trunk) enqueue(typ frameType, streamID uint32, size int, data []byte) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.err != nil {
 		return t.err
 	}
-	t.enqueueLocked(typ, id, size, data)
+	t.enqueueLocked(typ, streamID, size, data)
 	return nil
 }
 
 // enqueueLocked is enqueue without the check for a closed trunk. The caller holds mu.
-func (t *Trunk) enqueueLocked(typ frameType, id uint32, size int, data []byte) {
+func (t *Trunk) enqueueLocked(typ frameType, streamID uint32, size int, data []byte) {
 	if t.out == nil {
 		b, _ := sendBufPool.Get().(*[]byte)
 		t.out = (*b)[:0]
 	}
-	t.out = append(appendHeader(t.out, typ, id, size), data...)
+	t.out = append(appendHeader(t.out, typ, streamID, size), data...)
 	t.pending.Signal()
 }
 

@@ -12,8 +12,8 @@ import (
 
 const (
 	maxHeaderBytes = 256 << 10 // of a response
-	// releaseBufAfter is the read interval after which an idle exchange returns its buffer to the pool. That
-	// happens after one to two intervals without data.
+	// releaseBufAfter is the minimum time without data from the server before an exchange returns its
+	// buffer to the pool. The maximum is twice as long.
 	releaseBufAfter = time.Second
 )
 
@@ -40,7 +40,10 @@ type conn struct {
 }
 
 // idleChecker is a connection that can report whether it is open and has no unread data.
-type idleChecker interface{ Silent() bool }
+type idleChecker interface {
+	// Silent reports, without blocking, whether the connection is idle and can be reused.
+	Silent() bool
+}
 
 // newConn wraps c and finds the socket beneath any layers such as TLS.
 func newConn(c net.Conn) *conn {

@@ -17,15 +17,15 @@ const (
 	maxInlineBody   = 24 << 10               // a body up to this size is sent together with its header
 	continueTimeout = time.Second            // wait for "100 Continue" before a larger body is sent anyway
 	lingerTimeout   = 500 * time.Millisecond // how long a client may keep sending after the complete response
-	// maxInlineBodyWait is how long reading a small request body may take before the pooled server connection
-	// is assumed to have closed.
+	// maxInlineBodyWait is how long reading a small request body may take before the pooled server
+	// connection is assumed to have closed.
 	maxInlineBodyWait = time.Second
 )
 
 // Options controls how one request is forwarded.
 type Options struct {
 	Header []Field // extra fields, which replace those of the same name in r.Header and r.Trailer
-	Line   *Line   // lets other goroutines abort the exchange; may be nil
+	Line   *Line   // cancellation handle for other goroutines; may be nil
 	// OnHeader is called before any of the final response is sent to the client. It may modify h,
 	// which is valid only during the call. If it returns false, the response is dropped.
 	OnHeader func(status int, h http.Header) bool
@@ -46,26 +46,26 @@ type Result struct {
 
 // exchange is one request and its response.
 type exchange struct {
-	w    http.ResponseWriter
-	r    *http.Request
-	o    Options
-	res  Result
-	c    *conn
-	stop func() bool // stops the request context from aborting the connection
+	w         http.ResponseWriter
+	r         *http.Request
+	opts      Options
+	res       Result
+	c         *conn
+	stopAbort func() bool // stops the request context from aborting the connection
 
-	streamed   bool        // the body is sent separately from the header
-	sender     *bodySender // of a streamed body, once it has started
-	slowBody   bool        // an inline body took so long that the server may have closed the connection
-	needsFlush bool        // output to the client may still be buffered
-	clean      bool        // the response was read completely, and no bytes followed it
+	streamed     bool        // the body is sent separately from the header
+	sender       *bodySender // of a streamed body, once it has started
+	slowBody     bool        // an inline body took so long that the server may have closed the connection
+	needsFlush   bool        // output to the client may still be buffered
+	connReusable bool        // the response is complete, allows keep-alive, and no bytes followed it
 }
 
 // Forward sends r to the server and streams the response to w. Hop-by-hop headers are omitted,
 // except for Upgrade. r.Body is read only once there is a connection, and a large body only after
 // the server sends "100 Continue" or continueTimeout passes. Canceling the context of r aborts the
 // exchange and closes the connection.
-func (p *Pool) Forward(w http.ResponseWriter, r *http.Request, o Options) Result {
-	x := exchange{w: w, r: r, o: o}
+func (p *Pool) Forward(w http.ResponseWriter, r *http.Request, opts Options) Result {
+	x := exchange{w: w, r: r, opts: opts}
 	err := x.sendRequest(r.Context(), p)
 	if err == nil {
 		h, _ := headerPool.Get().(http.Header)
@@ -86,7 +86,7 @@ func (p *Pool) Forward(w http.ResponseWriter, r *http.Request, o Options) Result
 // failureCause returns why the exchange failed. An abort or cancellation takes precedence over the
 // I/O error that it caused.
 func (x *exchange) failureCause(err error) error {
-	if why := x.o.Line.setAbort(nil); why != nil {
+	if why := x.opts.Line.setAbort(nil); why != nil {
 		return fmt.Errorf("the exchange was aborted: %w", why)
 	}
 	cause := x.r.Context().Err()
@@ -104,10 +104,10 @@ func (x *exchange) failureCause(err error) error {
 // the body took so long that the server may have closed the connection.
 func (x *exchange) sendRequest(ctx context.Context, p *Pool) error {
 	x.streamed = x.r.ContentLength < 0 || x.r.ContentLength > maxInlineBody || expectsContinue(x.r)
-	var first []byte
+	var request []byte
 	var prev *conn
-	for fresh := false; ; fresh = true {
-		c, err := p.get(ctx, fresh, x.o.Line)
+	for forceDial := false; ; forceDial = true {
+		c, err := p.get(ctx, forceDial, x.opts.Line)
 		if err != nil {
 			return err
 		}
@@ -116,7 +116,7 @@ func (x *exchange) sendRequest(ctx context.Context, p *Pool) error {
 			c.pooled, c.buf, prev.pooled = prev.pooled, prev.buf, nil // the buffer holds the request
 		} else {
 			c.acquireBuf()
-			if first, err = x.buildRequest(c.buf); err != nil {
+			if request, err = x.buildRequest(c.buf); err != nil {
 				p.put(c)
 				return fmt.Errorf("%w: %w", ErrClient, err)
 			}
@@ -126,9 +126,9 @@ func (x *exchange) sendRequest(ctx context.Context, p *Pool) error {
 				continue
 			}
 		}
-		x.c, x.stop = c, afterFunc(ctx, c.abort)
-		aborted := x.o.Line.setAbort(c.abort)
-		n, err := c.Write(first)
+		x.c, x.stopAbort = c, afterFunc(ctx, c.abort)
+		aborted := x.opts.Line.setAbort(c.abort)
+		n, err := c.Write(request)
 		x.res.Sent = n > 0
 		switch {
 		case err == nil:
@@ -136,7 +136,7 @@ func (x *exchange) sendRequest(ctx context.Context, p *Pool) error {
 		case n > 0 || !c.used || aborted != nil || ctx.Err() != nil:
 			return fmt.Errorf("send the request: %w", err)
 		}
-		x.stop()
+		x.stopAbort()
 		c.abort()
 		x.c, prev = nil, c
 	}
@@ -145,8 +145,8 @@ func (x *exchange) sendRequest(ctx context.Context, p *Pool) error {
 // afterFunc is like [context.AfterFunc], but it calls the context's own, cheaper AfterFunc method
 // if there is one.
 func afterFunc(ctx context.Context, f func()) (stop func() bool) {
-	if own, ok := ctx.(interface{ AfterFunc(f func()) func() bool }); ok {
-		return own.AfterFunc(f)
+	if custom, ok := ctx.(interface{ AfterFunc(f func()) func() bool }); ok {
+		return custom.AfterFunc(f)
 	}
 	return context.AfterFunc(ctx, f)
 }
@@ -154,7 +154,7 @@ func afterFunc(ctx context.Context, f func()) (stop func() bool) {
 // buildRequest serializes the request into buf: the header, followed by the body unless the body is
 // streamed separately.
 func (x *exchange) buildRequest(buf []byte) ([]byte, error) {
-	b, err := appendRequest(buf[:0], x.r, x.o.Header, x.streamed)
+	b, err := appendRequest(buf[:0], x.r, x.opts.Header, x.streamed)
 	if err != nil || x.streamed || x.r.ContentLength == 0 {
 		return b, err
 	}
@@ -172,7 +172,7 @@ func (x *exchange) buildRequest(buf []byte) ([]byte, error) {
 // startSender starts to stream the request body, concurrently with reading the response.
 func (x *exchange) startSender() {
 	_ = http.NewResponseController(x.w).EnableFullDuplex() // HTTP/2 is always full duplex
-	x.sender = &bodySender{c: x.c, r: x.r, extra: x.o.Header, done: make(chan struct{})}
+	x.sender = &bodySender{c: x.c, r: x.r, overrides: x.opts.Header, done: make(chan struct{})}
 	go x.sender.run()
 }
 
@@ -227,21 +227,21 @@ func (x *exchange) relayInformational(resp *responseHead) {
 		return
 	}
 	h := x.w.Header()
-	kept := maps.Clone(h)
+	saved := maps.Clone(h)
 	clear(h)
 	maps.Copy(h, resp.header)
 	x.w.WriteHeader(resp.status)
 	clear(h)
-	maps.Copy(h, kept)
+	maps.Copy(h, saved)
 }
 
 // relayResponse relays the final response.
 func (x *exchange) relayResponse(resp *responseHead) error {
 	c := x.c
 	x.res.Status = resp.status
-	if x.o.OnHeader != nil && !x.o.OnHeader(resp.status, resp.header) {
+	if x.opts.OnHeader != nil && !x.opts.OnHeader(resp.status, resp.header) {
 		x.res.Dropped = true
-		x.clean = !resp.mustClose && resp.length == int64(c.w-c.r)
+		x.connReusable = !resp.mustClose && resp.length == int64(c.w-c.r)
 		return nil
 	}
 	var err error
@@ -253,7 +253,7 @@ func (x *exchange) relayResponse(resp *responseHead) error {
 	if err != nil {
 		return err
 	}
-	x.clean = !resp.mustClose && c.r == c.w
+	x.connReusable = !resp.mustClose && c.r == c.w
 	return nil
 }
 
@@ -277,17 +277,18 @@ func (x *exchange) requestFullyRead() bool {
 	return !x.streamed || (x.sender != nil && x.sender.bodyRead.Load())
 }
 
-// releaseConn returns the connection to the pool if both request and response are complete, and
-// closes it otherwise. It returns the exchange's error, if any.
+// releaseConn returns the connection to the pool if both request and response are complete, and closes
+// it otherwise. err is the exchange's error so far. releaseConn returns it, or the error from reading
+// the client's body if that caused it.
 func (x *exchange) releaseConn(p *Pool, err error) error {
-	reusable := err == nil && x.clean && !x.streamed
+	reusable := err == nil && x.connReusable && !x.streamed
 	if x.sender != nil {
-		reusable = x.stopSender(err) && x.clean
+		reusable = x.stopSender(err) && x.connReusable
 		if x.sender.clientFailed.Load() && err != nil {
 			err = x.sender.err
 		}
 	}
-	if aborted := x.o.Line.setAbort(nil); !x.stop() || aborted != nil || !reusable {
+	if aborted := x.opts.Line.setAbort(nil); !x.stopAbort() || aborted != nil || !reusable {
 		x.c.abort()
 		x.c.releaseBuf()
 		return err
@@ -296,13 +297,13 @@ func (x *exchange) releaseConn(p *Pool, err error) error {
 	return err
 }
 
-// stopSender stops the goroutine that sends the request body, waits for it to exit, and reports
-// whether the whole body was sent. The body must not be read after Forward returns. After a
-// complete response the goroutine may continue for up to lingerTimeout, because many clients read
-// only when they have finished writing.
-func (x *exchange) stopSender(err error) bool {
+// stopSender stops the goroutine that sends the request body and waits for it to exit, because the body
+// must not be read after Forward returns. It reports whether the whole body was sent and responseErr is
+// nil. After a complete response the goroutine may continue for up to lingerTimeout, because many
+// clients read only when they have finished writing.
+func (x *exchange) stopSender(responseErr error) bool {
 	s := x.sender
-	if err == nil && !s.isDone() && x.flush() == nil {
+	if responseErr == nil && !s.isDone() && x.flush() == nil {
 		wait := time.NewTimer(lingerTimeout)
 		select {
 		case <-s.done:
@@ -317,5 +318,5 @@ func (x *exchange) stopSender(err error) bool {
 	}
 	<-s.done
 	x.res.In = s.sent
-	return err == nil && s.err == nil
+	return responseErr == nil && s.err == nil
 }

@@ -11,14 +11,14 @@ type Line struct {
 }
 
 // Cut aborts the request that is forwarded with l, immediately or as soon as forwarding starts.
-// [Result].Err then wraps the error why. Only the first call has an effect.
-func (l *Line) Cut(why error) {
+// [Result].Err then wraps cause. Only the first call has an effect.
+func (l *Line) Cut(cause error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.cause != nil {
 		return
 	}
-	l.cause = why
+	l.cause = cause
 	if l.abort != nil {
 		l.abort()
 	}

@@ -19,8 +19,8 @@ import (
 
 // Errors to test for with errors.Is. Any other error comes from the connection to the server.
 var (
-	ErrAnswer = errors.New("invalid upstream response")
-	ErrClient = errors.New("client-side failure") // the server is not to blame
+	ErrAnswer = errors.New("invalid upstream response") // the response is malformed or ambiguous
+	ErrClient = errors.New("client-side failure")       // the server is not to blame
 	ErrClosed = errors.New("the pool is closed")
 )
 
@@ -37,8 +37,8 @@ const maxIdleConns = 1024
 type Pool struct {
 	cfg    Config
 	mu     sync.Mutex
-	idle   []*conn // most recently used last
-	sweep  *time.Timer
+	idle   []*conn     // most recently used last
+	sweep  *time.Timer // runs closeExpired; nil if none is scheduled
 	closed bool
 }
 
@@ -64,10 +64,10 @@ func (p *Pool) Close() {
 	}
 }
 
-// get returns an idle connection that is still open, or dials a new connection. If fresh is true,
-// it always dials. l can abort the dial.
-func (p *Pool) get(ctx context.Context, fresh bool, l *Line) (*conn, error) {
-	for !fresh {
+// get returns an idle connection that is still open, or dials a new connection. If forceDial is true, it
+// always dials. cancelHandle, which may be nil, can abort the dial.
+func (p *Pool) get(ctx context.Context, forceDial bool, cancelHandle *Line) (*conn, error) {
+	for !forceDial {
 		c := p.popIdle()
 		if c == nil {
 			break
@@ -85,7 +85,7 @@ func (p *Pool) get(ctx context.Context, fresh bool, l *Line) (*conn, error) {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	if err := l.setAbort(cancel); err != nil {
+	if err := cancelHandle.setAbort(cancel); err != nil {
 		return nil, err
 	}
 	start := time.Now()

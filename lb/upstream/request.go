@@ -11,9 +11,10 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// appendRequest appends the request line and header, including the empty line. It generates the
-// framing itself, so the request is unambiguous whatever r.Header contains.
-func appendRequest(b []byte, r *http.Request, extra []Field, expectContinue bool) ([]byte, error) {
+// appendRequest appends the request line and header, including the empty line. overrides are added and
+// replace the fields of the same name. It generates the framing itself, so the request is unambiguous
+// whatever r.Header contains.
+func appendRequest(b []byte, r *http.Request, overrides []Field, expectContinue bool) ([]byte, error) {
 	if !httpguts.ValidHeaderFieldName(r.Method) || r.Method == http.MethodConnect {
 		return nil, fmt.Errorf("cannot forward method %q", r.Method)
 	}
@@ -26,13 +27,13 @@ func appendRequest(b []byte, r *http.Request, extra []Field, expectContinue bool
 		return nil, fmt.Errorf("cannot forward host %q", r.Host)
 	}
 	b = append(append(append(b, " HTTP/1.1\r\nHost: "...), r.Host...), "\r\n"...)
-	named := r.Header["Connection"]
+	connectionOptions := r.Header["Connection"]
 	for name, values := range r.Header {
 		name, ok := canonicalName(name)
 		if !ok {
 			return nil, fmt.Errorf("cannot forward header name %q", name)
 		}
-		if skipRequestField(name) || hasField(extra, name) || (named != nil && httpguts.HeaderValuesContainsToken(named, name)) {
+		if skipRequestField(name) || hasField(overrides, name) || (connectionOptions != nil && httpguts.HeaderValuesContainsToken(connectionOptions, name)) {
 			continue
 		}
 		for _, v := range values {
@@ -42,13 +43,13 @@ func appendRequest(b []byte, r *http.Request, extra []Field, expectContinue bool
 			b = appendField(b, name, v)
 		}
 	}
-	for _, f := range extra {
+	for _, f := range overrides {
 		if name, ok := canonicalName(f.Name); !ok || name != f.Name || !httpguts.ValidHeaderFieldValue(f.Value) {
 			return nil, fmt.Errorf("cannot add malformed header %q", f.Name)
 		}
 		b = appendField(b, f.Name, f.Value)
 	}
-	b = appendFraming(b, r, extra)
+	b = appendFraming(b, r, overrides)
 	if expectContinue {
 		b = append(b, "Expect: 100-continue\r\n"...)
 	}
@@ -64,10 +65,10 @@ func skipRequestField(name string) bool {
 	return name == "Host" || name == "Content-Length" || name == "Expect" || isHopByHop(name)
 }
 
-// hasField reports whether extra contains a field with the given name.
-func hasField(extra []Field, name string) bool {
-	for i := range extra {
-		if extra[i].Name == name {
+// hasField reports whether fields contains a field with the given name.
+func hasField(fields []Field, name string) bool {
+	for i := range fields {
+		if fields[i].Name == name {
 			return true
 		}
 	}
@@ -100,14 +101,15 @@ func appendTarget(b []byte, u *url.URL) ([]byte, error) {
 	return b, nil
 }
 
-// appendFraming appends Content-Length or Transfer-Encoding.
-func appendFraming(b []byte, r *http.Request, extra []Field) []byte {
+// appendFraming appends Content-Length, or Transfer-Encoding and a Trailer header that omits the names
+// in overrides.
+func appendFraming(b []byte, r *http.Request, overrides []Field) []byte {
 	switch {
 	case r.ContentLength > 0:
 		b = append(strconv.AppendInt(append(b, "Content-Length: "...), r.ContentLength, 10), "\r\n"...)
 	case r.ContentLength < 0:
 		b = append(b, "Transfer-Encoding: chunked\r\n"...)
-		if names := trailerNames(r.Trailer, extra); len(names) > 0 {
+		if names := trailerNames(r.Trailer, overrides); len(names) > 0 {
 			b = appendField(b, "Trailer", strings.Join(names, ", "))
 		}
 	case r.Method == http.MethodPost, r.Method == http.MethodPut, r.Method == http.MethodPatch:
@@ -116,11 +118,12 @@ func appendFraming(b []byte, r *http.Request, extra []Field) []byte {
 	return b
 }
 
-// trailerNames returns the sorted names of the trailers that may be forwarded.
-func trailerNames(t http.Header, extra []Field) []string {
+// trailerNames returns the sorted names of the trailers that may be forwarded. It omits those that a
+// header field in overrides replaces.
+func trailerNames(trailer http.Header, overrides []Field) []string {
 	var names []string
-	for name := range t {
-		if as, ok := canonicalName(name); ok && as == name && !isForbiddenTrailer(name) && !hasField(extra, name) {
+	for name := range trailer {
+		if canonical, ok := canonicalName(name); ok && canonical == name && !isForbiddenTrailer(name) && !hasField(overrides, name) {
 			names = append(names, name)
 		}
 	}

@@ -18,12 +18,12 @@ type responseHead struct {
 	http10    bool
 	mustClose bool     // the connection cannot be reused
 	trailer   []string // declared trailer names
-	upgrade   string
+	upgrade   string   // protocol in the Upgrade header; empty if none
 }
 
 // framing collects the header fields that determine the body length.
 type framing struct {
-	length  string
+	length  string // Content-Length value; empty if absent
 	chunked bool
 }
 

@@ -15,12 +15,12 @@ import (
 type bodySender struct {
 	c            *conn
 	r            *http.Request
-	extra        []Field
+	overrides    []Field     // Options.Header
 	bodyRead     atomic.Bool // the whole body has been read from the client
 	clientFailed atomic.Bool // an incomplete body aborted the exchange
 	stopped      atomic.Bool // the exchange finished first
 	done         chan struct{}
-	sent         int64 // valid once done is closed
+	sent         int64 // body bytes read; valid once done is closed
 	err          error // valid once done is closed
 }
 
@@ -87,23 +87,23 @@ func (s *bodySender) send() error {
 	return nil
 }
 
-// frameChunk adds the chunk size line before the n bytes at buf[from:] and CR LF after them, in
+// frameChunk adds the chunk size line before the n bytes at buf[offset:] and CR LF after them, in
 // place, and returns the resulting chunk.
-func frameChunk(buf []byte, from, n int) []byte {
+func frameChunk(buf []byte, offset, n int) []byte {
 	if n == 0 {
 		return buf[:0]
 	}
 	var line [8]byte
 	size := append(strconv.AppendInt(line[:0], int64(n), 16), "\r\n"...)
-	copy(buf[from-len(size):], size)
-	copy(buf[from+n:], "\r\n")
-	return buf[from-len(size) : from+n+2]
+	copy(buf[offset-len(size):], size)
+	copy(buf[offset+n:], "\r\n")
+	return buf[offset-len(size) : offset+n+2]
 }
 
 // appendLastChunk appends the terminating chunk and the trailers.
 func (s *bodySender) appendLastChunk(b []byte) ([]byte, error) {
 	b = append(b, "0\r\n"...)
-	for _, name := range trailerNames(s.r.Trailer, s.extra) {
+	for _, name := range trailerNames(s.r.Trailer, s.overrides) {
 		for _, v := range s.r.Trailer[name] {
 			if !httpguts.ValidHeaderFieldValue(v) {
 				return nil, fmt.Errorf("%w: request trailer %s contains a control character", ErrClient, name)

@@ -21,7 +21,7 @@ func (x *exchange) tunnel(resp *responseHead) error {
 		return fmt.Errorf("%w: it switches to protocol %.40q, but the client requested %.40q", ErrAnswer, resp.upgrade, requested)
 	}
 	x.res.Status = resp.status
-	if x.o.OnHeader != nil && !x.o.OnHeader(resp.status, resp.header) {
+	if x.opts.OnHeader != nil && !x.opts.OnHeader(resp.status, resp.header) {
 		x.res.Dropped = true
 		return nil
 	}
@@ -70,7 +70,7 @@ type tunnel struct {
 	client  net.Conn
 	server  *conn
 	ended   atomic.Bool // one direction has reached EOF or failed
-	in, out int64
+	in, out int64       // bytes relayed from and to the client
 }
 
 // relay writes buffered to dst, then copies src to dst, and stores the number of bytes in count. At
@@ -93,7 +93,8 @@ func (t *tunnel) relay(dst, src net.Conn, buffered []byte, count *int64) error {
 	return err
 }
 
-// copyAll is io.Copy with a small buffer, since a tunnel may last for days.
+// copyAll is io.Copy with a small buffer, since a tunnel may last for days. It stores the number of
+// bytes copied in count.
 func copyAll(dst io.Writer, src io.Reader, count *int64) (err error) {
 	// The wrappers hide ReadFrom and WriteTo, which would use larger buffers.
 	if *count, err = io.CopyBuffer(struct{ io.Writer }{dst}, struct{ io.Reader }{src}, make([]byte, smallBufSize)); err != nil {
