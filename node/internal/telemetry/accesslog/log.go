@@ -15,8 +15,8 @@ import (
 // Rate limits for log records. Nodes that log only problem requests are often small or unattended,
 // so a flood of rejections must not fill their disks.
 const (
-	maxFailedPerSecond = 10
-	maxAllPerSecond    = 5000
+	maxProblemsPerSecond = 10
+	maxAllPerSecond      = 5000
 )
 
 // SlowThreshold is the time to first byte at which a request counts as a problem.
@@ -24,8 +24,8 @@ const SlowThreshold = time.Second
 
 // policy selects the requests to log. It is immutable once applied.
 type policy struct {
-	none, all bool  // if neither is set, only problem requests are logged
-	oneIn     int64 // with all: log one in this many successful requests
+	logNone, logAll bool  // if neither is set, only problem requests are logged
+	oneIn           int64 // with logAll: log one in this many successful requests
 }
 
 // Config configures a [Log].
@@ -40,10 +40,10 @@ type Log struct {
 	policy atomic.Pointer[policy]
 	recent ring
 
-	successes atomic.Int64 // counter for sampling
-	second    atomic.Int64 // the Unix second that written counts
-	written   atomic.Int64
-	omitted   atomic.Int64 // records dropped since the last one written
+	successes    atomic.Int64 // counter for sampling
+	windowSecond atomic.Int64 // Unix time of the current rate limit window
+	windowCount  atomic.Int64 // records in that window, including dropped ones
+	omitted      atomic.Int64 // records dropped since the last one written
 
 	records  *prometheus.CounterVec
 	counters [3]prometheus.Counter
@@ -51,9 +51,9 @@ type Log struct {
 
 // Values of the outcome label, as indexes into Log.counters.
 const (
-	logged  = iota // written to the log
-	sampled        // omitted by the policy
-	dropped        // over the rate limit
+	logged     = iota // written to the log
+	sampledOut        // omitted by the policy
+	dropped           // over the rate limit
 )
 
 // New returns an empty Log.
@@ -74,16 +74,16 @@ func New(cfg Config) *Log {
 }
 
 // Describe implements prometheus.Collector.
-func (l *Log) Describe(to chan<- *prometheus.Desc) { l.records.Describe(to) }
+func (l *Log) Describe(ch chan<- *prometheus.Desc) { l.records.Describe(ch) }
 
 // Collect implements prometheus.Collector.
-func (l *Log) Collect(to chan<- prometheus.Metric) { l.records.Collect(to) }
+func (l *Log) Collect(ch chan<- prometheus.Metric) { l.records.Collect(ch) }
 
 // Apply loads the access log policy from the cluster's balancer definition.
 func (l *Log) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	next := &policy{}
 	for _, b := range odb.Each[*odb.BalancerSpec](snap) {
-		next = &policy{none: b.S.AccessLog == "none", all: b.S.AccessLog == "all", oneIn: int64(b.S.AccessLogOneIn)}
+		next = &policy{logNone: b.S.AccessLog == "none", logAll: b.S.AccessLog == "all", oneIn: int64(b.S.AccessLogOneIn)}
 	}
 	l.policy.Store(next)
 	return nil
@@ -97,12 +97,12 @@ func (l *Log) Record(r *lb.Record) {
 		l.recent.add(r)
 	}
 	p := l.policy.Load()
-	if p.none || !problem && !l.sampleSuccess(p) {
-		l.counters[sampled].Inc()
+	if p.logNone || !problem && !l.sampleSuccess(p) {
+		l.counters[sampledOut].Inc()
 		return
 	}
-	limit := int64(maxFailedPerSecond)
-	if p.all {
+	limit := int64(maxProblemsPerSecond)
+	if p.logAll {
 		limit = maxAllPerSecond
 	}
 	if !l.allow(limit) {
@@ -116,7 +116,7 @@ func (l *Log) Record(r *lb.Record) {
 
 // sampleSuccess reports whether to log a successful request.
 func (l *Log) sampleSuccess(p *policy) bool {
-	return p.all && (p.oneIn <= 1 || l.successes.Add(1)%p.oneIn == 1)
+	return p.logAll && (p.oneIn <= 1 || l.successes.Add(1)%p.oneIn == 1)
 }
 
 // isProblem reports whether a request was rejected by the balancer, was aborted, got a 5xx status, was
@@ -132,10 +132,10 @@ func isProblem(r *lb.Record) bool {
 // allow counts a record against the current second and reports whether it is within limit.
 func (l *Log) allow(limit int64) bool {
 	now := l.cfg.Now().Unix()
-	if last := l.second.Load(); last != now && l.second.CompareAndSwap(last, now) {
-		l.written.Store(0)
+	if last := l.windowSecond.Load(); last != now && l.windowSecond.CompareAndSwap(last, now) {
+		l.windowCount.Store(0)
 	}
-	return l.written.Add(1) <= limit
+	return l.windowCount.Add(1) <= limit
 }
 
 func (l *Log) write(r *lb.Record) {

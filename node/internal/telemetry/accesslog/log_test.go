@@ -117,14 +117,14 @@ func TestOmittedRequests(t *testing.T) {
 
 	k = open(t, "")
 	for range 2 {
-		for range 3 * maxFailedPerSecond {
+		for range 3 * maxProblemsPerSecond {
 			k.Record(&lb.Record{Path: "/busy", Status: 503, End: "full"})
 		}
 		k.clock = k.clock.Add(time.Second)
 	}
 	all := k.records(t)
-	if len(all) != 2*maxFailedPerSecond || all[maxFailedPerSecond]["left_out"] != float64(2*maxFailedPerSecond) {
-		t.Errorf("%d records, and the first of the second second says %v", len(all), all[min(len(all)-1, maxFailedPerSecond)])
+	if len(all) != 2*maxProblemsPerSecond || all[maxProblemsPerSecond]["left_out"] != float64(2*maxProblemsPerSecond) {
+		t.Errorf("%d records, and the first of the second second says %v", len(all), all[min(len(all)-1, maxProblemsPerSecond)])
 	}
 	want := `
 # HELP signalbox_access_log_records_total Requests by access log outcome: written, sampled (omitted by the sampling settings) or dropped (too many in one second).

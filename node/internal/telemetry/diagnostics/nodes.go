@@ -25,12 +25,12 @@ func (n *Nodes) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST "+peerPath, peer.Take(n.Local.collect))
 }
 
-// Tell collects a diagnostic report from every node; what is [System], [Metrics] or [Goroutines]. The
+// Tell collects a diagnostic report from every node. kind is [System], [Metrics] or [Goroutines]. The
 // entry of a node that does not respond has an error.
-func (n *Nodes) Tell(ctx context.Context, what string) []api.NodeText {
+func (n *Nodes) Tell(ctx context.Context, kind string) []api.NodeText {
 	ctx, cancel := context.WithTimeout(ctx, 5*peer.Patience)
 	defer cancel()
-	q := request{What: what}
+	q := request{What: kind}
 	var out []api.NodeText
 	for _, r := range peer.AskAll(ctx, n.Nodes, peerPath, q, func(ctx context.Context) ([]byte, error) { return n.Local.collect(ctx, q) }) {
 		one := api.NodeText{Node: r.Node.Name, Text: r.Answer}
@@ -42,8 +42,8 @@ func (n *Nodes) Tell(ctx context.Context, what string) []api.NodeText {
 	return out
 }
 
-// Profile collects one of [Profiles] from the node with the given name or ID. d is the duration of
-// a CPU profile.
+// Profile collects a pprof profile from the node with the given name or ID. kind is one of [Profiles],
+// and d is the duration of a CPU profile.
 func (n *Nodes) Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error) {
 	v, ok := n.Nodes.View(node)
 	if !ok {

@@ -44,9 +44,9 @@ type Process struct {
 
 // request selects a report or a profile.
 type request struct {
-	What    string        `json:"what"`
-	Profile bool          `json:"profile,omitempty"`
-	For     time.Duration `json:"for,omitempty"` // duration of a CPU profile
+	What    string        `json:"what"`              // kind of report or profile
+	Profile bool          `json:"profile,omitempty"` // What is one of Profiles
+	For     time.Duration `json:"for,omitempty"`     // duration of a CPU profile
 }
 
 // collect returns the requested report or profile. For a CPU profile it blocks for q.For.

@@ -18,7 +18,7 @@ type systemInfo struct {
 	Release    string            `json:"release,omitempty"`
 	Arch       string            `json:"arch"`
 	Processors int               `json:"processors"`
-	Used       int               `json:"processors_used"`
+	GOMAXPROCS int               `json:"processors_used"`
 	Time       time.Time         `json:"time"`
 	Zone       string            `json:"zone"`
 	Started    time.Time         `json:"started"`
@@ -35,7 +35,7 @@ func (p *Process) systemInfo() systemInfo {
 	now := time.Now()
 	s := systemInfo{
 		Version: p.Version, Build: map[string]string{}, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH,
-		Processors: runtime.NumCPU(), Used: runtime.GOMAXPROCS(0), Time: now.UTC(), Started: p.Started.UTC(), Goroutines: runtime.NumGoroutine(),
+		Processors: runtime.NumCPU(), GOMAXPROCS: runtime.GOMAXPROCS(0), Time: now.UTC(), Started: p.Started.UTC(), Goroutines: runtime.NumGoroutine(),
 		HeapLimit: debug.SetMemoryLimit(-1), Disk: p.Disk(), Settings: p.Settings,
 		Kernel: readTrimmed("/proc/sys/kernel/osrelease"), Release: readKeyValues("/etc/os-release", "=", "PRETTY_NAME")["PRETTY_NAME"],
 		Memory:  readKeyValues("/proc/meminfo", ":", "MemTotal", "MemAvailable", "SwapTotal", "SwapFree"),
@@ -63,12 +63,12 @@ func readTrimmed(path string) string {
 }
 
 // readKeyValues reads a file whose lines consist of a key, the separator sep and a value. It returns
-// the values of the keys in names.
-func readKeyValues(path, sep string, names ...string) map[string]string {
+// the values of the given keys.
+func readKeyValues(path, sep string, keys ...string) map[string]string {
 	out := map[string]string{}
 	for l := range strings.Lines(readTrimmed(path)) {
 		name, value, _ := strings.Cut(l, sep)
-		for _, n := range names {
+		for _, n := range keys {
 			if n == name {
 				out[n] = strings.Trim(strings.TrimSpace(value), `"`)
 			}

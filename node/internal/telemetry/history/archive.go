@@ -24,6 +24,7 @@ import (
 
 // Redis is the client through which the statistics of all nodes are stored. *kv.Store implements it.
 type Redis interface {
+	// Do runs the commands and returns one reply for each. A rejected command's reply is a kv.Error.
 	Do(ctx context.Context, commands ...kv.Command) ([]any, error)
 }
 
@@ -66,10 +67,10 @@ type Archive struct {
 
 // Minute holds one node's counts for about one minute.
 type Minute struct {
-	At    int64  `json:"at"` // start, in Unix seconds
-	ID    string `json:"id"` // unique in the cluster
-	Data  []byte `json:"data"`
-	Calls int64  `json:"calls"`
+	At    int64  `json:"at"`    // start, in Unix seconds
+	ID    string `json:"id"`    // unique in the cluster
+	Data  []byte `json:"data"`  // see encodeMinute
+	Calls int64  `json:"calls"` // number of service calls
 }
 
 // Lost describes statistics that were dropped because Redis was unavailable for too long.
@@ -150,18 +151,19 @@ func (a *Archive) EndMinute() {
 	a.enqueue(a.packMinute(at, sums, a.seq))
 }
 
-// packMinute encodes sums as the [Minute] that starts at the given time. number is its sequence number
-// in this process. An unfinished minute already gets its final ID, so a reader that sees it again in
-// Redis does not count it twice.
-func (a *Archive) packMinute(at time.Time, sums stats.Sums, number int) Minute {
+// packMinute encodes sums as the [Minute] that contains start. seq is its sequence number in this
+// process. An unfinished minute already gets its final ID, so a reader that sees it again in Redis does
+// not count it twice.
+func (a *Archive) packMinute(start time.Time, sums stats.Sums, seq int) Minute {
 	if total := sums.Total(stats.Channel); total.Count+total.InFlight > 0 {
 		sums.Add(stats.Key{Scope: stats.Node, Name: a.cfg.Node}, total)
 	}
-	at = at.Truncate(time.Minute)
-	return Minute{At: at.Unix(), ID: fmt.Sprintf("%d.%s.%d", at.Unix(), a.processID, number), Data: encodeMinute(sums), Calls: sums.Total(stats.Service).Count}
+	start = start.Truncate(time.Minute)
+	return Minute{At: start.Unix(), ID: fmt.Sprintf("%d.%s.%d", start.Unix(), a.processID, seq), Data: encodeMinute(sums), Calls: sums.Total(stats.Service).Count}
 }
 
-// enqueue buffers m and drops the oldest minutes if the buffer is full. The caller holds mu.
+// enqueue buffers m and wakes writeLoop. It drops the oldest minutes if the buffer is full. The caller
+// holds mu.
 func (a *Archive) enqueue(m Minute) {
 	a.pending = append(a.pending, m)
 	a.pendingBytes += int64(len(m.Data))

@@ -37,7 +37,7 @@ func minutesKey(hour int64) string { return fmt.Sprintf("stats:minutes:%d", hour
 type rollup struct {
 	level level
 	span
-	sources     int64      // number of node minutes it includes
+	minuteCount int64      // number of Minute values it includes, from all nodes
 	size        int64      // stored size in bytes
 	minuteBytes int64      // for an hour, the stored size of its minutes
 	totals      stats.Sums // per scope, over all names
@@ -58,8 +58,8 @@ type index struct {
 
 // zonePeriod is a period during which one time zone was configured.
 type zonePeriod struct {
-	from int64
-	zone string
+	from int64  // start, in Unix seconds; the next period ends it
+	zone string // IANA name
 }
 
 // encodeMinute packs sums, preceded by their totals so that those can be decoded alone.
@@ -71,7 +71,7 @@ func encodeMinute(sums stats.Sums) []byte {
 var errCorrupt = errors.New("the stored statistics are corrupt")
 
 // splitMinute splits the output of encodeMinute into the packed totals and the packed sums.
-func splitMinute(data []byte) (totals, all []byte, err error) {
+func splitMinute(data []byte) (totals, sums []byte, err error) {
 	n, size := binary.Uvarint(data)
 	if size <= 0 || n > uint64(len(data)-size) {
 		return nil, nil, errCorrupt
@@ -82,27 +82,27 @@ func splitMinute(data []byte) (totals, all []byte, err error) {
 
 // indexValue encodes the rollup's entry in the Redis index hash; [parseRollup] decodes it.
 func (r rollup) indexValue() []byte {
-	b := binary.AppendUvarint(nil, uint64(r.sources))
+	b := binary.AppendUvarint(nil, uint64(r.minuteCount))
 	b = binary.AppendUvarint(b, uint64(r.size))
 	b = binary.AppendUvarint(b, uint64(r.minuteBytes))
 	return append(b, r.totals.Pack()...)
 }
 
 // parseRollup parses one field of the index.
-func parseRollup(field, value string) (p rollup, err error) {
-	if _, err := fmt.Sscanf(field, "%d:%d:%d", &p.level, &p.from, &p.to); err != nil || p.level < hours || p.level > months || p.from >= p.to {
-		return p, errCorrupt
+func parseRollup(field, value string) (r rollup, err error) {
+	if _, err := fmt.Sscanf(field, "%d:%d:%d", &r.level, &r.from, &r.to); err != nil || r.level < hours || r.level > months || r.from >= r.to {
+		return r, errCorrupt
 	}
 	data := []byte(value)
-	for _, n := range []*int64{&p.sources, &p.size, &p.minuteBytes} {
+	for _, n := range []*int64{&r.minuteCount, &r.size, &r.minuteBytes} {
 		v, size := binary.Uvarint(data)
 		if size <= 0 {
-			return p, errCorrupt
+			return r, errCorrupt
 		}
 		*n, data = int64(v&(1<<62-1)), data[size:]
 	}
-	p.totals = stats.Sums{}
-	return p, p.totals.AddPacked(data, stats.Key{})
+	r.totals = stats.Sums{}
+	return r, r.totals.AddPacked(data, stats.Key{})
 }
 
 // readIndex reads the index from Redis. It logs and skips unreadable rollups.
@@ -143,9 +143,9 @@ func (a *Archive) readIndex(ctx context.Context) (*index, error) {
 
 // cachedIndex avoids rereading the index for frequent queries.
 type cachedIndex struct {
-	mu sync.Mutex
-	at time.Time
-	x  *index
+	mu       sync.Mutex
+	loadedAt time.Time
+	index    *index // nil if it must be reread
 }
 
 const indexTTL = 10 * time.Second
@@ -155,12 +155,12 @@ func (a *Archive) loadIndex(ctx context.Context) (*index, error) {
 	c := &a.index
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.x != nil && a.cfg.Now().Sub(c.at).Abs() < indexTTL {
-		return c.x, nil
+	if c.index != nil && a.cfg.Now().Sub(c.loadedAt).Abs() < indexTTL {
+		return c.index, nil
 	}
 	x, err := a.readIndex(ctx)
 	if err == nil {
-		c.x, c.at = x, a.cfg.Now()
+		c.index, c.loadedAt = x, a.cfg.Now()
 	}
 	return x, err
 }
@@ -168,7 +168,7 @@ func (a *Archive) loadIndex(ctx context.Context) (*index, error) {
 func (c *cachedIndex) invalidate() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.x = nil
+	c.index = nil
 }
 
 // do runs commands and returns an error if Redis rejects any of them.

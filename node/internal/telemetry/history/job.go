@@ -17,11 +17,11 @@ import (
 	"signalbox.internal/scheduler"
 )
 
-// aggregationDelaySeconds is the delay between the end of an hour, day or month and its aggregation, so that the
-// first aggregation includes slightly delayed minutes.
+// aggregationDelaySeconds is the delay between the end of an hour, day or month and its aggregation, so
+// that the first aggregation includes slightly delayed minutes.
 const aggregationDelaySeconds = 2 * 60
 
-// Job returns the built-in job that aggregates minutes and deletes old data.
+// Job returns the built-in scheduler job that aggregates per-minute statistics and deletes old data.
 func (a *Archive) Job() scheduler.Own {
 	return scheduler.Own{
 		Name: "statistics", Does: "Aggregates per-minute statistics into hours, days and months, and deletes old data.",
@@ -32,9 +32,9 @@ func (a *Archive) Job() scheduler.Own {
 // aggregator holds the state of one run of [Archive.Aggregate].
 type aggregator struct {
 	a       *Archive
-	x       *index
-	now     int64
-	written [months + 1]int
+	index   *index
+	now     int64           // Unix seconds
+	written [months + 1]int // number of rollups written, by level
 }
 
 // Aggregate builds the rollups for completed hours, days and months, and rebuilds those whose minutes
@@ -45,15 +45,15 @@ func (a *Archive) Aggregate(ctx context.Context) (string, error) {
 		return "", err
 	}
 	defer a.index.invalidate()
-	r := &aggregator{a: a, x: x, now: a.cfg.Now().Unix()}
-	found, err := r.listMinutes(ctx)
-	if err != nil || len(found) == 0 && len(x.rollups[hours])+len(x.rollups[days])+len(x.rollups[months]) == 0 {
+	r := &aggregator{a: a, index: x, now: a.cfg.Now().Unix()}
+	minuteIDsByHour, err := r.listMinutes(ctx)
+	if err != nil || len(minuteIDsByHour) == 0 && len(x.rollups[hours])+len(x.rollups[days])+len(x.rollups[months]) == 0 {
 		return "", err
 	}
 	if err := r.recordZoneChange(ctx); err != nil {
 		return "", err
 	}
-	if err := r.aggregateHours(ctx, found); err != nil {
+	if err := r.aggregateHours(ctx, minuteIDsByHour); err != nil {
 		return "", fmt.Errorf("aggregate minutes: %w", err)
 	}
 	for _, l := range []level{days, months} {
@@ -61,7 +61,7 @@ func (a *Archive) Aggregate(ctx context.Context) (string, error) {
 			return "", fmt.Errorf("aggregate days: %w", err)
 		}
 	}
-	if err := r.prune(ctx, found); err != nil {
+	if err := r.prune(ctx, minuteIDsByHour); err != nil {
 		return "", fmt.Errorf("delete old statistics: %w", err)
 	}
 	return r.summary(), nil
@@ -94,17 +94,17 @@ func (agg *aggregator) listMinutes(ctx context.Context) (map[int64][]string, err
 	if err != nil {
 		return nil, fmt.Errorf("list minutes: %w", err)
 	}
-	found := map[int64][]string{}
+	minuteIDsByHour := map[int64][]string{}
 	for i, reply := range replies {
 		list, _ := reply.([]any)
 		for _, id := range list {
 			if text, ok := id.(string); ok {
 				hour := first + int64(i)*3600
-				found[hour] = append(found[hour], text)
+				minuteIDsByHour[hour] = append(minuteIDsByHour[hour], text)
 			}
 		}
 	}
-	return found, nil
+	return minuteIDsByHour, nil
 }
 
 // minuteStart returns the start time in a minute's ID, or 0 if the ID is invalid.
@@ -119,22 +119,22 @@ func minuteStart(id string) int64 {
 func (agg *aggregator) recordZoneChange(ctx context.Context) error {
 	zone := agg.a.zone().String()
 	next := zonePeriod{zone: zone}
-	if n := len(agg.x.zones); n > 0 {
-		if agg.x.zones[n-1].zone == zone {
+	if n := len(agg.index.zones); n > 0 {
+		if agg.index.zones[n-1].zone == zone {
 			return nil
 		}
 		next.from = agg.spanAt(hours, agg.now).from
 	}
 	_, err := agg.a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(zoneFieldPrefix, next.from), zone}})
-	agg.x.zones = append(agg.x.zones, next)
+	agg.index.zones = append(agg.index.zones, next)
 	return err
 }
 
-// spanAt returns the hour, day or month that contains at, clipped at zone changes.
-func (agg *aggregator) spanAt(l level, at int64) span {
+// spanAt returns the hour, day or month that contains unixTime, clipped at zone changes.
+func (agg *aggregator) spanAt(l level, unixTime int64) span {
 	loc, bounds := time.UTC, span{0, 1 << 62}
-	for _, e := range agg.x.zones {
-		if e.from > at {
+	for _, e := range agg.index.zones {
+		if e.from > unixTime {
 			bounds.to = e.from
 			break
 		}
@@ -143,13 +143,14 @@ func (agg *aggregator) spanAt(l level, at int64) span {
 			loc = zone
 		}
 	}
-	return spanAt(l, at, loc).intersect(bounds)
+	return spanAt(l, unixTime, loc).intersect(bounds)
 }
 
-// aggregateHours rolls per-minute statistics up into hourly totals.
-func (agg *aggregator) aggregateHours(ctx context.Context, found map[int64][]string) error {
+// aggregateHours rolls per-minute statistics up into hourly rollups. minuteIDsByHour is the result of
+// [aggregator.listMinutes].
+func (agg *aggregator) aggregateHours(ctx context.Context, minuteIDsByHour map[int64][]string) error {
 	byHour := map[span][]string{}
-	for _, ids := range found {
+	for _, ids := range minuteIDsByHour {
 		for _, id := range ids {
 			if s := agg.spanAt(hours, minuteStart(id)); s.to+aggregationDelaySeconds <= agg.now {
 				byHour[s] = append(byHour[s], id)
@@ -158,19 +159,19 @@ func (agg *aggregator) aggregateHours(ctx context.Context, found map[int64][]str
 	}
 	for _, s := range slices.SortedFunc(maps.Keys(byHour), func(a, b span) int { return cmp.Compare(a.from, b.from) }) {
 		ids := byHour[s]
-		existing := agg.x.find(hours, s)
-		if existing.sources > 0 && s.from < agg.x.since[minutes] {
+		existing := agg.index.find(hours, s)
+		if existing.minuteCount > 0 && s.from < agg.index.since[minutes] {
 			agg.a.log.WarnContext(ctx, "skipping statistics that arrived more than a day late", "hour", time.Unix(s.from, 0).UTC(), "minutes", len(ids))
 			continue
 		}
-		if int64(len(ids)) <= existing.sources {
+		if int64(len(ids)) <= existing.minuteCount {
 			continue
 		}
 		sums, size, err := agg.a.readMinutes(ctx, ids)
 		if err != nil {
 			return err
 		}
-		if err := agg.put(ctx, rollup{level: hours, span: s, sources: int64(len(ids)), minuteBytes: size}, sums); err != nil {
+		if err := agg.put(ctx, rollup{level: hours, span: s, minuteCount: int64(len(ids)), minuteBytes: size}, sums); err != nil {
 			return err
 		}
 	}
@@ -206,22 +207,22 @@ func (a *Archive) readMinutes(ctx context.Context, ids []string) (stats.Sums, in
 	return sums, size, nil
 }
 
-// aggregateLevel rolls hours up into days, or days into months.
-func (agg *aggregator) aggregateLevel(ctx context.Context, l level) error {
+// aggregateLevel builds the rollups of the target level: days from hours, or months from days.
+func (agg *aggregator) aggregateLevel(ctx context.Context, target level) error {
 	bySpan := map[span][]rollup{}
-	for _, p := range agg.x.rollups[l-1] {
-		if s := agg.spanAt(l, p.from); s.to+aggregationDelaySeconds <= agg.now {
+	for _, p := range agg.index.rollups[target-1] {
+		if s := agg.spanAt(target, p.from); s.to+aggregationDelaySeconds <= agg.now {
 			bySpan[s] = append(bySpan[s], p)
 		}
 	}
 	for _, s := range slices.SortedFunc(maps.Keys(bySpan), func(a, b span) int { return cmp.Compare(a.from, b.from) }) {
-		next := rollup{level: l, span: s}
+		next := rollup{level: target, span: s}
 		var commands []kv.Command
 		for _, p := range bySpan[s] {
-			next.sources += p.sources
+			next.minuteCount += p.minuteCount
 			commands = append(commands, kv.Command{Name: "GET", Key: p.key()})
 		}
-		if next.sources <= agg.x.find(l, s).sources {
+		if next.minuteCount <= agg.index.find(target, s).minuteCount {
 			continue
 		}
 		replies, err := agg.a.do(ctx, commands...)
@@ -243,21 +244,21 @@ func (agg *aggregator) aggregateLevel(ctx context.Context, l level) error {
 }
 
 // put stores a rollup and then adds it to the index.
-func (agg *aggregator) put(ctx context.Context, p rollup, sums stats.Sums) error {
-	return agg.putPacked(ctx, p, sums.Pack(), sums.Totals())
+func (agg *aggregator) put(ctx context.Context, r rollup, sums stats.Sums) error {
+	return agg.putPacked(ctx, r, sums.Pack(), sums.Totals())
 }
 
 // putPacked is [aggregator.put] for sums that are already encoded.
-func (agg *aggregator) putPacked(ctx context.Context, p rollup, data []byte, totals stats.Sums) error {
-	p.size, p.totals = int64(len(data)), totals
-	_, err := agg.a.do(ctx, kv.Command{Name: "SET", Key: p.key(), Args: []any{data}}, kv.Command{Name: "HSET", Key: indexKey, Args: []any{p.indexField(), p.indexValue()}})
+func (agg *aggregator) putPacked(ctx context.Context, r rollup, data []byte, totals stats.Sums) error {
+	r.size, r.totals = int64(len(data)), totals
+	_, err := agg.a.do(ctx, kv.Command{Name: "SET", Key: r.key(), Args: []any{data}}, kv.Command{Name: "HSET", Key: indexKey, Args: []any{r.indexField(), r.indexValue()}})
 	if err != nil {
 		return err
 	}
-	agg.written[p.level]++
-	list := slices.DeleteFunc(agg.x.rollups[p.level], func(o rollup) bool { return o.span == p.span })
-	at, _ := slices.BinarySearchFunc(list, p.from, func(o rollup, from int64) int { return cmp.Compare(o.from, from) })
-	agg.x.rollups[p.level] = slices.Insert(list, at, p)
+	agg.written[r.level]++
+	list := slices.DeleteFunc(agg.index.rollups[r.level], func(o rollup) bool { return o.span == r.span })
+	at, _ := slices.BinarySearchFunc(list, r.from, func(o rollup, from int64) int { return cmp.Compare(o.from, from) })
+	agg.index.rollups[r.level] = slices.Insert(list, at, r)
 	return nil
 }
 

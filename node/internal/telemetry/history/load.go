@@ -14,10 +14,10 @@ import (
 
 // loader reads rollups and minutes and sums them into time buckets.
 type loader struct {
-	a          *Archive
-	q          Query
-	starts     []int64 // of the buckets
-	totalsOnly bool    // skip per-name counts
+	a            *Archive
+	q            Query
+	bucketStarts []int64 // Unix seconds, ascending
+	totalsOnly   bool    // skip per-name counts
 
 	mu   sync.Mutex
 	sums []stats.Sums // one per bucket
@@ -28,7 +28,7 @@ const fetchBatchSize = 16
 
 // load reads the data in p and adds the nodes' unwritten minutes.
 func (l *loader) load(ctx context.Context, p readPlan) error {
-	l.sums = make([]stats.Sums, len(l.starts))
+	l.sums = make([]stats.Sums, len(l.bucketStarts))
 	for i := range l.sums {
 		l.sums[i] = stats.Sums{}
 	}
@@ -70,9 +70,9 @@ func utcHours(spans []span) map[int64]bool {
 	return out
 }
 
-// bucketIndex returns the index of the time bucket that contains the Unix time at.
-func (l *loader) bucketIndex(at int64) int {
-	i, found := slices.BinarySearch(l.starts, at)
+// bucketIndex returns the index of the time bucket that contains unixTime.
+func (l *loader) bucketIndex(unixTime int64) int {
+	i, found := slices.BinarySearch(l.bucketStarts, unixTime)
 	if !found {
 		i--
 	}
@@ -98,10 +98,10 @@ func (l *loader) loadRollups(ctx context.Context, rollups []rollup) error {
 	return nil
 }
 
-// loadMinutes reads the minutes of one UTC hour from Redis and adds those within wanted to their time
+// loadMinutes reads the minutes of one UTC hour from Redis and adds those within ranges to their time
 // buckets. It skips minutes that the query supplies as unwritten.
-func (l *loader) loadMinutes(ctx context.Context, hour int64, wanted []span) error {
-	fields, err := l.a.hgetall(ctx, minutesKey(hour))
+func (l *loader) loadMinutes(ctx context.Context, hourStart int64, ranges []span) error {
+	fields, err := l.a.hgetall(ctx, minutesKey(hourStart))
 	if err != nil {
 		return err
 	}
@@ -109,7 +109,7 @@ func (l *loader) loadMinutes(ctx context.Context, hour int64, wanted []span) err
 	for id, data := range fields {
 		at := minuteStart(id)
 		duplicate := slices.ContainsFunc(l.q.Unwritten, func(m Minute) bool { return m.ID == id })
-		if !duplicate && slices.ContainsFunc(wanted, func(s span) bool { return s.contains(at) }) {
+		if !duplicate && slices.ContainsFunc(ranges, func(s span) bool { return s.contains(at) }) {
 			acc.addMinute(ctx, at, id, []byte(data))
 		}
 	}
@@ -120,28 +120,29 @@ func (l *loader) loadMinutes(ctx context.Context, hour int64, wanted []span) err
 // accumulator holds one goroutine's partial sums.
 type accumulator struct {
 	l    *loader
-	sums map[int]stats.Sums
+	sums map[int]stats.Sums // by bucket index
 }
 
 func (l *loader) newAccumulator() accumulator { return accumulator{l, map[int]stats.Sums{}} }
 
-// addMinute adds the output of [encodeMinute] to the time bucket that contains at.
-func (acc accumulator) addMinute(ctx context.Context, at int64, name string, data []byte) {
+// addMinute adds the output of [encodeMinute] to the time bucket that contains unixTime.
+func (acc accumulator) addMinute(ctx context.Context, unixTime int64, minuteID string, data []byte) {
 	totals, all, err := splitMinute(data)
 	if err == nil && acc.l.totalsOnly {
 		all = totals
 	}
-	acc.add(ctx, at, name, all)
+	acc.add(ctx, unixTime, minuteID, all)
 }
 
-// add adds packed sums to the time bucket that contains at. Unreadable data is logged under name.
-func (acc accumulator) add(ctx context.Context, at int64, name string, packed []byte) {
-	i := acc.l.bucketIndex(at)
+// add adds packed sums to the time bucket that contains unixTime. logName identifies unreadable data in
+// the log.
+func (acc accumulator) add(ctx context.Context, unixTime int64, logName string, packed []byte) {
+	i := acc.l.bucketIndex(unixTime)
 	if acc.sums[i] == nil {
 		acc.sums[i] = stats.Sums{}
 	}
 	if err := acc.sums[i].AddPacked(packed, acc.l.q.Key); err != nil {
-		acc.l.a.log.WarnContext(ctx, "skipping unreadable stored statistics", "part", name, "error", err)
+		acc.l.a.log.WarnContext(ctx, "skipping unreadable stored statistics", "part", logName, "error", err)
 	}
 }
 

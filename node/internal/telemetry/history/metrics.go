@@ -8,16 +8,16 @@ var (
 )
 
 // Describe implements prometheus.Collector.
-func (a *Archive) Describe(to chan<- *prometheus.Desc) {
-	to <- pendingMinutesDesc
-	to <- lostCallsDesc
+func (a *Archive) Describe(ch chan<- *prometheus.Desc) {
+	ch <- pendingMinutesDesc
+	ch <- lostCallsDesc
 }
 
 // Collect implements prometheus.Collector.
-func (a *Archive) Collect(to chan<- prometheus.Metric) {
+func (a *Archive) Collect(ch chan<- prometheus.Metric) {
 	a.mu.Lock()
 	waiting, lost := len(a.pending), a.lost.Calls
 	a.mu.Unlock()
-	to <- prometheus.MustNewConstMetric(pendingMinutesDesc, prometheus.GaugeValue, float64(waiting))
-	to <- prometheus.MustNewConstMetric(lostCallsDesc, prometheus.CounterValue, float64(lost))
+	ch <- prometheus.MustNewConstMetric(pendingMinutesDesc, prometheus.GaugeValue, float64(waiting))
+	ch <- prometheus.MustNewConstMetric(lostCallsDesc, prometheus.CounterValue, float64(lost))
 }

@@ -16,32 +16,32 @@ func (idx *index) plan(maxLevel level, s span) readPlan {
 }
 
 // add extends the plan to cover s with rollups of level l, and fills the gaps from finer levels.
-func (p *readPlan) add(x *index, l level, s span) {
+func (p *readPlan) add(idx *index, l level, s span) {
 	if l == minutes {
-		if s.from = max(s.from, x.since[minutes]); s.from < s.to {
+		if s.from = max(s.from, idx.since[minutes]); s.from < s.to {
 			p.minutes = append(p.minutes, s)
 		}
 		return
 	}
 	at := s.from
-	for _, ru := range x.rollups[l] {
+	for _, ru := range idx.rollups[l] {
 		if ru.to <= s.from || ru.from >= s.to {
 			continue
 		}
 		if ru.from > at {
-			p.add(x, l-1, span{at, ru.from})
+			p.add(idx, l-1, span{at, ru.from})
 		}
 		inside := ru.intersect(s) == ru.span
-		if inside || ru.from < x.since[l-1] { // the finer data was deleted
+		if inside || ru.from < idx.since[l-1] { // the finer data was deleted
 			p.rollups = append(p.rollups, ru)
 			p.span = span{min(p.from, ru.from), max(p.to, ru.to)}
 		} else {
-			p.add(x, l-1, ru.intersect(s))
+			p.add(idx, l-1, ru.intersect(s))
 		}
 		at = ru.to
 	}
 	if at < s.to {
-		p.add(x, l-1, span{at, s.to})
+		p.add(idx, l-1, span{at, s.to})
 	}
 }
 

@@ -32,9 +32,9 @@ var steps = []step{
 // maxMinuteRange is the longest range, in seconds, that is charted from minutes.
 const maxMinuteRange = 6 * 3600
 
-// chooseStep returns the shortest step that has retained data and yields at most the given number
-// of points.
-func (idx *index) chooseStep(s span, points int) step {
+// chooseStep returns the shortest step that has retained data and divides s into at most maxPoints
+// points, or else the longest step.
+func (idx *index) chooseStep(s span, maxPoints int) step {
 	for _, st := range steps {
 		length := st.length
 		switch st.level {
@@ -45,19 +45,19 @@ func (idx *index) chooseStep(s span, points int) step {
 		case minutes, hours: // already in seconds
 		}
 		retained := s.from >= idx.since[st.level] || st.level == months
-		if retained && (st.level > minutes || s.to-s.from <= maxMinuteRange) && (s.to-s.from)/length < int64(points) {
+		if retained && (st.level > minutes || s.to-s.from <= maxMinuteRange) && (s.to-s.from)/length < int64(maxPoints) {
 			return st
 		}
 	}
 	return steps[len(steps)-1]
 }
 
-// next returns the start of the chart interval that follows the interval containing at.
-func (s step) next(at int64, loc *time.Location) int64 {
-	wall := time.Unix(at, 0).In(loc)
+// next returns the start of the chart interval that follows the interval containing unixTime.
+func (s step) next(unixTime int64, loc *time.Location) int64 {
+	wall := time.Unix(unixTime, 0).In(loc)
 	y, m, d := wall.Date()
 	_, offset := wall.Zone()
-	next := at + s.length - mod(at+int64(offset), s.length)
+	next := unixTime + s.length - mod(unixTime+int64(offset), s.length)
 	switch {
 	case s.level == months:
 		n := int(s.length)
@@ -65,13 +65,13 @@ func (s step) next(at int64, loc *time.Location) int64 {
 	case s.level == days && s.length == 7:
 		next = startOfDay(y, m, d+7-(int(wall.Weekday())+6)%7, loc)
 	case s.level == days:
-		next = spanAt(days, at, loc).to
+		next = spanAt(days, unixTime, loc).to
 	case s.length > 3600: // 0:00, 6:00, … even across a daylight saving transition
-		local := at + int64(offset)
+		local := unixTime + int64(offset)
 		next = timetable.FirstShown(time.Unix(local+s.length-mod(local, s.length), 0).UTC(), loc).Unix()
 	}
-	if next <= at { // clocks went back
-		next = at + 3600
+	if next <= unixTime { // clocks went back
+		next = unixTime + 3600
 	}
 	return next
 }
@@ -86,16 +86,16 @@ func (s step) bucketStarts(period span, loc *time.Location) []int64 {
 	return out
 }
 
-// comparisonSpan returns the period that s is compared with. If by is "day", "week" or "year", it is s
-// shifted back by that unit in local time. Otherwise it is the period that ends where s starts, with
-// the same number of calendar months or days if s consists of whole months or days, and else with the
-// same duration.
-func comparisonSpan(s span, by string, loc *time.Location) span {
+// comparisonSpan returns the period that s is compared with. If unit is "day", "week" or "year", it is s
+// shifted back by one unit in local time. Otherwise it is the period that ends where s starts, with the
+// same number of calendar months or days if s consists of whole months or days, and else with the same
+// duration.
+func comparisonSpan(s span, unit string, loc *time.Location) span {
 	from, to := time.Unix(s.from, 0).In(loc), time.Unix(s.to, 0).In(loc)
 	shift := func(y, m, d int) span {
 		return span{combineDateAndTime(from.AddDate(y, m, d), from, loc), combineDateAndTime(to.AddDate(y, m, d), to, loc)}
 	}
-	switch by {
+	switch unit {
 	case "day":
 		return shift(0, 0, -1)
 	case "week":
@@ -121,8 +121,8 @@ func dayNumber(t time.Time) int64 {
 	return time.Date(y, m, d, 0, 0, 0, 0, time.UTC).Unix() / 86400
 }
 
-// combineDateAndTime returns the Unix time in loc that has the date of day and the time of day of at.
-func combineDateAndTime(day, at time.Time, loc *time.Location) int64 {
-	y, m, d := day.Date()
-	return timetable.FirstShown(time.Date(y, m, d, at.Hour(), at.Minute(), at.Second(), 0, time.UTC), loc).Unix()
+// combineDateAndTime returns the Unix time of the given date and time of day in loc.
+func combineDateAndTime(date, timeOfDay time.Time, loc *time.Location) int64 {
+	y, m, d := date.Date()
+	return timetable.FirstShown(time.Date(y, m, d, timeOfDay.Hour(), timeOfDay.Minute(), timeOfDay.Second(), 0, time.UTC), loc).Unix()
 }

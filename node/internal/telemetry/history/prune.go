@@ -8,8 +8,6 @@ import (
 	"signalbox.internal/node/internal/storage/kv"
 )
 
-// retention is the maximum age of each level's data in seconds, and quotaTenthsByLevel is each level's share
-// of Config.Quota in tenths. A level that exceeds its share loses its oldest data early.
 var (
 	// maxAgeByLevel is how long the statistics of each resolution are retained, in seconds.
 	maxAgeByLevel = [months + 1]int64{26 * 3600, 35 * 86400, 400 * 86400, 3660 * 86400}
@@ -18,24 +16,25 @@ var (
 	quotaTenthsByLevel = [months + 1]int64{2, 3, 3, 2}
 )
 
-// prune deletes data that is too old or over quota and is included in a coarser rollup.
-func (agg *aggregator) prune(ctx context.Context, found map[int64][]string) error {
+// prune deletes the minutes and rollups that are too old or over quota. An hour or day is retained until
+// a coarser rollup includes it. minuteIDsByHour is the result of [aggregator.listMinutes].
+func (agg *aggregator) prune(ctx context.Context, minuteIDsByHour map[int64][]string) error {
 	var commands []kv.Command
 	for l := minutes; l <= months; l++ {
 		until := max(agg.now-maxAgeByLevel[l], agg.quotaCutoff(l))
 		if l == minutes {
 			until -= mod(until, 3600)
-			for hour := range found {
+			for hour := range minuteIDsByHour {
 				if hour+3600 <= until {
 					commands = append(commands, kv.Command{Name: "DEL", Key: minutesKey(hour)})
 				}
 			}
 		}
-		for _, p := range agg.x.rollups[l] {
+		for _, p := range agg.index.rollups[l] {
 			if p.to > until {
 				break
 			}
-			if l < months && !agg.x.hasCoarserRollup(p) {
+			if l < months && !agg.index.hasCoarserRollup(p) {
 				until = p.from
 				break
 			}
@@ -44,7 +43,7 @@ func (agg *aggregator) prune(ctx context.Context, found map[int64][]string) erro
 		if len(commands) == 0 {
 			continue
 		}
-		if until > agg.x.since[l] { // mark first, so that readers do not look for deleted data
+		if until > agg.index.since[l] { // mark first, so that readers do not look for deleted data
 			mark := kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l)), until}}
 			commands = append([]kv.Command{mark}, commands...)
 		}
@@ -67,8 +66,8 @@ func (agg *aggregator) quotaCutoff(l level) int64 {
 	if l == minutes {
 		from, size = hours, func(p rollup) int64 { return p.minuteBytes }
 	}
-	for _, p := range slices.Backward(agg.x.rollups[from]) {
-		if l == minutes && p.from < agg.x.since[minutes] {
+	for _, p := range slices.Backward(agg.index.rollups[from]) {
+		if l == minutes && p.from < agg.index.since[minutes] {
 			break
 		}
 		if quota -= size(p); quota < 0 {
@@ -78,10 +77,10 @@ func (agg *aggregator) quotaCutoff(l level) int64 {
 	return 0
 }
 
-// hasCoarserRollup reports whether a rollup of the next coarser level includes p.
-func (idx *index) hasCoarserRollup(p rollup) bool {
-	for _, o := range idx.rollups[p.level+1] {
-		if o.from <= p.from && p.to <= o.to {
+// hasCoarserRollup reports whether a rollup of the next coarser level includes r.
+func (idx *index) hasCoarserRollup(r rollup) bool {
+	for _, o := range idx.rollups[r.level+1] {
+		if o.from <= r.from && r.to <= o.to {
 			return true
 		}
 	}

@@ -63,34 +63,34 @@ func (a *Archive) Range(ctx context.Context, q Query) Range {
 	return out
 }
 
-// read returns the statistics for one span.
-func (a *Archive) read(ctx context.Context, x *index, q Query, s span, points int) (Range, error) {
-	p := x.plan(months, s)
+// read returns the statistics for one span, with a chart of at most maxPoints points; 0 means no chart.
+func (a *Archive) read(ctx context.Context, idx *index, q Query, s span, maxPoints int) (Range, error) {
+	p := idx.plan(months, s)
 	out := Range{Sums: stats.Sums{}}
 	if p.from < s.from || p.to > s.to {
 		out.Notes = append(out.Notes, "data this old is stored only in whole "+coarsestOverhangLevel(p, s)+", so the range is wider than requested")
 	}
-	if first := x.oldest(); first > p.from && first < p.to { // minutes that are not aggregated yet are newer
+	if first := idx.oldest(); first > p.from && first < p.to { // minutes that are not aggregated yet are newer
 		p.from = first
 		out.Notes = append(out.Notes, "no earlier statistics are available")
 	}
 	out.From, out.To = time.Unix(p.from, 0), time.Unix(p.to, 0)
-	whole := &loader{a: a, q: q, starts: []int64{p.from}}
+	whole := &loader{a: a, q: q, bucketStarts: []int64{p.from}}
 	if err := whole.load(ctx, p); err != nil {
 		return out, err
 	}
 	out.Sums = whole.sums[0]
-	if points == 0 {
+	if maxPoints == 0 {
 		return out, nil
 	}
-	st := x.chooseStep(p.span, points)
-	chart := &loader{a: a, q: q, starts: st.bucketStarts(p.span, a.zone()), totalsOnly: q.Key.Name == ""}
-	finer := x.plan(st.level, p.span)
+	st := idx.chooseStep(p.span, maxPoints)
+	chart := &loader{a: a, q: q, bucketStarts: st.bucketStarts(p.span, a.zone()), totalsOnly: q.Key.Name == ""}
+	finer := idx.plan(st.level, p.span)
 	finer.span = p.span
 	if err := chart.load(ctx, finer); err != nil {
 		return out, err
 	}
-	for i, at := range chart.starts {
+	for i, at := range chart.bucketStarts {
 		out.Points = append(out.Points, Point{time.Unix(at, 0), chart.sums[i].Total(q.Key.Scope)})
 	}
 	return out, nil
@@ -98,10 +98,10 @@ func (a *Archive) read(ctx context.Context, x *index, q Query, s span, points in
 
 // coarsestOverhangLevel returns "hours", "days" or "months": the coarsest level among the plan's rollups
 // that extend beyond the requested span.
-func coarsestOverhangLevel(p readPlan, asked span) string {
+func coarsestOverhangLevel(p readPlan, requested span) string {
 	maxLevel := hours
 	for _, ru := range p.rollups {
-		if ru.intersect(asked) != ru.span {
+		if ru.intersect(requested) != ru.span {
 			maxLevel = max(maxLevel, ru.level)
 		}
 	}

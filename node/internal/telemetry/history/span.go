@@ -19,34 +19,34 @@ const (
 // span is the interval [from, to) in Unix seconds.
 type span struct{ from, to int64 }
 
-func (s span) contains(at int64) bool { return at >= s.from && at < s.to }
+func (s span) contains(unixTime int64) bool { return unixTime >= s.from && unixTime < s.to }
 
 // intersect returns the part of s that is in o.
 func (s span) intersect(o span) span { return span{max(s.from, o.from), min(s.to, o.to)} }
 
-// spanAt returns the local hour, day or month that contains at. The spans of a level are
+// spanAt returns the local hour, day or month that contains unixTime. The spans of a level are
 // contiguous. Where clocks change by half an hour, one hour is shorter.
-func spanAt(l level, at int64, loc *time.Location) span {
-	t := time.Unix(at, 0).In(loc)
+func spanAt(l level, unixTime int64, loc *time.Location) span {
+	t := time.Unix(unixTime, 0).In(loc)
 	if l == hours {
 		_, offset := t.Zone()
-		from := at - mod(at+int64(offset), 3600)
-		same := span{from, from + 3600}
+		from := unixTime - mod(unixTime+int64(offset), 3600)
+		hour := span{from, from + 3600}
 		start, end := t.ZoneBounds()
 		if !start.IsZero() {
-			same.from = max(same.from, start.Unix())
+			hour.from = max(hour.from, start.Unix())
 		}
 		if !end.IsZero() {
-			same.to = min(same.to, end.Unix())
+			hour.to = min(hour.to, end.Unix())
 		}
-		return same
+		return hour
 	}
 	y, m, d := t.Date()
 	if l == months {
 		d = 1
 	}
 	s := span{to: startOfDay(y, m, d, loc)}
-	for s.to <= at { // repeats where clocks go back across midnight
+	for s.to <= unixTime { // repeats where clocks go back across midnight
 		if l == months {
 			m++
 		} else {
@@ -62,5 +62,5 @@ func startOfDay(y int, m time.Month, d int, loc *time.Location) int64 {
 	return timetable.FirstShown(time.Date(y, m, d, 0, 0, 0, 0, time.UTC), loc).Unix()
 }
 
-// mod returns n modulo by. Unlike the % operator, it is not negative for a negative n.
-func mod(n, by int64) int64 { return (n%by + by) % by }
+// mod returns n modulo divisor. Unlike the % operator, it is not negative for a negative n.
+func mod(n, divisor int64) int64 { return (n%divisor + divisor) % divisor }

@@ -13,11 +13,11 @@ import (
 
 // WriteSynthetic writes a year of synthetic statistics for benchmarks, in the form that the job produces.
 // Each service is called twice a second.
-func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, services int) error {
+func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, serviceCount int) error {
 	a := New(Config{Node: "made-up", Redis: redis, Now: func() time.Time { return now }})
-	r := &aggregator{a: a, x: &index{zones: []zonePeriod{{zone: "UTC"}}}, now: now.Unix()}
+	r := &aggregator{a: a, index: &index{zones: []zonePeriod{{zone: "UTC"}}}, now: now.Unix()}
 	rng := rand.New(rand.NewPCG(1, 2))
-	samples, err := syntheticMinutes(rng, services)
+	samples, err := syntheticMinutes(rng, serviceCount)
 	if err != nil {
 		return err
 	}
@@ -46,12 +46,12 @@ func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, services in
 				break
 			}
 			i := rng.IntN(len(rollups))
-			if err := r.putPacked(ctx, rollup{level: l, span: s, sources: 60, minuteBytes: 60 * int64(len(minute[0].Data))}, packed[i], totals[i]); err != nil {
+			if err := r.putPacked(ctx, rollup{level: l, span: s, minuteCount: 60, minuteBytes: 60 * int64(len(minute[0].Data))}, packed[i], totals[i]); err != nil {
 				return err
 			}
 		}
-		r.x.since[l-1] = r.now - maxAgeByLevel[l-1]
-		if _, err := a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l-1)), r.x.since[l-1]}}); err != nil {
+		r.index.since[l-1] = r.now - maxAgeByLevel[l-1]
+		if _, err := a.do(ctx, kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l-1)), r.index.since[l-1]}}); err != nil {
 			return err
 		}
 	}
@@ -59,12 +59,12 @@ func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, services in
 }
 
 // syntheticMinutes generates a few sample minutes.
-func syntheticMinutes(rng *rand.Rand, services int) ([]stats.Sums, error) {
+func syntheticMinutes(rng *rand.Rand, serviceCount int) ([]stats.Sums, error) {
 	recorder, err := stats.New(nil)
 	if err != nil {
 		return nil, err
 	}
-	medians := make([]float64, services)
+	medians := make([]float64, serviceCount)
 	for i := range medians {
 		medians[i] = 1e6 * math.Exp(rng.Float64()*5)
 	}

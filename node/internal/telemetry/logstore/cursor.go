@@ -21,16 +21,17 @@ func (c cursor) encode() string {
 	return base64.RawURLEncoding.EncodeToString(text)
 }
 
-// parseCursor decodes a cursor from an earlier response. back is the direction that it must have.
-func parseCursor(text string, back bool) (cursor, error) {
+// parseCursor decodes a cursor from an earlier response. The cursor must point to older lines if
+// backward is true, and to newer lines otherwise.
+func parseCursor(text string, backward bool) (cursor, error) {
 	var c cursor
 	raw, err := base64.RawURLEncoding.DecodeString(text)
 	if err == nil {
 		err = json.Unmarshal(raw, &c)
 	}
-	if err != nil || c.Nodes == nil || c.Back != back {
+	if err != nil || c.Nodes == nil || c.Back != backward {
 		name, field := "after", "cursor"
-		if back {
+		if backward {
 			name, field = "before", "older"
 		}
 		return c, odb.Errorf(odb.Invalid, "read logs", "", "%s must be the %s value of an earlier response", name, field)

@@ -24,14 +24,14 @@ type diskLog struct {
 
 	// Used only by the writing goroutine.
 	path string // the active segment; if empty, the next write starts one
-	size int64
+	size int64  // bytes in the active segment
 }
 
 // segment is one file of a diskLog.
 type segment struct {
-	first uint64
-	path  string
-	info  fs.FileInfo
+	firstSeq uint64 // sequence number of its first line
+	path     string
+	info     fs.FileInfo
 }
 
 // list returns the segments, oldest first. It ignores other files.
@@ -43,14 +43,14 @@ func (d *diskLog) list() []segment {
 	var out []segment
 	for _, e := range entries {
 		f := segment{path: filepath.Join(d.dir, e.Name())}
-		if n, err := fmt.Sscanf(e.Name(), "%020d.jsonl", &f.first); n != 1 || err != nil {
+		if n, err := fmt.Sscanf(e.Name(), "%020d.jsonl", &f.firstSeq); n != 1 || err != nil {
 			continue
 		}
 		if f.info, err = e.Info(); err == nil {
 			out = append(out, f)
 		}
 	}
-	slices.SortFunc(out, func(a, b segment) int { return cmp.Compare(a.first, b.first) })
+	slices.SortFunc(out, func(a, b segment) int { return cmp.Compare(a.firstSeq, b.firstSeq) })
 	return out
 }
 
@@ -72,13 +72,13 @@ func (d *diskLog) lastSeq() uint64 {
 	return 0
 }
 
-// write appends whole lines, the first of which has the sequence number first. After an error, either
-// no line was written or the segment is never appended to again.
-func (d *diskLog) write(first uint64, text []byte) error {
+// write appends whole lines; firstSeq is the sequence number of the first one. After an error, either no
+// line was written or the segment is never appended to again.
+func (d *diskLog) write(firstSeq uint64, text []byte) error {
 	segmentSize := d.limit.Load() / segmentCount
 	if d.path == "" || d.size > 0 && d.size+int64(len(text)) > segmentSize {
 		d.evictFor(max(segmentSize, int64(len(text))))
-		d.path, d.size = filepath.Join(d.dir, fmt.Sprintf("%020d.jsonl", first)), 0
+		d.path, d.size = filepath.Join(d.dir, fmt.Sprintf("%020d.jsonl", firstSeq)), 0
 	}
 	err := d.appendToSegment(text)
 	if errors.Is(err, fs.ErrNotExist) { // the directory is missing

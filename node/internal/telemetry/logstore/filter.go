@@ -101,10 +101,11 @@ func (flt *filter) mayMatch(text []byte) bool {
 	return bytes.Contains(flt.scratch, flt.search)
 }
 
-// firstValue returns the string value that follows the first occurrence of name in a raw JSON line.
-// This is reliable for the time and level, which precede all caller-supplied attributes.
-func firstValue(text []byte, name string) string {
-	_, rest, _ := bytes.Cut(text, []byte(name))
+// firstValue returns the text between the first occurrence of prefix, such as `"time":"`, and the next
+// quote in a raw JSON line. This is reliable for the time and level, which precede all caller-supplied
+// attributes.
+func firstValue(text []byte, prefix string) string {
+	_, rest, _ := bytes.Cut(text, []byte(prefix))
 	value, _, _ := bytes.Cut(rest, []byte{'"'})
 	return string(value)
 }

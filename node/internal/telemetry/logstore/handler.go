@@ -11,8 +11,8 @@ import (
 type handler struct {
 	store   *Store
 	stream  slog.Handler
-	toStore slog.Handler // writes JSON lines to store
-	level   *atomic.Int64
+	toStore slog.Handler  // writes JSON lines to store
+	level   *atomic.Int64 // the component's minimum level, or inheritLevel
 }
 
 // Handler returns a slog.Handler that stores each record and passes it to stream. Records are

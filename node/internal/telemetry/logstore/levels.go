@@ -16,17 +16,17 @@ const inheritLevel = int64(-1 << 62)
 
 // Apply loads the component levels and the disk limit from the configuration.
 func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
-	want, limit := map[string]string{}, int64(defaultDiskLimit)
+	configured, limit := map[string]string{}, int64(defaultDiskLimit)
 	for _, m := range odb.Each[*odb.MonitoringSpec](snap) {
-		want, limit = m.S.Logs.Levels, int64(m.S.Logs.Size)
+		configured, limit = m.S.Logs.Levels, int64(m.S.Logs.Size)
 	}
 	s.disk.limit.Store(limit)
-	for component := range want {
+	for component := range configured {
 		s.levelVar(component)
 	}
 	s.levels.Range(func(component, level any) bool {
 		next := inheritLevel
-		if name := want[component.(string)]; name != "" { //nolint:revive // the map holds no other type
+		if name := configured[component.(string)]; name != "" { //nolint:revive // the map holds no other type
 			var l slog.Level
 			_ = l.UnmarshalText([]byte(name)) // already validated
 			next = int64(l)
@@ -42,8 +42,8 @@ func (s *Store) levelVar(component string) *atomic.Int64 {
 	if l, ok := s.levels.Load(component); ok {
 		return l.(*atomic.Int64) //nolint:revive // the map holds no other type
 	}
-	fresh := new(atomic.Int64)
-	fresh.Store(inheritLevel)
-	l, _ := s.levels.LoadOrStore(component, fresh)
+	created := new(atomic.Int64)
+	created.Store(inheritLevel)
+	l, _ := s.levels.LoadOrStore(component, created)
 	return l.(*atomic.Int64) //nolint:revive // the map holds no other type
 }

@@ -13,12 +13,13 @@ type nodeResult struct {
 	consumed int
 }
 
-// merge returns up to limit lines ordered by time, preserving each node's order. It stops at the
-// end of a truncated result, because that node's next line is unknown.
-func merge(all []*nodeResult, limit int, forward bool) (lines []api.LogLine, more bool) {
+// merge returns up to limit lines ordered by time, oldest first if forward is true and newest first
+// otherwise. It preserves each node's order and stops at the end of a truncated result, because that
+// node's next line is unknown. more reports whether further lines may match.
+func merge(results []*nodeResult, limit int, forward bool) (lines []api.LogLine, more bool) {
 	for len(lines) < limit {
 		best, at := (*nodeResult)(nil), time.Time{}
-		for _, t := range all {
+		for _, t := range results {
 			if t.consumed == len(t.Lines) {
 				if t.More {
 					return lines, true
@@ -38,7 +39,7 @@ func merge(all []*nodeResult, limit int, forward bool) (lines []api.LogLine, mor
 		lines = append(lines, l)
 		best.consumed++
 	}
-	for _, t := range all {
+	for _, t := range results {
 		more = more || t.More || t.consumed < len(t.Lines)
 	}
 	return lines, more

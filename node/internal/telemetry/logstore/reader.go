@@ -41,13 +41,13 @@ func (r *Reader) Handle(mux *http.ServeMux) {
 	}))
 }
 
-// wait blocks until this node has a line whose sequence number is greater than after, maxWait elapses
+// wait blocks until this node has a line whose sequence number is greater than afterSeq, maxWait elapses
 // or ctx is canceled.
-func (r *Reader) wait(ctx context.Context, after uint64) {
+func (r *Reader) wait(ctx context.Context, afterSeq uint64) {
 	timeout := time.NewTimer(maxWait)
 	defer timeout.Stop()
 	select {
-	case <-r.Store.changed(after):
+	case <-r.Store.newLineSignal(afterSeq):
 	case <-timeout.C:
 	case <-ctx.Done():
 	}
@@ -55,7 +55,7 @@ func (r *Reader) wait(ctx context.Context, after uint64) {
 
 // Lines runs a query on all nodes, or on the one that q names.
 func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error) {
-	at, err := startCursor(q)
+	position, err := startCursor(q)
 	if err != nil {
 		return api.LogLines{}, err
 	}
@@ -65,7 +65,7 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 		}
 	}
 	query := func(ctx context.Context) api.LogLines {
-		out := r.query(ctx, q, at)
+		out := r.query(ctx, q, position)
 		// Nodes of earlier releases ignore the service filter.
 		out.Items = slices.DeleteFunc(out.Items, func(l api.LogLine) bool { return !matchesService(l, q.Service) })
 		return out
@@ -77,8 +77,8 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
 	for ctx.Err() == nil && len(out.Items) == 0 && !out.More {
-		at, _ = parseCursor(out.Cursor, false) // encoded by query, so it is valid
-		r.waitForAny(ctx, q.Node, at)
+		position, _ = parseCursor(out.Cursor, false) // encoded by query, so it is valid
+		r.waitForAny(ctx, q.Node, position)
 		out = query(context.WithoutCancel(ctx))
 	}
 	return out, nil
@@ -97,13 +97,13 @@ func startCursor(q api.LogQuery) (cursor, error) {
 	return cursor{}, nil
 }
 
-// waitForAny blocks until a selected node has a line after the cursor at, or ctx is canceled. node is
-// a name, an ID, or empty for all nodes.
-func (r *Reader) waitForAny(ctx context.Context, node string, at cursor) {
+// waitForAny blocks until a selected node has a line after position, or ctx is canceled. node is a name,
+// an ID, or empty for all nodes.
+func (r *Reader) waitForAny(ctx context.Context, node string, position cursor) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	waitLocal := func(ctx context.Context, v member.View) {
-		r.wait(ctx, at.Nodes[v.ID])
+		r.wait(ctx, position.Nodes[v.ID])
 		cancel()
 	}
 	peer.Each(ctx, r.Nodes, func(ctx context.Context) (struct{}, error) {
@@ -117,7 +117,7 @@ func (r *Reader) waitForAny(ctx context.Context, node string, at cursor) {
 		if !matchesNode(v, node) {
 			return struct{}{}, nil
 		}
-		err := r.Nodes.Ask(ctx, v, "/logs/wait", waitRequest{at.Nodes[v.ID]}, nil)
+		err := r.Nodes.Ask(ctx, v, "/logs/wait", waitRequest{position.Nodes[v.ID]}, nil)
 		if err == nil {
 			cancel()
 		}
@@ -131,13 +131,13 @@ func matchesNode(v member.View, node string) bool {
 }
 
 // query queries the nodes once and merges their results.
-func (r *Reader) query(ctx context.Context, q api.LogQuery, at cursor) api.LogLines {
+func (r *Reader) query(ctx context.Context, q api.LogQuery, position cursor) api.LogLines {
 	limit := min(cmp.Or(max(q.Limit, 0), defaultLimit), maxLimit)
 	forward := q.After != "" || q.Oldest
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
 	requestTo := func(v member.View) searchRequest {
-		return requestFor(q, at, v.ID, limit, forward)
+		return requestFor(q, position, v.ID, limit, forward)
 	}
 	var all []*nodeResult
 	out := api.LogLines{Items: []api.LogLine{}, Coverage: api.Coverage{Missing: []string{}}}
@@ -154,7 +154,7 @@ func (r *Reader) query(ctx context.Context, q api.LogQuery, at cursor) api.LogLi
 	out.Items = append(out.Items, lines...)
 	if forward {
 		out.More = more
-		out.Cursor = nextCursor(at, q.From, all).encode()
+		out.Cursor = nextCursor(position, q.From, all).encode()
 		return out
 	}
 	slices.Reverse(out.Items)
@@ -164,19 +164,20 @@ func (r *Reader) query(ctx context.Context, q api.LogQuery, at cursor) api.LogLi
 		if len(out.Items) > 0 {
 			start = out.Items[0].At
 		}
-		out.Older = olderCursor(at, start, all).encode()
+		out.Older = olderCursor(position, start, all).encode()
 	}
 	if q.Before == "" {
 		for _, t := range all {
 			t.consumed = len(t.Lines)
 		}
-		out.Cursor = nextCursor(at, start, all).encode()
+		out.Cursor = nextCursor(position, start, all).encode()
 	}
 	return out
 }
 
-// queryNodes sends each selected node its own request.
-func (r *Reader) queryNodes(ctx context.Context, node string, q func(member.View) searchRequest) []peer.Reply[searchResult] {
+// queryNodes sends each node that nodeFilter selects (see matchesNode) the request that requestTo builds
+// for it.
+func (r *Reader) queryNodes(ctx context.Context, nodeFilter string, requestTo func(member.View) searchRequest) []peer.Reply[searchResult] {
 	var self member.View
 	for _, v := range r.Nodes.Views() {
 		if v.Local {
@@ -184,56 +185,58 @@ func (r *Reader) queryNodes(ctx context.Context, node string, q func(member.View
 		}
 	}
 	all := peer.Each(ctx, r.Nodes, func(context.Context) (searchResult, error) {
-		if !matchesNode(self, node) {
+		if !matchesNode(self, nodeFilter) {
 			return searchResult{}, nil
 		}
-		return r.Store.search(q(self)), nil
+		return r.Store.search(requestTo(self)), nil
 	}, func(ctx context.Context, v member.View) (out searchResult, err error) {
-		if matchesNode(v, node) {
-			err = r.Nodes.Ask(ctx, v, "/logs", q(v), &out)
+		if matchesNode(v, nodeFilter) {
+			err = r.Nodes.Ask(ctx, v, "/logs", requestTo(v), &out)
 		}
 		return out, err
 	})
-	return slices.DeleteFunc(all, func(r peer.Reply[searchResult]) bool { return !matchesNode(r.Node, node) })
+	return slices.DeleteFunc(all, func(r peer.Reply[searchResult]) bool { return !matchesNode(r.Node, nodeFilter) })
 }
 
 // requestFor returns the request for one node. A node that is not in the cursor is positioned by
 // time.
-func requestFor(q api.LogQuery, at cursor, id string, limit int, forward bool) searchRequest {
+func requestFor(q api.LogQuery, position cursor, nodeID string, limit int, forward bool) searchRequest {
 	out := searchRequest{
 		CID: q.CID, Level: q.Level, Component: q.Component, Service: q.Service, Search: q.Search, From: q.From, To: q.To, Limit: limit, Onward: forward,
 	}
-	switch n, known := at.Nodes[id]; {
+	switch n, known := position.Nodes[nodeID]; {
 	case q.After != "" && known:
 		out.After = n
-	case q.After != "" && at.At.After(q.From):
-		out.From = at.At
+	case q.After != "" && position.At.After(q.From):
+		out.From = position.At
 	case q.Before != "" && known:
 		out.Before = n
 	case q.Before != "":
-		out.To = at.At
+		out.To = position.At
 	}
 	return out
 }
 
-// nextCursor returns the cursor for the lines after a response.
-func nextCursor(at cursor, start time.Time, all []*nodeResult) cursor {
-	out := cursor{At: at.At, Nodes: map[string]uint64{}}
-	if at.Nodes == nil {
-		out.At = start
+// nextCursor returns the cursor for the lines after a response. If there is no previous cursor,
+// fallbackTime positions the nodes that did not respond.
+func nextCursor(previous cursor, fallbackTime time.Time, results []*nodeResult) cursor {
+	out := cursor{At: previous.At, Nodes: map[string]uint64{}}
+	if previous.Nodes == nil {
+		out.At = fallbackTime
 	}
-	maps.Copy(out.Nodes, at.Nodes)
-	for _, t := range all {
+	maps.Copy(out.Nodes, previous.Nodes)
+	for _, t := range results {
 		out.Nodes[t.id] = t.forwardPosition()
 	}
 	return out
 }
 
-// olderCursor returns the cursor for the lines before a response.
-func olderCursor(at cursor, start time.Time, all []*nodeResult) cursor {
-	out := cursor{Back: true, At: start, Nodes: map[string]uint64{}}
-	maps.Copy(out.Nodes, at.Nodes)
-	for _, t := range all {
+// olderCursor returns the cursor for the lines before a response. fallbackTime positions the nodes that
+// are in neither previous nor results.
+func olderCursor(previous cursor, fallbackTime time.Time, results []*nodeResult) cursor {
+	out := cursor{Back: true, At: fallbackTime, Nodes: map[string]uint64{}}
+	maps.Copy(out.Nodes, previous.Nodes)
+	for _, t := range results {
 		out.Nodes[t.id] = t.backwardPosition()
 	}
 	return out

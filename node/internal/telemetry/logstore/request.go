@@ -19,8 +19,8 @@ type searchRequest struct {
 	To        time.Time `json:"to,omitzero"`
 	Limit     int       `json:"limit"`
 	Onward    bool      `json:"onward,omitempty"` // return the oldest matches instead of the newest
-	After     uint64    `json:"after,omitempty"`
-	Before    uint64    `json:"before,omitempty"` // 0 means unbounded
+	After     uint64    `json:"after,omitempty"`  // sequence number, exclusive
+	Before    uint64    `json:"before,omitempty"` // sequence number, exclusive; 0 means unbounded
 }
 
 // matches reports whether l satisfies q's filters.
@@ -47,9 +47,9 @@ func matchesService(l api.LogLine, service string) bool {
 	return json.Unmarshal(l.Fields, &fields) == nil && fields.Service == service
 }
 
-// inTimeRange reports whether at is in [q.From, q.To).
-func (q *searchRequest) inTimeRange(at time.Time) bool {
-	return !at.Before(q.From) && (q.To.IsZero() || at.Before(q.To))
+// inTimeRange reports whether t is in [q.From, q.To).
+func (q *searchRequest) inTimeRange(t time.Time) bool {
+	return !t.Before(q.From) && (q.To.IsZero() || t.Before(q.To))
 }
 
 // containsText reports whether the displayed parts of l contain text, which must be in lower case.

@@ -60,8 +60,8 @@ func (q *searchRequest) inSeqRange(n uint64) bool {
 func (q *searchRequest) candidateChunks(chunks []chunk) []chunk {
 	var out []chunk
 	for i, p := range chunks {
-		isBefore := i+1 < len(chunks) && chunks[i+1].first <= q.After+1
-		isAfter := q.Before != 0 && p.first >= q.Before
+		isBefore := i+1 < len(chunks) && chunks[i+1].firstSeq <= q.After+1
+		isAfter := q.Before != 0 && p.firstSeq >= q.Before
 		isOld := p.file != nil && p.file.info.ModTime().Before(q.From) // its last line is too old
 		if !isBefore && !isAfter && !isOld {
 			out = append(out, p)
@@ -71,9 +71,9 @@ func (q *searchRequest) candidateChunks(chunks []chunk) []chunk {
 }
 
 // scanForward passes lines to yield, oldest first, until it returns false.
-func scanForward(chunks []chunk, open func(chunk) []byte, yield func(line []byte, onDisk bool) bool) {
+func scanForward(chunks []chunk, readChunk func(chunk) []byte, yield func(line []byte, onDisk bool) bool) {
 	for _, p := range chunks {
-		for line := range bytes.Lines(open(p)) {
+		for line := range bytes.Lines(readChunk(p)) {
 			if !yield(line, p.file != nil) {
 				return
 			}
@@ -82,9 +82,9 @@ func scanForward(chunks []chunk, open func(chunk) []byte, yield func(line []byte
 }
 
 // scanBackward passes lines to yield, newest first, until it returns false.
-func scanBackward(chunks []chunk, open func(chunk) []byte, yield func(line []byte, onDisk bool) bool) {
+func scanBackward(chunks []chunk, readChunk func(chunk) []byte, yield func(line []byte, onDisk bool) bool) {
 	for _, p := range slices.Backward(chunks) {
-		for text := open(p); len(text) > 0; {
+		for text := readChunk(p); len(text) > 0; {
 			start := bytes.LastIndexByte(text[:len(text)-1], '\n') + 1
 			if !yield(text[start:], p.file != nil) {
 				return

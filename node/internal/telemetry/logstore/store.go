@@ -29,16 +29,16 @@ type Store struct {
 	mu       sync.Mutex
 	last     uint64 // sequence number of the newest line
 	blocks   []block
-	size     int
+	size     int           // bytes of text in blocks
 	appended chan struct{} // closed by the next Write; nil if there are no waiters
 }
 
 // block holds consecutive JSON lines, each starting with its sequence number. text is append-only
 // and never reallocated, so readers can use a copy of the block without a lock.
 type block struct {
-	first   uint64
-	text    []byte
-	flushed int // bytes of text that are on disk
+	firstSeq uint64
+	text     []byte
+	flushed  int // bytes of text that are on disk
 }
 
 // Open returns the log stored in dir. The directory is created with the first line; its parent must
@@ -59,10 +59,10 @@ func Open(dir string) *Store {
 }
 
 // Describe implements prometheus.Collector.
-func (s *Store) Describe(to chan<- *prometheus.Desc) { s.lost.Describe(to) }
+func (s *Store) Describe(ch chan<- *prometheus.Desc) { s.lost.Describe(ch) }
 
 // Collect implements prometheus.Collector.
-func (s *Store) Collect(to chan<- prometheus.Metric) { s.lost.Collect(to) }
+func (s *Store) Collect(ch chan<- prometheus.Metric) { s.lost.Collect(ch) }
 
 // Write appends one newline-terminated JSON line. It never waits for the disk and never fails.
 func (s *Store) Write(line []byte) (int, error) {
@@ -97,7 +97,7 @@ func (s *Store) blockFor(n int) *block {
 	for len(s.blocks) > 0 && s.size+blockSize > maxMemory {
 		s.evictOldest()
 	}
-	s.blocks = append(s.blocks, block{first: s.last, text: make([]byte, 0, max(n, blockSize))})
+	s.blocks = append(s.blocks, block{firstSeq: s.last, text: make([]byte, 0, max(n, blockSize))})
 	return &s.blocks[len(s.blocks)-1]
 }
 
@@ -105,7 +105,7 @@ func (s *Store) blockFor(n int) *block {
 func (s *Store) evictOldest() {
 	old, next := s.blocks[0], s.last
 	if len(s.blocks) > 1 {
-		next = s.blocks[1].first
+		next = s.blocks[1].firstSeq
 	}
 	if n, ok := parseSeq(old.text[old.flushed:]); ok {
 		s.lost.Add(float64(next - n))
@@ -147,7 +147,7 @@ func (s *Store) flush() {
 		}
 		s.mu.Lock()
 		for i := range s.blocks {
-			if s.blocks[i].first == blockID {
+			if s.blocks[i].firstSeq == blockID {
 				s.blocks[i].flushed += len(text)
 			}
 		}
@@ -155,14 +155,13 @@ func (s *Store) flush() {
 	}
 }
 
-// unflushed returns the oldest lines that are not on disk, and the first sequence number of their
-// block.
+// unflushed returns the oldest lines that are not on disk. blockID is the firstSeq of their block.
 func (s *Store) unflushed() (blockID uint64, text []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, blk := range s.blocks {
 		if blk.flushed < len(blk.text) {
-			return blk.first, blk.text[blk.flushed:]
+			return blk.firstSeq, blk.text[blk.flushed:]
 		}
 	}
 	return 0, nil
@@ -170,39 +169,39 @@ func (s *Store) unflushed() (blockID uint64, text []byte) {
 
 // chunk is a block in memory or a segment on disk.
 type chunk struct {
-	first uint64
-	text  []byte
-	file  *segment // nil if the text is in memory
+	firstSeq uint64
+	text     []byte
+	file     *segment // nil if the text is in memory
 }
 
 // chunks returns all chunks, oldest first, and the sequence numbers of the first line in memory and
 // of the newest line. A line in memory may also be on disk.
-func (s *Store) chunks() (all []chunk, firstInMemory, last uint64) {
+func (s *Store) chunks() (all []chunk, firstInMemory, lastSeq uint64) {
 	s.mu.Lock()
 	blocks := append([]block(nil), s.blocks...)
-	last = s.last
+	lastSeq = s.last
 	s.mu.Unlock()
-	firstInMemory = last + 1
+	firstInMemory = lastSeq + 1
 	if len(blocks) > 0 {
-		firstInMemory = blocks[0].first
+		firstInMemory = blocks[0].firstSeq
 	}
 	for _, f := range s.disk.list() {
-		if f.first < firstInMemory {
-			all = append(all, chunk{first: f.first, file: &f})
+		if f.firstSeq < firstInMemory {
+			all = append(all, chunk{firstSeq: f.firstSeq, file: &f})
 		}
 	}
 	for _, blk := range blocks {
-		all = append(all, chunk{first: blk.first, text: blk.text})
+		all = append(all, chunk{firstSeq: blk.firstSeq, text: blk.text})
 	}
-	return all, firstInMemory, last
+	return all, firstInMemory, lastSeq
 }
 
-// changed returns a channel that is closed as soon as the store has a line whose sequence number is
-// greater than after.
-func (s *Store) changed(after uint64) <-chan struct{} {
+// newLineSignal returns a channel that is closed once the store has a line whose sequence number is
+// greater than afterSeq, or on the next write.
+func (s *Store) newLineSignal(afterSeq uint64) <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.last > after {
+	if s.last > afterSeq {
 		closed := make(chan struct{})
 		close(closed)
 		return closed

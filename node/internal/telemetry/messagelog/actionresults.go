@@ -20,7 +20,7 @@ const discardKey = "\xffdiscard"
 type actionResult struct {
 	api.Resent
 	At time.Time `json:"at,omitzero"`
-	By string    `json:"by,omitempty"`
+	By string    `json:"by,omitempty"` // account that made the request
 }
 
 // actionResults holds the resends and the discard of one attempt, by the idempotency key of the
@@ -70,14 +70,15 @@ func isRemoved(path string) bool {
 	return errors.Is(err, fs.ErrNotExist)
 }
 
+// jsonList encodes values as a JSON array, for SQLite's json_each.
 func jsonList[T string | int64](values []T) string {
 	text, _ := json.Marshal(append([]T{}, values...)) // strings and numbers cannot fail
 	return string(text)
 }
 
-// readActionResults reads resend and discard results from the segment at path. ids is a JSON array of
-// the attempts' local IDs.
-func readActionResults(path, ids string, into map[int64]actionResults) error {
+// readActionResults adds the resend and discard results in the segment at path to dst. idsJSON is a JSON
+// array of the attempts' local IDs, which are the keys of dst.
+func readActionResults(path, idsJSON string, dst map[int64]actionResults) error {
 	c, err := openReadOnly(path)
 	if err != nil {
 		return err
@@ -88,7 +89,7 @@ func readActionResults(path, ids string, into map[int64]actionResults) error {
 		return err
 	}
 	defer func() { _ = s.Close() }()
-	if err := s.BindText(1, ids); err != nil {
+	if err := s.BindText(1, idsJSON); err != nil {
 		return err
 	}
 	for s.Step() {
@@ -97,18 +98,18 @@ func readActionResults(path, ids string, into map[int64]actionResults) error {
 			return err
 		}
 		id := s.ColumnInt64(0)
-		if into[id] == nil {
-			into[id] = actionResults{}
+		if dst[id] == nil {
+			dst[id] = actionResults{}
 		}
-		into[id][s.ColumnText(1)] = m
+		dst[id][s.ColumnText(1)] = m
 	}
 	return s.Err()
 }
 
 // saveActionResult stores the result of resending or discarding the attempt with the given local ID.
-// key is the request's idempotency key, and by is the account that made the request.
-func (l *Log) saveActionResult(ctx context.Context, id int64, key, by string, result api.Resent) error {
-	text, err := json.Marshal(actionResult{Resent: result, At: l.cfg.Now().UTC(), By: by})
+// account made the request. For a discard, idempotencyKey is [discardKey].
+func (l *Log) saveActionResult(ctx context.Context, id int64, idempotencyKey, account string, result api.Resent) error {
+	text, err := json.Marshal(actionResult{Resent: result, At: l.cfg.Now().UTC(), By: account})
 	if err != nil {
 		return err
 	}
@@ -117,7 +118,7 @@ func (l *Log) saveActionResult(ctx context.Context, id int64, key, by string, re
 		if err != nil {
 			return err
 		}
-		if err := f.writer.inTransaction(func() error { return execStmt(f.writer.resent, id, key, text) }); err != nil {
+		if err := f.writer.inTransaction(func() error { return execStmt(f.writer.resent, id, idempotencyKey, text) }); err != nil {
 			return err
 		}
 		l.store.mu.Lock()

@@ -36,8 +36,9 @@ func isCredentialHeader(header string, _ []string) bool {
 	return credentialHeader.MatchString(header) && !strings.Contains(strings.ToLower(header), "idempoten")
 }
 
-// captureContext copies the context of a call into r, or notes why it cannot be stored.
-func (r *record) captureContext(c *service.Call, limit int64) {
+// captureContext copies the context of a call into r, or notes why it cannot be stored. The size limit
+// in bytes is maxContent or [minContextLimit], whichever is larger.
+func (r *record) captureContext(c *service.Call, maxContent int64) {
 	cx := callContext{Job: c.Job}
 	if c.User != nil {
 		cx.Claims = c.User.Claims
@@ -54,23 +55,23 @@ func (r *record) captureContext(c *service.Call, limit int64) {
 	}
 	text, err := json.Marshal(cx)
 	switch {
-	case err != nil || int64(len(text)) > max(limit, minContextLimit) || service.HasBlob(text):
+	case err != nil || int64(len(text)) > max(maxContent, minContextLimit) || service.HasBlob(text):
 		r.summary.ContextLost = true
-	case hasRedacted(named, r.redact):
+	case needsRedaction(named, r.redact):
 		r.summary.Cut = true
 	case string(text) != "{}":
 		r.context = text
 	}
 }
 
-// hasRedacted reports whether values contain a field with one of the names to redact, or cannot be
-// checked for such fields.
-func hasRedacted(values []any, names []string) bool {
-	if len(names) == 0 {
+// needsRedaction reports whether values contain a field that must be redacted, or cannot be checked for
+// such fields.
+func needsRedaction(values []any, redactFields []string) bool {
+	if len(redactFields) == 0 {
 		return false
 	}
 	text, err := json.Marshal(values)
-	_, changed := redacted(text, names)
+	_, changed := redacted(text, redactFields)
 	return changed || err != nil
 }
 

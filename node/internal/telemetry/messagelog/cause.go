@@ -11,22 +11,23 @@ import (
 	"signalbox.internal/odb"
 )
 
-// failureGroupID is a hash that identifies a group of failures with the same service, code location and error
-// pattern. Nodes compare causes, so the derivation must not change.
+// failureGroupID is a hash that identifies a group of failures with the same service, error code, code
+// location and error pattern. The API calls it the cause. Nodes compare these IDs, so the derivation
+// must not change.
 type failureGroupID [6]byte
 
 func (c failureGroupID) String() string { return hex.EncodeToString(c[:]) }
 
-// maxErrorPatternBytes is how much of an error determines its cause, in bytes after normalization.
+// maxErrorPatternBytes is how much of a normalized error message determines its failure group.
 const maxErrorPatternBytes = 300
 
-// hashFailure hashes the properties that the failures of a group share. place is the error's code location
-// and text is its message. The channel counts only if there is no service.
-func hashFailure(service, channel, code, place, text string) failureGroupID {
+// hashFailure hashes the properties that the failures of a group share. The channel counts only if there
+// is no service.
+func hashFailure(service, channel, errorCode, codeLocation, errorMessage string) failureGroupID {
 	if service != "" {
 		channel = ""
 	}
-	sum := sha256.Sum256([]byte(strings.Join([]string{service, channel, code, place, errorPattern(text)}, "\x00")))
+	sum := sha256.Sum256([]byte(strings.Join([]string{service, channel, errorCode, codeLocation, errorPattern(errorMessage)}, "\x00")))
 	return failureGroupID(sum[:len(failureGroupID{})])
 }
 

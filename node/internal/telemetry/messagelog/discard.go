@@ -10,9 +10,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Discard resolves failed messages without processing them, on behalf of the account named by. It also
-// removes them from the failed messages that their sources retain.
-func (l *Log) Discard(ctx context.Context, in api.Discard, by string) (api.DiscardedMessages, error) {
+// Discard resolves failed messages without processing them, on behalf of account. If the source of a
+// message retains it as failed, Discard removes it there too.
+func (l *Log) Discard(ctx context.Context, in api.Discard, account string) (api.DiscardedMessages, error) {
 	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: l.nodeCoverage()}
 	switch {
 	case in.Query != nil && len(in.IDs) > 0:
@@ -41,45 +41,45 @@ func (l *Log) Discard(ctx context.Context, in api.Discard, by string) (api.Disca
 		if err != nil {
 			return out, err
 		}
-		for _, o := range requests {
-			o.By = by
-			out.Items = append(out.Items, l.discard(ctx, o))
+		for _, req := range requests {
+			req.By = account
+			out.Items = append(out.Items, l.discard(ctx, req))
 		}
 	}
 	return out, nil
 }
 
 // discard discards a message on the node that stores it, or a dead letter on this node.
-func (l *Log) discard(ctx context.Context, o actionRequest) api.Discarded {
-	if key, ok := deadLetterKey(o.ID); ok {
-		return l.discardDeadLetter(ctx, key, o)
+func (l *Log) discard(ctx context.Context, req actionRequest) api.Discarded {
+	if key, ok := deadLetterKey(req.ID); ok {
+		return l.discardDeadLetter(ctx, key, req)
 	}
-	out, err := runOnOwnerNode(ctx, l, "/messages/discard", o, l.localDiscard)
+	out, err := runOnOwnerNode(ctx, l, "/messages/discard", req, l.localDiscard)
 	if err != nil {
 		out = api.Discarded{Outcome: outcomeSkipped, Error: err.Error()}
 	}
-	out.ID = o.ID
+	out.ID = req.ID
 	return out
 }
 
 // localDiscard handles a discard request for a delivery attempt that this node stores.
-func (l *Log) localDiscard(ctx context.Context, o actionRequest) (api.Discarded, error) {
-	t, err := l.loadTarget(ctx, o.ID)
+func (l *Log) localDiscard(ctx context.Context, req actionRequest) (api.Discarded, error) {
+	t, err := l.loadTarget(ctx, req.ID)
 	if err != nil {
 		return api.Discarded{Outcome: outcomeSkipped, Error: err.Error()}, nil
 	}
-	if t.subject != o.ID && !o.Forwarded {
-		o.ID, o.Forwarded = t.subject, true
-		return l.discard(ctx, o), nil
+	if t.subject != req.ID && !req.Forwarded {
+		req.ID, req.Forwarded = t.subject, true
+		return l.discard(ctx, req), nil
 	}
 	if t.summary.Letter != "" && !t.message.Resolved {
-		return l.discardDeadLetter(ctx, t.summary.Letter, o), nil
+		return l.discardDeadLetter(ctx, t.summary.Letter, req), nil
 	}
 	out := api.Discarded{Service: t.summary.Service, Outcome: api.ResolvedByDiscard}
 	_, unlock, err := l.lockTarget(t)
 	defer unlock()
 	if err == nil {
-		out.Warning, err = l.discardLocked(context.WithoutCancel(ctx), t, o.By)
+		out.Warning, err = l.discardLocked(context.WithoutCancel(ctx), t, req.By)
 	}
 	if err != nil {
 		out.Outcome, out.Error = outcomeSkipped, err.Error()
@@ -89,10 +89,10 @@ func (l *Log) localDiscard(ctx context.Context, o actionRequest) (api.Discarded,
 
 // discardLocked removes a failed message from its source and then records the discard. In this order,
 // repeating the request completes an interrupted discard. The caller holds the lock on t.
-func (l *Log) discardLocked(ctx context.Context, t *actionTarget, by string) (warning string, err error) {
-	wasDead := false
+func (l *Log) discardLocked(ctx context.Context, t *actionTarget, account string) (warning string, err error) {
+	removedFromSource := false
 	if l.hasSource(t) && t.message.State != api.MessageDone {
-		wasDead, err = l.discardFromSource(ctx, t)
+		removedFromSource, err = l.discardFromSource(ctx, t)
 		if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 			if spec, ok := l.cfg.Sender.channel(t.record); ok && spec.Enabled {
 				return "", err
@@ -101,14 +101,14 @@ func (l *Log) discardLocked(ctx context.Context, t *actionTarget, by string) (wa
 		}
 	}
 	switch m := t.message; {
-	case m.Resolved && (wasDead || m.Resolution.How == api.ResolvedByDiscard):
+	case m.Resolved && (removedFromSource || m.Resolution.How == api.ResolvedByDiscard):
 		return warning, nil
 	case t.skipReason() != "":
 		return "", errors.New(t.skipReason())
-	case m.State == api.MessageRetrying && !wasDead && warning == "":
+	case m.State == api.MessageRetrying && !removedFromSource && warning == "":
 		return "", errRetrying
 	}
-	if err := l.saveActionResult(ctx, t.id, discardKey, by, api.Resent{ID: t.message.ID, Outcome: api.ResolvedByDiscard}); err != nil {
+	if err := l.saveActionResult(ctx, t.id, discardKey, account, api.Resent{ID: t.message.ID, Outcome: api.ResolvedByDiscard}); err != nil {
 		return "", fmt.Errorf("record the discard: %w", err)
 	}
 	l.failures.recheck(t.message.Identity)

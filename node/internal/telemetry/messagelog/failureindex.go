@@ -21,19 +21,19 @@ type failureIndex struct {
 	byIdentity map[string]*failure
 
 	refreshing sync.Mutex
-	loadedTo   int64 // stored messages up to this id have been observed; guarded by refreshing
+	loadedTo   int64 // last local ID loaded, or MaxInt64 when done; guarded by refreshing
 }
 
 // failure is the last unsuccessful delivery of a message on this node.
 type failure struct {
-	id      int64
-	last    lastAttempt
-	origin  unique.Handle[origin]
-	linked  *attemptLink // nil if it is the only attempt, so that its action results alone determine its state
-	resend  bool         // the original is on another node or has expired
-	pending bool         // not counted: it is linked and unchecked, or its job run has attempts left
-	due     int64        // when its state is next checked, as an id
-	changes int          // detects a change during a check
+	id        int64
+	last      lastAttempt
+	origin    unique.Handle[origin]
+	linked    *attemptLink // nil if it is the only attempt, so that its action results alone determine its state
+	isResend  bool         // a resend whose original is on another node or has expired
+	uncounted bool         // its other attempts are not checked yet, or it is still being retried
+	nextCheck int64        // when its state is next checked, as a local ID (see firstIDAt)
+	version   int          // incremented on each change, to detect one during a check
 }
 
 // lastAttempt identifies a message's newest unsuccessful attempt: the failed delivery, or a later
@@ -66,14 +66,15 @@ const (
 	failureBatchSize = 5000
 )
 
-// observe updates the index with a stored attempt. Attempts may be observed twice and in any order.
-func (idx *failureIndex) observe(r *record, tag string) {
+// observe updates the index with a stored attempt. localTag is this node's [nodeTag]. Attempts may be
+// observed twice and in any order.
+func (idx *failureIndex) observe(r *record, localTag string) {
 	s := &r.summary
 	shared := s.messageKey()
 	if !r.important || r.forwarded || shared == "" && s.Resent != "" {
 		return
 	}
-	identity := cmp.Or(shared, formatID(r.id, tag))
+	identity := cmp.Or(shared, formatID(r.id, localTag))
 	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !hasCaller(s.Transport)) && !s.Retrying && s.Letter == ""
 	var last lastAttempt
 	if needsAction || r.outcome != outcomeDone && s.Resent != "" {
@@ -81,7 +82,7 @@ func (idx *failureIndex) observe(r *record, tag string) {
 	}
 	var next *failure
 	if needsAction {
-		next = &failure{id: r.id, origin: unique.Make(origin{s.Transport, s.Channel, s.Service}), resend: s.Resent != "", pending: shared != ""}
+		next = &failure{id: r.id, origin: unique.Make(origin{s.Transport, s.Channel, s.Service}), isResend: s.Resent != "", uncounted: shared != ""}
 	}
 	idx.mu.Lock()
 	defer idx.mu.Unlock()
@@ -91,7 +92,7 @@ func (idx *failureIndex) observe(r *record, tag string) {
 		return
 	case f == nil:
 		f, idx.byIdentity[identity] = next, next
-	case next != nil && !next.resend && (f.resend || next.id > f.id):
+	case next != nil && !next.isResend && (f.isResend || next.id > f.id):
 		next.linked, next.last = f.linked, f.last
 		f, idx.byIdentity[identity] = next, next
 	}
@@ -101,7 +102,7 @@ func (idx *failureIndex) observe(r *record, tag string) {
 	if f.linked == nil && shared != "" {
 		f.linked = &attemptLink{r.cid, s.Source}
 	}
-	f.due, f.changes = 0, f.changes+1
+	f.nextCheck, f.version = 0, f.version+1
 }
 
 // recheck makes the next [Log.refreshFailures] check the state of the message with the given identity.
@@ -109,7 +110,7 @@ func (idx *failureIndex) recheck(identity string) {
 	idx.mu.Lock()
 	defer idx.mu.Unlock()
 	if f := idx.byIdentity[identity]; f != nil {
-		f.due, f.changes = 0, f.changes+1
+		f.nextCheck, f.version = 0, f.version+1
 	}
 }
 
@@ -118,7 +119,7 @@ func (idx *failureIndex) each(visit func(f *failure)) {
 	idx.mu.Lock()
 	defer idx.mu.Unlock()
 	for _, f := range idx.byIdentity {
-		if !f.pending {
+		if !f.uncounted {
 			visit(f)
 		}
 	}
@@ -131,38 +132,40 @@ type failureSnapshot struct {
 	identity string
 }
 
-// failuresDueForCheck returns the failures whose state is due to be checked, changed failures first. It also
-// drops the failures that are no longer stored or whose ID is below from. now is the current time as a
-// message ID.
-func (idx *failureIndex) failuresDueForCheck(s *store, from, now int64) (all []failureSnapshot) {
+// failuresDueForCheck returns the failures whose state is due to be checked, changed failures first. It
+// also drops the failures that are no longer stored or whose ID is below minID. nowID is the current
+// time as a local ID (see [firstIDAt]).
+func (idx *failureIndex) failuresDueForCheck(s *store, minID, nowID int64) (due []failureSnapshot) {
 	idx.mu.Lock()
-	oldest := max(from, s.oldestFailedOrSlowID()) // under the lock, so that it covers every observed failure
+	oldest := max(minID, s.oldestFailedOrSlowID()) // under the lock, so that it covers every observed failure
 	maps.DeleteFunc(idx.byIdentity, func(identity string, f *failure) bool {
-		if f.id >= oldest && f.due <= now {
-			all = append(all, failureSnapshot{*f, identity})
+		if f.id >= oldest && f.nextCheck <= nowID {
+			due = append(due, failureSnapshot{*f, identity})
 		}
 		return f.id < oldest
 	})
 	idx.mu.Unlock()
-	slices.SortFunc(all, func(a, b failureSnapshot) int { return cmp.Or(cmp.Compare(a.due, b.due), cmp.Compare(b.id, a.id)) })
-	return all
+	slices.SortFunc(due, func(a, b failureSnapshot) int {
+		return cmp.Or(cmp.Compare(a.nextCheck, b.nextCheck), cmp.Compare(b.id, a.id))
+	})
+	return due
 }
 
 // setState applies the result of a check: it removes a resolved failure and schedules the next check
-// of any other. It does nothing if the failure has changed since c was copied.
-func (idx *failureIndex) setState(c failureSnapshot, state string, now int64) {
+// of any other. It does nothing if the failure has changed since checked was copied.
+func (idx *failureIndex) setState(checked failureSnapshot, state string, nowID int64) {
 	idx.mu.Lock()
 	defer idx.mu.Unlock()
-	f := idx.byIdentity[c.identity]
+	f := idx.byIdentity[checked.identity]
 	switch {
-	case f == nil || f.id != c.id || f.changes != c.changes:
+	case f == nil || f.id != checked.id || f.version != checked.version:
 	case state != api.MessageFailed && state != api.MessageRetrying:
-		delete(idx.byIdentity, c.identity)
+		delete(idx.byIdentity, checked.identity)
 	case f.linked == nil:
-		f.due = math.MaxInt64
+		f.nextCheck = math.MaxInt64
 	default:
-		wait := min(max((now-f.id)/4, minRecheckInterval.Microseconds()*idsPerMicrosecond), maxRecheckInterval.Microseconds()*idsPerMicrosecond)
-		f.pending, f.due = state == api.MessageRetrying, now+wait
+		wait := min(max((nowID-f.id)/4, minRecheckInterval.Microseconds()*idsPerMicrosecond), maxRecheckInterval.Microseconds()*idsPerMicrosecond)
+		f.uncounted, f.nextCheck = state == api.MessageRetrying, nowID+wait
 	}
 }
 
@@ -182,18 +185,18 @@ func (l *Log) refreshFailures(ctx context.Context) (partial bool, err error) {
 	}
 	var retained listQuery
 	l.setIDRange(&retained)
-	now, spent := firstIDAt(l.cfg.Now()), time.Duration(0)
-	for part := range slices.Chunk(l.failures.failuresDueForCheck(l.store, retained.From, now), failureBatchSize) {
-		linked, err := l.checkActionResults(part, now)
+	nowID, spent := firstIDAt(l.cfg.Now()), time.Duration(0)
+	for part := range slices.Chunk(l.failures.failuresDueForCheck(l.store, retained.From, nowID), failureBatchSize) {
+		linked, err := l.checkActionResults(part, nowID)
 		if err != nil {
 			return false, err
 		}
 		for round := range slices.Chunk(linked, historyBatchSize) {
-			changed, start := round[0].due == 0, time.Now()
+			changed, start := round[0].nextCheck == 0, time.Now()
 			if start.After(until) || !changed && spent > maxRecheckTime {
 				return changed || l.failures.loadedTo != math.MaxInt64, nil
 			}
-			l.checkAttempts(ctx, round, now)
+			l.checkAttempts(ctx, round, nowID)
 			spent += time.Since(start)
 		}
 	}
@@ -201,9 +204,9 @@ func (l *Log) refreshFailures(ctx context.Context) (partial bool, err error) {
 }
 
 // loadFailures adds the failures that were stored before the node started to the failure index, oldest
-// first. It stops at the deadline until, and the next call resumes.
-func (l *Log) loadFailures(ctx context.Context, until time.Time) error {
-	for l.failures.loadedTo != math.MaxInt64 && time.Now().Before(until) {
+// first. It stops at the deadline, and the next call resumes.
+func (l *Log) loadFailures(ctx context.Context, deadline time.Time) error {
+	for l.failures.loadedTo != math.MaxInt64 && time.Now().Before(deadline) {
 		q := listQuery{MessageQuery: api.MessageQuery{Unresolved: true, Limit: failureBatchSize}, Oldest: true, From: l.failures.loadedTo + 1, To: math.MaxInt64}
 		more, at, err := l.store.list(ctx, q, &matcher{}, func(r *record) { l.failures.observe(r, l.tag) })
 		if err != nil {
@@ -232,35 +235,35 @@ func (s *store) oldestFailedOrSlowID() int64 {
 
 // checkActionResults updates the indexed failures whose state follows from their stored resends and
 // discards. It returns the remaining failures, whose state depends on other attempts.
-func (l *Log) checkActionResults(all []failureSnapshot, now int64) (linked []failureSnapshot, err error) {
-	ids := make([]int64, len(all))
-	for i, c := range all {
+func (l *Log) checkActionResults(failures []failureSnapshot, nowID int64) (remaining []failureSnapshot, err error) {
+	ids := make([]int64, len(failures))
+	for i, c := range failures {
 		ids[i] = c.id
 	}
-	marked, err := l.store.actionResultsOf(ids...)
+	results, err := l.store.actionResultsOf(ids...)
 	if err != nil {
 		return nil, err
 	}
-	for _, c := range all {
+	for _, c := range failures {
 		switch {
-		case marked[c.id].resolution() != nil:
-			l.failures.setState(c, api.MessageResolved, now)
+		case results[c.id].resolution() != nil:
+			l.failures.setState(c, api.MessageResolved, nowID)
 		case c.linked == nil:
-			l.failures.setState(c, api.MessageFailed, now)
+			l.failures.setState(c, api.MessageFailed, nowID)
 		default:
-			linked = append(linked, c)
+			remaining = append(remaining, c)
 		}
 	}
-	return linked, nil
+	return remaining, nil
 }
 
 // checkAttempts updates the state of indexed failures from their attempts on all nodes, by the same
 // rules as the message list.
-func (l *Log) checkAttempts(ctx context.Context, all []failureSnapshot, now int64) {
+func (l *Log) checkAttempts(ctx context.Context, failures []failureSnapshot, nowID int64) {
 	ctx, cancel := context.WithTimeout(ctx, maxRefreshTime)
 	defer cancel()
-	rows := make([]api.Message, len(all))
-	for i, c := range all {
+	rows := make([]api.Message, len(failures))
+	for i, c := range failures {
 		o := c.origin.Value()
 		rows[i] = api.Message{
 			ID: formatID(c.id, l.tag), Identity: c.identity, CID: c.linked.cid, Source: c.linked.source, Transport: o.transport, Channel: o.channel, Outcome: outcomes[outcomeFailed],
@@ -268,9 +271,9 @@ func (l *Log) checkAttempts(ctx context.Context, all []failureSnapshot, now int6
 	}
 	histories := l.setLifecycles(ctx, rows, listQuery{}, &api.Coverage{})
 	for i, m := range rows {
-		if h := histories[m.Identity]; h.last().ID != formatID(all[i].last.id, l.tag) || hasDeadLetter(m, h) {
+		if h := histories[m.Identity]; h.last().ID != formatID(failures[i].last.id, l.tag) || hasDeadLetter(m, h) {
 			m.State = "" // an attempt on another node or a dead letter represents the message
 		}
-		l.failures.setState(all[i], m.State, now)
+		l.failures.setState(failures[i], m.State, nowID)
 	}
 }

@@ -46,9 +46,9 @@ type scan struct {
 	next int64 // ID of the current row; before opening, the first possible ID; 0 when exhausted
 }
 
-// list calls each for one page of matching records from all segments, in ID order. at is the last ID
-// scanned, and more reports whether other records may follow.
-func (s *store) list(ctx context.Context, q listQuery, m *matcher, each func(*record)) (more bool, at int64, err error) {
+// list calls visit for one page of matching records from all segments, in ID order. lastID is the last
+// ID scanned, and more reports whether other records may follow.
+func (s *store) list(ctx context.Context, q listQuery, m *matcher, visit func(*record)) (more bool, lastID int64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, maxScanTime)
 	defer cancel()
 	scans := s.scans(q)
@@ -56,31 +56,31 @@ func (s *store) list(ctx context.Context, q listQuery, m *matcher, each func(*re
 	for found := 0; ; {
 		sc := nextScan(scans, q.Oldest)
 		if sc == nil {
-			return false, at, nil
+			return false, lastID, nil
 		}
 		if sc.conn == nil {
 			if err := sc.open(ctx, q, m); err != nil {
 				if !isRemoved(sc.path) {
-					return false, at, err
+					return false, lastID, err
 				}
 				scans = slices.DeleteFunc(scans, func(o *scan) bool { return o == sc }) // it was just removed
 			}
 			continue
 		}
-		if found == q.Limit || at != 0 && ctx.Err() != nil {
-			return true, at, nil
+		if found == q.Limit || lastID != 0 && ctx.Err() != nil {
+			return true, lastID, nil
 		}
-		at = sc.next
+		lastID = sc.next
 		r, err := sc.read(m)
 		if err != nil {
-			return false, at, err
+			return false, lastID, err
 		}
 		if r != nil {
-			each(r)
+			visit(r)
 			found++
 		}
 		if err := sc.step(); err != nil {
-			return false, at, err
+			return false, lastID, err
 		}
 	}
 }
@@ -106,12 +106,12 @@ func (s *store) scans(q listQuery) []*scan {
 }
 
 // nextScan returns the scan with the next ID in order, or nil if all are exhausted.
-func nextScan(scans []*scan, oldest bool) *scan {
+func nextScan(scans []*scan, oldestFirst bool) *scan {
 	var best *scan
 	for _, sc := range scans {
 		switch {
 		case sc.next == 0:
-		case best == nil, oldest && sc.next < best.next, !oldest && sc.next > best.next:
+		case best == nil, oldestFirst && sc.next < best.next, !oldestFirst && sc.next > best.next:
 			best = sc
 		}
 	}
@@ -204,25 +204,25 @@ func (s *scan) record() (*record, error) {
 
 // matcher applies the filters of a search.
 type matcher struct {
-	text    string // in lower case; empty: any
-	json    string // text as it is escaped in JSON
-	field   string // a content field whose whole value must equal text
-	content bool
-	calls   string // a connection; empty: any or none
-	invoked string // a service; empty: any or none
-	cause   string // a failure group; empty: any or none
-	from    originFilter
-	decrypt func(sealed, cid, side string) []byte
+	text        string // in lower case; empty: any
+	escapedText string // text as it is escaped in JSON
+	field       string // a content field whose whole value must equal text
+	content     bool   // search the input and output too
+	outgoing    string // an outgoing connection that the message used; empty: no filter
+	invoked     string // a service that the message invoked; empty: no filter
+	cause       string // a failure group ID; empty: no filter
+	origin      originFilter
+	decrypt     func(ciphertext, cid, part string) []byte
 }
 
 // newMatcher builds the matcher for a query.
 func (l *Log) newMatcher(q listQuery) *matcher {
-	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", calls: q.Outgoing, invoked: q.Invoked, cause: q.Cause, from: originFilter{q.Job, q.Channels}, decrypt: l.unseal}
+	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", outgoing: q.Outgoing, invoked: q.Invoked, cause: q.Cause, origin: originFilter{q.Job, q.Channels}, decrypt: l.unseal}
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
 	quoted, _ := json.Marshal(m.text) // a string cannot fail
-	m.json = string(quoted[1 : len(quoted)-1])
+	m.escapedText = string(quoted[1 : len(quoted)-1])
 	return m
 }
 
@@ -232,7 +232,7 @@ func cutField(search string) (field, value string, ok bool) {
 	return field, value, ok && field != "" && !strings.ContainsAny(field, " \t\"{}[],/?&")
 }
 
-// statement returns the SQL that selects the candidates for [matcher.matches].
+// statement returns the SQL that selects the candidates for [matcher.matches], and its bind values.
 func (m *matcher) statement(q listQuery) (text string, values []any) {
 	where := []string{"m.id >= ?", "m.id < ?"}
 	values = []any{q.From, q.To}
@@ -261,9 +261,9 @@ func (m *matcher) statement(q listQuery) (text string, values []any) {
 }
 
 // selectSQL returns the SELECT statement with which a [scan] reads the rows that satisfy where.
-func (m *matcher) selectSQL(where string, oldest bool) string {
+func (m *matcher) selectSQL(where string, oldestFirst bool) string {
 	order := "DESC"
-	if oldest {
+	if oldestFirst {
 		order = "ASC"
 	}
 	content, join := "'', ''", ""
@@ -276,12 +276,12 @@ func (m *matcher) selectSQL(where string, oldest bool) string {
 
 // mayMatch is a cheap prefilter that avoids decoding summaries that cannot match.
 func (m *matcher) mayMatch(doc []byte) bool {
-	return m.text == "" || m.content || strings.Contains(strings.ToLower(string(doc)), m.json)
+	return m.text == "" || m.content || strings.Contains(strings.ToLower(string(doc)), m.escapedText)
 }
 
 // matches applies the filters that the SQL statement does not cover.
 func (m *matcher) matches(r *record, s *sqlite3.Stmt) bool {
-	if !m.matchesCalls(r) {
+	if !m.matchesSummary(r) {
 		return false
 	}
 	if m.text == "" && m.field == "" {
@@ -315,20 +315,20 @@ func (f originFilter) matches(transport, channel, source string) bool {
 	return (f.job == "" || transport == transportScheduler && source == f.job) && (len(f.channels) == 0 || channel != "" && slices.Contains(f.channels, channel))
 }
 
-// matchesCalls applies the filters on where a message came from, what it called and why it failed.
-func (m *matcher) matchesCalls(r *record) bool {
-	if !m.from.matches(r.summary.Transport, r.summary.Channel, r.summary.Source) {
+// matchesSummary applies the filters on where a message came from, what it called and why it failed.
+func (m *matcher) matchesSummary(r *record) bool {
+	if !m.origin.matches(r.summary.Transport, r.summary.Channel, r.summary.Source) {
 		return false
 	}
 	has := func(kind trace.Kind, name string) bool {
 		return name == "" || slices.ContainsFunc(r.summary.Spans, func(e storedSpan) bool { return e.Kind == string(kind) && e.Name == name })
 	}
-	return has(trace.Outgoing, m.calls) && (r.summary.Service == m.invoked || has(trace.Service, m.invoked)) && (m.cause == "" || r.groupID().String() == m.cause)
+	return has(trace.Outgoing, m.outgoing) && (r.summary.Service == m.invoked || has(trace.Service, m.invoked)) && (m.cause == "" || r.groupID().String() == m.cause)
 }
 
 // matchesContent reports whether content contains the search text or field.
 func (m *matcher) matchesContent(content []byte) bool {
-	if !strings.Contains(strings.ToLower(string(content)), m.json) {
+	if !strings.Contains(strings.ToLower(string(content)), m.escapedText) {
 		return false
 	}
 	if m.field == "" {

@@ -7,8 +7,8 @@ import (
 )
 
 // get returns a local message with its content, or nil if this node does not have it.
-func (l *Log) get(ctx context.Context, text string) (r *record, input, output []byte, err error) {
-	id, tag, err := parseID(text)
+func (l *Log) get(ctx context.Context, messageID string) (r *record, input, output []byte, err error) {
+	id, tag, err := parseID(messageID)
 	if err != nil || tag != l.tag {
 		return nil, nil, nil, err
 	}
@@ -60,12 +60,13 @@ func readContent(path string, id int64) (input, output string, err error) {
 	return input, output, s.Err()
 }
 
-// unseal decrypts content. It returns nil if there is none or its key has been removed.
-func (l *Log) unseal(text, cid, side string) []byte {
-	if text == "" {
+// unseal decrypts one part of the message with the correlation ID cid: "input", "output" or "context".
+// It returns nil if ciphertext is empty or its key has been removed.
+func (l *Log) unseal(ciphertext, cid, part string) []byte {
+	if ciphertext == "" {
 		return nil
 	}
-	content, err := l.cfg.Sealer.Open(text, associatedData(cid, side))
+	content, err := l.cfg.Sealer.Open(ciphertext, associatedData(cid, part))
 	if err != nil {
 		l.cfg.Log.Debug("cannot decrypt message content", "cid", cid, "error", err)
 		return nil
@@ -80,7 +81,7 @@ func (l *Log) unseal(text, cid, side string) []byte {
 type traceResponse struct {
 	Messages []api.Message `json:"messages"`
 	Spans    []api.Span    `json:"spans"`
-	Missing  int           `json:"missing"`
+	Missing  int           `json:"missing"` // number of spans that were not stored
 }
 
 // maxTraceMessages limits the messages that a node returns for one correlation ID.

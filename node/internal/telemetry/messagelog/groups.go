@@ -22,16 +22,16 @@ type groupsByCause map[string]*api.FailureGroup
 
 // add merges g into the group with the same cause. The newer sample message is retained.
 func (groups groupsByCause) add(g api.FailureGroup) {
-	before := groups[g.Cause]
-	if before == nil {
+	existing := groups[g.Cause]
+	if existing == nil {
 		groups[g.Cause] = &g
 		return
 	}
-	count, first := before.Count+g.Count, slices.MinFunc([]time.Time{before.First, g.First}, time.Time.Compare)
-	if g.Last.After(before.Last) {
-		*before = g
+	count, first := existing.Count+g.Count, slices.MinFunc([]time.Time{existing.First, g.First}, time.Time.Compare)
+	if g.Last.After(existing.Last) {
+		*existing = g
 	}
-	before.Count, before.First = count, first
+	existing.Count, existing.First = count, first
 }
 
 // groupOf returns a failure group that contains only m.
@@ -47,9 +47,9 @@ func (l *Log) Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureG
 	if err := checkGroupID(q.Cause); err != nil {
 		return api.FailureGroups{}, err
 	}
-	asking, cancel := context.WithTimeout(ctx, peerTimeout)
+	peerCtx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	replies := peer.AskAll(asking, l.cfg.Nodes, "/messages/groups", q, func(ctx context.Context) (api.FailureGroups, error) { return l.localGroups(ctx, q) })
+	replies := peer.AskAll(peerCtx, l.cfg.Nodes, "/messages/groups", q, func(ctx context.Context) (api.FailureGroups, error) { return l.localGroups(ctx, q) })
 	out, all := api.FailureGroups{Items: []api.FailureGroup{}, Coverage: api.Coverage{Nodes: len(replies), Of: len(replies), Missing: []string{}}}, groupsByCause{}
 	merge := func(from string, part api.FailureGroups, err error) {
 		if err != nil {
@@ -121,7 +121,7 @@ func (l *Log) localGroups(ctx context.Context, q api.FailureGroupQuery) (out api
 	return out, err
 }
 
-// eachFailure visits the records with the given IDs in the important tier.
+// eachFailure visits the records with the given local IDs in the tier of failed and slow messages.
 func (s *store) eachFailure(ctx context.Context, ids []int64, visit func(*record)) error {
 	if len(ids) == 0 {
 		return nil
@@ -147,8 +147,8 @@ func (s *store) eachFailure(ctx context.Context, ids []int64, visit func(*record
 	return nil
 }
 
-// deadLetterGroups groups dead letters by cause, newest first. It returns a partial result if reading
-// them takes longer than [peerTimeout].
+// deadLetterGroups groups dead letters by cause. It reads the newest first, and returns a partial result
+// if reading takes longer than [peerTimeout].
 func (l *Log) deadLetterGroups(ctx context.Context, q api.FailureGroupQuery) (out api.FailureGroups, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*peerTimeout)
 	defer cancel()

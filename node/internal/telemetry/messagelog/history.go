@@ -15,13 +15,13 @@ import (
 // message log.
 const jobRunKeyPrefix = "run:"
 
-// sourceMessageKey returns the key that links all deliveries of a message that a channel consumed from a
-// connection. source is the message's ID there. The key is empty for other messages.
-func sourceMessageKey(channel, source string) string {
-	if channel == "" || source == "" {
+// sourceMessageKey returns the identity that links all deliveries of a message that a channel consumed
+// from a connection. sourceID is the message's ID there. The result is empty for other messages.
+func sourceMessageKey(channel, sourceID string) string {
+	if channel == "" || sourceID == "" {
 		return ""
 	}
-	sum := sha256.Sum256([]byte(channel + "\x00" + source))
+	sum := sha256.Sum256([]byte(channel + "\x00" + sourceID))
 	return "source:" + hex.EncodeToString(sum[:12])
 }
 
@@ -38,7 +38,7 @@ func (s *summary) messageKey() string {
 type historyQuery struct {
 	Identities []string  `json:"identities"`
 	CIDs       []string  `json:"cids"`   // finds attempts that an earlier release stored without an index entry
-	Filter     listQuery `json:"filter"` // decides attempt.Matches
+	Filter     listQuery `json:"filter"` // only sets attempt.Matches
 }
 
 // attempt summarizes one attempt to process a message: the fields of a record that determine the
@@ -46,10 +46,10 @@ type historyQuery struct {
 type attempt struct {
 	api.MessageAttempt
 	Retrying   bool            `json:"retrying,omitempty"`
-	Letter     string          `json:"letter,omitempty"` // key of the dead letter that it led to
-	Cause      string          `json:"cause,omitempty"`  // empty if it succeeded
-	Matches    bool            `json:"matches,omitempty"`
-	Resolution *api.Resolution `json:"resolution,omitempty"` // by its action results
+	Letter     string          `json:"letter,omitempty"`     // key of the dead letter that it led to
+	Cause      string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
+	Matches    bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
+	Resolution *api.Resolution `json:"resolution,omitempty"` // by a resend or discard of it
 }
 
 // history lists the attempts to process one message, including retries and resends.
@@ -84,32 +84,32 @@ func (l *Log) localHistories(ctx context.Context, q historyQuery) (map[string]hi
 	q.Filter.After = ""
 	l.setIDRange(&q.Filter)
 	var ids []int64
-	found, alike := map[string]history{}, map[[2]string]int{}
+	byIdentity, similarCount := map[string]history{}, map[[2]string]int{}
 	err := l.eachAttempt(ctx, q, func(r *record, matches bool) {
 		m := r.toAPI(l.cfg.Node, l.tag)
 		if !slices.Contains(q.Identities, m.Identity) {
 			return
 		}
-		h, a := found[m.Identity], attemptOf(m)
+		h, a := byIdentity[m.Identity], attemptOf(m)
 		a.Matches = matches
 		h.Count++
 		kind := [2]string{m.Identity, a.similarityKey()}
-		if alike[kind]++; alike[kind] <= maxRepeatedAttempts {
+		if similarCount[kind]++; similarCount[kind] <= maxRepeatedAttempts {
 			h.Attempts, ids = append(h.Attempts, a), append(ids, r.id)
 		}
-		found[m.Identity] = h
+		byIdentity[m.Identity] = h
 	})
 	if err != nil {
 		return nil, err
 	}
-	marked, err := l.store.actionResultsOf(ids...)
-	for _, h := range found {
+	results, err := l.store.actionResultsOf(ids...)
+	for _, h := range byIdentity {
 		for i, a := range h.Attempts {
 			id, _, _ := parseID(a.ID) // generated above
-			h.Attempts[i].Resolution = marked[id].resolution()
+			h.Attempts[i].Resolution = results[id].resolution()
 		}
 	}
-	return found, err
+	return byIdentity, err
 }
 
 // similarityKey returns a key that is equal for attempts that have the same effect on a message's
@@ -128,16 +128,17 @@ func (a *attempt) similarityKey() string {
 	return kind
 }
 
-// eachAttempt visits the records that may belong to the messages of q, the newest first.
+// eachAttempt visits the records that may belong to the messages of q, newest first. matches reports
+// whether the record passes q.Filter.
 func (l *Log) eachAttempt(ctx context.Context, q historyQuery, visit func(r *record, matches bool)) error {
-	var own []int64
+	var localIDs []int64
 	for _, identity := range q.Identities {
 		if id, tag, err := parseID(identity); err == nil && tag == l.tag {
-			own = append(own, id)
+			localIDs = append(localIDs, id)
 		}
 	}
 	const related = "m.kind < 8 AND m.id IN (SELECT value FROM json_each(?1) UNION SELECT id FROM message WHERE cid IN (SELECT value FROM json_each(?2))"
-	m, values := l.newMatcher(q.Filter), []any{jsonList(own), jsonList(q.CIDs)}
+	m, values := l.newMatcher(q.Filter), []any{jsonList(localIDs), jsonList(q.CIDs)}
 	onNode := q.Filter.Node == "" || q.Filter.Node == l.cfg.Node || q.Filter.Node == l.cfg.ID
 	scans := l.store.scans(listQuery{From: 1, To: math.MaxInt64})
 	defer closeAll(scans)

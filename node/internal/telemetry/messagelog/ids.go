@@ -13,7 +13,7 @@ import (
 const idsPerMicrosecond = 1 << 11
 
 // firstIDAt returns the lowest local ID that a message arriving at the given time can have.
-func firstIDAt(at time.Time) int64 { return at.UnixMicro() * idsPerMicrosecond }
+func firstIDAt(arrival time.Time) int64 { return arrival.UnixMicro() * idsPerMicrosecond }
 
 func timeOfID(id int64) time.Time { return time.UnixMicro(id / idsPerMicrosecond).UTC() }
 

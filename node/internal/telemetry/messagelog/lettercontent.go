@@ -12,16 +12,16 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// redactedDeadLetter returns the body and metadata of a dead letter without the fields to redact.
-func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redact []string) (out api.MessageContent) {
-	body, changed := redacted(message.Body, redact)
+// redactedDeadLetter returns the body and metadata of a dead letter with redactFields hidden.
+func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redactFields []string) (out api.MessageContent) {
+	body, changed := redacted(message.Body, redactFields)
 	valid := json.Valid(message.Body)
 	switch {
 	case !d.HasBody && d.Code == service.CodeTooLarge:
 		out.Omitted = "the message exceeded the channel's max_body and was too large to store"
 	case !d.HasBody:
 		out.Omitted = "its source did not provide the body; see the message's error"
-	case len(redact) > 0 && !valid:
+	case len(redactFields) > 0 && !valid:
 		out.Omitted = "it is not JSON, so the fields in messages.redact cannot be removed"
 	case valid:
 		out.Input = apiContent(body, d.Type, true)
@@ -29,14 +29,14 @@ func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redact
 		out.Input = apiContent(body, cmp.Or(d.Type, "application/octet-stream"), true)
 	}
 	if changed { // a key is often the value of a field, which may be the redacted one
-		redact = append(slices.Clip(redact), "key")
+		redactFields = append(slices.Clip(redactFields), "key")
 	}
 	meta := map[string]any{}
 	if maps.Copy(meta, message.Meta); message.Key != "" {
 		meta["key"] = message.Key
 	}
 	if text, err := json.Marshal(meta); err == nil && len(meta) > 0 {
-		text, _ = redacted(text, redact)
+		text, _ = redacted(text, redactFields)
 		out.Metadata = apiContent(text, "", true)
 	}
 	return out

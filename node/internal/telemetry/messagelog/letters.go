@@ -87,7 +87,7 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Messa
 func (l *Log) deadLetterMatches(ctx context.Context, q listQuery, d deadletter.Letter) bool {
 	r, m := recordOfDeadLetter(d), l.newMatcher(q)
 	q.From, q.To = r.id, r.id+1
-	if !q.matchesRecord(r) || !m.matchesCalls(r) || !l.matchesNode(q.Node, d.Node) {
+	if !q.matchesRecord(r) || !m.matchesSummary(r) || !l.matchesNode(q.Node, d.Node) {
 		return false
 	}
 	if m.field == "" && strings.Contains(strings.ToLower(d.Error), m.text) {
@@ -133,8 +133,8 @@ func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageCon
 	return redactedDeadLetter(d, message, rule.redact), nil
 }
 
-// isListedAttempt reports whether m is the one attempt that the message list shows for its message.
-// A dead letter is shown instead of the attempts that led to it, unless the message is resolved or
+// isListedAttempt reports whether m is the one attempt in h that the message list shows. A dead letter
+// is shown instead of the attempts that led to it, unless the message is resolved or coverage shows that
 // dead letters cannot be read.
 func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
 	if isDeadLetterID(m.ID) {

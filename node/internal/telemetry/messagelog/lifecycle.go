@@ -18,9 +18,9 @@ import (
 // historyBatchSize is how many messages one history request names.
 const historyBatchSize = 200
 
-// histories collects the attempts at the messages in rows from all nodes, keyed by message identity
-// and sorted oldest first. It sets the identity of rows that have none, and adds unavailable nodes to
-// coverage.
+// histories collects from all nodes the attempts to process the messages in rows, keyed by message
+// identity and sorted oldest first. filter only sets attempt.Matches. It sets the identity of rows that
+// have none, and adds unavailable nodes to coverage.
 func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
 	all := map[string]*history{}
 	for part := range slices.Chunk(rows, historyBatchSize) {
@@ -59,8 +59,9 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 	return all
 }
 
-// fetchHistories sends q to all nodes and appends the attempts that they return to into.
-func (l *Log) fetchHistories(ctx context.Context, q historyQuery, into map[string]*history, coverage *api.Coverage) {
+// fetchHistories sends q to all nodes and appends the attempts that they return to the histories in
+// byIdentity. It adds unavailable nodes to coverage.
+func (l *Log) fetchHistories(ctx context.Context, q historyQuery, byIdentity map[string]*history, coverage *api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
 	local := func(ctx context.Context) (map[string]history, error) { return l.localHistories(ctx, q) }
@@ -70,7 +71,7 @@ func (l *Log) fetchHistories(ctx context.Context, q historyQuery, into map[strin
 			addMissing(coverage, r.Node.Name)
 		}
 		for identity, part := range r.Answer {
-			if h := into[identity]; h != nil && r.Err == nil {
+			if h := byIdentity[identity]; h != nil && r.Err == nil {
 				h.Attempts, h.Count = append(h.Attempts, part.Attempts...), h.Count+part.Count
 			}
 		}

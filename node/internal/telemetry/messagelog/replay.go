@@ -105,7 +105,7 @@ func (l *Log) replayDeadLetter(ctx context.Context, key string, run func(context
 	switch {
 	case rule.content == keepNone:
 		return errors.New("the setting messages.content=none hides its input")
-	case hasSecrets || len(rule.redact) > 0 && !json.Valid(message.Body) || hasRedacted([]any{message.Meta, message.Origin}, rule.redact):
+	case hasSecrets || len(rule.redact) > 0 && !json.Valid(message.Body) || needsRedaction([]any{message.Meta, message.Origin}, rule.redact):
 		return errors.New("its input may contain fields that messages.redact hides")
 	}
 	deliver, _, err := l.cfg.Sender.Sources().Redeliver(ctx, d.ChannelID, message)
