@@ -23,7 +23,7 @@ type Claim struct {
 	Letter
 	store     *Store
 	lease     odb.Lease
-	firstPart []byte
+	firstPart []byte // the part of the message that the main row holds
 
 	decryptErr error // why it cannot be decrypted; it can then only be removed
 }
@@ -49,9 +49,9 @@ func (s *Store) Claim(ctx context.Context, key string) (*Claim, error) {
 	return c, nil
 }
 
-// Extend renews the claim so that it outlasts a call of duration d.
-func (c *Claim) Extend(ctx context.Context, d time.Duration) error {
-	_, err := c.store.cfg.Leases.RenewLease(ctx, c.lease, d+claimTTLMargin)
+// Extend renews the claim so that it outlasts a service call that takes up to callTimeout.
+func (c *Claim) Extend(ctx context.Context, callTimeout time.Duration) error {
+	_, err := c.store.cfg.Leases.RenewLease(ctx, c.lease, callTimeout+claimTTLMargin)
 	return err
 }
 

@@ -47,7 +47,7 @@ func (s *Store) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
-		case <-s.changed:
+		case <-s.recount:
 		}
 	}
 }
@@ -55,7 +55,7 @@ func (s *Store) Run(ctx context.Context) error {
 // requestRecount makes [Store.Run] recount the dead letters now. It does not block.
 func (s *Store) requestRecount() {
 	select {
-	case s.changed <- struct{}{}:
+	case s.recount <- struct{}{}:
 	default:
 	}
 }

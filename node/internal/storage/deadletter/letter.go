@@ -1,6 +1,6 @@
 // Package deadletter stores the failed messages of topics, brokers and other sources in the ODB
-// until they are resent or discarded. It neither lists them with other messages nor calls
-// services; packages messagelog and consumer do.
+// until they are resent or discarded. Listing them with other messages, and calling services, is left to
+// packages messagelog and consumer.
 package deadletter
 
 import (
@@ -42,14 +42,14 @@ type Letter struct {
 	Status    int      `json:"status"`
 	Code      string   `json:"code"`
 	Error     string   `json:"error"`
-	Place     string   `json:"place,omitempty"`
+	Place     string   `json:"place,omitempty"`    // file:line where the error occurred
 	Outgoing  []string `json:"outgoing,omitempty"` // the connections that the last attempt called
-	Type      string   `json:"type,omitempty"`
-	Size      int64    `json:"size"`
-	HasBody   bool     `json:"has_body"`        // false for an oversized message whose source withheld it
-	Parts     int      `json:"parts,omitempty"` // additional rows that hold the rest of a large message
+	Type      string   `json:"type,omitempty"`     // media type of the body
+	Size      int64    `json:"size"`               // of the body, in bytes
+	HasBody   bool     `json:"has_body"`           // false for an oversized message whose source withheld it
+	Parts     int      `json:"parts,omitempty"`    // additional rows that hold the rest of a large message
 
-	// Pauses is the pause_after that its channel reached with this letter; 0 if it did not.
+	// Pauses is the channel's pause_after limit if this dead letter paused the channel, and otherwise 0.
 	Pauses int `json:"pauses,omitempty"`
 
 	Resends []Resend `json:"resends,omitempty"` // the latest ones that had an idempotency key

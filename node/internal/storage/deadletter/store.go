@@ -45,13 +45,13 @@ type Config struct {
 type Store struct {
 	cfg     Config
 	names   atomic.Pointer[channelNames]
-	counts  atomic.Pointer[map[string]int64]
-	changed chan struct{}
+	counts  atomic.Pointer[map[string]int64] // dead letters per channel ID
+	recount chan struct{}                    // wakes [Store.Run]
 }
 
 // New returns a store.
 func New(cfg Config) *Store {
-	s := &Store{cfg: cfg, changed: make(chan struct{}, 1)}
+	s := &Store{cfg: cfg, recount: make(chan struct{}, 1)}
 	s.names.Store(&channelNames{})
 	s.counts.Store(&map[string]int64{})
 	return s
@@ -122,7 +122,7 @@ func (s *Store) decodeRow(row odb.DeadLetter) Letter {
 type Query struct {
 	Channel  string    // its name
 	From, To time.Time // To is exclusive
-	Oldest   bool      // oldest first
+	Oldest   bool      // list the oldest first
 	// AfterAt and AfterKey select the letters that follow this position in the list.
 	AfterAt  time.Time
 	AfterKey string

@@ -128,7 +128,7 @@ func TestUndecryptableLetterCanBeDiscarded(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s := deadletter.New(deadletter.Config{Letters: durable.New(durable.Config{ODB: durable.Fixed{Store: db}, Ring: ring}), Leases: db})
+	s := deadletter.New(deadletter.Config{Letters: durable.New(durable.Config{ODB: durable.FixedODB{Store: db}, Ring: ring}), Leases: db})
 	c, err := s.Claim(t.Context(), key)
 	if err != nil {
 		t.Fatal(err)

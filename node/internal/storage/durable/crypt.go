@@ -59,10 +59,10 @@ func (s *Store) decrypt(ctx context.Context, ref odb.PayloadRef, stored []byte) 
 func (s *Store) fetchKey(ctx context.Context, id string) {
 	s.fetchMu.Lock()
 	defer s.fetchMu.Unlock()
-	if s.cfg.FetchKey == nil || s.cfg.Ring.Has(id) || time.Since(s.lastFetch) < keyFetchInterval {
+	if s.cfg.FetchKey == nil || s.cfg.Ring.Has(id) || time.Since(s.lastFailedFetch) < keyFetchInterval {
 		return
 	}
 	if s.cfg.FetchKey(ctx, id); !s.cfg.Ring.Has(id) {
-		s.lastFetch = time.Now()
+		s.lastFailedFetch = time.Now()
 	}
 }

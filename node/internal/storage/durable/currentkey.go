@@ -38,9 +38,10 @@ func (s *Store) readKeyHistory(ctx context.Context) (current string, superseded 
 	return current, strings.Fields(rest), err
 }
 
-// Supersede makes every node that encrypts with one of the old keys switch to current, including
-// the nodes that are offline now. The error is Conflict if current itself has been superseded.
-func (s *Store) Supersede(ctx context.Context, current string, old ...string) error {
+// Supersede makes every node that encrypts with one of the keys oldIDs switch to the key currentID,
+// including the nodes that are offline now. The error is Conflict if currentID itself has been
+// superseded.
+func (s *Store) Supersede(ctx context.Context, currentID string, oldIDs ...string) error {
 	if s.cfg.Marks == nil {
 		return nil
 	}
@@ -48,11 +49,11 @@ func (s *Store) Supersede(ctx context.Context, current string, old ...string) er
 	if err != nil {
 		return err
 	}
-	if slices.Contains(superseded, current) {
+	if slices.Contains(superseded, currentID) {
 		return odb.Errorf(odb.Conflict, "retire keys", "", "%w; rotate the keys first (signalbox secrets rotate)", ErrStaleKey)
 	}
-	ids := []string{current}
-	for _, id := range slices.Concat(old, []string{previous}, superseded) {
+	ids := []string{currentID}
+	for _, id := range slices.Concat(oldIDs, []string{previous}, superseded) {
 		if id != "" && !slices.Contains(ids, id) && len(ids) < maxKeyHistory {
 			ids = append(ids, id)
 		}
@@ -61,8 +62,8 @@ func (s *Store) Supersede(ctx context.Context, current string, old ...string) er
 }
 
 // useCurrentKey switches to the cluster's current encryption key if this node missed a rotation. If
-// it fails, the caller must not encrypt anything, because the other nodes may have deleted this
-// node's old key.
+// it fails, the caller must not encrypt anything, because the other nodes may have deleted this node's
+// old key. op names the caller's operation in errors.
 func (s *Store) useCurrentKey(ctx context.Context, op string) error {
 	started := time.Now()
 	if last := s.keyChecked.Load(); s.cfg.Marks == nil || last != nil && started.Sub(*last) < KeyCheckInterval {

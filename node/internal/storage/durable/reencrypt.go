@@ -12,18 +12,18 @@ import (
 
 // Reencryption is the progress of [Store.Reencrypt].
 type Reencryption struct {
-	Key        string // the primary key, with which values are encrypted
+	Key        string // ID of the primary key, with which values are encrypted
 	Values     int    // re-encrypted so far
 	Unreadable int    // left unchanged, because they cannot be decrypted
 	Finished   bool
 
-	after odb.PayloadRef
+	after odb.PayloadRef // the last record processed
 }
 
 // Reencrypt re-encrypts with the primary key all values that were encrypted with another key, in
-// small transactions. If duration is positive, it returns after about that long, and the next call
+// small transactions. If timeLimit is positive, it returns after about that long, and the next call
 // resumes the pass. A call after a finished pass starts a new pass.
-func (s *Store) Reencrypt(ctx context.Context, duration time.Duration) (Reencryption, error) {
+func (s *Store) Reencrypt(ctx context.Context, timeLimit time.Duration) (Reencryption, error) {
 	s.reencryptMu.Lock()
 	defer s.reencryptMu.Unlock()
 	r := &s.reencryption
@@ -32,13 +32,13 @@ func (s *Store) Reencrypt(ctx context.Context, duration time.Duration) (Reencryp
 			*r = Reencryption{Key: primary}
 		}
 		err := s.reencryptPage(ctx, r)
-		if err != nil || r.Finished || duration > 0 && time.Since(started) >= duration {
+		if err != nil || r.Finished || timeLimit > 0 && time.Since(started) >= timeLimit {
 			return *r, err
 		}
 	}
 }
 
-// readPayloads returns the page of encrypted values that follows the record after.
+// readPayloads returns the page of encrypted values that follows the given record.
 func (s *Store) readPayloads(ctx context.Context, after odb.PayloadRef) ([]odb.Payload, error) {
 	return callODB(s, "read stored messages", func(d odb.Durable) ([]odb.Payload, error) { return d.ReadPayloads(ctx, after) })
 }

@@ -10,7 +10,8 @@ import (
 // rowOverhead approximates the bytes that a stored message needs in addition to its body.
 const rowOverhead = 256
 
-// CheckSpace implements [odb.DiskGuard].
+// CheckSpace implements [odb.DiskGuard]: it fails if storing this many bytes would use the reserved disk
+// space. It returns nil if the free space is unknown.
 func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 	return s.cfg.ODB.Durable("check disk space", func(d odb.Durable) error {
 		if guard, ok := d.(odb.DiskGuard); ok {

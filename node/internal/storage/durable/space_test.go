@@ -20,7 +20,7 @@ func (atReserve) CheckSpace(context.Context, int64) error {
 func TestReserveIsOnlyForDraining(t *testing.T) {
 	t.Parallel()
 	ctx, f := t.Context(), filled(t, 2)
-	s := durable.New(durable.Config{ODB: durable.Fixed{Store: atReserve{f.db}}, Ring: f.ring})
+	s := durable.New(durable.Config{ODB: durable.FixedODB{Store: atReserve{f.db}}, Ring: f.ring})
 	_, published := s.Enqueue(ctx, []odb.Publication{message("new", 0)})
 	fromBroker := s.PutDeadLetter(ctx, odb.DeadLetter{ID: "a", Channel: "mqtt"}, odb.QueueLimit{})
 	for what, err := range map[string]error{"a publication": published, "the dead letter of a broker's message": fromBroker} {

@@ -10,16 +10,18 @@ import (
 	"signalbox.internal/odb"
 )
 
-// ODB runs calls on the node's current database; see link.Link.
+// ODB gives access to the node's current database, which can change at run time. *link.Link implements
+// it.
 type ODB interface {
+	// Durable passes the current database to call. op names the operation in errors.
 	Durable(op string, call func(odb.Durable) error) error
 }
 
-// Fixed is an [ODB] that always uses the same database.
-type Fixed struct{ Store odb.Durable }
+// FixedODB is an [ODB] that always uses the same database.
+type FixedODB struct{ Store odb.Durable }
 
 // Durable implements [ODB].
-func (f Fixed) Durable(_ string, call func(odb.Durable) error) error { return call(f.Store) }
+func (f FixedODB) Durable(_ string, call func(odb.Durable) error) error { return call(f.Store) }
 
 // Config holds the dependencies of a [Store].
 type Config struct {
@@ -28,12 +30,12 @@ type Config struct {
 	// Admit returns an error while a member of the cluster does not support durable messages.
 	// nil admits all writes.
 	Admit func(ctx context.Context) error
-	// AdmitMove is Admit for [Store.MoveQueue].
+	// AdmitMove returns an error while a member does not support [Store.MoveQueue]. It may be nil.
 	AdmitMove func(ctx context.Context) error
 	// FetchKey asks other nodes for a key that the ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
-	// Marks stores the key history, from which a node learns that it missed a key rotation. It may
-	// be nil.
+	// Marks are the ODB's metadata entries. They store the key history, from which a node learns that it
+	// missed a key rotation. It may be nil.
 	Marks odb.Marks
 }
 
@@ -41,12 +43,12 @@ type Config struct {
 // plaintext; the contents are encrypted in the ODB. It is safe for concurrent use.
 type Store struct {
 	cfg      Config
-	admitted atomic.Bool
+	admitted atomic.Bool // [Config.Admit] has succeeded
 
-	fetchMu   sync.Mutex
-	lastFetch time.Time
+	fetchMu         sync.Mutex
+	lastFailedFetch time.Time
 
-	keyChecked atomic.Pointer[time.Time]
+	keyChecked atomic.Pointer[time.Time] // when the key was last verified to be current
 
 	reencryptMu  sync.Mutex
 	reencryption Reencryption
@@ -61,7 +63,7 @@ var (
 // New returns a store. It does not access the ODB.
 func New(cfg Config) *Store { return &Store{cfg: cfg} }
 
-// callODB runs an operation on the current database.
+// callODB runs do on the current database. op names the operation in errors.
 func callODB[R any](s *Store, op string, do func(odb.Durable) (R, error)) (result R, err error) {
 	err = s.cfg.ODB.Durable(op, func(d odb.Durable) error {
 		result, err = do(d)
@@ -129,12 +131,13 @@ func (s *Store) ReadQueue(ctx context.Context, q odb.QueueQuery) ([]odb.Queued, 
 	return messages, nil
 }
 
-// SettleQueued implements [odb.Queues].
+// SettleQueued implements [odb.Queues]: it removes messages or records their delivery attempts.
 func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) error {
 	return s.exec(ctx, "settle messages", func(d odb.Durable) error { return d.SettleQueued(ctx, settlements) })
 }
 
-// ReleaseDelayed implements [odb.Queues].
+// ReleaseDelayed implements [odb.Queues]: it appends up to limit delayed messages that are due to their
+// queue, and returns how many.
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
 	return writeODB(ctx, s, "release delayed messages", func(d odb.Durable) (int, error) { return d.ReleaseDelayed(ctx, queue, limit) })
 }
@@ -235,7 +238,8 @@ func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) (
 	return entries, nil
 }
 
-// WriteCursor implements [odb.Cursors].
+// WriteCursor implements [odb.Cursors]: it stores entries atomically. The error is Conflict if fence is
+// not the current term of its lease.
 func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, entries []odb.CursorEntry) error {
 	if err := s.useCurrentKey(ctx, "write cursor"); err != nil {
 		return err

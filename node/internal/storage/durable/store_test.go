@@ -51,7 +51,7 @@ func filled(t *testing.T, messages int) fixture {
 	must(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 	f := fixture{db: db, ring: newRing(t)}
-	f.Store = durable.New(durable.Config{ODB: durable.Fixed{Store: db}, Ring: f.ring})
+	f.Store = durable.New(durable.Config{ODB: durable.FixedODB{Store: db}, Ring: f.ring})
 	_, err = f.Enqueue(ctx, append(slices.Repeat([]odb.Publication{message(secret, 0)}, messages), message(secret, time.Microsecond)))
 	must(t, err)
 	must(t, f.PutDeadLetter(ctx, odb.DeadLetter{ID: "d", Channel: "q", Summary: []byte(secret), Body: []byte(secret)}, odb.QueueLimit{}))
@@ -128,7 +128,7 @@ func TestReencrypt(t *testing.T) {
 func TestMissingKey(t *testing.T) {
 	t.Parallel()
 	f, ctx, ring := filled(t, 1), t.Context(), newRing(t)
-	alone := durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: ring})
+	alone := durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: ring})
 	if _, err := alone.ReadQueue(ctx, odb.QueueQuery{Queue: "q"}); odb.KindOf(err) != odb.Unavailable || !strings.Contains(err.Error(), f.ring.Primary()) {
 		t.Errorf("without the key: %v", err)
 	}
@@ -139,7 +139,7 @@ func TestMissingKey(t *testing.T) {
 	if alone.Check(ctx, &report); report.Worst() != odb.FindingFault {
 		t.Errorf("the check found %+v", report.Findings)
 	}
-	readable(t, durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: ring, FetchKey: func(_ context.Context, id string) {
+	readable(t, durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: ring, FetchKey: func(_ context.Context, id string) {
 		_, err := ring.Adopt(f.ring.Text(), []string{id})
 		must(t, err)
 	}}), 1)
@@ -163,7 +163,7 @@ func TestCorruptMessageEndsTheRead(t *testing.T) {
 func TestWritesWaitForAdmission(t *testing.T) {
 	t.Parallel()
 	f, older := filled(t, 1), errors.New("not supported by node edge-2")
-	s := durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: f.ring, Admit: func(context.Context) error { return older }})
+	s := durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: f.ring, Admit: func(context.Context) error { return older }})
 	if _, err := s.Enqueue(t.Context(), []odb.Publication{message(secret, 0)}); odb.KindOf(err) != odb.Unavailable || !errors.Is(err, older) {
 		t.Errorf("in a mixed cluster: %v", err)
 	}
@@ -178,7 +178,7 @@ func TestNodeThatMissedARotationAdoptsTheKey(t *testing.T) {
 	t.Parallel()
 	f, ctx := filled(t, 1), t.Context()
 	on := func(ring *security.Keyring, fetch func(context.Context, string)) *durable.Store {
-		return durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: ring, Marks: f.db, FetchKey: fetch})
+		return durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: ring, Marks: f.db, FetchKey: fetch})
 	}
 	stale, old := newRing(t), f.ring.Primary()
 	_, err := stale.Adopt(f.ring.Text(), nil)
@@ -220,7 +220,7 @@ func TestNodeThatMissedARotationAdoptsTheKey(t *testing.T) {
 func TestPurgeUnreadable(t *testing.T) {
 	t.Parallel()
 	f, ctx := filled(t, 1), t.Context()
-	lost := durable.New(durable.Config{ODB: durable.Fixed{Store: f.db}, Ring: newRing(t)})
+	lost := durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: newRing(t)})
 	for _, s := range []odb.Queues{lost, f.Store, f.db} { // a lost key, a valid message, a corrupt one
 		_, err := s.Enqueue(ctx, []odb.Publication{message(secret, 0)})
 		must(t, err)

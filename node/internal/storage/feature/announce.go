@@ -57,8 +57,8 @@ func joinFeatureHashes(names []string) string {
 	return strings.Join(all, " ")
 }
 
-// Announce records this binary's features for the node or witness with the given ID. It
-// writes only if the record differs, so it can be called periodically.
+// Announce records in the ODB which features this binary supports, for the node or witness with the
+// given ID. It writes only if the record differs, so it can be called periodically.
 func Announce(ctx context.Context, store odb.Marks, id string) error {
 	first, second := encodeFeatureEntries(supportedFeatures())
 	if got, err := announcedFeatureHashes(ctx, store, id); err != nil || got == first+" "+second {

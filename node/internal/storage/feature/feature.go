@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/odb/keypair"
 )
 
-// Capabilities are the features that cannot be derived from the fields of definitions. Their values
+// The names of the [capabilities]: features that no field of a definition represents. Their values
 // identify them across releases and must never change. Each value completes the sentence "the
 // change uses …".
 const (

@@ -15,6 +15,7 @@ import (
 // Store is the part of the ODB that a gate reads.
 type Store interface {
 	odb.Marks
+	// ListMembers returns the nodes of the cluster, including removed ones.
 	ListMembers(ctx context.Context) ([]odb.Member, error)
 }
 
@@ -23,8 +24,8 @@ type Store interface {
 type Gate struct {
 	ID        string // of this node, which supports everything
 	Store     Store
-	View      func(id string) (member.View, bool)
-	Witnesses func() ([]replica.Witness, error) // a Conflict means that the ODB is not replicated
+	View      func(id string) (member.View, bool) // looks up a node by its ID
+	Witnesses func() ([]replica.Witness, error)   // a Conflict means that the ODB is not replicated
 }
 
 // Admit returns an Invalid error, naming the members to upgrade, if changes use a feature
@@ -56,8 +57,8 @@ func (g Gate) check(ctx context.Context, used usage) error {
 	for _, name := range used.names() {
 		var lacking []string
 		for _, p := range peers {
-			if p.pendingReason() == "" && !slices.Contains(p.tokens, featureHash(name)) {
-				lacking = append(lacking, p.title)
+			if p.pendingReason() == "" && !slices.Contains(p.featureHashes, featureHash(name)) {
+				lacking = append(lacking, p.displayName)
 			}
 		}
 		if len(lacking) > 0 {
@@ -68,7 +69,7 @@ func (g Gate) check(ctx context.Context, used usage) error {
 	for _, p := range peers {
 		if why := p.pendingReason(); why != "" {
 			first := used.names()[0]
-			faults.Add("", "%s uses %s, which every member must support, but %s %s", used[first], first, p.title, why)
+			faults.Add("", "%s uses %s, which every member must support, but %s %s", used[first], first, p.displayName, why)
 		}
 	}
 	return faults.Err("", "")
@@ -76,26 +77,26 @@ func (g Gate) check(ctx context.Context, used usage) error {
 
 // peer describes the feature support of another node or of a witness.
 type peer struct {
-	id, title string
-	tokens    []string
-	outdated  bool // it runs a release that announces nothing, so its record is stale
-	unstarted bool // it has joined, but never reported
-	starting  bool // it runs a release that announces, or has only just joined
+	id, displayName string
+	featureHashes   []string
+	legacy          bool // its release announces no features, so any recorded ones are stale
+	unstarted       bool // it has joined, but never reported
+	starting        bool // its release announces features, or it has only just joined
 }
 
 // startupGracePeriod is how long after joining a node that has announced no features is assumed to be
 // starting, rather than running an old release.
 const startupGracePeriod = 2 * time.Minute
 
-// processStart is when this process started. A node that joined earlier gets no [startupGracePeriod] grace
-// period, because it may appear silent only because this node has just restarted.
+// processStart is when this process started. A node that joined earlier gets no [startupGracePeriod],
+// because it may appear silent only because this node has just restarted.
 var processStart = time.Now()
 
 // pendingReason returns why a member's features are not known yet, with advice for the operator. It
 // returns "" if the features are known.
 func (p peer) pendingReason() string {
 	switch {
-	case p.outdated || len(p.tokens) > 0:
+	case p.legacy || len(p.featureHashes) > 0:
 		return ""
 	case p.unstarted:
 		return "has joined and has not started yet; try again when it is up, or remove it if it is permanently gone"
@@ -121,23 +122,23 @@ func (g Gate) peers(ctx context.Context) ([]peer, error) {
 			continue
 		}
 		v, _ := g.View(n.ID)
-		p := peer{id: n.ID, title: "node " + n.Name, outdated: v.Instance != "" && !v.Meta.Features}
+		p := peer{id: n.ID, displayName: "node " + n.Name, legacy: v.Instance != "" && !v.Meta.Features}
 		p.unstarted = v.Instance == "" && n.Control == ""
 		p.starting = v.Meta.Features || n.Joined.After(processStart) && time.Since(n.Joined) < startupGracePeriod
 		all = append(all, p)
 	}
 	for _, w := range witnesses {
-		all = append(all, peer{id: w.ID, title: "witness " + w.Name})
+		all = append(all, peer{id: w.ID, displayName: "witness " + w.Name})
 	}
 	for i, p := range all {
-		if p.outdated {
+		if p.legacy {
 			continue
 		}
 		text, err := announcedFeatureHashes(ctx, g.Store, p.id)
 		if err != nil {
 			return nil, err
 		}
-		all[i].tokens = strings.Fields(text)
+		all[i].featureHashes = strings.Fields(text)
 	}
 	return all, nil
 }

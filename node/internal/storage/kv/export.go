@@ -36,7 +36,7 @@ func (s *Store) Exportable() bool {
 // format of [Config.File]. Each value is read atomically; different keys are read at different
 // times.
 func (s *Store) Export(ctx context.Context, w io.Writer) error {
-	if s.server.Load() != nil { // the holder would forward the reads to the server
+	if s.server.Load() != nil { // the primary would forward the reads to the server
 		return exportData(ctx, s.local, w)
 	}
 	return exportFrom(ctx, s.shared, w)
@@ -90,7 +90,7 @@ func exportData(ctx context.Context, data *embedded.Data, w io.Writer) error {
 // exportedPage is one page of exported keys. Each key is represented by the commands that recreate
 // it.
 type exportedPage struct {
-	at   time.Time
+	at   time.Time // when the keys were read
 	keys [][][]string
 	next string // the cursor of the next page; empty after the last
 }
@@ -115,13 +115,13 @@ type pageReader struct {
 	size int
 }
 
-// read returns the page that follows the cursor after. It retries for up to [exportTimeout] while
+// read returns the page that starts at cursor. It retries for up to [exportTimeout] while
 // Redis is unreachable.
-func (p *pageReader) read(ctx context.Context, after string) (exportedPage, error) {
+func (p *pageReader) read(ctx context.Context, cursor string) (exportedPage, error) {
 	retry := time.NewTicker(exportRetryInterval)
 	defer retry.Stop()
 	for deadline := time.Now().Add(exportTimeout); ; {
-		page, err := readPage(ctx, p.from, after, p.size)
+		page, err := readPage(ctx, p.from, cursor, p.size)
 		if !errors.Is(err, ErrUnavailable) && !errors.Is(err, ErrUnknown) {
 			return page, err
 		}
@@ -140,8 +140,8 @@ func (p *pageReader) read(ctx context.Context, after string) (exportedPage, erro
 // readPage reads a page of keys in two round trips. It requests each key as a string, a list and a
 // hash, because a key's type can change at any time; the requests for the wrong types fail with
 // WRONGTYPE.
-func readPage(ctx context.Context, from backend, after string, size int) (exportedPage, error) {
-	keys, next, err := from.Keys(ctx, exportPrefix, after, size)
+func readPage(ctx context.Context, from backend, cursor string, size int) (exportedPage, error) {
+	keys, next, err := from.Keys(ctx, exportPrefix, cursor, size)
 	if err != nil || len(keys) == 0 {
 		return exportedPage{}, err
 	}
@@ -163,7 +163,7 @@ func readPage(ctx context.Context, from backend, after string, size int) (export
 
 // restoreCommands converts the replies that [readPage] received for one key into the commands that
 // recreate the key. It returns nil if the key no longer exists.
-func restoreCommands(key string, at time.Time, replies []any) [][]string {
+func restoreCommands(key string, readAt time.Time, replies []any) [][]string {
 	const missing = -2 // the reply of PTTL
 	ttl, _ := replies[3].(int64)
 	if ttl == missing {
@@ -176,7 +176,7 @@ func restoreCommands(key string, at time.Time, replies []any) [][]string {
 		commands = batchedCommands("HSET", key, replies[2])
 	}
 	if commands != nil && ttl >= 0 {
-		commands = append(commands, []string{"PEXPIREAT", key, strconv.FormatInt(at.UnixMilli()+ttl, 10)})
+		commands = append(commands, []string{"PEXPIREAT", key, strconv.FormatInt(readAt.UnixMilli()+ttl, 10)})
 	}
 	return commands
 }

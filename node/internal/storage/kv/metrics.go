@@ -16,9 +16,9 @@ func newCommandCounters() commandCounters {
 }
 
 // count records the outcomes of one call's commands.
-func (c commandCounters) count(commands int, replies []any, err error) {
+func (c commandCounters) count(commandCount int, replies []any, err error) {
 	if err != nil {
-		c.commands.WithLabelValues("failed").Add(float64(commands))
+		c.commands.WithLabelValues("failed").Add(float64(commandCount))
 		return
 	}
 	refused := 0
@@ -30,7 +30,7 @@ func (c commandCounters) count(commands int, replies []any, err error) {
 	if refused > 0 {
 		c.commands.WithLabelValues("refused").Add(float64(refused))
 	}
-	c.done.Add(float64(commands - refused))
+	c.done.Add(float64(commandCount - refused))
 }
 
 var (

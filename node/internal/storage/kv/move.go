@@ -30,14 +30,14 @@ const (
 
 // runKeyMover periodically moves all keys from the embedded Redis to an external server, until ctx
 // ends. It moves keys only while this node is the primary of the embedded Redis.
-func (s *Store) runKeyMover(ctx context.Context, to *server) {
+func (s *Store) runKeyMover(ctx context.Context, external *server) {
 	tick := time.NewTicker(keyMigrationInterval)
 	defer tick.Stop()
 	for {
-		if found, err := s.moveAll(ctx, to); found > 0 && err == nil {
-			s.log.InfoContext(ctx, "moved the keys of the embedded Redis to the server", "keys", found)
+		if keyCount, err := s.moveAll(ctx, external); keyCount > 0 && err == nil {
+			s.log.InfoContext(ctx, "moved the keys of the embedded Redis to the server", "keys", keyCount)
 		}
-		_, _ = s.backendFor(ctx, to) // so that later calls do not depend on the holder
+		_, _ = s.backendFor(ctx, external) // so that later calls do not depend on the primary
 		select {
 		case <-ctx.Done():
 			return
@@ -46,34 +46,35 @@ func (s *Store) runKeyMover(ctx context.Context, to *server) {
 	}
 }
 
-// moveAll makes one pass over the embedded Redis and moves its keys to an external server. If the
-// server rejects a key, the pass continues and returns the rejection at the end.
-func (s *Store) moveAll(ctx context.Context, to *server) (found int, rejected error) {
+// moveAll makes one pass over the embedded Redis and moves its keys to an external server. keyCount
+// includes rejected keys: if the server rejects a key, the pass continues and returns the rejection at
+// the end.
+func (s *Store) moveAll(ctx context.Context, external *server) (keyCount int, moveErr error) {
 	for after := ""; s.shared.IsPrimary(); {
 		keys := s.local.Keys("", after, batchKeys)
 		if len(keys) == 0 {
 			break
 		}
-		switch err := s.moveKeys(ctx, to, keys...); {
+		switch err := s.moveKeys(ctx, external, keys...); {
 		case errors.As(err, new(Error)):
-			rejected = err
+			moveErr = err
 		case err != nil:
-			return found, err
+			return keyCount, err
 		}
-		found, after = found+len(keys), keys[len(keys)-1]
+		keyCount, after = keyCount+len(keys), keys[len(keys)-1]
 	}
-	if rejected == nil {
-		to.moveErr.Store(nil)
+	if moveErr == nil {
+		external.moveErr.Store(nil)
 	} else {
-		to.moveErr.Store(&rejected)
+		external.moveErr.Store(&moveErr)
 	}
-	return found, rejected
+	return keyCount, moveErr
 }
 
 // moveKeys moves the given keys from the embedded Redis to an external server, skipping keys that
 // do not exist. A key that already exists on the server retains the server's value. The error is an
 // [Error] if the server rejected a key.
-func (s *Store) moveKeys(ctx context.Context, to *server, keys ...string) (rejected error) {
+func (s *Store) moveKeys(ctx context.Context, external *server, keys ...string) (moveErr error) {
 	keys = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return s.local.Do("EXISTS", key) == int64(0) })
 	if len(keys) == 0 {
 		return nil
@@ -95,14 +96,14 @@ func (s *Store) moveKeys(ctx context.Context, to *server, keys ...string) (rejec
 				}
 			}
 		}
-		switch err := s.transfer(ctx, to, scripts); {
+		switch err := s.transfer(ctx, external, scripts); {
 		case errors.As(err, new(Error)):
-			rejected = err
+			moveErr = err
 		case err != nil:
 			return err
 		}
 	}
-	return rejected
+	return moveErr
 }
 
 // createIfAbsentCommand returns the EVAL command that runs commands only if key does not exist. It
@@ -120,11 +121,11 @@ func createIfAbsentCommand(key string, commands [][]string) []string {
 
 // transfer runs scripts from [createIfAbsentCommand] on an external server, then deletes the keys
 // that the server did not reject from the embedded Redis.
-func (s *Store) transfer(ctx context.Context, to *server, scripts [][]string) (rejected error) {
+func (s *Store) transfer(ctx context.Context, external *server, scripts [][]string) (moveErr error) {
 	if len(scripts) == 0 {
 		return nil
 	}
-	replies, err := to.Do(ctx, scripts...)
+	replies, err := external.Do(ctx, scripts...)
 	if err != nil {
 		return err
 	}
@@ -132,7 +133,7 @@ func (s *Store) transfer(ctx context.Context, to *server, scripts [][]string) (r
 	existing := 0
 	for i, reply := range replies {
 		if replyErr, ok := reply.(Error); ok {
-			rejected = replyErr
+			moveErr = replyErr
 			continue
 		}
 		if reply == int64(0) {
@@ -146,5 +147,5 @@ func (s *Store) transfer(ctx context.Context, to *server, scripts [][]string) (r
 	if len(deletes) > 0 {
 		_, err = s.shared.Local(ctx, deletes...)
 	}
-	return cmp.Or(err, rejected)
+	return cmp.Or(err, moveErr)
 }

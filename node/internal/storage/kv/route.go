@@ -19,26 +19,26 @@ import (
 // seconds for which the calling node waits.
 const listTimeout = 2 * time.Second
 
-// backendFor returns where this node sends its commands: to the external server to, or to the
-// embedded Redis if to is nil or keys are still being moved to that server.
-func (s *Store) backendFor(ctx context.Context, to *server) (backend, error) {
-	if to == nil {
+// backendFor returns where this node sends its commands: to the external server, or to the embedded
+// Redis if external is nil or keys are still being moved to that server.
+func (s *Store) backendFor(ctx context.Context, external *server) (backend, error) {
+	if external == nil {
 		return s.shared, nil
 	}
-	if to.direct.Load() {
-		return to, nil
+	if external.migrated.Load() {
+		return external, nil
 	}
 	replies, err := s.shared.Do(ctx, []string{remote.CmdMoved})
 	switch {
 	case err != nil && s.localEmpty():
-		return to, nil // a server that is already in use must not depend on a holder
+		return external, nil // a server that is already in use must not depend on a primary
 	case err != nil:
 		return nil, outcomeError{"the keys of the embedded Redis cannot be moved to the server now: " + err.Error(), ErrUnavailable}
 	case replies[0] == int64(0):
 		return s.shared, nil
 	}
-	to.direct.Store(true) // also if the holder is of an older release, which cannot forward
-	return to, nil
+	external.migrated.Store(true) // also if the primary is of an older release, which cannot forward
+	return external, nil
 }
 
 // localEmpty reports whether this node's replica of the embedded Redis has no keys.
@@ -48,13 +48,13 @@ func (s *Store) localEmpty() bool { return len(s.local.Keys("", "", 1)) == 0 }
 // Redis. It runs them locally, or forwards them if an external server is configured.
 func (s *Store) route(ctx context.Context, commands ...[]string) ([]any, error) {
 	first := commands[0]
-	s.switching.RLock()
+	s.switchMu.RLock()
 	to := s.server.Load()
 	if to == nil && first[0] != remote.CmdMoved {
-		defer s.switching.RUnlock()
+		defer s.switchMu.RUnlock()
 		return s.shared.Local(ctx, commands...)
 	}
-	s.switching.RUnlock()
+	s.switchMu.RUnlock()
 	switch {
 	case first[0] == remote.CmdMoved && to != nil && s.localEmpty():
 		return []any{int64(1)}, nil
@@ -68,7 +68,7 @@ func (s *Store) route(ctx context.Context, commands ...[]string) ([]any, error) 
 
 // forward moves the keys that commands refer to from the embedded Redis to the external server,
 // then runs the commands on that server.
-func (s *Store) forward(ctx context.Context, to *server, commands [][]string) ([]any, error) {
+func (s *Store) forward(ctx context.Context, external *server, commands [][]string) ([]any, error) {
 	keys := make([]string, len(commands))
 	for i, c := range commands {
 		if len(c) <= keyIndex(c) {
@@ -77,15 +77,15 @@ func (s *Store) forward(ctx context.Context, to *server, commands [][]string) ([
 		keys[i] = c[keyIndex(c)]
 	}
 	slices.Sort(keys)
-	if err := s.moveKeys(ctx, to, slices.Compact(keys)...); err != nil {
+	if err := s.moveKeys(ctx, external, slices.Compact(keys)...); err != nil {
 		return resultsForUnsent(len(commands), err)
 	}
-	return to.Do(ctx, commands...)
+	return external.Do(ctx, commands...)
 }
 
 // forwardKeys lists the keys that are still in the embedded Redis, then the keys on the external
 // server. Keys move only towards the server, so the listing misses no key.
-func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limit string) ([]any, error) {
+func (s *Store) forwardKeys(ctx context.Context, external *server, prefix, after, limit string) ([]any, error) {
 	size, err := strconv.Atoi(limit)
 	if err != nil || size < 1 {
 		return resultsForUnsent(1, Error(fmt.Sprintf("ERR the limit is %q; at least 1 is required", limit)))
@@ -99,8 +99,8 @@ func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limi
 	}
 	if len(keys) == size {
 		next = keys[size-1]
-	} else if err = s.moveKeys(ctx, to, keys...); err == nil {
-		keys, next, err = to.Keys(ctx, prefix, after, size)
+	} else if err = s.moveKeys(ctx, external, keys...); err == nil {
+		keys, next, err = external.Keys(ctx, prefix, after, size)
 	}
 	if err != nil {
 		return resultsForUnsent(1, err)
@@ -112,11 +112,11 @@ func (s *Store) forwardKeys(ctx context.Context, to *server, prefix, after, limi
 	return []any{[]any{next, page}}, nil
 }
 
-// resultsForUnsent returns the result for a number of commands that err prevented from running: one
+// resultsForUnsent returns the result for commandCount commands that err prevented from running: one
 // error reply per command if err is a Redis [Error], and otherwise [ErrUnavailable].
-func resultsForUnsent(commands int, err error) ([]any, error) {
+func resultsForUnsent(commandCount int, err error) ([]any, error) {
 	if replyErr, ok := errors.AsType[Error](err); ok && !errors.Is(err, ErrUnavailable) && !errors.Is(err, ErrUnknown) {
-		return slices.Repeat([]any{replyErr}, commands), nil
+		return slices.Repeat([]any{replyErr}, commandCount), nil
 	}
 	return nil, outcomeError{err.Error(), ErrUnavailable}
 }

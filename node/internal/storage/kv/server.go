@@ -19,7 +19,9 @@ import (
 // Redis Cluster.
 type client interface {
 	backend
+	// Health returns the server's current status.
 	Health() remote.Health
+	// Run probes the server until ctx ends, and then closes the connections.
 	Run(ctx context.Context) error
 }
 
@@ -27,8 +29,8 @@ type client interface {
 type server struct {
 	client client
 	settings
-	direct  atomic.Bool           // the embedded Redis has no keys left to move here
-	moveErr atomic.Pointer[error] // why the server rejects keys of the embedded Redis
+	migrated atomic.Bool           // the embedded Redis has no keys left to move here
+	moveErr  atomic.Pointer[error] // why the server rejects keys of the embedded Redis
 }
 
 // settings is a redis definition with its secrets decrypted. Connections are reused as long as the
@@ -50,8 +52,8 @@ func (s *server) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	return s.client.Do(ctx, prefixed...)
 }
 
-// Keys returns one page of keys, without the Signalbox cluster's key prefix. If the cursor after
-// comes from the embedded Redis, the listing restarts from the beginning.
+// Keys returns one page of keys, without the Signalbox cluster's key prefix. If the cursor (after) comes
+// from the embedded Redis, the listing restarts from the beginning.
 func (s *server) Keys(ctx context.Context, prefix, after string, limit int) (keys []string, next string, err error) {
 	if strings.HasPrefix(after, prefix) && !remote.IsCursor(after) {
 		after = ""
@@ -86,7 +88,7 @@ func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	if err == nil && (current == nil || !reflect.DeepEqual(current.settings, wanted)) {
 		var next *server
 		if next, err = s.newServer(wanted); err == nil {
-			next.direct.Store(current != nil && current.direct.Load())
+			next.migrated.Store(current != nil && current.migrated.Load())
 			s.setServer(next)
 		}
 	}
@@ -98,9 +100,9 @@ func (s *Store) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 
 // setServer directs later commands to next; nil selects the embedded Redis.
 func (s *Store) setServer(next *server) {
-	s.switching.Lock()
+	s.switchMu.Lock()
 	s.server.Store(next)
-	s.switching.Unlock()
+	s.switchMu.Unlock()
 	select {
 	case s.changed <- struct{}{}:
 	default:
@@ -189,7 +191,7 @@ func (s *Store) Problems() []odb.Problem {
 			all = append(all, odb.Problem{Kind: "redis", Name: current.name, Reason: "it rejects keys of the embedded Redis, which remain there and cannot be used: " + (*err).Error()})
 		}
 	}
-	if current := s.server.Load(); current == nil || !current.direct.Load() && !s.localEmpty() { // calls need the holder
+	if current := s.server.Load(); current == nil || !current.migrated.Load() && !s.localEmpty() { // calls need the primary
 		all = append(all, s.shared.Problems()...)
 	}
 	if err := s.local.DamageError(); err != nil {

@@ -51,12 +51,15 @@ type Config struct {
 
 // Secrets decrypts the secrets of definitions.
 type Secrets interface {
+	// Open decrypts the secret at a JSON pointer in the definition kind/name.
 	Open(kind, name, pointer string, s odb.Secret) (string, error)
 }
 
 // backend executes commands: the embedded Redis or an external server.
 type backend interface {
+	// Do runs commands in order and returns one reply for each; see [Store.Do].
 	Do(ctx context.Context, commands ...[]string) ([]any, error)
+	// Keys returns one page of the keys that start with prefix; see [Store.Keys].
 	Keys(ctx context.Context, prefix, after string, limit int) (keys []string, next string, err error)
 }
 
@@ -68,10 +71,10 @@ type Store struct {
 	shared  *shared.Shared
 	server  atomic.Pointer[server] // nil without a definition
 	changed chan struct{}          // signals that server has changed
-	// switching is read-locked while a command runs on the embedded data, so that none does
+	// switchMu is read-locked while a command runs on the embedded data, so that no command runs there
 	// once a server is set.
-	switching sync.RWMutex
-	moving    chan struct{} // holds a token while keys are being moved to the server
+	switchMu sync.RWMutex
+	moving   chan struct{} // holds a token while keys are being moved to the server
 	commandCounters
 }
 
@@ -219,7 +222,7 @@ func (s *Store) Keys(ctx context.Context, prefix, after string, limit int) (keys
 // State is the status of Redis as seen from this node.
 type State struct {
 	Kind     string    // embedded, or the type of the definition: server, sentinel or cluster
-	Location string    // the server's address, or the holder's name
+	Location string    // the server's address, or the primary's name
 	Since    time.Time // time of the last status change
 	Err      error     // why Redis is unavailable; nil if it responds
 }

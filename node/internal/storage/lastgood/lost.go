@@ -19,7 +19,9 @@ const recoverAccessAdvice = `run "signalbox claim" on a node's host to create a 
 // MetadataStore reads and writes marks: short named metadata entries in the ODB, such as the list
 // of lost accounts.
 type MetadataStore interface {
+	// Mark returns the named entry. The error is NotFound if it does not exist.
 	Mark(ctx context.Context, name string) (odb.Mark, error)
+	// SetMark creates or replaces the named entry.
 	SetMark(ctx context.Context, name, value string) error
 }
 

@@ -16,7 +16,7 @@ const pollTimeout = 8 * time.Second
 // MaxMoves limits how many consecutive ODB moves are followed.
 const MaxMoves = 8
 
-// Look is the ODB health check. It polls the ODB's revision and switches to the new location if the
+// Look runs one ODB health check and returns the ODB's revision. It switches to the new location if the
 // ODB has moved. The result determines whether all other calls proceed or fail immediately. One
 // worker calls Look periodically, even during an outage.
 func (l *Link) Look(ctx context.Context) (int64, error) {

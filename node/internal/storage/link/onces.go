@@ -7,9 +7,11 @@ import (
 	"signalbox.internal/odb"
 )
 
-// BeginOnce implements odb.Store. It reserves the idempotent operation named by key for holder.
-func (l *Link) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, again bool) (odb.Once, error) {
-	return ask(l, "begin once", serving, func(s odb.Store) (odb.Once, error) { return s.BeginOnce(ctx, key, holder, ttl, again) })
+// BeginOnce implements odb.Store. It reserves the idempotent operation named by key for holder, for the
+// duration ttl, and returns its state. takeOver also allows this if the reservation of an earlier holder
+// has expired.
+func (l *Link) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, takeOver bool) (odb.Once, error) {
+	return ask(l, "begin once", serving, func(s odb.Store) (odb.Once, error) { return s.BeginOnce(ctx, key, holder, ttl, takeOver) })
 }
 
 // RenewOnce implements odb.Store. It extends the reservation of an idempotent operation.
@@ -18,9 +20,9 @@ func (l *Link) RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) err
 }
 
 // EndOnce implements odb.Store. It records that an idempotent operation has completed, and retains
-// its response for the duration keep.
-func (l *Link) EndOnce(ctx context.Context, o odb.Once, keep time.Duration) error {
-	return l.do("end once", func(s odb.Store) error { return s.EndOnce(ctx, o, keep) })
+// its response for the given retention period.
+func (l *Link) EndOnce(ctx context.Context, o odb.Once, retention time.Duration) error {
+	return l.do("end once", func(s odb.Store) error { return s.EndOnce(ctx, o, retention) })
 }
 
 // DropOnce implements odb.Store. It releases the reservation of an idempotent operation that was

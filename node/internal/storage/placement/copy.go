@@ -20,8 +20,8 @@ import (
 // copyRequest describes a copy of the ODB to another database.
 type copyRequest struct {
 	from     string       // the source DSN
-	source   sqldb.Source // nil means that from is opened
-	to       string       // the target DSN; copy replaces it with the one that nodes use
+	source   sqldb.Source // the open source database; if nil, [Place.copy] opens the source DSN
+	to       string       // the target DSN; [Place.copy] replaces it with the one that nodes use
 	by       string       // who requested the copy
 	progress func(api.CopyStep)
 }

@@ -50,7 +50,7 @@ func (s *store) actionResultsOf(ids ...int64) (map[int64]actionResults, error) {
 	}
 	s.mu.RLock()
 	var paths []string
-	for _, f := range s.files { // the oldest first, so that a later result replaces an earlier one
+	for _, f := range s.segments { // the oldest first, so that a later result replaces an earlier one
 		if f.tier == tierImportant {
 			paths = append(paths, f.path)
 		}
@@ -123,7 +123,7 @@ func (l *Log) saveActionResult(ctx context.Context, id int64, idempotencyKey, ac
 		}
 		l.store.mu.Lock()
 		defer l.store.mu.Unlock()
-		f.to = max(f.to, firstIDAt(l.cfg.Now())) // the file must outlive the attempt
+		f.lastID = max(f.lastID, firstIDAt(l.cfg.Now())) // the file must outlive the attempt
 		return nil
 	})
 }

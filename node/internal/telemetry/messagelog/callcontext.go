@@ -58,7 +58,7 @@ func (r *record) captureContext(c *service.Call, maxContent int64) {
 	case err != nil || int64(len(text)) > max(maxContent, minContextLimit) || service.HasBlob(text):
 		r.summary.ContextLost = true
 	case needsRedaction(named, r.redact):
-		r.summary.Cut = true
+		r.summary.Redacted = true
 	case string(text) != "{}":
 		r.context = text
 	}

@@ -68,12 +68,12 @@ func (l *Log) localDiscard(ctx context.Context, req actionRequest) (api.Discarde
 	if err != nil {
 		return api.Discarded{Outcome: outcomeSkipped, Error: err.Error()}, nil
 	}
-	if t.subject != req.ID && !req.Forwarded {
-		req.ID, req.Forwarded = t.subject, true
+	if t.actOnID != req.ID && !req.Forwarded {
+		req.ID, req.Forwarded = t.actOnID, true
 		return l.discard(ctx, req), nil
 	}
-	if t.summary.Letter != "" && !t.message.Resolved {
-		return l.discardDeadLetter(ctx, t.summary.Letter, req), nil
+	if t.summary.DeadLetterKey != "" && !t.message.Resolved {
+		return l.discardDeadLetter(ctx, t.summary.DeadLetterKey, req), nil
 	}
 	out := api.Discarded{Service: t.summary.Service, Outcome: api.ResolvedByDiscard}
 	_, unlock, err := l.lockTarget(t)

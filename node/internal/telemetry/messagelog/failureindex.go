@@ -75,7 +75,7 @@ func (idx *failureIndex) observe(r *record, localTag string) {
 		return
 	}
 	identity := cmp.Or(shared, formatID(r.id, localTag))
-	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !hasCaller(s.Transport)) && !s.Retrying && s.Letter == ""
+	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !hasCaller(s.Transport)) && !s.Retrying && s.DeadLetterKey == ""
 	var last lastAttempt
 	if needsAction || r.outcome != outcomeDone && s.Resent != "" {
 		last = lastAttempt{r.id, r.groupID()}
@@ -225,9 +225,9 @@ func (s *store) oldestFailedOrSlowID() int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	oldest := int64(math.MaxInt64)
-	for _, f := range s.files {
+	for _, f := range s.segments {
 		if f.tier == tierImportant {
-			oldest = min(oldest, f.from)
+			oldest = min(oldest, f.firstID)
 		}
 	}
 	return oldest

@@ -91,14 +91,14 @@ func (s *store) scans(q listQuery) []*scan {
 	defer s.mu.RUnlock()
 	var out []*scan
 	failuresOnly := q.Unresolved || len(q.Outcome) > 0 && !slices.Contains(q.Outcome, outcomes[outcomeDone]) && !slices.Contains(q.Outcome, outcomes[outcomeRefused])
-	for _, f := range s.files {
-		outside := f.to == 0 || f.to < q.From || f.from >= q.To
+	for _, f := range s.segments {
+		outside := f.lastID == 0 || f.lastID < q.From || f.firstID >= q.To
 		if outside || failuresOnly && f.tier == tierRoutine {
 			continue
 		}
-		sc := &scan{segment: *f, next: min(f.to, q.To-1)}
+		sc := &scan{segment: *f, next: min(f.lastID, q.To-1)}
 		if q.Oldest {
-			sc.next = max(f.from, q.From)
+			sc.next = max(f.firstID, q.From)
 		}
 		out = append(out, sc)
 	}

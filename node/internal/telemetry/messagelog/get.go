@@ -99,7 +99,7 @@ func (l *Log) localTrace(ctx context.Context, filter api.MessageQuery) (traceRes
 			out.Messages = append(out.Messages, r.toAPI(l.cfg.Node, l.tag))
 		}
 		out.Spans = append(out.Spans, r.spans(l.cfg.Node, l.tag)...)
-		out.Missing += r.summary.Missing
+		out.Missing += r.summary.DroppedSpans
 	}
 	for _, r := range l.rejections.findByCorrelationID(filter.CID) {
 		add(r)

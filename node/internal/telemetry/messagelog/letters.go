@@ -36,7 +36,7 @@ func isDeadLetterID(id string) bool {
 func recordOfDeadLetter(d deadletter.Letter) *record {
 	r := &record{id: firstIDAt(d.At), at: d.At, cid: d.CID, outcome: outcomeFailed, important: true, summary: summary{
 		Transport: d.Transport, Channel: d.Channel, Service: d.Service, Source: d.Source, Attempt: d.Attempts, Version: d.Version, Status: d.Status,
-		Code: d.Code, Error: d.Error, Place: d.Place, In: d.Size, InType: d.Type, HasIn: d.HasBody, Letter: d.Key,
+		Code: d.Code, Error: d.Error, Place: d.Place, In: d.Size, InType: d.Type, HasIn: d.HasBody, DeadLetterKey: d.Key,
 	}}
 	if d.Status >= http.StatusBadRequest && d.Status < http.StatusInternalServerError {
 		r.outcome = outcomeRefused

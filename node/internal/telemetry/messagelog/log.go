@@ -29,18 +29,19 @@ type Config struct {
 	Nodes       *peer.Nodes // the cluster's nodes
 	Sealer      Sealer
 	Sender      *Sender           // nil disables resending
-	Runs        odb.Runs          // the ledger of job runs
+	Runs        odb.Runs          // the history of job runs
 	DeadLetters *deadletter.Store // nil disables dead letters
 	Log         *slog.Logger
 	Now         func() time.Time // the cluster's clock; nil means time.Now
 	HostNow     func() time.Time // the clock that exchanges are measured by; nil means time.Now
 }
 
-// Sealer encrypts content with the cluster's keys; *security.Keyring implements it. place is the
-// associated data, which must be the same for Seal and Open.
+// Sealer encrypts content with the cluster's keys; *security.Keyring implements it.
 type Sealer interface {
-	Seal(plain, place []byte) (string, error)
-	Open(sealed string, place []byte) ([]byte, error)
+	// Seal encrypts plain and binds the ciphertext to associatedData.
+	Seal(plain, associatedData []byte) (string, error)
+	// Open decrypts the output of Seal. It fails if associatedData differs.
+	Open(sealed string, associatedData []byte) ([]byte, error)
 }
 
 // Limits and intervals of the write queue.
@@ -54,7 +55,7 @@ const (
 // Log is a node's message log. It is safe for concurrent use.
 type Log struct {
 	cfg   Config
-	tag   string
+	tag   string // the suffix of this node's message IDs; see [nodeTag]
 	rules atomic.Pointer[rules]
 	store *store
 
@@ -62,15 +63,15 @@ type Log struct {
 	queue       []*record
 	queuedBytes int64
 
-	failures    failureIndex
-	deadLetters deadLetterCounts
+	failures         failureIndex
+	deadLetterCounts deadLetterCounts
 
 	rejections   recordRing
-	busy         sync.Map // ids of the attempts that are being resent or discarded
-	stored, lost atomic.Int64
+	busy         sync.Map     // local IDs of the attempts that are being resent or discarded
+	stored, lost atomic.Int64 // numbers of messages
 	disk         writeStatus
 	tasks        chan func()   // functions to run on the writer goroutine
-	opened       chan struct{} // closed when the store has its files
+	opened       chan struct{} // closed when the store has loaded its segments
 	stopped      chan struct{}
 }
 
@@ -161,7 +162,7 @@ func (l *Log) Run(ctx context.Context) error {
 	defer close(l.stopped)
 	found := openStore(l.cfg.Dir, l.cfg.Now, l.cfg.Log)
 	l.store.mu.Lock()
-	l.store.files = found.files
+	l.store.segments = found.segments
 	l.store.mu.Unlock()
 	close(l.opened)
 	defer l.store.close()
@@ -209,11 +210,11 @@ func (l *Log) flush() {
 }
 
 // requeue returns records to the front of the queue.
-func (l *Log) requeue(all []*record) {
+func (l *Log) requeue(records []*record) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.queue = append(all, l.queue...)
-	for _, r := range all {
+	l.queue = append(records, l.queue...)
+	for _, r := range records {
 		l.queuedBytes += r.size()
 	}
 }
@@ -221,19 +222,19 @@ func (l *Log) requeue(all []*record) {
 // sealedRecord is a record with its encrypted input and output.
 type sealedRecord struct {
 	*record
-	in, out string
+	sealedInput, sealedOutput string
 }
 
 // write encrypts records and stores each in its tier.
-func (l *Log) write(all []*record) error {
+func (l *Log) write(batch []*record) error {
 	byTier := map[string][]*sealedRecord{}
-	for _, r := range all {
+	for _, r := range batch {
 		if r.id != 0 { // already written before an earlier flush failed
 			continue
 		}
 		s := &sealedRecord{record: r}
-		s.in, s.summary.HasIn = l.seal(r, r.input, r.summary.InType, "input")
-		s.out, s.summary.HasOut = l.seal(r, r.output, r.summary.OutType, "output")
+		s.sealedInput, s.summary.HasIn = l.seal(r, r.input, r.summary.InType, "input")
+		s.sealedOutput, s.summary.HasOut = l.seal(r, r.output, r.summary.OutType, "output")
 		if r.context != nil && s.summary.HasIn {
 			var err error
 			s.summary.Context, err = l.cfg.Sealer.Seal(r.context, associatedData(r.cid, "context"))
@@ -260,17 +261,18 @@ func (l *Log) write(all []*record) error {
 }
 
 // seal redacts and encrypts content, and reports whether it can be stored. If any fields are to be
-// redacted, content that is not JSON is dropped, because it cannot be searched for them.
-func (l *Log) seal(r *record, content []byte, media, side string) (string, bool) {
-	if content == nil || len(r.redact) > 0 && media != "" && !json.Valid(content) {
+// redacted, content that is not JSON is dropped, because it cannot be searched for them. part is "input"
+// or "output".
+func (l *Log) seal(r *record, content []byte, mediaType, part string) (string, bool) {
+	if content == nil || len(r.redact) > 0 && mediaType != "" && !json.Valid(content) {
 		return "", false
 	}
 	clean, changed := redacted(content, r.redact)
 	if clean == nil && changed {
 		return "", false
 	}
-	r.summary.Cut = r.summary.Cut || changed && side == "input"
-	text, err := l.cfg.Sealer.Seal(clean, associatedData(r.cid, side))
+	r.summary.Redacted = r.summary.Redacted || changed && part == "input"
+	text, err := l.cfg.Sealer.Seal(clean, associatedData(r.cid, part))
 	if err != nil {
 		l.cfg.Log.Error("cannot encrypt message content", "cid", r.cid, "error", err)
 		return "", false
@@ -278,15 +280,16 @@ func (l *Log) seal(r *record, content []byte, media, side string) (string, bool)
 	return text, true
 }
 
-// associatedData binds a ciphertext to its message and to the input, output or context.
-func associatedData(cid, side string) []byte { return []byte("message\x00" + cid + "\x00" + side) }
+// associatedData binds a ciphertext to its message and to one part of it: "input", "output" or
+// "context".
+func associatedData(cid, part string) []byte { return []byte("message\x00" + cid + "\x00" + part) }
 
 // writeStatus holds the error of the last write, if it failed.
 type writeStatus struct {
 	mu             sync.Mutex
 	err            error
-	diskUnwritable bool // the disk is full or read-only, which the data directory reports
-	since          time.Time
+	diskUnwritable bool      // the disk is full or read-only
+	since          time.Time // when writes started to fail
 }
 
 // set records the result of a write, and logs when writing starts to fail or recovers.
@@ -305,8 +308,8 @@ func (s *writeStatus) set(log *slog.Logger, dir string, err error) {
 	s.err = err
 }
 
-// Problems reports why messages cannot be stored. It omits a full or read-only disk, which the data
-// directory reports.
+// Problems reports why messages cannot be stored. It omits a full or read-only disk, which is reported
+// as a problem of the data directory.
 func (l *Log) Problems() []odb.Problem {
 	l.disk.mu.Lock()
 	defer l.disk.mu.Unlock()
@@ -328,7 +331,7 @@ func (*Log) Describe(to chan<- *prometheus.Desc) { to <- messagesDesc; to <- byt
 func (l *Log) Collect(to chan<- prometheus.Metric) {
 	to <- prometheus.MustNewConstMetric(messagesDesc, prometheus.CounterValue, float64(l.stored.Load()), "kept")
 	to <- prometheus.MustNewConstMetric(messagesDesc, prometheus.CounterValue, float64(l.lost.Load()), "lost")
-	to <- prometheus.MustNewConstMetric(bytesDesc, prometheus.GaugeValue, float64(l.store.bytes()))
+	to <- prometheus.MustNewConstMetric(bytesDesc, prometheus.GaugeValue, float64(l.store.totalBytes()))
 }
 
 // errStopping reports that the writer goroutine has exited.

@@ -32,12 +32,13 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST "+sourcePath, peer.Take(l.localSourceAction))
 }
 
-// queryAllNodes sends a request to all nodes. It returns the successful replies, and a coverage report that
-// names the nodes that did not reply.
-func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, in In, local func(context.Context, In) (Out, error)) ([]peer.Reply[Out], api.Coverage) {
+// queryAllNodes sends a request to the route path of every other node, and calls handleLocally for this
+// node. It returns the successful replies, and a coverage report that names the nodes that did not
+// reply.
+func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, request In, handleLocally func(context.Context, In) (Out, error)) ([]peer.Reply[Out], api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	all := peer.AskAll(ctx, l.cfg.Nodes, path, in, func(ctx context.Context) (Out, error) { return local(ctx, in) })
+	all := peer.AskAll(ctx, l.cfg.Nodes, path, request, func(ctx context.Context) (Out, error) { return handleLocally(ctx, request) })
 	coverage := api.Coverage{Of: len(all), Missing: []string{}}
 	for _, r := range all {
 		if r.Err != nil {
@@ -50,14 +51,15 @@ func queryAllNodes[In, Out any](ctx context.Context, l *Log, path string, in In,
 	return slices.DeleteFunc(all, func(r peer.Reply[Out]) bool { return r.Err != nil }), coverage
 }
 
-// List returns one page of messages, the newest first. content permits searching their content.
-func (l *Log) List(ctx context.Context, q api.MessageQuery, content bool) (api.Messages, error) {
-	if !content {
+// List returns one page of messages, the newest first. searchContent permits searching their inputs and
+// outputs.
+func (l *Log) List(ctx context.Context, q api.MessageQuery, searchContent bool) (api.Messages, error) {
+	if !searchContent {
 		if field, _, ok := cutField(q.Search); ok {
 			return api.Messages{}, odb.Errorf(odb.Denied, "search messages", "", "searching by %s requires access to message content, which your role does not have", field)
 		}
 	}
-	return l.messages(ctx, listQuery{MessageQuery: q, Content: content})
+	return l.messages(ctx, listQuery{MessageQuery: q, Content: searchContent})
 }
 
 // mergePages requests a page of attempts from every node, and merges them with the dead letters.
@@ -114,7 +116,7 @@ func cursorOfID(text string) cursor {
 	return cursor{id, tag}
 }
 
-// compare orders cursors by time.
+// compare orders cursors by time, the oldest first, and then by node tag.
 func (c cursor) compare(other cursor) int {
 	return cmp.Or(cmp.Compare(c.id, other.id), cmp.Compare(c.tag, other.tag))
 }
@@ -169,9 +171,9 @@ type contentResponse struct {
 	Content api.MessageContent `json:"content"`
 }
 
-// messageID resolves id to a message ID. A message ID is returned unchanged; a correlation ID must
-// belong to exactly one message.
-func (l *Log) messageID(ctx context.Context, id string) (string, error) {
+// resolveMessageID resolves id to a message ID. A message ID is returned unchanged; a correlation ID
+// must belong to exactly one message.
+func (l *Log) resolveMessageID(ctx context.Context, id string) (string, error) {
 	if id == "" || l.isMessageID(id) {
 		_, _, err := parseID(id)
 		return id, err
@@ -190,7 +192,7 @@ func (l *Log) messageID(ctx context.Context, id string) (string, error) {
 
 // Content returns the stored content of the message with a message ID or correlation ID.
 func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error) {
-	id, err := l.messageID(ctx, id)
+	id, err := l.resolveMessageID(ctx, id)
 	if err != nil {
 		return api.MessageContent{}, err
 	}
@@ -228,11 +230,11 @@ func (l *Log) localContent(ctx context.Context, m messageRef) (contentResponse, 
 
 // apiContent converts content to its API form: text if it is valid UTF-8, and base64 otherwise. It
 // returns nil if the content is not stored.
-func apiContent(content []byte, media string, stored bool) *api.Content {
+func apiContent(content []byte, mediaType string, stored bool) *api.Content {
 	if !stored || content == nil {
 		return nil
 	}
-	out := &api.Content{Type: cmp.Or(media, "application/json"), Size: int64(len(content))}
+	out := &api.Content{Type: cmp.Or(mediaType, "application/json"), Size: int64(len(content))}
 	if utf8.Valid(content) {
 		out.Text = string(content)
 	} else {

@@ -23,23 +23,23 @@ const correlationIDHeader = "X-Correlation-Id"
 
 // rebuildCall rebuilds the original service call of a stored message, without the input. The call gets
 // the correlation ID cid.
-func rebuildCall(r *record, cx callContext, cid string) *service.Call {
+func rebuildCall(r *record, callCtx callContext, cid string) *service.Call {
 	s := &r.summary
-	c := &service.Call{CID: cid, Service: s.Service, Channel: s.Transport, HTTP: cx.HTTP}
+	c := &service.Call{CID: cid, Service: s.Service, Channel: s.Transport, HTTP: callCtx.HTTP}
 	if s.Security != "" || s.User != "" {
-		c.User = &service.User{Security: s.Security, Name: s.User, Claims: cx.Claims}
+		c.User = &service.User{Security: s.Security, Name: s.User, Claims: callCtx.Claims}
 	}
 	switch {
-	case cx.HTTP != nil:
-		if cx.HTTP.Header.Get(correlationIDHeader) != "" {
-			cx.HTTP.Header.Set(correlationIDHeader, cid)
+	case callCtx.HTTP != nil:
+		if callCtx.HTTP.Header.Get(correlationIDHeader) != "" {
+			callCtx.HTTP.Header.Set(correlationIDHeader, cid)
 		}
 	case s.Method != "":
 		c.HTTP = &service.HTTPInfo{Method: s.Method, Path: s.Path, Header: http.Header{}, Remote: s.Client}
 	case s.Transport == transportScheduler:
-		c.Job = cmp.Or(cx.Job, &service.Job{Name: s.Source, Run: odb.NewID(), Planned: r.at, Origin: string(odb.ByHand), Attempt: 1})
+		c.Job = cmp.Or(callCtx.Job, &service.Job{Name: s.Source, Run: odb.NewID(), Planned: r.at, Origin: string(odb.ByHand), Attempt: 1})
 	case s.Channel != "":
-		c.Message = &service.Message{ID: s.Source, Source: s.Channel, Attempt: 1, Time: cmp.Or(cx.Time, r.at), Meta: cx.Meta}
+		c.Message = &service.Message{ID: s.Source, Source: s.Channel, Attempt: 1, Time: cmp.Or(callCtx.Time, r.at), Meta: callCtx.Meta}
 	}
 	return c
 }
@@ -109,7 +109,7 @@ func (s *Sender) setCallInput(c *service.Call, r *record, input []byte) error {
 		return service.Errorf(http.StatusUnsupportedMediaType, "unsupported_media_type", "the channel now has body=blob; only its sender can resend this body")
 	}
 	if spec.Body == payload.SOAP {
-		return s.fillSOAP(c, spec, input, r.summary.InType)
+		return s.setSOAPInput(c, spec, input, r.summary.InType)
 	}
 	rules, err := payload.RulesOf(spec)
 	if err != nil {

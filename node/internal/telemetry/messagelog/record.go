@@ -30,71 +30,71 @@ const maxTextBytes = 2000
 
 // record is one attempt at a message, as it is queued for writing or read from a segment.
 type record struct {
-	id        int64 // 0 until it is written; see [store.nextID]
-	at        time.Time
-	cid       string
+	id        int64     // 0 until it is written; see [store.nextID]
+	at        time.Time // when it arrived, by the cluster's clock
+	cid       string    // correlation ID
 	outcome   int
 	slow      bool
 	forwarded bool // another node processed it and has its own record
 	important bool // stored in the important tier
 	summary   summary
 
-	input, output []byte // nil if not stored
-	context       []byte // a callContext as JSON; nil: none
-	redact        []string
+	input, output []byte   // nil if not stored
+	context       []byte   // a callContext as JSON; nil: none
+	redact        []string // lowercase names of the fields to redact
 }
 
 // summary holds the details of a record. It is stored as JSON, with short keys to save space;
 // the searchable fields have their own columns.
 type summary struct {
-	Transport string       `json:"-"`
-	Channel   string       `json:"-"`
-	Service   string       `json:"-"`
-	Source    string       `json:"from,omitempty"`
-	Attempt   int          `json:"try,omitempty"`
-	Version   string       `json:"v,omitempty"`
-	Status    int          `json:"s,omitempty"`
-	Took      int64        `json:"t"` // microseconds, like all durations here
-	Code      string       `json:"c,omitempty"`
-	Error     string       `json:"e,omitempty"`
-	Place     string       `json:"pl,omitempty"`
-	Security  string       `json:"sec,omitempty"`
-	User      string       `json:"u,omitempty"`
-	Client    string       `json:"a,omitempty"`
-	Method    string       `json:"m,omitempty"`
-	Path      string       `json:"p,omitempty"`
-	In        int64        `json:"i,omitempty"`
-	Out       int64        `json:"o,omitempty"`
-	InType    string       `json:"it,omitempty"`
-	OutType   string       `json:"ot,omitempty"`
-	HasIn     bool         `json:"hi,omitempty"`
-	HasOut    bool         `json:"ho,omitempty"`
-	Cut       bool         `json:"x,omitempty"` // fields of its input were redacted
-	Resent    string       `json:"r,omitempty"`
-	Trace     string       `json:"tr,omitempty"` // id of its span, in hexadecimal
-	Caller    string       `json:"ca,omitempty"`
-	Missing   int          `json:"n,omitempty"`
-	Spans     []storedSpan `json:"sp,omitempty"`
+	Transport    string       `json:"-"`
+	Channel      string       `json:"-"`
+	Service      string       `json:"-"`
+	Source       string       `json:"from,omitempty"`
+	Attempt      int          `json:"try,omitempty"`
+	Version      string       `json:"v,omitempty"`
+	Status       int          `json:"s,omitempty"`
+	Took         int64        `json:"t"` // microseconds, like all durations here
+	Code         string       `json:"c,omitempty"`
+	Error        string       `json:"e,omitempty"`
+	Place        string       `json:"pl,omitempty"`  // file:line where the error occurred
+	Security     string       `json:"sec,omitempty"` // name of the security definition
+	User         string       `json:"u,omitempty"`
+	Client       string       `json:"a,omitempty"`
+	Method       string       `json:"m,omitempty"`
+	Path         string       `json:"p,omitempty"`
+	In           int64        `json:"i,omitempty"` // size of the input in bytes
+	Out          int64        `json:"o,omitempty"` // size of the output in bytes
+	InType       string       `json:"it,omitempty"`
+	OutType      string       `json:"ot,omitempty"`
+	HasIn        bool         `json:"hi,omitempty"` // the input is stored
+	HasOut       bool         `json:"ho,omitempty"` // the output is stored
+	Redacted     bool         `json:"x,omitempty"`  // fields of its input were redacted
+	Resent       string       `json:"r,omitempty"`  // correlation ID of the attempt that was resent
+	Trace        string       `json:"tr,omitempty"` // ID of its root span, in hexadecimal
+	Caller       string       `json:"ca,omitempty"` // ID of the caller's span, in hexadecimal
+	DroppedSpans int          `json:"n,omitempty"`  // number of spans that were not stored
+	Spans        []storedSpan `json:"sp,omitempty"`
 
-	Identity    string `json:"id,omitempty"` // of a resend or a job's attempt; see messageKey
-	Retrying    bool   `json:"rt,omitempty"` // its source will deliver it again
-	Letter      string `json:"dl,omitempty"` // key of its dead letter
-	Context     string `json:"cx,omitempty"` // the encrypted callContext
-	ContextLost bool   `json:"cl,omitempty"` // the call had a context that could not be stored
+	Identity      string `json:"id,omitempty"` // of a resend or a job's attempt; see messageKey
+	Retrying      bool   `json:"rt,omitempty"` // its source will deliver it again
+	DeadLetterKey string `json:"dl,omitempty"`
+	Context       string `json:"cx,omitempty"` // the encrypted callContext
+	ContextLost   bool   `json:"cl,omitempty"` // the call had a context that could not be stored
 }
 
 // storedSpan is the stored form of a span.
 type storedSpan struct {
-	Parent  int    `json:"p"` // index, or -1
-	Kind    string `json:"k"`
-	Name    string `json:"n,omitempty"`
-	Version string `json:"v,omitempty"`
-	Does    string `json:"d,omitempty"`
-	Began   int64  `json:"b"`
-	Took    int64  `json:"t"`
-	Code    string `json:"c,omitempty"`
-	Error   string `json:"e,omitempty"`
-	Place   string `json:"pl,omitempty"`
+	Parent    int    `json:"p"` // index, or -1
+	Kind      string `json:"k"`
+	Name      string `json:"n,omitempty"`
+	Version   string `json:"v,omitempty"`
+	Operation string `json:"d,omitempty"`
+	Start     int64  `json:"b"` // microseconds after the message arrived
+	Took      int64  `json:"t"` // microseconds
+	Code      string `json:"c,omitempty"`
+	Error     string `json:"e,omitempty"`
+	Place     string `json:"pl,omitempty"` // file:line where the error occurred
 }
 
 // outcomeOf classifies an exchange. A client error (4xx) is a rejection, not a failure.
@@ -117,7 +117,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		Status: e.Status, Took: e.Took.Microseconds(), Code: e.Fault.Code, Error: truncate(e.Fault.Message), Place: e.Fault.Place,
 		Security: e.Security, User: truncate(e.User), Client: truncate(e.Client), Method: truncate(e.Method), Path: truncate(e.Path),
 		In: max(e.In, int64(len(e.Input))), Out: max(e.Out, int64(len(e.Output))), InType: truncate(e.InputType), OutType: truncate(e.OutputType),
-		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, Letter: e.DeadLetter,
+		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, DeadLetterKey: e.DeadLetter,
 	}
 	if call, ok := e.Call.(*service.Call); ok && call.Job != nil && e.Identity == "" {
 		r.summary.Identity = jobRunKeyPrefix + call.Job.Run
@@ -126,15 +126,15 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		r.summary.Caller = hex.EncodeToString(e.Caller[:])
 	}
 	spans, missing := e.Spans()
-	r.summary.Missing = missing
+	r.summary.DroppedSpans = missing
 	if len(spans) > 0 {
 		r.summary.Spans = make([]storedSpan, len(spans))
 	}
 	for i := range spans {
 		s := &spans[i]
 		r.summary.Spans[i] = storedSpan{
-			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Does: s.Operation,
-			Began: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Place: s.Fault.Place,
+			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation,
+			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Place: s.Fault.Place,
 		}
 	}
 	if r.summary.Place != "" {
@@ -168,14 +168,15 @@ func (r *record) size() int64 {
 	return int64(n)
 }
 
-// toAPI converts a record to its API form.
+// toAPI converts a record to its API form. node is the name of the node that stores it, and tag is that
+// node's [nodeTag].
 func (r *record) toAPI(node, tag string) api.Message {
 	s := &r.summary
 	m := api.Message{
 		ID: formatID(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Place,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
-		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.Letter,
+		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey,
 	}
 	m.Identity = cmp.Or(s.messageKey(), m.ID)
 	if s.Retrying {
@@ -224,21 +225,21 @@ func (r *record) spans(node, tag string) []api.Span {
 	}}
 	for i, e := range s.Spans {
 		out = append(out, api.Span{
-			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Does, Version: e.Version,
-			Start: r.at.Add(time.Duration(e.Began) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Place,
+			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Version: e.Version,
+			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Place,
 		})
 	}
 	return out
 }
 
 // spanID returns the trace-wide ID of the span with the given index, as other nodes refer to it.
-// exchange is the ID of the root span. Both IDs are hexadecimal.
-func spanID(exchange string, span int) string {
+// rootID is the ID of the root span. Both IDs are hexadecimal.
+func spanID(rootID string, index int) string {
 	e := trace.Exchange{}
-	if raw, err := hex.DecodeString(exchange); err == nil {
+	if raw, err := hex.DecodeString(rootID); err == nil {
 		copy(e.Span[:], raw)
 	}
-	id := e.SpanID(span)
+	id := e.SpanID(index)
 	return hex.EncodeToString(id[:])
 }
 
@@ -251,6 +252,6 @@ func (s *summary) encode() []byte {
 }
 
 // nodeTag returns the suffix that distinguishes a node's message IDs from those of other nodes.
-func nodeTag(node string) string {
-	return strings.ToLower(node[max(0, len(node)-6):])
+func nodeTag(nodeID string) string {
+	return strings.ToLower(nodeID[max(0, len(nodeID)-6):])
 }

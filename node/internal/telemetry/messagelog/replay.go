@@ -15,29 +15,29 @@ import (
 // storedCall holds the data needed to rebuild a service call. The node that stores a message sends it
 // to the node that replays the message.
 type storedCall struct {
-	At        time.Time       `json:"at"`
-	Transport string          `json:"transport"`
-	Channel   string          `json:"channel"`
-	Service   string          `json:"service"`
-	Summary   summary         `json:"summary"`
-	Input     []byte          `json:"input"`
-	Context   json.RawMessage `json:"context,omitempty"` // a decrypted callContext
-	Missing   string          `json:"missing,omitempty"` // why the call cannot be rebuilt
+	At           time.Time       `json:"at"`
+	Transport    string          `json:"transport"`
+	Channel      string          `json:"channel"`
+	Service      string          `json:"service"`
+	Summary      summary         `json:"summary"`
+	Input        []byte          `json:"input"`
+	Context      json.RawMessage `json:"context,omitempty"` // a decrypted callContext
+	RebuildError string          `json:"missing,omitempty"` // why the call cannot be rebuilt
 }
 
 // Replay rebuilds the call of a message as a resend would, and passes it to run. It records nothing
-// and leaves the message and its source unchanged. invalid is set if the channel rejects the input.
+// and leaves the message and its source unchanged. inputErr is set if the channel rejects the input.
 // The warning says how the call differs from the original.
-func (l *Log) Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, invalid error)) (warning string, err error) {
-	if id, err = l.messageID(ctx, id); err != nil {
+func (l *Log) Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, inputErr error)) (warning string, err error) {
+	if id, err = l.resolveMessageID(ctx, id); err != nil {
 		return "", err
 	}
 	if key, ok := deadLetterKey(id); ok {
 		return "", replayError(id, l.replayDeadLetter(ctx, key, run))
 	}
 	stored, err := runOnOwnerNode(ctx, l, "/messages/call", actionRequest{ID: id}, l.localCall)
-	if err == nil && stored.Missing != "" {
-		err = errors.New(stored.Missing)
+	if err == nil && stored.RebuildError != "" {
+		err = errors.New(stored.RebuildError)
 	}
 	var cx callContext
 	if err == nil && stored.Context != nil {
@@ -61,8 +61,8 @@ func (l *Log) Replay(ctx context.Context, id string, run func(ctx context.Contex
 	return warning, nil
 }
 
-// replayError wraps the reason why a message cannot be replayed in a conflict error. It returns nil
-// and [odb.Error] values unchanged.
+// replayError converts err, the reason why a message cannot be replayed, to an [odb.Conflict] error. It
+// returns nil and [odb.Error] values unchanged.
 func replayError(id string, err error) error {
 	if _, known := errors.AsType[*odb.Error](err); known || err == nil {
 		return err
@@ -72,19 +72,19 @@ func replayError(id string, err error) error {
 
 // localCall returns the stored call of a message on this node for a replay, or the reason why the call
 // cannot be rebuilt.
-func (l *Log) localCall(ctx context.Context, o actionRequest) (storedCall, error) {
+func (l *Log) localCall(ctx context.Context, req actionRequest) (storedCall, error) {
 	l.awaitFlush(ctx)
-	r, input, _, err := l.get(ctx, o.ID)
+	r, input, _, err := l.get(ctx, req.ID)
 	if err != nil {
 		return storedCall{}, err
 	}
 	if r == nil {
-		return storedCall{Missing: "it is no longer stored; messages are deleted when they expire or when storage is full"}, nil
+		return storedCall{RebuildError: "it is no longer stored; messages are deleted when they expire or when storage is full"}, nil
 	}
 	_, lost := l.contextOf(r)
 	if err := cmp.Or(checkResendable(r, input), lost); err != nil {
 		reason, _ := errors.AsType[notResendableError](err)
-		return storedCall{Missing: cmp.Or(string(reason), err.Error())}, nil // the reason is the response
+		return storedCall{RebuildError: cmp.Or(string(reason), err.Error())}, nil // the reason is the response
 	}
 	s := r.summary
 	s.Spans = nil

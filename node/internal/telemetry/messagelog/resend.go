@@ -26,8 +26,8 @@ const (
 // The values of [api.Resend.Version]: call the service's current code, or the code that first
 // processed the message.
 const (
-	versionNow  = "now"
-	versionThen = "then"
+	versionCurrent  = "now"
+	versionOriginal = "then"
 )
 
 // maxBulkDuration limits one resend or discard request. Remaining messages need another request.
@@ -36,12 +36,13 @@ const maxBulkDuration = 45 * time.Second
 // maxBulkMessages is how many messages one request may name.
 const maxBulkMessages = 1000
 
-// Resend resends messages sequentially on behalf of an account, the oldest first.
-func (l *Log) Resend(ctx context.Context, in api.Resend, by string) (api.ResentMessages, error) {
+// Resend resends messages sequentially on behalf of the named account. Messages that a query selects are
+// resent oldest first.
+func (l *Log) Resend(ctx context.Context, in api.Resend, account string) (api.ResentMessages, error) {
 	const op = "resend messages"
-	in.Version = cmp.Or(in.Version, versionNow)
+	in.Version = cmp.Or(in.Version, versionCurrent)
 	switch {
-	case in.Version != versionNow && in.Version != versionThen:
+	case in.Version != versionCurrent && in.Version != versionOriginal:
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; expected now or then", in.Version)
 	case (len(in.IDs) > 0) == (in.Query != nil):
 		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is required")
@@ -72,16 +73,16 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, by string) (api.ResentM
 		out.Next, out.Coverage = found.Next, found.Coverage
 		requests = l.resendRequests(ctx, found.Items)
 	}
-	for i, o := range requests {
+	for i, req := range requests {
 		if ctx.Err() != nil || time.Now().After(until) {
 			for _, rest := range requests[i:] {
 				out.Items = append(out.Items, api.Resent{ID: rest.ID, Outcome: outcomeWaiting})
 			}
 			break
 		}
-		o.Key, o.Version, o.DryRun, o.By = in.Key, in.Version, in.DryRun, by
-		o.Once = o.Once || in.SkipResolved
-		if result := l.routeResend(ctx, o); !result.Before || result.Resolved && in.Query == nil {
+		req.Key, req.Version, req.DryRun, req.By = in.Key, in.Version, in.DryRun, account
+		req.SkipResolved = req.SkipResolved || in.SkipResolved
+		if result := l.routeResend(ctx, req); !result.AlreadyResolved || result.Resolved && in.Query == nil {
 			out.Items = append(out.Items, result.Resent)
 		}
 	}
@@ -129,13 +130,13 @@ func (l *Log) isNodeTag(tag string) bool {
 	return tag == l.tag
 }
 
-// resendRequests builds a resend request for each message; the request is skipped if the message is
-// resolved. It omits the resends and retried job attempts that earlier releases stored as separate
-// messages.
-func (l *Log) resendRequests(ctx context.Context, found []api.Message) (requests []actionRequest) {
-	for _, m := range found {
+// resendRequests builds a resend request for each message; the node that handles the request skips a
+// resolved message. It omits the resends and retried job attempts that earlier releases stored as
+// separate messages.
+func (l *Log) resendRequests(ctx context.Context, messages []api.Message) (requests []actionRequest) {
+	for _, m := range messages {
 		if m.Identity != m.ID || m.Resent == "" && !l.wasRetried(ctx, m) {
-			requests = append(requests, actionRequest{ID: m.ID, Once: true})
+			requests = append(requests, actionRequest{ID: m.ID, SkipResolved: true})
 		}
 	}
 	return requests
@@ -210,13 +211,13 @@ func (l *Log) wasRetried(ctx context.Context, m api.Message) bool {
 
 // actionRequest asks the node that stores a message to resend or discard it.
 type actionRequest struct {
-	ID        string `json:"id"`
-	Key       string `json:"key"`
-	Once      bool   `json:"once"` // skip it if it is resolved
-	Version   string `json:"version"`
-	DryRun    bool   `json:"dry_run"`
-	By        string `json:"by"`
-	Forwarded bool   `json:"forwarded"` // ID is the subject of its message
+	ID           string `json:"id"`
+	Key          string `json:"key"` // idempotency key
+	SkipResolved bool   `json:"once"`
+	Version      string `json:"version"` // versionCurrent or versionOriginal
+	DryRun       bool   `json:"dry_run"`
+	By           string `json:"by"`        // the requesting account
+	Forwarded    bool   `json:"forwarded"` // ID is already the attempt to act on; do not forward again
 
 	Result *api.Resent `json:"result,omitempty"` // to be recorded for an attempt that led to a dead letter
 }
@@ -224,57 +225,57 @@ type actionRequest struct {
 // resendResponse is the result of a resend request.
 type resendResponse struct {
 	api.Resent
-	Before bool `json:"before"` // skipped because it was already resolved and Once was set
+	AlreadyResolved bool `json:"before"` // skipped because of SkipResolved
 }
 
 // routeResend resends a message on the node that stores it, or a dead letter on this node.
-func (l *Log) routeResend(ctx context.Context, o actionRequest) resendResponse {
-	if key, ok := deadLetterKey(o.ID); ok {
-		return l.resendDeadLetter(ctx, key, o)
+func (l *Log) routeResend(ctx context.Context, req actionRequest) resendResponse {
+	if key, ok := deadLetterKey(req.ID); ok {
+		return l.resendDeadLetter(ctx, key, req)
 	}
-	out, err := runOnOwnerNode(ctx, l, "/messages/resend", o, l.localResend)
+	out, err := runOnOwnerNode(ctx, l, "/messages/resend", req, l.localResend)
 	if err != nil {
 		out = resendResponse{Resent: api.Resent{Outcome: outcomeSkipped, Error: err.Error()}}
 	}
-	out.ID = o.ID
+	out.ID = req.ID
 	return out
 }
 
 // localResend handles a resend request for an attempt that this node stores. It resends the message at
 // most once per idempotency key.
-func (l *Log) localResend(ctx context.Context, o actionRequest) (resendResponse, error) {
-	out := resendResponse{Resent: api.Resent{ID: o.ID, Outcome: outcomeSkipped}}
-	t, err := l.loadTarget(ctx, o.ID)
+func (l *Log) localResend(ctx context.Context, req actionRequest) (resendResponse, error) {
+	out := resendResponse{Resent: api.Resent{ID: req.ID, Outcome: outcomeSkipped}}
+	t, err := l.loadTarget(ctx, req.ID)
 	if err != nil {
 		out.Error = err.Error()
 		return out, nil
 	}
-	if t.subject != o.ID && !o.Forwarded {
-		o.ID, o.Forwarded = t.subject, true
-		return l.routeResend(ctx, o), nil
+	if t.actOnID != req.ID && !req.Forwarded {
+		req.ID, req.Forwarded = t.actOnID, true
+		return l.routeResend(ctx, req), nil
 	}
-	if t.summary.Letter != "" && !t.message.Resolved {
-		return l.resendDeadLetter(ctx, t.summary.Letter, o), nil
+	if t.summary.DeadLetterKey != "" && !t.message.Resolved {
+		return l.resendDeadLetter(ctx, t.summary.DeadLetterKey, req), nil
 	}
 	earlier, unlock, err := l.lockTarget(t)
 	defer func() { unlock() }()
-	if same := earlier[o.Key]; same.CID != "" {
+	if same := earlier[req.Key]; same.CID != "" {
 		return resendResponse{Resent: same.Resent}, nil
 	}
 	out.Was, out.Service, out.Resolved = t.cid, t.summary.Service, t.skipReason() != ""
-	if o.DryRun {
+	if req.DryRun {
 		out.Message = &t.message
 	}
 	switch {
 	case err != nil:
-	case o.Once && (t.message.Resolved || earlier.resolution() != nil): // a successful message is repeated once, too
-		out.Before, err = true, errors.New(t.skipReason())
-	case !o.DryRun && l.isBatched(t):
+	case req.SkipResolved && (t.message.Resolved || earlier.resolution() != nil): // a successful message is repeated once, too
+		out.AlreadyResolved, err = true, errors.New(t.skipReason())
+	case !req.DryRun && l.isBatched(t):
 		release := unlock
 		unlock = func() {}
-		err = l.resendInBackground(ctx, t, o, &out.Resent, release)
+		err = l.resendInBackground(ctx, t, req, &out.Resent, release)
 	default:
-		err = l.resendLocked(ctx, t, o, &out.Resent)
+		err = l.resendLocked(ctx, t, req, &out.Resent)
 	}
 	if err != nil {
 		out.Outcome, out.CID, out.Error = outcomeSkipped, "", err.Error()
@@ -284,27 +285,27 @@ func (l *Log) localResend(ctx context.Context, o actionRequest) (resendResponse,
 
 // resendLocked resends t and writes the result to out. If it returns an error, the service was not
 // called. The caller holds the lock on t.
-func (l *Log) resendLocked(ctx context.Context, t *actionTarget, o actionRequest, out *api.Resent) error {
+func (l *Log) resendLocked(ctx context.Context, t *actionTarget, req actionRequest, out *api.Resent) error {
 	r, err := l.prepareResend(ctx, t, trace.NewCID())
 	out.Warning = strings.Join(r.warnings, "; ")
 	if err != nil {
 		return err
 	}
-	if o.DryRun {
+	if req.DryRun {
 		out.Outcome = outcomeWaiting
 		return nil
 	}
 	out.CID = r.call.CID
 	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
-	if err := l.saveActionResult(ctx, t.id, o.Key, o.By, *out); err != nil {
+	if err := l.saveActionResult(ctx, t.id, req.Key, req.By, *out); err != nil {
 		return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 	}
 	ctx = context.WithoutCancel(ctx) // a started resend continues if the client disconnects
-	if err = l.send(ctx, r, o.Version == versionThen, out); err != nil {
+	if err = l.send(ctx, r, req.Version == versionOriginal, out); err != nil {
 		out.CID, out.Error = "", err.Error() // frees the key
 	}
 	out.Warning = strings.Join(r.warnings, "; ")
-	if err := l.saveActionResult(ctx, t.id, o.Key, o.By, *out); err != nil {
+	if err := l.saveActionResult(ctx, t.id, req.Key, req.By, *out); err != nil {
 		l.cfg.Log.WarnContext(ctx, "cannot record outcome of resent message", "cid", out.CID, "error", err)
 	}
 	l.failures.recheck(t.message.Identity)

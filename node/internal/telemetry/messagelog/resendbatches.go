@@ -27,10 +27,10 @@ func (l *Log) isBatched(t *actionTarget) bool {
 // resendInBackground runs [Log.resendLocked] in a goroutine, for a file whose processing may outlast
 // the request, and waits up to [batchResendWait] for the result. The resend stops at the latest when
 // its channel stops. unlock is called when the resend has finished.
-func (l *Log) resendInBackground(ctx context.Context, t *actionTarget, o actionRequest, out *api.Resent, unlock func()) error {
+func (l *Log) resendInBackground(ctx context.Context, t *actionTarget, req actionRequest, out *api.Resent, unlock func()) error {
 	result, finished := *out, make(chan error, 1)
 	go func() {
-		err := l.resendLocked(context.WithoutCancel(ctx), t, o, &result)
+		err := l.resendLocked(context.WithoutCancel(ctx), t, req, &result)
 		unlock()
 		finished <- err
 	}()

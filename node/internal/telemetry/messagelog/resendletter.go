@@ -33,30 +33,30 @@ func (l *Log) claimDeadLetter(ctx context.Context, key string) (*deadletter.Clai
 }
 
 // resendDeadLetter resends a dead letter on this node. Success removes it.
-func (l *Log) resendDeadLetter(ctx context.Context, key string, o actionRequest) resendResponse {
-	out := resendResponse{Resent: api.Resent{ID: o.ID, Outcome: outcomeSkipped}}
+func (l *Log) resendDeadLetter(ctx context.Context, key string, req actionRequest) resendResponse {
+	out := resendResponse{Resent: api.Resent{ID: req.ID, Outcome: outcomeSkipped}}
 	c, err := l.claimDeadLetter(ctx, key)
 	if err == nil {
 		defer c.Release(ctx)
 		out.Was, out.Service = c.CID, c.Service
-		if o.DryRun {
+		if req.DryRun {
 			out.Message = new(messageOfDeadLetter(c.Letter))
 		}
-		if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == o.Key }); i >= 0 {
+		if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key }); i >= 0 {
 			return resendResponse{Resent: c.Resends[i].Result}
 		}
-		err = l.resendClaimed(context.WithoutCancel(ctx), c, o, &out.Resent)
+		err = l.resendClaimed(context.WithoutCancel(ctx), c, req, &out.Resent)
 	}
 	if err != nil {
 		out.Outcome, out.CID, out.Error, out.Resolved = outcomeSkipped, "", err.Error(), errors.Is(err, errNoDeadLetter)
-		out.Before = out.Resolved && o.Once
+		out.AlreadyResolved = out.Resolved && req.SkipResolved
 	}
 	return out
 }
 
 // resendClaimed resends a claimed dead letter and writes the result to out. If it returns an error,
 // the service was not called.
-func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, o actionRequest, out *api.Resent) error {
+func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req actionRequest, out *api.Resent) error {
 	message, err := c.Message(ctx)
 	if err != nil {
 		return err
@@ -66,7 +66,7 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, o actionRe
 	if err == nil && message.Key != "" {
 		warnings = append(warnings, outOfOrderWarning)
 	}
-	if err != nil || o.DryRun {
+	if err != nil || req.DryRun {
 		out.Outcome, out.Warning = outcomeWaiting, strings.Join(warnings, "; ")
 		return err
 	}
@@ -75,26 +75,26 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, o actionRe
 	}
 	t := &actionTarget{record: recordOfDeadLetter(c.Letter), message: messageOfDeadLetter(c.Letter)}
 	r := &resend{actionTarget: t, call: rebuildCall(t.record, callContext{}, trace.NewCID()), fromSource: true, deliver: deliver, warnings: warnings}
-	if o.Version != versionThen {
+	if req.Version != versionOriginal {
 		r.call.Service = "" // the channel's current one
 	}
 	out.CID = r.call.CID
 	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
-	if o.Key != "" {
-		if err := saveResend(ctx, c, o.Key, *out); err != nil {
+	if req.Key != "" {
+		if err := saveResend(ctx, c, req.Key, *out); err != nil {
 			return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 		}
 	}
-	if err := l.cfg.Sender.send(ctx, r, o.Version == versionThen, out); err != nil {
-		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == o.Key })
+	if err := l.cfg.Sender.send(ctx, r, req.Version == versionOriginal, out); err != nil {
+		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key })
 		return errors.Join(err, c.Save(ctx))
 	}
 	if out.Outcome == outcomes[outcomeDone] {
 		err = c.Remove(ctx)
-		l.recordDeadLetterResolution(ctx, t.message, o, *out)
+		l.recordDeadLetterResolution(ctx, t.message, req, *out)
 	} else {
 		c.Attempts, c.Status, c.Error, c.Code, c.Place = c.Attempts+1, out.Status, out.Error, r.fault.Code, r.fault.Place
-		err = saveResend(ctx, c, o.Key, *out)
+		err = saveResend(ctx, c, req.Key, *out)
 	}
 	if err != nil {
 		r.warnings = append(r.warnings, fmt.Sprintf("its dead letter could not be updated and is still listed: %v", err))
@@ -105,32 +105,32 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, o actionRe
 
 // saveResend saves a claimed dead letter. If the idempotency key is not empty, it first adds result to
 // the dead letter's recent resends.
-func saveResend(ctx context.Context, c *deadletter.Claim, key string, result api.Resent) error {
-	if key != "" {
+func saveResend(ctx context.Context, c *deadletter.Claim, idempotencyKey string, result api.Resent) error {
+	if idempotencyKey != "" {
 		result.Error = fmt.Sprintf("%.150s", result.Error)
-		c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key }), deadletter.Resend{Key: key, Result: result})
+		c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == idempotencyKey }), deadletter.Resend{Key: idempotencyKey, Result: result})
 		c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]
 	}
 	return c.Save(ctx)
 }
 
 // discardDeadLetter deletes a dead letter.
-func (l *Log) discardDeadLetter(ctx context.Context, key string, o actionRequest) api.Discarded {
+func (l *Log) discardDeadLetter(ctx context.Context, key string, req actionRequest) api.Discarded {
 	c, err := l.claimDeadLetter(ctx, key)
 	if err != nil {
-		return api.Discarded{ID: o.ID, Outcome: outcomeSkipped, Error: err.Error()}
+		return api.Discarded{ID: req.ID, Outcome: outcomeSkipped, Error: err.Error()}
 	}
 	defer c.Release(ctx)
 	if err := c.Remove(context.WithoutCancel(ctx)); err != nil {
-		return api.Discarded{ID: o.ID, Service: c.Service, Outcome: outcomeSkipped, Error: err.Error()}
+		return api.Discarded{ID: req.ID, Service: c.Service, Outcome: outcomeSkipped, Error: err.Error()}
 	}
-	l.recordDeadLetterResolution(ctx, messageOfDeadLetter(c.Letter), o, api.Resent{ID: o.ID, Outcome: api.ResolvedByDiscard})
-	return api.Discarded{ID: o.ID, Service: c.Service, Outcome: api.ResolvedByDiscard}
+	l.recordDeadLetterResolution(ctx, messageOfDeadLetter(c.Letter), req, api.Resent{ID: req.ID, Outcome: api.ResolvedByDiscard})
+	return api.Discarded{ID: req.ID, Service: c.Service, Outcome: api.ResolvedByDiscard}
 }
 
 // recordDeadLetterResolution stores the result of a resend or discard with the attempt that produced
 // the dead letter, if a reachable node still stores that attempt.
-func (l *Log) recordDeadLetterResolution(ctx context.Context, letter api.Message, o actionRequest, result api.Resent) {
+func (l *Log) recordDeadLetterResolution(ctx context.Context, letter api.Message, req actionRequest, result api.Resent) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), peerTimeout)
 	defer cancel()
 	key, _ := deadLetterKey(letter.ID)
@@ -138,22 +138,22 @@ func (l *Log) recordDeadLetterResolution(ctx context.Context, letter api.Message
 		if a.Letter != key {
 			continue
 		}
-		o.ID, o.Result = a.ID, &result
-		if _, err := runOnOwnerNode(ctx, l, "/messages/mark", o, l.localSaveActionResult); err != nil {
+		req.ID, req.Result = a.ID, &result
+		if _, err := runOnOwnerNode(ctx, l, "/messages/mark", req, l.localSaveActionResult); err != nil {
 			l.cfg.Log.DebugContext(ctx, "cannot record the resolution of a dead letter", "message", a.ID, "error", err)
 		}
 	}
 }
 
-// localSaveActionResult stores o.Result for an attempt on this node, after the attempt's dead letter
+// localSaveActionResult stores req.Result for an attempt on this node, after the attempt's dead letter
 // was resent or discarded.
-func (l *Log) localSaveActionResult(ctx context.Context, o actionRequest) (struct{}, error) {
-	id, _, err := parseID(o.ID)
-	if err != nil || o.Result == nil {
+func (l *Log) localSaveActionResult(ctx context.Context, req actionRequest) (struct{}, error) {
+	id, _, err := parseID(req.ID)
+	if err != nil || req.Result == nil {
 		return struct{}{}, err
 	}
-	if o.Result.Outcome == api.ResolvedByDiscard {
-		o.Key = discardKey
+	if req.Result.Outcome == api.ResolvedByDiscard {
+		req.Key = discardKey
 	}
-	return struct{}{}, l.saveActionResult(ctx, id, o.Key, o.By, *o.Result)
+	return struct{}{}, l.saveActionResult(ctx, id, req.Key, req.By, *req.Result)
 }

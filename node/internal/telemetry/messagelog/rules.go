@@ -30,7 +30,7 @@ const (
 // rules determine which messages are stored, and with what content. They are immutable except for
 // their rate limiters.
 type rules struct {
-	slow      time.Duration
+	slow      time.Duration // a message that takes at least this long is slow
 	channels  map[string]*rule
 	fallback  *rule // for messages without a channel definition
 	retention retention
@@ -38,7 +38,7 @@ type rules struct {
 
 // rule determines what is stored for one channel.
 type rule struct {
-	keep, content         string
+	keep, content         string   // the settings messages.keep and messages.content
 	maxContent            int64    // in bytes
 	redact                []string // in lower case
 	successes, rejections rateLimiter

@@ -18,6 +18,7 @@ import (
 
 // Invoker calls services; *service.Invoker implements it.
 type Invoker interface {
+	// Invoke calls the service that c names and returns its output.
 	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
 }
 
@@ -27,18 +28,19 @@ type Invoker interface {
 type Sources interface {
 	// IsDead reports whether the source of a channel has the dead message.
 	IsDead(ctx context.Context, channel, id string) (bool, error)
-	// Resend reclaims c.Message, completes c, calls run and settles the message by its result.
-	// invalid is set if the channel cannot read the message.
-	Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error
+	// Resend fetches the dead message c.Message from its source, sets the input of c and calls run. It
+	// then acknowledges or rejects the message according to the result. inputErr is set if the channel
+	// cannot read the message.
+	Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, inputErr error) ([]byte, error)) error
 	// Discard removes a dead message, and reports whether it was there.
 	Discard(ctx context.Context, channel, id string) (bool, error)
-	// Redeliver prepares the resend of a dead letter through the channel with an ID. deliver works
+	// Redeliver prepares the resend of a dead letter through the given channel. deliver works
 	// as Resend does, and lasts at most timeout.
 	Redeliver(ctx context.Context, channelID string, d *connector.Delivery) (deliver Deliver, timeout time.Duration, err error)
 }
 
 // Deliver sets the input of c from a dead letter and then calls run; see [Sources.Resend].
-type Deliver = func(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error
+type Deliver = func(ctx context.Context, c *service.Call, run func(ctx context.Context, inputErr error) ([]byte, error)) error
 
 // Sender resends messages. All fields except Sources are required.
 type Sender struct {
@@ -49,20 +51,21 @@ type Sender struct {
 	}
 	// Sources is a function because the channels are built after the log.
 	Sources func() Sources
-	// InvokerAt returns an invoker for a service in the package version with a hash. release frees it.
-	InvokerAt func(ctx context.Context, service, hash string) (then Invoker, release func(), err error)
+	// InvokerAt returns an invoker that runs a service from the package with the given hash. The caller
+	// must call release afterwards.
+	InvokerAt func(ctx context.Context, service, hash string) (invoker Invoker, release func(), err error)
 	Snapshot  func() *odb.Snapshot
 }
 
 // resend is a message that is ready to be resent.
 type resend struct {
 	*actionTarget
-	call       *service.Call
-	fromSource bool         // the input comes from the source's dead message, not from the log
-	consumer   *member.View // the other node that has the source, if any
-	deliver    Deliver      // set for a dead letter
-	fault      trace.Fault  // of the last call
-	warnings   []string
+	call         *service.Call
+	fromSource   bool         // the input comes from the source's dead message, not from the log
+	consumerNode *member.View // the other node that has the source, if any
+	deliver      Deliver      // set for a dead letter
+	fault        trace.Fault  // the error of the last call
+	warnings     []string
 }
 
 // prepareResend rebuilds the call of a message. The error says why it cannot be resent.
@@ -75,7 +78,7 @@ func (l *Log) prepareResend(ctx context.Context, t *actionTarget, cid string) (*
 	r.call = rebuildCall(t.record, cx, cid)
 	var err error
 	if l.hasSource(t) {
-		r.fromSource, r.consumer, err = l.findFailedInSource(ctx, t)
+		r.fromSource, r.consumerNode, err = l.findFailedInSource(ctx, t)
 	}
 	needsSource := l.hasSource(t) && !errors.Is(err, errors.ErrUnsupported)
 	switch {
@@ -119,7 +122,7 @@ func checkResendable(r *record, input []byte) error {
 		return errors.New("its input was not stored; the monitoring definition controls which inputs are stored")
 	case service.HasBlob(input):
 		return notResendableError("its input refers to a blob, whose bytes are not stored")
-	case r.summary.Cut:
+	case r.summary.Redacted:
 		return notResendableError("some of its fields were redacted when it was stored")
 	}
 	return nil
@@ -139,9 +142,9 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		invoker = before
 	}
 	called := false
-	run := func(ctx context.Context, invalid error) ([]byte, error) {
+	run := func(ctx context.Context, inputErr error) ([]byte, error) {
 		called = true
-		reply, err := s.invoke(ctx, invoker, r, invalid)
+		reply, err := s.invoke(ctx, invoker, r, inputErr)
 		setResendResult(out, r.call, err)
 		if err != nil {
 			r.fault = service.AsError(err).Fault()
@@ -163,8 +166,8 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 	return err
 }
 
-// invoke makes the call, unless its input is invalid, and records it as an attempt.
-func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, invalid error) ([]byte, error) {
+// invoke calls the service, unless inputErr is set. In both cases it records an attempt.
+func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, inputErr error) ([]byte, error) {
 	e := s.Tracer.Begin(r.call.CID, time.Now())
 	if e != nil {
 		e.Transport, e.Channel, e.Source, e.Method, e.Path = r.summary.Transport, r.summary.Channel, r.summary.Source, r.summary.Method, r.summary.Path
@@ -172,17 +175,17 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, invalid
 		defer s.Tracer.End(e)
 	}
 	r.call.Exchange = e
-	if invalid == nil {
+	if inputErr == nil {
 		return invoker.Invoke(ctx, r.call)
 	}
 	if e != nil {
-		e.Fault = service.AsError(invalid).Fault()
+		e.Fault = service.AsError(inputErr).Fault()
 		e.Status = e.Fault.Status
 		if !r.fromSource {
 			e.Input, e.InputType = r.input, r.summary.InType
 		}
 	}
-	return nil, invalid
+	return nil, inputErr
 }
 
 // setResendResult writes the outcome of a call to out. A status of 400 or above is unsuccessful even

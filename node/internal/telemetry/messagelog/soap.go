@@ -9,8 +9,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// fillSOAP sets the service and input of a call from an envelope that its channel rejected.
-func (s *Sender) fillSOAP(c *service.Call, spec *odb.ChannelSpec, envelope []byte, contentType string) error {
+// setSOAPInput sets the service and input of a call from a SOAP envelope that was originally rejected
+// before it reached a service.
+func (s *Sender) setSOAPInput(c *service.Call, spec *odb.ChannelSpec, envelope []byte, contentType string) error {
 	err := soap.Rebuild(c, spec, envelope, contentType, func(name string) json.RawMessage {
 		info, _ := s.Services.Get(name)
 		return info.Input

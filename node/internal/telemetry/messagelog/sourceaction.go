@@ -30,17 +30,17 @@ const (
 // sourceRequest asks the node that consumes a channel to check, discard or resend a failed message
 // that the channel's source retains.
 type sourceRequest struct {
-	Action  string `json:"action"`
-	Channel string `json:"channel"`
-	Message string `json:"message"`
+	Action    string `json:"action"`
+	Channel   string `json:"channel"`
+	MessageID string `json:"message"` // its ID in the source
 
 	// For a resend:
 	Transport string    `json:"transport,omitempty"`
 	Service   string    `json:"service,omitempty"`
 	Version   string    `json:"version,omitempty"` // of the package to call; empty for the current one
 	Identity  string    `json:"identity,omitempty"`
-	Was       string    `json:"was,omitempty"` // the correlation ID of the failed attempt
-	CID       string    `json:"cid,omitempty"`
+	FailedCID string    `json:"was,omitempty"` // correlation ID of the failed attempt
+	CID       string    `json:"cid,omitempty"` // correlation ID of the new attempt
 	Time      time.Time `json:"time,omitzero"`
 }
 
@@ -48,7 +48,7 @@ type sourceRequest struct {
 // consume the channel.
 type sourceResult struct {
 	Standby  bool       `json:"standby,omitempty"`
-	Dead     bool       `json:"dead,omitempty"`
+	Found    bool       `json:"dead,omitempty"` // the source had the failed message
 	Error    string     `json:"error,omitempty"`
 	Resent   api.Resent `json:"resent,omitzero"`
 	Warnings []string   `json:"warnings,omitempty"`
@@ -62,30 +62,30 @@ func (r sourceResult) err() error {
 }
 
 // findFailedInSource reports whether the source of t still retains it as a failed (dead) message.
-// consumer is the node that has the source open, or nil if that is this node.
-func (l *Log) findFailedInSource(ctx context.Context, t *actionTarget) (dead bool, consumer *member.View, err error) {
-	dead, err = l.cfg.Sender.Sources().IsDead(ctx, t.summary.Channel, t.summary.Source)
+// consumerNode is the node that has the source open, or nil if that is this node.
+func (l *Log) findFailedInSource(ctx context.Context, t *actionTarget) (found bool, consumerNode *member.View, err error) {
+	found, err = l.cfg.Sender.Sources().IsDead(ctx, t.summary.Channel, t.summary.Source)
 	if !errors.Is(err, connector.ErrStandby) {
-		return dead, nil, err
+		return found, nil, err
 	}
 	return l.callConsumerNode(ctx, actionCheck, t)
 }
 
 // discardFromSource removes a failed message from its source, and reports whether it was there.
 func (l *Log) discardFromSource(ctx context.Context, t *actionTarget) (bool, error) {
-	dead, err := l.cfg.Sender.Sources().Discard(ctx, t.summary.Channel, t.summary.Source)
+	found, err := l.cfg.Sender.Sources().Discard(ctx, t.summary.Channel, t.summary.Source)
 	if errors.Is(err, connector.ErrStandby) {
-		dead, _, err = l.callConsumerNode(ctx, actionDiscard, t)
+		found, _, err = l.callConsumerNode(ctx, actionDiscard, t)
 	}
-	return dead, err
+	return found, err
 }
 
 // callConsumerNode sends an action on t to all other nodes, and returns the response of the node that
-// consumes t's channel. dead reports whether the source had the failed message.
-func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarget) (dead bool, consumer *member.View, err error) {
+// consumes t's channel. found reports whether the source had the failed message.
+func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarget) (found bool, consumerNode *member.View, err error) {
 	ctx, cancel := context.WithTimeout(ctx, consumerNodeTimeout)
 	defer cancel()
-	req := sourceRequest{Action: action, Channel: t.summary.Channel, Message: t.summary.Source}
+	req := sourceRequest{Action: action, Channel: t.summary.Channel, MessageID: t.summary.Source}
 	standby := func(context.Context) (sourceResult, error) { return sourceResult{Standby: true}, nil }
 	err = fmt.Errorf("no reachable node consumes channel %s; try again when one has taken over", req.Channel)
 	for _, r := range peer.AskAll(ctx, l.cfg.Nodes, sourcePath, req, standby) {
@@ -94,7 +94,7 @@ func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarg
 		case r.Answer.Error != "":
 			err = r.Answer.err()
 		default:
-			return r.Answer.Dead, &r.Node, nil
+			return r.Answer.Found, &r.Node, nil
 		}
 	}
 	return false, nil, err
@@ -103,19 +103,19 @@ func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarg
 // send runs [Sender.send] locally, or on the node that has the message's source open if the input must
 // come from that source.
 func (l *Log) send(ctx context.Context, r *resend, originalVersion bool, out *api.Resent) error {
-	if r.consumer == nil || !r.fromSource {
+	if r.consumerNode == nil || !r.fromSource {
 		return l.cfg.Sender.send(ctx, r, originalVersion, out)
 	}
 	req := sourceRequest{
-		Action: actionResend, Channel: r.summary.Channel, Message: r.summary.Source, Transport: r.summary.Transport, Service: r.call.Service,
-		Identity: r.message.Identity, Was: r.cid, CID: r.call.CID, Time: r.call.Message.Time,
+		Action: actionResend, Channel: r.summary.Channel, MessageID: r.summary.Source, Transport: r.summary.Transport, Service: r.call.Service,
+		Identity: r.message.Identity, FailedCID: r.cid, CID: r.call.CID, Time: r.call.Message.Time,
 	}
 	if originalVersion {
 		req.Version = r.summary.Version
 	}
 	var result sourceResult
-	if err := l.cfg.Nodes.Ask(ctx, *r.consumer, sourcePath, req, &result); err != nil {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s, which consumes the channel, did not respond: %v", r.consumer.Name, err))
+	if err := l.cfg.Nodes.Ask(ctx, *r.consumerNode, sourcePath, req, &result); err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s, which consumes the channel, did not respond: %v", r.consumerNode.Name, err))
 		return nil // the service may have been called, and out refers to the trace
 	}
 	r.warnings = append(r.warnings, result.Warnings...)
@@ -127,25 +127,25 @@ func (l *Log) send(ctx context.Context, r *resend, originalVersion bool, out *ap
 
 // localSourceAction performs a check, discard or resend that another node has forwarded to this node's
 // source.
-func (l *Log) localSourceAction(ctx context.Context, o sourceRequest) (result sourceResult, err error) {
+func (l *Log) localSourceAction(ctx context.Context, req sourceRequest) (result sourceResult, err error) {
 	if l.cfg.Sender.Sources == nil {
 		return sourceResult{Standby: true}, nil
 	}
-	switch sources := l.cfg.Sender.Sources(); o.Action {
+	switch sources := l.cfg.Sender.Sources(); req.Action {
 	case actionCheck:
-		result.Dead, err = sources.IsDead(ctx, o.Channel, o.Message)
+		result.Found, err = sources.IsDead(ctx, req.Channel, req.MessageID)
 	case actionDiscard:
-		result.Dead, err = sources.Discard(context.WithoutCancel(ctx), o.Channel, o.Message)
+		result.Found, err = sources.Discard(context.WithoutCancel(ctx), req.Channel, req.MessageID)
 	case actionResend:
-		failed := &record{cid: o.Was, summary: summary{Transport: o.Transport, Channel: o.Channel, Source: o.Message, Service: o.Service, Version: o.Version}}
+		failed := &record{cid: req.FailedCID, summary: summary{Transport: req.Transport, Channel: req.Channel, Source: req.MessageID, Service: req.Service, Version: req.Version}}
 		r := &resend{
-			actionTarget: &actionTarget{record: failed, message: api.Message{Identity: o.Identity}}, fromSource: true,
-			call: &service.Call{CID: o.CID, Service: o.Service, Channel: o.Transport, Message: &service.Message{ID: o.Message, Source: o.Channel, Attempt: 1, Time: o.Time}},
+			actionTarget: &actionTarget{record: failed, message: api.Message{Identity: req.Identity}}, fromSource: true,
+			call: &service.Call{CID: req.CID, Service: req.Service, Channel: req.Transport, Message: &service.Message{ID: req.MessageID, Source: req.Channel, Attempt: 1, Time: req.Time}},
 		}
-		err = l.cfg.Sender.send(context.WithoutCancel(ctx), r, o.Version != "", &result.Resent)
+		err = l.cfg.Sender.send(context.WithoutCancel(ctx), r, req.Version != "", &result.Resent)
 		result.Warnings = r.warnings
 	default:
-		err = fmt.Errorf("unknown action %.40q", o.Action)
+		err = fmt.Errorf("unknown action %.40q", req.Action)
 	}
 	if err != nil {
 		result.Standby, result.Error = errors.Is(err, connector.ErrStandby), err.Error()

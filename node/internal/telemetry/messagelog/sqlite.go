@@ -22,8 +22,8 @@ CREATE TABLE content(id INTEGER PRIMARY KEY, input TEXT NOT NULL, output TEXT NO
 CREATE TABLE resent(message INTEGER NOT NULL, key TEXT NOT NULL, doc TEXT NOT NULL, PRIMARY KEY(message, key)) STRICT, WITHOUT ROWID;
 PRAGMA user_version = 1;`
 
-	// attemptIndex finds the attempts at a message. It is optional in format 1: earlier releases
-	// neither create nor read it.
+	// attemptIndex creates the table that maps a message to its attempts. It is optional in format 1:
+	// earlier releases neither create nor read it.
 	attemptIndex = `CREATE TABLE IF NOT EXISTS attempt(identity TEXT NOT NULL, id INTEGER NOT NULL, PRIMARY KEY(identity, id)) STRICT, WITHOUT ROWID;`
 )
 
@@ -62,7 +62,8 @@ func openDB(path, options string, flags sqlite3.OpenFlag) (*sqlite3.Conn, error)
 	return c, nil
 }
 
-// openReadOnly opens a segment for reading. It may have an active writer or be on a read-only disk.
+// openReadOnly opens a segment for reading. The segment may have an active writer or be on a read-only
+// disk.
 func openReadOnly(path string) (*sqlite3.Conn, error) {
 	c, err := openDB(path, "mode=ro", sqlite3.OPEN_READONLY)
 	if err == nil {
@@ -138,8 +139,8 @@ func (w *writer) prepare(size int64) error {
 }
 
 // queryInt returns the integer result of a query, or 0 if it has no rows.
-func queryInt(c *sqlite3.Conn, text string) (int64, error) {
-	s, _, err := c.Prepare(text)
+func queryInt(c *sqlite3.Conn, query string) (int64, error) {
+	s, _, err := c.Prepare(query)
 	if err != nil {
 		return 0, err
 	}
@@ -186,9 +187,9 @@ func (w *writer) inTransaction(f func() error) error {
 }
 
 // add writes records atomically.
-func (w *writer) add(all []*sealedRecord) error {
+func (w *writer) add(records []*sealedRecord) error {
 	return w.inTransaction(func() error {
-		for _, r := range all {
+		for _, r := range records {
 			s := &r.summary
 			err := execStmt(w.message, r.id, r.cid, r.kind(), s.Transport, s.Channel, s.Service)
 			if err == nil {
@@ -197,8 +198,8 @@ func (w *writer) add(all []*sealedRecord) error {
 			if identity := s.messageKey(); err == nil && identity != "" {
 				err = execStmt(w.attempt, identity, r.id)
 			}
-			if err == nil && (r.in != "" || r.out != "") {
-				err = execStmt(w.content, r.id, r.in, r.out)
+			if err == nil && (r.sealedInput != "" || r.sealedOutput != "") {
+				err = execStmt(w.content, r.id, r.sealedInput, r.sealedOutput)
 			}
 			if err != nil {
 				return err

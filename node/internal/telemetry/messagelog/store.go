@@ -35,11 +35,11 @@ const segmentCount = 16
 
 // segment is one SQLite file of messages.
 type segment struct {
-	path     string
-	tier     string
-	from, to int64 // ids of its first and last message
-	size     int64 // including its WAL
-	writer   *writer
+	path            string
+	tier            string
+	firstID, lastID int64 // range of its message IDs, inclusive
+	size            int64 // including its WAL
+	writer          *writer
 }
 
 // store holds the segments of a directory, within a size limit. It allows one writer goroutine and
@@ -49,9 +49,9 @@ type store struct {
 	log *slog.Logger
 	now func() time.Time
 
-	mu    sync.RWMutex // guards files and their ID ranges; only the writer changes them
-	files []*segment   // the oldest first
-	seq   int64
+	mu       sync.RWMutex // guards segments and their ID ranges; only the writer changes them
+	segments []*segment   // the oldest first
+	seq      int64        // the sequence number in the last ID; see [store.nextID]
 }
 
 // openStore loads the existing segments and quarantines corrupt ones.
@@ -70,14 +70,16 @@ func openStore(dir string, now func() time.Time, log *slog.Logger) *store {
 			log.Warn("cannot read messages", "file", path, "error", err)
 			continue
 		}
-		s.files = append(s.files, f)
+		s.segments = append(s.segments, f)
 	}
 	s.sort()
 	return s
 }
 
 func (s *store) sort() {
-	slices.SortFunc(s.files, func(a, b *segment) int { return cmp.Or(cmp.Compare(a.from, b.from), strings.Compare(a.path, b.path)) })
+	slices.SortFunc(s.segments, func(a, b *segment) int {
+		return cmp.Or(cmp.Compare(a.firstID, b.firstID), strings.Compare(a.path, b.path))
+	})
 }
 
 // loadRange reads the segment's ID range and size.
@@ -90,14 +92,14 @@ func (seg *segment) loadRange() error {
 	if version, err := queryInt(c, "PRAGMA user_version"); err != nil || version != formatVersion {
 		return cmp.Or(err, error(sqlite3.NOTADB))
 	}
-	if seg.from, err = queryInt(c, "SELECT min(id) FROM message"); err != nil {
+	if seg.firstID, err = queryInt(c, "SELECT min(id) FROM message"); err != nil {
 		return err
 	}
-	seg.to, err = queryInt(c, "SELECT max(id) FROM message")
-	if seg.to == 0 { // it may have action results, which are no older than the id in its name
+	seg.lastID, err = queryInt(c, "SELECT max(id) FROM message")
+	if seg.lastID == 0 { // it may have action results, which are no older than the id in its name
 		_, created, _ := strings.Cut(strings.TrimSuffix(filepath.Base(seg.path), segmentSuffix), "-")
-		seg.from, _ = strconv.ParseInt(created, 10, 64)
-		seg.to = seg.from
+		seg.firstID, _ = strconv.ParseInt(created, 10, 64)
+		seg.lastID = seg.firstID
 	}
 	seg.updateSize()
 	return err
@@ -143,22 +145,22 @@ type retention struct {
 func (r retention) segmentSize() int64 { return r.maxBytes / segmentCount }
 
 // write adds records to a tier, after applying retention to free space for them.
-func (s *store) write(tier string, all []*sealedRecord, b retention) error {
+func (s *store) write(tier string, records []*sealedRecord, limits retention) error {
 	if err := s.checkSpace(); err != nil {
-		s.trim(b, 0)
+		s.trim(limits, 0)
 		return err
 	}
-	f, err := s.activeSegment(tier, b)
+	f, err := s.activeSegment(tier, limits)
 	if err != nil {
 		return err
 	}
-	reserve := b.segmentSize() / 2 // for the indexes that a finished segment gets
-	for _, r := range all {
+	reserve := limits.segmentSize() / 2 // for the indexes that a finished segment gets
+	for _, r := range records {
 		r.id = s.nextID(r.at)
-		reserve += 3 * (r.size() + int64(len(r.in)+len(r.out))) // the WAL holds a copy
+		reserve += 3 * (r.size() + int64(len(r.sealedInput)+len(r.sealedOutput))) // the WAL holds a copy
 	}
-	s.trim(b, reserve)
-	if err := f.writer.add(all); err != nil {
+	s.trim(limits, reserve)
+	if err := f.writer.add(records); err != nil {
 		if isCorrupt(err) {
 			s.drop(f, func() { s.quarantine(f, err) })
 		}
@@ -166,26 +168,26 @@ func (s *store) write(tier string, all []*sealedRecord, b retention) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, r := range all {
-		if f.from == 0 || r.id < f.from {
-			f.from = r.id
+	for _, r := range records {
+		if f.firstID == 0 || r.id < f.firstID {
+			f.firstID = r.id
 		}
-		f.to = max(f.to, r.id)
+		f.lastID = max(f.lastID, r.id)
 	}
 	f.updateSize()
 	return nil
 }
 
 // activeSegment returns the segment to which a tier is written, and rotates or creates it if needed.
-func (s *store) activeSegment(tier string, b retention) (*segment, error) {
+func (s *store) activeSegment(tier string, limits retention) (*segment, error) {
 	var last *segment
-	for _, f := range s.files {
+	for _, f := range s.segments {
 		if f.tier == tier {
 			last = f
 		}
 	}
 	if last != nil {
-		isFull := last.size >= b.segmentSize() || last.from > 0 && firstIDAt(s.now())-last.from > b.maxAge.Microseconds()*idsPerMicrosecond/segmentCount*2
+		isFull := last.size >= limits.segmentSize() || last.firstID > 0 && firstIDAt(s.now())-last.firstID > limits.maxAge.Microseconds()*idsPerMicrosecond/segmentCount*2
 		if !isFull && last.writer != nil {
 			return last, nil
 		}
@@ -201,7 +203,7 @@ func (s *store) activeSegment(tier string, b retention) (*segment, error) {
 	if err := os.MkdirAll(s.dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the message directory: %w", err)
 	}
-	w, err := openWriter(last.path, b.segmentSize())
+	w, err := openWriter(last.path, limits.segmentSize())
 	if err != nil {
 		if !isNew && isCorrupt(err) {
 			s.drop(last, func() { s.quarantine(last, err) })
@@ -212,13 +214,13 @@ func (s *store) activeSegment(tier string, b retention) (*segment, error) {
 	if isNew {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		last.from = firstIDAt(s.now())
-		s.files = append(s.files, last)
+		last.firstID = firstIDAt(s.now())
+		s.segments = append(s.segments, last)
 	}
 	return last, nil
 }
 
-// finish finalizes a segment and closes its writer.
+// finish ends writing to a segment; see [writer.finish]. It only logs a failure.
 func (s *store) finish(f *segment) {
 	if f.writer == nil {
 		return
@@ -233,7 +235,7 @@ func (s *store) finish(f *segment) {
 // drop removes a segment from the list, closes it and calls remove to dispose of its files.
 func (s *store) drop(f *segment, remove func()) {
 	s.mu.Lock()
-	s.files = slices.DeleteFunc(s.files, func(g *segment) bool { return g == f })
+	s.segments = slices.DeleteFunc(s.segments, func(g *segment) bool { return g == f })
 	s.mu.Unlock()
 	if f.writer != nil {
 		_ = f.writer.close() // the segment is being discarded
@@ -253,18 +255,18 @@ func (s *store) remove(f *segment) {
 	})
 }
 
-// trim deletes expired segments, then the oldest ones until reserve more bytes fit. Routine
-// segments are evicted first, unless the important tier uses more than half of the size limit.
-func (s *store) trim(b retention, reserve int64) {
-	oldest := firstIDAt(s.now().Add(-b.maxAge))
-	for _, f := range slices.Clone(s.files) {
-		if f.to > 0 && f.to < oldest {
+// trim deletes expired segments, then the oldest ones until neededBytes more fit within the size limit.
+// Routine segments are evicted first, unless the important tier uses more than half of the size limit.
+func (s *store) trim(limits retention, neededBytes int64) {
+	oldest := firstIDAt(s.now().Add(-limits.maxAge))
+	for _, f := range slices.Clone(s.segments) {
+		if f.lastID > 0 && f.lastID < oldest {
 			s.remove(f)
 		}
 	}
 	for {
 		sizes, first := map[string]int64{}, map[string]*segment{}
-		for _, f := range s.files {
+		for _, f := range s.segments {
 			sizes[f.tier] += f.size
 			if first[f.tier] == nil && f.writer == nil {
 				first[f.tier] = f
@@ -273,11 +275,11 @@ func (s *store) trim(b retention, reserve int64) {
 		if info, err := os.Stat(filepath.Join(s.dir, quarantineName)); err == nil {
 			sizes[quarantineName] = info.Size()
 		}
-		if sizes[tierImportant]+sizes[tierRoutine]+sizes[quarantineName]+reserve <= b.maxBytes {
+		if sizes[tierImportant]+sizes[tierRoutine]+sizes[quarantineName]+neededBytes <= limits.maxBytes {
 			return
 		}
 		victim := first[tierRoutine]
-		if important := first[tierImportant]; important != nil && (victim == nil || sizes[tierImportant] > b.maxBytes/2) {
+		if important := first[tierImportant]; important != nil && (victim == nil || sizes[tierImportant] > limits.maxBytes/2) {
 			victim = important
 		}
 		if victim == nil {
@@ -288,19 +290,19 @@ func (s *store) trim(b retention, reserve int64) {
 	}
 }
 
-// bytes returns the total size of all segments.
-func (s *store) bytes() int64 {
+// totalBytes returns the total size of all segments.
+func (s *store) totalBytes() int64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	sum := int64(0)
-	for _, f := range s.files {
+	for _, f := range s.segments {
 		sum += f.size
 	}
 	return sum
 }
 
 func (s *store) close() {
-	for _, f := range s.files {
+	for _, f := range s.segments {
 		if f.writer != nil {
 			_ = f.writer.close() // the file is consistent after each transaction
 			f.writer = nil

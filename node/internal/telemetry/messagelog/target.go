@@ -14,8 +14,8 @@ import (
 type actionTarget struct {
 	*record
 	input   []byte      // nil: not stored
-	message api.Message // with its life cycle
-	subject string      // id of the attempt to act on; see [history.targetIndex]
+	message api.Message // with its current state and resolution
+	actOnID string      // message ID of the attempt to act on; see [history.targetIndex]
 }
 
 // loadTarget loads the attempt with the given message ID from this node's log, with its input and the
@@ -33,9 +33,9 @@ func (l *Log) loadTarget(ctx context.Context, id string) (*actionTarget, error) 
 	}
 	rows := []api.Message{r.toAPI(l.cfg.Node, l.tag)}
 	h := l.setLifecycles(ctx, rows, listQuery{}, &api.Coverage{})[rows[0].Identity]
-	t := &actionTarget{record: r, input: input, message: rows[0], subject: id}
+	t := &actionTarget{record: r, input: input, message: rows[0], actOnID: id}
 	if t.message.State != api.MessageDone {
-		t.subject = h.Attempts[h.targetIndex()].ID
+		t.actOnID = h.Attempts[h.targetIndex()].ID
 	}
 	return t, nil
 }
@@ -48,7 +48,7 @@ var (
 // lockTarget gives the caller exclusive use of t, and reloads the results of its earlier resends and
 // discards. If another request holds the lock, it returns those results with [errBusy], and unlock
 // does nothing.
-func (l *Log) lockTarget(t *actionTarget) (all actionResults, unlock func(), err error) {
+func (l *Log) lockTarget(t *actionTarget) (earlier actionResults, unlock func(), err error) {
 	_, busy := l.busy.LoadOrStore(t.id, nil)
 	unlock = func() {
 		if !busy {
@@ -90,24 +90,24 @@ func (t *actionTarget) skipReason() string {
 // hasSource reports whether a channel consumed the message from a connection, which may still retain
 // it. It is false for a message that became a dead letter.
 func (l *Log) hasSource(t *actionTarget) bool {
-	return l.cfg.Sender.Sources != nil && t.summary.Letter == "" && sourceMessageKey(t.summary.Channel, t.summary.Source) != ""
+	return l.cfg.Sender.Sources != nil && t.summary.DeadLetterKey == "" && sourceMessageKey(t.summary.Channel, t.summary.Source) != ""
 }
 
-// runOnOwnerNode runs a request on the node that stores the message o.ID: by calling local on this
-// node, or through the route path on another node.
-func runOnOwnerNode[Out any](ctx context.Context, l *Log, path string, o actionRequest, local func(context.Context, actionRequest) (Out, error)) (out Out, err error) {
-	_, tag, err := parseID(o.ID)
+// runOnOwnerNode runs a request on the node that stores the message req.ID: by calling handleLocally on
+// this node, or through the route path on another node.
+func runOnOwnerNode[Out any](ctx context.Context, l *Log, path string, req actionRequest, handleLocally func(context.Context, actionRequest) (Out, error)) (out Out, err error) {
+	_, tag, err := parseID(req.ID)
 	if err != nil {
-		return out, odb.Errorf(odb.NotFound, "find message", o.ID, "not a message id or the correlation id of a failed message")
+		return out, odb.Errorf(odb.NotFound, "find message", req.ID, "not a message id or the correlation id of a failed message")
 	}
 	if tag == l.tag {
-		return local(ctx, o)
+		return handleLocally(ctx, req)
 	}
 	for _, v := range l.cfg.Nodes.Views() {
 		if nodeTag(v.ID) != tag {
 			continue
 		}
-		switch err = l.cfg.Nodes.Ask(ctx, v, path, o, &out); {
+		switch err = l.cfg.Nodes.Ask(ctx, v, path, req, &out); {
 		case isUnsupportedRoute(err):
 			err = fmt.Errorf("%s, which has the message, runs a release without this operation; upgrade it", v.Name)
 		case err != nil:
@@ -115,5 +115,5 @@ func runOnOwnerNode[Out any](ctx context.Context, l *Log, path string, o actionR
 		}
 		return out, err
 	}
-	return out, notFound(o.ID, nil)
+	return out, notFound(req.ID, nil)
 }

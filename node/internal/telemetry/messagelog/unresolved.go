@@ -11,7 +11,8 @@ import (
 	"signalbox.internal/node/api"
 )
 
-// Count is the number of unresolved messages of a service.
+// Count is the number of unresolved messages of a service: failed messages that have been neither resent
+// successfully nor discarded.
 type Count struct {
 	Service  string    `json:"service,omitempty"`
 	Channel  string    `json:"channel,omitempty"` // only for messages that were rejected before a service was called
@@ -91,11 +92,11 @@ type deadLetterCounts struct {
 func (l *Log) countDeadLetters(ctx context.Context, into countsByService) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, maxRefreshTime)
 	defer cancel()
-	l.deadLetters.mu.Lock()
-	defer l.deadLetters.mu.Unlock()
+	l.deadLetterCounts.mu.Lock()
+	defer l.deadLetterCounts.mu.Unlock()
 	next := map[string]Count{}
 	for id, n := range l.cfg.DeadLetters.Counts() {
-		c := l.deadLetters.byChannel[id]
+		c := l.deadLetterCounts.byChannel[id]
 		if c.Messages != int(n) {
 			switch oldest, found, failure := l.cfg.DeadLetters.Oldest(ctx, id); {
 			case failure != nil:
@@ -111,6 +112,6 @@ func (l *Log) countDeadLetters(ctx context.Context, into countsByService) (err e
 			into.add(c)
 		}
 	}
-	l.deadLetters.byChannel = next
+	l.deadLetterCounts.byChannel = next
 	return err
 }

@@ -47,33 +47,33 @@ func (x *Exporter) encode(records []*record) []byte {
 // appendTo appends the exchange's root span and its children to spans.
 func (r *record) appendTo(spans []*traces.Span) []*traces.Span {
 	kind := traces.Span_SPAN_KIND_INTERNAL
-	switch r.kind {
+	switch r.transport {
 	case "http":
 		kind = traces.Span_SPAN_KIND_SERVER
 	case "scheduler", "admin", "test":
 	default:
 		kind = traces.Span_SPAN_KIND_CONSUMER
 	}
-	root := r.newSpan(r.span, r.caller, kind, &trace.Span{Name: r.name, Took: r.took, Fault: r.fault})
-	if r.caller != ([8]byte{}) {
+	root := r.newSpan(r.rootID, r.callerID, kind, &trace.Span{Name: r.name, Took: r.took, Fault: r.fault})
+	if r.callerID != ([8]byte{}) {
 		root.Flags |= flagIsRemote
 	}
 	root.Attributes = append(root.Attributes, attributes(r.attrs)...)
-	if r.kind == "http" && r.status != 0 {
+	if r.transport == "http" && r.status != 0 {
 		root.Attributes = append(root.Attributes, intAttribute("http.response.status_code", r.status))
 	}
 	if root.Status == nil && isServerError(r.status, r.fault) {
 		root.Status = &traces.Status{Code: traces.Status_STATUS_CODE_ERROR}
 	}
-	if r.missing > 0 {
-		root.Attributes = append(root.Attributes, intAttribute("signalbox.spans_missing", r.missing))
+	if r.droppedSpans > 0 {
+		root.Attributes = append(root.Attributes, intAttribute("signalbox.spans_missing", r.droppedSpans))
 	}
 	spans = append(spans, root)
 	for i := range r.spans {
 		s := &r.spans[i]
-		parent := r.span
+		parent := r.rootID
 		if s.Parent != trace.Root {
-			parent = r.ids[s.Parent]
+			parent = r.spanIDs[s.Parent]
 		}
 		if s.Took == 0 { // it outlived the exchange
 			s.Took = r.took - s.Began
@@ -84,7 +84,7 @@ func (r *record) appendTo(spans []*traces.Span) []*traces.Span {
 		}
 		peer := clientAttributes(s)
 		s.Name = strings.TrimSpace(namePrefixes[s.Kind] + s.Operation + " " + s.Name)
-		one := r.newSpan(r.ids[i], parent, kind, s)
+		one := r.newSpan(r.spanIDs[i], parent, kind, s)
 		one.Attributes = append(one.Attributes, attributes([][2]string{{"signalbox.service.version", s.Version}})...)
 		one.Attributes = append(one.Attributes, peer...)
 		spans = append(spans, one)
@@ -100,9 +100,9 @@ var namePrefixes = map[trace.Kind]string{
 
 // newSpan converts src, one span of the recorded exchange, to an OTLP span.
 func (r *record) newSpan(id, parent [8]byte, kind traces.Span_SpanKind, src *trace.Span) *traces.Span {
-	start, f := r.at.Add(src.Began), src.Fault
+	start, f := r.start.Add(src.Began), src.Fault
 	s := &traces.Span{
-		TraceId: r.id[:], SpanId: id[:], Flags: uint32(r.flags) | flagHasIsRemote, TraceState: r.traceState, Name: validUTF8(src.Name), Kind: kind,
+		TraceId: r.traceID[:], SpanId: id[:], Flags: uint32(r.flags) | flagHasIsRemote, TraceState: r.traceState, Name: validUTF8(src.Name), Kind: kind,
 		StartTimeUnixNano: uint64(start.UnixNano()), EndTimeUnixNano: uint64(start.Add(max(0, src.Took)).UnixNano()),
 	}
 	if parent != ([8]byte{}) {

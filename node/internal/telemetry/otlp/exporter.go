@@ -20,7 +20,7 @@ import (
 type Config struct {
 	Node, Cluster, Version string
 	Tracer                 *trace.Tracer // receives the sampling rate for successful messages; required
-	// Open decrypts a secret in a definition. It is required.
+	// Open decrypts the secret at a JSON pointer in the definition kind/name. It is required.
 	Open func(kind, name, pointer string, s odb.Secret) (string, error)
 	Now  func() time.Time // for span times and verifying the collector's certificate; nil means time.Now
 	Log  *slog.Logger     // nil means slog.Default()
@@ -31,11 +31,11 @@ type Config struct {
 // Exporter sends traces to the collector in the cluster's monitoring definition. It is safe for
 // concurrent use.
 type Exporter struct {
-	cfg    Config
-	log    *slog.Logger
-	target atomic.Pointer[target] // nil if export is disabled
-	queue  queue
-	spans  *prometheus.CounterVec
+	cfg        Config
+	log        *slog.Logger
+	target     atomic.Pointer[target] // nil if export is disabled
+	queue      queue
+	spansTotal *prometheus.CounterVec // by outcome
 
 	mu           sync.Mutex
 	failure      string // of the last attempt; empty after a success
@@ -58,21 +58,21 @@ func New(cfg Config) (*Exporter, error) {
 		cfg.After = time.After
 	}
 	x := &Exporter{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "traces"), queue: newQueue()}
-	x.spans = prometheus.NewCounterVec(prometheus.CounterOpts{
+	x.spansTotal = prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "signalbox_trace_spans_total",
 		Help: "Trace spans by export outcome: sent, refused (by the collector) or lost (the collector was unavailable or too slow).",
 	}, []string{"outcome"})
 	for _, outcome := range []string{outcomeSent, outcomeRefused, outcomeLost} {
-		x.spans.WithLabelValues(outcome)
+		x.spansTotal.WithLabelValues(outcome)
 	}
 	return x, nil
 }
 
 // Describe implements prometheus.Collector.
-func (x *Exporter) Describe(to chan<- *prometheus.Desc) { x.spans.Describe(to) }
+func (x *Exporter) Describe(to chan<- *prometheus.Desc) { x.spansTotal.Describe(to) }
 
 // Collect implements prometheus.Collector.
-func (x *Exporter) Collect(to chan<- prometheus.Metric) { x.spans.Collect(to) }
+func (x *Exporter) Collect(to chan<- prometheus.Metric) { x.spansTotal.Collect(to) }
 
 // Apply loads the monitoring definition. An invalid one leaves the current settings active.
 func (x *Exporter) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
@@ -102,22 +102,22 @@ func (x *Exporter) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return nil
 }
 
-// Take implements [trace.Sink].
+// Take implements [trace.Sink]: it queues a finished exchange for export if the exchange is sampled or
+// failed with a 5xx status. It does not block.
 func (x *Exporter) Take(e *trace.Exchange) {
 	if x.target.Load() == nil || e.Flags&trace.Sampled == 0 && !isServerError(e.Status, e.Fault) {
 		return
 	}
 	r := newRecord(e)
 	if x.cfg.Now != nil {
-		r.at = instant.Convert(r.at, time.Now, x.cfg.Now)
+		r.start = instant.Convert(r.start, time.Now, x.cfg.Now)
 	}
 	if n := x.queue.add(r); n > 0 {
-		x.spans.WithLabelValues(outcomeLost).Add(float64(n))
+		x.spansTotal.WithLabelValues(outcomeLost).Add(float64(n))
 	}
 }
 
-// isServerError reports whether an exchange failed with a 5xx status, so not through the caller's
-// error.
+// isServerError reports whether an exchange failed with a 5xx status.
 func isServerError(status int, f trace.Fault) bool { return max(status, f.Status) >= 500 }
 
 // setStatus records the result of an export attempt and logs changes. failure is empty after a

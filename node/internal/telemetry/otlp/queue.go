@@ -11,10 +11,10 @@ const (
 // queue holds records until they are sent. When it is full it drops the oldest, because recent
 // traces are the most useful.
 type queue struct {
-	mu      sync.Mutex
-	records []*record
-	spans   int
-	closed  bool
+	mu        sync.Mutex
+	records   []*record
+	spanCount int
+	closed    bool
 
 	nonEmpty   chan struct{}
 	batchReady chan struct{} // a full batch is queued
@@ -32,13 +32,13 @@ func (q *queue) add(r *record) (lost int) {
 		return r.spanCount()
 	}
 	q.records = append(q.records, r)
-	q.spans += r.spanCount()
-	for q.spans > maxQueuedSpans {
+	q.spanCount += r.spanCount()
+	for q.spanCount > maxQueuedSpans {
 		lost += q.records[0].spanCount()
-		q.spans -= q.records[0].spanCount()
+		q.spanCount -= q.records[0].spanCount()
 		q.records[0], q.records = nil, q.records[1:]
 	}
-	batchReady := q.spans >= maxBatchSpans
+	batchReady := q.spanCount >= maxBatchSpans
 	q.mu.Unlock()
 	signal(q.nonEmpty)
 	if batchReady {
@@ -55,21 +55,21 @@ func (q *queue) close() {
 }
 
 // takeBatch removes the oldest records for one request and returns them with their span count.
-func (q *queue) takeBatch() (records []*record, spans int) {
+func (q *queue) takeBatch() (records []*record, spanCount int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	n := 0
-	for n < len(q.records) && (n == 0 || spans+q.records[n].spanCount() <= maxBatchSpans) {
-		spans += q.records[n].spanCount()
+	for n < len(q.records) && (n == 0 || spanCount+q.records[n].spanCount() <= maxBatchSpans) {
+		spanCount += q.records[n].spanCount()
 		n++
 	}
 	records = append(records, q.records[:n]...)
 	clear(q.records[:n])
-	q.records, q.spans = q.records[n:], q.spans-spans
+	q.records, q.spanCount = q.records[n:], q.spanCount-spanCount
 	if len(q.records) == 0 {
 		q.records = nil // release the memory of a burst
 	}
-	return records, spans
+	return records, spanCount
 }
 
 // signal sends on c without blocking.

@@ -14,19 +14,19 @@ const maxTextLen = 2 << 10
 
 // record is a copy of a finished exchange that is waiting for export.
 type record struct {
-	id           [16]byte
-	span, caller [8]byte
-	flags        byte
-	traceState   string
-	at           time.Time
-	took         time.Duration
-	status       int
-	fault        trace.Fault
-	kind, name   string
-	attrs        [][2]string // key-value pairs
-	missing      int
-	spans        []trace.Span
-	ids          [][8]byte // parallel to spans
+	traceID          [16]byte
+	rootID, callerID [8]byte // span IDs; callerID is zero without a remote parent
+	flags            byte    // W3C trace flags
+	traceState       string
+	start            time.Time
+	took             time.Duration
+	status           int
+	fault            trace.Fault
+	transport, name  string
+	attrs            [][2]string // key-value pairs
+	droppedSpans     int         // spans that the exchange did not record
+	spans            []trace.Span
+	spanIDs          [][8]byte // parallel to spans
 }
 
 // spanCount returns the number of spans that the record is exported as.
@@ -34,10 +34,10 @@ func (r *record) spanCount() int { return 1 + len(r.spans) }
 
 // newRecord copies the exported parts of a finished exchange.
 func newRecord(e *trace.Exchange) *record {
-	spans, missing := e.Spans()
+	spans, droppedSpans := e.Spans()
 	n := &record{
-		id: e.ID, span: e.Span, caller: e.Caller, flags: e.Flags, traceState: e.State, at: e.At, took: e.Took, status: e.Status, fault: e.Fault,
-		kind: e.Transport, name: spanName(e), missing: missing, spans: slices.Clone(spans), ids: make([][8]byte, len(spans)),
+		traceID: e.ID, rootID: e.Span, callerID: e.Caller, flags: e.Flags, traceState: e.State, start: e.At, took: e.Took, status: e.Status, fault: e.Fault,
+		transport: e.Transport, name: spanName(e), droppedSpans: droppedSpans, spans: slices.Clone(spans), spanIDs: make([][8]byte, len(spans)),
 		attrs: [][2]string{
 			{"signalbox.cid", e.CID},
 			{"signalbox.transport", e.Transport},
@@ -53,7 +53,7 @@ func newRecord(e *trace.Exchange) *record {
 		},
 	}
 	for i := range spans {
-		n.ids[i] = e.SpanID(i)
+		n.spanIDs[i] = e.SpanID(i)
 		n.spans[i].Fault = truncateFault(spans[i].Fault)
 	}
 	n.fault = truncateFault(n.fault)

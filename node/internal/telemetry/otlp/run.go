@@ -48,7 +48,7 @@ func (x *Exporter) Run(ctx context.Context) error {
 		}
 		for records, spans := x.queue.takeBatch(); spans > 0; records, spans = x.queue.takeBatch() {
 			if requestCtx.Err() != nil {
-				x.spans.WithLabelValues(outcomeLost).Add(float64(spans))
+				x.spansTotal.WithLabelValues(outcomeLost).Add(float64(spans))
 				continue
 			}
 			x.deliver(ctx, requestCtx, records, spans)
@@ -59,7 +59,7 @@ func (x *Exporter) Run(ctx context.Context) error {
 
 // deliver sends one batch, and retries until the collector accepts or rejects it, retryTimeout
 // elapses or ctx is canceled. Requests use requestCtx, so a stop does not interrupt one in flight.
-func (x *Exporter) deliver(ctx, requestCtx context.Context, records []*record, spans int) {
+func (x *Exporter) deliver(ctx, requestCtx context.Context, records []*record, spanCount int) {
 	body := x.encode(records)
 	start, delay := time.Now(), initialBackoff
 	for {
@@ -71,12 +71,12 @@ func (x *Exporter) deliver(ctx, requestCtx context.Context, records []*record, s
 		result := t.export(requestCtx, body)
 		x.setStatus(result.failure) // before the counters, so that a counted span implies an updated status
 		if result.failure == "" || !result.retryable {
-			x.spans.WithLabelValues(outcomeRefused).Add(float64(min(result.rejected, spans)))
-			x.spans.WithLabelValues(outcomeSent).Add(float64(spans - min(result.rejected, spans)))
+			x.spansTotal.WithLabelValues(outcomeRefused).Add(float64(min(result.rejected, spanCount)))
+			x.spansTotal.WithLabelValues(outcomeSent).Add(float64(spanCount - min(result.rejected, spanCount)))
 			return
 		}
 		if last || requestCtx.Err() != nil || time.Since(start) > retryTimeout {
-			x.spans.WithLabelValues(outcomeLost).Add(float64(spans))
+			x.spansTotal.WithLabelValues(outcomeLost).Add(float64(spanCount))
 			return
 		}
 		if result.retryAfter == 0 {

@@ -80,7 +80,7 @@ func stopUnderTraffic(t *testing.T, latency time.Duration, flushed bool) {
 	if took := ended.Sub(stopped); run != nil || took > flushTimeout {
 		t.Errorf("Run returned %v after %s, want nil within %s", run, took, flushTimeout)
 	}
-	count := func(outcome string) int { return int(testutil.ToFloat64(x.spans.WithLabelValues(outcome))) }
+	count := func(outcome string) int { return int(testutil.ToFloat64(x.spansTotal.WithLabelValues(outcome))) }
 	if count(outcomeSent)+count(outcomeLost) != total || flushed != (count(outcomeSent) == backlog) {
 		t.Errorf("of %d spans, %d of them queued before the stop, %d were sent and %d lost", total, backlog, count(outcomeSent), count(outcomeLost))
 	}

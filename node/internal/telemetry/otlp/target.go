@@ -29,11 +29,11 @@ const (
 // target holds the URL, headers and HTTP client for the collector that the monitoring definition
 // configures.
 type target struct {
-	name    string
-	spec    []byte
+	name    string // of the monitoring definition
+	spec    []byte // the definition's JSON, to detect changes
 	url     string
 	headers http.Header
-	secrets []string // what a collector must not echo into the log
+	secrets []string // values to redact from the collector's error messages
 	client  *http.Client
 }
 
@@ -117,14 +117,14 @@ func (t *target) export(ctx context.Context, body []byte) exportResult {
 const allSpansRejected = maxQueuedSpans
 
 // parseSuccess parses a 2xx response, which may report a partial success with rejected spans.
-func parseSuccess(contentType string, text []byte) exportResult {
-	if contentType != "" && !strings.HasPrefix(contentType, "application/") && len(text) > 0 {
+func parseSuccess(contentType string, body []byte) exportResult {
+	if contentType != "" && !strings.HasPrefix(contentType, "application/") && len(body) > 0 {
 		return exportResult{failure: fmt.Sprintf("the endpoint is not an OTLP collector: it returned %s", contentType), rejected: allSpansRejected}
 	}
 	if !strings.HasPrefix(contentType, "application/x-protobuf") {
 		return exportResult{}
 	}
-	partial, _ := protoField(text, 1)
+	partial, _ := protoField(body, 1)
 	_, n := protoField(partial, 1)
 	reason, _ := protoField(partial, 2)
 	if n == 0 {
@@ -145,8 +145,9 @@ func parseRetryAfter(text string) time.Duration {
 	return min(max(0, time.Until(at)), maxRetryAfter)
 }
 
-// protoField returns a length-delimited or varint field of a protobuf message.
-func protoField(message []byte, want protowire.Number) (text []byte, number uint64) {
+// protoField returns one field of a protobuf message: as data if it is length-delimited, or as varint.
+// Both are zero if the field is missing or the message is malformed.
+func protoField(message []byte, fieldNumber protowire.Number) (data []byte, varint uint64) {
 	for len(message) > 0 {
 		num, kind, n := protowire.ConsumeTag(message)
 		if n < 0 {
@@ -157,13 +158,13 @@ func protoField(message []byte, want protowire.Number) (text []byte, number uint
 		if size < 0 {
 			return nil, 0
 		}
-		if num == want && kind == protowire.BytesType {
-			text, _ = protowire.ConsumeBytes(message)
-			return text, 0
+		if num == fieldNumber && kind == protowire.BytesType {
+			data, _ = protowire.ConsumeBytes(message)
+			return data, 0
 		}
-		if num == want && kind == protowire.VarintType {
-			number, _ = protowire.ConsumeVarint(message)
-			return nil, number
+		if num == fieldNumber && kind == protowire.VarintType {
+			varint, _ = protowire.ConsumeVarint(message)
+			return nil, varint
 		}
 		message = message[size:]
 	}

@@ -40,7 +40,7 @@ func (c *Counts) Add(o Counts) {
 	c.SumNS += o.SumNS
 	c.MaxNS = max(c.MaxNS, o.MaxNS)
 	if o.Times.IsZero() {
-		o.Times = timesOf(o.Buckets)
+		o.Times = timesFromLegacy(o.Buckets)
 	}
 	c.Times.Add(o.Times)
 }
@@ -76,7 +76,7 @@ func (c Counts) Quantiles(quantiles ...float64) []time.Duration {
 // write packs the counts.
 func (c Counts) write(w *writer) {
 	for _, n := range []int64{c.Count, c.Errors, c.Refused, c.InFlight, c.BytesIn, c.BytesOut, c.SumNS, c.MinNS, c.MaxNS} {
-		w.number(uint64(max(n, 0)))
+		w.writeUvarint(uint64(max(n, 0)))
 	}
 	c.Times.write(w)
 }
@@ -85,7 +85,7 @@ func (c Counts) write(w *writer) {
 func (r *reader) addCounts(c *Counts) {
 	var o Counts
 	for _, n := range []*int64{&o.Count, &o.Errors, &o.Refused, &o.InFlight, &o.BytesIn, &o.BytesOut, &o.SumNS, &o.MinNS, &o.MaxNS} {
-		*n = int64(r.number() & (1<<62 - 1)) //nolint:gosec // not negative
+		*n = int64(r.readUvarint() & (1<<62 - 1)) //nolint:gosec // not negative
 	}
 	if r.err == nil {
 		c.Add(o)

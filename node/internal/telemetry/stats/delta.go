@@ -2,8 +2,8 @@ package stats
 
 import "math"
 
-// TakeDelta returns the counts since the previous TakeDelta. Each call is included in exactly one
-// result.
+// TakeDelta returns the counts since the previous TakeDelta. Each recorded call or request is included
+// in exactly one result.
 func (r *Recorder) TakeDelta() Sums { return r.delta(true) }
 
 // PeekDelta returns the counts since the last TakeDelta without resetting them, and the calls in

@@ -56,8 +56,9 @@ func legacyBucket(took time.Duration) int {
 	return min((doubling-2)*legacyPerDoubling+int(place), legacyBuckets-1)
 }
 
-// timesOf converts legacy buckets, placing each count at its bucket's midpoint.
-func timesOf(buckets map[int]int64) (t Times) {
+// timesFromLegacy converts version 1.0 histogram buckets to [Times], placing each count at its bucket's
+// midpoint.
+func timesFromLegacy(buckets map[int]int64) (t Times) {
 	for i, n := range buckets {
 		if i < 0 || i >= legacyBuckets || n <= 0 {
 			continue // input from another node may be invalid

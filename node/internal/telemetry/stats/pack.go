@@ -12,47 +12,47 @@ var errCorrupt = errors.New("the encoded statistics are corrupt")
 // writer encodes varints, strings and bit fields. Bits fill each byte from the least significant
 // end.
 type writer struct {
-	out    []byte
-	window uint64 // bits that do not fill a byte yet
-	filled uint
+	out      []byte
+	bitBuf   uint64 // bits that do not fill a byte yet
+	bitCount uint
 }
 
 func (w *writer) bytes() []byte { return w.out }
 
-// number writes n as a varint.
-func (w *writer) number(n uint64) { w.out = binary.AppendUvarint(w.out, n) }
+// writeUvarint writes n as a varint.
+func (w *writer) writeUvarint(n uint64) { w.out = binary.AppendUvarint(w.out, n) }
 
-// text writes s, prefixed with its length.
-func (w *writer) text(s string) {
-	w.number(uint64(len(s)))
+// writeString writes s, prefixed with its length.
+func (w *writer) writeString(s string) {
+	w.writeUvarint(uint64(len(s)))
 	w.out = append(w.out, s...)
 }
 
-// bits writes the low n bits of v. n is at most 56.
-func (w *writer) bits(v uint64, n uint) {
-	w.window |= v << w.filled
-	for w.filled += n; w.filled >= 8; w.filled -= 8 {
-		w.out = append(w.out, byte(w.window))
-		w.window >>= 8
+// writeBits writes the low n bits of v. n is at most 56.
+func (w *writer) writeBits(v uint64, n uint) {
+	w.bitBuf |= v << w.bitCount
+	for w.bitCount += n; w.bitCount >= 8; w.bitCount -= 8 {
+		w.out = append(w.out, byte(w.bitBuf))
+		w.bitBuf >>= 8
 	}
 }
 
 // align pads the last byte with zeroes.
-func (w *writer) align() { w.bits(0, (8-w.filled)%8) }
+func (w *writer) align() { w.writeBits(0, (8-w.bitCount)%8) }
 
 // reader decodes a writer's output. After the first error it returns zeroes.
 type reader struct {
-	data   []byte
-	window uint64
-	filled uint
-	err    error
+	data     []byte
+	bitBuf   uint64 // bits that were loaded from data but not consumed yet
+	bitCount uint
+	err      error
 }
 
 // fail marks the data as corrupt and discards the unread rest.
-func (r *reader) fail() { r.data, r.window, r.filled, r.err = nil, 0, 0, errCorrupt }
+func (r *reader) fail() { r.data, r.bitBuf, r.bitCount, r.err = nil, 0, 0, errCorrupt }
 
-// number reads a varint.
-func (r *reader) number() uint64 {
+// readUvarint reads a varint.
+func (r *reader) readUvarint() uint64 {
 	n, size := binary.Uvarint(r.data)
 	if size <= 0 {
 		r.fail()
@@ -62,9 +62,9 @@ func (r *reader) number() uint64 {
 	return n
 }
 
-// boundedInt reads a varint and fails if it exceeds limit.
-func (r *reader) boundedInt(limit int) int {
-	n := r.number()
+// readBoundedInt reads a varint and fails if it exceeds limit.
+func (r *reader) readBoundedInt(limit int) int {
+	n := r.readUvarint()
 	if n > uint64(limit) {
 		r.fail()
 		return 0
@@ -72,9 +72,9 @@ func (r *reader) boundedInt(limit int) int {
 	return int(n)
 }
 
-// text reads a length-prefixed string.
-func (r *reader) text() []byte {
-	n := r.number()
+// readString reads a length-prefixed string.
+func (r *reader) readString() []byte {
+	n := r.readUvarint()
 	if n > uint64(len(r.data)) {
 		r.fail()
 		return nil
@@ -84,37 +84,37 @@ func (r *reader) text() []byte {
 	return s
 }
 
-// fill loads at least 56 bits into the bit buffer, r.window. Bits past the end of the data are zero.
+// fill loads at least 56 bits into r.bitBuf. Bits past the end of the data are zero.
 func (r *reader) fill() {
 	if len(r.data) >= 8 {
-		r.window |= binary.LittleEndian.Uint64(r.data) << r.filled
-		n := (63 - r.filled) / 8
+		r.bitBuf |= binary.LittleEndian.Uint64(r.data) << r.bitCount
+		n := (63 - r.bitCount) / 8
 		r.data = r.data[n:]
-		r.filled += n * 8
+		r.bitCount += n * 8
 		return
 	}
-	for r.filled <= 56 && len(r.data) > 0 {
-		r.window |= uint64(r.data[0]) << r.filled
-		r.data, r.filled = r.data[1:], r.filled+8
+	for r.bitCount <= 56 && len(r.data) > 0 {
+		r.bitBuf |= uint64(r.data[0]) << r.bitCount
+		r.data, r.bitCount = r.data[1:], r.bitCount+8
 	}
 }
 
-// skipBits consumes n bits of the window.
+// skipBits consumes n bits of r.bitBuf.
 func (r *reader) skipBits(n uint) {
-	if n > r.filled {
+	if n > r.bitCount {
 		r.fail()
 		return
 	}
-	r.window >>= n
-	r.filled -= n
+	r.bitBuf >>= n
+	r.bitCount -= n
 }
 
 // align switches from reading bits back to reading bytes. Whole bytes that are buffered but unread are
-// restored from all, the data as it was before the bits were read.
-func (r *reader) align(all []byte) {
+// restored from original, the data as it was before the bits were read.
+func (r *reader) align(original []byte) {
 	if r.err == nil {
-		r.data = all[len(all)-len(r.data)-int(r.filled/8):]
-		r.window, r.filled = 0, 0
+		r.data = original[len(original)-len(r.data)-int(r.bitCount/8):]
+		r.bitBuf, r.bitCount = 0, 0
 	}
 }
 
@@ -126,9 +126,9 @@ const maxUnary = 20
 // predictor predicts a histogram bucket's count from the previous two buckets. The encoder and the
 // decoder maintain the same state.
 type predictor struct {
-	last, prev uint64
+	last, prev uint64 // counts of the previous bucket and of the one before it
 	deviation  uint64 // four times the moving average of the prediction error
-	zeroes     int
+	zeroes     int    // length of the current run of empty buckets
 }
 
 // predict returns the expected count of a bucket: a weighted average of the previous two counts.
@@ -137,7 +137,8 @@ func predict(last, prev uint64) uint64 { return (3*last + prev + 2) / 4 }
 // riceParameter returns the number of remainder bits of a Rice code, given [predictor]'s deviation.
 func riceParameter(deviation uint64) uint { return uint(bits.Len64(deviation / 8)) }
 
-// refillBits is the window size below which addTimes refills. Nearly all codes are shorter.
+// refillBits is the number of buffered bits below which [reader.addTimes] calls [reader.fill]. Nearly
+// all codes are shorter.
 const refillBits = 32
 
 // update advances the predictor past a bucket whose count n was encoded as code.
@@ -173,25 +174,25 @@ func zigzagDecode(code, expected uint64) uint64 {
 	}
 }
 
-// rice writes code as a Rice code with k remainder bits; see [maxUnary].
-func (w *writer) rice(code uint64, k uint) {
+// writeRice writes code as a Rice code with k remainder bits; see [maxUnary].
+func (w *writer) writeRice(code uint64, k uint) {
 	if zeroes := code >> k; zeroes < maxUnary {
-		w.bits(1<<zeroes, uint(zeroes)+1)
-		w.bits(code&(1<<k-1), k)
+		w.writeBits(1<<zeroes, uint(zeroes)+1)
+		w.writeBits(code&(1<<k-1), k)
 		return
 	}
 	size := uint(bits.Len64(code))
-	w.bits(1<<maxUnary, maxUnary+1)
-	w.bits(uint64(size), 6)
-	w.bits(code, size)
+	w.writeBits(1<<maxUnary, maxUnary+1)
+	w.writeBits(uint64(size), 6)
+	w.writeBits(code, size)
 }
 
-// rice reads a Rice code with k remainder bits; see [maxUnary].
-func (r *reader) rice(k uint) uint64 {
+// readRice reads a Rice code with k remainder bits; see [maxUnary].
+func (r *reader) readRice(k uint) uint64 {
 	r.fill()
-	zeroes := uint(bits.TrailingZeros64(r.window))
-	if zeroes < maxUnary && zeroes+1+k <= r.filled {
-		code := uint64(zeroes)<<k | r.window>>(zeroes+1)&(1<<k-1)
+	zeroes := uint(bits.TrailingZeros64(r.bitBuf))
+	if zeroes < maxUnary && zeroes+1+k <= r.bitCount {
+		code := uint64(zeroes)<<k | r.bitBuf>>(zeroes+1)&(1<<k-1)
 		r.skipBits(zeroes + 1 + k)
 		return code
 	}
@@ -200,7 +201,7 @@ func (r *reader) rice(k uint) uint64 {
 		return 0
 	}
 	r.skipBits(zeroes + 1)
-	if zeroes < maxUnary { // the remainder was not in the window yet
+	if zeroes < maxUnary { // the remainder was not in r.bitBuf yet
 		return uint64(zeroes)<<k | r.readBits(k)
 	}
 	return r.readBits(uint(r.readBits(6)))
@@ -213,7 +214,7 @@ func (r *reader) readBits(n uint) uint64 {
 		return 0
 	}
 	r.fill()
-	v := r.window & (1<<n - 1)
+	v := r.bitBuf & (1<<n - 1)
 	r.skipBits(n)
 	return v
 }

@@ -84,11 +84,13 @@ func New(reg prometheus.Registerer) (*Recorder, error) {
 }
 
 // Start counts a call in.
-func (r *Recorder) Start(scope Scope, name string) { r.series.of(scope, name).inFlight.Add(1) }
+func (r *Recorder) Start(scope Scope, name string) {
+	r.series.findOrCreate(scope, name).inFlight.Add(1)
+}
 
 // End counts a call out.
 func (r *Recorder) End(scope Scope, name string, c Call) {
-	s := r.series.of(scope, name)
+	s := r.series.findOrCreate(scope, name)
 	if c.Failed || c.Refused && scope == Service {
 		s.errors.Add(1)
 	}

@@ -79,28 +79,28 @@ func (s Sums) Pack() []byte {
 		}
 		var counts writer
 		s[k].write(&counts)
-		w.number(uint64(shared))
-		w.text(k[shared:])
-		w.text(string(counts.out))
+		w.writeUvarint(uint64(shared))
+		w.writeString(k[shared:])
+		w.writeString(string(counts.out))
 		prev = k
 	}
 	return w.out
 }
 
-// AddPacked adds the output of Pack to s. If the filter key (only) is set, AddPacked adds just the entries
-// of that scope or name. If the data is corrupt or of a later version, AddPacked returns an error and
-// may have added part of the data.
-func (s Sums) AddPacked(packed []byte, only Key) error {
+// AddPacked adds the output of Pack to s. A non-zero filter selects the entries of one scope, or of one
+// name in that scope. If the data is corrupt or of a later version, AddPacked returns an error and may
+// have added part of the data.
+func (s Sums) AddPacked(packed []byte, filter Key) error {
 	r := reader{data: packed}
-	if r.number() != packedVersion {
+	if r.readUvarint() != packedVersion {
 		return errCorrupt
 	}
-	wanted := scopePrefixes[only.Scope] + only.Name
+	wanted := scopePrefixes[filter.Scope] + filter.Name
 	var k []byte
 	for len(r.data) > 0 && r.err == nil {
-		k = append(k[:r.boundedInt(len(k))], r.text()...)
-		counts := r.text()
-		if r.err != nil || !matchesKey(k, wanted, only.Name != "") {
+		k = append(k[:r.readBoundedInt(len(k))], r.readString()...)
+		counts := r.readString()
+		if r.err != nil || !matchesKey(k, wanted, filter.Name != "") {
 			continue
 		}
 		one := reader{data: counts}
@@ -110,7 +110,7 @@ func (s Sums) AddPacked(packed []byte, only Key) error {
 	return r.err
 }
 
-// matchesKey reports whether k equals wanted or, unless exact is set, starts with wanted.
-func matchesKey(k []byte, wanted string, exact bool) bool {
-	return string(k) == wanted || !exact && strings.HasPrefix(string(k), wanted)
+// matchesKey reports whether key starts with prefix or, if exact is set, equals it.
+func matchesKey(key []byte, prefix string, exact bool) bool {
+	return string(key) == prefix || !exact && strings.HasPrefix(string(key), prefix)
 }

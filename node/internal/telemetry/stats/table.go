@@ -41,8 +41,8 @@ func (t *table) find(scope Scope, name string) *series {
 	return s
 }
 
-// of returns the series for a name, creating it if necessary.
-func (t *table) of(scope Scope, name string) *series {
+// findOrCreate returns the series for a name, creating it if necessary.
+func (t *table) findOrCreate(scope Scope, name string) *series {
 	if s := t.find(scope, name); s != nil {
 		return s
 	}

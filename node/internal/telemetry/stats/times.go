@@ -109,14 +109,14 @@ func (t *Times) UnmarshalText(text []byte) error {
 // run-length encoded.
 const zeroRunThreshold = 3
 
-// write packs the counts.
+// write encodes the histogram to w; [reader.addTimes] decodes it.
 func (t Times) write(w *writer) {
 	t = t.trim()
-	w.number(uint64(len(t.counts)))
+	w.writeUvarint(uint64(len(t.counts)))
 	if len(t.counts) == 0 {
 		return
 	}
-	w.number(uint64(t.from))
+	w.writeUvarint(uint64(t.from))
 	var g predictor
 	for i := 0; i < len(t.counts); i++ {
 		n := clampCount(t.counts[i])
@@ -125,14 +125,14 @@ func (t Times) write(w *writer) {
 			for ; n == 0; n = clampCount(t.counts[i]) { // the last one is not empty
 				skipped, i = skipped+1, i+1
 			}
-			w.rice(uint64(skipped), zeroRunBits)
-			w.rice(n-1, 0)
+			w.writeRice(uint64(skipped), zeroRunBits)
+			w.writeRice(n-1, 0)
 			g = predictor{last: n}
 			continue
 		}
 		expected := predict(g.last, g.prev)
 		code := zigzagEncode(n, expected)
-		w.rice(code, riceParameter(g.deviation))
+		w.writeRice(code, riceParameter(g.deviation))
 		g.update(n, code)
 	}
 	w.align()
@@ -144,20 +144,20 @@ const zeroRunBits = 4
 // clampCount limits n to the encodable range. Counts from another node may be invalid.
 func clampCount(n int64) uint64 { return uint64(min(max(n, 0), 1<<45)) }
 
-// addTimes adds packed counts to t.
+// addTimes decodes a histogram that [Times.write] encoded, and adds its counts to t.
 func (r *reader) addTimes(t *Times) {
-	size := r.boundedInt(bucketCount)
+	size := r.readBoundedInt(bucketCount)
 	if size == 0 {
 		return
 	}
-	from := r.boundedInt(bucketCount - size)
+	from := r.readBoundedInt(bucketCount - size)
 	all := r.data
 	t.grow(from, from+size)
 	into := t.counts[from-t.from:][:size]
 	var last, prev, deviation uint64 // the predictor's fields, as locals for speed
 	zeroes := 0
 	for i := 0; i < len(into); i++ {
-		if r.filled < refillBits {
+		if r.bitCount < refillBits {
 			r.fill()
 		}
 		k := riceParameter(deviation)
@@ -165,16 +165,16 @@ func (r *reader) addTimes(t *Times) {
 			k = zeroRunBits
 		}
 		var code uint64
-		if quotient := uint(bits.TrailingZeros64(r.window)); quotient < maxUnary && quotient+1+k <= r.filled {
-			code = uint64(quotient)<<k | r.window>>(quotient+1)&(1<<k-1)
-			r.window >>= quotient + 1 + k
-			r.filled -= quotient + 1 + k
-		} else if code = r.rice(k); r.err != nil {
+		if quotient := uint(bits.TrailingZeros64(r.bitBuf)); quotient < maxUnary && quotient+1+k <= r.bitCount {
+			code = uint64(quotient)<<k | r.bitBuf>>(quotient+1)&(1<<k-1)
+			r.bitBuf >>= quotient + 1 + k
+			r.bitCount -= quotient + 1 + k
+		} else if code = r.readRice(k); r.err != nil {
 			return
 		}
 		if zeroes >= zeroRunThreshold {
 			i += int(min(code, bucketCount))
-			n := r.rice(0) + 1
+			n := r.readRice(0) + 1
 			if i >= len(into) {
 				r.fail()
 				return

@@ -36,18 +36,17 @@ var commands = func() map[string]Effect {
 	return all
 }()
 
-// multiKeyCommands are the commands to which Redis allows several keys. This package allows only
-// one key.
+// multiKeyCommands are the commands that accept several keys in Redis, but only one in this package.
 var multiKeyCommands = map[string]bool{"DEL": true, "UNLINK": true, "EXISTS": true}
 
 // EffectOf returns the effect of a command, given its uppercase name and the number of arguments
 // after its key. For an unsupported command it returns an [Error] with the reason.
-func EffectOf(name string, args int) (Effect, error) {
+func EffectOf(name string, argCount int) (Effect, error) {
 	effect, known := commands[name]
 	switch {
 	case !known:
 		return 0, Error("ERR the command " + name + " is not supported: only non-blocking, single-key commands are allowed")
-	case multiKeyCommands[name] && args > 0:
+	case multiKeyCommands[name] && argCount > 0:
 		return 0, Error("ERR " + name + " supports only one key")
 	}
 	return effect, nil

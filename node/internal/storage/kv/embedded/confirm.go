@@ -23,37 +23,37 @@ func (d *Data) RequiredNodes() []string {
 
 // Confirmed reports whether every required node has acknowledged the writes up to the given sequence
 // number.
-func (d *Data) Confirmed(number int64) bool {
+func (d *Data) Confirmed(seq int64) bool {
 	d.followersMu.Lock()
 	defer d.followersMu.Unlock()
-	return len(d.ackedNodes(d.required, number)) == len(d.required)
+	return len(d.ackedNodes(d.required, seq)) == len(d.required)
 }
 
 // WaitConfirmed waits until every required node has acknowledged the writes up to the given
 // sequence number. It returns false if ctx ends first.
-func (d *Data) WaitConfirmed(ctx context.Context, number int64) bool {
-	return d.waitUntil(ctx, func() bool { return len(d.ackedNodes(d.required, number)) == len(d.required) })
+func (d *Data) WaitConfirmed(ctx context.Context, seq int64) bool {
+	return d.waitUntil(ctx, func() bool { return len(d.ackedNodes(d.required, seq)) == len(d.required) })
 }
 
 // WaitForAcks waits until the given nodes have acknowledged every write so far, or until ctx ends.
 // It returns the nodes that are up to date.
-func (d *Data) WaitForAcks(ctx context.Context, nodes []string) (current []string) {
-	number := d.written.Load()
+func (d *Data) WaitForAcks(ctx context.Context, nodes []string) (upToDate []string) {
+	seq := d.lastSeq.Load()
 	d.waitUntil(ctx, func() bool {
-		current = d.ackedNodes(nodes, number)
-		return len(current) == len(nodes)
+		upToDate = d.ackedNodes(nodes, seq)
+		return len(upToDate) == len(nodes)
 	})
-	return current
+	return upToDate
 }
 
 // Followers returns the sorted IDs of the connected nodes that persist their replica and have
 // acknowledged the writes up to the given sequence number.
-func (d *Data) Followers(number int64) []string {
+func (d *Data) Followers(seq int64) []string {
 	d.followersMu.Lock()
 	defer d.followersMu.Unlock()
 	var nodes []string
 	for _, f := range d.followers {
-		if f.acked >= number {
+		if f.acked >= seq {
 			nodes = append(nodes, f.node)
 		}
 	}
@@ -64,28 +64,28 @@ func (d *Data) Followers(number int64) []string {
 // WaitForFollowers waits until all connected followers have acknowledged every write, or until ctx
 // ends. It returns the number of followers that are up to date. The caller must prevent writes
 // during the call.
-func (d *Data) WaitForFollowers(ctx context.Context) (current int) {
+func (d *Data) WaitForFollowers(ctx context.Context) (upToDate int) {
 	d.waitUntil(ctx, func() bool {
-		current = 0
+		upToDate = 0
 		for _, f := range d.followers {
-			if f.acked >= d.written.Load() {
-				current++
+			if f.acked >= d.lastSeq.Load() {
+				upToDate++
 			}
 		}
-		return current == len(d.followers)
+		return upToDate == len(d.followers)
 	})
-	return current
+	return upToDate
 }
 
 // ackedNodes filters nodes to those that have acknowledged the writes up to the given sequence
 // number. The caller holds d.followersMu.
-func (d *Data) ackedNodes(nodes []string, number int64) (current []string) {
+func (d *Data) ackedNodes(nodes []string, seq int64) (upToDate []string) {
 	for _, node := range nodes {
-		if acked, known := d.acknowledged[node]; known && acked >= number {
-			current = append(current, node)
+		if acked, known := d.acknowledged[node]; known && acked >= seq {
+			upToDate = append(upToDate, node)
 		}
 	}
-	return current
+	return upToDate
 }
 
 // waitUntil blocks until done returns true or ctx ends, and returns the last result of done. It

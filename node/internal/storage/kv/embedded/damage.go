@@ -19,8 +19,8 @@ const damagedSuffix = ".damaged-"
 
 // isInterruptedWrite reports whether the tail of a log, read from its first invalid frame, looks
 // like the result of a crash during an append: an incomplete frame, or zeros.
-func isInterruptedWrite(from io.Reader) (bool, error) {
-	rest, err := io.ReadAll(from)
+func isInterruptedWrite(tail io.Reader) (bool, error) {
+	rest, err := io.ReadAll(tail)
 	if err != nil {
 		return false, err
 	}
@@ -44,13 +44,13 @@ func isInterruptedWrite(from io.Reader) (bool, error) {
 	return true, nil
 }
 
-// findDamaged adds to l.setAside the damaged log files that earlier runs have renamed.
+// findDamaged adds to l.damagedPaths the damaged log files that earlier runs have renamed.
 func (l *logFile) findDamaged() {
 	dir, name := filepath.Split(l.path)
 	entries, _ := os.ReadDir(filepath.Clean(dir)) //nolint:errcheck // opening the log reports an unreadable directory
 	for _, e := range entries {
 		if strings.HasPrefix(e.Name(), name+damagedSuffix) {
-			l.setAside = append(l.setAside, dir+e.Name())
+			l.damagedPaths = append(l.damagedPaths, dir+e.Name())
 		}
 	}
 }
@@ -66,7 +66,7 @@ func (l *logFile) setAsideIfDamaged(now time.Time) error {
 	if err := os.Rename(l.path, to); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return err
 	}
-	l.damaged, l.setAside = false, append(l.setAside, to)
+	l.damaged, l.damagedPaths = false, append(l.damagedPaths, to)
 	return nil
 }
 
@@ -84,15 +84,15 @@ func (d *Data) DamageError() error {
 	if l.damaged {
 		return fmt.Errorf("%s is damaged: %s; the next write preserves it under another name and starts a new log", l.path, effect)
 	}
-	l.setAside = slices.DeleteFunc(l.setAside, func(path string) bool {
+	l.damagedPaths = slices.DeleteFunc(l.damagedPaths, func(path string) bool {
 		_, err := os.Stat(path)
 		return errors.Is(err, os.ErrNotExist)
 	})
-	if len(l.setAside) == 0 {
+	if len(l.damagedPaths) == 0 {
 		return nil
 	}
 	return fmt.Errorf("%s was damaged: %s; check the disk and the data, then delete the preserved copy to clear this problem: %s",
-		l.path, effect, strings.Join(l.setAside, ", "))
+		l.path, effect, strings.Join(l.damagedPaths, ", "))
 }
 
 // CurrentLogDamaged reports whether the current log file is damaged. Unlike [Data.DamageError], it

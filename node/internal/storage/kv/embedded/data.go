@@ -36,16 +36,16 @@ type Data struct {
 	file     *logFile      // nil without persistence
 	replaced chan struct{} // signals that another node's snapshot has replaced the shards
 
-	term, lastTerm, written atomic.Int64 // the lease's term; the last write's term; the number of writes
+	term, lastTerm, lastSeq atomic.Int64 // the lease's term; the last write's term; its sequence number
 	memoryLimit             atomic.Int64 // the smallest memory limit of this node and its followers; 0 means unlimited
 	rejected                atomic.Int64 // commands rejected at the memory limit
-	holderTime              atomic.Int64 // the holder's clock at its last heartbeat, in Unix ms; 0 unless this is a replica
+	primaryTime             atomic.Int64 // the primary's clock at its last heartbeat, in Unix ms; 0 unless this is a replica
 
-	// order makes numbering a write and publishing it one step, so that a position never
+	// orderMu makes numbering a write and publishing it one step, so that a position never
 	// precedes one of its records in a file or on a connection.
-	order sync.Mutex
+	orderMu sync.Mutex
 
-	wantsSupport     atomic.Bool // heartbeats ask the followers for support
+	wantsPromises    atomic.Bool // heartbeats ask the followers to promise not to take over
 	followersMu      sync.Mutex
 	followers        []*follower
 	followersChanged chan struct{}    // closed and replaced on each acknowledgement or change of followers
@@ -113,7 +113,7 @@ func (d *Data) BecomePrimary(term int64) {
 	d.followersMu.Lock()
 	clear(d.acknowledged)
 	d.followersMu.Unlock()
-	d.holderTime.Store(0)
+	d.primaryTime.Store(0)
 	last := d.lastTerm.Load()
 	d.term.Store(max(term, last)) // the terms of a restored ODB can be lower
 	if term > last {
@@ -126,13 +126,13 @@ func (d *Data) BecomePrimary(term int64) {
 
 // Position returns the position of the last write.
 func (d *Data) Position() Position {
-	return Position{Term: d.lastTerm.Load(), Number: d.written.Load()}
+	return Position{Term: d.lastTerm.Load(), Number: d.lastSeq.Load()}
 }
 
 // setPosition records p as the position of the last write. The sequence number never decreases.
 func (d *Data) setPosition(p Position) {
 	d.lastTerm.Store(p.Term)
-	d.written.Store(max(p.Number, d.written.Load()))
+	d.lastSeq.Store(max(p.Number, d.lastSeq.Load()))
 }
 
 // apply replays a record.
@@ -158,10 +158,10 @@ func (d *Data) Do(command ...string) any {
 	s := d.shardFor(d.currentShards(), command[1])
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	at := d.now()
-	reply, fresh := s.run(at, effect, command...)
+	nowMS := d.now()
+	reply, newKey := s.run(nowMS, effect, command...)
 	if effect != Reads && mayHaveChanged(command, reply) {
-		d.appendWrite(s, at, fresh, command)
+		d.appendWrite(s, nowMS, newKey, command)
 	}
 	return reply
 }
@@ -172,15 +172,15 @@ func (d *Data) Eval(script, key string, args ...string) any {
 	s := d.shardFor(d.currentShards(), key)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	at := d.now()
+	nowMS := d.now()
 	s.oom, s.oomRejected = d.checkMemory(Grows, args), false
-	reply, fresh, effects := s.eval(at, script, key, args)
+	reply, newKey, effects := s.eval(nowMS, script, key, args)
 	if _, failed := reply.(Error); failed && s.oomRejected {
 		d.rejected.Add(1)
 		reply = s.oom
 	}
 	if len(effects) > 0 {
-		d.appendWrite(s, at, fresh, effects...)
+		d.appendWrite(s, nowMS, newKey, effects...)
 	}
 	return reply
 }
@@ -203,17 +203,17 @@ func (d *Data) checkMemory(effect Effect, command []string) error {
 
 // Keys returns, in order, up to limit keys that start with prefix and are greater than after.
 func (d *Data) Keys(prefix, after string, limit int) []string {
-	at := d.now()
+	nowMS := d.now()
 	var all []string
 	for _, s := range d.currentShards() {
-		all = append(all, s.keys(at, prefix, after, limit)...)
+		all = append(all, s.keys(nowMS, prefix, after, limit)...)
 	}
 	slices.Sort(all)
 	return all[:min(limit, len(all))]
 }
 
-// keys is like [Data.Keys] for one shard. It omits the keys that have expired by at (Unix ms).
-func (s *shard) keys(at int64, prefix, after string, limit int) []string {
+// keys is like [Data.Keys] for one shard. It omits the keys that have expired by nowMS (Unix ms).
+func (s *shard) keys(nowMS int64, prefix, after string, limit int) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var all []string
@@ -221,7 +221,7 @@ func (s *shard) keys(at int64, prefix, after string, limit int) []string {
 		if len(all) == limit || !strings.HasPrefix(e.key, prefix) {
 			return false
 		}
-		if e.key > after && (e.expiresAt == 0 || e.expiresAt > at) {
+		if e.key > after && (e.expiresAt == 0 || e.expiresAt > nowMS) {
 			all = append(all, e.key)
 		}
 		return true

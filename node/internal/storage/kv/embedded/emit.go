@@ -26,22 +26,23 @@ func mayHaveChanged(command []string, reply any) bool {
 }
 
 // appendWrite assigns the next sequence number to a write and passes its record to the log file and the
-// followers. fresh means that the key did not exist before. The caller holds the lock of the key's shard.
-func (d *Data) appendWrite(s *shard, at int64, fresh bool, commands ...[]string) {
-	d.order.Lock()
-	defer d.order.Unlock()
+// followers. newKey means that the key did not exist before. The caller holds the lock of the key's
+// shard.
+func (d *Data) appendWrite(s *shard, nowMS int64, newKey bool, commands ...[]string) {
+	d.orderMu.Lock()
+	defer d.orderMu.Unlock()
 	d.lastTerm.Store(d.term.Load())
-	d.written.Add(1)
-	s.publish(record{Position: d.Position(), at: at, fresh: fresh, commands: commands})
+	d.lastSeq.Add(1)
+	s.publish(record{Position: d.Position(), timeMS: nowMS, newKey: newKey, commands: commands})
 }
 
-// heartbeat appends to b a record that has only the current position, after all writes up to that
-// position. If requestSupport is set, the record asks the follower not to take over; see
+// appendHeartbeat appends to b a record that has only the current position, after all writes up to that
+// position. If requestPromise is set, the record asks the follower not to take over; see
 // [Data.RequestPromises].
-func (d *Data) heartbeat(b *frameBuffer, requestSupport bool) {
-	d.order.Lock()
-	defer d.order.Unlock()
-	b.add(appendFrame(nil, record{Position: d.Position(), at: d.now(), fresh: requestSupport}))
+func (d *Data) appendHeartbeat(b *frameBuffer, requestPromise bool) {
+	d.orderMu.Lock()
+	defer d.orderMu.Unlock()
+	b.add(appendFrame(nil, record{Position: d.Position(), timeMS: d.now(), newKey: requestPromise}))
 }
 
 // publish passes a record to the file and the followers. The caller holds the shard's lock.
@@ -59,12 +60,12 @@ func (s *shard) publish(r record) {
 }
 
 // subscribe adds a snapshot of the shard to b, and registers b to receive every later write.
-func (s *shard) subscribe(b *frameBuffer, at int64, position Position) {
+func (s *shard) subscribe(b *frameBuffer, nowMS int64, position Position) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.byKey.Ascend(func(e *entry) bool {
-		if e.expiresAt == 0 || e.expiresAt > at {
-			b.add(appendFrame(nil, record{Position: position, at: at, fresh: true, commands: dumpKey(s.db, e)}))
+		if e.expiresAt == 0 || e.expiresAt > nowMS {
+			b.add(appendFrame(nil, record{Position: position, timeMS: nowMS, newKey: true, commands: dumpKey(s.db, e)}))
 		}
 		return true
 	})
@@ -90,14 +91,14 @@ func (s *shard) apply(r record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	key := r.commands[0][1]
-	if e, found := s.byKey.Get(&entry{key: key}); r.fresh && found {
+	if e, found := s.byKey.Get(&entry{key: key}); r.newKey && found {
 		s.remove(e)
 	}
 	for _, command := range r.commands {
 		e, _ := s.byKey.Get(&entry{key: key})
-		s.setClock(e, r.at)
+		s.setClock(e, r.timeMS)
 		s.dispatch(command...)
-		s.updateEntry(e, r.at, key, command)
+		s.updateEntry(e, r.timeMS, key, command)
 	}
 	s.publish(r)
 }

@@ -31,7 +31,7 @@ func FuzzDo(f *testing.F) {
 
 // readFrame accepts arbitrary input from disk or from another node.
 func FuzzReadFrame(f *testing.F) {
-	f.Add(appendFrame(nil, record{Position: Position{1, 2}, at: 3, fresh: true, commands: [][]string{{"SET", "k", "v"}, {"DEL", "k"}}}))
+	f.Add(appendFrame(nil, record{Position: Position{1, 2}, timeMS: 3, newKey: true, commands: [][]string{{"SET", "k", "v"}, {"DEL", "k"}}}))
 	f.Add(appendFrame(nil, record{}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		r, size, err := readFrame(bytes.NewReader(b))

@@ -54,10 +54,10 @@ type logFile struct {
 	shards    atomic.Pointer[[shardCount]*shard] // the shards whose changes it records
 	attempted chan struct{}                      // signals each write attempt
 
-	mu       sync.Mutex
-	writeErr error    // why the last write attempt failed
-	damaged  bool     // the file at path is damaged
-	setAside []string // paths of the preserved damaged files
+	mu           sync.Mutex
+	writeErr     error    // why the last write attempt failed
+	damaged      bool     // the file at path is damaged
+	damagedPaths []string // paths of the preserved damaged files
 }
 
 // load replays the log into d and truncates a torn last write. A damaged file is loaded up to the
@@ -105,7 +105,7 @@ func (l *logFile) read(d *Data, f *os.File) error {
 	snapshot := true // every file starts with a complete snapshot, which ends with a position
 	defer func() {
 		if snapshot { // its records carry the final write number, but keys are missing
-			d.written.Store(0)
+			d.lastSeq.Store(0)
 		}
 	}()
 	for {
@@ -198,8 +198,9 @@ func (l *logFile) waitUntilPersisting(shards *[shardCount]*shard, timeout time.D
 	}
 }
 
-// recordResult stores the result of a write attempt and returns the delay before a retry.
-func (l *logFile) recordResult(err error, pause time.Duration) time.Duration {
+// recordResult stores the result of a write attempt and returns the delay before a retry, which grows
+// from lastDelay. It returns 0 after a success.
+func (l *logFile) recordResult(err error, lastDelay time.Duration) time.Duration {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if (l.writeErr == nil) != (err == nil) {
@@ -208,7 +209,7 @@ func (l *logFile) recordResult(err error, pause time.Duration) time.Duration {
 	if l.writeErr = err; err == nil {
 		return 0
 	}
-	return backoff.Policy{First: minRetryDelay, Max: maxRetryDelay}.Next(pause)
+	return backoff.Policy{First: minRetryDelay, Max: maxRetryDelay}.Next(lastDelay)
 }
 
 // flush writes and syncs the buffered frames.
@@ -275,7 +276,7 @@ func (l *logFile) rewrite(ctx context.Context, d *Data) (err error) {
 			_ = l.flush() // best effort: the old log is about to be replaced
 		}
 	}
-	if d.heartbeat(next.buffer, false); d.currentShards() != shards {
+	if d.appendHeartbeat(next.buffer, false); d.currentShards() != shards {
 		return errReplaced
 	}
 	if err := next.flush(); err != nil {

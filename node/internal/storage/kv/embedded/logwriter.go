@@ -18,12 +18,12 @@ func NewLogWriter(w io.Writer) (*LogWriter, error) {
 	return &LogWriter{to: w}, err
 }
 
-// Add writes the commands that create one key, whose value was read at the given time. Each key
+// Add writes the commands that create one key, whose value was read at readAt. Each key
 // advances the log's position, so that an empty replica never appears as up to date as a replica
 // that has loaded this log.
-func (w *LogWriter) Add(at time.Time, commands ...[]string) error {
+func (w *LogWriter) Add(readAt time.Time, commands ...[]string) error {
 	w.keys++
-	w.frame = appendFrame(w.frame[:0], record{Position: Position{Number: w.keys}, at: at.UnixMilli(), fresh: true, commands: commands})
+	w.frame = appendFrame(w.frame[:0], record{Position: Position{Number: w.keys}, timeMS: readAt.UnixMilli(), newKey: true, commands: commands})
 	_, err := w.to.Write(w.frame)
 	return err
 }

@@ -10,7 +10,7 @@ import (
 
 // Position identifies the last write that a replica has.
 type Position struct {
-	Term   int64 `json:"term"`   // the lease term of the holder that made the write
+	Term   int64 `json:"term"`   // the lease term of the primary that made the write
 	Number int64 `json:"number"` // the write's sequence number
 }
 
@@ -19,18 +19,17 @@ func (p Position) After(o Position) bool {
 	return p.Term > o.Term || p.Term == o.Term && p.Number > o.Number
 }
 
-// record is the unit of the log and of replication: one atomic write to a single key, or a
-// heartbeat if it has no commands.
+// record is the unit of the log and of replication: one atomic write to a single key, or a heartbeat if
+// it has no commands. A heartbeat marks the snapshot as complete, and uses the newKey flag to ask the
+// follower not to take over (see [Data.RequestPromises]).
 type record struct {
 	Position
-	at       int64 // in Unix ms
-	fresh    bool  // the key did not exist before
+	timeMS   int64 // when it was written, in Unix ms
+	newKey   bool  // the key did not exist before
 	commands [][]string
 }
 
-// Sizes of a frame, in bytes. A frame is a record preceded by its length and checksum. A record
-// without commands is a heartbeat: it marks the snapshot as complete, and its fresh flag asks the
-// follower not to take over (see [Data.RequestPromises]).
+// Sizes of a frame, in bytes. A frame is a record preceded by its length and checksum.
 const (
 	frameHeaderSize = 8
 	maxFrameSize    = 1 << 30
@@ -45,11 +44,11 @@ var (
 func appendFrame(b []byte, r record) []byte {
 	start := len(b)
 	b = append(b, make([]byte, frameHeaderSize)...)
-	fresh := uint64(0)
-	if r.fresh {
-		fresh = 1
+	newKey := uint64(0)
+	if r.newKey {
+		newKey = 1
 	}
-	for _, n := range []uint64{uint64(r.Term), uint64(r.Number), uint64(r.at), fresh, uint64(len(r.commands))} { // none is negative
+	for _, n := range []uint64{uint64(r.Term), uint64(r.Number), uint64(r.timeMS), newKey, uint64(len(r.commands))} { // none is negative
 		b = binary.AppendUvarint(b, n)
 	}
 	for _, command := range r.commands {
@@ -95,28 +94,28 @@ func eofAsTorn(err error) error {
 	return err
 }
 
-// decoder reads consecutive varints and strings. It sets bad if one is missing or invalid.
+// decoder reads consecutive varints and strings. It sets malformed if one is missing or invalid.
 type decoder struct {
-	rest []byte
-	bad  bool
+	rest      []byte
+	malformed bool
 }
 
-// number reads a varint.
-func (dec *decoder) number() int64 {
+// readUvarint reads a varint.
+func (dec *decoder) readUvarint() int64 {
 	n, size := binary.Uvarint(dec.rest)
 	if size <= 0 || n > 1<<62 {
-		dec.bad, dec.rest = true, nil
+		dec.malformed, dec.rest = true, nil
 		return 0
 	}
 	dec.rest = dec.rest[size:]
 	return int64(n)
 }
 
-// text reads a length-prefixed string.
-func (dec *decoder) text() string {
-	n := dec.number()
+// readString reads a length-prefixed string.
+func (dec *decoder) readString() string {
+	n := dec.readUvarint()
 	if n > int64(len(dec.rest)) {
-		dec.bad, dec.rest = true, nil
+		dec.malformed, dec.rest = true, nil
 		return ""
 	}
 	text := string(dec.rest[:n])
@@ -127,20 +126,20 @@ func (dec *decoder) text() string {
 // parseRecord decodes the payload of a frame. It returns errTorn if the payload is malformed.
 func parseRecord(payload []byte) (record, error) {
 	dec := decoder{rest: payload}
-	r := record{Position: Position{Term: dec.number(), Number: dec.number()}, at: dec.number(), fresh: dec.number() == 1}
-	for n := dec.number(); n > 0 && !dec.bad; n-- {
+	r := record{Position: Position{Term: dec.readUvarint(), Number: dec.readUvarint()}, timeMS: dec.readUvarint(), newKey: dec.readUvarint() == 1}
+	for n := dec.readUvarint(); n > 0 && !dec.malformed; n-- {
 		var command []string
-		for left := dec.number(); left > 0 && !dec.bad; left-- {
-			command = append(command, dec.text())
+		for left := dec.readUvarint(); left > 0 && !dec.malformed; left-- {
+			command = append(command, dec.readString())
 		}
 		r.commands = append(r.commands, command)
 	}
 	for _, command := range r.commands {
 		if len(command) < 2 || command[1] != r.commands[0][1] {
-			dec.bad = true
+			dec.malformed = true
 		}
 	}
-	if dec.bad || len(dec.rest) > 0 {
+	if dec.malformed || len(dec.rest) > 0 {
 		return r, errTorn
 	}
 	return r, nil

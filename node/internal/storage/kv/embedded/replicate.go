@@ -25,8 +25,8 @@ type follower struct {
 	node        string
 	memoryLimit int64 // its memory limit in bytes; 0 means unlimited
 	buffer      *frameBuffer
-	acked       int64     // the number of the last write that it acknowledged, or unpersisted
-	supportedAt time.Time // when it last confirmed its support
+	acked       int64     // the last write that it acknowledged, or [seqNotPersisted]
+	promisedAt  time.Time // when it last promised not to take over
 }
 
 // Replica describes a node that requests replication.
@@ -62,7 +62,7 @@ func (d *Data) Replicate(ctx context.Context, replica Replica) error {
 	tick := time.NewTicker(heartbeatInterval)
 	defer tick.Stop()
 	for {
-		d.heartbeat(buf, d.wantsSupport.Load())
+		d.appendHeartbeat(buf, d.wantsPromises.Load())
 		if err := buf.send(to); err != nil {
 			return err
 		}
@@ -78,7 +78,7 @@ func (d *Data) Replicate(ctx context.Context, replica Replica) error {
 }
 
 // send writes the buffered frames to a connection.
-func (b *frameBuffer) send(to net.Conn) error {
+func (b *frameBuffer) send(conn net.Conn) error {
 	select {
 	case <-b.ready: // a frame added after take signals again
 	default:
@@ -87,10 +87,10 @@ func (b *frameBuffer) send(to net.Conn) error {
 	if !complete {
 		return errors.New("the replica cannot keep up with the writes")
 	}
-	if err := to.SetWriteDeadline(time.Now().Add(peerTimeout)); err != nil {
+	if err := conn.SetWriteDeadline(time.Now().Add(peerTimeout)); err != nil {
 		return err
 	}
-	_, err := to.Write(frames)
+	_, err := conn.Write(frames)
 	return err
 }
 
@@ -99,13 +99,13 @@ func (b *frameBuffer) send(to net.Conn) error {
 const ackSize = 17
 
 // readAcks records a follower's acknowledgements until its connection fails.
-func (d *Data) readAcks(from net.Conn, f *follower) error {
+func (d *Data) readAcks(conn net.Conn, f *follower) error {
 	var b [ackSize]byte
 	for {
-		if err := from.SetReadDeadline(time.Now().Add(peerTimeout)); err != nil {
+		if err := conn.SetReadDeadline(time.Now().Add(peerTimeout)); err != nil {
 			return err
 		}
-		if _, err := io.ReadFull(from, b[:]); err != nil {
+		if _, err := io.ReadFull(conn, b[:]); err != nil {
 			return err
 		}
 		acked := int64(binary.LittleEndian.Uint64(b[8:]))
@@ -114,7 +114,7 @@ func (d *Data) readAcks(from net.Conn, f *follower) error {
 				d.acknowledged[f.node] = max(acked, d.acknowledged[f.node])
 			}
 			if b[16] == 1 {
-				f.supportedAt = time.Now()
+				f.promisedAt = time.Now()
 			}
 			return all
 		})
@@ -124,7 +124,7 @@ func (d *Data) readAcks(from net.Conn, f *follower) error {
 // RequestPromises sets whether heartbeats ask the followers to promise not to take over from this
 // node. See [Data.PromisingFollowers].
 func (d *Data) RequestPromises(on bool) {
-	if d.wantsSupport.Swap(on) == on {
+	if d.wantsPromises.Swap(on) == on {
 		return
 	}
 	d.followersMu.Lock()
@@ -134,22 +134,22 @@ func (d *Data) RequestPromises(on bool) {
 	}
 }
 
-// PromisingFollowers returns the set of connected followers that have promised, within the given duration,
-// not to take over from this node.
-func (d *Data) PromisingFollowers(within time.Duration) map[string]bool {
+// PromisingFollowers returns the set of connected followers whose promise not to take over from this
+// node is younger than maxAge.
+func (d *Data) PromisingFollowers(maxAge time.Duration) map[string]bool {
 	d.followersMu.Lock()
 	defer d.followersMu.Unlock()
 	nodes := map[string]bool{}
 	for _, f := range d.followers {
-		if time.Since(f.supportedAt) < within {
+		if time.Since(f.promisedAt) < maxAge {
 			nodes[f.node] = true
 		}
 	}
 	return nodes
 }
 
-// updateFollowers applies change to the follower list, recomputes the memory limit and wakes
-// waitUntil.
+// updateFollowers applies change to the follower list, recomputes the memory limit and wakes the callers
+// of [Data.waitUntil].
 func (d *Data) updateFollowers(change func([]*follower) []*follower) {
 	d.followersMu.Lock()
 	defer d.followersMu.Unlock()
@@ -169,13 +169,13 @@ func (d *Data) updateFollowers(change func([]*follower) []*follower) {
 var ErrTooLarge = errors.New("this node has too little memory for a replica")
 
 // Follow applies the snapshot and the writes that another node sends with [Data.Replicate], until
-// the connection fails. The existing data stays in use until the snapshot is complete. The reader
-// from must read from conn.
+// the connection fails. The existing data stays in use until the snapshot is complete. reader must read
+// from conn; it may be buffered.
 //
-// Follow calls onSync whenever this replica has caught up; support is true if the primary asks this
-// node not to take over. Follow acknowledges writes only while the snapshot is on disk and the disk
+// Follow calls onSync whenever this replica has caught up; promiseRequested is true if the primary asks
+// this node not to take over. Follow acknowledges writes only while the snapshot is on disk and the disk
 // accepts changes.
-func (d *Data) Follow(conn net.Conn, from io.Reader, onSync func(support bool)) error {
+func (d *Data) Follow(conn net.Conn, reader io.Reader, onSync func(promiseRequested bool)) error {
 	shards, err := newShards()
 	if err != nil {
 		return err
@@ -185,7 +185,7 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, onSync func(support bool)) 
 		if err := conn.SetReadDeadline(time.Now().Add(peerTimeout)); err != nil {
 			return fmt.Errorf("replicate: %w", err)
 		}
-		r, _, err := readFrame(from)
+		r, _, err := readFrame(reader)
 		if err != nil {
 			return fmt.Errorf("replicate: %w", err)
 		}
@@ -199,9 +199,9 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, onSync func(support bool)) 
 			}
 			continue
 		}
-		d.holderTime.Store(r.at)
+		d.primaryTime.Store(r.timeMS)
 		d.installShards(shards, r.Position)
-		onSync(r.fresh)
+		onSync(r.newKey)
 		if !complete {
 			complete = true
 			d.file.waitUntilPersisting(shards, heartbeatInterval) // a slower disk is acknowledged with a later heartbeat
@@ -209,7 +209,7 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, onSync func(support bool)) 
 		if !d.file.isPersisting(shards) {
 			r.Position = Position{Term: seqNotPersisted, Number: seqNotPersisted}
 		}
-		if err := writeAck(conn, r.Position, r.fresh); err != nil {
+		if err := writeAck(conn, r.Position, r.newKey); err != nil {
 			return fmt.Errorf("replicate: %w", err)
 		}
 	}
@@ -217,11 +217,11 @@ func (d *Data) Follow(conn net.Conn, from io.Reader, onSync func(support bool)) 
 
 // writeAck sends a follower's acknowledgement: its position, and whether it promises not to take
 // over from the primary.
-func writeAck(conn net.Conn, p Position, support bool) error {
+func writeAck(conn net.Conn, p Position, promised bool) error {
 	var b [ackSize]byte
 	binary.LittleEndian.PutUint64(b[:], uint64(p.Term))
 	binary.LittleEndian.PutUint64(b[8:], uint64(p.Number))
-	if support {
+	if promised {
 		b[16] = 1
 	}
 	_, err := conn.Write(b[:])
@@ -230,10 +230,10 @@ func writeAck(conn net.Conn, p Position, support bool) error {
 
 // installShards makes shards the current data and sets the position of the last write to p.
 func (d *Data) installShards(shards *[shardCount]*shard, p Position) {
-	d.order.Lock()
-	defer d.order.Unlock()
+	d.orderMu.Lock()
+	defer d.orderMu.Unlock()
 	d.lastTerm.Store(p.Term)
-	d.written.Store(p.Number)
+	d.lastSeq.Store(p.Number)
 	if d.shards.Swap(shards) != shards {
 		notify(d.replaced)
 	}

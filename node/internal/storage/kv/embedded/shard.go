@@ -21,7 +21,7 @@ type shard struct {
 	mu      sync.Mutex
 	redis   *miniredis.Miniredis
 	db      *miniredis.RedisDB
-	peer    *server.Peer
+	peer    *server.Peer // the miniredis client connection on which commands run
 	out     bytes.Buffer // the replies written to peer
 	byKey   *btree.BTreeG[*entry]
 	expiry  expiryHeap
@@ -32,10 +32,10 @@ type shard struct {
 	subscribers []*frameBuffer // of the log file and the followers
 	frame       []byte         // encoding buffer, reused between records
 
-	scriptKey   string // the key of the running script; empty if none is running
-	effects     [][]string
-	oom         error // the error for a script whose first write needs memory; nil below the limit
-	oomRejected bool  // the script was rejected with oom
+	scriptKey   string     // the key of the running script; empty if none is running
+	effects     [][]string // the write commands that the running script has executed
+	oom         error      // the error for a script whose first write needs memory; nil below the limit
+	oomRejected bool       // the script was rejected with oom
 }
 
 func newShard() (*shard, error) {
@@ -82,14 +82,14 @@ func (s *shard) checkScriptCommand(c *server.Peer, name string, args ...string) 
 	return err != nil
 }
 
-// find returns the entry of a key, or nil if the key does not exist. A key that has expired by at
+// find returns the entry of a key, or nil if the key does not exist. A key that has expired by nowMS
 // (Unix ms) is deleted and counts as missing.
-func (s *shard) find(key string, at int64) *entry {
+func (s *shard) find(key string, nowMS int64) *entry {
 	e, found := s.byKey.Get(&entry{key: key})
 	if !found {
 		return nil
 	}
-	if e.expiresAt != 0 && e.expiresAt <= at {
+	if e.expiresAt != 0 && e.expiresAt <= nowMS {
 		s.remove(e)
 		return nil
 	}
@@ -115,42 +115,42 @@ func (s *shard) removeEntry(e *entry) {
 // a TTL of zero, which miniredis treats as no expiry.
 const clockOffset = time.Millisecond / 2
 
-// run executes a command at the time at (Unix ms). fresh reports whether the command's key did not
+// run executes a command at the time nowMS (Unix ms). newKey reports whether the command's key did not
 // exist before.
-func (s *shard) run(at int64, effect Effect, command ...string) (reply any, fresh bool) {
-	e := s.find(command[1], at)
-	s.setClock(e, at)
+func (s *shard) run(nowMS int64, effect Effect, command ...string) (reply any, newKey bool) {
+	e := s.find(command[1], nowMS)
+	s.setClock(e, nowMS)
 	if s.overflows(s.peer, command[0], command[1:]) {
 		return errOverflow, false
 	}
 	reply = s.dispatch(command...)
 	if effect != Reads {
-		s.updateEntry(e, at, command[1], command)
+		s.updateEntry(e, nowMS, command[1], command)
 	}
 	return reply, e == nil
 }
 
-// eval runs a Lua script on a key. fresh reports whether the key did not exist before, and effects
+// eval runs a Lua script on a key. newKey reports whether the key did not exist before, and effects
 // are the write commands that the script ran.
-func (s *shard) eval(at int64, script, key string, args []string) (reply any, fresh bool, effects [][]string) {
+func (s *shard) eval(nowMS int64, script, key string, args []string) (reply any, newKey bool, effects [][]string) {
 	s.scriptKey, s.effects = key, nil
-	e := s.find(key, at)
-	s.setClock(e, at)
+	e := s.find(key, nowMS)
+	s.setClock(e, nowMS)
 	reply = s.dispatch(append([]string{"EVAL", script, "1", key}, args...)...)
 	effects, s.scriptKey, s.effects = s.effects, "", nil
 	if len(effects) > 0 {
-		s.updateEntry(e, at, key, slices.Concat(effects...))
+		s.updateEntry(e, nowMS, key, slices.Concat(effects...))
 	}
 	return reply, e == nil, effects
 }
 
-// setClock sets the miniredis clock to at (Unix ms), and sets the TTL of e's key to the time that
+// setClock sets the miniredis clock to nowMS (Unix ms), and sets the TTL of e's key to the time that
 // then remains. e may be nil.
-func (s *shard) setClock(e *entry, at int64) {
+func (s *shard) setClock(e *entry, nowMS int64) {
 	if e != nil && e.expiresAt != 0 {
-		s.db.SetTTL(e.key, time.Duration(max(1, e.expiresAt-at))*time.Millisecond)
+		s.db.SetTTL(e.key, time.Duration(max(1, e.expiresAt-nowMS))*time.Millisecond)
 	}
-	s.redis.SetTime(time.UnixMilli(at).Add(clockOffset))
+	s.redis.SetTime(time.UnixMilli(nowMS).Add(clockOffset))
 }
 
 // maxReusedBuffer is the capacity above which a buffer is released instead of reused.
@@ -169,8 +169,9 @@ func (s *shard) dispatch(command ...string) any {
 	return reply
 }
 
-// updateEntry updates a key's metadata after a write command.
-func (s *shard) updateEntry(e *entry, at int64, key string, command []string) {
+// updateEntry updates a key's metadata after a write command. e is the key's entry before the command,
+// or nil if the key did not exist.
+func (s *shard) updateEntry(e *entry, nowMS int64, key string, command []string) {
 	ttl := s.db.TTL(key)
 	if !s.db.Exists(key) {
 		if ttl != 0 { // miniredis retains an already expired TTL and would apply it to the next value
@@ -189,7 +190,7 @@ func (s *shard) updateEntry(e *entry, at int64, key string, command []string) {
 	}
 	expiresAt := int64(0)
 	if ttl > 0 {
-		expiresAt = at + int64((ttl+time.Millisecond-1)/time.Millisecond)
+		expiresAt = nowMS + int64((ttl+time.Millisecond-1)/time.Millisecond)
 	}
 	s.expiry.setExpiry(e, expiresAt)
 	s.updateSize(e, command)

@@ -45,7 +45,7 @@ func (s *shard) measure(key string) int64 {
 // sizeText formats a byte count as whole MiB.
 func sizeText(n int64) string { return strconv.FormatInt(n>>20, 10) + " MiB" }
 
-// Size is the memory usage of a Data.
+// Size is the key count and memory usage of the database.
 type Size struct {
 	Keys     int
 	Bytes    int64 // estimated memory in use

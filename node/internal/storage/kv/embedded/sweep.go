@@ -36,21 +36,21 @@ func (d *Data) sweep(ctx context.Context) error {
 
 // sweepNow removes the expired keys of all shards once. A replica uses the primary's clock.
 func (d *Data) sweepNow(ctx context.Context) {
-	at := d.now()
-	if holderTime := d.holderTime.Load(); holderTime != 0 {
-		at = holderTime - replicaExpiryLag
+	nowMS := d.now()
+	if primaryTime := d.primaryTime.Load(); primaryTime != 0 {
+		nowMS = primaryTime - replicaExpiryLag
 	}
 	for _, s := range d.currentShards() {
-		for ctx.Err() == nil && s.sweep(at, sweepBatch) { //nolint:revive // the condition does the work
+		for ctx.Err() == nil && s.sweep(nowMS, sweepBatch) { //nolint:revive // the condition does the work
 		}
 	}
 }
 
-// sweep removes up to limit expired keys and reports whether more remain.
-func (s *shard) sweep(at int64, limit int) (more bool) {
+// sweep removes up to limit keys that have expired by nowMS (Unix ms), and reports whether more remain.
+func (s *shard) sweep(nowMS int64, limit int) (more bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for ; len(s.expiry) > 0 && s.expiry[0].expiresAt <= at; limit-- {
+	for ; len(s.expiry) > 0 && s.expiry[0].expiresAt <= nowMS; limit-- {
 		if limit == 0 {
 			return true
 		}

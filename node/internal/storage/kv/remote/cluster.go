@@ -25,7 +25,7 @@ type Cluster struct {
 type layout struct {
 	addresses []string   // of masters and replicas
 	masters   []string   // sorted
-	probes    [][]string // for every master
+	probes    [][]string // health check commands, for every master
 }
 
 const (

@@ -68,23 +68,23 @@ func rejectionError(reply any) error {
 	return degradedError{fmt.Errorf("%s (%s)", strings.TrimSpace(message), advice)}
 }
 
-// firstRejection returns the commands that the server ran, and the first [rejectionError] among the
-// replies.
-func firstRejection(commands [][]string, replies []any) (ran [][]string, first error) {
+// firstRejection returns the first [rejectionError] among the replies, or nil. executed are the commands
+// that the server did not reject.
+func firstRejection(commands [][]string, replies []any) (executed [][]string, rejection error) {
 	for _, reply := range replies {
-		if first = rejectionError(reply); first != nil {
+		if rejection = rejectionError(reply); rejection != nil {
 			break
 		}
 	}
-	if first == nil {
+	if rejection == nil {
 		return commands, nil
 	}
 	for i, reply := range replies {
 		if rejectionError(reply) == nil {
-			ran = append(ran, commands[i])
+			executed = append(executed, commands[i])
 		}
 	}
-	return ran, first
+	return executed, rejection
 }
 
 // lostReplyError returns the error for a call that timed out or lost its connection. It wraps

@@ -32,7 +32,8 @@ type health struct {
 	mu      sync.Mutex
 	current Health
 	checked time.Time // time of the last call or probe result
-	// degraded is reported but blocks no call: reads often still work. Only a probe clears it.
+	// degraded is set while the server responds but rejects commands. It is reported but blocks no call,
+	// because reads often still work. Only a probe clears it.
 	degraded Health
 }
 

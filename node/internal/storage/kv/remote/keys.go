@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/node/internal/storage/kv/embedded"
 )
 
-// ErrCursor means that a pagination cursor was not returned with an earlier page of keys.
+// ErrCursor means that a pagination cursor is invalid: it does not come from an earlier page of keys.
 const ErrCursor = embedded.Error("ERR invalid cursor")
 
 const (
@@ -36,10 +36,11 @@ var globEscaper = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`
 // start of the scan as an argument, and the end as a result. Positions contain no comma.
 type scanner func(position string, count int) (keys []string, next string, err error)
 
-// fillPage calls scan until it has limit keys or the scan is complete. It stops early, with a
-// shorter page, only when half of the time until ctx's deadline has passed.
-func fillPage(ctx context.Context, scan scanner, prefix, after string, limit int) (keys []string, next string, err error) {
-	position, keys, err := parseCursor(prefix, after)
+// fillPage returns the page of keys that starts at cursor. It calls scan until it has limit keys or the
+// scan is complete. It stops early, with a shorter page, only when half of the time until ctx's deadline
+// has passed.
+func fillPage(ctx context.Context, scan scanner, prefix, cursor string, limit int) (keys []string, next string, err error) {
+	position, keys, err := parseCursor(prefix, cursor)
 	if err != nil {
 		return nil, "", err
 	}
@@ -112,9 +113,9 @@ func parseScanReply(reply any) (keys []string, next string, err error) {
 	return keys, next, err
 }
 
-// Keys returns at most limit keys that start with prefix, and the cursor of the next page; next is
-// empty after the last page. Keys are sorted within a page but not across pages, and a key can
-// appear on several pages.
+// Keys returns at most limit keys that start with prefix, and the cursor to pass as after for the next
+// page; next is empty after the last page. Keys are sorted within a page but not across pages, and a key
+// can appear on several pages.
 func (s *Single) Keys(ctx context.Context, prefix, after string, limit int) (keys []string, next string, err error) {
 	return fillPage(ctx, func(position string, count int) ([]string, string, error) {
 		replies, err := s.Do(ctx, scanCommand(prefix, position, count))

@@ -22,7 +22,7 @@ type Options struct {
 	Database                       int
 	TLS                            *tls.Config // nil disables TLS
 	ConnectTimeout                 time.Duration
-	Prefix                         string // of every key; health probes use it too
+	Prefix                         string // prefix of every key; health probes use it too
 }
 
 // dial connects to one server.

@@ -35,29 +35,29 @@ const (
 
 // sentinels finds the current master through Redis Sentinel and tracks failovers.
 type sentinels struct {
-	options Options
-	changed func() // called when open connections must not be used any more
+	options    Options
+	onFailover func() // called when open connections must not be used any more
 
-	mu     sync.Mutex
-	order  []string        // of the Sentinels; the last one that responded is first
-	master string          // the last address reported
-	paused <-chan struct{} // closed unless a replica is being promoted
-	resume context.CancelFunc
+	mu          sync.Mutex
+	order       []string           // of the Sentinels; the last one that responded is first
+	master      string             // the last address reported
+	dialAllowed <-chan struct{}    // closed unless a replica is being promoted
+	resume      context.CancelFunc // closes dialAllowed
 }
 
 func newSentinels(o Options) *sentinels {
 	open := make(chan struct{})
 	close(open)
-	return &sentinels{options: o, order: slices.Clone(o.Addresses), paused: open, resume: func() {}}
+	return &sentinels{options: o, order: slices.Clone(o.Addresses), dialAllowed: open, resume: func() {}}
 }
 
 // dial connects to the current master. During a failover it waits for the new master.
 func (s *sentinels) dial(ctx context.Context) (redis.Conn, error) {
 	s.mu.Lock()
-	paused := s.paused
+	dialAllowed := s.dialAllowed
 	s.mu.Unlock()
 	select {
-	case <-paused:
+	case <-dialAllowed:
 	case <-ctx.Done():
 		return nil, fmt.Errorf("wait for the failover of %s: %w", s.options.Master, ctx.Err())
 	}
@@ -105,7 +105,7 @@ func (s *sentinels) resolve(ctx context.Context) (address, sentinel string, err 
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.master != "" && s.master != address {
-		s.changed()
+		s.onFailover()
 	}
 	s.master, s.order = address, slices.Insert(s.orderWithout(sentinel), 0, sentinel)
 	return address, sentinel, nil
@@ -219,9 +219,9 @@ func (s *sentinels) handleEvent(ctx context.Context, sentinel, event string) {
 	s.order = slices.Insert(s.orderWithout(sentinel), 0, sentinel) // it has the latest state
 	if event == eventSelected {
 		pause, resume := context.WithTimeout(ctx, maxFailoverPause)
-		s.paused, s.resume = pause.Done(), resume
+		s.dialAllowed, s.resume = pause.Done(), resume
 	} else {
 		s.resume()
 	}
-	s.changed()
+	s.onFailover()
 }

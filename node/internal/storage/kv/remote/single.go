@@ -40,13 +40,13 @@ func newSingle(dial func(ctx context.Context) (redis.Conn, error)) *Single {
 }
 
 // NewServer returns a client of a standalone server, or of the master that Sentinels choose.
-// It has no connection yet.
+// It does not connect yet.
 func NewServer(o Options) *Single {
 	s := newSingle(func(ctx context.Context) (redis.Conn, error) { return o.dial(ctx, o.Addresses[0]) })
 	if o.Master != "" {
 		group := newSentinels(o)
 		s = newSingle(group.dial)
-		s.sentinels, group.changed = group, s.reconnect
+		s.sentinels, group.onFailover = group, s.reconnect
 	}
 	// These tags hash into the four quarters of the slots, which exposes a node of a Cluster.
 	for _, tag := range []string{"a", "b", "c", "d"} {

@@ -28,9 +28,9 @@ const (
 // replicaStatus is what a node reports about its replica.
 type replicaStatus struct {
 	embedded.Position
-	holds  bool // it is the holder
-	live   bool // it has led or followed since it started, so it has more than its file
-	legacy bool // its version ignores the in-sync set
+	isPrimary        bool
+	syncedSinceStart bool // it has been the primary or a follower since it started
+	legacy           bool // its version ignores the in-sync set
 }
 
 // election holds the inputs from which a node decides whether to acquire the free lease and become
@@ -40,15 +40,15 @@ type election struct {
 	self     peer.Reply[replicaStatus]
 	others   []peer.Reply[replicaStatus]
 	freeFor  time.Duration // how long the lease has been free
-	followed bool          // this node followed the last holder until it stopped
+	followed bool          // this node followed the last primary until it stopped
 }
 
 // shouldAcquire reports whether this node should acquire the primary's lease, which has been free
-// for the given duration. It also stores the in-sync record and the missing nodes on which the
-// decision was based.
-func (s *Shared) shouldAcquire(free time.Duration) bool {
+// for the given duration. It also stores the in-sync record on which the decision was based, and the
+// nodes that block the election.
+func (s *Shared) shouldAcquire(freeFor time.Duration) bool {
 	var missing []string
-	defer func() { s.missing.Store(&missing) }()
+	defer func() { s.awaited.Store(&missing) }()
 	if s.hasActivePromise() {
 		return false
 	}
@@ -57,8 +57,8 @@ func (s *Shared) shouldAcquire(free time.Duration) bool {
 		s.log.Warn("this node cannot take over the embedded Redis now", "error", err)
 		return false
 	}
-	s.electedOn = last
-	e := election{inSyncRecord: last, freeFor: free, followed: time.Since(time.Unix(0, s.lastInSync.Load())) < recentSyncWindow}
+	s.electionRecord = last
+	e := election{inSyncRecord: last, freeFor: freeFor, followed: time.Since(time.Unix(0, s.lastInSync.Load())) < recentSyncWindow}
 	for _, r := range s.replicaStatuses(context.Background()) {
 		if r.Node.Local {
 			e.self = r
@@ -71,9 +71,9 @@ func (s *Shared) shouldAcquire(free time.Duration) bool {
 }
 
 // decide reports whether this node should take over as the primary. If no node can take
-// over, missing names the nodes that must come back or be removed from the cluster.
-func (e election) decide() (take bool, missing []string) {
-	if slices.ContainsFunc(e.others, func(r peer.Reply[replicaStatus]) bool { return r.Answer.holds }) {
+// over, awaited names the nodes that must come back or be removed from the cluster.
+func (e election) decide() (takeOver bool, awaited []string) {
+	if slices.ContainsFunc(e.others, func(r peer.Reply[replicaStatus]) bool { return r.Answer.isPrimary }) {
 		return false, nil
 	}
 	member := slices.Contains(e.Members, e.self.Node.ID)
@@ -90,55 +90,55 @@ func (e election) decide() (take bool, missing []string) {
 		if r.Err == nil {
 			return false, nil
 		}
-		missing = append(missing, r.Node.Name)
+		awaited = append(awaited, r.Node.Name)
 	}
-	return false, missing
+	return false, awaited
 }
 
 // hasLostLog reports whether a node's status shows that it has restarted with a damaged or missing
 // log file.
 func hasLostLog(r peer.Reply[replicaStatus]) bool {
-	return r.Err == nil && !r.Answer.live && r.Answer.Term == 0
+	return r.Err == nil && !r.Answer.syncedSinceStart && r.Answer.Term == 0
 }
 
 // decideAfterDataLoss is [election.decide] for the case that every member of the in-sync set has
 // lost its log file. A node outside the set may then have more data, so the node with the most
 // writes takes over. Terms are ignored, because a damaged file has no term.
-func (e election) decideAfterDataLoss() (take bool, missing []string) {
-	take = true
+func (e election) decideAfterDataLoss() (takeOver bool, awaited []string) {
+	takeOver = true
 	for _, r := range e.others {
 		if r.Err != nil {
-			missing = append(missing, r.Node.Name)
+			awaited = append(awaited, r.Node.Name)
 		} else if r.Answer.Number > e.self.Answer.Number {
-			take = false
+			takeOver = false
 		}
 	}
-	return take && len(missing) == 0, missing
+	return takeOver && len(awaited) == 0, awaited
 }
 
 // decideAmong is [election.decide] for the case that this node is a candidate, and compares its
-// replica with those of rivals. The rivals are the other members of the in-sync set if inSync is
+// replica with those of the other candidates: the other members of the in-sync set if amongInSync is
 // true, and otherwise all other nodes.
-func (e election) decideAmong(rivals []peer.Reply[replicaStatus], inSync bool) (take bool, missing []string) {
+func (e election) decideAmong(candidates []peer.Reply[replicaStatus], amongInSync bool) (takeOver bool, awaited []string) {
 	own := e.self.Answer
 	// A member that has not restarted has every confirmed write. After a restart it may lack the
 	// last second, or much more if its file is damaged, missing or old, or if it has only just joined.
-	complete := inSync && own.live
-	doubtful := !own.live && (inSync && own.Term < e.Term || own.Position == embedded.Position{})
+	complete := amongInSync && own.syncedSinceStart
+	doubtful := !own.syncedSinceStart && (amongInSync && own.Term < e.Term || own.Position == embedded.Position{})
 	silent := false
-	for _, r := range rivals {
+	for _, r := range candidates {
 		switch {
-		case r.Err != nil && doubtful && (inSync || r.Node.Joined.Before(e.self.Node.Joined)):
-			missing = append(missing, r.Node.Name)
+		case r.Err != nil && doubtful && (amongInSync || r.Node.Joined.Before(e.self.Node.Joined)):
+			awaited = append(awaited, r.Node.Name)
 		case r.Err != nil:
 			silent = silent || r.Node.State != cluster.Down && !r.Node.Joining
-		case r.Answer.After(own.Position) && (e.freeFor < waitForNewer || doubtful || inSync && !complete):
+		case r.Answer.After(own.Position) && (e.freeFor < waitForNewer || doubtful || amongInSync && !complete):
 			return false, nil
-		case r.Answer.Position == own.Position && r.Answer.live && !own.live && e.freeFor < waitForNewer:
+		case r.Answer.Position == own.Position && r.Answer.syncedSinceStart && !own.syncedSinceStart && e.freeFor < waitForNewer:
 			return false, nil // files of earlier versions can have gaps that their position does not show
 		}
 	}
-	return len(missing) == 0 && (!silent || complete || e.followed || e.freeFor >= waitForSilent), missing
+	return len(awaited) == 0 && (!silent || complete || e.followed || e.freeFor >= waitForSilent), awaited
 }
 
 // replicaStatuses queries the status of every node's replica.
@@ -146,7 +146,7 @@ func (s *Shared) replicaStatuses(ctx context.Context) []peer.Reply[replicaStatus
 	ctx, cancel := context.WithTimeout(ctx, positionTimeout)
 	defer cancel()
 	return peer.Each(ctx, s.cfg.Nodes, func(context.Context) (replicaStatus, error) {
-		return replicaStatus{Position: s.cfg.Data.Position(), live: s.live.Load()}, nil
+		return replicaStatus{Position: s.cfg.Data.Position(), syncedSinceStart: s.syncedSinceStart.Load()}, nil
 	}, s.fetchStatus)
 }
 
@@ -167,8 +167,8 @@ func (s *Shared) fetchStatus(ctx context.Context, v member.View) (p replicaStatu
 	}
 	p.Term, _ = numbers[0].(int64)
 	p.Number, _ = numbers[1].(int64)
-	p.holds, p.legacy = numbers[2] == int64(1), len(numbers) == 3
-	p.live = p.legacy || numbers[3] == int64(1)
+	p.isPrimary, p.legacy = numbers[2] == int64(1), len(numbers) == 3
+	p.syncedSinceStart = p.legacy || numbers[3] == int64(1)
 	return p, nil
 }
 
@@ -178,7 +178,7 @@ func (s *Shared) statusReply(command []string) []any {
 	p, flag := s.cfg.Data.Position(), map[bool]int64{true: 1}
 	reply := []any{p.Term, p.Number, flag[s.IsPrimary()]}
 	if slices.Contains(command, inSyncFlag) {
-		reply = append(reply, flag[s.live.Load()])
+		reply = append(reply, flag[s.syncedSinceStart.Load()])
 	}
 	return reply
 }

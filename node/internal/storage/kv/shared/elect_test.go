@@ -19,10 +19,10 @@ import (
 // Node b decides whether to take over; a joined before it. The set was recorded in term 5.
 func TestElection(t *testing.T) {
 	t.Parallel()
-	at := func(term, number int64, live bool) replicaStatus {
-		return replicaStatus{Position: embedded.Position{Term: term, Number: number}, live: live}
+	at := func(term, number int64, syncedSinceStart bool) replicaStatus {
+		return replicaStatus{Position: embedded.Position{Term: term, Number: number}, syncedSinceStart: syncedSinceStart}
 	}
-	old := replicaStatus{Position: embedded.Position{Term: 5, Number: 9}, live: true, legacy: true}
+	old := replicaStatus{Position: embedded.Position{Term: 5, Number: 9}, syncedSinceStart: true, legacy: true}
 	for name, c := range map[string]struct {
 		set      string
 		b, a     replicaStatus
@@ -96,7 +96,7 @@ func TestRecordIsFenced(t *testing.T) {
 	if _, err := b.s.startInSyncSet(ctx, b.term); err == nil {
 		t.Error("b took over without having seen the record")
 	}
-	b.s.electedOn = inSyncRecord{Term: a.term, Members: []string{"a", "b", "c"}}
+	b.s.electionRecord = inSyncRecord{Term: a.term, Members: []string{"a", "b", "c"}}
 	if _, err := b.s.startInSyncSet(ctx, b.term); err != nil {
 		t.Fatal(err)
 	}

@@ -36,14 +36,14 @@ func (s *Shared) dial(ctx context.Context, v member.View) (net.Conn, error) {
 // primaryClient sends commands to the primary when that is another node.
 type primaryClient struct {
 	*remote.Single
-	id, name, control string
-	cancel            context.CancelFunc
+	id, name, controlAddr string
+	cancel                context.CancelFunc
 }
 
 // replicationConn is the connection on which this node replicates from the primary.
 type replicationConn struct {
 	net.Conn
-	to string // the node's ID
+	primaryID string
 }
 
 // primaryNode returns the node that is the primary. The bool is false if there is no primary or if this
@@ -52,7 +52,7 @@ func (s *Shared) primaryNode() (member.View, bool) {
 	seen := s.keeper.Seen()
 	name := seen.Holder[:max(0, strings.LastIndexByte(seen.Holder, ' '))]
 	if seen.Left <= 0 && s.hasActivePromise() {
-		return s.promise.Load().holder, true
+		return s.promise.Load().primary, true
 	}
 	if seen.Mine || seen.Left <= 0 || name == s.cfg.Node {
 		return member.View{}, false
@@ -68,18 +68,18 @@ func (s *Shared) trackPrimary(ctx context.Context) error {
 	defer tick.Stop()
 	for {
 		v, found := s.primaryNode()
-		if conn := s.upstream.Load(); conn != nil && found && conn.to != v.ID {
-			_ = conn.Close() // the previous holder may be frozen, and the new one waits for this node
+		if conn := s.upstream.Load(); conn != nil && found && conn.primaryID != v.ID {
+			_ = conn.Close() // the previous primary may be frozen, and the new one waits for this node
 		}
 		client := s.client.Load()
-		if client != nil && (!found || client.id != v.ID || client.control != v.Control) {
+		if client != nil && (!found || client.id != v.ID || client.controlAddr != v.Control) {
 			s.client.Store(nil)
 			client.cancel()
 			client = nil
 		}
 		if client == nil && found && v.Control != "" {
 			clientCtx, cancel := context.WithCancel(ctx)
-			next := &primaryClient{id: v.ID, name: v.Name, control: v.Control, cancel: cancel, Single: remote.NewNodeClient(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
+			next := &primaryClient{id: v.ID, name: v.Name, controlAddr: v.Control, cancel: cancel, Single: remote.NewNodeClient(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
 			wg.Go(func() { _ = next.Run(clientCtx) })
 			s.client.Store(next)
 		}
@@ -119,10 +119,10 @@ func (s *Shared) follow(ctx context.Context) error {
 // replicateFrom replicates from node v until the connection fails or ctx ends. It returns
 // immediately if this node is the primary or is being promoted.
 func (s *Shared) replicateFrom(ctx context.Context, v member.View) error {
-	if !s.role.TryLock() { // this node is becoming the holder
+	if !s.roleMu.TryLock() { // this node is becoming the primary
 		return nil
 	}
-	defer s.role.Unlock()
+	defer s.roleMu.Unlock()
 	conn, err := s.dial(ctx, v)
 	if err != nil {
 		return err
@@ -140,11 +140,11 @@ func (s *Shared) replicateFrom(ctx context.Context, v member.View) error {
 	if reply, err := from.ReadString('\n'); err != nil || reply != replicateAccepted {
 		return errors.Join(fmt.Errorf("unexpected response %q", strings.TrimSpace(reply)), err)
 	}
-	return s.cfg.Data.Follow(conn, from, func(support bool) {
+	return s.cfg.Data.Follow(conn, from, func(promiseRequested bool) {
 		now := time.Now()
 		s.lastInSync.Store(now.UnixNano())
-		s.live.Store(true)
-		if support {
+		s.syncedSinceStart.Store(true)
+		if promiseRequested {
 			s.promise.Store(&promise{v, now})
 		} else {
 			s.promise.Store(nil)

@@ -34,7 +34,7 @@ const (
 // same term.
 type inSyncRecord struct {
 	Term int64 `json:"term"`
-	// Members are node IDs, the primary's first. None means that acknowledgements are inactive.
+	// Members are node IDs, the primary's first. If it is empty, writes wait for no follower.
 	Members []string `json:"members"`
 }
 
@@ -44,12 +44,12 @@ func inSyncEntryName(term int64) string {
 	return fmt.Sprintf("redis_in_sync_%d", term%inSyncEntryCount)
 }
 
-// readInSyncRecord returns the newest in-sync record whose term is at most term, or the zero record
+// readInSyncRecord returns the newest in-sync record whose term is at most maxTerm, or the zero record
 // if there is none.
-func (s *Shared) readInSyncRecord(ctx context.Context, term int64) (newest inSyncRecord, err error) {
+func (s *Shared) readInSyncRecord(ctx context.Context, maxTerm int64) (newest inSyncRecord, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
-	for t := term; t > max(newest.Term, term-inSyncEntryCount); t-- {
+	for t := maxTerm; t > max(newest.Term, maxTerm-inSyncEntryCount); t-- {
 		mark, err := s.cfg.Leases.Mark(ctx, inSyncEntryName(t))
 		if odb.KindOf(err) == odb.NotFound {
 			continue
@@ -61,7 +61,7 @@ func (s *Shared) readInSyncRecord(ctx context.Context, term int64) (newest inSyn
 		if err != nil {
 			return inSyncRecord{}, fmt.Errorf("read the in-sync set: %w", err)
 		}
-		if r.Term > newest.Term && r.Term <= term {
+		if r.Term > newest.Term && r.Term <= maxTerm {
 			newest = r
 		}
 	}
@@ -85,7 +85,7 @@ func (s *Shared) startInSyncSet(ctx context.Context, term int64) (*inSyncSet, er
 	if err != nil {
 		return nil, err
 	}
-	if last.Term != s.electedOn.Term || !slices.Equal(last.Members, s.electedOn.Members) {
+	if last.Term != s.electionRecord.Term || !slices.Equal(last.Members, s.electionRecord.Members) {
 		return nil, fmt.Errorf("the in-sync set changed in term %d", last.Term)
 	}
 	set := &inSyncSet{s: s, term: term}
@@ -94,7 +94,7 @@ func (s *Shared) startInSyncSet(ctx context.Context, term int64) (*inSyncSet, er
 	}
 	var followers []string
 	if slices.Contains(last.Members, s.id()) {
-		followers = slices.DeleteFunc(slices.Clone(last.Members[1:]), func(id string) bool { // without the previous holder
+		followers = slices.DeleteFunc(slices.Clone(last.Members[1:]), func(id string) bool { // without the previous primary
 			v, member := s.cfg.Nodes.View(id)
 			return !member || v.Local || v.State == cluster.Down
 		})
@@ -104,8 +104,9 @@ func (s *Shared) startInSyncSet(ctx context.Context, term int64) (*inSyncSet, er
 	return set, set.write(ctx, true, followers)
 }
 
-// write replaces the in-sync record in the ODB. It ignores the cancellation of ctx, because an
-// interrupted write would have an unknown outcome.
+// write replaces the in-sync record in the ODB with this node and followers, or with an empty set if
+// active is false. It ignores the cancellation of ctx, because an interrupted write would have an
+// unknown outcome.
 func (set *inSyncSet) write(ctx context.Context, active bool, followers []string) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), odbTimeout)
 	defer cancel()
@@ -140,14 +141,14 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 	data := set.s.cfg.Data
 	tick := time.NewTicker(pollInterval)
 	defer tick.Stop()
-	wanted := set.followers // inherited members get maxLag to connect
+	candidates := set.followers // inherited members get maxLag to connect
 	recent, sampled := data.Position().Number, time.Now()
 	for {
 		if set.failed {
 			if _, err := set.s.cfg.Leases.ReadLease(ctx, LeaseName); err == nil {
 				return
 			}
-		} else if err := set.adjust(ctx, wanted); err != nil {
+		} else if err := set.adjust(ctx, candidates); err != nil {
 			set.s.log.WarnContext(ctx, "the in-sync set of the embedded Redis cannot be changed in this term", "error", err)
 		}
 		if time.Since(sampled) > maxLag/2 {
@@ -159,22 +160,22 @@ func (set *inSyncSet) maintain(ctx context.Context) {
 		case <-tick.C:
 		}
 		connected := slices.DeleteFunc(data.Followers(0), func(id string) bool { return !slices.Contains(set.followers, id) })
-		wanted = union(connected, data.Followers(recent))
+		candidates = union(connected, data.Followers(recent))
 	}
 }
 
-// adjust changes the in-sync set to the followers in wanted that acknowledge within maxLag. Writes
+// adjust changes the in-sync set to those candidates (node IDs) that acknowledge within maxLag. Writes
 // start to wait for a new member before its addition is recorded, and continue to wait for a
 // removed member until its removal is recorded.
-func (set *inSyncSet) adjust(ctx context.Context, wanted []string) error {
+func (set *inSyncSet) adjust(ctx context.Context, candidates []string) error {
 	data := set.s.cfg.Data
 	active := set.s.inSyncSupported(set.active)
 	var current []string
 	if active {
-		wanted = wanted[:min(len(wanted), maxFollowers)]
-		data.SetRequiredNodes(union(set.followers, wanted))
+		candidates = candidates[:min(len(candidates), maxFollowers)]
+		data.SetRequiredNodes(union(set.followers, candidates))
 		waitCtx, cancel := context.WithTimeout(ctx, set.s.maxLag)
-		current = data.WaitForAcks(waitCtx, wanted)
+		current = data.WaitForAcks(waitCtx, candidates)
 		cancel()
 	}
 	if ctx.Err() == nil && (active != set.active || !slices.Equal(current, set.followers)) {
@@ -202,10 +203,10 @@ func (set *inSyncSet) addCaughtUpFollowers(ctx context.Context) {
 // inSyncSupported reports whether every node runs a version that supports the in-sync set. A node
 // that has not connected to this node yet counts as supporting it only if the set is already
 // active.
-func (s *Shared) inSyncSupported(active bool) bool {
+func (s *Shared) inSyncSupported(alreadyActive bool) bool {
 	for _, v := range s.cfg.Nodes.Views() {
 		value, known := s.supportsInSync.Load(v.ID)
-		if supportsInSync, _ := value.(bool); !v.Local && !supportsInSync && (known || !active) {
+		if supportsInSync, _ := value.(bool); !v.Local && !supportsInSync && (known || !alreadyActive) {
 			return false
 		}
 	}

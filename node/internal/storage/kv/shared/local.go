@@ -69,7 +69,7 @@ func (s *Shared) execute(commands [][]string) (replies []any, primaryCtx context
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	// A process that was frozen gets here before it notices that its lease has expired.
-	if !s.holds || s.held != nil && time.Now().After(s.held.Until()) && !s.hasFollowerPromises() {
+	if !s.isPrimary || s.heldLease != nil && time.Now().After(s.heldLease.Until()) && !s.hasFollowerPromises() {
 		return nil, nil
 	}
 	replies = make([]any, len(commands))

@@ -16,8 +16,8 @@ const handoverTimeout = 2 * time.Second
 func (s *Shared) serveAsSingleNode(ctx context.Context) {
 	s.promote(ctx, nil, nil)
 	<-ctx.Done()
-	s.transition.Lock()
-	defer s.transition.Unlock()
+	s.transitionMu.Lock()
+	defer s.transitionMu.Unlock()
 	s.stepDown(false, nil) //nolint:contextcheck // ctx has ended
 	// No node has newer data, so the election need not wait for one that has only just joined.
 	s.lastInSync.Store(time.Now().UnixNano())
@@ -26,20 +26,20 @@ func (s *Shared) serveAsSingleNode(ctx context.Context) {
 // serveAsPrimary serves the data as the primary until ctx ends, and then hands the role over. If the lease
 // is lost because the ODB is unavailable, this node remains the primary as long as all other nodes follow
 // it.
-func (s *Shared) serveAsPrimary(ctx context.Context, held *lease.Held) {
-	set, err := s.startInSyncSet(ctx, held.Lease().Term)
+func (s *Shared) serveAsPrimary(ctx context.Context, heldLease *lease.Held) {
+	set, err := s.startInSyncSet(ctx, heldLease.Lease().Term)
 	if err != nil {
 		s.log.WarnContext(ctx, "this node releases the lease of the embedded Redis without taking over", "error", err)
 		return
 	}
-	s.promote(ctx, held, set.followers)
+	s.promote(ctx, heldLease, set.followers)
 	set.maintain(ctx)
 	lost := errors.Is(context.Cause(ctx), lease.ErrLost)
 	if !lost && !set.failed {
 		s.awaitSuccessor(context.WithoutCancel(ctx))
 	}
-	s.transition.Lock()
-	defer s.transition.Unlock()
+	s.transitionMu.Lock()
+	defer s.transitionMu.Unlock()
 	if lost && s.hasFollowerPromises() {
 		s.unleased = true
 		s.log.WarnContext(ctx, "cannot renew embedded Redis lease; continuing as primary while all other nodes follow")
@@ -49,30 +49,30 @@ func (s *Shared) serveAsPrimary(ctx context.Context, held *lease.Held) {
 }
 
 // promote makes this node the primary, and requires the given followers to acknowledge its
-// writes. held is nil in a single-node cluster.
-func (s *Shared) promote(ctx context.Context, held *lease.Held, followers []string) {
-	s.transition.Lock()
-	defer s.transition.Unlock()
-	for !s.unleased && !s.role.TryLock() {
-		s.disconnect() // repeated until the follow loop has released s.role
+// writes. heldLease is nil in a single-node cluster.
+func (s *Shared) promote(ctx context.Context, heldLease *lease.Held, followers []string) {
+	s.transitionMu.Lock()
+	defer s.transitionMu.Unlock()
+	for !s.unleased && !s.roleMu.TryLock() {
+		s.disconnect() // repeated until the follow loop has released s.roleMu
 		time.Sleep(time.Millisecond)
 	}
 	s.unleased = false
 	var term int64
-	if held != nil {
-		term = held.Lease().Term
+	if heldLease != nil {
+		term = heldLease.Lease().Term
 	}
 	s.cfg.Data.BecomePrimary(term)
 	s.cfg.Data.SetRequiredNodes(followers)
-	s.live.Store(true)
+	s.syncedSinceStart.Store(true)
 	s.log.InfoContext(ctx, "this node is now the embedded Redis primary", "term", term, "keys", s.cfg.Data.Size().Keys)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.held = held
-	if !s.holds {
+	s.heldLease = heldLease
+	if !s.isPrimary {
 		s.supportsInSync.Clear()
-		s.holds, s.since = true, time.Now()
-		s.primaryCtx, s.cancelHolder = context.WithCancel(context.Background())
+		s.isPrimary, s.since = true, time.Now()
+		s.primaryCtx, s.cancelPrimary = context.WithCancel(context.Background())
 	}
 }
 
@@ -95,10 +95,10 @@ func (s *Shared) awaitSuccessor(ctx context.Context) {
 
 // stepDown ends this node's role as the primary and stops accepting commands. If handOver
 // is true, it waits for the followers to catch up and adds them to set. set is nil if this node has
-// no lease. The caller holds s.transition.
+// no lease. The caller holds s.transitionMu.
 func (s *Shared) stepDown(handOver bool, set *inSyncSet) {
 	s.mu.Lock()
-	s.holds, s.since = false, time.Now()
+	s.isPrimary, s.since = false, time.Now()
 	s.mu.Unlock()
 	if handOver {
 		waitCtx, cancel := context.WithTimeout(context.Background(), handoverTimeout)
@@ -109,7 +109,7 @@ func (s *Shared) stepDown(handOver bool, set *inSyncSet) {
 			set.addCaughtUpFollowers(waitCtx)
 		}
 	}
-	s.cancelHolder() // disconnects the followers, which then look for a new holder
+	s.cancelPrimary() // disconnects the followers, which then look for a new primary
 	s.pending.Wait()
-	s.role.Unlock()
+	s.roleMu.Unlock()
 }

@@ -122,25 +122,25 @@ func (s *Shared) handleBatch(batch [][]string) ([]any, error) {
 func (s *Shared) IsPrimary() bool {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return s.holds
+	return s.isPrimary
 }
 
 // serveFollower streams the data to a follower until its connection closes.
-func (s *Shared) serveFollower(to embedded.Replica, supportsInSync bool) {
+func (s *Shared) serveFollower(follower embedded.Replica, supportsInSync bool) {
 	s.mu.RLock()
-	holds, primaryCtx := s.holds, s.primaryCtx
+	isPrimary, primaryCtx := s.isPrimary, s.primaryCtx
 	s.mu.RUnlock()
-	if !holds {
-		_, _ = to.Conn.Write(appendReply(nil, notPrimaryReply))
+	if !isPrimary {
+		_, _ = follower.Conn.Write(appendReply(nil, notPrimaryReply))
 		return
 	}
-	s.supportsInSync.Store(to.Node, supportsInSync)
-	defer context.AfterFunc(primaryCtx, func() { _ = to.Conn.Close() })() // acknowledgements must not outlive this promotion
-	if _, err := to.Conn.Write([]byte(replicateAccepted)); err != nil {
+	s.supportsInSync.Store(follower.Node, supportsInSync)
+	defer context.AfterFunc(primaryCtx, func() { _ = follower.Conn.Close() })() // acknowledgements must not outlive this promotion
+	if _, err := follower.Conn.Write([]byte(replicateAccepted)); err != nil {
 		return
 	}
-	if err := s.cfg.Data.Replicate(primaryCtx, to); err != nil {
-		s.log.Debug("embedded Redis follower disconnected", "node", to.Node, "error", err)
+	if err := s.cfg.Data.Replicate(primaryCtx, follower); err != nil {
+		s.log.Debug("embedded Redis follower disconnected", "node", follower.Node, "error", err)
 	}
 }
 

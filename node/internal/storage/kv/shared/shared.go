@@ -47,40 +47,40 @@ type Config struct {
 	Route func(ctx context.Context, commands ...[]string) ([]any, error)
 }
 
-// Shared is the embedded Redis that a cluster's nodes share. It runs commands on the primary: the
-// node that is currently the primary. It is safe for concurrent use.
+// Shared is the embedded Redis that a cluster's nodes share. It runs commands on the primary, the one
+// node that serves the data; the other nodes are followers. It is safe for concurrent use.
 type Shared struct {
 	cfg     Config
 	log     *slog.Logger
-	keeper  *lease.Keeper
+	keeper  *lease.Keeper // acquires and renews the lease
 	inbound connSet
 	maxLag  time.Duration
 
-	mu    sync.RWMutex // guards the next three fields; read-locked while commands execute
-	holds bool
-	since time.Time   // when holds last changed
-	held  *lease.Held // the last lease; nil on a single node
+	mu        sync.RWMutex // guards the next three fields; read-locked while commands execute
+	isPrimary bool
+	since     time.Time   // when isPrimary last changed
+	heldLease *lease.Held // the last lease; nil on a single node
 
-	pending        sync.WaitGroup           // calls that have run and may wait for acknowledgements
-	supportsInSync sync.Map                 // node ID to bool: whether that follower's version supports the in-sync set
-	live           atomic.Bool              // this node has led or followed since it started
-	electedOn      inSyncRecord             // the record that the last election was based on
-	missing        atomic.Pointer[[]string] // the nodes that the last election had to wait for
+	pending          sync.WaitGroup           // calls that have run and may wait for acknowledgements
+	supportsInSync   sync.Map                 // node ID to bool: whether that follower's version supports the in-sync set
+	syncedSinceStart atomic.Bool              // it has been the primary or a follower since it started
+	electionRecord   inSyncRecord             // the record that the last election was based on
+	awaited          atomic.Pointer[[]string] // the nodes that the last election had to wait for
 
-	primaryCtx   context.Context // canceled when this node steps down
-	cancelHolder context.CancelFunc
+	primaryCtx    context.Context // canceled when this node steps down
+	cancelPrimary context.CancelFunc
 
-	transition sync.Mutex // serializes promote and stepDown
-	unleased   bool       // this node is the holder although its lease has expired
+	transitionMu sync.Mutex // serializes promote and stepDown
+	unleased     bool       // this node is the primary although its lease has expired
 
-	role       sync.Mutex                      // held while this node leads or follows
+	roleMu     sync.Mutex                      // held while this node is the primary or a follower
 	upstream   atomic.Pointer[replicationConn] // nil unless this node is following
-	lastInSync atomic.Int64                    // when this node was last in sync with the holder, in Unix nanoseconds
-	promise    atomic.Pointer[promise]         // the holder that asked for this node's support; nil if none did
+	lastInSync atomic.Int64                    // when this node was last in sync with the primary, in Unix nanoseconds
+	promise    atomic.Pointer[promise]         // this node's promise not to take over; nil if none
 
-	client atomic.Pointer[primaryClient]
-	leave  atomic.Pointer[context.CancelFunc]
-	left   chan struct{} // closed once this node has stepped down and stopped competing for the lease
+	client atomic.Pointer[primaryClient]      // nil unless another node is the primary
+	leave  atomic.Pointer[context.CancelFunc] // stops competing for the lease
+	left   chan struct{}                      // closed once this node has stepped down and stopped competing for the lease
 }
 
 // New returns a Shared that serves no commands until [Shared.Run] is called.
@@ -106,7 +106,7 @@ func (s *Shared) Run(ctx context.Context) error {
 	g.Go(func() error { return s.follow(ctx) })
 	g.Go(func() error { return s.watchLease(ctx) })
 	g.Go(func() error {
-		defer s.keeper.Watch(ctx) // after Leave, calls must still find the holder
+		defer s.keeper.Watch(ctx) // after Leave, calls must still find the primary
 		defer close(s.left)
 		electCtx, leave := context.WithCancel(ctx)
 		defer leave()

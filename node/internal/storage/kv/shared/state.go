@@ -11,9 +11,9 @@ import (
 // State returns the name of the primary and its health as seen from this node.
 func (s *Shared) State() (node string, h remote.Health) {
 	s.mu.RLock()
-	holds, since := s.holds, s.since
+	isPrimary, since := s.isPrimary, s.since
 	s.mu.RUnlock()
-	if holds {
+	if isPrimary {
 		return s.cfg.Node, remote.Health{Since: since}
 	}
 	if to := s.client.Load(); to != nil {
@@ -33,7 +33,7 @@ func (s *Shared) noPrimaryError() error {
 // awaitedNodes returns the comma-separated names of the unreachable nodes that block the election
 // of a primary, or "" if no election is blocked.
 func (s *Shared) awaitedNodes() string {
-	missing := s.missing.Load()
+	missing := s.awaited.Load()
 	if missing == nil || s.keeper.Seen().Left > 0 || s.IsPrimary() {
 		return ""
 	}

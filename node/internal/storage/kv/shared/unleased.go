@@ -9,9 +9,9 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 )
 
-// During an ODB outage no node can renew or acquire the lease. The primary continues to serve if
-// all other nodes support it: each promises not to acquire the lease while it receives heartbeats.
-// The promise outlasts the time for which the primary serves without a confirmation.
+// During an ODB outage no node can renew or acquire the lease. The primary continues to serve if all
+// other nodes promise not to acquire the lease while they receive its heartbeats. The promise outlasts
+// the time for which the primary serves without a confirmation.
 const (
 	// promiseRequestThreshold is the remaining lease time at which the primary asks its followers
 	// to promise not to take over. The lease is normally renewed when 3 s remain.
@@ -25,7 +25,7 @@ const (
 // promise records that this node has agreed not to take over from a primary, and when that
 // primary last asked it to.
 type promise struct {
-	holder  member.View
+	primary member.View
 	renewed time.Time
 }
 
@@ -62,9 +62,9 @@ func (s *Shared) watchLease(ctx context.Context) error {
 		case <-tick.C:
 		}
 		seen := s.keeper.Seen()
-		s.transition.Lock()
+		s.transitionMu.Lock()
 		unleased := s.unleased
-		s.transition.Unlock()
+		s.transitionMu.Unlock()
 		s.cfg.Data.RequestPromises(unleased || seen.Mine && seen.Left < promiseRequestThreshold)
 		if unleased && !s.hasFollowerPromises() {
 			s.stepDownIfUnleased(false) //nolint:contextcheck // stepping down is not cancelable
@@ -72,10 +72,11 @@ func (s *Shared) watchLease(ctx context.Context) error {
 	}
 }
 
-// stepDownIfUnleased steps down if this node is serving without a lease.
+// stepDownIfUnleased steps down if this node is serving without a lease. If handOver is true, it first
+// waits for the followers to catch up.
 func (s *Shared) stepDownIfUnleased(handOver bool) {
-	s.transition.Lock()
-	defer s.transition.Unlock()
+	s.transitionMu.Lock()
+	defer s.transitionMu.Unlock()
 	if s.unleased {
 		s.unleased = false
 		s.stepDown(handOver, nil)

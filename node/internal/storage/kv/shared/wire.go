@@ -20,13 +20,13 @@ var errNotACommand = errors.New("not a Redis command")
 
 // readCommand reads a RESP command, which is an array of bulk strings.
 func readCommand(from *bufio.Reader) ([]string, error) {
-	n, err := readNumber(from, '*', maxArgs)
+	n, err := readLength(from, '*', maxArgs)
 	if err != nil {
 		return nil, err
 	}
 	var args []string
 	for range n {
-		length, err := readNumber(from, '$', maxArgSize)
+		length, err := readLength(from, '$', maxArgSize)
 		if err != nil {
 			return nil, err
 		}
@@ -45,9 +45,9 @@ func readCommand(from *bufio.Reader) ([]string, error) {
 	return args, nil
 }
 
-// readNumber reads a RESP length line that starts with marker. The length must be between 0 and
+// readLength reads a RESP length line that starts with marker. The length must be between 0 and
 // limit.
-func readNumber(from *bufio.Reader, marker byte, limit int) (int, error) {
+func readLength(from *bufio.Reader, marker byte, limit int) (int, error) {
 	line, err := from.ReadSlice('\n')
 	if err != nil {
 		return 0, err
