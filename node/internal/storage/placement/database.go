@@ -18,7 +18,7 @@ func rejectReplicated(op, dsn, advice string) error {
 	return odb.Errorf(odb.Invalid, op, odb.Replicated, "this ODB is replicated on the nodes: %s", advice)
 }
 
-// Check verifies the integrity of a database; see [sqldb.Check].
+// Check verifies the integrity of the database at dsn without changing it. It rejects a replicated ODB.
 func Check(ctx context.Context, dsn string, log *slog.Logger) (odb.CheckReport, error) {
 	if err := rejectReplicated("check ODB", dsn, "omit --odb and run the command on a node's host"); err != nil {
 		return odb.CheckReport{}, err
@@ -34,9 +34,9 @@ type Migration struct {
 	Made   bool     `json:"made"`   // whether they were applied
 }
 
-// Migrate brings the schema of a database up to date. If plan is true, it only lists the pending
+// Migrate brings the schema of a database up to date. If dryRun is true, it only lists the pending
 // migrations.
-func Migrate(ctx context.Context, dsn string, plan bool, log *slog.Logger) (Migration, error) {
+func Migrate(ctx context.Context, dsn string, dryRun bool, log *slog.Logger) (Migration, error) {
 	if err := rejectReplicated("migrate ODB", dsn, "each node migrates its own replica at startup, so no action is needed"); err != nil {
 		return Migration{}, err
 	}
@@ -44,11 +44,11 @@ func Migrate(ctx context.Context, dsn string, plan bool, log *slog.Logger) (Migr
 	m := Migration{Knows: sqldb.SchemaVersion(), Steps: []string{}}
 	schema, steps, err := sqldb.Plan(ctx, cfg)
 	fresh := odb.KindOf(err) == odb.NotFound // the file does not exist yet
-	if err != nil && (plan || !fresh) {
+	if err != nil && (dryRun || !fresh) {
 		return m, err
 	}
 	m.Schema, m.Steps = schema, append(m.Steps, steps...)
-	if plan || !fresh && len(steps) == 0 {
+	if dryRun || !fresh && len(steps) == 0 {
 		return m, nil
 	}
 	db, err := sqldb.Open(ctx, cfg)

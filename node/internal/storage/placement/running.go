@@ -21,7 +21,8 @@ type Running struct {
 	Link *link.Link
 }
 
-// Follow switches the node to the ODB's new location; see [link.Link].
+// Follow switches the node's link to the database to which the ODB has moved, and saves that address for
+// the next start.
 func (r Running) Follow(ctx context.Context, m *odb.Moved) error {
 	from := r.Link.Where()
 	store, dsn, err := r.follow(ctx, m)
@@ -79,13 +80,13 @@ func (r Running) CheckODB(ctx context.Context) (report odb.CheckReport, err erro
 	return report, err
 }
 
-// CopyODB implements admin.ODBTools. It moves the ODB to the database to, and waits up to
-// [link.MoveTimeout] for this node to switch to that database.
-func (r Running) CopyODB(ctx context.Context, to, by string, progress func(api.CopyStep)) (api.CopiedODB, error) {
-	if err := r.rejectUnreachableSQLite(ctx, to); err != nil {
+// CopyODB implements admin.ODBTools. It moves the ODB to targetDSN on behalf of the user actor, and
+// waits up to [link.MoveTimeout] for this node to switch to that database.
+func (r Running) CopyODB(ctx context.Context, targetDSN, actor string, progress func(api.CopyStep)) (api.CopiedODB, error) {
+	if err := r.rejectUnreachableSQLite(ctx, targetDSN); err != nil {
 		return api.CopiedODB{}, err
 	}
-	c := copyRequest{from: r.Link.Where(), to: to, by: by, progress: progress}
+	c := copyRequest{from: r.Link.Where(), to: targetDSN, by: actor, progress: progress}
 	var done api.CopiedODB
 	var err error
 	if isGroup(c.from) {
@@ -111,10 +112,10 @@ func (r Running) CopyODB(ctx context.Context, to, by string, progress func(api.C
 	return done, nil
 }
 
-// rejectUnreachableSQLite returns an error if the DSN to is a SQLite file and the nodes run on
-// several hosts, because only one host would have the file.
-func (r Running) rejectUnreachableSQLite(ctx context.Context, to string) error {
-	target, err := odb.ParseDSN(to)
+// rejectUnreachableSQLite returns an error if targetDSN is a SQLite file and the nodes run on several
+// hosts, because only one host would have the file.
+func (r Running) rejectUnreachableSQLite(ctx context.Context, targetDSN string) error {
+	target, err := odb.ParseDSN(targetDSN)
 	if err != nil || target.Kind != "sqlite" {
 		return nil // copy reports an invalid DSN
 	}

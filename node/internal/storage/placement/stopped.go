@@ -100,14 +100,13 @@ func (s *Stopped) movedTo(ctx context.Context, dsn string) *odb.Moved {
 	return m
 }
 
-// Copy moves the ODB to another database, which the node uses from its next start; see
-// [sqldb.Copy].
-func (s *Stopped) Copy(ctx context.Context, to string, progress func(api.CopyStep)) (api.CopiedODB, error) {
+// Copy moves the ODB to the database at targetDSN, which the node uses from its next start.
+func (s *Stopped) Copy(ctx context.Context, targetDSN string, progress func(api.CopyStep)) (api.CopiedODB, error) {
 	from, err := s.DSN(ctx)
 	if err != nil {
 		return api.CopiedODB{}, err
 	}
-	c := copyRequest{from: from, to: to, by: "a local user on the node's host", progress: progress}
+	c := copyRequest{from: from, to: targetDSN, by: "a local user on the node's host", progress: progress}
 	if isGroup(from) {
 		group, err := s.place.openReplica(ctx, from)
 		if err != nil {
@@ -127,7 +126,7 @@ func (s *Stopped) Copy(ctx context.Context, to string, progress func(api.CopySte
 	return done, nil
 }
 
-// Check verifies the integrity of the ODB; see [sqldb.Check].
+// Check verifies the integrity of the ODB or, if it is replicated, of this node's replica.
 func (s *Stopped) Check(ctx context.Context) (odb.CheckReport, error) {
 	dsn, err := s.DSN(ctx)
 	if err != nil {
@@ -144,7 +143,7 @@ func (s *Stopped) Check(ctx context.Context) (odb.CheckReport, error) {
 }
 
 // openReplica opens this node's replica of the replicated ODB that rawDSN names, while the node is
-// stopped; see [replica.OpenAlone].
+// stopped. It fails unless the node is the only member of the Raft group.
 func (p *Place) openReplica(ctx context.Context, rawDSN string) (*replica.Store, error) {
 	return raftgroup.OpenStopped(ctx, p.Dir, rawDSN, p.Log)
 }

@@ -42,7 +42,7 @@ type Group struct {
 	view      viewCache
 
 	mu      sync.RWMutex
-	store   *openReplica   // nil unless a replica is in use
+	current *openReplica   // nil unless a replica is in use
 	retired []*openReplica // see retireIfMoved
 	openErr error          // of the last attempt to open the replica
 	running bool
@@ -60,7 +60,7 @@ type openReplica struct {
 // New returns a Group with no open replica.
 func New(cfg Config) *Group {
 	g := &Group{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "odb group")}
-	g.confirmed.ids = map[string]time.Time{}
+	g.confirmed.expiresAt = map[string]time.Time{}
 	return g
 }
 
@@ -73,8 +73,8 @@ func ReplicaDir(dir, group string) string {
 	return filepath.Join(dir, "replica-"+group)
 }
 
-// baseInterval returns the base duration from which the replica derives its timeouts and intervals; see
-// [replica.Config.Pace].
+// baseInterval returns the replica's tick ([replica.Config.Pace]), the unit of its timeouts and
+// intervals.
 func baseInterval(p cluster.Profile) time.Duration {
 	if p == cluster.Radio {
 		return 3 * time.Second
@@ -106,7 +106,7 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 		return nil, errors.Join(err, q.Close())
 	}
 	o := &openReplica{Store: s, group: g, name: name, queue: q}
-	g.store = o
+	g.current = o
 	return o, nil
 }
 
@@ -114,8 +114,8 @@ func (g *Group) Open(ctx context.Context, name string) (odb.Store, error) {
 // [Group.retireIfMoved]. The other members continue.
 func (o *openReplica) Close() error {
 	o.group.mu.Lock()
-	if o.group.store == o {
-		o.group.store = nil
+	if o.group.current == o {
+		o.group.current = nil
 	}
 	o.group.mu.Unlock()
 	if o.group.retireIfMoved(o) {
@@ -153,7 +153,7 @@ func (g *Group) Leave(ctx context.Context) {
 func (g *Group) currentReplica() *openReplica {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	return g.store
+	return g.current
 }
 
 // nodeAddr is the address of a replica, which is its node's ID.

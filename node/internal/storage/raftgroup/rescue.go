@@ -19,9 +19,9 @@ import (
 // opRescue is the operation name in errors from [Group.Rescue].
 const opRescue = "rescue ODB"
 
-// Rescue recovers the ODB from this node's replica after the quorum is permanently lost; see
-// [replica.Store.Alone]. A dry run only reports the outcome. It returns a Conflict if there is a
-// quorum, or if a reachable node has newer changes.
+// Rescue recovers the ODB from this node's replica after the quorum is permanently lost, by making the
+// replica the only member of the group ([replica.Store.Alone]). A dry run only reports the outcome. It
+// returns a Conflict if there is a quorum, or if a reachable node has newer changes.
 func (g *Group) Rescue(ctx context.Context, dryRun bool) (api.RescuedODB, error) {
 	o := g.currentReplica()
 	if o == nil {
@@ -64,12 +64,12 @@ func RescueStopped(ctx context.Context, dir, dsn string, dryRun bool, log *slog.
 	return rescueFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
 }
 
-// rescueFrom implements [Group.Rescue] and [RescueStopped] on the replica s, whose member ID is
-// self. nodeName maps a member ID to a display name.
-func rescueFrom(ctx context.Context, s *replica.Store, self string, nodeName func(id string) string, dryRun bool) (api.RescuedODB, error) {
+// rescueFrom implements [Group.Rescue] and [RescueStopped] on the replica s, whose member ID is selfID.
+// nodeName maps a member ID to a display name.
+func rescueFrom(ctx context.Context, s *replica.Store, selfID string, nodeName func(id string) string, dryRun bool) (api.RescuedODB, error) {
 	status := s.Standing(ctx)
-	result := api.RescuedODB{Node: nodeName(self), Lost: []string{}, Follow: []string{}}
-	isOtherVoter := func(m replica.Condition) bool { return m.Voter && m.ID != self }
+	result := api.RescuedODB{Node: nodeName(selfID), Lost: []string{}, Follow: []string{}}
+	isOtherVoter := func(m replica.Condition) bool { return m.Voter && m.ID != selfID }
 	if len(status.Members) == 1 && status.Members[0].Stopped != replica.StopNone {
 		return result, odb.Errorf(odb.Conflict, opRescue, result.Node, "this node has no usable replica: %s", status.Members[0].Error)
 	}
@@ -86,7 +86,7 @@ func rescueFrom(ctx context.Context, s *replica.Store, self string, nodeName fun
 	behind := false
 	for _, m := range status.Members {
 		switch {
-		case m.ID == self:
+		case m.ID == selfID:
 			result.Newest, behind = m.Newest, !m.Fullest
 		case !m.Answers:
 			result.Lost = append(result.Lost, displayName(m))
@@ -104,7 +104,7 @@ func rescueFrom(ctx context.Context, s *replica.Store, self string, nodeName fun
 		return result, nil
 	}
 	var err error
-	if result.Saved, err = s.Alone(ctx, self); err != nil {
+	if result.Saved, err = s.Alone(ctx, selfID); err != nil {
 		return result, err
 	}
 	for _, m := range status.Members { // syncMembers adds the nodes again

@@ -57,11 +57,11 @@ func (g *Group) setRunning(running bool) {
 }
 
 // replicaOf returns the current or retired replica of a group, or nil if there is none.
-func (g *Group) replicaOf(name string) *openReplica {
+func (g *Group) replicaOf(group string) *openReplica {
 	g.mu.RLock()
 	defer g.mu.RUnlock()
-	for _, o := range append([]*openReplica{g.store}, g.retired...) {
-		if o != nil && o.name == name {
+	for _, o := range append([]*openReplica{g.current}, g.retired...) {
+		if o != nil && o.name == group {
 			return o
 		}
 	}

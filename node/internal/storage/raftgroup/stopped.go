@@ -11,7 +11,8 @@ import (
 	"signalbox.internal/odb/replica"
 )
 
-// OpenStopped opens the replicated ODB of the stopped node in dir; see [replica.OpenAlone].
+// OpenStopped opens the replicated ODB of the stopped node in dir. It returns a Conflict unless that
+// node is the only member of the Raft group.
 func OpenStopped(ctx context.Context, dir, dsn string, log *slog.Logger) (*replica.Store, error) {
 	parsed, err := odb.ParseDSN(dsn)
 	if err != nil {

@@ -104,27 +104,27 @@ func (g *Group) inGroup(id string) bool {
 // confirmedMemberCache holds the IDs of nodes whose membership another member has recently
 // confirmed.
 type confirmedMemberCache struct {
-	mu  sync.Mutex
-	ids map[string]time.Time // expiry times
+	mu        sync.Mutex
+	expiresAt map[string]time.Time // by node ID
 }
 
 // has reports whether a node has an unexpired confirmation.
 func (c *confirmedMemberCache) has(id string) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return time.Now().Before(c.ids[id])
+	return time.Now().Before(c.expiresAt[id])
 }
 
 // add caches a node's confirmation for confirmationTTL and drops expired entries.
 func (c *confirmedMemberCache) add(id string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for other, until := range c.ids {
+	for other, until := range c.expiresAt {
 		if time.Now().After(until) {
-			delete(c.ids, other)
+			delete(c.expiresAt, other)
 		}
 	}
-	c.ids[id] = time.Now().Add(confirmationTTL)
+	c.expiresAt[id] = time.Now().Add(confirmationTTL)
 }
 
 // memberQuery is the request and response of a membership check.

@@ -18,10 +18,10 @@ const viewTTL = 2 * time.Second
 
 // viewCache holds the last result of [Group.View].
 type viewCache struct {
-	mu      sync.Mutex // held while the other members are queried
-	at      time.Time
-	replica *openReplica
-	group   api.ODBGroup
+	mu        sync.Mutex // held while the other members are queried
+	fetchedAt time.Time
+	replica   *openReplica
+	group     api.ODBGroup
 }
 
 // View returns the status of the group's members, or nil if the ODB is not replicated. It returns
@@ -33,12 +33,12 @@ func (g *Group) View(ctx context.Context) *api.ODBGroup {
 	}
 	g.view.mu.Lock()
 	defer g.view.mu.Unlock()
-	if g.view.replica != o || time.Since(g.view.at) > viewTTL {
+	if g.view.replica != o || time.Since(g.view.fetchedAt) > viewTTL {
 		group := g.toAPI(o.Standing(ctx))
 		if ctx.Err() != nil { // an incomplete view is not cached
 			return &group
 		}
-		g.view.replica, g.view.at, g.view.group = o, time.Now(), group
+		g.view.replica, g.view.fetchedAt, g.view.group = o, time.Now(), group
 	}
 	group := g.view.group
 	return &group
@@ -58,7 +58,7 @@ func (g *Group) openFailureView() *api.ODBGroup {
 	return &group
 }
 
-// toAPI converts a replica's status to the API type.
+// toAPI converts the status of the Raft group and its members to the API type.
 func (g *Group) toAPI(s replica.Standing) api.ODBGroup {
 	v := api.ODBGroup{Majority: s.Majority, Spare: s.Spare, Needed: []string{}, Since: s.Since, Term: int64(s.Term), Members: []api.ODBMember{}}
 	if s.Leader != "" {

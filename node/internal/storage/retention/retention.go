@@ -21,7 +21,7 @@ type Config struct {
 	Audit func(action, outcome, subject, detail string)
 }
 
-// Job returns the scheduled job that deletes expired records.
+// Job returns the built-in job that deletes expired records every hour.
 func Job(cfg Config) scheduler.Own {
 	return scheduler.Own{
 		Name: "retention", Does: "Deletes data that is past its retention period: old log entries, old job runs and unused code.",

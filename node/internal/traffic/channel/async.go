@@ -14,12 +14,13 @@ import (
 
 // Backlog durably stores the service calls of asynchronous channels for later processing.
 type Backlog interface {
-	// Defer returns once the call is durable. Its error is a [*service.Error].
+	// Defer queues the call, and returns once it is durable. Its error is a [*service.Error].
 	Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, idempotencyKey string) (api.Published, error)
 }
 
 // Validators provides the input validators of services. [*service.Registry] implements it.
 type Validators interface {
+	// Validator returns the validator for the input schema of the named service.
 	Validator(service string) *service.Validator
 }
 

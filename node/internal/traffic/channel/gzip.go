@@ -60,18 +60,18 @@ func (x *exchange) openBody(limit int64) (body io.Reader, size int64) {
 // gunzipReader decompresses a gzip stream. It defers reading the gzip header until the first Read,
 // so that opening a request body does not block.
 type gunzipReader struct {
-	source io.Reader
-	plain  *gzip.Reader
+	source       io.Reader
+	decompressor *gzip.Reader
 }
 
 // Read implements [io.Reader].
 func (g *gunzipReader) Read(p []byte) (n int, err error) {
-	if g.plain == nil {
-		if g.plain, err = gzip.NewReader(g.source); err != nil {
+	if g.decompressor == nil {
+		if g.decompressor, err = gzip.NewReader(g.source); err != nil {
 			return 0, err
 		}
 	}
-	return g.plain.Read(p)
+	return g.decompressor.Read(p)
 }
 
 // negotiateGzip decides whether a response body of this size is sent with gzip, and sets the headers.

@@ -35,7 +35,7 @@ const (
 // bodyMemory is the memory budget that all request bodies in flight share.
 type bodyMemory struct {
 	size int64               // bytes
-	all  *semaphore.Weighted // first come, first served
+	all  *semaphore.Weighted // the whole budget; first come, first served
 	slow *semaphore.Weighted // the share that slow bodies may hold
 }
 
@@ -57,15 +57,15 @@ func (b *bodyMemory) maxBodySize() int64 {
 	return b.size / 2
 }
 
-// reserveBodyMemory reserves memory for a request body of size bytes in the payload format kind,
+// reserveBodyMemory reserves memory for a request body of size bytes in the given payload format,
 // waiting up to maxMemoryWait. The memory is released after the response.
-func (x *exchange) reserveBodyMemory(ctx context.Context, size int64, kind string) *problem.Doc {
+func (x *exchange) reserveBodyMemory(ctx context.Context, size int64, format string) *problem.Doc {
 	b := x.m.bodies
 	if b == nil || size <= maxUnreservedSize {
 		return nil
 	}
 	factor := int64(treeMemoryFactor)
-	if kind == payload.Auto || payload.FormatOf(kind).Plain() {
+	if format == payload.Auto || payload.FormatOf(format).Plain() {
 		factor = plainMemoryFactor
 	}
 	return x.reserveMemory(ctx, size*factor)
@@ -162,10 +162,10 @@ func (x *exchange) watchSlowBody(size int64) (done func()) {
 
 // bodyReader reads a body into a buffer, and reserves memory as the buffer grows.
 type bodyReader struct {
-	size     int64                           // announced; negative: unknown
-	limit    int64                           // applies if the size is unknown
-	reserve  func(size int64) *problem.Doc   // called before more memory is used
-	precheck func(begin []byte) *problem.Doc // called with the bytes so far, before the buffer grows
+	size     int64                            // announced; negative: unknown
+	limit    int64                            // applies if the size is unknown
+	reserve  func(size int64) *problem.Doc    // called before more memory is used
+	precheck func(prefix []byte) *problem.Doc // called with the bytes so far, before the buffer grows
 }
 
 // read returns the body. It fails if the body is shorter than its announced size.

@@ -63,7 +63,7 @@ func (x *exchange) inputMultipart(boundary string, q *query) *problem.Doc {
 type formReader struct {
 	x      *exchange
 	fields *library.Object
-	size   int64 // counts toward maxFieldBytes
+	size   int64 // bytes of field names and text values so far; limited by maxFieldBytes
 }
 
 // read parses all parts of body into f.fields. It returns a problem for an invalid form, and an
@@ -74,9 +74,9 @@ func (f *formReader) read(body io.Reader, boundary string) (*problem.Doc, error)
 	// one.
 	parts := multipart.NewReader(io.MultiReader(source, strings.NewReader("\r\n"), unexpectedEOFReader{}), boundary)
 	for n := 1; ; n++ {
-		source.budget = source.count + maxPartHeader
+		source.limit = source.count + maxPartHeader
 		part, err := parts.NextPart()
-		source.budget = -1
+		source.limit = -1
 		var p *problem.Doc
 		switch {
 		case errors.Is(err, io.EOF) && source.err == nil:
@@ -91,7 +91,7 @@ func (f *formReader) read(body io.Reader, boundary string) (*problem.Doc, error)
 		switch {
 		case p != nil || spoolFailed:
 			return p, err
-		case errors.Is(source.err, errReadBudget):
+		case errors.Is(source.err, errReadLimit):
 			return malformed(fmt.Sprintf("the headers of part %d are longer than %d bytes, or the body does not use the declared boundary", n, maxPartHeader)), nil
 		case source.err != nil:
 			return nil, source.err
@@ -145,8 +145,8 @@ func (f *formReader) add(part *multipart.Part, n int) (*problem.Doc, error) {
 	return f.reserveFieldMemory(), nil
 }
 
-// addText reads a text field and converts it to UTF-8 from the character set that label names.
-func (f *formReader) addText(name string, content io.Reader, label string) (*problem.Doc, error) {
+// addText reads a text field and converts it to UTF-8 from the named character set.
+func (f *formReader) addText(name string, content io.Reader, charsetName string) (*problem.Doc, error) {
 	data, err := io.ReadAll(io.LimitReader(content, max(0, maxFieldBytes-f.size)+1))
 	if err != nil {
 		return nil, err
@@ -155,7 +155,7 @@ func (f *formReader) addText(name string, content io.Reader, label string) (*pro
 	if p := f.reserveFieldMemory(); p != nil {
 		return p, nil
 	}
-	text, err := charset.UTF8(label, data)
+	text, err := charset.UTF8(charsetName, data)
 	if err != nil {
 		p := f.x.decodeProblem(err)
 		p.Detail = fmt.Sprintf("the field %.100q: %s", name, p.Detail)

@@ -20,7 +20,9 @@ import (
 // PasswordAuthenticator checks the credentials of WS-Security UsernameTokens. [*security.Manager]
 // implements it.
 type PasswordAuthenticator interface {
-	AuthenticatePassword(names []string, user string, matches func(password string) bool) (*security.Identity, error)
+	// AuthenticatePassword looks for user in the named security definitions, and returns the identity
+	// if matches accepts the stored password.
+	AuthenticatePassword(definitions []string, user string, matches func(password string) bool) (*security.Identity, error)
 }
 
 // soapExchange is the SOAP-specific state of a request. If a request has this state, its failures
@@ -32,7 +34,7 @@ type soapExchange struct {
 	// parsed means that the body was received as an envelope. Later failures have the HTTP status
 	// that SOAP prescribes; earlier ones retain their own.
 	parsed   bool
-	badToken bool
+	badToken bool // the UsernameToken was rejected
 }
 
 // usesUsernameToken reports whether the caller authenticates with a UsernameToken in the SOAP
@@ -42,7 +44,7 @@ func (x *exchange) usesUsernameToken() bool {
 }
 
 // serveSOAP handles a request to a channel with body=soap.
-func (x *exchange) serveSOAP(ctx context.Context, parts []string) {
+func (x *exchange) serveSOAP(ctx context.Context, pathSegments []string) {
 	if x.r.Method != http.MethodPost {
 		x.serveWSDL(ctx)
 		return
@@ -50,7 +52,7 @@ func (x *exchange) serveSOAP(ctx context.Context, parts []string) {
 	x.soap = &soapExchange{version: soap.VersionOf(x.r.Header.Get("Content-Type"))}
 	p := x.admit(ctx)
 	if p == nil {
-		x.describe(parts)
+		x.describe(pathSegments)
 		span := x.noted.BeginAt(trace.Root, x.admitted, trace.Input)
 		p = x.inputSOAP(ctx)
 		x.noted.End(span, faultOf(p))

@@ -23,13 +23,13 @@ func requestedWSDL(r *http.Request) (int, bool) {
 
 // route returns the endpoint of a request, or nil. A request for a WSDL belongs to the SOAP channel
 // at its path, even though that channel's method is POST.
-func (rs *routes) route(r *http.Request, parts []string) *endpoint {
+func (rs *routes) route(r *http.Request, pathSegments []string) *endpoint {
 	if _, ok := requestedWSDL(r); ok {
-		if e := rs.root.find(parts, http.MethodPost); e != nil && e.soap != nil && e.soap.Service != nil && e.spec.SOAP.Publish != "none" {
+		if e := rs.root.find(pathSegments, http.MethodPost); e != nil && e.soap != nil && e.soap.Service != nil && e.spec.SOAP.Publish != "none" {
 			return e
 		}
 	}
-	return rs.root.find(parts, r.Method)
+	return rs.root.find(pathSegments, r.Method)
 }
 
 // isPublicWSDLRequest reports whether the request is for a WSDL that needs no credentials.

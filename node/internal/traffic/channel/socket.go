@@ -33,12 +33,12 @@ const (
 // request ends and no longer counts against the balancer's limits.
 //
 //nolint:contextcheck // the connection outlives the request
-func (x *exchange) upgrade(ctx context.Context, parts []string) {
+func (x *exchange) upgrade(ctx context.Context, pathSegments []string) {
 	protocol, agreed := x.negotiateSubprotocol()
 	credentials := x.r.Clone(context.Background()) // admit removes them
 	p := x.admit(ctx)
 	if p == nil {
-		x.describe(parts)
+		x.describe(pathSegments)
 		p = x.checkHandshake(agreed)
 	}
 	if p != nil {
@@ -46,7 +46,7 @@ func (x *exchange) upgrade(ctx context.Context, parts []string) {
 		return
 	}
 	s := &socket{
-		m: x.m, e: x.e, parts: slices.Clone(parts), user: x.user, credentials: credentials, request: newMessageTemplate(x.r, protocol),
+		m: x.m, e: x.e, pathSegments: slices.Clone(pathSegments), user: x.user, credentials: credentials, template: newMessageTemplate(x.r, protocol),
 		closing: make(chan struct{}),
 	}
 	if p := x.m.sockets.add(s); p != nil {
@@ -86,16 +86,16 @@ func (x *exchange) negotiateSubprotocol() (name string, agreed bool) {
 	return name, len(x.e.spec.Socket.Subprotocols) == 0
 }
 
-// checkHandshake validates the method, headers, origin and query of a WebSocket handshake. agreed
-// is the result of negotiateSubprotocol.
-func (x *exchange) checkHandshake(agreed bool) *problem.Doc {
+// checkHandshake validates the method, headers, origin and query of a WebSocket handshake.
+// subprotocolAgreed is the result of negotiateSubprotocol.
+func (x *exchange) checkHandshake(subprotocolAgreed bool) *problem.Doc {
 	h, rules := x.r.Header, &x.e.spec.Socket
 	switch {
 	case x.r.Method != http.MethodGet || !httpguts.HeaderValuesContainsToken(h["Upgrade"], "websocket") || h.Get("Sec-Websocket-Version") != "13":
 		x.w.Header().Set("Upgrade", "websocket")
 		x.w.Header().Set("Sec-WebSocket-Version", "13")
 		return &problem.Doc{Status: http.StatusUpgradeRequired, Code: codeUpgrade, Detail: "this path accepts only WebSocket connections over HTTP/1.1"}
-	case !agreed:
+	case !subprotocolAgreed:
 		x.w.Header().Set("Upgrade", "websocket")
 		return &problem.Doc{Status: http.StatusUpgradeRequired, Code: codeUpgrade, Detail: "offer one of these subprotocols: " + strings.Join(rules.Subprotocols, ", ")}
 	case !allowsOrigin(rules.Origins, x.r):

@@ -21,35 +21,35 @@ const closeHandshakeTimeout = time.Second
 
 // socket is a WebSocket connection of a client. Its messages are processed one at a time.
 type socket struct {
-	m           *Manager
-	e           *endpoint
-	conn        *websocket.Conn
-	raw         net.Conn
-	parts       []string
-	user        service.User
-	request     *http.Request // the template of its messages
-	credentials *http.Request // the handshake as it arrived
+	m            *Manager
+	e            *endpoint
+	conn         *websocket.Conn
+	raw          net.Conn // the network connection under conn
+	pathSegments []string
+	user         service.User
+	template     *http.Request // cloned to process each message
+	credentials  *http.Request // the handshake with its credentials, to authenticate again
 
-	activity atomic.Int64 // changes when a message starts or ends; odd in between
+	activity atomic.Int64 // incremented before and after each message; odd while one is processed
 
 	once    sync.Once
-	closing chan struct{} // no further message starts
-	status  websocket.StatusCode
+	closing chan struct{}        // once it is closed, no further message starts
+	status  websocket.StatusCode // the close code; set before closing is closed
 	reason  string
 }
 
 // incomingMessage is a message that is being received.
 type incomingMessage struct {
-	r    io.Reader
-	read chan struct{} // closed at its end
-	err  error
+	r   io.Reader
+	eof chan struct{} // closed when the whole message has been read
+	err error
 }
 
 // Read implements [io.Reader].
 func (m *incomingMessage) Read(p []byte) (n int, err error) {
 	if m.err == nil {
 		if n, m.err = m.r.Read(p); m.err == io.EOF { //nolint:errorlint // a wrapped one is a lost connection
-			close(m.read)
+			close(m.eof)
 		}
 	}
 	return n, m.err
@@ -100,14 +100,14 @@ func (s *socket) receive(ctx context.Context, messages chan<- *incomingMessage) 
 			s.close(websocket.StatusProtocolError, "") // reaches the client only if it is still connected
 			return
 		}
-		m := &incomingMessage{r: r, read: make(chan struct{})}
+		m := &incomingMessage{r: r, eof: make(chan struct{})}
 		select {
 		case messages <- m:
 		case <-s.closing:
 			return
 		}
 		select {
-		case <-m.read:
+		case <-m.eof:
 		case <-s.closing:
 			return
 		}

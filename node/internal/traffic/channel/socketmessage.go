@@ -28,12 +28,12 @@ func (s *socket) handle(ctx context.Context, m *incomingMessage) {
 		}
 	}()
 	w := &replyWriter{s: s, ctx: ctx, header: http.Header{}}
-	r := s.request.Clone(ctx)
+	r := s.template.Clone(ctx)
 	r.Header.Set(cidHeader, trace.NewCID())
 	r.Body = io.NopCloser(m)
 	stalled := time.AfterFunc(s.e.timeout+closeHandshakeTimeout, func() { // for reads that have no deadline of their own
 		select {
-		case <-m.read:
+		case <-m.eof:
 		default:
 			_ = s.raw.Close()
 		}
@@ -72,7 +72,7 @@ func (s *socket) call(ctx context.Context, w *replyWriter, r *http.Request) (cod
 	}
 	defer x.end(ctx)
 	x.negotiate()
-	x.describe(s.parts)
+	x.describe(s.pathSegments)
 	p := s.throttle(now)
 	if p == nil {
 		p = x.readInput() //nolint:contextcheck // the request has it
@@ -99,7 +99,7 @@ func (s *socket) throttle(now time.Time) *problem.Doc {
 	if l == nil {
 		return nil
 	}
-	if wait, ok := l.take(l.key(s.user.Name, s.user.Security, clientOf(s.request.RemoteAddr)), now); !ok {
+	if wait, ok := l.take(l.key(s.user.Name, s.user.Security, clientOf(s.template.RemoteAddr)), now); !ok {
 		return &problem.Doc{
 			Status: http.StatusTooManyRequests, Code: codeRate, Detail: "rate limit exceeded", Details: map[string]any{"retry_after_ms": wait.Milliseconds()},
 		}
@@ -168,7 +168,7 @@ func (w *replyWriter) finish() error {
 		w.cancel()
 	}
 	if errors.Is(w.err, context.DeadlineExceeded) {
-		w.s.m.log.DebugContext(w.ctx, "disconnected a WebSocket client that does not read", "channel", w.s.e.name, "remote", w.s.request.RemoteAddr)
+		w.s.m.log.DebugContext(w.ctx, "disconnected a WebSocket client that does not read", "channel", w.s.e.name, "remote", w.s.template.RemoteAddr)
 	}
 	return w.err
 }

@@ -11,7 +11,7 @@ import (
 
 // beginTrace starts tracing request r, using e as storage for the trace. It returns nil if the
 // request is not traced.
-func (m *Manager) beginTrace(e *trace.Exchange, w http.ResponseWriter, r *http.Request, at time.Time) *trace.Exchange {
+func (m *Manager) beginTrace(e *trace.Exchange, w http.ResponseWriter, r *http.Request, start time.Time) *trace.Exchange {
 	cid := ""
 	if v := r.Header[cidHeader]; len(v) > 0 {
 		cid = v[0]
@@ -20,7 +20,7 @@ func (m *Manager) beginTrace(e *trace.Exchange, w http.ResponseWriter, r *http.R
 	if b, ok := w.(interface{ Queued() time.Duration }); ok { // implemented by the balancer's writer
 		waited = b.Queued()
 	}
-	e = m.tracer.BeginIn(e, cid, at.Add(-waited))
+	e = m.tracer.BeginIn(e, cid, start.Add(-waited))
 	if e != nil {
 		e.Waited(trace.Root, "", waited)
 		e.Transport, e.Client, e.Method, e.Path = "http", hostOf(r.RemoteAddr), r.Method, r.URL.Path
@@ -72,9 +72,9 @@ func (x *exchange) traceBody(body []byte) {
 // traceFault records in the trace why the request failed, for operators. It does not replace a
 // cause that is already recorded, such as the service's own error, because the first cause is the
 // most specific.
-func (x *exchange) traceFault(p *problem.Doc, why string) {
+func (x *exchange) traceFault(p *problem.Doc, cause string) {
 	if x.noted != nil && x.noted.Fault.Code == "" {
-		x.noted.Fault = trace.Fault{Status: p.Status, Code: p.Code, Message: why}
+		x.noted.Fault = trace.Fault{Status: p.Status, Code: p.Code, Message: cause}
 	}
 }
 

@@ -37,7 +37,7 @@ func (x *exchange) streamUpload(read func(body io.Reader) (*problem.Doc, error))
 	}
 	limited := hasBody(x.r) && x.readBy(x.start.Add(x.e.timeout))
 	source, _ := x.openBody(limit)
-	body := &meteredReader{source: source, budget: -1}
+	body := &meteredReader{source: source, limit: -1}
 	p, err := read(body)
 	x.in = body.count
 	switch {
@@ -79,22 +79,22 @@ const (
 	spoolRetryAfter = 5 * time.Second
 )
 
-// errReadBudget is the error of a meteredReader that has reached its byte budget.
-var errReadBudget = errors.New("read budget exhausted")
+// errReadLimit is the error of a meteredReader that has reached its limit.
+var errReadLimit = errors.New("read budget exhausted")
 
-// meteredReader counts the bytes read from source, and fails with errReadBudget once the count
-// reaches budget.
+// meteredReader counts the bytes read from source, and fails with errReadLimit once the count reaches
+// limit.
 type meteredReader struct {
 	source io.Reader
 	count  int64
-	budget int64 // the count at which reading fails; negative means never
+	limit  int64 // the count at which reading fails; negative means never
 	err    error // the first failure of source, which parsers may replace with their own
 }
 
 // Read implements [io.Reader].
 func (m *meteredReader) Read(p []byte) (int, error) {
-	if m.budget >= 0 && m.count >= m.budget {
-		m.err = errReadBudget
+	if m.limit >= 0 && m.count >= m.limit {
+		m.err = errReadLimit
 		return 0, m.err
 	}
 	n, err := m.source.Read(p)

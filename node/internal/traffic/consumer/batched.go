@@ -27,8 +27,8 @@ type batchCalls struct {
 	reader  *prefetcher // nil until the file is opened
 	schema  []byte      // the schema by which reader converts records
 
-	done    checkpoint // covers the batches that have succeeded
-	unsaved bool       // done is not in the journal yet
+	completed checkpoint // covers the batches that have succeeded
+	unsaved   bool       // completed is not in the journal yet
 
 	current     *readyBatch
 	fault       *service.Error // why there is no current batch
@@ -73,12 +73,12 @@ func (b *batchCalls) prepare(ctx context.Context, serviceName string, schema []b
 		}
 	}
 	if b.unsaved {
-		if err := b.journal.save(b.done); err != nil {
+		if err := b.journal.save(b.completed); err != nil {
 			return journalError(err)
 		}
 		b.unsaved = false
 	}
-	if b.current != nil || b.done.Finished {
+	if b.current != nil || b.completed.Finished {
 		return nil
 	}
 	return b.loadNextBatch(ctx)
@@ -98,14 +98,14 @@ func (b *batchCalls) open(ctx context.Context, serviceName string, schema []byte
 	}
 	switch {
 	case saved.Finished && b.delivery.Stream.Interrupted:
-		b.done = saved
+		b.completed = saved
 		return nil
 	case saved.Finished: // the file was completed, and has been submitted again
 		saved = checkpoint{}
 	}
 	if saved.Batches > 0 {
 		b.progress.start(b.delivery, saved, b.m.cfg.Now())
-		if b.done, b.unsaved, err = saved, false, errFileChanged; saved.Settings == b.settingsChecksum() {
+		if b.completed, b.unsaved, err = saved, false, errFileChanged; saved.Settings == b.settingsChecksum() {
 			b.reader, err = b.startPrefetcher(ctx, serviceName, schema, saved.Position)
 		}
 		if !errors.Is(err, errFileChanged) {
@@ -114,9 +114,9 @@ func (b *batchCalls) open(ctx context.Context, serviceName string, schema []byte
 		b.log.Warn("file or channel settings changed since the last checkpoint; starting at the first record", "message", b.delivery.ID)
 		saved.Restarts++
 	}
-	b.done = checkpoint{Settings: b.settingsChecksum(), Restarts: saved.Restarts}
+	b.completed = checkpoint{Settings: b.settingsChecksum(), Restarts: saved.Restarts}
 	b.unsaved = saved.Restarts > 0
-	b.progress.start(b.delivery, b.done, b.m.cfg.Now())
+	b.progress.start(b.delivery, b.completed, b.m.cfg.Now())
 	if b.reader, err = b.startPrefetcher(ctx, serviceName, schema, payload.Position{}); err != nil {
 		return err
 	}
@@ -140,8 +140,8 @@ func (b *batchCalls) settingsChecksum() uint32 {
 // only rejected records are merged into b.current, so that the service can be told whether it is receiving
 // the last batch.
 func (b *batchCalls) loadNextBatch(ctx context.Context) error {
-	s := &readyBatch{info: service.Batch{Index: b.done.Batches, Rejected: b.done.Rejected}}
-	s.Input, s.End = []byte("[]"), b.done.Position
+	s := &readyBatch{info: service.Batch{Index: b.completed.Batches, Rejected: b.completed.Rejected}}
+	s.Input, s.End = []byte("[]"), b.completed.Position
 	for {
 		batch, err := b.reader.peek()
 		if err == nil && len(batch.Rejects) > 0 && b.channel.S.File.BadRecords != "reject" {
@@ -181,19 +181,19 @@ func (b *batchCalls) recordRejects(rejects []payload.Reject) error {
 	return journalError(b.journal.appendRejects(rejects))
 }
 
-// finishFile does nothing unless s is the last batch. It then fails if the file is empty and must not be, or
-// if every record was rejected; otherwise it writes the report of any rejected records.
-func (b *batchCalls) finishFile(ctx context.Context, s *readyBatch) (err error) {
+// finishFile does nothing unless batch is the last one. It then fails if the file is empty and must not
+// be, or if every record was rejected; otherwise it writes the report of any rejected records.
+func (b *batchCalls) finishFile(ctx context.Context, batch *readyBatch) (err error) {
 	switch {
-	case !s.info.Last:
+	case !batch.info.Last:
 		return nil
-	case s.End.Records == 0 && b.reader.file.Blank() && (b.channel.S.File.Empty == "fail" || b.violatesSchema(b.reader.service, s.Input)):
+	case batch.End.Records == 0 && b.reader.file.Blank() && (b.channel.S.File.Empty == "fail" || b.violatesSchema(b.reader.service, batch.Input)):
 		return connector.EmptyFile()
-	case s.info.Rejected == 0:
+	case batch.info.Rejected == 0:
 		return nil
-	case s.info.Rejected == s.End.Records && b.firstReject != nil:
+	case batch.info.Rejected == batch.End.Records && b.firstReject != nil:
 		return service.Errorf(http.StatusBadRequest, service.CodeInvalid,
-			"no record is valid (%d rejected); check the channel's settings; the first is at %s", s.info.Rejected, b.firstReject)
+			"no record is valid (%d rejected); check the channel's settings; the first is at %s", batch.info.Rejected, b.firstReject)
 	}
 	report, writer := io.Pipe()
 	written := make(chan struct{})
@@ -201,7 +201,7 @@ func (b *batchCalls) finishFile(ctx context.Context, s *readyBatch) (err error) 
 		defer close(written)
 		writer.CloseWithError(b.journal.writeRejectsCSV(writer))
 	}()
-	s.info.Rejects, err = b.delivery.Stream.Rejects(ctx, report)
+	batch.info.Rejects, err = b.delivery.Stream.Rejects(ctx, report)
 	report.CloseWithError(err)
 	<-written
 	if err != nil {
@@ -212,9 +212,9 @@ func (b *batchCalls) finishFile(ctx context.Context, s *readyBatch) (err error) 
 
 // fillInput implements [callSequence]: the input is the current batch.
 func (b *batchCalls) fillInput(_ context.Context, c *service.Call) *service.Error {
-	c.Message.Batch = &service.Batch{Index: b.done.Batches}
-	if b.done.Restarts > 0 { // a service that deduplicates by ID and index must not skip these batches
-		c.Message.ID = fmt.Sprintf("%s/restart-%d", b.delivery.ID, b.done.Restarts)
+	c.Message.Batch = &service.Batch{Index: b.completed.Batches}
+	if b.completed.Restarts > 0 { // a service that deduplicates by ID and index must not skip these batches
+		c.Message.ID = fmt.Sprintf("%s/restart-%d", b.delivery.ID, b.completed.Restarts)
 	}
 	if b.fault != nil {
 		return b.fault
@@ -233,8 +233,8 @@ func (b *batchCalls) addLocation(fault *service.Error) *service.Error {
 		if fault.Code == service.CodeTooLarge {
 			located.Message += "; reduce file.batch"
 		}
-	case b.done.Batches > 0:
-		located.Message += fmt.Sprintf(" (%d earlier records have been processed)", b.done.Records-b.done.Rejected)
+	case b.completed.Batches > 0:
+		located.Message += fmt.Sprintf(" (%d earlier records have been processed)", b.completed.Records-b.completed.Rejected)
 	}
 	return &located
 }
@@ -243,16 +243,17 @@ func (b *batchCalls) addLocation(fault *service.Error) *service.Error {
 func (b *batchCalls) advance() bool {
 	s := b.current
 	b.m.records.WithLabelValues(b.channel.Name, "processed").Add(float64(s.Valid))
-	b.m.records.WithLabelValues(b.channel.Name, "rejected").Add(float64(s.info.Rejected - b.done.Rejected))
-	b.current, b.done.Position, b.done.Batches, b.done.Rejected, b.done.Finished = nil, s.End, s.info.Index+1, s.info.Rejected, s.info.Last
-	b.unsaved = b.journal.save(b.done) != nil // the next batch retries, and reports the error
-	b.progress.update(b.delivery, b.done, b.reader.file.BytesRead())
+	b.m.records.WithLabelValues(b.channel.Name, "rejected").Add(float64(s.info.Rejected - b.completed.Rejected))
+	b.current, b.completed.Position, b.completed.Batches, b.completed.Rejected, b.completed.Finished = nil, s.End, s.info.Index+1, s.info.Rejected, s.info.Last
+	b.unsaved = b.journal.save(b.completed) != nil // the next batch retries, and reports the error
+	b.progress.update(b.delivery, b.completed, b.reader.file.BytesRead())
 	if s.info.Last && s.info.Rejected > 0 {
 		b.log.Warn("file processed with rejected records", "message", b.delivery.ID, "records", s.End.Records, "rejected", s.info.Rejected, "rejects", s.info.Rejects)
 	}
 	return !s.info.Last
 }
 
+// close closes the file and its journal, and removes the file from the progress list.
 func (b *batchCalls) close() {
 	if b.reader != nil {
 		b.reader.close()

@@ -56,7 +56,7 @@ func (singleCall) close()                                          {}
 func (s singleCall) prepareCall(ctx context.Context, _ string) (int, bool) {
 	d, m := s.delivery, s.media()
 	expands := len(d.Body) > 0 && d.Fault == nil && !d.Origin.Decoded() && s.input == nil
-	if s.m.bodies == nil || !expands {
+	if s.m.bodyMemory == nil || !expands {
 		return len(d.Body), true
 	}
 	var memory int64

@@ -14,13 +14,17 @@ import (
 
 // Invoker calls services; [*service.Invoker] implements it.
 type Invoker interface {
+	// Invoke runs the call's service and returns its output.
 	Invoke(ctx context.Context, c *service.Call) ([]byte, error)
+	// NewBlobs returns an empty set of blobs for one call. The caller closes it.
 	NewBlobs() *service.Blobs
 }
 
 // Services describes the services that can be called; [*service.Registry] implements it.
 type Services interface {
+	// Get describes the named service, and reports whether it is deployed.
 	Get(name string) (service.Info, bool)
+	// Validator returns the validator for the input schema of the named service.
 	Validator(name string) *service.Validator
 }
 
@@ -35,10 +39,11 @@ type Connections interface {
 	Check(ctx context.Context, name string) (outgoing.Health, error)
 }
 
-// DeadLetters stores the failed messages of sources that are not a [connector.Keeper].
+// DeadLetters stores the permanently failed messages of sources that cannot store them themselves (see
+// [connector.Keeper]).
 type DeadLetters interface {
 	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
-	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, why connector.Failure) error
+	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, failure connector.Failure) error
 	// Paused reports whether a stored message has reached the channel's pause_after; see
 	// [connector.Failure.Pauses].
 	Paused(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (bool, error)
@@ -46,9 +51,10 @@ type DeadLetters interface {
 
 // Observer is notified of every call of a channel's service. It must not block.
 type Observer interface {
+	// ChannelStart reports that a call has started.
 	ChannelStart(channel string)
 	// ChannelEnd reports the HTTP status of the outcome and the sizes of the input and output.
-	ChannelEnd(channel string, status int, took time.Duration, in, out int64)
+	ChannelEnd(channel string, status int, took time.Duration, inputBytes, outputBytes int64)
 }
 
 // Config configures a [Manager]. Node, Invoker, Services, Connections, Observer and AcceptsWork are required.

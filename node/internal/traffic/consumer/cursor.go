@@ -71,10 +71,10 @@ type onDemandLease struct {
 	m    *Manager
 	name string
 
-	mu       sync.Mutex
-	lease    odb.Lease // zero until it is first taken
-	until    time.Time
-	released bool
+	mu        sync.Mutex
+	lease     odb.Lease // zero until it is first taken
+	expiresAt time.Time
+	released  bool
 }
 
 // get returns the lease, after acquiring or renewing it if less than half of its TTL remains.
@@ -84,7 +84,7 @@ func (l *onDemandLease) get(ctx context.Context) (odb.Lease, error) {
 	if l.released {
 		return odb.Lease{}, lease.ErrLost
 	}
-	if ttl := l.m.cfg.LeaseTTL; time.Until(l.until) < ttl/2 {
+	if ttl := l.m.cfg.LeaseTTL; time.Until(l.expiresAt) < ttl/2 {
 		if err := l.extend(ctx, ttl); err != nil {
 			return odb.Lease{}, err
 		}
@@ -112,7 +112,7 @@ func (l *onDemandLease) extend(ctx context.Context, ttl time.Duration) error {
 		current, err = store.TakeLease(ctx, l.name, l.m.cfg.Node+" "+odb.NewID(), ttl)
 	}
 	if err == nil {
-		l.lease, l.until = current, sent.Add(ttl)
+		l.lease, l.expiresAt = current, sent.Add(ttl)
 	}
 	return err
 }
@@ -135,7 +135,7 @@ func (l *onDemandLease) release(ctx context.Context) {
 	defer cancel()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.released = true; time.Until(l.until) > 0 && l.lease.Term != 0 {
+	if l.released = true; time.Until(l.expiresAt) > 0 && l.lease.Term != 0 {
 		_ = l.m.cfg.Leases.ReleaseLease(ctx, l.lease) // otherwise it expires
 	}
 }

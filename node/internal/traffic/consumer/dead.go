@@ -22,8 +22,8 @@ const (
 	maxDeadListed = 100
 )
 
-// failure builds the record that describes why a message failed permanently.
-func (cr *channelRunner) failure(d *connector.Delivery, cid string, fault *service.Error, attempts int) connector.Failure {
+// newFailure builds the record that describes why a message failed permanently.
+func (cr *channelRunner) newFailure(d *connector.Delivery, cid string, fault *service.Error, attempts int) connector.Failure {
 	failure := connector.Failure{
 		ID: d.ID, Message: d.ID, CID: cid, At: cr.m.cfg.Now().UTC(), Node: cr.m.cfg.Node, Channel: cr.channel.Name, Service: cr.channel.S.Service,
 		Attempts: attempts, Status: fault.HTTPStatus(), Code: fault.Code, Error: fault.Explained().Message, Details: fault.Details, Type: d.Type, Meta: d.Meta,
@@ -101,33 +101,33 @@ func (cr *channelRunner) settleResent(ctx context.Context, d *connector.Delivery
 // settleResendFailure returns a message to its source as permanently failed after its resend has failed.
 func (cr *channelRunner) settleResendFailure(ctx context.Context, d *connector.Delivery, cid string, fault *service.Error, attempts int) error {
 	defer cr.requestDeadListRefresh()
-	return cr.settleResent(ctx, d, connector.Dead, cr.reportDead(cr.failure(d, cid, fault, attempts), fault))
+	return cr.settleResent(ctx, d, connector.Dead, cr.reportDead(cr.newFailure(d, cid, fault, attempts), fault))
 }
 
 // pollDeadMessages refreshes the list of a source's dead messages until ctx is canceled. Polling is needed
 // because operators can remove dead messages directly at the source.
-func (cr *channelRunner) pollDeadMessages(ctx context.Context, k connector.Keeper) {
+func (cr *channelRunner) pollDeadMessages(ctx context.Context, source connector.Keeper) {
 	for ok := true; ok; ok = backoff.SleepOr(ctx, deadListInterval, cr.deadListStale) {
-		cr.refreshDeadList(ctx, k)
+		cr.refreshDeadList(ctx, source)
 	}
 }
 
 // refreshDeadList reads the dead messages that the source stores, and caches them for problem reports.
-func (cr *channelRunner) refreshDeadList(ctx context.Context, k connector.Keeper) {
-	cr.listing.Lock()
-	defer cr.listing.Unlock()
+func (cr *channelRunner) refreshDeadList(ctx context.Context, source connector.Keeper) {
+	cr.deadListMu.Lock()
+	defer cr.deadListMu.Unlock()
 	type listing struct {
 		dead   []connector.Failure
 		remedy string
 	}
 	found, err := callWithTimeout(ctx, cr.log, cr.timeouts.receive, func(ctx context.Context) (listing, error) {
-		dead, err := k.Failures(ctx, maxDeadListed)
-		return listing{dead, k.Remedy()}, err
+		dead, err := source.Failures(ctx, maxDeadListed)
+		return listing{dead, source.Remedy()}, err
 	})
 	if err != nil {
 		return
 	}
-	if _, ok := k.(connector.Reclaimer); ok {
+	if _, ok := source.(connector.Reclaimer); ok {
 		found.remedy = fmt.Sprintf("resend or discard it (signalbox messages --unresolved --channel %s), or %s", cr.channel.Name, found.remedy)
 	}
 	cr.mu.Lock()

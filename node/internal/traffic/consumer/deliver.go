@@ -24,8 +24,8 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 	}
 	if h.processor == nil {
 		h.processor = &processor{
-			channelRunner: s.channelRunner, delivery: h, sequence: s.newCallSequence(h.Delivery), cid: cidOf(h.Delivery), repeated: h.Redelivered, backoff: s.channel.S.Backoff.Std(),
-			message: service.Message{ID: h.ID, Source: s.channel.Name, Time: h.arrived, Meta: h.Meta, Attempt: max(h.Attempt, 1)},
+			channelRunner: s.channelRunner, delivery: h, sequence: s.newCallSequence(h.Delivery), cid: cidOf(h.Delivery), redelivered: h.Redelivered, backoff: s.channel.S.Backoff.Std(),
+			message: service.Message{ID: h.ID, Source: s.channel.Name, Time: h.arrivedAt, Meta: h.Meta, Attempt: max(h.Attempt, 1)},
 		}
 	}
 	p := h.processor
@@ -38,12 +38,12 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 		return verdict, s.settle(w, h, verdict, p.response)
 	}
 	defer s.markDeadPending(h.ID)()
-	failure := s.failure(h.Delivery, p.cid, p.fault, p.message.Attempt)
+	failure := s.newFailure(h.Delivery, p.cid, p.fault, p.message.Attempt)
 	if !s.storesDead && !p.storeDeadLetter(s.ctx, failure) {
-		s.endTrace(p.lastTrace, p.repeated, true)
+		s.endTrace(p.lastTrace, p.redelivered, true)
 		return connector.Returned, s.settle(w, h, connector.Returned, nil)
 	}
-	s.endTrace(p.lastTrace, p.repeated, false)
+	s.endTrace(p.lastTrace, p.redelivered, false)
 	defer s.requestDeadListRefresh()
 	return verdict, s.settle(w, h, verdict, s.reportDead(failure, p.fault))
 }
@@ -59,25 +59,25 @@ func cidOf(d *connector.Delivery) string {
 // processor tracks one delivery across its attempts.
 type processor struct {
 	*channelRunner
-	delivery   *heldMessage
-	sequence   callSequence
-	cid        string
-	message    service.Message
-	serviceRan bool          // in the last failed attempt
-	repeated   bool          // an earlier attempt at the message has failed
-	backoff    time.Duration // follows the next failed attempt
-	delay      time.Duration // precedes the next attempt
+	delivery    *heldMessage
+	sequence    callSequence
+	cid         string
+	message     service.Message
+	serviceRan  bool          // in the last failed attempt
+	redelivered bool          // an earlier attempt at the message has failed
+	backoff     time.Duration // the wait after the next failed attempt
+	delay       time.Duration // the wait before the next attempt
 
-	lastTrace *trace.Exchange // of the last attempt
-	response  []byte
-	fault     *service.Error
-	outages   []service.Outage // of the last attempt
-	more      bool             // another call follows the one that succeeded
+	lastTrace   *trace.Exchange // of the last attempt
+	response    []byte
+	fault       *service.Error
+	outages     []service.Outage // of the last attempt
+	hasNextCall bool             // another call follows the one that succeeded
 
-	blocked      bool    // the channel reports that the message is waiting
-	outage       *outage // the outage that it waits for, if any
-	falseAlarms  int     // how often other calls succeeded while it waited for a connection
-	breakerWaits int     // how often it has waited for a circuit breaker
+	markedWaiting bool    // markWaiting has recorded it in the channel's status
+	outage        *outage // the outage that it waits for, if any
+	falseAlarms   int     // how often other calls succeeded while it waited for a connection
+	breakerWaits  int     // how often it has waited for a circuit breaker
 }
 
 // completeAll makes the service calls of a message in order, and returns the message's verdict. It stops at
@@ -85,7 +85,7 @@ type processor struct {
 func (p *processor) completeAll(ctx, callCtx context.Context) connector.Verdict {
 	defer p.sequence.close()
 	verdict := p.complete(ctx, callCtx)
-	for verdict == connector.Done && p.more {
+	for verdict == connector.Done && p.hasNextCall {
 		p.message.Attempt, p.backoff = 1, p.channel.S.Backoff.Std()
 		p.delivery.retry.Store(nil)
 		verdict = p.complete(ctx, callCtx)
@@ -93,12 +93,13 @@ func (p *processor) completeAll(ctx, callCtx context.Context) connector.Verdict 
 	return verdict
 }
 
-// complete retries the current service call until there is a verdict. The message log gets neither the
-// repeated attempts during an outage nor the last attempt of a dead message, whose trace the caller ends.
+// complete retries the current service call until there is a verdict. Repeated attempts during an outage
+// are omitted from the message log. If the verdict is Dead, the caller must end the trace of the last
+// attempt.
 func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 	spec := p.channel.S
-	p.response, p.more = nil, false
-	for ; ; p.repeated = true {
+	p.response, p.hasNextCall = nil, false
+	for ; ; p.redelivered = true {
 		_, deployed := p.m.cfg.Services.Get(spec.Service)
 		if verdict := p.try(ctx, callCtx); verdict != 0 {
 			return verdict
@@ -111,14 +112,14 @@ func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 			continue
 		}
 		if class == retryable && len(p.outages) > 0 && p.mayWaitForOutage() && p.interrupted(ctx) { // the cause is still unknown
-			p.endTrace(p.lastTrace, p.repeated, true)
+			p.endTrace(p.lastTrace, p.redelivered, true)
 			return connector.Returned
 		}
 		p.clearWaiting()
 		if class == permanent || class == retryable && p.message.Attempt >= spec.Attempts {
 			return connector.Dead
 		}
-		p.endTrace(p.lastTrace, p.repeated, true)
+		p.endTrace(p.lastTrace, p.redelivered, true)
 		p.log.Warn("message failed; will retry", "message", p.delivery.ID, "cid", p.cid, "attempt", p.message.Attempt, "error", p.fault)
 		if class == retryable {
 			p.countAttempt(ctx)
@@ -128,7 +129,7 @@ func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 		}
 		p.delay, p.backoff = cmp.Or(retryAfter(p.fault), p.backoff), backoff.Policy{Max: maxBackoff}.Next(p.backoff)
 		if class == retryable && p.releasesWorker() {
-			p.repeated, p.lastTrace = true, nil
+			p.redelivered, p.lastTrace = true, nil
 			return retryLater
 		}
 		if !p.sleep(ctx, p.delay, nil, nil) {
@@ -137,8 +138,8 @@ func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 	}
 }
 
-// try reserves memory and makes one attempt at the current call. It returns 0, meaning no verdict, if the
-// attempt failed and p.fault has the error.
+// try reserves memory and makes one attempt at the current call. If the attempt fails, it returns 0 (no
+// verdict) and leaves the error in p.fault.
 func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	if p.delivery.revoked() {
 		return connector.Returned
@@ -157,13 +158,13 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	p.attempt(callCtx)
 	switch {
 	case p.fault == nil:
-		p.more = p.sequence.advance()
-		p.endTrace(p.lastTrace, p.repeated, false)
+		p.hasNextCall = p.sequence.advance()
+		p.endTrace(p.lastTrace, p.redelivered, false)
 		p.recordSuccess()
 		p.resetDeadLetterCount()
 		return connector.Done
 	case callCtx.Err() != nil: // the call was canceled; the service did not fail
-		p.endTrace(p.lastTrace, p.repeated, true)
+		p.endTrace(p.lastTrace, p.redelivered, true)
 		return connector.Returned
 	}
 	return 0
@@ -205,7 +206,8 @@ func (p *processor) sleep(ctx context.Context, d time.Duration, wake1, wake2 <-c
 	return !p.interrupted(ctx)
 }
 
-// endTrace ends the trace of an attempt.
+// endTrace ends the trace of an attempt; e can be nil. redelivered means that the message was attempted
+// before, and retrying that it will be attempted again.
 func (cr *channelRunner) endTrace(e *trace.Exchange, redelivered, retrying bool) {
 	if e != nil {
 		e.Redelivered, e.Retrying = redelivered, retrying

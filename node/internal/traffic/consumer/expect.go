@@ -31,10 +31,10 @@ func (t *atomicTime) get() time.Time {
 
 // arrivalTracker tracks when a channel last received a message, for the expect_every check.
 type arrivalTracker struct {
-	last    atomicTime    // on this node
-	shared  atomicTime    // on any node, as the ODB has it
-	overdue atomicTime    // the start of the silence that exceeds expect_every, if any
-	due     chan struct{} // the ODB needs an update
+	local       atomicTime    // the last arrival on this node
+	stored      atomicTime    // the last arrival on any node, as stored in the ODB
+	silentSince atomicTime    // the start of the silence that exceeds expect_every, if any
+	needsSync   chan struct{} // signals that the time in the ODB is out of date
 }
 
 // arrivalResolution returns how far the last-arrival time stored in the ODB may lag behind the actual last
@@ -44,16 +44,16 @@ func (cr *channelRunner) arrivalResolution() time.Duration {
 }
 
 func (cr *channelRunner) recordArrival(at time.Time) {
-	cr.arrivals.last.set(at)
+	cr.arrivals.local.set(at)
 	if cr.channel.S.ExpectEvery > 0 && cr.hasUnsyncedArrival() {
-		signal(cr.arrivals.due)
+		signal(cr.arrivals.needsSync)
 	}
 }
 
 // hasUnsyncedArrival reports whether this node's last arrival is later than the time stored in the ODB by
 // more than arrivalResolution.
 func (cr *channelRunner) hasUnsyncedArrival() bool {
-	return cr.arrivals.last.get().Sub(cr.arrivals.shared.get()) > cr.arrivalResolution()
+	return cr.arrivals.local.get().Sub(cr.arrivals.stored.get()) > cr.arrivalResolution()
 }
 
 // watchArrivals marks the channel as overdue whenever no message has arrived for the expect_every period,
@@ -65,21 +65,21 @@ func (cr *channelRunner) watchArrivals(ctx context.Context) {
 	for {
 		err := cr.syncLastArrival(context.WithoutCancel(ctx))
 		now, running := cr.m.cfg.Now(), time.Since(started)
-		last := latest(cr.channel.Updated, a.shared.get(), a.last.get())
+		last := latest(cr.channel.Updated, a.stored.get(), a.local.get())
 		if last.IsZero() {
 			last = now.Add(-running)
 		}
 		// After a restart, the channel gets a moment to fetch what arrived in the meantime.
 		wait := max(last.Add(period+cr.arrivalResolution()).Sub(now), min(period, overdueCheckInterval)-running)
-		if wait <= 0 && (err == nil || cr.m.isAlone() && !a.last.get().IsZero()) { // otherwise it cannot know
-			a.overdue.set(last)
+		if wait <= 0 && (err == nil || cr.m.isAlone() && !a.local.get().IsZero()) { // otherwise it cannot know
+			a.silentSince.set(last)
 		} else if wait > 0 {
-			a.overdue.nanos.Store(0)
+			a.silentSince.nanos.Store(0)
 		}
 		if err != nil || wait <= 0 {
 			wait = retry
 		}
-		if !backoff.Sleep(ctx, retry) || !backoff.SleepOr(ctx, wait-retry, a.due) {
+		if !backoff.Sleep(ctx, retry) || !backoff.SleepOr(ctx, wait-retry, a.needsSync) {
 			break
 		}
 	}
@@ -93,7 +93,7 @@ func (cr *channelRunner) watchArrivals(ctx context.Context) {
 func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
 	cfg, a, name := &cr.m.cfg, &cr.arrivals, "arrival/"+cr.channel.ID
 	if cfg.Cursors == nil {
-		a.shared.nanos.Store(a.last.nanos.Load())
+		a.stored.nanos.Store(a.local.nanos.Load())
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, cancelGrace)
@@ -104,7 +104,7 @@ func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
 	}
 	var stored time.Time
 	if len(entries) == 1 && stored.UnmarshalText(entries[0].Value) == nil {
-		a.shared.set(stored)
+		a.stored.set(stored)
 	}
 	if !cr.hasUnsyncedArrival() {
 		return nil
@@ -114,17 +114,17 @@ func (cr *channelRunner) syncLastArrival(ctx context.Context) error {
 		return err
 	}
 	defer cfg.Leases.ReleaseLease(ctx, fence) //nolint:errcheck // otherwise it expires
-	last := a.last.get()
+	last := a.local.get()
 	if err = cfg.Cursors.WriteCursor(ctx, name, fence, []odb.CursorEntry{{Key: lastArrivalKey, Value: []byte(last.Format(time.RFC3339Nano))}}); err == nil {
-		a.shared.set(last)
+		a.stored.set(last)
 	}
 	return err
 }
 
 // overdueReason returns the problem of a channel whose messages are overdue, or "".
 func (cr *channelRunner) overdueReason() string {
-	since := cr.arrivals.overdue.get()
-	if since.IsZero() || cr.arrivals.last.get().After(since) {
+	since := cr.arrivals.silentSince.get()
+	if since.IsZero() || cr.arrivals.local.get().After(since) {
 		return ""
 	}
 	return fmt.Sprintf("no message has arrived since %s, but one is expected every %s; check the sender", since.Format(time.RFC3339), cr.channel.S.ExpectEvery)

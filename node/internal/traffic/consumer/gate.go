@@ -5,8 +5,8 @@ import (
 	"sync"
 )
 
-// gate broadcasts a polled condition, so that channels need no timers of their own. The zero
-// value is a closed gate.
+// gate is an open/closed state that goroutines can wait on. The manager polls a condition and sets the
+// gate, so that channels need no timers of their own. The zero value is a closed gate.
 type gate struct {
 	mu     sync.Mutex
 	open   context.Context // nil while closed
@@ -32,7 +32,7 @@ func (g *gate) set(open bool) {
 
 // enter returns a context that is canceled with cause when the gate closes; the caller must call exit. If the
 // gate is already closed, only opened is non-nil, and it becomes ready when the gate opens.
-func (g *gate) enter(ctx context.Context, cause error) (inside context.Context, exit func(), opened <-chan struct{}) {
+func (g *gate) enter(ctx context.Context, cause error) (whileOpen context.Context, exit func(), opened <-chan struct{}) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.open == nil {
@@ -41,9 +41,9 @@ func (g *gate) enter(ctx context.Context, cause error) (inside context.Context, 
 		}
 		return nil, nil, g.opened
 	}
-	inside, cancel := context.WithCancelCause(ctx)
+	whileOpen, cancel := context.WithCancelCause(ctx)
 	stop := context.AfterFunc(g.open, func() { cancel(cause) }) //nolint:contextcheck // either of the two cancels it
-	return inside, func() { stop(); cancel(nil) }, nil
+	return whileOpen, func() { stop(); cancel(nil) }, nil
 }
 
 // signal sends on c without blocking. With capacity 1, repeated signals are coalesced.

@@ -18,12 +18,13 @@ import (
 // reasonConnecting is the status reason of a channel that is down only because it is still connecting.
 const reasonConnecting = "connecting"
 
-// setStateLocked changes the state. The caller holds cr.mu.
-func (cr *channelRunner) setStateLocked(state, reason, failure string) {
+// setStateLocked changes the state and its reason. downReason is the failure behind the state, or "".
+// The caller holds cr.mu.
+func (cr *channelRunner) setStateLocked(state, reason, downReason string) {
 	if cr.state != state {
 		cr.since = cr.m.cfg.Now()
 	}
-	cr.state, cr.reason, cr.downReason, cr.downByODB = state, reason, failure, false
+	cr.state, cr.reason, cr.downReason, cr.downByODB = state, reason, downReason, false
 }
 
 // setState sets the channel's state and reason, and clears any recorded failure.
@@ -132,26 +133,26 @@ type waitCause struct {
 
 // markWaiting records in the channel's status why the message is waiting; such a wait consumes no attempts.
 // It logs a warning only if no message of the channel was waiting yet.
-func (p *processor) markWaiting(why string, needsODB bool) {
+func (p *processor) markWaiting(reason string, needsODB bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.waiting) == 0 {
 		p.waitingSince = p.m.cfg.Now()
-		p.log.Warn("messages are waiting", "reason", why)
+		p.log.Warn("messages are waiting", "reason", reason)
 	}
-	p.waiting[p], p.blocked = waitCause{why, needsODB}, true
+	p.waiting[p], p.markedWaiting = waitCause{reason, needsODB}, true
 }
 
 // clearWaiting undoes markWaiting, and unregisters the message from any outage that it waited for.
 func (p *processor) clearWaiting() {
 	p.leaveOutage()
-	if !p.blocked {
+	if !p.markedWaiting {
 		return
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	delete(p.waiting, p)
-	p.blocked = false
+	p.markedWaiting = false
 }
 
 // waitingReason returns why messages are waiting, or "". The caller holds cr.mu.
@@ -170,7 +171,7 @@ func (m *Manager) Status() []api.ChannelStatus {
 	for i, cr := range runners {
 		all[i] = cr.status()
 		cr.applyStandbyFromSource(&all[i])
-		signal(cr.measure)
+		signal(cr.measureNow)
 	}
 	return all
 }
@@ -178,7 +179,7 @@ func (m *Manager) Status() []api.ChannelStatus {
 func (cr *channelRunner) status() api.ChannelStatus {
 	status := api.ChannelStatus{
 		Channel: cr.channel.Name, Transport: cr.channel.S.Transport, Node: cr.m.cfg.Node,
-		LastMessage: cr.arrivals.last.get(), Backlog: cr.backlog.Load(),
+		LastMessage: cr.arrivals.local.get(), Backlog: cr.backlog.Load(),
 	}
 	var retries retryStall
 	if s := cr.session.Load(); s != nil {

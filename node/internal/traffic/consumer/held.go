@@ -14,7 +14,7 @@ import (
 type heldMessage struct {
 	*connector.Delivery
 	fetchedAt time.Time // by the host's clock, to measure durations
-	arrived   time.Time // by the cluster's clock
+	arrivedAt time.Time // by the cluster's clock
 
 	seq      uint64 // its place in the order of arrival
 	readySeq uint64 // its place among the ready messages
@@ -31,11 +31,11 @@ type heldMessage struct {
 // renewal is the timer that periodically calls a delivery's Extend to keep the claim on the message. No
 // goroutine runs between the calls.
 type renewal struct {
-	mu      sync.Mutex
-	timer   *time.Timer
-	stopped bool
-	running chan struct{} // closed when the last Extend has returned; nil before the first
-	cancel  context.CancelFunc
+	mu         sync.Mutex
+	timer      *time.Timer
+	stopped    bool
+	extendDone chan struct{} // closed when the last Extend has returned; nil before the first
+	cancel     context.CancelFunc
 }
 
 // revoked reports whether this node may no longer start an attempt, because the source revoked the message or
@@ -83,7 +83,7 @@ func (s *session) extend(h *heldMessage) {
 	defer cancel()
 	r.mu.Lock()
 	stopped := r.stopped
-	r.running, r.cancel = done, cancel
+	r.extendDone, r.cancel = done, cancel
 	r.mu.Unlock()
 	if stopped {
 		return
@@ -115,7 +115,7 @@ func (h *heldMessage) stopRenewal() {
 	r.mu.Lock()
 	r.stopped = true
 	r.timer.Stop()
-	running, cancel := r.running, r.cancel
+	running, cancel := r.extendDone, r.cancel
 	r.mu.Unlock()
 	if running != nil {
 		cancel()

@@ -40,14 +40,14 @@ type journalLine struct {
 
 // journal records the progress of one file.
 type journal struct {
-	file   connector.Journal
-	end    int64
-	synced time.Time
+	file     connector.Journal
+	end      int64 // offset of the next write
+	syncedAt time.Time
 }
 
-// lines calls yield for each line of the journal, with the offset of the line's end. It stops at an
+// forEachLine calls yield for each line of the journal, with the offset of the line's end. It stops at an
 // incomplete or damaged line, such as a power failure leaves.
-func (j *journal) lines(yield func(line journalLine, end int64) error) error {
+func (j *journal) forEachLine(yield func(line journalLine, end int64) error) error {
 	r := bufio.NewReaderSize(io.NewSectionReader(j.file, 0, math.MaxInt64), 256<<10)
 	for end := int64(0); ; {
 		text, err := r.ReadSlice('\n')
@@ -68,7 +68,7 @@ func (j *journal) lines(yield func(line journalLine, end int64) error) error {
 // recover returns the last checkpoint and truncates the journal after it.
 func (j *journal) recover() (last checkpoint, err error) {
 	j.end = 0
-	err = j.lines(func(line journalLine, end int64) error {
+	err = j.forEachLine(func(line journalLine, end int64) error {
 		if line.Checkpoint != nil {
 			last, j.end = *line.Checkpoint, end
 		}
@@ -114,10 +114,10 @@ func (j *journal) appendRejects(rejects []payload.Reject) error {
 
 // save appends a checkpoint, and syncs the file at most once per syncEvery.
 func (j *journal) save(c checkpoint) error {
-	if err := j.append(journalLine{Checkpoint: &c}); err != nil || time.Since(j.synced) < syncEvery {
+	if err := j.append(journalLine{Checkpoint: &c}); err != nil || time.Since(j.syncedAt) < syncEvery {
 		return err
 	}
-	j.synced = time.Now()
+	j.syncedAt = time.Now()
 	return j.file.Sync()
 }
 
@@ -130,7 +130,7 @@ func (j *journal) writeRejectsCSV(w io.Writer) error {
 		return err
 	}
 	table := csv.NewWriter(w)
-	err := j.lines(func(line journalLine, _ int64) error {
+	err := j.forEachLine(func(line journalLine, _ int64) error {
 		r := line.Reject
 		if r == nil {
 			return nil

@@ -26,18 +26,18 @@ const (
 // Manager runs the message-consuming channels of the newest configuration snapshot. It is safe for concurrent
 // use.
 type Manager struct {
-	cfg    Config
-	log    *slog.Logger
-	wake   chan struct{}
-	bodies *semaphore.Weighted // nil: no limit
-	calls  atomic.Int64        // running calls of services
+	cfg        Config
+	log        *slog.Logger
+	wake       chan struct{}
+	bodyMemory *semaphore.Weighted // nil: no limit
+	calls      atomic.Int64        // running calls of services
 
 	accepting gate // open while the node accepts work
 	alone     gate // open while the cluster has no other node
 	outages   outageRegistry
 
-	leaving chan struct{}
-	leave   func()
+	leaving chan struct{} // closed when Leave is called
+	leave   func()        // closes leaving once
 	left    chan struct{} // closed when Run has returned
 
 	records *prometheus.CounterVec
@@ -67,7 +67,7 @@ func New(cfg Config) (*Manager, error) {
 	}
 	m.leave = sync.OnceFunc(func() { close(m.leaving) })
 	if cfg.BodyMemory > 0 {
-		m.bodies = semaphore.NewWeighted(cfg.BodyMemory)
+		m.bodyMemory = semaphore.NewWeighted(cfg.BodyMemory)
 	}
 	return m, nil
 }
@@ -120,7 +120,7 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 
 // capMaxBody lowers a channel's max_body to the largest message that the node has memory for.
 func (m *Manager) capMaxBody(d odb.Named[*odb.ChannelSpec]) odb.Named[*odb.ChannelSpec] {
-	if m.bodies != nil {
+	if m.bodyMemory != nil {
 		spec := *d.S // it is shared
 		spec.MaxBody = min(spec.MaxBody, odb.Size(m.cfg.BodyMemory/memoryPerBodyByte))
 		d.S = &spec
@@ -130,14 +130,14 @@ func (m *Manager) capMaxBody(d odb.Named[*odb.ChannelSpec]) odb.Named[*odb.Chann
 
 // reserveMemory waits until there is memory for a call with a message of size bytes.
 func (m *Manager) reserveMemory(ctx context.Context, size int) (release func(), err error) {
-	if m.bodies == nil {
+	if m.bodyMemory == nil {
 		return func() {}, ctx.Err()
 	}
 	n := min(int64(size)*memoryPerBodyByte, m.cfg.BodyMemory)
-	if err := m.bodies.Acquire(ctx, n); err != nil {
+	if err := m.bodyMemory.Acquire(ctx, n); err != nil {
 		return func() {}, err
 	}
-	return func() { m.bodies.Release(n) }, nil
+	return func() { m.bodyMemory.Release(n) }, nil
 }
 
 // Run runs the channels until ctx is canceled or Leave is called. Calls in flight then have
@@ -230,5 +230,5 @@ func (m *Manager) activeRunners() []*channelRunner {
 	return slices.SortedFunc(maps.Values(m.runners), func(a, b *channelRunner) int { return cmp.Compare(a.channel.Name, b.channel.Name) })
 }
 
-// Running returns how many messages services are processing.
+// Running returns the number of service calls in flight.
 func (m *Manager) Running() int64 { return m.calls.Load() }

@@ -44,7 +44,7 @@ func (s *session) probe(ctx context.Context, source connector.Prober) {
 
 func (s *session) measureBacklog(ctx context.Context, source connector.Measurer) {
 	defer s.backlog.Store(nil)
-	for ok := true; ok; ok = backoff.Sleep(ctx, minMeasureInterval) && backoff.SleepOr(ctx, measureEvery-minMeasureInterval, s.measure) {
+	for ok := true; ok; ok = backoff.Sleep(ctx, minMeasureInterval) && backoff.SleepOr(ctx, measureEvery-minMeasureInterval, s.measureNow) {
 		backlog, err := callWithTimeout(ctx, s.log, s.timeouts.probe, source.Backlog)
 		if err != nil {
 			s.backlog.Store(nil)

@@ -53,7 +53,7 @@ func (m *Manager) Observe() []Observation {
 		o := Observation{ChannelStatus: cr.status(), Stuck: cr.stuckReasons()}
 		cr.applyStandbyFromSource(&o.ChannelStatus)
 		if cr.overdueReason() != "" {
-			o.SilentSince = cr.arrivals.overdue.get()
+			o.SilentSince = cr.arrivals.silentSince.get()
 		}
 		cr.mu.Lock()
 		if o.Failure, o.Dead = cr.downReason, len(cr.dead); o.Dead > 0 {

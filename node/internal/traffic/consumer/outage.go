@@ -24,7 +24,8 @@ const (
 	pingTimeout         = 15 * time.Second
 )
 
-// outageKey names an outgoing connection, or the topics that a channel publishes to.
+// outageKey identifies what is unavailable: an outgoing connection or, if connection is empty, the
+// topics that channel publishes to.
 type outageKey struct{ connection, channel string }
 
 // outage is the suspected unavailability of an outgoing connection or of the topics. One goroutine checks for
@@ -36,9 +37,9 @@ type outage struct {
 	cause   atomic.Pointer[string] // the error of the last ping
 
 	confirmed  chan struct{} // closed once the dependency is known to be down
-	trial      chan struct{} // lets one waiting message try again
-	ended      chan struct{}
-	falseAlarm bool // a call succeeded while pings failed; set before ended is closed
+	retryOne   chan struct{} // lets one waiting message try again
+	ended      chan struct{} // closed when the recovery checks have stopped
+	falseAlarm bool          // a call succeeded while pings failed; set before ended is closed
 }
 
 // outageRegistry holds the outages that messages on this node are waiting for.
@@ -57,9 +58,9 @@ func (o *outage) reason(suspect service.Outage) string {
 	return suspect.Err.Message
 }
 
-// joinOutage registers a waiting message with the outage for key. If there is no such outage, it creates one,
-// starts checking for recovery, and returns first as true.
-func (m *Manager) joinOutage(ctx context.Context, key outageKey) (o *outage, first bool) {
+// joinOutage registers a waiting message with the outage for key. If there is no such outage, it creates
+// one, starts checking for recovery, and reports created.
+func (m *Manager) joinOutage(ctx context.Context, key outageKey) (o *outage, created bool) {
 	r := &m.outages
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -68,7 +69,7 @@ func (m *Manager) joinOutage(ctx context.Context, key outageKey) (o *outage, fir
 		return o, false
 	}
 	ctx, stop := context.WithCancel(context.WithoutCancel(ctx))
-	o = &outage{key: key, waiters: 1, stop: stop, confirmed: make(chan struct{}), trial: make(chan struct{}), ended: make(chan struct{})}
+	o = &outage{key: key, waiters: 1, stop: stop, confirmed: make(chan struct{}), retryOne: make(chan struct{}), ended: make(chan struct{})}
 	if r.active == nil {
 		r.active = map[outageKey]*outage{}
 	}
@@ -109,7 +110,7 @@ func (o *outage) watchTopics(ctx context.Context) {
 	close(o.confirmed)
 	retry := backoff.Policy{First: minRetryWait, Max: 2 * maxOutageCheckInterval}
 	for wait := retry.First; backoff.Sleep(ctx, wait); wait = retry.Next(wait) {
-		signal(o.trial)
+		signal(o.retryOne)
 	}
 }
 
@@ -136,7 +137,7 @@ func (m *Manager) watchConnection(ctx context.Context, o *outage) {
 		}
 		if time.Since(tried) >= outageRetryInterval {
 			tried = time.Now()
-			signal(o.trial)
+			signal(o.retryOne)
 		}
 		if step, ok := errors.AsType[*connector.StepError](err); ok && step.Step == connector.StepLogin && !connector.IsLoginRejected(err) {
 			wait = maxRetryWait // the connection has no delay for this failure, such as one to obtain a token

@@ -23,7 +23,7 @@ type deadLetterStreak struct {
 
 // countDeadLetter counts a dead letter before it is stored. It returns the value for [connector.Failure.Pauses]:
 // pause_after if the streak has reached that limit, otherwise 0.
-func (cr *channelRunner) countDeadLetter() (pauses int) {
+func (cr *channelRunner) countDeadLetter() (pauseAfter int) {
 	r, limit := &cr.deadStreak, cr.channel.S.PauseAfter
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -33,15 +33,15 @@ func (cr *channelRunner) countDeadLetter() (pauses int) {
 	return limit
 }
 
-// commitDeadLetterCount completes countDeadLetter, whose result is pauses. If the dead letter was not stored, it undoes
-// the count; otherwise it pauses the channel if pauses is positive.
-func (cr *channelRunner) commitDeadLetterCount(pauses int, stored bool) {
+// commitDeadLetterCount completes countDeadLetter, which returned pauseAfter. If the dead letter was not
+// stored, it undoes the count; otherwise it pauses the channel if pauseAfter is positive.
+func (cr *channelRunner) commitDeadLetterCount(pauseAfter int, stored bool) {
 	r := &cr.deadStreak
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !stored {
 		r.length = max(r.length-1, 0)
-	} else if pauses > 0 && r.pause != nil {
+	} else if pauseAfter > 0 && r.pause != nil {
 		r.pause()
 	}
 }

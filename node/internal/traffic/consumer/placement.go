@@ -10,8 +10,8 @@ import (
 
 // role describes how this node consumes a channel: together with other nodes, or as the only consumer.
 type role struct {
-	singleton bool // the link permits only one consumer
-	exclusive bool
+	singleton bool // the connection permits only one consumer
+	exclusive bool // no other node consumes the channel
 	cursor    connector.Cursor
 }
 
@@ -89,14 +89,14 @@ func (cr *channelRunner) consumeAlone(ctx, callCtx context.Context, r role) {
 	fence.release(context.WithoutCancel(ctx))
 }
 
-// consumeElected competes for the channel's lease, and consumes while this node holds it. It stops when alone
-// is closed, which means that no other node is left in the cluster.
-func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, alone <-chan struct{}) {
+// consumeElected competes for the channel's lease, and consumes while this node holds it. It stops when
+// othersGone is closed, which means that no other node is left in the cluster.
+func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, othersGone <-chan struct{}) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	go func() {
 		select {
-		case <-alone:
+		case <-othersGone:
 			cancel()
 		case <-ctx.Done():
 		}

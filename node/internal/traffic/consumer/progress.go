@@ -30,11 +30,11 @@ func (p *progressTracker) start(d *connector.Delivery, from checkpoint, now time
 	}
 }
 
-func (p *progressTracker) update(d *connector.Delivery, done checkpoint, read int64) {
+func (p *progressTracker) update(d *connector.Delivery, completed checkpoint, bytesRead int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	file := p.files[d]
-	file.Batches, file.Records, file.Rejected, file.Read = done.Batches, done.Records, done.Rejected, read
+	file.Batches, file.Records, file.Rejected, file.Read = completed.Batches, completed.Records, completed.Rejected, bytesRead
 	p.files[d] = file
 }
 

@@ -21,34 +21,34 @@ var errOrderAtRisk = errors.New("a message was returned to the source; reconnect
 // queue holds the unsettled messages of a session. Messages with the same key form a linked list, called a
 // chain. Only the head of a chain can be ready, running or delayed.
 type queue struct {
-	limit, capacity int // of workers and of messages
+	maxWorkers, maxMessages int
 
-	mu       sync.Mutex
-	notFull  sync.Cond // wakes the fetcher
-	notEmpty sync.Cond // wakes idle workers
-	seq      uint64
-	held     int
-	bytes    int
-	ready    readyHeap
-	delayed  map[*heldMessage]*time.Timer // messages that wait for a retry without a worker
-	settled  time.Time                    // when a message last left its worker permanently
-	tails    map[string]*heldMessage      // the last message of each chain
-	workers  []*worker
-	idle     int
-	watching bool // the loop in serve is running periodic sweeps
-	closed   bool // no message starts
-	drained  bool // no message is accepted
+	mu            sync.Mutex
+	notFull       sync.Cond // wakes the fetcher
+	notEmpty      sync.Cond // wakes idle workers
+	seq           uint64
+	messages      int // how many it holds, including the running ones
+	bytes         int
+	ready         readyHeap
+	delayed       map[*heldMessage]*time.Timer // messages that wait for a retry without a worker
+	lastSettledAt time.Time                    // when a message last left its worker permanently
+	tails         map[string]*heldMessage      // the last message of each chain
+	workers       []*worker
+	idleWorkers   int
+	sweeping      bool // the loop in serve is running periodic sweeps
+	closed        bool // no message starts
+	drained       bool // no message is accepted
 }
 
 // worker processes one message at a time.
 type worker struct {
-	current  *heldMessage // guarded by the queue's lock
-	settling atomic.Int64 // session time at which its running settlement began; 0 if there is none
+	current       *heldMessage // guarded by the queue's lock
+	settlingSince atomic.Int64 // session time at which its running settlement began; 0 if there is none
 }
 
 func (q *queue) init(maxInFlight, prefetch int) {
-	q.limit = max(maxInFlight, 1)
-	q.capacity, q.tails, q.delayed = max(prefetch, q.limit), map[string]*heldMessage{}, map[*heldMessage]*time.Timer{}
+	q.maxWorkers = max(maxInFlight, 1)
+	q.maxMessages, q.tails, q.delayed = max(prefetch, q.maxWorkers), map[string]*heldMessage{}, map[*heldMessage]*time.Timer{}
 	q.notFull.L, q.notEmpty.L = &q.mu, &q.mu
 }
 
@@ -56,7 +56,7 @@ func (q *queue) init(maxInFlight, prefetch int) {
 func (q *queue) awaitCapacity() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for !q.closed && (q.held >= q.capacity || q.held >= q.limit && q.bytes >= prefetchBytes) {
+	for !q.closed && (q.messages >= q.maxMessages || q.messages >= q.maxWorkers && q.bytes >= prefetchBytes) {
 		q.notFull.Wait()
 	}
 	return !q.closed
@@ -73,9 +73,9 @@ func (s *session) push(h *heldMessage) {
 	}
 	q.seq++
 	h.seq, h.readySeq, h.size = q.seq, q.seq, len(h.Body)
-	q.held, q.bytes = q.held+1, q.bytes+h.size
-	if !q.watching {
-		q.watching = true
+	q.messages, q.bytes = q.messages+1, q.bytes+h.size
+	if !q.sweeping {
+		q.sweeping = true
 		signal(s.wake)
 	}
 	if h.Key != "" {
@@ -95,20 +95,20 @@ func (s *session) makeReady(h *heldMessage) {
 	q := &s.queue
 	heap.Push(&q.ready, h)
 	switch {
-	case q.idle > 0:
-		q.idle--
+	case q.idleWorkers > 0:
+		q.idleWorkers--
 		q.notEmpty.Signal()
-	case len(q.workers) < q.limit && !q.closed:
+	case len(q.workers) < q.maxWorkers && !q.closed:
 		w := &worker{}
 		q.workers = append(q.workers, w)
 		go s.runWorker(w)
 	}
 }
 
-// nextMessage removes the worker's previous message, if any, from the queue, and waits for the oldest ready
-// message. It returns nil when the session ends. intact is false if the source may redeliver the previous
-// message.
-func (s *session) nextMessage(w *worker, previous *heldMessage, intact bool) *heldMessage {
+// nextMessage removes the worker's previous message, if any, from the queue, and waits for the oldest
+// ready message. It returns nil when the session ends. previousFinal is false if the source may
+// redeliver the previous message.
+func (s *session) nextMessage(w *worker, previous *heldMessage, previousFinal bool) *heldMessage {
 	q := &s.queue
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -116,19 +116,19 @@ func (s *session) nextMessage(w *worker, previous *heldMessage, intact bool) *he
 		if w.current == nil { // abandoned
 			return nil
 		}
-		w.current, q.settled = nil, time.Now()
+		w.current, q.lastSettledAt = nil, time.Now()
 		q.remove(previous)
 		if previous.next == nil {
 			delete(q.tails, previous.Key)
 		} else {
 			heap.Push(&q.ready, previous.next)
 		}
-		if !intact && !allRevoked(previous.next) {
+		if !previousFinal && !allRevoked(previous.next) {
 			s.end(errOrderAtRisk)
 		}
 	}
 	for len(q.ready) == 0 && !q.closed {
-		q.idle++
+		q.idleWorkers++
 		q.notEmpty.Wait()
 	}
 	if q.closed || s.ctx.Err() != nil {
@@ -147,7 +147,7 @@ func (s *session) removeWorker(w *worker) {
 }
 
 func (q *queue) remove(h *heldMessage) {
-	q.held, q.bytes = q.held-1, q.bytes-h.size
+	q.messages, q.bytes = q.messages-1, q.bytes-h.size
 	q.notFull.Signal()
 }
 
@@ -161,7 +161,7 @@ func allRevoked(chain *heldMessage) bool {
 }
 
 // removeRevoked removes and returns the queued messages that the source has revoked, except running ones. The
-// caller must return them to the source and then call queue.forget.
+// caller must return them to the source and then call queue.releaseCapacity.
 func (s *session) removeRevoked() (removed []*heldMessage) {
 	q := &s.queue
 	q.mu.Lock()
@@ -208,8 +208,8 @@ func (s *session) removeRevoked() (removed []*heldMessage) {
 	return sortByArrival(removed)
 }
 
-// forget frees the capacity used by messages that removeRevoked has removed.
-func (q *queue) forget(list []*heldMessage) {
+// releaseCapacity frees the capacity used by messages that removeRevoked has removed.
+func (q *queue) releaseCapacity(list []*heldMessage) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, h := range list {
@@ -217,25 +217,26 @@ func (q *queue) forget(list []*heldMessage) {
 	}
 }
 
-// abandon closes the queue and removes the workers that hang while settling a message, if there are any, and
-// reports whether there were. Later messages with the same keys stay unsettled until the source is closed.
-func (q *queue) abandon(hangs func(since int64) bool) (found bool) {
+// abandonHungWorkers removes the workers whose settlement isHung, given the session time at which it
+// started. If there are any, it closes the queue and returns true. Later messages with the same keys
+// stay unsettled until the source is closed.
+func (q *queue) abandonHungWorkers(isHung func(since int64) bool) (abandoned bool) {
 	var successors []*heldMessage
 	q.mu.Lock()
 	q.workers = slices.DeleteFunc(q.workers, func(w *worker) bool {
-		if since := w.settling.Load(); since == 0 || !hangs(since) {
+		if since := w.settlingSince.Load(); since == 0 || !isHung(since) {
 			return false
 		}
 		successors = appendChain(successors, w.current.next)
 		delete(q.tails, w.current.Key)
-		w.current, found, q.closed = nil, true, true
+		w.current, abandoned, q.closed = nil, true, true
 		return true
 	})
 	q.mu.Unlock()
 	for _, h := range successors {
 		h.stopRenewal()
 	}
-	return found
+	return abandoned
 }
 
 // updateSweepNeeded records and reports whether the queue holds messages, and so needs periodic sweeps. If the
@@ -243,15 +244,15 @@ func (q *queue) abandon(hangs func(since int64) bool) (found bool) {
 func (q *queue) updateSweepNeeded() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.watching = q.held > 0
-	return q.watching
+	q.sweeping = q.messages > 0
+	return q.sweeping
 }
 
 // close wakes the fetcher and the idle workers after the session has ended.
 func (q *queue) close() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.closed, q.idle = true, 0
+	q.closed, q.idleWorkers = true, 0
 	q.notFull.Broadcast()
 	q.notEmpty.Broadcast()
 }
@@ -278,7 +279,7 @@ func (q *queue) drain() (all []*heldMessage) {
 }
 
 // count returns how many messages the queue holds, and how many of them have a worker.
-func (q *queue) count() (held, running int) {
+func (q *queue) count() (total, running int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, w := range q.workers {
@@ -286,7 +287,7 @@ func (q *queue) count() (held, running int) {
 			running++
 		}
 	}
-	return q.held, running
+	return q.messages, running
 }
 
 // appendChain appends h and the queued messages that follow it with the same key to list.

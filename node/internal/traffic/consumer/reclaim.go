@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// acquireTimeout bounds how long acquireSource waits for a channel that is starting, or for a message that is being
-// settled as dead.
+// acquireTimeout bounds how long acquireSource waits for a channel that is starting, or for a message
+// that is being settled as dead.
 const (
 	acquireTimeout      = 5 * time.Second
 	acquirePollInterval = 10 * time.Millisecond
@@ -140,11 +140,11 @@ func (m *Manager) Discard(ctx context.Context, channel, id string) (bool, error)
 	return err == nil, err
 }
 
-// Resend reclaims the dead message c.Message from its source, fills c with its input and metadata, calls run,
-// and settles the message according to the result. On a channel with file.batch, run is called once per
-// batch. If the channel cannot read the message, run receives that error as invalid and must return it
-// without calling the service. If run was not called, the message is unchanged.
-func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, invalid error) ([]byte, error)) error {
+// Resend reclaims the dead message c.Message from its source, fills c with its input and metadata, calls
+// run, and settles the message according to the result. On a channel with file.batch, run is called once
+// per batch. If the channel cannot read the message, run receives that error as inputErr and must return
+// it without calling the service. If run was not called, the message is unchanged.
+func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx context.Context, inputErr error) ([]byte, error)) error {
 	ref, source, err := m.acquireSource(ctx, c.Message.Source, c.Message.ID)
 	if err != nil {
 		return err

@@ -12,9 +12,9 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// resendFunc calls the service for a resent message. If invalid is not nil, the message is unreadable, and
-// the function returns invalid without calling the service.
-type resendFunc = func(ctx context.Context, invalid error) ([]byte, error)
+// resendFunc calls the service for a resent message. If inputErr is not nil, the message is unreadable,
+// and the function returns inputErr without calling the service.
+type resendFunc = func(ctx context.Context, inputErr error) ([]byte, error)
 
 // Redeliver prepares the resend of a dead letter with the current settings of its channel. It needs no open
 // source, so it works on any node. The returned deliver fills in the call and runs the resendFunc once,

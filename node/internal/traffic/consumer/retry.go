@@ -18,8 +18,8 @@ const retryStallThreshold = time.Minute
 
 // retryState describes a service call that has failed and has attempts left.
 type retryState struct {
-	since  time.Time // of its first failure
-	status int       // of its last one
+	since  time.Time // time of its first failure
+	status int       // HTTP status of its last failure
 }
 
 func (p *processor) recordRetry() {
@@ -58,9 +58,9 @@ func (s *session) delay(w *worker, h *heldMessage) {
 
 // retryStall describes a queue whose only work in progress is retrying failed messages.
 type retryStall struct {
-	retries int
-	oldest  retryState
-	lasted  time.Duration // without a settlement, while messages wait behind the retries
+	retries  int // number of messages that are being retried
+	oldest   retryState
+	duration time.Duration // time without a settlement while messages wait behind the retries
 }
 
 // currentStall describes the retries that occupy the queue. It returns the zero value if there are no
@@ -89,8 +89,8 @@ func (q *queue) currentStall() (s retryStall) {
 	for _, h := range q.ready {
 		count(h)
 	}
-	if s.retries > 0 && (q.held > s.retries || q.held >= q.capacity) {
-		s.lasted = time.Since(latest(s.oldest.since, q.settled))
+	if s.retries > 0 && (q.messages > s.retries || q.messages >= q.maxMessages) {
+		s.duration = time.Since(latest(s.oldest.since, q.lastSettledAt))
 	}
 	return s
 }
@@ -104,7 +104,7 @@ func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall
 	}
 	status.Reason = fmt.Sprintf("messages are waiting for retries (%d), the oldest after status %d; for the errors, run signalbox messages --channel %s --outcome failed",
 		s.retries, s.oldest.status, cr.channel.Name)
-	if s.lasted >= retryStallThreshold {
-		status.State, status.Since = api.ChannelPaused, cr.m.cfg.Now().Add(-s.lasted).UTC()
+	if s.duration >= retryStallThreshold {
+		status.State, status.Since = api.ChannelPaused, cr.m.cfg.Now().Add(-s.duration).UTC()
 	}
 }

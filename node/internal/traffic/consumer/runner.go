@@ -43,7 +43,7 @@ type channelRunner struct {
 	deadListStale chan struct{} // the dead messages have changed
 	stuck         atomic.Pointer[[]connector.Stuck]
 	deadPending   sync.Map   // IDs of the messages that are being settled as dead
-	listing       sync.Mutex // keeps an older list of dead messages from replacing a newer one
+	deadListMu    sync.Mutex // keeps an older list of dead messages from replacing a newer one
 
 	fileListing chan struct{} // admits one listing of files at a time
 
@@ -53,7 +53,7 @@ type channelRunner struct {
 	sleeping   atomic.Int64 // messages that occupy a worker between two attempts
 	session    atomic.Pointer[session]
 	backlog    atomic.Pointer[api.ChannelBacklog]
-	measure    chan struct{} // requests a measurement of the backlog
+	measureNow chan struct{} // requests a measurement of the backlog
 
 	mu           sync.Mutex
 	sharedSource *sourceRef // nil while no source is open
@@ -75,8 +75,8 @@ func newChannelRunner(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256
 	stopped, stop := context.WithCancel(context.Background())
 	return &channelRunner{
 		m: m, channel: d, version: version, timeouts: timeouts, rules: rules, log: m.log.With("channel", d.Name), counters: m.metrics.countersFor(d.Name),
-		stopped: stopped, stop: stop, done: make(chan struct{}), deadListStale: make(chan struct{}, 1), measure: make(chan struct{}, 1),
-		arrivals: arrivalTracker{due: make(chan struct{}, 1)}, fileListing: make(chan struct{}, 1), input: m.cfg.Connections.Input(d.S.Transport),
+		stopped: stopped, stop: stop, done: make(chan struct{}), deadListStale: make(chan struct{}, 1), measureNow: make(chan struct{}, 1),
+		arrivals: arrivalTracker{needsSync: make(chan struct{}, 1)}, fileListing: make(chan struct{}, 1), input: m.cfg.Connections.Input(d.S.Transport),
 		waiting: map[*processor]waitCause{}, state: api.ChannelDown, reason: reasonConnecting, since: m.cfg.Now(),
 	}
 }
@@ -112,8 +112,9 @@ func (nopObserver) ChannelEnd(string, int, time.Duration, int64, int64) {}
 
 func (cr *channelRunner) isFile() bool { return cr.channel.S.Transport == "file" }
 
-// run waits for the predecessors to close, and then consumes messages until ctx is canceled or the runner is
-// stopped. It returns when its messages are settled. callCtx is the context for service calls.
+// run waits until the done channels of its predecessors, the earlier runners of the channel, are closed,
+// and then consumes messages until ctx is canceled or the runner is stopped. It returns when its
+// messages are settled. callCtx is the context for service calls.
 func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []<-chan struct{}) {
 	defer close(cr.done)
 	for _, ended := range predecessors {

@@ -114,15 +114,15 @@ func (s *session) fetch() error {
 		if d == nil || d.Settle == nil {
 			return errors.New("internal error: the source returned an incomplete delivery")
 		}
-		h := &heldMessage{Delivery: d, fetchedAt: time.Now(), arrived: s.m.cfg.Now()}
-		s.recordArrival(h.arrived)
+		h := &heldMessage{Delivery: d, fetchedAt: time.Now(), arrivedAt: s.m.cfg.Now()}
+		s.recordArrival(h.arrivedAt)
 		s.startRenewal(h)
 		s.push(h)
 	}
 	return nil
 }
 
-// now returns the monotonic time since the start of the session; it is never 0.
+// now returns the session time: monotonic nanoseconds since the session started. It is never 0.
 func (s *session) now() int64 { return int64(time.Since(s.startedAt)) + 1 }
 
 // shortenTimeouts makes settlements time out after cancelGrace from now on. It is called when the source is
@@ -159,10 +159,10 @@ func (s *session) settle(w *worker, h *heldMessage, v connector.Verdict, reply [
 		parent, limit = context.WithoutCancel(parent), cancelGrace
 	}
 	now := s.now()
-	ctx := &lazyDeadline{parent: parent, at: s.startedAt.Add(time.Duration(now) + limit)}
+	ctx := &lazyDeadline{parent: parent, deadline: s.startedAt.Add(time.Duration(now) + limit)}
 	defer ctx.stop()
-	w.settling.Store(now)
-	defer w.settling.Store(0)
+	w.settlingSince.Store(now)
+	defer w.settlingSince.Store(0)
 	if err := h.Settle(ctx, v, reply); err != nil {
 		if ctx.Err() != nil {
 			s.shortenTimeouts()
@@ -176,14 +176,14 @@ func (s *session) settle(w *worker, h *heldMessage, v connector.Verdict, reply [
 	return nil
 }
 
-// sweep returns the queued messages that the source has revoked, and abandons workers that hang while
-// acknowledging a message. It reports whether the session still holds messages.
+// sweep hands revoked messages back to the source, and abandons workers that hang while settling a
+// message. It reports whether the session still holds messages.
 func (s *session) sweep() bool {
 	now, shortenedAt := s.now(), s.shortenedAt.Load()
 	if shortenedAt != 0 && now > shortenedAt+int64(cancelGrace) {
 		s.cancelSettles()
 	}
-	hung := s.queue.abandon(func(since int64) bool {
+	hung := s.queue.abandonHungWorkers(func(since int64) bool {
 		return now > since+int64(s.timeouts.settle+cancelGrace) || shortenedAt != 0 && now > max(since, shortenedAt)+int64(2*cancelGrace)
 	})
 	if hung {
@@ -193,7 +193,7 @@ func (s *session) sweep() bool {
 	if revoked := s.removeRevoked(); len(revoked) > 0 {
 		s.helpers.Go(func() {
 			s.returnToSource(revoked)
-			s.queue.forget(revoked)
+			s.queue.releaseCapacity(revoked)
 		})
 	}
 	return s.queue.updateSweepNeeded()

@@ -11,14 +11,14 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// suspectedOutages returns those of the outages noted during a service call that may have caused fault. If
+// suspectedOutages returns those outages recorded during a service call that may have caused fault. If
 // fault names a connection, the outages of other connections are omitted.
-func suspectedOutages(noted []service.Outage, fault *service.Error) []service.Outage {
+func suspectedOutages(recorded []service.Outage, fault *service.Error) []service.Outage {
 	var details struct{ Connection string }
 	if text, err := json.Marshal(fault.Details); err != nil || json.Unmarshal(text, &details) != nil || details.Connection == "" {
-		return noted
+		return recorded
 	}
-	named := slices.DeleteFunc(noted, func(o service.Outage) bool { return o.Connection != details.Connection })
+	named := slices.DeleteFunc(recorded, func(o service.Outage) bool { return o.Connection != details.Connection })
 	if len(named) == 0 && fault.Code == service.CodeOutDown {
 		cause := *fault // the service wrote the message, which must not become the channel's reason
 		cause.Message = fmt.Sprintf("the service reports that the outgoing connection %s is down", details.Connection)
@@ -61,7 +61,7 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 		if p.confirmOutage(ctx, suspect.Connection) {
 			o := p.outage
 			p.reportWaiting(o.reason(suspect), suspect)
-			if p.sleep(ctx, p.remainingWait(), o.ended, o.trial) && closed(o.ended) && o.falseAlarm {
+			if p.sleep(ctx, p.remainingWait(), o.ended, o.retryOne) && closed(o.ended) && o.falseAlarm {
 				p.falseAlarms++
 			}
 			return true
@@ -83,8 +83,8 @@ func (p *processor) waitForOutage(ctx context.Context) bool {
 // reportWaiting marks the message as waiting for an outage to end. Only the attempt that starts the wait is
 // written to the message log.
 func (p *processor) reportWaiting(cause string, outage service.Outage) {
-	if !p.blocked {
-		p.endTrace(p.lastTrace, p.repeated, true)
+	if !p.markedWaiting {
+		p.endTrace(p.lastTrace, p.redelivered, true)
 	}
 	isTopic := outage.Connection == ""
 	p.markWaiting(fmt.Sprintf("%s; they use no attempts until they are %s old (max_wait)", cause, p.channel.S.MaxWait), isTopic)

@@ -39,16 +39,16 @@ type Config struct {
 
 // timing holds the timeouts for a network profile.
 type timing struct {
-	term      time.Duration // duration of the lease, and of promises between nodes
+	leaseTTL  time.Duration // one lease term: the duration of the lease and of promises between nodes
 	probeWait time.Duration // how long neighbors have to respond to a probe
 }
 
 // timingOf returns the timeouts for the named network profile.
 func timingOf(network string) timing {
 	if network == "radio" {
-		return timing{term: 15 * time.Second, probeWait: 600 * time.Millisecond}
+		return timing{leaseTTL: 15 * time.Second, probeWait: 600 * time.Millisecond}
 	}
-	return timing{term: 4 * time.Second, probeWait: 100 * time.Millisecond}
+	return timing{leaseTTL: 4 * time.Second, probeWait: 100 * time.Millisecond}
 }
 
 // Floating manages a floating (virtual) IP address, which it assigns to this host while this node
@@ -61,11 +61,11 @@ type Floating struct {
 	started time.Time
 
 	mu             sync.Mutex
-	held           *lease.Held // nil without the lease
-	grantedUntil   time.Time   // all other nodes have promised it the address until then, with or without a lease
+	heldLease      *lease.Held // nil without the lease
+	grantedUntil   time.Time   // until then, the other nodes have promised this node the address
 	promised       promise     // made to another node
-	requesting     bool        // it is requesting promises from the other nodes
-	lastResort     bool        // it needs no consent from unresponsive nodes; see lastResortLeaseTerms
+	requesting     bool        // this node is requesting promises from the other nodes
+	lastResort     bool        // unresponsive nodes count as consenting; see lastResortLeaseTerms
 	vacantSince    time.Time   // no possible holder has been known since then
 	rxPackets      uint64      // the interface's count of received packets
 	lastRx         time.Time   // when that count last changed
@@ -79,8 +79,8 @@ type Floating struct {
 	announcements int       // sent since the address was acquired
 	nextAnnounce  time.Time
 
-	leave func() // stops competing for the address
-	left  chan struct{}
+	leave func()        // stops competing for the address
+	left  chan struct{} // closed when this node has stopped competing
 }
 
 // New returns a Floating that is inactive until Run is called.
@@ -90,7 +90,7 @@ func New(cfg Config) *Floating {
 		timing: timingOf(cfg.Network), started: time.Now(), vacantSince: time.Now(), left: make(chan struct{}),
 	}
 	f.keeper = lease.New(lease.Config{
-		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, TTL: f.timing.term, Alone: f.isAlone, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
+		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isAlone, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
 		Wants: func(time.Duration) bool { return f.mayAcquire() }, Work: f.hold,
 	})
 	return f
@@ -125,7 +125,7 @@ func (f *Floating) Run(ctx context.Context) error {
 		f.keeper.Watch(ctx) // so that View still reports the holder
 		return err
 	})
-	g.Go(func() error { f.runEvery(competing, f.timing.term/8, f.holdWithoutLease); return nil })
+	g.Go(func() error { f.runEvery(competing, f.timing.leaseTTL/8, f.holdWithoutLease); return nil })
 	g.Go(func() error { f.runEvery(ctx, reconcileEvery, f.reconcile); return nil })
 	g.Go(func() error { f.runEvery(ctx, hostCheckEvery, func(context.Context) { f.checkHost() }); return nil })
 	return g.Wait()
@@ -154,7 +154,7 @@ func (f *Floating) Leave(ctx context.Context) {
 	if leave == nil || f.isAlone() {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, f.timing.term)
+	ctx, cancel := context.WithTimeout(ctx, f.timing.leaseTTL)
 	defer cancel()
 	leave()
 	select {
@@ -179,7 +179,7 @@ func (f *Floating) isEligible() bool {
 // address and has not promised it to another node. Unless it is the only node, it also waits one
 // lease term after starting, because its previous process may have made such a promise.
 func (f *Floating) mayAcquire() bool {
-	isNew := time.Since(f.started) < f.timing.term && !f.isAlone()
+	isNew := time.Since(f.started) < f.timing.leaseTTL && !f.isAlone()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.unusableReason == "" && f.cfg.Ready() && !isNew && !f.promised.active()
@@ -189,7 +189,7 @@ func (f *Floating) mayAcquire() bool {
 // ineligible.
 func (f *Floating) hold(ctx context.Context, held *lease.Held) {
 	f.mu.Lock()
-	f.held = held
+	f.heldLease = held
 	f.mu.Unlock()
 	f.reconcile(ctx)
 	tick := time.NewTicker(reconcileEvery)
@@ -211,7 +211,7 @@ func (f *Floating) hold(ctx context.Context, held *lease.Held) {
 		f.awaitIdle(held.Until())
 	}
 	f.mu.Lock()
-	f.held = nil
+	f.heldLease = nil
 	keepsAddress := lost && time.Until(f.grantedUntil) > 0
 	f.mu.Unlock()
 	if keepsAddress {
@@ -224,13 +224,13 @@ func (f *Floating) hold(ctx context.Context, held *lease.Held) {
 	}
 }
 
-// awaitIdle waits until no request is in flight, because removing the address would drop those
-// requests. It waits for at most a second, and stops shortly before the time until.
-func (f *Floating) awaitIdle(until time.Time) {
+// awaitIdle waits until no request is in flight, because removing the address would drop those requests.
+// It waits for at most a second, and stops shortly before leaseExpiry.
+func (f *Floating) awaitIdle(leaseExpiry time.Time) {
 	if f.cfg.Idle == nil {
 		return
 	}
-	end := time.NewTimer(min(time.Until(until.Add(-2*expiryMargin)), time.Second))
+	end := time.NewTimer(min(time.Until(leaseExpiry.Add(-2*expiryMargin)), time.Second))
 	defer end.Stop()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()

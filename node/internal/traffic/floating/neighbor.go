@@ -13,7 +13,8 @@ type neighborConn interface {
 	// probe asks which device has the address; listen receives the response.
 	probe() error
 	// listen waits until the deadline, or until another device claims the address, and returns
-	// that device's hardware address. wanted reports that a device tried to resolve the address.
-	listen(until time.Time) (owner net.HardwareAddr, wanted bool)
+	// that device's hardware address. requested reports that a device tried to resolve the address.
+	listen(deadline time.Time) (owner net.HardwareAddr, requested bool)
+	// close closes the socket.
 	close()
 }

@@ -48,13 +48,12 @@ func (a *arp) close() { _ = unix.Close(a.socket) }
 
 const arpRequest, arpReply = 1, 2
 
-// send broadcasts an ARP packet about the floating address. from is the packet's sender IP address,
-// and to is its target hardware address.
-func (a *arp) send(operation uint16, from netip.Addr, to net.HardwareAddr) error {
+// send broadcasts an ARP packet whose target IP address is the floating address.
+func (a *arp) send(operation uint16, senderIP netip.Addr, targetMAC net.HardwareAddr) error {
 	body := []byte{0, 1, 8, 0, 6, 4} // Ethernet, IPv4, and their address lengths
 	body = binary.BigEndian.AppendUint16(body, operation)
-	body = append(append(body, a.HardwareAddr...), from.AsSlice()...)
-	body = append(append(body, to...), a.address.Addr().AsSlice()...)
+	body = append(append(body, a.HardwareAddr...), senderIP.AsSlice()...)
+	body = append(append(body, targetMAC...), a.address.Addr().AsSlice()...)
 	all := unix.SockaddrLinklayer{Protocol: binary.BigEndian.Uint16(binary.NativeEndian.AppendUint16(nil, unix.ETH_P_ARP)), Ifindex: a.Index, Halen: 6}
 	copy(all.Addr[:], broadcastMAC)
 	if err := unix.Sendto(a.socket, body, 0, &all); err != nil {
@@ -75,31 +74,31 @@ func (a *arp) announce() error {
 func (a *arp) probe() error { return a.send(arpRequest, netip.IPv4Unspecified(), make([]byte, 6)) }
 
 // listen implements neighborConn.
-func (a *arp) listen(until time.Time) (owner net.HardwareAddr, wanted bool) {
+func (a *arp) listen(deadline time.Time) (owner net.HardwareAddr, requested bool) {
 	packet, address := make([]byte, 128), string(a.address.Addr().AsSlice())
-	for wait := time.Until(until); wait > 0; wait = time.Until(until) {
+	for wait := time.Until(deadline); wait > 0; wait = time.Until(deadline) {
 		limit := unix.NsecToTimeval(max(wait, time.Millisecond).Nanoseconds())
 		if unix.SetsockoptTimeval(a.socket, unix.SOL_SOCKET, unix.SO_RCVTIMEO, &limit) != nil {
-			return nil, wanted
+			return nil, requested
 		}
 		n, _, err := unix.Recvfrom(a.socket, packet, 0)
 		if errors.Is(err, unix.EINTR) {
 			continue
 		}
 		if err != nil {
-			return nil, wanted
+			return nil, requested
 		}
 		if n < 28 || string(packet[8:14]) == string(a.HardwareAddr) {
 			continue
 		}
 		sender, target := string(packet[14:18]), string(packet[24:28])
 		if sender == address {
-			return net.HardwareAddr(packet[8:14]), wanted
+			return net.HardwareAddr(packet[8:14]), requested
 		}
 		isProbe := sender == "\x00\x00\x00\x00" // from another node, not from a client
-		wanted = wanted || packet[7] == arpRequest && target == address && !isProbe
+		requested = requested || packet[7] == arpRequest && target == address && !isProbe
 	}
-	return nil, wanted
+	return nil, requested
 }
 
 // ndp implements neighborConn with IPv6 neighbor discovery (RFC 4861).
@@ -150,9 +149,9 @@ func (nd *ndp) close() { _ = nd.conn.Close() }
 
 // send sends a neighbor discovery message: flags, the target address, and an option with the
 // interface's hardware address.
-func (nd *ndp) send(kind ipv6.ICMPType, flags, option byte, to net.IP) error {
+func (nd *ndp) send(kind ipv6.ICMPType, flags, optionType byte, to net.IP) error {
 	body := append([]byte{flags, 0, 0, 0}, nd.address.Addr().AsSlice()...)
-	body = append(append(body, option, 1), nd.HardwareAddr...)
+	body = append(append(body, optionType, 1), nd.HardwareAddr...)
 	m := icmp.Message{Type: kind, Body: &icmp.RawBody{Data: body}}
 	packet, err := m.Marshal(nil) // the kernel adds the checksum
 	if err == nil {
@@ -177,29 +176,29 @@ func (nd *ndp) probe() error {
 }
 
 // listen implements neighborConn.
-func (nd *ndp) listen(until time.Time) (owner net.HardwareAddr, wanted bool) {
+func (nd *ndp) listen(deadline time.Time) (owner net.HardwareAddr, requested bool) {
 	packet, address := make([]byte, 256), string(nd.address.Addr().AsSlice())
-	if nd.conn.SetReadDeadline(until) != nil {
+	if nd.conn.SetReadDeadline(deadline) != nil {
 		return nil, false
 	}
 	for {
 		n, from, err := nd.conn.ReadFrom(packet)
 		if err != nil {
-			return nil, wanted
+			return nil, requested
 		}
 		if n < 24 || string(packet[8:24]) != address {
 			continue
 		}
 		if packet[0] == byte(ipv6.ICMPTypeNeighborSolicitation) {
 			ip, ok := from.(*net.IPAddr)
-			wanted = wanted || ok && ip.IP.IsGlobalUnicast() // other nodes probe from their link-local address
+			requested = requested || ok && ip.IP.IsGlobalUnicast() // other nodes probe from their link-local address
 			continue
 		}
 		if n < 32 || packet[24] != 2 {
-			return net.HardwareAddr{}, wanted // the advertisement has no hardware address
+			return net.HardwareAddr{}, requested // the advertisement has no hardware address
 		}
 		if string(packet[26:32]) != string(nd.HardwareAddr) {
-			return net.HardwareAddr(packet[26:32]), wanted
+			return net.HardwareAddr(packet[26:32]), requested
 		}
 	}
 }

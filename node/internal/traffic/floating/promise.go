@@ -17,7 +17,7 @@ import (
 // promise is this node's time-limited commitment to another node not to take the floating address,
 // regardless of the lease. Promises let a node hold the address while the ODB is unavailable.
 type promise struct {
-	id, name string
+	id, name string // of the node that received the promise
 	until    time.Time
 }
 
@@ -34,7 +34,7 @@ type peerRequest struct {
 // promiseResponse tells a node whether its request to hold the floating address without the lease
 // was granted.
 type promiseResponse struct {
-	Left bool `json:"left"` // the address is promised to the requester for one term
+	Left bool `json:"left"` // granted: the address is promised to the requester for one lease term
 }
 
 // Handle registers the routes that other nodes call.
@@ -50,13 +50,13 @@ func (f *Floating) handlePromise(_ context.Context, q peerRequest) (promiseRespo
 	byODB := f.hasODB() && f.isEligible()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	isOwn := f.assigned || f.held != nil || time.Until(f.grantedUntil) > 0
+	isOwn := f.assigned || f.heldLease != nil || time.Until(f.grantedUntil) > 0
 	promisedElsewhere := f.promised.active() && f.promised.id != q.ID
 	winsTie := f.requesting && f.cfg.ID < q.ID // breaks the tie between concurrent requests
 	if byODB || isOwn || promisedElsewhere || winsTie {
 		return promiseResponse{}, nil
 	}
-	f.promised = promise{q.ID, q.Name, time.Now().Add(f.timing.term)}
+	f.promised = promise{q.ID, q.Name, time.Now().Add(f.timing.leaseTTL)}
 	return promiseResponse{Left: true}, nil
 }
 
@@ -76,7 +76,7 @@ func (f *Floating) handleRelease(_ context.Context, q peerRequest) (struct{}, er
 // handOver releases the lease, if any, and notifies the other nodes to acquire the address
 // immediately.
 func (f *Floating) handOver(l odb.Lease) {
-	ctx, cancel := context.WithTimeout(context.Background(), f.timing.term/4)
+	ctx, cancel := context.WithTimeout(context.Background(), f.timing.leaseTTL/4)
 	defer cancel()
 	if l.Name != "" {
 		if err := f.cfg.Leases.ReleaseLease(ctx, l); err != nil {
@@ -108,10 +108,10 @@ func callPeers[T any](ctx context.Context, f *Floating, path string) []peerResul
 
 // requestPromises asks all other nodes to let this node hold the address, and reports whether all
 // consent. A node that refuses the connection counts as consenting, because it is not running and
-// acquires no address during its first lease term. An older release without the route also counts
-// as consenting. An unresponsive node counts as consenting only if ignoreSilent is set.
-func (f *Floating) requestPromises(ctx context.Context, ignoreSilent bool) bool {
-	ctx, cancel := context.WithTimeout(ctx, f.timing.term/4)
+// acquires no address during its first lease term. An older release without the route also counts as
+// consenting. An unresponsive node counts as consenting only if ignoreUnresponsive is set.
+func (f *Floating) requestPromises(ctx context.Context, ignoreUnresponsive bool) bool {
+	ctx, cancel := context.WithTimeout(ctx, f.timing.leaseTTL/4)
 	defer cancel()
 	for _, r := range callPeers[promiseResponse](ctx, f, "/floating/leave") {
 		var older *peer.Refusal
@@ -119,7 +119,7 @@ func (f *Floating) requestPromises(ctx context.Context, ignoreSilent bool) bool 
 		case r.err == nil && !r.response.Left:
 			return false
 		case r.err == nil, errors.Is(r.err, syscall.ECONNREFUSED), errors.As(r.err, &older) && older.Status == http.StatusNotFound:
-		case !ignoreSilent:
+		case !ignoreUnresponsive:
 			return false
 		}
 	}

@@ -36,11 +36,11 @@ func TestPromiseIsExclusive(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		f := idle()
-		time.Sleep(f.timing.term)
+		time.Sleep(f.timing.leaseTTL)
 		if !f.mayAcquire() || !promises(t, f, "a") {
 			t.Fatal("a node without a promise may not take the address, or makes no promise")
 		}
-		time.Sleep(f.timing.term - time.Millisecond)
+		time.Sleep(f.timing.leaseTTL - time.Millisecond)
 		if promises(t, f, "c") || f.mayAcquire() || f.View().Node != "a" {
 			t.Errorf("the promise to a ended early: %+v", f.promised)
 		}

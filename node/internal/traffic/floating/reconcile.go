@@ -33,10 +33,10 @@ const (
 func (f *Floating) holdDeadline() time.Time {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.held == nil || f.grantedUntil.After(f.held.Until()) {
+	if f.heldLease == nil || f.grantedUntil.After(f.heldLease.Until()) {
 		return f.grantedUntil
 	}
-	return f.held.Until()
+	return f.heldLease.Until()
 }
 
 // reconcile adds, renews or removes the address according to holdDeadline.
@@ -44,7 +44,7 @@ func (f *Floating) reconcile(context.Context) {
 	f.nicMu.Lock()
 	defer f.nicMu.Unlock()
 	until := f.holdDeadline()
-	left := min(time.Until(until.Add(-expiryMargin)), f.timing.term-time.Second)
+	left := min(time.Until(until.Add(-expiryMargin)), f.timing.leaseTTL-time.Second)
 	switch assigned := f.isAssigned(); {
 	case assigned && left <= 0:
 		f.removeLocked()
@@ -112,7 +112,7 @@ func (f *Floating) detectConflict(n neighborConn) bool {
 }
 
 // renew adds the address to the interface, or extends it, with the given lifetime. If deadline has
-// passed by then, renew removes the address again. The caller holds nicMu.
+// passed once the address is added, renew removes the address again. The caller holds nicMu.
 func (f *Floating) renew(lifetime time.Duration, deadline time.Time) {
 	lifetime = max(lifetime.Truncate(time.Second), time.Second)
 	expiresAt := time.Now().Add(lifetime)
@@ -174,7 +174,7 @@ func (f *Floating) retainAddressAfterExit() {
 	defer f.nicMu.Unlock()
 	f.mu.Lock()
 	assigned := f.assigned
-	f.held, f.assigned = nil, false
+	f.heldLease, f.assigned = nil, false
 	f.mu.Unlock()
 	if assigned && f.nic.addAddress(addressLingerTime) != nil {
 		f.removeLocked()

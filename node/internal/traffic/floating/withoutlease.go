@@ -16,13 +16,13 @@ const lastResortLeaseTerms = 2
 
 // hasODB reports whether the ODB is available, judging by whether this node has recently read the
 // lease.
-func (f *Floating) hasODB() bool { return time.Since(f.keeper.Seen().Read) < f.timing.term/3 }
+func (f *Floating) hasODB() bool { return time.Since(f.keeper.Seen().Read) < f.timing.leaseTTL/3 }
 
 // holdWithoutLease keeps or acquires the address while the ODB is unavailable. DESIGN.md explains
 // why this is safe.
 func (f *Floating) holdWithoutLease(ctx context.Context) {
 	f.mu.Lock()
-	isRenewed := f.held != nil && time.Until(f.held.Until()) > f.timing.term*5/8
+	isRenewed := f.heldLease != nil && time.Until(f.heldLease.Until()) > f.timing.leaseTTL*5/8
 	if isRenewed {
 		f.lastResort = false
 	}
@@ -39,7 +39,7 @@ func (f *Floating) holdWithoutLease(ctx context.Context) {
 		if vacant < delay {
 			return
 		}
-		lastResort = vacant >= lastResortLeaseTerms*f.timing.term+delay
+		lastResort = vacant >= lastResortLeaseTerms*f.timing.leaseTTL+delay
 	}
 	if lastResort && !f.isAddressNeeded(assigned) {
 		if assigned {
@@ -57,7 +57,7 @@ func (f *Floating) holdWithoutLease(ctx context.Context) {
 	defer f.mu.Unlock()
 	f.requesting = false
 	if agreed && !f.promised.active() {
-		f.grantedUntil, f.lastResort = sent.Add(f.timing.term), lastResort
+		f.grantedUntil, f.lastResort = sent.Add(f.timing.leaseTTL), lastResort
 	}
 }
 
@@ -77,7 +77,7 @@ func (f *Floating) unassignedFor() time.Duration {
 // differs by node, so that the nodes do not all request the address at once.
 func (f *Floating) requestDelay() time.Duration {
 	place := slices.IndexFunc(f.cfg.Nodes.Views(), func(v member.View) bool { return v.Local })
-	return time.Duration(max(0, place)+1) * f.timing.term / 4
+	return time.Duration(max(0, place)+1) * f.timing.leaseTTL / 4
 }
 
 // isAddressNeeded reports whether no other device has the address and a client is trying to reach
@@ -100,7 +100,7 @@ func (f *Floating) isAddressNeeded(assigned bool) bool {
 	if n.probe() != nil {
 		return false
 	}
-	owner, wanted := n.listen(time.Now().Add(f.timing.term / 8))
+	owner, requested := n.listen(time.Now().Add(f.timing.leaseTTL / 8))
 	count := ifc.rxPackets()
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -112,7 +112,7 @@ func (f *Floating) isAddressNeeded(assigned bool) bool {
 		f.vacantSince = time.Now()
 		return false
 	}
-	return assigned && time.Since(f.lastRx) < f.timing.term || !assigned && (wanted || packets.sawPacket())
+	return assigned && time.Since(f.lastRx) < f.timing.leaseTTL || !assigned && (requested || packets.sawPacket())
 }
 
 // relinquish gives up the address: it discards the other nodes' promises to this node and removes
@@ -128,7 +128,7 @@ func (f *Floating) relinquish() {
 // nodes.
 func (f *Floating) stepDown() {
 	f.mu.Lock()
-	withoutLease := f.assigned && f.held == nil
+	withoutLease := f.assigned && f.heldLease == nil
 	f.mu.Unlock()
 	switch {
 	case !withoutLease:

@@ -31,16 +31,15 @@ func defaultLimits() *lb.Limits { return &lb.Limits{MaxInFlight: 2048, QueueFor:
 // Limits returns the active limits, which are never modified in place.
 func (m *Manager) Limits() *lb.Limits { return m.active.Load() }
 
-// Route returns a function that looks up the routing options of a request. find must return the ID
-// of the request's channel; it is called only if at least one channel has non-default routing
-// options.
-func (m *Manager) Route(find func(*http.Request) string) func(*http.Request) lb.Route {
+// Route returns a function that looks up the routing options of a request. channelID must return the ID
+// of the request's channel; it is called only if at least one channel has non-default routing options.
+func (m *Manager) Route(channelID func(*http.Request) string) func(*http.Request) lb.Route {
 	return func(r *http.Request) lb.Route {
 		routes := *m.routes.Load()
 		if len(routes) == 0 {
 			return lb.Route{}
 		}
-		return routes[find(r)]
+		return routes[channelID(r)]
 	}
 }
 
@@ -73,7 +72,8 @@ func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return nil
 }
 
-// routeOf converts a channel's balancing rules to the balancer's routing options.
+// routeOf converts a channel's balancing rules to the balancer's routing options. localFirst is the
+// balancer's setting, which also applies to the channel's own policy.
 func routeOf(s *odb.BalancingRules, localFirst bool) lb.Route {
 	r := lb.Route{Resend: s.Repeat}
 	switch s.Priority {
@@ -89,7 +89,8 @@ func routeOf(s *odb.BalancingRules, localFirst bool) lb.Route {
 	return r
 }
 
-// policyOf returns the named policy. localFirst is ignored by hashing and sticky policies.
+// policyOf returns the named policy. key names the header or cookie to hash. localFirst is ignored by
+// hashing and sticky policies.
 func policyOf(name, key string, localFirst bool) lb.Policy {
 	switch name {
 	case "least_requests":

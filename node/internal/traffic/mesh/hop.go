@@ -143,23 +143,23 @@ func (m *Mesh) Shutdown(ctx context.Context) error {
 
 // peerConns maps the connections from other nodes to their node IDs.
 type peerConns struct {
-	mu  sync.Mutex
-	all map[net.Conn]string
+	mu      sync.Mutex
+	nodeIDs map[net.Conn]string
 }
 
 func (c *peerConns) add(nc net.Conn, id string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.all == nil {
-		c.all = map[net.Conn]string{}
+	if c.nodeIDs == nil {
+		c.nodeIDs = map[net.Conn]string{}
 	}
-	c.all[nc] = id
+	c.nodeIDs[nc] = id
 }
 
 func (c *peerConns) remove(nc net.Conn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	delete(c.all, nc)
+	delete(c.nodeIDs, nc)
 }
 
 // closeNonMembers closes the connections of nodes that are not in views.
@@ -170,7 +170,7 @@ func (c *peerConns) closeNonMembers(views []member.View) {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for nc, id := range c.all {
+	for nc, id := range c.nodeIDs {
 		if !members[id] {
 			_ = nc.Close()
 		}

@@ -31,9 +31,9 @@ type Config struct {
 	Balancer *lb.Balancer
 	// ForwardOnly means that this node lacks the server role, and forwards all its requests.
 	ForwardOnly bool
-	// Revision returns the revision of the active configuration. fresh means that it comes from
-	// the ODB, not from the node's disk.
-	Revision func() (revision int64, fresh bool)
+	// Revision returns the revision of the active configuration. fromODB is false if it comes from
+	// the node's disk instead of the ODB.
+	Revision func() (revision int64, fromODB bool)
 	// MissingServices reports that this node cannot run some deployed services. It may be nil.
 	MissingServices func() bool
 	// Plaintext means that the network is trusted: requests are forwarded unencrypted to nodes that
@@ -56,9 +56,9 @@ type Mesh struct {
 	dialers      map[peerAddr]*trunk.Dialer // one per remote
 	stopping     map[string]time.Time       // by node ID: when it announced its shutdown
 	enterStarted time.Time                  // when EnterRotation was called
-	odbLostAt    time.Time                  // since when it lacks the ODB while another node has it; zero otherwise
-	entered      bool
-	left         bool // it is stopping, so its rotation state is final
+	odbLostAt    time.Time                  // since when this node lacks the ODB while another has it; zero otherwise
+	entered      bool                       // this node has entered the rotation
+	left         bool                       // this node is stopping, so its rotation state is final
 }
 
 // New returns a mesh. Its balancer has no remote backends yet, and the local one is down.

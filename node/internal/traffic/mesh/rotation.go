@@ -64,7 +64,7 @@ func (m *Mesh) tryEnterRotation(views []member.View) bool {
 // a newer revision. Unless the revision comes directly from the ODB, it also requires that the
 // state of every other node is known or that startupWait has elapsed.
 func (m *Mesh) isInSync(views []member.View) bool {
-	own, fresh := m.cfg.Revision()
+	own, fromODB := m.cfg.Revision()
 	heard := true
 	for _, v := range views {
 		if v.Local {
@@ -75,7 +75,7 @@ func (m *Mesh) isInSync(views []member.View) bool {
 		}
 		heard = heard && v.State != cluster.Unknown
 	}
-	return fresh || heard || time.Since(m.enterStarted) >= startupWait
+	return fromODB || heard || time.Since(m.enterStarted) >= startupWait
 }
 
 // Leave takes the node out of rotation permanently, and notifies the other nodes.

@@ -32,7 +32,8 @@ type forwardTrace struct {
 	failed   int // number of nodes that failed before it
 }
 
-// To implements [lb.Trip].
+// To implements [lb.Trip], the balancer's tracing hook. Before each attempt, it ends the previous node's
+// span, starts one if the next node is remote, and writes the trace context to h.
 func (t *forwardTrace) To(rec *lb.Record, h http.Header) {
 	t.endSpan(rec, trace.Fault{Status: http.StatusServiceUnavailable, Code: "not_taken", Message: "the node did not accept the request"})
 	t.span, t.failed = trace.Root, len(rec.Failed)
@@ -51,7 +52,7 @@ func (t *forwardTrace) endSpan(rec *lb.Record, fallback trace.Fault) {
 	t.exchange.End(t.span, fallback)
 }
 
-// End implements [lb.Trip].
+// End implements [lb.Trip]. It completes the trace when the request has finished.
 func (t *forwardTrace) End(rec *lb.Record) {
 	e := t.exchange
 	fault := trace.Fault{}

@@ -22,7 +22,7 @@ func odbLossGracePeriod(p cluster.Profile) time.Duration {
 // shouldForwardForMissingODB reports whether this node should forward its requests because it has
 // been without the ODB for the grace period while another node has had access. The caller holds mu.
 func (m *Mesh) shouldForwardForMissingODB(views []member.View) bool {
-	if _, fresh := m.cfg.Revision(); fresh || !m.reachesNodeWithODB(views) {
+	if _, fromODB := m.cfg.Revision(); fromODB || !m.reachesNodeWithODB(views) {
 		m.odbLostAt = time.Time{}
 		return false
 	}

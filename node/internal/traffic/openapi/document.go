@@ -42,7 +42,7 @@ type generator struct {
 	snap     *odb.Snapshot
 	services map[string]service.Spec
 	schemas  components
-	schemes  object
+	schemes  object // security schemes by name
 	warnings []string
 }
 
@@ -152,15 +152,15 @@ func uniqueID(used map[string]bool, name string) string {
 	return id
 }
 
-// pathTemplate formats p as an OpenAPI path template. If named is false, each parameter is written
-// as {}.
-func pathTemplate(p odb.Pattern, named bool) string {
+// pathTemplate formats p as an OpenAPI path template. If withParamNames is false, each parameter is
+// written as {}.
+func pathTemplate(p odb.Pattern, withParamNames bool) string {
 	var b strings.Builder
 	for _, s := range p.Segments {
 		switch {
 		case s.Param == "":
 			b.WriteString("/" + url.PathEscape(s.Literal))
-		case named:
+		case withParamNames:
 			b.WriteString("/{" + s.Param + "}")
 		default:
 			b.WriteString("/{}")

@@ -16,10 +16,10 @@ const (
 	anyType       = "*/*"
 )
 
-// addRequest adds the parameters and the request body of r to the operation op. in is a reference
-// to the service's input schema and may be nil.
-func (g *generator) addRequest(op object, r route, path odb.Pattern, in object) {
-	rest := g.schemas.resolve(in) // the part of the input that parameters do not provide
+// addRequest adds the parameters and the request body of r to operation. path supplies the names of the
+// path parameters. input is a reference to the service's input schema and may be nil.
+func (g *generator) addRequest(operation object, r route, path odb.Pattern, input object) {
+	rest := g.schemas.resolve(input) // the part of the input that parameters do not provide
 	merges := r.S.Params == "merge" && payload.FormatOf(r.S.Body).Object && (isObject(rest) || rest["type"] == nil)
 	var parameters []object
 	take := func(name string) (schema any) {
@@ -29,7 +29,7 @@ func (g *generator) addRequest(op object, r route, path odb.Pattern, in object) 
 		properties := maps.Clone(propertiesOf(rest))
 		delete(properties, name)
 		rest = maps.Clone(rest)
-		rest["properties"], in = properties, rest
+		rest["properties"], input = properties, rest
 		removeFromRequired(rest, name)
 		return schema
 	}
@@ -55,12 +55,12 @@ func (g *generator) addRequest(op object, r route, path odb.Pattern, in object) 
 		parameters = append(parameters, parameterObject("Idempotency-Key", "header", false, key))
 	}
 	if parameters != nil {
-		op["parameters"] = parameters
+		operation["parameters"] = parameters
 	}
 	// Without a body, the input is the object of the merged parameters, or else null.
 	required := r.S.Body == odb.BodySOAP || len(requiredOf(rest)) > 0 || !merges && rest["type"] != nil && !hasType(rest, "null")
 	if r.S.Body != payload.None && (required || !bodiless) {
-		op["requestBody"] = object{"required": required, "content": g.requestContent(r.S, in), "description": "At most " + r.S.MaxBody.String() + "."}
+		operation["requestBody"] = object{"required": required, "content": g.requestContent(r.S, input), "description": "At most " + r.S.MaxBody.String() + "."}
 	}
 }
 
@@ -87,24 +87,24 @@ func binarySchema() object {
 	return object{"type": "string", "format": "binary", "contentMediaType": "application/octet-stream"}
 }
 
-// requestContent returns the media types that a channel accepts as a request body, with their
-// schemas. With body=auto, it includes only the media types that can express the input schema in.
-func (g *generator) requestContent(s *odb.ChannelSpec, in object) object {
-	schema, content := g.schemas.resolve(in), object{}
-	flat, needsFile := isObject(schema) || in == nil, false
+// requestContent returns the media types that a channel accepts as a request body, with their schemas.
+// With body=auto, it includes only the media types that can express the input schema.
+func (g *generator) requestContent(s *odb.ChannelSpec, input object) object {
+	schema, content := g.schemas.resolve(input), object{}
+	flat, needsFile := isObject(schema) || input == nil, false
 	for name, property := range propertiesOf(schema) {
 		required, file := slices.Contains(requiredOf(schema), any(name)), g.schemas.contains(property, isBlob)
 		needsFile = needsFile || file && required
 		flat = flat && (file || !g.schemas.contains(property, isObject))
 	}
 	if s.Multipart {
-		content[multipartType] = mediaTypeObject(g.withFileParts(in))
+		content[multipartType] = mediaTypeObject(g.withFileParts(input))
 		if needsFile {
 			return content
 		}
 	}
 	for _, f := range payload.Candidates(s.Body) {
-		body, fits := in, true
+		body, fits := input, true
 		switch f.Schema {
 		case payload.SchemaAny:
 			maps.Copy(content, schemalessContent(f))
@@ -113,14 +113,14 @@ func (g *generator) requestContent(s *odb.ChannelSpec, in object) object {
 		case payload.SchemaFields:
 			fits = flat
 		case payload.SchemaXML:
-			body = g.xmlRoot(in)
+			body = g.xmlRoot(input)
 			fits = body != nil
 		case payload.SchemaText:
 			body, fits = object{"type": "string"}, hasType(schema, "array")
 		case payload.SchemaBinary:
 			body, fits = binarySchema(), hasType(schema, "array")
 		}
-		if fits || in == nil || s.Body != payload.Auto {
+		if fits || input == nil || s.Body != payload.Auto {
 			content[f.Types[0]] = mediaTypeObject(body)
 		}
 	}
@@ -141,11 +141,11 @@ func schemalessContent(f *payload.Format) object {
 
 // withFileParts returns a copy of the input schema in which blob properties are binary file parts,
 // for multipart requests.
-func (g *generator) withFileParts(in object) object {
-	schema := maps.Clone(g.schemas.resolve(in))
+func (g *generator) withFileParts(input object) object {
+	schema := maps.Clone(g.schemas.resolve(input))
 	properties := maps.Clone(propertiesOf(schema))
 	if properties == nil {
-		return in
+		return input
 	}
 	for name, property := range properties {
 		switch {
@@ -163,8 +163,8 @@ func (g *generator) withFileParts(in object) object {
 // xmlRoot returns the schema of an XML request's root element. An XML document is decoded to an
 // object whose only property is the root element, so xmlRoot returns nil if the input schema has
 // another shape.
-func (g *generator) xmlRoot(in object) object {
-	properties := propertiesOf(g.schemas.resolve(in))
+func (g *generator) xmlRoot(input object) object {
+	properties := propertiesOf(g.schemas.resolve(input))
 	for name, property := range properties {
 		if len(properties) == 1 && isObject(g.schemas.resolve(property)) {
 			return object{"allOf": []any{property}, "xml": object{"name": name}}

@@ -10,9 +10,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// typeSchema returns a schema with the JSON type kind and a description.
-func typeSchema(kind, description string) object {
-	return object{"type": kind, "description": description}
+// typeSchema returns a schema with the given JSON type and description.
+func typeSchema(jsonTypeName, description string) object {
+	return object{"type": jsonTypeName, "description": description}
 }
 
 // problemSchema returns the schema of an RFC 9457 error response.
@@ -54,9 +54,9 @@ func problemResponses() object {
 	return all
 }
 
-// responses returns the OpenAPI Responses Object of a channel. out is a reference to the service's
+// responses returns the OpenAPI Responses Object of a channel. output is a reference to the service's
 // output schema and may be nil.
-func (g *generator) responses(s *odb.ChannelSpec, out object, hasBody bool) object {
+func (g *generator) responses(s *odb.ChannelSpec, output object, hasRequestBody bool) object {
 	status, description := s.Status, "The service succeeded."
 	if s.Body == odb.BodySOAP {
 		return object{
@@ -67,7 +67,7 @@ func (g *generator) responses(s *odb.ChannelSpec, out object, hasBody bool) obje
 	}
 	if s.Async {
 		status, description = http.StatusAccepted, "The request is stored and will be processed later."
-		out = object{"type": "object", "required": []any{"id"}, "properties": object{
+		output = object{"type": "object", "required": []any{"id"}, "properties": object{
 			"id":        typeSchema("string", "The ID of the stored message."),
 			"duplicate": typeSchema("boolean", "A request with the same Idempotency-Key was already stored."),
 		}}
@@ -76,7 +76,7 @@ func (g *generator) responses(s *odb.ChannelSpec, out object, hasBody bool) obje
 		"X-Correlation-ID": object{"description": "Identifies the request in logs and traces.", "schema": object{"type": "string"}},
 	}}
 	if status != http.StatusNoContent {
-		success["content"] = g.responseContent(s, out)
+		success["content"] = g.responseContent(s, output)
 	}
 	all := object{strconv.Itoa(status): success}
 	add := func(applies bool, status, name string) {
@@ -87,8 +87,8 @@ func (g *generator) responses(s *odb.ChannelSpec, out object, hasBody bool) obje
 	add(true, "400", "BadRequest")
 	add(len(s.Security) > 0, "401", "Unauthorized")
 	add(len(s.Security)+len(s.AllowIPs) > 0, "403", "Forbidden")
-	add(hasBody, "413", "TooLarge")
-	add(hasBody, "415", "UnsupportedMediaType")
+	add(hasRequestBody, "413", "TooLarge")
+	add(hasRequestBody, "415", "UnsupportedMediaType")
 	add(s.RateLimit.Requests > 0, "429", "RateLimited")
 	add(true, "4XX", "ClientError")
 	add(true, "5XX", "ServerError")
@@ -96,13 +96,13 @@ func (g *generator) responses(s *odb.ChannelSpec, out object, hasBody bool) obje
 }
 
 // responseContent returns the media types of a channel's successful response, with their schemas.
-func (g *generator) responseContent(s *odb.ChannelSpec, out object) object {
-	if isBlob(g.schemas.resolve(out)) {
+func (g *generator) responseContent(s *odb.ChannelSpec, output object) object {
+	if isBlob(g.schemas.resolve(output)) {
 		return object{anyType: mediaTypeObject(binarySchema())}
 	}
 	var asXML object
-	if isObject(g.schemas.resolve(out)) && s.XML.Root != "" {
-		asXML = object{"allOf": []any{out}, "xml": object{"name": s.XML.Root}}
+	if isObject(g.schemas.resolve(output)) && s.XML.Root != "" {
+		asXML = object{"allOf": []any{output}, "xml": object{"name": s.XML.Root}}
 	}
 	fixed := ""
 	for name, value := range s.Headers {
@@ -115,9 +115,9 @@ func (g *generator) responseContent(s *odb.ChannelSpec, out object) object {
 	case s.Answer == "xml":
 		return object{cmp.Or(fixed, xmlType): mediaTypeObject(asXML)}
 	case s.Answer == "json" || fixed != "":
-		return object{cmp.Or(fixed, jsonType): mediaTypeObject(out)}
-	case out == nil && !s.Async: // the service may respond with content of its own
+		return object{cmp.Or(fixed, jsonType): mediaTypeObject(output)}
+	case output == nil && !s.Async: // the service may respond with content of its own
 		return object{jsonType: object{}, xmlType: object{}, anyType: object{}}
 	}
-	return object{jsonType: mediaTypeObject(out), xmlType: mediaTypeObject(asXML)}
+	return object{jsonType: mediaTypeObject(output), xmlType: mediaTypeObject(asXML)}
 }

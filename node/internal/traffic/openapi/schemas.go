@@ -26,8 +26,8 @@ const (
 // service's schema, not to the document.
 type components struct {
 	byName object
-	used   map[string]bool
-	added  map[[2]string]object // by service and role
+	used   map[string]bool      // component names that are taken
+	added  map[[2]string]object // the $ref of each imported schema, by service and role
 }
 
 // newComponents returns components that contain only the Problem schema.
@@ -46,7 +46,7 @@ func (c components) add(service, role string, raw json.RawMessage) object {
 	if err != nil || root == nil {
 		return nil
 	}
-	im := &schemaImporter{components: c, root: root, name: service + "." + role, input: role == roleInput, named: map[string]string{}, refs: map[string]string{}}
+	im := &schemaImporter{components: c, root: root, name: service + "." + role, isInput: role == roleInput, pointers: map[string]string{}, refs: map[string]string{}}
 	im.index(root, "", &url.URL{Path: "/schema.json"})
 	c.added[key] = object{"$ref": im.component("")}
 	return c.added[key]
@@ -71,11 +71,11 @@ func (c components) resolve(schema any) object {
 // schemaImporter copies one JSON Schema into the document's components.
 type schemaImporter struct {
 	components
-	root  any
-	name  string
-	input bool
-	named map[string]string // the URI of each $id and $anchor to its JSON pointer
-	refs  map[string]string // JSON pointer to component reference
+	root     any
+	name     string
+	isInput  bool
+	pointers map[string]string // JSON pointers by the URI of each $id and $anchor
+	refs     map[string]string // JSON pointer to component reference
 }
 
 // replaceSubschemas replaces each direct subschema of o with the result of visit, which also
@@ -121,12 +121,12 @@ func (im *schemaImporter) index(schema any, pointer string, base *url.URL) {
 	if id := absolute("$id"); id != nil {
 		base = id
 	}
-	if _, known := im.named[base.String()]; !known {
-		im.named[base.String()] = pointer
+	if _, known := im.pointers[base.String()]; !known {
+		im.pointers[base.String()] = pointer
 	}
 	for _, keyword := range []string{"$anchor", "$dynamicAnchor"} {
 		if anchor, ok := o[keyword].(string); ok {
-			im.named[base.String()+"#"+anchor] = pointer
+			im.pointers[base.String()+"#"+anchor] = pointer
 		}
 	}
 	for _, keyword := range []string{"$dynamicRef", "$ref"} {
@@ -189,9 +189,9 @@ func (im *schemaImporter) convert(schema any) object {
 	if target != nil {
 		resource := *target
 		resource.Fragment, resource.RawFragment = "", ""
-		if pointer, ok := im.named[target.String()]; ok {
+		if pointer, ok := im.pointers[target.String()]; ok {
 			o["$ref"] = im.component(pointer)
-		} else if pointer, ok := im.named[resource.String()]; ok {
+		} else if pointer, ok := im.pointers[resource.String()]; ok {
 			o["$ref"] = im.component(pointer + target.Fragment)
 		}
 	}
@@ -201,7 +201,7 @@ func (im *schemaImporter) convert(schema any) object {
 		if attribute, ok := strings.CutPrefix(name, "@"); ok {
 			property["xml"] = object{"name": attribute, "attribute": true}
 		}
-		if _, filled := property["default"]; filled && im.input { // the node applies it before validation
+		if _, filled := property["default"]; filled && im.isInput { // the node applies it before validation
 			removeFromRequired(o, name)
 		}
 	}

@@ -133,7 +133,7 @@ func (c *connection) close() {
 func (c *connection) ping(ctx context.Context) error {
 	limited, cancel := context.WithTimeout(ctx, c.pingLimit)
 	defer cancel()
-	err := c.logins.delayed()
+	err := c.logins.checkDelay()
 	if err == nil {
 		err = c.link.Ping(limited)
 	}

@@ -36,7 +36,7 @@ func (m *Manager) hostOf(c *connection, spec *odb.OutgoingSpec) (*host, error) {
 		return nil, fmt.Errorf("read the allowed networks: %w", err)
 	}
 	c.logins.external = map[string]odb.Secret{}
-	c.logins.open = func(pointer string, secret odb.Secret) (string, error) {
+	c.logins.readSecret = func(pointer string, secret odb.Secret) (string, error) {
 		return m.cfg.Secrets.Open("outgoing", c.name, pointer, secret)
 	}
 	return &host{m: m, conn: c, name: c.name, spec: spec, allow: allow, dialer: net.Dialer{
@@ -54,12 +54,13 @@ func (h *host) usesTokens() bool {
 	return h.m.cfg.Tokens != nil && h.m.cfg.Tokens.Has(h.spec.Security)
 }
 
-// Token returns an OAuth 2 access token. rejected is a token that the server has rejected, or "".
-func (h *host) Token(ctx context.Context, rejected string) (string, error) {
+// Token returns an OAuth 2 access token. To replace a token that the server has rejected, pass it as
+// rejectedToken; otherwise pass "".
+func (h *host) Token(ctx context.Context, rejectedToken string) (string, error) {
 	if !h.usesTokens() {
 		return "", connector.AtStep(connector.StepLogin, fmt.Errorf("%w, but it is %q", connector.ErrNoOAuth, h.spec.Security))
 	}
-	token, err := h.m.cfg.Tokens.Token(ctx, h.spec.Security, rejected)
+	token, err := h.m.cfg.Tokens.Token(ctx, h.spec.Security, rejectedToken)
 	return token, connector.AtStep(connector.StepLogin, err)
 }
 
@@ -85,7 +86,7 @@ func (h *host) Dial(ctx context.Context, network, address string) (net.Conn, err
 // Secret returns the plaintext of the secret at a JSON pointer in the connection's definition.
 func (h *host) Secret(pointer string, secret odb.Secret) (string, error) {
 	h.conn.logins.watch(pointer, secret)
-	return h.conn.logins.open(pointer, secret)
+	return h.conn.logins.readSecret(pointer, secret)
 }
 
 // Present returns a function that adds the connection's credentials to a request, or nil if the connection

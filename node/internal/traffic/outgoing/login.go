@@ -26,19 +26,19 @@ const (
 // loginGate delays all logins of one connection after a rejected login, so that the remote system does not
 // lock the account. Sessions that are already open are not affected.
 type loginGate struct {
-	open func(pointer string, secret odb.Secret) (string, error)
+	readSecret func(pointer string, secret odb.Secret) (string, error)
 
-	mu       sync.Mutex
-	external map[string]odb.Secret // by pointer: secrets that can change without the definition
-	accepted time.Time             // the last successful login
-	running  *loginAttempt         // the login whose result others wait for
+	mu         sync.Mutex
+	external   map[string]odb.Secret // by pointer: secrets that can change without the definition
+	acceptedAt time.Time             // the last successful login
+	running    *loginAttempt         // the login whose result others wait for
 
-	cause    error                        // why logins are delayed; nil if they are not
-	rejected bool                         // cause is about the credentials
-	secrets  map[string][sha256.Size]byte // digests of external when the delay started
-	delay    time.Duration                // after the last rejection
-	until    time.Time
-	delays   int // counts the delays, to recognize a login that started before the current one
+	cause         error                        // why logins are delayed; nil if they are not
+	rejected      bool                         // cause is a rejection of the credentials
+	secretDigests map[string][sha256.Size]byte // digests of external when the delay started
+	delay         time.Duration                // after the last rejection
+	until         time.Time                    // when the delay ends
+	generation    int                          // counts the delays, to recognize a login that started before the current one
 }
 
 // loginAttempt is a login in progress whose result concurrent logins wait for.
@@ -47,7 +47,8 @@ type loginAttempt struct {
 	done    chan struct{}
 }
 
-// BeginLogin implements [connector.Host].
+// BeginLogin implements [connector.Host]. It waits briefly for a concurrent login, and then fails if
+// logins are delayed. The caller passes the result of its login to finish.
 func (h *host) BeginLogin(ctx context.Context) (finish func(error), err error) {
 	wait := maxLoginWait // at most half of the caller's time, so that its own attempt can still succeed
 	if limit := h.spec.Timeout.Std(); limit > 0 {
@@ -60,7 +61,8 @@ func (h *host) BeginLogin(ctx context.Context) (finish func(error), err error) {
 	return h.conn.logins.begin()
 }
 
-// DelayLogins implements [connector.Host].
+// DelayLogins implements [connector.Host]. It rejects new logins with cause for the duration of pause,
+// up to maxLoginDelay.
 func (h *host) DelayLogins(pause time.Duration, cause error) {
 	g := &h.conn.logins
 	g.mu.Lock()
@@ -94,17 +96,17 @@ func (g *loginGate) begin() (finish func(error), err error) {
 		return nil, g.delayedError()
 	}
 	var attempt *loginAttempt
-	if g.running == nil && time.Since(g.accepted) >= loginTrustPeriod {
+	if g.running == nil && time.Since(g.acceptedAt) >= loginTrustPeriod {
 		attempt = &loginAttempt{started: time.Now(), done: make(chan struct{})}
 		g.running = attempt
 	}
-	delays := g.delays
+	generation := g.generation
 	var once sync.Once
 	return func(err error) {
 		once.Do(func() {
 			g.mu.Lock()
 			defer g.mu.Unlock()
-			if g.delays == delays {
+			if g.generation == generation {
 				g.record(err)
 			}
 			if attempt != nil {
@@ -127,24 +129,23 @@ func (g *loginGate) record(err error) {
 		g.block(g.delay, rejection.Err, true)
 	case errors.Is(err, connector.ErrLoginUndecided):
 	case err == nil, step == connector.StepPermission:
-		g.accepted, g.cause, g.rejected, g.delay = time.Now(), nil, false, 0
+		g.acceptedAt, g.cause, g.rejected, g.delay = time.Now(), nil, false, 0
 	case step == connector.StepLogin && g.rejected: // a server may delay its rejections beyond the timeout
 		g.block(g.delay, g.cause, true)
 	}
 }
 
-// block rejects new logins for the duration of delay. rejected is whether the cause is rejected credentials.
-// The caller holds g.mu.
-func (g *loginGate) block(delay time.Duration, cause error, rejected bool) {
-	g.cause, g.rejected, g.until, g.secrets = cause, rejected, time.Now().Add(delay), g.digests()
-	g.accepted = time.Time{}
-	g.delays++
+// block rejects new logins with cause for the duration of delay. The caller holds g.mu.
+func (g *loginGate) block(delay time.Duration, cause error, credentialsRejected bool) {
+	g.cause, g.rejected, g.until, g.secretDigests = cause, credentialsRejected, time.Now().Add(delay), g.digests()
+	g.acceptedAt = time.Time{}
+	g.generation++
 }
 
 // blocked reports whether logins are still delayed. A change of an external secret ends the delay. The caller
 // holds g.mu.
 func (g *loginGate) blocked() bool {
-	return g.cause != nil && time.Now().Before(g.until) && maps.Equal(g.secrets, g.digests())
+	return g.cause != nil && time.Now().Before(g.until) && maps.Equal(g.secretDigests, g.digests())
 }
 
 // delayedError returns the error for a login attempted during the delay. The caller holds g.mu.
@@ -156,8 +157,8 @@ func (g *loginGate) delayedError() error {
 	return err
 }
 
-// delayed returns an error while logins are delayed.
-func (g *loginGate) delayed() error {
+// checkDelay returns an error while logins are delayed.
+func (g *loginGate) checkDelay() error {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.blocked() {
@@ -187,7 +188,7 @@ func (g *loginGate) watch(pointer string, secret odb.Secret) {
 func (g *loginGate) digests() map[string][sha256.Size]byte {
 	sums := make(map[string][sha256.Size]byte, len(g.external))
 	for pointer, secret := range g.external {
-		if text, err := g.open(pointer, secret); err == nil {
+		if text, err := g.readSecret(pointer, secret); err == nil {
 			sums[pointer] = sha256.Sum256([]byte(text))
 		}
 	}

@@ -29,7 +29,7 @@ func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (
 		return nil, nil, service.Errorf(http.StatusInternalServerError, service.CodeNoOut,
 			"the outgoing connection %q has type %s, which does not support channels with the transport %s", name, c.typ, transport)
 	}
-	if err = c.logins.delayed(); err == nil {
+	if err = c.logins.checkDelay(); err == nil {
 		source, err = link.Receive(ctx, channel)
 	}
 	if err != nil {
@@ -38,8 +38,8 @@ func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (
 	return source, c.release, nil
 }
 
-// SingleConsumer implements [connector.Singleton] for the connection that a channel names. It
-// is false while that connection is not active.
+// SingleConsumer implements [connector.Singleton]: it reports whether the channel's connection lets only
+// one node at a time consume. It is false while that connection is not active.
 func (m *Manager) SingleConsumer(channel *odb.ChannelSpec) bool {
 	c, err := m.acquire(channel.Connection, nil)
 	if err != nil {

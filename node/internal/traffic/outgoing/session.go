@@ -24,8 +24,9 @@ func (h *host) Retain(id string, abort func(cause error)) (release func()) {
 	}
 }
 
-// acquireFor is like acquire, but an operation that continues a session gets the connection on
-// which the session was opened.
+// acquireFor returns the connection that args names, which must have one of the given types. An
+// operation that continues a session gets the connection on which the session was opened. The caller
+// must release the connection.
 func (m *Manager) acquireFor(args connector.Arguments, types []string) (*connection, error) {
 	if in, ok := args.(connector.Continued); ok && in.Session() != "" {
 		if c := m.acquireSessionConnection(args.Target(), in.Session()); c != nil {

@@ -76,9 +76,9 @@ func (m *Manager) usageProblems(snap *odb.Snapshot) []odb.Problem {
 	return problems
 }
 
-func formatLocation(name string, u service.Use) string {
+func formatLocation(serviceName string, u service.Use) string {
 	if u.File == "" {
-		return fmt.Sprintf("service %s (conn.%s)", name, u.Kind)
+		return fmt.Sprintf("service %s (conn.%s)", serviceName, u.Kind)
 	}
-	return fmt.Sprintf("service %s (conn.%s at %s:%d)", name, u.Kind, u.File, u.Line)
+	return fmt.Sprintf("service %s (conn.%s at %s:%d)", serviceName, u.Kind, u.File, u.Line)
 }

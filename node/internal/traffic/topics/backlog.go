@@ -71,18 +71,18 @@ func (r *routingTable) describe(state odb.QueueState) api.Subscription {
 
 // Purge deletes the messages of a subscription, up to the number that it held when Purge started. It returns
 // the number deleted, even with an error. Service calls that are already running are not interrupted.
-func (m *Manager) Purge(ctx context.Context, id string) (purged int64, err error) {
+func (m *Manager) Purge(ctx context.Context, subscriptionID string) (purged int64, err error) {
 	list, err := m.cfg.Store.QueueStates(ctx)
 	if err != nil {
 		return 0, err
 	}
-	state, ok := m.routes.Load().statesOf(list)[id]
+	state, ok := m.routes.Load().statesOf(list)[subscriptionID]
 	if !ok {
-		return 0, odb.Errorf(odb.NotFound, "purge subscription", id, "no subscription has this ID; run signalbox topics to list them")
+		return 0, odb.Errorf(odb.NotFound, "purge subscription", subscriptionID, "no subscription has this ID; run signalbox topics to list them")
 	}
-	defer m.discardReadAhead(context.WithoutCancel(ctx), id)
+	defer m.discardReadAhead(context.WithoutCancel(ctx), subscriptionID)
 	for total := state.Messages + state.Delayed; purged < total; {
-		n, err := m.cfg.Store.PurgeQueue(ctx, id, int(min(purgeBatchSize, total-purged)))
+		n, err := m.cfg.Store.PurgeQueue(ctx, subscriptionID, int(min(purgeBatchSize, total-purged)))
 		if purged += int64(n); err != nil || n == 0 {
 			return purged, err
 		}

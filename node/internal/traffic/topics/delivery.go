@@ -17,9 +17,9 @@ import (
 // transaction.
 const ackBatchDelay = 25 * time.Millisecond
 
-// delivery converts a stored message into a delivery for the consumer. A damaged or oversized message gets a
-// Fault.
-func (t *leaseTerm) delivery(m odb.Queued) *connector.Delivery {
+// newDelivery converts a stored message into a delivery for the consumer. A damaged or oversized
+// message gets a Fault.
+func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 	seq, size := m.Seq, int64(len(m.Body))
 	age := t.held.Now().Sub(m.At) // both by the ODB's clock, which the host's may differ from
 	d := &connector.Delivery{
@@ -76,7 +76,7 @@ func (t *leaseTerm) settle(seq, size int64, v connector.Verdict) {
 func (t *leaseTerm) queueAck(seq int64, attempts int) {
 	if !t.lost {
 		t.acks = append(t.acks, odb.Settlement{Queue: t.channel.ID, Seq: seq, Attempts: attempts})
-		signal(t.acked)
+		signal(t.ackQueued)
 	}
 }
 
@@ -85,7 +85,7 @@ func (t *leaseTerm) queueAck(seq int64, attempts int) {
 func (t *leaseTerm) acknowledge(ctx context.Context) {
 	for {
 		select {
-		case <-t.acked:
+		case <-t.ackQueued:
 			backoff.Sleep(ctx, ackBatchDelay)
 		case <-ctx.Done():
 		}
@@ -99,7 +99,7 @@ func (t *leaseTerm) acknowledge(ctx context.Context) {
 		}
 		if err != nil {
 			backoff.Sleep(ctx, retryPause)
-			signal(t.acked)
+			signal(t.ackQueued)
 		}
 	}
 }

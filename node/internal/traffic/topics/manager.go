@@ -19,6 +19,7 @@ type Store interface {
 	odb.Queues
 	odb.QueueMover
 	odb.DiskGuard
+	// CountDeadLetters returns the number of dead letters by channel ID.
 	CountDeadLetters(ctx context.Context) (map[string]int64, error)
 }
 
@@ -36,8 +37,9 @@ type Config struct {
 	// Now is the cluster's clock, for times that are stored or reported; nil means time.Now.
 	Now func() time.Time
 
-	// Before a topic without subscriptions is rejected, Await is called with the latest revision
-	// of Configuration. It returns once the manager has applied it. Both can be nil.
+	// Configuration supplies the latest revision, and Await blocks until the manager has applied it.
+	// They are used before a backlog is moved or a topic without subscriptions is rejected. Set both
+	// or neither.
 	Configuration Configuration
 	Await         func(ctx context.Context, revision int64) error
 
@@ -71,9 +73,9 @@ type Manager struct {
 
 // routingTable indexes the channels and topics of one configuration snapshot. It is immutable.
 type routingTable struct {
-	channels map[string]odb.Named[*odb.ChannelSpec] // all of them, by ID
-	topics   map[string]*publishTarget
-	queued   int // number of channels that have a queue
+	channels   map[string]odb.Named[*odb.ChannelSpec] // all of them, by ID
+	topics     map[string]*publishTarget
+	queueCount int // number of channels that have a queue
 }
 
 // publishTarget lists the subscription queues that receive a copy of each message published to a topic.
@@ -107,19 +109,20 @@ func New(cfg Config) *Manager {
 	return m
 }
 
-// Apply activates the subscriptions of snap, including the disabled ones.
+// Apply activates the subscriptions of snap. Disabled channels also keep their queue and receive
+// messages in it.
 func (m *Manager) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	next := &routingTable{channels: map[string]odb.Named[*odb.ChannelSpec]{}, topics: map[string]*publishTarget{}}
 	for _, c := range odb.Each[*odb.ChannelSpec](snap) {
 		next.channels[c.ID] = c
 		if c.S.Queued() {
-			next.queued++
+			next.queueCount++
 		}
 		if name := c.S.Topic.Name; c.S.Transport == odb.TransportTopic {
 			next.topics[name] = cmp.Or(next.topics[name], &publishTarget{name: name}).add(c)
 		}
 	}
-	if previous := m.routes.Swap(next); previous.queued+next.queued > 0 {
+	if previous := m.routes.Swap(next); previous.queueCount+next.queueCount > 0 {
 		signal(m.repoll)
 	}
 	return nil

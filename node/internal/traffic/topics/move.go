@@ -11,7 +11,7 @@ const moveBatchSize = 1000
 // Move appends an orphaned backlog to the queue of the named channel. It returns the number of messages
 // moved, even with an error. Each message is always in exactly one of the two queues, so an interrupted move
 // can be repeated.
-func (m *Manager) Move(ctx context.Context, id, channel string) (moved int64, err error) {
+func (m *Manager) Move(ctx context.Context, subscriptionID, channel string) (moved int64, err error) {
 	if err := m.awaitLatestConfig(ctx); err != nil {
 		return 0, err
 	}
@@ -19,17 +19,17 @@ func (m *Manager) Move(ctx context.Context, id, channel string) (moved int64, er
 	if err != nil {
 		return 0, err
 	}
-	state, ok := m.routes.Load().statesOf(list)[id]
+	state, ok := m.routes.Load().statesOf(list)[subscriptionID]
 	if !ok {
-		return 0, odb.Errorf(odb.NotFound, opMove, id, "no backlog has this ID; run signalbox topics to list them")
+		return 0, odb.Errorf(odb.NotFound, opMove, subscriptionID, "no backlog has this ID; run signalbox topics to list them")
 	}
 	defer signal(m.repoll)
 	for total := state.Messages + state.Delayed; ; {
-		to, err := m.routes.Load().moveTarget(id, channel) // either channel can change during a long move
+		to, err := m.routes.Load().moveTarget(subscriptionID, channel) // either channel can change during a long move
 		if err != nil || moved >= total {
 			return moved, err
 		}
-		n, err := m.cfg.Store.MoveQueue(ctx, id, to, moveBatchSize)
+		n, err := m.cfg.Store.MoveQueue(ctx, subscriptionID, to, moveBatchSize)
 		if moved += int64(n); err != nil || n == 0 {
 			return moved, err
 		}
@@ -40,18 +40,18 @@ func (m *Manager) Move(ctx context.Context, id, channel string) (moved int64, er
 const opMove = "move backlog"
 
 // moveTarget returns the queue of the named channel if the backlog may be moved to it.
-func (r *routingTable) moveTarget(id, name string) (string, error) {
-	if c, exists := r.channels[id]; exists && c.S.Queued() {
-		return "", odb.Errorf(odb.Conflict, opMove, id, "the backlog belongs to the channel %s; only an orphaned backlog can be moved", c.Name)
+func (r *routingTable) moveTarget(backlogID, channelName string) (string, error) {
+	if c, exists := r.channels[backlogID]; exists && c.S.Queued() {
+		return "", odb.Errorf(odb.Conflict, opMove, backlogID, "the backlog belongs to the channel %s; only an orphaned backlog can be moved", c.Name)
 	}
 	for queue, c := range r.channels {
-		if c.Name != name {
+		if c.Name != channelName {
 			continue
 		}
 		if !c.S.Queued() {
-			return "", odb.Errorf(odb.Invalid, opMove, id, "the channel %s does not consume stored messages; choose one with transport=topic or async=true", name)
+			return "", odb.Errorf(odb.Invalid, opMove, backlogID, "the channel %s does not consume stored messages; choose one with transport=topic or async=true", channelName)
 		}
 		return queue, nil
 	}
-	return "", odb.Errorf(odb.NotFound, opMove, id, "the channel %q does not exist; run signalbox topics to list the subscriptions", name)
+	return "", odb.Errorf(odb.NotFound, opMove, backlogID, "the channel %q does not exist; run signalbox topics to list the subscriptions", channelName)
 }

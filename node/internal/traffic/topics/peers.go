@@ -106,12 +106,12 @@ func (n *wakeNotifier) deliver(to member.View) {
 
 // next removes and returns the queues that are pending for a node. If there are none, the node's sender must
 // exit.
-func (n *wakeNotifier) next(node string) []string {
+func (n *wakeNotifier) next(nodeID string) []string {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	queues := slices.Collect(maps.Keys(n.pending[node]))
-	if clear(n.pending[node]); len(queues) == 0 {
-		delete(n.pending, node)
+	queues := slices.Collect(maps.Keys(n.pending[nodeID]))
+	if clear(n.pending[nodeID]); len(queues) == 0 {
+		delete(n.pending, nodeID)
 	}
 	return queues
 }

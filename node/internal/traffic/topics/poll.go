@@ -27,8 +27,8 @@ type queueStats struct {
 
 // sample holds how many messages had been added to and removed from a queue at one time.
 type sample struct {
-	at      time.Time
-	in, out int64
+	at             time.Time
+	added, removed int64
 }
 
 func sampleOf(s odb.QueueState, at time.Time) sample {
@@ -53,7 +53,7 @@ func (q *queueStats) add(s odb.QueueState, now time.Time) {
 func (q *queueStats) rates(s odb.QueueState, now time.Time) (in, out float64) {
 	first, last := q.samples[0], sampleOf(s, now)
 	seconds := max(now.Sub(first.at).Seconds(), 1)
-	return float64(max(last.in-first.in, 0)) / seconds, float64(max(last.out-first.out, 0)) / seconds
+	return float64(max(last.added-first.added, 0)) / seconds, float64(max(last.removed-first.removed, 0)) / seconds
 }
 
 // poll reads the states of all queues, passes each state to the queue's source, and returns the delay until
@@ -73,7 +73,7 @@ func (m *Manager) poll(ctx context.Context) time.Duration {
 			}
 		}
 	}
-	if routes.queued == 0 {
+	if routes.queueCount == 0 {
 		return orphanPollInterval
 	}
 	return next
@@ -105,7 +105,7 @@ func (m *Manager) recordPoll(list []odb.QueueState, err error, routes *routingTa
 // statesOf indexes list by queue. It adds an empty state for each subscription that list lacks, and omits
 // empty queues without a subscription.
 func (r *routingTable) statesOf(list []odb.QueueState) map[string]odb.QueueState {
-	states := make(map[string]odb.QueueState, r.queued)
+	states := make(map[string]odb.QueueState, r.queueCount)
 	for id, c := range r.channels {
 		if c.S.Queued() {
 			states[id] = odb.QueueState{Queue: id}

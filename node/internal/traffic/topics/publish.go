@@ -60,13 +60,13 @@ func traceOriginOf(c *service.Call, span int) connector.Origin {
 
 // Publish stores a message for every subscription of a topic, and returns once it is durable.
 // The error is a [*service.Error].
-func (m *Manager) Publish(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error) {
-	return m.publish(ctx, topic, in, connector.Origin{CID: cid})
+func (m *Manager) Publish(ctx context.Context, cid, topic string, request api.Publish) (api.Published, error) {
+	return m.publish(ctx, topic, request, connector.Origin{CID: cid})
 }
 
-func (m *Manager) publish(ctx context.Context, topic string, in api.Publish, origin connector.Origin) (api.Published, error) {
+func (m *Manager) publish(ctx context.Context, topic string, request api.Publish, origin connector.Origin) (api.Published, error) {
 	topic = odb.CleanName(topic)
-	delay, err := validatePublish(topic, in)
+	delay, err := validatePublish(topic, request)
 	if err != nil {
 		return api.Published{}, m.metrics.countRejected(err)
 	}
@@ -74,33 +74,33 @@ func (m *Manager) publish(ctx context.Context, topic string, in api.Publish, ori
 	if err != nil {
 		return api.Published{}, m.metrics.countRejected(err)
 	}
-	if len(in.Body) == 0 {
-		in.Body = json.RawMessage("null")
+	if len(request.Body) == 0 {
+		request.Body = json.RawMessage("null")
 	}
-	out, err := m.store(ctx, to, &header{ID: in.ID, Topic: topic, Key: in.Key, Origin: origin}, in.Body, delay)
+	out, err := m.store(ctx, to, &header{ID: request.ID, Topic: topic, Key: request.Key, Origin: origin}, request.Body, delay)
 	return out, m.metrics.countRejected(err)
 }
 
 // validatePublish validates a publication and returns its delay.
-func validatePublish(topic string, in api.Publish) (time.Duration, error) {
+func validatePublish(topic string, request api.Publish) (time.Duration, error) {
 	if len(topic) > 4*odb.MaxName {
 		return 0, invalidPublishError("the topic's name has more than %d characters", odb.MaxName)
 	}
 	if err := odb.CheckName(topic); err != nil {
 		return 0, invalidPublishError("invalid topic: %v", err)
 	}
-	if len(in.ID) > odb.MaxMessageID || len(in.Key) > odb.MaxMessageID {
+	if len(request.ID) > odb.MaxMessageID || len(request.Key) > odb.MaxMessageID {
 		return 0, invalidPublishError("id and key can have at most %d bytes each", odb.MaxMessageID)
 	}
-	if !utf8.ValidString(in.ID) || strings.ContainsFunc(in.ID, unicode.IsControl) {
-		return 0, invalidPublishError("the id %q contains a control character or is not UTF-8", in.ID)
+	if !utf8.ValidString(request.ID) || strings.ContainsFunc(request.ID, unicode.IsControl) {
+		return 0, invalidPublishError("the id %q contains a control character or is not UTF-8", request.ID)
 	}
-	if in.Delay == "" {
+	if request.Delay == "" {
 		return 0, nil
 	}
-	delay, err := odb.ParseDuration(in.Delay)
+	delay, err := odb.ParseDuration(request.Delay)
 	if err != nil || delay < 0 || delay.Std() > maxDelay {
-		return 0, invalidPublishError("delay must be a duration from 0s to 366d, such as 10m, got %.40q", in.Delay)
+		return 0, invalidPublishError("delay must be a duration from 0s to 366d, such as 10m, got %.40q", request.Delay)
 	}
 	return delay.Std(), nil
 }
@@ -153,13 +153,13 @@ func (m *Manager) Defer(ctx context.Context, channel odb.Named[*odb.ChannelSpec]
 
 // store writes a message to the target's queues, and returns once it is durable. If h has no ID, store
 // generates one and does not deduplicate the message.
-func (m *Manager) store(ctx context.Context, to *publishTarget, h *header, body []byte, delay time.Duration) (api.Published, error) {
+func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, body []byte, delay time.Duration) (api.Published, error) {
 	if len(body) > odb.MaxTopicMessage {
 		return api.Published{}, tooLargeError("the message", len(body), odb.MaxTopicMessage)
 	}
-	p := odb.Publication{Topic: to.name, Queues: to.queues, Delay: delay}
+	p := odb.Publication{Topic: target.name, Queues: target.queues, Delay: delay}
 	if h.ID != "" {
-		p.ID, p.Remember = h.ID, to.dedupWindow
+		p.ID, p.Remember = h.ID, target.dedupWindow
 	} else {
 		h.ID = odb.NewID()
 	}

@@ -45,28 +45,28 @@ func leaseName(queue string) string { return "topic/" + queue }
 // source is one channel's subscription on this node. It competes for the subscription's lease
 // while the queue has work, and delivers messages during a [leaseTerm].
 type source struct {
-	m       *Manager
-	channel odb.Named[*odb.ChannelSpec]
-	log     *slog.Logger
-	stop    context.CancelFunc
-	stopped <-chan struct{}
-	done    chan struct{} // closed when the lease has been released
-	work    chan struct{} // the queue may have new messages
-	arrived chan struct{} // the term has deliveries for Next
-	due     atomic.Bool   // delayed messages can be released
-	term    atomic.Pointer[leaseTerm]
+	m          *Manager
+	channel    odb.Named[*odb.ChannelSpec]
+	log        *slog.Logger
+	stop       context.CancelFunc
+	stopped    <-chan struct{}
+	done       chan struct{} // closed when the lease has been released
+	work       chan struct{} // the queue may have new messages
+	arrived    chan struct{} // the term has deliveries for Next
+	delayedDue atomic.Bool   // delayed messages are due and can move into the queue
+	term       atomic.Pointer[leaseTerm]
 
 	mu         sync.Mutex
 	wokenAt    time.Time
-	stagger    time.Duration
+	stagger    time.Duration      // wait per higher-ranked node before the lease is requested
 	keeper     *lease.Keeper      // nil unless it competes for or holds the lease
 	stopKeeper context.CancelFunc // stops keeper
-	outages    map[string]*outage // by activity
+	outages    map[string]*outage // by ODB operation; see recordResult
 }
 
 // Receive implements [connector.Receiver] for topic channels and asynchronous HTTP channels.
 func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (connector.Source, error) {
-	if err := m.health(); err != nil {
+	if err := m.pollError(); err != nil {
 		return nil, err
 	}
 	runCtx, stop := context.WithCancel(context.WithoutCancel(ctx))
@@ -83,8 +83,8 @@ func (m *Manager) Receive(ctx context.Context, channel connector.Subscription) (
 	return s, nil
 }
 
-// health returns an error if the queues have been unreadable for some time.
-func (m *Manager) health() error {
+// pollError returns an error if polling the queues has failed for at least [Config.OutageGrace].
+func (m *Manager) pollError() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err := m.pollOutage.errAfter(m.cfg.OutageGrace); err != nil {
@@ -167,19 +167,19 @@ func (s *source) wake(stagger time.Duration) {
 	signal(s.work)
 }
 
-// observe handles the result of a poll that started at polled. It wakes the source if messages are due, stops
-// competing for the lease of an empty queue, and detects a restored ODB.
-func (s *source) observe(state odb.QueueState, polled time.Time) {
+// observe handles the result of a poll. It wakes the source if messages are due, stops competing for the
+// lease of an empty queue, and detects a restored ODB.
+func (s *source) observe(state odb.QueueState, pollStarted time.Time) {
 	if t := s.term.Load(); t != nil {
-		t.detectRestore(state, polled)
+		t.detectRestore(state, pollStarted)
 	}
 	due := state.Delayed > 0 && state.NextDue <= 0
-	if s.due.Store(due); due || state.Messages > 0 {
+	if s.delayedDue.Store(due); due || state.Messages > 0 {
 		s.wake(polledLeaseDelay)
 	}
 	s.mu.Lock()
 	keeper := s.keeper
-	if keeper != nil && s.term.Load() == nil && s.wokenAt.Before(polled) {
+	if keeper != nil && s.term.Load() == nil && s.wokenAt.Before(pollStarted) {
 		select {
 		case <-s.work:
 		default:
@@ -188,19 +188,19 @@ func (s *source) observe(state odb.QueueState, polled time.Time) {
 	}
 	s.mu.Unlock()
 	if keeper != nil {
-		s.recordResult("acquire the subscription's lease", keeper.Seen().Err, polled)
+		s.recordResult("acquire the subscription's lease", keeper.Seen().Err, pollStarted)
 	}
 }
 
-// recordResult records the success or failure of an ODB operation, described by activity, for
+// recordResult records the success or failure of an ODB operation, such as "read messages", for
 // [Manager.Problems].
-func (s *source) recordResult(activity string, err error, started time.Time) {
+func (s *source) recordResult(operation string, err error, started time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.outages[activity] == nil {
-		s.outages[activity] = &outage{}
+	if s.outages[operation] == nil {
+		s.outages[operation] = &outage{}
 	}
-	s.outages[activity].record(err, started)
+	s.outages[operation].record(err, started)
 }
 
 // Next implements [connector.Source].
@@ -238,7 +238,7 @@ func (s *source) Close() error {
 func (s *source) Prefetch() int { return max(readAheadMessages, 2*s.channel.S.MaxInFlight) }
 
 // Probe implements [connector.Prober] using the result of the manager's periodic poll.
-func (s *source) Probe(context.Context) error { return s.m.health() }
+func (s *source) Probe(context.Context) error { return s.m.pollError() }
 
 // Backlog implements [connector.Measurer] using the result of the manager's periodic poll.
 func (s *source) Backlog(context.Context) (connector.Backlog, error) {

@@ -32,15 +32,15 @@ const (
 // queue, so messages that an earlier term left unacknowledged precede all later messages.
 type leaseTerm struct {
 	*source
-	held    *lease.Held
-	revoked context.Context // ends when no further attempt may start
-	revoke  context.CancelFunc
-	settled chan struct{} // a delivery was settled, or acknowledgements were written
-	acked   chan struct{} // acks has grown
+	held      *lease.Held
+	revoked   context.Context // ends when no further attempt may start
+	revoke    context.CancelFunc
+	settled   chan struct{} // a delivery was settled, or acknowledgements were written
+	ackQueued chan struct{} // acks has grown
 
 	mu       sync.Mutex
 	lastSeq  int64     // the last sequence number that was read
-	readAt   time.Time // when
+	readAt   time.Time // when lastSeq was read
 	ready    []*connector.Delivery
 	inFlight int   // deliveries that Next returned and that are not settled
 	bytes    int64 // of ready and inFlight
@@ -49,7 +49,7 @@ type leaseTerm struct {
 }
 
 func newLeaseTerm(s *source, held *lease.Held) *leaseTerm {
-	t := &leaseTerm{source: s, held: held, settled: make(chan struct{}, 1), acked: make(chan struct{}, 1)}
+	t := &leaseTerm{source: s, held: held, settled: make(chan struct{}, 1), ackQueued: make(chan struct{}, 1)}
 	t.revoked, t.revoke = context.WithCancel(context.Background())
 	return t
 }
@@ -86,7 +86,7 @@ func (t *leaseTerm) consume(ctx context.Context) (idle bool) {
 	timer := time.NewTimer(t.m.cfg.Idle)
 	defer timer.Stop()
 	for more := true; ctx.Err() == nil; {
-		if t.due.Swap(false) {
+		if t.delayedDue.Swap(false) {
 			more = t.releaseDelayed(ctx) || more
 		}
 		if q := t.nextQuery(); more && q.Limit > 0 && q.MaxBytes > 0 {
@@ -146,7 +146,7 @@ func (t *leaseTerm) read(ctx context.Context, q odb.QueueQuery) (found, more boo
 	deliveries := make([]*connector.Delivery, len(messages))
 	var size int64
 	for i, m := range messages {
-		deliveries[i] = t.delivery(m)
+		deliveries[i] = t.newDelivery(m)
 		size += int64(len(m.Body))
 	}
 	t.mu.Lock()
@@ -194,9 +194,9 @@ func (t *leaseTerm) checkLease() {
 }
 
 // detectRestore ends the term if the queue's sequence numbers have gone back, as after a restore.
-func (t *leaseTerm) detectRestore(state odb.QueueState, polled time.Time) {
+func (t *leaseTerm) detectRestore(state odb.QueueState, pollStarted time.Time) {
 	t.mu.Lock()
-	restored := state.LastSeq < t.lastSeq && t.readAt.Before(polled)
+	restored := state.LastSeq < t.lastSeq && t.readAt.Before(pollStarted)
 	t.mu.Unlock()
 	if restored {
 		t.markLost()

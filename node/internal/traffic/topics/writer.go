@@ -28,11 +28,11 @@ const maxBatchWait = 5 * time.Millisecond
 // writer implements group commit for publications. One transaction runs at a time, and the publications that
 // arrive meanwhile form the next transaction, so a lone publisher never waits.
 type writer struct {
-	store     odb.Queues
-	committed func([]odb.Publication)
-	memory    *semaphore.Weighted
-	flusher   sync.WaitGroup
-	added     chan struct{} // waiting has grown
+	store    odb.Queues
+	onCommit func([]odb.Publication) // receives the publications that a transaction has stored
+	memory   *semaphore.Weighted
+	flusher  sync.WaitGroup
+	added    chan struct{} // waiting has grown
 
 	mu       sync.Mutex
 	waiting  []*writeRequest
@@ -48,8 +48,8 @@ type writeRequest struct {
 	err         error
 }
 
-func newWriter(store odb.Queues, committed func([]odb.Publication)) *writer {
-	return &writer{store: store, committed: committed, added: make(chan struct{}, 1), memory: semaphore.NewWeighted(maxWaitingBytes)}
+func newWriter(store odb.Queues, onCommit func([]odb.Publication)) *writer {
+	return &writer{store: store, onCommit: onCommit, added: make(chan struct{}, 1), memory: semaphore.NewWeighted(maxWaitingBytes)}
 }
 
 // write stores p in a shared transaction and returns the outcome. The error is a [*service.Error].
@@ -131,13 +131,13 @@ func (w *writer) flush() {
 	}
 }
 
-// awaitBatch blocks until want publications are waiting, for at most limit. Busy publishers publish again
-// right after a commit; without this wait, they would split into two alternating batches, at half the
-// throughput.
-func (w *writer) awaitBatch(want int, limit time.Duration) {
-	timer := time.NewTimer(limit)
+// awaitBatch blocks until size publications are waiting, for at most timeout. Busy publishers publish
+// again right after a commit; without this wait, they would split into two alternating batches, at half
+// the throughput.
+func (w *writer) awaitBatch(size int, timeout time.Duration) {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
-	for w.count() < min(want, batchRows) {
+	for w.count() < min(size, batchRows) {
 		select {
 		case <-w.added:
 		case <-timer.C:
@@ -172,7 +172,7 @@ func (w *writer) commit(batch []*writeRequest) (queued int) {
 		}
 		close(r.done)
 	}
-	w.committed(stored)
+	w.onCommit(stored)
 	return queued
 }
 
