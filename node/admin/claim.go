@@ -2,23 +2,19 @@ package admin
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/sha256"
 	"crypto/subtle"
 	"net/http"
-	"strings"
 	"sync"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/odb"
 )
 
-// The one-time code: so many characters, 59 bits of chance, valid for so long,
-// void after so many wrong ones.
+// The one-time code is valid for so long, and void after so many wrong ones.
 const (
-	claimAlphabet = "23456789ABCDEFGHJKLMNPQRSTVWXYZ" // no two that look alike
-	claimChars    = 12
 	claimLife     = time.Hour
 	maxClaimTries = 10
 	firstAdmin    = "admin"
@@ -35,32 +31,17 @@ type claimCode struct {
 
 // renew makes a code and forgets the one before.
 func (k *claimCode) renew() (string, time.Time) {
-	var chars [claimChars]byte
-	for i := range chars {
-		chars[i] = claimAlphabet[randomBelow(byte(len(claimAlphabet)))]
-	}
-	code := string(chars[:])
+	code := onetime.New()
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.hash, k.wrong, k.expires = sha256.Sum256(chars[:]), 0, k.now().Add(claimLife)
-	return code[:4] + "-" + code[4:8] + "-" + code[8:], k.expires
-}
-
-// randomBelow draws a number below n without favouring any.
-func randomBelow(n byte) byte {
-	for {
-		var b [1]byte
-		_, _ = rand.Read(b[:]) // documented never to fail
-		if int(b[0]) < 256-256%int(n) {
-			return b[0] % n
-		}
-	}
+	k.hash, k.wrong, k.expires = sha256.Sum256([]byte(onetime.Normalize(code))), 0, k.now().Add(claimLife)
+	return code, k.expires
 }
 
 // try reports whether there is a code, and whether it is this one. Wrong ones are
 // counted; the last that is allowed makes the code void.
 func (k *claimCode) try(code string) (there, right bool) {
-	hash := sha256.Sum256([]byte(typedCode(code)))
+	hash := sha256.Sum256([]byte(onetime.Normalize(code)))
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if k.expires.IsZero() || !k.now().Before(k.expires) {
@@ -74,16 +55,6 @@ func (k *claimCode) try(code string) (there, right bool) {
 		k.expires = time.Time{}
 	}
 	return true, false
-}
-
-// typedCode undoes what people do to a code when they type it.
-func typedCode(code string) string {
-	return strings.ToUpper(strings.Map(func(r rune) rune {
-		if r == '-' || r == ' ' {
-			return -1
-		}
-		return r
-	}, code))
 }
 
 // void forgets the code.

@@ -2,10 +2,10 @@ package admin
 
 import (
 	"net/http"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/odb"
 )
 
@@ -194,7 +194,7 @@ func (a *API) decideJoin(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if in.Code != "" && !strings.EqualFold(typedCode(in.Code), typedCode(r.Code)) {
+	if in.Code != "" && onetime.Normalize(in.Code) != onetime.Normalize(r.Code) {
 		return nil, refuse(http.StatusConflict, api.CodeConflict, "the code of the pending node %s is not %s: it is a different node, or the connection is being intercepted", r.Name, in.Code)
 	}
 	state := odb.JoinRefused
