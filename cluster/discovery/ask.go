@@ -18,6 +18,7 @@ type AskConfig struct {
 	For     time.Duration // how long announcements are awaited
 	Port    int           // UDP; 0: the usual one
 	Targets []string      // addresses that are asked beside the local networks
+	Setup   bool          // return hosts that are waiting for setup instead of nodes
 	Log     *slog.Logger  // nil means slog.Default()
 }
 
@@ -29,6 +30,7 @@ func Ask(ctx context.Context, cfg AskConfig) ([]Beacon, error) {
 	found := map[string]Beacon{}
 	s, err := New(ctx, Config{
 		Beacon: func() Beacon { return Beacon{Ask: true} }, Port: cfg.Port, Targets: cfg.Targets, Every: time.Second, Log: cfg.Log,
+		Setup: cfg.Setup,
 		Found: func(b Beacon) {
 			if len(b.Control) == 0 {
 				return

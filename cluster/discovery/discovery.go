@@ -42,9 +42,15 @@ type Beacon struct {
 	Control []string `json:"control,omitempty"` // host:port
 	Gossip  string   `json:"gossip,omitempty"`  // host:port
 	Ask     bool     `json:"ask,omitempty"`     // answer at once
+	// Setup marks a host that is waiting for setup. Cluster is empty, so earlier releases
+	// ignore it, and CA is its temporary certificate authority.
+	Setup bool `json:"setup,omitempty"`
 
 	From string `json:"-"` // the address that it came from, without a port
 }
+
+// isHost reports whether b describes a node or a waiting host, and is not only a query.
+func (b Beacon) isHost() bool { return b.Cluster != "" || b.Setup }
 
 // Config is what a station needs.
 type Config struct {
@@ -52,6 +58,8 @@ type Config struct {
 	Beacon func() Beacon
 	// Found is told of each announcement of others; it must be quick.
 	Found func(Beacon)
+	// Setup selects hosts that are waiting for setup for Found, instead of nodes.
+	Setup bool
 	Port  int // of announcements; 0: the usual one
 	// Every is how often it announces unasked; 0: 30 s.
 	Every time.Duration
@@ -157,13 +165,13 @@ func (s *Station) listen(ctx context.Context, c net.PacketConn) error {
 			b.From = a.IP.String()
 			b.forget(a.IP)
 		}
-		if b.Ask && s.cfg.Beacon().Cluster != "" { // one who only asks has no answer
+		if b.Ask && s.cfg.Beacon().isHost() { // one who only asks has no answer
 			select {
 			case s.asked <- struct{}{}:
 			default: // somebody asked already
 			}
 		}
-		if b.Cluster != "" {
+		if b.isHost() && b.Setup == s.cfg.Setup {
 			s.cfg.Found(b)
 		}
 	}
@@ -220,7 +228,7 @@ func (s *Station) repeat(ctx context.Context) error {
 // announce sends the beacon everywhere.
 func (s *Station) announce() {
 	b := s.cfg.Beacon()
-	if b.Cluster == "" && !b.Ask {
+	if !b.isHost() && !b.Ask {
 		return
 	}
 	text, err := b.encode()
@@ -304,7 +312,7 @@ func Parse(packet []byte) (Beacon, error) {
 			return Beacon{}, errors.New("read announcement: a field is too long or not printable")
 		}
 	}
-	if len(b.Control) > mostAddresses || b.Cluster != "" && len(b.CA) != 64 {
+	if len(b.Control) > mostAddresses || b.isHost() && len(b.CA) != 64 {
 		return Beacon{}, errors.New("read announcement: too many addresses or no certificate authority")
 	}
 	return b, nil

@@ -150,7 +150,10 @@ func (l *loader) load(s setting) Origin {
 	}
 	if text, ok := l.flags[s.key]; ok {
 		o.From, o.Where = "flag", "--"+s.flag
-		l.try(s, "--"+s.flag, setTyped(field, text))
+		if s.flag == "" { // set by a remote setup or a backup
+			o.Where = s.key
+		}
+		l.try(s, o.Where, setTyped(field, text))
 	}
 	return o
 }

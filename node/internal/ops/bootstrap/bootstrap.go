@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"slices"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/cluster/clock"
@@ -27,6 +28,8 @@ type Config struct {
 	Values map[string]string // settings to write to node.toml, by key
 	Env    func(string) (string, bool)
 	Log    *slog.Logger // nil means slog.Default()
+	// PasswordHash is the first administrator's password; empty leaves the cluster unclaimed.
+	PasswordHash string
 }
 
 // Init makes a new cluster with this node as its first: folder, settings file,
@@ -60,7 +63,7 @@ func Init(ctx context.Context, cfg Config) error {
 	}
 	store, err := openODB(ctx, settings, cfg.Log)
 	if err == nil {
-		err = errors.Join(makeFirstAdmin(ctx, dir, settings, store), store.Close()) //nolint:contextcheck // closing has no context
+		err = errors.Join(populate(ctx, settings, store, cfg.PasswordHash), store.Close()) //nolint:contextcheck // closing has no context
 	}
 	if err != nil {
 		return fmt.Errorf("create node in %s: %w", dir, err)
@@ -83,6 +86,26 @@ func openODB(ctx context.Context, settings config.Config, log *slog.Logger) (odb
 		return nil, err
 	}
 	return raftgroup.OpenOrBootstrap(ctx, settings.Dir, dsn.Group, id.ID(), log)
+}
+
+// populate creates the first administrator. The password is set last, because an
+// interrupted Init cannot be repeated on a database that has one.
+func populate(ctx context.Context, settings config.Config, store odb.Store, passwordHash string) error {
+	if passwordHash == "" {
+		return makeFirstAdmin(ctx, settings.Dir, settings, store)
+	}
+	accounts, err := store.ListAccounts(ctx)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(accounts, func(a odb.Account) bool { return a.Password != "" }) {
+		return odb.Errorf(odb.Conflict, "create cluster", settings.Cluster, "the database already belongs to a cluster; join that cluster, or use an empty database")
+	}
+	if err := makeFirstAdmin(ctx, settings.Dir, settings, store); err != nil {
+		return err
+	}
+	_, err = store.ClaimAccount(context.WithoutCancel(ctx), FirstAdmin, passwordHash)
+	return err
 }
 
 // makeFirstAdmin makes the first account and its token, unless an interrupted

@@ -1,0 +1,80 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"net/http"
+	"net/url"
+	"strconv"
+	"time"
+
+	"signalbox.internal/node/api"
+)
+
+// SetupAction is an alias for [api.SetupAction].
+type SetupAction = api.SetupAction
+
+// SetupHost is an alias for [api.SetupHost].
+type SetupHost = api.SetupHost
+
+// SetupProgress is an alias for [api.SetupProgress].
+type SetupProgress = api.SetupProgress
+
+// Setup is an alias for [api.Setup].
+type Setup = api.Setup
+
+// SetupResult is an alias for [api.SetupResult].
+type SetupResult = api.SetupResult
+
+// These constants are documented in package [api].
+const (
+	SetupInit     = api.SetupInit
+	SetupJoin     = api.SetupJoin
+	SetupRestore  = api.SetupRestore
+	MaxSetupChunk = api.MaxSetupChunk
+)
+
+// SetupHost describes a host that is waiting for setup. For this and the other setup
+// calls, the client's token is the code of the [SetupLink].
+func (c *Client) SetupHost(ctx context.Context) (SetupHost, error) {
+	var out SetupHost
+	err := c.get(ctx, path("setup"), nil, &out)
+	return out, err
+}
+
+// UploadSetupBackup stores up to [MaxSetupChunk] bytes of the backup to restore. It discards
+// what the host has stored from offset on, so offset 0 starts a new upload.
+func (c *Client) UploadSetupBackup(ctx context.Context, offset int64, chunk []byte) error {
+	query := url.Values{"offset": {strconv.FormatInt(offset, 10)}}
+	return c.call(ctx, request{method: http.MethodPut, path: path("setup", "backup"), query: query, file: bytes.NewReader(chunk)}, nil)
+}
+
+// Setup turns a waiting host into a node and blocks until its data directory is complete.
+// If it fails or is canceled, the host continues to wait.
+func (c *Client) Setup(ctx context.Context, in Setup) (SetupResult, error) {
+	var out SetupResult
+	err := c.post(ctx, path("setup"), in, &out)
+	return out, err
+}
+
+// AwaitStart blocks until the node reports that it is serving. If ctx expires first, it
+// returns the last error.
+func (c *Client) AwaitStart(ctx context.Context) error {
+	tick := time.NewTicker(200 * time.Millisecond)
+	defer tick.Stop()
+	var last error
+	for {
+		err := c.get(ctx, path("health"), nil, nil)
+		if err == nil {
+			return nil
+		}
+		if last == nil || ctx.Err() == nil {
+			last = err
+		}
+		select {
+		case <-ctx.Done():
+			return last
+		case <-tick.C:
+		}
+	}
+}

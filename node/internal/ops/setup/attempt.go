@@ -1,0 +1,57 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb/atomicfile"
+)
+
+// clusterFiles are what an unfinished init, join or restore leaves. The node's key is not among
+// them: a cluster that has admitted the key accepts a repeated join, even with a spent token.
+func clusterFiles() []string {
+	return []string{
+		datadir.CACert, datadir.CAKey, datadir.GossipKeys, datadir.SecretKeys, datadir.AdminToken,
+		datadir.Members, datadir.Seeds, datadir.RedisLog, datadir.Restore,
+		"odb.sqlite", "odb.sqlite-wal", "odb.sqlite-shm", "replica",
+	}
+}
+
+// beginAttempt discards the previous attempt and records this one. If the directory has
+// cluster files that no attempt created, it records nothing, so they are never deleted.
+func beginAttempt(dir string, action client.SetupAction) error {
+	if err := discardAttempt(dir, action); err != nil {
+		return err
+	}
+	for _, name := range clusterFiles() {
+		if _, err := os.Lstat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+	}
+	if err := atomicfile.MkdirAll(filepath.Join(dir, stateDir)); err != nil {
+		return err
+	}
+	return atomicfile.Write(filepath.Join(dir, attemptFile), []byte(action))
+}
+
+// discardAttempt removes the files of a failed or killed attempt, so that the next one cannot
+// inherit another cluster's keys. A restore that follows a restore resumes it instead.
+func discardAttempt(dir string, next client.SetupAction) error {
+	last, err := os.ReadFile(filepath.Join(dir, attemptFile))
+	if errors.Is(err, fs.ErrNotExist) || config.Exists(dir) {
+		return nil
+	}
+	if err == nil && (next != client.SetupRestore || client.SetupAction(last) != next) {
+		err = removeAll(dir, clusterFiles()...)
+	}
+	if err != nil {
+		return fmt.Errorf("remove the files of an interrupted setup in %s: %w", dir, err)
+	}
+	return nil
+}

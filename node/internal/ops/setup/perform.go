@@ -1,0 +1,152 @@
+package setup
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb"
+)
+
+// joinTimeout limits the wait for an administrator's approval.
+const joinTimeout = 15 * time.Minute
+
+// perform validates a request and creates the node. reachedAt is the HOST:PORT that the client used.
+func (s *Server) perform(ctx context.Context, in client.Setup, reachedAt string) (client.SetupResult, error) {
+	if err := validateRequest(in); err != nil {
+		return client.SetupResult{}, err
+	}
+	s.progress.Store(&client.SetupProgress{Action: in.Action})
+	values, blocked, err := s.validateSettings(ctx, in.Settings)
+	if err != nil {
+		return client.SetupResult{}, err
+	}
+	if err := beginAttempt(s.cfg.Dir, in.Action); err != nil {
+		return client.SetupResult{}, err
+	}
+	result := client.SetupResult{Blocked: blocked}
+	switch in.Action {
+	case client.SetupInit:
+		err = s.initialize(ctx, in, values, &result)
+	case client.SetupJoin:
+		err = s.join(ctx, in, values)
+	case client.SetupRestore:
+		result.Warnings, err = s.restore(ctx, in, values)
+	}
+	if err != nil {
+		return client.SetupResult{}, err
+	}
+	return result, s.describeNode(&result, reachedAt)
+}
+
+func (s *Server) initialize(ctx context.Context, in client.Setup, values map[string]string, result *client.SetupResult) (err error) {
+	cfg := bootstrap.Config{Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Log: s.cfg.Log}
+	if in.Password != "" {
+		if cfg.PasswordHash, err = s.cfg.HashPassword(in.Password); err != nil {
+			return err
+		}
+	}
+	if err := bootstrap.Init(ctx, cfg); err != nil {
+		return err
+	}
+	result.Account = bootstrap.FirstAdmin
+	if in.Password == "" {
+		result.Token = datadir.Token(s.cfg.Dir, datadir.AdminToken)
+	}
+	return nil
+}
+
+func (s *Server) join(ctx context.Context, in client.Setup, values map[string]string) error {
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
+	defer cancel()
+	_, err := joining.Join(ctx, joining.Config{
+		Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Token: in.Token, Replace: in.Replace, Log: s.cfg.Log,
+		Waiting: func(code, _ string) { s.progress.Store(&client.SetupProgress{Action: in.Action, ApprovalCode: code}) },
+	})
+	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
+		return fmt.Errorf("the join request was not approved within %s; retry when an administrator is available", joinTimeout)
+	}
+	return err
+}
+
+func (s *Server) restore(ctx context.Context, in client.Setup, values map[string]string) (warnings []string, err error) {
+	file := filepath.Join(s.cfg.Dir, backupFile)
+	if _, err := os.Stat(file); err != nil {
+		return nil, errors.New("no backup has been uploaded to the host")
+	}
+	done, err := recovery.Restore(ctx, recovery.RestoreConfig{
+		File: file, Passphrase: in.Passphrase, Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Log: s.cfg.Log,
+		Progress: func(read, total int64) {
+			s.progress.Store(&client.SetupProgress{Action: in.Action, Percent: int(100 * read / max(total, 1))})
+		},
+	})
+	if err != nil {
+		return nil, err
+	}
+	if len(done.Missing) > 0 {
+		warnings = append(warnings, "The backup is missing code, so these services will not run until they are redeployed: "+odb.LostCode(done.Missing)+".")
+	}
+	if done.TrafficTLS && done.Config.TrafficTLSCert == "" {
+		warnings = append(warnings, "The traffic port certificate is not part of a backup. The port serves plain HTTP until a certificate is configured.")
+	}
+	if !done.KeyValues {
+		warnings = append(warnings, "The backup has no ctx.kv data: the cluster used a Redis server, or an earlier release.")
+	}
+	if done.FloatingAddress != "" && done.Config.FloatingAddress == "" {
+		warnings = append(warnings, "The old cluster had the floating address "+done.FloatingAddress+", which is not set on this node.")
+	}
+	return warnings, nil
+}
+
+// describeNode completes the result from the files of the new node.
+func (s *Server) describeNode(result *client.SetupResult, reachedAt string) error {
+	settings, origins, err := config.Load(s.cfg.Dir, s.cfg.Env, s.cfg.Flags)
+	if err != nil {
+		return err
+	}
+	pem, err := os.ReadFile(filepath.Join(s.cfg.Dir, datadir.CACert))
+	if err != nil {
+		return err
+	}
+	ca, err := cluster.ReadCertificate(pem)
+	if err != nil {
+		return err
+	}
+	result.Node, result.Cluster = settings.Name, settings.Cluster
+	result.CA, result.CACertificate = "sha256:"+cluster.Fingerprint(ca), string(pem)
+	result.URLs = urls(s.controlAddresses(settings, reachedAt))
+	if s.cfg.RootCommand != "" && s.cfg.NeedsRoot(origins) {
+		result.RootCommand = s.cfg.RootCommand
+	}
+	return nil
+}
+
+// controlAddresses returns where the client will find the node. The address that it has used
+// is preferred, because it may be a forwarded port that the host does not know.
+func (s *Server) controlAddresses(settings config.Config, reachedAt string) []string {
+	control := s.ControlAddress(settings)
+	own := addresses(control, settings.Advertise)
+	host, _, err := net.SplitHostPort(reachedAt)
+	if err != nil {
+		return own
+	}
+	if settings.Control == s.settings.Control {
+		return []string{reachedAt}
+	}
+	if moved := net.JoinHostPort(host, portOf(control)); slices.Contains(own, moved) {
+		return []string{moved}
+	}
+	return own
+}
