@@ -74,6 +74,8 @@ if [ ! -d "$base" ]; then
 fi
 say "the node's .deb"
 contained node-deb.sh "$node_deb"
+say "setup mode of the node's .deb"
+contained node-setup.sh "$node_deb"
 say "the node's .rpm"
 contained node-rpm.sh "$(one "signalbox-[0-9]*.x86_64.rpm")"
 say "the desktop's .deb (downloads GTK and WebKit from the mirror)"

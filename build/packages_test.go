@@ -114,7 +114,7 @@ func TestUnitIsPackaged(t *testing.T) {
 		t.Errorf("the packaged unit is %q", got)
 	}
 	unit := read(t, "build/systemd/signalbox.service")
-	start := regexp.MustCompile(`(?m)^ExecStart=(\S+) run --dir (\S+)$`).FindStringSubmatch(unit)
+	start := regexp.MustCompile(`(?m)^ExecStart=(\S+) run --setup --dir (\S+)$`).FindStringSubmatch(unit)
 	environment := regexp.MustCompile(`(?m)^EnvironmentFile=-(\S+)$`).FindStringSubmatch(unit)
 	if start == nil || environment == nil || sources[start[1]] == "" || sources[environment[1]] == "" {
 		t.Fatalf("the unit starts %q with the settings of %q, which are not in the package", start, environment)

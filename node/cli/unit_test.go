@@ -34,8 +34,8 @@ func TestUnit(t *testing.T) {
 		}
 	}
 	for key, want := range map[string]string{
-		"Type": "notify", "ExecStart": "/usr/bin/signalbox run --dir /var/lib/signalbox", "StateDirectory": "signalbox", "AssertPathExists": "/var/lib/signalbox/keys",
-		"Restart": "always", "RestartForceExitStatus": "75", "RestartPreventExitStatus": "5", "SIGNALBOX_SUPERVISED": "1",
+		"Type": "notify", "ExecStart": "/usr/bin/signalbox run --setup --dir /var/lib/signalbox", "StateDirectory": "signalbox", "SuccessExitStatus": "76",
+		"Restart": "always", "RestartForceExitStatus": "75", "RestartPreventExitStatus": "5 76", "SIGNALBOX_SUPERVISED": "1",
 	} {
 		if set[key] != want {
 			t.Errorf("%s is %q, want %q", key, set[key], want)

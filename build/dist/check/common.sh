@@ -37,17 +37,17 @@ is() {
 
 # node makes, uses and looks at the service's node. It is the same for both kinds of packages.
 node_starts_and_serves() {
-	step "installation starts nothing, and the service neither starts nor retries without a cluster"
-	is inactive systemctl is-active signalbox
-	is disabled systemctl is-enabled signalbox
+	step "installation enables the service, which waits for setup"
+	is active systemctl is-active signalbox
+	is enabled systemctl is-enabled signalbox
 	is "signalbox signalbox 700" stat -c "%U %G %a" /var/lib/signalbox
 	is "root root 600" stat -c "%U %G %a" /etc/signalbox/environment
-	fails systemctl start signalbox
-	is inactive systemctl is-active signalbox
 	quietly systemd-analyze verify --man=no /usr/lib/systemd/system/signalbox.service
 
-	step "init as described in INSTALL.txt, enable --now, ping"
+	step "init as described in INSTALL.txt stops the waiting process; enable --now, ping"
 	quietly runuser -u signalbox -- signalbox init --dir /var/lib/signalbox
+	sleep 3 # longer than RestartSec
+	is inactive systemctl is-active signalbox
 	quietly systemctl enable --now signalbox
 	is active systemctl is-active signalbox
 	is '{"pong":true}' curl -fsS http://127.0.0.1:11223/signalbox/ping

@@ -6,7 +6,7 @@ install_it() { quietly apt-get install -y --no-install-recommends --reinstall --
 
 step "apt install"
 install_it
-grep -q "the service is not running yet" /tmp/output
+grep -q "^signalbox://setup?" /tmp/output
 node_starts_and_serves
 
 step "completion, manual page, licences"

@@ -7,7 +7,7 @@ rpm_() { quietly rpm --force-debian --nodeps "$@"; }
 
 step "rpm -i"
 rpm_ -i /proof/signalbox-*.rpm
-grep -q "the service is not running yet" /tmp/output
+grep -q "^signalbox://setup?" /tmp/output
 node_starts_and_serves
 
 step "an upgrade restarts the node and preserves settings and data"

@@ -15,6 +15,15 @@ import (
 // asked instead.
 const passwordVariable = "SIGNALBOX_PASSWORD"
 
+// OptionalPassword returns a new password from SIGNALBOX_PASSWORD or a prompt, or "" if the
+// variable is unset and there is no terminal.
+func OptionalPassword(shared *command.App) (string, error) {
+	if shared.Getenv(passwordVariable) == "" && !command.IsTerminal(shared.Env.Stdin) {
+		return "", nil
+	}
+	return (&app{App: shared}).newPassword()
+}
+
 // newPassword returns a password to be set: of SIGNALBOX_PASSWORD, else asked for
 // twice without showing it, else from standard input. It is never an argument,
 // which the shell's history and other users of the box would see.

@@ -24,6 +24,9 @@ const (
 	ExitUnreachable = 6
 	// ExitRestart is for whoever supervises a node: start it again.
 	ExitRestart = 75
+	// ExitSetupStopped ends setup mode when the directory is set up on the host. A supervisor
+	// must not restart the process: the administrator starts the node.
+	ExitSetupStopped = 76
 )
 
 // SupervisedEnv is set to 1 by whoever starts a node again that ends with ExitRestart.

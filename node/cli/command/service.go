@@ -19,6 +19,9 @@ func StartCommand(dir string) string {
 	return "signalbox run --dir " + screen.Quote(ShownDir(dir))
 }
 
+// HasService reports whether the packaged systemd unit runs the node in dir.
+func HasService(dir string) bool { return serviceOf(os.DirFS("/"), dir) == "signalbox" }
+
 // serviceOf returns the name of the systemd unit that runs the node of a folder; empty
 // when there is none. root is the file system of the box.
 func serviceOf(root fs.FS, dir string) string {
@@ -33,7 +36,7 @@ func serviceOf(root fs.FS, dir string) string {
 				continue
 			}
 			for line := range strings.Lines(string(text)) {
-				if strings.HasPrefix(line, "ExecStart=") && strings.HasSuffix(strings.TrimSpace(line), " run --dir "+dir) {
+				if strings.HasPrefix(line, "ExecStart=") && strings.HasSuffix(strings.Replace(strings.TrimSpace(line), " --setup", "", 1), " run --dir "+dir) {
 					return strings.TrimSuffix(path.Base(unit), ".service")
 				}
 			}

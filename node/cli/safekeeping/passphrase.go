@@ -27,6 +27,12 @@ func (a *app) addPassphrase(cmd *cobra.Command) *passphrases {
 	return p
 }
 
+// AddPassphrase adds --passphrase-file to a command of another package. The returned function
+// reads the passphrase of an existing backup.
+func AddPassphrase(shared *command.App, cmd *cobra.Command) func() (string, error) {
+	return (&app{shared}).addPassphrase(cmd).forOpening
+}
+
 // given takes the passphrase from the file or from the environment, and reports
 // whether one of them has it.
 func (p *passphrases) given() (string, bool, error) {

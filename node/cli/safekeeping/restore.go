@@ -71,6 +71,9 @@ isolate it from the systems that it connects to.`,
 		if err != nil {
 			return err
 		}
+		if err := a.StopSetupMode(cmd.Context(), client.SetupRestore); err != nil {
+			return err
+		}
 		bar := a.startBar("Restored")
 		done, err := recovery.Restore(cmd.Context(), recovery.RestoreConfig{
 			File: given[0], Passphrase: secret, Dir: a.NodeDir(), Values: settings.Given(cmd), Env: a.Env.LookupEnv,

@@ -85,6 +85,9 @@ func newJoin(a *app) *cobra.Command {
 		if err := a.chooseCluster(cmd.Context(), &in, given, flags); err != nil {
 			return err
 		}
+		if err := a.StopSetupMode(cmd.Context(), client.SetupJoin); err != nil {
+			return err
+		}
 		return a.join(cmd.Context(), in, flags.wait)
 	}
 	return cmd

@@ -26,13 +26,21 @@ Until an account has a password, the node prints a one-time code to stderr for
 creating the first administrator ("signalbox claim"). The code is not printed if
 log_format is json; generate one with "signalbox claim --new-code".
 
+With --setup, a directory without a node waits to be set up from the desktop app
+or with "signalbox setup", and the process then runs the node. To set it up
+without waiting, set SIGNALBOX_SETUP=init or SIGNALBOX_JOIN_TOKEN. Both are
+ignored once the node exists.
+
 With -o json, one line is printed to stdout when the node is ready.`,
 		Example: `  signalbox run --dir /var/lib/signalbox
+  signalbox run --setup --dir /var/lib/signalbox
+  SIGNALBOX_SETUP=init signalbox run --setup --dir /data
   SIGNALBOX_LOG_FORMAT=json signalbox run --dir /data`,
 		Args: command.NoArgs,
 	}
 	settings := command.AddSettings(cmd, "traffic", "control", "gossip", "advertise", "roles", "log_level", "log_format")
 	try := addTry(cmd)
+	withSetup := cmd.Flags().Bool("setup", false, "if the directory has no node, print a link and wait to be set up")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		cfg, _, err := a.LoadConfig(settings.Given(cmd))
 		if err != nil {
@@ -44,7 +52,15 @@ With -o json, one line is printed to stdout when the node is ready.`,
 		manager := systemd.NewNotifier(a.Getenv)
 		ctx := cmd.Context()
 		defer context.AfterFunc(ctx, func() { _ = manager.Tell(context.WithoutCancel(ctx), "STOPPING=1", "STATUS=draining") })()
+		watchdog := &setupWatchdog{manager: manager}
+		defer watchdog.stop()
+		if *withSetup {
+			if err := a.ensureNode(ctx, &cfg, settings.Given(cmd), watchdog); err != nil || ctx.Err() != nil {
+				return err
+			}
+		}
 		return a.runNode(ctx, node.Options{Config: cfg}, manager, func(info node.Info, again bool) error {
+			watchdog.stop()
 			if err := manager.Tell(ctx, "READY=1"); err != nil {
 				return err
 			}

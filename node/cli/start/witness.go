@@ -93,6 +93,9 @@ func (a *app) joinAsWitness(ctx context.Context, in witness.Config, given []stri
 		}
 		in.Name = "witness-" + host
 	}
+	if err := a.StopSetupMode(ctx, client.SetupJoin); err != nil {
+		return err
+	}
 	return witness.Join(ctx, in)
 }
 
