@@ -65,6 +65,8 @@ type App struct {
 	importing   sync.Mutex // one import at a time
 	discovering sync.Mutex // one look on the network at a time
 
+	lastSetupURL atomic.Pointer[string] // where a waiting host last responded
+
 	mu      sync.Mutex
 	conns   map[string]*conn
 	removed map[string]*removedCluster

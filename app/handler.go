@@ -57,6 +57,10 @@ func (a *App) handler() http.Handler {
 		{put, "/api/settings", a.putSettings},
 		{get, "/api/about", a.about},
 		{post, "/api/discover", a.discover},
+		{post, "/api/setup", a.setUpHost},
+		{post, "/api/setup/discover", a.discoverHosts},
+		{post, "/api/setup/host", a.describeHost},
+		{put, "/api/setup/backup", a.uploadSetupBackup},
 		{get, "/api/language", a.getLanguage},
 		{post, "/api/language", a.postLanguage},
 	} {

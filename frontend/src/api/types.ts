@@ -2591,6 +2591,73 @@ export interface RollbackService {
   reason?: string;
 }
 
+/** SetupHost describes a host that is waiting for setup. */
+export interface SetupHost {
+  /** default name of the node */
+  name: string;
+  version: string;
+  /** operating system and architecture, such as linux/amd64 */
+  platform: string;
+  /** every key of node.toml with the value that applies unless the setup changes it; credentials are hidden */
+  settings: Record<string, string>;
+  /** keys that a flag or environment variable on the host sets; the setup cannot change them */
+  fixed: string[];
+  /** path of a supported Python interpreter on the host */
+  python?: string;
+  /** command that grants the service the capabilities for a floating address or a port below 1024; absent unless the host runs the packaged service */
+  root_command?: string;
+  /** size of the backup uploaded so far */
+  backup_bytes: number;
+  /** present while a setup is running */
+  progress?: SetupProgress;
+}
+
+/** SetupProgress is the state of a running setup. */
+export interface SetupProgress {
+  action: SetupAction;
+  /** for a restore, how much of it is complete */
+  percent: number;
+  /** for a join that awaits approval, the code that the administrator must see */
+  approval_code?: string;
+}
+
+/** Setup turns a waiting host into a node. */
+export interface Setup {
+  action: SetupAction;
+  /** values to write to node.toml, by key */
+  settings?: Record<string, string>;
+  /** for init, the password of the account admin; without one, the result contains a token */
+  password?: string;
+  /** for join, the join token */
+  token?: string;
+  /** for join, replace the failed node that the setting name identifies */
+  replace?: boolean;
+  /** for restore, the passphrase of the uploaded backup */
+  passphrase?: string;
+}
+
+/** SetupResult describes the node that a setup created. The node starts after the response. */
+export interface SetupResult {
+  node: string;
+  cluster: string;
+  /** control addresses of the node */
+  urls: string[];
+  /** sha256: followed by the fingerprint of the cluster's CA certificate */
+  ca: string;
+  /** the cluster's CA certificate in PEM */
+  ca_certificate: string;
+  /** for init, the name of the first administrator */
+  account?: string;
+  /** for init without a password, the first administrator's bearer token */
+  token?: string;
+  /** command to run as root on the host, because the settings require capabilities */
+  root_command?: string;
+  /** the node cannot open its ports until root_command has been run */
+  blocked?: boolean;
+  /** for restore, what the restored node lacks */
+  warnings?: string[];
+}
+
 /** Claim makes the first administrator of a cluster in which no account has a password yet. */
 export interface Claim {
   /** one-time code from the console of the node that receives the request; case, spaces and dashes are ignored */
@@ -3260,6 +3327,33 @@ export interface Settings {
   idle_lock_minutes: number;
 }
 
+/** WaitingHost is a host that announced that it is waiting for setup. Announcements are not authenticated, so the user must compare the fingerprint with the link on the host. */
+export interface WaitingHost {
+  name: string;
+  /** source address of the announcement */
+  from: string;
+  fingerprint: string;
+  /** setup link without the code */
+  link: string;
+}
+
+/** SetUpHost asks the app to set up the host of a link. */
+export interface SetUpHost {
+  link: string;
+  setup: Setup;
+}
+
+/** HostSetUp is the outcome of a setup. The host is a node even if a later step failed. */
+export interface HostSetUp {
+  result: SetupResult;
+  /** ID of the saved cluster that has the node's CA */
+  cluster?: string;
+  /** the cluster was already saved; a join adds the address of the node to it, and a restore changes nothing */
+  existed?: boolean;
+  /** why saving the cluster, waiting for the node or signing in failed */
+  problem?: string;
+}
+
 /** PickFiles asks the user for files to open. */
 export interface PickFiles {
   title?: string;
@@ -3570,6 +3664,9 @@ export interface Fault {
   /** set if clients handle the fault specially: "inapplicable" */
   code?: string;
 }
+
+/** SetupAction is what a host that is waiting for setup becomes. */
+export type SetupAction = "init" | "join" | "restore";
 
 /** TableCount is how many rows a table has. */
 export interface TableCount {
