@@ -12,7 +12,7 @@ import { DefinitionScreen, NewDefinition } from '../screens/definitions/Definiti
 import { DefinitionList } from '../screens/definitions/List'
 import { SignIn } from '../screens/signin/SignIn'
 import { HealthScope } from '../shared/health/HealthScope'
-import { resolveLink } from '../shared/router/link'
+import { isSetupLink, resolveLink } from '../shared/router/link'
 import { href, replace, type Route, useRoute } from '../shared/router/router'
 import { Blank, Loading, Shown } from '../shared/ui/states'
 import { t, useLanguage } from '../text'
@@ -21,6 +21,7 @@ import { Shell } from './Shell'
 import { TabTitle } from './TabTitle'
 
 const Preferences = lazy(() => import('../screens/preferences/Preferences'))
+const Setup = lazy(() => import('../screens/setup/Setup'))
 const About = lazy(() => import('../screens/about/About'))
 const CompareClusters = lazy(() => import('../screens/compare/CompareClusters'))
 const ServiceScreen = lazy(() => import('../screens/services/Service'))
@@ -54,7 +55,8 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
   if (area === undefined) return only ? <Forward to={href(['c', only.id])} /> : <Shown of={app}>{() => <Home clusters={clusters} />}</Shown>
   // The short link that a node prints: its one-time code is never in the address of a request.
   if (area === 'claim' && only) return <Forward to={href(['c', only.id, 'sign-in'], { code: route.path[1] })} />
-  if (only && (['add', 'preferences', 'about', 'compare'].includes(area) || section === 'settings')) return <Missing />
+  if (only && (['add', 'setup', 'preferences', 'about', 'compare'].includes(area) || section === 'settings')) return <Missing />
+  if (area === 'setup' || (area === 'add' && isSetupLink(route.query.link ?? ''))) return <Setup key={href(route.path, route.query)} clusters={clusters} query={route.query} />
   if (area === 'add') return <AddCluster key={route.query.by} link={route.query.link ?? ''} by={route.query.by ?? ''} />
   if (area === 'open') return <OpenLink clusters={clusters} query={route.query} />
   if (area === 'preferences') return <Preferences />

@@ -31,6 +31,7 @@ import { packages } from './de/packages'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
 import { services } from './de/services'
+import { setup } from './de/setup'
 import { signin } from './de/signin'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
@@ -71,6 +72,7 @@ export const de = {
   ...preferences,
   ...queues,
   ...services,
+  ...setup,
   ...signin,
   ...state,
   ...statistics,

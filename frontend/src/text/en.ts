@@ -31,6 +31,7 @@ import { packages } from './en/packages'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
 import { services } from './en/services'
+import { setup } from './en/setup'
 import { signin } from './en/signin'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
@@ -72,6 +73,7 @@ export const en = {
   ...preferences,
   ...queues,
   ...services,
+  ...setup,
   ...signin,
   ...state,
   ...statistics,

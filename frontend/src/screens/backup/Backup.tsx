@@ -16,6 +16,7 @@ import { Failed, Shown } from '../../shared/ui/states'
 import { Ago, At } from '../../shared/ui/time'
 import { bytes, number, t } from '../../text'
 import { strength } from './passphrase'
+import { RestorePanel } from './RestorePanel'
 
 const inspect = (cluster: Cluster, file: Blob, passphrase: string) => postFile<InspectedBackup>(adminPath(cluster.id, 'backup/inspect'), file, { 'X-Passphrase': encodeURIComponent(passphrase) })
 
@@ -33,7 +34,7 @@ export default function Backup({ cluster }: { cluster: Cluster }) {
         <Make cluster={cluster} />
         <Inspect cluster={cluster} />
       </div>
-      <Restore />
+      <RestorePanel cluster={cluster} />
     </div>
   )
 }
@@ -165,24 +166,6 @@ function Inspect({ cluster }: { cluster: Cluster }) {
         {failure !== undefined && <Failed error={failure} />}
         {found && <div className={found.missing ? 'box warn' : 'box good'} role="status" style={{ margin: 0 }}><strong>{found.missing ? t('backup.lacks') : t('backup.whole')}</strong> {found.ca === cluster.fingerprint.replace(/^sha256:/, '') ? t('backup.same') : t('backup.other')}<Summary of={found} /></div>}
       </form>
-    </Panel>
-  )
-}
-
-/** A restore makes a node of the file, on its own box: no running cluster can do it to itself. */
-function Restore() {
-  const steps: [Parameters<typeof t>[0], string[]][] = [
-    ['restore.inspect', ['backup', 'inspect', 'cluster.sbx']],
-    ['restore.make', ['restore', 'cluster.sbx', '--dir', '/var/lib/signalbox']],
-    ['restore.run', ['run', '--dir', '/var/lib/signalbox']],
-  ]
-  return (
-    <Panel title={t('restore.title')}>
-      <p>{t('restore.help')}</p>
-      <div className="box warn" style={{ maxWidth: 760 }}>{t('restore.warn')}</div>
-      <ol style={{ maxWidth: 760, paddingLeft: 'var(--sb-5)' }}>
-        {steps.map(([text, words]) => <li key={text} style={{ marginBottom: 'var(--sb-2)' }}>{t(text)}<CopyCommand open words={words} /></li>)}
-      </ol>
     </Panel>
   )
 }

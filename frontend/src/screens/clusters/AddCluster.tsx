@@ -5,6 +5,7 @@ import { lazy, Suspense, useState } from 'react'
 import { type Opened, useDropped } from '../../api/files'
 import { call, problemOf } from '../../api/http'
 import type { Cluster, Parsed, SaveCluster, Shown } from '../../api/types'
+import { isSetupLink } from '../../shared/router/link'
 import { go, href } from '../../shared/router/router'
 import { Failed, Loading } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -78,7 +79,7 @@ function ByLink({ link, announced, onBack }: ByLinkProps) {
   const sure = parsed?.shown?.matches === true && !announced
   return (
     <>
-      <form onSubmit={(event) => { event.preventDefault(); parse.mutate() }}>
+      <form onSubmit={(event) => { event.preventDefault(); if (isSetupLink(text)) go(href(['setup'], { link: text.trim() })); else parse.mutate() }}>
         {!announced && <p className="quiet">{t('add.help')}</p>}
         {!announced && <Textarea
           label={t('add.link')} placeholder="signalbox://connect?ca=sha256:…&url=https://…" minRows={2} autoFocus value={text} required spellCheck={false} styles={{ input: { fontFamily: 'var(--sb-mono)' } }}

@@ -27,6 +27,7 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
   const queries = useQueryClient()
   const columns = useMemo(() => columnsOfHome((row) => queries.getQueryData<FiguresRange>(lastHourKey(row))), [queries])
   const add = <Button component="a" href={href(['add'])} data-new>{t('add.title')}</Button>
+  const setUp = <Button variant="default" component="a" href={href(['setup'])}>{t('setup.title')}</Button>
   return (
     <div className="page full">
       <div className="head">
@@ -43,12 +44,12 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
             </div>
           )}
         </div>
-        <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && add}</div>
+        <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
       </div>
       <DataTable
         name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
         selected={(rows) => <Export rows={rows} />}
-        empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
+        empty={<Blank title={t('home.empty')}><p className="quiet">{t('home.empty.help')}</p><div className="row wrap" style={{ justifyContent: 'center' }}>{add}{setUp}<Button variant="default" component="a" href={href(['add'], { by: 'network' })}>{t('add.by.network')}</Button><Button variant="default" component="a" href={href(['add'], { by: 'file' })}>{t('prefs.import')}</Button></div></Blank>}
       />
     </div>
   )

@@ -25,3 +25,6 @@ export function openLink(link: string): boolean {
   go('#/open?' + query)
   return true
 }
+
+/** Whether a text is the link of a host that is waiting for setup. */
+export const isSetupLink = (text: string): boolean => /^signalbox:\/\/setup\b/.test(text.trim())

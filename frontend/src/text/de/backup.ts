@@ -39,8 +39,12 @@ export const backup = {
   'place.backup': 'Sicherung',
   'restore.help': 'Eine Wiederherstellung macht aus der Datei einen neuen Knoten, in einem Ordner ohne Knoten, auf dessen Rechner. Ein laufender Cluster kann das nicht mit sich selbst, darum sind es Befehle:',
   'restore.inspect': 'Nachsehen, ob die Datei vollständig ist.',
-  'restore.make': 'Den Knoten machen. Mit --odb DSN ist die Datenbank eine leere beliebiger Art, sonst eine SQLite-Datei im Ordner.',
+  'restore.join': 'Auf jedem weiteren Host mit leerem Datenverzeichnis beitreten, dann den Knoten starten.',
+  'restore.make': 'Den ersten Knoten erstellen, mit derselben Art von ODB wie dieser Cluster.',
+  'restore.make.server': 'Den ersten Knoten erstellen. DSN durch die Verbindungszeichenfolge einer leeren Datenbank ersetzen.',
   'restore.run': 'Die alten Knoten endgültig stoppen, dann starten.',
   'restore.title': 'Wiederherstellen',
+  'restore.token': 'Für jeden weiteren Host ein Beitritts-Token erzeugen. Die alten Knoten sind keine Mitglieder mehr.',
   'restore.warn': 'Die alten Knoten und der wiederhergestellte dürfen nicht zugleich als derselbe Cluster laufen: jeder nähme Änderungen an, von denen der andere nichts weiß.',
+  'restore.wizard': 'Auf einem wartenden Host wiederherstellen',
 } satisfies Record<keyof typeof en, Text>

@@ -62,7 +62,7 @@ export const clusters = {
   'home.criticalN': '{n} kritisch',
   'home.downN': '{n} nicht erreichbar',
   'home.empty': 'Noch keine Cluster',
-  'home.empty.help': 'Starten Sie einen Knoten und fügen Sie hier den Link aus seiner Konsole ein.',
+  'home.empty.help': 'Richten Sie einen Host ein, auf dem das Signalbox-Paket installiert ist, oder fügen Sie einen laufenden Cluster hinzu.',
   'home.failedOf': '{n} von {of} fehlerhaft',
   'home.healthyN': '{n} in Ordnung',
   'home.known': 'Zuletzt bekannt',

@@ -38,8 +38,12 @@ export const backup = {
   'place.backup': 'Backup',
   'restore.help': 'A restore creates a new node from the backup, in a data directory that does not contain one yet. A running cluster cannot restore itself, so run these commands on the target host:',
   'restore.inspect': 'Verify the backup.',
-  'restore.make': 'Create the node. Pass --odb DSN to restore into an empty database of any supported engine. The default is a SQLite file in the data directory.',
+  'restore.join': 'On each other host, join with an empty data directory, then start the node.',
+  'restore.make': 'Create the first node, with the same kind of ODB as this cluster.',
+  'restore.make.server': 'Create the first node. Replace DSN with the connection string of an empty database.',
   'restore.run': 'Shut down the old nodes permanently, then start the new one.',
   'restore.title': 'Restore',
+  'restore.token': 'Create a join token for each other host. The old nodes are no longer members.',
   'restore.warn': 'Never run the old nodes and the restored node at the same time. Each side would accept changes that the other never sees.',
+  'restore.wizard': 'Restore onto a waiting host',
 } satisfies Record<string, Text>

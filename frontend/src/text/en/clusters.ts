@@ -61,7 +61,7 @@ export const clusters = {
   'home.criticalN': '{n} critical',
   'home.downN': '{n} down',
   'home.empty': 'No clusters yet',
-  'home.empty.help': 'Start a node, then paste the link from its console here.',
+  'home.empty.help': 'Set up a host on which the Signalbox package is installed, or add a running cluster.',
   'home.failedOf': '{n} of {of} failed',
   'home.healthyN': '{n} healthy',
   'home.known': 'Last known',

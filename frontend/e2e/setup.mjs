@@ -1,0 +1,112 @@
+// Hosts that are waiting for setup become a cluster, join it, replace a node and restore its backup.
+import assert from 'node:assert/strict'
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { password } from './kit.mjs'
+
+const passphrase = 'correct horse battery staple'
+
+/** Starts `run --setup`. The address is that of build/ownnet, on which a host announces itself. */
+async function waitingHost(kit, name, stops) {
+  const dir = join(kit.rig.dir, `host-${name}`)
+  const args = ['run', '--setup', '--dir', dir, '--traffic', '127.0.0.1:0', '--control', '192.0.2.1:0']
+  const child = spawn(kit.node, args, { stdio: ['ignore', 'ignore', 'pipe'] })
+  const exited = once(child, 'exit')
+  const stop = () => { child.kill('SIGKILL'); return exited }
+  stops.push(stop)
+  let log = ''
+  child.stderr.on('data', (text) => { log += text })
+  const link = await kit.until(() => /signalbox:\/\/setup\S+(?=\n)/.exec(log)?.[0], 'the host prints its link')
+  return { dir, link, stop, query: new URL(link).searchParams }
+}
+
+export default async function setup(kit) {
+  const stops = []
+  try {
+    await wizard(kit, (name) => waitingHost(kit, name, stops))
+  } finally {
+    await Promise.all(stops.map((stop) => stop()))
+    const saved = (await kit.app('clusters')).body.items.find((one) => one.name === 'depot')
+    await kit.home()
+    if (saved) await kit.app(`clusters/${saved.id}`, { method: 'DELETE' })
+  }
+}
+
+async function wizard(kit, startHost) {
+  const { page, step, look, button, heading } = kit
+  const field = (label) => page.getByLabel(label, { exact: true })
+  const paste = async (host) => {
+    await field('Setup link').fill(host.link)
+    await button('Continue').click()
+  }
+  const first = await startHost('first')
+  const backup = join(kit.rig.dir, 'depot.sbx')
+
+  await step('a discovered host becomes a replicated cluster, and its administrator is signed in', async () => {
+    await page.getByRole('link', { name: 'Set up a host' }).click()
+    const card = page.getByRole('article').filter({ hasText: first.query.get('ca') })
+    await kit.until(async () => {
+      await button('Scan again').waitFor()
+      return (await card.count()) > 0 || button('Scan again').click()
+    }, 'the host is found')
+    await card.getByRole('button', { name: 'Choose' }).click()
+    await field('One-time code').fill('AAAA-AAAA-AAAA')
+    await card.getByRole('checkbox').check()
+    await card.getByRole('button', { name: 'Continue' }).click()
+    await page.getByText('incorrect setup code').waitFor()
+    await look('setup-host')
+    await field('One-time code').fill(first.query.get('code'))
+    await card.getByRole('button', { name: 'Continue' }).click()
+    await field('Cluster name').fill('depot')
+    await field('Node name').fill('first')
+    for (const label of ['Password for admin', 'Repeat password']) await field(label).fill(password)
+    await field('Floating address (optional)').fill('nonsense')
+    await button('Create cluster').click()
+    await page.getByText('expected an address with a prefix length').waitFor()
+    await look('setup-configure')
+    await field('Floating address (optional)').fill('')
+    await button('Create cluster').click()
+    await page.getByText('The host is now node first of cluster depot.').waitFor()
+    await look('setup-done')
+  })
+
+  await step('a second host joins, and a third replaces it', async () => {
+    const [second, third] = await Promise.all([startHost('second'), startHost('third')])
+    await button('Add another host').click()
+    await paste(second)
+    await field('Node name').fill('second')
+    await button('Join cluster').click()
+    await page.getByText('The host is now node second of cluster depot.').waitFor()
+    const saved = (await kit.app('clusters')).body.items.find((one) => one.name === 'depot')
+    assert.deepEqual(saved.urls, [first.query.get('url'), second.query.get('url')])
+    await second.stop()
+    await kit.on(saved.id, () => kit.at('/nodes/node/second'))
+    await page.getByRole('link', { name: 'Replace' }).click()
+    await paste(third)
+    await button('Replace node').click()
+    await page.getByText('The host is now node second of cluster depot.').waitFor()
+    await promisify(execFile)(kit.node, ['backup', '--to', backup, '--dir', first.dir], { env: { ...process.env, SIGNALBOX_PASSPHRASE: passphrase } })
+    await kit.on(saved.id, () => kit.at('/backup'))
+    await page.getByText('signalbox restore cluster.sbx --odb replicated').waitFor()
+    await look('backup-restore')
+    await Promise.all([first.stop(), third.stop()])
+  })
+
+  await step('the backup is restored onto a new host, which takes over the saved cluster', async () => {
+    const host = await startHost('restored')
+    await page.getByRole('link', { name: 'Restore onto a waiting host' }).click()
+    await paste(host)
+    await page.locator('input[type=file]').setInputFiles(backup)
+    await field('Passphrase').fill(passphrase)
+    await field('Node name').fill('restored')
+    await page.getByRole('checkbox', { name: /old nodes are shut down/ }).check()
+    await button('Restore backup').click()
+    await button('Use the restored node').click()
+    await page.getByRole('link', { name: 'Open depot' }).click()
+    await heading('depot')
+    const id = (await page.evaluate(() => location.hash)).split('/')[2]
+    assert.equal((await kit.on(id, () => kit.api('status'))).body.odb.kind, 'replicated')
+  })
+}

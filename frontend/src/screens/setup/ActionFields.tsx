@@ -1,0 +1,58 @@
+// The fields that only one action has.
+import { Autocomplete, Button, Checkbox, FileButton, PasswordInput, Select, TextInput } from '@mantine/core'
+import { useNodes } from '../../api/queries'
+import type { Cluster } from '../../api/types'
+import { bytes, t } from '../../text'
+import { type FieldsProps, Setting } from './HostFields'
+
+export function InitFields(props: FieldsProps) {
+  const { plan, change } = props
+  return (
+    <>
+      <Setting {...props} name="cluster" label={t('setup.cluster')} />
+      <PasswordInput label={t('setup.password')} description={t('setup.password.help')} autoComplete="new-password" value={plan.password} onChange={(event) => change({ password: event.currentTarget.value })} />
+      <PasswordInput
+        label={t('setup.password.again')} autoComplete="new-password" value={plan.repeated} error={plan.repeated && plan.repeated !== plan.password ? t('setup.password.differs') : undefined}
+        onChange={(event) => change({ repeated: event.currentTarget.value })}
+      />
+    </>
+  )
+}
+
+/** Stands for a pasted token in the list of clusters; an ID never has this form. */
+const byToken = '-'
+
+export function JoinFields({ clusters, ...props }: FieldsProps & { clusters: Cluster[] }) {
+  const { plan, change } = props
+  const cluster = clusters.find((one) => one.id === plan.cluster)
+  const choices = [...clusters.map((one) => ({ value: one.id, label: one.name })), { value: byToken, label: t('setup.byToken') }]
+  return (
+    <>
+      {clusters.length > 0 && <Select label={t('column.cluster')} allowDeselect={false} data={choices} value={plan.cluster || byToken} onChange={(value) => change({ cluster: value === byToken ? '' : value ?? '' })} />}
+      {cluster?.status?.status.odb.kind === 'sqlite' && <div className="box warn" style={{ margin: 0 }}>{t('join.sqlite')} <code>signalbox odb copy --to DSN</code></div>}
+      {!cluster && <PasswordInput label={t('setup.token')} description={t('setup.token.help')} autoComplete="off" value={plan.token} onChange={(event) => change({ token: event.currentTarget.value })} />}
+      {plan.action === 'replace' && (cluster
+        ? <FailedNode {...props} cluster={cluster} />
+        : <TextInput label={t('setup.failed')} description={t('setup.failed.help')} value={plan.replaces} onChange={(event) => change({ replaces: event.currentTarget.value })} />)}
+    </>
+  )
+}
+
+function FailedNode({ plan, change, cluster }: FieldsProps & { cluster: Cluster }) {
+  const failed = useNodes(cluster.id).data?.filter((node) => node.state !== 'up').map((node) => node.name) ?? []
+  return <Autocomplete label={t('setup.failed')} description={t('setup.failed.help')} data={failed} value={plan.replaces} onChange={(replaces) => change({ replaces })} />
+}
+
+/** Uses the page's own file input, which can read a backup of any size in slices. */
+export function RestoreFields({ plan, change }: FieldsProps) {
+  return (
+    <>
+      <div className="row">
+        <FileButton accept=".sbx" inputProps={{ 'aria-label': t('backup.pick') }} onChange={(file) => { if (file) change({ file }) }}>{(open) => <Button variant="default" {...open}>{t('backup.pick')}</Button>}</FileButton>
+        {plan.file && <span className="cut">{plan.file.name} <span className="quiet">{bytes(plan.file.size)}</span></span>}
+      </div>
+      <PasswordInput label={t('backup.passphrase')} autoComplete="off" value={plan.passphrase} onChange={(event) => change({ passphrase: event.currentTarget.value })} />
+      <Checkbox label={t('setup.stopped')} description={t('restore.warn')} checked={plan.oldNodesStopped} onChange={(event) => change({ oldNodesStopped: event.currentTarget.checked })} />
+    </>
+  )
+}

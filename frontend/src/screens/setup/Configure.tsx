@@ -1,0 +1,75 @@
+// The second step: what the host becomes. It stays mounted during the setup, so a failure loses no input.
+import { Button, Loader, Progress, Radio } from '@mantine/core'
+import { useState } from 'react'
+import { may } from '../../api/role'
+import type { Cluster, SetupHost } from '../../api/types'
+import { CopyCommand, ShellLine } from '../../shared/ui/CopyCommand'
+import { Failed } from '../../shared/ui/states'
+import { TypedName, useTypedName } from '../../shared/ui/TypedName'
+import { bytes, t } from '../../text'
+import { InitFields, JoinFields, RestoreFields } from './ActionFields'
+import { HostFields } from './HostFields'
+import { actions, commandOf, isComplete, joins, needsRoot, type Plan, settingsOf } from './plan'
+import { useHostProgress, useSetUp } from './queries'
+import { Result } from './Result'
+
+interface Props {
+  link: string
+  host: SetupHost
+  clusters: Cluster[]
+  preset: Plan
+  onBack: () => void
+  onAnother: (cluster: string) => void
+}
+
+export function Configure({ link, host, clusters, preset, onBack, onAnother }: Props) {
+  const joinable = clusters.filter((one) => may(one, 'admin'))
+  const [plan, setPlan] = useState<Plan>({ ...preset, cluster: joinable.find((one) => one.id === preset.cluster)?.id ?? '' })
+  const { setUp, uploaded } = useSetUp(link, host, joinable)
+  const typed = useTypedName(plan.action === 'replace' ? joinable.find((one) => one.id === plan.cluster) : undefined)
+  if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={onAnother} />
+  const fields = { plan, host, change: (change: Partial<Plan>) => setPlan({ ...plan, ...change }) }
+  const ready = isComplete(plan, host) && typed.right
+  return (
+    <form className="form" onSubmit={(event) => { event.preventDefault(); if (ready && !setUp.isPending) setUp.mutate(plan) }}>
+      <div className="box" style={{ margin: 0 }}><strong>{host.name}</strong> <span className="quiet">{host.platform} · Signalbox {host.version}</span></div>
+      <fieldset className="form" disabled={setUp.isPending} style={{ border: 0, margin: 0, padding: 0, minWidth: 0 }}>
+        <Radio.Group label={t('setup.action')} value={plan.action} onChange={(value) => fields.change({ action: actions.find((one) => one === value) ?? 'init' })}>
+          <div style={{ display: 'grid', gap: 'var(--sb-2)' }}>{actions.map((one) => <Radio key={one} value={one} label={t(`setup.action.${one}`)} />)}</div>
+        </Radio.Group>
+        {plan.action === 'init' && <InitFields {...fields} />}
+        {joins(plan) && <JoinFields {...fields} clusters={joinable} />}
+        {plan.action === 'restore' && <RestoreFields {...fields} />}
+        <HostFields {...fields} />
+        <TypedName of={typed} />
+      </fieldset>
+      {host.root_command && needsRoot(settingsOf(plan, host)) && <div className="box warn" style={{ margin: 0 }}><p>{t('setup.root.later')}</p><ShellLine line={host.root_command} /></div>}
+      {setUp.isError && <Failed error={setUp.error} />}
+      {setUp.isPending && <Running link={link} plan={plan} uploaded={uploaded} />}
+      <div className="row">
+        <Button type="submit" loading={setUp.isPending} disabled={!ready}>{t(`setup.go.${plan.action}`)}</Button>
+        <Button variant="default" disabled={setUp.isPending} onClick={onBack}>{t('found.back')}</Button>
+        <CopyCommand words={commandOf(plan, host)} />
+      </div>
+    </form>
+  )
+}
+
+function Running({ link, plan, uploaded }: { link: string; plan: Plan; uploaded: number | undefined }) {
+  const host = useHostProgress(link, uploaded === undefined)
+  const progress = host.isError ? undefined : host.data?.progress
+  const size = plan.file?.size ?? 0
+  let text = host.isError ? t('setup.starting') : t(`setup.running.${plan.action}`)
+  let percent = plan.action === 'restore' ? progress?.percent : undefined
+  if (progress?.approval_code) text = t('setup.approval', { code: progress.approval_code })
+  if (uploaded !== undefined) {
+    text = t('setup.uploading', { done: bytes(uploaded), size: bytes(size) })
+    percent = (100 * uploaded) / Math.max(size, 1)
+  }
+  return (
+    <div className="box" style={{ margin: 0 }}>
+      <div className="row" role="status"><Loader size="xs" type="dots" /><span>{text}</span></div>
+      {percent !== undefined && <Progress value={percent} aria-label={text} mt="xs" />}
+    </div>
+  )
+}

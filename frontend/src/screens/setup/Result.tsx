@@ -1,0 +1,59 @@
+// The last step: the new node, and what remains to be done.
+import { Button } from '@mantine/core'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { call } from '../../api/http'
+import type { Cluster, HostSetUp, SaveCluster } from '../../api/types'
+import { href } from '../../shared/router/router'
+import { ShellLine } from '../../shared/ui/CopyCommand'
+import { Failed } from '../../shared/ui/states'
+import { t } from '../../text'
+
+interface Props {
+  done: HostSetUp
+  restored: boolean
+  clusters: Cluster[]
+  onAnother: (cluster: string) => void
+}
+
+export function Result({ done: { result, problem, existed, cluster: id }, restored, clusters, onAnother }: Props) {
+  const cluster = clusters.find((one) => one.id === id)
+  const outdated = restored && existed && !result.urls.some((url) => cluster?.urls.includes(url))
+  return (
+    <>
+      <div className="box good" role="status">
+        <strong>{t('setup.done', { node: result.node, cluster: result.cluster })}</strong>
+        <dl className="facts" style={{ margin: 'var(--sb-2) 0 0' }}>
+          <dt>{t('address.title')}</dt><dd className="mono">{result.urls.join(' ')}</dd>
+          <dt>{t('add.fingerprint')}</dt><dd className="mono">{result.ca}</dd>
+        </dl>
+      </div>
+      {result.root_command && <div className="box warn"><p>{result.blocked ? t('setup.root.blocked') : t('setup.root.floating')}</p><ShellLine line={result.root_command} /></div>}
+      {problem && <div className="box bad" role="alert"><strong>{t('setup.problem')}</strong><p>{problem}</p></div>}
+      {result.warnings?.map((warning) => <div key={warning} className="box warn">{warning}</div>)}
+      {cluster && outdated && <Redirect cluster={cluster} urls={result.urls} />}
+      {cluster && !outdated && (
+        <div className="row wrap">
+          <Button component="a" href={href(['c', cluster.id])}>{t('setup.open', { name: cluster.name })}</Button>
+          {cluster.signed_in_as && <Button variant="default" onClick={() => onAnother(cluster.id)}>{t('setup.another')}</Button>}
+        </div>
+      )}
+    </>
+  )
+}
+
+/** A restored cluster has the CA of the saved one. It may be only a test copy, so the user decides. */
+function Redirect({ cluster, urls }: { cluster: Cluster; urls: string[] }) {
+  const queries = useQueryClient()
+  const { name, fingerprint, colour = '', tag = '', environment = '', protected: isProtected, read_only } = cluster
+  const save = useMutation({
+    mutationFn: () => call('clusters/' + encodeURIComponent(cluster.id), { method: 'PUT', body: { name, urls, fingerprint, colour, tag, environment, protected: isProtected, read_only } satisfies SaveCluster }),
+    onSuccess: () => queries.invalidateQueries({ queryKey: ['clusters'] }),
+  })
+  return (
+    <div className="box warn">
+      <p>{t('setup.redirect.help', { name })}</p>
+      {save.isError && <Failed error={save.error} />}
+      <Button loading={save.isPending} onClick={() => save.mutate()}>{t('setup.redirect')}</Button>
+    </div>
+  )
+}

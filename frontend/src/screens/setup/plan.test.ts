@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest'
+import type { SetupHost } from '../../api/types'
+import { commandOf, emptyPlan, isComplete, needsRoot, type Plan, requestOf } from './plan'
+
+const host: SetupHost = { name: 'h', version: '1', platform: 'linux/amd64', settings: {}, fixed: ['control'], backup_bytes: 0 }
+const filled: Plan = {
+  ...emptyPlan, odb: 'server', dsn: 'postgres://u:hunter2@db/x', password: 'correct horse', repeated: 'correct horse', passphrase: 'phrase', replaces: 'lost',
+  settings: { cluster: 'acme', name: ' new ', control: ':1', network: '', floating_address: '10.0.0.9/24' },
+}
+
+it('sends only what belongs to the chosen action', () => {
+  expect(requestOf(filled, host, '')).toEqual({ action: 'init', password: 'correct horse', settings: { cluster: 'acme', name: 'new', odb: filled.dsn, floating_address: '10.0.0.9/24' } })
+  expect(requestOf({ ...filled, action: 'replace' }, host, 'sbj_x')).toEqual({ action: 'join', token: 'sbj_x', replace: true, settings: { name: 'lost' } })
+  expect(requestOf({ ...filled, action: 'restore', odb: 'replicated', settings: {} }, host, '')).toEqual({ action: 'restore', passphrase: 'phrase', settings: { odb: 'replicated' } })
+})
+
+it('keeps secrets out of the command', () => {
+  expect(commandOf(filled, host).join(' ')).not.toMatch(/hunter2|horse/)
+})
+
+it('requires the input of each action', () => {
+  expect(isComplete(filled, host)).toBe(true)
+  for (const change of [{ repeated: 'other' }, { dsn: ' ' }, { action: 'join' }, { action: 'restore' }] as const) expect(isComplete({ ...filled, ...change }, host)).toBe(false)
+})
+
+it('recognizes settings that need root', () => {
+  const cases: Record<string, string>[] = [{ traffic: ':443' }, { floating_address: '10.0.0.9/24' }, { traffic: ':0', control: '[::1]:8183' }, {}]
+  expect(cases.map(needsRoot)).toEqual([true, true, false, false])
+})

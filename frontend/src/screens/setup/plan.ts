@@ -1,0 +1,75 @@
+// What the user chose in the wizard, and the request and command that follow from it.
+import type { Setup, SetupHost } from '../../api/types'
+import type { Words } from '../../shared/router/actions'
+
+export const actions = ['init', 'join', 'replace', 'restore'] as const
+export type Action = (typeof actions)[number]
+
+export const odbKinds = ['replicated', 'sqlite', 'server'] as const
+
+export interface Plan {
+  action: Action
+  /** Keys of node.toml. An empty value keeps the default, or the value of the cluster or backup. */
+  settings: Record<string, string>
+  odb: (typeof odbKinds)[number]
+  dsn: string
+  password: string
+  repeated: string
+  /** ID of the saved cluster to join; empty if a token is pasted. */
+  cluster: string
+  token: string
+  /** Name of the failed node. */
+  replaces: string
+  file: File | undefined
+  passphrase: string
+  oldNodesStopped: boolean
+}
+
+const minPassword = 10
+const firstUnprivilegedPort = 1024
+
+export const emptyPlan: Plan = {
+  action: 'init', settings: {}, odb: 'replicated', dsn: '', password: '', repeated: '', cluster: '', token: '', replaces: '', file: undefined, passphrase: '', oldNodesStopped: false,
+}
+
+export const joins = (plan: Plan): boolean => plan.action === 'join' || plan.action === 'replace'
+
+/** The settings to send, without those of another action and those that the host has fixed. */
+export function settingsOf(plan: Plan, host: SetupHost): Record<string, string> {
+  const chosen = { ...plan.settings }
+  if (plan.action !== 'init') chosen.cluster = ''
+  if (plan.action === 'replace') chosen.name = plan.replaces
+  if (joins(plan)) chosen.floating_address = ''
+  else chosen.odb = { replicated: 'replicated', sqlite: '', server: plan.dsn }[plan.odb]
+  const sent = (key: string) => !host.fixed.includes(key) || (key === 'name' && plan.action === 'replace')
+  return Object.fromEntries(Object.entries(chosen).map(([key, value]) => [key, value.trim()] as const).filter(([key, value]) => value !== '' && sent(key)))
+}
+
+export function requestOf(plan: Plan, host: SetupHost, token: string): Setup {
+  const settings = settingsOf(plan, host)
+  if (plan.action === 'init') return { action: 'init', settings, password: plan.password }
+  if (plan.action === 'restore') return { action: 'restore', settings, passphrase: plan.passphrase }
+  return { action: 'join', settings, token, replace: plan.action === 'replace' }
+}
+
+export function isComplete(plan: Plan, host: SetupHost): boolean {
+  if (joins(plan)) return (plan.cluster !== '' || plan.token.trim() !== '') && (plan.action === 'join' || plan.replaces.trim() !== '')
+  if (plan.odb === 'server' && plan.dsn.trim() === '' && !host.fixed.includes('odb')) return false
+  if (plan.action === 'init') return plan.password.length >= minPassword && plan.password === plan.repeated
+  return plan.file !== undefined && plan.passphrase !== '' && plan.oldNodesStopped
+}
+
+/** Whether the settings require capabilities that the packaged service lacks. */
+export function needsRoot(settings: Record<string, string>): boolean {
+  const ports = [settings.traffic, settings.control].map((address) => Number(/:(\d+)$/.exec(address ?? '')?.[1]))
+  return settings.floating_address !== undefined || ports.some((port) => port > 0 && port < firstUnprivilegedPort)
+}
+
+/** The equivalent command, with placeholders for the link, the token and the DSN, which are secret. */
+export function commandOf(plan: Plan, host: SetupHost): Words {
+  const settings = settingsOf(plan, host)
+  if (plan.odb === 'server' && settings.odb) settings.odb = 'DSN'
+  const action = { init: ['--init'], join: ['--join', 'TOKEN'], replace: ['--join', 'TOKEN', '--replace', plan.replaces || 'NAME'], restore: ['--restore', plan.file?.name ?? 'FILE'] }[plan.action]
+  const flags = Object.entries(settings).filter(([key]) => key !== 'name' || plan.action !== 'replace').flatMap(([key, value]) => ['--set', `${key}=${value}`])
+  return ['setup', 'LINK', ...action, ...flags]
+}
