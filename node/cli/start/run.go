@@ -10,10 +10,7 @@ import (
 	"signalbox.internal/node/systemd"
 )
 
-func newRun(a *app) *cobra.Command {
-	cmd := &cobra.Command{
-		Use: "run", Short: "Run an initialized node, under systemd or in a container",
-		Long: `Runs the node in an existing data directory in the foreground and logs to
+const runLong = `Runs the node in an existing data directory in the foreground and logs to
 stderr. Use this command under systemd or in a container, after creating the
 directory with "signalbox init".
 
@@ -31,7 +28,12 @@ or with "signalbox setup", and the process then runs the node. To set it up
 without waiting, set SIGNALBOX_SETUP=init or SIGNALBOX_JOIN_TOKEN. Both are
 ignored once the node exists.
 
-With -o json, one line is printed to stdout when the node is ready.`,
+With -o json, one line is printed to stdout when the node is ready.`
+
+func newRun(a *app) *cobra.Command {
+	cmd := &cobra.Command{
+		Use: "run", Short: "Run an initialized node, under systemd or in a container",
+		Long: runLong,
 		Example: `  signalbox run --dir /var/lib/signalbox
   signalbox run --setup --dir /var/lib/signalbox
   SIGNALBOX_SETUP=init signalbox run --setup --dir /data
