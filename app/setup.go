@@ -87,8 +87,10 @@ func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, c
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	if last := a.lastSetupURL.Load(); last != nil && slices.Contains(link.URLs, *last) {
-		link.URLs = upTo(maxURLs, []string{*last}, link.URLs...) // otherwise each chunk would wait for an unreachable address
+	if last := a.lastSetupURL.Load(); last != nil { // otherwise each chunk would wait for an unreachable address
+		if i := slices.Index(link.URLs, *last); i > 0 {
+			link.URLs[0], link.URLs[i] = link.URLs[i], link.URLs[0]
+		}
 	}
 	for _, address := range link.URLs {
 		var host *client.Client
@@ -108,7 +110,16 @@ func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, c
 	if _, foreign := errors.AsType[*foreignAuthorityError](err); foreign {
 		err = problem.Refuse(http.StatusBadGateway, api.CodeWrongAuthority, "the host does not have the link's fingerprint, so nothing was sent: it is already set up, or this is another server")
 	}
-	return nil, client.SetupHost{}, err
+	return nil, client.SetupHost{}, asInvalid(err)
+}
+
+// asInvalid reports a rejected code, token or passphrase as invalid input. To the pages, 403
+// means that the user's role is insufficient.
+func asInvalid(err error) error {
+	if p, ok := errors.AsType[*client.Problem](err); ok && (p.Status == http.StatusForbidden || p.Status == http.StatusUnauthorized) {
+		return problem.Refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "%s", p.Detail)
+	}
+	return err
 }
 
 func (a *App) describeHost(r *http.Request) (any, error) {
@@ -160,7 +171,7 @@ func (a *App) setUpHost(r *http.Request) (any, error) {
 	defer host.Close()
 	var out HostSetUp
 	if out.Result, err = host.Setup(r.Context(), in.Setup); err != nil {
-		return nil, err
+		return nil, asInvalid(err)
 	}
 	out.Result.Token = ""
 	if err := a.adopt(r.Context(), &out, in.Setup); err != nil {
@@ -174,7 +185,7 @@ func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup) error 
 	result := out.Result
 	out.Cluster = a.list.of(result.CA).ID
 	if out.Existed = out.Cluster != ""; !out.Existed {
-		c, err := a.add(SaveCluster{Name: a.unusedName(result.Cluster), URLs: result.URLs, Fingerprint: result.CA})
+		c, err := a.add(SaveCluster{Name: a.unusedName(result.Cluster), URLs: result.URLs, Fingerprint: result.CA}) //nolint:contextcheck // its worker outlives the request
 		if err != nil {
 			return fmt.Errorf("save the cluster: %w", err)
 		}
@@ -197,7 +208,10 @@ func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup) error 
 	c.poke()
 	if out.Existed && in.Action == client.SetupJoin {
 		saved := a.list.of(result.CA).SaveCluster
-		saved.URLs = upTo(maxURLs, slices.Clone(saved.URLs), result.URLs...)
+		if len(saved.URLs) == maxURLs || slices.Contains(saved.URLs, result.URLs[0]) {
+			return nil
+		}
+		saved.URLs = append(slices.Clone(saved.URLs), result.URLs[0])
 		return a.edit(ctx, c, saved)
 	}
 	if in.Password == "" {

@@ -1,4 +1,5 @@
 // Hosts that are waiting for setup become a cluster, join it, replace a node and restore its backup.
+// The short form ends after the join.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -25,24 +26,28 @@ async function waitingHost(kit, name, stops) {
 export default async function setup(kit) {
   const stops = []
   try {
-    await wizard(kit, (name) => waitingHost(kit, name, stops))
+    const startHost = (name) => waitingHost(kit, name, stops)
+    const hosts = await createAndJoin(kit, startHost)
+    if (!kit.short) await replaceAndRestore(kit, startHost, hosts)
   } finally {
     await Promise.all(stops.map((stop) => stop()))
-    const saved = (await kit.app('clusters')).body.items.find((one) => one.name === 'depot')
+    const saved = await savedDepot(kit)
     await kit.home()
     if (saved) await kit.app(`clusters/${saved.id}`, { method: 'DELETE' })
   }
 }
 
-async function wizard(kit, startHost) {
-  const { page, step, look, button, heading } = kit
+const savedDepot = async (kit) => (await kit.app('clusters')).body.items.find((one) => one.name === 'depot')
+
+async function pasteLink({ page, button }, host) {
+  await page.getByLabel('Setup link').fill(host.link)
+  await button('Continue').click()
+}
+
+async function createAndJoin(kit, startHost) {
+  const { page, step, look, button } = kit
   const field = (label) => page.getByLabel(label, { exact: true })
-  const paste = async (host) => {
-    await field('Setup link').fill(host.link)
-    await button('Continue').click()
-  }
   const first = await startHost('first')
-  const backup = join(kit.rig.dir, 'depot.sbx')
 
   await step('a discovered host becomes a replicated cluster, and its administrator is signed in', async () => {
     await page.getByRole('link', { name: 'Set up a host' }).click()
@@ -55,8 +60,8 @@ async function wizard(kit, startHost) {
     await field('One-time code').fill('AAAA-AAAA-AAAA')
     await card.getByRole('checkbox').check()
     await card.getByRole('button', { name: 'Continue' }).click()
-    await page.getByText('incorrect setup code').waitFor()
-    await look('setup-host')
+    await page.getByRole('alert').filter({ hasText: /Request rejected.*incorrect setup code/ }).waitFor()
+    if (!kit.short) await look('setup-host')
     await field('One-time code').fill(first.query.get('code'))
     await card.getByRole('button', { name: 'Continue' }).click()
     await field('Cluster name').fill('depot')
@@ -69,22 +74,32 @@ async function wizard(kit, startHost) {
     await field('Floating address (optional)').fill('')
     await button('Create cluster').click()
     await page.getByText('The host is now node first of cluster depot.').waitFor()
-    await look('setup-done')
+    if (!kit.short) await look('setup-done')
   })
 
-  await step('a second host joins, and a third replaces it', async () => {
-    const [second, third] = await Promise.all([startHost('second'), startHost('third')])
+  const second = await startHost('second')
+  await step('a second host joins, and its address is saved', async () => {
     await button('Add another host').click()
-    await paste(second)
+    await pasteLink(kit, second)
     await field('Node name').fill('second')
     await button('Join cluster').click()
     await page.getByText('The host is now node second of cluster depot.').waitFor()
-    const saved = (await kit.app('clusters')).body.items.find((one) => one.name === 'depot')
-    assert.deepEqual(saved.urls, [first.query.get('url'), second.query.get('url')])
+    assert.deepEqual((await savedDepot(kit)).urls, [first.query.get('url'), second.query.get('url')])
+  })
+  return { first, second }
+}
+
+async function replaceAndRestore(kit, startHost, { first, second }) {
+  const { page, step, look, button, heading } = kit
+  const field = (label) => page.getByLabel(label, { exact: true })
+  const backup = join(kit.rig.dir, 'depot.sbx')
+
+  await step('a third host replaces the second', async () => {
+    const [third, saved] = await Promise.all([startHost('third'), savedDepot(kit)])
     await second.stop()
     await kit.on(saved.id, () => kit.at('/nodes/node/second'))
     await page.getByRole('link', { name: 'Replace' }).click()
-    await paste(third)
+    await pasteLink(kit, third)
     await button('Replace node').click()
     await page.getByText('The host is now node second of cluster depot.').waitFor()
     await promisify(execFile)(kit.node, ['backup', '--to', backup, '--dir', first.dir], { env: { ...process.env, SIGNALBOX_PASSPHRASE: passphrase } })
@@ -97,7 +112,7 @@ async function wizard(kit, startHost) {
   await step('the backup is restored onto a new host, which takes over the saved cluster', async () => {
     const host = await startHost('restored')
     await page.getByRole('link', { name: 'Restore onto a waiting host' }).click()
-    await paste(host)
+    await pasteLink(kit, host)
     await page.locator('input[type=file]').setInputFiles(backup)
     await field('Passphrase').fill(passphrase)
     await field('Node name').fill('restored')

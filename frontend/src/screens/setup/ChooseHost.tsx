@@ -21,7 +21,7 @@ export function ChooseHost({ link, onLink, onChoose }: { link: string; onLink: (
         <div className="quiet">{t('setup.help')}</div>
         <ShellLine line="sudo signalbox setup --link" />
         <Textarea
-          label={t('setup.link')} placeholder="signalbox://setup?…" rows={3} autoFocus value={link} spellCheck={false} styles={{ input: { fontFamily: 'var(--sb-mono)' } }}
+          label={t('setup.link')} placeholder="signalbox://setup?…" minRows={3} autoFocus value={link} spellCheck={false} styles={{ input: { fontFamily: 'var(--sb-mono)' } }}
           onChange={(event) => { onLink(event.currentTarget.value); connect.reset() }}
         />
         {connect.isError && <Failed error={connect.error} />}
