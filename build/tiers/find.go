@@ -23,7 +23,7 @@ type selection struct {
 type references map[string][]string
 
 // findTests returns the tests that use one of these names, directly or through declarations in
-// their package's test files. A name is "testkit.NAME" or that of an imported package. Deriving
+// their package's test files. A name is that of an imported package, or "PACKAGE.NAME". Deriving
 // this from the source means that no list of tests can go stale.
 func findTests(root fs.FS, names ...string) ([]selection, error) {
 	packages := map[string]references{}
@@ -97,6 +97,8 @@ func (r references) add(name string, declaration ast.Node, kit string) {
 		case *ast.SelectorExpr:
 			if x, ok := n.X.(*ast.Ident); ok && x.Name == kit {
 				r[name] = append(r[name], "testkit."+n.Sel.Name)
+			} else if ok {
+				r[name] = append(r[name], x.Name+"."+n.Sel.Name)
 			}
 		case *ast.Ident:
 			r[name] = append(r[name], n.Name)

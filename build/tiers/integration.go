@@ -23,7 +23,7 @@ var raceFlows = selections{
 }
 
 // tierNames are what a test uses to do more in the integration tier than in the unit tier.
-var tierNames = []string{"testkit.Integration", "testservers", "ownnet", "sourcetest"}
+var tierNames = []string{"testkit.Integration", "testservers", "ownnet.Inside", "sourcetest.Run"}
 
 // integration returns two lanes: suites that mostly compute, and beside them suites that mostly
 // wait for leases, elections and servers.
@@ -41,8 +41,8 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 		raceSuite("components", with(packagesAtOnce(0), "-skip="+exactly(sequential.tests())), slowestFirst(components)),
 		raceSuite("flows", with(only(raceFlows.tests()...)), raceFlows.packages()),
 		browser(),
-		goSuite("end to end", with(packagesAtOnce(0), only(slow.tests()...)), slowestFirst(slow.packages())...),
-		raceSuite("sources", with(packagesAtOnce(1)), sources),
+		goSuite("end to end", with(packagesAtOnce(1), only(slow.tests()...)), slowestFirst(slow.packages())...),
+		raceSuite("sources", with(packagesAtOnce(2)), sources),
 	}
 	suites[3].lane, suites[4].lane = 1, 1
 	if why := absent("gcc"); why != "" {

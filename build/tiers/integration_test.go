@@ -53,14 +53,16 @@ func TestEndToEndOmitsWhatRanElsewhere(t *testing.T) {
 		func TestUnit() {}
 		func TestSlow() { testkit.Needs(t, testkit.Integration) }
 		func TestLonger() { testkit.In(testkit.Chaos) }
+		func TestAddress() { dial(ownnet.Address) }
+		func TestNamespace() { ownnet.Inside(t) }
 		func TestServer() { start() }
 		func start() { testservers.Postgres() }
 		func TestTraces() { testkit.Needs(t, testkit.Integration) }`)}}, nil)
 	if err == nil {
 		suites, err = matching(suites, "^end to end$")
 	}
-	if err != nil || len(suites) != 1 || !slices.Contains(suites[0].command, only("TestServer", "TestSlow")) {
-		t.Errorf("got %v, %v; want TestServer and TestSlow", suites, err)
+	if err != nil || len(suites) != 1 || !slices.Contains(suites[0].command, only("TestNamespace", "TestServer", "TestSlow")) {
+		t.Errorf("got %v, %v; want TestNamespace, TestServer and TestSlow", suites, err)
 	}
 	if _, err := matching(suites, "other"); err == nil || !strings.Contains(err.Error(), "end to end") {
 		t.Errorf("a pattern without a match gives %v, want the list of suites", err)
