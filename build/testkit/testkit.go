@@ -26,17 +26,24 @@ func Eventually(tb testing.TB, fact string, holds func() bool) {
 	})
 }
 
+// The bounds of the pause between two checks.
+const minPause, maxPause = 10 * time.Millisecond, 200 * time.Millisecond
+
 // Succeeds polls check until it returns nil. After [Patience] it ends the test with the last error.
+// In a long wait, it repeats an expensive check, such as a request to a node, less often.
 func Succeeds(tb testing.TB, check func() error) {
 	tb.Helper()
-	deadline := time.Now().Add(Patience)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
-	for err := check(); err != nil; err = check() {
-		if time.Now().After(deadline) {
+	for began := time.Now(); ; {
+		before := time.Now()
+		err := check()
+		if err == nil {
+			return
+		}
+		cost, waited := time.Since(before), time.Since(began)
+		if waited > Patience {
 			tb.Fatalf("not within %s: %v", Patience, err)
 		}
-		<-tick.C
+		<-time.After(max(minPause, min(50*cost, waited/10, maxPause))) // the polling interval
 	}
 }
 

@@ -42,6 +42,24 @@ func TestEventually(t *testing.T) {
 	})
 }
 
+func TestExpensiveChecksAreRepeatedLessOften(t *testing.T) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) {
+		checks := func(cost time.Duration) (n int) {
+			began := time.Now()
+			testkit.Eventually(t, "ten seconds have passed", func() bool {
+				n++
+				<-time.After(cost) // the cost of the check
+				return time.Since(began) >= 10*time.Second
+			})
+			return n
+		}
+		if cheap, expensive := checks(0), checks(5*time.Millisecond); cheap < 1000 || expensive > 100 {
+			t.Errorf("%d cheap and %d expensive checks, want at least 1000 and at most 100", cheap, expensive)
+		}
+	})
+}
+
 func TestBuffer(t *testing.T) {
 	t.Parallel()
 	var b testkit.Buffer
