@@ -29,8 +29,13 @@ func MariaDB(t testing.TB) *Server {
 	creds := unprivileged(t, "mysql")
 	dir := folder(t, creds)
 	data := filepath.Join(dir, "data")
-	setup(t, creds, dir, install, "--no-defaults", "--datadir="+data, "--auth-root-authentication-method=normal", "--skip-test-db",
-		"--innodb-log-file-size=4M", "--innodb-flush-method=nosync", "--skip-name-resolve", "--tmpdir="+dir)
+	flags := []string{
+		"--no-defaults", "--auth-root-authentication-method=normal", "--skip-test-db",
+		"--innodb-log-file-size=4M", "--innodb-flush-method=nosync", "--skip-name-resolve",
+	}
+	initialize(t, creds, data, program, flags, func() {
+		setup(t, creds, dir, install, append(flags, "--datadir="+data, "--tmpdir="+dir)...)
+	})
 	s := &Server{
 		Host: "127.0.0.1", Port: testkit.Port(t), User: "signalbox", Password: "s3cret/my:word", Database: "signalbox",
 		t: t, program: program, driver: "mysql", creds: creds, soft: syscall.SIGTERM, hard: syscall.SIGKILL,

@@ -28,8 +28,10 @@ func Postgres(t testing.TB) *Server {
 	s.dsn = fmt.Sprintf("host=%s port=%d user=%s password='%s' dbname=%s sslmode=disable", s.Host, s.Port, s.User, s.Password, s.Database)
 	writeFile(t, creds, filepath.Join(dir, "password"), s.Password)
 	data := filepath.Join(dir, "data")
-	setup(t, creds, dir, initdb, "-D", data, "-U", s.User, "--pwfile", filepath.Join(dir, "password"),
-		"-A", "scram-sha-256", "-E", "UTF8", "--no-locale", "--no-sync")
+	flags := []string{"-U", s.User, "-A", "scram-sha-256", "-E", "UTF8", "--no-locale", "--no-sync"}
+	initialize(t, creds, data, s.program, append([]string{s.Password}, flags...), func() {
+		setup(t, creds, dir, initdb, append(flags, "-D", data, "--pwfile", filepath.Join(dir, "password"))...)
+	})
 	s.args = []string{
 		"-D", data, "-p", option("", s.Port), "-c", "listen_addresses=127.0.0.1", "-c", "unix_socket_directories=",
 		"-c", "fsync=off", "-c", "full_page_writes=off", "-c", "shared_buffers=16MB", "-c", "max_connections=100",
