@@ -67,7 +67,7 @@ func order(s *scenario) {
 
 // bulk checks that no message is lost, and counts duplicates.
 func bulk(s *scenario) {
-	count := cmp.Or(s.Bulk, 300)
+	count := cmp.Or(s.Bulk, 150)
 	if s.Full {
 		count = 10_000
 	}

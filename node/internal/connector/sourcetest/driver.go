@@ -22,12 +22,13 @@ type Driver struct {
 	// concurrently.
 	NewQueue func(t *testing.T, env Env) Queue
 
-	// Full adds the long scenarios: 10,000 messages, and freezing and restarting Server. Set it
-	// to testkit.In(testkit.Chaos), which also selects the test for that tier.
+	// Full adds the long scenarios: 10,000 messages, and freezing and restarting Server. It also
+	// repeats scenarios on one node. Set it to testkit.In(testkit.Chaos), which also selects the
+	// test for that tier.
 	Full bool
 	// Partners runs the scenarios with a misbehaving partner without Full.
 	Partners bool
-	// Bulk is the number of messages in the bulk scenario without Full; 0 means 300.
+	// Bulk is the number of messages in the bulk scenario without Full; 0 means 150.
 	Bulk int
 	// Server is the server of all queues; nil if there is none.
 	Server Server

@@ -36,8 +36,9 @@ func Run(t *testing.T, d Driver) {
 	clusters.Go(func() {
 		t.Run("one", func(t *testing.T) {
 			c := s.start(t, 1)
-			scenarios := map[string]func(*scenario){
-				"retry": retry, "failures": failures, "order": order, "outage": outage, "cut": cut, "freeze": freeze, "bulk": bulk,
+			scenarios := map[string]func(*scenario){"failures": failures, "freeze": freeze}
+			if d.Full { // otherwise only on two nodes, where they run the same code and more
+				maps.Copy(scenarios, map[string]func(*scenario){"retry": retry, "order": order, "outage": outage, "cut": cut, "bulk": bulk})
 			}
 			if d.Full || d.Partners {
 				maps.Copy(scenarios, map[string]func(*scenario){"throttle": throttle, "disconnect": disconnect, "sizes": sizes})
