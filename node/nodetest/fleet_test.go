@@ -145,17 +145,21 @@ func (d *drill) freeze(t *testing.T, b *nodetest.Box, dsn string, duration time.
 	})
 }
 
-// Five nodes on loopback with the ODB in a file go through starts in any order
+// Nodes on loopback with the ODB in a file go through starts in any order
 // with new ports each time, kills and freezes.
 func TestFleetOnLoopback(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	dsn := "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")
-	d := newDrill(t, nodetest.FleetConfig{Nodes: 5, ODB: dsn})
+	nodes := 3
+	if testkit.In(testkit.Chaos) {
+		nodes = 5
+	}
+	d := newDrill(t, nodetest.FleetConfig{Nodes: nodes, ODB: dsn})
 	d.step("killed each in turn", func(*testing.T) {
 		for _, b := range d.shuffled() {
 			b.Kill()
-			d.Change(d.others(b)[d.rng.IntN(4)])
+			d.Change(d.others(b)[d.rng.IntN(nodes-1)])
 			b.Start()
 		}
 	})
@@ -176,13 +180,13 @@ func TestFleetOnLoopback(t *testing.T) {
 		d.Start(d.shuffled()...)
 	})
 	d.step("frozen and thawed", func(t *testing.T) {
-		b := d.Boxes[d.rng.IntN(5)]
+		b := d.Boxes[d.rng.IntN(nodes)]
 		d.freeze(t, b, dsn, 6*time.Second)
 		d.Change(d.others(b)[0])
 		b.Thaw()
 	})
 	d.step("gossip keys rotated with one node off", func(t *testing.T) {
-		b := d.Boxes[4]
+		b := d.Boxes[nodes-1]
 		if err := b.Stop(); err != nil {
 			t.Error(err)
 		}
@@ -197,7 +201,7 @@ func TestFleetOnLoopback(t *testing.T) {
 		b.Start()
 	})
 	d.step("gossip keys rotated twice with one node killed", func(t *testing.T) {
-		b := d.Boxes[3]
+		b := d.Boxes[nodes-2]
 		b.Kill()
 		reach(t, "the node is down", func() bool { return nodeNamed(t, d.Boxes[0], b.Name).State == "down" })
 		for range 2 {
@@ -218,7 +222,7 @@ func TestFleetOnLoopback(t *testing.T) {
 			t.Fatal(err)
 		}
 		endsWith(t, b.Process, "removed from the cluster")
-		d.Boxes = d.Boxes[:5]
+		d.Boxes = d.Boxes[:nodes]
 	})
 	d.step("a node removed while it was down", func(t *testing.T) {
 		b := d.Add()
@@ -232,7 +236,7 @@ func TestFleetOnLoopback(t *testing.T) {
 		}
 		b.Launch()
 		endsWith(t, b.Process, "removed from the cluster")
-		d.Boxes = d.Boxes[:5]
+		d.Boxes = d.Boxes[:nodes]
 	})
 	d.step("a clone", func(t *testing.T) { clone(t, d) })
 	d.end()

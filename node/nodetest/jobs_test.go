@@ -259,13 +259,9 @@ func TestJobsWithoutTheirLeader(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	rounds := 10
+	rounds, databases := 5, []string{"postgres"} // each fault once, on the database that fails over after all of them
 	if testkit.In(testkit.Chaos) {
-		rounds = 270
-	}
-	databases := []string{"sqlite", "postgres", "mysql"}
-	if testkit.In(testkit.Chaos) {
-		databases = append(databases, "replicated")
+		rounds, databases = 270, []string{"sqlite", "postgres", "mysql", "replicated"}
 	}
 	for i, database := range databases {
 		t.Run(database, func(t *testing.T) {

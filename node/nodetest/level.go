@@ -29,8 +29,6 @@ func (f *Fleet) Level(after string) time.Duration {
 func (f *Fleet) levelWithin(after string, limit time.Duration) time.Duration {
 	f.T.Helper()
 	begun := time.Now()
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
 	for {
 		err := f.level()
 		took := time.Since(begun)
@@ -43,7 +41,7 @@ func (f *Fleet) levelWithin(after string, limit time.Duration) time.Duration {
 			f.TellLogs()
 			f.T.FailNow()
 		}
-		<-tick.C
+		<-time.After(min(100*time.Millisecond+took/5, 500*time.Millisecond)) // each check queries all nodes
 	}
 }
 

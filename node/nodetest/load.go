@@ -8,6 +8,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"signalbox.internal/build/testkit"
 )
 
 // Load keeps requests running on every box of a fleet and notes wrong answers. A
@@ -35,7 +37,11 @@ func (l *Load) call(ctx context.Context, b *Box) {
 	tr := &http.Transport{}
 	defer tr.CloseIdleConnections()
 	c := &http.Client{Transport: tr, Timeout: 10 * time.Second}
-	tick := time.NewTicker(20 * time.Millisecond)
+	every := 100 * time.Millisecond
+	if testkit.In(testkit.Chaos) {
+		every = 20 * time.Millisecond
+	}
+	tick := time.NewTicker(every)
 	defer tick.Stop()
 	for {
 		select {

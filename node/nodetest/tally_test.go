@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 )
@@ -110,7 +111,7 @@ func (a *tally) fault(format string, args ...any) {
 // write makes changes of two definitions each, one after the other.
 func (a *tally) write(ctx context.Context, i int) {
 	c, _ := a.client(i)
-	for n := int64(1); pause(ctx, 50*time.Millisecond); n++ {
+	for n := int64(1); pause(ctx, changeInterval()); n++ {
 		reason := fmt.Sprintf("change %d/%d", i, n)
 		text := ""
 		for _, half := range []string{"left", "right"} {
@@ -132,6 +133,14 @@ func (a *tally) write(ctx context.Context, i int) {
 	}
 }
 
+// changeInterval is the pause between the changes through one node.
+func changeInterval() time.Duration {
+	if testkit.In(testkit.Chaos) {
+		return 50 * time.Millisecond
+	}
+	return 200 * time.Millisecond
+}
+
 func pause(ctx context.Context, d time.Duration) bool {
 	select {
 	case <-ctx.Done():
@@ -145,7 +154,7 @@ func pause(ctx context.Context, d time.Duration) bool {
 func (a *tally) read(ctx context.Context, i int) {
 	c, m := a.client(i)
 	last := ""
-	for pause(ctx, 100*time.Millisecond) {
+	for pause(ctx, 2*changeInterval()) {
 		one, cancel := context.WithTimeout(ctx, a.timeout)
 		a.look(one, c, m, a.d.Boxes[i].Name)
 		if g, err := c.ODBGroup(one); err == nil && g.Leader != "" && fmt.Sprint(g) != last { // boxes remember answers
