@@ -111,46 +111,70 @@ func TestBackup(t *testing.T) {
 	}
 }
 
-// TestCopy opens each released SQLite ODB at today's date and copies it to PostgreSQL and
-// from there to MariaDB. A node follows the clock of its database server, so this test checks
-// only data that never expires.
-func TestCopy(t *testing.T) {
+// TestToday opens each released SQLite ODB at today's date.
+func TestToday(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
 	for _, release := range releases(t) {
 		t.Run(release, func(t *testing.T) {
 			testkit.NoRerun(t)
 			t.Parallel()
-			n := startToday(t, release)
-			if hasPackage(release, "queue") {
-				awaitRedis(t, n)
-				checkQueues(t, n) // an unresolved dead letter is a problem
-			}
-			check := func(t *testing.T) {
-				checkDefinitions(t, n, release)
-				checkServices(t, n)
-				checkDatabases(t, n)
-				checkIntegrity(t, n)
-			}
-			check(t)
-			t.Run("servers", func(t *testing.T) {
-				testkit.Needs(t, testkit.Integration)
-				testkit.NoRerun(t)
-				for i, s := range []*testservers.Server{testservers.Postgres(t), testservers.MariaDB(t)} {
-					scheme := []string{"postgres", "mysql"}[i]
-					dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
-					if _, err := n.API.CopyODB(t.Context(), dsn.String(), nil); err != nil {
-						t.Fatalf("copy the ODB to %s: %v", scheme, err)
-					}
-					awaitODB(t, n, scheme)
-					check(t)
-				}
-				if err := n.Stop(); err != nil { // before its database server stops
-					t.Errorf("stop the node: %v", err)
-				}
-			})
+			checkPermanentData(t, startResolved(t, release), release)
 		})
 	}
+}
+
+// TestCopy copies each released SQLite ODB to PostgreSQL and from there to MariaDB. A node follows
+// the clock of its database server, so it runs at today's date. The ODB is migrated before it is
+// copied, so the integration tier copies only the newest release, which has the most kinds of data.
+func TestCopy(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	newest := slices.MaxFunc(releases(t), func(a, b string) int { return history(t, a)[0].At.Compare(history(t, b)[0].At) })
+	for _, release := range releases(t) {
+		t.Run(release, func(t *testing.T) {
+			testkit.NoRerun(t)
+			if release != newest {
+				testkit.Needs(t, testkit.Chaos)
+			}
+			t.Parallel()
+			servers := []*testservers.Server{testservers.Postgres(t), testservers.MariaDB(t)}
+			n := startResolved(t, release)
+			for i, s := range servers {
+				scheme := []string{"postgres", "mysql"}[i]
+				dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
+				if _, err := n.API.CopyODB(t.Context(), dsn.String(), nil); err != nil {
+					t.Fatalf("copy the ODB to %s: %v", scheme, err)
+				}
+				awaitODB(t, n, scheme)
+				checkPermanentData(t, n, release)
+			}
+			if err := n.Stop(); err != nil {
+				t.Errorf("stop the node: %v", err)
+			}
+		})
+	}
+}
+
+// startResolved is [startToday], and resolves the release's dead letter, which is a problem.
+func startResolved(t *testing.T, release string) *nodetest.Node {
+	t.Helper()
+	n := startToday(t, release)
+	if hasPackage(release, "queue") {
+		awaitRedis(t, n)
+		checkQueues(t, n)
+	}
+	return n
+}
+
+// checkPermanentData checks the data that never expires.
+func checkPermanentData(t *testing.T, n *nodetest.Node, release string) {
+	t.Helper()
+	checkDefinitions(t, n, release)
+	checkServices(t, n)
+	checkDatabases(t, n)
+	checkIntegrity(t, n)
 }
 
 func awaitODB(t *testing.T, n *nodetest.Node, kind string) {
