@@ -54,8 +54,8 @@ func TestAlertsGuide(t *testing.T) {
 		t.Fatal(err)
 	}
 	p := nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
-	bounded := strings.NewReplacer("http://127.0.0.1:11223", p.Traffic, "do sleep 0.2;", "do [ $SECONDS -lt 120 ]; sleep 0.2;")
-	out := typed(t, dir, bounded.Replace(guideBlocks(t, page, "sh"))+alertMistakes)
+	here := strings.NewReplacer("http://127.0.0.1:11223", p.Traffic)
+	out := typed(t, dir, here.Replace(guideBlocks(t, page, "sh"))+alertMistakes)
 	rest := out
 	for line := range strings.Lines(guideBlocks(t, page, "") + alertMistakesOutput) {
 		want := strings.TrimSpace(line)

@@ -41,8 +41,7 @@ func followConnectionGuide(t *testing.T, name string, replacements ...string) {
 	}
 	dir := t.TempDir()
 	nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
-	const patience = `sleep() { [ $SECONDS -lt 120 ] || exit 1; command sleep 0.2; }` + "\n" // bounds the guide's loops
-	out := typed(t, dir, patience+strings.NewReplacer(replacements...).Replace(guideBlocks(t, name, "sh")))
+	out := typed(t, dir, strings.NewReplacer(replacements...).Replace(guideBlocks(t, name, "sh")))
 	rest := out
 	for line := range strings.Lines(guideBlocks(t, name, "")) {
 		want := strings.TrimSpace(line)

@@ -29,7 +29,6 @@ func demoGuide(t *testing.T, name string, replace ...string) {
 	_, port, _ := strings.Cut(strings.TrimPrefix(p.Traffic, "http://"), ":")
 	here := strings.NewReplacer(append(replace,
 		"11223", port, "http://127.0.0.1:11224", regexp.MustCompile(`http://[0-9.:]+`).FindString(string(partner.Spec)),
-		"do sleep 1; done", "do test $SECONDS -lt 60; sleep 0.2; done",
 	)...)
 	out := typed(t, dir, here.Replace(guideBlocks(t, name, "sh")))
 	rest := out

@@ -149,9 +149,8 @@ func until(ts *testscript.TestScript, neg bool, args []string) {
 	want, err := regexp.Compile("(?m)" + args[0])
 	ts.Check(err)
 	args = args[1:]
-	tick := time.NewTicker(100 * time.Millisecond)
-	defer tick.Stop()
-	for deadline := time.Now().Add(testkit.Patience); ; <-tick.C {
+	deadline := time.Now().Add(testkit.Patience)
+	for pause := 100 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		err := ts.Exec(args[0], args[1:]...)
 		if err == nil && want.MatchString(ts.ReadFile("stdout")) {
 			return
@@ -159,6 +158,7 @@ func until(ts *testscript.TestScript, neg bool, args []string) {
 		if time.Now().After(deadline) {
 			ts.Fatalf("%s: not as awaited (%v) after %s", strings.Join(args, " "), err, testkit.Patience)
 		}
+		<-time.After(pause) // it grows, because each attempt starts a process
 	}
 }
 

@@ -1,6 +1,7 @@
 package cli_test
 
 import (
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -35,7 +36,11 @@ func TestServicesInGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	dir := t.TempDir()
-	typed(t, dir, strings.ReplaceAll(build, "~/signalbox", source))
+	if !testkit.In(testkit.Chaos) {
+		build = strings.Replace(build, "cd orders\n", "cd orders\n"+useWorkspace(dir, source), 1)
+	}
+	const withoutSymbols = `GOFLAGS="$GOFLAGS -ldflags=-s"` + "\n" // halves the time to link
+	typed(t, dir, withoutSymbols+strings.ReplaceAll(build, "~/signalbox", source))
 
 	dir = filepath.Join(dir, "orders")
 	p := nodetest.Up(t, filepath.Join(dir, "orders"), filepath.Join(dir, "signalbox-data"))
@@ -48,10 +53,21 @@ func TestServicesInGo(t *testing.T) {
 	}
 }
 
+// useWorkspace returns a command after which go builds the project in dir as part of a workspace
+// with the source tree. The build cache then has Signalbox's packages; as a dependency, they would
+// be compiled a second time. The command first checks that the project's own go.mod and go.sum
+// resolve all imports.
+func useWorkspace(dir, source string) string {
+	return fmt.Sprintf("go list -deps -test >/dev/null; (cd %q && go work init orders %q)\n", dir, source)
+}
+
+// boundedSleep ends a page's polling loops after two minutes, and gives all of them one interval.
+const boundedSleep = "sleep() { [ $SECONDS -lt 120 ] || exit 1; command sleep 0.5; }\n"
+
 // typed runs commands of a page in a folder, those of go as [testkit.Go] does.
 func typed(t *testing.T, dir, commands string) string {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "bash", "-eu", "-c", commands)
+	cmd := exec.CommandContext(t.Context(), "bash", "-eu", "-c", boundedSleep+commands)
 	cmd.Dir = dir
 	cmd.Env = append(testkit.Go(t).Env, "GOPROXY=off")
 	out, err := cmd.CombinedOutput()

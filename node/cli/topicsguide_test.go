@@ -21,8 +21,8 @@ func TestTopicsGuide(t *testing.T) {
 	}
 	dir := t.TempDir()
 	p := nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
-	bounded := strings.NewReplacer("http://127.0.0.1:11223", p.Traffic, "do sleep 0.2;", "do [ $SECONDS -lt 120 ]; sleep 0.2;")
-	out := typed(t, dir, bounded.Replace(guideBlocks(t, "topics.md", "sh")))
+	here := strings.NewReplacer("http://127.0.0.1:11223", p.Traffic)
+	out := typed(t, dir, here.Replace(guideBlocks(t, "topics.md", "sh")))
 	rest := out
 	for line := range strings.Lines(guideBlocks(t, "topics.md", "")) {
 		want := strings.TrimSpace(line)

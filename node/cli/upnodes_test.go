@@ -182,6 +182,7 @@ func TestUpNodesHeals(t *testing.T) {
 			t.Fatalf("with %s killed there are %d nodes", victim.Name, got)
 		}
 		nodetest.Eventually(t, func() error {
+			<-time.After(200 * time.Millisecond) // each check starts a process
 			n := b.nodes(t)[victim.Name]
 			if n.State != "up" || !n.Ready || n.PID == victim.PID || n.Control != victim.Control || n.Traffic != victim.Traffic {
 				return fmt.Errorf("%s is %+v", victim.Name, n)
