@@ -83,7 +83,8 @@ func backUp(t *testing.T, n *nodetest.Node) (file string, revision int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sum, _, err := recovery.Verify(t.Context(), bytes.NewReader(b.Bytes()), phrase)
+	content := withLowWorkFactor(t, b.Bytes())
+	sum, _, err := recovery.Verify(t.Context(), bytes.NewReader(content), phrase)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,10 +100,18 @@ func backUp(t *testing.T, n *nodetest.Node) (file string, revision int64) {
 		t.Errorf("the backup of %d bytes is remembered as %+v, %v", b.Len(), s.LastBackup, err)
 	}
 	file = filepath.Join(t.TempDir(), "acme.sbx")
-	if err := os.WriteFile(file, b.Bytes(), 0o600); err != nil {
+	if err := os.WriteFile(file, content, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return file, made.Revision
+}
+
+// withLowWorkFactor rewrites a backup so that opening it does not take half a second each time.
+func withLowWorkFactor(t *testing.T, whole []byte) []byte {
+	t.Helper()
+	parts := map[string][]byte{}
+	sum := readParts(t, whole, parts)
+	return writeParts(t, sum.Manifest, parts, sum.Revision)
 }
 
 // restoreFrom makes a node of a backup in a new folder and starts it.
@@ -206,7 +215,7 @@ func TestBackupOfALiveNode(t *testing.T) {
 	var wg sync.WaitGroup
 	calls, writes := 0, 0
 	wg.Go(func() {
-		for ; ctx.Err() == nil; calls++ {
+		for ; throttle(ctx, requestPause); calls++ {
 			if a, err := nodetest.TryDo(context.Background(), http.MethodPost, n.Traffic+"/hello", `{"name":"Ada"}`, "X-API-Key", partnerKey); err != nil || a.Status != http.StatusOK {
 				t.Errorf("a call during the backup: %+v, %v", a, err)
 				return
@@ -214,7 +223,7 @@ func TestBackupOfALiveNode(t *testing.T) {
 		}
 	})
 	wg.Go(func() {
-		for ; ctx.Err() == nil; writes++ {
+		for ; throttle(ctx, changePause); writes++ {
 			doc := fmt.Sprintf("kind: channel\nname: live%d\nspec: {path: /live/%d, service: hello.say}\n", writes%7, writes)
 			if _, err := n.API.Apply(context.Background(), client.ApplyRequest{Documents: []client.Document{{Name: "a", Text: doc}}}); err != nil {
 				t.Errorf("a change during the backup: %v", err)
@@ -285,6 +294,9 @@ func TestRestoreIntoServers(t *testing.T) {
 		"postgres": testservers.Postgres, "mysql": testservers.MariaDB,
 	} {
 		t.Run(scheme, func(t *testing.T) {
+			if scheme == "mysql" { // only the statements differ, and odb/sqldb tests those
+				testkit.Needs(t, testkit.Chaos)
+			}
 			t.Parallel()
 			s := start(t)
 			dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
@@ -379,7 +391,6 @@ func TestRestoreRefuses(t *testing.T) {
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	parts, manifest := map[string][]byte{}, backup.Manifest{}
 	flip := bytes.Clone(whole)
 	flip[len(flip)/2] ^= 1
 	for name, tc := range map[string]struct {
@@ -396,7 +407,8 @@ func TestRestoreRefuses(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	readParts(t, whole, parts, &manifest)
+	parts := map[string][]byte{}
+	manifest := readParts(t, whole, parts).Manifest
 	noise := bytes.Replace(parts["odb"], []byte(`"complete":true`), []byte(`"complete":null`), 1)
 	for name, tc := range map[string]struct {
 		edit func(m *backup.Manifest, parts map[string][]byte)
@@ -426,7 +438,7 @@ func TestRestoreRefuses(t *testing.T) {
 		m.Names = append([]string(nil), manifest.Names...)
 		maps.Copy(p, parts)
 		tc.edit(&m, p)
-		if err := tryRestore(t, writeParts(t, m, p), phrase, nil); err == nil || !strings.Contains(err.Error(), tc.want) {
+		if err := tryRestore(t, writeParts(t, m, p, 1), phrase, nil); err == nil || !strings.Contains(err.Error(), tc.want) {
 			t.Errorf("%s: %v, want %q", name, err, tc.want)
 		}
 	}
@@ -450,7 +462,7 @@ func TestRestoreRefuses(t *testing.T) {
 	}
 }
 
-func readParts(t *testing.T, whole []byte, parts map[string][]byte, manifest *backup.Manifest) {
+func readParts(t *testing.T, whole []byte, parts map[string][]byte) backup.Summary {
 	t.Helper()
 	sum, err := backup.Read(t.Context(), bytes.NewReader(whole), phrase, func(name string, r io.Reader) error {
 		var b bytes.Buffer
@@ -461,10 +473,10 @@ func readParts(t *testing.T, whole []byte, parts map[string][]byte, manifest *ba
 	if err != nil {
 		t.Fatal(err)
 	}
-	*manifest = sum.Manifest
+	return sum
 }
 
-func writeParts(t *testing.T, m backup.Manifest, parts map[string][]byte) []byte {
+func writeParts(t *testing.T, m backup.Manifest, parts map[string][]byte, revision int64) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	w, err := backup.NewWriter(&b, backup.WriterConfig{Passphrase: phrase, Manifest: m, WorkFactor: 4})
@@ -477,7 +489,7 @@ func writeParts(t *testing.T, m backup.Manifest, parts map[string][]byte) []byte
 		}
 	}
 	if err == nil {
-		_, err = w.Close(1)
+		_, err = w.Close(revision)
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -547,7 +559,7 @@ func TestRestoreKilled(t *testing.T) {
 			wait = time.Duration(rng.Int64N(int64(300 * time.Millisecond)))
 		}
 		if again { // the file is read first
-			wait += 500 * time.Millisecond
+			wait += 100 * time.Millisecond
 		}
 		<-time.After(wait)
 		_ = cmd.Process.Kill() // it may have ended

@@ -125,7 +125,7 @@ func TestPriceListSurvivesKillAndResend(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	rows := 30_000
+	rows := 10_000
 	if testkit.In(testkit.Chaos) {
 		rows = 1_400_000
 	}

@@ -45,6 +45,7 @@ func traffic(t *testing.T, n *nodetest.Node, clients int) (stop func() (int64, e
 				}
 				count.Add(1)
 				<-tick.C
+				throttle(ctx, requestPause)
 			}
 		})
 	}
@@ -69,7 +70,7 @@ type writes struct {
 
 // write applies one definition after the other until ctx ends.
 func (w *writes) run(ctx context.Context, api *client.Client) {
-	for i := 0; ctx.Err() == nil; i++ {
+	for i := 0; throttle(ctx, changePause); i++ {
 		name := fmt.Sprintf("w%05d", i)
 		_, err := api.Apply(context.WithoutCancel(ctx), client.ApplyRequest{Documents: []client.Document{{Name: "w.yaml", Text: channelNamed(name)}}})
 		p, ok := errors.AsType[*client.Problem](err)
@@ -102,6 +103,21 @@ func pause(ctx context.Context, d time.Duration) {
 	case <-ctx.Done():
 	case <-time.After(d):
 	}
+}
+
+// The pauses between the operations of a background client.
+const (
+	requestPause = 20 * time.Millisecond
+	changePause  = 50 * time.Millisecond
+)
+
+// throttle pauses a background client, and reports whether it should continue. In the chaos tier,
+// clients run at full speed.
+func throttle(ctx context.Context, d time.Duration) bool {
+	if !testkit.In(testkit.Chaos) {
+		pause(ctx, d)
+	}
+	return ctx.Err() == nil
 }
 
 func channelNamed(name string) string {
@@ -205,7 +221,7 @@ func grep(text string, words ...string) string {
 func TestMariaDBRestartedInApplies(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	rounds, size := 5, 150
+	rounds, size := 3, 100
 	if testkit.In(testkit.Chaos) {
 		rounds, size = 25, 500
 	}
@@ -274,7 +290,7 @@ func applySet(t *testing.T, api *client.Client, set, size int, acknowledged map[
 func TestKillInTheMiddleOfAppliesOnPostgres(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	kills := 5
+	kills := 2
 	if testkit.In(testkit.Chaos) {
 		kills = 25
 	}

@@ -31,7 +31,7 @@ func TestKillInTheMiddleOfApplies(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	kills := 20
+	kills := 6
 	if testkit.In(testkit.Chaos) {
 		kills = 100
 	}

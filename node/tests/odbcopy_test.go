@@ -34,9 +34,9 @@ type busy struct {
 }
 
 // do repeats something until it fails or the node is to be left alone.
-func (b *busy) do(ctx context.Context, once func(n int64) error) {
+func (b *busy) do(ctx context.Context, every time.Duration, once func(n int64) error) {
 	b.g.Go(func() error {
-		for n := int64(1); ctx.Err() == nil; n++ {
+		for n := int64(1); throttle(ctx, every); n++ {
 			if err := once(n); err != nil {
 				b.failed.CompareAndSwap(nil, &err)
 				return err
@@ -51,7 +51,7 @@ func makeBusy(t *testing.T, n *nodetest.Node, prefix string) *busy {
 	ctx, stop := context.WithCancel(t.Context())
 	b := &busy{Node: n, stop: stop, prefix: prefix}
 	for range 3 {
-		b.do(ctx, func(int64) error {
+		b.do(ctx, requestPause, func(int64) error {
 			a, err := nodetest.TryDo(t.Context(), http.MethodPost, n.Traffic+"/hello", `{"name":"Ada"}`)
 			if err != nil || a.Status != http.StatusOK {
 				return fmt.Errorf("a request was answered %d %s, %w", a.Status, a.Body, err)
@@ -60,7 +60,7 @@ func makeBusy(t *testing.T, n *nodetest.Node, prefix string) *busy {
 			return nil
 		})
 	}
-	b.do(ctx, func(i int64) error {
+	b.do(ctx, changePause, func(i int64) error {
 		name := fmt.Sprintf("%s-%d", prefix, i)
 		text := fmt.Sprintf("kind: channel\nname: %s\nspec: {path: /%s, service: hello.say}\n", name, name)
 		if err := applyDespiteStalls(t, n, text); err != nil {

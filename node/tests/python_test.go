@@ -210,7 +210,7 @@ func TestPythonRedeployTraceRollbackResend(t *testing.T) {
 	var load sync.WaitGroup
 	for range 2 {
 		load.Go(func() {
-			for ctx.Err() == nil {
+			for throttle(ctx, requestPause) {
 				if a := post(); a.Status != http.StatusOK {
 					t.Errorf("a request failed during the deployment: %+v", a)
 					return

@@ -57,17 +57,12 @@ kind: channel
 name: far
 spec: {method: GET, path: /far, service: far.call, security: [key000, key149]}
 `)
-	stop := make(chan struct{})
+	running, stop := context.WithCancel(t.Context())
 	var load sync.WaitGroup
 	var good atomic.Int64
 	for i := range 4 {
 		load.Go(func() {
-			for {
-				select {
-				case <-stop:
-					return
-				default:
-				}
+			for throttle(running, requestPause) {
 				a, err := nodetest.TryDo(t.Context(), http.MethodGet, n.Traffic+"/far", "", "X-API-Key", fmt.Sprintf("secret-key-%03d", 149*(i%2)))
 				if err != nil || a.Status != http.StatusOK {
 					t.Errorf("a request failed: %d %s, %v", a.Status, a.Body, err)
@@ -103,7 +98,7 @@ spec: {method: GET, path: /far, service: far.call, security: [key000, key149]}
 	if _, err := n.API.ForgetKeys(t.Context(), client.ForgetKeys{}); err != nil {
 		t.Error(err)
 	}
-	close(stop)
+	stop()
 	load.Wait()
 	if wrong.Load() > 0 {
 		t.Errorf("the partner was shown %d wrong credentials", wrong.Load())

@@ -164,7 +164,7 @@ func keepCalling(t *testing.T, nodes ...*nodetest.Node) (end func() (int64, []st
 	var failed []string
 	for _, n := range nodes {
 		calls.Go(func() {
-			for ctx.Err() == nil {
+			for throttle(ctx, requestPause) {
 				a, err := nodetest.TryDo(ctx, http.MethodGet, n.Traffic+"/c", "", "X-API-Key", "secret-of-the-partner")
 				if ctx.Err() == nil && (err != nil || a.Status != http.StatusOK) {
 					mu.Lock()
