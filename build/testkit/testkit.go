@@ -30,7 +30,8 @@ func Eventually(tb testing.TB, fact string, holds func() bool) {
 const minPause, maxPause = 10 * time.Millisecond, 200 * time.Millisecond
 
 // Succeeds polls check until it returns nil. After [Patience] it ends the test with the last error.
-// In a long wait, it repeats an expensive check, such as a request to a node, less often.
+// In a long wait, it repeats an expensive check, such as a request to a node, less often,
+// except in the bench tier, which measures the wait.
 func Succeeds(tb testing.TB, check func() error) {
 	tb.Helper()
 	for began := time.Now(); ; {
@@ -43,7 +44,11 @@ func Succeeds(tb testing.TB, check func() error) {
 		if waited > Patience {
 			tb.Fatalf("not within %s: %v", Patience, err)
 		}
-		<-time.After(max(minPause, min(50*cost, waited/10, maxPause))) // the polling interval
+		pause := minPause
+		if !In(Bench) {
+			pause = max(pause, min(50*cost, waited/10, maxPause))
+		}
+		<-time.After(pause) // the polling interval
 	}
 }
 

@@ -43,7 +43,7 @@ func TestEventually(t *testing.T) {
 }
 
 func TestExpensiveChecksAreRepeatedLessOften(t *testing.T) {
-	t.Parallel()
+	t.Setenv(testkit.TierVariable, string(testkit.Unit))
 	synctest.Test(t, func(t *testing.T) {
 		checks := func(cost time.Duration) (n int) {
 			began := time.Now()

@@ -29,17 +29,17 @@ func MariaDB(t testing.TB) *Server {
 	creds := unprivileged(t, "mysql")
 	dir := folder(t, creds)
 	data := filepath.Join(dir, "data")
-	flags := []string{
-		"--no-defaults", "--auth-root-authentication-method=normal", "--skip-test-db",
-		"--innodb-log-file-size=4M", "--innodb-flush-method=nosync", "--skip-name-resolve",
-	}
-	initialize(t, creds, data, program, flags, func() {
-		setup(t, creds, dir, install, append(flags, "--datadir="+data, "--tmpdir="+dir)...)
-	})
 	s := &Server{
 		Host: "127.0.0.1", Port: testkit.Port(t), User: "signalbox", Password: "s3cret/my:word", Database: "signalbox",
 		t: t, program: program, driver: "mysql", creds: creds, soft: syscall.SIGTERM, hard: syscall.SIGKILL,
 	}
+	flags := []string{
+		"--no-defaults", "--auth-root-authentication-method=normal", "--skip-test-db",
+		"--innodb-log-file-size=4M", "--innodb-flush-method=nosync", "--skip-name-resolve",
+	}
+	initialize(t, s, data, flags, func() {
+		setup(t, creds, dir, install, append(flags, "--datadir="+data, "--tmpdir="+dir)...)
+	})
 	s.dsn = fmt.Sprintf("%s:%s@tcp(%s:%d)/%s", s.User, s.Password, s.Host, s.Port, s.Database)
 	first := filepath.Join(dir, "first.sql")
 	writeFile(t, creds, first, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS %[1]s CHARACTER SET utf8mb4;\n"+

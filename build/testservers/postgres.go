@@ -29,7 +29,7 @@ func Postgres(t testing.TB) *Server {
 	writeFile(t, creds, filepath.Join(dir, "password"), s.Password)
 	data := filepath.Join(dir, "data")
 	flags := []string{"-U", s.User, "-A", "scram-sha-256", "-E", "UTF8", "--no-locale", "--no-sync"}
-	initialize(t, creds, data, s.program, append([]string{s.Password}, flags...), func() {
+	initialize(t, s, data, append([]string{s.Password}, flags...), func() {
 		setup(t, creds, dir, initdb, append(flags, "-D", data, "--pwfile", filepath.Join(dir, "password"))...)
 	})
 	s.args = []string{

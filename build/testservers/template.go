@@ -13,16 +13,16 @@ import (
 // initialize fills the directory data of a new database server. create takes seconds, so its
 // result is stored in the user's cache directory and copied for later servers. The entry depends
 // on the installed program and on settings, which must include all that affects create.
-func initialize(t testing.TB, creds credential, data, program string, settings []string, create func()) {
+func initialize(t testing.TB, s *Server, data string, settings []string, create func()) {
 	t.Helper()
-	template, err := templatePath(program, settings)
+	template, err := templatePath(s.program, settings)
 	if err != nil {
 		t.Logf("the data directory is not cached: %v", err)
 		create()
 		return
 	}
 	if _, err := os.Stat(template); err == nil {
-		if err := copyDirectory(data, template, creds); err != nil {
+		if err := copyDirectory(data, template, s.creds); err != nil {
 			t.Fatalf("copy the cached data directory: %v; try deleting %s", err, template)
 		}
 		return

@@ -21,7 +21,7 @@ func TestDataDirectoryIsCreatedOncePerProgramAndSettings(t *testing.T) {
 		}
 		data, created := filepath.Join(t.TempDir(), "data"), false
 		file := filepath.Join(data, "base", "table")
-		initialize(t, credential{}, data, program, []string{step.setting}, func() {
+		initialize(t, &Server{program: program}, data, []string{step.setting}, func() {
 			created = true
 			if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte("new"), 0o600)); err != nil {
 				t.Fatal(err)

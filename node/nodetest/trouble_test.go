@@ -24,7 +24,7 @@ func reach(t *testing.T, what string, ok func() bool) {
 		if ok() {
 			return true
 		}
-		wait(t, 150*time.Millisecond)
+		wait(t, 50*time.Millisecond)
 		return false
 	})
 }
