@@ -14,6 +14,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -36,6 +37,7 @@ type cluster struct {
 
 	workloads   map[string]workload
 	stopTraffic func()
+	burstEnd    atomic.Int64 // Unix time in nanoseconds
 
 	kvLoss  windows // writes to ctx.kv that a power cut or a restore may have lost
 	odbLoss windows // writes to the ODB that a restore has lost

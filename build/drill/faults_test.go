@@ -69,6 +69,7 @@ var faults = []fault{
 func (c *cluster) inject(f fault, r round) {
 	c.t.Helper()
 	r.cluster = c
+	c.burst()
 	c.logf("%s, target %s", f.name, r.target.Name)
 	f.inject(r)
 	c.logf("  fault removed")

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 )
 
@@ -118,7 +119,7 @@ func (c *cluster) startTraffic(pauses map[string]time.Duration) {
 					})
 					select {
 					case <-ctx.Done():
-						pause(running, max(pauses[name], min(time.Since(began), maxWait)))
+						pause(running, max(c.interval(name, pauses[name]), min(time.Since(began), maxWait)))
 					case <-time.After(maxWait):
 					}
 				}
@@ -128,6 +129,31 @@ func (c *cluster) startTraffic(pauses map[string]time.Duration) {
 	c.stopTraffic = func() {
 		stop()
 		all.Wait()
+	}
+}
+
+// idleInterval is the shortest interval between a client's steps in the integration tier, except
+// during a burst. Most of a run is spent waiting for leases, when more operations show nothing new.
+const idleInterval = time.Second
+
+// burstLength is how long a burst continues after the clients have reached their full rate.
+const burstLength = 1500 * time.Millisecond
+
+// interval returns the current interval of a workload whose full rate is one step per every.
+// Stateless requests are cheap and measure availability, so they are never slowed down.
+func (c *cluster) interval(workload string, every time.Duration) time.Duration {
+	if testkit.In(testkit.Chaos) || workload == "echo" || time.Now().UnixNano() < c.burstEnd.Load() {
+		return every
+	}
+	return max(every, idleInterval)
+}
+
+// burst returns when the clients run at their full rate, so that the next fault hits operations
+// in flight.
+func (c *cluster) burst() {
+	if !testkit.In(testkit.Chaos) {
+		c.burstEnd.Store(time.Now().Add(idleInterval + burstLength).UnixNano())
+		pause(c.t.Context(), idleInterval)
 	}
 }
 
