@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -23,14 +24,16 @@ func chaos(flags []string) ([]suite, error) {
 			suites = append(suites, goSuite(p.dir+" "+test, append(slices.Clone(flags), only(test)), "./"+p.dir))
 		}
 	}
-	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), fullRaceSuites(flags)), err
+	components, _, raceErr := racePackages(os.DirFS("."))
+	return slices.Concat(suites, mysqlSuites(flags), rabbitSuites(flags), fullRaceSuites(flags, components)), errors.Join(err, raceErr)
 }
 
 // longest are the packages with one suite per test, because all of them could exceed the timeout.
 var longest = []string{"build/drill", "node/nodetest"}
 
 // fullRaceSuites repeats, under the race detector, what the integration tier runs without it.
-func fullRaceSuites(flags []string) (suites []suite) {
+func fullRaceSuites(flags, components []string) (suites []suite) {
+	suites = append(suites, raceSuite("components", append(slices.Clone(flags), packagesAtOnce(0)), components))
 	flags = append(slices.Clone(flags), "-p=1")
 	for _, dir := range endToEnd {
 		suites = append(suites, raceSuite(strings.TrimPrefix(dir, "./"), flags, []string{dir}))

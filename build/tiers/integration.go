@@ -30,6 +30,7 @@ var tierNames = []string{"testkit.Integration", "testservers", "ownnet.Inside", 
 func integration(root fs.FS, flags []string) ([]suite, error) {
 	with := func(more ...string) []string { return slices.Concat(flags, more) }
 	components, sources, err := racePackages(root)
+	rest, restErr := withoutDetector(root, components, sources)
 	found, findErr := findTests(root, tierNames...)
 	var slow selections
 	for _, p := range found {
@@ -38,17 +39,18 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 		}
 	}
 	suites := []suite{
-		raceSuite("components", with(packagesAtOnce(0), "-skip="+exactly(sequential.tests())), slowestFirst(components)),
+		raceSuite("components", with(packagesAtOnce(0), "-short"), slowestFirst(components)),
 		raceSuite("flows", with(only(raceFlows.tests()...)), raceFlows.packages()),
 		browser(),
 		goSuite("end to end", with(packagesAtOnce(1), only(slow.tests()...)), slowestFirst(slow.packages())...),
 		raceSuite("sources", with(packagesAtOnce(2)), sources),
+		goSuite("sequential", with(packagesAtOnce(0), only(rest.tests()...)), slowestFirst(rest.packages())...),
 	}
-	suites[3].lane, suites[4].lane = 1, 1
+	suites[3].lane, suites[4].lane, suites[5].lane = 1, 1, 1
 	if why := absent("gcc"); why != "" {
 		suites = append(suites, suite{name: "race detector", missing: why})
 	}
-	return suites, errors.Join(err, findErr)
+	return suites, errors.Join(err, restErr, findErr)
 }
 
 func isEndToEnd(dir string) bool {

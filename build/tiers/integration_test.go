@@ -1,7 +1,6 @@
 package main
 
 import (
-	"errors"
 	"io"
 	"os"
 	"slices"
@@ -20,28 +19,6 @@ func TestRaceFlowsExist(t *testing.T) {
 		for _, test := range flow.tests {
 			if !selections(found).has(flow.dir)(test) {
 				t.Errorf("%s has no %s; name another test of that feature in raceFlows", flow.dir, test)
-			}
-		}
-	}
-}
-
-// The race suite skips tests by name in all of its packages, which must not remove any from the gate.
-func TestSequentialTestsRunInTheUnitTier(t *testing.T) {
-	t.Parallel()
-	all, err := findTests(os.DirFS("../.."), "t")
-	slow, slowErr := findTests(os.DirFS("../.."), tierNames...)
-	if err = errors.Join(err, slowErr); err != nil {
-		t.Fatal(err)
-	}
-	for _, p := range sequential {
-		for _, test := range p.tests {
-			if !selections(all).has(p.dir)(test) || selections(slow).has(p.dir)(test) {
-				t.Errorf("%s %s does not exist or depends on the tier; remove it from sequential", p.dir, test)
-			}
-			for _, other := range all {
-				if other.dir != p.dir && !isEndToEnd(other.dir) && slices.Contains(other.tests, test) {
-					t.Errorf("%s has a %s too, which would be skipped", other.dir, test)
-				}
 			}
 		}
 	}

@@ -15,6 +15,9 @@ import (
 
 var errUsage = errors.New("usage: tiers unit|integration|chaos|bench [regular expression for the names of suites]")
 
+// onceVariable is 1 if the integration tier follows the unit tier, as in CI.
+const onceVariable = "SIGNALBOX_TEST_ONCE"
+
 // suite is a command that prints the events of `go test -json`.
 type suite struct {
 	name    string
@@ -44,7 +47,8 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 		flags := []string{shuffle, packagesAtOnce(1), "-timeout=20m"}
 		ui := vitest()
 		ui.lane = 1
-		return []suite{goSuite("Go tests", flags, slices.Concat(slowest, []string{"./..."})...), ui}, nil
+		packages, err := unitPackages()
+		return []suite{goSuite("Go tests", flags, packages...), ui}, err
 	case testkit.Integration:
 		return integration(os.DirFS("."), []string{shuffle, "-timeout=30m"})
 	case testkit.Chaos:
@@ -56,6 +60,21 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	default:
 		return nil, errUsage
 	}
+}
+
+// unitPackages returns all packages, or under onceVariable those that only the unit tier tests in full.
+func unitPackages() ([]string, error) {
+	if os.Getenv(onceVariable) != "1" {
+		return append(slices.Clone(slowest), "./..."), nil
+	}
+	list := exec.Command("go", "list", "-find", "./...") //nolint:noctx // returns at once
+	list.Stderr = os.Stderr
+	out, err := list.Output()
+	if err != nil {
+		return nil, fmt.Errorf("list packages: %w", err)
+	}
+	packages, err := notRepeated(os.DirFS("."), strings.Fields(strings.ReplaceAll(string(out), "signalbox.internal", ".")))
+	return slowestFirst(packages), err
 }
 
 // packagesAtOnce returns the flag that tests as many packages at once as there are cores, and

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
@@ -11,37 +12,43 @@ import (
 	"strings"
 )
 
-// concurrent matches source that starts goroutines, synchronizes them or serves connections.
-var concurrent = regexp.MustCompile(`(?m)^\s*go |\bchan\b|"(sync|sync/atomic|net|net/http|net/http/httptest|golang\.org/x/sync/\w+)"`)
+// startsGoroutines matches a go statement, a WaitGroup or errgroup that is given a function, and a timer.
+const startsGoroutines = `(?m)^\s*go |\.Go\([\w.]+[()]|\.AfterFunc\(`
 
-// tierDependent matches tests that can do more in the integration tier, themselves or through a test kit.
-var tierDependent = regexp.MustCompile(`\.(Needs|In|Missing)\(|"signalbox\.internal/(build/(testservers|ownnet)|node/tests/\w+|[\w/]+test)"`)
+var (
+	// concurrentCode matches code that starts goroutines or communicates between them. A test kit
+	// that selects the tier counts too, because findTests cannot see that in the kit's own tests.
+	concurrentCode = regexp.MustCompile(startsGoroutines + `|\bchan\b|testkit\.Needs\(`)
+	// synchronizedCode matches code that can be called concurrently.
+	synchronizedCode = regexp.MustCompile(`"(sync|sync/atomic|golang\.org/x/sync/\w+)"`)
+	// concurrentTest matches tests that start goroutines, themselves or through a server or test kit.
+	concurrentTest = regexp.MustCompile(startsGoroutines + `|httptest\.New\w*Server|"signalbox\.internal/(build/testservers|[\w/]+test)"`)
+	// raceAware matches files that are compiled only with the detector, or only without it.
+	raceAware = regexp.MustCompile(`(?m)^//go:build .*\brace\b`)
+)
 
-// sequential are expensive tests that the unit tier runs in full, and in which the detector has
-// nothing to observe that other tests do not show it: they process large or generated input, or
-// run separate processes.
-var sequential = selections{
-	{"node/admin", []string{"TestOpenAPISchemas"}},
-	{"node/internal/connector/http", []string{"TestLargeAnswersAreErrors"}},
-	{"node/internal/ops/backup", []string{"TestMemoryStaysFlat"}},
-	{"node/internal/ops/importer/zato", []string{"TestLargeExport"}},
-	{"node/internal/payload/archive", []string{"TestRejectedArchives"}},
-	{"node/internal/payload/fileops", []string{"TestLargeCSVIsStreamed"}},
-	{"node/internal/payload/xlsx", []string{"TestLargeStringTableIsNotInMemory", "TestMemoryDoesNotGrowWithRows"}},
-	{"node/internal/runtime/engine/quickjs/directjson", []string{"TestScriptValues"}},
-	{"node/internal/telemetry/history", []string{"TestYearOfManyServices"}},
-	{"node/library", []string{"TestCalculate", "TestCSVDialects"}},
-	{"node/service", []string{"TestQuickAgreesWithValidator"}},
-	{"odb", []string{"TestEncodeRoundTrip", "TestFormatDocumentsRoundTrip", "TestParseDocumentsIsBounded", "TestSchemaAgreesWithDecode"}},
-	{"odb/sqldb", []string{"TestKillWriter", "TestManyProcessesOnOneFile", "TestOracleLint"}},
+// traits are what the source files of a package do.
+type traits struct {
+	tested, source, raceAware                bool
+	concurrent, synchronized, concurrentTest bool
 }
 
-// racePackages returns the packages whose tests run under the race detector; those that run
-// the conformance suite of sources are listed separately. It omits packages whose tests would only
-// repeat the unit tier, because the detector has nothing to observe in them.
-func racePackages(root fs.FS) (components, sources []string, err error) {
-	tested, needed, isSource := map[string]bool{}, map[string]bool{}, map[string]bool{}
-	err = fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
+func (t *traits) read(name string, text []byte) {
+	t.raceAware = t.raceAware || raceAware.Match(text)
+	if strings.HasSuffix(name, "_test.go") {
+		t.tested = true
+		t.source = t.source || bytes.Contains(text, []byte(`/connector/sourcetest"`))
+		t.concurrentTest = t.concurrentTest || concurrentTest.Match(text)
+		return
+	}
+	t.concurrent = t.concurrent || concurrentCode.Match(text)
+	t.synchronized = t.synchronized || synchronizedCode.Match(text)
+}
+
+// readTraits returns the traits of each directory.
+func readTraits(root fs.FS) (map[string]traits, error) {
+	packages := map[string]traits{}
+	err := fs.WalkDir(root, ".", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
@@ -50,26 +57,53 @@ func racePackages(root fs.FS) (components, sources []string, err error) {
 		case path.Ext(name) != ".go" || d.IsDir():
 			return nil
 		}
-		source, err := fs.ReadFile(root, name)
-		dir, isTest := "./"+path.Dir(name), strings.HasSuffix(name, "_test.go")
-		if isTest {
-			tested[dir] = !isEndToEnd(path.Dir(name))
-			isSource[dir] = isSource[dir] || bytes.Contains(source, []byte(`/connector/sourcetest"`))
-		}
-		needed[dir] = needed[dir] || concurrent.Match(source) || isTest && tierDependent.Match(source)
+		text, err := fs.ReadFile(root, name)
+		p := packages[path.Dir(name)]
+		p.read(name, text)
+		packages[path.Dir(name)] = p
 		return err
 	})
 	if err != nil {
-		return nil, nil, fmt.Errorf("select packages: %w", err)
+		return nil, fmt.Errorf("select packages: %w", err)
 	}
-	for _, dir := range slices.Sorted(maps.Keys(tested)) {
-		switch {
-		case !tested[dir] || dir == "./.": // the root has only rules for source files
-		case isSource[dir]:
-			sources = append(sources, dir)
-		case needed[dir]:
-			components = append(components, dir)
+	return packages, nil
+}
+
+// racePackages returns the packages whose tests run under the race detector; those that run
+// the conformance suite of sources are listed separately. A package that only has locks is omitted
+// unless its tests start goroutines: the detector observes it in the tests of its concurrent callers.
+func racePackages(root fs.FS) (components, sources []string, err error) {
+	packages, err := readTraits(root)
+	for _, dir := range slices.Sorted(maps.Keys(packages)) {
+		switch p := packages[dir]; {
+		case !p.tested || isEndToEnd(dir) || dir == ".": // the root has only rules for source files
+		case p.source:
+			sources = append(sources, "./"+dir)
+		case p.concurrent || p.synchronized && p.concurrentTest:
+			components = append(components, "./"+dir)
 		}
 	}
-	return components, sources, nil
+	return components, sources, err
+}
+
+// withoutDetector returns the tests that the components skip or relax under the detector, and those
+// of other packages that need the integration tier and belong to no other suite.
+func withoutDetector(root fs.FS, components, sources []string) (selections, error) {
+	sequential, err := findTests(root, "testkit.Sequential", "testkit.Race")
+	slow, slowErr := findTests(root, tierNames...)
+	sequential = slices.DeleteFunc(sequential, func(p selection) bool { return !slices.Contains(components, "./"+p.dir) })
+	slow = slices.DeleteFunc(slow, func(p selection) bool {
+		return isEndToEnd(p.dir) || slices.Contains(components, "./"+p.dir) || slices.Contains(sources, "./"+p.dir)
+	})
+	return append(sequential, slow...), errors.Join(err, slowErr)
+}
+
+// notRepeated returns those of the packages that the integration tier does not test in full. It
+// includes the components that have different files under the detector.
+func notRepeated(root fs.FS, packages []string) ([]string, error) {
+	components, _, err := racePackages(root)
+	all, readErr := readTraits(root)
+	return slices.DeleteFunc(packages, func(p string) bool {
+		return slices.Contains(components, p) && !all[path.Clean(p)].raceAware
+	}), errors.Join(err, readErr)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -46,6 +47,7 @@ func readOpenAPI(t *testing.T, r *rig) (openapi, []byte) {
 
 // TestOpenAPICovers compares the document with what the router really has.
 func TestOpenAPICovers(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	doc, _ := readOpenAPI(t, r)
@@ -98,6 +100,7 @@ func TestOpenAPICovers(t *testing.T) {
 
 // TestOpenAPISchemas compiles every schema and checks real answers against them.
 func TestOpenAPISchemas(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	doc, raw := readOpenAPI(t, r)

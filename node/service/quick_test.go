@@ -11,6 +11,7 @@ import (
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/library/ordered"
 )
 
@@ -118,6 +119,7 @@ func agree(t *testing.T, raw string, s *schema, text string) bool {
 }
 
 func TestQuickAgreesWithValidator(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	confirmed, total := 0, 0
 	for seed := range uint64(500) {

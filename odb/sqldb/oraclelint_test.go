@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"signalbox.internal/build/testkit"
 )
 
 // oracleTexts returns every text that the program can send to an Oracle database,
@@ -359,6 +361,7 @@ func (s *oracleScan) conditions() {
 }
 
 func TestOracleLint(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	l := newOracleLint()
 	for name := range l.names {

@@ -87,6 +87,7 @@ func writeForever(db *DB) error {
 }
 
 func TestKillWriter(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)
@@ -203,6 +204,7 @@ func addFifty(db *DB) error {
 }
 
 func TestManyProcessesOnOneFile(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	path := newFile(t)

@@ -17,6 +17,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/connectortest"
 	connector "signalbox.internal/node/internal/connector/http"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -213,6 +214,7 @@ func TestAnswersComeAsTheirType(t *testing.T) {
 }
 
 func TestLargeAnswersAreErrors(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	s := connectortest.Peer(t, func(w http.ResponseWriter, r *http.Request) {
 		size := 1000

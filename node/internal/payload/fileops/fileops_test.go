@@ -45,6 +45,7 @@ func liveHeap() int64 {
 }
 
 func TestLargeCSVIsStreamed(t *testing.T) {
+	testkit.Sequential(t)
 	const memoryCap = 8 << 20
 	rows := 12_000
 	if testkit.In(testkit.Chaos, testkit.Bench) {

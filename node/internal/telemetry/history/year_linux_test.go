@@ -24,6 +24,7 @@ func cpuTime(t *testing.T) time.Duration {
 // Any range in a year of many services is read quickly, and a small host retains only what fits its
 // quota.
 func TestYearOfManyServices(t *testing.T) {
+	testkit.Sequential(t)
 	const services, room = 50, 4 << 20
 	r := newRedis(t)
 	now := time.Date(2026, 12, 23, 20, 41, 0, 0, time.UTC)
