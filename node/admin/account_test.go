@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -120,6 +121,7 @@ func TestLastAdminStays(t *testing.T) {
 }
 
 func TestPasswords(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	hash := must2(admin.HashPassword("correct horse"))(t)
 	other := must2(admin.HashPassword("correct horse"))(t)
@@ -237,6 +239,7 @@ func TestSession(t *testing.T) {
 
 // A program that is no browser signs in for a token, and out again.
 func TestSignInForToken(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	must2(r.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Developer, Password: "correct horse"}))(t)

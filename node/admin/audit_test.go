@@ -33,6 +33,7 @@ const hashed = "correct horse battery"
 
 // Every write and every refused attempt is told by one entry, before the answer.
 func TestAuditTellsOf(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	hash := must2(admin.HashPassword(hashed))(t)
@@ -114,6 +115,7 @@ func TestAuditTellsOf(t *testing.T) {
 
 // A browser's session: sign-out, and a call with a forged CSRF token.
 func TestAuditOfSessions(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "bob", Role: odb.Developer, Password: must2(admin.HashPassword(hashed))(t)}))

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -79,6 +80,7 @@ func TestBackup(t *testing.T) {
 
 // A backup that breaks in the middle is no backup, and the caller hears why.
 func TestBackupBreaks(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		bytes int

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -260,6 +261,7 @@ func TestRenameFollowsReferencesAndSecrets(t *testing.T) {
 }
 
 func TestListPages(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -185,6 +186,7 @@ func TestNextCalls(t *testing.T) {
 
 // What people do to jobs is in the ledger and in the audit log, and the leader hears of it.
 func TestDriveJobs(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	j := newJobRig(t)
 	ctx := t.Context()

@@ -30,6 +30,7 @@ func from(t *testing.T, api http.Handler, n int, account, password string) reply
 // An account locks after ten wrong passwords from anywhere, on every node; the
 // right one is refused in the same words, and so is a name that nobody has.
 func TestLockout(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	var cfg admin.Config
 	r := newRigWith(t, func(c *admin.Config, _ *box) { cfg = *c })
@@ -92,6 +93,7 @@ func lockedUntil(t *testing.T, c *client.Client, name string) *time.Time {
 
 // A good sign-in and a new password start the count anew.
 func TestLockoutCountsInARow(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	r := newRig(t)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/storage/lastgood"
@@ -216,6 +217,7 @@ func TestLogOfRefusals(t *testing.T) {
 
 // While the ODB is away, who was known when it was last read gets in, to read.
 func TestLastAccessWithoutODB(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	var store *outage
 	var last atomic.Pointer[lastgood.Access]
@@ -292,6 +294,7 @@ func TestLastAccessWithoutODB(t *testing.T) {
 // The answer says since when, and whether something may have happened, but not
 // where the ODB is.
 func TestWordsWithoutODB(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	at := time.Date(2026, 11, 23, 12, 30, 0, 0, time.UTC)
 	for name, tc := range map[string]struct {

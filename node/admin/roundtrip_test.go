@@ -13,6 +13,7 @@ import (
 
 	"github.com/go-chi/chi/v5"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -34,6 +35,7 @@ func (r *recorder) RoundTrip(req *http.Request) (*http.Response, error) {
 // TestClientCoversTheAPI calls every method of the client against the real
 // server: each finds its route, and no route is without a method.
 func TestClientCoversTheAPI(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	pool := x509.NewCertPool()

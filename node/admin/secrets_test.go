@@ -14,6 +14,7 @@ import (
 // TestSecretsStayInside puts secrets in by every way there is and then looks for
 // them in every answer of every route and in the log.
 func TestSecretsStayInside(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	r := newRig(t)

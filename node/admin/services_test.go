@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
 )
@@ -124,6 +125,7 @@ func pack(name string, files ...string) client.Package {
 }
 
 func TestDeployAndRollBack(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
@@ -212,6 +214,7 @@ func TestDeployRefuses(t *testing.T) {
 }
 
 func TestBodyLimits(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	big := fmt.Sprintf(`{"name":"x","spec":{},"reason":%q}`, strings.Repeat("x", 4<<20))

@@ -8,10 +8,12 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 func TestTimesInRequests(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	j := newJobRig(t)
 	for from, want := range map[string]bool{"7d": true, "yesterday 02:30": true, "2020-12-20T06:00": true, "tomorrow 23:00": false} {

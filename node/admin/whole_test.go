@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/odb"
@@ -46,6 +47,7 @@ func TestPlanRefusesWhatIsNoText(t *testing.T) {
 // TestHistoryFilter asks for revisions by who, what and when; the filter looks
 // through all of the history, not through a page of it.
 func TestHistoryFilter(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
 	first := define(t, r.as(t, odb.Developer), "bank", "open the bank").Revision

@@ -6,6 +6,7 @@ import (
 	"os"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
@@ -121,7 +122,7 @@ func BenchmarkTest(b *testing.B) {
 // TestMemoryPerMachine keeps an eye on what a machine costs: it is what a node
 // pays for each call that waits for something.
 func TestMemoryPerMachine(t *testing.T) {
-	if raced || rss(t) == 0 {
+	if testkit.Race() || rss(t) == 0 {
 		return // the detector's own memory, or no figure here
 	}
 	const machines = 64

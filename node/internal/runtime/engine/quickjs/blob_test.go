@@ -69,6 +69,7 @@ test("works with fakes", () => {
 `
 
 func TestBlobsInTheTestKit(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	report, err := newEngine(t, quickjs.Config{}).Test(t.Context(), source("a.ts", hello, "a.test.ts", blobTests), quickjs.TestOptions{Timeout: testkit.Patience})
 	if err != nil || report.Passed != 6 {

@@ -35,6 +35,7 @@ func TestOrderService(t *testing.T) {
 
 // TestAnswers: what a handler returns and what the caller gets.
 func TestAnswers(t *testing.T) {
+	testkit.Sequential(t)
 	tests := map[string]struct{ body, want string }{
 		"object":           {`return { a: 1 }`, `{"a":1}`},
 		"nothing":          {``, `null`},
@@ -199,6 +200,7 @@ export const deep = service({ name: "deep", handle() { let a: unknown = 1; for (
 // TestFrozen: nothing that one call does to built-ins reaches the next one, and
 // what is usual with built-ins still works.
 func TestFrozen(t *testing.T) {
+	testkit.Sequential(t)
 	poison := map[string]string{
 		"method of lists":    `Array.prototype.map = (() => "poisoned") as any`,
 		"new method":         `(Object.prototype as any).extra = 1`,

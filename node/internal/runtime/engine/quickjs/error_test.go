@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
@@ -59,6 +60,7 @@ export function deep(input: any): Named {
 // TestErrors: what services throw reaches the caller as far as they mean it to,
 // and the log with the place in their TypeScript.
 func TestErrors(t *testing.T) {
+	testkit.Sequential(t)
 	tests := map[string]struct {
 		code    string
 		status  int

@@ -14,6 +14,7 @@ import (
 
 // TestTestdata runs the tests of the packages in testdata.
 func TestTestdata(t *testing.T) {
+	testkit.Sequential(t)
 	e := newEngine(t, quickjs.Config{})
 	for _, name := range []string{"orders", "kit", "state"} {
 		report, err := e.Test(t.Context(), folder(t, name), quickjs.TestOptions{Timeout: testkit.Patience})

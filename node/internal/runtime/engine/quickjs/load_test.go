@@ -20,6 +20,7 @@ export const hello = service({ name: "hello", handle: (_ctx, input) => ({ hello:
 
 // TestBuildErrors: what cannot be served is refused with its places.
 func TestBuildErrors(t *testing.T) {
+	testkit.Sequential(t)
 	head := `import { service, t } from "@signalbox/sdk";` + "\n"
 	tests := map[string]struct {
 		files []string

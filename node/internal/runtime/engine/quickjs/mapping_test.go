@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
@@ -49,6 +50,7 @@ func BenchmarkMapping(b *testing.B) {
 
 // Inputs, results and the arguments and results of operations are the same whether or not they are plain data.
 func TestValuesCrossTheBridge(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := newNode(t, quickjs.Config{}, map[string]service.Operation{
 		"file.stat": func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) { return args, nil },
@@ -78,6 +80,7 @@ export const operation = service({ name: "operation", handle: (ctx, [kind, input
 
 // A small value can have a huge JSON text. Serializing it stays within the call's limits.
 func TestSerializationIsContained(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	n := newNode(t, quickjs.Config{MemoryPerVM: 4 << 20}, nil)
 	n.deploy(source(`import { service } from "@signalbox/sdk";

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
@@ -48,6 +49,7 @@ func serviceOf(imports, result string) string {
 }
 
 func TestDependencies(t *testing.T) {
+	testkit.Sequential(t)
 	root := t.TempDir()
 	install(t, root, map[string]string{
 		"app/node_modules/@acme/esm/package.json": `{"name": "@acme/esm", "version": "1.0.0", "type": "module", "sideEffects": false, "license": "MIT",

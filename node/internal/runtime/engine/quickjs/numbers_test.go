@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
@@ -16,6 +17,7 @@ const long = `{"id":7205759403792793601,"amount":90071992547409.937,"price":6.30
 
 // TestNumbersKeepTheirValue sends numbers through a script in every way there is.
 func TestNumbersKeepTheirValue(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	var sent string
 	n := newNode(t, quickjs.Config{}, map[string]service.Operation{

@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
 
 // Inputs, arguments and results that a script drops must be freed, on every path through the bridge.
 func TestBridgeRetainsNothing(t *testing.T) {
+	testkit.Sequential(t)
 	big := `{"p":"` + strings.Repeat("x", 300_000) + `"}`
 	returns := func(result string) service.Operation {
 		return func(context.Context, *service.Call, json.RawMessage) (any, error) {

@@ -90,7 +90,7 @@ export const good = service({ name: "good", handle: (_ctx, input) => ({ got: inp
 // next call works, and the memory comes back.
 func TestRunaway(t *testing.T) {
 	cfg, within := quickjs.Config{StuckAfter: testkit.Patience}, 5*time.Second
-	if raced {
+	if testkit.Race() {
 		cfg.MemoryPerVM, cfg.StackSize, within = 4<<20, 500, 20*time.Second
 	}
 	n := newNode(t, cfg, nil)
@@ -98,10 +98,10 @@ func TestRunaway(t *testing.T) {
 	n.want("good", "1", `{"got":1}`)
 	before := rss(t)
 	for name, tc := range runaways {
-		if raced && name == "power of a big integer" {
+		if testkit.Race() && name == "power of a big integer" {
 			continue // minutes of arithmetic
 		}
-		if raced { // time grows with the square of the depth
+		if testkit.Race() { // time grows with the square of the depth
 			tc.body = strings.ReplaceAll(tc.body, "5e3", "700")
 		}
 		t.Run(name, func(t *testing.T) {
@@ -138,7 +138,7 @@ func TestRunaway(t *testing.T) {
 	}
 	n.registry.Close()
 	testkit.Eventually(t, "all machines are closed", func() bool { return n.engine.Stats().VMs == 0 })
-	if raced {
+	if testkit.Race() {
 		return // the detector's own memory does not come back
 	}
 	testkit.Eventually(t, "the memory comes back", func() bool { return rss(t) <= before+60 })
@@ -196,7 +196,7 @@ func TestStuck(t *testing.T) {
 	testkit.Needs(t, testkit.Bench) // the loop must start within the deadline and outlast it
 	n := newNode(t, quickjs.Config{StuckAfter: 50 * time.Millisecond, MaxVMs: 1, MaxVMsNode: 2}, nil)
 	length := "5e7"
-	if raced {
+	if testkit.Race() {
 		length = "1e7"
 	}
 	n.deploy(source(runaway(`const a: unknown[] = []; a[` + length + `] = 1; a.map((x) => x); ctx.respond({ status: 202 }); return 1`)))

@@ -13,6 +13,7 @@ import (
 
 // The scenarios of testdata/sql run against SQLite here, and against the fake in their own test.
 func TestSQL(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	ops := sdktest.SQL(t, map[string][]string{"db": {"create table item (id integer primary key)"}})
 	maps.Copy(ops, sdktest.State(t, ""))

@@ -8,6 +8,7 @@ import (
 )
 
 func TestWebAPIs(t *testing.T) {
+	testkit.Sequential(t)
 	n := newNode(t, quickjs.Config{}, nil)
 	src := folder(t, "web")
 	report, err := n.engine.Test(t.Context(), src, quickjs.TestOptions{Timeout: testkit.Patience})
@@ -25,6 +26,7 @@ func TestWebAPIs(t *testing.T) {
 }
 
 func TestGlobalsOfPackages(t *testing.T) {
+	testkit.Sequential(t)
 	for name, c := range map[string]struct{ top, result, want string }{
 		"unused web APIs are not loaded": {"", `typeof g["U" + "rl".toUpperCase()]`, `"undefined"`},
 		"object set at the top level":    {"g.config = {};", "g.config.n = 1", "1"},
