@@ -9,6 +9,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"slices"
 	"testing"
 
 	"signalbox.internal/odb"
@@ -25,6 +26,16 @@ type Config struct {
 	Check func(t testing.TB, s odb.Store)
 	// Random is how many random change sets the store has to apply; 0 means 120.
 	Random int
+	// Concurrent selects only the tests that call the store from several goroutines.
+	Concurrent bool
+}
+
+// concurrent are the tests that call the store from several goroutines.
+var concurrent = []string{
+	"audit/many at once", "dead letters/concurrent limit", "joins/tokens", "leases/contenders and zombies", "leases/first take by many",
+	"many/optimistic updates", "many/revisions without holes", "many/snapshots do not move", "marks/first set by many",
+	"onces/begun by many", "queues/concurrent publishers", "references/loops at once", "runs/asked for by many",
+	"runs/leaders at once", "sign-ins/claims at once", "sign-ins/guesses at once",
 }
 
 // Run holds a store to everything that [odb.Store] promises.
@@ -34,7 +45,15 @@ func Run(t *testing.T, cfg Config) {
 	maps.Copy(tests, otherTests())
 	maps.Copy(tests, runTests())
 	maps.Copy(tests, durableTests())
+	for _, name := range concurrent {
+		if tests[name] == nil {
+			t.Fatalf("the list of concurrent tests names %q, which does not exist", name)
+		}
+	}
 	for name, test := range tests {
+		if cfg.Concurrent && !slices.Contains(concurrent, name) {
+			continue
+		}
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := &world{TB: t, Store: cfg.Open(t), again: cfg.Again, check: cfg.Check, random: cmp.Or(cfg.Random, 120)}

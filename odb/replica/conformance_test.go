@@ -5,6 +5,7 @@ import (
 	"sync"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/odbtest"
 	"signalbox.internal/odb/sqldb"
@@ -13,8 +14,21 @@ import (
 // TestConformance runs the store conformance suite on a group of three. A test's first store is a
 // follower and its second the leader. Finally, all replicas must have the same rows.
 func TestConformance(t *testing.T) {
+	testkit.Sequential(t)
+	odbtest.Run(t, groupsOfThree())
+}
+
+// TestContention repeats the concurrent part of the conformance suite for the race detector.
+func TestContention(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	cfg := groupsOfThree()
+	cfg.Concurrent = true
+	odbtest.Run(t, cfg)
+}
+
+func groupsOfThree() odbtest.Config {
 	var groups sync.Map // nodes by a test's store
-	odbtest.Run(t, odbtest.Config{
+	return odbtest.Config{
 		Random: 30,
 		Open: func(t testing.TB) odb.Store {
 			all := newGroup(t, steady)
@@ -25,7 +39,7 @@ func TestConformance(t *testing.T) {
 		},
 		Again: func(_ testing.TB, s odb.Store) odb.Store { return groupOf(&groups, s)[0].Store },
 		Check: func(t testing.TB, s odb.Store) { requireSameRows(t, groupOf(&groups, s)) },
-	})
+	}
 }
 
 func groupOf(groups *sync.Map, s odb.Store) []*testNode {

@@ -20,6 +20,7 @@ const wearEnv = "REPLICA_TEST_WEARING"
 
 // TestWear measures a member's disk writes per job run, which wear out flash storage.
 func TestWear(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	if !ownProcess(t) {
@@ -52,6 +53,7 @@ func TestWear(t *testing.T) {
 // TestAbsentMemberWear counts what a leader writes while raft retries to send a snapshot to a
 // member that is off.
 func TestAbsentMemberWear(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	if !ownProcess(t) {

@@ -8,11 +8,13 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // What somebody changes in the log behind our back is found by its chain.
 func TestChainFindsTampering(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		statements []string

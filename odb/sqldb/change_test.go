@@ -5,10 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 func TestOnlyDeletesMayExceedTheDefinitionLimit(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	set := func(c odb.Change) odb.ChangeSet {
 		return odb.ChangeSet{Changes: slices.Repeat([]odb.Change{c}, odb.MaxDefinitions+1)}

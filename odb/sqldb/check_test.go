@@ -53,6 +53,7 @@ func TestCheck(t *testing.T) {
 
 // What somebody did to the database shows.
 func TestCheckFinds(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	for name, test := range map[string]struct{ sql, check, level, want string }{
 		"hole in the log":    {"DELETE FROM odb_change WHERE rev = 3; DELETE FROM odb_change_set WHERE rev = 3", "change log", odb.FindingFault, "revision 4"},

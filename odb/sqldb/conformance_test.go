@@ -4,13 +4,27 @@ import (
 	"path/filepath"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/odbtest"
 	"signalbox.internal/odb/sqldb"
 )
 
 func TestConformance(t *testing.T) {
-	odbtest.Run(t, odbtest.Config{
+	testkit.Sequential(t)
+	odbtest.Run(t, sqliteFiles())
+}
+
+// TestContention repeats the concurrent part of the conformance suite for the race detector.
+func TestContention(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	cfg := sqliteFiles()
+	cfg.Concurrent = true
+	odbtest.Run(t, cfg)
+}
+
+func sqliteFiles() odbtest.Config {
+	return odbtest.Config{
 		Open: func(t testing.TB) odb.Store {
 			return open(t, filepath.Join(t.TempDir(), "odb.sqlite"))
 		},
@@ -22,5 +36,5 @@ func TestConformance(t *testing.T) {
 			return open(t, info.Where)
 		},
 		Check: sqldb.CheckLinks,
-	})
+	}
 }

@@ -334,6 +334,7 @@ func copyOnce(db *DB) error {
 }
 
 func TestKillCopy(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
@@ -388,6 +389,7 @@ func TestKillCopy(t *testing.T) {
 
 // A dump of a frozen or moved database is one of an open one.
 func TestDumpOfMoved(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	from, to, third := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))

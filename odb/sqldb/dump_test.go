@@ -181,6 +181,7 @@ func same(t *testing.T, from, to *DB) {
 }
 
 func TestDumpAndRestore(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
@@ -299,6 +300,7 @@ func TestRestoreEmpty(t *testing.T) {
 
 // Whatever is wrong with a dump, it is told and nothing of it stays.
 func TestRestoreRefuses(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	from, to := openDSN(t, "sqlite:"+newFile(t)), openDSN(t, "sqlite:"+newFile(t))
 	fill(t, from)

@@ -99,6 +99,7 @@ func worksAt(t *testing.T, dsn string) {
 }
 
 func TestMigrateAfterCrash(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.NoRerun(t)
 	for place, set := range crashes() {
 		for mode, d := range map[string]func() *dialect{"in a transaction": sqliteDialect, "step by step": inSteps} {

@@ -145,6 +145,7 @@ func TestOracleGrammar(t *testing.T) {
 
 // H2 knows the tables: it finds what is no matter of syntax.
 func TestOraclePlantedOnH2(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	text := "oracle://" + h2User + ":x@" + testservers.H2(t) + "/planted"
 	db, err := Open(t.Context(), testConfig(text))

@@ -49,6 +49,7 @@ func serverTests() []serverTest {
 // TestServers holds one private server of each kind to everything; the tests that
 // end it are last. That of Oracle is H2 in its Oracle mode.
 func TestServers(t *testing.T) {
+	testkit.Sequential(t)
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	for _, name := range []string{"postgres", "mariadb", "mysql", "oracle"} {
@@ -142,7 +143,11 @@ func serverConforms(t *testing.T, s *testServer) {
 }
 
 func serverMigratesWithManyAtOnce(t *testing.T, s *testServer) {
-	for range 3 {
+	rounds := 1
+	if testkit.In(testkit.Chaos) {
+		rounds = 3
+	}
+	for range rounds {
 		dsn := s.fresh(t)
 		var g errgroup.Group
 		for range 8 {

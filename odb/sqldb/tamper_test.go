@@ -6,12 +6,14 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/build/testkit"
 	"signalbox.internal/odb"
 )
 
 // Whatever somebody does to the table with SQL, the check finds it and names the
 // first entry that is wrong.
 func TestTamperedAudit(t *testing.T) {
+	testkit.Sequential(t)
 	t.Parallel()
 	tests := map[string]struct {
 		sql  []string
