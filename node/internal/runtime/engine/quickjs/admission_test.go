@@ -44,8 +44,10 @@ func (c *callers) start(l *lane, n int, size int64) int {
 
 func (c *callers) finish(l *lane, n int) {
 	for range n {
+		c.ticketMu.Lock()
 		k := c.running[l][0]
 		c.running[l] = c.running[l][1:]
+		c.ticketMu.Unlock()
 		c.resume(k)
 		c.leave(k)
 		synctest.Wait()
