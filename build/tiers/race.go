@@ -86,14 +86,15 @@ func racePackages(root fs.FS) (components, sources []string, err error) {
 	return components, sources, err
 }
 
-// withoutDetector returns the tests that the components skip or relax under the detector, and those
+// withoutDetector returns the tests that components and sources skip or relax under the detector, and those
 // of other packages that need the integration tier and belong to no other suite.
 func withoutDetector(root fs.FS, components, sources []string) (selections, error) {
 	sequential, err := findTests(root, "testkit.Sequential", "testkit.Race")
 	slow, slowErr := findTests(root, tierNames...)
-	sequential = slices.DeleteFunc(sequential, func(p selection) bool { return !slices.Contains(components, "./"+p.dir) })
+	repeated := slices.Concat(components, sources)
+	sequential = slices.DeleteFunc(sequential, func(p selection) bool { return !slices.Contains(repeated, "./"+p.dir) })
 	slow = slices.DeleteFunc(slow, func(p selection) bool {
-		return isEndToEnd(p.dir) || slices.Contains(components, "./"+p.dir) || slices.Contains(sources, "./"+p.dir)
+		return isEndToEnd(p.dir) || slices.Contains(repeated, "./"+p.dir)
 	})
 	return append(sequential, slow...), errors.Join(err, slowErr)
 }
@@ -101,9 +102,10 @@ func withoutDetector(root fs.FS, components, sources []string) (selections, erro
 // notRepeated returns those of the packages that the integration tier does not test in full. It
 // includes the components that have different files under the detector.
 func notRepeated(root fs.FS, packages []string) ([]string, error) {
-	components, _, err := racePackages(root)
+	components, sources, err := racePackages(root)
+	repeated := slices.Concat(components, sources)
 	all, readErr := readTraits(root)
 	return slices.DeleteFunc(packages, func(p string) bool {
-		return slices.Contains(components, p) && !all[path.Clean(p)].raceAware
+		return slices.Contains(repeated, p) && !all[path.Clean(p)].raceAware
 	}), errors.Join(err, readErr)
 }

@@ -53,7 +53,7 @@ func TestWithoutDetector(t *testing.T) {
 		func TestServer() { testservers.Postgres(t) }`
 	root := tree(map[string]string{"component/a_test.go": tests, "pure/a_test.go": tests, "source/a_test.go": tests, "node/cli/a_test.go": tests})
 	got, err := withoutDetector(root, []string{"./component"}, []string{"./source"})
-	want := selections{{"component", []string{"TestLarge", "TestRelaxed"}}, {"pure", []string{"TestServer"}}}
+	want := selections{{"component", []string{"TestLarge", "TestRelaxed"}}, {"source", []string{"TestLarge", "TestRelaxed"}}, {"pure", []string{"TestServer"}}}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, %v, want %v", got, err, want)
 	}
