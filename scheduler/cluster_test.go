@@ -69,7 +69,7 @@ func start(t *testing.T, f func(c *cluster), nodes ...string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		ctx, end := context.WithCancel(t.Context())
+		ctx, end := withDelayedCancel(t.Context())
 		c := &cluster{T: t, db: db, nodes: map[string]*testNode{}, ctx: ctx}
 		c.service = func(context.Context, crew.Order) crew.Outcome { return crew.Outcome{State: odb.RunDone} }
 		c.define("service", "work", map[string]any{"engine": "go"})
@@ -85,6 +85,19 @@ func start(t *testing.T, f func(c *cluster), nodes ...string) {
 	})
 }
 
+// withDelayedCancel is like context.WithCancel, but cancel first lets pending queries finish.
+//
+// SQLite sleeps for up to about 2 ms on a contended lock, so a query can outlast synctest.Wait.
+// Canceling it then blocks database/sql on a mutex that the query holds. That stops virtual time,
+// so the sleep never ends.
+func withDelayedCancel(parent context.Context) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(parent)
+	return ctx, func() {
+		<-time.After(10 * time.Millisecond)
+		cancel()
+	}
+}
+
 // tempDir returns a directory in memory if the system has one: virtual time produces more writes
 // than a disk can sync.
 func tempDir(t *testing.T) string {
@@ -98,7 +111,7 @@ func tempDir(t *testing.T) string {
 
 // boot starts or restarts a node.
 func (c *cluster) boot(name string) {
-	ctx, stop := context.WithCancel(c.ctx)
+	ctx, stop := withDelayedCancel(c.ctx)
 	b := &testNode{name: name, cluster: c, Store: c.db, stop: stop}
 	if c.slow != nil {
 		b.Store = c.slow(b.Store)
