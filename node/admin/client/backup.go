@@ -55,20 +55,35 @@ func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (Ba
 		return Backup{}, err
 	}
 	defer resp.Body.Close()
+	var b Backup
+	if err = copyBackup(w, resp); err == nil {
+		b, err = readBackup(resp.Trailer)
+	}
+	return b, orCanceled(ctx, err)
+}
+
+// copyBackup writes the body of a successful response to w, or returns the response's problem.
+func copyBackup(w io.Writer, resp *http.Response) error {
 	if resp.StatusCode != http.StatusOK {
 		raw, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
 		if err != nil {
-			return Backup{}, fmt.Errorf("read backup error response: %w", err)
+			return fmt.Errorf("read backup error response: %w", err)
 		}
-		return Backup{}, readProblem(resp, raw)
+		return readProblem(resp, raw)
 	}
 	if _, err := io.Copy(w, resp.Body); err != nil {
-		if ctx.Err() != nil {
-			err = context.Cause(ctx)
-		}
-		return Backup{}, fmt.Errorf("read backup: %w", err)
+		return fmt.Errorf("read backup: %w", err)
 	}
-	return readBackup(resp.Trailer)
+	return nil
+}
+
+// orCanceled replaces the error of a canceled download with the cause of the cancellation. The
+// node's report that the client disconnected can arrive before the connection is fully closed.
+func orCanceled(ctx context.Context, err error) error {
+	if err != nil && ctx.Err() != nil {
+		return fmt.Errorf("read backup: %w", context.Cause(ctx))
+	}
+	return err
 }
 
 // readBackup reads what comes after the last byte.
