@@ -51,12 +51,12 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 		return err
 	}
 	limit, size := callTime, int64(maxUpload)
-	switch path {
-	case "/events":
+	switch {
+	case path == "/events":
 		limit = pollTime
-	case "/backup", "/odb/copy":
+	case streams(path):
 		limit = longTime
-	case "/backup/inspect":
+	case path == "/backup/inspect":
 		limit, size = longTime, maxBackup
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), limit)
@@ -174,7 +174,9 @@ func (c *conn) proxy(path, token string) *httputil.ReverseProxy {
 }
 
 // streams reports whether a route's response is forwarded as it arrives. Such a response marks its own end.
-func streams(path string) bool { return path == "/backup" || path == "/odb/copy" }
+func streams(path string) bool {
+	return path == "/backup" || path == "/odb/copy" || strings.HasPrefix(path, "/backups/") && strings.HasSuffix(path, ".sbx")
+}
 
 // address makes the URL of a route from its escaped path.
 func address(base *url.URL, path, query string) *url.URL {

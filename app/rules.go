@@ -64,5 +64,7 @@ func rules() []rule {
 		{"POST", "/alerts/*/ack", changesIt, false},
 		{"POST", "/alert-mutes", changesIt, false},
 		{"POST", "/notifiers/*/test", changesIt, false},
+		{"POST", "/backups/*/run", changesIt, false},
+		{"POST", "/backups/*/resume", destructive, false},
 	}
 }

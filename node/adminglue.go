@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/frontend"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/console"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/recovery"
-	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/upgrade"
 )
 
@@ -29,10 +29,7 @@ func (n *Node) openAdmin(context.Context) error {
 		Upgrades:   upgrade.API{Process: n.opts.Upgrade, ODB: n.store.Where, Health: n.store.Health, Messages: n.running},
 		LastAccess: n.lastAccess, Away: n.odbAway, AcceptODB: n.acceptODB,
 		LocalTokenHash: n.localHash, Registerer: n.metrics, Log: n.log, LogPlace: n.opts.LogPlace, Events: n.events, Now: n.clock.Now,
-		Backups: recovery.Running{
-			Settings: n.cfg, Store: n.store, Redis: n.redis, Version: n.opts.Version, Log: n.log,
-			PutBack: func(ctx context.Context) error { return n.cache.PutBack(ctx, n.rec.Snapshot()) },
-		},
+		Backups: n.archiver(), BackupSchedules: n.backups,
 	})
 	if err != nil {
 		return err
@@ -40,6 +37,20 @@ func (n *Node) openAdmin(context.Context) error {
 	n.admin = api
 	n.onClose(func() error { api.Close(); return nil })
 	return n.openConsole()
+}
+
+// archiver returns what creates and checks backups of this node.
+func (n *Node) archiver() recovery.Running {
+	putBack := func(ctx context.Context) error { return n.cache.PutBack(ctx, n.rec.Snapshot()) }
+	return recovery.Running{Settings: n.cfg, Store: n.store, Redis: n.redis, PutBack: putBack, Version: n.opts.Version, Log: n.log}
+}
+
+// newBackups builds the manager of scheduled backups.
+func (n *Node) newBackups() *autobackup.Manager {
+	return autobackup.New(autobackup.Config{
+		Node: n.cfg.Name, Cluster: n.authority.Cluster(), Store: n.store, Archiver: n.archiver(), Files: n.outgoing.Files, Secrets: n.sealer,
+		Active: func() bool { return n.begun() && !n.stopping.Load() }, Audit: n.acted, Now: n.clock.Now, Log: n.log,
+	})
 }
 
 // openConsole builds what browsers get on the control port.
@@ -70,8 +81,3 @@ func (n *Node) odbAway() bool {
 	_, why := n.store.Health()
 	return why != nil
 }
-
-var (
-	_ admin.Backups  = recovery.Running{}
-	_ admin.ODBTools = placement.Running{}
-)

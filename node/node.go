@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/ops/alerts"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/clusterview"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
@@ -168,6 +169,7 @@ type Node struct {
 	cluster      *clusterview.Cluster
 	health       *health.Monitor
 	alerts       *alerts.Manager
+	backups      *autobackup.Manager
 	secretSync   *keysync.Secrets
 	gossipSync   *keysync.Gossip
 	replacement  *keysync.Replacement

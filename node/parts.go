@@ -65,7 +65,7 @@ func (n *Node) parts() []any {
 		n.roster, n.group, n.certs, n.gossipSync, n.secretSync, n.replacement, n.rolling,
 		n.mesh, n.redis, n.floating, n.figures,
 		// What follows the configuration: what is referred to before what refers to it.
-		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces,
+		n.security, n.tokens, n.letters, n.certificates, n.state, n.services, n.outgoing, n.topics, n.channels, n.intake, n.limits, n.schedule, n.messages, n.traces, n.backups,
 		// What runs, counts and remembers.
 		n.engine, n.python, n.audit, n.health, n.alerts, n.access, n.book, n.recorder, n.edges, stats.Refusals(n.refused),
 		stats.Spool{Source: n.spool},
@@ -230,7 +230,7 @@ func (n *Node) openEdges(ctx context.Context) (err error) {
 		}
 	}
 	n.events, n.health = admin.NewEvents(n.clock.Now), n.newMonitor()
-	n.alerts = n.newAlerts()
+	n.alerts, n.backups = n.newAlerts(), n.newBackups()
 	n.rec, err = reconcile.New(reconcile.Config{
 		ODB: n.store, Managers: partsOf[reconcile.Manager](n.parts()), Log: n.log,
 		Prepare: n.beforeFirstRead, OnAdvance: n.publish, OnRead: n.cache.InForce,

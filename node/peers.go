@@ -81,7 +81,7 @@ func (n *Node) openCluster(context.Context) error {
 			},
 			LastBackup: func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
 		},
-		Recorder: n.recorder, Figures: n.figures, Outgoings: n.outgoing, Balancer: n.balancer, Requests: n.access, Leader: n.schedule.Leader, LastTick: n.schedule.LastTick, Restart: n.Restart, Rotated: n.mesh.UpdateBackends, Redis: n.redisState, Floating: n.floating.View, Log: n.log,
+		Recorder: n.recorder, Figures: n.figures, Outgoings: n.outgoing, Balancer: n.balancer, Requests: n.access, Leader: n.schedule.Leader, LastTick: n.schedule.LastTick, Restart: n.Restart, Rotated: n.mesh.UpdateBackends, Redis: n.redis.Status, Floating: n.floating.View, Log: n.log,
 	})
 	n.flow = flowmap.New(flowmap.Config{Counter: n.edges, Nodes: n.peers, Services: n.registry, Snapshot: n.rec.Snapshot, Consumers: n.cluster.Consumers, Subscriptions: n.topics.Subscriptions})
 	n.secretSync = keysync.NewSecrets(keysync.SecretsConfig{

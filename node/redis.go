@@ -4,7 +4,6 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/kv"
 )
@@ -16,14 +15,4 @@ func (n *Node) openRedis(context.Context) (err error) {
 		Leases: n.store, Nodes: n.peers, Trust: n.trust, MembersKnown: n.ready, Secrets: n.sealer, Log: n.log,
 	})
 	return err
-}
-
-// redisState is how Redis is, for the status.
-func (n *Node) redisState() *api.Part {
-	s := n.redis.State()
-	part := &api.Part{Kind: s.Kind, Where: s.Location, State: "up", Since: s.Since}
-	if s.Err != nil {
-		part.State, part.Error = "down", s.Err.Error()
-	}
-	return part
 }

@@ -10,7 +10,7 @@ import (
 // AlertSpec is a rule of the health model. A definition with the name of a built-in rule
 // replaces that rule; any other name adds a rule.
 type AlertSpec struct {
-	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,odb,redis,inactive" required:"true"`
+	Condition   string   `json:"condition" title:"Condition" help:"What the rule checks. A definition with the name of a built-in rule replaces that rule." enum:"connection_down,connection_missing,node_down,node_drained,error_rate,unresolved,job_failed,job_late,backlog,channel_silent,channel_down,certificate,disk,backup_age,backup_failed,odb,redis,inactive" required:"true"`
 	Threshold   float64  `json:"threshold" title:"Threshold" help:"The value at which the condition holds; 0 uses the built-in rule's value. error_rate and disk: percent. unresolved and backlog: messages. job_late: seconds. certificate: days left. backup_age: days." when:"condition=error_rate,unresolved,job_late,backlog,certificate,disk,backup_age" min:"0" max:"1000000000"`
 	For         Duration `json:"for" title:"Alert after" help:"How long the condition must hold before an alert fires. The finding is shown immediately." example:"5m"`
 	Severity    string   `json:"severity" title:"Severity" help:"The severity of the rule's findings and alerts." enum:"warning,critical" default:"warning"`

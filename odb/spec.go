@@ -46,6 +46,7 @@ func Kinds() []Kind {
 		{"notifier", "Notifier", "A destination for alerts: mail, a webhook or a service.", func() Spec { return new(NotifierSpec) }, false, false},
 		{"redis", "Redis", "An external Redis server for fast-changing data: statistics and service state.", func() Spec { return new(RedisSpec) }, false, false},
 		{"alert", "Alert rule", "A condition that affects the cluster's health and fires an alert.", func() Spec { return new(AlertSpec) }, false, false},
+		{"backup", "Backup schedule", "A schedule for backing up the cluster to a file connection.", func() Spec { return new(BackupSpec) }, false, false},
 	}, testKinds()...)
 }
 

@@ -28,7 +28,7 @@ type API struct {
 	hashing      chan struct{} // admits so many password hashes at a time
 	accounts     sync.Mutex    // serialises changes of accounts, so that an admin remains
 	rotating     sync.Mutex    // one rotation of keys at a time
-	backing      sync.Mutex    // held while a backup is made
+	backing      *sync.Mutex   // held while a backup is made
 	counters     *counters
 	auditReaders auditReaders
 	outcomes     *outcomes
@@ -45,6 +45,7 @@ func New(cfg Config) (*API, error) {
 		cfg: cfg, reader: reader{store: cfg.Store, running: cfg.Snapshot, log: cfg.Log}, guard: newGuard(cfg.Now),
 		sessions: newSessions(cfg.Now), locks: newLockouts(cfg), claim: claimCode{now: cfg.Now}, hashing: make(chan struct{}, 2), checking: make(chan struct{}, maxChecks), outcomes: newOutcomes(cfg.Now),
 	}
+	a.backing = backupLock(cfg.BackupSchedules)
 	var err error
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)

@@ -83,6 +83,8 @@ type Config struct {
 	Topics       Topics
 	Alerts       Alerts
 	Dictionaries Dictionaries
+	// BackupSchedules runs the definitions of the kind backup. It may be nil.
+	BackupSchedules BackupSchedules
 	// Stats are the live figures of this node, or of all nodes.
 	Stats func(ctx context.Context, all bool) api.Stats
 	// Figures are those of a length of time that may lie back, of all nodes together.

@@ -23,7 +23,7 @@ func (a *API) plan(c *call) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	planned, warnings, err := a.planFiles(snap, in.Documents, in.Prune)
+	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
@@ -34,10 +34,11 @@ func (a *API) plan(c *call) (any, error) {
 	return api.Plan{Revision: snap.Revision(), Changes: changesOf(planned), Warnings: warnings}, nil
 }
 
-// checkSupport returns an error if a member of the cluster does not support the changes.
+// checkSupport returns an error if a member of the cluster does not support the changes, or if
+// they are reserved for another role.
 func (a *API) checkSupport(c *call, changes []odb.Change) error {
-	if a.cfg.Admit == nil {
-		return nil
+	if err := a.mayChangeProtected(c, changes); err != nil || a.cfg.Admit == nil {
+		return err
 	}
 	return a.cfg.Admit(c.Context(), changes)
 }
@@ -60,7 +61,7 @@ func (a *API) applyFiles(c *call) (any, error) {
 		return nil, refuse(http.StatusConflict, api.CodeConflict,
 			"the ODB is at revision %d, but the plan was created at revision %d: the configuration has changed; plan again", snap.Revision(), in.Revision)
 	}
-	planned, warnings, err := a.planFiles(snap, in.Documents, in.Prune)
+	planned, warnings, err := a.planFiles(c, snap, in.Documents, in.Prune)
 	if err != nil {
 		return nil, err
 	}
@@ -78,7 +79,7 @@ func (a *API) unchanged(snap *odb.Snapshot) api.Applied {
 }
 
 // planFiles reads the files and plans; the faults of all files come together.
-func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
+func (a *API) planFiles(c *call, snap *odb.Snapshot, files []api.Document, prune bool) (planned []odb.PlannedChange, warnings []string, err error) {
 	if len(files) > maxFiles {
 		return nil, nil, refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
@@ -111,7 +112,10 @@ func (a *API) planFiles(snap *odb.Snapshot, files []api.Document, prune bool) (p
 	if err := faults.Err("plan", ""); err != nil {
 		return nil, nil, err
 	}
-	planned, err = odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.cfg.Sealer.Seal})
+	if err := a.mayPlan(c, docs); err != nil {
+		return nil, nil, err
+	}
+	planned, err = odb.NewPlan(odb.PlanInput{Current: snap, Documents: docs, Prune: prune, Seal: a.seal})
 	if err == nil {
 		err = checkWSDLs(planned)
 	}

@@ -105,7 +105,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 		AcceptODB: func(context.Context) (int64, []string, error) {
 			return 0, nil, odb.Errorf(odb.Conflict, "accept ODB", "", "it is not behind")
 		},
-		Events: r.events, Registerer: reg, Log: log, Now: r.clock.now, Backups: r.box,
+		Events: r.events, Registerer: reg, Log: log, Now: r.clock.now, Backups: r.box, BackupSchedules: &schedules{},
 	}
 	store := &patientAudits{}
 	writer, err := audit.Open(audit.Config{

@@ -118,8 +118,8 @@ func TestRoleTable(t *testing.T) {
 		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage"},
 		odb.Admin: {
 			"acceptODB", "auditChain", "auditRevisions", "backup", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
-			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listJoinRequests",
-			"listJoinTokens", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "rotateGossipKeys", "rotateKeys", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount",
+			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "downloadBackup", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listBackupFiles", "listBackupSchedules", "listJoinRequests",
+			"listJoinTokens", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount",
 		},
 	}
 	for role, ids := range want {

@@ -130,6 +130,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	messageCalls(t, c)
 	topicCalls(t, c)
 	alertCalls(t, c)
+	backupScheduleCalls(t, c)
 	must2(c.ChannelsOpenAPI(ctx, client.ChannelsOpenAPIQuery{}))(t)
 	objectCalls(t, c)
 

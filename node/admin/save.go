@@ -62,6 +62,9 @@ func (a *API) save(c *call, t target, spec json.RawMessage) (any, error) {
 	if _, ok := odb.KindNamed(t.kind); !ok {
 		return nil, odb.UnknownKind(t.kind)
 	}
+	if err := a.mayChangeKind(c, t.kind); err != nil { // before the comparison, which would confirm a guessed secret
+		return nil, err
+	}
 	if err := odb.CheckName(t.name); err != nil {
 		return nil, odb.Faults{{Pointer: t.namePlace, Message: err.Error()}}.Err("save", t.kind)
 	}
@@ -100,7 +103,7 @@ func (a *API) canonical(kind, name string, raw json.RawMessage, current odb.Spec
 	if err != nil {
 		return nil, err
 	}
-	if err := a.cfg.Sealer.Seal(kind, name, spec, current); err != nil {
+	if err := a.seal(kind, name, spec, current); err != nil {
 		return nil, err
 	}
 	return odb.Encode(spec)
@@ -249,6 +252,9 @@ func diff(before, after json.RawMessage) []odb.FieldDiff {
 // definition that it is about.
 func (a *API) commit(c *call, reason string, changes []odb.Change) (odb.Revision, error) {
 	if err := a.mayCommit(c, changes); err != nil {
+		return odb.Revision{}, err
+	}
+	if err := a.mayChangeProtected(c, changes); err != nil {
 		return odb.Revision{}, err
 	}
 	if slices.ContainsFunc(changes, func(ch odb.Change) bool { return ch.Op == odb.Create }) {

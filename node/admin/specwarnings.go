@@ -21,6 +21,8 @@ func (a *API) specWarnings(kind, name string, spec json.RawMessage, after config
 		return slices.Concat(channelWarnings(name, spec), connectionWarnings(name, spec, after), wsdlWarnings(kind, name, spec))
 	case "outgoing":
 		return wsdlWarnings(kind, name, spec)
+	case "backup":
+		return backupWarnings(name, spec, after)
 	case "notifier":
 		return slices.Concat(mailNotifierWarnings(name, spec, after), ruleFilterWarnings(name, spec, after))
 	}
@@ -91,12 +93,7 @@ func connectionWarnings(name string, spec json.RawMessage, after configuration) 
 	has, needs := cmp.Or(outgoing.Type, "http"), []string{channel.Transport}
 	switch channel.Transport {
 	case "file":
-		needs = []string{"folder", "sftp", "ftp", "s3"}
-		for _, p := range protocol.Declared() {
-			if p.Transport == "file" {
-				needs = append(needs, p.Type)
-			}
-		}
+		needs = fileTypes()
 	case "", odb.TransportHTTP, odb.TransportTopic:
 		return nil
 	}
@@ -105,6 +102,17 @@ func connectionWarnings(name string, spec json.RawMessage, after configuration) 
 	}
 	return []string{fmt.Sprintf("channel %s: the connection %s has type %s, so the channel will be down; transport=%s requires a connection of type %s",
 		name, channel.Connection, has, channel.Transport, strings.Join(needs, " or "))}
+}
+
+// fileTypes returns the types of connections that store files.
+func fileTypes() []string {
+	types := []string{"folder", "sftp", "ftp", "s3"}
+	for _, p := range protocol.Declared() {
+		if p.Transport == "file" {
+			types = append(types, p.Type)
+		}
+	}
+	return types
 }
 
 // pastWarning describes a single run whose time has passed, and is empty otherwise.

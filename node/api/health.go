@@ -25,6 +25,7 @@ const (
 	ConditionCertificate       = "certificate"        // kind certificate, node or cluster; the value is the days left
 	ConditionDisk              = "disk"               // kind node; the value is the percentage used
 	ConditionBackupAge         = "backup_age"         // kind cluster; the value is in days
+	ConditionBackupFailed      = "backup_failed"      // kind backup: a run, its retention or a test restore failed, or the schedule is paused
 	ConditionODB               = "odb"                // kind cluster: unavailable, behind, read-only, or a replica has stopped
 	ConditionRedis             = "redis"              // kind cluster
 	ConditionInactive          = "inactive"           // any kind: a node could not activate the definition

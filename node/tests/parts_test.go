@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/ops/alerts"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/ops/health"
@@ -79,6 +80,11 @@ var (
 		(*jobs.Schedule)(nil), (*kv.Store)(nil), (*mesh.Mesh)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 		(*outgoing.Manager)(nil), (*reconcile.Reconciler)(nil), (*security.Manager)(nil), (*topics.Manager)(nil),
 	}
+	_ interface {
+		reconcile.Manager
+		prometheus.Collector
+		Run(context.Context) error
+	} = (*autobackup.Manager)(nil)
 	_ = []trace.Sink{
 		(*flowmap.Counter)(nil), (*health.Monitor)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 	}

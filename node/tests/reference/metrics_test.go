@@ -14,7 +14,7 @@ import (
 
 // metricSections groups metrics by the word after "signalbox_".
 var metricSections = []section{
-	{"Health and alerts", "health alert alerts"},
+	{"Health and alerts", "health alert alerts backup"},
 	{"Channels and rejected requests", "channel refused"},
 	{"Consumers, topics and dead letters", "consumer topic dead"},
 	{"Services", "service spool python"},

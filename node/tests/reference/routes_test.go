@@ -40,7 +40,7 @@ var routeSections = []section{
 	{"Nodes", "nodes topology balancer restart upgrade"},
 	{"Joining a cluster", "join join-tokens join-requests"},
 	{"Keys, certificates and the audit log", "secrets keys gossip-keys certificates audit"},
-	{"ODB and backups", "odb backup"},
+	{"ODB and backups", "odb backup backups"},
 }
 
 // operation is the part of an OpenAPI operation that the page shows.

@@ -89,11 +89,27 @@ func writeWhole(ctx context.Context, s System, name string, body []byte, replace
 }
 
 // writeStream is writeWhole for a body of any size.
-func writeStream(ctx context.Context, s System, name string, body io.Reader, replace bool) (info Info, err error) {
+func writeStream(ctx context.Context, s System, name string, body io.Reader, replace bool) (Info, error) {
+	return writeVia(ctx, s, name, rand.Text(), body, replace)
+}
+
+// Upload writes a new file atomically and creates its parent folders. The temporary file has the
+// name that [UploadedAs] recognizes, so the caller can remove one that an interruption left behind.
+func Upload(ctx context.Context, s System, name string, body io.Reader) (Info, error) {
+	return writeVia(ctx, s, name, path.Base(name), body, false)
+}
+
+// UploadedAs returns the base name that a temporary file of [Upload] was to receive.
+func UploadedAs(temporary string) (name string, ok bool) {
+	return strings.TrimSuffix(strings.TrimPrefix(temporary, halfBegin), halfEnd), IsTemporary(temporary)
+}
+
+// writeVia writes through a temporary file whose name contains stem.
+func writeVia(ctx context.Context, s System, name, stem string, body io.Reader, replace bool) (info Info, err error) {
 	if store, ok := s.(ObjectStore); ok {
 		return store.Publish(ctx, name, body, replace)
 	}
-	half := path.Join(path.Dir(name), halfBegin+rand.Text()+halfEnd)
+	half := path.Join(path.Dir(name), halfBegin+stem+halfEnd)
 	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
 		return Info{}, err
 	}

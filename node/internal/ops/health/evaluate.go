@@ -82,6 +82,7 @@ func (e *evaluation) run() {
 	e.observeUnresolved()
 	e.observeCertificates()
 	e.observeBackup()
+	e.observeBackupSchedules()
 }
 
 // add applies the rules to an observation. The first finding of a condition and object wins.

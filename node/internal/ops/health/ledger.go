@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
@@ -16,8 +18,9 @@ const (
 	backupEvery   = time.Minute // how often a backup that no rule reports is read again
 )
 
-// Store is the part of the ODB that job conditions read.
+// Store is the part of the ODB that job and backup conditions read.
 type Store interface {
+	autobackup.StateReader
 	JobStates(ctx context.Context) ([]odb.JobState, error)
 	ListRuns(ctx context.Context, q odb.RunQuery) ([]odb.Run, error)
 	Progress(ctx context.Context) (odb.Progress, error)
@@ -35,6 +38,9 @@ type ledgerFacts struct {
 	backupKnown bool
 	backedUp    bool
 	backupDue   time.Time // the last backup, or else the creation of the cluster; zero if no backup is needed
+
+	schedules        []api.BackupSchedule
+	schedulesUnknown bool
 }
 
 // failedRun is the last of a job's consecutive failures.
@@ -67,6 +73,7 @@ func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rule
 	} else {
 		l.jobsKnown = readable && l.readJobs(ctx, cfg.Store, snap) == nil
 	}
+	l.readBackupSchedules(ctx, cfg, snap, readable)
 	overdue := !l.backupDue.IsZero() && rules.reports(backupAge(cfg.Cluster, l.backupDue, l.backedUp, cfg.Now()))
 	if !l.backupKnown || overdue || time.Since(l.backupAt) > backupEvery {
 		l.backupKnown = readable && l.readBackup(ctx, cfg) == nil

@@ -40,6 +40,7 @@ type backupJob struct {
 	by         string // account; empty: made while the node was stopped
 	version    string // of this program
 	log        *slog.Logger
+	unrecorded bool // the caller records the backup, after verifying it
 }
 
 // write streams the cluster to w and marks it as backed up. A failure leaves w
@@ -77,6 +78,9 @@ func (j backupJob) write(ctx context.Context, w io.Writer) (backup.Summary, erro
 		if err := f.Flush(); err != nil {
 			return backup.Summary{}, err
 		}
+	}
+	if j.unrecorded {
+		return sum, nil
 	}
 	if err := setLastBackup(ctx, j.store, sum, written.N); err != nil {
 		j.log.WarnContext(ctx, "backup complete, but cannot record it in the ODB", "error", err)
@@ -227,6 +231,15 @@ type Running struct {
 
 // Backup implements admin.Backups.
 func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
+	sum, err := n.prepare(ctx, passphrase, by).write(ctx, w)
+	if err != nil {
+		return api.Backup{}, err
+	}
+	return ShownBackup(sum), nil
+}
+
+// prepare returns missing code to the ODB and describes a backup of the running node.
+func (n Running) prepare(ctx context.Context, passphrase, by string) backupJob {
 	if err := n.PutBack(ctx); err != nil {
 		n.Log.WarnContext(ctx, "cannot restore missing packages to the ODB before backup", "error", err)
 	}
@@ -234,11 +247,7 @@ func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer)
 	if n.Redis.Exportable() {
 		job.keyValues = n.Redis.Export
 	}
-	sum, err := job.write(ctx, w)
-	if err != nil {
-		return api.Backup{}, err
-	}
-	return ShownBackup(sum), nil
+	return job
 }
 
 // ShownBackup is a summary as the API shows it.

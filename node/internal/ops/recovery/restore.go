@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
@@ -239,6 +240,9 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 	if err == nil {
 		now := time.Now()
 		err = store.AdvanceFences(ctx, fenceMargin(r.sum.MadeAt, now), fenceFloor(now))
+	}
+	if err == nil {
+		err = autobackup.PauseAll(ctx, store)
 	}
 	if err == nil && !r.begun.group {
 		r.begun.Filled = true

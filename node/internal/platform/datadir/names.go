@@ -24,6 +24,8 @@ const (
 	Logs     = Data + "/logs"     // the newest lines of its log
 	Spool    = Data + "/spool"    // large blobs of running calls
 	Messages = Data + "/messages" // that came through the node
+
+	RestoreTest = Data + "/restore-test" // exists only during the test restore of a scheduled backup
 )
 
 // The files in a node's folder, beside the settings and a database of its own.

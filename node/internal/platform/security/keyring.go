@@ -77,6 +77,16 @@ func OpenKeyring(path string) (*Keyring, error) {
 	return k, nil
 }
 
+// ParseKeyring returns a key ring that exists only in memory, from the content of a key ring file.
+// Its keys must not be rotated or forgotten.
+func ParseKeyring(text []byte) (*Keyring, error) {
+	keys, err := parseKeyring(text)
+	if err != nil {
+		return nil, fmt.Errorf("read key ring: %w", err)
+	}
+	return &Keyring{keys: keys}, nil
+}
+
 // Path returns the name of the ring's file.
 func (k *Keyring) Path() string { return k.path }
 

@@ -421,6 +421,9 @@
     - code: conflict
       status: [409]
       meaning: The object already exists, is in use or was changed concurrently, or its state does not allow the operation. After a concurrent change, review `current` and retry.
+    - code: destination_failed
+      status: [424]
+      meaning: The connection of a backup schedule cannot list or read its files. `detail` has the cause.
     - code: forbidden
       status: [403]
       meaning: The request is not permitted, usually because the caller's [role](../operations/security.md#roles) is insufficient.

@@ -1,0 +1,143 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// BackupSchedules runs the definitions of the kind backup; *autobackup.Manager implements it.
+type BackupSchedules interface {
+	List(ctx context.Context) ([]api.BackupSchedule, error)
+	// Start returns once the backup has started. Conflict if the schedule is paused or another run is in progress.
+	Start(ctx context.Context, name, by string) (api.BackupSchedule, error)
+	Resume(ctx context.Context, name string) (api.BackupSchedule, error)
+	Files(ctx context.Context, name string) ([]api.BackupFile, error)
+	// Read passes a file of the schedule to use, with its reported size.
+	Read(ctx context.Context, name, file string, use func(content io.Reader, size int64) error) error
+	// Exclusive returns the lock that allows one backup at a time on this node.
+	Exclusive() *sync.Mutex
+}
+
+func backupLock(schedules BackupSchedules) *sync.Mutex {
+	if schedules == nil {
+		return new(sync.Mutex)
+	}
+	return schedules.Exclusive()
+}
+
+func (a *API) backupScheduleRoutes() []route {
+	get, post, one := http.MethodGet, http.MethodPost, "/backups/{name}"
+	return []route{
+		{
+			method: get, path: "/backups", role: odb.Admin, id: "listBackupSchedules", answer: api.List[api.BackupSchedule]{}, handle: a.withSchedules(a.listBackupSchedules),
+			summary: "List the backup schedules with their run in progress and their latest results.",
+		},
+		{
+			method: post, path: one + "/run", effect: mutating, role: odb.Admin, id: "runBackup", status: http.StatusAccepted, answer: api.BackupSchedule{}, handle: a.withSchedules(a.runBackup),
+			summary: "Start a scheduled backup now, including its verification and retention. Poll GET /backups for the result.",
+		},
+		{
+			method: post, path: one + "/resume", effect: destructive, role: odb.Admin, id: "resumeBackup", answer: api.BackupSchedule{}, handle: a.withSchedules(a.resumeBackup),
+			summary: "Resume a backup schedule that a restore has paused. It then deletes old files again, including those of the original cluster.",
+		},
+		{
+			method: get, path: one + "/files", role: odb.Admin, id: "listBackupFiles", answer: api.List[api.BackupFile]{}, handle: a.withSchedules(a.listBackupFiles),
+			summary: "List the files of a backup schedule at its destination, newest first. Returns 424 if the destination fails.",
+		},
+		{
+			method: get, path: one + "/files/{file}", role: odb.Admin, id: "downloadBackup", audited: true, timeout: backupTime, media: "application/octet-stream", handle: a.withSchedules(a.downloadBackup),
+			summary: "Download a file of a backup schedule. A response that is shorter than its Content-Length has failed.",
+		},
+	}
+}
+
+// withSchedules passes the name of the schedule to a handler.
+func (a *API) withSchedules(handle func(c *call, name string) (any, error)) handler {
+	return func(c *call) (any, error) {
+		if a.cfg.BackupSchedules == nil {
+			return nil, refuse(http.StatusNotFound, api.CodeNotFound, "this node does not run backup schedules")
+		}
+		name := odb.CleanName(c.param("name"))
+		if name != "" {
+			c.about("backup", name)
+		}
+		return handle(c, name)
+	}
+}
+
+func (a *API) listBackupSchedules(c *call, _ string) (any, error) {
+	items, err := a.cfg.BackupSchedules.List(c.Context())
+	return orError(api.List[api.BackupSchedule]{Items: items}, err)
+}
+
+func (a *API) runBackup(c *call, name string) (any, error) {
+	return orError(a.cfg.BackupSchedules.Start(c.Context(), name, c.who.account))
+}
+
+func (a *API) resumeBackup(c *call, name string) (any, error) {
+	return orError(a.cfg.BackupSchedules.Resume(c.Context(), name))
+}
+
+func (a *API) listBackupFiles(c *call, name string) (any, error) {
+	items, err := a.cfg.BackupSchedules.Files(c.Context(), name)
+	return orError(api.List[api.BackupFile]{Items: items}, err)
+}
+
+// downloadBackup withholds the last byte until the file is known to end there, so that a client
+// detects every failure by a short response.
+func (a *API) downloadBackup(c *call, name string) (any, error) {
+	return handled{}, a.cfg.BackupSchedules.Read(c.Context(), name, c.param("file"), func(content io.Reader, size int64) error {
+		out := sizedStream{c, size}
+		sent, err := io.Copy(out, io.LimitReader(content, size-1))
+		if err != nil {
+			return err
+		}
+		end, err := io.ReadAll(io.LimitReader(content, 2))
+		if err != nil {
+			return err
+		}
+		if sent+int64(len(end)) != size {
+			return fmt.Errorf("it does not have the %d bytes that the server reports", size)
+		}
+		_, err = out.Write(end)
+		return err
+	})
+}
+
+// sizedStream is a [backupStream] that announces its length instead of trailers.
+type sizedStream struct {
+	c    *call
+	size int64
+}
+
+// Write implements io.Writer.
+func (s sizedStream) Write(b []byte) (int, error) {
+	if !s.c.begun {
+		s.c.begun = true
+		s.c.w.Header().Set("Content-Type", s.c.route.media)
+		s.c.w.Header().Set("Content-Length", strconv.FormatInt(s.size, 10))
+	}
+	return backupStream{s.c}.Write(b)
+}
+
+// backupWarnings reports a schedule whose connection cannot store files.
+func backupWarnings(name string, spec json.RawMessage, after configuration) []string {
+	var schedule struct{ Connection string }
+	var outgoing struct{ Type string }
+	if json.Unmarshal(spec, &schedule) != nil || json.Unmarshal(after.connection(schedule.Connection), &outgoing) != nil || slices.Contains(fileTypes(), outgoing.Type) {
+		return nil
+	}
+	return []string{fmt.Sprintf("backup %s: the connection %s has type %s, so every backup will fail; use a connection of type %s",
+		name, schedule.Connection, cmp.Or(outgoing.Type, "http"), strings.Join(fileTypes(), " or "))}
+}

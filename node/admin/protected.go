@@ -1,0 +1,103 @@
+package admin
+
+import (
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/odb"
+)
+
+// isProtected reports whether a kind confers or protects administrative power. Only an admin may
+// change its definitions, and those that they refer to.
+func isProtected(kind string) bool { return kind == "backup" }
+
+func (a *API) denyChange(c *call, what string) error {
+	a.counters.refused("role")
+	return refuse(http.StatusForbidden, api.CodeForbidden, "changing %s requires the role %s; %s has the role %s", what, odb.Admin, c.who.account, c.who.role)
+}
+
+// mayChangeKind checks that the caller may change definitions of a kind.
+func (a *API) mayChangeKind(c *call, kind string) error {
+	if c.who.role != odb.Admin && isProtected(kind) {
+		return a.denyChange(c, "a definition of the kind "+kind)
+	}
+	return nil
+}
+
+// mayChangeProtected checks that the caller may make changes that affect protected definitions.
+func (a *API) mayChangeProtected(c *call, changes []odb.Change) error {
+	if c.who.role == odb.Admin {
+		return nil
+	}
+	snap, err := a.reader.newest(c.Context())
+	if err != nil {
+		return err
+	}
+	users := map[string]string{}
+	for _, kind := range odb.KindNames() {
+		if !isProtected(kind) {
+			continue
+		}
+		for _, def := range snap.List(kind) {
+			addUsed(users, snap, def.Kind, def.Name, def.Key())
+		}
+	}
+	for _, change := range changes {
+		if err := a.mayChangeKind(c, change.Kind); err != nil {
+			return err
+		}
+		if user := users[change.Key()]; user != "" {
+			return a.denyChange(c, change.Key()+", which "+user+" uses,")
+		}
+	}
+	return nil
+}
+
+// addUsed maps the key of everything that a definition refers to, directly or not, to user.
+func addUsed(users map[string]string, snap *odb.Snapshot, kind, name, user string) {
+	spec, ok := odb.Find[odb.Spec](snap, kind, name)
+	if !ok {
+		return
+	}
+	for _, ref := range odb.Refs(spec) {
+		if key := ref.Kind + "/" + ref.Name; users[key] == "" {
+			users[key] = user
+			addUsed(users, snap, ref.Kind, ref.Name, user)
+		}
+	}
+}
+
+// mayPlan rejects plaintext secrets of protected kinds from other roles, because a plan without
+// changes would confirm a guess. An exported definition, whose secrets are encrypted, passes.
+func (a *API) mayPlan(c *call, docs []odb.Document) error {
+	for _, doc := range docs {
+		if !isProtected(doc.Kind) {
+			continue
+		}
+		spec, err := odb.Decode(doc.Kind, doc.Spec)
+		if err != nil {
+			continue // the plan reports it
+		}
+		err = odb.EachSecret(spec, func(_ string, secret *odb.Secret) error {
+			if secret.Clear() == "" {
+				return nil
+			}
+			return a.mayChangeKind(c, doc.Kind)
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// seal encrypts the plaintext secrets of a spec, after the checks that need their plaintext.
+func (a *API) seal(kind, name string, spec, current odb.Spec) error {
+	if s, ok := spec.(*odb.BackupSpec); ok && s.Passphrase.Clear() != "" {
+		if err := backup.CheckPassphrase(s.Passphrase.Clear()); err != nil {
+			return err
+		}
+	}
+	return a.cfg.Sealer.Seal(kind, name, spec, current)
+}

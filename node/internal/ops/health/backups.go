@@ -1,0 +1,48 @@
+package health
+
+import (
+	"context"
+	"fmt"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/ops/autobackup"
+	"signalbox.internal/odb"
+)
+
+func (l *ledger) readBackupSchedules(ctx context.Context, cfg *Config, snap *odb.Snapshot, readable bool) {
+	l.schedules, l.schedulesUnknown = nil, len(snap.List("backup")) > 0
+	if l.schedulesUnknown && readable {
+		var err error
+		l.schedules, err = autobackup.Schedules(ctx, cfg.Store, snap, cfg.Now())
+		l.schedulesUnknown = err != nil
+	}
+}
+
+// observeBackupSchedules reports the most serious problem of each enabled schedule.
+func (e *evaluation) observeBackupSchedules() {
+	if e.ledger.schedulesUnknown {
+		e.skip(odbUnreadable, api.ConditionBackupFailed)
+		return
+	}
+	for _, s := range e.ledger.schedules {
+		o := observe(api.ConditionBackupFailed, "backup", s.Name, "")
+		switch {
+		case !s.Enabled:
+			continue
+		case s.Paused:
+			o.Message = fmt.Sprintf("Backup schedule %s is paused because the cluster was restored.", s.Name)
+			o.Detail = "resume it with signalbox backup resume, or disable it if this cluster is a test copy"
+		case s.Failures > 0:
+			o.Message, o.Detail, o.Value = fmt.Sprintf("The last backup of schedule %s failed.", s.Name), s.Error, float64(s.Failures)
+		case s.Test != nil && s.Test.Skipped:
+			o.Message, o.Detail = fmt.Sprintf("The test restore of backup schedule %s was skipped.", s.Name), s.Test.Error
+		case s.Test != nil && s.Test.Error != "":
+			o.Message, o.Detail = fmt.Sprintf("The test restore of backup schedule %s failed.", s.Name), s.Test.Error
+		case s.Last != nil && s.Last.Warning != "":
+			o.Message, o.Detail = fmt.Sprintf("The last backup of schedule %s was stored with a warning.", s.Name), s.Last.Warning
+		default:
+			continue
+		}
+		e.add(o)
+	}
+}

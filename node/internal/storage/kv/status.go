@@ -1,0 +1,13 @@
+package kv
+
+import "signalbox.internal/node/api"
+
+// Status returns [Store.State] in the form of the admin API.
+func (s *Store) Status() *api.Part {
+	state := s.State()
+	part := &api.Part{Kind: state.Kind, Where: state.Location, State: "up", Since: state.Since}
+	if state.Err != nil {
+		part.State, part.Error = "down", state.Err.Error()
+	}
+	return part
+}

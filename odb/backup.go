@@ -1,0 +1,47 @@
+package odb
+
+import (
+	"io/fs"
+	"strings"
+
+	"signalbox.internal/odb/timetable"
+)
+
+// BackupSpec schedules backups of the cluster to a file connection.
+type BackupSpec struct {
+	Connection  string `json:"connection" title:"Connection" help:"The outgoing connection that stores the files: a folder, SFTP, FTP or S3. It must allow listing, reading, writing and deleting." ref:"outgoing" required:"true"`
+	Path        string `json:"path" title:"Folder" help:"Folder for the files, relative to the connection's folder. It is created if necessary." example:"signalbox/nightly"`
+	Cron        string `json:"cron" title:"Cron" help:"When to back up: a cron expression, or a shortcut such as @daily." default:"0 3 * * *"`
+	Zone        string `json:"zone" title:"Time zone" help:"IANA time zone name." default:"UTC" example:"Europe/Warsaw"`
+	Keep        int    `json:"keep" title:"Backups to retain" help:"Older files of this schedule are deleted after a new one has been verified." default:"14" min:"1" max:"1000"`
+	Passphrase  Secret `json:"passphrase" title:"Passphrase" help:"Encrypts the files; at least 12 characters. Store a copy outside the cluster, because a backup cannot be restored without it." required:"true"`
+	Enabled     bool   `json:"enabled" title:"Enabled" help:"A disabled schedule runs only when started manually." default:"true"`
+	Description string `json:"description" title:"Description" help:"Free-form notes." multiline:"true" advanced:"true"`
+}
+
+// maxBackupPath limits [BackupSpec.Path], in bytes.
+const maxBackupPath = 500
+
+// Rule returns when backups are due.
+func (s *BackupSpec) Rule() timetable.Rule { return timetable.Rule{Cron: s.Cron, Zone: s.Zone} }
+
+// Validate implements [Spec].
+func (s *BackupSpec) Validate() Faults {
+	var f Faults
+	if s.Cron == "" {
+		f.Add("/cron", "must be a cron expression such as 0 3 * * *")
+	} else {
+		_, invalid := timetable.New(s.Rule())
+		for _, fault := range invalid {
+			f.Add("/"+fault.Field, "%s", fault.Text)
+		}
+	}
+	inside := fs.ValidPath(strings.TrimSuffix(s.Path, "/")) && !strings.ContainsAny(s.Path, "\\\x00\r\n")
+	if s.Path != "" && (!inside || len(s.Path) > maxBackupPath) {
+		f.Add("/path", "must be a relative path of at most %d bytes inside the connection's folder, such as signalbox/nightly", maxBackupPath)
+	}
+	if s.Passphrase.IsOutside() {
+		f.Add("/passphrase", "cannot be an env:, file: or cred: reference, because developers can read those; enter the passphrase itself, which is encrypted at rest")
+	}
+	return f
+}
