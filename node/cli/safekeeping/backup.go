@@ -52,7 +52,10 @@ port certificate.
 The file is read back and verified before it is renamed to FILE, so a failed
 backup never leaves a partial FILE. If a service's code is missing from both the
 database and the nodes, the backup is kept, but the command reports the problem
-and exits with code 1.`
+and exits with code 1.
+
+To back up on a schedule, create a definition of the kind backup; see
+"signalbox backup list --help".`
 
 // madeBackup is what backup tells scripts.
 type madeBackup struct {
@@ -106,7 +109,7 @@ func newBackup(a *app) *cobra.Command {
 		}
 		return incomplete(target.file, job.lost)
 	}
-	cmd.AddCommand(newBackupInspect(a))
+	cmd.AddCommand(newBackupInspect(a), newBackupList(a), newBackupRun(a), newBackupDownload(a), newBackupResume(a))
 	return cmd
 }
 
