@@ -278,6 +278,80 @@ export interface LastBackup {
   bytes?: number;
 }
 
+/** BackupSchedule is a definition of the kind backup with its current state. */
+export interface BackupSchedule extends BackupResults {
+  name: string;
+  connection: string;
+  path?: string;
+  cron: string;
+  zone: string;
+  keep: number;
+  enabled: boolean;
+  /** the cluster was restored from a backup, and the schedule has not been resumed */
+  paused?: boolean;
+  /** when the next backup or retry is due; absent if the schedule is disabled or paused */
+  next?: string;
+  /** the backup or test restore in progress */
+  running?: BackupRun;
+}
+
+/** BackupResults are the latest results of a backup schedule. */
+export interface BackupResults {
+  /** the newest verified backup */
+  last?: VerifiedBackup;
+  /** the latest test restore */
+  test?: RestoreTest;
+  /** number of consecutive runs that stored no verified backup */
+  failures?: number;
+  /** when the latest of those runs failed */
+  failed_at?: string;
+  /** why that run failed */
+  error?: string;
+}
+
+/** BackupRun is a scheduled backup or test restore in progress. */
+export interface BackupRun {
+  node: string;
+  started: string;
+  /** writing, verifying, testing or pruning */
+  phase: string;
+  /** name of the file that is being written or tested */
+  file: string;
+}
+
+/** VerifiedBackup is a file that a schedule has written and read back. */
+export interface VerifiedBackup {
+  file: string;
+  /** when it was verified */
+  at: string;
+  node: string;
+  revision: number;
+  bytes: number;
+  /** of the file */
+  sha256: string;
+  /** a problem that left the file in place: service code is missing from it, or older files could not be deleted */
+  warning?: string;
+}
+
+/** RestoreTest is the result of restoring a backup into a temporary directory. */
+export interface RestoreTest {
+  file: string;
+  at: string;
+  /** why the test failed or was skipped; absent if it passed */
+  error?: string;
+  /** the node had too little disk space for the test */
+  skipped?: boolean;
+}
+
+/** BackupFile is a file of a backup schedule at its destination. */
+export interface BackupFile {
+  name: string;
+  made_at: string;
+  bytes: number;
+  /** the file is still being verified, or its run failed; do not restore it */
+  unverified?: boolean;
+}
+
 /** Balancer is how requests are spread over the nodes. */
 export interface Balancer {
   /** cluster-wide view of each node */
