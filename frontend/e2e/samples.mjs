@@ -19,6 +19,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey }) => ({
   '/proxy/password': { '/proxy/url': `http://${address}`, '/proxy/username': 'ann' },
   '/sftp/private_key': { '/sftp/private_key': encryptedKey },
   '/tls/key': { '/tls/cert': certificate, '/tls/key': key },
+  'backup': { '/connection': 'outgoing.folder', '/cron': '0 3 29 2 *' },
   'certificate': { '/certificate': certificate, '/key': key },
   'channel file': { '/connection': 'outgoing.folder' },
   'channel topic': { '/topic/name': 'orders' },

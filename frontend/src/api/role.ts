@@ -12,6 +12,9 @@ export function may(cluster: Cluster, needed: Role): boolean {
   return have >= roles.indexOf(needed)
 }
 
+/** The role that changes definitions of a kind. */
+export const writerOf = (kind: string): Role => (kind === 'backup' ? 'admin' : 'developer')
+
 /** Whether the account may look at what only administrators see, in read-only mode too. */
 export function sees(cluster: Cluster, needed: Role): boolean {
   return may({ ...cluster, read_only: false }, needed)

@@ -5,7 +5,7 @@ import { useQueries } from '@tanstack/react-query'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import * as z from 'zod/mini'
 import { admin, allDefinitions, useFixed } from '../api/queries'
-import { may, sees } from '../api/role'
+import { may, sees, writerOf } from '../api/role'
 import type { Cluster, Kind, List } from '../api/types'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
 import { traceAt } from '../shared/router/behind'
@@ -144,7 +144,7 @@ async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[
   const lists = await Promise.all(kinds.map((kind) => allDefinitions(cluster.id, kind.name, signal)))
   return kinds.flatMap((kind, i) => [
     { title: listTitle(kind), hint: cluster.name, to: href(['c', cluster.id, 'd', kind.name]), synonyms: optionalText(`synonyms.kind.${kind.name}`) },
-    ...(may(cluster, 'developer') ? [{ title: newKindText(kind), hint: cluster.name, to: href(['c', cluster.id, 'new', kind.name]) }] : []),
+    ...(may(cluster, writerOf(kind.name)) ? [{ title: newKindText(kind), hint: cluster.name, to: href(['c', cluster.id, 'new', kind.name]) }] : []),
     ...(lists[i] ?? []).map((one) => ({ title: one.name, hint: `${kindName(kind)} · ${cluster.name}`, to: href(['c', cluster.id, 'd', kind.name, one.name]) })),
   ])
 }

@@ -5,6 +5,7 @@ import { alerts } from './de/alerts'
 import { apply } from './de/apply'
 import { audit } from './de/audit'
 import { backup } from './de/backup'
+import { backupSchedules } from './de/backupSchedules'
 import { balancer } from './de/balancer'
 import { changes } from './de/changes'
 import { chart } from './de/chart'
@@ -46,6 +47,7 @@ export const de = {
   ...apply,
   ...audit,
   ...backup,
+  ...backupSchedules,
   ...balancer,
   ...changes,
   ...chart,

@@ -5,6 +5,7 @@ import { alerts } from './en/alerts'
 import { apply } from './en/apply'
 import { audit } from './en/audit'
 import { backup } from './en/backup'
+import { backupSchedules } from './en/backupSchedules'
 import { balancer } from './en/balancer'
 import { changes } from './en/changes'
 import { chart } from './en/chart'
@@ -47,6 +48,7 @@ export const en = {
   ...apply,
   ...audit,
   ...backup,
+  ...backupSchedules,
   ...balancer,
   ...changes,
   ...chart,

@@ -17,6 +17,7 @@ import { Ago, At } from '../../shared/ui/time'
 import { bytes, number, t } from '../../text'
 import { strength } from './passphrase'
 import { RestorePanel } from './RestorePanel'
+import { Schedules } from './Schedules'
 
 const inspect = (cluster: Cluster, file: Blob, passphrase: string) => postFile<InspectedBackup>(adminPath(cluster.id, 'backup/inspect'), file, { 'X-Passphrase': encodeURIComponent(passphrase) })
 
@@ -30,6 +31,7 @@ export default function Backup({ cluster }: { cluster: Cluster }) {
           ? <div className="box"><strong>{t('backup.last')}</strong> <Ago at={last.at} /> · <At at={last.at} /> · {t('history.revision', { n: last.revision })} · {last.by || t('backup.stopped')}</div>
           : <div className="box warn">{odb.state === 'up' ? <strong>{t('backup.none')}</strong> : <>{t('backup.last')}: {t('figures.away')}</>}</div>}
       </Shown>
+      <Schedules cluster={cluster} />
       <div className="panels">
         <Make cluster={cluster} />
         <Inspect cluster={cluster} />

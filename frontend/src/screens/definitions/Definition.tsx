@@ -4,7 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { lazy, Suspense, useMemo, useState } from 'react'
 import { useOwnList } from '../../api/clusters'
 import { admin, definitionPath, useDefinition, useReferences } from '../../api/queries'
-import { may, sees } from '../../api/role'
+import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Ping, Written } from '../../api/types'
 import { type Field, fieldsOf, type Schema } from '../../shared/form/model'
 import { TestNotifier } from '../../shared/health/TestNotifier'
@@ -71,7 +71,7 @@ function Gone({ cluster, kind, name }: { cluster: Cluster; kind: Kind; name: str
     <Blank title={t('definition.gone', { name })}>
       {draft && <p>{t('conflict.gone')}</p>}
       <div className="row" style={{ justifyContent: 'center' }}>
-        {draft && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', kind.name], { draft: name })}>{t('conflict.again')}</Button>}
+        {draft && may(cluster, writerOf(kind.name)) && <Button component="a" href={href(['c', cluster.id, 'new', kind.name], { draft: name })}>{t('conflict.again')}</Button>}
         <Button variant="default" component="a" href={href(['c', cluster.id, 'd', kind.name])}>{t('definition.all', { kind: kindPlural(kind) })}</Button>
       </div>
     </Blank>
@@ -90,7 +90,7 @@ function Head({ cluster, kind, definition }: { cluster: Cluster; kind: Kind; def
   const copy = href(['c', cluster.id, 'new', kind.name], { from: definition.name })
   const toOther = href(['compare'], { a: cluster.id, only: `${definition.kind}/${definition.name}` })
   const others = useOwnList()
-  const writes = may(cluster, 'developer')
+  const writes = may(cluster, writerOf(kind.name))
   const pings = kind.pings === true && may(cluster, 'operator')
   const at = [kind.name, definition.name]
   const scope = countedKind(kind.name)
@@ -221,10 +221,10 @@ export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster
     <div className="page">
       <div className="head">
         <h1 className="grow">{newKindText(kind)}</h1>
-        <div className="actions">{may(cluster, 'developer') && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}</div>
+        <div className="actions">{may(cluster, writerOf(kind.name)) && <Button variant="default" onClick={() => replace(href(['c', cluster.id, 'new', kind.name], { ...query, tab: other === 'form' ? undefined : other }))}>{t(`tab.${other}`)}</Button>}</div>
       </div>
-      {!may(cluster, 'developer')
-        ? <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: 'developer' })}</p></Blank>
+      {!may(cluster, writerOf(kind.name))
+        ? <Blank title={t('error.title.forbidden')}><p>{t('role.needs', { role: writerOf(kind.name) })}</p></Blank>
         : from !== ''
           ? <Shown of={source}>{(one) => <Editor {...parts} start={{ name: '', spec: one?.spec ?? {} }} />}</Shown>
           : kept

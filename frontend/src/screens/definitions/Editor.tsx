@@ -3,7 +3,7 @@ import { Button, TextInput } from '@mantine/core'
 import { Search } from 'lucide-react'
 import { type Dispatch, lazy, type ReactNode, type SetStateAction, Suspense, useState } from 'react'
 import { setAt } from '../../api/pointer'
-import { may } from '../../api/role'
+import { may, writerOf } from '../../api/role'
 import { type Fault, place, shownPointers } from '../../shared/form/check'
 import { type FormContext, FormParts } from '../../shared/form/context'
 import { Fields } from '../../shared/form/Fields'
@@ -38,7 +38,7 @@ export function Editor({ view = 'form', errand, ...subject }: Props) {
   const { edit, setEdit, spec, dirty, behind } = editing
   const { box, faults, step, setStep, showFaults, write, review, discard, theirs, merge } = useSaving(subject, editing, errand)
   const test = useConnectionTest({ cluster, fields, name: edit.name.trim(), spec, onFaults: showFaults })
-  const writes = may(cluster, 'developer')
+  const writes = may(cluster, writerOf(kind.name))
   const close = () => setStep(undefined)
   useActions(writes && dirty ? [{ title: t('save.review'), run: review }, { title: t('action.discard'), run: discard }] : [])
   const [typing, setTyping] = useState<Fault[]>([]) // what is wrong while one types

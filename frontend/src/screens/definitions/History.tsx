@@ -3,7 +3,7 @@ import { Button } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import { definitionAt, useHistory } from '../../api/queries'
-import { may } from '../../api/role'
+import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Revision } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
 import type { Field } from '../../shared/form/model'
@@ -51,7 +51,7 @@ export function DefinitionHistory({ cluster, kind, fields, definition }: Props) 
           {fetchOlder.isError && <Failed error={fetchOlder.error} />}
           {items.map((revision, i) => (
             <Entry key={revision.revision} revision={revision} open={i === 0}>
-              {i > 0 && may(cluster, 'developer') && (
+              {i > 0 && may(cluster, writerOf(kind.name)) && (
                 <Button mt="sm" variant="default" loading={fetchOlder.isPending && fetchOlder.variables === revision.revision} onClick={() => { write.reset(); fetchOlder.mutate(revision.revision) }}>
                   {t('history.restore')}
                 </Button>

@@ -2,7 +2,7 @@
 import { Button, Menu } from '@mantine/core'
 import { useMemo, useState } from 'react'
 import { useDefinitions } from '../../api/queries'
-import { may } from '../../api/role'
+import { may, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { type Field, fieldsOf, type Schema } from '../../shared/form/model'
 import { DataTable } from '../../shared/list/DataTable'
@@ -26,7 +26,7 @@ export function DefinitionList({ cluster, kind }: { cluster: Cluster; kind: Kind
   const [bulk, setBulk] = useState<{ rows: Definition[]; what: BulkAct; clear: () => void }>()
   const fields = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
   const columns = useColumns(cluster, kind, fields)
-  const writes = may(cluster, 'developer')
+  const writes = may(cluster, writerOf(kind.name))
   const make = href(['c', cluster.id, 'new', kind.name])
   const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>
   useActions([

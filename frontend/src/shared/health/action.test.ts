@@ -14,6 +14,8 @@ it.each([
   ['operator', 'unresolved', 'channel', 'in', 'messages?unresolved=true&channel=in'],
   ['viewer', 'node_down', 'node', 'n1', 'nodes/node/n1'],
   ['admin', 'backup_age', 'cluster', 'plant', 'backup'],
+  ['admin', 'backup_failed', 'backup', 'nightly', 'backup'],
+  ['operator', 'backup_failed', 'backup', 'nightly', 'd/backup/nightly'],
   ['operator', 'backup_age', 'cluster', 'plant', 'odb'],
   ['viewer', 'inactive', 'clock', 'n1', 'nodes'],
   ['viewer', 'from_a_later_release', 'outgoing', 'erp', 'd/outgoing/erp'],

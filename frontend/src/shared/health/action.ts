@@ -12,7 +12,7 @@ export interface Action {
 }
 
 const pages: Readonly<Record<string, string[]>> = { service: ['services'], job: ['jobs'], node: ['nodes', 'node'] }
-const definitionKinds: readonly string[] = ['outgoing', 'channel', 'certificate', 'security', 'balancer', 'calendar', 'cache', 'dictionary', 'monitoring', 'redis', 'alert', 'notifier']
+const definitionKinds: readonly string[] = ['outgoing', 'channel', 'certificate', 'security', 'balancer', 'calendar', 'cache', 'dictionary', 'monitoring', 'redis', 'alert', 'notifier', 'backup']
 
 /** The page of an object. Parts of a node, such as its clock, are shown on the nodes page. */
 export function objectAt(cluster: string, kind: string, name: string): string {
@@ -40,7 +40,7 @@ export function actionOf(cluster: Cluster, subject: Subject): Action {
   const page = (...path: string[]) => href(['c', cluster.id, ...path])
   const failures = sees(cluster, 'operator') && failuresAction(cluster, subject)
   if (failures) return failures
-  if (condition === 'backup_age' && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
+  if (condition.startsWith('backup_') && sees(cluster, 'admin')) return { label: t('health.action.backup'), to: page('backup') }
   if (condition === 'backlog') return { label: t('health.action.queues'), to: page('queues') }
   if (condition === 'odb' || condition === 'backup_age') return { label: t('health.action.database'), to: page('odb') }
   if (condition === 'certificate' && kind !== 'certificate') return { label: t('health.action.certificates'), to: page('keys') }

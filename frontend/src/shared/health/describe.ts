@@ -7,7 +7,7 @@ export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 
 /** The conditions of the server's rules. A later release may report others. */
 export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
-  'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'odb', 'redis', 'inactive',
+  'channel_silent', 'channel_down', 'certificate', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
 ] as const
 
 /** With those that api/findings derives for an earlier release. */
@@ -25,7 +25,7 @@ export function titleOf({ condition, name, message, value = 0 }: Subject): strin
 }
 
 /** The conditions whose title omits facts that the server's message has. */
-const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age']
+const summarized: readonly string[] = ['odb', 'redis', 'job_late', 'channel_silent', 'backup_age', 'backup_failed']
 
 /** The cause, as the server reports it, without a leading name that the title already has. */
 export function causeOf({ condition, name, message, detail = '' }: Subject): string {

@@ -73,6 +73,7 @@ export const alerts = {
   'alerts.unmute': 'Aufheben',
   'alerts.when.backlog': { one: 'Ein Kanal hat eine wartende Nachricht', other: 'Ein Kanal hat mindestens {n} wartende Nachrichten' },
   'alerts.when.backup_age': { one: 'Seit {n} Tag keine Sicherung', other: 'Seit {n} Tagen keine Sicherung' },
+  'alerts.when.backup_failed': 'Eine geplante Sicherung oder ihre Testwiederherstellung ist fehlgeschlagen, oder der Zeitplan ist pausiert',
   'alerts.when.certificate': { one: 'Ein Zertifikat läuft innerhalb von {n} Tag ab', other: 'Ein Zertifikat läuft innerhalb von {n} Tagen ab' },
   'alerts.when.channel_down': 'Kein Knoten verarbeitet die Nachrichten eines Kanals',
   'alerts.when.channel_silent': 'Ein Kanal erhält eine erwartete Nachricht nicht',

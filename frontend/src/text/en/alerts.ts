@@ -72,6 +72,7 @@ export const alerts = {
   'alerts.unmute': 'Unmute',
   'alerts.when.backlog': { one: 'A channel has a waiting message', other: 'A channel has at least {n} waiting messages' },
   'alerts.when.backup_age': { one: 'No backup for {n} day', other: 'No backup for {n} days' },
+  'alerts.when.backup_failed': 'A scheduled backup or its test restore failed, or the schedule is paused',
   'alerts.when.certificate': { one: 'A certificate expires within {n} day', other: 'A certificate expires within {n} days' },
   'alerts.when.channel_down': 'No node consumes a channel\'s messages',
   'alerts.when.channel_silent': 'A channel misses an expected message',

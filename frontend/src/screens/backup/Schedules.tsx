@@ -1,0 +1,99 @@
+// The backup schedules, each with its state, its actions and its stored files.
+import { Button, Loader } from '@mantine/core'
+import { useState } from 'react'
+import { may } from '../../api/role'
+import type { BackupSchedule, Cluster } from '../../api/types'
+import { href } from '../../shared/router/router'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { newKindText } from '../../shared/ui/kinds'
+import { Panel } from '../../shared/ui/Panel'
+import { Failed, Shown } from '../../shared/ui/states'
+import { Ago, At, In } from '../../shared/ui/time'
+import { optionalText, t } from '../../text'
+import { useScheduleAction, useSchedules } from './queries'
+import { StoredFiles } from './StoredFiles'
+
+interface Props {
+  cluster: Cluster
+  schedule: BackupSchedule
+}
+
+export function Schedules({ cluster }: { cluster: Cluster }) {
+  const schedules = useSchedules(cluster.id)
+  const create = schedules.data && may(cluster, 'admin') && <Button component="a" variant="default" href={href(['c', cluster.id, 'new', 'backup'])}>{newKindText('backup')}</Button>
+  return (
+    <Panel title={t('schedules.title')} actions={create}>
+      <Shown of={schedules} isNew>
+        {(list) => list.length === 0
+          ? <p className="quiet">{t('schedules.none')}</p>
+          : list.map((one) => <Schedule key={one.name} cluster={cluster} schedule={one} />)}
+      </Shown>
+    </Panel>
+  )
+}
+
+function Schedule({ cluster, schedule }: Props) {
+  const { name, paused, running } = schedule
+  const run = useScheduleAction(cluster, name, 'run')
+  const writable = may(cluster, 'admin')
+  return (
+    <section aria-label={name} style={{ marginBottom: 'var(--sb-4)' }}>
+      <div className="row wrap" style={{ marginBottom: 'var(--sb-2)' }}>
+        <h3 className="grow"><a href={href(['c', cluster.id, 'd', 'backup', name])}>{name}</a></h3>
+        <span className="row" role="status">
+          {running && <><Loader size="xs" />{optionalText(`schedules.phase.${running.phase}`) ?? running.phase} <span className="quiet">{running.node}</span></>}
+        </span>
+        {writable && paused && <Resume cluster={cluster} schedule={schedule} />}
+        {writable && !paused && <Button loading={run.isPending} disabled={running !== undefined} onClick={() => run.mutate()}>{t('schedules.run')}</Button>}
+        <CopyCommand cluster={cluster} words={['backup', paused ? 'resume' : 'run', name]} />
+      </div>
+      {run.isError && <Failed error={run.error} />}
+      <Problems schedule={schedule} />
+      <Facts cluster={cluster} schedule={schedule} />
+      <StoredFiles cluster={cluster} schedule={schedule} />
+    </section>
+  )
+}
+
+function Problems({ schedule: { paused, error, test, last } }: Pick<Props, 'schedule'>) {
+  return (
+    <>
+      {paused && <div className="box warn">{t('schedules.paused.help')}</div>}
+      {error && <div className="box bad"><strong>{t('schedules.failed')}</strong> {error}</div>}
+      {test?.error && <div className={test.skipped ? 'box warn' : 'box bad'}><strong>{t(test.skipped ? 'schedules.test.skipped' : 'schedules.test.failed')}</strong> {test.error}</div>}
+      {last?.warning && <div className="box warn"><strong>{t('schedules.warning')}</strong> {last.warning}</div>}
+    </>
+  )
+}
+
+function Facts({ cluster, schedule: { connection, path, cron, zone, keep, next, paused, last, test } }: Props) {
+  return (
+    <dl className="facts">
+      <dt>{t('schedules.destination')}</dt>
+      <dd><a href={href(['c', cluster.id, 'd', 'outgoing', connection])}>{connection}</a>{path && ` · ${path}`} · {t('schedules.keep', { n: keep })}</dd>
+      <dt>{t('schedules.next')}</dt>
+      <dd>{next ? <><In at={next} /> · <At at={next} /></> : t(paused ? 'schedules.paused' : 'schedules.disabled')} · <code>{cron}</code> {zone}</dd>
+      <dt>{t('schedules.last')}</dt>
+      <dd><Ago at={last?.at} /></dd>
+      <dt>{t('schedules.test')}</dt>
+      <dd><Ago at={test?.at} />{test && !test.error && ` · ${t('schedules.test.passed')}`}</dd>
+    </dl>
+  )
+}
+
+function Resume({ cluster, schedule: { name } }: Props) {
+  const [asked, setAsked] = useState(false)
+  const resume = useScheduleAction(cluster, name, 'resume')
+  return (
+    <>
+      <Button onClick={() => setAsked(true)}>{t('schedules.resume')}</Button>
+      {asked && (
+        <Confirm cluster={cluster} title={t('schedules.resume.title', { name })} action={t('schedules.resume')} busy={resume.isPending} onConfirm={() => resume.mutate()} onClose={() => setAsked(false)}>
+          <p>{t('schedules.resume.help')}</p>
+          {resume.isError && <Failed error={resume.error} />}
+        </Confirm>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,33 @@
+import type { backupSchedules as en } from '../en/backupSchedules'
+import type { Text } from '../text'
+
+export const backupSchedules = {
+  'schedules.destination': 'Ziel',
+  'schedules.disabled': 'Deaktiviert',
+  'schedules.download': 'Herunterladen',
+  'schedules.failed': 'Die letzte Sicherung ist fehlgeschlagen.',
+  'schedules.file': 'Datei',
+  'schedules.keep': { one: 'behält {n} Sicherung', other: 'behält {n} Sicherungen' },
+  'schedules.last': 'Zuletzt geprüft',
+  'schedules.next': 'Nächster Lauf',
+  'schedules.noFiles': 'Noch keine Dateien.',
+  'schedules.none': 'Es sind keine Sicherungen geplant. Ein Zeitplan schreibt geprüfte Sicherungen in eine Ordner-, SFTP-, FTP- oder S3-Verbindung und testet jede Woche die Wiederherstellung.',
+  'schedules.paused': 'Pausiert',
+  'schedules.paused.help': 'Dieser Zeitplan ist pausiert, weil der Cluster aus einer Sicherung wiederhergestellt wurde. Er schreibt und löscht nichts, bis er fortgesetzt wird.',
+  'schedules.phase.pruning': 'Alte Dateien werden gelöscht …',
+  'schedules.phase.testing': 'Wiederherstellung wird getestet …',
+  'schedules.phase.verifying': 'Wird geprüft …',
+  'schedules.phase.writing': 'Wird geschrieben …',
+  'schedules.resume': 'Fortsetzen',
+  'schedules.resume.help': 'Der Zeitplan löscht dann wieder alte Dateien, auch die des ursprünglichen Clusters. Auf einer Testkopie darf er nicht fortgesetzt werden.',
+  'schedules.resume.title': '{name} fortsetzen?',
+  'schedules.run': 'Jetzt sichern',
+  'schedules.showAll': 'Alle {n} Dateien anzeigen',
+  'schedules.test': 'Testwiederherstellung',
+  'schedules.test.failed': 'Die Testwiederherstellung ist fehlgeschlagen.',
+  'schedules.test.passed': 'bestanden',
+  'schedules.test.skipped': 'Die Testwiederherstellung wurde übersprungen.',
+  'schedules.title': 'Geplante Sicherungen',
+  'schedules.unverified': 'nicht geprüft',
+  'schedules.warning': 'Die letzte Sicherung wurde mit einer Warnung gespeichert.',
+} satisfies Record<keyof typeof en, Text>
