@@ -51,7 +51,7 @@ func (r *run) isLeftover(f ownFile) bool { return f.partial || slices.Contains(r
 
 // applyRetention deletes old files. A failure becomes a warning, because the backup is stored.
 func (r *run) applyRetention(ctx context.Context) {
-	err := r.enter(api.BackupPruning, r.Last.File)
+	err := r.enter(ctx, api.BackupPruning, r.Last.File)
 	if err == nil {
 		err = r.prune(ctx)
 	}

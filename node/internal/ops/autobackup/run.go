@@ -59,7 +59,7 @@ func (r *run) perform(ctx context.Context, testOnly bool) (stored bool) {
 		r.m.report(ctx, r.Name, operationBackup, err)
 	}
 	r.endRun()
-	if err = r.store(); err != nil {
+	if err = r.store(ctx); err != nil {
 		r.m.log.WarnContext(ctx, "cannot store the result of a scheduled backup", "schedule", r.Name, "error", err)
 	}
 	r.started(err)
@@ -75,17 +75,17 @@ func (r *run) prepare() (err error) {
 }
 
 // store saves the state, also while the node stops, but never after the lease is lost.
-func (r *run) store() error {
-	ctx, cancel := context.WithTimeout(r.held.Valid(), saveTimeout)
-	defer cancel()
-	if err := ctx.Err(); err != nil {
+func (r *run) store(ctx context.Context) error {
+	if r.held.Valid().Err() != nil {
 		return lease.ErrLost
 	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(saveTimeout, time.Until(r.held.Until())))
+	defer cancel()
 	return r.save(ctx, r.m.cfg.Store)
 }
 
 // enter stores the phase that is about to start.
-func (r *run) enter(phase, name string) error {
+func (r *run) enter(ctx context.Context, phase, name string) error {
 	next := api.BackupRun{Node: r.m.cfg.Node, Started: r.m.cfg.Now(), Phase: phase, File: name}
 	if r.Running != nil {
 		next.Started = r.Running.Started
@@ -94,7 +94,7 @@ func (r *run) enter(phase, name string) error {
 		r.m.freeMemory() // the previous phase has derived a key, which needs 128 MiB
 	}
 	r.Running, r.Term = &next, r.held.Lease().Term
-	err := r.store()
+	err := r.store(ctx)
 	r.started(err)
 	return err
 }
@@ -102,14 +102,14 @@ func (r *run) enter(phase, name string) error {
 // backUp writes and verifies a file, tests it if a test is due, and deletes old files. An error
 // means that no verified backup was stored.
 func (r *run) backUp(ctx context.Context) error {
-	if err := r.enter(api.BackupWriting, ""); err != nil {
+	if err := r.enter(ctx, api.BackupWriting, ""); err != nil {
 		return err
 	}
 	name, err := r.freeName(ctx)
 	if err != nil {
 		return err
 	}
-	if err := r.enter(api.BackupWriting, name); err != nil {
+	if err := r.enter(ctx, api.BackupWriting, name); err != nil {
 		return err
 	}
 	if err := r.writeVerified(ctx, name); err != nil {
@@ -133,7 +133,7 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.enter(api.BackupVerifying, name); err != nil {
+	if err := r.enter(ctx, api.BackupVerifying, name); err != nil {
 		return err
 	}
 	last := &api.VerifiedBackup{File: name, Node: r.m.cfg.Node, Revision: sum.Revision, Bytes: written.N, SHA256: hex.EncodeToString(hash.Sum(nil))}
@@ -197,7 +197,7 @@ func (r *run) verify(ctx context.Context, written *api.VerifiedBackup) (missing 
 // test restores the last backup into a temporary directory and records the result. An error means
 // that the test did not take place.
 func (r *run) test(ctx context.Context) error {
-	if err := r.enter(api.BackupTesting, r.Last.File); err != nil {
+	if err := r.enter(ctx, api.BackupTesting, r.Last.File); err != nil {
 		return err
 	}
 	err := r.to.read(ctx, r.Last.File, func(content io.Reader, _ int64) error {
