@@ -20,7 +20,6 @@ export default async function backups({ page, step, look, at, api, button, field
     await field('/cron').fill('0 3 29 2 *')
     await page.locator('[data-pointer="/passphrase"]').getByRole('button', { name: /^Set: / }).click()
     await field('/passphrase').fill('hush-umbrella-kiosk-parade')
-    await look('backups-form')
     await button('Review and save').click()
     await page.getByRole('dialog').getByRole('button', { name: /^(Save|Create)/ }).click()
     await heading('e2e-nightly')
@@ -41,8 +40,7 @@ export default async function backups({ page, step, look, at, api, button, field
     await schedule.getByText(/The last backup failed\. the outgoing connection "e2e-vault" is disabled/).waitFor()
     await look('backups-failed')
     await at('/')
-    await page.getByText('Backup schedule e2e-nightly needs attention').first().waitFor()
-    await page.getByRole('link', { name: 'Back up', exact: true }).click()
+    await page.getByRole('link', { name: 'Back up: Backup schedule e2e-nightly needs attention' }).click()
     await schedule.waitFor()
     await at('/')
     for (const path of ['definitions/backup/e2e-nightly', 'definitions/outgoing/e2e-vault']) {
