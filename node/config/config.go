@@ -77,6 +77,8 @@ type Config struct {
 	DeployEvery  time.Duration // how often DIR/deploy is looked at
 
 	AlertInterval time.Duration // between evaluations of alerts
+
+	UpgradeKeys string // see ParseUpgradeKeys; empty: the key of this release, if it has one
 }
 
 // Origin tells the value of one setting and where it came from.

@@ -73,6 +73,11 @@ func identity() []setting {
 			field: func(c *Config) value { return textValue{&c.ODB, checkODB} },
 		},
 		{
+			key:   "upgrade_keys",
+			help:  "Comma-separated minisign public keys whose signatures this node accepts for remote upgrades. If empty, the node trusts the key that its release was signed with, if any. none disables remote upgrades.",
+			field: func(c *Config) value { return textValue{&c.UpgradeKeys, checkUpgradeKeys} },
+		},
+		{
 			key: "log_level", flag: "log-level", def: "info",
 			help:  "Minimum log level: debug, info, warn or error.",
 			field: func(c *Config) value { return textValue{&c.LogLevel, oneOf("debug", "info", "warn", "error")} },
