@@ -1,7 +1,10 @@
 package config
 
 import (
+	"errors"
 	"fmt"
+	"path/filepath"
+	"slices"
 	"strings"
 
 	"aead.dev/minisign"
@@ -25,6 +28,19 @@ func ParseUpgradeKeys(text string) ([]minisign.PublicKey, error) {
 		keys = append(keys, key)
 	}
 	return keys, nil
+}
+
+// LoadUpgradeKeys returns the value of upgrade_keys for the node or witness in dir. Unlike [Load],
+// it ignores errors in other settings, which may belong to a newer release.
+func LoadUpgradeKeys(dir string, env func(string) (string, bool)) (string, error) {
+	entries, faults := readFile(filepath.Join(dir, FileName))
+	if len(entries) == 0 && len(faults) > 0 {
+		return "", errors.Join(faults...)
+	}
+	l := loader{file: entries, env: env}
+	all := settings()
+	l.load(all[slices.IndexFunc(all, func(s setting) bool { return s.key == "upgrade_keys" })])
+	return l.cfg.UpgradeKeys, errors.Join(l.faults...)
 }
 
 func checkUpgradeKeys(text string) error {

@@ -1,6 +1,8 @@
 package config_test
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"signalbox.internal/node/config"
@@ -18,5 +20,15 @@ func TestUpgradeKeys(t *testing.T) {
 		if got != want {
 			t.Errorf("upgrade_keys = %q: got %d keys (%v), want %d", text, got, err, want)
 		}
+	}
+}
+
+func TestUpgradeKeysAmongSettingsOfANewerRelease(t *testing.T) {
+	dir := t.TempDir()
+	if err := os.WriteFile(filepath.Join(dir, config.FileName), []byte("future = 1\nnetwork = \"laser\"\nupgrade_keys = \"none\"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := config.LoadUpgradeKeys(dir, nil); got != config.NoUpgradeKeys || err != nil {
+		t.Errorf("got %q, %v; want none", got, err)
 	}
 }

@@ -19,6 +19,7 @@ const (
 	Data     = "data"             // what the node keeps for itself
 	Deploy   = "deploy"           // services that are copied there run
 	Run      = "run"              // what is there while the node runs
+	Upgrade  = "upgrade"          // binaries of remote upgrades
 	Files    = config.FilesFolder // whose files definitions may use
 	Packages = Data + "/packages"
 	Logs     = Data + "/logs"     // the newest lines of its log
