@@ -56,7 +56,9 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 		limit = pollTime
 	case streams(path):
 		limit = longTime
-	case path == "/backup/inspect":
+	case path == "/upgrade/cluster/binaries":
+		limit, size = longTime, client.MaxBinary+1 // the node reports the limit
+	case "/backup/inspect":
 		limit, size = longTime, maxBackup
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), limit)

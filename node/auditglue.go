@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"path/filepath"
-	"slices"
 
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/api"
@@ -59,18 +58,5 @@ func (n *Node) authorityChanged() {
 
 // deployedFromFolder tells the audit log what the deploy folder has led to.
 func (n *Node) deployedFromFolder(name string, res deploy.Result, err error) {
-	e := odb.AuditEntry{
-		Actor: "node " + n.cfg.Name, Source: "deploy folder", Action: "deployFolder", Subject: "package/" + name,
-		Outcome: odb.AuditDone,
-	}
-	if slices.ContainsFunc(res.Packages, func(p deploy.PackageResult) bool { return p.Changed }) {
-		e.Revision = res.Revision
-	}
-	if err != nil {
-		e.Outcome = odb.AuditRefused
-		if odb.KindOf(err) == odb.Unavailable || odb.KindOf(err) == odb.Internal && len(deploy.BuildErrors(err)) == 0 {
-			e.Outcome = odb.AuditFailed
-		}
-	}
-	n.audit.Add(e)
+	n.audit.Add(deploy.FolderAuditEntry(n.cfg.Name, name, res, err))
 }

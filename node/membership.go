@@ -55,17 +55,17 @@ func (n *Node) openGossip(ctx context.Context) error {
 	}
 	n.onClose(n.roster.Close)
 	n.code.Peers = n.distribution.Holders
-	n.store.Admit = n.features().Admit
+	n.store.Admit = func(ctx context.Context, changes []odb.Change) error { return n.features().Admit(ctx, changes) }
 	return nil
 }
 
 func (n *Node) features() feature.Gate {
 	witnesses := func() ([]replica.Witness, error) { return n.group.Witnesses() }
-	return feature.Gate{ID: n.identity.ID(), Store: n.store, View: n.roster.View, Witnesses: witnesses}
+	return feature.Gate{ID: n.identity.ID(), Store: n.store, View: n.roster.View, Witnesses: witnesses, OnTrial: n.upgrader.OnTrial()}
 }
 
 func (n *Node) announceFeatures(ctx context.Context) error {
-	return feature.Announce(ctx, n.store, n.identity.ID())
+	return n.features().Announce(ctx)
 }
 
 func portOf(address string) string {
@@ -105,16 +105,7 @@ func (n *Node) meta() cluster.Meta {
 		_, away := n.rec.Health()
 		m.Revision, m.Ready, m.ODB = n.rec.Snapshot().Revision(), n.isReady(), away == nil
 		m.Partial = n.services.Incomplete()
-		m.Load, m.Problems = roughly(n.balancer.InFlight()), len(n.problems())
+		m.Load, m.Problems = member.RoundLoad(n.balancer.InFlight()), len(n.problems())
 	}
 	return m
-}
-
-// roughly rounds a load, so that not every request is gossiped.
-func roughly(load int64) int {
-	step := int64(1)
-	for step*8 < load {
-		step *= 2
-	}
-	return int(load / step * step)
 }

@@ -174,6 +174,8 @@ type Node struct {
 	gossipSync   *keysync.Gossip
 	replacement  *keysync.Replacement
 	rolling      *rolling.Restarts
+	upgrades     *rolling.Upgrades
+	upgrader     *rolling.Member
 	schedule     *jobs.Schedule
 	redis        *kv.Store
 	floating     *floating.Floating
@@ -267,26 +269,9 @@ func (n *Node) openTrust(context.Context) error {
 	if n.sealer, err = security.NewSealer(security.SealerConfig{Keyring: n.keyring, Lookup: n.opts.LookupEnv}); err != nil {
 		return err
 	}
-	n.makeLocalToken()
+	token, _ := security.NewToken()
+	n.localHash = security.HashToken(n.folder.RenewLocalToken(token, n.opts.Upgrade.TakenOver()))
 	return nil
-}
-
-// makeLocalToken makes the token that lets this box in. Where it cannot be written, the
-// one that is there goes on, as when the node only gets another program.
-func (n *Node) makeLocalToken() {
-	if old := datadir.Token(n.cfg.Dir, datadir.LocalToken); old != "" && n.opts.Upgrade.TakenOver() {
-		n.localHash = security.HashToken(old)
-		return
-	}
-	token, hash := security.NewToken()
-	if err := n.folder.Write(datadir.LocalToken, []byte(token+"\n")); err != nil {
-		if old := datadir.Token(n.cfg.Dir, datadir.LocalToken); old != "" {
-			n.localHash = security.HashToken(old)
-			return
-		}
-		n.folder.Keep(datadir.LocalToken, []byte(token+"\n"))
-	}
-	n.localHash = hash
 }
 
 // ignoreClosed makes closing twice no error: a server closes its listener itself.

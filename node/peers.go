@@ -102,6 +102,9 @@ func (n *Node) openCluster(context.Context) error {
 		Node: n.cfg.Name, Store: n.store, Cluster: n.cluster, Restart: n.Restart, Ended: n.restartEnded, Log: n.log,
 		Active: func() bool { return n.begun() && !n.stopping.Load() },
 	})
+	n.upgrades = rolling.NewUpgrades(rolling.UpgradesConfig{
+		Node: n.cfg.Name, Member: n.upgrader, Store: n.store, Topology: n.cluster.Topology, Witnesses: n.group.Witnesses, Audit: n.acted, Log: n.log,
+	})
 	n.peerServer, n.troubled = peer.NewServer(n.trust, n.peerRoutes(), n.log), partsOf[troubled](n.parts()) // all are open now
 	return nil
 }

@@ -22,9 +22,13 @@ func (n *Node) Restart() error {
 	if !n.opts.Supervised {
 		return errUnsupervised
 	}
+	n.requestRestart()
+	return nil
+}
+
+func (n *Node) requestRestart() {
 	select {
 	case n.restarts <- struct{}{}:
 	default: // it is about to
 	}
-	return nil
 }

@@ -33,12 +33,12 @@ func (n *Node) openStore(ctx context.Context) error {
 		return err
 	}
 	place := placement.Place{
-		Dir: n.cfg.Dir, DSN: n.cfg.ODB, Keyring: n.keyring, Log: n.log, AsItIs: n.opts.Upgrade.OnTrial, Clock: n.clock.Now,
+		Dir: n.cfg.Dir, DSN: n.cfg.ODB, Keyring: n.keyring, Log: n.log, AsItIs: n.keepsSchema, Clock: n.clock.Now,
 		Group: n.openReplica,
 	}
 	n.store = link.New(place.Start(ctx), n.log, func(ctx context.Context, dsn string) (odb.Store, error) { return place.Open(ctx, dsn) })
 	n.onClose(n.store.Close)
-	n.durable = n.newDurable()
+	n.durable, n.upgrader = n.newDurable(), n.newUpgradeMember()
 	n.place = placement.Running{Place: &place, Link: n.store}
 	n.code = deploy.NewCache(filepath.Join(n.cfg.Dir, datadir.Packages), n.store, n.log)
 	n.cache = lastgood.NewCache(lastgood.CacheConfig{
@@ -81,7 +81,10 @@ func (n *Node) readLastGood(ctx context.Context, file *lastgood.File) {
 func (n *Node) untilFirst(ctx context.Context) error {
 	for {
 		err := n.startConfiguration(ctx)
-		if err == nil || ctx.Err() != nil || !n.keepsODB() || odb.KindOf(err) != odb.Unavailable {
+		if err == nil {
+			return n.upgrader.Configured(n.rec.Problems())
+		}
+		if ctx.Err() != nil || !n.keepsODB() || odb.KindOf(err) != odb.Unavailable {
 			return err
 		}
 		n.log.WarnContext(ctx, "waiting for other ODB replicas", "error", err)
@@ -163,21 +166,11 @@ func (n *Node) acceptODB(ctx context.Context) (int64, []string, error) {
 	if err := n.store.Accept(ctx, scheduler.LeaseName); err != nil {
 		return 0, nil, err
 	}
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for {
-		n.rec.Hint()
-		if _, err := n.rec.Health(); err == nil {
-			lost := n.cache.RecordLostAccounts(ctx, n.store, before)
-			return n.rec.Snapshot().Revision(), lost, nil
-		}
-		select {
-		case <-ctx.Done():
-			_, err := n.rec.Health()
-			return 0, nil, odb.Errorf(odb.Unavailable, "accept ODB", "", "the ODB was accepted, but its configuration is not active yet: %w", err)
-		case <-tick.C:
-		}
+	if err := n.rec.AwaitHealthy(ctx); err != nil {
+		return 0, nil, odb.Errorf(odb.Unavailable, "accept ODB", "", "the ODB was accepted, but its configuration is not active yet: %w", err)
 	}
+	lost := n.cache.RecordLostAccounts(ctx, n.store, before)
+	return n.rec.Snapshot().Revision(), lost, nil
 }
 
 // newDurable returns the store of queues, dead letters and cursors. The parts that its callbacks

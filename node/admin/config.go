@@ -85,6 +85,9 @@ type Config struct {
 	Dictionaries Dictionaries
 	// BackupSchedules runs the definitions of the kind backup. It may be nil.
 	BackupSchedules BackupSchedules
+
+	ClusterUpgrades ClusterUpgrades
+
 	// Stats are the live figures of this node, or of all nodes.
 	Stats func(ctx context.Context, all bool) api.Stats
 	// Figures are those of a length of time that may lie back, of all nodes together.
@@ -287,6 +290,7 @@ func (cfg *Config) check() error {
 	need("Restarts", cfg.Restarts != nil)
 	need("Replacement", cfg.Replacement != nil)
 	need("Upgrades", cfg.Upgrades != nil)
+	need("ClusterUpgrades", cfg.ClusterUpgrades != nil)
 	need("Scheduler", cfg.Scheduler != nil)
 	need("Messages", cfg.Messages != nil)
 	need("Trials", cfg.Trials != nil)

@@ -117,9 +117,9 @@ func TestRoleTable(t *testing.T) {
 		},
 		odb.Developer: {"apply", "checkPackages", "createDefinition", "deleteDefinition", "deploy", "importDictionary", "plan", "previewJob", "putDefinition", "renameDefinition", "rollback", "rollbackService", "testConnection", "testPackage", "tryPackage"},
 		odb.Admin: {
-			"acceptODB", "auditChain", "auditRevisions", "backup", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
+			"abortClusterUpgrade", "acceptODB", "auditChain", "auditRevisions", "backup", "beginClusterUpgrade", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
 			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "downloadBackup", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listBackupFiles", "listBackupSchedules", "listJoinRequests",
-			"listJoinTokens", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount",
+			"listJoinTokens", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount", "uploadBinary",
 		},
 	}
 	for role, ids := range want {

@@ -202,6 +202,7 @@ func clusterCalls(t *testing.T, c *client.Client, r *rig) {
 		t.Error("no node was restarted")
 	}
 	restartCalls(t, c)
+	clusterUpgradeCalls(t, c)
 	if keys := must2(c.GossipKeys(ctx))(t); len(keys) != 1 || len(keys[0].Keys) != 1 {
 		t.Errorf("gossip keys are %+v", keys)
 	}

@@ -9,13 +9,13 @@ import (
 )
 
 func (a *API) upgradeRoutes() []route {
-	return []route{
+	return append([]route{
 		{method: http.MethodGet, path: "/upgrade", role: odb.Viewer, id: "getUpgrade", summary: "Get the progress of this node's latest binary upgrade. The request blocks during the switchover.", answer: api.Upgrade{}, handle: a.getUpgrade},
 		{
 			method: http.MethodPost, path: "/upgrade", effect: destructive, role: odb.Admin, id: "beginUpgrade", status: http.StatusAccepted, timeout: time.Minute, body: api.BeginUpgrade{}, answer: api.Upgrade{}, handle: a.beginUpgrade,
 			summary: "Upgrade the node to another binary on its host. The new process takes over the listening ports and returns them if it does not become ready. Requires the node's local token. Returns once the binary has been checked; poll GET /upgrade for progress.",
 		},
-	}
+	}, a.clusterUpgradeRoutes()...)
 }
 
 func (a *API) getUpgrade(*call) (any, error) { return a.cfg.Upgrades.State(), nil }

@@ -66,7 +66,7 @@ var (
 		(*messagelog.Log)(nil), (*otlp.Exporter)(nil), (*outgoing.Manager)(nil), (*quickjs.Engine)(nil), (*raftgroup.Group)(nil),
 		(*reconcile.Reconciler)(nil),
 		resources.HeapTuner{},
-		(*rolling.Restarts)(nil), (*security.Manager)(nil), (*state.State)(nil),
+		(*rolling.Restarts)(nil), (*rolling.Upgrades)(nil), (*security.Manager)(nil), (*state.State)(nil),
 		(*stats.Recorder)(nil), (*topics.Manager)(nil),
 	}
 	_ = []reconcile.Manager{

@@ -37,6 +37,7 @@ type Config struct {
 	Version string // of the program
 	Schema  int    // of the ODB that it speaks to
 	Program string // path by which the process is started the next time
+	Running string // path of the running binary; empty: Program
 	Args    []string
 	Environ []string
 	Stdin   io.Reader // the next program gets these, too; files, or it would not outlive this one

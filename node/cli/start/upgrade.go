@@ -36,7 +36,17 @@ its path as FILE.
 
 Run this command as the node's user or as root. It is not available on Windows,
 and a container gets its binary from its image; in both cases, restart the node
-instead.`
+instead.
+
+With --cluster, the command upgrades every node and witness of a cluster, one at
+a time, from any host. Pass one binary per platform, each with its signature in
+FILE.minisig; see upgrade_keys in node.toml. Each binary is uploaded once, and
+every member checks it before any member switches. If a member does not become
+healthy, all members return to their previous binary.
+
+The cluster performs that upgrade, so it continues if this command exits.
+--status shows its progress, and --abort rolls it back. With --wait, the command
+also waits until every node is up and at the latest revision.`
 
 // upgradeEvery is how often a node is asked how far it is.
 const upgradeEvery = 100 * time.Millisecond
@@ -48,16 +58,45 @@ type upgradedNode struct {
 }
 
 func newUpgrade(a *app) *cobra.Command {
-	var within time.Duration
+	var given upgradeFlags
 	cmd := &cobra.Command{
-		Use: "upgrade FILE", Short: "Upgrade the local node to another binary without downtime",
+		Use: "upgrade FILE…", Short: "Upgrade the local node or the whole cluster without downtime",
 		Long: upgradeLong,
 		Example: `  install -m 0755 signalbox /usr/bin/signalbox
-  signalbox upgrade /usr/bin/signalbox --dir /var/lib/signalbox`,
-		Args: command.Args(1, 1, "FILE"),
-		RunE: func(cmd *cobra.Command, given []string) error { return a.upgrade(cmd.Context(), given[0], within) },
+  signalbox upgrade /usr/bin/signalbox --dir /var/lib/signalbox
+  signalbox upgrade --cluster signalbox-linux-amd64 signalbox-linux-arm64 --wait
+  signalbox upgrade --status
+  signalbox upgrade --abort`,
+		Args: func(cmd *cobra.Command, files []string) error {
+			switch {
+			case given.status || given.abort:
+				return command.NoArgs(cmd, files)
+			case given.cluster:
+				return command.Args(1, -1, "FILE")(cmd, files)
+			}
+			return command.Args(1, 1, "FILE")(cmd, files)
+		},
+		RunE: func(cmd *cobra.Command, files []string) error {
+			if given.cluster || given.status || given.abort {
+				if !cmd.Flags().Changed("timeout") {
+					given.timeout = clusterStepTimeout
+				}
+				return a.upgradeCluster(cmd.Context(), given, files)
+			}
+			if given.wait {
+				return command.Usagef("--wait requires --cluster")
+			}
+			return a.upgrade(cmd.Context(), files[0], given.timeout)
+		},
 	}
-	cmd.Flags().DurationVar(&within, "timeout", 30*time.Second, "maximum time for the new binary to become ready")
+	f := cmd.Flags()
+	f.DurationVar(&given.timeout, "timeout", 30*time.Second, "maximum time for the new binary to become ready; with --cluster, for each step of a member, and 5m by default")
+	f.BoolVar(&given.cluster, "cluster", false, "upgrade all nodes and witnesses to signed binaries")
+	f.BoolVar(&given.wait, "wait", false, "after a cluster upgrade, wait until every node is up and at the latest revision")
+	f.BoolVar(&given.status, "status", false, "show the members' versions and the progress of the most recent cluster upgrade")
+	f.BoolVar(&given.abort, "abort", false, "abort the cluster upgrade in progress and roll it back")
+	cmd.MarkFlagsMutuallyExclusive("status", "abort")
+	cmd.MarkFlagsMutuallyExclusive("status", "wait")
 	return cmd
 }
 
@@ -70,7 +109,7 @@ func (a *app) upgrade(ctx context.Context, file string, within time.Duration) er
 	case err != nil:
 		return command.Failf(command.ExitNotFound, "upgrade: %w", err)
 	case len(a.Flags.URLs) > 0:
-		return command.Usagef("a node can be upgraded only from its own host: use --dir instead of --url")
+		return command.Usagef("a node can be upgraded only from its own host: use --dir instead of --url").Trying("signalbox upgrade --cluster FILE")
 	case within < time.Second: // the node is told whole seconds
 		return command.Usagef("invalid --timeout %s: must be at least 1s", within)
 	}

@@ -2,7 +2,6 @@ package start
 
 import (
 	"context"
-	"errors"
 	"os"
 	"strings"
 
@@ -10,7 +9,6 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
-	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/witness"
 )
@@ -43,25 +41,16 @@ func newWitness(a *app) *cobra.Command {
 	f.StringVar(&in.Name, "name", "", "name of the witness (default: witness-HOSTNAME)")
 	f.StringVar(&in.Listen, "listen", ":8185", "HOST:PORT to listen on")
 	f.StringVar(&in.Address, "address", "", "HOST:PORT that the nodes connect to, if different from --listen")
+	try := addTry(cmd)
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if *try {
+			return a.tryWitness(cmd.Context())
+		}
 		in.Dir = a.NodeDir()
 		if err := a.joinAsWitness(cmd.Context(), in, given); err != nil {
 			return err
 		}
-		w, err := witness.Open(cmd.Context(), in.Dir, command.NewLogger(a.Env.Stderr, "info", ""))
-		if err != nil {
-			return err
-		}
-		info := w.Info()
-		if err := a.Show(info, func(o *screen.Screen) {
-			o.Line("Running as witness %s of cluster %s, reachable at %s.", info.Name, info.Cluster, info.Address)
-		}); err != nil {
-			return err
-		}
-		if err = w.Run(cmd.Context()); errors.Is(err, witness.ErrRemoved) {
-			return command.Failf(command.ExitNotAllowed, "%w", err)
-		}
-		return err
+		return a.launchWitness(cmd.Context())
 	}
 	cmd.AddCommand(newWitnessRemove(a))
 	return cmd

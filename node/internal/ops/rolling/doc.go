@@ -1,7 +1,7 @@
-// Package rolling restarts the nodes of a cluster one after the other, so that
-// requests are served meanwhile. Its state is in the ODB: any node shows it, ends it
-// and carries it on when the one that drives it restarts or dies.
+// Package rolling restarts or upgrades the members of a cluster one at a time, so that requests are
+// served meanwhile. Its state is in the ODB: any node can show it, abort it, and take over when the
+// coordinator restarts or fails.
 //
-// It offers [Restarts]. How a node is and how it is told to restart it learns from
-// [Cluster].
+// [Restarts] restarts nodes through a [Cluster]. [Upgrades] coordinates an upgrade, which each
+// node's and witness's [Member] carries out. DESIGN.md describes both.
 package rolling

@@ -5,19 +5,17 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/odb"
 )
 
 // driver drives a restart while it holds the lease.
 type driver struct {
 	*Restarts
-	lease   odb.Lease
-	renewed time.Time
-	saved   time.Time
-	now     api.RollingRestart
-	told    time.Time // when the node at work was told to restart
-	leave   bool      // this node is to restart: somebody else goes on
+	*heldLease
+	saved time.Time
+	now   api.RollingRestart
+	told  time.Time // when the node at work was told to restart
+	leave bool      // this node is to restart: somebody else goes on
 }
 
 // drive takes step after step until the restart is over, the lease is lost, or this
@@ -45,25 +43,9 @@ func (d *driver) drive(ctx context.Context) error {
 	return nil
 }
 
-// hold makes sure that the lease is this driver's: renewed within age, or now.
-func (d *driver) hold(ctx context.Context, age time.Duration) error {
-	if time.Since(d.renewed) < age {
-		return nil
-	}
-	lease, err := d.cfg.Store.RenewLease(ctx, d.lease, leaseTTL)
-	if err == nil {
-		d.lease, d.renewed = lease, time.Now()
-	}
-	return err
-}
-
 // release lets somebody else go on at once.
 func (d *driver) release(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), peer.Patience)
-	defer cancel()
-	if err := d.cfg.Store.ReleaseLease(ctx, d.lease); err != nil {
-		d.cfg.Log.DebugContext(ctx, "cannot release rolling restart lease; it will expire", "error", err)
-	}
+	d.heldLease.release(ctx, d.cfg.Log)
 	if d.leave {
 		if err := d.cfg.Restart(); err != nil {
 			d.cfg.Log.WarnContext(ctx, "cannot restart node", "error", err)

@@ -15,7 +15,7 @@ const mostNodes = 200
 
 // Plan says what a restart of nodes, by name or id, would do; of all when none is given.
 func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, error) {
-	last, err := r.State(ctx)
+	busy, err := inProgress(ctx, r.cfg.Store)
 	if err != nil {
 		return api.RestartPlan{}, err
 	}
@@ -24,7 +24,7 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, e
 	if err != nil {
 		return api.RestartPlan{}, err
 	}
-	p := api.RestartPlan{Possible: true, Nodes: []api.RestartStep{}, Checks: checks(last, t, todo)}
+	p := api.RestartPlan{Possible: true, Nodes: []api.RestartStep{}, Checks: checks(busy, t, todo)}
 	for _, c := range p.Checks {
 		p.Possible = p.Possible && (c.OK || !c.Blocks)
 	}
@@ -38,11 +38,8 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, e
 }
 
 // checks looks at what speaks against a restart of todo.
-func checks(last api.RollingRestart, t api.Topology, todo []api.Node) []api.RestartCheck {
-	var busy, split string
-	if !last.Over() {
-		busy = underWay(last)
-	}
+func checks(busy string, t api.Topology, todo []api.Node) []api.RestartCheck {
+	var split string
 	if len(t.Parts) > 1 {
 		split = "the cluster is partitioned: some nodes cannot reach each other"
 	}
@@ -65,10 +62,6 @@ func checks(last api.RollingRestart, t api.Topology, todo []api.Node) []api.Rest
 
 func check(id string, blocks bool, text string) api.RestartCheck {
 	return api.RestartCheck{ID: id, OK: text == "", Blocks: blocks, Text: text}
-}
-
-func underWay(r api.RollingRestart) string {
-	return "a rolling restart is in progress, started by " + r.By
 }
 
 // choose returns the nodes to restart, the one that answers last: it drives until its

@@ -34,18 +34,14 @@ func (r *Restarts) Begin(ctx context.Context, names []string, wait time.Duration
 			return api.RollingRestart{}, notBegun(c.Text)
 		}
 	}
-	lease, err := r.awaitLease(ctx)
+	lease, err := awaitLease(ctx, r.cfg.Store, r.cfg.Node, func() error { return r.requireIdle(ctx) })
 	if err != nil {
 		return api.RollingRestart{}, err
 	}
-	d := &driver{Restarts: r, lease: lease}
+	d := &driver{Restarts: r, heldLease: lease}
 	defer r.lookNow()
 	defer d.release(ctx)
-	last, _, err := load(ctx, r.cfg.Store)
-	if err == nil && !last.Over() {
-		err = notBegun(underWay(last))
-	}
-	if err != nil {
+	if err := r.requireIdle(ctx); err != nil {
 		return api.RollingRestart{}, err
 	}
 	d.now = api.RollingRestart{
@@ -59,29 +55,29 @@ func notBegun(why string) error {
 	return odb.Errorf(odb.Conflict, "start rolling restart", "", "nothing was restarted: %s", why)
 }
 
-// awaitLease takes the lease for a new restart. Who drove the one before may hold it for
-// a moment longer, or have died with it.
-func (r *Restarts) awaitLease(ctx context.Context) (odb.Lease, error) {
-	ctx, cancel := context.WithTimeout(ctx, leaseTTL+time.Second)
-	defer cancel()
-	tick := time.NewTicker(lookEvery)
-	defer tick.Stop()
-	for {
-		lease, err := r.takeLease(ctx)
-		if odb.KindOf(err) != odb.Conflict {
-			return lease, err
-		}
-		if last, err := r.State(ctx); err != nil {
-			return lease, err
-		} else if !last.Over() {
-			return lease, notBegun(underWay(last))
-		}
-		select {
-		case <-ctx.Done():
-			return lease, err
-		case <-tick.C:
-		}
+// requireIdle returns a Conflict if a restart or an upgrade is in progress.
+func (r *Restarts) requireIdle(ctx context.Context) error {
+	why, err := inProgress(ctx, r.cfg.Store)
+	if why != "" {
+		return notBegun(why)
 	}
+	return err
+}
+
+// inProgress describes the restart or upgrade that is in progress. It returns "" if there is none.
+func inProgress(ctx context.Context, marks odb.Marks) (string, error) {
+	restart, _, err := load(ctx, marks)
+	if err != nil {
+		return "", err
+	}
+	if !restart.Over() {
+		return "a rolling restart is in progress, started by " + restart.By, nil
+	}
+	upgrade, _, err := loadUpgrade(ctx, marks)
+	if err != nil || upgrade.Over() {
+		return "", err
+	}
+	return "a cluster upgrade is in progress, started by " + upgrade.By, nil
 }
 
 // Abort ends a restart after the node at work; Conflict when none is under way.

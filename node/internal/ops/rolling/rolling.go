@@ -99,17 +99,17 @@ func (r *Restarts) carryOn(ctx context.Context) error {
 	if err != nil || now.Over() {
 		return err
 	}
-	lease, err := r.takeLease(ctx)
+	lease, err := takeLease(ctx, r.cfg.Store, r.cfg.Node)
 	if err != nil {
 		return err
 	}
-	d := &driver{Restarts: r, lease: lease}
+	d := &driver{Restarts: r, heldLease: lease}
 	defer d.release(ctx)
 	var savedAt time.Time
 	if d.now, savedAt, err = load(ctx, r.cfg.Store); err != nil || d.now.Over() {
 		return err
 	}
-	if databaseTime := lease.Expires.Add(-lease.Left); databaseTime.Sub(savedAt) > forgottenAfter {
+	if lease.forgotten(savedAt) {
 		return d.forget(ctx, savedAt)
 	}
 	d.now.Driver = r.cfg.Node
@@ -117,8 +117,4 @@ func (r *Restarts) carryOn(ctx context.Context) error {
 		return err
 	}
 	return d.drive(ctx)
-}
-
-func (r *Restarts) takeLease(ctx context.Context) (odb.Lease, error) {
-	return r.cfg.Store.TakeLease(ctx, leaseName, r.cfg.Node+" "+odb.NewID(), leaseTTL)
 }

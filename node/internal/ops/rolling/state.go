@@ -14,13 +14,16 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The marks of the ODB that hold how far a restart is.
+// record names a value that is stored in ODB marks. It is the name of the mark with its [head].
+type record string
+
 const (
-	headMark  = "rolling_restart"       // which parts hold the state
-	abortMark = "rolling_restart_abort" // id of the restart that is to end, and who wants it
-	// partLength is the most characters of the state that one mark holds.
-	partLength = 3500
+	restartRecord record = "rolling_restart"
+	upgradeRecord record = "cluster_upgrade"
 )
+
+// partLength is the most characters of the state that one mark holds.
+const partLength = 3500
 
 // head says where the state is. It is written after its parts, which take turns with
 // those of the state before: a reader sees the old or the new one.
@@ -30,45 +33,57 @@ type head struct {
 	Sum   string `json:"sum"`
 }
 
-var errTorn = errors.New("the state of the rolling restart changed while it was being read")
+var errTorn = errors.New("the state of the rolling restart or upgrade changed while it was being read")
 
 // load reads the state of the last rolling restart and when it was written. There is
 // always one; that of a cluster without any is RestartNone.
 func load(ctx context.Context, marks odb.Marks) (api.RollingRestart, time.Time, error) {
+	r := api.RollingRestart{State: api.RestartNone, Nodes: []api.RestartStep{}}
+	at, err := restartRecord.load(ctx, marks, &r)
+	return r, at, err
+}
+
+// save writes the state. Only who holds the lease may.
+func save(ctx context.Context, marks odb.Marks, r api.RollingRestart) error {
+	return restartRecord.save(ctx, marks, r)
+}
+
+// load decodes the record into value and returns when it was written. If it never was, value is
+// unchanged.
+func (r record) load(ctx context.Context, marks odb.Marks, value any) (time.Time, error) {
 	for attempt := 1; ; attempt++ {
-		r, at, err := read(ctx, marks)
+		at, err := r.read(ctx, marks, value)
 		if err == nil || !errors.Is(err, errTorn) || attempt == 5 {
-			return r, at, err
+			return at, err
 		}
 	}
 }
 
-func read(ctx context.Context, marks odb.Marks) (api.RollingRestart, time.Time, error) {
-	r := api.RollingRestart{State: api.RestartNone, Nodes: []api.RestartStep{}}
-	h, at, err := readHead(ctx, marks)
+func (r record) read(ctx context.Context, marks odb.Marks, value any) (time.Time, error) {
+	h, at, err := r.readHead(ctx, marks)
 	if err != nil || h.Parts == 0 {
-		return r, at, err
+		return at, err
 	}
 	var text strings.Builder
 	for i := range h.Parts {
-		m, err := marks.Mark(ctx, partMark(h.Turn, i))
+		m, err := marks.Mark(ctx, r.partMark(h.Turn, i))
 		if err != nil && odb.KindOf(err) != odb.NotFound {
-			return r, at, err
+			return at, err
 		}
 		text.WriteString(m.Value)
 	}
 	if sumOf(text.String()) != h.Sum {
-		return r, at, errTorn
+		return at, errTorn
 	}
-	if err := json.Unmarshal([]byte(text.String()), &r); err != nil {
-		return r, at, fmt.Errorf("read rolling restart: %w", err)
+	if err := json.Unmarshal([]byte(text.String()), value); err != nil {
+		return at, fmt.Errorf("read %s: %w", r.title(), err)
 	}
-	return r, at, nil
+	return at, nil
 }
 
-// readHead reads the head; one without parts when there was no restart yet.
-func readHead(ctx context.Context, marks odb.Marks) (h head, at time.Time, err error) {
-	m, err := marks.Mark(ctx, headMark)
+// readHead reads the head; one without parts if the record was never written.
+func (r record) readHead(ctx context.Context, marks odb.Marks) (h head, at time.Time, err error) {
+	m, err := marks.Mark(ctx, string(r))
 	if odb.KindOf(err) == odb.NotFound {
 		return h, at, nil
 	}
@@ -76,25 +91,25 @@ func readHead(ctx context.Context, marks odb.Marks) (h head, at time.Time, err e
 		err = json.Unmarshal([]byte(m.Value), &h)
 	}
 	if err != nil {
-		return h, at, fmt.Errorf("read rolling restart: %w", err)
+		return h, at, fmt.Errorf("read %s: %w", r.title(), err)
 	}
 	return h, m.At, nil
 }
 
-// save writes the state. Only who holds the lease may.
-func save(ctx context.Context, marks odb.Marks, r api.RollingRestart) error {
-	old, _, err := readHead(ctx, marks)
+// save replaces the record. Only the holder of the lease may call it.
+func (r record) save(ctx context.Context, marks odb.Marks, value any) error {
+	old, _, err := r.readHead(ctx, marks)
 	if err != nil {
 		return err
 	}
-	raw, err := json.Marshal(r)
+	raw, err := json.Marshal(value)
 	if err != nil {
-		return fmt.Errorf("write rolling restart: %w", err)
+		return fmt.Errorf("write %s: %w", r.title(), err)
 	}
 	rest, next := []rune(string(raw)), head{Turn: 1 - old.Turn, Sum: sumOf(string(raw))}
 	for len(rest) > 0 {
 		n := min(len(rest), partLength)
-		if err := marks.SetMark(ctx, partMark(next.Turn, next.Parts), string(rest[:n])); err != nil {
+		if err := marks.SetMark(ctx, r.partMark(next.Turn, next.Parts), string(rest[:n])); err != nil {
 			return err
 		}
 		rest = rest[n:]
@@ -102,17 +117,23 @@ func save(ctx context.Context, marks odb.Marks, r api.RollingRestart) error {
 	}
 	text, err := json.Marshal(next)
 	if err != nil {
-		return fmt.Errorf("write rolling restart: %w", err)
+		return fmt.Errorf("write %s: %w", r.title(), err)
 	}
-	return marks.SetMark(ctx, headMark, string(text))
+	return marks.SetMark(ctx, string(r), string(text))
 }
 
-func partMark(turn, part int) string { return fmt.Sprintf("%s_%d_%d", headMark, turn, part) }
+func (r record) title() string { return strings.ReplaceAll(string(r), "_", " ") }
+
+func (r record) partMark(turn, part int) string { return fmt.Sprintf("%s_%d_%d", r, turn, part) }
 
 func sumOf(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:8])
 }
+
+// abortMark holds the ID of the restart or upgrade that is to be aborted, and the account that
+// asked for it.
+const abortMark = "rolling_restart_abort"
 
 // askToAbort asks whoever drives a restart to end it.
 func askToAbort(ctx context.Context, marks odb.Marks, id, by string) error {

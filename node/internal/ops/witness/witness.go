@@ -5,12 +5,10 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net"
-	"os"
 	"path/filepath"
 	"sync"
 	"time"
@@ -18,6 +16,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -44,6 +43,7 @@ type Witness struct {
 	client   *peer.Client
 	group    *raftgroup.Group
 	store    odb.Store
+	upgrades *rolling.Member
 
 	mu   sync.Mutex
 	s    settled
@@ -52,25 +52,22 @@ type Witness struct {
 }
 
 // Open opens the witness of a folder, which then listens. Run must follow.
-func Open(ctx context.Context, dir string, log *slog.Logger) (*Witness, error) {
+func Open(ctx context.Context, dir string, program Program, log *slog.Logger) (*Witness, error) {
 	w := &Witness{dir: dir, log: cmp.Or(log, slog.Default()).With("component", "witness")}
-	text, err := os.ReadFile(filepath.Join(dir, file))
-	if err == nil {
-		err = json.Unmarshal(text, &w.s)
-	}
-	if err != nil {
+	var err error
+	if w.s, err = readSettled(dir); err != nil {
 		return nil, fmt.Errorf("open witness: %w", err)
 	}
 	if w.unlock, err = datadir.Lock(dir); err != nil {
 		return nil, err
 	}
-	if err := w.open(ctx); err != nil {
+	if err := w.open(ctx, program); err != nil {
 		return nil, errors.Join(fmt.Errorf("open witness: %w", err), w.close())
 	}
 	return w, nil
 }
 
-func (w *Witness) open(ctx context.Context) (err error) {
+func (w *Witness) open(ctx context.Context, program Program) (err error) {
 	if w.identity, err = cluster.OpenIdentity(filepath.Join(w.dir, datadir.Keys)); err != nil {
 		return err
 	}
@@ -86,7 +83,9 @@ func (w *Witness) open(ctx context.Context) (err error) {
 		ID: w.identity.ID(), Dir: w.dir, Profile: cluster.Profile(w.s.Cluster.Network), Trust: trust,
 		Nodes: peer.NewNodes(w.client, w.views), IsMember: w.knows, Log: w.log,
 	})
-	w.store, err = w.group.Open(ctx, w.s.Cluster.Group)
+	if w.store, err = w.group.Open(ctx, w.s.Cluster.Group); err == nil {
+		w.upgrades = w.newMember(program, trust)
+	}
 	return err
 }
 
@@ -111,6 +110,7 @@ func (w *Witness) Run(ctx context.Context) error {
 	work.Go(func() error { return w.group.Run(ctx) })
 	work.Go(func() error { return w.follow(ctx) })
 	work.Go(func() error { return w.answer(ctx) })
+	work.Go(func() error { return w.upgrades.Run(ctx) })
 	work.Go(func() error {
 		<-ctx.Done()
 		leave, cancel := context.WithTimeout(context.WithoutCancel(ctx), handshake)
@@ -205,6 +205,9 @@ func (w *Witness) follow(ctx context.Context) error {
 
 // announce records the witness's features: its replica decodes definitions as a node's does.
 func (w *Witness) announce(ctx context.Context) {
+	if w.upgrades.OnTrial() {
+		return
+	}
 	ctx, cancel := context.WithTimeout(ctx, lookEvery)
 	defer cancel()
 	if err := feature.Announce(ctx, w.store, w.identity.ID()); err != nil {

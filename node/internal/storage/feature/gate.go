@@ -20,12 +20,23 @@ type Store interface {
 }
 
 // Gate checks that all members of a cluster, running or not, support a feature. All fields
-// are required.
+// but OnTrial are required.
 type Gate struct {
 	ID        string // of this node, which supports everything
 	Store     Store
 	View      func(id string) (member.View, bool) // looks up a node by its ID
 	Witnesses func() ([]replica.Witness, error)   // a Conflict means that the ODB is not replicated
+	// OnTrial says that this node's binary may still be rolled back. The node then counts with the
+	// features that its previous binary announced.
+	OnTrial bool
+}
+
+// Announce records this node's features, unless it is on trial.
+func (g Gate) Announce(ctx context.Context) error {
+	if g.OnTrial {
+		return nil
+	}
+	return Announce(ctx, g.Store, g.ID)
 }
 
 // Admit returns an Invalid error, naming the members to upgrade, if changes use a feature
@@ -118,7 +129,7 @@ func (g Gate) peers(ctx context.Context) ([]peer, error) {
 	}
 	var all []peer
 	for _, n := range nodes {
-		if n.ID == g.ID || !n.Removed.IsZero() {
+		if n.ID == g.ID && !g.OnTrial || !n.Removed.IsZero() {
 			continue
 		}
 		v, _ := g.View(n.ID)

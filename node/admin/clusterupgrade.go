@@ -1,0 +1,132 @@
+package admin
+
+import (
+	"cmp"
+	"context"
+	"encoding/base64"
+	"errors"
+	"io"
+	"net/http"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// The default and the range of the timeout for a member's step, in seconds.
+const (
+	defaultUpgradeStep = 300
+	minUpgradeStep     = 10
+	maxUpgradeStep     = 3600
+)
+
+// ClusterUpgrades upgrades all nodes and witnesses to signed binaries.
+type ClusterUpgrades interface {
+	// Members lists the nodes and witnesses.
+	Members(ctx context.Context) ([]api.UpgradeMember, error)
+	// Upload verifies and stores a binary. size is negative if it is unknown.
+	Upload(ctx context.Context, binary io.Reader, size int64, signature string) (api.UpgradeBinary, error)
+	// Begin starts an upgrade to uploaded binaries, which are identified by their SHA-256.
+	Begin(ctx context.Context, binaries []string, timeout time.Duration, by string) (api.ClusterUpgrade, error)
+	// State returns the progress of the latest upgrade.
+	State(ctx context.Context) (api.ClusterUpgrade, error)
+	// Abort starts a rollback. It returns a Conflict if that is not possible.
+	Abort(ctx context.Context, by string) (api.ClusterUpgrade, error)
+}
+
+func (a *API) clusterUpgradeRoutes() []route {
+	get, post := http.MethodGet, http.MethodPost
+	return []route{
+		{method: get, path: "/upgrade/cluster", role: odb.Viewer, id: "getClusterUpgrade", summary: "Get the per-member progress of the latest cluster upgrade.", answer: api.ClusterUpgrade{}, handle: a.getClusterUpgrade},
+		{method: get, path: "/upgrade/cluster/members", role: odb.Viewer, id: "listUpgradeMembers", summary: "List the nodes and witnesses with their versions and platforms, and what prevents their remote upgrade.", answer: api.List[api.UpgradeMember]{}, handle: a.listUpgradeMembers},
+		{
+			method: post, path: "/upgrade/cluster/binaries", effect: mutating, role: odb.Admin, id: "uploadBinary", status: http.StatusCreated, timeout: 2 * time.Hour, limit: api.MaxBinary, takes: "application/octet-stream", answer: api.UpgradeBinary{}, handle: a.uploadBinary,
+			summary: "Upload a signed binary of at most 512 MiB for a cluster upgrade. It replaces this node's previous upload for the same platform.",
+			headers: []param{{api.SignatureHeader, "string", "content of the binary's .minisig file, in base64", true}},
+		},
+		{
+			method: post, path: "/upgrade/cluster", effect: destructive, role: odb.Admin, id: "beginClusterUpgrade", status: http.StatusAccepted, body: api.BeginClusterUpgrade{}, answer: api.ClusterUpgrade{}, handle: a.beginClusterUpgrade,
+			summary: "Upgrade all nodes and witnesses, one at a time, to binaries that were uploaded to this node. If a member does not become healthy, all members roll back. Poll GET /upgrade/cluster for progress.",
+		},
+		{method: post, path: "/upgrade/cluster/abort", effect: mutating, role: odb.Admin, id: "abortClusterUpgrade", summary: "Abort the cluster upgrade and return all members to their previous binary. Returns a conflict once the upgrade is committed.", answer: api.ClusterUpgrade{}, handle: a.abortClusterUpgrade},
+	}
+}
+
+func (a *API) getClusterUpgrade(c *call) (any, error) {
+	return orError(a.cfg.ClusterUpgrades.State(c.Context()))
+}
+
+func (a *API) listUpgradeMembers(c *call) (any, error) {
+	members, err := a.cfg.ClusterUpgrades.Members(c.Context())
+	return orError(api.List[api.UpgradeMember]{Items: members}, err)
+}
+
+func (a *API) uploadBinary(c *call) (any, error) {
+	signature, err := base64.StdEncoding.DecodeString(c.Header.Get(api.SignatureHeader))
+	if err != nil || len(signature) == 0 {
+		return nil, refuse(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not base64; only signed binaries are accepted", api.SignatureHeader)
+	}
+	if c.ContentLength > c.route.limit {
+		return nil, c.tooLarge()
+	}
+	body := &uploadBody{slowBody{c: c, r: http.MaxBytesReader(c.w, c.Body, c.route.limit)}}
+	binary, err := a.cfg.ClusterUpgrades.Upload(c.Context(), body, c.ContentLength, string(signature))
+	if err != nil {
+		return nil, err
+	}
+	c.about("binary", binary.SHA256)
+	a.audit(c, "binary uploaded", "sha256", binary.SHA256, "platform", binary.Platform)
+	return binary, nil
+}
+
+// uploadBody reports read errors as the client's errors.
+type uploadBody struct{ slowBody }
+
+// Read implements io.Reader.
+func (u *uploadBody) Read(b []byte) (int, error) {
+	n, err := u.slowBody.Read(b)
+	if _, large := errors.AsType[*http.MaxBytesError](err); large {
+		return n, u.c.tooLarge()
+	}
+	if errors.Is(err, io.EOF) { // the deadline must not cancel the checks that follow
+		_ = http.NewResponseController(u.c.w).SetReadDeadline(time.Time{})
+	} else if err != nil {
+		err = refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is truncated or took too long to arrive")
+	}
+	return n, err
+}
+
+func (a *API) beginClusterUpgrade(c *call) (any, error) {
+	in, err := decode[api.BeginClusterUpgrade](c)
+	if err != nil {
+		return nil, err
+	}
+	seconds := cmp.Or(in.TimeoutSeconds, defaultUpgradeStep)
+	var faults odb.Faults
+	if seconds < minUpgradeStep || seconds > maxUpgradeStep {
+		faults.Add("/timeout_seconds", "%d is out of range; use %d to %d", seconds, minUpgradeStep, maxUpgradeStep)
+	}
+	if len(in.Binaries) == 0 {
+		faults.Add("/binaries", "is required")
+	}
+	if err := faults.Err("start upgrade", ""); err != nil {
+		return nil, err
+	}
+	u, err := a.cfg.ClusterUpgrades.Begin(c.Context(), in.Binaries, time.Duration(seconds)*time.Second, c.who.account)
+	if err != nil {
+		return nil, err
+	}
+	c.about("upgrade", u.ID)
+	a.audit(c, "cluster upgrade started", "upgrade", u.ID)
+	return u, nil
+}
+
+func (a *API) abortClusterUpgrade(c *call) (any, error) {
+	u, err := a.cfg.ClusterUpgrades.Abort(c.Context(), c.who.account)
+	if err != nil {
+		return nil, err
+	}
+	c.about("upgrade", u.ID)
+	a.audit(c, "cluster upgrade aborted", "upgrade", u.ID)
+	return u, nil
+}

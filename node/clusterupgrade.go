@@ -1,0 +1,28 @@
+package node
+
+import (
+	"context"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/upgrade"
+)
+
+// newUpgradeMember builds the node's part in cluster upgrades, before the parts that it calls.
+func (n *Node) newUpgradeMember() *rolling.Member {
+	return rolling.NewMember(rolling.MemberConfig{
+		ID: n.identity.ID(), Version: n.opts.Version, Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys), Store: n.store, Log: n.log,
+		Process:  upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart},
+		Active:   func() bool { return n.begun() && !n.stopping.Load() },
+		Announce: n.announceFeatures,
+		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return n.trust }, func() []member.View { return n.roster.Views() }),
+		Problems: func(ctx context.Context) map[string]string {
+			return rolling.NodeProblems(n.rec.Problems(), n.isReady(), n.Alive(ctx))
+		},
+	})
+}
+
+// keepsSchema reports whether the previous binary may still take over again.
+func (n *Node) keepsSchema() bool { return n.opts.Upgrade.OnTrial() || n.upgrader.OnTrial() }

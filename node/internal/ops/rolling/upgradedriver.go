@@ -1,0 +1,286 @@
+package rolling
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// stage is an instruction that every member must carry out before the next stage starts.
+type stage struct {
+	from, instruction, done string // member states
+	together                bool   // all members at once, because none is interrupted
+}
+
+// stages returns the stages that follow the preparation. The upgrade is committed before the last.
+func stages(migrates bool) []stage {
+	if migrates {
+		return []stage{
+			{from: api.MemberPrepared, instruction: api.MemberTesting, done: api.MemberTested},
+			{from: api.MemberTested, instruction: api.MemberFinishing, done: api.MemberDone},
+		}
+	}
+	return []stage{
+		{from: api.MemberPrepared, instruction: api.MemberSwitching, done: api.MemberSwitched},
+		{from: api.MemberSwitched, instruction: api.MemberConfirming, done: api.MemberConfirmed, together: true},
+		{from: api.MemberConfirmed, instruction: api.MemberFinishing, done: api.MemberDone, together: true},
+	}
+}
+
+// stateAfter returns the member state that follows an instruction, or "" for any other state.
+func stateAfter(instruction string) string {
+	all := slices.Concat(stages(true), stages(false), []stage{
+		{instruction: api.MemberPreparing, done: api.MemberPrepared}, {instruction: api.MemberReverting, done: api.MemberReverted},
+	})
+	if i := slices.IndexFunc(all, func(s stage) bool { return s.instruction == instruction }); i >= 0 {
+		return all[i].done
+	}
+	return ""
+}
+
+func isBusy(s api.UpgradeStep) bool { return stateAfter(s.State) != "" }
+
+// upgradeDriver coordinates an upgrade while it holds the lease. It only reads the members' reports
+// and writes their instructions, so a successor needs nothing but the stored state.
+type upgradeDriver struct {
+	upgradeState
+	cfg      UpgradesConfig
+	members  func(context.Context) ([]api.UpgradeMember, error)
+	watching time.Time // since when it could read the reports without interruption
+}
+
+// coordinate drives the upgrade in progress, unless another node does. It returns when the upgrade
+// is over, the lease is lost or the node is about to stop.
+func (u *Upgrades) coordinate(ctx context.Context) error {
+	active := u.cfg.Member.cfg.Active
+	// Reading first spares a replicated ODB a write per poll.
+	if held, err := u.cfg.Store.ReadLease(ctx, leaseName); err != nil || held.Left > 0 || !active() {
+		return err
+	}
+	lease, err := takeLease(ctx, u.cfg.Store, u.cfg.Node)
+	if err != nil {
+		return err
+	}
+	defer lease.release(ctx, u.cfg.Log)
+	tick := time.NewTicker(lookEvery)
+	defer tick.Stop()
+	for watching := time.Now(); active(); {
+		d := upgradeDriver{cfg: u.cfg, members: u.Members, watching: watching}
+		if err := d.poll(ctx, lease); odb.KindOf(err) == odb.Unavailable {
+			watching = time.Now()
+		} else if err != nil || d.Over() {
+			return err
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+	}
+	return nil
+}
+
+// poll loads the state, advances it and saves it if it has changed.
+func (d *upgradeDriver) poll(ctx context.Context, lease *heldLease) (err error) {
+	if err := lease.hold(ctx, leaseTTL/3); err != nil {
+		return err
+	}
+	var savedAt time.Time
+	if d.upgradeState, savedAt, err = loadUpgrade(ctx, d.cfg.Store); err != nil || d.Over() {
+		return err
+	}
+	before := d.ClusterUpgrade
+	before.Members = slices.Clone(d.Members)
+	d.Driver = d.cfg.Node
+	if lease.forgotten(savedAt) && !d.Committed {
+		d.stop("no node has continued the upgrade since " + savedAt.UTC().Format(time.RFC3339))
+	}
+	if err := d.advance(ctx); err != nil {
+		return err
+	}
+	unchanged := d.State == before.State && d.Driver == before.Driver && slices.Equal(d.Members, before.Members)
+	if unchanged && !lease.forgotten(savedAt.Add(-forgottenAfter/2)) {
+		return nil
+	}
+	if err := lease.hold(ctx, 0); err != nil {
+		return err
+	}
+	if err := upgradeRecord.save(ctx, d.cfg.Store, d.upgradeState); err != nil || !d.Over() {
+		return err
+	}
+	outcome := odb.AuditFailed
+	if d.State == api.ClusterUpgradeDone {
+		outcome = odb.AuditDone
+	}
+	d.cfg.Log.InfoContext(ctx, "cluster upgrade finished", "state", d.State, "version", d.To, "reason", d.Error)
+	d.cfg.Audit("clusterUpgrade", outcome, "upgrade/"+d.ID, cmp.Or(d.Error, "version "+d.To))
+	return nil
+}
+
+// advance applies the members' reports and an abort request, and gives the next instructions.
+func (d *upgradeDriver) advance(ctx context.Context) error {
+	members, err := d.members(ctx)
+	if err != nil {
+		return err
+	}
+	by, err := abortWantedBy(ctx, d.cfg.Store, d.ID)
+	if err != nil {
+		return err
+	}
+	if by != "" && d.Error == "" && !d.Committed {
+		d.AbortedBy = by
+		d.stop("aborted by " + by)
+	}
+	for i := range d.Members {
+		s := &d.Members[i]
+		r, err := readReport(ctx, d.cfg.Store, s.ID)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(members, func(m api.UpgradeMember) bool { return m.ID == s.ID }) {
+			d.observe(s, r)
+		} else if s.State != api.MemberRemoved {
+			setState(s, api.MemberRemoved)
+		}
+	}
+	for _, m := range members {
+		if !d.Committed && !slices.ContainsFunc(d.Members, func(s api.UpgradeStep) bool { return s.ID == m.ID }) {
+			d.stop(m.Name + " joined the cluster during the upgrade")
+		}
+	}
+	d.instruct()
+	return nil
+}
+
+func setState(s *api.UpgradeStep, state string) {
+	s.State, s.Since, s.Waiting = state, time.Now().UTC(), ""
+}
+
+// observe updates a member's step from its report.
+func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
+	s.Version = cmp.Or(r.Version, s.Version)
+	if r.Upgrade != d.ID {
+		r = report{}
+	}
+	if r.Received > s.Received { // a slow transfer does not time out while it progresses
+		s.Received, s.Since = r.Received, time.Now().UTC()
+	}
+	timeout := time.Duration(d.TimeoutSeconds) * time.Second
+	switch {
+	case r.Error != "" && s.Error == "" && s.State != api.MemberReverting:
+		d.fail(s, r.Error)
+	case !isBusy(*s):
+	case r.Done == s.State:
+		if s.State == api.MemberPreparing {
+			d.prepared(s, r)
+		}
+		setState(s, stateAfter(r.Done))
+	case min(time.Since(s.Since), time.Since(d.watching)) > timeout:
+		d.fail(s, fmt.Sprintf("timed out after %s while %s: %s", timeout, s.State, cmp.Or(s.Waiting, "it does not respond")))
+	default:
+		s.Waiting = r.Waiting
+	}
+}
+
+// prepared notes what a member has found out about its binary.
+func (d *upgradeDriver) prepared(s *api.UpgradeStep, r report) {
+	if d.To = cmp.Or(d.To, r.To); d.To != r.To {
+		d.stop(fmt.Sprintf("the binaries have different versions: %s, and %s for %s", d.To, r.To, s.Platform))
+	}
+	d.Migrates = d.Migrates || r.Migrates
+}
+
+// fail records a member's failure and stops the upgrade.
+func (d *upgradeDriver) fail(s *api.UpgradeStep, why string) {
+	reverting := s.State == api.MemberReverting
+	s.Error = why
+	d.stop(s.Name + ": " + why)
+	switch {
+	case reverting:
+		d.Error += "; " + s.Name + " has not rolled back"
+		setState(s, api.MemberFailed)
+	case d.State == api.ClusterUpgradeRollingBack:
+		setState(s, api.MemberReverting)
+	default:
+		setState(s, api.MemberFailed)
+	}
+}
+
+// stop records the first reason why the upgrade cannot succeed, and starts the rollback if members
+// are switching.
+func (d *upgradeDriver) stop(why string) {
+	d.Error = cmp.Or(d.Error, why)
+	if d.State != api.ClusterUpgradeSwitching {
+		return
+	}
+	d.State = api.ClusterUpgradeRollingBack
+	for i := range d.Members {
+		switch s := &d.Members[i]; s.State {
+		case api.MemberSwitching, api.MemberTesting: // it may be unhealthy, so it is first
+			setState(s, api.MemberReverting)
+		case api.MemberConfirming, api.MemberConfirmed:
+			setState(s, api.MemberSwitched)
+		}
+	}
+}
+
+// instruct gives the next instructions, or ends the upgrade.
+func (d *upgradeDriver) instruct() {
+	switch {
+	case d.State == api.ClusterUpgradePreparing && d.Error != "":
+		d.end(api.ClusterUpgradeRejected)
+	case slices.ContainsFunc(d.Members, isBusy):
+	case d.State == api.ClusterUpgradeRollingBack:
+		d.rollBack()
+	case d.Error != "":
+		d.end(api.ClusterUpgradeFailed)
+	default:
+		for _, next := range stages(d.Migrates) {
+			if d.start(next) {
+				d.State, d.Committed = api.ClusterUpgradeSwitching, next.instruction == api.MemberFinishing
+				if d.Committed {
+					d.State = api.ClusterUpgradeFinishing
+				}
+				return
+			}
+		}
+		d.end(api.ClusterUpgradeDone)
+	}
+}
+
+// start instructs the next member or members of a stage. It returns false if the stage is complete.
+func (d *upgradeDriver) start(next stage) (started bool) {
+	for i := range d.Members {
+		if s := &d.Members[i]; s.State == next.from && (next.together || !started) {
+			setState(s, next.instruction)
+			started = true
+		}
+	}
+	return started
+}
+
+// rollBack instructs the next member to revert, or ends the upgrade.
+func (d *upgradeDriver) rollBack() {
+	switch {
+	case d.start(stage{from: api.MemberSwitched, instruction: api.MemberReverting}):
+	case slices.ContainsFunc(d.Members, func(s api.UpgradeStep) bool { return s.State == api.MemberFailed }):
+		d.end(api.ClusterUpgradeFailed)
+	default:
+		d.end(api.ClusterUpgradeRolledBack)
+	}
+}
+
+func (d *upgradeDriver) end(state string) {
+	for i := range d.Members {
+		if s := &d.Members[i]; slices.Contains([]string{api.MemberPreparing, api.MemberPrepared, api.MemberTested}, s.State) {
+			setState(s, api.MemberSkipped)
+		}
+	}
+	now := time.Now().UTC()
+	d.State, d.Ended = state, &now
+}

@@ -1,0 +1,105 @@
+package rolling
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/odb"
+)
+
+// upgradeState is the coordinator's record of the latest upgrade. Members read their instructions
+// from it. Two releases share it during an upgrade, so fields can only be added.
+type upgradeState struct {
+	api.ClusterUpgrade
+	// EarlierCommit is the ID of the last committed upgrade before this one, for a member that
+	// missed its end.
+	EarlierCommit string `json:"earlier_commit,omitempty"`
+}
+
+func loadUpgrade(ctx context.Context, marks odb.Marks) (upgradeState, time.Time, error) {
+	u := upgradeState{ClusterUpgrade: api.ClusterUpgrade{State: api.ClusterUpgradeNone, Binaries: []api.UpgradeBinary{}, Members: []api.UpgradeStep{}}}
+	at, err := upgradeRecord.load(ctx, marks, &u)
+	return u, at, err
+}
+
+// lastCommit returns the ID of the last upgrade that was committed, or "".
+func (u upgradeState) lastCommit() string {
+	if u.Committed {
+		return u.ID
+	}
+	return u.EarlierCommit
+}
+
+// instruction returns the state of a member while the upgrade is in progress, or "".
+func (u upgradeState) instruction(id string) string {
+	i := slices.IndexFunc(u.Members, func(s api.UpgradeStep) bool { return s.ID == id })
+	if i < 0 || u.Over() {
+		return ""
+	}
+	return u.Members[i].State
+}
+
+func (u upgradeState) binaryFor(platform string) (api.UpgradeBinary, bool) {
+	i := slices.IndexFunc(u.Binaries, func(b api.UpgradeBinary) bool { return b.Platform == platform })
+	if i < 0 {
+		return api.UpgradeBinary{}, false
+	}
+	return u.Binaries[i], true
+}
+
+// report is what a member says about itself, in a mark that only it writes. As for [upgradeState],
+// fields can only be added.
+type report struct {
+	Version  string `json:"version"`
+	Platform string `json:"platform"`
+	Obstacle string `json:"obstacle,omitempty"`
+
+	Upgrade  string `json:"upgrade,omitempty"` // ID of the upgrade that the other fields refer to
+	Done     string `json:"done,omitempty"`    // the instruction that the member has carried out
+	Waiting  string `json:"waiting,omitempty"`
+	Error    string `json:"error,omitempty"`
+	Received int64  `json:"received,omitempty"`
+	To       string `json:"to,omitempty"` // version of the prepared binary
+	Migrates bool   `json:"migrates,omitempty"`
+}
+
+const (
+	reportPrefix = "upgrade_" // followed by the member's ID
+	maxReason    = 400        // bytes of each text in a report
+)
+
+// readReport returns a member's report, which is empty if the member never wrote one.
+func readReport(ctx context.Context, marks odb.Marks, id string) (report, error) {
+	var r report
+	m, err := marks.Mark(ctx, reportPrefix+id)
+	if odb.KindOf(err) == odb.NotFound {
+		return r, nil
+	}
+	if err == nil {
+		err = json.Unmarshal([]byte(m.Value), &r)
+	}
+	if err != nil {
+		return r, fmt.Errorf("read the upgrade report of member %s: %w", id, err)
+	}
+	return r, nil
+}
+
+// writeReport stores a member's report if it has changed.
+func writeReport(ctx context.Context, marks odb.Marks, id string, r report) error {
+	for _, text := range []*string{&r.Obstacle, &r.Waiting, &r.Error} {
+		*text = strings.ToValidUTF8((*text)[:min(len(*text), maxReason)], "")
+	}
+	if stored, err := readReport(ctx, marks, id); err != nil || stored == r {
+		return err
+	}
+	text, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	return marks.SetMark(ctx, reportPrefix+id, string(text))
+}

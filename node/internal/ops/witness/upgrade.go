@@ -1,0 +1,53 @@
+package witness
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"path/filepath"
+
+	"signalbox.internal/cluster"
+	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/odb/replica"
+)
+
+// Program is the binary that runs a witness, and the means to replace it in a cluster upgrade.
+type Program struct {
+	Version  string
+	Binaries *binstore.Store
+	Process  rolling.Process
+}
+
+// newMember returns the witness's part in cluster upgrades. A witness is healthy if it can use the
+// ODB, which the member checks itself.
+func (w *Witness) newMember(p Program, trust cluster.PeerConfig) *rolling.Member {
+	return rolling.NewMember(rolling.MemberConfig{
+		ID: w.identity.ID(), Version: p.Version, Witness: true, Binaries: p.Binaries, Process: p.Process, Store: w.store, Log: w.log,
+		Active:   func() bool { return true },
+		Problems: func(context.Context) map[string]string { return nil },
+		Announce: func(ctx context.Context) error { return feature.Announce(ctx, w.store, w.identity.ID()) },
+		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return trust }, w.views),
+	})
+}
+
+// Migrations returns the migrations that this binary would apply to the replica of the witness in a
+// directory. The witness may be running.
+func Migrations(ctx context.Context, dir string) ([]string, error) {
+	s, err := readSettled(dir)
+	if err != nil {
+		return nil, err
+	}
+	_, steps, err := replica.Plan(ctx, raftgroup.ReplicaDir(dir, s.Cluster.Group))
+	return steps, err
+}
+
+func readSettled(dir string) (s settled, err error) {
+	text, err := os.ReadFile(filepath.Join(dir, file))
+	if err == nil {
+		err = json.Unmarshal(text, &s)
+	}
+	return s, err
+}
