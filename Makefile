@@ -144,7 +144,7 @@ icons: go ## Regenerate the committed icons from frontend/public/icon.svg
 	@echo "==> go run ./build/icons"
 	@go run ./build/icons
 
-dist: go $(NFPM) $(WINRES) ## Build the release packages, archives and installers into dist
+dist: go $(NFPM) $(WINRES) ## Build the release packages, archives and installers into dist; SIGNING_KEY=FILE signs them for remote upgrades
 	@build/setup.sh git zip nodejs npm gcc pkg-config libgtk-3-dev libwebkit2gtk-4.1-dev nsis
 	@NFPM=$(NFPM) WINRES=$(WINRES) build/dist.sh
 

@@ -19,6 +19,7 @@ stage=$(mktemp -d)
 trap 'rm -rf "$stage" resources_windows_amd64.syso' EXIT
 
 . build/dist/common.sh
+. build/dist/sign.sh
 . build/dist/node.sh
 . build/dist/desktop.sh
 
@@ -39,7 +40,7 @@ deb)
 esac
 
 : "${NFPM:?is set by make dist}" "${WINRES:?is set by make dist}"
-made=$version\ $(go version)\ $(node --version)
+made=$version\ $(go version)\ $(node --version)${public_key:+ $public_key}
 if [ "$(cat dist/.made 2>/dev/null)" = "$made" ] && [ -z "$(git status --porcelain)" ] &&
 	(cd dist && sha256sum --quiet -c SHA256SUMS 2>/dev/null); then
 	say "dist already contains $version (make clean removes it)"
@@ -50,6 +51,7 @@ rm -rf dist
 mkdir dist
 build/ui.sh build
 node_release
+sign_release
 desktop_release
 (cd dist && sha256sum -- * >SHA256SUMS && cat SHA256SUMS)
 echo "$made" >dist/.made
