@@ -78,6 +78,7 @@ func (s *shell) routes(r chi.Router) {
 		{post, "/api/shell/saves/{id}", s.finish},
 		{del, "/api/shell/saves/{id}", s.drop},
 		{post, "/api/shell/download", s.download},
+		{post, "/api/shell/upload-binaries", s.uploadBinaries},
 		{get, "/api/shell/settings", s.getSettings},
 		{put, "/api/shell/settings", s.putSettings},
 		{put, "/api/shell/page", s.putPage},

@@ -254,8 +254,16 @@ func (q Request) make(ctx context.Context) (*http.Request, error) {
 }
 
 // fetch lets the app's own handler answer into the file.
-func (s *shell) fetch(req *http.Request, t *target) (err error) {
+func (s *shell) fetch(req *http.Request, t *target) error {
 	out := &intoFile{target: t, header: http.Header{}}
+	if err := s.serveInto(out, req); err != nil {
+		return err
+	}
+	return out.checkComplete()
+}
+
+// serveInto passes a request to the app's own handler. It fails if the response is aborted.
+func (s *shell) serveInto(out *intoFile, req *http.Request) (err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			if v != http.ErrAbortHandler { //nolint:errorlint // net/http compares it so
@@ -265,7 +273,7 @@ func (s *shell) fetch(req *http.Request, t *target) (err error) {
 		}
 	}()
 	s.app.handler().ServeHTTP(out, req)
-	return out.checkComplete()
+	return nil
 }
 
 // intoFile is a ResponseWriter that writes what goes well into a file.
@@ -289,7 +297,7 @@ func (o *intoFile) Flush() {}
 
 func (o *intoFile) Write(p []byte) (int, error) {
 	o.WriteHeader(http.StatusOK)
-	if o.status == http.StatusOK {
+	if o.status == http.StatusOK && o.target != nil {
 		n, err := o.target.Write(p)
 		o.failed = errors.Join(o.failed, err)
 		return n, err

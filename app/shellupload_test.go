@@ -1,0 +1,36 @@
+package app_test
+
+import (
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"signalbox.internal/app"
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/frontend/api"
+	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/nodetest"
+)
+
+func TestUploadBinaries(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	n := nodetest.Start(t, nodetest.Options{})
+	dir, p := t.TempDir(), &person{}
+	r := startIn(t, "", p)
+	c := r.add(n.Link, nil)
+	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Token: n.Token}))
+	ask := app.UploadBinaries{Cluster: c.ID}
+	if got := ok[client.List[client.UpgradeBinary]](r, r.do("POST", "/api/shell/upload-binaries", ask)); len(got.Items) != 0 {
+		t.Errorf("a canceled dialog uploaded %+v", got)
+	}
+	p.picks = []string{filepath.Join(dir, "signalbox")}
+	write(t, dir, "signalbox")
+	r.refused(r.do("POST", "/api/shell/upload-binaries", ask), http.StatusNotFound, "not_found")
+	write(t, dir, "signalbox.minisig")
+	got := r.do("POST", "/api/shell/upload-binaries", ask)
+	if r.refused(got, http.StatusConflict, "conflict"); !strings.Contains(got.body, "embedded") {
+		t.Errorf("got %s, want the node's reason", got.body)
+	}
+}
