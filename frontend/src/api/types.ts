@@ -1045,6 +1045,89 @@ export interface Events {
   reset?: boolean;
 }
 
+/** ClusterUpgrade is the latest rolling upgrade of all nodes and witnesses. */
+export interface ClusterUpgrade {
+  id?: string;
+  /** none, preparing, switching, finishing, rolling_back, done, rejected, rolled_back or failed */
+  state: string;
+  /** account that started the upgrade */
+  by?: string;
+  /** year 1 if there has been none */
+  begun: string;
+  ended?: string;
+  aborted_by?: string;
+  /** timeout for each step of a member */
+  timeout_seconds: number;
+  /** node that coordinates the upgrade */
+  driver?: string;
+  /** why the upgrade stopped */
+  error?: string;
+  /** version of the new binaries; absent until a member has checked one */
+  to?: string;
+  /** the new version migrates the ODB, so every member tests it before any member serves from it */
+  migrates: boolean;
+  /** every member has passed, and a rollback is no longer possible */
+  committed: boolean;
+  binaries: UpgradeBinary[];
+  /** in upgrade order */
+  members: UpgradeStep[];
+}
+
+/** UpgradeStep is the progress of one member. */
+export interface UpgradeStep {
+  name: string;
+  id: string;
+  witness: boolean;
+  platform: string;
+  /** version before the upgrade */
+  from: string;
+  /** version that the member last reported */
+  version: string;
+  /** preparing, prepared, testing, tested, switching, switched, confirming, confirmed, finishing, done, reverting, reverted, failed, skipped or removed */
+  state: string;
+  /** when the member entered this state */
+  since: string;
+  /** bytes of the binary that the member has fetched */
+  received: number;
+  /** why the member has not completed its step yet */
+  waiting?: string;
+  error?: string;
+}
+
+/** UpgradeMember is a node or witness, as it last described itself. */
+export interface UpgradeMember {
+  name: string;
+  id: string;
+  witness: boolean;
+  /** empty if it is unknown */
+  version: string;
+  /** such as linux/amd64; empty if it is unknown */
+  platform: string;
+  /** why the member cannot be upgraded remotely */
+  obstacle?: string;
+}
+
+/** UpgradeBinary is an uploaded binary whose signature is valid. */
+export interface UpgradeBinary {
+  sha256: string;
+  /** such as linux/amd64 */
+  platform: string;
+  /** in bytes */
+  size: number;
+  /** content of its .minisig file */
+  signature: string;
+  /** absent if the responding node has another platform */
+  version?: string;
+}
+
+/** BeginClusterUpgrade is the request to start a cluster upgrade. */
+export interface BeginClusterUpgrade {
+  /** SHA-256 hashes of binaries that were uploaded to this node, one for each platform in the cluster */
+  binaries: string[];
+  /** timeout for each step of a member; 10 to 3600, default 300 */
+  timeout_seconds?: number;
+}
+
 /** List is one page of a list, or all of a short one. */
 export interface List<T> {
   items: T[];
@@ -3544,6 +3627,14 @@ export interface PageFault {
   name: string;
   /** function names, files and line numbers */
   stack: string;
+}
+
+/** UploadBinaries asks the user for signed binaries and uploads them to a cluster. */
+export interface UploadBinaries {
+  /** ID of the cluster */
+  cluster: string;
+  /** title of the dialog */
+  title?: string;
 }
 
 /** SaveCluster is a saved cluster as the user describes it. */
