@@ -60,13 +60,13 @@ export async function rig({ node, console: bin, ui }) {
     for (const one of stops.reverse()) await one()
     rmSync(dir, { recursive: true, force: true, maxRetries: 5 })
   }
-  const cluster = async ({ nodes = 1, demo = true, odb, program = node, control = '127.0.0.1' } = {}) => {
+  const cluster = async ({ nodes = 1, demo = true, odb, program = node, control = '127.0.0.1', env } = {}) => {
     const at = join(dir, `cluster-${++count}`)
     const args = ['up', '--dir', at, '--traffic', '127.0.0.1:0', '--control', `${control}:0`, '-o', 'json', ...(hasPython ? ['--python'] : [])]
     if (demo) args.push('--demo')
     if (odb) args.push('--odb', odb)
     if (nodes > 1) args.push('--nodes', String(nodes))
-    const started = starting.then(() => start({ stops, panics }, program, args))
+    const started = starting.then(() => start({ stops, panics }, program, args, env))
     starting = started.catch(() => undefined)
     return { ...await started, dir: at }
   }

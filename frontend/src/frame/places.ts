@@ -33,6 +33,7 @@ export const places: Place[] = [
   { id: 'services', title: 'place.services', key: 's', role: 'viewer', screen: lazy(() => import('../screens/services/Services')) },
   { id: 'jobs', title: 'place.jobs', key: 'j', role: 'viewer', screen: lazy(() => import('../screens/jobs/Jobs')) },
   { id: 'nodes', title: 'place.nodes', key: 'n', role: 'viewer', screen: lazy(() => import('../screens/nodes/Nodes')) },
+  { id: 'upgrade', title: 'place.upgrade', key: '4', role: 'viewer', screen: lazy(() => import('../screens/upgrade/Upgrade')) },
   { id: 'balancer', title: 'place.balancer', key: 'l', role: 'viewer', screen: lazy(() => import('../screens/balancer/Balancer')) },
   { id: 'state', title: 'place.state', key: 'v', role: 'operator', screen: lazy(() => import('../screens/state/State')) },
   { id: 'history', title: 'place.history', key: 'r', role: 'viewer', screen: lazy(() => import('../screens/history/History')) },

@@ -36,6 +36,7 @@ import { setup } from './de/setup'
 import { signin } from './de/signin'
 import { state } from './de/state'
 import { statistics } from './de/statistics'
+import { upgrade } from './de/upgrade'
 import { window } from './de/window'
 
 // German. The types demand every key of English and no other.
@@ -78,5 +79,6 @@ export const de = {
   ...signin,
   ...state,
   ...statistics,
+  ...upgrade,
   ...window,
 }

@@ -36,6 +36,7 @@ import { setup } from './en/setup'
 import { signin } from './en/signin'
 import { state } from './en/state'
 import { statistics } from './en/statistics'
+import { upgrade } from './en/upgrade'
 import { window } from './en/window'
 
 // English, the reference, a file a screen. Keys in order; {names} are filled in,
@@ -79,5 +80,6 @@ export const en = {
   ...signin,
   ...state,
   ...statistics,
+  ...upgrade,
   ...window,
 }

@@ -1,0 +1,115 @@
+// A rolling upgrade of all members. The cluster coordinates it, so the page may be closed.
+import { Button } from '@mantine/core'
+import { useMutation, useQueryClient } from '@tanstack/react-query'
+import { useState } from 'react'
+import { admin } from '../../api/queries'
+import { confirmed, may } from '../../api/role'
+import type { BeginClusterUpgrade, Cluster, ClusterUpgrade, UpgradeBinary, UpgradeMember } from '../../api/types'
+import { Confirm } from '../../shared/ui/Confirm'
+import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { Panel } from '../../shared/ui/Panel'
+import { Failed, Shown } from '../../shared/ui/states'
+import { bytes, t } from '../../text'
+import { MemberName, Progress } from './Progress'
+import { inProgress, upgradeKey, uploadBinaries, useMembers, useUpgrade } from './queries'
+
+export default function Upgrade({ cluster }: { cluster: Cluster }) {
+  const upgrade = useUpgrade(cluster.id)
+  return (
+    <div className="page">
+      <div className="head"><div className="grow"><h1>{t('place.upgrade')}</h1><div className="quiet">{t('upgrade.help')}</div></div></div>
+      <Shown of={upgrade}>
+        {(now) => (
+          <>
+            {now.state !== 'none' && <Progress cluster={cluster} now={now} />}
+            {!inProgress(now) && <Idle cluster={cluster} />}
+          </>
+        )}
+      </Shown>
+    </div>
+  )
+}
+
+function Idle({ cluster }: { cluster: Cluster }) {
+  const members = useMembers(cluster.id)
+  return (
+    <Shown of={members}>
+      {(all) => (
+        <>
+          <Members members={all} />
+          {may(cluster, 'admin') && <Release cluster={cluster} members={all} />}
+        </>
+      )}
+    </Shown>
+  )
+}
+
+function Members({ members }: { members: UpgradeMember[] }) {
+  return (
+    <Panel title={t('upgrade.members')}>
+      <table className="plain">
+        <thead><tr><th>{t('column.name')}</th><th>{t('column.version')}</th><th>{t('upgrade.platform')}</th><th>{t('upgrade.remote')}</th></tr></thead>
+        <tbody>
+          {members.toSorted((a, b) => a.name.localeCompare(b.name)).map((member) => (
+            <tr key={member.id}>
+              <td><MemberName of={member} /></td><td>{member.version || '–'}</td><td>{member.platform || '–'}</td>
+              <td>{member.obstacle ? <span className="bad">{member.obstacle}</span> : t('upgrade.possible')}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Panel>
+  )
+}
+
+const command = ['upgrade', '--cluster', 'FILE', '--wait']
+
+function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMember[] }) {
+  const queries = useQueryClient()
+  const [binaries, setBinaries] = useState<UpgradeBinary[]>([])
+  const [progress, setProgress] = useState('')
+  const [asked, setAsked] = useState(false)
+  const upload = useMutation({
+    mutationFn: () => uploadBinaries(cluster.id, setProgress),
+    onSuccess: (added) => setBinaries((before) => [...new Map([...before, ...added].map((one) => [one.platform, one])).values()]),
+    onSettled: () => setProgress(''),
+  })
+  const begin = useMutation({
+    mutationFn: () => admin<ClusterUpgrade>(cluster.id, 'upgrade/cluster', { method: 'POST', body: { binaries: binaries.map((one) => one.sha256) } satisfies BeginClusterUpgrade, headers: confirmed(cluster) }),
+    onSuccess: (now) => queries.setQueryData(upgradeKey(cluster.id), now),
+  })
+  const platforms = [...new Set(members.map((member) => member.platform))].filter(Boolean)
+  const blocked = members.some((member) => member.obstacle)
+  const complete = platforms.every((platform) => binaries.some((one) => one.platform === platform))
+  const action = t('upgrade.begin', { n: members.length })
+  return (
+    <Panel title={t('upgrade.release')}>
+      <p className="quiet">{t('upgrade.release.help')}</p>
+      <dl className="facts">
+        {platforms.map((platform) => <Platform key={platform} name={platform} binary={binaries.find((one) => one.platform === platform)} />)}
+      </dl>
+      {upload.isError && <Failed error={upload.error} />}
+      <div className="row wrap" style={{ marginTop: 'var(--sb-3)' }}>
+        <Button variant="default" loading={progress !== ''} disabled={blocked} onClick={() => upload.mutate()}>{t('upgrade.choose')}</Button>
+        <Button disabled={blocked || !complete || progress !== ''} onClick={() => { begin.reset(); setAsked(true) }}>{action}</Button>
+        <CopyCommand cluster={cluster} words={command} />
+        <span role="status">{blocked ? t('upgrade.blocked') : progress}</span>
+      </div>
+      {asked && (
+        <Confirm cluster={cluster} title={t('upgrade.ask')} action={action} busy={begin.isPending} onConfirm={() => begin.mutate()} onClose={() => setAsked(false)}>
+          <p>{t('upgrade.ask.help')}</p>
+          {begin.isError && <Failed error={begin.error} />}
+        </Confirm>
+      )}
+    </Panel>
+  )
+}
+
+function Platform({ name, binary }: { name: string; binary: UpgradeBinary | undefined }) {
+  return (
+    <>
+      <dt>{name}</dt>
+      <dd>{binary ? [binary.version, bytes(binary.size), t('upgrade.verified')].filter(Boolean).join(' · ') : <span className="quiet">{t('upgrade.needed')}</span>}</dd>
+    </>
+  )
+}
