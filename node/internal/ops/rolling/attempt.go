@@ -51,6 +51,7 @@ func (m *Member) begin(ctx context.Context, u upgradeState, phase binstore.Phase
 		To: binstore.Binary{SHA256: binary.SHA256, Version: u.To}, From: binstore.Binary{SHA256: m.running, Version: m.cfg.Version},
 		FromPath: m.cfg.Process.Binary(), Known: slices.Sorted(maps.Keys(m.cfg.Problems(ctx))),
 	}
+	m.problemSince = time.Time{}
 	running := a.To.SHA256 == m.running // an upgrade that failed elsewhere is being repeated
 	if running && phase == binstore.Testing {
 		a.Phase = binstore.Tested

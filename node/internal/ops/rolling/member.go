@@ -170,7 +170,7 @@ func (m *Member) poll(ctx context.Context) bool {
 		return false
 	}
 	r := m.describe()
-	if u.instruction(m.cfg.ID) != "" || m.state.Attempt.Pending() {
+	if m.state.Attempt.Pending() || u.instruction(m.cfg.ID) == api.MemberFinishing {
 		m.checkHealth(ctx, odbErr)
 	}
 	err := m.superviseAttempt(ctx, u, odbErr == nil)

@@ -119,22 +119,23 @@ func (s *Store) write(path string, binary io.Reader, size int64) error {
 		return unwritable(err)
 	}
 	defer file.Close() //nolint:errcheck // checked below
+	buffer := make([]byte, 32<<10)
 	for written := int64(0); ; {
 		if err := s.checkSpace(max(size-written, chunkSize)); err != nil {
 			return err
 		}
-		n, err := io.CopyN(file, binary, chunkSize)
+		n, err := io.CopyBuffer(struct{ io.Writer }{file}, io.LimitReader(binary, chunkSize), buffer) // File.ReadFrom would ignore the buffer
 		if written += n; written > api.MaxBinary {
 			return invalid(fmt.Errorf("the binary exceeds %s", odb.Size(api.MaxBinary)))
 		}
 		if _, local := errors.AsType[*os.PathError](err); local {
 			return unwritable(err)
 		}
-		if errors.Is(err, io.EOF) {
-			break
-		}
 		if err != nil {
 			return err
+		}
+		if n < chunkSize {
+			break
 		}
 	}
 	if err := errors.Join(file.Sync(), file.Close()); err != nil {
