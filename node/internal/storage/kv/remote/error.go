@@ -16,24 +16,25 @@ var (
 	ErrUnavailable = errors.New("Redis is unavailable") //nolint:staticcheck // starts with a proper name
 	// ErrUnknown means that the response was lost, so the call may have been applied.
 	ErrUnknown = errors.New("the response from Redis was lost, so the command may or may not have been applied")
+	// ErrNotPrimary is the cause if a node rejected a command with [CodeNotPrimary].
+	ErrNotPrimary = errors.New("another node is taking over")
 )
 
 // rejectionAdvice maps Redis error codes to advice for the operator. Each code means that the
 // command is valid, but the server cannot run it in its current state.
 var rejectionAdvice = map[string]string{
-	"READONLY":     "it is a replica; use the address of the master, or type=sentinel",
-	"MASTERDOWN":   "it is a replica; use the address of the master, or type=sentinel",
-	"NOREPLICAS":   "too few of its replicas are in sync for min-replicas-to-write",
-	"MOVED":        "it is a node of a Redis Cluster; set type=cluster",
-	"ASK":          "it is a node of a Redis Cluster; set type=cluster",
-	"CLUSTERDOWN":  "check the Redis Cluster with CLUSTER INFO",
-	"NOAUTH":       "set user and password",
-	"NOPERM":       "grant the user the missing ACL permission",
-	"MISCONF":      "check the server's disk",
-	"LOADING":      "it is starting",
-	"BUSY":         "a script of another client is blocking it",
-	"TRYAGAIN":     "its keys are being resharded",
-	CodeNotPrimary: "another node is taking over",
+	"READONLY":    "it is a replica; use the address of the master, or type=sentinel",
+	"MASTERDOWN":  "it is a replica; use the address of the master, or type=sentinel",
+	"NOREPLICAS":  "too few of its replicas are in sync for min-replicas-to-write",
+	"MOVED":       "it is a node of a Redis Cluster; set type=cluster",
+	"ASK":         "it is a node of a Redis Cluster; set type=cluster",
+	"CLUSTERDOWN": "check the Redis Cluster with CLUSTER INFO",
+	"NOAUTH":      "set user and password",
+	"NOPERM":      "grant the user the missing ACL permission",
+	"MISCONF":     "check the server's disk",
+	"LOADING":     "it is starting",
+	"BUSY":        "a script of another client is blocking it",
+	"TRYAGAIN":    "its keys are being resharded",
 }
 
 // CmdKeys is the internal command that lists the keys of another node's embedded Redis. Its
@@ -53,7 +54,7 @@ const CodeNotPrimary = "AWAY"
 var scriptErrorPrefix = regexp.MustCompile(`^ERR Error running script \(call to \w+\): (@user_script: ?\d+: )+-?`)
 
 // rejectionError returns an error with advice for the operator if reply has one of the error codes
-// in [rejectionAdvice]. Otherwise it returns nil.
+// in [rejectionAdvice], or [CodeNotPrimary]. Otherwise it returns nil.
 func rejectionError(reply any) error {
 	text, ok := reply.(embedded.Error)
 	if !ok {
@@ -61,6 +62,9 @@ func rejectionError(reply any) error {
 	}
 	message := scriptErrorPrefix.ReplaceAllString(string(text), "")
 	code, _, _ := strings.Cut(message, " ")
+	if code == CodeNotPrimary {
+		return degradedError{fmt.Errorf("%s (%w)", message, ErrNotPrimary)}
+	}
 	advice, known := rejectionAdvice[code]
 	if !known {
 		return nil

@@ -123,7 +123,7 @@ func (s *Single) check(ctx context.Context) error {
 	defer conn.Close() //nolint:errcheck // the next call detects a broken connection
 	if s.probes == nil {
 		_, err = redis.DoContext(conn, ctx, "PING")
-		return err
+		return cmp.Or(rejectionError(convertReply(err)), err) // a node that is about to serve must not block calls
 	}
 	replies, err := pipeline(ctx, conn, s.probes)
 	for _, reply := range replies {
@@ -158,7 +158,7 @@ func (s *Single) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	if err == nil {
 		return replies, nil
 	}
-	if s.Health().Err == nil { // from then on, each failed probe reconnects
+	if s.Health().Err == nil && !errors.Is(err, ErrNotPrimary) { // from then on, each failed probe reconnects
 		s.reconnect()
 	}
 	if s.probes != nil {

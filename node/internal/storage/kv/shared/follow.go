@@ -82,6 +82,10 @@ func (s *Shared) trackPrimary(ctx context.Context) error {
 			next := &primaryClient{id: v.ID, name: v.Name, controlAddr: v.Control, cancel: cancel, Single: remote.NewNodeClient(func(ctx context.Context) (net.Conn, error) { return s.dial(ctx, v) })}
 			wg.Go(func() { _ = next.Run(clientCtx) })
 			s.client.Store(next)
+			s.vacantSince.Store(nil)
+		}
+		if s.vacantSince.Load() != nil && s.awaitsSuccessor() {
+			s.keeper.Hint() // calls are waiting
 		}
 		select {
 		case <-ctx.Done():

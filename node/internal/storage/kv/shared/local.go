@@ -21,7 +21,7 @@ const (
 	lagRemovalTimeout = 800 * time.Millisecond
 )
 
-var errNotPrimary = fmt.Errorf("%w: this node is not the holder", remote.ErrUnavailable)
+var errNotPrimary = fmt.Errorf("%w: %w", remote.ErrUnavailable, remote.ErrNotPrimary)
 
 // route runs commands that this node receives as the primary, through [Config.Route] if it
 // is set, and otherwise on the local data.

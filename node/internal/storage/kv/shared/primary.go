@@ -65,6 +65,7 @@ func (s *Shared) promote(ctx context.Context, heldLease *lease.Held, followers [
 	s.cfg.Data.BecomePrimary(term)
 	s.cfg.Data.SetRequiredNodes(followers)
 	s.syncedSinceStart.Store(true)
+	s.vacantSince.Store(nil)
 	s.log.InfoContext(ctx, "this node is now the embedded Redis primary", "term", term, "keys", s.cfg.Data.Size().Keys)
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -207,6 +207,12 @@ func (c *connSet) remove(conn net.Conn) {
 	delete(c.conns, conn)
 }
 
+func (c *connSet) isEmpty() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return len(c.conns) == 0
+}
+
 // closeAll closes all connections and rejects new ones.
 func (c *connSet) closeAll() {
 	c.mu.Lock()

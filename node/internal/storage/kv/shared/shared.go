@@ -78,6 +78,8 @@ type Shared struct {
 	lastInSync atomic.Int64                    // when this node was last in sync with the primary, in Unix nanoseconds
 	promise    atomic.Pointer[promise]         // this node's promise not to take over; nil if none
 
+	vacantSince atomic.Pointer[time.Time] // when a call first found no holder; nil once there is one
+
 	client atomic.Pointer[primaryClient]      // nil unless another node is the primary
 	leave  atomic.Pointer[context.CancelFunc] // stops competing for the lease
 	left   chan struct{}                      // closed once this node has stepped down and stopped competing for the lease
@@ -154,25 +156,29 @@ func (s *Shared) Leave(ctx context.Context) {
 	if leave == nil || s.isSingleNode() {
 		return
 	}
+	hadFollowers := s.IsPrimary() && len(s.cfg.Data.Followers(0)) > 0
 	(*leave)()
 	select {
 	case <-ctx.Done():
 	case <-s.left:
 	}
 	s.stepDownIfUnleased(true) //nolint:contextcheck // the handover outlives ctx
+	if hadFollowers {
+		s.awaitDisconnects(ctx)
+	}
 	s.inbound.closeAll()
 }
 
-// Do runs commands on the primary. Replies and errors are the same as in
-// [remote.Single.Do].
-func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
+// doOnce runs commands on this node if it is the primary, and otherwise through to, which
+// is nil if no primary is known.
+func (s *Shared) doOnce(ctx context.Context, to *primaryClient, commands [][]string) ([]any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", remote.ErrUnavailable, err)
 	}
 	if s.IsPrimary() {
 		return s.route(ctx, commands)
 	}
-	if to := s.client.Load(); to != nil {
+	if to != nil {
 		replies, err := to.Do(ctx, commands...)
 		if slices.ContainsFunc(replies, func(r any) bool { return r == notPrimaryReply }) { // it ran only part of a long pipeline
 			return nil, fmt.Errorf("%w: %s stopped serving during the call", unconfirmedError(commands), to.name)
