@@ -88,6 +88,7 @@ type Balancer struct {
 	running activeRequests
 
 	listener atomic.Pointer[func(*Record)]
+	handover atomic.Pointer[handover] // nil until Quiesce
 
 	changing sync.Mutex                 // held by SetRemotes
 	backends atomic.Pointer[[]*Backend] // see all

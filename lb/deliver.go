@@ -19,30 +19,49 @@ func (b *Balancer) deliver(w http.ResponseWriter, r *http.Request, limits *Limit
 	if route.Policy != nil {
 		policy = route.Policy
 	}
-	if b.prefersLocal(policy) && b.gate.enterNow(limits.MaxInFlight) && b.serveLocal(w, r) == admitted {
+	if b.prefersLocal(policy) && b.gate.enterNow(limits.MaxInFlight) && b.serveLocal(w, r, nil) == admitted {
 		return
 	}
 	b.tryBackends(&dispatch{w: w, r: r, limits: limits, route: route, policy: policy})
 }
 
 // queueLocal waits until the concurrency limit admits the request and then serves it on this node.
-// It sends an error response if the request is not admitted.
+// It sends an error response if the request is not admitted. During a handover, it holds the request
+// or forwards it to the successor.
 func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Limits, priority Priority) {
-	why := b.gate.enter(r.Context(), limits, priority)
-	if why == admitted {
-		why = b.serveLocal(w, r)
-	}
-	if why != admitted {
-		b.turnAway(w, r, why, "")
+	for {
+		stage, connected := b.awaitStage(r.Context())
+		if !connected {
+			b.turnAway(w, r, refusedGone, "")
+			return
+		}
+		if stage != nil && stage.successor != nil && b.local.State() == Up && b.trySuccessor(w, r, limits, stage.successor) {
+			return
+		}
+		why := b.gate.enter(r.Context(), limits, priority)
+		if why == admitted {
+			why = b.serveLocal(w, r, stage)
+		}
+		if why == refusedDraining && b.handover.Load() != stage {
+			continue
+		}
+		if why != admitted {
+			b.turnAway(w, r, why, "")
+		}
+		return
 	}
 }
 
 // serveLocal calls the local handler for a request that already holds a concurrency slot, releases the
 // slot and returns admitted. If this node is no longer up, it returns the reason instead of serving. The
 // request is counted before the state is read, so a drain that starts concurrently waits for it.
-func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request) refusal {
+// During a handover, the request is served only if stage is the current stage.
+func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request, stage *handover) refusal {
 	start := b.clock()
 	why := b.localRefusal()
+	if why == admitted && b.handover.Load() != stage {
+		why = refusedDraining
+	}
 	if why != admitted {
 		b.gate.leave(b.limits)
 		return why

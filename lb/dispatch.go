@@ -46,7 +46,7 @@ const (
 // request cannot be retried. If no backend is left, it calls serveLastResort.
 func (b *Balancer) tryBackends(d *dispatch) {
 	d.body, d.tried = makeReplayable(d.r), d.triedBuf[:0]
-	for be := b.chooseBackend(d); be != nil; be = b.chooseBackend(d) {
+	for be := b.nextBackend(d); be != nil; be = b.nextBackend(d) {
 		d.tried = append(d.tried, be)
 		var result attemptOutcome
 		if be == b.local {
@@ -74,7 +74,7 @@ func (b *Balancer) tryLocal(d *dispatch) attemptOutcome {
 	if d.cookie != "" {
 		d.w.Header().Add("Set-Cookie", d.cookie)
 	}
-	if b.serveLocal(d.w, d.r) != admitted {
+	if b.serveLocal(d.w, d.r, nil) != admitted {
 		d.w.Header().Del("Set-Cookie")
 		return notProcessed
 	}

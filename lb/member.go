@@ -38,7 +38,7 @@ func (b *Balancer) serveMember(w http.ResponseWriter, r *http.Request) {
 	w.Header()[hopLoadHeader] = []string{strconv.FormatInt(b.gate.inFlight.Load(), 10)}
 	if why := b.admitForwarded(r, maxWait); why != admitted {
 		rejectForwarded(w, why)
-	} else if why := b.serveLocal(w, r); why != admitted {
+	} else if why := b.serveLocal(w, r, nil); why != admitted {
 		rejectForwarded(w, why)
 	}
 }
@@ -72,6 +72,9 @@ func rejectForwarded(w http.ResponseWriter, reason refusal) {
 func (b *Balancer) serveStatus(w http.ResponseWriter) {
 	s := b.about()
 	s.State, s.InFlight, s.Capacity = b.local.State(), b.gate.inFlight.Load(), b.limits().MaxInFlight
+	if s.State == Up && b.handover.Load() != nil {
+		s.State = Draining
+	}
 	w.Header().Set("Content-Type", "application/json")
 	_ = json.NewEncoder(w).Encode(s)
 }

@@ -116,8 +116,8 @@ func (n *Node) awaitEnd(ctx, work context.Context) error {
 	}
 }
 
-// makeRoom ends what one process alone can do for the node. Its clients are answered with
-// what is in force until another one does.
+// makeRoom finishes the running requests, then stops everything that only one process can do for
+// the node. New requests go to other nodes, or wait and are forwarded to the next process.
 func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.log.Info("handing over to new binary", "in_flight", n.balancer.InFlight())
 	calls, cancel := context.WithTimeout(context.Background(), n.cfg.DrainTimeout)
@@ -128,13 +128,14 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.channels.CloseSockets(calls)
 	n.schedule.Leave(context.Background(), time.Second)
 	n.floating.Leave(context.Background())
-	n.mesh.AnnounceLeave(context.Background())
+	n.mesh.Quiesce(context.Background(), n.cfg.DrainTimeout, n.registry)
 	n.redis.Leave(context.Background())
 	n.group.Leave(context.Background())
 	err := n.shutdownPeers(n.cfg.DrainTimeout) // first: clients of other nodes wait for answers
 	n.console.Close()
 	err = errors.Join(err, ports.Shutdown(time.Second, control), endWork(), n.letGo())
-	n.opts.Upgrade.Leaves(upgrade.Rest{Door: n.door, End: func() error {
+	forward := func() func() { return n.mesh.ForwardToSuccessor(n.control.Addr()) }
+	n.opts.Upgrade.Leaves(upgrade.Rest{Door: n.door, Forward: forward, End: func() error {
 		return errors.Join(ports.Shutdown(n.cfg.DrainTimeout, n.front), n.Close())
 	}})
 	return err
@@ -218,15 +219,10 @@ func (n *Node) trafficServer() *front.Server {
 
 // controlServer is what administrators talk to, programs and browsers: always TLS.
 func (n *Node) controlServer() *http.Server {
-	srv := n.server(n.whenConfigured(n.console))
-	srv.TLSConfig = &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}}
-	srv.TLSConfig.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return n.certs.Get(), nil }
-	return srv
-}
-
-func (n *Node) server(h http.Handler) *http.Server {
+	conf := &tls.Config{MinVersion: tls.VersionTLS13, NextProtos: []string{"h2", "http/1.1"}}
+	conf.GetCertificate = func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return n.certs.Get(), nil }
 	return &http.Server{
-		Handler: h, ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
+		Handler: n.whenConfigured(n.console), TLSConfig: conf, ReadHeaderTimeout: n.cfg.ReadHeaderTimeout, MaxHeaderBytes: int(n.cfg.MaxHeader),
 		IdleTimeout: 2 * time.Minute, ErrorLog: slog.NewLogLogger(n.log.With("component", "http").Handler(), slog.LevelDebug),
 	}
 }

@@ -25,6 +25,7 @@ func (w *counterWorkload) verify(t *testing.T, c *cluster, f findings) {
 	var total int
 	c.read(t, "counter.read", 0, &total)
 	ops := c.kvLoss.excuse(w.operations())
+	f.checkNoneFailed(c, ops)
 	least := len(only(ops, confirmed))
 	if most := least + len(only(ops, unknown)); total < least || total > most {
 		f.add("wrong total", "the counter is %d, want %d to %d", total, least, most)

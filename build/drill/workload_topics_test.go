@@ -53,6 +53,7 @@ func (w *topicsWorkload) verify(t *testing.T, c *cluster, f findings) {
 	})
 	deliveries := groupBy(w.partner.deliveries(), func(d delivery) int64 { return d.ID })
 	ops := c.odbLoss.excuse(w.operations())
+	f.checkNoneFailed(c, ops)
 	for _, op := range ops {
 		got := deliveries[op.id]
 		switch code := codeOf(op.err); {

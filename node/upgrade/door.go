@@ -78,7 +78,9 @@ func (d *Door) part() {
 // Rest is what is left of a node that has made room: it answers clients until another one does.
 type Rest struct {
 	Door *Door
-	End  func() error // ends what clients have begun, within its time, and then all
+	// Forward passes held and new requests to the node that has taken over, until release is called.
+	Forward func() (release func())
+	End     func() error // ends what clients have begun, within its time, and then all
 }
 
 // leave has the clients of a rest go to who serves now, and ends it behind them.
@@ -91,7 +93,9 @@ func (p *Process) leave(ctx context.Context) {
 		return
 	}
 	rest.Door.part()
+	release := rest.Forward()
 	p.ending.Go(func() {
+		defer release()
 		backoff.Sleep(ctx, farewell)
 		if err := rest.End(); err != nil {
 			p.log.Warn("previous node instance did not shut down cleanly", "error", err)

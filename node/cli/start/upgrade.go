@@ -19,15 +19,14 @@ import (
 const upgradeLong = `Switches the node running on this host to another binary without dropping
 requests. The node first checks that FILE is a signalbox binary for this
 platform, accepts the node's settings, and is not older than the database
-schema. The new process then starts alongside the old one, which serves clients
-until the new one is ready. If it does not become ready, the old process
-continues and the command reports why. The database is migrated only after the
-switch is final.
+schema. The new process then starts alongside the old one. If it does not become
+ready, the old process continues and the command reports why. The database is
+migrated only after the switch is final.
 
-In-flight requests finish in the old process, within the drain timeout. While
-the new process starts, the node applies no configuration changes and consumes
-no messages. If the directory contains several nodes ("signalbox up --nodes 3"),
-they are upgraded one at a time.
+Running calls finish first, within the drain timeout. While the new process
+starts, requests go to other nodes or wait for it, and the node applies no
+configuration changes and consumes no messages. If the directory contains several
+nodes ("signalbox up --nodes 3"), they are upgraded one at a time.
 
 When the node next restarts, it runs whichever binary is installed at its
 original path. The command prints that path and how to install the new binary

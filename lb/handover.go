@@ -1,0 +1,141 @@
+package lb
+
+import (
+	"context"
+	"net"
+	"net/http"
+	"time"
+
+	"signalbox.internal/lb/upstream"
+	"signalbox.internal/odb/backoff"
+)
+
+const (
+	// Quiesce first holds requests for firstHold, and doubles that for each attempt up to maxHold.
+	firstHold, maxHold = 500 * time.Millisecond, 4 * time.Second
+	// transferHold is the last attempt that waits for requests that are only being transferred.
+	transferHold = 2 * time.Second
+	// successorWait is how long requests wait for the successor. It bounds the delay that a
+	// successor causes if it hangs.
+	successorWait = 10 * time.Second
+	// successorRetry is the pause before a request that the successor did not process is resent.
+	successorRetry = 50 * time.Millisecond
+	// successorDials is how many failed connections show that the successor is gone.
+	successorDials = 3
+)
+
+// handover is one stage of handing this node over to another process. In every stage, new requests
+// go to other nodes if possible. The stage decides about the rest: they are held, forwarded to the
+// successor or, by default, served locally.
+type handover struct {
+	holds     bool
+	successor *Backend
+	ended     chan struct{} // closed when the next stage starts
+}
+
+// advance starts the next stage of the handover, and wakes the requests that the last one held.
+func (b *Balancer) advance(next *handover) *handover {
+	next.ended = make(chan struct{})
+	if last := b.handover.Swap(next); last != nil {
+		close(last.ended)
+	}
+	return next
+}
+
+// Quiesce prepares for a handover to another process: it returns when no request runs locally. From
+// then on, new requests go to other nodes or wait for [Balancer.ForwardTo]. After 10 s without that
+// call, they are served locally again. The health path continues to report the node as up.
+//
+// A slow request must not stall the others, and may itself wait for one of them. Held requests are
+// therefore released between attempts. Quiesce gives up when ctx ends, or after about 5 s if working
+// reports false, which means that the remaining requests are only being transferred.
+func (b *Balancer) Quiesce(ctx context.Context, working func() bool) {
+	var held *handover
+	for d := firstHold; ; d = min(2*d, maxHold) {
+		held = b.advance(&handover{holds: true})
+		if b.idleWithin(ctx, d) {
+			break
+		}
+		if ctx.Err() != nil || d >= transferHold && !working() {
+			b.log.WarnContext(ctx, "handing over with unfinished requests; they can no longer use shared state", "in_flight", b.gate.inFlight.Load())
+			break
+		}
+		b.advance(&handover{})
+		b.idleWithin(ctx, d)
+	}
+	time.AfterFunc(successorWait, func() {
+		if b.handover.CompareAndSwap(held, &handover{ended: make(chan struct{})}) {
+			close(held.ended)
+		}
+	})
+}
+
+// idleWithin waits up to d for a moment at which no request runs locally.
+func (b *Balancer) idleWithin(ctx context.Context, d time.Duration) bool {
+	ctx, cancel := context.WithTimeout(ctx, d)
+	defer cancel()
+	return b.gate.drained(ctx) == nil
+}
+
+// ForwardTo completes a handover: held and new requests go to the process that has taken over. dial
+// connects to its [Balancer.Member] handler. The caller calls release after the last request.
+func (b *Balancer) ForwardTo(dial func(context.Context) (net.Conn, error)) (release func()) {
+	be := newBackend(b.local.id, "successor", b.now)
+	be.pool = upstream.New(upstream.Config{Dial: dial, IdleFor: idleConnTimeout})
+	b.advance(&handover{successor: be})
+	return be.pool.Close
+}
+
+// nextBackend is chooseBackend, but tries the successor first if there is one. Its view of the
+// other nodes is current, while this process no longer updates its own.
+func (b *Balancer) nextBackend(d *dispatch) *Backend {
+	if h := b.handover.Load(); h != nil && h.successor != nil && len(d.tried) == 0 {
+		d.chosenAt = b.clock()
+		return h.successor
+	}
+	return b.chooseBackend(d)
+}
+
+// awaitStage waits until the handover no longer holds requests. It returns the stage, which is nil
+// if there is no handover, and false if the client has disconnected.
+func (b *Balancer) awaitStage(ctx context.Context) (*handover, bool) {
+	for {
+		h := b.handover.Load()
+		if h == nil || !h.holds || b.local.State() != Up {
+			return h, true
+		}
+		select {
+		case <-h.ended:
+		case <-ctx.Done():
+			return h, false
+		}
+	}
+}
+
+// trySuccessor forwards a request that no other node accepted, and reports whether the client got a
+// response. It retries while the successor is not in rotation, which includes its own handover.
+func (b *Balancer) trySuccessor(w http.ResponseWriter, r *http.Request, limits *Limits, to *Backend) bool {
+	d := &dispatch{w: w, r: r, limits: limits, body: makeReplayable(r), mayQueue: true}
+	defer d.body.rewind()
+	ctx, cancel := context.WithTimeout(r.Context(), successorWait)
+	defer cancel()
+	for failures := 0; failures < successorDials; {
+		d.chosenAt = b.clock()
+		switch result := b.forward(d, to); {
+		case result == responded:
+			return true
+		case result == maybeProcessed:
+			b.turnAway(w, r, d.failure, "")
+			return true
+		case d.busy != nil:
+			b.turnAway(w, r, refusedBusy, "")
+			return true
+		case d.refusalCode == "":
+			failures++
+		}
+		if !backoff.Sleep(ctx, successorRetry) {
+			break
+		}
+	}
+	return false
+}

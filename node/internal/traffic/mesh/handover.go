@@ -1,0 +1,37 @@
+package mesh
+
+import (
+	"context"
+	"net"
+	"slices"
+	"time"
+
+	"signalbox.internal/lb/trunk"
+	"signalbox.internal/node/service"
+)
+
+// Quiesce prepares for a handover to another process. It notifies the other nodes and waits up to
+// limit for the requests that this node is running; see [lb.Balancer.Quiesce].
+func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration, services *service.Registry) {
+	m.AnnounceLeave(ctx)
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	m.cfg.Balancer.Quiesce(ctx, func() bool {
+		return slices.ContainsFunc(services.List(), func(s service.Info) bool { return s.InFlight > 0 })
+	})
+}
+
+// ForwardToSuccessor forwards held and new requests to the process that now runs this node and has
+// inherited its control port. The caller calls release after the last request.
+func (m *Mesh) ForwardToSuccessor(control net.Addr) (release func()) {
+	inUse, disconnect := context.WithCancel(context.Background())
+	d := &trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
+		nc, multiplexed, err := m.dial(ctx, peerAddr{m.cfg.ID, control.String()})
+		if err == nil {
+			context.AfterFunc(inUse, func() { _ = nc.Close() })
+		}
+		return nc, multiplexed, err
+	}}
+	closePool := m.cfg.Balancer.ForwardTo(d.Dial)
+	return func() { closePool(); disconnect() }
+}
