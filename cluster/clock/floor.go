@@ -69,7 +69,8 @@ func (c *Clock) keep() {
 }
 
 // Built returns when this program was built: of a release the time of its commit, else
-// that of its file.
+// that of its file. A file time before 2026, as reproducible images set it, counts as the
+// start of that year.
 func Built() time.Time {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, s := range info.Settings {
@@ -78,12 +79,13 @@ func Built() time.Time {
 			}
 		}
 	}
+	earliest := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 	if path, err := os.Executable(); err == nil {
-		if info, err := os.Stat(filepath.Clean(path)); err == nil {
+		if info, err := os.Stat(filepath.Clean(path)); err == nil && info.ModTime().After(earliest) {
 			return info.ModTime()
 		}
 	}
-	return time.Time{}
+	return earliest
 }
 
 // Now returns the time for who has no [Clock]: that of the system, which is never before
