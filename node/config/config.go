@@ -38,7 +38,7 @@ type Config struct {
 	// GossipFree says that a free port may take the place of Gossip's: nobody set it.
 	GossipFree      bool
 	FloatingAddress string // see Floating
-	Advertise       string // IP address that other nodes reach this one by; empty: found out
+	Advertise       string // IP address or DNS name at which other nodes reach this one; empty: detected
 	Network         string // "wired", "radio" or "bench"
 	GossipUDP       bool   // false: gossip by TCP alone
 	EncryptRequests bool   // between nodes

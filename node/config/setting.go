@@ -132,8 +132,8 @@ func network() []setting {
 		},
 		{
 			key: "advertise", flag: "advertise",
-			help:  "Address (without a port) at which other nodes reach this node. If empty, the host's first address is used.",
-			field: func(c *Config) value { return textValue{&c.Advertise, checkIP} },
+			help:  "IP address or DNS name (without a port) at which other nodes reach this node. A name is resolved for each connection, so the address may change between starts. If empty, the host's first address is used.",
+			field: func(c *Config) value { return textValue{&c.Advertise, checkHost} },
 		},
 		{
 			key:   "floating_address",

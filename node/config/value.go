@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -179,10 +180,20 @@ func hideCredentials(s string) string {
 	return scheme + "://" + user + ":•••" + rest[at:]
 }
 
-// checkIP takes an IP address or nothing.
-func checkIP(text string) error {
-	if text != "" && net.ParseIP(text) == nil {
-		return fmt.Errorf("is %q; expected an IP address such as 192.168.1.10, or an empty value", text)
+// dnsName matches a host name. Its last label is not a number, so a mistyped IP address is rejected.
+// Container platforms allow underscores.
+var dnsName = regexp.MustCompile(`^(\w[\w-]{0,62}\.)*(\d[\d-]*)?[A-Za-z_][\w-]{0,62}$`)
+
+// maxHostName is the longest advertised name. Gossip metadata must have space for it.
+const maxHostName = 200
+
+// checkHost accepts an IP address, a DNS name or an empty value.
+func checkHost(text string) error {
+	if len(text) > maxHostName {
+		return fmt.Errorf("has %d characters; the limit is %d", len(text), maxHostName)
+	}
+	if text != "" && net.ParseIP(text) == nil && !dnsName.MatchString(text) {
+		return fmt.Errorf("is %q; expected an IP address or a DNS name without a port, such as 192.168.1.10 or node-1.example.com", text)
 	}
 	return nil
 }

@@ -43,7 +43,10 @@ type Config struct {
 	Packets  net.PacketConn // nil: gossip by TCP alone
 	// Advertise is the host:port that others reach gossip by; empty: the listener's.
 	Advertise string
-	Profile   cluster.Profile
+	// Contact is the gossip address that is stored in the ODB, where others find this node after a
+	// restart. Its host may be a DNS name. Empty means Advertise.
+	Contact string
+	Profile cluster.Profile
 	// Report is what this node says of itself to the ODB; Gossip is filled in.
 	Report func() odb.MemberReport
 	// Announce records this node's features in the ODB after each report; it may be nil.
@@ -232,7 +235,7 @@ func (r *Roster) wakeRefresh() {
 // report tells the ODB that this node is there and where.
 func (r *Roster) report(ctx context.Context) {
 	rep := r.cfg.Report()
-	rep.Gossip = r.gossip.Address()
+	rep.Gossip = cmp.Or(r.cfg.Contact, r.gossip.Address())
 	err := r.cfg.Store.ReportMember(ctx, r.cfg.ID, rep)
 	if err == nil && r.cfg.Announce != nil {
 		err = r.cfg.Announce(ctx)
@@ -312,10 +315,14 @@ func (r *Roster) seeds() []string {
 	if r.cfg.Seeds != nil {
 		out = r.cfg.Seeds()
 	}
+	heard := map[string]bool{} // gossip cannot tell that a DNS name belongs to a member that is up
+	for _, m := range r.gossip.Members() {
+		heard[m.ID] = m.State == cluster.Up
+	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id, m := range r.members {
-		if id != r.cfg.ID && m.Removed.IsZero() && m.Gossip != "" {
+		if id != r.cfg.ID && !heard[id] && m.Removed.IsZero() && m.Gossip != "" {
 			out = append(out, m.Gossip)
 		}
 	}

@@ -77,7 +77,7 @@ func (n Node) IsLocal() bool {
 		host, _, _ = net.SplitHostPort(n.Control.String())
 	}
 	ip := net.ParseIP(host)
-	return ip != nil && ip.IsLoopback()
+	return host == "localhost" || ip != nil && ip.IsLoopback()
 }
 
 // CertificateHosts are the names and addresses that the control port is reached by.
