@@ -34,6 +34,10 @@ type Config struct {
 	HTTP      *http.Client     // nil makes one with CAs; one that is given must not follow redirects with the token
 	Now       func() time.Time // judges the certificate when HTTP is nil; nil means time.Now
 	UserAgent string           // "signalbox-cli/1.2"; the change log's source is taken from it
+	// AnyHost accepts a certificate from CAs whatever host it names, so that a node can be reached
+	// through a forwarded port. Set it only if CAs certify nothing but the cluster's nodes. It has
+	// no effect without CAs, or with HTTP.
+	AnyHost bool
 }
 
 // Client calls the admin API. Any number of goroutines may use it.
@@ -68,7 +72,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, fmt.Errorf("admin client config: %w", err)
 	}
 	if c.http == nil {
-		c.http = newHTTP(cfg.CAs, cfg.Now)
+		c.http = newHTTP(tlsConfig(cfg))
 	}
 	return c, nil
 }
@@ -111,12 +115,35 @@ func loopback(host string) bool {
 	return err == nil && a.IsLoopback()
 }
 
-func newHTTP(cas *x509.CertPool, now func() time.Time) *http.Client {
+// tlsConfig returns the configuration that verifies a node's certificate.
+func tlsConfig(cfg Config) *tls.Config {
+	conf := &tls.Config{RootCAs: cfg.CAs, Time: cfg.Now, MinVersion: tls.VersionTLS12}
+	if !cfg.AnyHost || cfg.CAs == nil {
+		return conf
+	}
+	conf.InsecureSkipVerify = true // VerifyConnection checks everything but the name
+	conf.VerifyConnection = func(s tls.ConnectionState) error {
+		opts := x509.VerifyOptions{Roots: cfg.CAs, Intermediates: x509.NewCertPool()}
+		if cfg.Now != nil {
+			opts.CurrentTime = cfg.Now()
+		}
+		for _, cert := range s.PeerCertificates[1:] {
+			opts.Intermediates.AddCert(cert)
+		}
+		if _, err := s.PeerCertificates[0].Verify(opts); err != nil {
+			return &tls.CertificateVerificationError{UnverifiedCertificates: s.PeerCertificates, Err: err}
+		}
+		return nil
+	}
+	return conf
+}
+
+func newHTTP(conf *tls.Config) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			Proxy:                 http.ProxyFromEnvironment,
 			DialContext:           (&net.Dialer{Timeout: 5 * time.Second, KeepAlive: 15 * time.Second}).DialContext,
-			TLSClientConfig:       &tls.Config{RootCAs: cas, Time: now, MinVersion: tls.VersionTLS12},
+			TLSClientConfig:       conf,
 			TLSHandshakeTimeout:   10 * time.Second,
 			IdleConnTimeout:       60 * time.Second,
 			ExpectContinueTimeout: time.Second,

@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/json"
+	"encoding/pem"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -62,7 +63,7 @@ func (a *App) ClientOf(find func() (Target, error)) (*client.Client, error) {
 	}
 	cfg := client.Config{URLs: t.URLs, Token: t.Token, Now: clock.Now, UserAgent: "signalbox-cli/" + a.Version()}
 	if t.CA != "" {
-		if cfg.CAs, err = readCA(t.CA); err != nil {
+		if cfg.CAs, cfg.AnyHost, err = readCA(t.CA); err != nil {
 			return nil, err
 		}
 	}
@@ -155,7 +156,7 @@ const answerTime = 2 * time.Second
 // One that was killed left its addresses behind, and another program may have the
 // port now.
 func answers(t Target) bool {
-	pool, err := readCA(t.CA)
+	pool, _, err := readCA(t.CA)
 	if err != nil {
 		return false
 	}
@@ -214,16 +215,27 @@ func notReadable(err error) error {
 	return Failf(ExitFailed, "%w", err)
 }
 
-func readCA(path string) (*x509.CertPool, error) {
+// clusterCAPrefix starts the common name of every cluster's CA.
+const clusterCAPrefix = "Signalbox cluster "
+
+// readCA reads a PEM file of CA certificates. ofCluster reports that each of them is the CA of a
+// cluster, which certifies only that cluster's members.
+func readCA(path string) (pool *x509.CertPool, ofCluster bool, err error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, notReadable(fmt.Errorf("read CA certificate: %w", err))
+		return nil, false, notReadable(fmt.Errorf("read CA certificate: %w", err))
 	}
-	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM(textfile.PEM(text)) {
-		return nil, Failf(ExitFailed, "read CA certificate %s: no PEM certificate found", path)
+	pool, text = x509.NewCertPool(), textfile.PEM(text)
+	if !pool.AppendCertsFromPEM(text) {
+		return nil, false, Failf(ExitFailed, "read CA certificate %s: no PEM certificate found", path)
 	}
-	return pool, nil
+	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
+		cert, err := x509.ParseCertificate(block.Bytes)
+		if err == nil && !strings.HasPrefix(cert.Subject.CommonName, clusterCAPrefix) {
+			return pool, false, nil
+		}
+	}
+	return pool, true, nil
 }
 
 // IsDir reports whether there is a folder.
