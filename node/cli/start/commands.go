@@ -22,7 +22,7 @@ type app struct {
 func Commands(shared *command.App) []*cobra.Command {
 	a := &app{App: shared}
 	return []*cobra.Command{
-		a.withStoredBinary(newUp(a)), newInit(a), newJoin(a), a.withStoredBinary(newRun(a)), newSetup(a), newWitness(a), newUpgrade(a),
+		a.withStoredBinary(newUp(a)), newInit(a), newJoin(a), a.withStoredBinary(newRun(a)), newSetup(a), newWitness(a), newUpgrade(a), newHealthcheck(a),
 	}
 }
 
