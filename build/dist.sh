@@ -1,7 +1,7 @@
 #!/bin/sh
 # Makes everything that is released into ./dist, from what is checked out:
 #
-#   the node      archives for every platform, .deb and .rpm for Linux
+#   the node      archives for every platform, .deb, .rpm and container image for Linux
 #   the desktop   archive, .deb and .rpm for Linux, archive and installer for Windows
 #
 # with a bill of materials of both, and SHA256SUMS over all of it. The same commit gives the

@@ -5,7 +5,7 @@ node_platforms="linux/amd64 linux/arm64 windows/amd64 darwin/arm64"
 node_command=./node/cmd/signalbox
 node_version_variable=main.version
 
-# node_release makes the node's archives, packages and bill of materials.
+# node_release makes the node's archives, packages, images and bill of materials.
 node_release() {
 	for platform in $node_platforms; do
 		node_folder "${platform%/*}" "${platform#*/}"
@@ -17,12 +17,21 @@ node_release() {
 		linux/*)
 			node_package_files "${platform#*/}"
 			package signalbox "${platform#*/}" "$from"
+			node_image "${platform#*/}"
 			;;
 		esac
 	done
 	say "signalbox-$version.cdx.json"
 	inventory cyclonedx -ui frontend -name signalbox -version "$version" -time "$when" \
 		"$stage"/signalbox-"$version"-*/signalbox "$stage"/signalbox-"$version"-*/signalbox.exe >"dist/signalbox-$version.cdx.json"
+}
+
+# node_image writes the container image for architecture $1.
+node_image() {
+	name=signalbox-$version-linux-$1
+	say "$name.oci.tar"
+	go run ./build/image -version "$version" -time "$when" -o "dist/$name.oci.tar" \
+		"$stage/$name/signalbox" LICENSE NOTICE "$stage/$name/THIRD-PARTY-LICENSES.txt"
 }
 
 # node_modules lists the Go modules of the node on all platforms. The tag ui adds none.
