@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -322,7 +323,10 @@ func (r *Roster) seeds() []string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for id, m := range r.members {
-		if id != r.cfg.ID && !heard[id] && m.Removed.IsZero() && m.Gossip != "" {
+		if _, err := netip.ParseAddrPort(m.Gossip); err != nil && heard[id] {
+			continue
+		}
+		if id != r.cfg.ID && m.Removed.IsZero() && m.Gossip != "" {
 			out = append(out, m.Gossip)
 		}
 	}
