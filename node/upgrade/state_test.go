@@ -53,10 +53,11 @@ spec: {method: POST, path: /totals, service: state.totals}
 
 // stateLoad sends requests that use ctx.kv, a topic and an asynchronous channel, without retries.
 type stateLoad struct {
-	t     *testing.T
-	nodes []string // traffic URLs
-	began time.Time
-	stop  func()
+	t        *testing.T
+	nodes    []string // traffic URLs
+	began    time.Time
+	interval time.Duration // between requests
+	stop     func()
 	// restarting means that nodes close their ports. Like a load balancer, the client then uses
 	// the next node if it cannot connect.
 	restarting atomic.Bool
@@ -79,7 +80,7 @@ func startStateLoad(perSecond int, nodes ...*box) *stateLoad {
 		l.nodes = append(l.nodes, n.Traffic)
 		testkit.Succeeds(l.t, func() error { return l.checkTotals(n.Traffic) })
 	}
-	l.began = time.Now()
+	l.began, l.interval = time.Now(), time.Second/time.Duration(perSecond)
 	ctx, cancel := context.WithCancel(l.t.Context())
 	pooled := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 8, IdleConnTimeout: time.Second}, Timeout: testkit.Patience}
 	unpooled := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: testkit.Patience}
@@ -89,7 +90,7 @@ func startStateLoad(perSecond int, nodes ...*box) *stateLoad {
 		inFlight = make(chan struct{}, 60*perSecond)
 	}
 	all.Go(func() {
-		tick := time.NewTicker(time.Second / time.Duration(perSecond))
+		tick := time.NewTicker(l.interval)
 		defer tick.Stop()
 		for id := 0; ctx.Err() == nil; id++ {
 			<-tick.C
@@ -164,12 +165,14 @@ func (l *stateLoad) checkTotals(node string) error {
 func (l *stateLoad) verify() {
 	l.t.Helper()
 	l.awaitProgress()
+	took := time.Since(l.began)
 	l.stop()
 	total := l.counted + len(l.messages) + len(l.failures)
 	if len(l.failures) > 0 {
 		l.t.Fatalf("%d of %d requests failed:\n%s", len(l.failures), total, strings.Join(l.failures[:min(len(l.failures), 20)], "\n"))
 	}
-	l.t.Logf("%d requests in %s, none failed; the slowest took %s", total, time.Since(l.began).Round(time.Second), l.slowest.Round(time.Millisecond))
+	l.t.Logf("%d requests in %s, none failed; the slowest took %s", total, took.Round(time.Second), l.slowest.Round(time.Millisecond))
+	testkit.Within(l.t, "the mean interval between requests", took/time.Duration(total), l.interval*11/10)
 	testkit.Succeeds(l.t, func() error { return l.checkTotals(l.nodes[0]) })
 }
 
