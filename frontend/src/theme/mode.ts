@@ -1,6 +1,6 @@
 // Light, dark and contrast: what the system wants, unless a person chose.
 import { useMantineColorScheme } from '@mantine/core'
-import { useEffect, useState } from 'react'
+import { useEffect, useEffectEvent, useState } from 'react'
 
 export type Look = 'auto' | 'light' | 'dark' | 'contrast'
 
@@ -16,10 +16,12 @@ function storedLook(): Look {
 export function useLook(): [Look, (next: Look) => void] {
   const [look, setLook] = useState(storedLook)
   const { setColorScheme } = useMantineColorScheme()
+  // setColorScheme is a new function in every render, and each call restyles the whole page twice.
+  const applyScheme = useEffectEvent(setColorScheme)
   useEffect(() => {
-    setColorScheme(look === 'contrast' ? 'auto' : look)
+    applyScheme(look === 'contrast' ? 'auto' : look)
     document.documentElement.toggleAttribute('data-contrast', look === 'contrast')
-  }, [look, setColorScheme])
+  }, [look])
   return [
     look,
     (next) => {
