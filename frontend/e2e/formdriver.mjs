@@ -50,13 +50,18 @@ async function enterAll({ hash, name, entries }) {
     await click(field(pointer))
     return click(await until(`the option ${value}`, () => document.getElementById(field(pointer).getAttribute('aria-controls'))?.querySelector(`[value="${value}"]`)))
   }
+  const reveal = (pointer) => {
+    for (const fold of document.querySelectorAll('details[data-holds]:not([open])')) {
+      if (fold.dataset.holds.split(' ').some((held) => `${pointer}/`.startsWith(`${held}/`))) fold.open = true
+    }
+    return document.querySelector(`[data-pointer="${pointer}"]`)
+  }
   location.hash = hash
   await until(`the form at ${hash}`, () => document.querySelector(name ? '#name' : '[role=tabpanel] .fields'))
   if (name) await fill(document.getElementById('name'), name)
   for (const entry of entries) {
     const { pointer, value } = entry
-    const box = await until(`the field ${pointer}`, () => document.querySelector(`[data-pointer="${pointer}"]`))
-    for (let fold = box.closest('details'); fold; fold = fold.parentElement.closest('details')) fold.open = true
+    const box = await until(`the field ${pointer}`, () => reveal(pointer))
     if (entry.secret) {
       const [key, text] = entry['x-secret'] ? ['', value] : Object.entries(value)[0]
       const at = key ? `${pointer}/${key}` : pointer
