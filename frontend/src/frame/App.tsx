@@ -37,7 +37,8 @@ export function App() {
   const clusters = useClusters()
   const cluster = route.path[0] === 'c' ? clusters.data?.find((one) => one.id === route.path[1]) : undefined
   useLastKnown(cluster)
-  document.documentElement.lang = language
+  // Assigning even the same language restyles the whole page.
+  if (document.documentElement.lang !== language) document.documentElement.lang = language
   return (
     <Shell key={language} clusters={clusters.data ?? []} cluster={cluster} route={route}>
       <TabTitle clusters={clusters.data ?? []} cluster={cluster} />

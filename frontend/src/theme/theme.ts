@@ -43,7 +43,8 @@ export const theme = createTheme({
     Textarea: { defaultProps: { size: 'xs', autosize: true } },
     Switch: { defaultProps: { size: 'sm', withThumbIndicator: false } },
     Checkbox: { defaultProps: { size: 'xs', radius: 4 } },
-    Modal: { defaultProps: { transitionProps: { duration: 0 }, radius: 'md', padding: 'lg', centered: false, yOffset: '8vh', overlayProps: { backgroundOpacity: 0.4 } } },
+    // The body never scrolls, and locking it restyles the whole page.
+    Modal: { defaultProps: { lockScroll: false, transitionProps: { duration: 0 }, radius: 'md', padding: 'lg', centered: false, yOffset: '8vh', overlayProps: { backgroundOpacity: 0.4 } } },
     Menu: { defaultProps: { transitionProps: { duration: 0 }, shadow: 'md', withInitialFocusPlaceholder: false } },
     Popover: { defaultProps: { transitionProps: { duration: 0 } } },
   },
