@@ -47,7 +47,7 @@ works() {
 	nodejs) node -e 'const [a, b] = process.versions.node.split("."); process.exit(a * 100 + +b >= 2019 ? 0 : 1)' 2>/dev/null ;;
 	postgresql) command -v initdb >/dev/null || ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 ;;
 	mariadb-server) command -v mariadbd >/dev/null ;;
-	chromium) command -v "${CHROMIUM:-chromium}" >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ;;
+	chromium) command -v "${CHROMIUM:-chromium}" >/dev/null || command -v chromium-headless-shell >/dev/null || command -v chromium-browser >/dev/null || command -v google-chrome >/dev/null ;;
 	default-jdk-headless) command -v javac >/dev/null ;;
 	libh2-java) [ -f /usr/share/java/h2.jar ] ;;
 	openssh-server) command -v sshd >/dev/null ;;
@@ -128,6 +128,7 @@ done
 find_missing "$@"
 if [ -n "$missing" ] && [ $mode != check ]; then
 	case "$missing " in *" gcc "*) missing="$missing libc6-dev" ;; esac # gcc only recommends the headers
+	case "$missing " in *" chromium "*) missing="$missing chromium-headless-shell" ;; esac # faster, but not on every system
 	# shellcheck disable=SC2086 # one word per package
 	install_missing $missing || true
 	find_missing "$@"

@@ -18,9 +18,10 @@ const flags = [
 /** Clusters start one at a time, because `up --nodes` probes its ports before it binds them. */
 let starting = Promise.resolve()
 
+/** Prefers the headless shell, which renders the same pages with less CPU. */
 function findChromium() {
   const dirs = (process.env.PATH ?? '').split(delimiter)
-  return process.env.CHROMIUM ?? ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) => dirs.map((dir) => join(dir, name))).find(existsSync)
+  return process.env.CHROMIUM ?? ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'].flatMap((name) => dirs.map((dir) => join(dir, name))).find(existsSync)
 }
 
 /** Starts a program and answers with the first line of JSON that it prints. */
