@@ -7,7 +7,7 @@
 #   build/ui.sh e2e [--short] [--json] [FOLDER] [AREA…]
 #       drives it in Chromium against a real cluster; pictures go into FOLDER, which has a
 #       slash in it; areas are the files of frontend/e2e (all without one). The short form
-#       looks at each screen in one look, light or dark, in place of both
+#       audits each screen once, in one theme, and uses fewer definitions
 #   build/ui.sh pictures    retakes the screenshots in docs/images (12 minutes)
 #
 # The versions are those of frontend/package-lock.json, no others.
@@ -60,7 +60,8 @@ e2e)
 	fresh || bundle
 	mkdir -p ../build/dev
 	echo "==> go build the node and the console"
-	(cd .. && go build -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox && go build -o build/dev/e2e-console ./app/console)
+	(cd .. && go build -ldflags='-s -w' -tags testkind,ui -o build/dev/e2e-node ./node/cmd/signalbox &&
+		go build -ldflags='-s -w' -o build/dev/e2e-console ./app/console)
 	shift
 	flags=
 	while [ "${1:-}" = --short ] || [ "${1:-}" = --json ]; do flags="$flags $1" && shift; done

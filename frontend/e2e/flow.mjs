@@ -36,7 +36,6 @@ export default async function flow(kit) {
   const own = await starting
   const id = await kit.add(own, 'flows')
   const post = async (path, body) => (await fetch(own.traffic + path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) })).status
-  await kit.page.reload()
   await kit.on(id, async () => {
     await live(kit, post)
     await finding(kit)

@@ -1,10 +1,13 @@
-// Every screen on a cluster that has nothing, and on one with 5,000 definitions and 200
+// Every screen on a cluster that has nothing, and on one with thousands of definitions and 200
 // services; and how long what a person waits for takes.
 import assert from 'node:assert/strict'
 import { eachSection } from './navigation.mjs'
 
 export default async function full(kit) {
   const { page, step, look, at, api, home, heading } = kit
+  // 1,100 exceed a page of the API (1,000), and the third that is enabled exceeds the 200 findings of a status.
+  const [connections, credentials] = kit.short && process.env.SIGNALBOX_TEST_TIER !== 'bench' ? [1100, 10] : [4700, 100]
+  const total = connections.toLocaleString('en-US').slice(0, -1) + '\\d' // with those of the demo
 
   /** Opens both levels of the navigation and the screens without an entry. Each must have a heading and no error. */
   async function everyPlace(name) {
@@ -34,15 +37,15 @@ export default async function full(kit) {
     await kit.app(`clusters/${id}`, { method: 'DELETE' })
     await bare.stop()
   })
-  await step('5,000 definitions and 200 services are made in seconds', async () => {
+  await step(`${connections} connections and 200 services are made in seconds`, async () => {
     const began = performance.now()
-    const outgoing = Array.from({ length: 4700 }, (_, i) => ({ kind: 'outgoing', name: `many.${i}`, spec: { url: `http://127.0.0.1:9/${i}`, enabled: i % 3 === 0, timeout: `${1 + (i % 60)}s`, description: `Partner ${i}` } }))
-    const security = Array.from({ length: 100 }, (_, i) => ({ kind: 'security', name: `many.key${i}`, spec: { type: 'basic', username: `u${i}`, password: `secret number ${i}` } }))
+    const outgoing = Array.from({ length: connections }, (_, i) => ({ kind: 'outgoing', name: `many.${i}`, spec: { url: `http://127.0.0.1:9/${i}`, enabled: i % 3 === 0, timeout: `${1 + (i % 60)}s`, description: `Partner ${i}` } }))
+    const security = Array.from({ length: credentials }, (_, i) => ({ kind: 'security', name: `many.key${i}`, spec: { type: 'basic', username: `u${i}`, password: `secret number ${i}` } }))
     const files = { 'many.ts': { text: "import { service } from '@signalbox/sdk'\n" + Array.from({ length: 200 }, (_, i) => `export const s${i} = service({ name: 'many.s${i}', doc: 'Number ${i}', handle() { return { n: ${i} } } })`).join('\n') } }
     const deployed = await api('deploy', { method: 'POST', body: { packages: [{ name: 'many', files }] } })
     assert.equal(deployed.status, 200, JSON.stringify(deployed.body).slice(0, 400))
     assert.equal(deployed.body.services.length, 200)
-    const channels = Array.from({ length: 200 }, (_, i) => ({ kind: 'channel', name: `many.c${i}`, spec: { path: `/many/${i}`, service: `many.s${i}`, security: [`many.key${i % 100}`] } }))
+    const channels = Array.from({ length: 200 }, (_, i) => ({ kind: 'channel', name: `many.c${i}`, spec: { path: `/many/${i}`, service: `many.s${i}`, security: [`many.key${i % credentials}`] } }))
     const made = await api('apply', { method: 'POST', body: { documents: [{ name: 'many.json', text: JSON.stringify([...security, ...outgoing, ...channels]) }] } })
     assert.equal(made.status, 200, JSON.stringify(made.body).slice(0, 300))
     kit.say(`     made in ${((performance.now() - began) / 1000).toFixed(1)} s\n`)
@@ -50,7 +53,7 @@ export default async function full(kit) {
   await step('every screen on a full cluster', () => everyPlace('full'))
   await step('a list of thousands is found at once and scrolls smoothly', async () => {
     await at('/d/outgoing')
-    await page.getByText(/4,70\d total/).waitFor()
+    await page.getByText(new RegExp(`${total} total`)).waitFor()
     const rows = await page.locator('.tr.body').count()
     assert.ok(rows < 80, `${rows} rows are in the page`)
     const frames = await page.locator('.scroll').evaluate(async (box) => {
@@ -66,12 +69,12 @@ export default async function full(kit) {
     })
     kit.within('median frame', frames[60], 100)
     const began = performance.now()
-    await page.getByPlaceholder('Search').fill('many.4699')
-    await page.getByText('1 of 4,70').waitFor()
+    await page.getByPlaceholder('Search').fill(`many.${connections - 1}`)
+    await page.getByText(new RegExp(`1 of ${total}`)).waitFor()
     kit.say(`     found after ${(performance.now() - began).toFixed(0)} ms\n`)
     await page.getByPlaceholder('Search').fill('')
     await page.getByLabel('Select all').click()
-    await page.getByText(/4,70\d selected/).waitFor()
+    await page.getByText(new RegExp(`${total} selected`)).waitFor()
     await page.getByLabel('Select all').click()
   })
   await step('with more findings than the status lists, no object is called healthy', async () => {
@@ -136,6 +139,6 @@ export default async function full(kit) {
       return seen
     })
     assert.deepEqual(changes, [], 'changes of the page while hidden')
-    await page.emulateMedia({ reducedMotion: 'no-preference' })
+    await page.emulateMedia({ reducedMotion: kit.media.reducedMotion ?? 'no-preference' })
   })
 }

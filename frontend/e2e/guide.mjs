@@ -27,7 +27,6 @@ async function firstIntegration(kit) {
   const id = await kit.add(up, 'Guide')
   const env = { ...kit, up, received, remote: `http://127.0.0.1:${server.address().port}` }
   try {
-    await kit.page.reload()
     await kit.on(id, async () => {
       await restToSQL(env)
       await collisions(env)
@@ -51,7 +50,6 @@ async function demo(kit) {
   writeFileSync(program, `#!/bin/sh\nexec '${resolve(kit.node)}' "$@" --python=\n`, { mode: 0o755 })
   const up = await kit.cluster({ program })
   const id = await kit.add(up, 'Demo')
-  await page.reload()
   await kit.on(id, async () => {
     await step('demo traffic starts from the overview and continues on another page', async () => {
       await at('')

@@ -1,7 +1,8 @@
 // What every area of the end-to-end run works with.
 //
 //   step(what, act)   a promise to a user; the first one that does not hold ends the run
-//   look(name)        holds the screen to WCAG A and AA in light and dark; takes its pictures when a folder is given
+//   look(name)        holds the screen to WCAG A and AA in light and dark; takes its pictures when a folder is given.
+//                     The short form uses one theme, and audits only what is new (auditNew in audit.mjs)
 //   at(path)          goes to a screen of the cluster: at('/services')
 //   api(path, init)   calls the cluster's admin API as the page does: {status, body}
 //   app(path, init)   calls the desktop's own API below /api
@@ -17,34 +18,37 @@
 //                     one more cluster of real nodes for what would hurt the shared one; add saves
 //                     and claims it and answers with its id; on(id, act) has at and api mean it
 //   ignoreDisk()      disables the disk rule, for a cluster that must be healthy however full the host's disk is
+//   media             the theme and motion preference, for an area that opens its own browser context
 //   page, context, browser, rig, shots
 import assert from 'node:assert/strict'
-import { mkdirSync, readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
+import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { audit, auditNew } from './audit.mjs'
 import { rig as makeRig } from './rig.mjs'
 
 export const password = 'correct horse battery'
-const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8')
 /** How long a condition is awaited, in milliseconds. It allows for a heavily loaded machine. */
 export const patience = 60_000
 const sizes = [[1024, 768], [1440, 900]]
 
-export async function makeKit({ node, console: bin, ui, shots, short = false, say = (text) => process.stdout.write(text) }) {
+export async function makeKit({ node, console: bin, ui, shots, short = false, theme = 'light', say = (text) => process.stdout.write(text) }) {
   if (shots) mkdirSync(shots, { recursive: true })
   const rig = await makeRig({ node, console: bin, ui })
   const [up, desktop] = await Promise.all([rig.cluster({ nodes: 3 }), rig.desktop()]).catch(async (error) => {
     await rig.stop()
     throw error
   })
-  const context = await rig.browser.newContext({ viewport: { width: 1024, height: 768 }, locale: 'en-US', permissions: ['clipboard-read', 'clipboard-write'] })
+  // Without a GPU, a spinner costs 60 software-rendered frames per second.
+  const media = short ? { colorScheme: theme, reducedMotion: 'reduce' } : {}
+  const context = await rig.browser.newContext({ ...media, viewport: { width: 1024, height: 768 }, locale: 'en-US', permissions: ['clipboard-read', 'clipboard-write'] })
   const page = await context.newPage()
   context.setDefaultTimeout(patience)
   const broken = []
+  const audited = new Set()
   watch(page, broken)
 
   const kit = {
-    node, rig, up, desktop, context, page, browser: rig.browser, shots, short, say, until, looks: 0, broken, area: 'start', id: '', cluster: rig.cluster, stop: rig.stop,
+    node, rig, up, desktop, context, page, browser: rig.browser, shots, short, say, until, media, broken, area: 'start', id: '', cluster: rig.cluster, stop: rig.stop,
     heading: (name) => page.getByRole('heading', { name, level: 1 }).waitFor(),
     button: (name) => page.getByRole('button', { name, exact: true }),
     field: (pointer) => page.locator(`[id="f${pointer}"]`),
@@ -54,7 +58,7 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, sa
     app: (path, init) => fetchJSON(page, '/api/' + path, init),
     api: (path, init) => fetchJSON(page, `/api/clusters/${kit.id}/v1/${path}`, init),
     step: (what, act) => step(kit, what, act),
-    look: (name) => look(kit, name),
+    look: (name) => look(kit, name, audited),
     audit: (on = page) => audit(on),
     /** Heads of lists and times that have no room, to parts of a pixel. */
     cut: () => kit.page.locator('.th, .td:has(> time)').evaluateAll((all) => all.filter((one) => {
@@ -136,18 +140,19 @@ async function add(kit, one, name) {
   return saved.body.id
 }
 
-async function look(kit, name) {
+async function look(kit, name, audited) {
   const { page, shots, short } = kit
-  const schemes = ['light', 'dark']
-  for (const scheme of short ? [schemes[kit.looks++ % 2]] : schemes) {
+  for (const scheme of short ? [kit.media.colorScheme] : ['dark', 'light']) {
     await page.emulateMedia({ colorScheme: scheme })
-    const bar = await page.locator('.bar').evaluate((one) => Math.min(one.getBoundingClientRect().top, 0) + document.documentElement.scrollTop)
+    const { bar, wide, squeezed } = await page.locator('.bar').evaluate((one) => ({
+      bar: Math.min(one.getBoundingClientRect().top, 0) + document.documentElement.scrollTop,
+      wide: document.documentElement.scrollWidth - innerWidth,
+      squeezed: [...document.querySelectorAll('h1')].filter((title) => title.offsetHeight > title.offsetWidth).map((title) => title.textContent),
+    }))
     assert.equal(bar, 0, `${name}: the bar is in sight`)
-    const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth)
     assert.ok(wide <= 0, `${name}: the page is ${wide} pixels wider than the window`)
-    const squeezed = await page.locator('h1').evaluateAll((all) => all.filter((one) => one.offsetHeight > one.offsetWidth).map((one) => one.textContent))
     assert.deepEqual(squeezed, [], `${name}: no title is squeezed into a column`)
-    const { violations } = await audit(page)
+    const { violations } = await (short ? auditNew(page, audited) : audit(page))
     assert.deepEqual(violations.map((one) => `${one.id}: ${one.nodes.map((element) => element.html.slice(0, 160)).join(' | ')}`), [], `${name} in ${scheme} is accessible`)
     if (!shots) continue
     for (const [width, height] of sizes) {
@@ -156,25 +161,4 @@ async function look(kit, name) {
     }
     await page.setViewportSize({ width: 1024, height: 768 })
   }
-  await page.emulateMedia({ colorScheme: 'light' })
-}
-
-const sessions = new WeakMap()
-
-/**
- * Runs axe in a world of its own, which the page's content security policy leaves alone. It
- * stays there until the page is loaded anew, because to read axe takes as long as to run it.
- */
-async function audit(page) {
-  if (!sessions.has(page)) sessions.set(page, await page.context().newCDPSession(page))
-  const client = sessions.get(page)
-  const { frameTree } = await client.send('Page.getFrameTree')
-  const { executionContextId } = await client.send('Page.createIsolatedWorld', { frameId: frameTree.frame.id, worldName: 'axe' })
-  const run = async (expression) => {
-    const { result, exceptionDetails } = await client.send('Runtime.evaluate', { contextId: executionContextId, awaitPromise: true, returnByValue: true, expression })
-    if (exceptionDetails) throw new Error(exceptionDetails.exception?.description ?? exceptionDetails.text)
-    return result.value
-  }
-  if (await run('typeof axe') === 'undefined') await run(`${axe}; undefined`)
-  return run("axe.run(document, { runOnly: ['wcag2a', 'wcag2aa'], resultTypes: ['violations'] }).then(({ violations }) => ({ violations: violations.map(({ id, impact, nodes }) => ({ id, impact, nodes: nodes.map(({ html }) => ({ html })) })) }))")
 }

@@ -7,7 +7,7 @@ import { password, patience, watch } from './kit.mjs'
 export default async function nodeui(kit) {
   const { step, look } = kit
   const up = await kit.cluster()
-  const browser = await kit.browser.newContext({ ignoreHTTPSErrors: true, viewport: { width: 1024, height: 768 }, locale: 'en-US' })
+  const browser = await kit.browser.newContext({ ...kit.media, ignoreHTTPSErrors: true, viewport: { width: 1024, height: 768 }, locale: 'en-US' })
   const page = await browser.newPage()
   browser.setDefaultTimeout(patience)
   watch(page, kit.broken)

@@ -36,7 +36,7 @@ function report(Action, Test, { Output, Elapsed }) {
 }
 
 /** Runs areas in order and returns whether all passed. The area after a failure gets a new kit. */
-async function lane(areas) {
+async function lane(areas, theme) {
   let kit, current
   let passed = true
   const say = (Output) => report('output', current, { Output })
@@ -44,13 +44,14 @@ async function lane(areas) {
     const began = performance.now()
     try {
       if (!kit) {
-        kit = await makeKit({ node, console, ui: join(import.meta.dirname, '../dist'), shots, short, say })
+        kit = await makeKit({ node, console, ui: join(import.meta.dirname, '../dist'), shots, short, theme, say })
         await start(kit, current === 'screens')
       }
       if (json && integrity.includes(current)) say(noRerun)
       kit.area = current
       await kit.home()
-      await kit.page.reload() // discards the notices of the previous area
+      await kit.heading('Clusters')
+      await kit.page.locator('.notices .close').evaluateAll((all) => { for (const one of all) one.click() })
       await (await import(`./${current}.mjs`)).default(kit)
       assert.equal(kit.rig.panics.length, 0, 'a program crashed')
       report('pass', current, { Elapsed: seconds(began) })
@@ -67,7 +68,7 @@ async function lane(areas) {
 }
 
 const began = performance.now()
-const passed = (await Promise.all(lanes.map((areas) => lane(areas.filter((area) => chosen.length === 0 || chosen.includes(area)))))).every(Boolean)
+const passed = (await Promise.all(lanes.map((areas, i) => lane(areas.filter((area) => chosen.length === 0 || chosen.includes(area)), i % 2 ? 'light' : 'dark')))).every(Boolean)
 if (!passed) report('output', undefined, { Output: 'FAIL\n' })
 report(passed ? 'pass' : 'fail', undefined, { Elapsed: seconds(began) })
 // A step that failed may have left a timer or a socket behind.
