@@ -78,6 +78,19 @@ it('a choice that no longer applies hides no field', async () => {
   expect(input('/host')).not.toBeNull()
 })
 
+it('a folded field is rendered once its fold opens, and stays when it closes', async () => {
+  const { held, box, input } = await form({ url: { type: 'string' }, timeout: { 'type': 'string', 'x-advanced': true } }, {})
+  expect(input('/timeout')).toBeNull()
+  await act(async () => held.put({ timeout: '5s' }))
+  expect(input('/timeout').value).toBe('5s')
+  const fold = box.querySelector('details') as HTMLDetailsElement
+  await act(async () => {
+    fold.open = false
+    fold.dispatchEvent(new Event('toggle'))
+  })
+  expect([fold.open, input('/timeout').value]).toEqual([false, '5s'])
+})
+
 const sealed = { ref: 'sealed:o1.key.AAAA' }
 const click = (element: HTMLElement) => act(async () => element.click())
 
