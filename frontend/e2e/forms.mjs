@@ -1,5 +1,6 @@
 // Creates, edits and saves every kind and type through its form, and replaces each secret.
 // The cases come from the server's schemas (samples.mjs). They run on a cluster of their own.
+// The short form skips a type if earlier types of its kind have used all of its secrets and input controls.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
@@ -34,12 +35,21 @@ async function succeeds({ api }, path, init) {
   return body
 }
 
+/** Returns what distinguishes the input of an entry: a secret's place, or the control that its schema selects. */
+const controlOf = (one) => (one.secret ? one.pointer : JSON.stringify([one.type, one.items?.type, !!one.enum, !!one['x-ref'], !!one['x-multiline'], !!one['x-one-of'], one.pointer.split('/').length]))
+
 async function everyType(kit, driver, kind, [first, second]) {
   const missed = new Set(fieldsOf(kind.schema).filter((one) => one.secret).map((one) => one.pointer))
+  const used = new Set()
   for (const sample of samplesOf(kind)) {
+    const [before, after] = [entriesOf(sample, first), entriesOf(sample, second)]
+    if (kit.short && used.size > 0 && before.every((one) => used.has(controlOf(one)))) {
+      if (kind.name === 'outgoing') await succeeds(kit, 'definitions/outgoing', { method: 'POST', body: { name: sample.name, spec: specOf(before) } }) // later samples refer to it
+      continue
+    }
+    for (const one of before) used.add(controlOf(one))
     await kit.step(`${sample.name} is created and edited in its form`, async () => {
       const { name } = sample
-      const [before, after] = [entriesOf(sample, first), entriesOf(sample, second)]
       const hash = `#/c/${kit.id}/d/${kind.name}/${name}?tab=form`
       let base = {}
       if (kind.fixed) base = (await succeeds(kit, `definitions/${kind.name}/${name}`)).spec // code has created it

@@ -212,9 +212,12 @@ async function arrived(env, { name, target }) {
 
 async function combinations(env) {
   const { step, api, remote } = env
-  await step('every combination of source, language and target delivers its message', async () => {
+  await step('combinations of source, language and target deliver their messages', async () => {
     const { module: { initialChoices, planOf, sources } } = await runnerImport(join(import.meta.dirname, '../src/screens/guide/plan.ts'), { configFile: false })
-    const all = sources.flatMap((source) => ['typescript', ...(hasPython ? ['python'] : [])].flatMap((language) => ['sql', 'http', 'file', 'respond'].map((target) => {
+    const targets = ['sql', 'http', 'file', 'respond']
+    // The code depends on the language and the target, and the trigger on the source. The short form pairs each language with each of both.
+    const targetsOf = (turn) => (env.short ? [targets[turn % targets.length]] : targets)
+    const all = sources.flatMap((source, i) => ['typescript', ...(hasPython ? ['python'] : [])].flatMap((language, j) => targetsOf(i + j).map((target) => {
       const name = `${source}_${language}_${target}`
       return { ...initialChoices(name, 'UTC'), source, language, target, url: `${remote}/${name}`, rule: { cron: '0 0 29 2 *' } }
     })))
