@@ -58,7 +58,7 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 		limit = longTime
 	case path == "/upgrade/cluster/binaries":
 		limit, size = longTime, client.MaxBinary+1 // the node reports the limit
-	case "/backup/inspect":
+	case path == "/backup/inspect":
 		limit, size = longTime, maxBackup
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), limit)

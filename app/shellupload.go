@@ -60,7 +60,7 @@ func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary 
 	if err != nil {
 		return binary, unreadable(path+signatureSuffix, "; only signed binaries are accepted")
 	}
-	file, err := os.Open(path) //nolint:gosec // the user chose it
+	file, err := os.Open(path) // the user chose it
 	if err != nil {
 		return binary, unreadable(path, "")
 	}
@@ -84,7 +84,7 @@ func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary 
 }
 
 func readSignature(binary string) ([]byte, error) {
-	file, err := os.Open(binary + signatureSuffix) //nolint:gosec // the user chose it
+	file, err := os.Open(binary + signatureSuffix) // the user chose it
 	if err != nil {
 		return nil, err
 	}

@@ -127,7 +127,7 @@ func (b *Balancer) trySuccessor(w http.ResponseWriter, r *http.Request, limits *
 		case result == maybeProcessed:
 			b.turnAway(w, r, d.failure, "")
 			return true
-		case d.busy != nil:
+		case d.overloaded != nil:
 			b.turnAway(w, r, refusedBusy, "")
 			return true
 		case d.refusalCode == "":

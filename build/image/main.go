@@ -40,5 +40,5 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
-	return os.WriteFile(*out, archive, 0o644) //nolint:gosec // a release artifact
+	return os.WriteFile(*out, archive, 0o644) // a release artifact
 }

@@ -23,7 +23,7 @@ import (
 // The variables with which run --setup sets a node up without waiting.
 const (
 	setupEnv     = "SIGNALBOX_SETUP"
-	joinTokenEnv = "SIGNALBOX_JOIN_TOKEN" //nolint:gosec // the name of a variable
+	joinTokenEnv = "SIGNALBOX_JOIN_TOKEN" // the name of a variable
 )
 
 // ensureNode sets up the data directory if it has no node, and then reloads cfg. It also

@@ -118,7 +118,7 @@ func (r *run) backUp(ctx context.Context) error {
 	}
 	r.m.report(ctx, r.Name, operationBackup, nil)
 	if !r.testIsCurrent(r.m.cfg.Now()) && r.test(ctx) != nil {
-		return nil //nolint:nilerr // the backup is stored, and the test remains due
+		return nil // the backup is stored, and the test remains due
 	}
 	if r.Last.Warning == "" && (r.Test.Error == "" || r.Test.Skipped) { // otherwise older files may be better than this one
 		r.applyRetention(ctx)

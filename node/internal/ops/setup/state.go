@@ -103,7 +103,7 @@ func isWaiting(dir string) (bool, error) {
 // waiting for setup, reports whether there was one, and removes what setup mode has left.
 func Stop(ctx context.Context, dir string, next client.SetupAction) (stopped bool, err error) {
 	if _, err := os.Stat(filepath.Join(dir, stateDir)); err != nil || config.Exists(dir) {
-		return false, nil //nolint:nilerr // the caller's own operation reports an unusable directory
+		return false, nil // the caller's own operation reports an unusable directory
 	}
 	if stopped, err = requestStop(ctx, dir); err != nil {
 		return false, fmt.Errorf("stop the process that is waiting for setup in %s: %w", dir, err)

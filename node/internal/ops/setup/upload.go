@@ -44,7 +44,7 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) (any, error) {
 }
 
 func writeChunk(path string, offset int64, chunk []byte) error {
-	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600) //nolint:gosec // a fixed name in the data directory
+	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE, 0o600) // a fixed name in the data directory
 	if err != nil {
 		return err
 	}

@@ -114,7 +114,7 @@ func unwritable(err error) error { return odb.Errorf(odb.Conflict, "store binary
 
 // write copies a binary to a new executable file. It returns read errors unchanged.
 func (s *Store) write(path string, binary io.Reader, size int64) error {
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o700) //nolint:gosec // an executable
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o700) // an executable
 	if err != nil {
 		return unwritable(err)
 	}

@@ -37,7 +37,7 @@ func (s Signer) Sign(content []byte) string {
 // SignFile writes the .minisig file of a file.
 func (s Signer) SignFile(t testing.TB, path string) {
 	t.Helper()
-	content, err := os.ReadFile(path) //nolint:gosec // the test's own file
+	content, err := os.ReadFile(path) // the test's own file
 	if err == nil {
 		err = os.WriteFile(path+".minisig", []byte(s.Sign(content)), 0o600)
 	}
