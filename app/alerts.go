@@ -72,7 +72,7 @@ func (a *alerts) look(clusters []api.Cluster, now time.Time) (Alert, time.Durati
 func (a *App) watch(ctx context.Context) {
 	al, cursor := newAlerts(), ""
 	for ctx.Err() == nil {
-		alert, next := al.look(a.clusters(), a.cfg.Now())
+		alert, next := al.look(a.watchedClusters(), a.cfg.Now())
 		if len(alert.Down)+len(alert.Back) > 0 {
 			a.shell.Alert(alert)
 		}

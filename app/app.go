@@ -16,6 +16,7 @@ import (
 
 	"github.com/gofrs/flock"
 
+	"signalbox.internal/app/internal/localnode"
 	"signalbox.internal/app/language"
 	"signalbox.internal/app/problem"
 	"signalbox.internal/app/vault"
@@ -35,6 +36,8 @@ type Config struct {
 	Version string        // of the program; empty means "dev"
 	Keyring vault.Keyring // nil means the operating system's
 	Shell   Shell         // the window around the page; nil when there is none
+	// NodeBinary is the signalbox binary that runs the local cluster; empty disables it.
+	NodeBinary string
 	// DiscoveryPort is the UDP port of announcements; 0 means the usual one.
 	DiscoveryPort int
 	// Environ tells the environment of the programs that the app starts, as os.Environ
@@ -64,6 +67,9 @@ type App struct {
 	activity    activity
 	importing   sync.Mutex // one import at a time
 	discovering sync.Mutex // one look on the network at a time
+
+	local         *localnode.Node
+	changingLocal sync.Mutex // serializes the operations on local
 
 	lastSetupURL atomic.Pointer[string] // where a waiting host last responded
 
@@ -98,6 +104,7 @@ func Open(cfg Config) (*App, error) {
 	if ok, err := a.lock.TryLock(); err != nil || !ok {
 		return nil, errors.Join(fmt.Errorf("directory %s: %w", cfg.Dir, ErrInUse), err)
 	}
+	a.local = localnode.New(localnode.Config{Binary: cfg.NodeBinary, Dir: filepath.Join(cfg.Dir, localDir), Environ: cfg.Environ})
 	a.changes = newChanges(newID()[:8])
 	a.reports = newReports(cfg, a.log)
 	if cfg.Shell != nil {
@@ -131,6 +138,7 @@ func Open(cfg Config) (*App, error) {
 // Close gives the folder back. Run does so itself.
 func (a *App) Close() error {
 	a.language.Close()
+	a.closeLocal()
 	return a.lock.Unlock()
 }
 

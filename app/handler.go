@@ -61,6 +61,11 @@ func (a *App) handler() http.Handler {
 		{post, "/api/setup/discover", a.discoverHosts},
 		{post, "/api/setup/host", a.describeHost},
 		{put, "/api/setup/backup", a.uploadSetupBackup},
+		{get, "/api/local", a.getLocal},
+		{post, "/api/local/start", a.changeLocal(a.startLocal)},
+		{post, "/api/local/stop", a.changeLocal(a.stopLocal)},
+		{post, "/api/local/restart", a.changeLocal(a.restartLocal)},
+		{post, "/api/local/reset", a.changeLocal(a.resetLocal)},
 		{get, "/api/language", a.getLanguage},
 		{post, "/api/language", a.postLanguage},
 	} {

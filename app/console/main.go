@@ -39,6 +39,7 @@ func run(ctx context.Context, args []string) error {
 	ui := flags.String("ui", "", "directory of the built user interface; if empty, only the API is served")
 	listen := flags.String("listen", "127.0.0.1:0", "loopback address and port")
 	port := flags.Int("discovery-port", 0, "UDP port for cluster announcements; 0 uses the default")
+	node := flags.String("node", "", "signalbox binary that runs the local cluster; if empty, there is no local cluster")
 	level := flags.String("log", "info", "debug, info, warn or error")
 	if err := flags.Parse(args); err != nil {
 		return err
@@ -52,7 +53,7 @@ func run(ctx context.Context, args []string) error {
 	if *dir == "" && err != nil {
 		return err
 	}
-	a, err := app.Open(app.Config{Dir: cmp.Or(*dir, own), Mode: api.ModeBrowser, DiscoveryPort: *port, Environ: os.Environ, Log: log})
+	a, err := app.Open(app.Config{Dir: cmp.Or(*dir, own), Mode: api.ModeBrowser, NodeBinary: *node, DiscoveryPort: *port, Environ: os.Environ, Log: log})
 	if err != nil {
 		return err
 	}

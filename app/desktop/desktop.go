@@ -19,6 +19,7 @@ import (
 	"syscall"
 
 	"signalbox.internal/app"
+	"signalbox.internal/app/internal/localnode"
 )
 
 // Config is what the program gives.
@@ -87,7 +88,7 @@ func Run(cfg Config) error {
 	dark := environment(ctx, cfg.Getenv, log)
 	w := newWindow(cfg, o.dir, log)
 	w.dark = dark
-	a, err := app.Open(app.Config{Dir: o.dir, Version: cfg.Version, Shell: w, Environ: cfg.Environ, Log: log})
+	a, err := app.Open(app.Config{Dir: o.dir, Version: cfg.Version, Shell: w, NodeBinary: localnode.FindBinary(), Environ: cfg.Environ, Log: log})
 	if errors.Is(err, app.ErrInUse) {
 		handErr := handOver(ctx, o.dir, given)
 		if handErr == nil {

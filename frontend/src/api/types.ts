@@ -3445,6 +3445,30 @@ export interface ImportChange {
   after?: unknown;
 }
 
+/** LocalCluster is the state of the cluster that the app runs on this computer. */
+export interface LocalCluster {
+  /** the node binary is installed with the app */
+  available: boolean;
+  /** the cluster has been created and not reset */
+  exists: boolean;
+  running: boolean;
+  demo: boolean;
+  /** ID of the saved cluster; absent if it is not in the list */
+  cluster?: string;
+  /** base URL of its channels while it is running */
+  traffic?: string;
+  /** data directory of the node */
+  dir: string;
+  /** why the node exited without being stopped */
+  problem?: string;
+}
+
+/** StartLocal asks the app to start the local cluster. */
+export interface StartLocal {
+  /** deploy the demo; applies only when the cluster is created */
+  demo?: boolean;
+}
+
 /** CopyPackages asks for the code of services of another cluster, which the definitions of these services point to by its hash. */
 export interface CopyPackages {
   /** ID of the saved cluster to copy the code from */
