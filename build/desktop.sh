@@ -2,7 +2,7 @@
 # The desktop app from source.
 #
 #   build/desktop.sh build [FILE]    builds it, into build/dev/signalbox-desktop when no file is named
-#   build/desktop.sh run [ARG...]    builds and starts it
+#   build/desktop.sh run [ARG...]    builds it and the node binary that it runs, and starts it
 #   build/desktop.sh windows         compiles it for Windows, to see that it does
 set -eu
 cd "$(dirname "$0")/.."
@@ -28,6 +28,8 @@ build)
 run)
 	shift
 	build build/dev/signalbox-desktop
+	echo "==> go build -tags ui ./node/cmd/signalbox (for the local cluster)"
+	CGO_ENABLED=0 go build -tags ui -ldflags "-X main.version=$(build/version.sh || cat build/VERSION)" -o build/dev/ ./node/cmd/signalbox
 	echo "==> build/dev/signalbox-desktop $*"
 	exec build/dev/signalbox-desktop "$@"
 	;;

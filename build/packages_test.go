@@ -103,6 +103,23 @@ func TestPackagedFilesExist(t *testing.T) {
 	}
 }
 
+// The desktop package includes a node, and shares no file with the node's package.
+func TestPackagesInstallTogether(t *testing.T) {
+	t.Parallel()
+	owners := map[string]string{}
+	for name, c := range packages(t) {
+		for _, f := range c.Contents {
+			if other := owners[f.Dst]; other != "" && other != name {
+				t.Errorf("%s is in both packages", f.Dst)
+			}
+			owners[f.Dst] = name
+		}
+	}
+	if got := owners["/usr/lib/signalbox-desktop/signalbox"]; got != "signalbox-desktop" {
+		t.Errorf("the local cluster's binary is in package %q, want signalbox-desktop", got)
+	}
+}
+
 // The packages bring the unit that is tested (node/cli), and its paths are those of the package.
 func TestUnitIsPackaged(t *testing.T) {
 	t.Parallel()

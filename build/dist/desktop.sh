@@ -5,12 +5,14 @@
 desktop_version_variable=main.version
 
 # desktop_release makes the desktop's archives, packages, installer and bill of materials.
+# It runs after node_release, whose binaries it includes.
 desktop_release() {
 	bootstrapper=$(go list -m -f '{{.Dir}}' github.com/wailsapp/wails/v2)/internal/webview2runtime/MicrosoftEdgeWebview2Setup.exe
 	desktop_linux
 	desktop_windows
 	say "signalbox-desktop-$version.cdx.json"
 	inventory cyclonedx -ui frontend -file "$bootstrapper" -name signalbox-desktop -version "$version" -time "$when" \
+		"$stage/signalbox-desktop-$version-linux-amd64/signalbox" "$stage/signalbox-desktop-$version-windows-amd64/signalbox.exe" \
 		"$stage/signalbox-desktop-$version-linux-amd64/signalbox-desktop" \
 		"$stage/signalbox-desktop-$version-windows-amd64/signalbox-desktop.exe" >"dist/signalbox-desktop-$version.cdx.json"
 }
@@ -21,9 +23,11 @@ desktop_modules() {
 		CGO_ENABLED=0 modules windows amd64 . desktop,production
 }
 
-# desktop_folder puts into folder $1 of the stage what goes with binary $2.
+# desktop_folder puts into folder $1 of the stage what goes with binary $2, including
+# the node binary $3 of the same platform.
 desktop_folder() {
-	inventory licences -ui frontend "$stage/$1/$2" >"$stage/$1/THIRD-PARTY-LICENSES.txt"
+	cp "$stage/signalbox-${1#signalbox-desktop-}/$3" "$stage/$1/"
+	inventory licences -ui frontend "$stage/$1/$2" "$stage/$1/$3" >"$stage/$1/THIRD-PARTY-LICENSES.txt"
 	cp README.md LICENSE NOTICE "$stage/$1/"
 }
 
@@ -38,13 +42,13 @@ desktop_linux() {
 		-ldflags "-s -w -X $desktop_version_variable=$version"
 	"$stage/$name/signalbox-desktop" -version | grep -qF "$version" ||
 		die "signalbox-desktop -version does not print $version: is the variable still called $desktop_version_variable?"
-	desktop_folder "$name" signalbox-desktop
+	desktop_folder "$name" signalbox-desktop signalbox
 	cp build/linux/signalbox-desktop.desktop build/linux/INSTALL-desktop.txt "$stage/$name/"
 	cp build/icons/*.png "$stage/$name/icons/"
 	cp frontend/public/icon.svg "$stage/$name/icons/signalbox.svg"
 	pack "$name"
 
-	cp "$stage/$name/signalbox-desktop" "$stage/$name/THIRD-PARTY-LICENSES.txt" "$stage/desktop-package/"
+	cp "$stage/$name/signalbox-desktop" "$stage/$name/signalbox" "$stage/$name/THIRD-PARTY-LICENSES.txt" "$stage/desktop-package/"
 	gzip -9n <build/linux/signalbox-desktop.1 >"$stage/desktop-package/signalbox-desktop.1.gz"
 	documents "$stage/desktop-package" signalbox-desktop
 	package signalbox-desktop amd64 "$stage/desktop-package"
@@ -72,7 +76,7 @@ desktop_windows() {
 	CGO_ENABLED=0 compile windows amd64 . "$stage/$name/signalbox-desktop.exe" -tags desktop,production \
 		-ldflags "-s -w -H windowsgui -X $desktop_version_variable=$version"
 	rm "$resources"
-	desktop_folder "$name" signalbox-desktop.exe
+	desktop_folder "$name" signalbox-desktop.exe signalbox.exe
 	pack "$name"
 
 	say "signalbox-desktop-$version-windows-amd64-setup.exe"

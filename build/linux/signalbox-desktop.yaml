@@ -19,6 +19,8 @@ description: |-
 
 contents:
   - {src: "${STAGE}/signalbox-desktop", dst: /usr/bin/signalbox-desktop, expand: true, file_info: {mode: 0755}}
+  # The node of the local cluster. /usr/bin/signalbox belongs to the signalbox package.
+  - {src: "${STAGE}/signalbox", dst: /usr/lib/signalbox-desktop/signalbox, expand: true, file_info: {mode: 0755}}
   - {src: build/linux/signalbox-desktop.desktop, dst: /usr/share/applications/signalbox-desktop.desktop, file_info: {mode: 0644}}
   - {src: build/linux/signalbox-desktop.metainfo.xml, dst: /usr/share/metainfo/signalbox-desktop.metainfo.xml, file_info: {mode: 0644}}
   - {src: "${STAGE}/signalbox-desktop.1.gz", dst: /usr/share/man/man1/signalbox-desktop.1.gz, expand: true, file_info: {mode: 0644}}
@@ -34,6 +36,7 @@ contents:
   - {src: "${STAGE}/THIRD-PARTY-LICENSES.txt.gz", dst: /usr/share/doc/signalbox-desktop/THIRD-PARTY-LICENSES.txt.gz, expand: true, file_info: {mode: 0644}}
 
   - {src: build/linux/copyright, dst: /usr/share/doc/signalbox-desktop/copyright, packager: deb, file_info: {mode: 0644}}
+  - {src: build/linux/lintian-desktop, dst: /usr/share/lintian/overrides/signalbox-desktop, packager: deb, file_info: {mode: 0644}}
   - {src: "${STAGE}/changelog.gz", dst: /usr/share/doc/signalbox-desktop/changelog.gz, packager: deb, expand: true, file_info: {mode: 0644}}
 
   - {src: LICENSE, dst: /usr/share/licenses/signalbox-desktop/LICENSE, packager: rpm, file_info: {mode: 0644}}

@@ -7,6 +7,7 @@ quietly apt-get update
 quietly apt-get install -y --no-install-recommends /proof/signalbox-desktop_*.deb desktop-file-utils appstream xvfb xauth x11-utils
 fails sh -c "ldd /usr/bin/signalbox-desktop | grep 'not found'"
 quietly signalbox-desktop -version
+quietly /usr/lib/signalbox-desktop/signalbox version
 
 step "menu entry, icon and links"
 desktop-file-validate /usr/share/applications/signalbox-desktop.desktop

@@ -27,6 +27,7 @@ step "it installs per user, with a menu entry, a link handler and an uninstaller
 quietly windows /proof/setup.exe /S
 place='/root/wine/drive_c/users/root/AppData/Local/Programs/Signalbox'
 cmp /proof/signalbox-desktop.exe "$place/signalbox-desktop.exe"
+[ -s "$place/signalbox.exe" ]
 [ -s "$place/THIRD-PARTY-LICENSES.txt" ]
 [ -n "$(find /root/wine/drive_c/users -name Signalbox.lnk)" ]
 program='C:\users\root\AppData\Local\Programs\Signalbox\signalbox-desktop.exe'

@@ -104,6 +104,7 @@ Section
 	Call WaitForEnd
 	SetOutPath "$INSTDIR"
 	File "${FROM}\${PROGRAM}"
+	File "${FROM}\signalbox.exe"
 	File "${FROM}\README.md"
 	File "${FROM}\LICENSE"
 	File "${FROM}\NOTICE"
@@ -144,6 +145,7 @@ SectionEnd
 Section "Uninstall"
 	Call un.WaitForEnd
 	Delete "$INSTDIR\${PROGRAM}"
+	Delete "$INSTDIR\signalbox.exe"
 	Delete "$INSTDIR\README.md"
 	Delete "$INSTDIR\LICENSE"
 	Delete "$INSTDIR\NOTICE"
