@@ -72,7 +72,7 @@ export async function rig({ node, console: bin, ui }) {
     return { ...await started, dir: at }
   }
   const desktop = (at = join(dir, `app-${++count}`)) =>
-    start({ stops, panics }, bin, ['-dir', at, '-ui', ui], { HOME: dir, XDG_CONFIG_HOME: dir, PATH: compiler + delimiter + process.env.PATH }).then((one) => ({ ...one, dir: at }))
+    start({ stops, panics }, bin, ['-dir', at, '-ui', ui, '-node', node], { HOME: dir, XDG_CONFIG_HOME: dir, PATH: compiler + delimiter + process.env.PATH }).then((one) => ({ ...one, dir: at }))
   try {
     const browser = await chromium.launch({ executablePath: findChromium(), args: flags })
     stops.push(() => browser.close())

@@ -32,6 +32,7 @@ import { packages } from './de/packages'
 import { preferences } from './de/preferences'
 import { queues } from './de/queues'
 import { services } from './de/services'
+import { local } from './de/local'
 import { setup } from './de/setup'
 import { signin } from './de/signin'
 import { state } from './de/state'
@@ -75,6 +76,7 @@ export const de = {
   ...preferences,
   ...queues,
   ...services,
+  ...local,
   ...setup,
   ...signin,
   ...state,

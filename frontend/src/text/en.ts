@@ -32,6 +32,7 @@ import { packages } from './en/packages'
 import { preferences } from './en/preferences'
 import { queues } from './en/queues'
 import { services } from './en/services'
+import { local } from './en/local'
 import { setup } from './en/setup'
 import { signin } from './en/signin'
 import { state } from './en/state'
@@ -76,6 +77,7 @@ export const en = {
   ...preferences,
   ...queues,
   ...services,
+  ...local,
   ...setup,
   ...signin,
   ...state,

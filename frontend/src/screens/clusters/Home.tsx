@@ -14,6 +14,7 @@ import './home.css'
 import { type ChipName, chips } from './homeChips'
 import { columnsOfHome } from './homeColumns'
 import { lastHourKey } from './HomeTraffic'
+import { LocalCluster } from './LocalCluster'
 import { worstFirst } from './worst'
 
 const id = (row: Cluster) => row.id
@@ -46,6 +47,7 @@ export function Home({ clusters }: { clusters: Cluster[] }) {
         </div>
         <div className="actions">{clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}{clusters.length > 0 && <>{setUp}{add}</>}</div>
       </div>
+      <LocalCluster clusters={clusters} />
       <DataTable
         name="clusters" rowHeight={80} label={t('home.title')} rows={sorted} columns={columns} id={id} text={text} open={(row) => href(['c', row.id])}
         selected={(rows) => <Export rows={rows} />}
