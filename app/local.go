@@ -54,9 +54,11 @@ func (a *App) changeLocal(do func(context.Context, *http.Request) error) answer 
 		if run == nil || run.Err() != nil {
 			return nil, context.Canceled
 		}
-		ctx, cancel := context.WithTimeout(run, nodeStartTimeout)
+		ctx, cancel := context.WithTimeout(context.WithoutCancel(r.Context()), nodeStartTimeout)
 		defer cancel()
-		if err := do(ctx, r); err != nil { //nolint:contextcheck // see above
+		stop := context.AfterFunc(run, cancel) //nolint:contextcheck // see above
+		defer stop()
+		if err := do(ctx, r); err != nil {
 			return nil, err
 		}
 		return a.getLocal(r)
@@ -121,7 +123,7 @@ func (a *App) saveLocal(ctx context.Context, ready localnode.Ready) (*conn, erro
 		c, err = a.conn(a.list.of(fingerprint).ID)
 	}
 	if err != nil {
-		c, err = a.add(SaveCluster{Name: a.unusedName(link.Cluster.Name), URLs: urls, Fingerprint: fingerprint})
+		c, err = a.add(SaveCluster{Name: a.unusedName(link.Cluster.Name), URLs: urls, Fingerprint: fingerprint}) //nolint:contextcheck // its worker uses the context of Run
 	}
 	if err != nil {
 		return nil, err
@@ -153,7 +155,7 @@ func (a *App) resetLocal(ctx context.Context, r *http.Request) error {
 	if notListed != nil {
 		return nil //nolint:nilerr // the user has already removed the entry
 	}
-	if _, err := a.remove(c); err != nil {
+	if _, err := a.remove(c); err != nil { //nolint:contextcheck // its timer outlives the request
 		return err
 	}
 	if removed := a.takeRemoved(c.id); removed != nil {
