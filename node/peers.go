@@ -38,7 +38,7 @@ func (n *Node) openPeers(context.Context) error {
 	n.onClose(func() error { n.peers.Close(); return nil })
 	n.logs = &logstore.Reader{Store: n.book, Nodes: n.peers}
 	n.diagnosis = &diagnostics.Nodes{Nodes: n.peers, Local: &diagnostics.Process{
-		Disk: n.folder.Disk, Version: n.opts.Version, Started: n.started, Settings: n.cfg.Shown(),
+		Disk: n.folder.Disk, Version: n.opts.Version, Started: n.started, Settings: n.cfg.Origins(),
 		Metrics: func() prometheus.Gatherer { return n.metrics },
 	}}
 	n.distribution = distribute.New(n.peers, func(ctx context.Context, node string) error {

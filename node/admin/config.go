@@ -78,6 +78,7 @@ type Config struct {
 	Backups      Backups
 	Logs         Logs
 	Diagnosis    Diagnosis
+	NodeSettings func(ctx context.Context, node string) ([]api.NodeSetting, error)
 	ODB          ODBTools
 	KeyValues    KeyValues
 	Topics       Topics
@@ -304,6 +305,7 @@ func (cfg *Config) check() error {
 	need("Backups", cfg.Backups != nil)
 	need("Logs", cfg.Logs != nil)
 	need("Diagnosis", cfg.Diagnosis != nil)
+	need("NodeSettings", cfg.NodeSettings != nil)
 	need("ODB", cfg.ODB != nil)
 	need("KeyValues", cfg.KeyValues != nil)
 	need("Dictionaries", cfg.Dictionaries != nil)

@@ -60,6 +60,10 @@ func (b *box) Running(ctx context.Context, cid string) client.RequestRecords {
 
 func (b *box) Tell(context.Context, string) []client.NodeText { return nil }
 
+func (b *box) NodeSettings(_ context.Context, node string) ([]client.NodeSetting, error) {
+	return []client.NodeSetting{{Key: "name", Value: node, Source: "file"}}, nil
+}
+
 func (b *box) Profile(context.Context, string, string, time.Duration) ([]byte, error) {
 	return nil, nil
 }

@@ -119,7 +119,7 @@ func TestRoleTable(t *testing.T) {
 		odb.Admin: {
 			"abortClusterUpgrade", "acceptODB", "auditChain", "auditRevisions", "backup", "beginClusterUpgrade", "beginUpgrade", "checkODB", "copyODB", "createAccount", "createJoinToken", "createToken",
 			"decideJoin", "deleteAccount", "deleteJoinToken", "deleteToken", "downloadBackup", "forgetKeys", "freeStorage", "inspectBackup", "listAccounts", "listAudit", "listBackupFiles", "listBackupSchedules", "listJoinRequests",
-			"listJoinTokens", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount", "uploadBinary",
+			"listJoinTokens", "listNodeSettings", "listSupportParts", "listTokens", "moveSubscription", "newClaimCode", "profile", "purgeSubscription", "removeNode", "removeWitness", "replaceKeys", "rescueODB", "resumeBackup", "rotateGossipKeys", "rotateKeys", "runBackup", "setRetention", "showStorage", "support", "unlockAccount", "updateAccount", "uploadBinary",
 		},
 	}
 	for role, ids := range want {

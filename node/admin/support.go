@@ -27,6 +27,10 @@ func (a *API) supportRoutes() []route {
 			query:   []param{{"without", "array", "exclude this part; may be repeated", false}},
 		},
 		{
+			method: http.MethodGet, path: "/nodes/{name}/settings", role: odb.Admin, id: "listNodeSettings", answer: api.List[api.NodeSetting]{}, handle: a.nodeSettings,
+			summary: "List the settings that a node was started with, and the source of each. Credentials are hidden.",
+		},
+		{
 			method: http.MethodGet, path: "/nodes/{name}/profile", role: odb.Admin, id: "profile", audited: true, timeout: 2 * time.Minute, media: "application/octet-stream", handle: a.profile,
 			summary: "Download a profile of a node's process for go tool pprof.",
 			query: []param{
@@ -35,6 +39,11 @@ func (a *API) supportRoutes() []route {
 			},
 		},
 	}
+}
+
+func (a *API) nodeSettings(c *call) (any, error) {
+	settings, err := a.cfg.NodeSettings(c.Context(), c.param("name"))
+	return api.List[api.NodeSetting]{Items: settings}, err
 }
 
 func (a *API) supportParts(*call) (any, error) {

@@ -79,6 +79,8 @@ type Config struct {
 	AlertInterval time.Duration // between evaluations of alerts
 
 	UpgradeKeys string // see ParseUpgradeKeys; empty: the key of this release, if it has one
+
+	overrides string // see encodeOverrides
 }
 
 // Origin tells the value of one setting and where it came from.
@@ -118,6 +120,7 @@ func Load(dir string, env func(string) (string, bool), flags map[string]string) 
 	for i, s := range settings() {
 		origins[i].Value = hideCredentials(s.field(&l.cfg).String())
 	}
+	l.cfg.overrides = encodeOverrides(origins)
 	return l.cfg, origins, nil
 }
 

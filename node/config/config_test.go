@@ -241,6 +241,7 @@ func TestTemplateGivesDefaults(t *testing.T) {
 			}
 			want.Dir, want.ODB, want.DataFolder = got.Dir, got.ODB, got.DataFolder
 			want.GossipFree = name == "as it is" // a port that is set is not exchanged
+			got.overrides = want.overrides       // only the sources differ
 			if got != want {
 				t.Errorf("got %+v, want %+v", got, want)
 			}

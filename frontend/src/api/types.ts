@@ -2878,6 +2878,20 @@ export interface NodeText {
   error?: string;
 }
 
+/** NodeSetting is a setting that a node was started with. */
+export interface NodeSetting {
+  /** key in node.toml */
+  key: string;
+  /** effective value, without credentials */
+  value: string;
+  /** default, file, environment or flag */
+  source: string;
+  /** line of the file, variable or flag; for a default, what it is derived from */
+  location?: string;
+  /** description of the setting */
+  help: string;
+}
+
 /** Subscription is the backlog of a topic channel or an asynchronous HTTP channel. */
 export interface Subscription {
   /** ID of the channel */

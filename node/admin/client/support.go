@@ -16,6 +16,16 @@ type SupportPart = api.SupportPart
 // NodeText is an alias for [api.NodeText].
 type NodeText = api.NodeText
 
+// NodeSetting is an alias for [api.NodeSetting].
+type NodeSetting = api.NodeSetting
+
+// NodeSettings returns the settings that a node was started with, and the source of each.
+func (c *Client) NodeSettings(ctx context.Context, node string) ([]NodeSetting, error) {
+	var out List[NodeSetting]
+	err := c.get(ctx, path("nodes", node, "settings"), nil, &out)
+	return out.Items, err
+}
+
 // SupportParts lists what the support bundle has.
 func (c *Client) SupportParts(ctx context.Context) ([]SupportPart, error) {
 	var out List[SupportPart]

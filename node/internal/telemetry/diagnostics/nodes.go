@@ -20,9 +20,10 @@ type Nodes struct {
 // peerPath is the route for requests between nodes.
 const peerPath = "/diagnosis"
 
-// Handle registers the route that other nodes call.
+// Handle registers the routes that other nodes call.
 func (n *Nodes) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST "+peerPath, peer.Take(n.Local.collect))
+	mux.HandleFunc("GET "+settingsPath, peer.Tell(n.Local.settings))
 }
 
 // Tell collects a diagnostic report from every node. kind is [System], [Metrics] or [Goroutines]. The

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/expfmt"
 
+	"signalbox.internal/node/config"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -37,7 +38,7 @@ type Process struct {
 	Version  string
 	Started  time.Time
 	Metrics  func() prometheus.Gatherer
-	Settings map[string]string // without credentials
+	Settings []config.Origin
 
 	profiling sync.Mutex // only one CPU profile can run at a time
 }

@@ -36,13 +36,16 @@ func (p *Process) systemInfo() systemInfo {
 	s := systemInfo{
 		Version: p.Version, Build: map[string]string{}, Go: runtime.Version(), OS: runtime.GOOS, Arch: runtime.GOARCH,
 		Processors: runtime.NumCPU(), GOMAXPROCS: runtime.GOMAXPROCS(0), Time: now.UTC(), Started: p.Started.UTC(), Goroutines: runtime.NumGoroutine(),
-		HeapLimit: debug.SetMemoryLimit(-1), Disk: p.Disk(), Settings: p.Settings,
+		HeapLimit: debug.SetMemoryLimit(-1), Disk: p.Disk(), Settings: map[string]string{},
 		Kernel: readTrimmed("/proc/sys/kernel/osrelease"), Release: readKeyValues("/etc/os-release", "=", "PRETTY_NAME")["PRETTY_NAME"],
 		Memory:  readKeyValues("/proc/meminfo", ":", "MemTotal", "MemAvailable", "SwapTotal", "SwapFree"),
 		Process: readKeyValues("/proc/self/status", ":", "VmRSS", "VmHWM", "VmSwap", "Threads", "FDSize"),
 		Limits:  map[string]string{},
 	}
 	s.Zone, _ = now.Zone()
+	for _, o := range p.Settings {
+		s.Settings[o.Key] = o.Value
+	}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, one := range info.Settings {
 			s.Build[one.Key] = one.Value

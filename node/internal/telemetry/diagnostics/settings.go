@@ -1,0 +1,46 @@
+package diagnostics
+
+import (
+	"context"
+	"errors"
+	"net/http"
+
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/odb"
+)
+
+// settingsPath is the route at which a node reports its settings to other nodes.
+const settingsPath = "/settings"
+
+// settings returns this node's effective settings without credentials.
+func (p *Process) settings(context.Context) []api.NodeSetting {
+	out := make([]api.NodeSetting, len(p.Settings))
+	for i, o := range p.Settings {
+		out[i] = api.NodeSetting{Key: o.Key, Value: o.Value, Source: o.From, Location: o.Where, Help: o.Help}
+	}
+	return out
+}
+
+// Settings returns the effective settings of the node with the given name or ID.
+func (n *Nodes) Settings(ctx context.Context, node string) ([]api.NodeSetting, error) {
+	const op = "read settings"
+	v, ok := n.Nodes.View(node)
+	if !ok {
+		return nil, odb.Errorf(odb.NotFound, op, "", "node %s not found", node)
+	}
+	if v.Local {
+		return n.Local.settings(ctx), nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*peer.Patience)
+	defer cancel()
+	var out []api.NodeSetting
+	err := n.Nodes.Ask(ctx, v, settingsPath, nil, &out)
+	if refusal, ok := errors.AsType[*peer.Refusal](err); ok && refusal.Status == http.StatusNotFound {
+		return nil, odb.Errorf(odb.Unavailable, op, "", "%s runs an earlier release; upgrade it, or run signalbox config print on its host", v.Name)
+	}
+	if err != nil {
+		return nil, odb.Errorf(odb.Unavailable, op, "", "%s does not respond: %v", v.Name, err)
+	}
+	return out, nil
+}
