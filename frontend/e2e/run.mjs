@@ -13,7 +13,7 @@ import start from './start.mjs'
 
 /** Fixed, so that an area always finds the same state. What fills or stops a cluster comes last. */
 const lanes = [
-  ['screens', 'navigation', 'monitoring', 'incident', 'charts', 'services', 'npm', 'files', 'queues', 'security', 'clusters', 'setup', 'local', 'full'],
+  ['screens', 'navigation', 'manual', 'monitoring', 'incident', 'charts', 'services', 'npm', 'files', 'queues', 'security', 'clusters', 'setup', 'local', 'full'],
   ['definitions', 'objects', 'guide', 'flow', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups', 'nodeui', 'upgrade', 'nodes', 'forms', 'away'],
 ]
 

@@ -16,12 +16,14 @@ import { isSetupLink, resolveLink } from '../shared/router/link'
 import { href, replace, type Route, useRoute } from '../shared/router/router'
 import { Blank, Loading, Shown } from '../shared/ui/states'
 import { t, useLanguage } from '../text'
+import { areaOf, sectionOf } from './manual'
 import { places } from './places'
 import { Shell } from './Shell'
 import { TabTitle } from './TabTitle'
 
 const Preferences = lazy(() => import('../screens/preferences/Preferences'))
 const Setup = lazy(() => import('../screens/setup/Setup'))
+const Manual = lazy(() => import('../screens/manual/Manual'))
 const About = lazy(() => import('../screens/about/About'))
 const CompareClusters = lazy(() => import('../screens/compare/CompareClusters'))
 const ServiceScreen = lazy(() => import('../screens/services/Service'))
@@ -43,27 +45,30 @@ export function App() {
     <Shell key={language} clusters={clusters.data ?? []} cluster={cluster} route={route}>
       <TabTitle clusters={clusters.data ?? []} cluster={cluster} />
       <Suspense fallback={<Loading />}>
-        <Shown of={clusters}>{(list) => <Screen route={route} clusters={list} cluster={cluster} />}</Shown>
+        {(areaOf(route) ?? sectionOf(route)) === 'manual'
+          ? <Manual route={route} />
+          : <Shown of={clusters}>{(list) => <Screen route={route} clusters={list} cluster={cluster} />}</Shown>}
       </Suspense>
     </Shell>
   )
 }
 
 function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[]; cluster: Cluster | undefined }): ReactNode {
-  const [area, , section] = route.path
+  const area = areaOf(route)
+  const section = sectionOf(route)
   const app = useApp()
   const only = app.data?.fixed ? clusters[0] : undefined
-  if (area === undefined) return only ? <Forward to={href(['c', only.id])} /> : <Shown of={app}>{() => <Home clusters={clusters} />}</Shown>
+  if (area === '') return only ? <Forward to={href(['c', only.id])} /> : <Shown of={app}>{() => <Home clusters={clusters} />}</Shown>
   // The short link that a node prints: its one-time code is never in the address of a request.
   if (area === 'claim' && only) return <Forward to={href(['c', only.id, 'sign-in'], { code: route.path[1] })} />
-  if (only && (['add', 'setup', 'preferences', 'about', 'compare'].includes(area) || section === 'settings')) return <Missing />
+  if (only && (['add', 'setup', 'preferences', 'about', 'compare'].includes(area ?? '') || section === 'settings')) return <Missing />
   if (area === 'setup' || (area === 'add' && isSetupLink(route.query.link ?? ''))) return <Setup key={href(route.path, route.query)} clusters={clusters} query={route.query} />
   if (area === 'add') return <AddCluster key={route.query.by} link={route.query.link ?? ''} by={route.query.by ?? ''} />
   if (area === 'open') return <OpenLink clusters={clusters} query={route.query} />
   if (area === 'preferences') return <Preferences />
   if (area === 'about') return <About />
   if (area === 'compare') return <CompareClusters clusters={clusters} route={route} />
-  if (area !== 'c') return <Missing />
+  if (route.path[0] !== 'c') return <Missing />
   if (!cluster) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
   if (section === 'settings') return <EditCluster key={cluster.id} cluster={cluster} />
   if (!cluster.signed_in_as || section === 'sign-in') return <SignIn key={cluster.id} cluster={cluster} code={route.query.code ?? ''} />
@@ -72,14 +77,15 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
 
 /** A screen of a cluster: what has an address of its own below one, or a place. */
 function Inside({ route, cluster }: { route: Route; cluster: Cluster }): ReactNode {
-  const [, , section = '', first, ...rest] = route.path
+  const section = sectionOf(route)
+  const [, , id = '', first, ...rest] = route.path
   if (section === 'd') return <OfKind cluster={cluster} kind={first ?? ''}>{(kind) => (rest[0] === undefined ? <DefinitionList key={kind.name} cluster={cluster} kind={kind} /> : <DefinitionScreen key={route.path.join('/')} cluster={cluster} kind={kind} name={rest[0]} tab={route.query.tab ?? ''} />)}</OfKind>
   if (section === 'new') return <OfKind cluster={cluster} kind={first ?? ''}>{(kind) => <NewDefinition key={kind.name + (route.query.from ?? '') + (route.query.draft ?? '') + (route.query.at ?? '')} cluster={cluster} kind={kind} query={route.query} view={route.query.tab === 'yaml' ? 'yaml' : 'form'} />}</OfKind>
   if (section === 'package') return <PackageScreen key={first ?? ''} cluster={cluster} route={route} />
   if (section === 'services' && first !== undefined) return <ServiceScreen key={first} cluster={cluster} name={first} />
   if (section === 'history' && first === 'compare') return <Compare key={href(route.path, route.query)} cluster={cluster} route={route} />
   if (section === 'history' && first !== undefined) return <AtRevision key={first} cluster={cluster} revision={Number(first)} />
-  const place = places.find((one) => one.id === section)
+  const place = places.find((one) => one.id === id)
   if (!place) return <Missing />
   return sees(cluster, place.role) ? <place.screen key={place.id} cluster={cluster} route={route} /> : <NotAllowed role={place.role} />
 }

@@ -52,7 +52,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
     <div className="shell">
       <header>
         {cluster?.protected && <div className="band">{t('shell.protected', { name: cluster.name })}</div>}
-        <TopBar clusters={clusters} cluster={cluster} onOpen={setOpen} />
+        <TopBar clusters={clusters} cluster={cluster} route={route} onOpen={setOpen} />
         <div className="strips"><AppNotice /><PageAgain /><LockStrip /><KeyringStrip />{cluster && <Connection cluster={cluster} />}</div>
       </header>
       {cluster?.signed_in_as && <Navigation cluster={cluster} route={route} />}

@@ -1,16 +1,18 @@
 // The top bar: cluster switcher, health, search, account and menu.
 import { Menu } from '@mantine/core'
-import { Check, ChevronsUpDown, CircleUser, Menu as MenuIcon, Search, SlidersHorizontal } from 'lucide-react'
+import { BookOpen, Check, ChevronsUpDown, CircleUser, Menu as MenuIcon, Search, SlidersHorizontal } from 'lucide-react'
 import { useFixed } from '../api/queries'
 import type { Cluster } from '../api/types'
-import { href } from '../shared/router/router'
+import { manualHref } from '../shared/router/manual'
+import { href, type Route } from '../shared/router/router'
 import { type Language, languages, setLanguage, t, useLanguage } from '../text'
 import { looks, useLook } from '../theme/mode'
 import { Health } from './Health'
+import { topicOf } from './manual'
 
 export type Overlay = 'palette' | 'switcher' | 'help'
 
-export function TopBar({ clusters, cluster, onOpen }: { clusters: Cluster[]; cluster: Cluster | undefined; onOpen: (what: Overlay) => void }) {
+export function TopBar({ clusters, cluster, route, onOpen }: { clusters: Cluster[]; cluster: Cluster | undefined; route: Route; onOpen: (what: Overlay) => void }) {
   const fixed = useFixed()
   const name = cluster && <ClusterName cluster={cluster} />
   return (
@@ -33,6 +35,7 @@ export function TopBar({ clusters, cluster, onOpen }: { clusters: Cluster[]; clu
           </a>
         )}
         {cluster && !fixed && <a className="bar-button" href={href(['c', cluster.id, 'settings'])} aria-label={t('settings.title')} title={t('settings.title')}><SlidersHorizontal size={16} aria-hidden /></a>}
+        <a className="bar-button" href={manualHref(topicOf(route, !!cluster?.signed_in_as), cluster?.id)} aria-label={t('manual.title')} title={t('manual.open')}><BookOpen size={16} aria-hidden /></a>
         <AppMenu fixed={fixed} onHelp={() => onOpen('help')} />
       </div>
     </div>

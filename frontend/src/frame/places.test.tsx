@@ -48,7 +48,7 @@ async function open(address: string) {
 /** What CONTRIBUTING.md says of a new screen: the screen, and its line. */
 function addScreen() {
   const Weather = ({ cluster: of }: { cluster: Cluster }) => <h1>The weather over {of.name}</h1>
-  const line: Place = { id: 'weather', title: 'about.title', key: '9', role: 'operator', screen: Weather }
+  const line: Place = { id: 'weather' as Place['id'], title: 'about.title', key: '9', role: 'operator', screen: Weather }
   places.push(line)
   ends.push(() => places.splice(places.indexOf(line), 1))
 }

@@ -5,10 +5,11 @@ import type { Cluster, Role } from '../api/types'
 import { ClusterHome } from '../screens/overview/Overview'
 import { href, type Route } from '../shared/router/router'
 import type { Key } from '../text'
+import type { Section } from './manual'
 
 export interface Place {
-  /** The first part of its address within the cluster; what follows is the screen's own. */
-  id: string
+  /** The first part of its address within the cluster; what follows is the screen's own. It needs an entry in manual.ts. */
+  id: Section
   title: Key
   /** After g; unique. */
   key: string

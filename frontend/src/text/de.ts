@@ -13,6 +13,7 @@ import { clusters } from './de/clusters'
 import { common } from './de/common'
 import { compare } from './de/compare'
 import { definitions } from './de/definitions'
+import { diagnostics } from './de/diagnostics'
 import { exporting } from './de/export'
 import { failures } from './de/failures'
 import { flow } from './de/flow'
@@ -23,6 +24,7 @@ import { history } from './de/history'
 import { jobs } from './de/jobs'
 import { keys } from './de/keys'
 import { logs } from './de/logs'
+import { manual } from './de/manual'
 import { messages } from './de/messages'
 import { nodes } from './de/nodes'
 import { objects } from './de/objects'
@@ -57,6 +59,7 @@ export const de = {
   ...common,
   ...compare,
   ...definitions,
+  ...diagnostics,
   ...exporting,
   ...failures,
   ...flow,
@@ -67,6 +70,7 @@ export const de = {
   ...jobs,
   ...keys,
   ...logs,
+  ...manual,
   ...messages,
   ...nodes,
   ...objects,

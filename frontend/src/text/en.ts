@@ -13,6 +13,7 @@ import { clusters } from './en/clusters'
 import { common } from './en/common'
 import { compare } from './en/compare'
 import { definitions } from './en/definitions'
+import { diagnostics } from './en/diagnostics'
 import { exporting } from './en/export'
 import { failures } from './en/failures'
 import { flow } from './en/flow'
@@ -23,6 +24,7 @@ import { history } from './en/history'
 import { jobs } from './en/jobs'
 import { keys } from './en/keys'
 import { logs } from './en/logs'
+import { manual } from './en/manual'
 import { messages } from './en/messages'
 import { nodes } from './en/nodes'
 import { objects } from './en/objects'
@@ -58,6 +60,7 @@ export const en = {
   ...common,
   ...compare,
   ...definitions,
+  ...diagnostics,
   ...exporting,
   ...failures,
   ...flow,
@@ -68,6 +71,7 @@ export const en = {
   ...jobs,
   ...keys,
   ...logs,
+  ...manual,
   ...messages,
   ...nodes,
   ...objects,

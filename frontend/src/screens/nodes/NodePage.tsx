@@ -27,6 +27,8 @@ import { bytes, number, t } from '../../text'
 import { lag, usualVersion, waysOf } from './facts'
 import { useNodeDetail, useTopology } from './queries'
 import { ResourceTiles } from './Resources'
+import { NodeSettings } from './Settings'
+import { SupportBundle } from './SupportBundle'
 import { rolesText } from './words'
 
 export default function NodePage({ cluster, name }: { cluster: Cluster; name: string }) {
@@ -51,6 +53,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
         {node && (
           <div className="actions">
             {sees(cluster, 'operator') && <Button variant="default" component="a" href={messagesAt(cluster.id, { node: name })}>{t('messages.button')}</Button>}
+            {sees(cluster, 'admin') && <SupportBundle cluster={cluster} />}
             {!isNodeConsole && node.state !== 'up' && may(cluster, 'admin') && <Button variant="default" component="a" href={href(['setup'], { action: 'replace', cluster: cluster.id, replaces: name })}>{t('setup.replace')}</Button>}
             {acts.map((act) => <Button key={act} variant={act === 'remove' ? 'light' : 'default'} {...(act === 'remove' && { color: 'red' })} onClick={() => ask({ act, nodes: [node] })}>{actText(act)}</Button>)}
           </div>
@@ -72,6 +75,7 @@ export default function NodePage({ cluster, name }: { cluster: Cluster; name: st
             <Connections cluster={cluster} detail={data} />
             <Live cluster={cluster} node={name} scope="service" title={t('node.services')} rows={data.services ?? []} to={(one) => href(['c', cluster.id, 'services', one.service ?? ''])} name={(one) => one.service ?? ''} />
             <Live cluster={cluster} node={name} scope="channel" title={t('node.channels')} rows={data.channels ?? []} to={(one) => href(['c', cluster.id, 'd', 'channel', one.channel ?? ''])} name={(one) => one.channel ?? ''} />
+            {sees(cluster, 'admin') && !data.error && <NodeSettings cluster={cluster} node={data.node} />}
             {data.node.local && acts.length > 0 && <LocalHelp nodes={nodes} name={name} />}
           </>
         )}
