@@ -25,7 +25,7 @@ async function downloadBundle(page, beforeDownload) {
 export default async function manual(kit) {
   const { page, step, look, at, heading } = kit
   const nodes = (await kit.api('nodes')).body.items
-  const nodePage = `/nodes/${nodes.find((one) => !one.local).name}`
+  const nodePage = `/nodes/node/${nodes.find((one) => !one.local).name}`
   await step('the first screen links to its section, and the manual links to its other pages', async () => {
     await openManual(page)
     await inView(kit, page, 'Find your way')
@@ -46,7 +46,7 @@ export default async function manual(kit) {
   await step('a node page shows its settings and downloads a support bundle', async () => {
     await at(nodePage)
     const settings = page.getByRole('region', { name: 'Node settings' })
-    await settings.getByRole('row', { name: new RegExp(`^name ${nodePage.split('/')[2]} node\\.toml`) }).waitFor()
+    await settings.getByRole('row', { name: new RegExp(`^name ${nodePage.split('/').at(-1)} node\\.toml`) }).waitFor()
     await settings.getByRole('checkbox', { name: 'Show defaults' }).check()
     await settings.getByRole('row', { name: 'max_header 64KiB default' }).waitFor()
     await look('node-settings')

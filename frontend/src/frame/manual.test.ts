@@ -22,7 +22,7 @@ it('every screen links to an existing page and anchor', () => {
 
 it.each([
   ['#/', false, 'operations/desktop#find-your-way'],
-  ['#/c/x/nodes/node-1', true, 'operations/clusters'],
+  ['#/c/x/nodes/node/node-1', true, 'operations/clusters'],
   ['#/c/x/nodes', false, 'operations/access'],
   ['#/c/x/d/channel/orders', true, 'reference/kinds#channel'],
   ['#/c/x/constructor', true, 'README'],
