@@ -102,7 +102,7 @@ func newRigWith(t testing.TB, change func(*admin.Config, *box)) *rig {
 		ClusterUpgrades: clusterUpgrades{},
 		Stats:           r.figures, Figures: r.figuresRange, Metrics: promhttp.HandlerFor(reg, promhttp.HandlerOpts{}), LocalTokenHash: hash, RotateGossipKeys: r.rotateGossipKeys,
 		KeyValues: &keyValues{}, Topics: noTopics{}, Alerts: echoAlerts{}, Dictionaries: theDictionaries(),
-		Logs: r.box, Diagnosis: r.box, NodeSettings: r.box.NodeSettings, Channels: echoObjects{}, Tester: echoObjects{},
+		Logs: r.box, Diagnosis: r.box, NodeSettings: r.NodeSettings, Channels: echoObjects{}, Tester: echoObjects{},
 		AcceptODB: func(context.Context) (int64, []string, error) {
 			return 0, nil, odb.Errorf(odb.Conflict, "accept ODB", "", "it is not behind")
 		},
