@@ -47,6 +47,7 @@ export const clusterTopics = {
   state: 'guides/state',
   statistics: 'operations/statistics',
   timeline: 'operations/alerts#when-an-incident-ends',
+  upgrade: 'operations/upgrade',
 }
 
 export type Area = keyof typeof appTopics
