@@ -42,7 +42,7 @@ func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 }
 
 // expectsSuccessor reports whether a call through to failed with err because the role of the primary
-// (primary) is changing hands. An unreachable primary, an ODB outage and a blocked election do not
+// is passing to another node. An unreachable primary, an ODB outage and a blocked election do not
 // count.
 func (s *Shared) expectsSuccessor(to *primaryClient, err error) bool {
 	if to != nil && to == s.client.Load() && !errors.Is(err, remote.ErrNotPrimary) {
@@ -57,8 +57,8 @@ func (s *Shared) awaitsSuccessor() bool {
 	return since == nil || time.Since(*since) < successorWait
 }
 
-// awaitDisconnects waits until the other nodes have noticed that this node is no longer the primary
-// (primary), and up to handoverTimeout longer for them to close their connections. Closing a
+// awaitDisconnects waits until the other nodes have noticed that this node is no longer the primary,
+// and up to handoverTimeout longer for them to close their connections. Closing a
 // connection from this side would leave the outcome of a write that is on its way unknown.
 func (s *Shared) awaitDisconnects(ctx context.Context) {
 	backoff.Sleep(ctx, noticeDelay) // an idle node has no connection, but may still open one
