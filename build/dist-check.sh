@@ -47,7 +47,7 @@ contained() {
 }
 
 [ "$(id -u)" = 0 ] || die "starting containers requires root"
-build/setup.sh debootstrap systemd-container rpm lintian unzip
+build/setup.sh debootstrap systemd-container rpm lintian unzip minisign
 
 say "checksums"
 (cd dist && sha256sum --quiet -c SHA256SUMS)
@@ -74,8 +74,13 @@ if [ ! -d "$base" ]; then
 fi
 say "the node's .deb"
 contained node-deb.sh "$node_deb"
-say "setup mode of the node's .deb"
-contained node-setup.sh "$node_deb"
+say "setup mode and a remote upgrade of the node's .deb"
+release=$(mktemp -d)
+dpkg-deb --fsys-tarfile "$node_deb" | tar -xO ./usr/bin/signalbox >"$release/signalbox"
+minisign -G -W -p "$release/release.pub" -s "$release/release.key" >/dev/null
+minisign -S -s "$release/release.key" -m "$release/signalbox"
+contained node-setup.sh "$node_deb" "$release/release.pub" "$release/signalbox" "$release/signalbox.minisig"
+rm -rf "$release"
 say "the node's .rpm"
 contained node-rpm.sh "$(one "signalbox-[0-9]*.x86_64.rpm")"
 say "the desktop's .deb (downloads GTK and WebKit from the mirror)"

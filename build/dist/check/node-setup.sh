@@ -1,4 +1,4 @@
-# Runs in the container: a remote setup of the service that the node's .deb starts.
+# Runs in the container: a remote setup and upgrade of the service that the node's .deb starts.
 set -eu
 . /proof/common.sh
 
@@ -14,11 +14,22 @@ grep -q "incorrect setup code" /tmp/output
 
 step "setup creates a cluster, and the same process runs its node"
 before=$(systemctl show -P MainPID signalbox)
-quietly signalbox setup "$link" --init --odb replicated </dev/null
+quietly signalbox setup "$link" --init --odb replicated --set "upgrade_keys=$(tail -n 1 /proof/release.pub)" </dev/null
 is "$before" systemctl show -P MainPID signalbox
 is '{"pong":true}' curl -fsS http://127.0.0.1:11223/signalbox/ping
 [ ! -e /var/lib/signalbox/setup ]
 SIGNALBOX_PASSPHRASE="correct horse battery staple" quietly signalbox backup --to /tmp/cluster.sbx --dir /var/lib/signalbox
+
+step "an altered binary is rejected"
+cp /proof/signalbox /proof/signalbox.minisig /tmp/
+echo altered >>/tmp/signalbox
+fails signalbox upgrade --cluster /tmp/signalbox --wait --dir /var/lib/signalbox
+grep -q signature /tmp/output
+
+step "a remote upgrade switches to the stored binary"
+quietly signalbox upgrade --cluster /proof/signalbox --wait --dir /var/lib/signalbox
+readlink "/proc/$(systemctl show -P MainPID signalbox)/exe" | grep -q '^/var/lib/signalbox/upgrade/'
+is '{"pong":true}' curl -fsS http://127.0.0.1:11223/signalbox/ping
 
 step "a restore onto a low port works after the command that it prints"
 systemctl stop signalbox
