@@ -304,7 +304,8 @@ func (cfg *Config) check() error {
 	need("Audit", cfg.Audit != nil)
 	need("Backups", cfg.Backups != nil)
 	need("Logs", cfg.Logs != nil)
-	need("Diagnosis and NodeSettings", cfg.Diagnosis != nil && cfg.NodeSettings != nil)
+	need("Diagnosis", cfg.Diagnosis != nil)
+	need("NodeSettings", cfg.NodeSettings != nil)
 	need("ODB", cfg.ODB != nil)
 	need("KeyValues", cfg.KeyValues != nil)
 	need("Dictionaries", cfg.Dictionaries != nil)
@@ -315,6 +316,12 @@ func (cfg *Config) check() error {
 	if err := errors.Join(missing...); err != nil {
 		return fmt.Errorf("admin config: %w", err)
 	}
+	cfg.setDefaults()
+	return nil
+}
+
+// setDefaults fills in the optional fields.
+func (cfg *Config) setDefaults() {
 	if cfg.Away == nil {
 		cfg.Away = func() bool { return false }
 	}
@@ -325,5 +332,4 @@ func (cfg *Config) check() error {
 		cfg.Events = NewEvents(cfg.Now)
 	}
 	cfg.Log = cmp.Or(cfg.Log, slog.Default()).With("component", "admin")
-	return nil
 }

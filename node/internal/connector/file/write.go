@@ -90,13 +90,13 @@ func writeWhole(ctx context.Context, s System, name string, body []byte, replace
 
 // writeStream is writeWhole for a body of any size.
 func writeStream(ctx context.Context, s System, name string, body io.Reader, replace bool) (Info, error) {
-	return writeVia(ctx, s, name, rand.Text(), body, replace)
+	return writeVia(ctx, s, destination{name, rand.Text(), replace}, body)
 }
 
 // Upload writes a new file atomically and creates its parent folders. The temporary file has the
 // name that [UploadedAs] recognizes, so the caller can remove one that an interruption left behind.
 func Upload(ctx context.Context, s System, name string, body io.Reader) (Info, error) {
-	return writeVia(ctx, s, name, path.Base(name), body, false)
+	return writeVia(ctx, s, destination{name: name, stem: path.Base(name)}, body)
 }
 
 // UploadedAs returns the base name that a temporary file of [Upload] was to receive.
@@ -104,12 +104,20 @@ func UploadedAs(temporary string) (name string, ok bool) {
 	return strings.TrimSuffix(strings.TrimPrefix(temporary, halfBegin), halfEnd), IsTemporary(temporary)
 }
 
-// writeVia writes through a temporary file whose name contains stem.
-func writeVia(ctx context.Context, s System, name, stem string, body io.Reader, replace bool) (info Info, err error) {
+// destination is a file that is written through a temporary file.
+type destination struct {
+	name    string
+	stem    string // part of the temporary file's name
+	replace bool   // an existing file is overwritten
+}
+
+// writeVia writes body to the temporary file and then renames it.
+func writeVia(ctx context.Context, s System, to destination, body io.Reader) (info Info, err error) {
+	name, replace := to.name, to.replace
 	if store, ok := s.(ObjectStore); ok {
 		return store.Publish(ctx, name, body, replace)
 	}
-	half := path.Join(path.Dir(name), halfBegin+stem+halfEnd)
+	half := path.Join(path.Dir(name), halfBegin+to.stem+halfEnd)
 	if err := s.MakeFolder(ctx, path.Dir(name)); err != nil {
 		return Info{}, err
 	}
