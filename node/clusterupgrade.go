@@ -25,4 +25,10 @@ func (n *Node) newUpgradeMember() *rolling.Member {
 }
 
 // keepsSchema reports whether the previous binary may still take over again.
-func (n *Node) keepsSchema() bool { return n.opts.Upgrade.OnTrial() || n.upgrader.OnTrial() }
+func (n *Node) keepsSchema() bool {
+	m := n.upgrader
+	if m == nil { // the node is still following a moved ODB, so only the stored state is available
+		m = rolling.NewMember(rolling.MemberConfig{Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys), Process: upgrade.Member{Process: n.opts.Upgrade}})
+	}
+	return n.opts.Upgrade.OnTrial() || m.OnTrial()
+}
