@@ -211,7 +211,8 @@ func (r *run) test(ctx context.Context) error {
 }
 
 func (r *run) tested(ctx context.Context, err error) {
-	r.Test = &api.RestoreTest{File: r.Last.File, At: r.m.cfg.Now(), Skipped: errors.Is(err, ErrNoSpace)}
+	failed := r.Test != nil && r.Test.Error != "" && !r.Test.Skipped // only a successful test may resume retention
+	r.Test = &api.RestoreTest{File: r.Last.File, At: r.m.cfg.Now(), Skipped: errors.Is(err, ErrNoSpace) && !failed}
 	if err != nil {
 		r.Test.Error = describe(fmt.Errorf("cannot restore %s: %w", r.Last.File, err))
 	}

@@ -142,13 +142,26 @@ func TestFailedTestRestoreSuspendsRetention(t *testing.T) {
 			r.t.Errorf("after a failed test: %+v", s.Test)
 		}
 		r.archiver.testError.Store(new(fmt.Errorf("%w: 1 GiB", ErrNoSpace)))
+		second := s.Last.File
 		s = r.run()
-		if r.wantFiles(s.Last.File); !s.Test.Skipped {
-			r.t.Errorf("after a skipped test: %+v", s.Test)
+		if r.wantFiles(first, second, s.Last.File); s.Test.Skipped {
+			r.t.Errorf("a lack of space cleared the failure: %+v", s.Test)
 		}
 		r.archiver.testError.Store(nil)
-		if s = r.run(); s.Test.Error != "" || s.Test.File != s.Last.File {
+		s = r.run()
+		if r.wantFiles(s.Last.File); s.Test.Error != "" || s.Test.File != s.Last.File {
 			r.t.Errorf("after a successful test: %+v", s.Test)
+		}
+	})
+}
+
+func TestSkippedTestRestoreDoesNotSuspendRetention(t *testing.T) {
+	inCluster(t, manual+`"keep":1`, func(r *rig) {
+		r.archiver.testError.Store(new(fmt.Errorf("%w: 1 GiB", ErrNoSpace)))
+		r.run()
+		s := r.run()
+		if r.wantFiles(s.Last.File); !s.Test.Skipped {
+			r.t.Errorf("after a skipped test: %+v", s.Test)
 		}
 	})
 }
