@@ -35,10 +35,11 @@ func TestSetupModeUnderSystemd(t *testing.T) {
 		t.Fatal(err)
 	}
 	env := map[string]string{"NOTIFY_SOCKET": socket, "WATCHDOG_USEC": "60000000"}
+	var journal testkit.Buffer
 	exited := make(chan int, 1)
 	go func() {
 		exited <- cli.Main(t.Context(), cli.Env{
-			Args: []string{"run", "--setup", "--dir", dir, "--control", "127.0.0.1:0"}, Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: io.Discard,
+			Args: []string{"run", "--setup", "--dir", dir, "--control", "127.0.0.1:0"}, Stdin: strings.NewReader(""), Stdout: io.Discard, Stderr: &journal,
 			LookupEnv: func(key string) (string, bool) { v, ok := env[key]; return v, ok },
 		})
 	}()
@@ -55,5 +56,8 @@ func TestSetupModeUnderSystemd(t *testing.T) {
 	}
 	if code := <-exited; code != command.ExitSetupStopped {
 		t.Errorf("exit code %d, want %d", code, command.ExitSetupStopped)
+	}
+	if strings.Contains(journal.String(), "signalbox://") {
+		t.Error("the journal contains the setup link")
 	}
 }

@@ -82,7 +82,7 @@ func (a *app) waitForSetup(ctx context.Context, in setup.Config, cfg *config.Con
 	flush := a.AtEnd
 	a.AtEnd = func() { flush(); server.Close() }
 	in.Log.InfoContext(ctx, "waiting for setup; run signalbox setup --link to print the link", "component", "setup", "urls", server.Link().URLs)
-	if cfg.LogFormat != "json" { // a collected log must not contain the code
+	if cfg.LogFormat != "json" && watchdog.manager == nil { // a collected log, such as the journal, must not contain the code
 		a.Err.Line("This host is waiting for setup. Open this link in the desktop app, or pass it to")
 		a.Err.Line("signalbox setup. Anyone who has the link can set up the host:")
 		a.Err.Line("")

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 )
 
@@ -23,21 +24,34 @@ func clusterFiles() []string {
 	}
 }
 
-// beginAttempt discards the previous attempt and records this one. If the directory has
-// cluster files that no attempt created, it records nothing, so they are never deleted.
+// beginAttempt discards the previous attempt and records this one. It returns a Conflict if the
+// directory has cluster files that no attempt created, such as those of a node that lost node.toml.
 func beginAttempt(dir string, action client.SetupAction) error {
 	if err := discardAttempt(dir, action); err != nil {
 		return err
 	}
+	if last, _ := os.ReadFile(filepath.Join(dir, attemptFile)); action == client.SetupRestore && string(last) == string(action) {
+		return nil // the restore resumes
+	}
 	for _, name := range clusterFiles() {
 		if _, err := os.Lstat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
-			return nil
+			return odb.Errorf(odb.Conflict, "set up", dir, "the directory contains %s of an earlier node, but no %s; on the host, restore that file or empty the directory",
+				name, config.FileName)
 		}
 	}
 	if err := atomicfile.MkdirAll(filepath.Join(dir, stateDir)); err != nil {
 		return err
 	}
 	return atomicfile.Write(filepath.Join(dir, attemptFile), []byte(action))
+}
+
+// abandonAttempt removes the files and the record of an attempt that has failed, so that files
+// copied into dir later are not mistaken for its own. A restore that can resume is retained.
+func abandonAttempt(dir string) error {
+	if _, err := os.Lstat(filepath.Join(dir, datadir.Restore)); err == nil || config.Exists(dir) {
+		return nil
+	}
+	return removeAll(dir, append(clusterFiles(), attemptFile)...)
 }
 
 // discardAttempt removes the files of a failed or killed attempt, so that the next one cannot

@@ -46,6 +46,9 @@ func (s *Server) perform(ctx context.Context, in client.Setup, reachedAt string)
 		result.Warnings, err = s.restore(ctx, in, values)
 	}
 	if err != nil {
+		if cleanup := abandonAttempt(s.cfg.Dir); cleanup != nil {
+			s.log.WarnContext(ctx, "cannot remove the files of a failed setup", "error", cleanup)
+		}
 		return client.SetupResult{}, err
 	}
 	return result, s.describeNode(&result, reachedAt)

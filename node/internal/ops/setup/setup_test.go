@@ -256,19 +256,14 @@ func TestInterruptedSetupCanBeRepeated(t *testing.T) {
 func TestOnlyFilesOfAnAttemptAreDiscarded(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		before     bool // the file existed before the first attempt
 		last, next client.SetupAction
 		retained   bool
 	}{
-		"a node that lost its node.toml": {true, client.SetupJoin, client.SetupInit, true},
-		"a restore that resumes":         {false, client.SetupRestore, client.SetupRestore, true},
-		"init after a restore":           {false, client.SetupRestore, client.SetupInit, false},
-		"restore after an init":          {false, client.SetupInit, client.SetupRestore, false},
+		"a restore that resumes": {client.SetupRestore, client.SetupRestore, true},
+		"init after a restore":   {client.SetupRestore, client.SetupInit, false},
+		"restore after an init":  {client.SetupInit, client.SetupRestore, false},
 	} {
 		dir := t.TempDir()
-		if c.before {
-			write(t, dir, "odb.sqlite", "data")
-		}
 		err := beginAttempt(dir, c.last)
 		write(t, dir, "odb.sqlite", "data")
 		if err = errors.Join(err, beginAttempt(dir, c.next)); err != nil {
@@ -277,6 +272,26 @@ func TestOnlyFilesOfAnAttemptAreDiscarded(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(dir, "odb.sqlite")); (err == nil) != c.retained {
 			t.Errorf("%s: %v, want retained = %t", name, err, c.retained)
 		}
+	}
+}
+
+// The files of a node that lost its node.toml survive, also if they arrive after a failed attempt.
+func TestFilesOfAnEarlierNodeAreRetained(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	h := startHost(t, dir)
+	if _, err := h.api.Setup(t.Context(), client.Setup{Action: client.SetupRestore, Passphrase: "correct horse", Settings: newCluster().Settings}); err == nil {
+		t.Fatal("a restore without a backup succeeded")
+	}
+	write(t, dir, "odb.sqlite", "data")
+	if _, err := h.api.Setup(t.Context(), newCluster()); statusOf(err) != http.StatusConflict {
+		t.Errorf("got %v, want 409", err)
+	}
+	if _, err := Stop(t.Context(), dir, client.SetupInit); err != nil {
+		t.Fatal(err)
+	}
+	if text, err := os.ReadFile(filepath.Join(dir, "odb.sqlite")); string(text) != "data" {
+		t.Errorf("the database now contains %.20q: %v", text, err)
 	}
 }
 
