@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/ops/rolling"
@@ -16,7 +17,7 @@ func (n *Node) newUpgradeMember() *rolling.Member {
 		ID: n.identity.ID(), Version: n.opts.Version, Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys), Store: n.store, Log: n.log,
 		Process:  upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart},
 		Active:   func() bool { return n.begun() && !n.stopping.Load() },
-		Announce: n.announceFeatures,
+		Announce: func(ctx context.Context) error { return errors.Join(n.announceFeatures(ctx), n.defineCompiled(ctx)) },
 		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return n.trust }, func() []member.View { return n.roster.Views() }),
 		Problems: func(ctx context.Context) map[string]string {
 			return rolling.NodeProblems(n.rec.Problems(), n.isReady(), n.Alive(ctx))

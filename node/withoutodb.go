@@ -139,6 +139,15 @@ func (n *Node) registerCompiled(ctx context.Context) error {
 		return err
 	}
 	_ = n.announceFeatures(ctx) // the roster retries and logs a failure
+	return n.defineCompiled(ctx)
+}
+
+// defineCompiled creates the definitions of compiled-in services. A binary on trial waits for the
+// commit, because the previous binary may lack those services.
+func (n *Node) defineCompiled(ctx context.Context) error {
+	if n.upgrader.OnTrial() {
+		return nil
+	}
 	if err := n.deployer.RegisterCompiled(ctx, n.compiled(), n.cfg.Name); err != nil {
 		return fmt.Errorf("register the compiled-in services: %w", err)
 	}
