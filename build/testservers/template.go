@@ -15,6 +15,9 @@ import (
 // on the installed program and on settings, which must include all that affects create.
 func initialize(t testing.TB, s *Server, data string, settings []string, create func()) {
 	t.Helper()
+	if err := t.Context().Err(); err != nil {
+		t.Fatalf("create the data directory: %v", err)
+	}
 	template, err := templatePath(s.program, settings)
 	if err != nil {
 		t.Logf("the data directory is not cached: %v", err)

@@ -168,6 +168,7 @@ func TestBrokenTrunk(t *testing.T) {
 	d := Dialer{Connect: func(context.Context) (net.Conn, bool, error) { return near, true, nil }}
 	c := dial(t, &d)
 	go func() {
+		_, _ = io.ReadFull(far, make([]byte, headerSize)) // a failed frameOpen would end the stream before its data
 		_, _ = far.Write(append(appendHeader(nil, frameData, 1, 2), "ab"...))
 		_ = far.Close()
 	}()
