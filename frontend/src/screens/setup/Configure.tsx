@@ -19,15 +19,18 @@ interface Props {
   clusters: Cluster[]
   preset: Plan
   onBack: () => void
-  onAnother: (cluster: string) => void
+  onAnother: (cluster: string, upgradeKeys: string) => void
 }
+
+/** Scrolls an element into view when it appears; the form can be submitted with its end off-screen. */
+const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' })
 
 export function Configure({ link, host, clusters, preset, onBack, onAnother }: Props) {
   const joinable = clusters.filter((one) => may(one, 'admin'))
   const [plan, setPlan] = useState<Plan>({ ...preset, cluster: joinable.find((one) => one.id === preset.cluster)?.id ?? '' })
   const { setUp, uploaded } = useSetUp(link, host, joinable)
   const typed = useTypedName(plan.action === 'replace' ? joinable.find((one) => one.id === plan.cluster) : undefined)
-  if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={onAnother} />
+  if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={(cluster) => onAnother(cluster, plan.settings.upgrade_keys ?? '')} />
   const fields = { plan, host, change: (change: Partial<Plan>) => setPlan({ ...plan, ...change }) }
   const ready = isComplete(plan, host) && typed.right
   return (
@@ -44,7 +47,7 @@ export function Configure({ link, host, clusters, preset, onBack, onAnother }: P
         <TypedName of={typed} />
       </fieldset>
       {host.root_command && needsRoot(settingsOf(plan, host)) && <div className="box warn" style={{ margin: 0 }}><p>{t('setup.root.later')}</p><ShellLine line={host.root_command} /></div>}
-      {setUp.isError && <Failed error={setUp.error} />}
+      {setUp.isError && <div ref={reveal}><Failed error={setUp.error} /></div>}
       {setUp.isPending && <Running link={link} plan={plan} uploaded={uploaded} />}
       <div className="row">
         <Button type="submit" loading={setUp.isPending} disabled={!ready}>{t(`setup.go.${plan.action}`)}</Button>
