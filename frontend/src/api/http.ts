@@ -15,7 +15,7 @@ export interface Call {
   method?: 'GET' | 'POST' | 'PUT' | 'DELETE'
   body?: unknown
   /** Bytes in place of a JSON body. */
-  raw?: ArrayBuffer
+  raw?: ArrayBuffer | Blob // a Blob only outside the desktop window
   /** What to make of a good answer; JSON when it is absent. */
   as?: 'blob' | 'answer'
   headers?: Record<string, string>

@@ -2,7 +2,6 @@
 import { useQuery } from '@tanstack/react-query'
 import { type OpenedFile, openFiles, shellInfo } from '../../api/files'
 import { call } from '../../api/http'
-import { postFile } from '../../api/lines'
 import { admin, adminPath } from '../../api/queries'
 import type { ClusterUpgrade, List, UpgradeBinary, UpgradeMember, UploadBinaries } from '../../api/types'
 import { t } from '../../text'
@@ -52,7 +51,8 @@ export async function uploadBinaries(cluster: string, progress: (text: string) =
   for (const { binary, signature } of chosen) {
     progress(t('upgrade.uploadingOne', { name: binary.name, at: uploaded.length + 1, of: chosen.length }))
     const headers = { 'X-Signature': base64(await signature.text()) }
-    uploaded.push(await postFile<UpgradeBinary>(adminPath(cluster, 'upgrade/cluster/binaries'), await binary.content(), headers))
+    // Unlike postFile, this lets the browser stream the file from disk.
+    uploaded.push(await call<UpgradeBinary>(adminPath(cluster, 'upgrade/cluster/binaries'), { method: 'POST', raw: await binary.content(), headers }))
   }
   return uploaded
 }
