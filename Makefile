@@ -41,6 +41,9 @@ WITH_TOOLS   := $(WITH_DESKTOP) PATH="$(dir $(H2SPEC)):$$PATH" SIGNALBOX_TEST_PA
 # One Go binary without cgo is what we ship; the race detector alone needs cgo, hence gcc.
 export CGO_ENABLED := 0
 
+# Linking takes a fifth of the tests' CPU time, and the go command does not cache it.
+test test-integration chaos e2e: export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) "-toolexec='$(CURDIR)/build/link-cache.sh'"
+
 .PHONY: help run desktop ui e2e screenshots lint test test-integration test-binary test-servers test-package chaos check bench fmt docs audit icons dist distcheck clean go
 
 help: ## List these targets

@@ -1,0 +1,31 @@
+#!/bin/sh
+# A -toolexec program for the go command that caches linked executables. The go command caches
+# compiled packages, but links every test binary again on each run.
+#
+# The key is the build ID, which the go command derives from all inputs of the link. The two most
+# recently used executables of each package are retained, with cgo and without.
+set -eu
+[ "${1##*/}" = link ] || exec "$@"
+
+output='' id='' previous=''
+for argument; do
+	[ "$previous" != -o ] || output=$argument
+	case $argument in -buildid=*) id=${argument#*=} ;; esac
+	previous=$argument
+done
+[ -n "$output" ] && [ -n "$id" ] || exec "$@"
+
+folder=${XDG_CACHE_HOME:-${HOME:-}/.cache}/signalbox-test/link/$(printf %s "$TOOLEXEC_IMPORTPATH-cgo${CGO_ENABLED:-}" | tr -c 'A-Za-z0-9.-' _)
+cached=$folder/$(printf %s "$id" | tr / +)
+if cp "$cached" "$output" 2>/dev/null; then
+	touch -c "$cached"
+	exit 0
+fi
+"$@"
+
+# A cache that cannot be written only costs time.
+if mkdir -p "$folder" && cp "$output" "$folder/.$$" && mv "$folder/.$$" "$cached"; then
+	ls -t "$folder" | tail -n +3 | while read -r old; do rm -f "$folder/$old"; done
+else
+	rm -f "$folder/.$$"
+fi 2>/dev/null || true
