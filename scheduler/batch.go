@@ -7,8 +7,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Limits for batches of ledger writes. A write transaction locks the lease's row and delays the
-// lease's renewal, so the number of rows per batch follows the measured speed of the ODB.
+// Limits for batches of writes to the ODB's run table. A write transaction locks the lease's row and
+// delays the lease's renewal, so the number of rows per batch follows the measured speed of the ODB.
 const (
 	targetBatchTime  = 500 * time.Millisecond // a small part of the time within which the lease must be renewed
 	maxCommitLatency = time.Second            // the most that the latency of a commit adds to targetBatchTime
@@ -17,7 +17,7 @@ const (
 	maxBatch         = 500
 )
 
-// batchSize adapts the number of rows per ledger transaction to the measured speed of the ODB.
+// batchSize adapts the number of rows per write transaction to the measured speed of the ODB.
 type batchSize struct {
 	rows    int           // 0 means initialBatch
 	latency time.Duration // of the last minimal batch: fewer rows would not have been faster
@@ -41,8 +41,7 @@ func (b *batchSize) observe(rows int, duration time.Duration) {
 }
 
 // takeBatch removes about size rows from the buffer and returns them with the set to write. A job's
-// counters go into the same transaction as its first run, so that every run in the ledger is
-// counted.
+// counters go into the same transaction as its first run, so that every run in the run table is counted.
 func (b *writeBuffer) takeBatch(size int) (rows []*pendingRow, set odb.RunSet) {
 	for len(b.rows) > 0 && rowCount(set) < size {
 		x := b.rows[0]

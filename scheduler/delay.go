@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Delays summarizes the time from planned to actual start over the last thousand runs. Most is the
-// maximum. Runs that were queued are excluded.
+// Delays summarizes the time from planned to actual start over the last thousand job runs: the median,
+// the 99th percentile and the maximum (Most). Runs that were queued are excluded.
 type Delays struct{ P50, P99, Most time.Duration }
 
 // delayRing is a ring buffer of the most recent start delays.

@@ -11,8 +11,9 @@ import (
 	"signalbox.internal/scheduler/crew"
 )
 
-// claim assigns r to a node and buffers that assignment for the ledger. The node is ordered to
-// start the run only after the assignment is written. claim reports false if no node accepts runs.
+// claim assigns r to a node and buffers that assignment for writing to the ODB. The node gets the
+// command to start the run only after the assignment is written. claim reports false if no node accepts
+// runs.
 func (l *leader) claim(r *run) bool {
 	var n *node
 	if r.job.builtin == nil {
@@ -24,7 +25,7 @@ func (l *leader) claim(r *run) bool {
 		r.Attempt++
 	}
 	r.reuseAttempt = false
-	r.requestSeq = orderNotSent
+	r.requestSeq = startNotSent
 	now := l.leaseHandle.Now()
 	r.State, r.Reason, r.Node, r.Claimed, r.CID = odb.RunClaimed, "", l.cfg.Node, now, odb.NewIDAt(now) // lookups rely on the CID's time; see odb.RunsWithCID
 	r.Service, r.Started, r.Finished = r.job.spec.Service, time.Time{}, time.Time{}
@@ -42,7 +43,7 @@ func (l *leader) claim(r *run) bool {
 		case n == nil:
 			l.runBuiltin(r)
 		default:
-			n.orders = append(n.orders, r)
+			n.pendingStarts = append(n.pendingStarts, r)
 		}
 	})
 	return true
@@ -84,8 +85,8 @@ func (l *leader) pickNode() *node {
 	return best
 }
 
-// buildOrder returns the instruction that makes a node's worker execute the current attempt of r.
-func (r *run) buildOrder() crew.Order {
+// startCommand returns the command that makes a node's worker execute the current attempt of r.
+func (r *run) startCommand() crew.Order {
 	payload := r.Payload
 	if payload == nil && r.job.spec.Payload != "" {
 		payload = []byte(r.job.spec.Payload)
@@ -135,7 +136,7 @@ func (o *Own) call(ctx context.Context) (output string, err error) {
 	return o.Do(ctx)
 }
 
-// truncateOutput truncates s to the ledger's output limit.
+// truncateOutput truncates s to the size limit for the stored output of a run.
 func truncateOutput(s string) string {
 	if len(s) <= odb.MaxRunOutput {
 		return s

@@ -14,7 +14,7 @@ type job struct {
 	next         time.Time     // its next firing; zero if there is none
 	heapIndex    int           // in leader.due; -1 if absent
 	state        odb.JobState
-	pauseUnsaved bool // the automatic pause is not yet in the ledger
+	pauseUnsaved bool // the automatic pause is not yet stored in the ODB
 	running      int  // runs that are assigned or await a retry
 	waiting      int  // runs that have not started
 }

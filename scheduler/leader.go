@@ -43,7 +43,7 @@ type leader struct {
 	wakeAt          time.Time       // earliest notBefore in the queue
 	groupRunning    map[string]int  // assigned runs per group
 	catchUpRunning  int             // assigned catch-up runs
-	spilled         bool            // the ledger has waiting runs that did not fit in queue
+	spilled         bool            // the run table has waiting runs that did not fit in queue
 	lastSuccessorAt time.Time       // planned time of the last successor run
 
 	nodes      map[string]*node
@@ -52,7 +52,7 @@ type leader struct {
 	available  []*node // nodes that accept runs, cached per step; nil if not computed
 
 	buffer  writeBuffer
-	writing bool // a ledger write is in flight
+	writing bool // a write to the ODB is in flight
 	pollDue bool // the next step should poll
 	stats   leaderStats
 }
@@ -88,7 +88,7 @@ func (l *leader) loop() {
 		case f := <-l.inbox:
 			f()
 			l.drainInbox()
-		case <-l.nudge:
+		case <-l.wake:
 			l.pollDue = true
 		case <-ticker.C:
 			l.pollDue = true
@@ -100,8 +100,7 @@ func (l *leader) loop() {
 	}
 }
 
-// drainInbox runs the functions that are already in the inbox, so that their ledger writes share a
-// batch.
+// drainInbox runs the functions that are already in the inbox, so that their ODB writes share a batch.
 func (l *leader) drainInbox() {
 	for range len(l.inbox) {
 		(<-l.inbox)()

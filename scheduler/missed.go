@@ -10,7 +10,7 @@ import (
 const (
 	// missedThreshold is how late a firing may be before it counts as missed.
 	missedThreshold = time.Minute
-	// maxMissedRows is how many consecutive skipped firings of a job get their own ledger row.
+	// maxMissedRows is how many consecutive skipped firings of a job get their own row in the run table.
 	// Older firings share one row.
 	maxMissedRows = 20
 )

@@ -19,8 +19,8 @@ const (
 	nodeBackoff = time.Second
 )
 
-// node is the leader's state for one node's worker. At most two requests to the worker are in
-// flight: one carries orders to start runs, and the other long-polls for reports.
+// node is the leader's state for one node's worker. At most two requests to the worker are in flight:
+// one carries commands to start or cancel runs, and the other long-polls for reports.
 type node struct {
 	name         string
 	runs         map[string]*run // assigned runs
@@ -30,15 +30,15 @@ type node struct {
 	incarnation  string // identifies the worker process
 	heldAttempts int    // running or unconfirmed attempts in its last response
 
-	orders    []*run                // runs whose order to start is not sent yet
-	cancel    []string              // IDs of runs whose cancellation is not sent yet
-	toConfirm []crew.Attempt        // in the ledger; confirmed with the next request
-	received  map[crew.Attempt]bool // reported but not yet confirmed
+	pendingStarts []*run                // runs whose start command is not sent yet
+	cancel        []string              // IDs of runs whose cancellation is not sent yet
+	toConfirm     []crew.Attempt        // stored in the ODB; confirmed with the next request
+	received      map[crew.Attempt]bool // reported but not yet confirmed
 
-	ordering, polling bool      // whether each of the two requests is in flight
-	responded         bool      // it has responded to this leader
-	silentSince       time.Time // zero while it responds
-	backoffUntil      time.Time // it gets no runs until then
+	commandInFlight, pollInFlight bool      // whether each of the two requests is in flight
+	responded                     bool      // it has responded to this leader
+	silentSince                   time.Time // zero while it responds
+	backoffUntil                  time.Time // it gets no runs until then
 }
 
 // node returns the state for the named node, creating it if necessary.
@@ -56,57 +56,57 @@ func (n *node) acceptsRuns() bool {
 	return n.responded && n.silentSince.IsZero() && !time.Now().Before(n.backoffUntil)
 }
 
-// contactNodes probes new and unresponsive nodes, sends pending orders, and long-polls the nodes
-// that have work.
+// contactNodes probes new and unresponsive nodes, sends pending commands to start or cancel runs, and
+// long-polls the nodes that have work.
 func (l *leader) contactNodes() {
 	for _, n := range l.nodes {
 		if !n.silentSince.IsZero() && time.Now().Before(n.backoffUntil) {
 			continue
 		}
-		if (!n.responded || !n.silentSince.IsZero()) && !n.ordering {
-			l.sendRequest(n, &n.ordering, crew.Ask{}, nil)
+		if (!n.responded || !n.silentSince.IsZero()) && !n.commandInFlight {
+			l.sendRequest(n, &n.commandInFlight, crew.Ask{}, nil)
 			continue
 		}
-		if !n.polling && !n.ordering && len(n.runs)+n.heldAttempts+len(n.toConfirm) > 0 {
-			l.sendRequest(n, &n.polling, crew.Ask{Wait: longPollWait}, nil)
+		if !n.pollInFlight && !n.commandInFlight && len(n.runs)+n.heldAttempts+len(n.toConfirm) > 0 {
+			l.sendRequest(n, &n.pollInFlight, crew.Ask{Wait: longPollWait}, nil)
 		}
-		if !n.ordering && len(n.orders)+len(n.cancel) > 0 {
-			l.sendOrders(n)
+		if !n.commandInFlight && len(n.pendingStarts)+len(n.cancel) > 0 {
+			l.sendCommands(n)
 		}
 	}
 }
 
-// sendOrders sends node n its pending orders to start runs, and its pending cancellations.
-func (l *leader) sendOrders(n *node) {
-	var a crew.Ask
+// sendCommands sends node n's worker the pending commands to start and cancel runs.
+func (l *leader) sendCommands(n *node) {
+	var req crew.Ask
 	var runs []*run
-	for _, r := range n.orders {
+	for _, r := range n.pendingStarts {
 		switch {
 		case n.runs[r.ID] != r: // superseded in the meantime
 		case r.abortReason != "":
 			l.skip(r, r.abortReason)
 		default:
-			a.Orders, runs = append(a.Orders, r.buildOrder()), append(runs, r)
+			req.Orders, runs = append(req.Orders, r.startCommand()), append(runs, r)
 		}
 	}
-	n.orders = nil
-	l.sendRequest(n, &n.ordering, a, runs)
+	n.pendingStarts = nil
+	l.sendRequest(n, &n.commandInFlight, req, runs)
 }
 
 // sendRequest sends req to node n in the background and posts the response to the event loop.
-// orderedRuns are the runs that req starts. *inFlight is true until the request completes.
-func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, orderedRuns []*run) {
+// runsToStart are the runs that req starts. *inFlight is true until the request completes.
+func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, runsToStart []*run) {
 	l.requestSeq++
 	req.Term, req.Number, req.Heard, req.Cancel, req.Written = l.lease.Term, l.requestSeq, n.lastReport, n.cancel, n.toConfirm
 	n.cancel, n.toConfirm, *inFlight = nil, nil, true
 	now, sentAt, incarnation := l.leaseHandle.Now(), time.Now(), n.incarnation
-	for _, r := range orderedRuns {
+	for _, r := range runsToStart {
 		r.sentAt, r.requestSeq, r.incarnation = now, req.Number, n.incarnation
 	}
 	l.tasks.Go(func() {
 		ctx, cancel := context.WithTimeout(l.ctx, req.Wait+responseTimeout)
 		defer cancel()
-		answer, err := l.cfg.Crew.Ask(ctx, n.name, req)
+		resp, err := l.cfg.Crew.Ask(ctx, n.name, req)
 		l.post(func() {
 			*inFlight = false
 			if err != nil {
@@ -117,13 +117,13 @@ func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, orderedRuns 
 				l.handleRequestFailure(n, req)
 				return
 			}
-			l.handleResponse(n, req, incarnation, answer)
+			l.handleResponse(n, req, incarnation, resp)
 		})
 	})
 }
 
 // handleRequestFailure requeues the cancellations and confirmations of the failed request req. The
-// node's next response shows which orders arrived.
+// node's next response shows which of the request's runs it has started.
 func (l *leader) handleRequestFailure(n *node, req crew.Ask) {
 	n.cancel, n.toConfirm = append(req.Cancel, n.cancel...), append(req.Written, n.toConfirm...)
 	n.backoffUntil = time.Now().Add(nodeBackoff)
@@ -134,8 +134,8 @@ func (l *leader) handleRequestFailure(n *node, req crew.Ask) {
 func (l *leader) checkNodes() {
 	live := map[string]bool{}
 	names := l.cfg.Crew.Nodes()
-	if roster, ok := l.cfg.Crew.(Roster); ok {
-		names = slices.Concat(names, roster.Workers())
+	if lister, ok := l.cfg.Crew.(Roster); ok {
+		names = slices.Concat(names, lister.Workers())
 	}
 	for _, name := range names {
 		l.node(name)

@@ -24,8 +24,8 @@ func retryAfter(spec *odb.JobSpec, failures int) (time.Duration, bool) {
 	return backoff.Policy{First: spec.Backoff.Std(), Max: maxBackoff}.Delay(failures - 1), true
 }
 
-// handleOutcome processes the report of r's current attempt. onWritten, if not nil, is called once
-// the outcome is in the ledger.
+// handleOutcome processes the report of r's current attempt. onWritten, if not nil, is called once the
+// outcome is in the run table.
 func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 	l.unassign(r)
 	r.applyReport(rep, l.leaseHandle.Now())
@@ -56,7 +56,7 @@ func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 // applyReport copies the outcome in rep to r.
 func (r *run) applyReport(rep crew.Report, now time.Time) {
 	start := r.sentAt
-	if start.IsZero() { // ordered by an earlier leader
+	if start.IsZero() { // dispatched by an earlier leader
 		start = r.Claimed
 	}
 	r.Started = start.Add(rep.Waited)

@@ -38,7 +38,7 @@ func (l *leader) handleResponse(n *node, req crew.Ask, incarnation string, resp 
 	}
 	for _, r := range n.runs {
 		switch {
-		case r.requestSeq > req.Number: // ordered after this request was sent
+		case r.requestSeq > req.Number: // dispatched after this request was sent
 		case holds[crew.Attempt{Run: r.ID, Attempt: r.Attempt}]:
 			l.recordRunStarted(r)
 		default:
@@ -60,7 +60,7 @@ func (l *leader) handleReport(n *node, req crew.Ask, rep crew.Report, needsConfi
 	confirm := func() { n.toConfirm = append(n.toConfirm, rep.Attempt) }
 	switch {
 	case n.received[rep.Attempt]: // already being written
-	case !needsConfirmation && current && r.requestSeq == req.Number: // the order was rejected
+	case !needsConfirmation && current && r.requestSeq == req.Number: // the start command was rejected
 		r.reuseAttempt = true
 		l.handleRejected(n, r)
 	case !needsConfirmation:
@@ -93,10 +93,10 @@ func (l *leader) handleRejected(n *node, r *run) {
 	}
 }
 
-// handleMissingRun handles a run that is assigned to n but absent from n's response. If the order
-// never arrived, the run is reassigned; otherwise it counts as lost.
+// handleMissingRun handles a run that is assigned to n but absent from n's response. If the command to
+// start it never reached n, the run is reassigned; otherwise it counts as lost.
 func (l *leader) handleMissingRun(n *node, r *run) {
-	if r.requestSeq != 0 && r.incarnation == n.incarnation { // the order never arrived and would now be rejected as stale
+	if r.requestSeq != 0 && r.incarnation == n.incarnation { // the start command never arrived and would now be rejected as stale
 		r.reuseAttempt = true
 		l.handleRejected(n, r)
 		return
@@ -105,7 +105,7 @@ func (l *leader) handleMissingRun(n *node, r *run) {
 	l.handleLost(r, "node "+n.name+" stopped before the run finished", nil)
 }
 
-// recordRunStarted records in the ledger that r has started. The write is skipped for a run that was
+// recordRunStarted records in the run table that r has started. The write is skipped for a run that was
 // claimed less than half a pollInterval ago, so that short runs do not need it.
 func (l *leader) recordRunStarted(r *run) {
 	if r.State != odb.RunClaimed || l.leaseHandle.Now().Sub(r.Claimed) < pollInterval/2 {

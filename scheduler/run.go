@@ -8,18 +8,18 @@ import (
 )
 
 const (
-	// maxQueued limits the runs queued in memory. Further runs stay in the ledger until the queue
+	// maxQueued limits the runs queued in memory. Further runs stay in the run table until the queue
 	// shrinks.
 	maxQueued = 20_000
 	// maxQueuedPerJob limits the queued runs of one job. Further runs are skipped.
 	maxQueuedPerJob = 10_000
 	// maxCatchUpRuns limits concurrent catch-up runs.
 	maxCatchUpRuns = 100
-	// orderNotSent is the value of run.requestSeq until the order to start the run is sent to its node.
-	orderNotSent = math.MaxInt64
+	// startNotSent is the value of run.requestSeq until the command to start the run is sent to its node.
+	startNotSent = math.MaxInt64
 )
 
-// run is the leader's state for one unfinished job run: its ledger row and the in-memory
+// run is the leader's state for one unfinished job run: its row in the ODB's run table and the in-memory
 // bookkeeping.
 type run struct {
 	odb.Run
@@ -35,9 +35,9 @@ type run struct {
 	lostAttempts      int       // attempts with an unknown outcome
 	uncountedAttempts int       // lost or rejected attempts, which use up no retries
 	abortReason       string    // empty unless the run is being aborted
-	sentAt            time.Time // when the order was sent
-	requestSeq        int64     // number of the order's request; 0 if an earlier leader sent it
-	incarnation       string    // of the worker that the order was sent to
+	sentAt            time.Time // when the start command was sent
+	requestSeq        int64     // of the request with the start command; 0 if an earlier leader sent it
+	incarnation       string    // of the worker that the start command was sent to
 }
 
 // admit starts, queues or skips a new run. mustRun marks a run that the overlap policy may not skip.

@@ -15,8 +15,8 @@ import (
 // LeaseName is the name of the ODB lease that the leader holds.
 const LeaseName = "scheduler"
 
-// Store is the part of the ODB that the scheduler uses: the lease, the ledger (the stored record of all
-// runs) and the configuration history.
+// Store is the part of the ODB that the scheduler uses: the lease, the run table (one row per job run)
+// and the configuration history.
 type Store interface {
 	odb.Leases
 	odb.Runs
@@ -24,29 +24,30 @@ type Store interface {
 	History(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
 }
 
-// Crew is the leader's transport to the job workers of all nodes, including this node.
+// Crew is the worker pool: it carries the scheduler leader's requests to the job workers of all nodes,
+// including this node.
 type Crew interface {
 	// Nodes returns the names of the nodes that accept runs. It is called often and must not block.
 	Nodes() []string
-	// Ask sends a request to a node's worker. Nodes that no longer accept runs are still asked
-	// about the runs they hold. Implementations must preserve Number, even if they split the
-	// request: the leader infers from the response to a later request which orders will never start.
-	Ask(ctx context.Context, node string, a crew.Ask) (crew.Answer, error)
+	// Ask sends a request to a node's worker. Nodes that no longer accept runs are still polled for the
+	// runs they hold. Implementations must preserve Number, even if they split the request: the leader
+	// infers from the response to a later request which of the assigned runs will never start.
+	Ask(ctx context.Context, node string, req crew.Ask) (crew.Answer, error)
 }
 
-// Roster is an optional interface of a [Crew] that lists every live worker. Without it, a new
-// leader contacts only the nodes that accept runs or have a run in the ledger, so a stopping node
-// can wait in vain for the confirmation of its last reports.
+// Roster lists every live job worker. It is an optional interface of the worker pool ([Crew]). Without
+// it, a new leader contacts only the nodes that accept runs or have a run in the run table, so a
+// stopping node can wait in vain for the confirmation of its last reports.
 type Roster interface {
 	// Workers returns the names of all live nodes that can hold reports, including those
 	// that accept no runs. It does not block.
 	Workers() []string
 }
 
-// Own defines a built-in job: one of the server's own tasks, as opposed to a job that a user
-// defines. It runs in the leader's process.
+// Own is a built-in job: one of the server's own tasks, as opposed to a job that a user defines. It runs
+// in the leader's process.
 type Own struct {
-	Name string // unique; also the Job of its ledger rows
+	Name string // unique; also the Job of its rows in the run table
 	Does string // one-sentence description
 	Rule timetable.Rule
 	// Timeout limits one run. Zero means one hour.
@@ -59,19 +60,19 @@ type Own struct {
 type Config struct {
 	Node  string // name of this node
 	Store Store
-	Crew  Crew  // transport to the workers
+	Crew  Crew  // the worker pool
 	Own   []Own // built-in jobs
 	Log   *slog.Logger
 	// Candidate reports whether this node may be the leader now.
 	Candidate func() bool
 	// Alone reports whether this is a single-node cluster, in which the lease lasts longer.
 	Alone func() bool
-	// Succeeds means that any earlier process of this node has definitely exited, so this successor
-	// need not wait for that process's lease to expire.
+	// Succeeds is true if this process is a successor: any earlier process of this node has definitely
+	// exited, so there is no need to wait for that process's lease to expire.
 	Succeeds bool
 	// OnEvent receives the scheduler's events. It must not block.
 	OnEvent func(Event)
-	// OnRun receives each skipped or finished run once it is in the ledger. It must not block.
+	// OnRun receives each skipped or finished run once it is in the run table. It must not block.
 	OnRun func(odb.Run)
 	// Clock is the host's clock, used only to measure skew against the ODB. Nil means time.Now.
 	Clock func() time.Time
@@ -80,10 +81,10 @@ type Config struct {
 // Scheduler is one node's job scheduler. It competes for leadership and schedules jobs only while
 // it is the leader. It is safe for concurrent use.
 type Scheduler struct {
-	cfg    Config
-	log    *slog.Logger
-	keeper *lease.Keeper
-	nudge  chan struct{} // signals a new jobSet or a user request
+	cfg     Config
+	log     *slog.Logger
+	elector *lease.Keeper
+	wake    chan struct{} // signals a new jobSet or a user request
 
 	mu          sync.Mutex
 	latest      *jobSet
@@ -110,8 +111,8 @@ func New(cfg Config) (*Scheduler, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Scheduler{cfg: cfg, log: cfg.Log.With("component", "scheduler"), nudge: make(chan struct{}, 1), latest: first}
-	s.keeper = lease.New(lease.Config{
+	s := &Scheduler{cfg: cfg, log: cfg.Log.With("component", "scheduler"), wake: make(chan struct{}, 1), latest: first}
+	s.elector = lease.New(lease.Config{
 		Store: cfg.Store, Name: LeaseName, Holder: cfg.Node, Log: cfg.Log, Work: s.runAsLeader, Wants: s.wantsLease,
 		Alone: cfg.Alone, Succeeds: cfg.Succeeds,
 	})
@@ -121,7 +122,7 @@ func New(cfg Config) (*Scheduler, error) {
 // Run competes for the lease and schedules jobs while this node holds the lease. When ctx is
 // canceled, Run returns and another node can take over immediately. This node does not become the
 // leader before the first Apply.
-func (s *Scheduler) Run(ctx context.Context) error { return s.keeper.Run(ctx) }
+func (s *Scheduler) Run(ctx context.Context) error { return s.elector.Run(ctx) }
 
 // Apply replaces the scheduled jobs with those in snap.
 func (s *Scheduler) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
@@ -140,7 +141,7 @@ func (s *Scheduler) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 // effect unless this node is the leader.
 func (s *Scheduler) Nudge() {
 	select {
-	case s.nudge <- struct{}{}:
+	case s.wake <- struct{}{}:
 	default:
 	}
 }

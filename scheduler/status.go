@@ -21,7 +21,7 @@ type Status struct {
 	Since    time.Time     // start of the term; on other nodes, when they first saw it
 	Err      error         // why the lease cannot be read, or nil
 	LastTick time.Time     // last check for due firings
-	Until    time.Time     // all firings up to this time are in the ledger
+	Until    time.Time     // all firings up to this time are in the run table
 	Waiting  int           // runs that are queued or await a retry
 	Running  int           // runs assigned to nodes
 	Delays   Delays        // of recent runs
@@ -30,7 +30,7 @@ type Status struct {
 
 // Status returns the scheduler's current status.
 func (s *Scheduler) Status() Status {
-	seen := s.keeper.Seen()
+	seen := s.elector.Seen()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	status := Status{Term: seen.Term, Since: seen.Since, Err: seen.Err}
@@ -46,12 +46,12 @@ func (s *Scheduler) Status() Status {
 }
 
 // ODBTime returns the time by the database's clock, or false if it is not known yet.
-func (s *Scheduler) ODBTime() (time.Time, bool) { return s.keeper.Now() }
+func (s *Scheduler) ODBTime() (time.Time, bool) { return s.elector.Now() }
 
 // clockSkew returns how far this node's clock is ahead of the database's, or false if that is
 // unknown.
 func (s *Scheduler) clockSkew() (time.Duration, bool) {
-	dbTime, known := s.keeper.Now()
+	dbTime, known := s.elector.Now()
 	if !known {
 		return 0, false
 	}

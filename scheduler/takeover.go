@@ -84,8 +84,8 @@ func (l *leader) pollChanges() {
 	l.lastRequest = p.Asked
 }
 
-// readStates loads the jobs' pauses and counters from the ledger. Jobs with unwritten changes keep
-// their in-memory state.
+// readStates loads the jobs' pauses and counters from the ODB. Jobs with unwritten changes keep their
+// in-memory state.
 func (l *leader) readStates() error {
 	states, err := l.cfg.Store.JobStates(l.ctx)
 	if err != nil {
@@ -109,9 +109,9 @@ func (l *leader) readStates() error {
 	return nil
 }
 
-// readRuns loads the ledger's runs in the given state, oldest first, and starts tracking those that
-// the leader does not know yet. No write may be in flight during the call. Runs with a buffered row
-// are skipped, because that row is newer than the ledger.
+// readRuns loads the stored runs that are in the given state, oldest first, and starts tracking those
+// that the leader does not know yet. No write may be in flight during the call. Runs with a buffered row
+// are skipped, because that row is newer than the stored one.
 func (l *leader) readRuns(state odb.RunState) error {
 	q := odb.RunQuery{States: []odb.RunState{state}, Oldest: true, Limit: 1000}
 	l.spilled = l.spilled && len(l.buffer.rows) > 0 // buffered rows may have spilled too
@@ -136,7 +136,7 @@ func (l *leader) readRuns(state odb.RunState) error {
 	}
 }
 
-// adoptRun starts tracking an unfinished run from the ledger.
+// adoptRun starts tracking an unfinished run from the run table.
 func (l *leader) adoptRun(row odb.Run) {
 	r := &run{Run: row, stored: true, job: l.jobOf(row)}
 	r.catchUp = r.Origin == odb.BySchedule && l.leaseHandle.Now().Sub(r.Planned) > missedThreshold
@@ -155,7 +155,7 @@ func (l *leader) adoptRun(row odb.Run) {
 	l.markAssigned(r)
 }
 
-// adoptQueued adds a waiting run that was read from the ledger to the in-memory queue.
+// adoptQueued adds a waiting run that was read from the run table to the in-memory queue.
 func (l *leader) adoptQueued(r *run) {
 	if r.Attempt == 0 {
 		r.job.waiting++

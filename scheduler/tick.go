@@ -36,8 +36,8 @@ func (l *leader) fireDue(now time.Time) {
 // hasDueFiring reports whether any firing is due.
 func (l *leader) hasDueFiring(now time.Time) bool { return len(l.due) > 0 && !l.due[0].next.After(now) }
 
-// handleClockRewind replans all jobs from now after the database's clock jumped backward. Firings
-// that are already in the ledger are not repeated.
+// handleClockRewind replans all jobs from now after the database's clock jumped backward. Firings that
+// are already in the run table are not repeated.
 func (l *leader) handleClockRewind(now time.Time) {
 	l.emit(EventClock, nil, "the ODB's clock was set back by "+l.decidedUntil.Sub(now).Round(time.Second).String()+"; runs that already started are not repeated")
 	l.decidedUntil, l.buffer.savedUntil, l.buffer.progressDirty = now, now, true

@@ -10,14 +10,14 @@ import (
 const (
 	// maxBufferedRows is the number of unwritten rows at which the leader stops processing firings.
 	maxBufferedRows = 5000
-	// writeRetryDelay is the delay before a failed ledger write is retried.
+	// writeRetryDelay is the delay before a failed write to the ODB's run table is retried.
 	writeRetryDelay = 100 * time.Millisecond
 	// idleProgressInterval is how often progress is written while nothing is due.
 	idleProgressInterval = 24 * time.Hour
 )
 
-// writeBuffer holds changes that are not yet in the ledger. Changes made during one write are
-// batched into the next.
+// writeBuffer holds changes to runs and job states that are not yet stored in the ODB. Changes made
+// during one write are batched into the next.
 type writeBuffer struct {
 	rows          []*pendingRow
 	byID          map[string]*pendingRow
@@ -35,7 +35,7 @@ type pendingRow struct {
 	onWritten []func()
 }
 
-// save buffers r's current state. onWritten, if not nil, is called once it is in the ledger.
+// save buffers r's current state. onWritten, if not nil, is called once it is in the run table.
 func (l *leader) save(r *run, onWritten func()) {
 	x := l.buffer.byID[r.ID]
 	if x == nil {
@@ -105,8 +105,8 @@ func (l *leader) dropRejected(r *run) {
 	}
 }
 
-// write stores set in the ledger, retrying while this node is the leader. It adds the IDs of the
-// rows that the ODB rejects to the rejected map.
+// write stores set in the ODB, retrying while this node is the leader. It adds the IDs of the rows that
+// the ODB rejects to the rejected map.
 func (l *leader) write(set odb.RunSet, rejected map[string]bool) {
 	for l.ctx.Err() == nil {
 		err := l.cfg.Store.WriteRuns(l.ctx, l.lease, set)
@@ -148,15 +148,15 @@ func (l *leader) writeSplit(set odb.RunSet, rejected map[string]bool, cause erro
 	case len(changed) == 1:
 		rejected[changed[0].ID] = true
 		l.log.ErrorContext(l.ctx, "cannot write run to the ledger", "run", changed[0].ID, "error", cause)
-	case len(added) == 1 && !l.inLedger(added[0].ID): // otherwise an unacknowledged attempt wrote it
+	case len(added) == 1 && !l.isRunStored(added[0].ID): // otherwise an unacknowledged attempt wrote it
 		rejected[added[0].ID] = true
 		l.log.DebugContext(l.ctx, "scheduled run is already in the ledger", "job", added[0].Name, "planned", added[0].Planned, "error", cause)
 	}
 }
 
-// inLedger reports whether the ledger has a row for the run with the given ID. It retries while the
-// ODB is unavailable.
-func (l *leader) inLedger(id string) bool {
+// isRunStored reports whether the ODB has a row for the run with the given ID. It retries while the ODB
+// is unavailable.
+func (l *leader) isRunStored(id string) bool {
 	for {
 		_, err := l.cfg.Store.RunByID(l.ctx, id)
 		if odb.KindOf(err) != odb.Unavailable || l.ctx.Err() != nil {

@@ -10,7 +10,7 @@ import (
 	"signalbox.internal/odb/textlimit"
 )
 
-// Reasons for rejecting an order or canceling a call.
+// Reasons for rejecting a command to start a job run, or for canceling its service call.
 var (
 	errCanceled       = errors.New("the run was canceled")
 	errInterrupted    = errors.New("the node stopped before the run finished")
@@ -20,8 +20,8 @@ var (
 	errFull           = errors.New("the node is at its limit of concurrent runs")
 )
 
-// execute calls the task's service and stores the resulting report. receivedAt is when the order
-// arrived.
+// execute calls the task's service and stores the resulting report. receivedAt is when the leader's
+// command to start the run arrived.
 func (w *Worker) execute(ctx context.Context, t *task, receivedAt time.Time) {
 	defer t.cancel(nil)
 	if t.Timeout > 0 {
@@ -40,11 +40,11 @@ func (w *Worker) execute(ctx context.Context, t *task, receivedAt time.Time) {
 	})
 }
 
-// call runs Config.Do for o. If Do has not returned within cancelGrace after ctx is done, call
-// stops waiting and returns a failed outcome.
-func (w *Worker) call(ctx context.Context, o Order) Outcome {
+// call executes an attempt of a job run through Config.Do. If Do has not returned within cancelGrace
+// after ctx is done, call stops waiting and returns a failed outcome.
+func (w *Worker) call(ctx context.Context, cmd Order) Outcome {
 	done := make(chan Outcome, 1)
-	go func() { done <- w.cfg.Do(ctx, o) }()
+	go func() { done <- w.cfg.Do(ctx, cmd) }()
 	select {
 	case out := <-done:
 		return out

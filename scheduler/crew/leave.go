@@ -9,7 +9,7 @@ import (
 // confirmTimeout is how long a stopping node waits for the leader to confirm its last reports.
 const confirmTimeout = 2 * time.Second
 
-// Run accepts orders until ctx is canceled, which also cancels running calls.
+// Run lets the worker accept job runs until ctx is canceled, which also cancels running calls.
 func (w *Worker) Run(ctx context.Context) error {
 	w.mu.Lock()
 	w.runCtx = ctx
@@ -30,7 +30,7 @@ func (w *Worker) InHand() int {
 	return len(w.running) + len(w.reports)
 }
 
-// Leave drains the worker before shutdown: it rejects new orders and waits until a leader has
+// Leave drains the worker before shutdown: it rejects new job runs and waits until a leader has
 // confirmed all reports, or until timeout elapses. Calls that are still running shortly before the
 // timeout are canceled. The error gives the number of unconfirmed runs.
 func (w *Worker) Leave(ctx context.Context, timeout time.Duration) error {

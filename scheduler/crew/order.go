@@ -1,5 +1,6 @@
-// Package crew executes job runs on nodes. It defines the leader's requests and the [Worker] that
-// executes them and retains each outcome until a leader has recorded it.
+// Package crew is the worker side of the job scheduler. It defines the scheduler leader's requests, and
+// the [Worker] that executes job runs on each node and retains each outcome until a leader has recorded
+// it.
 //
 // The caller supplies both the transport and the function that calls services.
 package crew
@@ -11,13 +12,14 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Attempt identifies one attempt of a run.
+// Attempt identifies one attempt to execute a job run.
 type Attempt struct {
 	Run     string `json:"run"`     // run ID, also the service's idempotency key
 	Attempt int    `json:"attempt"` // starts at 1
 }
 
-// Order instructs a node to execute one attempt of a run.
+// Order is a start command: the scheduler leader's instruction to a worker to execute one attempt of a
+// job run.
 type Order struct {
 	Attempt
 	Job     string          `json:"job"` // job name
@@ -29,41 +31,41 @@ type Order struct {
 	Timeout time.Duration   `json:"timeout"` // 0 means the service's timeout
 }
 
-// Report is the outcome of an attempt.
+// Report is a worker's result for one attempt to execute a job run.
 type Report struct {
 	Attempt
 	State   odb.RunState  `json:"state"` // done, failed or timed_out; unknown if the node stopped during the call
 	Reason  string        `json:"reason,omitempty"`
-	Waited  time.Duration `json:"waited"` // from receiving the order to starting the call
+	Waited  time.Duration `json:"waited"` // from receiving the start command to starting the call
 	Took    time.Duration `json:"took"`
 	Version string        `json:"version,omitempty"`
 	Size    int64         `json:"size"`
 	Output  string        `json:"output,omitempty"`  // the last [odb.MaxRunOutput] bytes at most
-	Refused bool          `json:"refused,omitempty"` // not started, so another node may run it; State is failed
+	Refused bool          `json:"refused,omitempty"` // rejected without being started, so another node may run it; State is failed
 }
 
-// Ask is a request from the scheduler leader to a worker. It can carry orders to start runs,
-// cancellations and confirmations of reports, or it can long-poll for reports. Several requests may
-// be in flight at once.
+// Ask is a request from the scheduler leader to a worker. It can carry commands to start job runs,
+// cancellations and confirmations of reports, or it can long-poll for reports. Several requests may be
+// in flight at once.
 type Ask struct {
 	Term int64 `json:"term"` // the leader's term; a worker ignores terms below the highest it has seen
-	// Number increases with each request to a node within a term. Orders that arrive after a later
+	// Number increases with each request to a node within a term. Start commands that arrive after a later
 	// request are rejected, so an attempt that is missing from a response will never start.
 	Number  int64         `json:"number"`
 	Orders  []Order       `json:"orders,omitempty"`
 	Cancel  []string      `json:"cancel,omitempty"`  // run IDs
-	Written []Attempt     `json:"written,omitempty"` // reports now in the ledger, which the worker discards
+	Written []Attempt     `json:"written,omitempty"` // confirms the reports that the leader has stored, which the worker discards
 	Heard   int64         `json:"heard,omitempty"`   // last report number received (Answer.Last)
-	Wait    time.Duration `json:"wait,omitempty"`    // how long to wait for a report; ignored if there are orders
+	Wait    time.Duration `json:"wait,omitempty"`    // how long to wait for a report; ignored if there are start commands
 }
 
-// Answer is a worker's response to an [Ask].
+// Answer is a worker's response to a request from the scheduler leader ([Ask]).
 type Answer struct {
 	Term  int64  `json:"term"`  // highest term seen; if above the leader's, the request was ignored
 	Since string `json:"since"` // identifies the worker process; changes on restart
-	// Holds lists all running or unconfirmed attempts. An attempt that the ledger assigns to this
-	// node but that is missing here was lost in a restart, or its order never arrived.
+	// Holds lists all running or unconfirmed attempts. An attempt that the leader has assigned to this
+	// node but that is missing here was lost in a restart, or its start command never arrived.
 	Holds []Attempt `json:"holds"`
-	Ended []Report  `json:"ended"` // reports after Ask.Heard, and the request's rejected orders
+	Ended []Report  `json:"ended"` // new reports (see Ask.Heard), and one per rejected start command
 	Last  int64     `json:"last"`  // number of the last report in Ended
 }

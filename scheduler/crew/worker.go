@@ -31,17 +31,19 @@ type Outcome struct {
 
 // Config configures a [Worker].
 type Config struct {
-	// Do calls the order's service. It must return soon after ctx is canceled.
-	Do func(ctx context.Context, o Order) Outcome
-	// Takes returns nil if the node accepts orders, or the reason why it does not.
+	// Do calls the job's service for one attempt of a run. It must return soon after ctx is canceled.
+	Do func(ctx context.Context, cmd Order) Outcome
+	// Takes is the admission check: it returns nil if the node accepts new job runs, or the reason why it
+	// does not.
 	Takes func() error
-	// Most limits running and unconfirmed attempts together. Zero means 4,000.
+	// Most is the maximum number of running and unconfirmed attempts together. Zero means 4,000.
 	Most int
 	// Payloads limits the total payload bytes of running attempts. Zero means no limit.
 	Payloads int64
 }
 
-// Worker executes the leader's orders while [Worker.Run] is active. It is safe for concurrent use.
+// Worker executes the job runs that the scheduler leader assigns to this node, while [Worker.Run] is
+// active. It is safe for concurrent use.
 type Worker struct {
 	cfg         Config
 	incarnation string // random ID of this worker process
@@ -59,7 +61,7 @@ type Worker struct {
 	draining     bool          // Leave was called
 }
 
-// task is a running attempt.
+// task is a running attempt of a job run, with the command that started it.
 type task struct {
 	Order
 	cancel context.CancelCauseFunc
@@ -77,44 +79,45 @@ func New(cfg Config) *Worker {
 	return &Worker{cfg: cfg, incarnation: odb.NewID(), running: map[string]*task{}, changed: make(chan struct{})}
 }
 
-// Ask handles a request from the leader and returns the worker's state. If the request has no
-// orders and a.Wait is set, Ask waits up to a.Wait for a new report, or until ctx is canceled.
-func (w *Worker) Ask(ctx context.Context, a Ask) Answer {
+// Ask handles a request from the leader and returns the worker's state. If the request starts no runs
+// and req.Wait is set, it long-polls: it waits up to req.Wait for a new report, or until ctx is
+// canceled.
+func (w *Worker) Ask(ctx context.Context, req Ask) Answer {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if a.Term < w.term {
+	if req.Term < w.term {
 		return Answer{Term: w.term, Since: w.incarnation}
 	}
-	stale := a.Term == w.term && a.Number < w.lastRequest
+	stale := req.Term == w.term && req.Number < w.lastRequest
 	if !stale {
-		w.term, w.lastRequest = a.Term, a.Number
+		w.term, w.lastRequest = req.Term, req.Number
 	}
-	w.discardConfirmed(a.Written)
-	for _, run := range a.Cancel {
+	w.discardConfirmed(req.Written)
+	for _, run := range req.Cancel {
 		if t := w.running[run]; t != nil {
 			t.cancel(errCanceled)
 		}
 	}
 	var rejected []Report
-	for _, o := range a.Orders {
-		if err := w.start(o, stale); err != nil { //nolint:contextcheck // the call outlives the request
-			rejected = append(rejected, Report{Attempt: o.Attempt, State: odb.RunFailed, Reason: err.Error(), Refused: true})
+	for _, cmd := range req.Orders {
+		if err := w.start(cmd, stale); err != nil { //nolint:contextcheck // the call outlives the request
+			rejected = append(rejected, Report{Attempt: cmd.Attempt, State: odb.RunFailed, Reason: err.Error(), Refused: true})
 		}
 	}
-	if len(a.Orders) == 0 && a.Wait > 0 {
-		w.waitForReport(ctx, a)
+	if len(req.Orders) == 0 && req.Wait > 0 {
+		w.waitForReport(ctx, req)
 	}
-	return w.buildResponse(a.Heard, rejected)
+	return w.buildResponse(req.Heard, rejected)
 }
 
-// waitForReport waits up to a.Wait for a report whose sequence number is above a.Heard, the last
-// number that the leader has received. A draining worker waits only briefly. The caller holds mu.
-func (w *Worker) waitForReport(ctx context.Context, a Ask) {
+// waitForReport waits up to req.Wait for a report that the leader has not received yet. A draining
+// worker waits only briefly. The caller holds mu.
+func (w *Worker) waitForReport(ctx context.Context, req Ask) {
 	draining := w.draining
 	if draining {
-		a.Wait = min(a.Wait, drainingPollWait)
+		req.Wait = min(req.Wait, drainingPollWait)
 	}
-	w.waitUntil(ctx, a.Wait, func() bool { return w.hasReportAfter(a.Heard) || w.term > a.Term || w.draining != draining })
+	w.waitUntil(ctx, req.Wait, func() bool { return w.hasReportAfter(req.Heard) || w.term > req.Term || w.draining != draining })
 }
 
 // hasReportAfter reports whether the worker retains a report whose sequence number is greater than seq.
@@ -145,20 +148,20 @@ func (w *Worker) broadcast() {
 }
 
 // buildResponse returns the response to a leader's request: all running or unconfirmed attempts, the
-// rejected orders, and the reports whose sequence number is greater than lastReceived. The caller holds
-// mu.
+// reports of rejected start commands, and the reports whose sequence number is greater than
+// lastReceived. The caller holds mu.
 func (w *Worker) buildResponse(lastReceived int64, rejected []Report) Answer {
-	a := Answer{Term: w.term, Since: w.incarnation, Holds: make([]Attempt, 0, len(w.running)+len(w.reports)), Ended: rejected, Last: lastReceived}
+	resp := Answer{Term: w.term, Since: w.incarnation, Holds: make([]Attempt, 0, len(w.running)+len(w.reports)), Ended: rejected, Last: lastReceived}
 	for _, t := range w.running {
-		a.Holds = append(a.Holds, t.Attempt)
+		resp.Holds = append(resp.Holds, t.Attempt)
 	}
 	for _, r := range w.reports {
-		a.Holds = append(a.Holds, r.Attempt)
-		if r.number > lastReceived && len(a.Ended) < maxReportsPerResponse+len(rejected) {
-			a.Ended, a.Last = append(a.Ended, r.Report), r.number
+		resp.Holds = append(resp.Holds, r.Attempt)
+		if r.number > lastReceived && len(resp.Ended) < maxReportsPerResponse+len(rejected) {
+			resp.Ended, resp.Last = append(resp.Ended, r.Report), r.number
 		}
 	}
-	return a
+	return resp
 }
 
 // discardConfirmed discards reports that a leader has recorded. The caller holds mu.
@@ -180,34 +183,35 @@ func (w *Worker) discardConfirmed(written []Attempt) {
 	w.broadcast()
 }
 
-// start begins executing order o, or returns why it cannot. Duplicate orders are ignored. stale
-// means that a later request overtook the request that carried o. The caller holds mu.
-func (w *Worker) start(o Order, stale bool) error {
-	if t := w.running[o.Run]; t != nil {
-		if t.Attempt == o.Attempt {
+// start launches the attempt of a job run that cmd describes, or returns why it cannot. A duplicate
+// command is ignored. stale means that a later request from the leader overtook the one that carried
+// cmd. The caller holds mu.
+func (w *Worker) start(cmd Order, stale bool) error {
+	if t := w.running[cmd.Run]; t != nil {
+		if t.Attempt == cmd.Attempt {
 			return nil
 		}
 		return errAttemptRunning
 	}
 	for _, r := range w.reports {
-		if r.Attempt == o.Attempt {
+		if r.Attempt == cmd.Attempt {
 			return nil
 		}
 	}
-	if err := w.checkAdmission(int64(len(o.Payload)), stale); err != nil {
+	if err := w.checkAdmission(int64(len(cmd.Payload)), stale); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancelCause(w.runCtx)
-	t := &task{Order: o, cancel: cancel}
-	w.running[o.Run] = t
-	w.payloadBytes += int64(len(o.Payload))
+	t := &task{Order: cmd, cancel: cancel}
+	w.running[cmd.Run] = t
+	w.payloadBytes += int64(len(cmd.Payload))
 	receivedAt := time.Now()
 	w.calls.Go(func() { w.execute(ctx, t, receivedAt) })
 	return nil
 }
 
-// checkAdmission returns why an order must be rejected, or nil. stale means that a later request
-// overtook the order's request. The caller holds mu.
+// checkAdmission returns why the worker cannot start another job run, or nil if it can. stale means that
+// the leader's request to start the run was overtaken by a later request. The caller holds mu.
 func (w *Worker) checkAdmission(payloadSize int64, stale bool) error {
 	switch {
 	case stale:

@@ -23,7 +23,7 @@ const maxBusiest = 10
 func (o *Outlook) Load(ctx context.Context, states States, now time.Time, hours int) ([]Hour, error) {
 	first := now.Truncate(time.Hour)
 	all := make([]Hour, hours)
-	counts := make([][]int, hours) // call counts, parallel to Hour.Most
+	counts := make([][]int, hours) // call counts, parallel to each hour's list of busiest jobs
 	for i := range all {
 		all[i].At = first.Add(time.Duration(i) * time.Hour)
 	}

@@ -9,16 +9,16 @@ import (
 	"signalbox.internal/odb/timetable"
 )
 
-// explainNotDue returns a sentence that says why j was not due at the time in question, and gives
-// its nearest firings.
+// explainNotDue returns a sentence that says why j was not due at the queried time, and gives its
+// nearest firings.
 func (e *explainer) explainNotDue(j *Job) string {
-	asked := e.spanText()
+	queriedTime := e.spanText()
 	if e.Span.inDSTGap(e.zone) {
 		skips := ""
 		if j.Spec.Gap == "skip" {
 			skips = ", and the job skips runs in that hour (gap: skip)"
 		}
-		return fmt.Sprintf("Clocks went forward, so %s did not exist%s%s.", asked, skips, e.nearestFiringsText(j))
+		return fmt.Sprintf("Clocks went forward, so %s did not exist%s%s.", queriedTime, skips, e.nearestFiringsText(j))
 	}
 	unbounded := j.rule
 	unbounded.Except, unbounded.Start, unbounded.End = nil, "", ""
@@ -30,12 +30,12 @@ func (e *explainer) explainNotDue(j *Job) string {
 		if day := e.Span.From.In(j.Zone()); j.calendarExcludes(day) {
 			return fmt.Sprintf("The job does not run on %s: calendar %s excludes that day%s.", day.Format(time.DateOnly), strings.Join(j.Spec.Except, " or "), e.nearestFiringsText(j))
 		}
-		return fmt.Sprintf("%s is outside the job's active period%s%s.", asked, activePeriodText(j), e.nearestFiringsText(j))
+		return fmt.Sprintf("%s is outside the job's active period%s%s.", queriedTime, activePeriodText(j), e.nearestFiringsText(j))
 	}
-	return fmt.Sprintf("The schedule (%s) does not include %s%s.", j.When(), asked, e.nearestFiringsText(j))
+	return fmt.Sprintf("The schedule (%s) does not include %s%s.", j.When(), queriedTime, e.nearestFiringsText(j))
 }
 
-// spanText formats the time that the question asks about.
+// spanText formats the queried time.
 func (e *explainer) spanText() string {
 	switch {
 	case e.Span.wall.IsZero():
@@ -72,7 +72,7 @@ func activePeriodText(j *Job) string {
 	return ", " + strings.Join(parts, " ")
 }
 
-// nearestFiringsText describes j's last firing before and first firing after the time in question.
+// nearestFiringsText describes j's last firing before and first firing after the queried time.
 func (e *explainer) nearestFiringsText(j *Job) string {
 	var parts []string
 	if at, ok := j.lastFiringBefore(e.Span.From); ok {
@@ -139,7 +139,7 @@ func (v Version) sameSchedule(other Version) bool {
 	return v.Job != nil && other.Job != nil && v.Job.Spec.Enabled == other.Job.Spec.Enabled && v.Job.When() == other.Job.When() && v.Job.Spec.Zone == other.Job.Spec.Zone
 }
 
-// facts lists, in time order, the events that support the answer: changes to the job's schedule,
+// facts lists, in time order, the events that support the explanation: changes to the job's schedule,
 // and the planning, start and end of the matching run.
 func (e *explainer) facts() []string {
 	type fact struct {

@@ -6,7 +6,7 @@ import (
 	"signalbox.internal/odb/timetable"
 )
 
-// Span is the time interval that a [Question] asks about: a second, a minute or a day.
+// Span is the time interval for which [Why] explains a job's behavior: a second, a minute or a day.
 type Span struct {
 	From, To time.Time // [From, To)
 

@@ -16,7 +16,8 @@ type Version struct {
 	Job  *Job   // nil if the job was deleted
 }
 
-// Question asks why a job did or did not run at a given time.
+// Question is the input of [Why]: a job, its history, and the time for which to explain why the job did
+// or did not run.
 type Question struct {
 	Name     string // of the job
 	Span     Span
@@ -24,11 +25,11 @@ type Question struct {
 	Versions []Version // oldest first; the last is current
 	Runs     []odb.Run // the job's runs planned around Span, in any order
 	States   States
-	Until    time.Time // all firings up to this time are in the ledger
-	Kept     time.Time // runs planned earlier may have been deleted
+	Until    time.Time // all firings up to this time are recorded as runs
+	Kept     time.Time // start of the retention period; earlier runs may have been deleted
 }
 
-// Answer is the explanation for a [Question].
+// Answer is the result of [Why]: the explanation of why a job did or did not run at a given time.
 type Answer struct {
 	Text  string   // one sentence
 	Facts []string // supporting events, in time order
@@ -40,7 +41,7 @@ type Answer struct {
 // empty.
 func Why(q Question) Answer {
 	w := q.analyze()
-	return Answer{Text: w.answerText(), Facts: w.facts(), Run: w.run, Zone: w.zone.String()}
+	return Answer{Text: w.explanationText(), Facts: w.facts(), Run: w.run, Zone: w.zone.String()}
 }
 
 // Wanted returns the time spans for which the caller must load the job's runs into q.Runs before
@@ -69,8 +70,8 @@ func (q Question) analyze() *explainer {
 	return w
 }
 
-// explainer builds the [Answer] to a [Question]. It holds the job version, the firing and the run
-// that the question refers to.
+// explainer builds the explanation ([Answer]) of why a job did or did not run at a queried time. It
+// holds the job version, the firing and the run for that time.
 type explainer struct {
 	Question
 	zone    *time.Location
@@ -79,8 +80,8 @@ type explainer struct {
 	run     *odb.Run
 }
 
-// findFiringAndRun determines the job version that was active at the time in question, the firing
-// at that time and the matching run, and stores them in e.
+// findFiringAndRun determines the job version that was active at the queried time, the firing at that
+// time and the matching run, and stores them in e.
 func (e *explainer) findFiringAndRun() {
 	spans, inGap := []Span{e.Span}, e.Span.inDSTGap(e.zone)
 	if alt, ok := e.Span.dstAlternative(e.zone); ok {
@@ -101,8 +102,8 @@ func (e *explainer) findFiringAndRun() {
 	}
 	for i := range e.Runs {
 		r := &e.Runs[i]
-		asked := !inGap && slices.ContainsFunc(spans, func(s Span) bool { return !r.Planned.Before(s.From) && r.Planned.Before(s.To) })
-		if due := r.Planned.Equal(e.due) && r.Origin == odb.BySchedule; !asked && !due {
+		inSpan := !inGap && slices.ContainsFunc(spans, func(s Span) bool { return !r.Planned.Before(s.From) && r.Planned.Before(s.To) })
+		if due := r.Planned.Equal(e.due) && r.Origin == odb.BySchedule; !inSpan && !due {
 			continue
 		}
 		if e.run == nil || relevance(r) > relevance(e.run) || relevance(r) == relevance(e.run) && r.Planned.Before(e.run.Planned) {
@@ -111,8 +112,9 @@ func (e *explainer) findFiringAndRun() {
 	}
 }
 
-// relevance scores how likely it is that a question refers to run r. Scheduled runs score highest;
-// among runs of the same origin, unsuccessful runs score higher.
+// relevance scores how likely it is that r is the run that a user wants explained, if several match the
+// queried time. Scheduled runs score highest; among runs of the same origin, unsuccessful runs score
+// higher.
 func relevance(r *odb.Run) int {
 	n := 0
 	if r.Origin == odb.BySchedule {
@@ -138,8 +140,8 @@ func (j *Job) firstFiringIn(s Span) time.Time {
 	return at
 }
 
-// answerText returns the one-sentence answer to the question.
-func (e *explainer) answerText() string {
+// explanationText returns one sentence that says why the job did or did not run.
+func (e *explainer) explanationText() string {
 	switch {
 	case e.run != nil:
 		return e.explainRun(e.run)
@@ -186,7 +188,7 @@ func byUserText(who string) string {
 	return " by " + who
 }
 
-// explainMissingRun explains why the ledger has no row for a firing.
+// explainMissingRun explains why no run is recorded for a time at which the job was due.
 func (e *explainer) explainMissingRun() string {
 	at := e.formatTime(e.due)
 	pause, paused := e.States.Pause(e.version.Job.ID, e.due)
@@ -211,8 +213,8 @@ func (e *explainer) explainMissingRun() string {
 	return fmt.Sprintf("The job was due at %s, but no run was recorded.", at)
 }
 
-// summaryRun returns the ledger row that represents a range of skipped firings, including the
-// firing in question, or nil if there is none.
+// summaryRun returns the run record that represents a range of skipped firings, including the queried
+// one, or nil if there is none.
 func (e *explainer) summaryRun() *odb.Run {
 	var last *odb.Run
 	for i := range e.Runs {
