@@ -189,7 +189,7 @@ func (b *Balancer) ping(w http.ResponseWriter, r *http.Request) {
 		b.turnAway(w, r, refusedMethod, "the health endpoint accepts only GET and HEAD")
 		return
 	}
-	if why := b.localRefusal(); why != admitted {
+	if why := b.localRejection(); why != admitted {
 		b.turnAway(w, r, why, "")
 		return
 	}

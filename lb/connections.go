@@ -52,8 +52,8 @@ type connState struct {
 // methods with the same [http.Server].
 func NewConnections(cfg ConnectionsConfig) *Connections { return &Connections{cfg: cfg} }
 
-// MadeRoom returns the number of idle connections that were closed to free capacity for new
-// connections.
+// MadeRoom is a counter: it returns the number of idle connections that were closed to free capacity for
+// new connections.
 func (c *Connections) MadeRoom() int64 { return c.idleClosed.Load() }
 
 // Track records that a connection has changed state. Use it as [http.Server.ConnState].

@@ -58,7 +58,7 @@ func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Li
 // During a handover, the request is served only if stage is the current stage.
 func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request, stage *handover) refusal {
 	start := b.clock()
-	why := b.localRefusal()
+	why := b.localRejection()
 	if why == admitted && b.handover.Load() != stage {
 		why = refusedDraining
 	}
@@ -82,9 +82,9 @@ func (b *Balancer) finishLocal(start int64) {
 	b.local.figures.observe(b.clock(), start)
 }
 
-// localRefusal returns the reason why this node rejects new requests, or the constant admitted if
-// the node is up.
-func (b *Balancer) localRefusal() refusal {
+// localRejection returns the reason why this node rejects new requests, or the constant admitted if the
+// node is up.
+func (b *Balancer) localRejection() refusal {
 	switch b.local.State() {
 	case Up:
 		return admitted

@@ -20,7 +20,7 @@ type dispatch struct {
 	triedBuf      [2]*Backend       // initial backing array of tried
 	attempt       inFlightRequest   // the current attempt
 	fieldsBuf     [3]upstream.Field // backing array for hopFields
-	refusalCode   string            // set if the node rejected the current attempt
+	rejectionCode string            // set if the node rejected the current attempt
 	chosenAt      int64             // when the backend was chosen, on the balancer's clock
 	body          *replayBody
 	cookie        string // Set-Cookie value that pins the client to the backend
@@ -85,7 +85,7 @@ func (b *Balancer) tryLocal(d *dispatch) attemptOutcome {
 // queueing if necessary. If this node is not up, the request is queued on a remote node that
 // rejected it earlier for lack of capacity. If that fails too, the client gets an error.
 func (b *Balancer) serveLastResort(d *dispatch) {
-	why := b.localRefusal()
+	why := b.localRejection()
 	if why == admitted {
 		d.body.rewind()
 		b.queueLocal(d.w, d.r, d.limits, d.route.Priority)
@@ -156,7 +156,7 @@ func (b *Balancer) forward(d *dispatch, be *Backend) attemptOutcome {
 	d.body.rewind()
 	b.budget.deposit()
 	start := d.chosenAt
-	d.refusalCode = ""
+	d.rejectionCode = ""
 	res := be.pool.Forward(d.w, d.r, upstream.Options{Header: d.hopFields(), Line: &fl.line, OnHeader: func(status int, h http.Header) bool {
 		accepted := b.acceptResponse(d, be, h)
 		if tunneled = accepted && status == http.StatusSwitchingProtocols; tunneled {
@@ -177,7 +177,7 @@ func (b *Balancer) forward(d *dispatch, be *Backend) attemptOutcome {
 	case tunneled && res.Begun: // how a tunnel ends says nothing about the node's health
 		return responded
 	case res.Dropped:
-		return b.handleRefusal(d, be)
+		return b.handleRejection(d, be)
 	case res.Err == nil:
 		be.figures.observe(now, start)
 		if be.troubled.Load() {
@@ -228,19 +228,19 @@ func (b *Balancer) finishUpgrade(d *dispatch, be *Backend, start int64) {
 func (b *Balancer) acceptResponse(d *dispatch, be *Backend, h http.Header) bool {
 	be.flights.disableFailover(&d.attempt)
 	if why := h[hopRefusedHeader]; len(why) > 0 {
-		d.refusalCode = why[0]
+		d.rejectionCode = why[0]
 	}
 	be.recordResponse(h, b.clock())
 	if d.cookie != "" {
 		h["Set-Cookie"] = append(h["Set-Cookie"], d.cookie)
 	}
-	return d.refusalCode == ""
+	return d.rejectionCode == ""
 }
 
-// handleRefusal records that a remote node rejected the request without processing it, because the
+// handleRejection records that a remote node rejected the request without processing it, because the
 // node is draining, down or at capacity. If the body cannot be resent, the client gets an error.
-func (b *Balancer) handleRefusal(d *dispatch, be *Backend) attemptOutcome {
-	switch d.refusalCode {
+func (b *Balancer) handleRejection(d *dispatch, be *Backend) attemptOutcome {
+	switch d.rejectionCode {
 	case refusalKinds[refusedDraining].code:
 		be.setReportedState(b.clock(), Draining)
 	case refusalKinds[refusedDown].code:

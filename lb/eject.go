@@ -54,7 +54,7 @@ func (b *Balancer) ejectSlow(now int64) {
 		return
 	}
 	for _, be := range b.remoteBackends() {
-		own, n := be.figures.latency.quantiles(now, 0.5)
+		latency, n := be.figures.latency.quantiles(now, 0.5)
 		if n < slowMinSamples || be.standing.Load().use != regular {
 			continue
 		}
@@ -69,8 +69,8 @@ func (b *Balancer) ejectSlow(now int64) {
 		}
 		slices.Sort(medians)
 		median := medians[len(medians)/2]
-		if own[0] > slowFactor*median && own[0] > median+slowMargin && b.mayEject(be) {
-			b.eject(be, now, fmt.Sprintf("its median latency is %s, compared with %s on other nodes", own[0], median))
+		if latency[0] > slowFactor*median && latency[0] > median+slowMargin && b.mayEject(be) {
+			b.eject(be, now, fmt.Sprintf("its median latency is %s, compared with %s on other nodes", latency[0], median))
 			return
 		}
 	}

@@ -11,16 +11,18 @@ import (
 )
 
 const (
-	// Quiesce first holds requests for firstHold, and doubles that for each attempt up to maxHold.
+	// firstHold and maxHold bound how long [Balancer.Quiesce] holds new requests while it waits for the
+	// running ones to finish. The time doubles with each attempt.
 	firstHold, maxHold = 500 * time.Millisecond, 4 * time.Second
-	// transferHold is the last attempt that waits for requests that are only being transferred.
+	// transferHold is the hold time after which [Balancer.Quiesce] stops waiting for requests that are
+	// only uploading or downloading data.
 	transferHold = 2 * time.Second
-	// successorWait is how long requests wait for the successor. It bounds the delay that a
-	// successor causes if it hangs.
+	// successorWait is how long requests wait for the successor, the process that takes over this node. It
+	// bounds the delay that a successor causes if it hangs.
 	successorWait = 10 * time.Second
-	// successorRetry is the pause before a request that the successor did not process is resent.
+	// successorRetry is the pause before resending a request that the node's new process did not accept.
 	successorRetry = 50 * time.Millisecond
-	// successorDials is how many failed connections show that the successor is gone.
+	// successorDials is how many failed connections show that the node's new process has exited.
 	successorDials = 3
 )
 
@@ -78,7 +80,8 @@ func (b *Balancer) idleWithin(ctx context.Context, d time.Duration) bool {
 }
 
 // ForwardTo completes a handover: held and new requests go to the process that has taken over. dial
-// connects to its [Balancer.Member] handler. The caller calls release after the last request.
+// connects to its handler for forwarded requests ([Balancer.Member]). The caller calls release after the
+// last request.
 func (b *Balancer) ForwardTo(dial func(context.Context) (net.Conn, error)) (release func()) {
 	be := newBackend(b.local.id, "successor", b.now)
 	be.pool = upstream.New(upstream.Config{Dial: dial, IdleFor: idleConnTimeout})
@@ -86,8 +89,8 @@ func (b *Balancer) ForwardTo(dial func(context.Context) (net.Conn, error)) (rele
 	return be.pool.Close
 }
 
-// nextBackend is chooseBackend, but tries the successor first if there is one. Its view of the
-// other nodes is current, while this process no longer updates its own.
+// nextBackend is like chooseBackend, but after a handover it first tries the process that has taken
+// over. That process's view of the other nodes is current, while this process no longer updates its own.
 func (b *Balancer) nextBackend(d *dispatch) *Backend {
 	if h := b.handover.Load(); h != nil && h.successor != nil && len(d.tried) == 0 {
 		d.chosenAt = b.clock()
@@ -130,7 +133,7 @@ func (b *Balancer) trySuccessor(w http.ResponseWriter, r *http.Request, limits *
 		case d.overloaded != nil:
 			b.turnAway(w, r, refusedBusy, "")
 			return true
-		case d.refusalCode == "":
+		case d.rejectionCode == "":
 			failures++
 		}
 		if !backoff.Sleep(ctx, successorRetry) {

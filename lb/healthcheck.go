@@ -111,7 +111,7 @@ func (b *Balancer) checkHealth(ctx context.Context, be *Backend) (conclusive boo
 	s, err := b.fetchStatus(ctx, be)
 	now := b.clock()
 	took := time.Duration(now - start)
-	heard := be.heard.Load()
+	lastResponse := be.heard.Load()
 	switch {
 	case ctx.Err() != nil:
 		return true
@@ -120,7 +120,7 @@ func (b *Balancer) checkHealth(ctx context.Context, be *Backend) (conclusive boo
 			b.log.Info("node is healthy again", "node", be.Name())
 		}
 		return true
-	case errors.Is(err, errCheckTimeout) && heard > 0 && now-heard < int64(took)/2:
+	case errors.Is(err, errCheckTimeout) && lastResponse > 0 && now-lastResponse < int64(took)/2:
 		return false
 	}
 	if be.recordFailedCheck(now, took, err) {

@@ -42,7 +42,7 @@ type candidate struct {
 // backend is left, or if only last-resort backends are left and this node is up.
 func (b *Balancer) chooseBackend(d *dispatch) *Backend {
 	var buf [2][8]candidate
-	preferred, spares := buf[0][:0], buf[1][:0]
+	preferred, lastResorts := buf[0][:0], buf[1][:0]
 	now := b.clock()
 	d.chosenAt = now
 	for _, be := range b.allBackends() {
@@ -60,16 +60,16 @@ func (b *Balancer) chooseBackend(d *dispatch) *Backend {
 		case s.use == ejected && b.panics.Load():
 			preferred = append(preferred, c)
 		default:
-			spares = append(spares, c)
+			lastResorts = append(lastResorts, c)
 		}
 	}
 	switch {
 	case len(preferred) > 0:
 		return b.pickByPolicy(d, preferred)
-	case len(spares) == 0 || b.localRefusal() == admitted:
+	case len(lastResorts) == 0 || b.localRejection() == admitted:
 		return nil
 	}
-	return spares[rand.IntN(len(spares))].Backend // no weights to go by
+	return lastResorts[rand.IntN(len(lastResorts))].Backend // no weights to go by
 }
 
 // pickByPolicy selects a candidate with the request's load-balancing method. candidates must not be

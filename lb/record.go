@@ -45,14 +45,15 @@ type Failure struct {
 // Values of Record.End for requests that were not rejected.
 const (
 	EndDone = "done" // the client received a response
-	// endCanceled means that the client disconnected before the response. It equals the code of refusedGone.
+	// endCanceled means that the client disconnected before the response. The rejection for a disconnected
+	// client (refusedGone) has the same code.
 	endCanceled = "canceled"
 	// endTruncated means that the response was aborted after it had started.
 	endTruncated = "cut"
 )
 
-// Trip is a tracing hook that observes each attempt to deliver one forwarded request. Its methods
-// are called on the request's goroutine, and only while a listener is set with [Balancer.Listen].
+// Trip is a tracing hook: it observes each attempt to deliver one forwarded request. Its methods are
+// called on the request's goroutine, and only while a listener is set with [Balancer.Listen].
 type Trip interface {
 	// To is called before each attempt. record.Backend names the attempt's target, which can be this
 	// node after a remote attempt has failed. To may modify requestHeader.
@@ -80,7 +81,7 @@ type recorder struct {
 	record      Record
 	startedAt   int64 // on the balancer's clock
 	balancer    *Balancer
-	trip        Trip // tracing hook; nil unless the request was forwarded and is traced
+	traceHook   Trip // tracing hook; nil unless the request was forwarded and is traced
 	wroteHeader bool // the response header has been written
 	listed      bool // it is in activeRequests
 
@@ -102,8 +103,8 @@ func (b *Balancer) serveRecorded(w http.ResponseWriter, r *http.Request, listene
 	defer func() {
 		b.running.remove(rec)
 		rec.finish(completed)
-		if rec.trip != nil {
-			rec.trip.End(&rec.record)
+		if rec.traceHook != nil {
+			rec.traceHook.End(&rec.record)
 		}
 		listener(&rec.record)
 	}()
@@ -165,14 +166,14 @@ func (b *Balancer) recordBackend(rec *recorder, be *Backend, now int64) {
 // response writer has this method while a listener is set.
 func (rec *recorder) Queued() time.Duration { return rec.record.Queue }
 
-// notifyTraceHook reports a new attempt to the request's tracing hook ([Trip]), which it creates at the
-// first attempt on a remote node.
+// notifyTraceHook reports a new delivery attempt to the request's tracing hook. It creates the hook at
+// the first attempt on a remote node.
 func (rec *recorder) notifyTraceHook(b *Balancer) {
-	if !rec.record.Local && rec.trip == nil && b.trip != nil {
-		rec.trip = b.trip(rec.r, &rec.record)
+	if !rec.record.Local && rec.traceHook == nil && b.trip != nil {
+		rec.traceHook = b.trip(rec.r, &rec.record)
 	}
-	if rec.trip != nil {
-		rec.trip.To(&rec.record, rec.r.Header)
+	if rec.traceHook != nil {
+		rec.traceHook.To(&rec.record, rec.r.Header)
 	}
 }
 

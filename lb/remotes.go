@@ -14,7 +14,7 @@ const idleConnTimeout = time.Minute
 // Remote describes another node and how to reach it.
 type Remote struct {
 	ID, Name string                                  // ID is stable; Name is for display
-	Dial     func(context.Context) (net.Conn, error) // connects to the node's Member handler
+	Dial     func(context.Context) (net.Conn, error) // connects to the node's handler for forwarded requests
 	Weight   int                                     // normally 100; 0 makes it a last resort
 	State    State                                   // its assigned state, or Down if it is known to be gone
 	Why      string                                  // why it is not Up, for display
@@ -51,9 +51,9 @@ func (b *Balancer) SetRemotes(remotes []Remote) {
 	case b.changed <- struct{}{}:
 	default:
 	}
-	for _, gone := range known {
-		gone.pool.Close()
-		gone.flights.abortAll()
+	for _, removed := range known {
+		removed.pool.Close()
+		removed.flights.abortAll()
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 // backendCounters holds the request metrics of a backend.
 type backendCounters struct {
 	requests  atomic.Int64
-	inFlight  atomic.Int64 // forwarded by this node; the gate counts local requests
+	inFlight  atomic.Int64 // forwarded by this node; the concurrency limiter counts local requests
 	errors    atomic.Int64
 	retries   atomic.Int64
 	ejections atomic.Int64

@@ -62,17 +62,17 @@ var (
 func (s *Server) Refused() map[string]int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return maps.Clone(s.refused)
+	return maps.Clone(s.rejected)
 }
 
 // reject sends the error response for an invalid request, without calling the handler, and counts
 // the rejection. The connection is closed afterward.
 func (s *Server) reject(w http.ResponseWriter, r *http.Request, reqErr *requestError) {
 	s.mu.Lock()
-	if s.refused == nil {
-		s.refused = map[string]int64{}
+	if s.rejected == nil {
+		s.rejected = map[string]int64{}
 	}
-	s.refused[reqErr.code]++
+	s.rejected[reqErr.code]++
 	s.mu.Unlock()
 	w.Header()["Connection"] = []string{"close"}
 	if reqErr == errConnectMethod {

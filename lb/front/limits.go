@@ -52,8 +52,8 @@ func (l *Limits) bodyIdleTimeout() time.Duration { return cmp.Or(l.BodyIdle, def
 // minBodyRate returns BodyRate, in bytes per second, or its default.
 func (l *Limits) minBodyRate() int { return cmp.Or(l.BodyRate, defaultBodyRate) }
 
-// responseIdleTimeout returns AnswerIdle, the time a client has to read part of a response, or its
-// default.
+// responseIdleTimeout returns the time that a client has to read part of a response: Limits.AnswerIdle
+// or its default.
 func (l *Limits) responseIdleTimeout() time.Duration {
 	return cmp.Or(l.AnswerIdle, defaultResponseIdle)
 }

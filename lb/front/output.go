@@ -11,7 +11,8 @@ const (
 	stagingBufferSize = 2048
 	// outputBufferSize is how much output is buffered unless the handler flushes it.
 	outputBufferSize = 4 << 10
-	// maxWriteSize is the most that one write sends. A client must read this much within Limits.AnswerIdle.
+	// maxWriteSize is the most that one write sends. A client must read this much within the response
+	// write timeout (Limits.AnswerIdle).
 	maxWriteSize = 64 << 10
 	// largeBufferSize is the size up to which a response is sent in one write.
 	largeBufferSize = 32 << 10

@@ -18,7 +18,7 @@ func (x *exchange) ReadFrom(r io.Reader) (int64, error) {
 
 // CloseNotify implements [net/http.CloseNotifier], which older handlers still use.
 func (x *exchange) CloseNotify() <-chan bool {
-	gone := make(chan bool, 1)
-	context.AfterFunc(x.req.Context(), func() { gone <- true })
-	return gone
+	disconnected := make(chan bool, 1)
+	context.AfterFunc(x.req.Context(), func() { disconnected <- true })
+	return disconnected
 }

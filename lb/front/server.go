@@ -55,7 +55,7 @@ type Server struct {
 	listeners map[*net.Listener]struct{} // in use by Serve
 	drained   chan struct{}              // created by Shutdown; closed when nothing is open
 	closed    bool                       // no more connections are accepted
-	refused   map[string]int64           // rejected requests, by code
+	rejected  map[string]int64           // rejected requests, by code
 	h2        http2Server
 
 	detached map[*http.Request]context.CancelCauseFunc // HTTP/2 requests under FinishUnsafe

@@ -2,7 +2,7 @@ package trunk
 
 import "sync"
 
-// sendBufPool holds buffers for outgoing frames, so that an idle trunk need not retain a buffer.
+// sendBufPool holds buffers for outgoing frames, so that an idle connection need not retain a buffer.
 var sendBufPool = sync.Pool{New: func() any {
 	b := make([]byte, 0, blockSize)
 	return &b

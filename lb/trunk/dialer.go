@@ -8,8 +8,8 @@ import (
 	"sync"
 )
 
-// Dialer opens streams to one peer. The streams share one connection (a [Trunk]), which is dialed
-// on demand and closed when its last stream closes. A Dialer is safe for concurrent use.
+// Dialer opens streams to one peer. The streams share one multiplexed connection ([Trunk]), which is
+// dialed on demand and closed when its last stream closes. A Dialer is safe for concurrent use.
 type Dialer struct {
 	// Connect dials the peer. multiplexed reports whether the peer calls [Serve] on the connection.
 	// Older peers do not, and each Dial then returns a connection of its own. Required.
@@ -18,7 +18,7 @@ type Dialer struct {
 	mu          sync.Mutex
 	current     *Trunk
 	dialing     *dialAttempt // nil unless a dial is in progress
-	unsupported bool         // the peer did not accept a trunk last time
+	unsupported bool         // the peer did not accept multiplexing last time
 }
 
 // dialAttempt is a dial that concurrent callers share.
@@ -48,8 +48,9 @@ func (d *Dialer) Dial(ctx context.Context) (net.Conn, error) {
 	}
 }
 
-// openStreamOrJoinDial opens a stream on the current trunk. If there is no usable trunk, it returns the
-// dial attempt to wait for instead. If mustDial is true, the attempt is new and the caller performs it.
+// openStreamOrJoinDial opens a stream on the current multiplexed connection. If there is no usable one,
+// it returns the dial attempt to wait for instead. If mustDial is true, the attempt is new and the
+// caller performs it.
 func (d *Dialer) openStreamOrJoinDial() (s net.Conn, attempt *dialAttempt, mustDial bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -66,8 +67,8 @@ func (d *Dialer) openStreamOrJoinDial() (s net.Conn, attempt *dialAttempt, mustD
 	return nil, d.dialing, true
 }
 
-// connect performs attempt: it dials the peer, starts a trunk and returns its first stream. If the peer
-// does not support trunks, it returns the connection itself.
+// connect performs attempt: it dials the peer, starts multiplexing and returns the first stream. If the
+// peer does not support multiplexing, it returns the connection itself.
 func (d *Dialer) connect(ctx context.Context, attempt *dialAttempt) (net.Conn, error) {
 	nc, multiplexed, err := d.Connect(ctx)
 	d.mu.Lock()

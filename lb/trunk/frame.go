@@ -15,7 +15,7 @@ const (
 
 const (
 	headerSize   = 8
-	maxFrameData = 32 << 10 // so that no stream monopolizes the trunk
+	maxFrameData = 32 << 10 // so that no stream monopolizes the connection
 )
 
 // appendHeader appends an encoded frame header to b.

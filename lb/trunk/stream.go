@@ -15,7 +15,7 @@ const (
 	maxWindow     = 256 << 10
 )
 
-// stream is one connection multiplexed over a trunk.
+// stream is a logical connection, one of many that share a multiplexed network connection ([Trunk]).
 type stream struct {
 	t  *Trunk
 	id uint32
@@ -75,13 +75,14 @@ func (s *stream) handleControl(typ frameType, size int) {
 		s.peerDone = true
 	case frameClose:
 		s.peerDone, s.err = true, errClosedByPeer
-	case frameOpen, frameData: // handled by the trunk
+	case frameOpen, frameData: // handled by Trunk.handleFrame
 	}
 	s.readable.Broadcast()
 	s.writable.Broadcast()
 }
 
-// fail makes reads and writes on the stream fail with cause, because its trunk has closed.
+// fail makes reads and writes on the stream fail with cause, because the underlying connection has
+// closed.
 func (s *stream) fail(cause error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -198,13 +199,13 @@ func (s *stream) Close() error {
 	s.readable.Broadcast()
 	s.writable.Broadcast()
 	s.mu.Unlock()
-	_ = s.t.enqueue(frameClose, s.id, 0, nil) // fails only if the trunk, and so the stream, is already closed
+	_ = s.t.enqueue(frameClose, s.id, 0, nil) // fails only if the connection, and so the stream, is already closed
 	s.t.remove(s.id)
 	return nil
 }
 
 // Silent reports, without blocking, whether the stream is idle and reusable: it is open, has no unread
-// data, and its trunk is not presumed dead. Connection pools call it.
+// data, and the underlying connection is not presumed dead. Connection pools call it.
 func (s *stream) Silent() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

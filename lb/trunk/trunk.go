@@ -17,17 +17,17 @@ import (
 	"time"
 )
 
-// Trunk is a network connection between two nodes over which many streams are multiplexed.
+// Trunk is a multiplexed connection: one network connection between two nodes that carries many streams.
 type Trunk struct {
 	nc           net.Conn
 	accept       func(net.Conn) // nil on the side that opens streams
 	handlers     sync.WaitGroup // running calls of accept
-	epoch        time.Time      // when the trunk was created
+	epoch        time.Time      // when the connection was created
 	lastReceived atomic.Int64   // nanoseconds since epoch
 	stale        atomic.Bool    // presumed dead, so it gets no new streams
 
 	mu      sync.Mutex
-	pending sync.Cond // on mu: out has data, or the trunk is closing
+	pending sync.Cond // on mu: out has data, or the connection is closing
 	out     []byte    // frames to be sent
 	streams map[uint32]*stream
 	lastID  uint32 // highest stream ID so far
@@ -35,9 +35,9 @@ type Trunk struct {
 	err     error  // why it was closed
 }
 
-// Serve runs the server side of a trunk on nc. It calls accept on a new goroutine for each stream
-// that the peer opens. When nc closes, it waits for those calls to return and returns the reason
-// for the close.
+// Serve runs the server side of a multiplexed connection on nc. It calls accept on a new goroutine for
+// each stream that the peer opens. When nc closes, it waits for those calls to return and returns the
+// reason for the close.
 func Serve(nc net.Conn, accept func(net.Conn)) error { return newTrunk(nc, accept).run() }
 
 func newTrunk(nc net.Conn, accept func(net.Conn)) *Trunk {
@@ -77,8 +77,8 @@ func (t *Trunk) close(cause error) error {
 	return cause
 }
 
-// open opens a stream. It returns nil if the trunk is closing, is presumed dead or has run out of
-// stream IDs.
+// open opens a stream. It returns nil if the multiplexed connection is closing, is presumed dead or has
+// run out of stream IDs.
 func (t *Trunk) open() *stream {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -97,8 +97,8 @@ func (t *Trunk) add(id uint32) *stream {
 	return s
 }
 
-// remove unregisters a stream that this side has closed. On the dialing side, removing the last
-// stream also closes the trunk.
+// remove unregisters a stream that this side has closed. On the dialing side, removing the last stream
+// also closes the multiplexed connection.
 func (t *Trunk) remove(id uint32) {
 	t.mu.Lock()
 	delete(t.streams, id)
@@ -114,7 +114,7 @@ func (t *Trunk) remove(id uint32) {
 }
 
 // enqueue adds a frame to the send buffer. size is the length of data, or the credit of a frameCredit.
-// It fails if the trunk is closed.
+// It fails if the connection is closed.
 func (t *Trunk) enqueue(typ frameType, streamID uint32, size int, data []byte) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -125,7 +125,7 @@ func (t *Trunk) enqueue(typ frameType, streamID uint32, size int, data []byte) e
 	return nil
 }
 
-// enqueueLocked is enqueue without the check for a closed trunk. The caller holds mu.
+// enqueueLocked is enqueue without the check for a closed connection. The caller holds mu.
 func (t *Trunk) enqueueLocked(typ frameType, streamID uint32, size int, data []byte) {
 	if t.out == nil {
 		b, _ := sendBufPool.Get().(*[]byte)
@@ -135,7 +135,7 @@ func (t *Trunk) enqueueLocked(typ frameType, streamID uint32, size int, data []b
 	t.pending.Signal()
 }
 
-// nextBatch waits for frames to send and returns all queued frames. It returns nil once the trunk
+// nextBatch waits for frames to send and returns all queued frames. It returns nil once the connection
 // has closed, or is closing and has nothing left to send.
 func (t *Trunk) nextBatch() []byte {
 	t.mu.Lock()
@@ -154,8 +154,7 @@ func (t *Trunk) nextBatch() []byte {
 	return b
 }
 
-// sendLoop writes queued frames to the connection, one Write call per batch, until the trunk
-// closes.
+// sendLoop writes queued frames to the connection, one Write call per batch, until it closes.
 func (t *Trunk) sendLoop() {
 	for b := t.nextBatch(); b != nil; b = t.nextBatch() {
 		_, err := t.nc.Write(b)
@@ -256,6 +255,6 @@ func (t *Trunk) peerUnresponsive() bool {
 	return time.Since(t.epoch)-time.Duration(t.lastReceived.Load()) > maxSilence
 }
 
-// maxSilence is how long a trunk may receive nothing, while a stream awaits a reply, before the
+// maxSilence is how long a connection may receive nothing, while a stream awaits a reply, before the
 // peer is presumed dead. The balancer's health check interval is shorter by default.
 const maxSilence = 450 * time.Millisecond

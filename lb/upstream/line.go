@@ -2,8 +2,8 @@ package upstream
 
 import "sync"
 
-// Line is a cancellation handle: another goroutine calls [Line.Cut] to abort the request that is
-// being forwarded with it. The zero value is ready for one request. A Line must not be copied.
+// Line is a cancellation handle: it lets another goroutine abort ([Line.Cut]) the request that is being
+// forwarded with it. The zero value is ready for one request. A Line must not be copied.
 type Line struct {
 	mu    sync.Mutex
 	abort func() // interrupts the exchange's current step
@@ -24,8 +24,8 @@ func (l *Line) Cut(cause error) {
 	}
 }
 
-// setAbort sets the function that Cut calls; nil clears it. If Cut was already called, it calls
-// abort and returns the cause.
+// setAbort sets the function that interrupts the request when it is canceled ([Line.Cut]); nil clears
+// it. If the request is already canceled, setAbort calls abort and returns the cause.
 func (l *Line) setAbort(abort func()) error {
 	if l == nil {
 		return nil

@@ -138,7 +138,7 @@ func (p *Pool) closeExpired() {
 	for old < len(p.idle) && now.Sub(p.idle[old].lastRead) >= p.cfg.IdleFor {
 		old++
 	}
-	gone := append([]*conn(nil), p.idle[:old]...)
+	expired := append([]*conn(nil), p.idle[:old]...)
 	n := copy(p.idle, p.idle[old:])
 	clear(p.idle[n:])
 	p.idle = p.idle[:n]
@@ -150,7 +150,7 @@ func (p *Pool) closeExpired() {
 		p.sweep.Reset(p.cfg.IdleFor - now.Sub(p.idle[0].lastRead))
 	}
 	p.mu.Unlock()
-	for _, c := range gone {
+	for _, c := range expired {
 		_ = c.Close()
 	}
 }
