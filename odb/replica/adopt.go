@@ -18,9 +18,9 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// Adoption converts another ODB to a replicated one: it builds the folder of the first replica of a new
-// group. Members that join later receive all of the content, which is unused until [Adoption.Settle] has
-// returned and [Open] opens the folder.
+// Adoption is an import of another ODB into a new Raft group: it builds the folder of the group's first
+// replica. Members that join later receive all of the content, which is unused until the import is
+// committed ([Adoption.Settle]) and [Open] opens the folder.
 type Adoption struct {
 	cfg     Config
 	address string
@@ -29,12 +29,12 @@ type Adoption struct {
 	db      *sqldb.DB      // content together with its package archives
 }
 
-// stagingSuffix is the suffix of the temporary folder in which an [Adoption] builds its database.
+// stagingSuffix is the suffix of the temporary folder in which an import ([Adoption]) builds its
+// database.
 const stagingSuffix = ".filling"
 
-// Adopt starts an [Adoption], which converts another ODB to a new replica. It uses only ID, Folder,
-// Clock and Log of cfg; address is the first member's address in the group. The caller must call
-// Close.
+// Adopt starts the import ([Adoption]) of another ODB into a new replica. It uses only ID, Folder, Clock
+// and Log of cfg; address is the first member's address in the group. The caller must call Close.
 func Adopt(ctx context.Context, cfg Config, address string) (*Adoption, error) {
 	const op = "create replica group from ODB"
 	if _, err := os.Stat(cfg.Folder); !errors.Is(err, os.ErrNotExist) {
@@ -60,11 +60,11 @@ func Adopt(ctx context.Context, cfg Config, address string) (*Adoption, error) {
 }
 
 // ODB returns the empty database to fill with [sqldb.Copy] or [sqldb.DB.Restore]. It is valid until
-// the adoption is closed.
+// [Adoption.Close].
 func (a *Adoption) ODB() *sqldb.DB { return a.db }
 
-// Settle completes the adoption: it creates the replica's folder from the staging database's
-// current content and syncs the folder to disk.
+// Settle commits the import: it creates the replica's folder from the staging database's current content
+// and syncs the folder to disk.
 func (a *Adoption) Settle(ctx context.Context) error {
 	err := a.writeReplicaFolder(ctx)
 	if err != nil {
@@ -73,11 +73,12 @@ func (a *Adoption) Settle(ctx context.Context) error {
 	return err
 }
 
-// initialSnapshotIndex is the log index and the term of an adopted group's first snapshot.
+// initialSnapshotIndex is the log index and the term of the first snapshot of a group that was imported
+// from another ODB.
 const initialSnapshotIndex = 1
 
-// writeReplicaFolder creates the replica's folder, log and snapshot for [Adoption.Settle], which cleans up
-// after an error.
+// writeReplicaFolder creates the replica's folder, log and snapshot from the staging database. The
+// caller cleans up after an error.
 func (a *Adoption) writeReplicaFolder(ctx context.Context) error {
 	if err := a.content.Adopt(ctx, initialSnapshotIndex); err != nil {
 		return err
@@ -122,8 +123,8 @@ func (a *Adoption) writeSnapshot(ctx context.Context) error {
 		return err
 	}
 	_, encoder := raft.NewInmemTransport("") // only encodes addresses
-	alone := raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(a.cfg.ID), Address: raft.ServerAddress(a.address)}}}
-	sink, err := to.Create(1, initialSnapshotIndex, initialSnapshotIndex, alone, initialSnapshotIndex, encoder)
+	singleMember := raft.Configuration{Servers: []raft.Server{{ID: raft.ServerID(a.cfg.ID), Address: raft.ServerAddress(a.address)}}}
+	sink, err := to.Create(1, initialSnapshotIndex, initialSnapshotIndex, singleMember, initialSnapshotIndex, encoder)
 	if err != nil {
 		return err
 	}
@@ -135,10 +136,10 @@ func (a *Adoption) writeSnapshot(ctx context.Context) error {
 	return saved.Persist(sink)
 }
 
-// Drop removes the folder that Settle created.
+// Drop undoes a committed import: it removes the replica's folder.
 func (a *Adoption) Drop() error { return os.RemoveAll(a.cfg.Folder) }
 
-// Close closes and removes the staging database. The folder that Settle created remains.
+// Close closes and removes the staging database. The replica's folder of a committed import remains.
 func (a *Adoption) Close() error { return errors.Join(a.content.Close(), os.RemoveAll(a.staging)) }
 
 // dir returns the directory that contains the archives.
@@ -147,7 +148,7 @@ func (d archiveDir) dir() string { return filepath.Join(d.folder, "packages") }
 // Archive returns the package archive with the given hash. It implements [sqldb.Archives].
 func (d archiveDir) Archive(hash string) ([]byte, error) { return os.ReadFile(d.path(hash)) }
 
-// KeepArchive implements [sqldb.Archives]. It stores a package archive under its hash.
+// KeepArchive stores a package archive under its hash. It implements [sqldb.Archives].
 func (d archiveDir) KeepArchive(hash string, archive []byte) error {
 	if err := d.save(hash, bytes.NewReader(archive)); err != nil {
 		return fmt.Errorf("store package archive: %w", err)

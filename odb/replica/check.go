@@ -23,10 +23,10 @@ func (s *Store) Check(ctx context.Context) odb.CheckReport {
 	defer inst.release()
 	inst.fsm.dbMu.RLock()
 	defer inst.fsm.dbMu.RUnlock()
-	own := inst.fsm.db.Check(ctx, s.packages)
-	own.Kind, own.Where = report.Kind, report.Where
-	own.Findings = append(report.Findings, own.Findings...)
-	return own
+	local := inst.fsm.db.Check(ctx, s.packages)
+	local.Kind, local.Where = report.Kind, report.Where
+	local.Findings = append(report.Findings, local.Findings...)
+	return local
 }
 
 // checkGroup reports whether a quorum is reachable and how many voters there are.

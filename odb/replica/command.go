@@ -46,7 +46,7 @@ type outcome struct {
 	Fault  *fault // nil on success
 }
 
-// encode serializes the outcome with gob. On success it omits the Fault field, and thus gob's
+// encode serializes the outcome with gob. On success it omits the error field, and thus gob's
 // description of that field's type, to save space.
 func (o outcome) encode() []byte {
 	if o.Fault == nil {
@@ -60,7 +60,7 @@ type fault struct {
 	Kind    odb.ErrorKind
 	Op, Key string
 	Faults  odb.Faults // validation errors
-	Cause   string     // empty if Faults is the only cause
+	Cause   string     // empty if there are only validation errors
 
 	Moved  *odb.Moved // set if the cause has one of these types
 	Frozen *odb.Frozen
@@ -87,7 +87,7 @@ func encodeError(err error) *fault {
 	return f
 }
 
-// err converts the wire form back to an [odb.Error]. It returns nil for a nil fault.
+// err converts a serialized error back to an [odb.Error]. It returns nil if f is nil.
 func (f *fault) err() error {
 	if f == nil {
 		return nil

@@ -16,26 +16,28 @@ var (
 // command of format 3.
 const moveMessagesCommand = "move messages"
 
-// The arguments and results of the commands of [odb.Durable].
+// The arguments and results of the replicated commands for stored messages ([odb.Durable]). The type and
+// field names are stored in the Raft log.
 type (
-	// affected is the number of items that a command changed.
+	// affected is a command's result: the number of items that a command changed.
 	affected struct{ N int }
 	// queueStep holds the arguments of a command that processes up to Limit messages of a queue.
 	queueStep struct {
 		Queue string
 		Limit int
 	}
-	// queueMove holds the arguments of [Store.MoveQueue].
+	// queueMove holds the arguments of the command that moves messages between queues ([Store.MoveQueue]).
 	queueMove struct {
 		From, To string
 		Limit    int
 	}
-	// deadLetter holds the arguments of [Store.PutDeadLetter].
+	// deadLetter holds the arguments of the command that stores a dead letter ([Store.PutDeadLetter]).
 	deadLetter struct {
 		Letter odb.DeadLetter
 		Limit  odb.QueueLimit
 	}
-	// cursorWrite holds the arguments of [Store.WriteCursor].
+	// cursorWrite holds the arguments of the command that stores a source's read position
+	// ([Store.WriteCursor]).
 	cursorWrite struct {
 		Name    string
 		Fence   odb.Lease

@@ -48,9 +48,9 @@ func decodeEpoch(b []byte) epoch {
 
 // next returns the following epoch, with a new random ID.
 func (e epoch) next() epoch {
-	var mark [8]byte
-	_, _ = rand.Read(mark[:]) // it never fails
-	return epoch{e.Number + 1, binary.BigEndian.Uint64(mark[:])}
+	var randomID [8]byte
+	_, _ = rand.Read(randomID[:]) // it never fails
+	return epoch{e.Number + 1, binary.BigEndian.Uint64(randomID[:])}
 }
 
 // supersededError stops a replica whose group was recovered without it and has continued in a later
@@ -138,11 +138,11 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 		return err
 	}
 	s.nextEpoch = epoch{}
-	kept := filepath.Join(s.cfg.Folder, supersededStateFile)
+	savedPath := filepath.Join(s.cfg.Folder, supersededStateFile)
 	for _, part := range []string{"-wal", ""} {
-		err := os.Remove(kept + part)
+		err := os.Remove(savedPath + part)
 		if err == nil || errors.Is(err, os.ErrNotExist) {
-			err = os.Rename(old+part, kept+part)
+			err = os.Rename(old+part, savedPath+part)
 		}
 		if err != nil && !errors.Is(err, os.ErrNotExist) {
 			return err
@@ -151,8 +151,8 @@ func (s *Store) resetForNewEpoch(ls *logStore) error {
 	return nil
 }
 
-// finishRecovery turns the replica into a single-member group if [Store.Alone] has requested that
-// recovery. The request is stored, so it survives a power failure.
+// finishRecovery turns the replica into a single-member group if a forced recovery ([Store.Alone]) is
+// pending. The request is stored, so it survives a power failure.
 func (inst *instance) finishRecovery() error {
 	address, err := inst.logStore.Get([]byte(recoveryKey))
 	if err != nil || len(address) == 0 {

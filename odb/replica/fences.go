@@ -16,9 +16,9 @@ const (
 	clockSkewMargin = time.Hour
 )
 
-// advanceFencingTokens raises the terms (fencing tokens) of all locks above any term that the lost members
-// can have granted since this replica's last log entry. It bypasses the log, so it is only for
-// [Store.Alone], after which every other member starts from this state.
+// advanceFencingTokens raises the terms (fencing tokens) of all locks above any term that the lost
+// members can have granted since this replica's last log entry. It bypasses the log, so it is only for a
+// forced recovery ([Store.Alone]), after which every other member starts from this state.
 func (f *fsm) advanceFencingTokens(ctx context.Context) error {
 	_, last, err := f.db.Position(ctx)
 	if err != nil {

@@ -29,7 +29,7 @@ type fsm struct {
 	maxFormat int // the newest supported command format
 	log       *slog.Logger
 
-	keepSchema  func() bool // see Config.AsItIs; may be nil
+	noMigrate   func() bool // reports whether schema migrations are forbidden; may be nil
 	maxCopySize int64       // see defaultMaxCopySize
 	applyMu     sync.Mutex  // serializes replays
 	applied     uint64      // the last log index applied to the file

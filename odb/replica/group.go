@@ -213,8 +213,8 @@ func (s *Store) Alone(ctx context.Context, address string) (backupDir string, er
 	return backupDir, err
 }
 
-// Known returns the cluster's nodes from this replica's local copy of the ODB. It needs no quorum, so
-// the list may be stale.
+// Known lists the cluster's nodes from this replica's local copy of the ODB. It needs no quorum, so the
+// list may be stale.
 func (s *Store) Known(ctx context.Context) (all []odb.Member, err error) {
 	err = s.withRetry(ctx, func(ctx context.Context, inst *instance) (err error) {
 		inst.fsm.dbMu.RLock()

@@ -107,11 +107,11 @@ func (s *Store) openInstance(ctx context.Context) (inst *instance, err error) {
 		return inst, err
 	}
 	s.damageSuspected.Store(false)
-	mark, err := inst.logStore.Get([]byte(epochKey))
+	storedEpoch, err := inst.logStore.Get([]byte(epochKey))
 	if err != nil {
 		return inst, err
 	}
-	inst.epoch = decodeEpoch(mark)
+	inst.epoch = decodeEpoch(storedEpoch)
 	inst.transport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		ServerAddressProvider: addressProvider{s.cfg.Address, s.cfg.ID, stream.Addr().String()}, Logger: inst.config.Logger, Stream: stream, MaxPool: 2, Timeout: 10 * time.Second,
 		MaxRPCsInFlight: 1, // raft's pipeline can deadlock after a failed response, which blocks replication and shutdown
@@ -132,11 +132,11 @@ func (s *Store) openLog(inst *instance) (newest raft.SnapshotMeta, err error) {
 	if err = errors.Join(s.incrementStartCount(inst.logStore), s.resetForNewEpoch(inst.logStore)); err != nil {
 		return newest, err
 	}
-	kept, err := raft.NewFileSnapshotStoreWithLogger(s.cfg.Folder, 1, inst.config.Logger)
+	fileStore, err := raft.NewFileSnapshotStoreWithLogger(s.cfg.Folder, 1, inst.config.Logger)
 	if err != nil {
 		return newest, err
 	}
-	all, err := kept.List()
+	all, err := fileStore.List()
 	if len(all) > 0 {
 		newest = *all[0]
 	}
@@ -146,9 +146,9 @@ func (s *Store) openLog(inst *instance) (newest raft.SnapshotMeta, err error) {
 	if err != nil {
 		return newest, err
 	}
-	inst.snapshots = &snapshotStore{FileSnapshotStore: kept, fsm: &fsm{
+	inst.snapshots = &snapshotStore{FileSnapshotStore: fileStore, fsm: &fsm{
 		folder: s.cfg.Folder, logStore: inst.logStore, stopper: inst.stopper, clock: s.clock.now, commands: s.commands, maxFormat: s.cfg.format,
-		keepSchema: s.cfg.AsItIs, maxCopySize: s.cfg.maxCopySize, log: s.log,
+		noMigrate: s.cfg.AsItIs, maxCopySize: s.cfg.maxCopySize, log: s.log,
 	}}
 	return newest, nil
 }
@@ -188,8 +188,8 @@ func (inst *instance) restoreIfBehind(snapshot raft.SnapshotMeta) error {
 	return errors.Join(inst.fsm.Restore(r), r.Close(), inst.stopper.stopped())
 }
 
-// incrementStartCount increments and stores the count of the replica's starts, once per process; see
-// [openings].
+// incrementStartCount increments and stores the count of the replica's starts, once per process. Peers
+// use the count to detect a disk that was restored from an old image.
 func (s *Store) incrementStartCount(ls *logStore) error {
 	if s.starts.Count > 0 {
 		return nil

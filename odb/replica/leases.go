@@ -73,7 +73,7 @@ func (s *Store) loadLeases(ctx context.Context, inst *instance, readIndex point)
 		return err
 	}
 	inst.fsm.dbMu.RLock()
-	kept, err := inst.fsm.db.KeptLeases(ctx)
+	stored, err := inst.fsm.db.KeptLeases(ctx)
 	inst.fsm.dbMu.RUnlock()
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (s *Store) loadLeases(ctx context.Context, inst *instance, readIndex point)
 		from = s.previousLeadershipEnd(ctx, inst, readIndex.Term)
 	}
 	all := map[string]*leaseRecord{}
-	for _, k := range kept {
+	for _, k := range stored {
 		h := &leaseRecord{Lease: k.Lease, ttl: k.Length}
 		if k.Length > 0 {
 			h.expires = from.Add(k.Length)
@@ -98,8 +98,8 @@ func (s *Store) loadLeases(ctx context.Context, inst *instance, readIndex point)
 	return nil
 }
 
-// serveFreeStorage commits a command that frees storage but retains the leases that are currently
-// held.
+// serveFreeStorage commits the command that deletes data past its retention period. The command retains
+// the leases that are currently held.
 func (s *Store) serveFreeStorage(ctx context.Context, inst *instance, r request) (outcome, error) {
 	var a freeing
 	if err := decode(r.Args, &a); err != nil {

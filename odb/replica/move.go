@@ -13,7 +13,8 @@ import (
 
 var _ sqldb.Source = (*Store)(nil)
 
-// moving holds the arguments of [Store.Move], which runs one step of migrating the ODB to another database.
+// moving holds the arguments of the replicated command that runs one step of migrating the ODB to
+// another database ([Store.Move]).
 type moving struct {
 	Step sqldb.MoveStep
 	Move sqldb.Move
@@ -30,15 +31,15 @@ func (s *Store) Move(ctx context.Context, step sqldb.MoveStep, m sqldb.Move) (st
 	return id.Text, err
 }
 
-// Marked returns an error if the ODB is marked as not accepting writes: the cause is [odb.Frozen] during
-// a migration to another database, and [odb.Moved] after it. It implements [sqldb.Source].
+// Marked returns an error if a migration to another database keeps the ODB from accepting writes. The
+// cause is [odb.Frozen] during the migration, and [odb.Moved] after it. It implements [sqldb.Source].
 func (s *Store) Marked(ctx context.Context) error {
 	_, err := linearizableRead(ctx, s, "inspect ODB", "", func(db *sqldb.DB) (done, error) { return done{}, db.Marked(ctx) })
 	return err
 }
 
-// checkMoved returns an error if the local state database is marked as moved or frozen. It is
-// [Store.Marked] for the leader, which has applied all committed entries.
+// checkMoved returns an error if the local state database is frozen for a migration to another database,
+// or has been migrated. It is for the leader, which has applied all committed entries.
 func (f *fsm) checkMoved(ctx context.Context) error {
 	f.dbMu.RLock()
 	defer f.dbMu.RUnlock()

@@ -13,15 +13,15 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The timing of a replica that is opened offline. The tick is short because no peer is contacted;
-// the wait for its own election is long because the host may be busy.
+// The timing of a replica that is opened offline. The base interval ([Config.Pace]) is short because no
+// peer is contacted; the wait for its own election is long because the host may be busy.
 const (
 	offlineTick       = 100 * time.Millisecond
 	offlineLeaderWait = 10 * time.Second
 )
 
-// OpenStopped opens the replica of a stopped node. The replica contacts no peers, so it can only
-// report its local view, unless it is the only member or [Store.Alone] is called. OpenStopped uses
+// OpenStopped opens the replica of a stopped node. The replica contacts no peers, so it can only report
+// its local view, unless it is the only member or a recovery is forced ([Store.Alone]). OpenStopped uses
 // only ID, Folder, Clock and Log of cfg.
 func OpenStopped(ctx context.Context, cfg Config) (*Store, error) {
 	if _, err := os.Stat(filepath.Join(cfg.Folder, logFile)); errors.Is(err, fs.ErrNotExist) {
@@ -30,8 +30,8 @@ func OpenStopped(ctx context.Context, cfg Config) (*Store, error) {
 	return openOffline(ctx, cfg)
 }
 
-// Found opens a replica and founds (bootstraps) a new group if the folder has none. Like
-// [OpenStopped], it is for a stopped node and uses only ID, Folder, Clock and Log of cfg.
+// Found opens or bootstraps a Raft group: it opens a replica, and creates a new group if the folder has
+// none. Like [OpenStopped], it is for a stopped node and uses only ID, Folder, Clock and Log of cfg.
 func Found(ctx context.Context, cfg Config) (*Store, error) {
 	s, err := openOffline(ctx, cfg)
 	if err != nil {
@@ -53,9 +53,9 @@ func openOffline(ctx context.Context, cfg Config) (*Store, error) {
 // opOpenStopped is the operation name in errors from opening a stopped node's replica.
 const opOpenStopped = "open ODB of a stopped node"
 
-// OpenAlone is [OpenStopped] for the only member of a group, whose folder has the whole ODB. For
-// any other replica it changes nothing and returns a Conflict error that tells the user what to do
-// instead.
+// OpenAlone opens the replica of a stopped node that is the only member of its Raft group, so that its
+// folder has the whole ODB; see [OpenStopped]. For any other replica it changes nothing and returns a
+// Conflict error that tells the user what to do instead.
 func OpenAlone(ctx context.Context, cfg Config) (*Store, error) {
 	s, err := OpenStopped(ctx, cfg)
 	if err != nil {

@@ -10,67 +10,74 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// Argument types for commands that have several arguments, or an argument that gob cannot encode
-// directly. The type and field names are stored in the log.
+// Argument types for replicated commands that have several arguments, or an argument that gob cannot
+// encode directly. The type and field names are stored in the Raft log, so they must not change.
 type (
 	// text wraps a single string argument or result.
 	text struct{ Text string }
-	// setMark holds the arguments of [Store.SetMark].
+	// setMark holds the arguments of the command that sets a metadata entry ([Store.SetMark]).
 	setMark struct{ Name, Value string }
-	// report holds the arguments of [Store.ReportMember].
+	// report holds the arguments of the command that stores a node's status report ([Store.ReportMember]).
 	report struct {
 		ID     string
 		Report odb.MemberReport
 	}
-	// replacement holds the arguments of [Store.ReplaceMember].
+	// replacement holds the arguments of the command that replaces a lost node ([Store.ReplaceMember]).
 	replacement struct {
 		Lost   string // ID of the member to replace
 		Member odb.Member
 	}
-	// rotation holds the arguments of [Store.SetRotation].
+	// rotation holds the arguments of the command that sets a node to online, draining or maintenance
+	// ([Store.SetRotation]).
 	rotation struct {
 		ID       string
 		Rotation odb.Rotation
 	}
-	// weight holds the arguments of [Store.SetWeight].
+	// weight holds the arguments of the command that sets a node's load-balancing weight
+	// ([Store.SetWeight]).
 	weight struct {
 		ID     string
 		Weight int
 	}
-	// claim holds the arguments of [Store.ClaimAccount].
+	// claim holds the arguments of the command that sets the cluster's first password
+	// ([Store.ClaimAccount]).
 	claim struct{ Name, Password string }
-	// failure holds the arguments of [Store.FailSignIn].
+	// failure holds the arguments of the command that counts a failed sign-in ([Store.FailSignIn]).
 	failure struct {
 		Account string
 		Rule    odb.LockoutRule
 	}
-	// joinUse holds the arguments of [Store.UseJoinToken].
+	// joinUse holds the arguments of the command that redeems a join token ([Store.UseJoinToken]).
 	joinUse struct{ ID, Hash string }
-	// joining holds the arguments of [Store.AskToJoin].
+	// joining holds the arguments of the command that stores a node's request to join the cluster
+	// ([Store.AskToJoin]).
 	joining struct {
 		Request odb.JoinRequest
 		Wait    time.Duration
 	}
-	// once holds the arguments of the commands for idempotent operations, such as
-	// [Store.BeginOnce].
+	// once holds the arguments of the commands that reserve, renew, complete and release an idempotency
+	// key ([odb.Onces]).
 	once struct {
 		Once  odb.Once
 		TTL   time.Duration
 		Again bool // take over from a holder that was lost
 	}
-	// joinDecision holds the arguments of [Store.DecideJoin].
+	// joinDecision holds the arguments of the command that approves or rejects a join request
+	// ([Store.DecideJoin]).
 	joinDecision struct {
 		ID    string
 		State odb.JoinState
 		By    string
 	}
-	// freeing holds the arguments of [Store.Free], and the held leases that it must retain.
+	// freeing holds the arguments of the command that deletes data past its retention period
+	// ([Store.Free]), including the held leases that it must retain.
 	freeing struct {
 		Keep    odb.Retention
 		Running int64             // the lowest revision that any node runs
 		Held    []sqldb.KeptLease // by the leader's clock
 	}
-	// runSet holds the arguments of [Store.WriteRuns].
+	// runSet holds the arguments of the command that stores the scheduler's changes to job runs
+	// ([Store.WriteRuns]).
 	runSet struct {
 		By  sqldb.KeptLease // the scheduler leader's lease, which fences the write
 		Set odb.RunSet
@@ -103,7 +110,7 @@ func allCommands() map[string]commandFunc {
 			return text{id}, err
 		}),
 	}
-	for _, more := range []map[string]commandFunc{accountCommands(), memberCommands(), runCommands(), onceCommands(), messageCommands()} {
+	for _, more := range []map[string]commandFunc{accountCommands(), memberCommands(), runCommands(), idempotencyCommands(), messageCommands()} {
 		maps.Copy(all, more)
 	}
 	return all
@@ -178,8 +185,8 @@ func runCommands() map[string]commandFunc {
 	}
 }
 
-// onceCommands returns the commands that track idempotent operations ([odb.Onces]), by name.
-func onceCommands() map[string]commandFunc {
+// idempotencyCommands returns the commands that track idempotent operations ([odb.Onces]), by name.
+func idempotencyCommands() map[string]commandFunc {
 	return map[string]commandFunc{
 		"begin once": commandWithResult(func(ctx context.Context, db *sqldb.DB, a once) (odb.Once, error) {
 			return db.BeginOnce(ctx, a.Once.Key, a.Once.Holder, a.TTL, a.Again)
@@ -190,8 +197,8 @@ func onceCommands() map[string]commandFunc {
 	}
 }
 
-// place is one spec to be rewritten, identified by its content and by the kind and name of its
-// definition.
+// place is the key of a stored spec that [Store.Rewrite] replaces: the kind and name of its definition,
+// and its current content.
 type place struct{ Kind, Name, Spec string }
 
 // rewriting holds the arguments of the "rewrite" command: replacement specs and the revision at
@@ -199,7 +206,7 @@ type place struct{ Kind, Name, Spec string }
 type rewriting struct {
 	From, Revision int64
 	Places         []place
-	Specs          []string // the replacement for each of Places
+	Specs          []string // the replacement for each key in Places
 }
 
 // applyRewrite replaces stored specs, unless the ODB's revision has changed since the replacements

@@ -137,10 +137,10 @@ func (s *Store) replicateArchive(ctx context.Context, inst *instance, hash strin
 	ctx, stop := context.WithCancel(ctx) // slower members fetch it later; see syncArchives
 	defer stop()
 	results := make(chan error)
-	asked := 0
+	requested := 0
 	for _, m := range s.otherServers(inst) {
 		if m.Suffrage == raft.Voter {
-			asked++
+			requested++
 			work.Go(func() {
 				err := s.requestArchivePull(ctx, m, hash)
 				select {
@@ -151,7 +151,7 @@ func (s *Store) replicateArchive(ctx context.Context, inst *instance, hash strin
 		}
 	}
 	var errs []error
-	for missing, left := (asked+1)/2, asked; missing > 0; left-- { // this member counts toward the quorum
+	for missing, left := (requested+1)/2, requested; missing > 0; left-- { // this member counts toward the quorum
 		if left < missing {
 			return errors.Join(errs...)
 		}

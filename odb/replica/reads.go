@@ -74,7 +74,7 @@ func (s *Store) AuditHead(ctx context.Context) (odb.AuditHead, error) {
 	return linearizableRead(ctx, s, "read the audit log", "", func(db *sqldb.DB) (odb.AuditHead, error) { return db.AuditHead(ctx) })
 }
 
-// Mark returns a named item of cluster metadata, such as the time of the last backup.
+// Mark returns the named cluster metadata entry, such as the time of the last backup.
 func (s *Store) Mark(ctx context.Context, name string) (odb.Mark, error) {
 	return linearizableRead(ctx, s, "read mark", name, func(db *sqldb.DB) (odb.Mark, error) { return db.Mark(ctx, name) })
 }
@@ -136,8 +136,8 @@ func (s *Store) LogStarts(ctx context.Context) (changes, audit odb.LogStart, err
 	return both[0], both[1], err
 }
 
-// Storage reports what is stored and what [Store.Free] would remove with the same arguments. The file
-// sizes are those of this replica.
+// Storage reports what is stored and what a retention cleanup ([Store.Free]) would remove with the same
+// arguments. The file sizes are those of this replica.
 func (s *Store) Storage(ctx context.Context, retention odb.Retention, oldestActiveRevision int64) (odb.Storage, error) {
 	return linearizableRead(ctx, s, "read storage usage", "", func(db *sqldb.DB) (odb.Storage, error) { return db.Storage(ctx, retention, oldestActiveRevision) })
 }

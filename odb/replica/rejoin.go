@@ -26,8 +26,8 @@ const (
 // noElectionTimeout is long enough to disable elections.
 const noElectionTimeout = 10 * 365 * 24 * time.Hour
 
-// probePeers connects to the other members before raft starts, so that they can detect a disk
-// restored from an old image. Peers that do not respond within one tick are skipped.
+// probePeers connects to the other members before raft starts, so that they can detect a disk restored
+// from an old image. Peers that do not respond within the base interval ([Config.Pace]) are skipped.
 func (s *Store) probePeers(ctx context.Context, inst *instance) error {
 	all, err := inst.storedServers()
 	if err != nil {
@@ -104,8 +104,8 @@ func (s *Store) rejoinAfterRollback(ctx context.Context, rollback *rollbackError
 	return s.rejoin(ctx, rollback, p)
 }
 
-// maxStartsPerLogIndex is an upper bound on how often a replica can restart between two log entries. A log
-// index times this value exceeds any start count ([openings]) that a peer has seen.
+// maxStartsPerLogIndex is an upper bound on how often a replica can restart between two log entries. A
+// log index times this value exceeds any start count that a peer has seen.
 const maxStartsPerLogIndex = 1 << 20
 
 // rejoin restarts a replica that was demoted to a non-voter. The replica does not vote until it has the

@@ -44,8 +44,8 @@ func WithID(ctx context.Context, id string) context.Context {
 }
 
 // submit sends the named request to the leader and returns its result; key identifies the affected item
-// in errors. If no response arrives, the error is Unavailable; if that error's cause is [odb.Away],
-// nothing was applied.
+// in errors. If no response arrives, the error is Unavailable; the cause [odb.Away] means that the
+// request was not applied.
 func submit[R any](ctx context.Context, s *Store, name, key string, args any) (R, error) {
 	var result R
 	if err := ctx.Err(); err != nil {
@@ -70,9 +70,9 @@ func submit[R any](ctx context.Context, s *Store, name, key string, args any) (R
 		}
 		return err
 	})
-	if away, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
-		if err = away.Err; !maybeApplied {
-			err = away
+	if notApplied, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
+		if err = notApplied.Err; !maybeApplied {
+			err = notApplied
 		}
 		return result, odb.Errorf(odb.Unavailable, name, key, "%w", err)
 	}
@@ -200,7 +200,7 @@ func (s *Store) readIndex(ctx context.Context, inst *instance) (point, error) {
 
 // leaderReadIndex is readIndex on the leader. It confirms the leadership with a quorum.
 func (s *Store) leaderReadIndex(ctx context.Context, inst *instance) (point, error) {
-	for asked := time.Now(); ; {
+	for requestedAt := time.Now(); ; {
 		p := point{Position: inst.raft.CommitIndex(), Term: inst.raft.CurrentTerm()}
 		if inst.raft.State() != raft.Leader {
 			return p, errNoLeader
@@ -208,7 +208,7 @@ func (s *Store) leaderReadIndex(ctx context.Context, inst *instance) (point, err
 		var last raft.Log
 		err := inst.logStore.GetLog(p.Position, &last)
 		if err == nil && last.Term == p.Term {
-			if err := s.confirmLeadership(ctx, inst, p.Term, asked); err != nil {
+			if err := s.confirmLeadership(ctx, inst, p.Term, requestedAt); err != nil {
 				return p, fmt.Errorf("%w: %w", errNoLeader, err)
 			}
 			s.clock.useLocal()

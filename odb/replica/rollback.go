@@ -13,8 +13,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// openings is a replica's start counter. Each start has a unique random ID (in Marks), which lets peers
-// distinguish a disk from an older image of that disk.
+// openings is a replica's start counter: how often it has been opened. Each start has a unique random
+// ID, which lets peers distinguish a disk from an older image of that disk.
 type openings struct {
 	Count uint64
 	Marks []uint64 // random IDs of the latest starts, newest first
@@ -27,18 +27,19 @@ const (
 	maxStartIDs = 64
 )
 
-// next returns o with one more start, whose number is higher than both o.Count and minCount.
+// next returns the start counter with one more start, whose number is higher than both o.Count and
+// minCount.
 func (o openings) next(minCount uint64) openings {
-	var mark [8]byte
-	_, _ = rand.Read(mark[:]) // it never fails
-	if minCount > o.Count {   // peers know of more starts than this disk
+	var id [8]byte
+	_, _ = rand.Read(id[:]) // it never fails
+	if minCount > o.Count { // peers know of more starts than this disk
 		o = openings{Count: minCount}
 	}
-	marks := append([]uint64{binary.BigEndian.Uint64(mark[:])}, o.Marks...)
-	return openings{Count: o.Count + 1, Marks: marks[:min(len(marks), maxStartIDs)]}
+	ids := append([]uint64{binary.BigEndian.Uint64(id[:])}, o.Marks...)
+	return openings{Count: o.Count + 1, Marks: ids[:min(len(ids), maxStartIDs)]}
 }
 
-// reset is like [openings.next], but discards the random IDs of all earlier starts.
+// reset counts one more start, like [openings.next], but discards the random IDs of all earlier starts.
 func (o openings) reset(minCount uint64) openings {
 	o = o.next(minCount)
 	o.Marks = o.Marks[:1]
@@ -53,7 +54,8 @@ func (o openings) startID(n uint64) (uint64, bool) {
 	return o.Marks[o.Count-n], true
 }
 
-// introduction is the handshake message in which a replica describes itself.
+// introduction is the handshake request, in which a replica reports its identity, start counter and log
+// position to a peer.
 type introduction struct {
 	ID       string
 	Address  string   // in the group's configuration; empty if not yet known
@@ -62,22 +64,22 @@ type introduction struct {
 	Last     uint64   // its last log index
 }
 
-// known is the last known start count and log progress of a peer, recorded to detect a rollback of
-// the peer's disk.
+// known is the record about a peer: its last known start count and log progress. It serves to detect a
+// rollback of the peer's disk.
 type known struct {
 	Count, Mark uint64 // number and random ID of the peer's latest known start
 	Term, Last  uint64 // lower bounds of the peer's term and last log index
 }
 
-// verdict is the handshake message that responds to an [introduction]. Old means that the disk of
-// the replica that introduced itself was restored from an old image.
+// verdict is the handshake response: the result of checking a peer for a disk rollback. Old means that
+// the peer's disk was restored from an old image.
 type verdict struct {
 	Old   bool
-	Count uint64 // if Old: that replica's highest known start count
+	Count uint64 // if Old: the peer's highest known start count
 }
 
-// peerHistory tracks peers to detect disk rollbacks. Each peer's latest start (see [openings]) is
-// stored in the log store, which costs one write per restart of a peer; its log progress is tracked
+// peerHistory tracks peers to detect disk rollbacks. Each peer's latest start (its number and random ID)
+// is stored in the log store, which costs one write per restart of a peer; its log progress is tracked
 // in memory.
 type peerHistory struct {
 	logStore *logStore
@@ -120,8 +122,8 @@ func (h *peerHistory) get(id string) known {
 	return k
 }
 
-// checkRollback reports whether a peer's introduction is older than the record about that peer,
-// which means that its disk was rolled back. Otherwise it records the peer's latest start.
+// checkRollback reports whether the state in a peer's handshake request is older than the record about
+// that peer, which means that its disk was rolled back. Otherwise it records the peer's latest start.
 func (h *peerHistory) checkRollback(peer introduction) verdict {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -129,18 +131,18 @@ func (h *peerHistory) checkRollback(peer introduction) verdict {
 	if peer.Openings.Count < k.Count {
 		return verdict{Old: true, Count: k.Count}
 	}
-	mark, kept := peer.Openings.startID(k.Count)
-	if k.Count > 0 && kept && mark != k.Mark {
+	id, retained := peer.Openings.startID(k.Count)
+	if k.Count > 0 && retained && id != k.Mark {
 		return verdict{Old: true, Count: max(k.Count, peer.Openings.Count)}
 	}
 	if peer.Openings.Count == k.Count {
 		return verdict{}
 	}
-	if behind := peer.Term < k.Term || peer.Last < h.minLastIndex(k); k.Count > 0 && kept && behind {
+	if behind := peer.Term < k.Term || peer.Last < h.minLastIndex(k); k.Count > 0 && retained && behind {
 		return verdict{Old: true, Count: peer.Openings.Count}
 	}
-	mark, _ = peer.Openings.startID(peer.Openings.Count)
-	k = known{Count: peer.Openings.Count, Mark: mark, Term: peer.Term, Last: peer.Last}
+	id, _ = peer.Openings.startID(peer.Openings.Count)
+	k = known{Count: peer.Openings.Count, Mark: id, Term: peer.Term, Last: peer.Last}
 	h.byID[peer.ID] = k
 	_ = h.logStore.Set(peerKey(peer.ID), encode(k)) // never fails; see logStore.Set
 	return verdict{}

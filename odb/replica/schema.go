@@ -37,7 +37,7 @@ func modTime(file string) time.Time {
 // checkMigrationAllowed returns an error if the state database at path needs a schema migration
 // while a fallback to the previous binary is still possible.
 func (f *fsm) checkMigrationAllowed(ctx context.Context, path string) error {
-	if f.keepSchema == nil || !f.keepSchema() {
+	if f.noMigrate == nil || !f.noMigrate() {
 		return nil
 	}
 	if _, err := os.Stat(path); err != nil {

@@ -14,7 +14,7 @@ import (
 func TestNoMigrationDuringTrialUpgrade(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	trial := &fsm{keepSchema: func() bool { return true }}
+	trial := &fsm{noMigrate: func() bool { return true }}
 	if _, _, err := Plan(t.Context(), dir); odb.KindOf(err) != odb.NotFound {
 		t.Errorf("a folder without a replica: %v", err)
 	}

@@ -132,7 +132,8 @@ func (b *snapshotBackoffs) mayRetry(id raft.ServerID) bool {
 	return !time.Now().Before(b.byID[id].until)
 }
 
-// recordFailure starts a member's backoff at one tick, or doubles it, and returns the new delay.
+// recordFailure starts a member's backoff at the duration tick, or doubles it, and returns the new
+// delay.
 func (b *snapshotBackoffs) recordFailure(id raft.ServerID, tick time.Duration) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/odb/sqldb/volume"
 )
 
-// Standing is the status of a group as seen by one of its replicas.
+// Standing is the status of a Raft group as seen by one of its replicas.
 type Standing struct {
 	Leader   string    // its ID; empty if no reachable member has a leader
 	Since    time.Time // when the leader was elected or lost
@@ -27,7 +27,7 @@ type Standing struct {
 	Members  []Condition
 }
 
-// Condition is the status of one member.
+// Condition is the status of one member of a Raft group.
 type Condition struct {
 	Member
 	Answers bool      // it responds to this replica or to the leader
@@ -79,7 +79,7 @@ type account struct {
 	Last    uint64                   // index of its last log entry
 	Of      uint64                   // term of that entry
 	At      time.Time                // time of that entry
-	Silent  map[string]time.Duration // on the leader: how long each unreachable member has been so
+	Silent  map[string]time.Duration // on the leader: the downtime of each unreachable member
 	Group   []Member
 	Stopped Stop
 	Error   string
@@ -173,8 +173,8 @@ func (s *Store) fetchStatus(ctx context.Context, address string) (a account, err
 	return a, err
 }
 
-// Standing queries all members and returns the group's status. It works without a quorum and on a
-// stopped replica, and returns within twice [Config.Pace].
+// Standing returns the Raft group's status, for which it queries all members. It works without a quorum
+// and on a stopped replica, and returns within two base intervals ([Config.Pace], 1 s by default).
 func (s *Store) Standing(ctx context.Context) Standing {
 	ctx, cancel := context.WithTimeout(ctx, 2*s.cfg.Pace)
 	defer cancel()

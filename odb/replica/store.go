@@ -31,14 +31,14 @@ type Config struct {
 	Dial     func(ctx context.Context, address string) (net.Conn, error)
 	Address  func(id string) string // a member's current address; nil or "" means the one that it was added with
 
-	// AsItIs reports whether the database schema must stay as it is, because a fallback to the
-	// previous binary is still possible. It may be nil.
+	// AsItIs reports whether schema migrations are forbidden, because a fallback to the previous binary is
+	// still possible. It may be nil.
 	AsItIs func() bool
 
-	// ElectionTimeout is how soon an unresponsive leader is replaced; 0 means Pace.
+	// ElectionTimeout is how soon an unresponsive leader is replaced; 0 means one base interval (Pace).
 	ElectionTimeout time.Duration
 
-	Pace  time.Duration    // one tick, the unit of timeouts and intervals; 0 means 1 s
+	Pace  time.Duration    // the base interval (one tick), the unit of timeouts and intervals; 0 means 1 s
 	Clock func() time.Time // nil means time.Now
 	Log   *slog.Logger     // nil means slog.Default()
 
@@ -106,9 +106,9 @@ func (c *Config) setDefaults() {
 	}
 }
 
-// Open opens the replica in a folder. A new replica waits to be added with [Store.Add] or to
-// bootstrap a group with [Store.Begin]. If the replica has peers, calls on the Store block until it
-// has tried to contact them.
+// Open opens the replica in a folder. A new replica waits until it is added to a Raft group
+// ([Store.Add]) or bootstraps one ([Store.Begin]). If the replica has peers, calls on the Store block
+// until it has tried to contact them.
 func Open(ctx context.Context, cfg Config) (*Store, error) {
 	const op = "open replica"
 	var faults odb.Faults
@@ -242,7 +242,7 @@ const leaderWaitTicks = 5
 // withRetry calls try until it succeeds, fails permanently or has waited too long for a leader. An
 // attempt is canceled when the leader changes.
 func (s *Store) withRetry(ctx context.Context, try func(ctx context.Context, inst *instance) error) error {
-	began := time.Now()
+	start := time.Now()
 	var waited time.Duration
 	retry := backoff.Policy{First: time.Millisecond, Max: s.cfg.Pace / 8}
 	for wait := retry.First; ; wait = retry.Next(wait) {
@@ -262,10 +262,10 @@ func (s *Store) withRetry(ctx context.Context, try func(ctx context.Context, ins
 		}
 		permanent := errors.Is(err, errClosed) && s.isClosed() || errors.Is(err, errNewerFormat)
 		if permanent || waited > s.cfg.leaderWait {
-			return &odb.Away{Since: began, Err: err}
+			return &odb.Away{Since: start, Err: err}
 		}
 		if !backoff.Sleep(ctx, wait) {
-			return &odb.Away{Since: began, Err: errors.Join(ctx.Err(), err)}
+			return &odb.Away{Since: start, Err: errors.Join(ctx.Err(), err)}
 		}
 		waited += wait
 	}
@@ -300,8 +300,8 @@ func linearizableRead[R any](ctx context.Context, s *Store, opName, key string, 
 		}
 		return odb.Errorf(odb.KindOf(err), opName, key, "%w", err)
 	})
-	if away, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
-		return result, odb.Errorf(odb.Unavailable, opName, key, "%w", away)
+	if notApplied, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
+		return result, odb.Errorf(odb.Unavailable, opName, key, "%w", notApplied)
 	}
 	return result, err
 }

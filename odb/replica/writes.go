@@ -162,7 +162,7 @@ func (s *Store) AppendAudit(ctx context.Context, entries []odb.AuditEntry) ([]od
 	return all.All, err
 }
 
-// SetMark stores a named item of cluster metadata, such as the time of the last backup.
+// SetMark stores the named cluster metadata entry, such as the time of the last backup.
 func (s *Store) SetMark(ctx context.Context, name, value string) error {
 	return s.exec(ctx, "set mark", name, setMark{name, value})
 }
@@ -273,13 +273,13 @@ func (s *Store) GiveUpRuns(ctx context.Context, leaseName string) error {
 	return s.exec(ctx, "give up runs", leaseName, leaseCall{Lease: odb.Lease{Name: leaseName}})
 }
 
-// BeginOnce assigns the idempotent operation key to holder for ttl, unless the operation has completed
-// or is in progress. If takeOver is set, it also replaces a holder that was lost.
+// BeginOnce reserves an idempotency key for holder for the duration ttl, unless the key's operation has
+// completed or is in progress. If takeOver is set, it also replaces a holder that was lost.
 func (s *Store) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, takeOver bool) (odb.Once, error) {
 	return submit[odb.Once](ctx, s, "begin once", key, once{odb.Once{Key: key, Holder: holder}, ttl, takeOver})
 }
 
-// RenewOnce extends the holder's claim on an idempotent operation.
+// RenewOnce extends the holder's reservation of an idempotency key.
 func (s *Store) RenewOnce(ctx context.Context, o odb.Once, ttl time.Duration) error {
 	return s.exec(ctx, "renew once", o.Key, once{Once: o, TTL: ttl})
 }
