@@ -186,7 +186,7 @@ func (n *Node) acceptODB(ctx context.Context) (int64, []string, error) {
 // use are built later, before anything is served.
 func (n *Node) newDurable() *durable.Store {
 	return durable.New(durable.Config{
-		ODB: n.store, Ring: n.keyring, Marks: n.store,
+		ODB: n.store, Ring: n.keyring, Metadata: n.store,
 		Admit:     func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
 		AdmitMove: func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
 		FetchKey:  func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },

@@ -80,7 +80,7 @@ func (a *API) zipped(c *call, parts []bundled) ([]byte, error) {
 			}
 			continue
 		}
-		for _, n := range a.cfg.Diagnosis.Tell(c.Context(), p.nodes) {
+		for _, n := range a.cfg.Diagnosis.CollectReports(c.Context(), p.nodes) {
 			var err error
 			if n.Error != "" {
 				err = fmt.Errorf("%s", n.Error)

@@ -58,7 +58,7 @@ func (b *box) Running(ctx context.Context, cid string) client.RequestRecords {
 	return b.Failed(ctx, cid)
 }
 
-func (b *box) Tell(context.Context, string) []client.NodeText { return nil }
+func (b *box) CollectReports(context.Context, string) []client.NodeText { return nil }
 
 func (b *box) NodeSettings(_ context.Context, node string) ([]client.NodeSetting, error) {
 	return []client.NodeSetting{{Key: "name", Value: node, Source: "file"}}, nil

@@ -12,8 +12,8 @@ import (
 
 // Diagnosis tells what the processes of the nodes are like; *diagnosis.Nodes is one.
 type Diagnosis interface {
-	// Tell asks all nodes for one thing: system, metrics or goroutines.
-	Tell(ctx context.Context, what string) []api.NodeText
+	// CollectReports asks all nodes for one thing: system, metrics or goroutines.
+	CollectReports(ctx context.Context, what string) []api.NodeText
 	// Profile makes a profile of a node; that of the processor takes as long as d says.
 	Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error)
 }

@@ -83,7 +83,7 @@ func (a *app) rescue(ctx context.Context, dry bool) (done client.RescuedODB, err
 		}
 		return err
 	}, func(s *placement.Stopped) (err error) {
-		done, err = s.Rescue(ctx, dry)
+		done, err = s.ForceRecovery(ctx, dry)
 		return err
 	})
 	if err != nil {

@@ -72,7 +72,7 @@ func (c *Claim) Save(ctx context.Context) error {
 // Remove deletes the dead letter. The row with its summary is deleted last, so a dead letter whose
 // removal was interrupted is still listed.
 func (c *Claim) Remove(ctx context.Context) error {
-	for i, found := 0, c.decryptErr != nil; i < c.Parts || found && c.decryptErr != nil; i++ { // an unreadable letter hides its number of parts
+	for i, found := 0, c.decryptErr != nil; i < c.Parts || found && c.decryptErr != nil; i++ { // an unreadable dead letter hides its number of parts
 		var err error
 		if found, err = c.store.cfg.Letters.DeleteDeadLetter(ctx, partID(c.Key, i)); err != nil {
 			return err

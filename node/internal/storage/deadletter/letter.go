@@ -42,7 +42,7 @@ type Letter struct {
 	Status    int      `json:"status"`
 	Code      string   `json:"code"`
 	Error     string   `json:"error"`
-	Place     string   `json:"place,omitempty"`    // file:line where the error occurred
+	Location  string   `json:"place,omitempty"`    // file:line where the error occurred
 	Outgoing  []string `json:"outgoing,omitempty"` // the connections that the last attempt called
 	Type      string   `json:"type,omitempty"`     // media type of the body
 	Size      int64    `json:"size"`               // of the body, in bytes
@@ -68,13 +68,13 @@ type messageHeader struct {
 	Type  string         `json:"type,omitempty"`
 	Time  time.Time      `json:"time,omitzero"`
 	Meta  map[string]any `json:"meta,omitempty"`
-	Fault *storedFault   `json:"fault,omitempty"`
+	Fault *storedError   `json:"fault,omitempty"`
 
 	Origin *connector.Origin `json:"origin,omitempty"`
 }
 
-// storedFault is the stored form of a delivery's Fault: the error with which the message arrived.
-type storedFault struct {
+// storedError is the stored form of the error with which a message arrived (connector.Delivery.Fault).
+type storedError struct {
 	Status  int    `json:"status"`
 	Code    string `json:"code"`
 	Message string `json:"message"`
@@ -90,16 +90,16 @@ func KeyOf(channelID string, d *connector.Delivery) string {
 	return hex.EncodeToString(h.Sum(nil))[:KeyLength]
 }
 
-// hasPermanentFault reports whether a message has a fault that also applies when it is resent.
-func hasPermanentFault(d *connector.Delivery) bool {
+// hasPermanentError reports whether a message arrived with an error that also applies when it is resent.
+func hasPermanentError(d *connector.Delivery) bool {
 	return d.Fault != nil && d.Fault.Code != connector.CodeDeliveryLimit
 }
 
 // encodeMessage returns a message's stored form: a [messageHeader] line, then the body.
 func encodeMessage(d *connector.Delivery) ([]byte, error) {
 	h := messageHeader{ID: d.ID, Key: d.Key, Type: d.Type, Time: d.Time, Meta: d.Meta, Origin: d.Origin}
-	if hasPermanentFault(d) {
-		h.Fault = &storedFault{d.Fault.HTTPStatus(), d.Fault.Code, d.Fault.Message}
+	if hasPermanentError(d) {
+		h.Fault = &storedError{d.Fault.HTTPStatus(), d.Fault.Code, d.Fault.Message}
 	}
 	line, err := json.Marshal(h)
 	if err != nil {

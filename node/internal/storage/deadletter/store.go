@@ -68,8 +68,8 @@ func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d 
 	l := Letter{
 		Key: KeyOf(channel.ID, d), ChannelID: channel.ID, At: failure.At, Channel: channel.Name, Transport: channel.S.Transport, Source: d.ID,
 		Service: failure.Service, Version: failure.Version, Node: failure.Node, CID: failure.CID, Attempts: failure.Attempts, Status: failure.Status, Code: failure.Code,
-		Error: failure.Error, Place: failure.Place, Outgoing: failure.Outgoing, Type: d.Type, Size: int64(len(d.Body)), Parts: len(parts) - 1,
-		HasBody: d.Stream == nil && (len(d.Body) > 0 || !hasPermanentFault(d)), Pauses: failure.Pauses,
+		Error: failure.Error, Location: failure.Place, Outgoing: failure.Outgoing, Type: d.Type, Size: int64(len(d.Body)), Parts: len(parts) - 1,
+		HasBody: d.Stream == nil && (len(d.Body) > 0 || !hasPermanentError(d)), Pauses: failure.Pauses,
 	}
 	for i, part := range parts[1:] {
 		row := odb.DeadLetter{ID: partID(l.Key, i), Channel: channel.ID + partChannelSuffix, At: partRowTime, Summary: []byte("{}"), Body: part}
@@ -86,7 +86,7 @@ func partID(key string, index int) string { return key + "p" + strconv.Itoa(inde
 // writeMainRow stores the row with a dead letter's summary and the first part of its message. It
 // truncates long summary fields.
 func (s *Store) writeMainRow(ctx context.Context, l Letter, firstPart []byte) error {
-	l.Source, l.Error, l.Code, l.Type, l.Place = textlimit.Bytes(l.Source, maxTextBytes), textlimit.Bytes(l.Error, maxTextBytes), fmt.Sprintf("%.100s", l.Code), fmt.Sprintf("%.100s", l.Type), fmt.Sprintf("%.200s", l.Place)
+	l.Source, l.Error, l.Code, l.Type, l.Location = textlimit.Bytes(l.Source, maxTextBytes), textlimit.Bytes(l.Error, maxTextBytes), fmt.Sprintf("%.100s", l.Code), fmt.Sprintf("%.100s", l.Type), fmt.Sprintf("%.200s", l.Location)
 	l.Outgoing = l.Outgoing[:min(len(l.Outgoing), 10)]
 	summary, err := json.Marshal(l)
 	if err != nil {
@@ -123,7 +123,7 @@ type Query struct {
 	Channel  string    // its name
 	From, To time.Time // To is exclusive
 	Oldest   bool      // list the oldest first
-	// AfterAt and AfterKey select the letters that follow this position in the list.
+	// AfterAt and AfterKey select the dead letters that follow this position in the list.
 	AfterAt  time.Time
 	AfterKey string
 }

@@ -30,11 +30,11 @@ var ErrStaleKey = errors.New("this node missed a key rotation")
 // readKeyHistory returns the IDs of the cluster's current and superseded encryption keys. Both are
 // empty if none were recorded.
 func (s *Store) readKeyHistory(ctx context.Context) (current string, superseded []string, err error) {
-	mark, err := s.cfg.Marks.Mark(ctx, keyHistoryEntry)
+	entry, err := s.cfg.Metadata.Mark(ctx, keyHistoryEntry)
 	if odb.KindOf(err) == odb.NotFound {
 		return "", nil, nil
 	}
-	current, rest, _ := strings.Cut(mark.Value, " ")
+	current, rest, _ := strings.Cut(entry.Value, " ")
 	return current, strings.Fields(rest), err
 }
 
@@ -42,7 +42,7 @@ func (s *Store) readKeyHistory(ctx context.Context) (current string, superseded 
 // including the nodes that are offline now. The error is Conflict if currentID itself has been
 // superseded.
 func (s *Store) Supersede(ctx context.Context, currentID string, oldIDs ...string) error {
-	if s.cfg.Marks == nil {
+	if s.cfg.Metadata == nil {
 		return nil
 	}
 	previous, superseded, err := s.readKeyHistory(ctx)
@@ -58,7 +58,7 @@ func (s *Store) Supersede(ctx context.Context, currentID string, oldIDs ...strin
 			ids = append(ids, id)
 		}
 	}
-	return s.cfg.Marks.SetMark(ctx, keyHistoryEntry, strings.Join(ids, " "))
+	return s.cfg.Metadata.SetMark(ctx, keyHistoryEntry, strings.Join(ids, " "))
 }
 
 // useCurrentKey switches to the cluster's current encryption key if this node missed a rotation. If
@@ -66,7 +66,7 @@ func (s *Store) Supersede(ctx context.Context, currentID string, oldIDs ...strin
 // old key. op names the caller's operation in errors.
 func (s *Store) useCurrentKey(ctx context.Context, op string) error {
 	started := time.Now()
-	if last := s.keyChecked.Load(); s.cfg.Marks == nil || last != nil && started.Sub(*last) < KeyCheckInterval {
+	if last := s.keyChecked.Load(); s.cfg.Metadata == nil || last != nil && started.Sub(*last) < KeyCheckInterval {
 		return nil
 	}
 	current, superseded, err := s.readKeyHistory(ctx)

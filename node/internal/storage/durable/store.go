@@ -13,7 +13,7 @@ import (
 // ODB gives access to the node's current database, which can change at run time. *link.Link implements
 // it.
 type ODB interface {
-	// Durable passes the current database to call. op names the operation in errors.
+	// Durable passes the current database's message storage to call. op names the operation in errors.
 	Durable(op string, call func(odb.Durable) error) error
 }
 
@@ -34,9 +34,9 @@ type Config struct {
 	AdmitMove func(ctx context.Context) error
 	// FetchKey asks other nodes for a key that the ring lacks. It may be nil.
 	FetchKey func(ctx context.Context, id string)
-	// Marks are the ODB's metadata entries. They store the key history, from which a node learns that it
-	// missed a key rotation. It may be nil.
-	Marks odb.Marks
+	// Metadata gives access to the ODB's metadata entries. They store the key history, from which a node
+	// learns that it missed a key rotation. It may be nil.
+	Metadata odb.Marks
 }
 
 // Store implements [odb.Queues], [odb.DeadLetters] and [odb.Cursors]. Callers pass and receive

@@ -178,7 +178,7 @@ func TestNodeThatMissedARotationAdoptsTheKey(t *testing.T) {
 	t.Parallel()
 	f, ctx := filled(t, 1), t.Context()
 	on := func(ring *security.Keyring, fetch func(context.Context, string)) *durable.Store {
-		return durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: ring, Marks: f.db, FetchKey: fetch})
+		return durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: ring, Metadata: f.db, FetchKey: fetch})
 	}
 	stale, old := newRing(t), f.ring.Primary()
 	_, err := stale.Adopt(f.ring.Text(), nil)

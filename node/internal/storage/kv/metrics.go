@@ -21,16 +21,16 @@ func (c commandCounters) count(commandCount int, replies []any, err error) {
 		c.commands.WithLabelValues("failed").Add(float64(commandCount))
 		return
 	}
-	refused := 0
+	rejected := 0
 	for _, reply := range replies {
 		if _, ok := reply.(Error); ok {
-			refused++
+			rejected++
 		}
 	}
-	if refused > 0 {
-		c.commands.WithLabelValues("refused").Add(float64(refused))
+	if rejected > 0 {
+		c.commands.WithLabelValues("refused").Add(float64(rejected))
 	}
-	c.done.Add(float64(commandCount - refused))
+	c.done.Add(float64(commandCount - rejected))
 }
 
 var (

@@ -16,18 +16,18 @@ const lostAccountsEntry = "lost_accounts"
 // recoverAccessAdvice tells the operator how to regain access after the accounts were lost.
 const recoverAccessAdvice = `run "signalbox claim" on a node's host to create a new first administrator`
 
-// MetadataStore reads and writes marks: short named metadata entries in the ODB, such as the list
-// of lost accounts.
+// MetadataStore reads and writes the ODB's metadata entries: short named values, such as the list of
+// lost accounts.
 type MetadataStore interface {
-	// Mark returns the named entry. The error is NotFound if it does not exist.
+	// Mark returns the named metadata entry. The error is NotFound if it does not exist.
 	Mark(ctx context.Context, name string) (odb.Mark, error)
-	// SetMark creates or replaces the named entry.
+	// SetMark creates or replaces the named metadata entry.
 	SetMark(ctx context.Context, name, value string) error
 }
 
 // RecordLostAccounts finds the accounts that exist in previous but are missing from the current
 // ODB. It records their names in the ODB and returns them.
-func (c *Cache) RecordLostAccounts(ctx context.Context, marks MetadataStore, previous *Access) []string {
+func (c *Cache) RecordLostAccounts(ctx context.Context, metadata MetadataStore, previous *Access) []string {
 	if previous == nil {
 		return nil
 	}
@@ -43,7 +43,7 @@ func (c *Cache) RecordLostAccounts(ctx context.Context, marks MetadataStore, pre
 		return nil
 	}
 	c.log.WarnContext(ctx, "accounts were lost with an earlier ODB; "+recoverAccessAdvice, "accounts", lost)
-	if err := marks.SetMark(ctx, lostAccountsEntry, abbreviateNames(lost)); err != nil {
+	if err := metadata.SetMark(ctx, lostAccountsEntry, abbreviateNames(lost)); err != nil {
 		c.log.WarnContext(ctx, "cannot record lost accounts in the ODB", "error", err)
 	}
 	return lost
@@ -51,7 +51,7 @@ func (c *Cache) RecordLostAccounts(ctx context.Context, marks MetadataStore, pre
 
 // Warnings returns warnings about deployed code and accounts that were lost with an earlier ODB.
 // Lost accounts are reported only while no enabled account has a password.
-func (c *Cache) Warnings(ctx context.Context, marks MetadataStore) []string {
+func (c *Cache) Warnings(ctx context.Context, metadata MetadataStore) []string {
 	var out []string
 	if lost, err := c.Lacking(); len(lost) > 0 {
 		text := "code is missing from the ODB and would be missing from a backup: " + odb.LostCode(lost) + "; deploy it again"
@@ -64,7 +64,7 @@ func (c *Cache) Warnings(ctx context.Context, marks MetadataStore) []string {
 	if access == nil || hasPassword(access) {
 		return out
 	}
-	if m, err := marks.Mark(ctx, lostAccountsEntry); err == nil {
+	if m, err := metadata.Mark(ctx, lostAccountsEntry); err == nil {
 		out = append(out, "accounts were lost with an earlier ODB ("+m.Value+"); "+recoverAccessAdvice)
 	}
 	return out

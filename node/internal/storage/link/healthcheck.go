@@ -17,8 +17,8 @@ const pollTimeout = 8 * time.Second
 const MaxMoves = 8
 
 // Look runs one ODB health check and returns the ODB's revision. It switches to the new location if the
-// ODB has moved. The result determines whether all other calls proceed or fail immediately. One
-// worker calls Look periodically, even during an outage.
+// ODB has moved. The result determines whether all other calls proceed or fail immediately. One worker
+// calls it periodically, even during an outage.
 func (l *Link) Look(ctx context.Context) (int64, error) {
 	pollCtx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
@@ -106,10 +106,10 @@ func (l *Link) Heard(revision int64) {
 // node has reported. Each report is used only once.
 func (l *Link) stale(rev int64) bool {
 	l.mu.Lock()
-	heard := l.heard
+	reported := l.heard
 	l.heard = 0
 	l.mu.Unlock()
-	return rev < heard || l.Level(rev) != nil
+	return rev < reported || l.Level(rev) != nil
 }
 
 // revision reads the revision of the open database, even if it is marked unavailable.
@@ -124,8 +124,8 @@ func (l *Link) revision(ctx context.Context) (int64, error) {
 	})
 }
 
-// Read loads all definitions from the open database, even if the database is marked unavailable.
-// Only the worker that calls [Link.Look] should use it.
+// Read loads all definitions from the open database, even if the database is marked unavailable. Only
+// the worker that runs the health checks ([Link.Look]) should use it.
 func (l *Link) Read(ctx context.Context) (*odb.Snapshot, error) {
 	return ask(l, "load definitions", looking, func(s odb.Store) (*odb.Snapshot, error) { return s.Load(ctx) })
 }

@@ -6,14 +6,14 @@ import (
 	"signalbox.internal/odb"
 )
 
-// WriteRuns implements odb.Store. It atomically stores the scheduler leader's changes to job runs. The
-// error is Conflict if the leader has lost its lease.
+// WriteRuns atomically stores the scheduler leader's changes to job runs. The error is Conflict if the
+// leader has lost its lease. It implements odb.Store.
 func (l *Link) WriteRuns(ctx context.Context, leader odb.Lease, set odb.RunSet) error {
 	return l.do("write runs", func(s odb.Store) error { return s.WriteRuns(ctx, leader, set) })
 }
 
-// AskRuns implements odb.Store. It plans manual or backfill job runs, and returns those that were not
-// planned already.
+// AskRuns plans manual or backfill job runs, and returns those that were not planned already. It
+// implements odb.Store.
 func (l *Link) AskRuns(ctx context.Context, runs []odb.Run) ([]odb.Run, error) {
 	return ask(l, "plan runs", serving, func(s odb.Store) ([]odb.Run, error) { return s.AskRuns(ctx, runs) })
 }
@@ -28,7 +28,7 @@ func (l *Link) ListRuns(ctx context.Context, q odb.RunQuery) ([]odb.Run, error) 
 	return ask(l, "list runs", serving, func(s odb.Store) ([]odb.Run, error) { return s.ListRuns(ctx, q) })
 }
 
-// Progress implements odb.Store. It returns how far the scheduler has processed the schedule.
+// Progress returns how far the scheduler has processed the schedule. It implements odb.Store.
 func (l *Link) Progress(ctx context.Context) (odb.Progress, error) {
 	return ask(l, "read schedule", serving, func(s odb.Store) (odb.Progress, error) { return s.Progress(ctx) })
 }
@@ -38,13 +38,13 @@ func (l *Link) JobStates(ctx context.Context) ([]odb.JobState, error) {
 	return ask(l, "list states of jobs", serving, func(s odb.Store) ([]odb.JobState, error) { return s.JobStates(ctx) })
 }
 
-// PauseJob implements odb.Store. It pauses or resumes one job, or all jobs.
+// PauseJob pauses or resumes one job, or all jobs. It implements odb.Store.
 func (l *Link) PauseJob(ctx context.Context, state odb.JobState) error {
 	return l.do("pause job", func(s odb.Store) error { return s.PauseJob(ctx, state) })
 }
 
-// GiveUpRuns implements odb.Store. After the ODB has reverted to an older state, it marks the unfinished
-// job runs as unknown. It does nothing while a node holds the named lease.
+// GiveUpRuns marks the unfinished job runs as having an unknown outcome, after the ODB has reverted to
+// an older state. It does nothing while a node holds the named lease. It implements odb.Store.
 func (l *Link) GiveUpRuns(ctx context.Context, leaseName string) error {
 	return l.do("give up runs", func(s odb.Store) error { return s.GiveUpRuns(ctx, leaseName) })
 }

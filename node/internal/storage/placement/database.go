@@ -28,10 +28,10 @@ func Check(ctx context.Context, dsn string, log *slog.Logger) (odb.CheckReport, 
 
 // Migration describes the schema of a database before [Migrate] changed it.
 type Migration struct {
-	Schema int      `json:"schema"` // newest migration applied
-	Knows  int      `json:"knows"`  // newest migration in this release
-	Steps  []string `json:"steps"`  // names of the pending migrations
-	Made   bool     `json:"made"`   // whether they were applied
+	Schema  int      `json:"schema"` // newest migration applied
+	Latest  int      `json:"knows"`  // newest migration in this release
+	Steps   []string `json:"steps"`  // names of the pending migrations
+	Applied bool     `json:"made"`   // whether they were applied
 }
 
 // Migrate brings the schema of a database up to date. If dryRun is true, it only lists the pending
@@ -41,7 +41,7 @@ func Migrate(ctx context.Context, dsn string, dryRun bool, log *slog.Logger) (Mi
 		return Migration{}, err
 	}
 	cfg := sqldb.Config{DSN: dsn, Log: log}
-	m := Migration{Knows: sqldb.SchemaVersion(), Steps: []string{}}
+	m := Migration{Latest: sqldb.SchemaVersion(), Steps: []string{}}
 	schema, steps, err := sqldb.Plan(ctx, cfg)
 	fresh := odb.KindOf(err) == odb.NotFound // the file does not exist yet
 	if err != nil && (dryRun || !fresh) {
@@ -55,7 +55,7 @@ func Migrate(ctx context.Context, dsn string, dryRun bool, log *slog.Logger) (Mi
 	if err != nil {
 		return m, err
 	}
-	m.Made = true
+	m.Applied = true
 	return m, db.Close() //nolint:contextcheck // closing has no context
 }
 

@@ -29,7 +29,7 @@ func TestStoppedMoves(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if m, err := placement.Migrate(t.Context(), cfg.ODB, false, log); err != nil || !m.Made {
+	if m, err := placement.Migrate(t.Context(), cfg.ODB, false, log); err != nil || !m.Applied {
 		t.Fatalf("make a database: %+v, %v", m, err)
 	}
 	s, err := placement.OpenStopped(cfg, log)

@@ -73,8 +73,8 @@ func ReplicaDir(dir, group string) string {
 	return filepath.Join(dir, "replica-"+group)
 }
 
-// baseInterval returns the replica's tick ([replica.Config.Pace]), the unit of its timeouts and
-// intervals.
+// baseInterval returns the unit of the replica's timeouts and intervals ([replica.Config.Pace]) for a
+// network profile.
 func baseInterval(p cluster.Profile) time.Duration {
 	if p == cluster.Radio {
 		return 3 * time.Second

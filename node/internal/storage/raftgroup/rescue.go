@@ -16,33 +16,34 @@ import (
 	"signalbox.internal/odb/replica"
 )
 
-// opRescue is the operation name in errors from [Group.Rescue].
-const opRescue = "rescue ODB"
+// opForceRecovery is the operation name in errors from [Group.ForceRecovery].
+const opForceRecovery = "rescue ODB"
 
-// Rescue recovers the ODB from this node's replica after the quorum is permanently lost, by making the
-// replica the only member of the group ([replica.Store.Alone]). A dry run only reports the outcome. It
-// returns a Conflict if there is a quorum, or if a reachable node has newer changes.
-func (g *Group) Rescue(ctx context.Context, dryRun bool) (api.RescuedODB, error) {
+// ForceRecovery implements "odb rescue". It recovers the ODB from this node's replica after the quorum
+// is permanently lost, by making the replica the only member of the group ([replica.Store.Alone]). A dry
+// run only reports the outcome. It returns a Conflict if there is a quorum, or if a reachable node has
+// newer changes.
+func (g *Group) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedODB, error) {
 	o := g.currentReplica()
 	if o == nil {
-		return api.RescuedODB{}, odb.Errorf(odb.NotFound, opRescue, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
+		return api.RescuedODB{}, odb.Errorf(odb.NotFound, opForceRecovery, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
 	}
-	result, err := rescueFrom(ctx, o.Store, g.cfg.ID, g.nodeName, dryRun)
+	result, err := forceRecoveryFrom(ctx, o.Store, g.cfg.ID, g.nodeName, dryRun)
 	g.view.mu.Lock()
 	defer g.view.mu.Unlock()
 	g.view.replica = nil // the cached view shows the old membership
 	return result, err
 }
 
-// RescueStopped is [Group.Rescue] for the stopped node in dir. It cannot check whether the other
-// nodes are reachable.
-func RescueStopped(ctx context.Context, dir, dsn string, dryRun bool, log *slog.Logger) (result api.RescuedODB, err error) {
+// ForceRecoveryStopped is [Group.ForceRecovery] for the stopped node in dir. It cannot check whether the
+// other nodes are reachable.
+func ForceRecoveryStopped(ctx context.Context, dir, dsn string, dryRun bool, log *slog.Logger) (result api.RescuedODB, err error) {
 	parsed, err := odb.ParseDSN(dsn)
 	if err != nil {
 		return result, err
 	}
 	if parsed.Kind != odb.Replicated {
-		return result, odb.Errorf(odb.NotFound, opRescue, "", "this cluster does not use a replicated ODB")
+		return result, odb.Errorf(odb.NotFound, opForceRecovery, "", "this cluster does not use a replicated ODB")
 	}
 	identity, err := cluster.OpenIdentity(filepath.Join(dir, datadir.Keys))
 	if err != nil {
@@ -61,20 +62,20 @@ func RescueStopped(ctx context.Context, dir, dsn string, dryRun bool, log *slog.
 	if err != nil {
 		return result, err
 	}
-	return rescueFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
+	return forceRecoveryFrom(ctx, s, identity.ID(), func(id string) string { return cmp.Or(names[id], id) }, dryRun)
 }
 
-// rescueFrom implements [Group.Rescue] and [RescueStopped] on the replica s, whose member ID is selfID.
-// nodeName maps a member ID to a display name.
-func rescueFrom(ctx context.Context, s *replica.Store, selfID string, nodeName func(id string) string, dryRun bool) (api.RescuedODB, error) {
+// forceRecoveryFrom implements [Group.ForceRecovery] and [ForceRecoveryStopped] on the replica s, whose
+// member ID is selfID. nodeName maps a member ID to a display name.
+func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nodeName func(id string) string, dryRun bool) (api.RescuedODB, error) {
 	status := s.Standing(ctx)
 	result := api.RescuedODB{Node: nodeName(selfID), Lost: []string{}, Follow: []string{}}
 	isOtherVoter := func(m replica.Condition) bool { return m.Voter && m.ID != selfID }
 	if len(status.Members) == 1 && status.Members[0].Stopped != replica.StopNone {
-		return result, odb.Errorf(odb.Conflict, opRescue, result.Node, "this node has no usable replica: %s", status.Members[0].Error)
+		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "this node has no usable replica: %s", status.Members[0].Error)
 	}
 	if status.Majority || !slices.ContainsFunc(status.Members, isOtherVoter) { // a single voter is about to elect itself
-		return result, odb.Errorf(odb.Conflict, opRescue, result.Node, "the ODB has a quorum, so no rescue is needed")
+		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "the ODB has a quorum, so no rescue is needed")
 	}
 	displayName := func(m replica.Condition) string {
 		if w, ok := replica.WitnessAt(m.Address); ok {
@@ -98,7 +99,7 @@ func rescueFrom(ctx context.Context, s *replica.Store, selfID string, nodeName f
 		}
 	}
 	if behind && len(newer) > 0 {
-		return result, odb.Errorf(odb.Conflict, opRescue, result.Node, "%s has newer changes than this node; rescue the ODB there", strings.Join(newer, " or "))
+		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "%s has newer changes than this node; rescue the ODB there", strings.Join(newer, " or "))
 	}
 	if dryRun {
 		return result, nil

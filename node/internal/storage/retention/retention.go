@@ -31,7 +31,7 @@ func Job(cfg Config) scheduler.Own {
 
 // run deletes the expired records once, and returns a description of what it removed.
 func (c Config) run(ctx context.Context) (string, error) {
-	keep, err := odb.ReadRetention(ctx, c.Store)
+	periods, err := odb.ReadRetention(ctx, c.Store)
 	if err != nil {
 		return "", err
 	}
@@ -39,7 +39,7 @@ func (c Config) run(ctx context.Context) (string, error) {
 	if c.Prune != nil { // first, so that its disk space is reclaimed too
 		_, pruneErr = c.Prune(ctx)
 	}
-	done, err := c.Store.Free(ctx, keep, c.OldestRevision(ctx))
+	done, err := c.Store.Free(ctx, periods, c.OldestRevision(ctx))
 	err = errors.Join(err, pruneErr)
 	what := done.Removed()
 	switch {

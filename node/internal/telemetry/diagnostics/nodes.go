@@ -26,9 +26,9 @@ func (n *Nodes) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("GET "+settingsPath, peer.Tell(n.Local.settings))
 }
 
-// Tell collects a diagnostic report from every node. kind is [System], [Metrics] or [Goroutines]. The
+// CollectReports collects a diagnostic report from every node. kind is [System], [Metrics] or [Goroutines]. The
 // entry of a node that does not respond has an error.
-func (n *Nodes) Tell(ctx context.Context, kind string) []api.NodeText {
+func (n *Nodes) CollectReports(ctx context.Context, kind string) []api.NodeText {
 	ctx, cancel := context.WithTimeout(ctx, 5*peer.Patience)
 	defer cancel()
 	q := request{What: kind}
@@ -50,7 +50,7 @@ func (n *Nodes) Profile(ctx context.Context, node, kind string, d time.Duration)
 	if !ok {
 		return nil, odb.Errorf(odb.NotFound, "collect profile", "", "node %s not found", node)
 	}
-	q := request{What: kind, Profile: true, For: d}
+	q := request{What: kind, Profile: true, Duration: d}
 	if v.Local {
 		return n.Local.collect(ctx, q)
 	}
@@ -58,8 +58,8 @@ func (n *Nodes) Profile(ctx context.Context, node, kind string, d time.Duration)
 	defer cancel()
 	var out []byte
 	err := n.Nodes.Ask(ctx, v, peerPath, q, &out)
-	if refusal, ok := errors.AsType[*peer.Refusal](err); ok && refusal.Status == http.StatusConflict {
-		return nil, odb.Errorf(odb.Conflict, "collect profile", "", "%s", refusal.Reason)
+	if rejection, ok := errors.AsType[*peer.Refusal](err); ok && rejection.Status == http.StatusConflict {
+		return nil, odb.Errorf(odb.Conflict, "collect profile", "", "%s", rejection.Reason)
 	}
 	if err != nil {
 		return nil, odb.Errorf(odb.Unavailable, "collect profile", "", "%s does not respond: %v", v.Name, err)

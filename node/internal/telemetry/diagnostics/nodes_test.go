@@ -25,7 +25,7 @@ func TestNodes(t *testing.T) {
 		all = append(all, d)
 	}
 	nodes[2].Off.Store(true)
-	for _, report := range all[0].Tell(t.Context(), diagnostics.System) {
+	for _, report := range all[0].CollectReports(t.Context(), diagnostics.System) {
 		if isThere := report.Node != "away"; isThere != bytes.Contains(report.Text, []byte(`"version": "of `+report.Node)) || isThere == (report.Error != "") {
 			t.Errorf("%s: %q, %s", report.Node, report.Error, report.Text)
 		}

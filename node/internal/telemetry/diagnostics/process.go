@@ -45,9 +45,9 @@ type Process struct {
 
 // request selects a report or a profile.
 type request struct {
-	What    string        `json:"what"`              // kind of report or profile
-	Profile bool          `json:"profile,omitempty"` // What is one of Profiles
-	For     time.Duration `json:"for,omitempty"`     // duration of a CPU profile
+	What     string        `json:"what"`              // kind of report or profile
+	Profile  bool          `json:"profile,omitempty"` // What is one of Profiles
+	Duration time.Duration `json:"for,omitempty"`     // duration of a CPU profile
 }
 
 // collect returns the requested report or profile. For a CPU profile it blocks for q.For.
@@ -55,7 +55,7 @@ func (p *Process) collect(ctx context.Context, q request) ([]byte, error) {
 	var out bytes.Buffer
 	switch {
 	case q.Profile && q.What == "cpu":
-		return p.cpuProfile(ctx, q.For)
+		return p.cpuProfile(ctx, q.Duration)
 	case q.Profile && slices.Contains(Profiles, q.What):
 		err := pprof.Lookup(q.What).WriteTo(&out, 0)
 		return out.Bytes(), err

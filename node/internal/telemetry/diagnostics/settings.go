@@ -36,7 +36,7 @@ func (n *Nodes) Settings(ctx context.Context, node string) ([]api.NodeSetting, e
 	defer cancel()
 	var out []api.NodeSetting
 	err := n.Nodes.Ask(ctx, v, settingsPath, nil, &out)
-	if refusal, ok := errors.AsType[*peer.Refusal](err); ok && refusal.Status == http.StatusNotFound {
+	if rejection, ok := errors.AsType[*peer.Refusal](err); ok && rejection.Status == http.StatusNotFound {
 		return nil, odb.Errorf(odb.Unavailable, op, "", "%s runs an earlier release; upgrade it, or run signalbox config print on its host", v.Name)
 	}
 	if err != nil {

@@ -178,8 +178,8 @@ func (a *Archive) do(ctx context.Context, commands ...kv.Command) ([]any, error)
 		return nil, err
 	}
 	for i, r := range replies {
-		if refused, ok := r.(kv.Error); ok {
-			return nil, fmt.Errorf("%s %s: %w", commands[i].Name, commands[i].Key, refused)
+		if rejection, ok := r.(kv.Error); ok {
+			return nil, fmt.Errorf("%s %s: %w", commands[i].Name, commands[i].Key, rejection)
 		}
 	}
 	return replies, nil

@@ -43,9 +43,9 @@ func (agg *aggregator) prune(ctx context.Context, minuteIDsByHour map[int64][]st
 		if len(commands) == 0 {
 			continue
 		}
-		if until > agg.index.since[l] { // mark first, so that readers do not look for deleted data
-			mark := kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l)), until}}
-			commands = append([]kv.Command{mark}, commands...)
+		if until > agg.index.since[l] { // record the cutoff first, so that readers do not look for deleted data
+			setCutoff := kv.Command{Name: "HSET", Key: indexKey, Args: []any{fmt.Sprint(sinceFieldPrefix, int(l)), until}}
+			commands = append([]kv.Command{setCutoff}, commands...)
 		}
 		if _, err := agg.a.do(ctx, commands...); err != nil {
 			return err

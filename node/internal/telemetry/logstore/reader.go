@@ -202,7 +202,7 @@ func (r *Reader) queryNodes(ctx context.Context, nodeFilter string, requestTo fu
 // time.
 func requestFor(q api.LogQuery, position cursor, nodeID string, limit int, forward bool) searchRequest {
 	out := searchRequest{
-		CID: q.CID, Level: q.Level, Component: q.Component, Service: q.Service, Search: q.Search, From: q.From, To: q.To, Limit: limit, Onward: forward,
+		CID: q.CID, Level: q.Level, Component: q.Component, Service: q.Service, Search: q.Search, From: q.From, To: q.To, Limit: limit, Forward: forward,
 	}
 	switch n, known := position.Nodes[nodeID]; {
 	case q.After != "" && known:

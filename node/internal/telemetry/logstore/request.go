@@ -18,7 +18,7 @@ type searchRequest struct {
 	From      time.Time `json:"from,omitzero"`
 	To        time.Time `json:"to,omitzero"`
 	Limit     int       `json:"limit"`
-	Onward    bool      `json:"onward,omitempty"` // return the oldest matches instead of the newest
+	Forward   bool      `json:"onward,omitempty"` // return the oldest matches instead of the newest
 	After     uint64    `json:"after,omitempty"`  // sequence number, exclusive
 	Before    uint64    `json:"before,omitempty"` // sequence number, exclusive; 0 means unbounded
 }

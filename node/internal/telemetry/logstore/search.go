@@ -39,7 +39,7 @@ func (s *Store) search(q searchRequest) searchResult {
 		out.Lines = append(out.Lines, l)
 		return true
 	}
-	if q.Onward {
+	if q.Forward {
 		scanForward(q.candidateChunks(chunks), f.chunkText, yield)
 		if out.More {
 			out.Last = out.Lines[len(out.Lines)-1].Seq

@@ -18,7 +18,7 @@ import (
 // allNumbers returns the numbers in the field i of all lines, in their order.
 func allNumbers(b *Store) string {
 	var out []string
-	for _, l := range b.search(searchRequest{Limit: 1 << 30, Onward: true}).Lines {
+	for _, l := range b.search(searchRequest{Limit: 1 << 30, Forward: true}).Lines {
 		out = append(out, strings.Trim(string(l.Fields), `{"i:}`))
 	}
 	return strings.Join(out, " ")
@@ -85,7 +85,7 @@ func TestDiskLimit(t *testing.T) {
 	if size > 2<<20 || size < 3<<19 {
 		t.Errorf("the files have %d bytes, of 2 MiB", size)
 	}
-	found := b.search(searchRequest{Limit: lines, Onward: true}).Lines
+	found := b.search(searchRequest{Limit: lines, Forward: true}).Lines
 	for i, l := range found {
 		if want := fmt.Sprintf(`"i":%d}`, lines-len(found)+i); !strings.HasSuffix(string(l.Fields), want) {
 			t.Fatalf("line %d is %s, want %s", i, l.Fields, want)

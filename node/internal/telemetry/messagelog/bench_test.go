@@ -40,7 +40,7 @@ func fill(dir string, snap *odb.Snapshot, n int) error {
 	defer s.close()
 	b, tracer := rulesOf(snap).retention, trace.New(discardSink{})
 	for begun := 0; begun < n; begun += 1000 {
-		shelves := map[string][]*sealedRecord{}
+		shelves := map[string][]*encryptedRecord{}
 		for i := begun; i < begun+1000; i++ {
 			clock = clock.Add(10 * time.Millisecond)
 			e := tracer.Begin(fmt.Sprintf("%032x", uint64(i)*0x9E3779B97F4A7C15), clock)
@@ -52,7 +52,7 @@ func fill(dir string, snap *odb.Snapshot, n int) error {
 				fail(e)
 				shelf = tierImportant
 			}
-			shelves[shelf] = append(shelves[shelf], &sealedRecord{record: recordOf(e, outcomeOf(e), false)})
+			shelves[shelf] = append(shelves[shelf], &encryptedRecord{record: recordOf(e, outcomeOf(e), false)})
 		}
 		for shelf, some := range shelves {
 			if err := s.write(shelf, some, b); err != nil {

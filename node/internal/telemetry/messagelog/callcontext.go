@@ -95,7 +95,7 @@ func (l *Log) contextOf(r *record) (cx callContext, err error) {
 	if r.summary.Context == "" {
 		return cx, nil
 	}
-	return decodeContext(l.unseal(r.summary.Context, r.cid, "context"))
+	return decodeContext(l.decrypt(r.summary.Context, r.cid, "context"))
 }
 
 // decodeContext reads a decrypted call context, which is empty if its key has been removed.

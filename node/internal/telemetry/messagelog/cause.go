@@ -34,7 +34,7 @@ func hashFailure(service, channel, errorCode, codeLocation, errorMessage string)
 // groupID returns the ID of the record's failure group.
 func (r *record) groupID() failureGroupID {
 	s := &r.summary
-	return hashFailure(s.Service, s.Channel, s.Code, s.Place, s.Error)
+	return hashFailure(s.Service, s.Channel, s.Code, s.Location, s.Error)
 }
 
 // groupIDOfMessage returns the ID of a message's failure group.

@@ -19,16 +19,16 @@ const maxScanTime = time.Second
 // listQuery is the request for a page that is sent to each node.
 type listQuery struct {
 	api.MessageQuery
-	Content bool  `json:"in_content"` // search the content too
-	Oldest  bool  `json:"oldest"`     // oldest first
-	Handed  bool  `json:"handed"`     // include requests that were forwarded to another node
-	From    int64 `json:"from_id"`    // ids in [From, To)
-	To      int64 `json:"to_id"`
+	Content   bool  `json:"in_content"` // search the content too
+	Oldest    bool  `json:"oldest"`     // oldest first
+	Forwarded bool  `json:"handed"`     // include requests that were forwarded to another node
+	From      int64 `json:"from_id"`    // ids in [From, To)
+	To        int64 `json:"to_id"`
 
 	// Channels replaces a Channel with several names, which a node of an earlier release would not find.
 	Channels []string `json:"channels,omitempty"`
 
-	omitRefusedCalls bool // omit refused messages whose caller received the error
+	omitRejectedCalls bool // omit rejected messages whose caller received the error
 }
 
 // nodePage is one node's response to a [listQuery].
@@ -217,7 +217,7 @@ type matcher struct {
 
 // newMatcher builds the matcher for a query.
 func (l *Log) newMatcher(q listQuery) *matcher {
-	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", outgoing: q.Outgoing, invoked: q.Invoked, cause: q.Cause, origin: originFilter{q.Job, q.Channels}, decrypt: l.unseal}
+	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", outgoing: q.Outgoing, invoked: q.Invoked, cause: q.Cause, origin: originFilter{q.Job, q.Channels}, decrypt: l.decrypt}
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
@@ -254,7 +254,7 @@ func (m *matcher) statement(q listQuery) (text string, values []any) {
 		}
 		where = append(where, "("+strings.Join(anyOf, " OR ")+")")
 	}
-	if !q.Handed {
+	if !q.Forwarded {
 		where = append(where, "m.kind < 8")
 	}
 	return m.selectSQL(strings.Join(where, " AND "), q.Oldest), values

@@ -12,7 +12,7 @@ func (l *Log) get(ctx context.Context, messageID string) (r *record, input, outp
 	if err != nil || tag != l.tag {
 		return nil, nil, nil, err
 	}
-	q := listQuery{From: id, To: id + 1, Handed: true}
+	q := listQuery{From: id, To: id + 1, Forwarded: true}
 	q.Limit = 1
 	_, _, err = l.store.list(ctx, q, &matcher{}, func(found *record) { r = found })
 	if err != nil || r == nil {
@@ -24,7 +24,7 @@ func (l *Log) get(ctx context.Context, messageID string) (r *record, input, outp
 			return nil, nil, nil, err
 		}
 		if in != "" || out != "" {
-			return r, l.unseal(in, r.cid, "input"), l.unseal(out, r.cid, "output"), nil
+			return r, l.decrypt(in, r.cid, "input"), l.decrypt(out, r.cid, "output"), nil
 		}
 	}
 	return r, nil, nil, nil
@@ -60,13 +60,13 @@ func readContent(path string, id int64) (input, output string, err error) {
 	return input, output, s.Err()
 }
 
-// unseal decrypts one part of the message with the correlation ID cid: "input", "output" or "context".
+// decrypt decrypts one part of the message with the correlation ID cid: "input", "output" or "context".
 // It returns nil if ciphertext is empty or its key has been removed.
-func (l *Log) unseal(ciphertext, cid, part string) []byte {
+func (l *Log) decrypt(ciphertext, cid, part string) []byte {
 	if ciphertext == "" {
 		return nil
 	}
-	content, err := l.cfg.Sealer.Open(ciphertext, associatedData(cid, part))
+	content, err := l.cfg.Cipher.Open(ciphertext, associatedData(cid, part))
 	if err != nil {
 		l.cfg.Log.Debug("cannot decrypt message content", "cid", cid, "error", err)
 		return nil
@@ -89,7 +89,7 @@ const maxTraceMessages = 200
 
 // localTrace returns this node's messages and spans for the correlation ID in filter.
 func (l *Log) localTrace(ctx context.Context, filter api.MessageQuery) (traceResponse, error) {
-	q := listQuery{MessageQuery: filter, Oldest: true, Handed: true}
+	q := listQuery{MessageQuery: filter, Oldest: true, Forwarded: true}
 	q.Limit = maxTraceMessages
 	l.awaitFlush(ctx)
 	l.setIDRange(&q)

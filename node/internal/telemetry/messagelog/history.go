@@ -45,11 +45,11 @@ type historyQuery struct {
 // message's state.
 type attempt struct {
 	api.MessageAttempt
-	Retrying   bool            `json:"retrying,omitempty"`
-	Letter     string          `json:"letter,omitempty"`     // key of the dead letter that it led to
-	Cause      string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
-	Matches    bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
-	Resolution *api.Resolution `json:"resolution,omitempty"` // by a resend or discard of it
+	Retrying      bool            `json:"retrying,omitempty"`
+	DeadLetterKey string          `json:"letter,omitempty"`     // key of the dead letter that it led to
+	Cause         string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
+	Matches       bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
+	Resolution    *api.Resolution `json:"resolution,omitempty"` // by a resend or discard of it
 }
 
 // history lists the attempts to process one message, including retries and resends.
@@ -68,7 +68,7 @@ const (
 )
 
 func attemptOf(m api.Message) attempt {
-	a := attempt{Letter: m.DeadLetter, Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
+	a := attempt{DeadLetterKey: m.DeadLetter, Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
 	}}
 	if m.Outcome != outcomes[outcomeDone] {
@@ -119,7 +119,7 @@ func (a *attempt) similarityKey() string {
 	if a.Resend {
 		kind += " resend"
 	}
-	if a.Letter != "" {
+	if a.DeadLetterKey != "" {
 		kind += " letter"
 	}
 	if a.Matches {

@@ -36,7 +36,7 @@ func isDeadLetterID(id string) bool {
 func recordOfDeadLetter(d deadletter.Letter) *record {
 	r := &record{id: firstIDAt(d.At), at: d.At, cid: d.CID, outcome: outcomeFailed, important: true, summary: summary{
 		Transport: d.Transport, Channel: d.Channel, Service: d.Service, Source: d.Source, Attempt: d.Attempts, Version: d.Version, Status: d.Status,
-		Code: d.Code, Error: d.Error, Place: d.Place, In: d.Size, InType: d.Type, HasIn: d.HasBody, DeadLetterKey: d.Key,
+		Code: d.Code, Error: d.Error, Location: d.Location, In: d.Size, InType: d.Type, HasIn: d.HasBody, DeadLetterKey: d.Key,
 	}}
 	if d.Status >= http.StatusBadRequest && d.Status < http.StatusInternalServerError {
 		r.outcome = outcomeRefused
@@ -145,5 +145,5 @@ func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
 
 // hasDeadLetter reports whether an unresolved message has become a dead letter.
 func hasDeadLetter(m api.Message, h *history) bool {
-	return m.State == api.MessageFailed && h.Attempts[h.targetIndex()].Letter != ""
+	return m.State == api.MessageFailed && h.Attempts[h.targetIndex()].DeadLetterKey != ""
 }

@@ -46,7 +46,7 @@ func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuer
 	for _, m := range rows { // of a node with an earlier release, or omitted from a long history
 		h := all[m.Identity]
 		key, isLetter := deadLetterKey(m.ID)
-		if !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.ID == m.ID || isLetter && a.Letter == key }) {
+		if !slices.ContainsFunc(h.Attempts, func(a attempt) bool { return a.ID == m.ID || isLetter && a.DeadLetterKey == key }) {
 			a := attemptOf(m)
 			a.Matches = true
 			h.Attempts = append(h.Attempts, a)
@@ -80,8 +80,8 @@ func (l *Log) fetchHistories(ctx context.Context, q historyQuery, byIdentity map
 
 // isUnsupportedRoute reports whether a request failed because the peer's release lacks the route.
 func isUnsupportedRoute(err error) bool {
-	refusal, ok := errors.AsType[*peer.Refusal](err)
-	return ok && refusal.Status == http.StatusNotFound
+	rejection, ok := errors.AsType[*peer.Refusal](err)
+	return ok && rejection.Status == http.StatusNotFound
 }
 
 // addMissing records in c that the given nodes, or the ODB, are missing from a result.
@@ -161,7 +161,7 @@ func (h *history) setLifecycle(m *api.Message) {
 		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
 	case subject.Retrying:
 		m.State = api.MessageRetrying
-	case subject.Outcome == outcomes[outcomeRefused] && hasCaller(m.Transport) && subject.Letter == "":
+	case subject.Outcome == outcomes[outcomeRefused] && hasCaller(m.Transport) && subject.DeadLetterKey == "":
 		m.State = api.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state
@@ -170,8 +170,8 @@ func (h *history) setLifecycle(m *api.Message) {
 	}
 }
 
-// applyJobRunStates corrects the state of failed job messages from the ledger of job runs. Only the
-// ledger records whether another attempt follows, or that an attempt succeeded on a node that is now
+// applyJobRunStates corrects the state of failed job messages from the scheduler's run table. Only that
+// table records whether another attempt follows, or that an attempt succeeded on a node that is now
 // unavailable.
 func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message) {
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
@@ -249,7 +249,7 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
 				continue
 			}
-			if !q.matchesMessage(m) || q.omitRefusedCalls && m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused {
+			if !q.matchesMessage(m) || q.omitRejectedCalls && m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused {
 				continue
 			}
 			if len(out.Items) == want {

@@ -27,7 +27,7 @@ type Config struct {
 	ID          string      // ID of this node
 	Dir         string      // directory of the segment files; created on demand
 	Nodes       *peer.Nodes // the cluster's nodes
-	Sealer      Sealer
+	Cipher      Cipher
 	Sender      *Sender           // nil disables resending
 	Runs        odb.Runs          // the history of job runs
 	DeadLetters *deadletter.Store // nil disables dead letters
@@ -36,12 +36,12 @@ type Config struct {
 	HostNow     func() time.Time // the clock that exchanges are measured by; nil means time.Now
 }
 
-// Sealer encrypts content with the cluster's keys; *security.Keyring implements it.
-type Sealer interface {
+// Cipher encrypts and decrypts content with the cluster's keys; *security.Keyring implements it.
+type Cipher interface {
 	// Seal encrypts plain and binds the ciphertext to associatedData.
 	Seal(plain, associatedData []byte) (string, error)
-	// Open decrypts the output of Seal. It fails if associatedData differs.
-	Open(sealed string, associatedData []byte) ([]byte, error)
+	// Open decrypts a ciphertext from Seal. It fails if associatedData differs.
+	Open(ciphertext string, associatedData []byte) ([]byte, error)
 }
 
 // Limits and intervals of the write queue.
@@ -96,8 +96,8 @@ func (l *Log) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return nil
 }
 
-// Take implements [trace.Sink]: it queues a finished exchange for storage if the rules select it. It
-// never waits for the disk.
+// Take queues a finished exchange (the trace of one message) for storage if the rules select it. It
+// never waits for the disk. It implements [trace.Sink].
 func (l *Log) Take(e *trace.Exchange) {
 	r := l.rules.Load()
 	if r == nil {
@@ -219,25 +219,25 @@ func (l *Log) requeue(records []*record) {
 	}
 }
 
-// sealedRecord is a record with its encrypted input and output.
-type sealedRecord struct {
+// encryptedRecord is a record with its encrypted input and output.
+type encryptedRecord struct {
 	*record
-	sealedInput, sealedOutput string
+	encryptedInput, encryptedOutput string
 }
 
 // write encrypts records and stores each in its tier.
 func (l *Log) write(batch []*record) error {
-	byTier := map[string][]*sealedRecord{}
+	byTier := map[string][]*encryptedRecord{}
 	for _, r := range batch {
 		if r.id != 0 { // already written before an earlier flush failed
 			continue
 		}
-		s := &sealedRecord{record: r}
-		s.sealedInput, s.summary.HasIn = l.seal(r, r.input, r.summary.InType, "input")
-		s.sealedOutput, s.summary.HasOut = l.seal(r, r.output, r.summary.OutType, "output")
+		s := &encryptedRecord{record: r}
+		s.encryptedInput, s.summary.HasIn = l.redactAndEncrypt(r, r.input, r.summary.InType, "input")
+		s.encryptedOutput, s.summary.HasOut = l.redactAndEncrypt(r, r.output, r.summary.OutType, "output")
 		if r.context != nil && s.summary.HasIn {
 			var err error
-			s.summary.Context, err = l.cfg.Sealer.Seal(r.context, associatedData(r.cid, "context"))
+			s.summary.Context, err = l.cfg.Cipher.Seal(r.context, associatedData(r.cid, "context"))
 			s.summary.ContextLost = err != nil
 		}
 		tier := tierRoutine
@@ -260,10 +260,10 @@ func (l *Log) write(batch []*record) error {
 	return nil
 }
 
-// seal redacts and encrypts content, and reports whether it can be stored. If any fields are to be
-// redacted, content that is not JSON is dropped, because it cannot be searched for them. part is "input"
-// or "output".
-func (l *Log) seal(r *record, content []byte, mediaType, part string) (string, bool) {
+// redactAndEncrypt redacts and encrypts content, and reports whether it can be stored. If any fields are
+// to be redacted, content that is not JSON is dropped, because it cannot be searched for them. part is
+// "input" or "output".
+func (l *Log) redactAndEncrypt(r *record, content []byte, mediaType, part string) (string, bool) {
 	if content == nil || len(r.redact) > 0 && mediaType != "" && !json.Valid(content) {
 		return "", false
 	}
@@ -272,7 +272,7 @@ func (l *Log) seal(r *record, content []byte, mediaType, part string) (string, b
 		return "", false
 	}
 	r.summary.Redacted = r.summary.Redacted || changed && part == "input"
-	text, err := l.cfg.Sealer.Seal(clean, associatedData(r.cid, part))
+	text, err := l.cfg.Cipher.Seal(clean, associatedData(r.cid, part))
 	if err != nil {
 		l.cfg.Log.Error("cannot encrypt message content", "cid", r.cid, "error", err)
 		return "", false

@@ -57,7 +57,7 @@ type summary struct {
 	Took         int64        `json:"t"` // microseconds, like all durations here
 	Code         string       `json:"c,omitempty"`
 	Error        string       `json:"e,omitempty"`
-	Place        string       `json:"pl,omitempty"`  // file:line where the error occurred
+	Location     string       `json:"pl,omitempty"`  // file:line where the error occurred
 	Security     string       `json:"sec,omitempty"` // name of the security definition
 	User         string       `json:"u,omitempty"`
 	Client       string       `json:"a,omitempty"`
@@ -94,7 +94,7 @@ type storedSpan struct {
 	Took      int64  `json:"t"` // microseconds
 	Code      string `json:"c,omitempty"`
 	Error     string `json:"e,omitempty"`
-	Place     string `json:"pl,omitempty"` // file:line where the error occurred
+	Location  string `json:"pl,omitempty"` // file:line where the error occurred
 }
 
 // outcomeOf classifies an exchange. A client error (4xx) is a rejection, not a failure.
@@ -114,7 +114,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 	r := &record{at: e.At, cid: truncate(e.CID), outcome: outcome, slow: slow, forwarded: e.Handed && e.Fault.Code == ""}
 	r.summary = summary{
 		Transport: e.Transport, Channel: e.Channel, Service: e.Service, Source: truncate(e.Source), Attempt: e.Attempt, Version: e.Version,
-		Status: e.Status, Took: e.Took.Microseconds(), Code: e.Fault.Code, Error: truncate(e.Fault.Message), Place: e.Fault.Place,
+		Status: e.Status, Took: e.Took.Microseconds(), Code: e.Fault.Code, Error: truncate(e.Fault.Message), Location: e.Fault.Place,
 		Security: e.Security, User: truncate(e.User), Client: truncate(e.Client), Method: truncate(e.Method), Path: truncate(e.Path),
 		In: max(e.In, int64(len(e.Input))), Out: max(e.Out, int64(len(e.Output))), InType: truncate(e.InputType), OutType: truncate(e.OutputType),
 		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, DeadLetterKey: e.DeadLetter,
@@ -134,12 +134,12 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		s := &spans[i]
 		r.summary.Spans[i] = storedSpan{
 			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation,
-			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Place: s.Fault.Place,
+			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Location: s.Fault.Place,
 		}
 	}
-	if r.summary.Place != "" {
+	if r.summary.Location != "" {
 		if origin := r.summary.errorOrigin(trace.Root); origin != nil {
-			r.summary.Place = origin.Place
+			r.summary.Location = origin.Location
 		}
 	}
 	return r
@@ -149,7 +149,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 // failed with the same error as the message. It returns nil if there is none.
 func (s *summary) errorOrigin(parent int) *storedSpan {
 	for i, e := range slices.Backward(s.Spans) {
-		if e.Parent == parent && e.Kind == string(trace.Service) && e.Error == s.Error && e.Place != "" {
+		if e.Parent == parent && e.Kind == string(trace.Service) && e.Error == s.Error && e.Location != "" {
 			return cmp.Or(s.errorOrigin(i), &s.Spans[i])
 		}
 	}
@@ -174,7 +174,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 	s := &r.summary
 	m := api.Message{
 		ID: formatID(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
-		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Place,
+		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey,
 	}
@@ -190,11 +190,11 @@ func millis(us int64) float64 { return float64(us) / 1000 }
 
 // phases returns the time spent per span kind and name. A span's time excludes that of its children.
 func phases(spans []storedSpan) []api.Phase {
-	own := make([]int64, len(spans))
+	selfTime := make([]int64, len(spans))
 	for i, s := range spans {
-		own[i] += s.Took
+		selfTime[i] += s.Took
 		if s.Parent >= 0 && s.Parent < i {
-			own[s.Parent] -= s.Took
+			selfTime[s.Parent] -= s.Took
 		}
 	}
 	var out []api.Phase
@@ -207,7 +207,7 @@ func phases(spans []storedSpan) []api.Phase {
 			at[key] = index
 			out = append(out, api.Phase{Kind: s.Kind, Name: s.Name})
 		}
-		out[index].TookMS += millis(max(0, own[i]))
+		out[index].TookMS += millis(max(0, selfTime[i]))
 	}
 	return out
 }
@@ -221,12 +221,12 @@ func (r *record) spans(node, tag string) []api.Span {
 	}
 	out := []api.Span{{
 		ID: s.Trace, Parent: s.Caller, Message: id, Node: node, Kind: "message", Name: name, Start: r.at.UTC(), TookMS: millis(s.Took),
-		Code: s.Code, Error: s.Error, Place: s.Place,
+		Code: s.Code, Error: s.Error, Place: s.Location,
 	}}
 	for i, e := range s.Spans {
 		out = append(out, api.Span{
 			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Version: e.Version,
-			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Place,
+			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Location,
 		})
 	}
 	return out

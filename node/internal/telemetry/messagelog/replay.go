@@ -88,7 +88,7 @@ func (l *Log) localCall(ctx context.Context, req actionRequest) (storedCall, err
 	}
 	s := r.summary
 	s.Spans = nil
-	return storedCall{At: r.at, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Summary: s, Input: input, Context: l.unseal(s.Context, r.cid, "context")}, nil
+	return storedCall{At: r.at, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Summary: s, Input: input, Context: l.decrypt(s.Context, r.cid, "context")}, nil
 }
 
 // replayDeadLetter rebuilds the call of a dead letter and passes it to run. It fails if the monitoring

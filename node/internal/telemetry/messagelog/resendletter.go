@@ -93,7 +93,7 @@ func (l *Log) resendClaimed(ctx context.Context, c *deadletter.Claim, req action
 		err = c.Remove(ctx)
 		l.recordDeadLetterResolution(ctx, t.message, req, *out)
 	} else {
-		c.Attempts, c.Status, c.Error, c.Code, c.Place = c.Attempts+1, out.Status, out.Error, r.fault.Code, r.fault.Place
+		c.Attempts, c.Status, c.Error, c.Code, c.Location = c.Attempts+1, out.Status, out.Error, r.callErr.Code, r.callErr.Place
 		err = saveResend(ctx, c, req.Key, *out)
 	}
 	if err != nil {
@@ -135,7 +135,7 @@ func (l *Log) recordDeadLetterResolution(ctx context.Context, letter api.Message
 	defer cancel()
 	key, _ := deadLetterKey(letter.ID)
 	for _, a := range l.histories(ctx, []api.Message{letter}, listQuery{}, &api.Coverage{})[letter.Identity].Attempts {
-		if a.Letter != key {
+		if a.DeadLetterKey != key {
 			continue
 		}
 		req.ID, req.Result = a.ID, &result

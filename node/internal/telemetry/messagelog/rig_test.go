@@ -78,7 +78,7 @@ func newRig(t testing.TB, n *peertest.Node, dir string, snap *odb.Snapshot) *rig
 	}
 	r := &rig{tracer: trace.New(), dir: dir, clock: &testClock{now: time.Now()}, out: &testkit.Buffer{}}
 	r.Log = New(Config{
-		Node: n.Name, ID: n.ID, Dir: dir, Nodes: n.Nodes, Sealer: ring, Runs: noRuns{}, Log: slog.New(slog.NewTextHandler(r.out, nil)), Now: r.clock.get, HostNow: r.clock.get,
+		Node: n.Name, ID: n.ID, Dir: dir, Nodes: n.Nodes, Cipher: ring, Runs: noRuns{}, Log: slog.New(slog.NewTextHandler(r.out, nil)), Now: r.clock.get, HostNow: r.clock.get,
 		Sender: &Sender{
 			Tracer: r.tracer, Invoker: r, Services: service.NewRegistry(), Snapshot: func() *odb.Snapshot { return snap },
 			InvokerAt: func(_ context.Context, service, hash string) (Invoker, func(), error) {

@@ -55,14 +55,14 @@ func rulesOf(snap *odb.Snapshot) *rules {
 		retention: retention{maxBytes: int64(m.Messages.Size), maxAge: time.Duration(m.Messages.Days) * 24 * time.Hour},
 	}
 	for _, ch := range odb.Each[*odb.ChannelSpec](snap) {
-		channelRule, own := general(), ch.S.Messages
-		if own.Keep != inheritSetting {
-			channelRule.keep = cmp.Or(own.Keep, channelRule.keep)
+		channelRule, overrides := general(), ch.S.Messages
+		if overrides.Keep != inheritSetting {
+			channelRule.keep = cmp.Or(overrides.Keep, channelRule.keep)
 		}
-		if own.Content != inheritSetting {
-			channelRule.content = cmp.Or(own.Content, channelRule.content)
+		if overrides.Content != inheritSetting {
+			channelRule.content = cmp.Or(overrides.Content, channelRule.content)
 		}
-		channelRule.redact = append(channelRule.redact, lowerAll(own.Redact)...)
+		channelRule.redact = append(channelRule.redact, lowerAll(overrides.Redact)...)
 		r.channels[ch.Name] = channelRule
 	}
 	return r

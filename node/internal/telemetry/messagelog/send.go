@@ -64,7 +64,7 @@ type resend struct {
 	fromSource   bool         // the input comes from the source's dead message, not from the log
 	consumerNode *member.View // the other node that has the source, if any
 	deliver      Deliver      // set for a dead letter
-	fault        trace.Fault  // the error of the last call
+	callErr      trace.Fault  // the error of the last call
 	warnings     []string
 }
 
@@ -147,7 +147,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		reply, err := s.invoke(ctx, invoker, r, inputErr)
 		setResendResult(out, r.call, err)
 		if err != nil {
-			r.fault = service.AsError(err).Fault()
+			r.callErr = service.AsError(err).Fault()
 		}
 		return reply, err
 	}

@@ -187,7 +187,7 @@ func (w *writer) inTransaction(f func() error) error {
 }
 
 // add writes records atomically.
-func (w *writer) add(records []*sealedRecord) error {
+func (w *writer) add(records []*encryptedRecord) error {
 	return w.inTransaction(func() error {
 		for _, r := range records {
 			s := &r.summary
@@ -198,8 +198,8 @@ func (w *writer) add(records []*sealedRecord) error {
 			if identity := s.messageKey(); err == nil && identity != "" {
 				err = execStmt(w.attempt, identity, r.id)
 			}
-			if err == nil && (r.sealedInput != "" || r.sealedOutput != "") {
-				err = execStmt(w.content, r.id, r.sealedInput, r.sealedOutput)
+			if err == nil && (r.encryptedInput != "" || r.encryptedOutput != "") {
+				err = execStmt(w.content, r.id, r.encryptedInput, r.encryptedOutput)
 			}
 			if err != nil {
 				return err

@@ -145,7 +145,7 @@ type retention struct {
 func (r retention) segmentSize() int64 { return r.maxBytes / segmentCount }
 
 // write adds records to a tier, after applying retention to free space for them.
-func (s *store) write(tier string, records []*sealedRecord, limits retention) error {
+func (s *store) write(tier string, records []*encryptedRecord, limits retention) error {
 	if err := s.checkSpace(); err != nil {
 		s.trim(limits, 0)
 		return err
@@ -157,7 +157,7 @@ func (s *store) write(tier string, records []*sealedRecord, limits retention) er
 	reserve := limits.segmentSize() / 2 // for the indexes that a finished segment gets
 	for _, r := range records {
 		r.id = s.nextID(r.at)
-		reserve += 3 * (r.size() + int64(len(r.sealedInput)+len(r.sealedOutput))) // the WAL holds a copy
+		reserve += 3 * (r.size() + int64(len(r.encryptedInput)+len(r.encryptedOutput))) // the WAL holds a copy
 	}
 	s.trim(limits, reserve)
 	if err := f.writer.add(records); err != nil {

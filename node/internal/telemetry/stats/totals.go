@@ -5,7 +5,7 @@ package stats
 func (r *Recorder) EachTotal(visit func(k Key, calls, failed int64)) {
 	for k, s := range r.series.all() {
 		if k.Scope == Service || k.Scope == Channel {
-			// End counts an error before its refusal, so this order can only overstate failures briefly.
+			// A rejected call is counted as an error first, so this order can only overstate failures briefly.
 			c := Counts{Count: s.count.Load(), Refused: s.refused.Load(), Errors: s.errors.Load()}
 			visit(k, c.Count, c.Failed(k.Scope))
 		}

@@ -137,7 +137,7 @@ func (x *exchange) send(ctx context.Context, status int, body []byte) {
 func (x *exchange) badAnswer(ctx context.Context, what string) {
 	x.m.log.ErrorContext(ctx, "cannot send service response", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID, "reason", what)
 	p := &problem.Doc{Status: http.StatusInternalServerError, Code: codeBadAnswer, Detail: hidden}
-	x.traceFault(p, "the service's response cannot be sent: "+what)
+	x.traceError(p, "the service's response cannot be sent: "+what)
 	x.fail(p)
 }
 

@@ -48,7 +48,7 @@ func (x *exchange) enqueue(ctx context.Context) {
 	stored, err := x.m.backlog.Defer(ctx, x.e.definition, &x.call, key)
 	if err != nil {
 		p := x.serviceProblem(ctx, err)
-		x.traceFault(p, service.AsError(err).Fault().Message)
+		x.traceError(p, service.AsError(err).Fault().Message)
 		x.fail(p)
 		return
 	}

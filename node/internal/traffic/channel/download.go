@@ -44,7 +44,7 @@ func (x *exchange) sendBlob(ctx context.Context, status int, blob service.Blob) 
 	if e, ok := errors.AsType[*service.Error](err); ok {
 		x.m.log.ErrorContext(ctx, "cannot send service response", "channel", x.e.name, "service", x.call.Service, "cid", x.call.CID, "reason", e.Error())
 		x.status = http.StatusInternalServerError
-		x.traceFault(&problem.Doc{Status: x.status, Code: e.Code}, "the response was aborted: "+e.Message)
+		x.traceError(&problem.Doc{Status: x.status, Code: e.Code}, "the response was aborted: "+e.Message)
 	}
 	panic(http.ErrAbortHandler)
 }

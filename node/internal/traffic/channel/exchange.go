@@ -84,7 +84,7 @@ func (x *exchange) end(ctx context.Context) {
 		if p := recover(); p != nil {
 			x.m.log.ErrorContext(ctx, "channel failed", "channel", x.e.name, "cid", x.call.CID, "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 			failure := &problem.Doc{Status: http.StatusInternalServerError, Code: service.CodeInternal, Detail: hidden}
-			x.traceFault(failure, fmt.Sprint("panic: ", p))
+			x.traceError(failure, fmt.Sprint("panic: ", p))
 			x.fail(failure)
 		}
 	}
@@ -151,7 +151,7 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 		id, err := x.m.security.Authenticate(x.r, x.e.spec.Security)
 		if err != nil {
 			p := x.unauthenticated(ctx, err)
-			x.noted.End(span, faultOf(p))
+			x.noted.End(span, traceErrorOf(p))
 			return p
 		}
 		if x.noted != nil {
@@ -187,7 +187,7 @@ func (x *exchange) unauthenticated(ctx context.Context, err error) *problem.Doc 
 		x.w.Header()["Www-Authenticate"] = refusal.Challenges
 	}
 	p := &problem.Doc{Status: refusal.Status, Code: refusal.Code, Detail: refusal.Detail, RetryAfter: refusal.RetryAfter}
-	x.traceFault(p, refusal.Detail+" ("+strings.TrimSpace(refusal.Reason()+" "+refusal.Owner)+")")
+	x.traceError(p, refusal.Detail+" ("+strings.TrimSpace(refusal.Reason()+" "+refusal.Owner)+")")
 	return p
 }
 
@@ -230,7 +230,7 @@ func (x *exchange) fail(p *problem.Doc) {
 		return
 	}
 	x.status = p.Status
-	x.traceFault(p, p.Detail)
+	x.traceError(p, p.Detail)
 	if x.soap != nil {
 		x.failSOAP(p)
 		return

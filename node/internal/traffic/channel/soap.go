@@ -55,7 +55,7 @@ func (x *exchange) serveSOAP(ctx context.Context, pathSegments []string) {
 		x.describe(pathSegments)
 		span := x.noted.BeginAt(trace.Root, x.admitted, trace.Input)
 		p = x.inputSOAP(ctx)
-		x.noted.End(span, faultOf(p))
+		x.noted.End(span, traceErrorOf(p))
 	}
 	if p != nil {
 		x.fail(p)

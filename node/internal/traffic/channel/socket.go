@@ -60,7 +60,7 @@ func (x *exchange) upgrade(ctx context.Context, pathSegments []string) {
 	if err != nil {
 		x.m.sockets.remove(s)
 		x.status = http.StatusBadRequest
-		x.traceFault(&problem.Doc{Status: x.status, Code: codeUpgrade}, err.Error())
+		x.traceError(&problem.Doc{Status: x.status, Code: codeUpgrade}, err.Error())
 		return
 	}
 	conn.SetReadLimit(-1) // each message is read like a request body
@@ -100,7 +100,7 @@ func (x *exchange) checkHandshake(subprotocolAgreed bool) *problem.Doc {
 		return &problem.Doc{Status: http.StatusUpgradeRequired, Code: codeUpgrade, Detail: "offer one of these subprotocols: " + strings.Join(rules.Subprotocols, ", ")}
 	case !allowsOrigin(rules.Origins, x.r):
 		p := &problem.Doc{Status: http.StatusForbidden, Code: codeOrigin, Detail: "pages from this origin may not connect"}
-		x.traceFault(p, "the origin "+h.Get("Origin")+" is not in the channel's socket.origins")
+		x.traceError(p, "the origin "+h.Get("Origin")+" is not in the channel's socket.origins")
 		return p
 	}
 	_, p := x.readQuery()

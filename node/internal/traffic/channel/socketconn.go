@@ -148,6 +148,6 @@ func (s *socket) authorized() bool {
 		return true
 	}
 	_, err := s.m.security.Authenticate(s.credentials, s.e.spec.Security)
-	refusal, _ := errors.AsType[*security.Refusal](err)
-	return refusal == nil || refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusForbidden
+	rejection, _ := errors.AsType[*security.Refusal](err)
+	return rejection == nil || rejection.Status != http.StatusUnauthorized && rejection.Status != http.StatusForbidden
 }

@@ -37,14 +37,14 @@ func (x *exchange) readInput() *problem.Doc {
 	}
 	span := x.noted.BeginAt(trace.Root, x.admitted, trace.Input)
 	p := x.input()
-	x.noted.End(span, faultOf(p))
+	x.noted.End(span, traceErrorOf(p))
 	return p
 }
 
 // rejectUnrouted traces and rejects a request that matches no channel.
 func (m *Manager) rejectUnrouted(w http.ResponseWriter, r *http.Request, p *problem.Doc) {
 	if e := m.beginTrace(new(trace.Exchange), w, r, m.now()); e != nil {
-		e.Status, e.Fault = p.Status, faultOf(p)
+		e.Status, e.Fault = p.Status, traceErrorOf(p)
 		defer m.tracer.End(e)
 	}
 	m.refuse(w, r, p)
@@ -69,17 +69,17 @@ func (x *exchange) traceBody(body []byte) {
 	}
 }
 
-// traceFault records in the trace why the request failed, for operators. It does not replace a
-// cause that is already recorded, such as the service's own error, because the first cause is the
-// most specific.
-func (x *exchange) traceFault(p *problem.Doc, cause string) {
+// traceError records in the trace why the request failed, for operators. It does not replace a cause
+// that is already recorded, such as the service's own error, because the first cause is the most
+// specific.
+func (x *exchange) traceError(p *problem.Doc, cause string) {
 	if x.noted != nil && x.noted.Fault.Code == "" {
 		x.noted.Fault = trace.Fault{Status: p.Status, Code: p.Code, Message: cause}
 	}
 }
 
-// faultOf converts a problem, which can be nil, to a fault for the trace.
-func faultOf(p *problem.Doc) trace.Fault {
+// traceErrorOf converts a problem document, which can be nil, to the error that is recorded in a trace.
+func traceErrorOf(p *problem.Doc) trace.Fault {
 	if p == nil {
 		return trace.Fault{}
 	}

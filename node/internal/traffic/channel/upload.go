@@ -68,7 +68,7 @@ func (x *exchange) spoolProblem(err *service.Error) *problem.Doc {
 		x.m.log.Warn("cannot store request body", "channel", x.e.name, "cid", x.call.CID, "announced", x.r.ContentLength, "error", err)
 	}
 	p := &problem.Doc{Status: err.HTTPStatus(), Code: err.Code, Detail: noSpaceDetail, RetryAfter: spoolRetryAfter}
-	x.traceFault(p, err.Message)
+	x.traceError(p, err.Message)
 	return p
 }
 

@@ -31,7 +31,7 @@ type batchCalls struct {
 	unsaved   bool       // completed is not in the journal yet
 
 	current     *readyBatch
-	fault       *service.Error // why there is no current batch
+	loadErr     *service.Error // why there is no current batch
 	firstReject *payload.Reject
 }
 
@@ -43,10 +43,10 @@ type readyBatch struct {
 
 // prepareCall implements [callSequence]. It reopens the file if the service's input schema has changed.
 func (b *batchCalls) prepareCall(ctx context.Context, serviceName string) (int, bool) {
-	b.fault = nil
+	b.loadErr = nil
 	info, deployed := b.m.cfg.Services.Get(serviceName)
 	if !deployed { // without its schema, no record can be converted
-		b.fault = service.Errorf(http.StatusNotFound, service.CodeNotFound, "service %q not found", serviceName)
+		b.loadErr = service.Errorf(http.StatusNotFound, service.CodeNotFound, "service %q not found", serviceName)
 		return 0, true
 	}
 	if b.reader != nil && !bytes.Equal(info.Input, b.schema) {
@@ -55,7 +55,7 @@ func (b *batchCalls) prepareCall(ctx context.Context, serviceName string) (int, 
 	err := b.prepare(ctx, serviceName, info.Input)
 	if err != nil {
 		b.close() // the next attempt continues from the journal
-		b.fault = readError(err)
+		b.loadErr = readError(err)
 		return 0, true
 	}
 	if b.current == nil {
@@ -216,21 +216,21 @@ func (b *batchCalls) fillInput(_ context.Context, c *service.Call) *service.Erro
 	if b.completed.Restarts > 0 { // a service that deduplicates by ID and index must not skip these batches
 		c.Message.ID = fmt.Sprintf("%s/restart-%d", b.delivery.ID, b.completed.Restarts)
 	}
-	if b.fault != nil {
-		return b.fault
+	if b.loadErr != nil {
+		return b.loadErr
 	}
 	c.Input, c.Message.Batch = b.current.Input, new(b.current.info)
 	return nil
 }
 
-// addLocation returns a copy of fault whose message names the failed batch and its lines, or the number of
-// records already processed.
-func (b *batchCalls) addLocation(fault *service.Error) *service.Error {
-	located := *fault
+// addLocation returns a copy of callErr whose message names the failed batch and its lines, or the
+// number of records already processed.
+func (b *batchCalls) addLocation(callErr *service.Error) *service.Error {
+	located := *callErr
 	switch s := b.current; {
-	case b.fault == nil && s.Valid > 0:
-		located.Message = fmt.Sprintf("batch %d (%s): %s", s.info.Index, strings.TrimPrefix(fmt.Sprintf("%s, lines %d to %d", s.Entry, s.First, s.Last), ", "), fault.Message)
-		if fault.Code == service.CodeTooLarge {
+	case b.loadErr == nil && s.Valid > 0:
+		located.Message = fmt.Sprintf("batch %d (%s): %s", s.info.Index, strings.TrimPrefix(fmt.Sprintf("%s, lines %d to %d", s.Entry, s.First, s.Last), ", "), callErr.Message)
+		if callErr.Code == service.CodeTooLarge {
 			located.Message += "; reduce file.batch"
 		}
 	case b.completed.Batches > 0:
@@ -295,7 +295,7 @@ func badRecordsError(rejects []payload.Reject) *service.Error {
 	if first := rejects[0].Error; !strings.Contains(first, " csv.") && !strings.Contains(first, " file.") { // otherwise a setting is the remedy
 		more += "; correct the file, or set file.bad_records=reject to process the valid records"
 	}
-	fault := service.Errorf(http.StatusBadRequest, service.CodeInvalid, "%s%s", rejects[0], more)
-	fault.Details = details
-	return fault
+	callErr := service.Errorf(http.StatusBadRequest, service.CodeInvalid, "%s%s", rejects[0], more)
+	callErr.Details = details
+	return callErr
 }

@@ -25,7 +25,7 @@ type callSequence interface {
 	// fillInput sets the input of the current call. The caller closes c.Blobs if it is set.
 	fillInput(ctx context.Context, c *service.Call) *service.Error
 	// addLocation adds to the error of the current call which part of the message it concerns.
-	addLocation(fault *service.Error) *service.Error
+	addLocation(callErr *service.Error) *service.Error
 	// advance records that the current call succeeded, and reports whether another follows.
 	advance() bool
 	// close must be called before the delivery is settled.
@@ -47,9 +47,9 @@ type singleCall struct {
 	delivery *connector.Delivery
 }
 
-func (singleCall) addLocation(fault *service.Error) *service.Error { return fault }
-func (singleCall) advance() bool                                   { return false }
-func (singleCall) close()                                          {}
+func (singleCall) addLocation(callErr *service.Error) *service.Error { return callErr }
+func (singleCall) advance() bool                                     { return false }
+func (singleCall) close()                                            {}
 
 // prepareCall returns the message size for which to reserve memory. If decoding needs unusually much memory,
 // as for a spreadsheet, the returned size exceeds the length of the body.
@@ -80,7 +80,7 @@ func (s singleCall) media() payload.Media {
 
 // fillInput decodes the message into the input of c. It decodes again on each attempt, because the service's
 // schema can change.
-func (s singleCall) fillInput(ctx context.Context, c *service.Call) (fault *service.Error) {
+func (s singleCall) fillInput(ctx context.Context, c *service.Call) (callErr *service.Error) {
 	d, setting := s.delivery, s.channel.S.Body
 	switch {
 	case d.Fault != nil:
@@ -110,16 +110,16 @@ func (s singleCall) fillInput(ctx context.Context, c *service.Call) (fault *serv
 		info, _ := s.m.cfg.Services.Get(c.Service)
 		var err error
 		if c.Input, err = s.rules.Input(d.Body, m, info.Input, nil); err != nil {
-			fault = readError(err)
-			if strings.Contains(fault.Message, "after top-level value") {
-				fault.Message += "; if each line is a JSON value, set body=jsonl"
+			callErr = readError(err)
+			if strings.Contains(callErr.Message, "after top-level value") {
+				callErr.Message += "; if each line is a JSON value, set body=jsonl"
 			}
 		}
 	}
-	if blank && (fault != nil || s.violatesSchema(c.Service, c.Input)) {
+	if blank && (callErr != nil || s.violatesSchema(c.Service, c.Input)) {
 		return connector.EmptyFile()
 	}
-	return fault
+	return callErr
 }
 
 // violatesSchema reports whether an input violates the schema of a service.
@@ -165,8 +165,8 @@ func (s singleCall) attachBody(c *service.Call) *service.Error {
 // readError converts an error from reading or parsing a message into a service error. Only an I/O failure of
 // the source gets a retryable status.
 func readError(err error) *service.Error {
-	if fault, ok := errors.AsType[*service.Error](err); ok {
-		return fault
+	if callErr, ok := errors.AsType[*service.Error](err); ok {
+		return callErr
 	}
 	_, failed := errors.AsType[*records.ReadError](err)
 	switch {

@@ -39,8 +39,7 @@ type Connections interface {
 	Check(ctx context.Context, name string) (outgoing.Health, error)
 }
 
-// DeadLetters stores the permanently failed messages of sources that cannot store them themselves (see
-// [connector.Keeper]).
+// DeadLetters stores the permanently failed messages of sources that cannot store them themselves.
 type DeadLetters interface {
 	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
 	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, failure connector.Failure) error
@@ -65,7 +64,8 @@ type Config struct {
 	Connections Connections
 	// Topics feeds the channels with transport=topic and the HTTP channels with async=true.
 	Topics connector.Receiver
-	// DeadLetters is required by all sources that are not a [connector.Keeper].
+	// DeadLetters is required by all sources that cannot store their own failed messages (see
+	// [connector.Keeper]).
 	DeadLetters DeadLetters
 	Observer    Observer
 	Tracer      *trace.Tracer // records attempts; nil records none

@@ -100,15 +100,15 @@ func (l *onDemandLease) extend(ctx context.Context, ttl time.Duration) error {
 	if err != nil && odb.KindOf(err) != odb.NotFound {
 		return err
 	}
-	mine := holderOf(current) == l.m.cfg.Node // possibly an earlier process of this node
-	if l.lease.Term != 0 && current.Term != l.lease.Term && !mine {
+	heldByThisNode := holderOf(current) == l.m.cfg.Node // possibly an earlier process of this node
+	if l.lease.Term != 0 && current.Term != l.lease.Term && !heldByThisNode {
 		l.lease = odb.Lease{}
 		return fmt.Errorf("node %s has taken over the channel", holderOf(current))
 	}
-	if mine && current.Left > 0 {
+	if heldByThisNode && current.Left > 0 {
 		current, err = store.RenewLease(ctx, current, ttl)
 	}
-	if !mine || current.Left == 0 && (err == nil || odb.KindOf(err) == odb.Conflict) {
+	if !heldByThisNode || current.Left == 0 && (err == nil || odb.KindOf(err) == odb.Conflict) {
 		current, err = store.TakeLease(ctx, l.name, l.m.cfg.Node+" "+odb.NewID(), ttl)
 	}
 	if err == nil {

@@ -23,10 +23,10 @@ const (
 )
 
 // newFailure builds the record that describes why a message failed permanently.
-func (cr *channelRunner) newFailure(d *connector.Delivery, cid string, fault *service.Error, attempts int) connector.Failure {
+func (cr *channelRunner) newFailure(d *connector.Delivery, cid string, callErr *service.Error, attempts int) connector.Failure {
 	failure := connector.Failure{
 		ID: d.ID, Message: d.ID, CID: cid, At: cr.m.cfg.Now().UTC(), Node: cr.m.cfg.Node, Channel: cr.channel.Name, Service: cr.channel.S.Service,
-		Attempts: attempts, Status: fault.HTTPStatus(), Code: fault.Code, Error: fault.Explained().Message, Details: fault.Details, Type: d.Type, Meta: d.Meta,
+		Attempts: attempts, Status: callErr.HTTPStatus(), Code: callErr.Code, Error: callErr.Explained().Message, Details: callErr.Details, Type: d.Type, Meta: d.Meta,
 	}
 	if _, err := json.Marshal(failure.Details); err != nil { // the service chose them
 		failure.Details = nil
@@ -36,8 +36,8 @@ func (cr *channelRunner) newFailure(d *connector.Delivery, cid string, fault *se
 
 // reportDead logs a permanently failed message, and returns the failure as JSON, to be passed to the source
 // when the message is settled.
-func (cr *channelRunner) reportDead(failure connector.Failure, fault *service.Error) []byte {
-	cr.log.Error("message failed permanently", "message", failure.ID, "cid", failure.CID, "attempts", failure.Attempts, "error", fault)
+func (cr *channelRunner) reportDead(failure connector.Failure, callErr *service.Error) []byte {
+	cr.log.Error("message failed permanently", "message", failure.ID, "cid", failure.CID, "attempts", failure.Attempts, "error", callErr)
 	text, _ := json.MarshalIndent(failure, "", "  ") // Meta is JSON, and the details have been checked
 	return append(text, '\n')
 }
@@ -99,9 +99,9 @@ func (cr *channelRunner) settleResent(ctx context.Context, d *connector.Delivery
 }
 
 // settleResendFailure returns a message to its source as permanently failed after its resend has failed.
-func (cr *channelRunner) settleResendFailure(ctx context.Context, d *connector.Delivery, cid string, fault *service.Error, attempts int) error {
+func (cr *channelRunner) settleResendFailure(ctx context.Context, d *connector.Delivery, cid string, callErr *service.Error, attempts int) error {
 	defer cr.requestDeadListRefresh()
-	return cr.settleResent(ctx, d, connector.Dead, cr.reportDead(cr.newFailure(d, cid, fault, attempts), fault))
+	return cr.settleResent(ctx, d, connector.Dead, cr.reportDead(cr.newFailure(d, cid, callErr, attempts), callErr))
 }
 
 // pollDeadMessages refreshes the list of a source's dead messages until ctx is canceled. Polling is needed

@@ -16,8 +16,8 @@ import (
 // maxBackoff is the longest wait between two attempts.
 const maxBackoff = 5 * time.Minute
 
-// deliver calls the service until the message has a verdict, and reports that verdict to the source. The
-// exception is [retryLater], which leaves the message unsettled.
+// deliver calls the service until the message has a verdict (its final outcome), and reports that
+// verdict to the source. The exception is [retryLater], which leaves the message unsettled.
 func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) {
 	if h.Redelivered && s.storesDead {
 		defer s.requestDeadListRefresh()
@@ -38,14 +38,14 @@ func (s *session) deliver(w *worker, h *heldMessage) (connector.Verdict, error) 
 		return verdict, s.settle(w, h, verdict, p.response)
 	}
 	defer s.markDeadPending(h.ID)()
-	failure := s.newFailure(h.Delivery, p.cid, p.fault, p.message.Attempt)
+	failure := s.newFailure(h.Delivery, p.cid, p.callErr, p.message.Attempt)
 	if !s.storesDead && !p.storeDeadLetter(s.ctx, failure) {
 		s.endTrace(p.lastTrace, p.redelivered, true)
 		return connector.Returned, s.settle(w, h, connector.Returned, nil)
 	}
 	s.endTrace(p.lastTrace, p.redelivered, false)
 	defer s.requestDeadListRefresh()
-	return verdict, s.settle(w, h, verdict, s.reportDead(failure, p.fault))
+	return verdict, s.settle(w, h, verdict, s.reportDead(failure, p.callErr))
 }
 
 // cidOf returns the correlation ID that a delivery carries, or generates a new ID.
@@ -70,7 +70,7 @@ type processor struct {
 
 	lastTrace   *trace.Exchange // of the last attempt
 	response    []byte
-	fault       *service.Error
+	callErr     *service.Error
 	outages     []service.Outage // of the last attempt
 	hasNextCall bool             // another call follows the one that succeeded
 
@@ -104,7 +104,7 @@ func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 		if verdict := p.try(ctx, callCtx); verdict != 0 {
 			return verdict
 		}
-		class := classify(p.fault, deployed)
+		class := classify(p.callErr, deployed)
 		if p.delivery.Fault != nil && !p.isFile() {
 			class = permanent
 		}
@@ -120,14 +120,14 @@ func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 			return connector.Dead
 		}
 		p.endTrace(p.lastTrace, p.redelivered, true)
-		p.log.Warn("message failed; will retry", "message", p.delivery.ID, "cid", p.cid, "attempt", p.message.Attempt, "error", p.fault)
+		p.log.Warn("message failed; will retry", "message", p.delivery.ID, "cid", p.cid, "attempt", p.message.Attempt, "error", p.callErr)
 		if class == retryable {
 			p.countAttempt(ctx)
 		} else {
-			p.markWaiting(p.unavailableReason(), isODBError(p.fault))
+			p.markWaiting(p.unavailableReason(), isODBError(p.callErr))
 			p.backoff = min(p.backoff, maxRetryWait) // an operator is about to fix it
 		}
-		p.delay, p.backoff = cmp.Or(retryAfter(p.fault), p.backoff), backoff.Policy{Max: maxBackoff}.Next(p.backoff)
+		p.delay, p.backoff = cmp.Or(retryAfter(p.callErr), p.backoff), backoff.Policy{Max: maxBackoff}.Next(p.backoff)
 		if class == retryable && p.releasesWorker() {
 			p.redelivered, p.lastTrace = true, nil
 			return retryLater
@@ -139,7 +139,7 @@ func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 }
 
 // try reserves memory and makes one attempt at the current call. If the attempt fails, it returns 0 (no
-// verdict) and leaves the error in p.fault.
+// verdict) and leaves the error in p.callErr.
 func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	if p.delivery.revoked() {
 		return connector.Returned
@@ -157,7 +157,7 @@ func (p *processor) try(ctx, callCtx context.Context) connector.Verdict {
 	defer unbind()
 	p.attempt(callCtx)
 	switch {
-	case p.fault == nil:
+	case p.callErr == nil:
 		p.hasNextCall = p.sequence.advance()
 		p.endTrace(p.lastTrace, p.redelivered, false)
 		p.recordSuccess()
@@ -228,29 +228,29 @@ func (p *processor) attempt(ctx context.Context) {
 	}
 	d.Origin.Restore(c)
 	span := exchange.Begin(trace.Root, trace.Input, "")
-	if err := recoverPanic(p.log, func() error { p.fault = p.sequence.fillInput(ctx, c); return nil }); err != nil {
-		p.fault = service.Errorf(http.StatusInternalServerError, service.CodeInternal, "cannot read the message: %v", err)
+	if err := recoverPanic(p.log, func() error { p.callErr = p.sequence.fillInput(ctx, c); return nil }); err != nil {
+		p.callErr = service.Errorf(http.StatusInternalServerError, service.CodeInternal, "cannot read the message: %v", err)
 	}
-	exchange.End(span, p.fault.Fault())
-	if p.fault == nil {
-		p.response, p.fault = p.call(ctx, c)
+	exchange.End(span, p.callErr.Fault())
+	if p.callErr == nil {
+		p.response, p.callErr = p.call(ctx, c)
 	} else {
 		p.observer().ChannelStart(p.channel.Name)
-		p.observer().ChannelEnd(p.channel.Name, p.fault.HTTPStatus(), 0, sizeOf(d), 0)
+		p.observer().ChannelEnd(p.channel.Name, p.callErr.HTTPStatus(), 0, sizeOf(d), 0)
 		if exchange != nil {
-			exchange.Fault, exchange.Status = p.fault.Fault(), p.fault.HTTPStatus()
+			exchange.Fault, exchange.Status = p.callErr.Fault(), p.callErr.HTTPStatus()
 			exchange.Input, exchange.InputType = d.Body, cmp.Or(d.Type, "application/octet-stream")
 		}
 	}
-	if p.fault == nil {
+	if p.callErr == nil {
 		return
 	}
-	p.outages, p.serviceRan = suspectedOutages(c.TakeOutages(), p.fault), c.Begun()
-	located := p.sequence.addLocation(p.fault.Explained())
+	p.outages, p.serviceRan = suspectedOutages(c.TakeOutages(), p.callErr), c.Begun()
+	located := p.sequence.addLocation(p.callErr.Explained())
 	if exchange != nil && c.Message.Batch != nil {
 		exchange.Fault.Message = located.Fault().Message
 	}
-	p.fault = located
+	p.callErr = located
 }
 
 func sizeOf(d *connector.Delivery) int64 {
@@ -275,17 +275,17 @@ func (cr *channelRunner) call(ctx context.Context, c *service.Call) ([]byte, *se
 	defer cr.m.calls.Add(-1)
 	cr.observer().ChannelStart(cr.channel.Name)
 	response, err := cr.m.cfg.Invoker.Invoke(ctx, c)
-	var fault *service.Error
+	var callErr *service.Error
 	if err != nil {
-		fault = service.AsError(err)
+		callErr = service.AsError(err)
 	} else {
-		fault = errorStatus(c)
+		callErr = errorStatus(c)
 	}
-	if fault != nil {
-		status = fault.HTTPStatus()
+	if callErr != nil {
+		status = callErr.HTTPStatus()
 	}
 	cr.observer().ChannelEnd(cr.channel.Name, status, time.Since(start), int64(len(c.Input)), int64(len(response)))
-	return response, fault
+	return response, callErr
 }
 
 // errorStatus returns an error if the service succeeded but set an HTTP status of 400 or above. A consumed
@@ -294,11 +294,11 @@ func errorStatus(c *service.Call) *service.Error {
 	if c.Reply.Status < http.StatusBadRequest {
 		return nil
 	}
-	fault := service.Errorf(c.Reply.Status, "error_status", "the service responded with status %d", c.Reply.Status)
+	callErr := service.Errorf(c.Reply.Status, "error_status", "the service responded with status %d", c.Reply.Status)
 	if c.Exchange != nil {
-		c.Exchange.Fault = fault.Fault()
+		c.Exchange.Fault = callErr.Fault()
 	}
-	return fault
+	return callErr
 }
 
 // failureClass says how to handle a message after its service call has failed: retry, wait or give up.

@@ -71,7 +71,7 @@ func (cr *channelRunner) watchArrivals(ctx context.Context) {
 		}
 		// After a restart, the channel gets a moment to fetch what arrived in the meantime.
 		wait := max(last.Add(period+cr.arrivalResolution()).Sub(now), min(period, overdueCheckInterval)-running)
-		if wait <= 0 && (err == nil || cr.m.isAlone() && !a.local.get().IsZero()) { // otherwise it cannot know
+		if wait <= 0 && (err == nil || cr.m.isSingleNode() && !a.local.get().IsZero()) { // otherwise it cannot know
 			a.silentSince.set(last)
 		} else if wait > 0 {
 			a.silentSince.nanos.Store(0)

@@ -68,12 +68,12 @@ func errorMessage(err error) string {
 	return err.Error()
 }
 
-// setElection sets the lease keeper from which the channel's state is derived while this node waits for the
-// lease. Passing nil stops those updates.
-func (cr *channelRunner) setElection(keeper *lease.Keeper) {
+// setElection sets the lease elector from which the channel's state is derived while this node waits for
+// the lease. Passing nil stops those updates.
+func (cr *channelRunner) setElection(elector *lease.Keeper) {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
-	cr.election = keeper
+	cr.election = elector
 	cr.updateStateFromElection()
 }
 

@@ -32,9 +32,9 @@ type Manager struct {
 	bodyMemory *semaphore.Weighted // nil: no limit
 	calls      atomic.Int64        // running calls of services
 
-	accepting gate // open while the node accepts work
-	alone     gate // open while the cluster has no other node
-	outages   outageRegistry
+	accepting  gate // open while the node accepts work
+	singleNode gate // open while the cluster has no other node
+	outages    outageRegistry
 
 	leaving chan struct{} // closed when Leave is called
 	leave   func()        // closes leaving once
@@ -153,7 +153,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	defer poll.Stop()
 	for changed := true; ctx.Err() == nil; {
 		m.accepting.set(m.cfg.AcceptsWork())
-		m.alone.set(m.isAlone())
+		m.singleNode.set(m.isSingleNode())
 		if changed {
 			if m.start(ctx, callCtx, &running) > 0 {
 				poll.Reset(pollEvery)
@@ -217,8 +217,9 @@ func (m *Manager) members() (names []string, ok bool) {
 	return m.cfg.Members()
 }
 
-// isAlone reports whether this node is the cluster's only member, or has no lease store to compete in.
-func (m *Manager) isAlone() bool {
+// isSingleNode reports whether this node is the cluster's only member, or has no lease store to compete
+// in.
+func (m *Manager) isSingleNode() bool {
 	names, ok := m.members()
 	return m.cfg.Leases == nil || ok && len(names) == 1 && names[0] == m.cfg.Node
 }

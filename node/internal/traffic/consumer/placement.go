@@ -52,25 +52,25 @@ func (cr *channelRunner) consumeInRole(ctx, callCtx context.Context) {
 	}
 	r := role{singleton: cr.requiresSingleConsumer(), exclusive: true}
 	if cr.pinnedNode() != "" {
-		cr.consumeAlone(ctx, callCtx, r)
+		cr.consumeUncontested(ctx, callCtx, r)
 		return
 	}
 	if !r.singleton && (cr.channel.S.Nodes != "one" || cr.usesTopics()) { // topics elect their own consumer
 		cr.consume(ctx, callCtx, role{})
 		return
 	}
-	alone, exit, notAlone := cr.m.alone.enter(ctx, errNodeJoined)
-	if notAlone != nil {
-		cr.consumeElected(ctx, callCtx, r, notAlone)
+	singleNodeCtx, exit, othersGone := cr.m.singleNode.enter(ctx, errNodeJoined)
+	if othersGone != nil {
+		cr.consumeElected(ctx, callCtx, r, othersGone)
 		return
 	}
 	defer exit()
-	cr.consumeAlone(alone, callCtx, r)
+	cr.consumeUncontested(singleNodeCtx, callCtx, r)
 }
 
-// consumeAlone consumes a channel that no other node competes for. It uses the lease only to fence the
-// cursor, so a source without a position neither writes to the ODB nor depends on it.
-func (cr *channelRunner) consumeAlone(ctx, callCtx context.Context, r role) {
+// consumeUncontested consumes a channel that no other node competes for. It uses the lease only to fence
+// the cursor, so a source without a position neither writes to the ODB nor depends on it.
+func (cr *channelRunner) consumeUncontested(ctx, callCtx context.Context, r role) {
 	fence := &onDemandLease{m: cr.m, name: cr.leaseName()}
 	if r.singleton && cr.m.cfg.Cursors != nil {
 		r.cursor = cursor{cr.m.cfg.Cursors, fence.name, fence.get}
@@ -101,21 +101,21 @@ func (cr *channelRunner) consumeElected(ctx, callCtx context.Context, r role, ot
 		case <-ctx.Done():
 		}
 	}()
-	var keeper *lease.Keeper
-	keeper = lease.New(lease.Config{
+	var elector *lease.Keeper
+	elector = lease.New(lease.Config{
 		Store: cr.m.cfg.Leases, Name: cr.leaseName(), Holder: cr.m.cfg.Node, TTL: cr.m.cfg.LeaseTTL, Succeeds: true, Log: cr.m.cfg.Log.With("channel", cr.channel.Name),
 		Work: func(leased context.Context, held *lease.Held) {
 			cr.setElection(nil)
-			defer cr.setElection(keeper)
+			defer cr.setElection(elector)
 			cr.consumeAsLeader(leased, callCtx, r, held)
 			if leased.Err() == nil {
 				cancel() // the role has changed
 			}
 		},
 	})
-	cr.setElection(keeper)
+	cr.setElection(elector)
 	defer cr.setElection(nil)
-	_ = keeper.Run(ctx) // it never fails
+	_ = elector.Run(ctx) // it never fails
 }
 
 // consumeAsLeader consumes under a lease. Running calls may finish during a handover, but are canceled

@@ -207,19 +207,19 @@ func (ref *sourceRef) resend(ctx context.Context, sequence callSequence, c *serv
 			return nil, errNotStarted
 		}
 		c.Input, c.Reply, c.Deadline = nil, service.Reply{}, time.Now().Add(ref.runner.channel.S.Timeout.Std())
-		fault := sequence.fillInput(ctx, c)
+		callErr := sequence.fillInput(ctx, c)
 		interrupted := err != nil || !first && ref.closing.Load()
 		if interrupted {
-			fault = service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the channel stopped during the resend; it continues with the file when it runs again")
+			callErr = service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the channel stopped during the resend; it continues with the file when it runs again")
 		}
-		if fault == nil {
+		if callErr == nil {
 			if reply, err = run(ctx, nil); err != nil {
 				err = sequence.addLocation(service.AsError(err))
-			} else if fault = errorStatus(c); fault != nil {
-				err = sequence.addLocation(fault)
+			} else if callErr = errorStatus(c); callErr != nil {
+				err = sequence.addLocation(callErr)
 			}
 		} else {
-			_, err = run(ctx, sequence.addLocation(fault))
+			_, err = run(ctx, sequence.addLocation(callErr))
 		}
 		closeBlobs(c)
 		release()

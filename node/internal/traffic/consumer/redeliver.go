@@ -52,8 +52,8 @@ func (m *Manager) Redeliver(_ context.Context, channelID string, d *connector.De
 		}
 		defer closeBlobs(c)
 		var invalid error
-		if fault := cr.newCallSequence(d).fillInput(ctx, c); fault != nil {
-			invalid = fault
+		if callErr := cr.newCallSequence(d).fillInput(ctx, c); callErr != nil {
+			invalid = callErr
 		}
 		_, _ = run(ctx, invalid) // run reports the result
 		return nil

@@ -23,7 +23,7 @@ type retryState struct {
 }
 
 func (p *processor) recordRetry() {
-	r := &retryState{since: time.Now(), status: p.fault.HTTPStatus()}
+	r := &retryState{since: time.Now(), status: p.callErr.HTTPStatus()}
 	if earlier := p.delivery.retry.Load(); earlier != nil {
 		r.since = earlier.since
 	}
@@ -34,7 +34,7 @@ func (p *processor) recordRetry() {
 // message keeps the worker if the channel has only one, to preserve the order of all messages; if the error
 // requests a delay, which other messages would ignore; or if the message is an open stream.
 func (p *processor) releasesWorker() bool {
-	return p.channel.S.MaxInFlight > 1 && retryAfter(p.fault) == 0 && p.delivery.Stream == nil
+	return p.channel.S.MaxInFlight > 1 && retryAfter(p.callErr) == 0 && p.delivery.Stream == nil
 }
 
 // delay detaches a message from its worker until its next attempt is due. The message then queues behind

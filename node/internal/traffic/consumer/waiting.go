@@ -11,16 +11,16 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// suspectedOutages returns those outages recorded during a service call that may have caused fault. If
-// fault names a connection, the outages of other connections are omitted.
-func suspectedOutages(recorded []service.Outage, fault *service.Error) []service.Outage {
+// suspectedOutages returns those outages recorded during a service call that may have caused its error,
+// callErr. If callErr names a connection, the outages of other connections are omitted.
+func suspectedOutages(recorded []service.Outage, callErr *service.Error) []service.Outage {
 	var details struct{ Connection string }
-	if text, err := json.Marshal(fault.Details); err != nil || json.Unmarshal(text, &details) != nil || details.Connection == "" {
+	if text, err := json.Marshal(callErr.Details); err != nil || json.Unmarshal(text, &details) != nil || details.Connection == "" {
 		return recorded
 	}
 	named := slices.DeleteFunc(recorded, func(o service.Outage) bool { return o.Connection != details.Connection })
-	if len(named) == 0 && fault.Code == service.CodeOutDown {
-		cause := *fault // the service wrote the message, which must not become the channel's reason
+	if len(named) == 0 && callErr.Code == service.CodeOutDown {
+		cause := *callErr // the service wrote the message, which must not become the channel's reason
 		cause.Message = fmt.Sprintf("the service reports that the outgoing connection %s is down", details.Connection)
 		return []service.Outage{{Connection: details.Connection, Err: &cause}}
 	}
@@ -31,9 +31,9 @@ func suspectedOutages(recorded []service.Outage, fault *service.Error) []service
 // see the text, so it never quotes an error that has passed through the service.
 func (p *processor) unavailableReason() string {
 	if p.serviceRan {
-		return fmt.Sprintf("service %s has failed with the code %s", p.channel.S.Service, p.fault.Code)
+		return fmt.Sprintf("service %s has failed with the code %s", p.channel.S.Service, p.callErr.Code)
 	}
-	return p.fault.Message
+	return p.callErr.Message
 }
 
 // remainingWait returns how much longer the message may wait for an outage.

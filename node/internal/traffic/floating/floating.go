@@ -57,7 +57,7 @@ type Floating struct {
 	cfg     Config
 	log     *slog.Logger
 	timing  timing
-	keeper  *lease.Keeper
+	elector *lease.Keeper
 	started time.Time
 
 	mu             sync.Mutex
@@ -89,8 +89,8 @@ func New(cfg Config) *Floating {
 		cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "floating", "address", cfg.Address.Addr().String()),
 		timing: timingOf(cfg.Network), started: time.Now(), vacantSince: time.Now(), left: make(chan struct{}),
 	}
-	f.keeper = lease.New(lease.Config{
-		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isAlone, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
+	f.elector = lease.New(lease.Config{
+		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, TTL: f.timing.leaseTTL, Alone: f.isSingleNode, Succeeds: true, Log: cmp.Or(cfg.Log, slog.Default()),
 		Wants: func(time.Duration) bool { return f.mayAcquire() }, Work: f.hold,
 	})
 	return f
@@ -109,7 +109,7 @@ func (f *Floating) Run(ctx context.Context) error {
 	case <-f.cfg.MembersKnown:
 	}
 	f.checkHost()
-	if !f.isAlone() {
+	if !f.isSingleNode() {
 		f.remove() // the previous process may have left it
 	}
 	competing, leave := context.WithCancel(ctx)
@@ -119,10 +119,10 @@ func (f *Floating) Run(ctx context.Context) error {
 	f.mu.Unlock()
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error {
-		err := f.keeper.Run(competing)
+		err := f.elector.Run(competing)
 		f.stepDown() //nolint:contextcheck // ctx is canceled
 		close(f.left)
-		f.keeper.Watch(ctx) // so that View still reports the holder
+		f.elector.Watch(ctx) // so that View still reports the holder
 		return err
 	})
 	g.Go(func() error { f.runEvery(competing, f.timing.leaseTTL/8, f.holdWithoutLease); return nil })
@@ -151,7 +151,7 @@ func (f *Floating) Leave(ctx context.Context) {
 	f.mu.Lock()
 	leave := f.leave
 	f.mu.Unlock()
-	if leave == nil || f.isAlone() {
+	if leave == nil || f.isSingleNode() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.timing.leaseTTL)
@@ -163,23 +163,23 @@ func (f *Floating) Leave(ctx context.Context) {
 	}
 }
 
-// isAlone reports whether the cluster has no other node.
-func (f *Floating) isAlone() bool { return len(f.cfg.Nodes.Views()) <= 1 }
+// isSingleNode reports whether the cluster has no other node.
+func (f *Floating) isSingleNode() bool { return len(f.cfg.Nodes.Views()) <= 1 }
 
 // isEligible reports whether this node can serve the address. The only node of a cluster keeps the
 // address even while it is not ready, because no other node could report that state to clients.
 func (f *Floating) isEligible() bool {
-	alone := f.isAlone()
+	singleNode := f.isSingleNode()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.unusableReason == "" && (f.cfg.Ready() || alone && f.assigned)
+	return f.unusableReason == "" && (f.cfg.Ready() || singleNode && f.assigned)
 }
 
 // mayAcquire reports whether this node may acquire the free lease: the node is ready, can use the
 // address and has not promised it to another node. Unless it is the only node, it also waits one
 // lease term after starting, because its previous process may have made such a promise.
 func (f *Floating) mayAcquire() bool {
-	isNew := time.Since(f.started) < f.timing.leaseTTL && !f.isAlone()
+	isNew := time.Since(f.started) < f.timing.leaseTTL && !f.isSingleNode()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return f.unusableReason == "" && f.cfg.Ready() && !isNew && !f.promised.active()
@@ -203,7 +203,7 @@ func (f *Floating) hold(ctx context.Context, held *lease.Held) {
 		break
 	}
 	lost := errors.Is(context.Cause(ctx), lease.ErrLost)
-	if !lost && ctx.Err() != nil && f.isAlone() {
+	if !lost && ctx.Err() != nil && f.isSingleNode() {
 		f.retainAddressAfterExit()
 		return
 	}

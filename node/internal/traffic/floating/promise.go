@@ -34,7 +34,7 @@ type peerRequest struct {
 // promiseResponse tells a node whether its request to hold the floating address without the lease
 // was granted.
 type promiseResponse struct {
-	Left bool `json:"left"` // granted: the address is promised to the requester for one lease term
+	Granted bool `json:"left"` // the address is promised to the requester for one lease term
 }
 
 // Handle registers the routes that other nodes call.
@@ -50,14 +50,14 @@ func (f *Floating) handlePromise(_ context.Context, q peerRequest) (promiseRespo
 	byODB := f.hasODB() && f.isEligible()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	isOwn := f.assigned || f.heldLease != nil || time.Until(f.grantedUntil) > 0
+	heldLocally := f.assigned || f.heldLease != nil || time.Until(f.grantedUntil) > 0
 	promisedElsewhere := f.promised.active() && f.promised.id != q.ID
 	winsTie := f.requesting && f.cfg.ID < q.ID // breaks the tie between concurrent requests
-	if byODB || isOwn || promisedElsewhere || winsTie {
+	if byODB || heldLocally || promisedElsewhere || winsTie {
 		return promiseResponse{}, nil
 	}
 	f.promised = promise{q.ID, q.Name, time.Now().Add(f.timing.leaseTTL)}
-	return promiseResponse{Left: true}, nil
+	return promiseResponse{Granted: true}, nil
 }
 
 // handleRelease handles the notification that another node has released the address.
@@ -69,7 +69,7 @@ func (f *Floating) handleRelease(_ context.Context, q peerRequest) (struct{}, er
 	}
 	f.vacantSince = time.Now().Add(-delay)
 	f.mu.Unlock()
-	f.keeper.Hint()
+	f.elector.Hint()
 	return struct{}{}, nil
 }
 
@@ -96,13 +96,13 @@ type peerResult[T any] struct {
 func callPeers[T any](ctx context.Context, f *Floating, path string) []peerResult[T] {
 	others := slices.DeleteFunc(f.cfg.Nodes.Views(), func(v member.View) bool { return v.Local })
 	out := make([]peerResult[T], len(others))
-	var asked sync.WaitGroup
+	var calls sync.WaitGroup
 	for i, v := range others {
-		asked.Go(func() {
+		calls.Go(func() {
 			out[i].err = f.cfg.Nodes.Call(ctx, peer.TargetOf(v), path, peerRequest{f.cfg.ID, f.cfg.Node}, &out[i].response)
 		})
 	}
-	asked.Wait()
+	calls.Wait()
 	return out
 }
 
@@ -116,7 +116,7 @@ func (f *Floating) requestPromises(ctx context.Context, ignoreUnresponsive bool)
 	for _, r := range callPeers[promiseResponse](ctx, f, "/floating/leave") {
 		var older *peer.Refusal
 		switch {
-		case r.err == nil && !r.response.Left:
+		case r.err == nil && !r.response.Granted:
 			return false
 		case r.err == nil, errors.Is(r.err, syscall.ECONNREFUSED), errors.As(r.err, &older) && older.Status == http.StatusNotFound:
 		case !ignoreUnresponsive:

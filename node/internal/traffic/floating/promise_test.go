@@ -27,7 +27,7 @@ func promises(t *testing.T, f *Floating, id string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return a.Left
+	return a.Granted
 }
 
 // A node promises the address to one node at a time, until the term expires or that node

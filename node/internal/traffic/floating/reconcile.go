@@ -265,7 +265,7 @@ func (f *Floating) View() *api.Floating {
 	if !f.cfg.Address.IsValid() {
 		return nil
 	}
-	seen := f.keeper.Seen()
+	seen := f.elector.Seen()
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	out := &api.Floating{Address: f.cfg.Address.Addr().String(), Why: f.problemReason()}

@@ -16,7 +16,7 @@ const lastResortLeaseTerms = 2
 
 // hasODB reports whether the ODB is available, judging by whether this node has recently read the
 // lease.
-func (f *Floating) hasODB() bool { return time.Since(f.keeper.Seen().Read) < f.timing.leaseTTL/3 }
+func (f *Floating) hasODB() bool { return time.Since(f.elector.Seen().Read) < f.timing.leaseTTL/3 }
 
 // holdWithoutLease keeps or acquires the address while the ODB is unavailable. DESIGN.md explains
 // why this is safe.
@@ -64,7 +64,7 @@ func (f *Floating) holdWithoutLease(ctx context.Context) {
 // unassignedFor returns how long the address has appeared unassigned: the time for which this node has
 // been without the ODB and has known of no holder.
 func (f *Floating) unassignedFor() time.Duration {
-	known := f.hasODB() || f.keeper.Seen().Left > 0
+	known := f.hasODB() || f.elector.Seen().Left > 0
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if known || f.promised.active() {
@@ -76,8 +76,8 @@ func (f *Floating) unassignedFor() time.Duration {
 // requestDelay returns how long the address must be vacant before this node requests it. The delay
 // differs by node, so that the nodes do not all request the address at once.
 func (f *Floating) requestDelay() time.Duration {
-	place := slices.IndexFunc(f.cfg.Nodes.Views(), func(v member.View) bool { return v.Local })
-	return time.Duration(max(0, place)+1) * f.timing.leaseTTL / 4
+	position := slices.IndexFunc(f.cfg.Nodes.Views(), func(v member.View) bool { return v.Local })
+	return time.Duration(max(0, position)+1) * f.timing.leaseTTL / 4
 }
 
 // isAddressNeeded reports whether no other device has the address and a client is trying to reach
@@ -132,7 +132,7 @@ func (f *Floating) stepDown() {
 	f.mu.Unlock()
 	switch {
 	case !withoutLease:
-	case f.isAlone():
+	case f.isSingleNode():
 		f.retainAddressAfterExit()
 	default:
 		f.relinquish()

@@ -65,7 +65,7 @@ func (m *Mesh) tryEnterRotation(views []member.View) bool {
 // state of every other node is known or that startupWait has elapsed.
 func (m *Mesh) isInSync(views []member.View) bool {
 	own, fromODB := m.cfg.Revision()
-	heard := true
+	allKnown := true
 	for _, v := range views {
 		if v.Local {
 			continue
@@ -73,9 +73,9 @@ func (m *Mesh) isInSync(views []member.View) bool {
 		if v.State == cluster.Up && v.Meta.Ready && v.Meta.Revision > own {
 			return false
 		}
-		heard = heard && v.State != cluster.Unknown
+		allKnown = allKnown && v.State != cluster.Unknown
 	}
-	return fromODB || heard || time.Since(m.enterStarted) >= startupWait
+	return fromODB || allKnown || time.Since(m.enterStarted) >= startupWait
 }
 
 // Leave takes the node out of rotation permanently, and notifies the other nodes.

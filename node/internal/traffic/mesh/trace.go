@@ -24,7 +24,8 @@ func TraceHook(tracer *trace.Tracer) func(*http.Request, *lb.Record) lb.Trip {
 	}
 }
 
-// forwardTrace traces one forwarded request, with a span for each node that is tried.
+// forwardTrace traces one forwarded request, with a span for each node that is tried. It implements the
+// balancer's tracing hook, [lb.Trip].
 type forwardTrace struct {
 	tracer   *trace.Tracer
 	exchange *trace.Exchange
@@ -32,7 +33,7 @@ type forwardTrace struct {
 	failed   int // number of nodes that failed before it
 }
 
-// To implements [lb.Trip], the balancer's tracing hook. Before each attempt, it ends the previous node's
+// To is called by the balancer before each attempt to deliver the request. It ends the previous node's
 // span, starts one if the next node is remote, and writes the trace context to h.
 func (t *forwardTrace) To(rec *lb.Record, h http.Header) {
 	t.endSpan(rec, trace.Fault{Status: http.StatusServiceUnavailable, Code: "not_taken", Message: "the node did not accept the request"})
@@ -43,8 +44,8 @@ func (t *forwardTrace) To(rec *lb.Record, h http.Header) {
 	t.exchange.Lead(t.span, h)
 }
 
-// endSpan ends the trace span of the node that was tried last. The span gets that node's error if
-// the node failed, and the fallback fault otherwise.
+// endSpan ends the trace span of the node that was tried last. The span gets that node's error if the
+// node failed, and the error in fallback otherwise.
 func (t *forwardTrace) endSpan(rec *lb.Record, fallback trace.Fault) {
 	if len(rec.Failed) > t.failed {
 		fallback = trace.Fault{Status: http.StatusBadGateway, Code: "node_failed", Message: rec.Failed[len(rec.Failed)-1].Error}
@@ -52,7 +53,7 @@ func (t *forwardTrace) endSpan(rec *lb.Record, fallback trace.Fault) {
 	t.exchange.End(t.span, fallback)
 }
 
-// End implements [lb.Trip]. It completes the trace when the request has finished.
+// End completes the trace. The balancer calls it when the request has finished.
 func (t *forwardTrace) End(rec *lb.Record) {
 	e := t.exchange
 	fault := trace.Fault{}

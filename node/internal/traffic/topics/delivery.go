@@ -17,8 +17,8 @@ import (
 // transaction.
 const ackBatchDelay = 25 * time.Millisecond
 
-// newDelivery converts a stored message into a delivery for the consumer. A damaged or oversized
-// message gets a Fault.
+// newDelivery converts a stored message into a delivery for the consumer. The delivery of a damaged or
+// oversized message carries an error.
 func (t *leaseTerm) newDelivery(m odb.Queued) *connector.Delivery {
 	seq, size := m.Seq, int64(len(m.Body))
 	age := t.held.Now().Sub(m.At) // both by the ODB's clock, which the host's may differ from

@@ -56,12 +56,12 @@ type source struct {
 	delayedDue atomic.Bool   // delayed messages are due and can move into the queue
 	term       atomic.Pointer[leaseTerm]
 
-	mu         sync.Mutex
-	wokenAt    time.Time
-	stagger    time.Duration      // wait per higher-ranked node before the lease is requested
-	keeper     *lease.Keeper      // nil unless it competes for or holds the lease
-	stopKeeper context.CancelFunc // stops keeper
-	outages    map[string]*outage // by ODB operation; see recordResult
+	mu          sync.Mutex
+	wokenAt     time.Time
+	stagger     time.Duration      // wait per higher-ranked node before the lease is requested
+	elector     *lease.Keeper      // nil unless it competes for or holds the lease
+	stopElector context.CancelFunc // stops elector
+	outages     map[string]*outage // by ODB operation; see recordResult
 }
 
 // Receive implements [connector.Receiver] for topic channels and asynchronous HTTP channels.
@@ -126,11 +126,11 @@ func (s *source) remove() {
 // after one lease term, or when another node has emptied the queue. interrupted is true if the term ended
 // before the queue was idle.
 func (s *source) compete(ctx context.Context) (interrupted bool) {
-	ctx, stopKeeper := context.WithCancel(ctx)
-	defer stopKeeper()
+	ctx, stopElector := context.WithCancel(ctx)
+	defer stopElector()
 	rank := min(s.m.rank(s.channel.ID), maxLeaseDelays)
 	var started time.Time
-	keeper := lease.New(lease.Config{
+	elector := lease.New(lease.Config{
 		Store: s.m.cfg.Leases, Name: leaseName(s.channel.ID), Holder: s.m.cfg.Node, TTL: s.m.cfg.LeaseTTL, Succeeds: true,
 		Alone: s.m.useLongLeases,
 		Log:   slog.New(warnOnlyHandler{s.log.Handler()}),
@@ -139,21 +139,21 @@ func (s *source) compete(ctx context.Context) (interrupted bool) {
 			return time.Since(started) < polledLeaseDelay/2 || free >= time.Duration(min(s.m.rank(s.channel.ID), maxLeaseDelays))*polledLeaseDelay/2
 		},
 		Work: func(ctx context.Context, held *lease.Held) {
-			defer stopKeeper()
+			defer stopElector()
 			interrupted = !newLeaseTerm(s, held).run(ctx)
 		},
 	})
 	s.mu.Lock()
-	s.keeper, s.stopKeeper = keeper, stopKeeper
+	s.elector, s.stopElector = elector, stopElector
 	pause := time.Duration(rank) * s.stagger
 	s.mu.Unlock()
 	if backoff.Sleep(ctx, pause) {
 		started = time.Now()
-		_ = keeper.Run(ctx) // always nil
+		_ = elector.Run(ctx) // always nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.keeper, s.stopKeeper = nil, nil
+	s.elector, s.stopElector = nil, nil
 	clear(s.outages)
 	return interrupted
 }
@@ -178,17 +178,17 @@ func (s *source) observe(state odb.QueueState, pollStarted time.Time) {
 		s.wake(polledLeaseDelay)
 	}
 	s.mu.Lock()
-	keeper := s.keeper
-	if keeper != nil && s.term.Load() == nil && s.wokenAt.Before(pollStarted) {
+	elector := s.elector
+	if elector != nil && s.term.Load() == nil && s.wokenAt.Before(pollStarted) {
 		select {
 		case <-s.work:
 		default:
 		}
-		s.stopKeeper()
+		s.stopElector()
 	}
 	s.mu.Unlock()
-	if keeper != nil {
-		s.recordResult("acquire the subscription's lease", keeper.Seen().Err, pollStarted)
+	if elector != nil {
+		s.recordResult("acquire the subscription's lease", elector.Seen().Err, pollStarted)
 	}
 }
 

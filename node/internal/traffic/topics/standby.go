@@ -14,7 +14,7 @@ const electionGrace = 2 * time.Second
 // never on standby: it has no lease, so any node can consume its next message.
 func (s *source) Standby() (holder string, since time.Time, standby bool) {
 	s.mu.Lock()
-	keeper := s.keeper
+	keeper := s.elector
 	s.mu.Unlock()
 	if keeper == nil || s.term.Load() != nil {
 		return "", time.Time{}, false

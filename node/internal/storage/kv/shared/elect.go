@@ -52,7 +52,7 @@ func (s *Shared) shouldAcquire(freeFor time.Duration) bool {
 	if s.hasActivePromise() {
 		return false
 	}
-	last, err := s.readInSyncRecord(context.Background(), s.keeper.Seen().Term)
+	last, err := s.readInSyncRecord(context.Background(), s.elector.Seen().Term)
 	if err != nil {
 		s.log.Warn("this node cannot take over the embedded Redis now", "error", err)
 		return false
@@ -66,8 +66,8 @@ func (s *Shared) shouldAcquire(freeFor time.Duration) bool {
 			e.others = append(e.others, r)
 		}
 	}
-	take, missing := e.decide()
-	return take
+	acquire, missing := e.decide()
+	return acquire
 }
 
 // decide reports whether this node should take over as the primary. If no node can take
@@ -120,11 +120,11 @@ func (e election) decideAfterDataLoss() (takeOver bool, awaited []string) {
 // replica with those of the other candidates: the other members of the in-sync set if amongInSync is
 // true, and otherwise all other nodes.
 func (e election) decideAmong(candidates []peer.Reply[replicaStatus], amongInSync bool) (takeOver bool, awaited []string) {
-	own := e.self.Answer
+	local := e.self.Answer
 	// A member that has not restarted has every confirmed write. After a restart it may lack the
 	// last second, or much more if its file is damaged, missing or old, or if it has only just joined.
-	complete := amongInSync && own.syncedSinceStart
-	doubtful := !own.syncedSinceStart && (amongInSync && own.Term < e.Term || own.Position == embedded.Position{})
+	complete := amongInSync && local.syncedSinceStart
+	doubtful := !local.syncedSinceStart && (amongInSync && local.Term < e.Term || local.Position == embedded.Position{})
 	silent := false
 	for _, r := range candidates {
 		switch {
@@ -132,9 +132,9 @@ func (e election) decideAmong(candidates []peer.Reply[replicaStatus], amongInSyn
 			awaited = append(awaited, r.Node.Name)
 		case r.Err != nil:
 			silent = silent || r.Node.State != cluster.Down && !r.Node.Joining
-		case r.Answer.After(own.Position) && (e.freeFor < waitForNewer || doubtful || amongInSync && !complete):
+		case r.Answer.After(local.Position) && (e.freeFor < waitForNewer || doubtful || amongInSync && !complete):
 			return false, nil
-		case r.Answer.Position == own.Position && r.Answer.syncedSinceStart && !own.syncedSinceStart && e.freeFor < waitForNewer:
+		case r.Answer.Position == local.Position && r.Answer.syncedSinceStart && !local.syncedSinceStart && e.freeFor < waitForNewer:
 			return false, nil // files of earlier versions can have gaps that their position does not show
 		}
 	}

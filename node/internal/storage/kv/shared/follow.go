@@ -49,7 +49,7 @@ type replicationConn struct {
 // primaryNode returns the node that is the primary. The bool is false if there is no primary or if this
 // node is the primary.
 func (s *Shared) primaryNode() (member.View, bool) {
-	seen := s.keeper.Seen()
+	seen := s.elector.Seen()
 	name := seen.Holder[:max(0, strings.LastIndexByte(seen.Holder, ' '))]
 	if seen.Left <= 0 && s.hasActivePromise() {
 		return s.promise.Load().primary, true
@@ -85,7 +85,7 @@ func (s *Shared) trackPrimary(ctx context.Context) error {
 			s.vacantSince.Store(nil)
 		}
 		if s.vacantSince.Load() != nil && s.awaitsSuccessor() {
-			s.keeper.Hint() // calls are waiting
+			s.elector.Hint() // calls are waiting
 		}
 		select {
 		case <-ctx.Done():

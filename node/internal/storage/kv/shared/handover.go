@@ -16,7 +16,8 @@ const (
 	successorWait = 5 * time.Second
 	// successorRetry is the pause before such a call is retried.
 	successorRetry = 25 * time.Millisecond
-	// noticeDelay is twice the interval at which the other nodes read the lease.
+	// noticeDelay is how long the other nodes need to notice a change of primary: twice the interval at
+	// which they read the lease.
 	noticeDelay = time.Second
 )
 
@@ -25,12 +26,12 @@ const (
 // not run. Statistics do not wait.
 func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	for {
-		to := s.client.Load()
-		replies, err := s.doOnce(ctx, to, commands)
+		client := s.client.Load()
+		replies, err := s.doOnce(ctx, client, commands)
 		if err == nil && s.vacantSince.Load() != nil {
 			s.vacantSince.Store(nil)
 		}
-		if !errors.Is(err, remote.ErrUnavailable) || !slices.ContainsFunc(commands, needsAcknowledgement) || !s.expectsSuccessor(to, err) {
+		if !errors.Is(err, remote.ErrUnavailable) || !slices.ContainsFunc(commands, needsAcknowledgement) || !s.expectsSuccessor(client, err) {
 			return replies, err
 		}
 		now := time.Now()
@@ -41,14 +42,14 @@ func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	}
 }
 
-// expectsSuccessor reports whether a call through to failed with err because the role of the primary
-// is passing to another node. An unreachable primary, an ODB outage and a blocked election do not
-// count.
-func (s *Shared) expectsSuccessor(to *primaryClient, err error) bool {
-	if to != nil && to == s.client.Load() && !errors.Is(err, remote.ErrNotPrimary) {
+// expectsSuccessor reports whether a call through the given client failed with err because the role of
+// the primary is passing to another node. An unreachable primary, an ODB outage and a blocked election
+// do not count.
+func (s *Shared) expectsSuccessor(client *primaryClient, err error) bool {
+	if client != nil && client == s.client.Load() && !errors.Is(err, remote.ErrNotPrimary) {
 		return false
 	}
-	return s.keeper.Seen().Err == nil && s.awaitedNodes() == ""
+	return s.elector.Seen().Err == nil && s.awaitedNodes() == ""
 }
 
 // awaitsSuccessor reports whether calls are still allowed to wait for the next primary.

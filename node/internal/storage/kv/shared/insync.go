@@ -14,8 +14,7 @@ import (
 const (
 	// maxLag is how long a member of the in-sync set may take to acknowledge a write.
 	maxLag = time.Second
-	// maxFollowers limits the in-sync set, so that its record fits in one mark (an ODB metadata
-	// entry).
+	// maxFollowers limits the in-sync set, so that its record fits in one ODB metadata entry.
 	maxFollowers = 30
 	// inSyncEntryCount is the number of ODB metadata entries that store in-sync records. Lease terms use them
 	// in rotation.
@@ -26,12 +25,11 @@ const (
 
 // inSyncRecord is the in-sync set as stored in the ODB: the nodes that have every confirmed write.
 //
-// The record is stored in a mark (an ODB metadata entry). Marks have no conditional write, so the
-// record is fenced as follows. Each lease term writes its own mark, and the record with the highest
-// term is the valid one. The primary relies on a change only after it has verified that
-// the lease is still in its term, and a successor reads the record after it has acquired the lease.
-// A write with an unknown outcome may still be applied later, so no further write follows it in the
-// same term.
+// The record is stored in an ODB metadata entry ([odb.Mark]). These entries have no conditional write,
+// so the record is fenced as follows. Each lease term writes its own entry, and the record with the
+// highest term is the valid one. The primary relies on a change only after it has verified that the
+// lease is still in its term, and a successor reads the record after it has acquired the lease. A write
+// with an unknown outcome may still be applied later, so no further write follows it in the same term.
 type inSyncRecord struct {
 	Term int64 `json:"term"`
 	// Members are node IDs, the primary's first. If it is empty, writes wait for no follower.
@@ -50,13 +48,13 @@ func (s *Shared) readInSyncRecord(ctx context.Context, maxTerm int64) (newest in
 	ctx, cancel := context.WithTimeout(ctx, odbTimeout)
 	defer cancel()
 	for t := maxTerm; t > max(newest.Term, maxTerm-inSyncEntryCount); t-- {
-		mark, err := s.cfg.Leases.Mark(ctx, inSyncEntryName(t))
+		entry, err := s.cfg.Leases.Mark(ctx, inSyncEntryName(t))
 		if odb.KindOf(err) == odb.NotFound {
 			continue
 		}
 		var r inSyncRecord
 		if err == nil {
-			err = json.Unmarshal([]byte(mark.Value), &r)
+			err = json.Unmarshal([]byte(entry.Value), &r)
 		}
 		if err != nil {
 			return inSyncRecord{}, fmt.Errorf("read the in-sync set: %w", err)

@@ -52,7 +52,7 @@ type Config struct {
 type Shared struct {
 	cfg     Config
 	log     *slog.Logger
-	keeper  *lease.Keeper // acquires and renews the lease
+	elector *lease.Keeper // acquires and renews the lease
 	inbound connSet
 	maxLag  time.Duration
 
@@ -78,7 +78,7 @@ type Shared struct {
 	lastInSync atomic.Int64                    // when this node was last in sync with the primary, in Unix nanoseconds
 	promise    atomic.Pointer[promise]         // this node's promise not to take over; nil if none
 
-	vacantSince atomic.Pointer[time.Time] // when a call first found no holder; nil once there is one
+	vacantSince atomic.Pointer[time.Time] // when a call first found no primary; nil once there is one
 
 	client atomic.Pointer[primaryClient]      // nil unless another node is the primary
 	leave  atomic.Pointer[context.CancelFunc] // stops competing for the lease
@@ -88,7 +88,7 @@ type Shared struct {
 // New returns a Shared that serves no commands until [Shared.Run] is called.
 func New(cfg Config) *Shared {
 	s := &Shared{cfg: cfg, log: cmp.Or(cfg.Log, slog.Default()).With("component", "redis"), left: make(chan struct{}), since: time.Now(), maxLag: maxLag}
-	s.keeper = lease.New(lease.Config{
+	s.elector = lease.New(lease.Config{
 		Store: cfg.Leases, Name: LeaseName, Holder: cfg.Node, Log: cfg.Log, Wants: s.shouldAcquire, Succeeds: true, // only this process has the node's data file
 		Work: s.serveAsPrimary,
 	})
@@ -108,7 +108,7 @@ func (s *Shared) Run(ctx context.Context) error {
 	g.Go(func() error { return s.follow(ctx) })
 	g.Go(func() error { return s.watchLease(ctx) })
 	g.Go(func() error {
-		defer s.keeper.Watch(ctx) // after Leave, calls must still find the primary
+		defer s.elector.Watch(ctx) // after Leave, calls must still find the primary
 		defer close(s.left)
 		electCtx, leave := context.WithCancel(ctx)
 		defer leave()
@@ -116,7 +116,7 @@ func (s *Shared) Run(ctx context.Context) error {
 		for electCtx.Err() == nil {
 			if s.isSingleNode() {
 				s.serveAsSingleNode(s.contextWhile(electCtx, s.isSingleNode))
-			} else if err := s.keeper.Run(s.contextWhile(electCtx, func() bool { return !s.isSingleNode() })); err != nil {
+			} else if err := s.elector.Run(s.contextWhile(electCtx, func() bool { return !s.isSingleNode() })); err != nil {
 				return err
 			}
 		}
@@ -169,19 +169,19 @@ func (s *Shared) Leave(ctx context.Context) {
 	s.inbound.closeAll()
 }
 
-// doOnce runs commands on this node if it is the primary, and otherwise through to, which
-// is nil if no primary is known.
-func (s *Shared) doOnce(ctx context.Context, to *primaryClient, commands [][]string) ([]any, error) {
+// doOnce runs commands on this node if it is the primary, and otherwise through client, which is nil if
+// no primary is known.
+func (s *Shared) doOnce(ctx context.Context, client *primaryClient, commands [][]string) ([]any, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, fmt.Errorf("%w: %w", remote.ErrUnavailable, err)
 	}
 	if s.IsPrimary() {
 		return s.route(ctx, commands)
 	}
-	if to != nil {
-		replies, err := to.Do(ctx, commands...)
+	if client != nil {
+		replies, err := client.Do(ctx, commands...)
 		if slices.ContainsFunc(replies, func(r any) bool { return r == notPrimaryReply }) { // it ran only part of a long pipeline
-			return nil, fmt.Errorf("%w: %s stopped serving during the call", unconfirmedError(commands), to.name)
+			return nil, fmt.Errorf("%w: %s stopped serving during the call", unconfirmedError(commands), client.name)
 		}
 		return replies, err
 	}

@@ -34,7 +34,7 @@ func (s *Shared) noPrimaryError() error {
 // of a primary, or "" if no election is blocked.
 func (s *Shared) awaitedNodes() string {
 	missing := s.awaited.Load()
-	if missing == nil || s.keeper.Seen().Left > 0 || s.IsPrimary() {
+	if missing == nil || s.elector.Seen().Left > 0 || s.IsPrimary() {
 		return ""
 	}
 	return strings.Join(*missing, ", ")

@@ -61,7 +61,7 @@ func (s *Shared) watchLease(ctx context.Context) error {
 			return nil
 		case <-tick.C:
 		}
-		seen := s.keeper.Seen()
+		seen := s.elector.Seen()
 		s.transitionMu.Lock()
 		unleased := s.unleased
 		s.transitionMu.Unlock()
