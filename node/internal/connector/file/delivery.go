@@ -32,7 +32,7 @@ type claim struct {
 	fault    *service.Error // why it has no content
 	onlyCopy bool           // the server may no longer have it
 	restored bool           // it was uploaded again
-	staged   staged         // where a [tracker] downloads it to
+	staged   staged         // where it is downloaded to
 }
 
 // size returns the size of the content, as far as it is known.
@@ -68,7 +68,7 @@ func (p *picker) deliver(ctx context.Context, f claim) (*connector.Delivery, err
 
 // readIntact returns a delivery without its Settle function; nil if the file has changed.
 func (p *picker) readIntact(ctx context.Context, f *claim) (*connector.Delivery, error) {
-	if err := p.download(ctx, f); err != nil {
+	if err := p.fetch(ctx, f); err != nil {
 		return nil, err
 	}
 	d, err := p.read(ctx, f)
@@ -89,6 +89,9 @@ func (p *picker) settleWith(d *connector.Delivery, f claim, settle func(context.
 				if err := p.restore(ctx, &f); err != nil {
 					return err
 				}
+			}
+			if err := p.unstage(f.staged.Copy); err != nil {
+				return err
 			}
 			return settle(ctx, f, v, reply)
 		})

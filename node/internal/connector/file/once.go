@@ -1,12 +1,10 @@
 package file
 
 import (
-	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net/http"
 	"sync"
@@ -16,7 +14,7 @@ import (
 
 // Download-once servers remove a file when it has been downloaded, which leaves the node with the
 // only copy. A [tracker] records each download in advance, writes it to the disk, and then retains it
-// in the ODB. A [picker] uploads it again.
+// in the ODB. A [picker] uploads it again; see reupload.go.
 
 // tracked is an unsettled delivery of a [tracker].
 type tracked struct {
@@ -89,7 +87,7 @@ func (t *tracker) fetch(ctx context.Context, c *tracked) (bool, error) {
 	if !t.downloadsContent(c.Size) {
 		return true, nil
 	}
-	download, err := t.downloader(c.Size)
+	download, err := t.downloader(c.Size, t.ledger.removes.Load())
 	if err != nil {
 		return false, err
 	}
@@ -109,35 +107,6 @@ func (t *tracker) fetch(ctx context.Context, c *tracked) (bool, error) {
 		return err == nil, err
 	}
 	return t.afterDownload(ctx, c, false), nil
-}
-
-// downloader returns the function that downloads a file of a listed size. If the file cannot be
-// staged, it is left on a server that is known to remove files, and read as usual from others.
-func (t *tracker) downloader(size int64) (func(context.Context, *claim) error, error) {
-	if t.staging.dir == "" {
-		return t.download, nil
-	}
-	capacity, err := t.staging.capacity()
-	if err == nil && size > capacity {
-		err = noSpace(size, capacity)
-	}
-	if err != nil && t.ledger.removes.Load() {
-		return nil, fmt.Errorf("the server allows only one download, and the node cannot store it: %w", err)
-	} else if err != nil {
-		return t.download, nil //nolint:nilerr // the server retains the file
-	}
-	stage := func(ctx context.Context, c *claim, from io.Reader) error {
-		if err := t.staging.write(ctx, c.staged.Copy, io.LimitReader(from, t.copyLimit()+1), capacity); err != nil {
-			return err
-		}
-		local, err := t.staging.read(c.staged.Copy)
-		if local == nil {
-			return cmp.Or(err, errors.New("another program has deleted the local copy"))
-		}
-		t.attach(c, local)
-		return nil
-	}
-	return func(ctx context.Context, c *claim) error { return t.transfer(ctx, c, stage) }, nil
 }
 
 // abandon ends the download of a file that will not be delivered in this version.
@@ -224,35 +193,4 @@ func (t *tracker) eachOpen(ctx context.Context, do func(context.Context, *tracke
 		}
 	}
 	return err
-}
-
-// verify reports whether a claimed file is still as it was listed. It uploads a file again that
-// the server has removed after the download, so that it can be moved like any other.
-func (p *picker) verify(ctx context.Context, c *claim) (bool, error) {
-	const subject = "download-once"
-	state, err := p.stateOf(ctx, c.Info)
-	if err != nil && c.local != nil { // the copy may be the only one
-		state, err = p.stateOf(ctx, c.Info)
-	}
-	if err != nil || state != fileGone || c.local == nil {
-		p.report(subject, "")
-		return state == fileIntact, err
-	}
-	p.report(subject, fmt.Sprintf("the server removed %s when it was downloaded; set file.after=keep, which retains such files in the ODB", c.Name))
-	c.onlyCopy = true
-	_ = p.restore(context.WithoutCancel(ctx), c) // it is delivered anyway, and settling it tries again
-	return true, nil
-}
-
-// restore uploads the only copy of a file, unless that has been done.
-func (p *picker) restore(ctx context.Context, c *claim) error {
-	if !c.onlyCopy || c.restored {
-		return nil
-	}
-	info, err := writeStream(ctx, p.system, c.Path, io.NewSectionReader(c.local, 0, c.local.Size()), false)
-	if err != nil { // not wrapped, because a missing file counts as moved
-		return errors.New("upload the only copy again: " + err.Error())
-	}
-	c.Size, c.Modified, c.Version, c.restored = info.Size, info.Modified, info.Version, true
-	return nil
 }

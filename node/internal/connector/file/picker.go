@@ -29,6 +29,7 @@ type picker struct {
 	inPlace    bool
 	exclusive  bool
 	left       func(node string) bool
+	reuploads  reuploads
 }
 
 func newPicker(ctx context.Context, base *poller, node string, channel connector.Subscription) (connector.Source, error) {
@@ -44,6 +45,9 @@ func newPicker(ctx context.Context, base *poller, node string, channel connector
 			return nil, fmt.Errorf("create folder %s: %w; if the folder is read-only, set file.after=keep", folder, err)
 		}
 	}
+	if err := p.loadStaged(channel.Dir); err != nil {
+		return nil, fmt.Errorf("read the node's copies of downloaded files: %w", err)
+	}
 	return p, nil
 }
 
@@ -54,6 +58,9 @@ func (p *picker) Next(ctx context.Context) (*connector.Delivery, error) {
 
 // look queues the files that were left in the work folder, and those that are complete.
 func (p *picker) look(ctx context.Context) error {
+	if err := p.restoreStaged(ctx); err != nil {
+		return err
+	}
 	if err := p.adoptOrphans(ctx); err != nil {
 		return err
 	}
@@ -117,7 +124,7 @@ func (p *picker) take(ctx context.Context, c candidate) (*connector.Delivery, er
 func (p *picker) moveToWork(ctx context.Context, from, name string) error {
 	to := path.Join(p.work, name)
 	switch _, err := p.system.Stat(ctx, to); {
-	case err == nil:
+	case err == nil || p.isStaged(to):
 		return errNameInUse
 	case fatal(ctx, err):
 		return err
@@ -150,6 +157,9 @@ func (p *picker) Close() error {
 	defer cancel()
 	defer p.freeCopies()
 	processed := p.retryUnsettled(ctx)
+	if err := p.restoreStaged(ctx); err != nil { // first, or a file that is moved back would count as removed
+		return err
+	}
 	left, err := p.claims(ctx)
 	for _, f := range left {
 		if u, ok := processed[f.Name]; ok { // other nodes would process it again

@@ -51,6 +51,7 @@ type poller struct {
 	marker  marker
 
 	downloads *Downloads // nil for a local folder
+	staging   staging
 	// now is compared with modification times. It is the cluster's clock, except for a local
 	// folder, whose times come from this host's.
 	now func() time.Time

@@ -1,6 +1,7 @@
 package file
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -22,7 +23,7 @@ type staged struct {
 	Copy string `json:"copy,omitempty"` // random
 }
 
-// staging is the folder in which a [tracker]'s downloads survive a restart of the node.
+// staging is the folder in which a channel's downloads survive a restart of the node.
 type staging struct {
 	dir string   // empty if there is none
 	own sync.Map // the names of the files that this source has found or written
@@ -95,4 +96,33 @@ func (s *staging) sweep(needed func(name string) bool) {
 			}
 		}
 	}
+}
+
+// downloader returns the function that downloads a file of a listed size. If the file cannot be
+// staged, it is left on a server that is known to remove files, and read as usual from others.
+func (p *poller) downloader(size int64, removes bool) (func(context.Context, *claim) error, error) {
+	if p.staging.dir == "" {
+		return p.download, nil
+	}
+	capacity, err := p.staging.capacity()
+	if err == nil && size > capacity {
+		err = noSpace(size, capacity)
+	}
+	if err != nil && removes {
+		return nil, fmt.Errorf("the server allows only one download, and the node cannot store it: %w", err)
+	} else if err != nil {
+		return p.download, nil //nolint:nilerr // the server retains the file
+	}
+	stage := func(ctx context.Context, c *claim, from io.Reader) error {
+		if err := p.staging.write(ctx, c.staged.Copy, io.LimitReader(from, p.copyLimit()+1), capacity); err != nil {
+			return err
+		}
+		local, err := p.staging.read(c.staged.Copy)
+		if local == nil {
+			return cmp.Or(err, errors.New("another program has deleted the local copy"))
+		}
+		p.attach(c, local)
+		return nil
+	}
+	return func(ctx context.Context, c *claim) error { return p.transfer(ctx, c, stage) }, nil
 }

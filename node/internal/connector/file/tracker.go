@@ -19,9 +19,8 @@ import (
 // ledger if its server has removed it.
 type tracker struct {
 	*poller
-	node    string
-	ledger  *ledger
-	staging staging
+	node   string
+	ledger *ledger
 
 	open sync.Map // the unsettled deliveries, as keys of type *tracked
 }

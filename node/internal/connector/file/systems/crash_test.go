@@ -1,0 +1,120 @@
+//go:build unix
+
+package systems_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+	"testing"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/file"
+)
+
+var errCrashed = errors.New("the node has crashed")
+
+// crashing is a remote system whose node crashes at its first upload, or at the removal of a journal.
+type crashing struct {
+	file.System
+	file.Remote
+	uploads bool
+}
+
+func (c crashing) Create(ctx context.Context, name string, body io.Reader) error {
+	if !c.uploads {
+		return errCrashed
+	}
+	return c.System.Create(ctx, name, body)
+}
+
+func (c crashing) Remove(ctx context.Context, name string) error {
+	if strings.HasPrefix(name, "progress/") {
+		return errCrashed
+	}
+	return c.System.Remove(ctx, name)
+}
+
+type crashingStore struct {
+	crashing
+	store file.ObjectStore
+}
+
+func (c crashingStore) Publish(ctx context.Context, name string, body io.Reader, replace bool) (file.Info, error) {
+	if !c.uploads {
+		return file.Info{}, errCrashed
+	}
+	return c.store.Publish(ctx, name, body, replace)
+}
+
+// crashing returns the site as a node sees it that is about to crash.
+func (s *site) crashing(uploads bool) *site {
+	wrapped, system := *s, crashing{s.system, s.system.(file.Remote), uploads}
+	wrapped.system = system
+	if store, ok := s.system.(file.ObjectStore); ok {
+		wrapped.system = crashingStore{system, store}
+	}
+	return &wrapped
+}
+
+func (s *site) wantNoCopies(dir string) {
+	s.t.Helper()
+	if copies, _ := fs.Glob(os.DirFS(dir), "*/*"); len(copies) > 0 {
+		s.t.Errorf("the node still has %q", copies)
+	}
+}
+
+// The node crashes after the server has removed a file, and the name is in use again at its restart.
+func TestDownloadOnceWithClaimsSurvivesACrash(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for name, settings := range map[string]string{"move": `,"batch":9`, "delete": `,"after":"delete"`} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			eachPartner(t, quirks{once: true}, func(t *testing.T, s *site, _ *partner) {
+				node := connector.Subscription{Dir: t.TempDir()}
+				s.put("a", "first")
+				s.crashing(false).channel(settings, node).next("a")
+				s.wantFiles()
+				s.put("a", "the second")
+
+				c, want := s.channel(settings, node), []string{"first", "the second"}
+				if _, inPlace := s.system.(file.ObjectStore); inPlace {
+					want = []string{"the second", "first"}
+				}
+				for _, content := range want {
+					d := c.next("a")
+					s.wantContent(d, content)
+					s.check(d.Settle(t.Context(), connector.Done, nil))
+				}
+				s.wantNoCopies(node.Dir)
+			})
+		})
+	}
+}
+
+// A processed file is not uploaded again, and an ordinary server leaves no copy on the node.
+func TestStagedClaimsAreNotRepeated(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	for name, once := range map[string]bool{"once": true, "ordinary": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			eachPartner(t, quirks{once: once}, func(t *testing.T, s *site, _ *partner) {
+				node := connector.Subscription{Dir: t.TempDir()}
+				s.put("a", "content")
+				d := s.crashing(false).channel(`,"after":"delete"`, node).next("a")
+				if !once {
+					s.wantNoCopies(node.Dir)
+				}
+				s.check(d.Settle(t.Context(), connector.Done, nil))
+				s.wantNoCopies(node.Dir)
+				s.wantFiles()
+			}, "sftp")
+		})
+	}
+}
