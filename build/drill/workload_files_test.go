@@ -59,7 +59,7 @@ func (w *filesWorkload) progress(_ *node, since time.Time) error {
 
 func (w *filesWorkload) verify(t *testing.T, c *cluster, f findings) {
 	var done map[string]int
-	if err := poll(patience, func() (err error) { done, err = w.archived(c); return err }); err != nil {
+	if err := poll(patience, func() (err error) { done, err = w.archived(); return err }); err != nil {
 		f.add("file not processed", "%v", err)
 	}
 	deliveries := groupBy(w.partner.deliveries(), deliveryKey)
@@ -86,25 +86,19 @@ func (w *filesWorkload) verify(t *testing.T, c *cluster, f findings) {
 }
 
 // archived counts the files below done by name. It returns an error if one is anywhere else.
-func (w *filesWorkload) archived(c *cluster) (map[string]int, error) {
+func (w *filesWorkload) archived() (map[string]int, error) {
 	done := map[string]int{}
 	var pending []string
-	journals := 0
 	err := fs.WalkDir(os.DirFS(w.inbox), ".", func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil || d.IsDir():
 		case strings.HasPrefix(path, "done/"):
 			done[d.Name()]++
-		case strings.HasPrefix(path, "progress/"): // a kill just after a file was archived leaves its journal
-			journals++
 		case !strings.HasPrefix(d.Name(), "."):
 			pending = append(pending, path)
 		}
 		return err
 	})
-	if err == nil && journals > len(c.kills) {
-		err = fmt.Errorf("%d journals remain after %d kills", journals, len(c.kills))
-	}
 	if err == nil && len(pending) > 0 {
 		err = fmt.Errorf("%d files are not in done, such as %s", len(pending), pending[0])
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"path"
 	"slices"
+	"time"
 
 	"signalbox.internal/node/internal/connector"
 )
@@ -30,6 +31,7 @@ type picker struct {
 	exclusive  bool
 	left       func(node string) bool
 	reuploads  reuploads
+	nextSweep  time.Time // of unused journals; only Next uses it
 }
 
 func newPicker(ctx context.Context, base *poller, node string, channel connector.Subscription) (connector.Source, error) {
@@ -62,6 +64,9 @@ func (p *picker) look(ctx context.Context) error {
 		return err
 	}
 	if err := p.adoptOrphans(ctx); err != nil {
+		return err
+	}
+	if err := p.sweepJournals(ctx); err != nil {
 		return err
 	}
 	held := p.holding() // first: a file that is settled during the listing is not left over

@@ -21,6 +21,17 @@ func originalName(id string) string {
 	return name
 }
 
+// failedPrefix returns the start that a name shares with its stamped and shortened forms in the
+// failed folder, and with their records.
+func failedPrefix(name string) string {
+	const prefixSize = 100
+	prefix := truncate(name, prefixSize)
+	if i := strings.IndexAny(prefix, "."+string(utf8.RuneError)); i >= 0 {
+		return prefix[:i]
+	}
+	return prefix
+}
+
 // findDead returns the record of a message whose file is in the failed folder.
 func (p *picker) findDead(ctx context.Context, id string) (record, error) {
 	name := originalName(id)
@@ -40,12 +51,7 @@ func (p *picker) findDead(ctx context.Context, id string) (record, error) {
 	if err != nil {
 		return record{}, err
 	}
-	// Stamped and shortened names, and their records, start like the original.
-	const prefixSize = 100
-	prefix := truncate(name, prefixSize)
-	if i := strings.IndexAny(prefix, "."+string(utf8.RuneError)); i >= 0 {
-		prefix = prefix[:i]
-	}
+	prefix := failedPrefix(name)
 	for r := range p.records(ctx, slices.DeleteFunc(all, func(f Info) bool { return !strings.HasPrefix(f.Name, prefix) })) {
 		if r.Message == id {
 			return r, nil

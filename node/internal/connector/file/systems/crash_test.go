@@ -118,3 +118,33 @@ func TestStagedClaimsAreNotRepeated(t *testing.T) {
 		})
 	}
 }
+
+// The node crashes between archiving a file and removing its journal. Other journals are still needed.
+func TestUnusedJournalIsRemoved(t *testing.T) {
+	testkit.NoRerun(t)
+	t.Parallel()
+	eachPartner(t, quirks{}, func(t *testing.T, s *site, _ *partner) {
+		const settings = `,"batch":9`
+		names := []string{"archived", "claimed", "invalid"}
+		for _, name := range names {
+			s.put(name, "content")
+		}
+		c, deliveries := s.crashing(true).channel(settings, connector.Subscription{}), map[string]*connector.Delivery{}
+		for _, name := range names {
+			deliveries[name] = c.next(name)
+			journal, err := deliveries[name].Stream.Journal(t.Context())
+			s.check(err)
+			_, err = journal.WriteAt([]byte("checkpoint"), 0)
+			s.check(err)
+		}
+		c.settle(deliveries["invalid"], connector.Dead)
+		s.check(deliveries["archived"].Settle(t.Context(), connector.Done, nil))
+		s.put("progress/orders/notes.txt", "not a journal")
+		s.put("0-new", "content")
+
+		s.channelOn("b", settings, connector.Subscription{}).next("0-new")
+		progress := *s
+		progress.folder += "/progress/orders"
+		progress.wantFiles("claimed.*.journal.0", "invalid.*.journal.0", "notes.txt")
+	})
+}
