@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -29,6 +30,13 @@ func ledgerKey(prefix, text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return prefix + hex.EncodeToString(sum[:16])
 }
+
+// odbError is a failure to read or write a ledger.
+type odbError struct{ error }
+
+func (e odbError) Unwrap() error { return e.error }
+
+func isODBError(err error) bool { return errors.As(err, new(odbError)) }
 
 // outcome is what a ledger stores for a file that was processed or has failed.
 type outcome struct {
@@ -88,7 +96,7 @@ func (l *ledger) apply(entries map[string][]byte) {
 
 func (l *ledger) save(ctx context.Context, entries map[string][]byte) error {
 	if err := l.cursor.Save(ctx, entries); err != nil {
-		return err
+		return odbError{err}
 	}
 	l.apply(entries)
 	return nil

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"sync"
 
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 )
 
@@ -160,7 +161,8 @@ func (t *tracker) save(ctx context.Context, c *tracked) error {
 	}
 	if err := t.ledger.retain(ctx, c.claim, c.gone); err != nil {
 		err = fmt.Errorf("store the only copy of %s in the ODB: %w", c.Name, err)
-		t.report(c.id, fmt.Sprintf("cannot %v; check the ODB; the node keeps retrying and downloads no other file", err))
+		reason := fmt.Sprintf("cannot %v; check the ODB; the node keeps retrying and downloads no other file", err)
+		t.reportStuck(c.id, connector.Stuck{Reason: reason, NeedsODB: isODBError(err)})
 		return err
 	}
 	c.unsaved = false

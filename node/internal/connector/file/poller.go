@@ -26,7 +26,7 @@ func Receive(ctx context.Context, s System, node string, channel connector.Subsc
 	p := &poller{
 		system: s, channel: channel.Name, spec: channel.S, pattern: pattern, marker: parseMarker(channel.S.File.DoneFile, ReadOnly(channel.S)),
 		held: map[string]bool{}, skipped: map[string]error{}, unsettled: map[string]unsettled{},
-		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]string{}, now: channel.ClusterTime,
+		downloads: downloadsOf(s), copies: map[string]*localCopy{}, problems: map[string]connector.Stuck{}, now: channel.ClusterTime,
 	}
 	if p.downloads == nil {
 		p.now = time.Now
@@ -62,11 +62,11 @@ type poller struct {
 	next    time.Time // of the next poll
 
 	mu        sync.Mutex
-	held      map[string]bool       // names of deliveries that are not settled
-	skipped   map[string]error      // files that could not be delivered, by name
-	unsettled map[string]unsettled  // by name
-	copies    map[string]*localCopy // by held name
-	problems  map[string]string     // other reasons for Inspect, by subject
+	held      map[string]bool            // names of deliveries that are not settled
+	skipped   map[string]error           // files that could not be delivered, by name
+	unsettled map[string]unsettled       // by name
+	copies    map[string]*localCopy      // by held name
+	problems  map[string]connector.Stuck // other reasons for Inspect, by subject
 }
 
 // sighting is a file as it was first seen.

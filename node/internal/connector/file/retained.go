@@ -90,7 +90,10 @@ func (l *ledger) saveChunk(ctx context.Context, r retained, offset int64, data [
 	if err != nil {
 		return err
 	}
-	return chunk.Save(ctx, map[string][]byte{chunkKey: data})
+	if err := chunk.Save(ctx, map[string][]byte{chunkKey: data}); err != nil {
+		return odbError{err}
+	}
+	return nil
 }
 
 // retain stores a file, and its content if it has a local copy. The description is written first,
@@ -139,7 +142,11 @@ func (l *ledger) content(ctx context.Context, r retained) io.Reader {
 		if err != nil {
 			return nil, err
 		}
-		return chunk.Load(ctx)
+		entries, err := chunk.Load(ctx)
+		if err != nil {
+			return nil, odbError{err}
+		}
+		return entries, nil
 	}}
 }
 

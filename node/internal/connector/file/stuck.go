@@ -8,6 +8,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/internal/connector"
 )
@@ -87,12 +88,16 @@ func (p *poller) noteTake(name string, err error) {
 
 // report sets the problem of a subject; an empty reason clears it.
 func (p *poller) report(subject, reason string) {
+	p.reportStuck(subject, connector.Stuck{Reason: reason})
+}
+
+func (p *poller) reportStuck(subject string, problem connector.Stuck) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if reason == "" {
+	if problem.Reason == "" {
 		delete(p.problems, subject)
 	} else {
-		p.problems[subject] = reason
+		p.problems[subject] = problem
 	}
 }
 
@@ -126,19 +131,21 @@ func (p *poller) ownStuck(action, remedy string) (stuck []connector.Stuck) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if names := slices.Sorted(maps.Keys(p.skipped)); len(names) > 0 {
-		stuck = append(stuck, connector.Stuck{Reason: fmt.Sprintf(
-			"skipping %s: %v; check the permissions and whether another program has the file open; the node keeps retrying",
-			summary(names[0], len(names)), p.skipped[names[0]])})
+		err, check := p.skipped[names[0]], "the permissions and whether another program has the file open"
+		if isODBError(err) {
+			check = "the ODB"
+		}
+		stuck = append(stuck, connector.Stuck{NeedsODB: isODBError(err), Reason: fmt.Sprintf(
+			"skipping %s: %v; check %s; the node keeps retrying", summary(names[0], len(names)), err, check)})
 	}
 	if names := slices.Sorted(maps.Keys(p.unsettled)); len(names) > 0 {
-		stuck = append(stuck, connector.Stuck{Reason: fmt.Sprintf(
+		err := p.unsettled[names[0]].err
+		stuck = append(stuck, connector.Stuck{NeedsODB: isODBError(err), Reason: fmt.Sprintf(
 			"processed %s but cannot %s: %v; %s; the node keeps retrying",
-			summary(names[0], len(names)), action, p.unsettled[names[0]].err, remedy)})
+			summary(names[0], len(names)), action, err, remedy)})
 	}
-	for _, reason := range slices.Sorted(maps.Values(p.problems)) {
-		stuck = append(stuck, connector.Stuck{Reason: reason})
-	}
-	return stuck
+	byReason := func(x, y connector.Stuck) int { return strings.Compare(x.Reason, y.Reason) }
+	return append(stuck, slices.SortedFunc(maps.Values(p.problems), byReason)...)
 }
 
 // otherClaims lists the channel's files in the work folders of other nodes.

@@ -192,11 +192,7 @@ func (t *tracker) Backlog(ctx context.Context) (connector.Backlog, error) {
 
 // Inspect implements [connector.Inspector].
 func (t *tracker) Inspect(context.Context) []connector.Stuck {
-	stuck := t.ownStuck("record it in the ODB", "check the ODB")
-	for i := range stuck {
-		stuck[i].NeedsODB = true // every file is recorded there
-	}
-	return stuck
+	return t.ownStuck("record it in the ODB", "check the ODB")
 }
 
 // Close implements [connector.Source].

@@ -148,3 +148,31 @@ func TestUnusedJournalIsRemoved(t *testing.T) {
 		progress.wantFiles("claimed.*.journal.0", "invalid.*.journal.0", "notes.txt")
 	})
 }
+
+func TestOnlyODBFailuresNeedTheODB(t *testing.T) {
+	t.Parallel()
+	const settings = `,"after":"keep","batch":9,"max_size":"900000GiB"`
+	size := func(actual int64) int64 { return 1 + (actual-1)<<49 }
+	eachPartner(t, quirks{once: true, size: size}, func(t *testing.T, s *site, _ *partner) {
+		db := newDatabase(s)
+		c := s.channel(settings, db.subscription())
+		want := func(text string, needsODB bool) {
+			t.Helper()
+			c.pollUntil(text, func() bool { return strings.Contains(c.problems(), text) })
+			for _, stuck := range c.source.(connector.Inspector).Inspect(t.Context()) {
+				if stuck.NeedsODB != needsODB {
+					t.Errorf("NeedsODB is %t for %q", stuck.NeedsODB, stuck.Reason)
+				}
+			}
+		}
+		s.put("a", "1")
+		db.writes.Store(0)
+		want("record the download", true)
+		db.writes.Store(1)
+		s.check(c.next("a").Settle(t.Context(), connector.Dead, []byte("{}")))
+		want("cannot store the only copy", true)
+		db.writes.Store(1000)
+		s.put("huge", "12")
+		want("free up space", false)
+	}, "sftp")
+}
