@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -38,7 +39,8 @@ func Ask(ctx context.Context, cfg AskConfig) ([]Beacon, error) {
 			mu.Lock()
 			defer mu.Unlock()
 			key := b.CA + " " + b.Node
-			if _, known := found[key]; known || len(found) < mostFound {
+			if earlier, known := found[key]; known || len(found) < mostFound {
+				b.From = preferredSource(earlier.From, b.From)
 				found[key] = b
 			}
 		},
@@ -59,4 +61,22 @@ func Ask(ctx context.Context, cfg AskConfig) ([]Beacon, error) {
 		return cmp.Or(strings.Compare(a.Cluster, b.Cluster), strings.Compare(a.CA, b.CA), strings.Compare(a.Node, b.Node))
 	})
 	return out, nil
+}
+
+// preferredSource chooses between the source addresses of two announcements of a host. IPv6
+// multicast comes from a link-local address, which a user does not recognize.
+func preferredSource(known, next string) string {
+	rank := func(address string) int {
+		switch ip := net.ParseIP(address); {
+		case ip.IsGlobalUnicast():
+			return 2
+		case ip.IsLoopback():
+			return 1
+		}
+		return 0
+	}
+	if rank(known) > rank(next) {
+		return known
+	}
+	return next
 }
