@@ -90,15 +90,25 @@ func (d *Demo) Run(ctx context.Context) error {
 // address, which may be another after each start.
 func (d *Demo) Install(ctx context.Context) error {
 	actor := odb.Actor{Name: "node " + d.cfg.Node, Source: "up --demo"}
-	if err := d.installPackages(ctx, actor); err != nil {
-		return err
-	}
-	snap := d.cfg.Snapshot()
-	d.resumeTraffic(ctx, snap)
 	docs, err := Documents(d.Partner())
 	if err != nil {
 		return err
 	}
+	// Code that uses a missing connection is reported as a problem, so connections come first.
+	connections := slices.DeleteFunc(slices.Clone(docs), func(doc odb.Document) bool { return doc.Kind != "outgoing" })
+	if err := d.installDefinitions(ctx, actor, "configure the demo's connections", connections); err != nil {
+		return err
+	}
+	if err := d.installPackages(ctx, actor); err != nil {
+		return err
+	}
+	d.resumeTraffic(ctx, d.cfg.Snapshot())
+	return d.installDefinitions(ctx, actor, "install the demo", docs)
+}
+
+// installDefinitions creates the missing definitions and updates the partner's address, in one revision.
+func (d *Demo) installDefinitions(ctx context.Context, actor odb.Actor, reason string, docs []odb.Document) (err error) {
+	snap := d.cfg.Snapshot()
 	var wanted []odb.Document
 	for _, doc := range docs {
 		current, exists := snap.Get(doc.Kind, doc.Name)
@@ -117,7 +127,7 @@ func (d *Demo) Install(ctx context.Context) error {
 	if err != nil || len(plan) == 0 {
 		return err
 	}
-	rev, err := d.cfg.Apply(ctx, odb.ChangeSet{Actor: actor, Reason: "install the demo", Changes: odb.Changes(plan)})
+	rev, err := d.cfg.Apply(ctx, odb.ChangeSet{Actor: actor, Reason: reason, Changes: odb.Changes(plan)})
 	if err != nil {
 		return err
 	}
