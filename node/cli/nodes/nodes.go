@@ -35,8 +35,9 @@ all nodes are in sync.`,
   signalbox nodes drain node-2 --wait
   signalbox nodes online node-2 --wait
   signalbox nodes weight node-2 200
+  signalbox nodes settings node-2
   signalbox nodes -o json | jq -r '.[] | select(.state != "up") | .name'`,
-	}, newRotation(a, drainUse()), newRotation(a, maintenanceUse()), newRotation(a, onlineUse()), newWeight(a), newNodesRemove(a)),
+	}, newRotation(a, drainUse()), newRotation(a, maintenanceUse()), newRotation(a, onlineUse()), newWeight(a), newSettings(a), newNodesRemove(a)),
 		a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 			nodes, err := c.Nodes(ctx)
 			if err != nil {
