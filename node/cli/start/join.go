@@ -167,6 +167,8 @@ func joinFailure(err error, wait time.Duration) error {
 		return f.Trying("check that the token belongs to this cluster and which server is at that address; nothing was sent")
 	case errors.Is(err, client.ErrUnreachable):
 		return f.Trying("check that a node is listening at that address and that no firewall blocks this host")
+	case f.Code == command.ExitConflict:
+		return f.Trying("if the node name is in use, choose another with --node, or pass --replace to replace a lost node")
 	case f.Code == command.ExitNotAllowed:
 		return f.Trying("get a new token (signalbox token create, on a node of the cluster), or contact the administrator")
 	}

@@ -31,7 +31,7 @@ const (
 )
 
 // op is what errors say was done.
-const op = "join cluster"
+const op = "add node"
 
 // Store is the part of the ODB that says who may join and who has.
 type Store interface {
@@ -215,7 +215,7 @@ func (a *Admission) fits(ctx context.Context, id string, in api.JoinAsk) error {
 		return err
 	}
 	if v, taken := a.cfg.Roster.View(odb.CleanName(in.Name)); taken && v.ID != id {
-		return odb.Errorf(odb.Conflict, op, in.Name, "another node (%s) is already named %q; choose another name with --node, or use --replace if that node is lost", v.ID, v.Name)
+		return odb.Errorf(odb.Conflict, op, in.Name, "another node (%s) is already named %q; choose another node name, or replace that node if it is lost", v.ID, v.Name)
 	}
 	return nil
 }
@@ -227,7 +227,7 @@ func (a *Admission) lost(ctx context.Context, id, name string) (string, error) {
 	v, known := a.cfg.Roster.View(name)
 	switch {
 	case !known || v.Name != name:
-		return "", odb.Errorf(odb.NotFound, op, name, "the cluster has no node with this name; omit --replace to join as a new node")
+		return "", odb.Errorf(odb.NotFound, op, name, "the cluster has no node with this name; check the name, or join as a new node")
 	case v.ID == id:
 		return id, nil
 	case v.Local:
