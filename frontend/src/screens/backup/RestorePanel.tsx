@@ -16,8 +16,9 @@ export function RestorePanel({ cluster }: { cluster: Cluster }) {
   return (
     <Panel title={t('restore.title')}>
       <div className="box warn" style={{ maxWidth: 760 }}>{t('restore.warn')}</div>
-      {!isNodeConsole && <p><Button variant="default" component="a" href={href(['setup'], { action: 'restore' })}>{t('restore.wizard')}</Button></p>}
       <p>{t('restore.help')}</p>
+      {!isNodeConsole && <p><Button variant="default" component="a" href={href(['setup'], { action: 'restore' })}>{t('restore.wizard')}</Button></p>}
+      <p>{t(isNodeConsole ? 'restore.commands' : 'restore.commands.instead')}</p>
       <Shown of={status}>
         {({ odb }) => (
           <ol style={{ maxWidth: 760, paddingLeft: 'var(--sb-5)' }}>

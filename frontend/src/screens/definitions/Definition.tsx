@@ -6,7 +6,7 @@ import { useOwnList } from '../../api/clusters'
 import { admin, definitionPath, useDefinition, useReferences } from '../../api/queries'
 import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Ping, Written } from '../../api/types'
-import { type Field, fieldsOf, type Schema } from '../../shared/form/model'
+import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { TestNotifier } from '../../shared/health/TestNotifier'
 import { useActions } from '../../shared/router/actions'
 import { messagesAt } from '../../shared/router/behind'
@@ -35,7 +35,7 @@ const commonTabs = ['form', 'yaml', 'history', 'references'] as const
 
 export function DefinitionScreen({ cluster, kind, name, tab: wanted }: { cluster: Cluster; kind: Kind; name: string; tab: string }) {
   const definition = useDefinition(cluster.id, kind.name, name)
-  const fields = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
+  const fields = useMemo(() => fieldsOfKind({ name: kind.name, schema: kind.schema }), [kind.name, kind.schema])
   const here = ['c', cluster.id, 'd', kind.name, name]
   const overview = kind.name === 'channel' || kind.name === 'outgoing' ? kind.name : undefined
   const tabs = overview ? ['overview' as const, ...commonTabs] : commonTabs
@@ -211,7 +211,7 @@ function WhereUsed({ cluster, definition }: { cluster: Cluster; definition: Defi
 }
 
 export function NewDefinition({ cluster, kind, query, view }: { cluster: Cluster; kind: Kind; query: Record<string, string>; view: 'form' | 'yaml' }) {
-  const fields: Field[] = useMemo(() => fieldsOf(kind.schema as Schema), [kind.schema])
+  const fields: Field[] = useMemo(() => fieldsOfKind({ name: kind.name, schema: kind.schema }), [kind.name, kind.schema])
   const { from = '', draft = '', preset = '', tab: _, ...rest } = query
   const source = useDefinition(cluster.id, kind.name, from, from !== '')
   const kept = useMemo(() => (draft === '' ? null : readDraft(cluster.id, kind.name, draft)), [cluster.id, kind.name, draft])

@@ -51,12 +51,28 @@ export function SecretInput({ field, at, id, label = field.title, encoding = fie
   return (
     <div className="row grow secret-entry">
       <SecretText key={entry.source} id={id} label={label} entry={entry} multiline={field.multiline} error={faults.has(pointerOf(at))} onText={(text) => enter(entry.source, text)} />
-      <Select
-        w={170} aria-label={t('secret.how')} allowDeselect={false} value={entry.source} onChange={(source) => enter(source ?? 'clear', '')}
-        data={[{ value: 'clear', label: t('secret.type') }, ...schemes.map((scheme) => ({ value: scheme, label: t(`secret.${scheme}`) }))]}
-      />
+      {field.passphrase ? <Confirmation of={entry.text} /> : (
+        <Select
+          w={170} aria-label={t('secret.how')} allowDeselect={false} value={entry.source} onChange={(source) => enter(source ?? 'clear', '')}
+          data={[{ value: 'clear', label: t('secret.type') }, ...schemes.map((scheme) => ({ value: scheme, label: t(`secret.${scheme}`) }))]}
+        />
+      )}
       <Button variant="subtle" onClick={cancel}>{kept === undefined ? t('action.cancel') : t('secret.keep')}</Button>
     </div>
+  )
+}
+
+/** The second entry of a passphrase. `data-unread` stops the form from being saved while the two differ. */
+function Confirmation({ of }: { of: string }) {
+  const [again, setAgain] = useState('')
+  const [touched, setTouched] = useState(false)
+  const differs = again !== of
+  const error = again === '' ? t('passphrase.repeat') : t('passphrase.differ')
+  return (
+    <PasswordInput
+      className="secret-text" aria-label={t('backup.again')} placeholder={t('backup.again')} autoComplete="new-password" value={again} data-unread={differs || undefined}
+      error={touched && differs ? error : undefined} onFocus={() => setTouched(true)} onChange={(event) => setAgain(event.currentTarget.value)}
+    />
   )
 }
 

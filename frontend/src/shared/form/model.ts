@@ -30,6 +30,8 @@ export interface Field {
   pattern?: RegExp
   /** names of a map, in lower case, whose values are credentials */
   secretNames?: RegExp
+  /** A secret that cannot be a reference or be recovered, so it is entered twice. */
+  passphrase?: boolean
   item?: Field
   fields?: Field[]
 }
@@ -44,6 +46,12 @@ export function fieldsOf(schema: Schema): Field[] {
     const one = props[name]
     return isObject(one) ? [fieldOf(name, one, required.includes(name))] : []
   })
+}
+
+/** The fields of a kind of definition. */
+export function fieldsOfKind(kind: { name: string; schema: unknown }): Field[] {
+  const fields = fieldsOf(kind.schema as Schema)
+  return fields.map((field) => (kind.name === 'backup' && field.name === 'passphrase' ? { ...field, passphrase: true } : field))
 }
 
 function fieldOf(name: string, schema: Schema, required = false): Field {
