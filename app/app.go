@@ -251,7 +251,7 @@ func (a *App) clusters() []api.Cluster {
 			out = append(out, c.show())
 		}
 	}
-	return out
+	return a.markStopped(out...)
 }
 
 func (a *App) ids() []string {

@@ -196,7 +196,9 @@ func (a *App) postCluster(r *http.Request) (any, error) {
 	return c.show(), nil
 }
 
-func (a *App) getCluster(_ *http.Request, c *conn) (any, error) { return c.show(), nil }
+func (a *App) getCluster(_ *http.Request, c *conn) (any, error) {
+	return a.markStopped(c.show())[0], nil
+}
 
 func (a *App) putCluster(r *http.Request, c *conn) (any, error) {
 	in, err := problem.Decode[SaveCluster](r)

@@ -180,8 +180,16 @@ func (c *conn) allowReset(r *http.Request) error {
 
 // watchedClusters omits a local cluster that was stopped on purpose, which is not an outage.
 func (a *App) watchedClusters() []api.Cluster {
+	return slices.DeleteFunc(a.clusters(), func(c api.Cluster) bool { return c.Stopped })
+}
+
+// markStopped sets Stopped on the local cluster if its node was stopped or has not been started.
+func (a *App) markStopped(clusters ...api.Cluster) []api.Cluster {
 	s := a.local.Status()
-	return slices.DeleteFunc(a.clusters(), func(c api.Cluster) bool { return c.ID == s.Cluster && !s.Running && s.Problem == "" })
+	for i, c := range clusters {
+		clusters[i].Stopped = c.ID == s.Cluster && !s.Running && s.Problem == "" && c.State != api.StateUp
+	}
+	return clusters
 }
 
 // closeLocal waits for a running operation and stops the node.

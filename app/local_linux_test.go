@@ -132,6 +132,7 @@ func resetLocal(t *testing.T, r *rig, saved api.Cluster) {
 	if got := ok[app.LocalCluster](r, r.local("stop", nil)); got.Running || !got.Exists || got.Problem != "" {
 		t.Fatalf("after the stop: %+v", got)
 	}
+	r.until(empty.Cluster, func(c api.Cluster) bool { return c.Stopped })
 	r.wantProcesses(empty, 0)
 }
 

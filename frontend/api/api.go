@@ -69,6 +69,7 @@ type Cluster struct {
 	Why     string     `json:"why,omitempty" jsonschema:"why the cluster is not up"`
 	NextTry *time.Time `json:"next_try,omitempty" jsonschema:"time of the next automatic retry; absent while the cluster is up or a request is in progress"`
 	URL     string     `json:"url,omitempty" jsonschema:"the address that responded last"`
+	Stopped bool       `json:"stopped,omitempty" jsonschema:"the cluster runs on this computer and is not up because it was stopped, which is not an outage"`
 
 	Addresses        []Address `json:"addresses" jsonschema:"in the same order as urls"`
 	ForeignAuthority string    `json:"foreign_authority,omitempty" jsonschema:"fingerprint of an unexpected CA presented instead of the cluster's; nothing was sent to that server"`

@@ -3228,6 +3228,8 @@ export interface Cluster {
   next_try?: string;
   /** the address that responded last */
   url?: string;
+  /** the cluster runs on this computer and is not up because it was stopped, which is not an outage */
+  stopped?: boolean;
   /** in the same order as urls */
   addresses: Address[];
   /** fingerprint of an unexpected CA presented instead of the cluster's; nothing was sent to that server */

@@ -5,6 +5,7 @@ import { useQueries } from '@tanstack/react-query'
 import { useEffect, useLayoutEffect, useRef, useState } from 'react'
 import * as z from 'zod/mini'
 import { admin, allDefinitions, useFixed } from '../api/queries'
+import { reachability } from '../api/reachability'
 import { may, sees, writerOf } from '../api/role'
 import type { Cluster, Kind, List } from '../api/types'
 import { offersOf, screenActions, type Words } from '../shared/router/actions'
@@ -51,7 +52,7 @@ export function Palette({ clusters, cluster, only, onClose }: Props) {
   useLayoutEffect(() => input.current?.focus(), [])
   const fixed = useFixed()
   const objects = useObjects(only ? [] : clusters)
-  const switches = (fixed ? [] : clusters).map((one, i): Item => ({ title: one.name, hint: [t(`state.${one.state}`), one.environment, i < 9 ? `Alt ${i + 1}` : ''].filter(Boolean).join(' · '), to: href(['c', one.id]) }))
+  const switches = (fixed ? [] : clusters).map((one, i): Item => ({ title: one.name, hint: [t(`state.${reachability(one)}`), one.environment, i < 9 ? `Alt ${i + 1}` : ''].filter(Boolean).join(' · '), to: href(['c', one.id]) }))
   const copy: Item[] = cluster ? [{ title: t('palette.copyLink'), hint: t('palette.here'), to: '!copy', run: () => void copyText(appLink(cluster)) }] : []
   const here: Item[] = screenActions().map((action) => ({ title: action.title, hint: t('palette.here'), to: '!' + action.title, run: action.run, words: action.words, of: cluster }))
   const offered = clusters.filter((one) => one === cluster || one.signed_in_as).sort((a, b) => Number(b === cluster) - Number(a === cluster)).flatMap((one) => offersOf(one, fixed).map((offer): Item => ({ title: t(offer.title), hint: one.name, to: offer.to(one), words: offer.words, of: one })))

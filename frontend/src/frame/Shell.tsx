@@ -67,6 +67,7 @@ export function Shell({ clusters, cluster, route, children }: Props) {
 
 /** Says that what is shown is old, since when and why. Never in the way. */
 function Connection({ cluster }: { cluster: Cluster }) {
+  if (cluster.stopped) return <div className="strip" role="status">{t('local.stopped')} <a href={href([])}>{t('local.stopped.start')}</a></div>
   if (cluster.foreign_authority) return <div className="strip" data-state="down" role="alert"><strong>{t('foreign.title')}.</strong> {t('foreign.strip')} <a href={href(['c', cluster.id, 'settings'])}>{t('settings.title')}</a></div>
   if (cluster.sign_in_ended) return <div className="strip" role="status">{t('shell.signInEnded', { why: cluster.sign_in_ended })} · <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>
   if (cluster.expires_soon) return <div className="strip" role="status">{t('shell.expiresSoon')} <a href={href(['c', cluster.id, 'sign-in'])}>{t('signIn.title')}</a></div>

@@ -2,6 +2,7 @@
 import { useEffect } from 'react'
 import { clusterHealth } from '../api/findings'
 import { call } from '../api/http'
+import { reachability } from '../api/reachability'
 import { useStatus } from '../api/status'
 import type { Cluster, List, Status } from '../api/types'
 import { t } from '../text'
@@ -10,7 +11,7 @@ const hiddenRefreshMs = 30_000
 
 /** An unreachable cluster counts as one problem, because its findings are outdated. */
 function problemsOf(cluster: Cluster, status: Status | undefined): number {
-  if (cluster.state === 'down') return 1
+  if (reachability(cluster) === 'down') return 1
   if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return 0
   const { findings, omitted = 0 } = clusterHealth(status)
   return findings.length + omitted

@@ -3,6 +3,7 @@
 import { useEffect, useRef, useState } from 'react'
 import { type DropKind, handOver, type Opened } from '../../api/files'
 import { useFixed } from '../../api/queries'
+import { reachability } from '../../api/reachability'
 import { may } from '../../api/role'
 import type { Cluster } from '../../api/types'
 import { go, href } from '../../shared/router/router'
@@ -74,7 +75,7 @@ export function Drop({ clusters, cluster, byWindow, given, onTaken }: Props) {
             {targets.map((one, i) => (
               <button key={one.id} type="button" className="card row drop-target" data-autofocus={i === 0 || undefined} onClick={() => send(one, asked)}>
                 <span className="dot" style={{ background: one.colour || 'var(--sb-accent)' }} /><span className="grow cut" style={{ textAlign: 'left' }}>{one.name}</span>
-                {one.environment && <span className="tag">{one.environment}</span>}<span className="quiet small">{t(`state.${one.state}`)}</span>
+                {one.environment && <span className="tag">{one.environment}</span>}<span className="quiet small">{t(`state.${reachability(one)}`)}</span>
               </button>
             ))}
           </div>

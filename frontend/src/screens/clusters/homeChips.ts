@@ -22,9 +22,9 @@ export function chips(clusters: readonly Cluster[]): Chip[] {
   const problems = (one: Cluster) => findingCount(one) ?? 0
   const partners = (one: Cluster) => one.status?.status.connections_down?.length ?? 0
   return [
-    chip('down', 'home.downN', 'down', (one) => one.state === 'down'),
+    chip('down', 'home.downN', 'down', (one) => stateOf(one) === 'down'),
     chip('critical', 'home.criticalN', 'down', (one) => stateOf(one) === 'critical'),
-    chip('unknown', 'home.unknownN', 'unknown', (one) => one.state === 'unknown'),
+    chip('unknown', 'home.unknownN', 'unknown', (one) => stateOf(one) === 'unknown'),
     chip('warning', 'home.warningN', 'unknown', (one) => stateOf(one) === 'warning'),
     chip('problems', 'health.count', 'down', (one) => problems(one) > 0, problems),
     chip('partners', 'home.partnersN', 'down', (one) => partners(one) > 0, partners),

@@ -20,6 +20,7 @@ export const local = {
   'local.start': 'Starten',
   'local.stop': 'Stoppen',
   'local.stopped': 'Gestoppt. Die Daten bleiben erhalten.',
+  'local.stopped.start': 'In der Clusterliste starten',
   'local.title': 'Cluster auf diesem Computer',
   'local.unavailable': 'Nicht verfügbar, weil das Programm signalbox nicht mit der App installiert ist. Installieren Sie die App erneut.',
 } satisfies Record<keyof typeof en, Text>

@@ -19,6 +19,7 @@ export const local = {
   'local.start': 'Start',
   'local.stop': 'Stop',
   'local.stopped': 'Stopped. Its data is retained.',
+  'local.stopped.start': 'Start it on the cluster list',
   'local.title': 'Cluster on this computer',
   'local.unavailable': 'Unavailable, because the signalbox binary is not installed with the app. Reinstall the app to add it.',
 } satisfies Record<string, Text>
