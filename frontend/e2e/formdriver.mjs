@@ -68,6 +68,7 @@ async function enterAll({ hash, name, entries }) {
       if (!field(at)) await fill([...box.querySelectorAll('input')].at(-1), key)
       await click(field(at) ?? byText('button', 'Add', box))
       await typeSecret(at, text)
+      for (const confirmation of box.querySelectorAll('[aria-label="Confirm passphrase"]')) await fill(confirmation, text)
     } else if (Array.isArray(value)) {
       await click(byText('button', 'Add', box))
       await enterValue(`${pointer}/0`, entry.items, value[0])

@@ -43,3 +43,9 @@ it('makes a link of what announced itself', () => {
   const url = new URL(link)
   expect([url.searchParams.getAll('url'), url.searchParams.get('ca'), url.searchParams.get('cluster')]).toEqual([['https://10.0.0.1:8183', 'https://[::1]:1'], 'sha256:ab', 'a & b'])
 })
+
+it('does not count a stopped local cluster as down', () => {
+  const stopped = cluster('local', { state: 'down', stopped: true })
+  expect(chips([stopped]).filter((one) => one.n > 0)).toEqual([])
+  expect(severity(stopped)).toBe(0)
+})
