@@ -58,3 +58,11 @@ type Unmigrated struct{ At, Wanted int }
 func (u *Unmigrated) Error() string {
 	return fmt.Sprintf("the database is at schema %d and must not be migrated to %d yet", u.At, u.Wanted)
 }
+
+// SchemaTooNew is the cause of a Conflict [Error] for an ODB that a later release has migrated.
+type SchemaTooNew struct{ At, Supported int }
+
+// Error names both schemas and the remedy.
+func (s *SchemaTooNew) Error() string {
+	return fmt.Sprintf("the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", s.At, s.Supported)
+}

@@ -174,8 +174,7 @@ func (m *migrator) missing(ctx context.Context, s session) error {
 		return fmt.Errorf("read journal: %w", err)
 	}
 	if done > m.newest() {
-		return &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", done, m.newest())}
+		return &odb.Error{Kind: odb.Conflict, Err: &odb.SchemaTooNew{At: done, Supported: m.newest()}}
 	}
 	for v := done + 1; v <= len(m.steps); v++ {
 		if err := m.step(ctx, s, m.steps[v-1], v, v == done+1); err != nil {
@@ -273,7 +272,7 @@ const planOp = "plan migrations"
 // stepsAfter returns the names of the migrations that follow a schema.
 func stepsAfter(schema int, where string) (open []string, err error) {
 	if schema > MaxSchemaVersion() {
-		return nil, odb.Errorf(odb.Conflict, planOp, where, "the database is at schema %d, but this binary supports only up to %d; use a newer version of Signalbox", schema, MaxSchemaVersion())
+		return nil, odb.Errorf(odb.Conflict, planOp, where, "%w", &odb.SchemaTooNew{At: schema, Supported: MaxSchemaVersion()})
 	}
 	for _, s := range steps()[min(schema, SchemaVersion()):] {
 		open = append(open, s.name)
