@@ -128,7 +128,7 @@ func (n *Node) makeRoom(endWork func() error, control *http.Server) error {
 	n.channels.CloseSockets(calls)
 	n.schedule.Leave(context.Background(), time.Second)
 	n.floating.Leave(context.Background())
-	n.mesh.Quiesce(context.Background(), n.cfg.DrainTimeout, n.registry)
+	n.mesh.Quiesce(context.Background(), n.cfg.DrainTimeout)
 	n.redis.Leave(context.Background())
 	n.group.Leave(context.Background())
 	err := n.shutdownPeers(n.cfg.DrainTimeout) // first: clients of other nodes wait for answers

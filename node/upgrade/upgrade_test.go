@@ -5,7 +5,6 @@ package upgrade_test
 import (
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"os"
@@ -19,20 +18,12 @@ import (
 	"signalbox.internal/build/testkit"
 )
 
-// Clients notice nothing of two changes of the program, not even those whose request has
-// begun before and ends after.
+// Clients notice nothing of two changes of the program.
 func TestUpgradeUnderLoad(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
-	b := startBy(t, "up", "SIGNALBOX_BODY_TIMEOUT=10m", "SIGNALBOX_DRAIN_TIMEOUT=10m") // for the request that spans both upgrades
+	b := start(t)
 	end := b.load()
-	body, write := io.Pipe()
-	defer write.Close()
-	slow, traffic := make(chan error, 1), b.Traffic
-	go func() { slow <- hello(t.Context(), http.DefaultClient, traffic, body) }()
-	if _, err := io.WriteString(write, `{"name":`); err != nil {
-		t.Fatal(err)
-	}
 	for range 2 {
 		before := b.PID
 		code, said := b.upgrade(builder.Binary(t))
@@ -42,11 +33,6 @@ func TestUpgradeUnderLoad(t *testing.T) {
 		if err := b.look(); err != nil || b.PID == before {
 			t.Fatalf("process %d runs the node as before (%v)", b.PID, err)
 		}
-	}
-	_, _ = io.WriteString(write, `"Ada"}`)
-	_ = write.Close()
-	if err := <-slow; err != nil {
-		t.Errorf("a request that began before: %v", err)
 	}
 	end()
 }

@@ -3,22 +3,19 @@ package mesh
 import (
 	"context"
 	"net"
-	"slices"
 	"time"
 
 	"signalbox.internal/lb/trunk"
-	"signalbox.internal/node/service"
 )
 
 // Quiesce prepares for a handover to another process. It notifies the other nodes and waits up to
-// limit for the requests that this node is running; see [lb.Balancer.Quiesce].
-func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration, services *service.Registry) {
+// limit for the requests that this node is running; see [lb.Balancer.Quiesce]. That includes
+// requests for which no service runs: an upload needs shared state once it is complete.
+func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration) {
 	m.AnnounceLeave(ctx)
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	m.cfg.Balancer.Quiesce(ctx, func() bool {
-		return slices.ContainsFunc(services.List(), func(s service.Info) bool { return s.InFlight > 0 })
-	})
+	m.cfg.Balancer.Quiesce(ctx, func() bool { return true })
 }
 
 // ForwardToSuccessor forwards held and new requests to the process that now runs this node and has
