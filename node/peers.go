@@ -96,7 +96,7 @@ func (n *Node) openCluster(context.Context) error {
 	n.admission = joining.NewAdmission(joining.AdmissionConfig{
 		Node: n.cfg.Name, Cluster: n.cfg.Cluster, Network: n.cfg.Network, Floating: n.cfg.FloatingAddress, Dir: n.cfg.Dir, Control: n.reach.ControlForOthers,
 		CA: n.authority.Fingerprint, GossipKeys: n.gossipKeys, Roster: n.roster, Store: n.store, ODB: n.store.Where, Now: n.clock.Now, Log: n.log,
-		Probe: n.peers.Probe, Witnesses: n.group, Certify: n.authority.Certify,
+		Probe: n.peers.Probe, Witnesses: n.group, Certify: n.authority.Certify, UpgradeKeys: n.cfg.UpgradeKeys,
 	})
 	n.rolling = rolling.New(rolling.Config{
 		Node: n.cfg.Name, Store: n.store, Cluster: n.cluster, Restart: n.Restart, Ended: n.restartEnded, Log: n.log,

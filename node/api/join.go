@@ -46,6 +46,8 @@ type JoinBundle struct {
 	Gossip           []string `json:"gossip" jsonschema:"gossip addresses of cluster members"`
 	// Members are all nodes: a box that keeps the ODB with them knows them before it has it.
 	Members []odb.Member `json:"members,omitempty"`
+	// UpgradeKeys is the upgrade_keys setting of the node that responds.
+	UpgradeKeys string `json:"upgrade_keys,omitempty"`
 }
 
 // CreateJoinToken asks for a join token.

@@ -151,6 +151,10 @@ func (a *app) join(ctx context.Context, in joining.Config, wait time.Duration) e
 		o.Line("")
 		o.Facts([2]string{"  Data directory", joined.Dir}, [2]string{"  ODB", joined.ODB}, [2]string{"  CA", joined.CA})
 		o.Line("")
+		if joined.UpgradeKeys != "" {
+			o.Line("It has inherited the cluster's upgrade_keys: %s", screen.Clean(joined.UpgradeKeys))
+			o.Line("")
+		}
 		o.Line("Start it:  %s", command.StartCommand(joined.Dir))
 	})
 }

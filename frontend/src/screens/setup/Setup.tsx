@@ -12,7 +12,7 @@ export default function Setup({ clusters, query }: { clusters: Cluster[]; query:
   const [link, setLink] = useState(query.link ?? '')
   const [preset, setPreset] = useState<Plan>({ ...emptyPlan, action: actions.find((one) => one === query.action) ?? 'init', cluster: query.cluster ?? '', replaces: query.replaces ?? '' })
   const addAnother = (cluster: string, upgradeKeys: string) => {
-    setPreset({ ...emptyPlan, action: 'join', cluster, settings: { upgrade_keys: upgradeKeys } }) // a cluster does not pass its keys on
+    setPreset({ ...emptyPlan, action: 'join', cluster, settings: { upgrade_keys: upgradeKeys } }) // an earlier release does not pass its keys on
     setLink('')
     setChosen(undefined)
   }

@@ -72,7 +72,7 @@ export const setup = {
   'setup.token.help': 'Ein Administrator des Clusters erzeugt es mit signalbox token create.',
   'setup.traffic': 'Verkehrsadresse',
   'setup.upgradeKeys': 'Schlüssel für Upgrades',
-  'setup.upgradeKeys.help': 'Öffentliche Minisign-Schlüssel, deren Releases der Knoten annimmt, durch Kommas getrennt, oder none. Auf jedem Host müssen dieselben Schlüssel stehen. Standard ist der Schlüssel des installierten Release.',
+  'setup.upgradeKeys.help': 'Öffentliche Minisign-Schlüssel, deren Releases der Knoten annimmt, durch Kommas getrennt, oder none. Ein beitretender Knoten übernimmt standardmäßig die Schlüssel des Clusters; sonst gilt der Schlüssel des installierten Release.',
   'setup.uploading': 'Sicherung wird hochgeladen: {done} von {size}',
   'setup.waiting': 'Wartet der neue Host auf die Einrichtung, übergeben Sie stattdessen seinen Link und das Token an diesen Befehl:',
 } satisfies Record<keyof typeof en, Text>

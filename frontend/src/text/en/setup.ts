@@ -71,7 +71,7 @@ export const setup = {
   'setup.token.help': 'An administrator of the cluster creates it with signalbox token create.',
   'setup.traffic': 'Traffic address',
   'setup.upgradeKeys': 'Upgrade keys',
-  'setup.upgradeKeys.help': 'Minisign public keys whose releases the node accepts, separated by commas, or none. Set the same keys on every host. The default is the key of the installed release.',
+  'setup.upgradeKeys.help': 'Minisign public keys whose releases the node accepts, separated by commas, or none. By default, a node that joins inherits the keys of the cluster; otherwise it trusts the key of the installed release.',
   'setup.uploading': 'Uploading the backup: {done} of {size}',
   'setup.waiting': 'If the new host is waiting for setup, pass its link and the token to this command instead:',
 } satisfies Record<string, Text>

@@ -44,6 +44,7 @@ type AdmissionConfig struct {
 	Node, Cluster string        // names
 	Network       string        // the setting of that name, which the cluster's nodes share
 	Floating      string        // so is floating_address
+	UpgradeKeys   string        // the setting upgrade_keys, which a new node may inherit
 	Dir           string        // the node's folder, which has the cluster's keys
 	Control       func() string // host:port by which others reach the control port
 	CA            func() string // SHA-256 of the cluster's authority
@@ -267,7 +268,7 @@ func (a *Admission) bundle() (api.JoinAnswer, error) {
 	ring := a.cfg.GossipKeys.Ring()
 	b := api.JoinBundle{
 		Cluster: a.cfg.Cluster, GossipKeys: ring.Keys, GossipGeneration: ring.Generation, ODB: a.cfg.ODB(), Network: a.cfg.Network,
-		FloatingAddress: a.cfg.Floating, Gossip: []string{a.cfg.Roster.Address()},
+		FloatingAddress: a.cfg.Floating, Gossip: []string{a.cfg.Roster.Address()}, UpgradeKeys: a.cfg.UpgradeKeys,
 	}
 	for _, v := range a.cfg.Roster.Views() {
 		b.Members = append(b.Members, v.Member)

@@ -57,6 +57,8 @@ type Joined struct {
 	Dir     string `json:"dir"`
 	CA      string `json:"ca"`  // SHA-256 of the cluster's authority
 	ODB     string `json:"odb"` // kind and place, without credentials
+	// UpgradeKeys is the value of upgrade_keys if it was inherited from the cluster.
+	UpgradeKeys string `json:"upgrade_keys,omitempty"`
 }
 
 // joiner is a box on its way into a cluster.
@@ -269,6 +271,10 @@ func (j *joiner) settle(ctx context.Context, b *client.JoinBundle) (Joined, erro
 	}
 	maps.Copy(values, j.cfg.Values)
 	values["name"] = j.settings.Name
+	inherited := j.inheritedKeys(b)
+	if inherited != "" {
+		values["upgrade_keys"] = inherited
+	}
 	if err := config.WriteTemplate(j.cfg.Dir, values); err != nil {
 		return Joined{}, err
 	}
@@ -277,7 +283,16 @@ func (j *joiner) settle(ctx context.Context, b *client.JoinBundle) (Joined, erro
 	if dsn.Kind == odb.Replicated {
 		where = dsn.Kind + " by " + dsn.Where()
 	}
-	return Joined{Node: j.settings.Name, Cluster: b.Cluster, Dir: j.cfg.Dir, CA: cluster.Fingerprint(j.ca), ODB: where}, err
+	return Joined{Node: j.settings.Name, Cluster: b.Cluster, Dir: j.cfg.Dir, CA: cluster.Fingerprint(j.ca), ODB: where, UpgradeKeys: inherited}, err
+}
+
+// inheritedKeys returns the cluster's upgrade_keys, or "" if this host has its own. They allow
+// running code on this host, so a token must have authenticated the cluster.
+func (j *joiner) inheritedKeys(b *client.JoinBundle) string {
+	if _, err := config.ParseUpgradeKeys(b.UpgradeKeys); err != nil || j.cfg.Token == "" || j.settings.UpgradeKeys != "" {
+		return ""
+	}
+	return b.UpgradeKeys
 }
 
 // keepMembers keeps the list of nodes as a node does that has read it.
