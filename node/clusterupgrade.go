@@ -15,12 +15,12 @@ import (
 func (n *Node) newUpgradeMember() *rolling.Member {
 	return rolling.NewMember(rolling.MemberConfig{
 		ID: n.identity.ID(), Version: n.opts.Version, Binaries: binstore.New(n.cfg.Dir, n.cfg.UpgradeKeys), Store: n.store, Log: n.log,
-		Process:  upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart},
-		Active:   func() bool { return n.begun() && !n.stopping.Load() },
+		Process: upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart}, Active: func() bool { return n.begun() && !n.stopping.Load() },
 		Announce: func(ctx context.Context) error { return errors.Join(n.announceFeatures(ctx), n.defineCompiled(ctx)) },
 		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return n.trust }, func() []member.View { return n.roster.Views() }),
 		Problems: func(ctx context.Context) map[string]string {
-			return rolling.NodeProblems(n.rec.Problems(), n.isReady(), n.Alive(ctx))
+			self, _ := n.roster.Self()
+			return rolling.NodeProblems(n.rec.Problems(), n.isReady() || rolling.TakenOutOfRotation(self.Rotation), n.Alive(ctx))
 		},
 	})
 }

@@ -100,7 +100,7 @@ func (n *Node) openCluster(context.Context) error {
 	})
 	n.rolling = rolling.New(rolling.Config{
 		Node: n.cfg.Name, Store: n.store, Cluster: n.cluster, Restart: n.Restart, Ended: n.restartEnded, Log: n.log,
-		Active: func() bool { return n.begun() && !n.stopping.Load() },
+		Active: func() bool { return n.begun() && !n.stopping.Load() }, Handover: n.upgrader.Handover(),
 	})
 	n.upgrades = rolling.NewUpgrades(rolling.UpgradesConfig{
 		Node: n.cfg.Name, Member: n.upgrader, Store: n.store, Topology: n.cluster.Topology, Witnesses: n.group.Witnesses, Audit: n.acted, Log: n.log,

@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/upgrade"
 )
 
 // Process runs the command that this process was started with and returns its exit code:
@@ -21,7 +22,7 @@ func Process(version string, services ...service.Module) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop)
 	return Main(ctx, Env{
-		Args: os.Args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: os.Stderr, LookupEnv: os.LookupEnv,
+		Args: os.Args[1:], Stdin: os.Stdin, Stdout: os.Stdout, Stderr: upgrade.Stderr(os.Stderr, os.LookupEnv), LookupEnv: os.LookupEnv,
 		Program: program(), Version: version, Services: services,
 	})
 }

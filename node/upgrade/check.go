@@ -18,7 +18,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
 )
 
 const (
@@ -26,6 +29,7 @@ const (
 	checkTime   = 15 * time.Second // for the new program to answer a question
 	usualReady  = 30 * time.Second
 	longestWait = 10 * time.Minute
+	maxReason   = 1000 // bytes of a binary's error message
 )
 
 // TryFlag asks a program, beside the arguments of the node that runs, whether it could go
@@ -35,11 +39,17 @@ const TryFlag = "try"
 // Question is what a program must know to say whether it could go on with a node.
 type Question struct {
 	ODB string `json:"odb"` // the DSN in use
+	// Running is the path of the binary that a cluster upgrade would roll back to. Earlier releases
+	// omit it.
+	Running string `json:"running,omitempty"`
 }
 
 // Answer is what a program says that could.
 type Answer struct {
 	Migrations []string `json:"migrations"` // that it will make, by name
+	// RestoresStderr means that the binary calls [Stderr], so its standard error may be a pipe that
+	// closes after the handover.
+	RestoresStderr bool `json:"restores_stderr,omitempty"`
 }
 
 // Begin looks at the program of in.File and has the node make room for it. The error says
@@ -62,7 +72,7 @@ func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (a
 	next := api.Upgrade{State: api.UpgradeLeaving, File: in.File, From: p.cfg.Version, Begun: time.Now()}
 	file, err := fileOf(in.File)
 	if err == nil {
-		err = p.look(ctx, &next, q)
+		file.restoresStderr, err = p.look(ctx, &next, q)
 	}
 	if err == nil {
 		err = file.unchanged()
@@ -99,6 +109,8 @@ func (p *Process) able() error {
 type program struct {
 	path string
 	info os.FileInfo
+
+	restoresStderr bool // see Answer
 }
 
 func fileOf(path string) (program, error) {
@@ -111,7 +123,7 @@ func fileOf(path string) (program, error) {
 	case !info.Mode().IsRegular():
 		return program{}, fmt.Errorf("%s is not a regular file", path)
 	}
-	return program{path, info}, nil
+	return program{path: path, info: info}, nil
 }
 
 // unchanged fails when the file is another one by now, or was written to.
@@ -123,39 +135,47 @@ func (f program) unchanged() error {
 	return nil
 }
 
-// look asks the program what it is and whether it could go on with the node.
-func (p *Process) look(ctx context.Context, u *api.Upgrade, q Question) error {
-	var about struct {
-		Version  string `json:"version"`
-		Platform string `json:"platform"`
-		Schema   int    `json:"odb_schema"`
-	}
-	here := runtime.GOOS + "/" + runtime.GOARCH
-	out, err := p.ask(ctx, u.File, nil, "version", "-o", "json")
-	switch {
-	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("the node cannot run %s: it needs read and execute permission", u.File)
-	case errors.Is(err, errNotStarted):
-		return fmt.Errorf("%s is not an executable for this platform (%s): %w", u.File, here, err)
-	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Errorf("%s did not report its version: %w", u.File, err)
-	case err != nil || json.Unmarshal(out, &about) != nil || about.Version == "" || about.Schema == 0:
-		return fmt.Errorf("%s is not a signalbox binary: it did not report its version", u.File)
-	case about.Platform != here:
-		return fmt.Errorf("%s is built for %s, but this host is %s", u.File, about.Platform, here)
-	}
-	u.To = about.Version
-	return p.try(ctx, u, q, about.Schema)
+// description is the output of the version command.
+type description struct {
+	Version  string `json:"version"`
+	Platform string `json:"platform"`
+	Schema   int    `json:"odb_schema"`
 }
 
-// try asks the program whether it could go on with this node.
-func (p *Process) try(ctx context.Context, u *api.Upgrade, q Question, schema int) error {
-	if schema < p.cfg.Schema {
-		return fmt.Errorf("signalbox %s is too old: it supports ODB schemas up to version %d, but the ODB is at %d", u.To, schema, p.cfg.Schema)
+// describe runs a binary to check that it is a signalbox binary for this platform.
+func (p *Process) describe(ctx context.Context, file string) (about description, err error) {
+	here := runtime.GOOS + "/" + runtime.GOARCH
+	out, err := p.ask(ctx, file, nil, "version", "-o", "json")
+	switch {
+	case errors.Is(err, fs.ErrPermission):
+		return about, fmt.Errorf("the node cannot run %s: it needs read and execute permission, and its file system must not be mounted with noexec", file)
+	case errors.Is(err, errNotStarted):
+		return about, fmt.Errorf("%s is not an executable for this platform (%s): %w", file, here, err)
+	case errors.Is(err, context.DeadlineExceeded):
+		return about, fmt.Errorf("%s did not report its version: %w", file, err)
+	case err != nil:
+		return about, fmt.Errorf("%s is not a signalbox binary, or is broken: it did not report its version: %w", file, err)
+	case json.Unmarshal(out, &about) != nil || about.Version == "" || about.Schema == 0:
+		return about, fmt.Errorf("%s is not a signalbox binary: it did not report its version", file)
+	case about.Platform != here:
+		return about, fmt.Errorf("%s is built for %s, but this host is %s", file, about.Platform, here)
+	}
+	return about, nil
+}
+
+// look asks the binary of u for its version and whether it could take over, and completes u.
+func (p *Process) look(ctx context.Context, u *api.Upgrade, q Question) (restoresStderr bool, err error) {
+	about, err := p.describe(ctx, u.File)
+	if err != nil {
+		return false, err
+	}
+	u.To = about.Version
+	if about.Schema < p.cfg.Schema {
+		return false, fmt.Errorf("signalbox %s is too old: it supports ODB schemas up to version %d, but the ODB is at %d", u.To, about.Schema, p.cfg.Schema)
 	}
 	question, err := json.Marshal(q)
 	if err != nil {
-		return err
+		return false, err
 	}
 	out, err := p.ask(ctx, u.File, question, append(slices.Clip(p.cfg.Args), "--"+TryFlag)...)
 	var a Answer
@@ -163,10 +183,10 @@ func (p *Process) try(ctx context.Context, u *api.Upgrade, q Question, schema in
 		err = json.Unmarshal(out, &a)
 	}
 	if err != nil {
-		return fmt.Errorf("signalbox %s cannot take over this node: %w", u.To, err)
+		return false, fmt.Errorf("signalbox %s cannot take over this node: %w", u.To, err)
 	}
 	u.Migrations = a.Migrations
-	return nil
+	return a.RestoresStderr, nil
 }
 
 var errNotStarted = errors.New("it cannot be started")
@@ -178,7 +198,7 @@ func (p *Process) ask(ctx context.Context, file string, in []byte, args ...strin
 	defer cancel()
 	cmd := exec.CommandContext(ctx, file, args...)
 	cmd.Env, cmd.WaitDelay = p.environ(), time.Second
-	out, said := &limited{most: 1 << 20}, &limited{most: 64 << 10}
+	out, said := &limited{most: 1 << 20}, new(binstore.Output)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(in), out, said
 	err := cmd.Start()
 	if err != nil {
@@ -186,13 +206,16 @@ func (p *Process) ask(ctx context.Context, file string, in []byte, args ...strin
 	}
 	err = cmd.Wait()
 	if ctx.Err() != nil {
-		return nil, fmt.Errorf("it did not respond within %s: %w", checkTime, ctx.Err())
+		return nil, fmt.Errorf("it did not respond within %s: %w%s", checkTime, ctx.Err(), said.Explain(""))
 	}
-	if _, why, ok := strings.Cut(said.String(), api.TextCommandFailed+" "); err != nil && ok {
+	if err == nil {
+		return out.Bytes(), nil
+	}
+	if _, why, ok := strings.Cut("\n"+said.String(), "\n"+api.TextCommandFailed+" "); ok {
 		why, _, _ = strings.Cut(why, "\n")
-		return nil, errors.New(why)
+		return nil, errors.New(textlimit.Bytes(redact.Text(why), maxReason))
 	}
-	return out.Bytes(), err
+	return nil, errors.New(said.Explain(err.Error()))
 }
 
 // limited keeps the first bytes that are written to it.

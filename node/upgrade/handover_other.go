@@ -26,8 +26,12 @@ func keepOpen(syscall.Conn, string) (*os.File, error)     { return nil, errors.E
 
 func (*successor) pid() int                                       { return 0 }
 func (*successor) takesOver(context.Context, time.Duration) error { return errors.ErrUnsupported }
+func (*successor) status() string                                 { return "" }
 func (*successor) kill()                                          {}
 func (*successor) follow(context.Context) error                   { return errors.ErrUnsupported }
 func (*predecessor) failed(error)                                 {}
 func (*predecessor) accepts(context.Context) error                { return errors.ErrUnsupported }
 func (*predecessor) replaced()                                    {}
+
+// Stderr returns own, because no process inherits a node on this platform.
+func Stderr(own *os.File, _ func(string) (string, bool)) *os.File { return own }

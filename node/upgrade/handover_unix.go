@@ -43,6 +43,7 @@ const (
 type handOver struct {
 	Sockets []socket    `json:"sockets"`
 	Upgrade api.Upgrade `json:"upgrade"`
+	Stderr  int         `json:"stderr,omitempty"` // descriptor of the real standard error, if 2 is a pipe
 }
 
 // successor is the new program.
@@ -50,7 +51,7 @@ type successor struct {
 	cmd   *exec.Cmd
 	said  chan string // its words; closed when it ends
 	to    *os.File
-	ended chan struct{} // closed when it has ended
+	ended chan struct{} // closed when it has ended and its output is saved
 }
 
 // launch starts the new program with the sockets.
@@ -75,6 +76,7 @@ func (p *Process) launch(u api.Upgrade) (*successor, error) {
 		cmd.ExtraFiles = append(cmd.ExtraFiles, f)
 	}
 	p.sockets.mu.Unlock()
+	saveOutput := p.captureStderr(cmd, &over)
 	text, err := json.Marshal(over)
 	if err != nil {
 		return nil, errors.Join(err, from.Close(), to.Close())
@@ -92,6 +94,7 @@ func (p *Process) launch(u api.Upgrade) (*successor, error) {
 	go s.listen(from)
 	go func() {
 		<-ended //nolint:errcheck // cmd.ProcessState has it
+		saveOutput()
 		close(s.ended)
 	}()
 	return s, nil
@@ -127,6 +130,9 @@ func startFree(cmd *exec.Cmd) (<-chan error, error) {
 
 func (s *successor) pid() int { return s.cmd.Process.Pid }
 
+// status describes how the process has exited.
+func (s *successor) status() string { return s.cmd.ProcessState.String() }
+
 func (s *successor) listen(from *os.File) {
 	defer from.Close() //nolint:errcheck // only read
 	defer close(s.said)
@@ -158,7 +164,7 @@ func (s *successor) hear(ctx context.Context, want string, within time.Duration)
 		}
 		if !more {
 			s.kill()
-			return fmt.Errorf("it exited (%s); see the log for its output", s.cmd.ProcessState)
+			return fmt.Errorf("it exited (%s)", s.status())
 		}
 		if word != want {
 			return fmt.Errorf("it reported %q instead of %s", word, want)
@@ -193,7 +199,10 @@ func (s *successor) follow(ctx context.Context) error {
 }
 
 // predecessor is the program before this one.
-type predecessor struct{ says, hears *os.File }
+type predecessor struct {
+	says, hears *os.File
+	stderr      int // see handOver
+}
 
 // inherit takes what the program before hands over.
 func (p *Process) inherit(text string) error {
@@ -206,7 +215,7 @@ func (p *Process) inherit(text string) error {
 		return os.NewFile(uintptr(fd), name)
 	}
 	p.trial = true
-	p.before = &predecessor{says: open(saysFD, "to the program before"), hears: open(hearsFD, "from the program before")}
+	p.before = &predecessor{says: open(saysFD, "to the program before"), hears: open(hearsFD, "from the program before"), stderr: over.Stderr}
 	p.state = over.Upgrade
 	p.sockets.held = map[socket]*os.File{}
 	for i, of := range over.Sockets {
@@ -249,6 +258,7 @@ func (b *predecessor) accepts(ctx context.Context) error {
 
 // replaced says that this program serves.
 func (b *predecessor) replaced() {
+	b.restoreStderr()
 	_, _ = b.says.WriteString(wordServes + "\n") // who has died does not hear it
 	_ = errors.Join(b.says.Close(), b.hears.Close())
 }

@@ -44,7 +44,7 @@ func (m Member) Switchable() error {
 // The version may be set despite an error.
 func (m Member) Inspect(ctx context.Context, file string) (api.Upgrade, error) {
 	found := api.Upgrade{File: file}
-	err := m.Process.look(ctx, &found, Question{ODB: m.ODB()})
+	_, err := m.Process.look(ctx, &found, m.question())
 	return found, err
 }
 
@@ -54,8 +54,30 @@ func (m Member) Switch(ctx context.Context, file string, timeout time.Duration) 
 		m.Restart()
 		return nil
 	}
-	_, err := m.Process.Begin(ctx, api.BeginUpgrade{File: file, TimeoutSeconds: int64(timeout / time.Second)}, Question{ODB: m.ODB()})
+	_, err := m.Process.Begin(ctx, api.BeginUpgrade{File: file, TimeoutSeconds: int64(timeout / time.Second)}, m.question())
 	return err
+}
+
+func (m Member) question() Question { return Question{ODB: m.ODB(), Running: m.Binary()} }
+
+// CanHandOver reports whether the process can be replaced without closing its ports.
+func (m Member) CanHandOver() bool { return !m.NoHandover && m.Process.able() == nil }
+
+// Replace starts a handover to the binary that a restart would run, unless one is in progress.
+func (m Member) Replace(ctx context.Context, timeout time.Duration) error {
+	p := m.Process
+	if !p.State().Over() {
+		return nil
+	}
+	file := p.cfg.Program
+	installed, err := p.describe(ctx, file)
+	if err != nil {
+		return err
+	}
+	if p.cfg.Binaries != nil {
+		file = cmp.Or(p.cfg.Binaries.Preview(installed.Version), file)
+	}
+	return m.Switch(ctx, file, timeout)
 }
 
 // SwitchError returns why the last handover failed, or "".

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/systemd"
 )
 
@@ -47,6 +48,8 @@ type Config struct {
 	// Supervised says that something starts the node again when it ends.
 	Supervised bool
 	Log        *slog.Logger
+	// Binaries is the store of remote upgrades. It may be nil.
+	Binaries *binstore.Store
 }
 
 // Process is the process of a node, which may hand the node to one of another program. A
@@ -211,7 +214,26 @@ func (p *Process) replace(ctx context.Context) (over bool, err error) {
 		p.log.Warn("cannot hand over to systemd; this process stays to supervise the new binary", "error", err)
 	}
 	debug.FreeOSMemory()
-	return true, s.follow(ctx)
+	if err = s.follow(ctx); err != nil && ctx.Err() == nil && p.mustResume(state.File) {
+		return false, fmt.Errorf("signalbox %s exited after it had taken over (%s)", state.To, s.status())
+	}
+	return true, err
+}
+
+// pending returns the attempt of a cluster upgrade that switches from this process to a binary.
+func (p *Process) pending(file string) (binstore.Attempt, bool) {
+	if p.cfg.Binaries == nil {
+		return binstore.Attempt{}, false
+	}
+	a, pending := p.cfg.Binaries.PendingAt(file)
+	return a, pending && a.FromPath == Member{Process: p}.Binary()
+}
+
+// mustResume reports whether this process must run the node again after its successor has failed,
+// because the cluster can still roll back and nothing else would restart the node.
+func (p *Process) mustResume(file string) bool {
+	a, pending := p.pending(file)
+	return pending && a.Phase == binstore.Trial && !p.cfg.Supervised && p.cfg.Manager == nil
 }
 
 // feed tells the service manager that this process is alive until the next node is ready.

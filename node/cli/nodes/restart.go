@@ -38,7 +38,8 @@ is drained, exits, and is restarted by its supervisor (systemd or "signalbox
 up"). It loads the latest configuration and returns to its previous rotation
 state before the next node starts draining. The node that serves this command is
 restarted last. If a node has no supervisor, the restart is rejected before
-anything changes.
+anything changes. A cluster of one node is not drained: where the platform allows
+it, the node hands its ports over to a new process with the same environment.
 
 The cluster performs the restart, so it continues if this command exits.
 --status shows its progress from any host. --abort stops it after returning the

@@ -24,10 +24,14 @@ func (a *app) process(cfg config.Config, manager *systemd.Notifier) (*upgrade.Pr
 	if a.Env.Program == "" {
 		return nil, nil
 	}
+	binaries, err := a.binaries()
+	if err != nil {
+		return nil, err
+	}
 	return upgrade.New(upgrade.Config{
 		Version: a.Version(), Schema: node.ODBSchema(), Program: a.installedBinary(), Running: a.Env.Program, Args: a.Env.Args, Environ: os.Environ(), //nolint:forbidigo // the next program gets the whole environment
 		Stdin: a.Env.Stdin, Stdout: a.Env.Stdout, Stderr: a.Env.Stderr,
-		Manager: manager, Supervised: a.Getenv(command.SupervisedEnv) == "1", Log: a.logger(cfg),
+		Manager: manager, Supervised: a.Getenv(command.SupervisedEnv) == "1", Log: a.logger(cfg), Binaries: binaries,
 	})
 }
 
@@ -41,9 +45,9 @@ func addTry(cmd *cobra.Command) *bool {
 
 // try answers that question.
 func (a *app) try(ctx context.Context, cfg config.Config) error {
-	var q upgrade.Question
-	if err := json.NewDecoder(a.Env.Stdin).Decode(&q); err != nil {
-		return command.Usagef("--%s is for internal use by the running node: %w", upgrade.TryFlag, err)
+	q, err := a.readQuestion()
+	if err != nil {
+		return err
 	}
 	steps, err := placement.Plan(ctx, cfg.Dir, q.ODB, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -52,10 +56,32 @@ func (a *app) try(ctx context.Context, cfg config.Config) error {
 	if _, err := os.Stat(filepath.Join(cfg.Dir, datadir.LastGood)); err != nil && len(steps) > 0 {
 		return fmt.Errorf("the database must be migrated, and the node has no saved configuration to serve in the meantime: %w", err)
 	}
-	text, err := json.Marshal(upgrade.Answer{Migrations: steps})
+	text, err := json.Marshal(upgrade.Answer{Migrations: steps, RestoresStderr: true})
 	if err != nil {
 		return err
 	}
 	a.Out.Line("%s", text)
 	return a.Out.Err
+}
+
+// readQuestion reads the input of --try. A stored binary also checks that it could roll back.
+func (a *app) readQuestion() (q upgrade.Question, err error) {
+	if err := json.NewDecoder(a.Env.Stdin).Decode(&q); err != nil {
+		return q, command.Usagef("--%s is for internal use by the running node: %w", upgrade.TryFlag, err)
+	}
+	store, err := a.binaries()
+	if err != nil || store.HashAt(a.Env.Program) == "" {
+		return q, err
+	}
+	previous := store.HashAt(q.Running)
+	if state, err := store.State(); err == nil && q.Running == "" {
+		previous = state.Current.SHA256
+	}
+	if previous == "" { // the installed binary needs no signature
+		return q, nil
+	}
+	if err := store.Verify(previous); err != nil {
+		return q, fmt.Errorf("it could not roll back to the running binary: %w", err)
+	}
+	return q, nil
 }

@@ -4,9 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"os/exec"
 	"path/filepath"
-	"runtime/debug"
 
 	"github.com/spf13/cobra"
 
@@ -71,7 +69,7 @@ func (l launcher) run(ctx context.Context, here func() error) error {
 	for failures := 0; ; {
 		var err error
 		if selected == "" {
-			err = here()
+			err = l.runHere(here)
 		} else {
 			err = l.runStored(ctx, selected)
 		}
@@ -128,19 +126,4 @@ func (l launcher) failedStart(err error) bool {
 	}
 	state, err := store.State()
 	return err == nil && state.Starts > 0
-}
-
-// runStored runs a stored binary until it exits.
-func (l launcher) runStored(ctx context.Context, file string) error {
-	if l.inPlace {
-		return execInPlace(file, l.args)
-	}
-	cmd := exec.Command(file, l.args...) //nolint:noctx,gosec // its signature was verified; it is stopped gracefully below
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = l.Env.Stdin, l.Env.Stdout, l.Env.Stderr
-	debug.FreeOSMemory()
-	err := runChild(ctx, cmd)
-	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
-		return &upgrade.EndedError{Status: max(exit.ExitCode(), command.ExitFailed)}
-	}
-	return err
 }

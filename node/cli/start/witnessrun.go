@@ -59,6 +59,9 @@ func (a *app) runWitness(ctx context.Context, args []string) error {
 
 // tryWitness responds to a running witness that asks whether this binary could take over.
 func (a *app) tryWitness(ctx context.Context) error {
+	if _, err := a.readQuestion(); err != nil {
+		return err
+	}
 	steps, err := witness.Migrations(ctx, a.NodeDir())
 	if err != nil {
 		return err

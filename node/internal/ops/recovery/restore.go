@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/odb"
@@ -243,6 +244,9 @@ func (r *restorer) fill(ctx context.Context, store *sqldb.DB) error {
 	}
 	if err == nil {
 		err = autobackup.PauseAll(ctx, store)
+	}
+	if err == nil {
+		err = rolling.Reset(ctx, store)
 	}
 	if err == nil && !r.begun.group {
 		r.begun.Filled = true

@@ -43,23 +43,26 @@ func (m *Member) mustReturn() bool {
 	return a.Phase == binstore.Abandoned && m.runsAttempt() && a.From.SHA256 != m.running
 }
 
-// begin records an attempt and starts the switch to the upgrade's binary.
+// begin starts the switch to the upgrade's binary.
 func (m *Member) begin(ctx context.Context, u upgradeState, phase binstore.Phase) error {
 	binary, _ := u.binaryFor(binstore.Platform)
-	a := binstore.Attempt{
-		Upgrade: u.ID, Phase: phase, TimeoutSeconds: u.TimeoutSeconds,
-		To: binstore.Binary{SHA256: binary.SHA256, Version: u.To}, From: binstore.Binary{SHA256: m.running, Version: m.cfg.Version},
-		FromPath: m.cfg.Process.Binary(), Known: slices.Sorted(maps.Keys(m.cfg.Problems(ctx))),
-	}
+	return m.start(ctx, binstore.Attempt{Upgrade: u.ID, Phase: phase, TimeoutSeconds: u.TimeoutSeconds, To: binstore.Binary{SHA256: binary.SHA256, Version: u.To}})
+}
+
+// start records an attempt that begins at the running binary, and starts its switch.
+func (m *Member) start(ctx context.Context, a binstore.Attempt) error {
+	a.From, a.FromPath = binstore.Binary{SHA256: m.running, Version: m.cfg.Version}, m.cfg.Process.Binary()
+	a.Known = slices.Sorted(maps.Keys(m.cfg.Problems(ctx)))
 	m.problemSince = time.Time{}
+	m.cfg.Binaries.ClearOutput()
 	running := a.To.SHA256 == m.running // an upgrade that failed elsewhere is being repeated
-	if running && phase == binstore.Testing {
+	if running && a.Phase == binstore.Testing {
 		a.Phase = binstore.Tested
 	}
 	if err := m.update(func(s *binstore.State) { s.Attempt, s.Starts = a, 0 }); err != nil || running {
 		return err
 	}
-	m.cfg.Log.InfoContext(ctx, "switching binary for cluster upgrade", "version", u.To, "phase", phase)
+	m.cfg.Log.InfoContext(ctx, "switching binary for cluster upgrade", "version", a.To.Version, "phase", a.Phase)
 	if err := m.switchTo(ctx, m.cfg.Binaries.Path(a.To.SHA256)); err != nil && ctx.Err() == nil {
 		return m.abandon(ctx, err.Error())
 	}
@@ -73,9 +76,7 @@ func (m *Member) switchTo(ctx context.Context, file string) error {
 			return err
 		}
 	}
-	// The other half remains for the health check.
-	timeout := min(time.Duration(m.state.Attempt.TimeoutSeconds)*time.Second/2, maxHandover)
-	err := m.cfg.Process.Switch(ctx, file, timeout)
+	err := m.cfg.Process.Switch(ctx, file, min(m.state.Attempt.StartTimeout(), maxHandover))
 	m.switching = err == nil
 	return err
 }
@@ -100,7 +101,7 @@ func (m *Member) superviseAttempt(ctx context.Context, u upgradeState, odbUp boo
 	switch {
 	case !a.Pending():
 	case !m.runsAttempt():
-		err = m.abandon(ctx, cmp.Or(m.cfg.Process.SwitchError(), "version "+a.To.Version+" did not start; see the member's log"))
+		err = m.abandon(ctx, cmp.Or(m.cfg.Process.SwitchError(), "version "+a.To.Version+" did not start"))
 	case a.Phase == binstore.Final, odbUp && u.lastCommit() == a.Upgrade:
 		err = m.commit(ctx)
 	case odbUp && stopped:

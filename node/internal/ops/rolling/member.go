@@ -14,7 +14,9 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
 )
 
 const (
@@ -31,6 +33,7 @@ var ErrTested = errors.New("the test start has ended; the previous binary contin
 
 // Process is the operating system process of a member.
 type Process interface {
+	Handover
 	// Binary returns the path of the running binary.
 	Binary() string
 	// Switchable returns an error if the process can never switch to another binary.
@@ -40,8 +43,6 @@ type Process interface {
 	// Switch starts the switch to a binary. The member then stops, and a new one is created in
 	// whichever process continues.
 	Switch(ctx context.Context, file string, timeout time.Duration) error
-	// SwitchError returns why the last switch failed, or "".
-	SwitchError() string
 }
 
 // MemberConfig connects a [Member] to its node or witness. All fields are required.
@@ -73,6 +74,7 @@ type Member struct {
 	switching    bool      // this instance has started a switch
 	retryAt      time.Time // of the switch back, after returnErr
 	returnErr    error
+	followedAt   time.Time // of the last try to follow a migration
 	preparation  *preparation
 	problem      string    // why the binary is unhealthy
 	problemSince time.Time // when problem last became empty or non-empty
@@ -83,6 +85,9 @@ type Member struct {
 func NewMember(cfg MemberConfig) *Member {
 	m := &Member{cfg: cfg, running: cfg.Binaries.HashAt(cfg.Process.Binary())}
 	m.state, m.unreadable = cfg.Binaries.State()
+	if m.state.Attempt.Phase == binstore.Abandoned { // its failure may have caused this start
+		m.followedAt = time.Now()
+	}
 	m.noteTrial()
 	return m
 }
@@ -121,6 +126,10 @@ func NodeProblems(inactive []odb.Problem, ready bool, alive error) map[string]st
 	return all
 }
 
+// TakenOutOfRotation reports whether an administrator has told a node to accept no requests. That is
+// not a problem of its binary.
+func TakenOutOfRotation(r odb.Rotation) bool { return r == odb.Draining || r == odb.Maintenance }
+
 // Run follows the cluster's upgrades until ctx is done.
 func (m *Member) Run(ctx context.Context) error { return m.run(ctx, func() {}) }
 
@@ -131,7 +140,10 @@ func (m *Member) run(ctx context.Context, inProgress func()) error {
 	for {
 		wait := lookEvery
 		if m.cfg.Active() {
-			activeSince = cmp.Or(activeSince, time.Now())
+			if activeSince.IsZero() {
+				activeSince = time.Now()
+				m.markStarted(ctx)
+			}
 			if m.poll(ctx) {
 				inProgress()
 			} else {
@@ -148,6 +160,16 @@ func (m *Member) run(ctx context.Context, inProgress func()) error {
 		if ctx.Err() != nil {
 			return nil
 		}
+	}
+}
+
+// markStarted stops the start timeout of a parent process.
+func (m *Member) markStarted(ctx context.Context) {
+	if !m.state.Attempt.Pending() {
+		return
+	}
+	if err := m.cfg.Binaries.MarkStarted(); err != nil {
+		m.cfg.Log.WarnContext(ctx, "cannot record start of new binary", "error", err)
 	}
 }
 
@@ -173,14 +195,14 @@ func (m *Member) poll(ctx context.Context) bool {
 	if m.state.Attempt.Pending() || u.instruction(m.cfg.ID) == api.MemberFinishing {
 		m.checkHealth(ctx, odbErr)
 	}
-	err := m.superviseAttempt(ctx, u, odbErr == nil)
+	err := errors.Join(m.superviseAttempt(ctx, u, odbErr == nil), m.followMigration(ctx, odbErr))
 	if instruction := u.instruction(m.cfg.ID); instruction != "" {
 		r.Upgrade = u.ID
 		if err == nil {
 			err = m.carryOut(ctx, u, instruction, &r)
 		}
 		if a := m.state.Attempt; a.Upgrade == u.ID && a.Error != "" {
-			r.Error = a.Error
+			r.Error = m.cfg.Binaries.Explain(textlimit.Bytes(redact.Text(a.Error), maxReason))
 		}
 		if err != nil {
 			r.Waiting = err.Error()

@@ -24,7 +24,7 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, e
 	if err != nil {
 		return api.RestartPlan{}, err
 	}
-	p := api.RestartPlan{Possible: true, Nodes: []api.RestartStep{}, Checks: checks(busy, t, todo)}
+	p := api.RestartPlan{Possible: true, Nodes: []api.RestartStep{}, Checks: checks(busy, t, todo, r.handsOver(t))}
 	for _, c := range p.Checks {
 		p.Possible = p.Possible && (c.OK || !c.Blocks)
 	}
@@ -38,7 +38,7 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, e
 }
 
 // checks looks at what speaks against a restart of todo.
-func checks(busy string, t api.Topology, todo []api.Node) []api.RestartCheck {
+func checks(busy string, t api.Topology, todo []api.Node, handover bool) []api.RestartCheck {
 	var split string
 	if len(t.Parts) > 1 {
 		split = "the cluster is partitioned: some nodes cannot reach each other"
@@ -47,6 +47,7 @@ func checks(busy string, t api.Topology, todo []api.Node) []api.RestartCheck {
 	byHand := func(n api.Node) bool { return answers(n) && !n.Supervised }
 	notUp := func(n api.Node) bool { return n.State != "up" }
 	notOnline := func(n api.Node) bool { return !isOnline(n.Rotation) }
+	interrupts := func(n api.Node) bool { return !handover && irreplaceable(t.Nodes)(n) }
 	blocks, warns := true, false
 	return []api.RestartCheck{
 		check("idle", blocks, busy),
@@ -55,7 +56,7 @@ func checks(busy string, t api.Topology, todo []api.Node) []api.RestartCheck {
 		check("up", warns, describeMatching(t.Nodes, notUp, "is not up")),
 		check("level", warns, describeMatching(t.Nodes, notLevel(t.Nodes), "is not at the latest revision")),
 		check("whole", warns, split),
-		check("spare", warns, describeMatching(todo, irreplaceable(t.Nodes), "is the only node that accepts requests: clients get no response while it restarts")),
+		check("spare", warns, describeMatching(todo, interrupts, "is the only node that accepts requests: clients get no response while it restarts")),
 		check("rotation", warns, describeMatching(todo, notOnline, "is not online and will keep that state after its restart")),
 	}
 }

@@ -65,6 +65,9 @@ func (m *Member) fetchAndInspect(ctx context.Context, u upgradeState, progress i
 	if !found {
 		return api.Upgrade{}, errors.New("it needs a binary for " + binstore.Platform)
 	}
+	if err := m.cfg.Binaries.CheckKey(binary.Signature); err != nil {
+		return api.Upgrade{}, err
+	}
 	if m.cfg.Binaries.Verify(binary.SHA256) != nil {
 		err := m.cfg.Fetch(ctx, binary.SHA256, func(r io.Reader) error {
 			_, err := m.cfg.Binaries.Receive(io.TeeReader(r, progress), binary.Size, binary.Signature)

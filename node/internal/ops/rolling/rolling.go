@@ -50,6 +50,8 @@ type Config struct {
 	Cluster Cluster
 	Active  func() bool  // it serves and is not about to stop: it may drive a restart
 	Restart func() error // has it end gracefully, to be started again
+	// Handover restarts a single node without downtime. It may be nil.
+	Handover Handover
 	// Ended is told of a restart that is over, by the node that drove it last.
 	Ended func(api.RollingRestart)
 	Log   *slog.Logger

@@ -151,3 +151,14 @@ func abortWantedBy(ctx context.Context, marks odb.Marks, id string) (by string, 
 	}
 	return "", err
 }
+
+// Reset discards the latest rolling restart and upgrade of an ODB that has just been restored. They
+// describe the members of another cluster.
+func Reset(ctx context.Context, marks odb.Marks) error {
+	for _, r := range []record{restartRecord, upgradeRecord} {
+		if err := marks.SetMark(ctx, string(r), "{}"); err != nil { // a head without parts
+			return fmt.Errorf("discard the latest %s: %w", r.title(), err)
+		}
+	}
+	return nil
+}

@@ -79,6 +79,10 @@ func (d *driver) begin(ctx context.Context, s *api.RestartStep, seen api.Node) e
 	now := time.Now().UTC()
 	s.Begun, s.Rotation, s.Before, s.Started, s.InFlight = &now, seen.Rotation, seen.Started, seen.Started, seen.InFlight
 	enter(s, api.StepDraining)
+	if isOnline(s.Rotation) && d.handsOver(d.cfg.Cluster.Topology(ctx)) {
+		s.Revision = seen.Revision
+		enter(s, api.StepRestarting)
+	}
 	return d.save(ctx) // what it gets back is written before it is taken
 }
 
@@ -130,6 +134,8 @@ func (d *driver) heedOnline(ctx context.Context, s *api.RestartStep) error {
 func (d *driver) restart(ctx context.Context, s *api.RestartStep, seen api.Node) error {
 	gone, old := !answers(seen), seen.Started.Equal(s.Before)
 	switch {
+	case !gone && !old && d.isHandover(s, seen) && d.cfg.Handover.SwitchError() != "":
+		return d.fail(ctx, s, "the previous process continues: "+d.cfg.Handover.SwitchError())
 	case !gone && !old:
 		enter(s, api.StepReturning)
 		return d.saveNews(ctx, s, seen)
@@ -144,6 +150,9 @@ func (d *driver) restart(ctx context.Context, s *api.RestartStep, seen api.Node)
 		return err
 	}
 	d.told = time.Now()
+	if d.isHandover(s, seen) {
+		return d.handOver(ctx, s)
+	}
 	if seen.Local {
 		d.leave = true // once the lease is free
 		return nil

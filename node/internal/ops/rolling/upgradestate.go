@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textlimit"
 )
 
 // upgradeState is the coordinator's record of the latest upgrade. Members read their instructions
@@ -70,7 +72,9 @@ type report struct {
 
 const (
 	reportPrefix = "upgrade_" // followed by the member's ID
-	maxReason    = 400        // bytes of each text in a report
+	// The texts of a report are limited, in bytes, so that it fits into a mark.
+	maxReason = 400
+	maxError  = 1050 // a reason and an excerpt of the binary's output
 )
 
 // readReport returns a member's report, which is empty if the member never wrote one.
@@ -91,15 +95,25 @@ func readReport(ctx context.Context, marks odb.Marks, id string) (report, error)
 
 // writeReport stores a member's report if it has changed.
 func writeReport(ctx context.Context, marks odb.Marks, id string, r report) error {
-	for _, text := range []*string{&r.Obstacle, &r.Waiting, &r.Error} {
-		*text = strings.ToValidUTF8((*text)[:min(len(*text), maxReason)], "")
-	}
+	r.Obstacle, r.Waiting, r.Error = reportText(r.Obstacle, maxReason), reportText(r.Waiting, maxReason), reportText(r.Error, maxError)
 	if stored, err := readReport(ctx, marks, id); err != nil || stored == r {
 		return err
 	}
-	text, err := json.Marshal(r)
-	if err != nil {
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	if err := encoder.Encode(r); err != nil {
 		return err
 	}
-	return marks.SetMark(ctx, reportPrefix+id, string(text))
+	return marks.SetMark(ctx, reportPrefix+id, strings.TrimSpace(text.String()))
+}
+
+// reportText truncates a text and replaces unprintable characters, so that JSON at most doubles it.
+func reportText(text string, limit int) string {
+	return textlimit.Prefix(strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return ' '
+	}, text), limit)
 }

@@ -3,6 +3,8 @@ package binstore
 import (
 	"fmt"
 	"log/slog"
+	"os"
+	"path/filepath"
 
 	"signalbox.internal/node/internal/platform/datadir"
 )
@@ -30,6 +32,7 @@ func (s *Store) Select(installedPath, installedVersion string, log *slog.Logger)
 	}
 	defer unlock() //nolint:errcheck // a lock that remains is reported by the next attempt to take it
 	state.Installed = installedPath
+	_ = os.Remove(filepath.Join(s.dir, startedFile)) // it usually does not exist
 	selected := s.choose(&state, installedVersion, log)
 	if err := s.Save(state); err != nil {
 		log.Warn("cannot count this start", "error", err)
@@ -39,6 +42,18 @@ func (s *Store) Select(installedPath, installedVersion string, log *slog.Logger)
 	}
 	log.Info("starting stored binary", "version", selected.Version, "installed", installedVersion)
 	return s.Path(selected.SHA256)
+}
+
+// Preview returns the path that [Store.Select] would return, and changes nothing.
+func (s *Store) Preview(installedVersion string) string {
+	state, err := s.State()
+	if err != nil || s.Usable() != nil {
+		return ""
+	}
+	if selected := s.choose(&state, installedVersion, slog.New(slog.DiscardHandler)); selected.SHA256 != "" {
+		return s.Path(selected.SHA256)
+	}
+	return ""
 }
 
 // choose returns the stored binary to run, if any, and updates the state.
@@ -80,7 +95,7 @@ func (s *Store) checkAttempt(state State, installed string) error {
 	to := state.Attempt.To
 	switch {
 	case state.Starts >= MaxStarts:
-		return fmt.Errorf("version %s failed to start %d times; see the member's log", to.Version, state.Starts)
+		return fmt.Errorf("version %s failed to start %d times", to.Version, state.Starts)
 	case CompareVersions(to.Version, installed) < 0:
 		return fmt.Errorf("the installed version %s is newer than %s", installed, to.Version)
 	}

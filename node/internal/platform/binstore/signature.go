@@ -17,6 +17,9 @@ var releaseKey string
 // maxSignature is the size limit of a .minisig file, in bytes.
 const maxSignature = 2048
 
+// addKey is the remedy for a key that a member does not trust.
+const addKey = "on this member's host, add the public key to upgrade_keys in node.toml (SIGNALBOX_UPGRADE_KEYS for a witness) and restart it"
+
 var errAltered = errors.New("the binary does not match its signature: it was altered or truncated, or the signature belongs to another file")
 
 // trustedKeys returns the keys for a value of upgrade_keys, or the reason why there are none.
@@ -26,7 +29,7 @@ func trustedKeys(setting string) ([]minisign.PublicKey, error) {
 	}
 	keys, err := config.ParseUpgradeKeys(cmp.Or(setting, releaseKey))
 	if err == nil && len(keys) == 0 {
-		err = errors.New("no signing key is trusted; set upgrade_keys in node.toml, or SIGNALBOX_UPGRADE_KEYS, and restart")
+		err = errors.New("no signing key is trusted; " + addKey)
 	}
 	return keys, err
 }
@@ -47,5 +50,11 @@ func (s *Store) keyFor(text string) (minisign.PublicKey, error) {
 			return key, nil
 		}
 	}
-	return minisign.PublicKey{}, fmt.Errorf("the binary is signed with key %016X, which is not trusted; see upgrade_keys in node.toml", signature.KeyID)
+	return minisign.PublicKey{}, fmt.Errorf("the binary is signed with key %016X, which is not trusted; %s", signature.KeyID, addKey)
+}
+
+// CheckKey returns an error unless a signature claims to be from a trusted key.
+func (s *Store) CheckKey(signature string) error {
+	_, err := s.keyFor(signature)
+	return err
 }

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"signalbox.internal/odb/atomicfile"
 )
@@ -58,6 +59,12 @@ type Attempt struct {
 
 // Pending reports whether the attempt's binary is meant to run, but is not permanent yet.
 func (a Attempt) Pending() bool { return a.Phase == Testing || a.Phase == Trial || a.Phase == Final }
+
+// StartTimeout is how long the binary may take to start. The other half of the timeout remains for
+// the health check.
+func (a Attempt) StartTimeout() time.Duration {
+	return time.Duration(a.TimeoutSeconds) * time.Second / 2
+}
 
 // Abandon ends the attempt, so that the earlier binary runs at the next start.
 func (s *State) Abandon(why string) { s.Attempt.Phase, s.Attempt.Error, s.Starts = Abandoned, why, 0 }

@@ -1,0 +1,106 @@
+package rolling_test
+
+import (
+	"context"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"signalbox.internal/build/testkit"
+	"signalbox.internal/node"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/config"
+	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/service"
+	"signalbox.internal/node/upgrade"
+	"signalbox.internal/odb/sqldb"
+)
+
+func noError(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func loopback() map[string]string {
+	return map[string]string{"name": "a", "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}
+}
+
+// initNode creates a node that is not running yet, and opens its ODB.
+func initNode(t *testing.T) (config.Config, *sqldb.DB) {
+	t.Helper()
+	dir := filepath.Join(t.TempDir(), "node")
+	noError(t, bootstrap.Init(t.Context(), bootstrap.Config{Dir: dir, Values: loopback(), Log: slog.New(slog.DiscardHandler)}))
+	cfg, _, err := config.Load(dir, nil, nil)
+	noError(t, err)
+	db, err := sqldb.Open(t.Context(), sqldb.Config{DSN: cfg.ODB})
+	noError(t, err)
+	t.Cleanup(func() { _ = db.Close() })
+	return cfg, db
+}
+
+type newService struct{}
+
+func (newService) Spec() service.Spec                                    { return service.Spec{Name: "release.added"} }
+func (newService) Handle(context.Context, *service.Call) ([]byte, error) { return nil, nil }
+
+func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
+	t.Parallel()
+	cfg, db := initNode(t)
+	log, binaries, hash := slog.New(slog.DiscardHandler), binstore.New(cfg.Dir, ""), strings.Repeat("a", 64)
+	noError(t, os.MkdirAll(filepath.Dir(binaries.Path(hash)), 0o700))
+	noError(t, binaries.Save(binstore.State{Attempt: binstore.Attempt{Upgrade: "u", Phase: binstore.Trial, To: binstore.Binary{SHA256: hash}, TimeoutSeconds: 3600}}))
+	noError(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching}))
+	_, err := db.TakeLease(t.Context(), rolling.LeaseName, "test", time.Hour) // the test coordinates
+	noError(t, err)
+	process, err := upgrade.New(upgrade.Config{Running: binaries.Path(hash), Log: log})
+	noError(t, err)
+	n, err := node.Open(t.Context(), node.Options{Config: cfg, Upgrade: process, Log: log, Compiled: []service.Module{service.Compiled("release", newService{})}})
+	noError(t, err)
+	ended := make(chan error, 1)
+	go func() { ended <- n.Run(t.Context()) }()
+	t.Cleanup(func() { <-ended })
+	testkit.Eventually(t, "the member reports its start", binaries.Started)
+
+	defined := func() bool {
+		snapshot, err := db.Load(t.Context())
+		noError(t, err)
+		_, found := snapshot.Get("service", "release.added")
+		return found
+	}
+	if defined() {
+		t.Fatal("the service is defined although the binary can still be rolled back")
+	}
+	noError(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone, Committed: true}))
+	testkit.Eventually(t, "the service is defined", defined)
+}
+
+func TestRestoreDiscardsUpgradeResult(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	testkit.Sequential(t) // scrypt
+	t.Parallel()
+	const passphrase = "correct horse battery staple"
+	cfg, db := initNode(t)
+	noError(t, rolling.SetUpgrade(t.Context(), db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone}))
+	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
+	noError(t, err)
+	_, err = nodetest.Start(t, nodetest.Options{Dir: cfg.Dir}).API.Backup(t.Context(), passphrase, file)
+	noError(t, err)
+	noError(t, file.Close())
+
+	dir := filepath.Join(t.TempDir(), "restored")
+	_, err = recovery.Restore(t.Context(), recovery.RestoreConfig{File: file.Name(), Passphrase: passphrase, Dir: dir, Values: loopback(), Log: slog.New(slog.DiscardHandler)})
+	noError(t, err)
+	got, err := nodetest.Start(t, nodetest.Options{Dir: dir}).API.ClusterUpgrade(t.Context())
+	if err != nil || got.State != api.ClusterUpgradeNone {
+		t.Errorf("the restored cluster shows the upgrade %+v (%v)", got, err)
+	}
+}
