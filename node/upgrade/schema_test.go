@@ -44,8 +44,13 @@ func (l *laterProgram) build(t *testing.T) {
 	if err != nil || strings.Count(string(text), begins) != 1 {
 		t.Fatalf("%s has no %q: %v", schema, begins, err)
 	}
-	changed := strings.Replace(string(text), begins, begins+`	return append(stepsBefore(), step{"later", "INSERT INTO odb_revision (id, rev) SELECT 1, 0 FROM odb_definition WHERE name = 'in-the-way'"})
+	changed := strings.Replace(string(text), begins, begins+`	if placeholder != "" {
+		return append(stepsBefore(), step{"placeholder", "SELECT 1"}, step{"later", "SELECT 1"})
+	}
+	return append(stepsBefore(), step{"later", "INSERT INTO odb_revision (id, rev) SELECT 1, 0 FROM odb_definition WHERE name = 'in-the-way'"})
 }
+
+var placeholder string // if the linker sets it, the schema exceeds what the previous binary accepts
 
 func stepsBefore() []step {
 `, 1)

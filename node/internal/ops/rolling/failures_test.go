@@ -43,10 +43,11 @@ func TestNodeFollowsMigration(t *testing.T) {
 		odbErr error
 		after  time.Duration // when it switches; negative: never
 	}{
-		"tested":        {binstore.Tested, "2.0.0", migrated, 0},
-		"failed switch": {binstore.Abandoned, "2.0.0", migrated, stepTimeout},
-		"outage":        {binstore.Tested, "2.0.0", &odb.Away{Err: errors.New("refused")}, -1},
-		"unfit binary":  {binstore.Tested, "2.0.0 unfit", migrated, -1},
+		"tested":          {binstore.Tested, "2.0.0", migrated, 0},
+		"failed start":    {binstore.Abandoned, "2.0.0", migrated, stepTimeout},
+		"failed handover": {binstore.Final, "2.0.0", migrated, stepTimeout},
+		"outage":          {binstore.Tested, "2.0.0", &odb.Away{Err: errors.New("refused")}, -1},
+		"unfit binary":    {binstore.Tested, "2.0.0 unfit", migrated, -1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -85,7 +85,7 @@ type Member struct {
 func NewMember(cfg MemberConfig) *Member {
 	m := &Member{cfg: cfg, running: cfg.Binaries.HashAt(cfg.Process.Binary())}
 	m.state, m.unreadable = cfg.Binaries.State()
-	if m.state.Attempt.Phase == binstore.Abandoned { // its failure may have caused this start
+	if m.state.Attempt.Phase != binstore.Tested { // a failed switch may have caused this start
 		m.followedAt = time.Now()
 	}
 	m.noteTrial()
