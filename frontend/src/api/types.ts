@@ -1821,6 +1821,7 @@ export interface JoinBundle {
   /** gossip addresses of cluster members */
   gossip: string[];
   members?: Member[];
+  upgrade_keys?: string;
 }
 
 /** CreateJoinToken asks for a join token. */
