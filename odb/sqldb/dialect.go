@@ -66,7 +66,10 @@ func (d *dialect) expander() func(text string) string {
 	}
 	words := strings.NewReplacer(pairs...)
 	return func(text string) string {
-		return d.number(textType.ReplaceAllStringFunc(words.Replace(text), func(m string) string {
+		if text = words.Replace(text); !strings.Contains(text, "{TEXT") {
+			return d.number(text)
+		}
+		return d.number(textType.ReplaceAllStringFunc(text, func(m string) string {
 			return d.text(textType.FindStringSubmatch(m)[1])
 		}))
 	}

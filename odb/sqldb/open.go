@@ -87,10 +87,14 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 	if err := m.run(ctx); err != nil {
 		return nil, errors.Join(d.typed(ctx, "migrate ODB", p.where, d.unwritable(p.where, err)), p.close())
 	}
-	if db.write, err = newPool(ctx, p.write, d, true); err != nil {
+	preparing, err := prepareLazily(ctx, p.write, d)
+	if err == nil {
+		db.write, err = newPool(preparing, p.write, d, true)
+	}
+	if err != nil {
 		return nil, errors.Join(d.typed(ctx, "open ODB", p.where, err), p.close())
 	}
-	if db.read, err = newPool(ctx, p.read, d, false); err != nil {
+	if db.read, err = newPool(preparing, p.read, d, false); err != nil {
 		return nil, errors.Join(d.typed(ctx, "open ODB", p.where, err), db.write.close(), p.close())
 	}
 	db.writeSlots, db.readSlots = newSlots(db.write, 0), newSlots(db.read, 1)

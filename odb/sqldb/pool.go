@@ -18,7 +18,7 @@ type pool struct {
 // newPool prepares the whole catalogue at once, or its queries where nothing is written:
 // a text that the database does not understand shows here and not in the middle of a
 // transaction, and no transaction has to wait for a second connection to prepare on.
-// (Oracle's driver prepares nothing: there the tests check the texts.)
+// (Oracle's driver prepares nothing: there the tests check the texts. For SQLite, see [prepareLazily].)
 func newPool(ctx context.Context, db *sql.DB, d *dialect, writes bool) (*pool, error) {
 	p := &pool{db: db}
 	expand := d.expander()

@@ -203,13 +203,17 @@ func (p patientConnector) Connect(ctx context.Context) (sqldriver.Conn, error) {
 
 func (p patientConnector) connect(ctx context.Context) (sqldriver.Conn, error) {
 	c, err := p.Connector.Connect(ctx)
-	if err != nil || p.prepare == nil {
-		return c, err
+	if err != nil {
+		return nil, err
 	}
-	if err := p.prepare(c.(driver.Conn).Raw()); err != nil { //nolint:forcetypeassert // it is the driver's
+	conn := lazyConn{c.(sqliteConn)} //nolint:forcetypeassert // it is the driver's
+	if p.prepare == nil {
+		return conn, nil
+	}
+	if err := p.prepare(conn.Raw()); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
-	return c, nil
+	return conn, nil
 }
 
 // sqliteFile returns the absolute path of the database's file and makes sure

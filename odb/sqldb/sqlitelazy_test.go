@@ -1,0 +1,34 @@
+package sqldb
+
+import (
+	"strings"
+	"testing"
+)
+
+// Opening a SQLite database does not compile the catalogue, so this test does.
+func TestCatalogueCompilesOnSQLite(t *testing.T) {
+	t.Parallel()
+	db := openDSN(t, "sqlite:"+newFile(t))
+	for _, text := range db.write.texts {
+		if text == "" {
+			continue
+		}
+		stmt, err := db.write.db.PrepareContext(t.Context(), text)
+		if err != nil {
+			t.Fatalf("%s: %v", text, err)
+		}
+		defer stmt.Close()
+	}
+}
+
+func TestOpenReportsMissingTable(t *testing.T) {
+	t.Parallel()
+	dsn := "sqlite:" + newFile(t)
+	name := tables()[len(tables())-1].name
+	if _, err := openDSN(t, dsn).write.db.ExecContext(t.Context(), "DROP TABLE "+name); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Open(t.Context(), Config{DSN: dsn}); err == nil || !strings.Contains(err.Error(), "no such table: "+name) {
+		t.Fatalf("Open returned %v, want an error that names %s", err, name)
+	}
+}
