@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	sqldriver "database/sql/driver"
 	"errors"
+	"fmt"
 	"sync"
 
 	"github.com/ncruces/go-sqlite3/driver"
@@ -67,24 +68,23 @@ type lazyStmt struct {
 	compiled sqliteStmt
 }
 
-func (s *lazyStmt) compile(ctx context.Context) error {
-	if s.compiled != nil {
-		return nil
-	}
-	stmt, err := s.conn.PrepareContext(ctx, s.text)
-	if err == nil {
+// compile also checks the number of arguments, because database/sql cannot before the first use.
+func (s *lazyStmt) compile(ctx context.Context, args int) error {
+	if s.compiled == nil {
+		stmt, err := s.conn.PrepareContext(ctx, s.text)
+		if err != nil {
+			return err
+		}
 		s.compiled = stmt.(sqliteStmt) //nolint:forcetypeassert // the driver's only statement type
 	}
-	return err
+	if want := s.compiled.NumInput(); want >= 0 && want != args {
+		return fmt.Errorf("the statement expects %d arguments, got %d", want, args)
+	}
+	return nil
 }
 
-// NumInput implements [sqldriver.Stmt]. The count is checked from the second use on.
-func (s *lazyStmt) NumInput() int {
-	if s.compiled == nil {
-		return -1
-	}
-	return s.compiled.NumInput()
-}
+// NumInput implements [sqldriver.Stmt].
+func (*lazyStmt) NumInput() int { return -1 }
 
 // CheckNamedValue implements [sqldriver.NamedValueChecker].
 func (s *lazyStmt) CheckNamedValue(arg *sqldriver.NamedValue) error {
@@ -96,7 +96,7 @@ func (s *lazyStmt) CheckNamedValue(arg *sqldriver.NamedValue) error {
 
 // ExecContext implements [sqldriver.StmtExecContext].
 func (s *lazyStmt) ExecContext(ctx context.Context, args []sqldriver.NamedValue) (sqldriver.Result, error) {
-	if err := s.compile(ctx); err != nil {
+	if err := s.compile(ctx, len(args)); err != nil {
 		return nil, err
 	}
 	return s.compiled.ExecContext(ctx, args)
@@ -104,7 +104,7 @@ func (s *lazyStmt) ExecContext(ctx context.Context, args []sqldriver.NamedValue)
 
 // QueryContext implements [sqldriver.StmtQueryContext].
 func (s *lazyStmt) QueryContext(ctx context.Context, args []sqldriver.NamedValue) (sqldriver.Rows, error) {
-	if err := s.compile(ctx); err != nil {
+	if err := s.compile(ctx, len(args)); err != nil {
 		return nil, err
 	}
 	return s.compiled.QueryContext(ctx, args)

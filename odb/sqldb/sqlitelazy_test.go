@@ -32,3 +32,12 @@ func TestOpenReportsMissingTable(t *testing.T) {
 		t.Fatalf("Open returned %v, want an error that names %s", err, name)
 	}
 }
+
+func TestFirstUseChecksArguments(t *testing.T) {
+	t.Parallel()
+	db := openDSN(t, "sqlite:"+newFile(t))
+	err := db.glance(t.Context(), pollRevision, []any{"surplus"})
+	if err == nil || !strings.Contains(err.Error(), "expects 0 arguments, got 1") {
+		t.Fatalf("got %v, want an error about the number of arguments", err)
+	}
+}
