@@ -25,8 +25,7 @@ var raceFlows = selections{
 // tierNames are what a test uses to do more in the integration tier than in the unit tier.
 var tierNames = []string{"testkit.Integration", "testservers", "ownnet.Inside", "sourcetest.Run"}
 
-// integration returns two lanes: suites that mostly compute, and beside them suites that mostly
-// wait for leases, elections and servers.
+// integration returns the longest suites first, so that no core idles at the end.
 func integration(root fs.FS, flags []string) ([]suite, error) {
 	with := func(more ...string) []string { return slices.Concat(flags, more) }
 	components, sources, err := racePackages(root)
@@ -40,13 +39,12 @@ func integration(root fs.FS, flags []string) ([]suite, error) {
 	}
 	suites := []suite{
 		raceSuite("components", with(packagesAtOnce(0), "-short"), slowestFirst(components)),
-		raceSuite("flows", with(only(raceFlows.tests()...)), raceFlows.packages()),
-		browser(),
 		goSuite("end to end", with(packagesAtOnce(1), only(slow.tests()...)), slowestFirst(slow.packages())...),
+		browser(),
 		raceSuite("sources", with(packagesAtOnce(2)), sources),
 		goSuite("sequential", with(packagesAtOnce(0), only(rest.tests()...)), slowestFirst(rest.packages())...),
+		raceSuite("flows", with(only(raceFlows.tests()...)), raceFlows.packages()),
 	}
-	suites[3].lane, suites[4].lane, suites[5].lane = 1, 1, 1
 	if why := absent("gcc"); why != "" {
 		suites = append(suites, suite{name: "race detector", missing: why})
 	}

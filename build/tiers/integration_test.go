@@ -46,15 +46,15 @@ func TestEndToEndOmitsWhatRanElsewhere(t *testing.T) {
 	}
 }
 
-func TestLanesRunSideBySide(t *testing.T) {
+func TestSuitesRunSideBySide(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	meet := func(lane int, own, other string) suite {
+	meet := func(own, other string) suite {
 		script := `cd "$0" && touch "$1" && for i in $(seq 600); do [ ! -e "$2" ] || exit 0; sleep 0.1; done; exit 1`
-		return suite{name: own, lane: lane, plain: true, command: []string{"sh", "-c", script, dir, own, other}}
+		return suite{name: own, plain: true, command: []string{"sh", "-c", script, dir, own, other}}
 	}
-	r := &runner{out: io.Discard}
-	if !r.run(t.Context(), "tier", []suite{meet(0, "a", "b"), meet(1, "b", "a")}) || r.report.passed != 2 {
-		t.Errorf("the lanes did not meet: %+v", r.report)
+	r := &runner{out: io.Discard, parallel: 2}
+	if !r.run(t.Context(), "tier", []suite{meet("a", "b"), meet("b", "a")}) || r.report.passed != 2 {
+		t.Errorf("the suites did not meet: %+v", r.report)
 	}
 }

@@ -51,6 +51,9 @@ func run(args []string) (passed bool, err error) {
 		// These tiers log their measurements.
 		verbose: tier == testkit.Chaos || tier == testkit.Bench,
 	}
+	if !r.verbose {
+		r.parallel = 2 // one suite computes while another waits
+	}
 	if ci, _ := strconv.ParseBool(os.Getenv("CI")); ci || os.Getenv(testkit.RequireVariable) == "1" {
 		r.require = true
 		r.env = append(r.env, testkit.RequireVariable+"=1")

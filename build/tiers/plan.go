@@ -24,7 +24,6 @@ type suite struct {
 	command []string
 	env     []string
 	missing string                          // why it cannot run on this machine; empty if it can
-	lane    int                             // lanes run side by side, and the suites of a lane in order
 	plain   bool                            // it prints text, and its exit status is one test
 	alone   func(pkg, test string) []string // the command that reruns one test
 }
@@ -45,10 +44,8 @@ func plan(tier testkit.Tier, seed string) ([]suite, error) {
 	switch tier {
 	case testkit.Unit:
 		flags := []string{shuffle, packagesAtOnce(1), "-timeout=20m"}
-		ui := vitest()
-		ui.lane = 1
 		packages, err := unitPackages()
-		return []suite{goSuite("Go tests", flags, packages...), ui}, err
+		return []suite{goSuite("Go tests", flags, packages...), vitest()}, err
 	case testkit.Integration:
 		return integration(os.DirFS("."), []string{shuffle, "-timeout=30m"})
 	case testkit.Chaos:

@@ -8,8 +8,9 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"sync"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/build/testkit"
 )
@@ -19,12 +20,13 @@ const maxReruns = 10
 
 // runner runs suites and reports their results.
 type runner struct {
-	out     io.Writer // written by all lanes at once
-	env     []string
-	rerun   bool // a failed test runs once more, alone
-	require bool // a suite that cannot run here is a failure
-	verbose bool // the output of passing tests is printed too
-	report  report
+	out      io.Writer // written by all running suites at once
+	env      []string
+	rerun    bool // a failed test runs once more, alone
+	require  bool // a suite that cannot run here is a failure
+	verbose  bool // the output of passing tests is printed too
+	parallel int  // how many suites run at a time; 0 means 1
+	report   report
 }
 
 // outcome is how a suite's command ended.
@@ -36,7 +38,7 @@ type outcome struct {
 // run runs the suites, prints the report and returns whether the tier passed.
 func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 	began := time.Now()
-	outcomes := r.runLanes(ctx, suites)
+	outcomes := r.runAll(ctx, suites)
 	for i, s := range suites { // reruns have the machine to themselves
 		switch {
 		case s.missing != "" && r.require:
@@ -53,28 +55,22 @@ func (r *runner) run(ctx context.Context, tier string, suites []suite) bool {
 	return len(r.report.failed) == 0
 }
 
-// runLanes returns the outcome of each suite, or nil if it did not start.
-func (r *runner) runLanes(ctx context.Context, suites []suite) []*outcome {
-	lanes := map[int][]int{}
-	for i, s := range suites {
-		if s.missing == "" {
-			lanes[s.lane] = append(lanes[s.lane], i)
-		}
-	}
+// runAll starts the suites in order, and returns the outcome of each, or nil if it did not start.
+func (r *runner) runAll(ctx context.Context, suites []suite) []*outcome {
 	outcomes := make([]*outcome, len(suites))
-	var running sync.WaitGroup
-	for _, lane := range lanes {
-		running.Go(func() {
-			for _, i := range lane {
-				if ctx.Err() == nil {
-					fmt.Fprintf(r.out, "==> %s\n", suites[i].name)
-					all, err := r.execute(ctx, suites[i], suites[i].command)
-					outcomes[i] = &outcome{all, err}
-				}
+	var running errgroup.Group
+	running.SetLimit(max(r.parallel, 1))
+	for i, s := range suites {
+		running.Go(func() error {
+			if s.missing == "" && ctx.Err() == nil {
+				fmt.Fprintf(r.out, "==> %s\n", s.name)
+				all, err := r.execute(ctx, s, s.command)
+				outcomes[i] = &outcome{all, err}
 			}
+			return nil
 		})
 	}
-	running.Wait()
+	_ = running.Wait() // errors are in the outcomes
 	return outcomes
 }
 
