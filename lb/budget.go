@@ -31,8 +31,8 @@ func (b *retryBudget) withdraw() bool {
 	return false
 }
 
-// refill adds tokens for a tenth of retryReserve if the balance is below that reserve. It is called
-// every second.
+// refill adds a tenth of retryReserve to the budget if fewer than retryReserve retries are available. It is
+// called every second.
 func (b *retryBudget) refill() {
 	if b.balance.Load() < retryReserve*requestsPerRetry {
 		b.balance.Add(retryReserve * requestsPerRetry / 10)

@@ -52,10 +52,10 @@ func (b *Balancer) queueLocal(w http.ResponseWriter, r *http.Request, limits *Li
 	}
 }
 
-// serveLocal calls the local handler for a request that already holds a concurrency slot, releases the
-// slot and returns admitted. If this node is no longer up, it returns the reason instead of serving. The
-// request is counted before the state is read, so a drain that starts concurrently waits for it.
-// During a handover, the request is served only if stage is the current stage.
+// serveLocal calls the local handler for a request that already holds a concurrency slot, and releases the
+// slot. It returns the constant admitted if it served the request. It returns a rejection reason if this node
+// is no longer up, or if stage is no longer the current handover stage. The slot is acquired before the
+// node's state is read, so a drain that starts concurrently waits for the request.
 func (b *Balancer) serveLocal(w http.ResponseWriter, r *http.Request, stage *handover) refusal {
 	start := b.clock()
 	why := b.localRejection()

@@ -37,9 +37,9 @@ type dispatch struct {
 type attemptOutcome int
 
 const (
-	responded      attemptOutcome = iota
-	notProcessed                  // the node did not process the request
-	maybeProcessed                // the node may have processed it
+	responded      attemptOutcome = iota // the request is finished and needs no further attempt
+	notProcessed                         // the node did not process the request
+	maybeProcessed                       // the node may have processed the request
 )
 
 // tryBackends sends the request to one backend after another until a backend responds or the
@@ -125,8 +125,8 @@ func (b *Balancer) isRetryable(d *dispatch) bool {
 }
 
 // canProbeEjected reports whether the request may be sent to an ejected node to test its recovery.
-// sinceExpiry is the time since the ejection expired, in nanoseconds. GET and HEAD requests qualify as
-// soon as it has expired, and other methods once baseEjection has passed as well.
+// sinceExpiry is the time since the ejection expired, in nanoseconds. GET and HEAD requests qualify from the
+// moment of expiry; other methods qualify baseEjection later.
 func (d *dispatch) canProbeEjected(sinceExpiry int64) bool {
 	return sinceExpiry >= 0 && (d.r.Method == http.MethodGet || d.r.Method == http.MethodHead || sinceExpiry >= int64(baseEjection))
 }

@@ -22,21 +22,22 @@ const (
 	successorWait = 10 * time.Second
 	// successorRetry is the pause before resending a request that the node's new process did not accept.
 	successorRetry = 50 * time.Millisecond
-	// successorDials is how many failed connections show that the node's new process has exited.
-	successorDials = 3
+	// maxSuccessorFailures is the number of failed connection attempts after which the node's new process is
+	// assumed to have exited.
+	maxSuccessorFailures = 3
 )
 
-// handover is one stage of handing this node over to another process. In every stage, new requests
-// go to other nodes if possible. The stage decides about the rest: they are held, forwarded to the
-// successor or, by default, served locally.
+// handover is one stage of handing this node over to another process, the successor. In every stage, new
+// requests go to other nodes if possible. The remaining requests wait if holds is true, go to the successor
+// if one is set, and are otherwise served locally.
 type handover struct {
 	holds     bool
 	successor *Backend
 	ended     chan struct{} // closed when the next stage starts
 }
 
-// advance starts the next stage of the handover, and wakes the requests that the last one held.
-func (b *Balancer) advance(next *handover) *handover {
+// enterStage makes next the current handover stage, and wakes the requests that waited in the previous stage.
+func (b *Balancer) enterStage(next *handover) *handover {
 	next.ended = make(chan struct{})
 	if last := b.handover.Swap(next); last != nil {
 		close(last.ended)
@@ -48,22 +49,23 @@ func (b *Balancer) advance(next *handover) *handover {
 // then on, new requests go to other nodes or wait for [Balancer.ForwardTo]. After 10 s without that
 // call, they are served locally again. The health path continues to report the node as up.
 //
-// A slow request must not stall the others, and may itself wait for one of them. Held requests are
-// therefore released between attempts. Quiesce gives up when ctx ends, or after about 5 s if working
-// reports false, which means that the remaining requests are only being transferred.
+// Quiesce holds back new requests while it waits, but releases them periodically: a slow request must not
+// stall them, and may depend on one of them. Quiesce gives up when ctx ends. It also gives up after about 5 s
+// if the callback working returns false, which means that the remaining requests are only uploading or
+// downloading data.
 func (b *Balancer) Quiesce(ctx context.Context, working func() bool) {
 	var held *handover
 	for d := firstHold; ; d = min(2*d, maxHold) {
-		held = b.advance(&handover{holds: true})
-		if b.idleWithin(ctx, d) {
+		held = b.enterStage(&handover{holds: true})
+		if b.waitForIdle(ctx, d) {
 			break
 		}
 		if ctx.Err() != nil || d >= transferHold && !working() {
 			b.log.WarnContext(ctx, "handing over with unfinished requests; they can no longer use shared state", "in_flight", b.gate.inFlight.Load())
 			break
 		}
-		b.advance(&handover{})
-		b.idleWithin(ctx, d)
+		b.enterStage(&handover{})
+		b.waitForIdle(ctx, d)
 	}
 	time.AfterFunc(successorWait, func() {
 		if b.handover.CompareAndSwap(held, &handover{ended: make(chan struct{})}) {
@@ -72,8 +74,8 @@ func (b *Balancer) Quiesce(ctx context.Context, working func() bool) {
 	})
 }
 
-// idleWithin waits up to d for a moment at which no request runs locally.
-func (b *Balancer) idleWithin(ctx context.Context, d time.Duration) bool {
+// waitForIdle waits up to d until no request runs locally, and reports whether that happened.
+func (b *Balancer) waitForIdle(ctx context.Context, d time.Duration) bool {
 	ctx, cancel := context.WithTimeout(ctx, d)
 	defer cancel()
 	return b.gate.drained(ctx) == nil
@@ -85,7 +87,7 @@ func (b *Balancer) idleWithin(ctx context.Context, d time.Duration) bool {
 func (b *Balancer) ForwardTo(dial func(context.Context) (net.Conn, error)) (release func()) {
 	be := newBackend(b.local.id, "successor", b.now)
 	be.pool = upstream.New(upstream.Config{Dial: dial, IdleFor: idleConnTimeout})
-	b.advance(&handover{successor: be})
+	b.enterStage(&handover{successor: be})
 	return be.pool.Close
 }
 
@@ -99,8 +101,8 @@ func (b *Balancer) nextBackend(d *dispatch) *Backend {
 	return b.chooseBackend(d)
 }
 
-// awaitStage waits until the handover no longer holds requests. It returns the stage, which is nil
-// if there is no handover, and false if the client has disconnected.
+// awaitStage blocks while the current handover stage holds back new requests. It returns the current stage,
+// or nil if there is no handover. The bool is false if ctx ends first because the client has disconnected.
 func (b *Balancer) awaitStage(ctx context.Context) (*handover, bool) {
 	for {
 		h := b.handover.Load()
@@ -115,14 +117,15 @@ func (b *Balancer) awaitStage(ctx context.Context) (*handover, bool) {
 	}
 }
 
-// trySuccessor forwards a request that no other node accepted, and reports whether the client got a
-// response. It retries while the successor is not in rotation, which includes its own handover.
+// trySuccessor forwards a request that no other node accepted to the process that has taken over this node.
+// It reports whether the client got a response. It retries while that process rejects requests, for example
+// because it is itself being replaced.
 func (b *Balancer) trySuccessor(w http.ResponseWriter, r *http.Request, limits *Limits, to *Backend) bool {
 	d := &dispatch{w: w, r: r, limits: limits, body: makeReplayable(r), mayQueue: true}
 	defer d.body.rewind()
 	ctx, cancel := context.WithTimeout(r.Context(), successorWait)
 	defer cancel()
-	for failures := 0; failures < successorDials; {
+	for failures := 0; failures < maxSuccessorFailures; {
 		d.chosenAt = b.clock()
 		switch result := b.forward(d, to); {
 		case result == responded:

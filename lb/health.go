@@ -10,14 +10,14 @@ import (
 
 // Thresholds for health checks, slow start and ejection.
 const (
-	fallThreshold     = 2 // consecutive failed checks that mark a node down
-	riseThreshold     = 2 // consecutive passed checks that mark it up again
-	slowStart         = 10 * time.Second
-	slowStartMinShare = 0.1 // fraction of its weight at which slow start begins
+	fallThreshold     = 2                // consecutive failed checks that mark a node down
+	riseThreshold     = 2                // consecutive passed checks that mark a node up again
+	slowStart         = 10 * time.Second // time in which a recovered node ramps up to its full weight
+	slowStartMinShare = 0.1              // fraction of a node's weight at which slow start begins
 
-	maxConsecutiveErrors = 5 // failed requests that eject a node
-	baseEjection         = 5 * time.Second
-	maxEjection          = time.Minute
+	maxConsecutiveErrors = 5               // failed requests that eject a node
+	baseEjection         = 5 * time.Second // duration of a node's first ejection
+	maxEjection          = time.Minute     // longest duration of a repeated ejection
 )
 
 // health is the health state of a remote node. Methods that change it also call updateEligibility to
@@ -55,9 +55,8 @@ type Check struct {
 	Error string // empty if it passed
 }
 
-// updateEligibility recomputes the backend's state and which requests it may receive from b.health, and
-// enters slow start if the node has recovered. now is on the balancer's clock. The caller holds
-// health.mu.
+// updateEligibility derives from b.health the backend's state and which requests it may receive. It begins
+// slow start if the node has recovered. now is on the balancer's clock. The caller holds health.mu.
 func (b *Backend) updateEligibility(now int64) {
 	h := &b.health
 	next := standing{state: Up, use: regular}

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/lb/upstream"
 )
 
-// Headers that nodes add to forwarded requests and their responses. The first three are trusted
+// Headers that nodes add to forwarded requests and their responses. The request headers are trusted
 // only from members and are stripped from all other requests.
 const (
 	hopClientHeader  = "Signalbox-Hop-Client"  // the client's address and port

@@ -16,8 +16,8 @@ var noTime time.Time
 // still be sending. If the server closed it immediately, the client might never read the response.
 const lingerTimeout = 500 * time.Millisecond
 
-// handshake performs the TLS handshake. If it fails, handshake closes the connection and returns false;
-// a client that sent plain HTTP first gets an error response.
+// handshake performs the TLS handshake. On failure it closes the connection and returns false. If the client
+// sent plain HTTP instead of TLS, it receives an error response before the close.
 func (c *conn) handshake(nc *tls.Conn, deadline time.Time) bool {
 	_ = nc.SetDeadline(deadline) // on a closed connection the handshake fails
 	err := nc.HandshakeContext(c.ctx)

@@ -55,8 +55,8 @@ func (c *conn) reportState(state http.ConnState) {
 	}
 }
 
-// run calls the function serve on this goroutine and recovers from a handler panic, which closes only
-// this connection.
+// run calls serve on the current goroutine. If a handler panics, run recovers and closes only this
+// connection.
 func (c *conn) run(serve func()) {
 	done := false
 	defer func() {
@@ -186,8 +186,8 @@ func (c *conn) idleLimit() time.Duration {
 	return c.srv.headerTimeout()
 }
 
-// readIdle waits for a request by calling read, which times out after between maxWait/2 and maxWait.
-// During shutdown it skips read and waits only briefly; see retryReadOnShutdown.
+// readIdle calls read to wait for a request. The read deadline is between maxWait/2 and maxWait from now.
+// During shutdown, readIdle does not call read and waits only briefly; see retryReadOnShutdown.
 func (c *conn) readIdle(maxWait time.Duration, read func() error) error {
 	c.armReadDeadline(time.Now().Add(maxWait/2), maxWait/2)
 	err := os.ErrDeadlineExceeded

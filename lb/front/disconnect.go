@@ -203,8 +203,8 @@ func (c *conn) resetWatcher(rc *requestContext, bodyRead, detached bool) {
 	w.ctxObserved, w.bodyRead, w.detached, w.predatesTimer, w.ctx = false, bodyRead, detached, false, rc
 }
 
-// stopWatcher stops disconnect detection, waits for its background read to return, and lets the
-// server override any deadlines that the handler set. The connection can then be read again.
+// stopWatcher stops disconnect detection and waits for the background read to return, so that the connection
+// can be read again. Deadlines that the handler set no longer take precedence over the server's.
 func (c *conn) stopWatcher() {
 	c.mu.Lock()
 	c.handlerReadDeadline, c.handlerWriteDeadline = false, false

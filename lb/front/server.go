@@ -230,8 +230,8 @@ func (s *Server) removeListener(ln *net.Listener) {
 	s.signalIfDrained()
 }
 
-// closeListeners closes the listeners. Those that support deadlines continue to accept connections for
-// delay first. The caller holds mu.
+// closeListeners closes the listeners. If delay is positive, a listener that supports deadlines keeps
+// accepting connections for that long and is then closed by Serve. The caller holds mu.
 func (s *Server) closeListeners(delay time.Duration) error {
 	var errs []error
 	for ln := range s.listeners {

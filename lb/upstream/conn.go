@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	maxHeaderBytes = 256 << 10 // of a response
+	maxHeaderBytes = 256 << 10 // size limit for the header of a response
 	// releaseBufAfter is the minimum time without data from the server before an exchange returns its
 	// buffer to the pool. The maximum is twice as long.
 	releaseBufAfter = time.Second

@@ -277,9 +277,9 @@ func (x *exchange) requestFullyRead() bool {
 	return !x.streamed || (x.sender != nil && x.sender.bodyRead.Load())
 }
 
-// releaseConn returns the connection to the pool if both request and response are complete, and closes
-// it otherwise. err is the exchange's error so far. releaseConn returns it, or the error from reading
-// the client's body if that caused it.
+// releaseConn returns the connection to the pool if both request and response are complete, and closes it
+// otherwise. The result is err, the exchange's error so far. If a failed read of the client's body caused
+// err, the result is that read error instead.
 func (x *exchange) releaseConn(p *Pool, err error) error {
 	reusable := err == nil && x.connReusable && !x.streamed
 	if x.sender != nil {
@@ -297,10 +297,10 @@ func (x *exchange) releaseConn(p *Pool, err error) error {
 	return err
 }
 
-// stopSender stops the goroutine that sends the request body and waits for it to exit, because the body
-// must not be read after Forward returns. It reports whether the whole body was sent and responseErr is
-// nil. After a complete response the goroutine may continue for up to lingerTimeout, because many
-// clients read only when they have finished writing.
+// stopSender stops the goroutine that sends the request body and waits for it to exit, because the body must
+// not be read after Forward returns. It returns true only if the whole body was sent and responseErr is nil.
+// After a complete response, the goroutine gets up to lingerTimeout to finish, because many clients read only
+// when they have finished writing.
 func (x *exchange) stopSender(responseErr error) bool {
 	s := x.sender
 	if responseErr == nil && !s.isDone() && x.flush() == nil {
