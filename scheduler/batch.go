@@ -10,8 +10,8 @@ import (
 // Limits for batches of writes to the ODB's run table. A write transaction locks the lease's row and
 // delays the lease's renewal, so the number of rows per batch follows the measured speed of the ODB.
 const (
-	targetBatchTime  = 500 * time.Millisecond // a small part of the time within which the lease must be renewed
-	maxCommitLatency = time.Second            // the most that the latency of a commit adds to targetBatchTime
+	targetBatchTime  = 500 * time.Millisecond // intended duration of a write; well below the lease's TTL
+	maxCommitLatency = time.Second            // cap on the commit latency that is added to targetBatchTime
 	initialBatch     = 50
 	minBatch         = 10
 	maxBatch         = 500
@@ -40,8 +40,8 @@ func (b *batchSize) observe(rows int, duration time.Duration) {
 	}
 }
 
-// takeBatch removes about size rows from the buffer and returns them with the set to write. A job's
-// counters go into the same transaction as its first run, so that every run in the run table is counted.
+// takeBatch removes about size rows from the buffer and returns them with the set to write. A job's counters
+// are written together with the first of its buffered runs, so they never omit a stored run.
 func (b *writeBuffer) takeBatch(size int) (rows []*pendingRow, set odb.RunSet) {
 	for len(b.rows) > 0 && rowCount(set) < size {
 		x := b.rows[0]

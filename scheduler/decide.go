@@ -6,10 +6,10 @@ import "signalbox.internal/odb"
 type decision int
 
 const (
-	decideStart   decision = iota
-	decideQueue            // until there is capacity
-	decideSkip             // permanently
-	decideReplace          // queue it and abort the job's earlier runs
+	decideStart   decision = iota // start the run now
+	decideQueue                   // queue the run until there is capacity
+	decideSkip                    // never start the run
+	decideReplace                 // queue the run and abort the job's earlier runs
 )
 
 // admissionInput holds the job's overlap policy and current load, from which decideAdmission

@@ -93,8 +93,8 @@ func (l *leader) sendCommands(n *node) {
 	l.sendRequest(n, &n.commandInFlight, req, runs)
 }
 
-// sendRequest sends req to node n in the background and posts the response to the event loop.
-// runsToStart are the runs that req starts. *inFlight is true until the request completes.
+// sendRequest sends a request ([crew.Ask]) to n's worker in the background, and posts the response to the
+// event loop. runsToStart are the runs that the request starts. *inFlight is true until it completes.
 func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, runsToStart []*run) {
 	l.requestSeq++
 	req.Term, req.Number, req.Heard, req.Cancel, req.Written = l.lease.Term, l.requestSeq, n.lastReport, n.cancel, n.toConfirm
@@ -122,8 +122,8 @@ func (l *leader) sendRequest(n *node, inFlight *bool, req crew.Ask, runsToStart 
 	})
 }
 
-// handleRequestFailure requeues the cancellations and confirmations of the failed request req. The
-// node's next response shows which of the request's runs it has started.
+// handleRequestFailure requeues the cancellations and confirmations in req, a request to n's worker
+// ([crew.Ask]) that failed. The worker's next response shows which of the request's runs it has started.
 func (l *leader) handleRequestFailure(n *node, req crew.Ask) {
 	n.cancel, n.toConfirm = append(req.Cancel, n.cancel...), append(req.Written, n.toConfirm...)
 	n.backoffUntil = time.Now().Add(nodeBackoff)

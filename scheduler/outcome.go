@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	maxBackoff = time.Hour // between two attempts
+	maxBackoff = time.Hour // longest delay between two attempts of a run
 	// maxLostAttempts is how many attempts of a run may be lost before it is abandoned: the run
 	// itself may be crashing its nodes.
 	maxLostAttempts = 3
@@ -24,8 +24,8 @@ func retryAfter(spec *odb.JobSpec, failures int) (time.Duration, bool) {
 	return backoff.Policy{First: spec.Backoff.Std(), Max: maxBackoff}.Delay(failures - 1), true
 }
 
-// handleOutcome processes the report of r's current attempt. onWritten, if not nil, is called once the
-// outcome is in the run table.
+// handleOutcome processes rep, a worker's result for r's current attempt. onWritten, if not nil, is called
+// once the outcome is in the run table.
 func (l *leader) handleOutcome(r *run, rep crew.Report, onWritten func()) {
 	l.unassign(r)
 	r.applyReport(rep, l.leaseHandle.Now())

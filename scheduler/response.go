@@ -7,8 +7,8 @@ import (
 	"signalbox.internal/scheduler/crew"
 )
 
-// handleResponse processes the response of node n's worker to req. incarnation identifies the worker
-// process that req was meant for.
+// handleResponse processes the response ([crew.Answer]) of n's worker to the leader's request ([crew.Ask]).
+// incarnation identifies the worker process that the request was meant for.
 func (l *leader) handleResponse(n *node, req crew.Ask, incarnation string, resp crew.Answer) {
 	if resp.Term > l.lease.Term {
 		l.log.InfoContext(l.ctx, "another node is already the scheduler leader", "term", resp.Term)
@@ -52,8 +52,9 @@ func (l *leader) handleResponse(n *node, req crew.Ask, incarnation string, resp 
 	}
 }
 
-// handleReport processes one attempt report from node n's response to req. needsConfirmation is true if
-// the worker retains the report until the leader confirms it.
+// handleReport processes rep, the result of one run attempt on n's worker. req is the leader's request
+// ([crew.Ask]) whose response contained rep. needsConfirmation is true if the worker retains the report until
+// the leader confirms it.
 func (l *leader) handleReport(n *node, req crew.Ask, rep crew.Report, needsConfirmation bool) {
 	r := n.runs[rep.Run]
 	current := r != nil && r.Attempt == rep.Attempt.Attempt
@@ -105,8 +106,8 @@ func (l *leader) handleMissingRun(n *node, r *run) {
 	l.handleLost(r, "node "+n.name+" stopped before the run finished", nil)
 }
 
-// recordRunStarted records in the run table that r has started. The write is skipped for a run that was
-// claimed less than half a pollInterval ago, so that short runs do not need it.
+// recordRunStarted records in the run table that r has started. It does nothing if r was assigned to its node
+// less than half a pollInterval ago, which saves a write for short runs.
 func (l *leader) recordRunStarted(r *run) {
 	if r.State != odb.RunClaimed || l.leaseHandle.Now().Sub(r.Claimed) < pollInterval/2 {
 		return

@@ -35,9 +35,9 @@ type Crew interface {
 	Ask(ctx context.Context, node string, req crew.Ask) (crew.Answer, error)
 }
 
-// Roster lists every live job worker. It is an optional interface of the worker pool ([Crew]). Without
-// it, a new leader contacts only the nodes that accept runs or have a run in the run table, so a
-// stopping node can wait in vain for the confirmation of its last reports.
+// Roster lists every live job worker. A worker pool ([Crew]) may implement it. Otherwise a new leader
+// contacts only the nodes that accept runs or have a run in the run table, and a stopping node may never get
+// its last reports confirmed.
 type Roster interface {
 	// Workers returns the names of all live nodes that can hold reports, including those
 	// that accept no runs. It does not block.

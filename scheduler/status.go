@@ -8,7 +8,8 @@ import (
 const (
 	// maxClockSkew is how far the leader's clock may differ from the ODB's.
 	maxClockSkew = 30 * time.Second
-	// skewedLeaseDelay is how long a node with a skewed clock leaves the lease to other nodes.
+	// skewedLeaseDelay is how long the lease must be free before a node with a skewed clock tries to acquire
+	// it.
 	skewedLeaseDelay = 3 * time.Second
 )
 

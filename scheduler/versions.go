@@ -103,7 +103,8 @@ func (js *jobSet) versionSpans(latest *jobDef, changes []odb.LogEntry, from time
 	return all
 }
 
-// compileOldVersion compiles the schedule of an earlier version of the job latest from its encoded spec.
+// compileOldVersion compiles the schedule in spec, the encoded form of an earlier version of a job. latest is
+// the job's current version.
 func (js *jobSet) compileOldVersion(latest *jobDef, spec []byte) *jobDef {
 	p := &jobDef{id: latest.id, name: latest.name, spec: &odb.JobSpec{}}
 	if s, err := odb.Decode("job", spec); err == nil { // an undecodable version has no firings

@@ -108,8 +108,8 @@ func (j *Job) lastFiringBefore(at time.Time) (time.Time, bool) {
 	return time.Time{}, false
 }
 
-// Lately returns a one-second span at the job's most recent firing, if that firing is not before
-// since. Otherwise the span is at the job's next firing. Lately reports false if there is neither.
+// Lately returns the one-second span of the job's most recent firing. If there was no firing from the time
+// since onward, it uses the next firing instead. It returns false if neither exists.
 func (j *Job) Lately(since, now time.Time) (Span, bool) {
 	if j.table == nil {
 		return Span{}, false

@@ -44,8 +44,8 @@ func Why(q Question) Answer {
 	return Answer{Text: w.explanationText(), Facts: w.facts(), Run: w.run, Zone: w.zone.String()}
 }
 
-// Wanted returns the time spans for which the caller must load the job's runs into q.Runs before
-// calling [Why]. The caller must also load the latest run planned before the last of these spans.
+// Wanted lists the time spans whose job runs [Why] needs. The caller must load those runs into q.Runs, and
+// also the most recent run that was planned before the last span in the list.
 func (q Question) Wanted() []Span {
 	w := q.analyze()
 	spans := []Span{w.Span}
@@ -126,8 +126,8 @@ func relevance(r *odb.Run) int {
 	return n
 }
 
-// firstFiringIn returns the job's first firing in s, or the zero time if there is none. It first shifts
-// s by the job's spread offset, the fixed delay that staggers jobs; the result includes that offset.
+// firstFiringIn returns the job's first firing whose nominal time is in s, or the zero time if there is none.
+// The result is the nominal time plus the job's spread offset, a fixed delay that staggers jobs.
 func (j *Job) firstFiringIn(s Span) time.Time {
 	if j.table == nil {
 		return time.Time{}
