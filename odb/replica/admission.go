@@ -54,8 +54,8 @@ func (s *Store) reserveFile() lowdisk.Ballast {
 }
 
 // CheckSpace returns an [odb.LowDisk] error if the group lacks the disk space for this many bytes of new
-// messages. Between two measurements of that space, each member admits messages only up to its equal
-// share. It implements [odb.DiskGuard].
+// messages. The measured space is divided equally among the members, and a member that has used up its part
+// measures again. It implements [odb.DiskGuard].
 func (s *Store) CheckSpace(ctx context.Context, bytes int64) error {
 	inst, err := s.acquire()
 	if err != nil {
@@ -95,7 +95,7 @@ func (s *Store) refreshSpace(ctx context.Context, inst *instance) {
 	}
 }
 
-// measureGroupSpace asks all members for their disk space and returns the limiting amount. It skips
+// measureGroupSpace asks all members for their disk space and returns the smallest usable amount. It skips
 // members that have stopped, do not respond or run an earlier release.
 func (s *Store) measureGroupSpace(ctx context.Context, inst *instance) groupSpace {
 	started, members := time.Now(), raftServers(inst)
@@ -118,9 +118,9 @@ func (s *Store) measureGroupSpace(ctx context.Context, inst *instance) groupSpac
 	return space
 }
 
-// smallestUsableSpace returns the available disk space of the member that has the least. A member that
-// would lack space even without a message backlog is ignored unless a quorum needs that member, so
-// that one full disk does not stop the publishers of the whole cluster.
+// smallestUsableSpace returns the lowest available disk space among the members. It ignores members that
+// would be full even without a message backlog, provided that the others form a quorum. One full disk
+// therefore does not stop publishing in the whole cluster.
 func smallestUsableSpace(members []raft.Server, reports []*memberSpace) groupSpace {
 	usable := groupSpace{available: math.MaxInt64, members: max(1, int64(len(members)))}
 	all, voters, fullVoters := usable, 0, 0

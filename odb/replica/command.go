@@ -139,8 +139,8 @@ func commandWithResult[A, R any](do func(ctx context.Context, db *sqldb.DB, args
 	}
 }
 
-// done is the empty result of a command that only succeeds or fails. It has a field because gob requires
-// one; only the deletion of a dead letter sets the field, if the dead letter existed.
+// done is the result of a command that only succeeds or fails. The field exists because gob cannot encode an
+// empty struct. Only the command that deletes a dead letter uses it, to report whether the letter existed.
 type done struct{ Done bool }
 
 // commandWithoutResult adapts a typed function that returns only an error to a commandFunc.

@@ -130,7 +130,8 @@ func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) 
 	return s.execMessageCommand(ctx, "settle messages", "", list[odb.Settlement]{settlements})
 }
 
-// ReleaseDelayed appends up to limit delayed messages that are due to their queue, and returns how many.
+// ReleaseDelayed makes a queue's delayed messages deliverable once their delay has elapsed. It releases at
+// most limit messages and returns their number.
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
 	out, err := submitMessageCommand[affected](ctx, s, "release delayed messages", queue, queueStep{queue, limit})
 	return out.N, err
@@ -182,8 +183,8 @@ func (s *Store) CountDeadLetters(ctx context.Context) (map[string]int64, error) 
 	return linearizableRead(ctx, s, "count dead letters", "", func(db *sqldb.DB) (map[string]int64, error) { return db.CountDeadLetters(ctx) })
 }
 
-// ReadCursor returns up to limit entries of a cursor (a source's read position), starting behind the key
-// after.
+// ReadCursor returns up to limit entries of a cursor (a source's read position). It returns only entries
+// whose key is greater than after.
 func (s *Store) ReadCursor(ctx context.Context, name, after string, limit int) ([]odb.CursorEntry, error) {
 	return linearizableRead(ctx, s, "read cursor", name, func(db *sqldb.DB) ([]odb.CursorEntry, error) { return db.ReadCursor(ctx, name, after, limit) })
 }
@@ -220,8 +221,8 @@ func (s *Store) ReplacePayloads(ctx context.Context, replacements []odb.PayloadR
 	return s.execMessageCommand(ctx, "replace payloads", "", list[odb.PayloadReplacement]{replacements})
 }
 
-// PruneDurable removes a batch of expired deduplication IDs and of the cursors and empty queues of
-// long-deleted definitions, and returns how many.
+// PruneDurable removes one batch of obsolete records and returns their number. Obsolete records are expired
+// deduplication IDs, and the cursors and empty queues of definitions that were deleted over 30 days ago.
 func (s *Store) PruneDurable(ctx context.Context) (int, error) {
 	n, err := linearizableRead(ctx, s, "find expired message data", "", func(db *sqldb.DB) (int, error) { return db.Prunable(ctx) })
 	if err != nil || n == 0 {

@@ -112,9 +112,9 @@ func (inst *instance) isNew() (bool, error) {
 // replica was reset for a later [epoch].
 const supersededStateFile = "given-up.sqlite"
 
-// resetForNewEpoch empties a replica that a later [epoch] has superseded, and otherwise does nothing.
-// Only the log store may be open. An interrupted reset is repeated, because the peers of the later
-// epoch keep connecting.
+// resetForNewEpoch empties a replica that a later [epoch] has superseded, and otherwise does nothing. The
+// caller must not have opened any file except the log store. If the reset is interrupted, the next connection
+// from a peer of the later epoch triggers it again.
 func (s *Store) resetForNewEpoch(ls *logStore) error {
 	if s.nextEpoch == (epoch{}) {
 		return nil

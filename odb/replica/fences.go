@@ -9,7 +9,8 @@ import (
 )
 
 const (
-	// maxLocksPerMillisecond is an upper bound on how many locks a group can grant in a row per millisecond.
+	// maxLocksPerMillisecond is an upper bound on how often one lock can be granted per millisecond, and thus
+	// on how fast its fencing token grows.
 	maxLocksPerMillisecond = 10
 	// clockSkewMargin is a safety margin in case this replica's clock is behind the clocks of the lost
 	// members.

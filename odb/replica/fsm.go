@@ -47,8 +47,8 @@ const stateFileKey = "state"
 // default if that is empty.
 func stateFile(storedName []byte) string { return cmp.Or(string(storedName), "state.sqlite") }
 
-// openFSM opens the state database of f and checks its integrity; thorough selects the full check at any
-// size. After an error nothing is left open.
+// openFSM opens the state database of f and checks its integrity. A database larger than
+// maxIntegrityCheckSize is checked only if thorough is true. After an error nothing is left open.
 func openFSM(ctx context.Context, f *fsm, thorough bool) error {
 	name, err := f.logStore.Get([]byte(stateFileKey))
 	if err != nil {
@@ -154,8 +154,8 @@ func (f *fsm) replay(logs []*raft.Log) (outcomes [][]byte, err error) {
 	return outcomes, nil
 }
 
-// catchUp applies the log up to the read index p, waiting for entries that have not arrived. It does not
-// wait for raft, which would report the commit only later.
+// catchUp applies the log up to the read index p, waiting for entries that have not arrived. These entries
+// are known to be committed, so it applies them without waiting for raft's commit notification.
 func (f *fsm) catchUp(ctx context.Context, p point) error {
 	for {
 		appended := f.logStore.appendSignal()
@@ -179,8 +179,8 @@ const (
 	applyBatchBytes   = 4 << 20
 )
 
-// tryCatchUp applies the log up to p if the local log has that entry, and reports whether p has
-// been applied.
+// tryCatchUp applies the log up to the read index p if the local log has that entry. It reports whether the
+// state database has reached p.
 func (f *fsm) tryCatchUp(p point) (bool, error) {
 	f.applyMu.Lock()
 	defer f.applyMu.Unlock()

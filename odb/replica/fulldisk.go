@@ -82,8 +82,8 @@ func (s *Store) trimLog(logPath string) (progress bool, err error) {
 	return progress, err
 }
 
-// snapshotSavedState records the position of the state's file as a snapshot without content, and
-// returns the position up to which the log is then obsolete.
+// snapshotSavedState creates an empty snapshot at the last log index that the state database on disk has
+// applied. It returns the index up to which the log can then be deleted.
 func (s *Store) snapshotSavedState(ls *logStore) (uint64, error) {
 	name, err := ls.Get([]byte(stateFileKey))
 	if err != nil {

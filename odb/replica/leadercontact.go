@@ -40,8 +40,8 @@ func (c *leaderContact) record(term uint64) {
 	}
 }
 
-// lastBefore returns the latest time at which this member may have confirmed the leader of any term
-// before term.
+// lastBefore returns the time of this member's last contact with a leader whose term is lower than the given
+// term. The result may be too late, but never too early.
 func (c *leaderContact) lastBefore(term uint64) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,9 +59,9 @@ func laterTime(a, b time.Time) time.Time {
 	return b
 }
 
-// handleLeaderContact responds with the microseconds since this member may last have confirmed the
-// leader of a term before the requested term. It fails unless this member has reached the requested
-// term, which guarantees that it confirms no earlier leader afterwards.
+// handleLeaderContact responds with the microseconds since this member's last contact with a leader whose
+// term is lower than the requested term. It fails unless this member has reached the requested term, because
+// only then is it certain to reject such leaders from now on.
 func (s *Store) handleLeaderContact(w http.ResponseWriter, r *http.Request) {
 	term, err := strconv.ParseUint(r.PathValue("term"), 10, 64)
 	inst, lerr := s.acquire()
@@ -114,7 +114,8 @@ func (s *Store) previousLeadershipEnd(ctx context.Context, inst *instance, term 
 	return time.Now()
 }
 
-// fetchLeaderContact asks a member how long ago it may last have confirmed a leader before term.
+// fetchLeaderContact asks a member for the time since its last contact with a leader whose term is lower than
+// the given term.
 func (s *Store) fetchLeaderContact(ctx context.Context, address string, term uint64) (time.Duration, error) {
 	res, err := s.callPeer(ctx, http.MethodGet, address, "/obeyed/"+strconv.FormatUint(term, 10), nil)
 	if err != nil {

@@ -85,9 +85,9 @@ type fileSizes struct {
 	stateSize int64 // at the last attempt to shrink
 }
 
-// compactLog takes a snapshot, which truncates the log, when the log has grown by maxGrowth bytes. The
-// entries retained for lagging members may occupy half the size of the state database, which those
-// members would otherwise have to fetch. Both limits decrease when disk space is low.
+// compactLog takes a snapshot, which truncates the log, when the log has grown by maxGrowth bytes. It retains
+// recent entries, up to half the size of the state database, so that lagging members can catch up without
+// fetching that database. Both limits decrease when disk space is low.
 func (inst *instance) compactLog(ctx context.Context, maxGrowth int64) error {
 	const leastGrowth = 512 << 10
 	share := lowdisk.Of(inst.fsm.folder).Free / 4

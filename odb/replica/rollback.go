@@ -46,7 +46,8 @@ func (o openings) reset(minCount uint64) openings {
 	return o
 }
 
-// startID returns the random ID of start number n, and whether that ID is still retained.
+// startID returns the random ID that the replica generated at its nth start. The bool is false if that ID is
+// not stored.
 func (o openings) startID(n uint64) (uint64, bool) {
 	if n > o.Count || o.Count-n >= uint64(len(o.Marks)) {
 		return 0, false
@@ -122,8 +123,9 @@ func (h *peerHistory) get(id string) known {
 	return k
 }
 
-// checkRollback reports whether the state in a peer's handshake request is older than the record about
-// that peer, which means that its disk was rolled back. Otherwise it records the peer's latest start.
+// checkRollback detects whether a peer's disk was rolled back, which is the case if its handshake request
+// shows an older state than this replica has recorded for it. If there was no rollback, it records the peer's
+// latest start.
 func (h *peerHistory) checkRollback(peer introduction) verdict {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -148,8 +150,8 @@ func (h *peerHistory) checkRollback(peer introduction) verdict {
 	return verdict{}
 }
 
-// minLastIndex returns the index up to which a peer must still have its log, because no leader can
-// have overwritten those entries.
+// minLastIndex returns the lowest last log index that a peer can have without a disk rollback. No leader can
+// have overwritten the entries up to that index.
 func (h *peerHistory) minLastIndex(peer known) uint64 {
 	r := h.raft.Load()
 	if r == nil || peer.Last == 0 {

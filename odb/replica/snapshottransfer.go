@@ -132,8 +132,8 @@ func (b *snapshotBackoffs) mayRetry(id raft.ServerID) bool {
 	return !time.Now().Before(b.byID[id].until)
 }
 
-// recordFailure starts a member's backoff at the duration tick, or doubles it, and returns the new
-// delay.
+// recordFailure extends a member's backoff after a failed snapshot transfer and returns the new delay. The
+// first delay is one tick, and each further failure doubles it, up to maxBackoffTicks.
 func (b *snapshotBackoffs) recordFailure(id raft.ServerID, tick time.Duration) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -48,7 +48,7 @@ const (
 	StopNone  Stop = ""
 	StopDisk  Stop = "disk"          // the disk is full or otherwise not writable
 	StopNewer Stop = "newer-program" // the log has a command from a newer release
-	StopFault Stop = "fault"
+	StopFault Stop = "fault"         // any other error
 )
 
 // stopReason classifies the error that stopped the replica in a folder, and returns its details.
@@ -111,7 +111,8 @@ func (s *Store) lastKnownMembers() []Member {
 	return s.contacts.members
 }
 
-// localStatus returns this replica's status. It waits for a quorum until ctx is done.
+// localStatus returns this replica's status report (an [account]). On the leader, it waits for a quorum to
+// confirm the leadership, at most until ctx is done.
 func (s *Store) localStatus(ctx context.Context) account {
 	a := account{ID: s.cfg.ID, Group: s.lastKnownMembers()}
 	inst, err := s.acquire()
@@ -200,8 +201,8 @@ func (s *Store) Standing(ctx context.Context) Standing {
 	return s.mergeStatus(self, reports)
 }
 
-// bestStatusReport returns the status report to trust most: the leader's, or else that of a member
-// that has a leader, or else the report with the highest term. self wins a tie.
+// bestStatusReport selects the most reliable of the members' status reports ([account] values). It prefers
+// the leader's report, then one from a member that has a leader, then the highest term. self wins a tie.
 func bestStatusReport(self account, reports map[string]account) account {
 	best := self
 	for _, a := range reports {
@@ -271,9 +272,9 @@ func (s *Store) mergeStatus(self account, reports map[string]account) Standing {
 	return g
 }
 
-// updateLastContact records a contact now if the member responds, and returns the time of the last
-// contact with it, or zero if there was none. unreachable and unreachableFor are the leader's view of
-// the member.
+// updateLastContact returns the time of the last contact with a member, or zero if there was none. If the
+// member responds, it records and returns the current time. unreachable and unreachableFor say whether and
+// for how long the member has failed the leader's heartbeats.
 func (c *contactCache) updateLastContact(id string, responds, unreachable bool, unreachableFor time.Duration, now time.Time) time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -11,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// formatCheck caches the leader's last finding that no responding member lacks support for a
-// command format.
+// formatCheck caches the leader's last successful check that all responding members support a command format.
+// The result is valid until the term or the membership changes.
 type formatCheck struct {
 	mu      sync.Mutex
 	format  int

@@ -55,8 +55,8 @@ const (
 	rankSelf = iota
 	rankVoter
 	rankNonVoter
-	rankWitness // it votes if there are too few nodes
-	rankLost
+	rankWitness // a witness votes only if there are too few nodes
+	rankLost    // an unreachable non-voter, or a voter that has been unreachable for lostVoterTicks
 )
 
 // rank returns how suitable a member is as a voter, as one of the rank constants; lower is better.
@@ -125,8 +125,8 @@ func (s *Store) reconcileVoters(ctx context.Context, inst *instance) error {
 	return nil
 }
 
-// promotableMembers returns the non-voters among candidates that are in sync and can be promoted.
-// allReady reports whether that is all of those non-voters.
+// promotableMembers returns the non-voters among candidates that are reachable and in sync. allReady is true
+// if every non-voter among candidates qualifies.
 func (s *Store) promotableMembers(ctx context.Context, inst *instance, candidates []raft.Server) (ready []raft.Server, allReady bool) {
 	missing := 0
 	for _, x := range candidates {
@@ -153,10 +153,10 @@ func countServers(servers []raft.Server, match func(raft.Server) bool) (n int) {
 	return n
 }
 
-// achievableVoters returns how many members should vote now: [targetVoters] if enough members are
-// reachable, and otherwise the larger of the target for the reachable members and the current voter
-// count rounded down to an odd number. Two voters are less available than one, so a second voter is
-// not added until a third is reachable.
+// achievableVoters returns how many members should vote now. If enough members are reachable, that is
+// [targetVoters] for the whole group. Otherwise it is [targetVoters] for the reachable members, but at least
+// the current number of voters rounded down to an odd number. Two voters are less available than one, so a
+// second voter is not added until a third is reachable.
 func (s *Store) achievableVoters(inst *instance, members []raft.Server) int {
 	fit := countServers(members, func(x raft.Server) bool {
 		return inst.heartbeats.rank(x, raft.ServerID(s.cfg.ID), s.cfg.Pace) < rankLost
