@@ -158,9 +158,8 @@ func (s *Store) Each(ctx context.Context, q Query, visit func(Letter) bool) erro
 	}
 }
 
-// Paused reports whether a channel is paused: whether one of its dead letters records that the
-// channel's current pause_after limit was reached. A paused channel stores no further dead letters,
-// so only the newest page is read.
+// Paused reports whether a channel has reached its current pause_after limit, according to its dead letters.
+// A paused channel stores no further dead letters, so only the newest page is read.
 func (s *Store) Paused(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (bool, error) {
 	rows, err := s.cfg.Letters.ListDeadLetters(ctx, odb.DeadLetterQuery{Channel: channel.ID, Limit: pageSize})
 	limit := channel.S.PauseAfter

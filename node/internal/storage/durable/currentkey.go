@@ -20,7 +20,8 @@ const (
 	maxKeyHistory = 400
 )
 
-// KeyCheckInterval is how long a node can still encrypt with a key after [Store.Supersede].
+// KeyCheckInterval is how long a node caches the check that its encryption key is current. A node can
+// therefore use an old key for up to this long after [Store.Supersede].
 const KeyCheckInterval = 500 * time.Millisecond
 
 // ErrStaleKey is wrapped by the error of a write that was not attempted because the node's

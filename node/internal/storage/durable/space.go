@@ -29,9 +29,9 @@ func storedSize(publications []odb.Publication) (bytes int64) {
 	return bytes
 }
 
-// checkDeadLetterSpace returns an error if disk space is too low to store a dead letter. A dead
-// letter may use the reserved disk space only if its channel has a backlog in the ODB, because it
-// then replaces a stored message. Any other message source retains the message itself.
+// checkDeadLetterSpace returns an error if disk space is too low to store a dead letter. If the channel has a
+// backlog in the ODB, the dead letter replaces a stored message and may use the reserved disk space.
+// Otherwise it may not, because the message can stay at its source.
 func (s *Store) checkDeadLetterSpace(ctx context.Context, letter odb.DeadLetter) error {
 	low := s.CheckSpace(ctx, int64(len(letter.Summary)+len(letter.Body)+rowOverhead))
 	if low == nil {

@@ -136,8 +136,8 @@ func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) 
 	return s.exec(ctx, "settle messages", func(d odb.Durable) error { return d.SettleQueued(ctx, settlements) })
 }
 
-// ReleaseDelayed implements [odb.Queues]: it appends up to limit delayed messages that are due to their
-// queue, and returns how many.
+// ReleaseDelayed implements [odb.Queues]: it makes a queue's delayed messages deliverable once their delay
+// has elapsed. It releases at most limit messages and returns their number.
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
 	return writeODB(ctx, s, "release delayed messages", func(d odb.Durable) (int, error) { return d.ReleaseDelayed(ctx, queue, limit) })
 }

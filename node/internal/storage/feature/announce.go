@@ -16,9 +16,9 @@ import (
 const firstEntryPrefix = "features_"
 
 // secondEntryPrefix followed by a member's ID names a second ODB metadata entry for features, because an
-// entry holds only 4,000 characters. Release e3e864d reads only the first entry, so that one has the
-// features that e3e864d knows. The second entry is valid only while the first ends with continuationSuffix;
-// a member that is downgraded to e3e864d overwrites the suffix.
+// entry holds only 4,000 characters. The older release built from commit e3e864d reads only the first entry,
+// which therefore lists the features known to that release. The second entry is valid only while the first
+// ends with continuationSuffix; a member that is downgraded to that release overwrites the suffix.
 const secondEntryPrefix, continuationSuffix = "feature2_", " +"
 
 // firstEntryFeatureHashes lists the hashes of the features that belong in a member's first ODB metadata

@@ -26,12 +26,13 @@ type Gate struct {
 	Store     Store
 	View      func(id string) (member.View, bool) // looks up a node by its ID
 	Witnesses func() ([]replica.Witness, error)   // a Conflict means that the ODB is not replicated
-	// OnTrial says that this node's binary may still be rolled back. The node then counts with the
-	// features that its previous binary announced.
+	// OnTrial is true while an upgrade of this node can still be rolled back. The gate then assumes that this
+	// node supports only the features that its previous binary announced.
 	OnTrial bool
 }
 
-// Announce records this node's features, unless it is on trial.
+// Announce records this node's features in the ODB. It does nothing while an upgrade of this node can still
+// be rolled back ([Gate.OnTrial]).
 func (g Gate) Announce(ctx context.Context) error {
 	if g.OnTrial {
 		return nil
@@ -95,12 +96,12 @@ type peer struct {
 	starting        bool // its release announces features, or it has only just joined
 }
 
-// startupGracePeriod is how long after joining a node that has announced no features is assumed to be
-// starting, rather than running an old release.
+// startupGracePeriod is the time that a newly joined node has to announce its features. After that, the node
+// is assumed to run an old release.
 const startupGracePeriod = 2 * time.Minute
 
-// processStart is when this process started. A node that joined earlier gets no [startupGracePeriod],
-// because it may appear silent only because this node has just restarted.
+// processStart is when this process started. Only nodes that joined later get the [startupGracePeriod]. For
+// the others, a lack of information may only be due to this node's restart.
 var processStart = time.Now()
 
 // pendingReason returns why a member's features are not known yet, with advice for the operator. It

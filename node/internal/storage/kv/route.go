@@ -19,8 +19,8 @@ import (
 // seconds for which the calling node waits.
 const listTimeout = 2 * time.Second
 
-// backendFor returns where this node sends its commands: to the external server, or to the embedded
-// Redis if external is nil or keys are still being moved to that server.
+// backendFor returns the backend for this node's commands. That is the embedded Redis if external is nil or
+// the keys are still being migrated, and otherwise the external server.
 func (s *Store) backendFor(ctx context.Context, external *server) (backend, error) {
 	if external == nil {
 		return s.shared, nil

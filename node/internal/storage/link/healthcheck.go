@@ -87,7 +87,7 @@ func (l *Link) pollRevision(ctx context.Context) (int64, error) {
 	if ctx.Err() != nil {
 		return rev, err
 	}
-	trusted := !timedOut && (err != nil || !l.stale(rev))
+	trusted := !timedOut && (err != nil || !l.isStale(rev))
 	if trusted || !l.reconnect() {
 		return rev, err
 	}
@@ -102,9 +102,9 @@ func (l *Link) Heard(revision int64) {
 	l.heard = max(l.heard, revision)
 }
 
-// stale reports whether rev is older than a revision that this node has served or that another
-// node has reported. Each report is used only once.
-func (l *Link) stale(rev int64) bool {
+// isStale reports whether rev is older than a revision that this node has served or that another node has
+// reported. It also clears the reported revision, so that it affects only one check.
+func (l *Link) isStale(rev int64) bool {
 	l.mu.Lock()
 	reported := l.heard
 	l.heard = 0
@@ -154,15 +154,16 @@ func replaceTimeout(err error) error {
 func (l *Link) reconnect() bool {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
-	s, ok := l.server()
+	s, ok := l.currentSessionPool()
 	if ok {
 		s.Reconnect()
 	}
 	return ok
 }
 
-// server returns the session pool of the current store. The caller holds l.mu.
-func (l *Link) server() (s sessionPool, ok bool) {
+// currentSessionPool returns the session pool of the current store, or false if there is none. The caller
+// holds l.mu.
+func (l *Link) currentSessionPool() (s sessionPool, ok bool) {
 	if l.cur != nil {
 		s, ok = l.cur.Store.(sessionPool)
 	}

@@ -228,7 +228,7 @@ func (l *Link) report(ctx context.Context, err error) {
 			l.log.WarnContext(ctx, "ODB is unavailable", "error", err)
 		}
 		l.why, l.told = err, true
-		if s, ok := l.server(); ok && errors.Is(err, errNoResponse) {
+		if s, ok := l.currentSessionPool(); ok && errors.Is(err, errNoResponse) {
 			s.Abandon() // nobody waits for a server that does not answer
 		}
 	}

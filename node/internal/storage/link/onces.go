@@ -7,9 +7,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// BeginOnce reserves an idempotency key for holder, for the duration ttl, and returns the state of the
-// key's operation. takeOver also allows this if the reservation of an earlier holder has expired. It
-// implements odb.Store.
+// BeginOnce reserves an idempotency key for holder, for the duration ttl, and returns the state of the key's
+// operation. An expired reservation of another holder is replaced only if takeOver is true. It implements
+// odb.Store.
 func (l *Link) BeginOnce(ctx context.Context, key, holder string, ttl time.Duration, takeOver bool) (odb.Once, error) {
 	return ask(l, "begin once", serving, func(s odb.Store) (odb.Once, error) { return s.BeginOnce(ctx, key, holder, ttl, takeOver) })
 }

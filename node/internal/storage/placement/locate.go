@@ -9,9 +9,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// locationQuery is both the request and the response with which a node that cannot reach its ODB
-// asks other nodes for the new location. The responder fills in To if it knows of a move from the
-// same database.
+// locationQuery is the request that a node sends to its peers when it cannot reach its ODB. It is also the
+// response: a peer sets To if it knows that the ODB has moved away from the database From.
 type locationQuery struct {
 	From string `json:"from"`         // without a password
 	To   string `json:"to,omitempty"` // the encrypted DSN of the new location; empty if unknown

@@ -12,9 +12,9 @@ import (
 // peers.
 const retiredCloseDelay = time.Minute
 
-// retireIfMoved keeps a replica open for retiredCloseDelay if the ODB has moved to another store
-// and Run is active, because other members may still need the replica. It reports whether it did;
-// otherwise the caller must close the replica.
+// retireIfMoved postpones closing a replica by retiredCloseDelay if the ODB has moved to another store,
+// because other members may still need the replica. This requires [Group.Run] to be active. If retireIfMoved
+// returns false, the caller must close the replica.
 func (g *Group) retireIfMoved(o *openReplica) bool {
 	if !o.HasMoved(context.Background()) {
 		return false

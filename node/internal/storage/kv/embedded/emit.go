@@ -36,9 +36,9 @@ func (d *Data) appendWrite(s *shard, nowMS int64, newKey bool, commands ...[]str
 	s.publish(record{Position: d.Position(), timeMS: nowMS, newKey: newKey, commands: commands})
 }
 
-// appendHeartbeat appends to b a record that has only the current position, after all writes up to that
-// position. If requestPromise is set, the record asks the follower not to take over; see
-// [Data.RequestPromises].
+// appendHeartbeat appends a heartbeat to b: a record with the current position and no commands. All writes up
+// to that position precede it in b. If requestPromise is set, the record asks the follower not to take over;
+// see [Data.RequestPromises].
 func (d *Data) appendHeartbeat(b *frameBuffer, requestPromise bool) {
 	d.orderMu.Lock()
 	defer d.orderMu.Unlock()

@@ -25,8 +25,8 @@ const (
 	syncInterval = 800 * time.Millisecond
 	// minRetryDelay and maxRetryDelay bound the backoff after a failed disk write.
 	minRetryDelay, maxRetryDelay = time.Second, 5 * time.Minute
-	// rewriteGrowthMargin is how many bytes a log may grow beyond twice its initial size before it is
-	// compacted.
+	// rewriteGrowthMargin delays the compaction of small logs. A log is compacted when it exceeds twice its
+	// size after the last rewrite plus this many bytes.
 	rewriteGrowthMargin = 8 << 20
 	// magic starts each file and identifies its format.
 	magic = "signalbox redis 1\n"

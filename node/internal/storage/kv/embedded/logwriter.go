@@ -18,9 +18,8 @@ func NewLogWriter(w io.Writer) (*LogWriter, error) {
 	return &LogWriter{to: w}, err
 }
 
-// Add writes the commands that create one key, whose value was read at readAt. Each key
-// advances the log's position, so that an empty replica never appears as up to date as a replica
-// that has loaded this log.
+// Add writes the commands that create one key, whose value was read at readAt. Each key advances the log's
+// position, so that a replica that loads this log counts as newer than an empty replica.
 func (w *LogWriter) Add(readAt time.Time, commands ...[]string) error {
 	w.keys++
 	w.frame = appendFrame(w.frame[:0], record{Position: Position{Number: w.keys}, timeMS: readAt.UnixMilli(), newKey: true, commands: commands})

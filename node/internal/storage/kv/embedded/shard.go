@@ -144,8 +144,8 @@ func (s *shard) eval(nowMS int64, script, key string, args []string) (reply any,
 	return reply, e == nil, effects
 }
 
-// setClock sets the miniredis clock to nowMS (Unix ms), and sets the TTL of e's key to the time that
-// then remains. e may be nil.
+// setClock sets the miniredis clock to nowMS (Unix ms). If e is not nil and has an expiry time, it also sets
+// the TTL of e's key to the time remaining at nowMS.
 func (s *shard) setClock(e *entry, nowMS int64) {
 	if e != nil && e.expiresAt != 0 {
 		s.db.SetTTL(e.key, time.Duration(max(1, e.expiresAt-nowMS))*time.Millisecond)

@@ -5,8 +5,8 @@ import "strconv"
 // itemOverhead is the memory per item of a list, hash or set, in addition to its bytes.
 const itemOverhead = 48
 
-// sizeEstimateMargin is how many bytes a collection's estimated size may exceed twice its last measured size
-// before it is measured again.
+// sizeEstimateMargin avoids frequent measurements of small collections. A collection is measured again when
+// its estimated size exceeds twice the last measurement plus this many bytes.
 const sizeEstimateMargin = 4 << 10
 
 // lengthCommands maps a value's type to the command that counts its items.

@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	sweepInterval = time.Second
-	sweepBatch    = 1000
+	sweepInterval = time.Second // how often expired keys are removed
+	sweepBatch    = 1000        // expired keys removed from a shard in one step
 	// replicaExpiryLag is how many milliseconds a replica retains a key after it has expired by the
 	// primary's clock, so that writes in flight from the primary still find the key.
 	replicaExpiryLag = 1000

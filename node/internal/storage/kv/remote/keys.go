@@ -32,8 +32,8 @@ const (
 // globEscaper escapes the special characters of Redis patterns.
 var globEscaper = strings.NewReplacer(`\`, `\\`, `*`, `\*`, `?`, `\?`, `[`, `\[`, `]`, `\]`)
 
-// scanner runs one SCAN from position and returns the next position. The empty position means the
-// start of the scan as an argument, and the end as a result. Positions contain no comma.
+// scanner runs one SCAN from position and returns the next position. An empty position starts the scan, and
+// an empty next means that the scan is complete. Positions contain no comma.
 type scanner func(position string, count int) (keys []string, next string, err error)
 
 // fillPage returns the page of keys that starts at cursor. It calls scan until it has limit keys or the

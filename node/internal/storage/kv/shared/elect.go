@@ -116,8 +116,8 @@ func (e election) decideAfterDataLoss() (takeOver bool, awaited []string) {
 	return takeOver && len(awaited) == 0, awaited
 }
 
-// decideAmong is [election.decide] for the case that this node is a candidate, and compares its
-// replica with those of the other candidates: the other members of the in-sync set if amongInSync is
+// decideAmong implements [election.decide] when this node is eligible to take over. It compares this node's
+// replica with those of candidates. The candidates are the other members of the in-sync set if amongInSync is
 // true, and otherwise all other nodes.
 func (e election) decideAmong(candidates []peer.Reply[replicaStatus], amongInSync bool) (takeOver bool, awaited []string) {
 	local := e.self.Answer

@@ -84,7 +84,7 @@ func (s *Shared) trackPrimary(ctx context.Context) error {
 			s.client.Store(next)
 			s.vacantSince.Store(nil)
 		}
-		if s.vacantSince.Load() != nil && s.awaitsSuccessor() {
+		if s.vacantSince.Load() != nil && s.mayWaitForSuccessor() {
 			s.elector.Hint() // calls are waiting
 		}
 		select {

@@ -11,19 +11,19 @@ import (
 )
 
 const (
-	// successorWait is how long calls wait for the next primary. It counts from the first
-	// call that found none, so calls fail immediately if the election takes longer.
+	// successorWait is how long calls wait for a new primary, measured from the first call that found no
+	// primary. Once that time has passed, further calls fail immediately.
 	successorWait = 5 * time.Second
-	// successorRetry is the pause before such a call is retried.
+	// successorRetry is the pause between the attempts of a call that waits for a new primary.
 	successorRetry = 25 * time.Millisecond
-	// noticeDelay is how long the other nodes need to notice a change of primary: twice the interval at
-	// which they read the lease.
-	noticeDelay = time.Second
+	// primaryChangeDetectionTime is how long the other nodes need to notice a change of primary: twice the
+	// interval at which they read the lease.
+	primaryChangeDetectionTime = time.Second
 )
 
-// Do runs commands on the primary. Replies and errors are the same as in
-// [remote.Single.Do]. While the role passes to another node, it waits and retries commands that did
-// not run. Statistics do not wait.
+// Do runs commands on the primary. Replies and errors are the same as in [remote.Single.Do]. While another
+// node is taking over as the primary, Do waits and retries the commands that did not run. A call that
+// accesses only statistics keys fails instead of waiting.
 func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 	for {
 		client := s.client.Load()
@@ -36,7 +36,7 @@ func (s *Shared) Do(ctx context.Context, commands ...[]string) ([]any, error) {
 		}
 		now := time.Now()
 		s.vacantSince.CompareAndSwap(nil, &now)
-		if !s.awaitsSuccessor() || !backoff.Sleep(ctx, successorRetry) {
+		if !s.mayWaitForSuccessor() || !backoff.Sleep(ctx, successorRetry) {
 			return replies, err
 		}
 	}
@@ -52,17 +52,17 @@ func (s *Shared) expectsSuccessor(client *primaryClient, err error) bool {
 	return s.elector.Seen().Err == nil && s.awaitedNodes() == ""
 }
 
-// awaitsSuccessor reports whether calls are still allowed to wait for the next primary.
-func (s *Shared) awaitsSuccessor() bool {
+// mayWaitForSuccessor reports whether calls are still allowed to wait for the next primary.
+func (s *Shared) mayWaitForSuccessor() bool {
 	since := s.vacantSince.Load()
 	return since == nil || time.Since(*since) < successorWait
 }
 
-// awaitDisconnects waits until the other nodes have noticed that this node is no longer the primary,
-// and up to handoverTimeout longer for them to close their connections. Closing a
-// connection from this side would leave the outcome of a write that is on its way unknown.
+// awaitDisconnects waits until the other nodes have noticed that this node is no longer the primary. It then
+// waits up to handoverTimeout for them to close their connections. If this node closed a connection itself, a
+// write in flight on it would have an unknown outcome.
 func (s *Shared) awaitDisconnects(ctx context.Context) {
-	backoff.Sleep(ctx, noticeDelay) // an idle node has no connection, but may still open one
+	backoff.Sleep(ctx, primaryChangeDetectionTime) // an idle node has no connection, but may still open one
 	ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 	defer cancel()
 	for !s.inbound.isEmpty() {

@@ -15,9 +15,9 @@ const (
 	// statsKeyPrefix is the prefix of the keys that hold statistics. Commands on these keys do not wait for
 	// followers.
 	statsKeyPrefix = "stats:"
-	// lagRemovalTimeout is how much longer than maxLag commands wait, so that a lagging follower can be
-	// removed from the in-sync set. maxLag plus lagRemovalTimeout is shorter than the timeout of a
-	// calling node.
+	// lagRemovalTimeout is the time allowed for removing a lagging follower from the in-sync set. A command
+	// waits up to maxLag plus lagRemovalTimeout for acknowledgements, which is less than a calling node's
+	// timeout.
 	lagRemovalTimeout = 800 * time.Millisecond
 )
 

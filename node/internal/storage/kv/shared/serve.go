@@ -25,8 +25,8 @@ const (
 	cmdReplicate = "SIGNALBOX.COPY"
 	// replicateAccepted is the primary's reply to cmdReplicate, after which the snapshot follows.
 	replicateAccepted = "+COPY\r\n"
-	// inSyncFlag is the last argument of both commands from a version that supports the in-sync
-	// set. Earlier versions ignore it.
+	// inSyncFlag is appended to cmdPosition and cmdReplicate by versions that support the in-sync set.
+	// Earlier versions ignore it.
 	inSyncFlag = "INSYNC"
 )
 
@@ -99,8 +99,8 @@ func readBatch(from *bufio.Reader) (batch [][]string, err error) {
 	return batch, nil
 }
 
-// handleBatch returns a reply for each command, or an error if their outcome is unknown. PING and
-// cmdPosition are never pipelined.
+// handleBatch runs pipelined commands from another node. It returns one reply per command, or an error if
+// their outcome is unknown. PING and cmdPosition are handled only as single-command batches.
 func (s *Shared) handleBatch(batch [][]string) ([]any, error) {
 	switch name := batch[0][0]; {
 	case name == cmdPosition && len(batch) == 1:

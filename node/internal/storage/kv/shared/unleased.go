@@ -10,8 +10,8 @@ import (
 )
 
 // During an ODB outage no node can renew or acquire the lease. The primary continues to serve if all
-// other nodes promise not to acquire the lease while they receive its heartbeats. The promise outlasts
-// the time for which the primary serves without a confirmation.
+// other nodes promise not to acquire the lease while they receive its heartbeats. A follower honors
+// its promise for longer than the primary relies on it.
 const (
 	// promiseRequestThreshold is the remaining lease time at which the primary asks its followers
 	// to promise not to take over. The lease is normally renewed when 3 s remain.
