@@ -50,7 +50,7 @@ type request struct {
 	Duration time.Duration `json:"for,omitempty"`     // duration of a CPU profile
 }
 
-// collect returns the requested report or profile. For a CPU profile it blocks for q.For.
+// collect returns the requested report or profile. For a CPU profile it blocks for q.Duration.
 func (p *Process) collect(ctx context.Context, q request) ([]byte, error) {
 	var out bytes.Buffer
 	switch {

@@ -151,9 +151,9 @@ func (a *Archive) EndMinute() {
 	a.enqueue(a.packMinute(at, sums, a.seq))
 }
 
-// packMinute encodes sums as the [Minute] that contains start. seq is its sequence number in this
-// process. An unfinished minute already gets its final ID, so a reader that sees it again in Redis does
-// not count it twice.
+// packMinute encodes sums as the [Minute] that contains start. seq numbers the minutes of this process. A
+// minute has the same ID before and after it is complete, so that a reader that gets it from both a node and
+// Redis counts it once.
 func (a *Archive) packMinute(start time.Time, sums stats.Sums, seq int) Minute {
 	if total := sums.Total(stats.Channel); total.Count+total.InFlight > 0 {
 		sums.Add(stats.Key{Scope: stats.Node, Name: a.cfg.Node}, total)

@@ -43,15 +43,15 @@ func (a *Archive) savePending() {
 	}
 }
 
-// Close saves the statistics recorded since Run returned to disk.
+// Close saves to disk the statistics that were recorded after Run returned.
 func (a *Archive) Close() error {
 	a.EndMinute()
 	a.savePending()
 	return nil
 }
 
-// recoverFiles queues the minutes that earlier processes saved. Their files remain until all
-// pending minutes are written.
+// recoverFiles queues for Redis the per-minute statistics that earlier processes of this node saved to disk.
+// The files remain until the whole queue has been written.
 func (a *Archive) recoverFiles() {
 	if a.cfg.Dir == "" {
 		return

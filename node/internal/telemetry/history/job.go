@@ -21,7 +21,7 @@ import (
 // that the first aggregation includes slightly delayed minutes.
 const aggregationDelaySeconds = 2 * 60
 
-// Job returns the built-in scheduler job that aggregates per-minute statistics and deletes old data.
+// Job returns the built-in job (a [scheduler.Own]) that aggregates per-minute statistics and deletes old data.
 func (a *Archive) Job() scheduler.Own {
 	return scheduler.Own{
 		Name: "statistics", Does: "Aggregates per-minute statistics into hours, days and months, and deletes old data.",
@@ -37,8 +37,9 @@ type aggregator struct {
 	written [months + 1]int // number of rollups written, by level
 }
 
-// Aggregate builds the rollups for completed hours, days and months, and rebuilds those whose minutes
-// arrived late. If it is interrupted, the next run finishes the work. It returns a summary.
+// Aggregate builds the rollups for completed hours, days and months, and rebuilds those for which per-minute
+// statistics arrived late. If it is interrupted, the next run finishes the work. It returns a description of
+// the rollups that it wrote.
 func (a *Archive) Aggregate(ctx context.Context) (string, error) {
 	x, err := a.readIndex(ctx)
 	if err != nil {

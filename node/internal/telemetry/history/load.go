@@ -98,8 +98,8 @@ func (l *loader) loadRollups(ctx context.Context, rollups []rollup) error {
 	return nil
 }
 
-// loadMinutes reads the minutes of one UTC hour from Redis and adds those within ranges to their time
-// buckets. It skips minutes that the query supplies as unwritten.
+// loadMinutes reads the per-minute statistics of one UTC hour from Redis and adds those within ranges to their
+// time buckets. It skips any that are also in Query.Unwritten, so that they are counted once.
 func (l *loader) loadMinutes(ctx context.Context, hourStart int64, ranges []span) error {
 	fields, err := l.a.hgetall(ctx, minutesKey(hourStart))
 	if err != nil {

@@ -29,7 +29,7 @@ var steps = []step{
 	{months, 12},
 }
 
-// maxMinuteRange is the longest range, in seconds, that is charted from minutes.
+// maxMinuteRange is the longest time range, in seconds, whose chart may use per-minute statistics.
 const maxMinuteRange = 6 * 3600
 
 // chooseStep returns the shortest step that has retained data and divides s into at most maxPoints

@@ -13,8 +13,8 @@ type Query struct {
 	Key      stats.Key // a scope and one name; an empty name selects all
 	From, To time.Time
 	Points   int    // maximum number of chart points; 0 for no chart
-	Compare  string // optional comparison period: "before", "day", "week" or "year"
-	// Unwritten holds the nodes' results of [Archive.Unwritten].
+	Compare  string // optional comparison period: "before" (the preceding one), "day", "week" or "year"
+	// Unwritten holds the statistics that the nodes have not written to Redis yet; see [Archive.Unwritten].
 	Unwritten []Minute
 }
 
@@ -24,7 +24,7 @@ type Range struct {
 	Sums       stats.Sums
 	Points     []Point
 	Comparison *Range   // the comparison period, if requested
-	Notes      []string // explain differences from the query
+	Notes      []string // warnings for the user, such as missing data or a widened range
 }
 
 // Point is one chart point, summed over the selected names.
@@ -68,7 +68,7 @@ func (a *Archive) read(ctx context.Context, idx *index, q Query, s span, maxPoin
 	p := idx.plan(months, s)
 	out := Range{Sums: stats.Sums{}}
 	if p.from < s.from || p.to > s.to {
-		out.Notes = append(out.Notes, "data this old is stored only in whole "+coarsestOverhangLevel(p, s)+", so the range is wider than requested")
+		out.Notes = append(out.Notes, "data this old is stored only in whole "+coarsestLevelOutside(p, s)+", so the range is wider than requested")
 	}
 	if first := idx.oldest(); first > p.from && first < p.to { // minutes that are not aggregated yet are newer
 		p.from = first
@@ -96,9 +96,9 @@ func (a *Archive) read(ctx context.Context, idx *index, q Query, s span, maxPoin
 	return out, nil
 }
 
-// coarsestOverhangLevel returns "hours", "days" or "months": the coarsest level among the plan's rollups
-// that extend beyond the requested span.
-func coarsestOverhangLevel(p readPlan, requested span) string {
+// coarsestLevelOutside returns the coarsest level ("hours", "days" or "months") among the rollups in p that
+// extend beyond the requested span.
+func coarsestLevelOutside(p readPlan, requested span) string {
 	maxLevel := hours
 	for _, ru := range p.rollups {
 		if ru.intersect(requested) != ru.span {

@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/node/internal/telemetry/stats"
 )
 
-// WriteSynthetic writes a year of synthetic statistics for benchmarks, in the form that the job produces.
-// Each service is called twice a second.
+// WriteSynthetic writes a year of synthetic statistics for benchmarks, in the form that [Archive.Aggregate]
+// produces. The data simulates two calls per second to each service.
 func WriteSynthetic(ctx context.Context, redis Redis, now time.Time, serviceCount int) error {
 	a := New(Config{Node: "made-up", Redis: redis, Now: func() time.Time { return now }})
 	r := &aggregator{a: a, index: &index{zones: []zonePeriod{{zone: "UTC"}}}, now: now.Unix()}

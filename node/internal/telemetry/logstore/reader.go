@@ -47,7 +47,7 @@ func (r *Reader) wait(ctx context.Context, afterSeq uint64) {
 	timeout := time.NewTimer(maxWait)
 	defer timeout.Stop()
 	select {
-	case <-r.Store.newLineSignal(afterSeq):
+	case <-r.Store.notifyOnAppend(afterSeq):
 	case <-timeout.C:
 	case <-ctx.Done():
 	}
@@ -175,8 +175,8 @@ func (r *Reader) query(ctx context.Context, q api.LogQuery, position cursor) api
 	return out
 }
 
-// queryNodes sends each node that nodeFilter selects (see matchesNode) the request that requestTo builds
-// for it.
+// queryNodes sends a search request, built by requestTo, to each node that matches nodeFilter; see
+// matchesNode.
 func (r *Reader) queryNodes(ctx context.Context, nodeFilter string, requestTo func(member.View) searchRequest) []peer.Reply[searchResult] {
 	var self member.View
 	for _, v := range r.Nodes.Views() {
@@ -217,8 +217,8 @@ func requestFor(q api.LogQuery, position cursor, nodeID string, limit int, forwa
 	return out
 }
 
-// nextCursor returns the cursor for the lines after a response. If there is no previous cursor,
-// fallbackTime positions the nodes that did not respond.
+// nextCursor returns the cursor for the page of lines newer than results. If there is no previous cursor, a
+// node that did not respond is later read from fallbackTime onward.
 func nextCursor(previous cursor, fallbackTime time.Time, results []*nodeResult) cursor {
 	out := cursor{At: previous.At, Nodes: map[string]uint64{}}
 	if previous.Nodes == nil {
@@ -231,8 +231,8 @@ func nextCursor(previous cursor, fallbackTime time.Time, results []*nodeResult) 
 	return out
 }
 
-// olderCursor returns the cursor for the lines before a response. fallbackTime positions the nodes that
-// are in neither previous nor results.
+// olderCursor returns the cursor for the page of lines older than results. A node that is in neither previous
+// nor results is later read from fallbackTime backward.
 func olderCursor(previous cursor, fallbackTime time.Time, results []*nodeResult) cursor {
 	out := cursor{Back: true, At: fallbackTime, Nodes: map[string]uint64{}}
 	maps.Copy(out.Nodes, previous.Nodes)

@@ -196,9 +196,9 @@ func (s *Store) chunks() (all []chunk, firstInMemory, lastSeq uint64) {
 	return all, firstInMemory, lastSeq
 }
 
-// newLineSignal returns a channel that is closed once the store has a line whose sequence number is
-// greater than afterSeq, or on the next write.
-func (s *Store) newLineSignal(afterSeq uint64) <-chan struct{} {
+// notifyOnAppend returns a channel that the next write closes. The channel is already closed if the store has
+// a line whose sequence number is greater than afterSeq.
+func (s *Store) notifyOnAppend(afterSeq uint64) <-chan struct{} {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.last > afterSeq {

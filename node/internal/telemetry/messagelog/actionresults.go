@@ -64,7 +64,7 @@ func (s *store) actionResultsOf(ids ...int64) (map[int64]actionResults, error) {
 	return out, nil
 }
 
-// isRemoved reports whether retention has deleted a file.
+// isRemoved reports whether the file at path no longer exists. Retention can delete a segment during a query.
 func isRemoved(path string) bool {
 	_, err := os.Stat(path)
 	return errors.Is(err, fs.ErrNotExist)

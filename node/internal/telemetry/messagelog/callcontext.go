@@ -87,7 +87,8 @@ func (r *record) redactPath(c *service.Call) {
 	}
 }
 
-// contextOf decrypts the call context of a record; the zero value if it has none.
+// contextOf decrypts the call context of a record. It returns the zero value if the call had none, and an
+// error if the context could not be stored or cannot be decrypted.
 func (l *Log) contextOf(r *record) (cx callContext, err error) {
 	if r.summary.ContextLost {
 		return cx, notResendableError("its headers, query or metadata were too large to store, or it had attachments")
@@ -98,7 +99,8 @@ func (l *Log) contextOf(r *record) (cx callContext, err error) {
 	return decodeContext(l.decrypt(r.summary.Context, r.cid, "context"))
 }
 
-// decodeContext reads a decrypted call context, which is empty if its key has been removed.
+// decodeContext parses the JSON of a decrypted call context. It reports any parse error as a removed
+// encryption key, because [Log.decrypt] returns no text in that case.
 func decodeContext(text []byte) (cx callContext, err error) {
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()

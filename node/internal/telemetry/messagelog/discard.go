@@ -87,8 +87,9 @@ func (l *Log) localDiscard(ctx context.Context, req actionRequest) (api.Discarde
 	return out, nil
 }
 
-// discardLocked removes a failed message from its source and then records the discard. In this order,
-// repeating the request completes an interrupted discard. The caller holds the lock on t.
+// discardLocked removes a failed message from its source and then records the discard. Because the record is
+// written last, an interrupted discard can be completed by repeating the request. The caller holds the lock on
+// t.
 func (l *Log) discardLocked(ctx context.Context, t *actionTarget, account string) (warning string, err error) {
 	removedFromSource := false
 	if l.hasSource(t) && t.message.State != api.MessageDone {

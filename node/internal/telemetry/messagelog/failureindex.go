@@ -31,7 +31,7 @@ type failure struct {
 	origin    unique.Handle[origin]
 	linked    *attemptLink // nil if it is the only attempt, so that its action results alone determine its state
 	isResend  bool         // a resend whose original is on another node or has expired
-	uncounted bool         // its other attempts are not checked yet, or it is still being retried
+	uncounted bool         // omitted from counts: still being retried, or its other attempts are unchecked
 	nextCheck int64        // when its state is next checked, as a local ID (see firstIDAt)
 	version   int          // incremented on each change, to detect one during a check
 }
@@ -53,7 +53,7 @@ const (
 	// minRecheckInterval is the shortest time between two checks of whether a failure was resolved on another
 	// node. The interval grows with the failure's age.
 	minRecheckInterval = 2 * time.Second
-	// maxRecheckInterval caps the time between two such checks.
+	// maxRecheckInterval is the longest time between two checks of whether a failure was resolved.
 	maxRecheckInterval = 30 * time.Second
 
 	// maxRefreshTime limits how long one request spends updating the failure index. The next request continues
@@ -75,7 +75,7 @@ func (idx *failureIndex) observe(r *record, localTag string) {
 		return
 	}
 	identity := cmp.Or(shared, formatID(r.id, localTag))
-	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !hasCaller(s.Transport)) && !s.Retrying && s.DeadLetterKey == ""
+	needsAction := (r.outcome == outcomeFailed || r.outcome == outcomeRefused && !repliesToSender(s.Transport)) && !s.Retrying && s.DeadLetterKey == ""
 	var last lastAttempt
 	if needsAction || r.outcome != outcomeDone && s.Resent != "" {
 		last = lastAttempt{r.id, r.groupID()}
@@ -169,7 +169,8 @@ func (idx *failureIndex) setState(checked failureSnapshot, state string, nowID i
 	}
 }
 
-// refreshFailures brings the failure index up to date. partial reports that time ran out first.
+// refreshFailures brings the failure index up to date. partial is true if a time limit was reached while the
+// index was still incomplete.
 func (l *Log) refreshFailures(ctx context.Context) (partial bool, err error) {
 	select {
 	case <-l.opened:

@@ -13,7 +13,8 @@ import (
 	"signalbox.internal/node/trace"
 )
 
-// maxScanTime limits a node's search for one page. It then returns the position that it reached.
+// maxScanTime limits how long a node searches for one page of results. When the time is up, the node returns
+// the matches so far and the position from which to continue.
 const maxScanTime = time.Second
 
 // listQuery is the request for a page that is sent to each node.
@@ -25,7 +26,8 @@ type listQuery struct {
 	From      int64 `json:"from_id"`    // ids in [From, To)
 	To        int64 `json:"to_id"`
 
-	// Channels replaces a Channel with several names, which a node of an earlier release would not find.
+	// Channels holds the names from a comma-separated Channel filter, which is then cleared. A node of an
+	// earlier release would treat the whole list as one name.
 	Channels []string `json:"channels,omitempty"`
 
 	omitRejectedCalls bool // omit rejected messages whose caller received the error

@@ -34,11 +34,11 @@ func (s *summary) messageKey() string {
 	return sourceMessageKey(s.Channel, s.Source)
 }
 
-// historyQuery asks a node for its stored attempts to process the messages with the given identities.
+// historyQuery asks a node for the processing attempts that it has stored for the given message identities.
 type historyQuery struct {
 	Identities []string  `json:"identities"`
 	CIDs       []string  `json:"cids"`   // finds attempts that an earlier release stored without an index entry
-	Filter     listQuery `json:"filter"` // only sets attempt.Matches
+	Filter     listQuery `json:"filter"` // excludes no attempts; it determines attempt.Matches
 }
 
 // attempt summarizes one attempt to process a message: the fields of a record that determine the
@@ -63,8 +63,8 @@ const (
 	// lists; the newest are returned. A message that waits for a disabled service has an attempt every few
 	// seconds.
 	maxRepeatedAttempts = 10
-	// maxAttemptError is where an attempt's error is truncated, in bytes.
-	maxAttemptError = 200
+	// maxAttemptErrorBytes is the length to which an attempt's error text is truncated.
+	maxAttemptErrorBytes = 200
 )
 
 func attemptOf(m api.Message) attempt {
@@ -74,7 +74,7 @@ func attemptOf(m api.Message) attempt {
 	if m.Outcome != outcomes[outcomeDone] {
 		a.Cause = groupIDOfMessage(m).String()
 	}
-	a.Error = textlimit.Bytes(a.Error, maxAttemptError)
+	a.Error = textlimit.Bytes(a.Error, maxAttemptErrorBytes)
 	return a
 }
 

@@ -18,9 +18,9 @@ import (
 // historyBatchSize is how many messages one history request names.
 const historyBatchSize = 200
 
-// histories collects from all nodes the attempts to process the messages in rows, keyed by message
-// identity and sorted oldest first. filter only sets attempt.Matches. It sets the identity of rows that
-// have none, and adds unavailable nodes to coverage.
+// histories asks all nodes for the processing attempts of the messages in rows, and returns them by message
+// identity, oldest first. filter excludes no attempts; it determines their Matches field. histories also sets
+// the identity of rows that have none, and adds unavailable nodes to coverage.
 func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
 	all := map[string]*history{}
 	for part := range slices.Chunk(rows, historyBatchSize) {
@@ -120,8 +120,8 @@ func (h *history) listedAttemptID() (id string) {
 	return id
 }
 
-// resolution returns how the message was resolved: by the first successful retry or resend since
-// [history.targetIndex], or else by a discard. It returns nil if the message is unresolved.
+// resolution returns how the message was resolved: by the first successful retry or resend, or else by a
+// discard. It ignores the attempts before [history.targetIndex], and returns nil if the message is unresolved.
 func (h *history) resolution() (discard *api.Resolution) {
 	for _, a := range h.Attempts[h.targetIndex():] {
 		switch {
@@ -161,7 +161,7 @@ func (h *history) setLifecycle(m *api.Message) {
 		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
 	case subject.Retrying:
 		m.State = api.MessageRetrying
-	case subject.Outcome == outcomes[outcomeRefused] && hasCaller(m.Transport) && subject.DeadLetterKey == "":
+	case subject.Outcome == outcomes[outcomeRefused] && repliesToSender(m.Transport) && subject.DeadLetterKey == "":
 		m.State = api.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state

@@ -105,7 +105,7 @@ func (l *Log) Take(e *trace.Exchange) {
 	}
 	rule := r.forChannel(e.Channel)
 	outcome, slow := outcomeOf(e), e.Took >= r.slow
-	if outcome == outcomeDone && isPartialBatch(e) {
+	if outcome == outcomeDone && isNonFinalBatch(e) {
 		return
 	}
 	important := isExemptFromSampling(e, outcome, slow)
@@ -150,9 +150,9 @@ func (l *Log) toClusterTime(r *record) *record {
 	return r
 }
 
-// isPartialBatch reports whether an exchange is a batch of a file, but not the last one. Its success
-// must not be recorded, because that would resolve the whole message.
-func isPartialBatch(e *trace.Exchange) bool {
+// isNonFinalBatch reports whether e traces a batch of a file other than the last batch. The success of such a
+// batch must not be recorded, because that would mark the whole file as resolved.
+func isNonFinalBatch(e *trace.Exchange) bool {
 	call, ok := e.Call.(*service.Call)
 	return ok && call.Message != nil && call.Message.Batch != nil && !call.Message.Batch.Last
 }

@@ -190,7 +190,7 @@ func (l *Log) resolveMessageID(ctx context.Context, id string) (string, error) {
 	return found.Items[0].ID, nil
 }
 
-// Content returns the stored content of the message with a message ID or correlation ID.
+// Content returns the stored content of a message. id is its message ID or correlation ID.
 func (l *Log) Content(ctx context.Context, id string) (api.MessageContent, error) {
 	id, err := l.resolveMessageID(ctx, id)
 	if err != nil {

@@ -61,8 +61,8 @@ func (l *Log) Replay(ctx context.Context, id string, run func(ctx context.Contex
 	return warning, nil
 }
 
-// replayError converts err, the reason why a message cannot be replayed, to an [odb.Conflict] error. It
-// returns nil and [odb.Error] values unchanged.
+// replayError converts err, the reason why a message cannot be replayed, to an [odb.Conflict] error. If err is
+// nil or already an [odb.Error], it is returned unchanged.
 func replayError(id string, err error) error {
 	if _, known := errors.AsType[*odb.Error](err); known || err == nil {
 		return err

@@ -20,7 +20,7 @@ import (
 // Outcomes of a resend or discard that was not carried out.
 const (
 	outcomeSkipped = "skipped"
-	outcomeWaiting = "waiting"
+	outcomeWaiting = "waiting" // not attempted: a dry run, or the request ran out of time
 )
 
 // The values of [api.Resend.Version]: call the service's current code, or the code that first
@@ -92,7 +92,8 @@ func (l *Log) Resend(ctx context.Context, in api.Resend, account string) (api.Re
 	return out, nil
 }
 
-// requestsFor returns the request for a message ID, or those for the failed messages of a correlation ID.
+// requestsFor builds the resend requests for id: one if id is a message ID, or one per failed message if it is
+// a correlation ID.
 func (l *Log) requestsFor(ctx context.Context, id string) ([]actionRequest, error) {
 	if l.isMessageID(id) {
 		return []actionRequest{{ID: id}}, nil
@@ -105,7 +106,7 @@ func (l *Log) requestsFor(ctx context.Context, id string) ([]actionRequest, erro
 		return nil, err
 	}
 	found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool {
-		return m.Outcome == outcomes[outcomeRefused] && hasCaller(m.Transport) && m.Resent+m.DeadLetter == ""
+		return m.Outcome == outcomes[outcomeRefused] && repliesToSender(m.Transport) && m.Resent+m.DeadLetter == ""
 	})
 	if requests := l.resendRequests(ctx, found.Items); len(requests) > 0 {
 		return requests, nil
@@ -182,8 +183,8 @@ func (l *Log) selectMessages(ctx context.Context, q api.MessageQuery) (api.Messa
 	return found, err
 }
 
-// selectionEndTime returns a time after every message that currently matches q. A node whose clock was
-// ahead has dated its messages in the future.
+// selectionEndTime returns a time after every message that currently matches q. The current time is not always
+// late enough: a node whose clock was ahead may have stored messages with future timestamps.
 func (l *Log) selectionEndTime(ctx context.Context, q listQuery) (time.Time, error) {
 	now := l.cfg.Now()
 	q.MessageQuery.From, q.After, q.Limit = instant.Latest(q.MessageQuery.From, now), "", 1
@@ -198,8 +199,8 @@ func (l *Log) selectionEndTime(ctx context.Context, q listQuery) (time.Time, err
 	}
 }
 
-// wasRetried reports whether m is a job attempt that was followed by another attempt. It serves
-// messages that an earlier release stored without a run ID: a run has the correlation ID of its last
+// wasRetried reports whether m is a job attempt that was followed by another attempt. It is needed for
+// messages that an earlier release stored without a run ID. A job run has the correlation ID of its last
 // attempt, so m was retried if no run has m's correlation ID.
 func (l *Log) wasRetried(ctx context.Context, m api.Message) bool {
 	if m.Transport != transportScheduler || m.Attempt == 0 {

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// outcomeProcessing is the outcome of a resend that continues after its request.
+// outcomeProcessing is the outcome of a resend that is still running when the response is sent.
 const outcomeProcessing = "processing"
 
 // batchResendWait is how long a request waits for a file that is resent in batches.

@@ -2,7 +2,7 @@ package messagelog
 
 import "sync"
 
-// maxRejections is how many rejected messages that sampling skipped are retained in memory.
+// maxRejections is the capacity of a [recordRing], in rejected messages.
 const maxRejections = 1000
 
 // recordRing is a ring buffer of the latest rejected messages that sampling did not store on disk.
@@ -23,7 +23,7 @@ func (ring *recordRing) add(r *record) {
 	ring.next = (ring.next + 1) % len(ring.records)
 }
 
-// findByCorrelationID returns the records with a correlation ID, the oldest first.
+// findByCorrelationID returns the records whose correlation ID is cid, oldest first.
 func (ring *recordRing) findByCorrelationID(cid string) []*record {
 	ring.mu.Lock()
 	defer ring.mu.Unlock()

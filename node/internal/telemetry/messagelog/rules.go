@@ -88,11 +88,11 @@ func (r *rules) forChannel(channel string) *rule {
 // without a caller to receive the error, or may resolve an earlier failure.
 func isExemptFromSampling(e *trace.Exchange, outcome int, slow bool) bool {
 	repeated := e.Resent != "" || e.Attempt > 1 || e.Redelivered
-	return outcome == outcomeFailed || slow || repeated || outcome == outcomeRefused && !hasCaller(e.Transport)
+	return outcome == outcomeFailed || slow || repeated || outcome == outcomeRefused && !repliesToSender(e.Transport)
 }
 
-// hasCaller reports whether a transport returns a message's result to its sender, as HTTP does.
-func hasCaller(transport string) bool { return transport == "http" || transport == "admin" }
+// repliesToSender reports whether a transport returns a message's result to its sender, as HTTP does.
+func repliesToSender(transport string) bool { return transport == "http" || transport == "admin" }
 
 // shouldStore reports whether to store a message, and counts it toward the sampling limit.
 func (r *rule) shouldStore(outcome int, important bool, now time.Time) bool {

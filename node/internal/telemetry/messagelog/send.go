@@ -23,7 +23,7 @@ type Invoker interface {
 }
 
 // Sources gives access to dead messages: failed messages that remain in the system from which a
-// channel consumed them. *intake.Manager implements it. The methods return [errors.ErrUnsupported] for
+// channel consumed them. *consumer.Manager implements it. The methods return [errors.ErrUnsupported] for
 // a source that does not retain failed messages.
 type Sources interface {
 	// IsDead reports whether the source of a channel has the dead message.
@@ -105,8 +105,8 @@ func (l *Log) prepareResend(ctx context.Context, t *actionTarget, cid string) (*
 	return r, err
 }
 
-// notResendableError is the reason why the stored part of a message is not enough to resend it. Only
-// the original sender can send such a message again.
+// notResendableError says why the log does not hold enough of a message to resend it. Only the original sender
+// can submit such a message again.
 type notResendableError string
 
 func (e notResendableError) Error() string { return string(e) + "; only its sender can resend it" }

@@ -80,8 +80,8 @@ func (l *Log) discardFromSource(ctx context.Context, t *actionTarget) (bool, err
 	return found, err
 }
 
-// callConsumerNode sends an action on t to all other nodes, and returns the response of the node that
-// consumes t's channel. found reports whether the source had the failed message.
+// callConsumerNode asks the node that consumes t's channel to perform action on t. It sends the request to all
+// other nodes, because it does not know which one that is. found is true if the source had the failed message.
 func (l *Log) callConsumerNode(ctx context.Context, action string, t *actionTarget) (found bool, consumerNode *member.View, err error) {
 	ctx, cancel := context.WithTimeout(ctx, consumerNodeTimeout)
 	defer cancel()

@@ -87,8 +87,8 @@ func (t *actionTarget) skipReason() string {
 	return text
 }
 
-// hasSource reports whether a channel consumed the message from a connection, which may still retain
-// it. It is false for a message that became a dead letter.
+// hasSource reports whether t was consumed from an external system, such as a broker, that may still retain
+// the failed message. It is false for a message that became a dead letter.
 func (l *Log) hasSource(t *actionTarget) bool {
 	return l.cfg.Sender.Sources != nil && t.summary.DeadLetterKey == "" && sourceMessageKey(t.summary.Channel, t.summary.Source) != ""
 }

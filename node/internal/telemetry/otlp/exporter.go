@@ -102,8 +102,8 @@ func (x *Exporter) Apply(_ context.Context, snap *odb.Snapshot) []odb.Problem {
 	return nil
 }
 
-// Take queues a finished exchange (the trace of one message) for export if it is sampled or failed with
-// a 5xx status. It does not block. It implements [trace.Sink].
+// Take queues a finished exchange (the trace of one message) for export if it has the sampled flag or a 5xx
+// status. It does not block. It implements [trace.Sink].
 func (x *Exporter) Take(e *trace.Exchange) {
 	if x.target.Load() == nil || e.Flags&trace.Sampled == 0 && !isServerError(e.Status, e.Fault) {
 		return

@@ -76,6 +76,7 @@ func spanName(e *trace.Exchange) string {
 	return strings.TrimSpace(e.Transport + " " + e.Service)
 }
 
+// truncateFault shortens the message of f, the error recorded in a trace, to [maxTextLen].
 func truncateFault(f trace.Fault) trace.Fault {
 	f.Message = textlimit.Bytes(f.Message, maxTextLen)
 	return f

@@ -6,8 +6,7 @@ import "math"
 // in exactly one result.
 func (r *Recorder) TakeDelta() Sums { return r.delta(true) }
 
-// PeekDelta returns the counts since the last TakeDelta without resetting them, and the calls in
-// flight.
+// PeekDelta is like TakeDelta, but does not reset the counts. Its result also includes the calls in flight.
 func (r *Recorder) PeekDelta() Sums { return r.delta(false) }
 
 // delta returns the counts since the last TakeDelta. reset starts a new interval.
