@@ -18,7 +18,7 @@ const (
 	// slowBodyThreshold is the transfer time after which a request body counts against the memory budget for
 	// slow uploads.
 	slowBodyThreshold = 2 * time.Second
-	// minSlowBodySize is the size below which a slow body holds too little memory to count against that budget.
+	// minSlowBodySize is the smallest body that counts against the memory budget for slow uploads.
 	minSlowBodySize = 64 << 10
 	// maxUnreservedSize is the size up to which a body is read without reserving memory.
 	maxUnreservedSize = 8 << 10
@@ -95,10 +95,10 @@ func (x *exchange) reserveMemoryIfLarge(ctx context.Context, total int64) *probl
 	return x.reserveMemory(ctx, total)
 }
 
-// reserveMemory raises the request's memory reservation to total bytes, capped at the whole budget.
-// Before it waits, it releases the existing reservation, because requests that each held a part and
-// waited for more would block each other. Few bodies are in memory unreserved during such waits,
-// because new requests queue behind the waiting requests.
+// reserveMemory raises the request's memory reservation to total bytes, capped at the whole budget. If it must
+// wait, it releases the existing reservation, because requests that each held a part and waited for more would
+// deadlock. A waiting request's body is thus briefly outside the budget. The excess stays small, because new
+// requests queue behind the waiting ones.
 func (x *exchange) reserveMemory(ctx context.Context, total int64) *problem.Doc {
 	b := x.m.bodies
 	total = min(total, b.size)

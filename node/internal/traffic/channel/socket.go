@@ -18,14 +18,15 @@ import (
 )
 
 const (
-	codeUpgrade            = "upgrade_required"     // 426: the request is no acceptable WebSocket handshake
+	codeUpgrade            = "upgrade_required"     // 426: the request is not a valid WebSocket handshake
 	codeOrigin             = "origin_not_allowed"   // 403
 	codeTooManyConnections = "too_many_connections" // 503
 
 	protocolHeader   = "Sec-Websocket-Protocol"
 	connectionHeader = "Signalbox-Connection"
 
-	// bearerProtocol precedes a token in the offered subprotocols. Browsers can set no other header.
+	// bearerProtocol is the pseudo-subprotocol with which a client sends a bearer token: the next entry in
+	// Sec-WebSocket-Protocol is the token. Browsers cannot set an Authorization header on a WebSocket.
 	bearerProtocol = "bearer"
 )
 
@@ -68,9 +69,9 @@ func (x *exchange) upgrade(ctx context.Context, pathSegments []string) {
 	go s.run(context.Background())
 }
 
-// negotiateSubprotocol selects a WebSocket subprotocol from the client's offer. agreed is false if
-// the channel requires a subprotocol and the client offered none of them. A bearer token in the
-// offer is moved to the Authorization header.
+// negotiateSubprotocol selects a WebSocket subprotocol from the client's offer. agreed is false if the channel
+// lists subprotocols and the client offered none of them. A bearer token in the offer is moved to the
+// Authorization header.
 func (x *exchange) negotiateSubprotocol() (name string, agreed bool) {
 	offered := strings.FieldsFunc(strings.Join(x.r.Header[protocolHeader], ","), func(r rune) bool { return r == ',' || r == ' ' || r == '\t' })
 	if i := slices.Index(offered, bearerProtocol); i >= 0 && i+1 < len(offered) {

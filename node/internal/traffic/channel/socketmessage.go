@@ -147,8 +147,8 @@ func (w *replyWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// writeContext returns a context that limits sending the reply to the channel's timeout. The
-// WebSocket library closes the connection when the context expires.
+// writeContext returns the context for sending the reply, which expires after the channel's timeout. The
+// WebSocket library then closes the connection.
 func (w *replyWriter) writeContext() (ctx context.Context) {
 	ctx, w.cancel = context.WithTimeout(w.ctx, w.s.e.timeout) // finish cancels it
 	return ctx

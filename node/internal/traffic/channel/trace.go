@@ -62,7 +62,8 @@ func (x *exchange) endTrace(now time.Time) {
 	x.m.tracer.End(e)
 }
 
-// traceBody records a body that could not be decoded, so that it can be resent.
+// traceBody adds a request body that could not be decoded to the trace, so that an operator can resend the
+// request from the message log.
 func (x *exchange) traceBody(body []byte) {
 	if x.noted != nil {
 		x.noted.Input, x.noted.InputType = body, cmp.Or(x.r.Header.Get("Content-Type"), "application/octet-stream")

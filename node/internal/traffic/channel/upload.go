@@ -75,7 +75,8 @@ func (x *exchange) spoolProblem(err *service.Error) *problem.Doc {
 const (
 	// noSpaceDetail is the error detail that a client gets when the node's disk has no space for its upload.
 	noSpaceDetail = "the node has no space for the data of this request; try again later"
-	// spoolRetryAfter is the Retry-After value sent with that error.
+	// spoolRetryAfter is the Retry-After value for a request that is rejected because the spool or the SOAP
+	// nonce cache is full.
 	spoolRetryAfter = 5 * time.Second
 )
 

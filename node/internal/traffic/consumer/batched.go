@@ -181,8 +181,9 @@ func (b *batchCalls) recordRejects(rejects []payload.Reject) error {
 	return journalError(b.journal.appendRejects(rejects))
 }
 
-// finishFile does nothing unless batch is the last one. It then fails if the file is empty and must not
-// be, or if every record was rejected; otherwise it writes the report of any rejected records.
+// finishFile checks the whole file once its last batch has been read; for other batches it does nothing. It
+// returns an error if every record was rejected, or if the file is empty and the channel or the service's
+// schema forbids that. Otherwise it writes the report of any rejected records.
 func (b *batchCalls) finishFile(ctx context.Context, batch *readyBatch) (err error) {
 	switch {
 	case !batch.info.Last:
@@ -275,8 +276,8 @@ func journalError(err error) error {
 	return service.Errorf(http.StatusInternalServerError, "file_failed", "cannot record the progress of the file: %v; check the free space and permissions of the progress folder", err)
 }
 
-// badRecordsError returns the error that fails a batch with invalid records when file.bad_records is not set
-// to reject.
+// badRecordsError returns the error for a batch that contains invalid records. It is not used with
+// file.bad_records=reject, which skips such records.
 func badRecordsError(rejects []payload.Reject) *service.Error {
 	type detail struct {
 		File    string `json:"file,omitempty"`

@@ -130,7 +130,7 @@ func (cr *channelRunner) violatesSchema(serviceName string, input []byte) bool {
 	return len(cr.m.cfg.Services.Validator(serviceName).Violations(input)) > 0
 }
 
-// attach passes the message as a blob, without copying it.
+// attach passes the message to the service as a blob, without copying its content.
 func (s singleCall) attach(ctx context.Context, c *service.Call) *service.Error {
 	stream := s.delivery.Stream
 	if stream == nil {

@@ -27,7 +27,7 @@ func TestODBCauseIsIndependentOfWording(t *testing.T) {
 	} {
 		f := &channelRunner{m: &Manager{cfg: Config{Now: time.Now}}, log: slog.New(slog.DiscardHandler)}
 		c.fail(f)
-		if got := (Observation{Failure: f.downReason, NeedsODB: new(f.needsODB())}).BlockedByODB(); got != c.want {
+		if got := (Observation{Failure: f.downReason, NeedsODB: new(f.blockedByODB())}).BlockedByODB(); got != c.want {
 			t.Errorf("%s: got %t, want %t", name, got, c.want)
 		}
 	}

@@ -43,8 +43,8 @@ type Connections interface {
 type DeadLetters interface {
 	// Put stores a message durably. It is repeated until it succeeds, so it must be idempotent.
 	Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d *connector.Delivery, failure connector.Failure) error
-	// Paused reports whether a stored message has reached the channel's pause_after; see
-	// [connector.Failure.Pauses].
+	// Paused reports whether the channel is paused because pause_after consecutive messages became dead
+	// letters; see [connector.Failure.Pauses].
 	Paused(ctx context.Context, channel odb.Named[*odb.ChannelSpec]) (bool, error)
 }
 

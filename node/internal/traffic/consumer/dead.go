@@ -42,7 +42,8 @@ func (cr *channelRunner) reportDead(failure connector.Failure, callErr *service.
 	return append(text, '\n')
 }
 
-// storeDeadLetter stores the dead letter, with retries. It returns false if it was interrupted first.
+// storeDeadLetter stores the message as a dead letter, and retries until that succeeds. It returns false if it
+// is interrupted before the dead letter is stored.
 func (p *processor) storeDeadLetter(ctx context.Context, failure connector.Failure) (stored bool) {
 	defer p.clearWaiting()
 	failure = withTrace(failure, p.lastTrace)
@@ -104,15 +105,17 @@ func (cr *channelRunner) settleResendFailure(ctx context.Context, d *connector.D
 	return cr.settleResent(ctx, d, connector.Dead, cr.reportDead(cr.newFailure(d, cid, callErr, attempts), callErr))
 }
 
-// pollDeadMessages refreshes the list of a source's dead messages until ctx is canceled. Polling is needed
-// because operators can remove dead messages directly at the source.
+// pollDeadMessages refreshes the list of dead messages until ctx is canceled. source is a [connector.Keeper]:
+// a source that retains its dead messages. Polling is needed because operators can remove them directly at the
+// source.
 func (cr *channelRunner) pollDeadMessages(ctx context.Context, source connector.Keeper) {
 	for ok := true; ok; ok = backoff.SleepOr(ctx, deadListInterval, cr.deadListStale) {
 		cr.refreshDeadList(ctx, source)
 	}
 }
 
-// refreshDeadList reads the dead messages that the source stores, and caches them for problem reports.
+// refreshDeadList caches, for problem reports, the dead messages of a source that retains them (a
+// [connector.Keeper]).
 func (cr *channelRunner) refreshDeadList(ctx context.Context, source connector.Keeper) {
 	cr.deadListMu.Lock()
 	defer cr.deadListMu.Unlock()

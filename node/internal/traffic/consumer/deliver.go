@@ -93,9 +93,9 @@ func (p *processor) completeAll(ctx, callCtx context.Context) connector.Verdict 
 	return verdict
 }
 
-// complete retries the current service call until there is a verdict. Repeated attempts during an outage
-// are omitted from the message log. If the verdict is Dead, the caller must end the trace of the last
-// attempt.
+// complete attempts the current service call, with retries, and returns its outcome. Repeated attempts during
+// an outage are omitted from the message log. If the result is [connector.Dead], the caller must end the trace
+// of the last attempt.
 func (p *processor) complete(ctx, callCtx context.Context) connector.Verdict {
 	spec := p.channel.S
 	p.response, p.hasNextCall = nil, false
@@ -279,7 +279,7 @@ func (cr *channelRunner) call(ctx context.Context, c *service.Call) ([]byte, *se
 	if err != nil {
 		callErr = service.AsError(err)
 	} else {
-		callErr = errorStatus(c)
+		callErr = errorFromReplyStatus(c)
 	}
 	if callErr != nil {
 		status = callErr.HTTPStatus()
@@ -288,9 +288,9 @@ func (cr *channelRunner) call(ctx context.Context, c *service.Call) ([]byte, *se
 	return response, callErr
 }
 
-// errorStatus returns an error if the service succeeded but set an HTTP status of 400 or above. A consumed
-// message has no client that would see the status, so the attempt counts as failed.
-func errorStatus(c *service.Call) *service.Error {
+// errorFromReplyStatus returns an error if the service succeeded but set an HTTP status of 400 or above. A
+// consumed message has no client that would see the status, so the attempt counts as failed.
+func errorFromReplyStatus(c *service.Call) *service.Error {
 	if c.Reply.Status < http.StatusBadRequest {
 		return nil
 	}

@@ -30,8 +30,9 @@ func (g *gate) set(open bool) {
 	}
 }
 
-// enter returns a context that is canceled with cause when the gate closes; the caller must call exit. If the
-// gate is already closed, only opened is non-nil, and it becomes ready when the gate opens.
+// enter does not block. If the gate is open, it returns a context that is canceled with cause when the gate
+// closes, and the caller must call exit. If the gate is closed, it returns only the channel opened, which
+// signals when the gate opens.
 func (g *gate) enter(ctx context.Context, cause error) (whileOpen context.Context, exit func(), opened <-chan struct{}) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

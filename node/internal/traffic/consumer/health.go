@@ -163,8 +163,8 @@ func (cr *channelRunner) waitingReason() (why string) {
 	return why
 }
 
-// Status returns the condition of the channels on this node, by name. It performs no I/O, but
-// requests a new measurement of each backlog.
+// Status returns the status of each channel on this node, sorted by name. It performs no I/O, but requests a
+// new measurement of each backlog.
 func (m *Manager) Status() []api.ChannelStatus {
 	runners := m.activeRunners()
 	all := make([]api.ChannelStatus, len(runners))
@@ -268,17 +268,17 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 	return all
 }
 
-// setReasonIfAllStandby rewrites the reason if every node is on standby for a supposed consumer, to say that
-// this consumer is not responding or has not started.
+// setReasonIfAllStandby handles a channel for which all reporting nodes are on standby and name another node
+// as the consumer. It changes the reason to say that the named node is not responding or has not started.
 func setReasonIfAllStandby(sum *api.ChannelSummary) {
 	if node, ok := strings.CutSuffix(sum.Reason, standbyReasonSuffix); ok && sum.State == api.ChannelStandby {
 		sum.Reason = node + " should consume this channel, but is not responding or has not started to"
 	}
 }
 
-// markPausedIfStalled sets the summary's state to paused if only paused nodes hold waiting messages,
-// because the nodes that are up are then merely idle. If the summary has no reason, it copies the first
-// reason given by a node that is up.
+// markPausedIfStalled marks a channel as paused cluster-wide if a paused node has waiting messages and every
+// node that is up is idle. In any state, a summary without a reason gets the first reason from a node that is
+// up.
 func markPausedIfStalled(sum *api.ChannelSummary) {
 	working := func(s api.ChannelStatus) bool { return s.State == api.ChannelUp && s.InFlight+s.Waiting > 0 }
 	i := slices.IndexFunc(sum.Nodes, func(s api.ChannelStatus) bool { return s.State == api.ChannelPaused && s.Waiting > 0 })

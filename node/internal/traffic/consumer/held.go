@@ -44,8 +44,8 @@ func (h *heldMessage) revoked() bool {
 	return closed(h.Revoked) || closed(h.Lost) || closed(h.claimExpired)
 }
 
-// withClaim returns a context that is also canceled when this node's claim on the message ends, so that
-// another node may receive it.
+// withClaim derives a context that is canceled when this node loses its claim on the message. From then on,
+// the source may deliver the message to another node.
 func (h *heldMessage) withClaim(ctx context.Context) (context.Context, context.CancelFunc) {
 	if h.Lost == nil && h.claimExpired == nil {
 		return ctx, func() {}

@@ -27,8 +27,8 @@ type checkpoint struct {
 	Rejected int64 `json:"rejected"`
 	Finished bool  `json:"finished,omitempty"`
 
-	Settings uint32 `json:"settings"`           // checksum of the settings that give records their values
-	Restarts int    `json:"restarts,omitempty"` // how often completed batches had to be repeated
+	Settings uint32 `json:"settings"`           // checksum of the channel settings that affect parsing
+	Restarts int    `json:"restarts,omitempty"` // how many times processing restarted at the first record
 }
 
 // journalLine is one line of JSON in a journal. Rejected records and checkpoints share a file,

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	measureEvery       = 30 * time.Second // how often a backlog is measured without a request
+	measureEvery       = 30 * time.Second // how often a backlog is measured if Manager.Status is not called
 	minMeasureInterval = time.Second      // the minimum time between two measurements
 )
 

@@ -29,9 +29,10 @@ func (o Observation) BlockedByODB() bool {
 	return strings.Contains(o.Failure+o.Reason+strings.Join(o.Stuck, " "), "ODB") // the wording of older nodes is final
 }
 
-// needsODB reports whether the ODB is the reason that the channel is down, or that a message is waiting or
-// stuck. The caller holds cr.mu.
-func (cr *channelRunner) needsODB() bool {
+// blockedByODB reports whether the channel's trouble is caused by the ODB being unavailable. If the channel is
+// down, only the cause of that counts. Otherwise, it is true if any message is waiting or stuck because of the
+// ODB. The caller holds cr.mu.
+func (cr *channelRunner) blockedByODB() bool {
 	if cr.downReason != "" {
 		return cr.downByODB
 	}
@@ -59,7 +60,7 @@ func (m *Manager) Observe() []Observation {
 		if o.Failure, o.Dead = cr.downReason, len(cr.dead); o.Dead > 0 {
 			o.DeadError = cr.dead[0].ID + ": " + cr.dead[0].Error
 		}
-		o.NeedsODB = new(cr.needsODB())
+		o.NeedsODB = new(cr.blockedByODB())
 		cr.mu.Unlock()
 		all[i] = o
 	}

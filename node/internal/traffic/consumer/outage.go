@@ -58,8 +58,8 @@ func (o *outage) reason(suspect service.Outage) string {
 	return suspect.Err.Message
 }
 
-// joinOutage registers a waiting message with the outage for key. If there is no such outage, it creates
-// one, starts checking for recovery, and reports created.
+// joinOutage registers a waiting message with the outage for key. If there is no such outage, it creates one
+// and starts checking for recovery; created is true in that case.
 func (m *Manager) joinOutage(ctx context.Context, key outageKey) (o *outage, created bool) {
 	r := &m.outages
 	r.mu.Lock()

@@ -33,8 +33,9 @@ func (cr *channelRunner) countDeadLetter() (pauseAfter int) {
 	return limit
 }
 
-// commitDeadLetterCount completes countDeadLetter, which returned pauseAfter. If the dead letter was not
-// stored, it undoes the count; otherwise it pauses the channel if pauseAfter is positive.
+// commitDeadLetterCount is called after the attempt to store a dead letter; pauseAfter is the result of
+// countDeadLetter. If the dead letter was not stored, it undoes the count. Otherwise it pauses the channel if
+// pauseAfter is positive.
 func (cr *channelRunner) commitDeadLetterCount(pauseAfter int, stored bool) {
 	r := &cr.deadStreak
 	r.mu.Lock()

@@ -68,8 +68,8 @@ func (cr *channelRunner) consumeInRole(ctx, callCtx context.Context) {
 	cr.consumeUncontested(singleNodeCtx, callCtx, r)
 }
 
-// consumeUncontested consumes a channel that no other node competes for. It uses the lease only to fence
-// the cursor, so a source without a position neither writes to the ODB nor depends on it.
+// consumeUncontested consumes a channel that no other node competes for. It acquires the lease only as a
+// fencing token for the stored read position, so a source that stores no position does not depend on the ODB.
 func (cr *channelRunner) consumeUncontested(ctx, callCtx context.Context, r role) {
 	fence := &onDemandLease{m: cr.m, name: cr.leaseName()}
 	if r.singleton && cr.m.cfg.Cursors != nil {

@@ -217,9 +217,9 @@ func (q *queue) releaseCapacity(list []*heldMessage) {
 	}
 }
 
-// abandonHungWorkers removes the workers whose settlement isHung, given the session time at which it
-// started. If there are any, it closes the queue and returns true. Later messages with the same keys
-// stay unsettled until the source is closed.
+// abandonHungWorkers removes the workers that are stuck settling a message. isHung decides this from the time
+// at which the settlement started (see [session.now]). If any worker is removed, the queue is closed and the
+// result is true. Later messages with the same keys stay unsettled until the source is closed.
 func (q *queue) abandonHungWorkers(isHung func(since int64) bool) (abandoned bool) {
 	var successors []*heldMessage
 	q.mu.Lock()

@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/odb/backoff"
 )
 
-// acquireTimeout bounds how long acquireSource waits for a channel that is starting, or for a message
-// that is being settled as dead.
+// How long acquireSource waits, and how often it checks, while a channel is starting or the source has not
+// yet recorded a message as dead.
 const (
 	acquireTimeout      = 5 * time.Second
 	acquirePollInterval = 10 * time.Millisecond
@@ -158,7 +158,8 @@ func (m *Manager) Resend(ctx context.Context, c *service.Call, run func(ctx cont
 	return ref.deliver(ctx, d, c, run)
 }
 
-// withDrainCancel returns a context that is also canceled when calls in flight must stop.
+// withDrainCancel derives a context that is canceled when the channel stops waiting for its calls in flight
+// and aborts them.
 func (ref *sourceRef) withDrainCancel(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(ctx)
 	go func() {
@@ -185,7 +186,7 @@ func (ref *sourceRef) deliver(ctx context.Context, d *connector.Delivery, c *ser
 	switch {
 	case err == nil:
 		return cr.settleResent(ctx, d, connector.Done, reply)
-	case errors.Is(err, errNotStarted):
+	case errors.Is(err, errResendNotStarted):
 		return errors.Join(err, cr.settleResent(ctx, d, connector.Returned, nil))
 	case ctx.Err() != nil, errors.Is(err, errInterrupted):
 		return cr.settleResent(ctx, d, connector.Returned, nil)
@@ -194,8 +195,8 @@ func (ref *sourceRef) deliver(ctx context.Context, d *connector.Delivery, c *ser
 }
 
 var (
-	errNotStarted  = errors.New("the node is stopping; try again later")
-	errInterrupted = errors.New("the channel stopped between two batches")
+	errResendNotStarted = errors.New("the node is stopping; try again later")
+	errInterrupted      = errors.New("the channel stopped between two batches")
 )
 
 // resend makes the remaining service calls of a message, without retries, and stops at the first failure.
@@ -204,7 +205,7 @@ func (ref *sourceRef) resend(ctx context.Context, sequence callSequence, c *serv
 		size, _ := sequence.prepareCall(ctx, c.Service) // a message that failed is never finished
 		release, err := ref.runner.m.reserveMemory(ctx, size)
 		if err != nil && first {
-			return nil, errNotStarted
+			return nil, errResendNotStarted
 		}
 		c.Input, c.Reply, c.Deadline = nil, service.Reply{}, time.Now().Add(ref.runner.channel.S.Timeout.Std())
 		callErr := sequence.fillInput(ctx, c)
@@ -215,7 +216,7 @@ func (ref *sourceRef) resend(ctx context.Context, sequence callSequence, c *serv
 		if callErr == nil {
 			if reply, err = run(ctx, nil); err != nil {
 				err = sequence.addLocation(service.AsError(err))
-			} else if callErr = errorStatus(c); callErr != nil {
+			} else if callErr = errorFromReplyStatus(c); callErr != nil {
 				err = sequence.addLocation(callErr)
 			}
 		} else {

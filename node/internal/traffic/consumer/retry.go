@@ -30,9 +30,11 @@ func (p *processor) recordRetry() {
 	p.delivery.retry.Store(r)
 }
 
-// releasesWorker reports whether the message frees its worker for other messages until its next attempt. The
-// message keeps the worker if the channel has only one, to preserve the order of all messages; if the error
-// requests a delay, which other messages would ignore; or if the message is an open stream.
+// releasesWorker reports whether the message's worker may process other messages until the next attempt. It
+// may not in three cases:
+//   - max_in_flight is 1, so all messages must stay in order;
+//   - the error has a retry delay, which must also hold back other messages;
+//   - the message is an open stream.
 func (p *processor) releasesWorker() bool {
 	return p.channel.S.MaxInFlight > 1 && retryAfter(p.callErr) == 0 && p.delivery.Stream == nil
 }

@@ -69,7 +69,7 @@ type channelRunner struct {
 	remedy       string // tells operators how to resolve the dead messages
 }
 
-var errPaused = errors.New("the node is not accepting work")
+var errNotAcceptingWork = errors.New("the node is not accepting work")
 
 func newChannelRunner(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256.Size]byte, timeouts timeouts, rules *payload.Rules) *channelRunner {
 	stopped, stop := context.WithCancel(context.Background())
@@ -133,13 +133,13 @@ func (cr *channelRunner) run(ctx, callCtx context.Context, predecessors []<-chan
 		<-ctx.Done()
 	}
 	for ctx.Err() == nil {
-		active, exit, opened := cr.m.accepting.enter(ctx, errPaused)
+		active, exit, opened := cr.m.accepting.enter(ctx, errNotAcceptingWork)
 		if opened == nil {
 			cr.consumeInRole(active, callCtx)
 			exit()
 			continue
 		}
-		cr.setState(api.ChannelPaused, errPaused.Error())
+		cr.setState(api.ChannelPaused, errNotAcceptingWork.Error())
 		select {
 		case <-opened:
 		case <-ctx.Done():

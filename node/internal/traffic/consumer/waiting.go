@@ -36,7 +36,7 @@ func (p *processor) unavailableReason() string {
 	return p.callErr.Message
 }
 
-// remainingWait returns how much longer the message may wait for an outage.
+// remainingWait returns how much longer the message may wait for an outage to end.
 func (p *processor) remainingWait() time.Duration {
 	created := p.delivery.Time
 	if created.IsZero() || created.After(p.delivery.fetchedAt) {
@@ -118,8 +118,8 @@ func (p *processor) confirmOutage(ctx context.Context, connection string) bool {
 	return false
 }
 
-// recordSuccess clears the message's waiting state after a successful call. If the message waited for the
-// topics, it also ends that outage, because topics have no health check.
+// recordSuccess clears the message's waiting state after a successful call. If the message was waiting because
+// publishing to topics failed, it also ends that outage, because topics have no health check.
 func (p *processor) recordSuccess() {
 	if o := p.outage; o != nil && o.key.connection == "" {
 		o.stop()

@@ -166,8 +166,8 @@ func (f *Floating) Leave(ctx context.Context) {
 // isSingleNode reports whether the cluster has no other node.
 func (f *Floating) isSingleNode() bool { return len(f.cfg.Nodes.Views()) <= 1 }
 
-// isEligible reports whether this node can serve the address. The only node of a cluster keeps the
-// address even while it is not ready, because no other node could report that state to clients.
+// isEligible reports whether this node can serve the address. The only node of a cluster retains the address
+// even while it is not ready, so that clients get a "not ready" response instead of a timeout.
 func (f *Floating) isEligible() bool {
 	singleNode := f.isSingleNode()
 	f.mu.Lock()

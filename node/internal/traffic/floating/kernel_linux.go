@@ -48,8 +48,8 @@ func (n nic) netlinkAddr() *netlink.Addr {
 	}
 }
 
-// isPermissionDenied reports whether err means that the process lacks a capability or an address
-// family.
+// isPermissionDenied reports whether err means that the process lacks a Linux capability or cannot use the
+// socket's address family.
 func isPermissionDenied(err error) bool {
 	return errors.Is(err, unix.EPERM) || errors.Is(err, unix.EACCES) || errors.Is(err, unix.EAFNOSUPPORT)
 }

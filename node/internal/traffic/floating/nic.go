@@ -9,9 +9,10 @@ import (
 // nic is the network interface that the floating address is assigned to.
 type nic struct {
 	*net.Interface
-	// address has the configured prefix, or a host prefix if the interface is already in that
-	// network. It thus never becomes the primary address, on which the interface's other
-	// addresses depend, or the source of the host's own connections.
+	// address is the floating address. If the interface already has an address in the same network, the
+	// prefix length is /32 or /128 instead of the configured one. This prevents the floating address from
+	// becoming the primary address, on which the interface's other addresses depend, or the source address
+	// of the host's own connections.
 	address netip.Prefix
 }
 

@@ -106,10 +106,10 @@ func callPeers[T any](ctx context.Context, f *Floating, path string) []peerResul
 	return out
 }
 
-// requestPromises asks all other nodes to let this node hold the address, and reports whether all
-// consent. A node that refuses the connection counts as consenting, because it is not running and
-// acquires no address during its first lease term. An older release without the route also counts as
-// consenting. An unresponsive node counts as consenting only if ignoreUnresponsive is set.
+// requestPromises asks all other nodes to let this node hold the address, and reports whether all consent. A
+// refused connection counts as consent: that node is not running, and after it starts, it waits one lease term
+// before it acquires the address. A 404 from an older release also counts as consent. A node that does not
+// respond counts as consenting only if ignoreUnresponsive is set.
 func (f *Floating) requestPromises(ctx context.Context, ignoreUnresponsive bool) bool {
 	ctx, cancel := context.WithTimeout(ctx, f.timing.leaseTTL/4)
 	defer cancel()

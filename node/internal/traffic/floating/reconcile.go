@@ -17,10 +17,10 @@ import (
 const (
 	reconcileEvery = 200 * time.Millisecond
 	hostCheckEvery = time.Second
-	// expiryMargin is how late the kernel may remove an expired address.
+	// expiryMargin allows for the delay between the end of an address's lifetime and its removal by the kernel.
 	expiryMargin = 300 * time.Millisecond
-	// addressLingerTime is how long the address remains after the only node of a cluster exits. It
-	// covers an upgrade.
+	// addressLingerTime is how long the address remains after the only node of a cluster exits. It is long enough
+	// for the restart during an upgrade.
 	addressLingerTime = 30 * time.Second
 	// minRenewalGain is how much a renewal must extend the address's lifetime to be worth a netlink call.
 	minRenewalGain = 900 * time.Millisecond
@@ -167,8 +167,8 @@ func (f *Floating) removeLocked() {
 }
 
 // retainAddressAfterExit leaves the address on the interface for addressLingerTime when the only node of a
-// cluster stops. No other node can take the address, and clients' connections still have it when
-// this node's next process starts.
+// cluster stops, so that the address is still reachable when the node's next process starts. This is safe
+// because no other node can acquire it.
 func (f *Floating) retainAddressAfterExit() {
 	f.nicMu.Lock()
 	defer f.nicMu.Unlock()

@@ -10,7 +10,7 @@ import (
 
 var errUnsupportedOS = errors.New("floating addresses are supported only on Linux")
 
-// packetProbe detects nothing on other systems.
+// packetProbe is a stub for operating systems other than Linux. It never detects a packet.
 type packetProbe struct{}
 
 func (packetProbe) sawPacket() bool { return false }

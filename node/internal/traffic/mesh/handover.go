@@ -8,9 +8,9 @@ import (
 	"signalbox.internal/lb/trunk"
 )
 
-// Quiesce prepares for a handover to another process. It notifies the other nodes and waits up to
-// limit for the requests that this node is running; see [lb.Balancer.Quiesce]. That includes
-// requests for which no service runs: an upload needs shared state once it is complete.
+// Quiesce prepares for a handover to another process. It notifies the other nodes and waits up to limit for
+// the requests that this node is running; see [lb.Balancer.Quiesce]. It also waits for requests that are only
+// transferring data, because an upload needs the node's shared state once it is complete.
 func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration) {
 	m.AnnounceLeave(ctx)
 	ctx, cancel := context.WithTimeout(ctx, limit)

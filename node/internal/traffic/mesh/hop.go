@@ -20,8 +20,8 @@ import (
 
 const (
 	connectTimeout = 5 * time.Second
-	// plaintextGreeting is the first thing that a node sends on an unencrypted connection. It
-	// confirms that the client node was authenticated.
+	// plaintextGreeting is what the accepting node sends on an unencrypted connection before any other data. It
+	// confirms that the connecting node was authenticated.
 	plaintextGreeting = "welcome\n"
 	// extraHeaderBytes is the allowance for the client's certificate and the other details that
 	// the forwarding node adds to the header.

@@ -9,7 +9,8 @@ import (
 	"signalbox.internal/node/trace"
 )
 
-// TraceHook returns the hook for [lb.Config] that traces forwarded requests.
+// TraceHook returns the function for [lb.Config] that starts tracing a forwarded request. Its result, an
+// [lb.Trip], observes each delivery attempt, and is nil if the request is not traced.
 func TraceHook(tracer *trace.Tracer) func(*http.Request, *lb.Record) lb.Trip {
 	return func(r *http.Request, rec *lb.Record) lb.Trip {
 		e := tracer.Begin(r.Header.Get("X-Correlation-ID"), rec.Began)

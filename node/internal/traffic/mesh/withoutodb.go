@@ -32,9 +32,9 @@ func (m *Mesh) shouldForwardForMissingODB(views []member.View) bool {
 	return time.Since(m.odbLostAt) >= odbLossGracePeriod(m.cfg.Profile)
 }
 
-// reachesNodeWithODB reports whether the balancer can forward requests to a node that has access to
-// the ODB. Relying on gossip alone would stop an isolated node from serving its last valid
-// configuration.
+// reachesNodeWithODB reports whether the balancer can forward requests to a node that has access to the ODB.
+// It checks the backend's state as well as the member list, which may be stale: an isolated node must continue
+// to serve requests with its last valid configuration.
 func (m *Mesh) reachesNodeWithODB(views []member.View) bool {
 	return slices.ContainsFunc(m.cfg.Balancer.Backends(), func(b lb.Figures) bool {
 		return !b.Local && b.State == lb.Up &&

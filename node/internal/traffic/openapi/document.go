@@ -140,8 +140,8 @@ func (r route) precedence() (rank int) {
 // IDs.
 var invalidNameChars = regexp.MustCompile(`[^A-Za-z0-9._-]+`)
 
-// uniqueID derives an identifier from name by replacing invalid characters and, if the result is
-// already in used, appending a number. It adds the identifier to used.
+// uniqueID derives an identifier from name and adds it to the set used. It replaces invalid characters, and
+// appends a number if the set already contains the result.
 func uniqueID(used map[string]bool, name string) string {
 	name = invalidNameChars.ReplaceAllString(name, "_")
 	id := name

@@ -35,8 +35,8 @@ func newComponents() components {
 	return components{object{"Problem": problemSchema()}, map[string]bool{"Problem": true}, map[[2]string]object{}}
 }
 
-// add imports a service's input or output schema, as role says, and returns a $ref to it. It
-// returns nil if the service has no such schema.
+// add imports a service's schema and returns a $ref to it, or nil if the service has no such schema. role is
+// roleInput or roleOutput.
 func (c components) add(service, role string, raw json.RawMessage) object {
 	key := [2]string{service, role}
 	if ref, ok := c.added[key]; ok {

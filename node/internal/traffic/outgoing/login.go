@@ -167,7 +167,8 @@ func (g *loginGate) checkDelay() error {
 	return nil
 }
 
-// skipDelay admits the next login immediately. If it is rejected, the delay continues to grow.
+// skipDelay admits the next login immediately. It does not reset the backoff, so another rejection causes a
+// longer delay.
 func (g *loginGate) skipDelay() {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -273,7 +273,7 @@ func (m *Manager) acquire(name string, types []string) (*connection, error) {
 		return nil, unusable(name, "is not active; see the node's log for the cause", errors.New(reason))
 	case !ok:
 		return nil, notThere(name, fmt.Sprintf("outgoing connection %q not found", name))
-	case !has(types, c.typ):
+	case !allowsType(types, c.typ):
 		return nil, notThere(name, fmt.Sprintf("the outgoing connection %q is of type %s, not %s", name, c.typ, oneOf(types)))
 	case c.link == nil:
 		return nil, unusable(name, "is disabled", nil)

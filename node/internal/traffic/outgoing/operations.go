@@ -42,8 +42,9 @@ func mergeOperations(connectors []connector.Connector) (map[string]*operation, e
 	return all, nil
 }
 
-// Operations returns the host operations of all connectors, outgoing.describe, and outgoing.ping,
-// which accepts {connection} and returns its [Health] after a probe.
+// Operations returns, by name, the operations that services can call on connections: those of all connectors,
+// plus outgoing.describe and outgoing.ping. outgoing.ping accepts {connection}, probes that connection and
+// returns its [Health].
 func (m *Manager) Operations() map[string]service.Operation {
 	all := map[string]service.Operation{"outgoing.ping": m.opPing, "outgoing.describe": m.opDescribe}
 	for name, op := range m.operations {
@@ -137,5 +138,5 @@ func oneOf(types []string) string {
 	return strings.Join(types[:last], ", ") + " or " + types[last]
 }
 
-// has reports whether types contains typ; nil matches every type.
-func has(types []string, typ string) bool { return types == nil || slices.Contains(types, typ) }
+// allowsType reports whether types contains the connection type typ. A nil list allows every type.
+func allowsType(types []string, typ string) bool { return types == nil || slices.Contains(types, typ) }

@@ -15,10 +15,10 @@ import (
 // maxLocations is how many source locations a problem lists.
 const maxLocations = 5
 
-// Resolve returns uses, the references to connections in the code of service s, with each name replaced by
-// the name of the connection that is actually used. The names differ only for Zato services (s.Unparsed,
-// which parse their own input): if two connections of different types share a name, the Zato importer adds a
-// suffix to one connection, and those services still refer to it by its original name.
+// Resolve maps the connection names in uses, which come from the code of service s, to the connections that
+// are actually used. The names differ only for services imported from Zato (s.Unparsed). If two connections of
+// different types share a name, the importer adds a suffix to one of them, but the service's code still has
+// the original name.
 func Resolve(snap *odb.Snapshot, s service.Spec, uses []service.Use) []service.Use {
 	if !s.Unparsed {
 		return uses

@@ -90,8 +90,9 @@ func (m *Manager) Purge(ctx context.Context, subscriptionID string) (purged int6
 	return purged, nil
 }
 
-// discardReadAhead makes all nodes drop the messages that they have prefetched from a purged queue. If a node
-// cannot be reached, it releases the queue's lease, which the consumer notices within a second.
+// discardReadAhead makes all nodes drop the messages that they have prefetched from a purged queue. If any
+// node is unreachable, discardReadAhead also revokes the queue's lease, which its holder notices within a
+// second.
 func (m *Manager) discardReadAhead(ctx context.Context, queue string) {
 	defer signal(m.repoll)
 	m.discardLocalReadAhead(queue)

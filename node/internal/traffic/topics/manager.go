@@ -180,7 +180,7 @@ func (o *outage) record(err error, started time.Time) {
 	o.err = err
 }
 
-// errAfter returns the latest error if the failures have lasted for d.
+// errAfter returns the latest error if the operation has been failing for at least d, and nil otherwise.
 func (o *outage) errAfter(d time.Duration) error {
 	if o.err == nil || time.Since(o.since) < d {
 		return nil

@@ -10,12 +10,13 @@ import (
 const (
 	// minPollInterval is the shortest time between two polls of the queues.
 	minPollInterval = 20 * time.Millisecond
-	// orphanPollInterval applies while no channel has a queue, when a poll can only find orphaned backlogs.
+	// orphanPollInterval is the poll interval while no channel has a queue. A poll can then find only orphaned
+	// backlogs, which no channel consumes any longer.
 	orphanPollInterval = time.Minute
 
 	// rateWindow is the period over which a queue's message rates are computed.
 	rateWindow = time.Minute
-	// rateSampleInterval is how often a queue's counters are sampled for those rates.
+	// rateSampleInterval is how often a queue's counters are sampled to compute its message rates.
 	rateSampleInterval = 5 * time.Second
 )
 

@@ -21,7 +21,8 @@ const (
 	// polledLeaseDelay replaces hintedLeaseDelay after a poll. It is longer because the nodes poll at different
 	// times.
 	polledLeaseDelay = 600 * time.Millisecond
-	// maxLeaseDelays caps how many of those delays a node waits.
+	// maxLeaseDelays caps the multiple of hintedLeaseDelay or polledLeaseDelay that a node waits before it
+	// requests a lease.
 	maxLeaseDelays = 3
 
 	// retryPause is the delay before a failed ODB operation is retried.
@@ -30,8 +31,8 @@ const (
 	closeWait = 3 * time.Second
 )
 
-// maxShortLeases is the most leases that a node renews at the normal rate, since each renewal is an ODB
-// write. With more, the node switches to long leases.
+// maxShortLeases is how many leases a node may hold before it switches to long leases, which need fewer
+// renewals. Each renewal is an ODB write.
 const maxShortLeases = 32
 
 // useLongLeases reports whether leases should last a minute, so that they are renewed rarely. That is the
@@ -93,8 +94,8 @@ func (m *Manager) pollError() error {
 	return nil
 }
 
-// run competes for the lease whenever the queue has messages. It first waits for previous, the channel's
-// source before a change or rename, which may still be finishing messages.
+// run competes for the lease whenever the queue has messages. If the channel was changed or renamed, previous
+// is its old source, and run starts only after that source has finished its messages.
 func (s *source) run(ctx context.Context, previous *source) {
 	defer s.remove()
 	if previous != nil {

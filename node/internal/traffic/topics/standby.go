@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// electionGrace is how long a backlog may wait while no node holds its lease before the channel is reported
-// as on standby.
+// electionGrace is how long messages may wait in a queue whose lease no node holds. After that, the channel's
+// state is reported as standby.
 const electionGrace = 2 * time.Second
 
 // Standby implements [connector.Elector] using the last observed state of the lease. An idle subscription is

@@ -193,7 +193,8 @@ func (t *leaseTerm) checkLease() {
 	}
 }
 
-// detectRestore ends the term if the queue's sequence numbers have gone back, as after a restore.
+// detectRestore ends the term if the queue's last sequence number has decreased, which happens when the ODB is
+// restored from a backup.
 func (t *leaseTerm) detectRestore(state odb.QueueState, pollStarted time.Time) {
 	t.mu.Lock()
 	restored := state.LastSeq < t.lastSeq && t.readAt.Before(pollStarted)

@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// A transaction is small, so that leases and configuration changes never wait long behind it.
-// Both limits count a message once per subscription.
+// Limits on the size of one transaction. They are low so that lease renewals and configuration changes
+// never wait long behind it. Both limits count a message once per subscription.
 const (
 	batchRows  = 500
 	batchBytes = 1 << 20
@@ -103,7 +103,7 @@ func (w *writer) withdraw(r *writeRequest) bool {
 	return i >= 0
 }
 
-// next removes the next batch. If there is none, the flusher must exit.
+// next removes and returns the next batch. If the batch is empty, the flush goroutine must exit.
 func (w *writer) next() []*writeRequest {
 	w.mu.Lock()
 	defer w.mu.Unlock()
